@@ -74,12 +74,7 @@ const clockSkew = 2 * time.Second
 // seconds.
 func (x *Executor) Select(op *ledger.Opening, at int64, seed intent.Hash, previous ledger.CID) (*ledger.Selection, error) {
 	before := x.Clock().Add(-time.Duration(x.File.Params.BundleAge) * time.Millisecond).UnixMilli()
-	entries := x.Pool.Proposable(before)
-	candidates := make([]ledger.Candidate, len(entries))
-	for i, e := range entries {
-		candidates[i] = ledger.Candidate{ID: e.ID, Signed: e.Signed, Size: e.Size,
-			Bundle: e.Bundles[0].Bundle, Index: e.Bundles[0].Index}
-	}
+	candidates := x.Pool.Proposable(before)
 	defer x.took("select", time.Now())
 	sel, err := op.Select(candidates, ledger.SelectParams{Time: at, Seed: seed, PreviousBatch: previous})
 	if err != nil {

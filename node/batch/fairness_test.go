@@ -118,11 +118,7 @@ func (l *line) pay(from, count int) (id intent.ID) {
 func (l *line) decide(height uint64) []intent.ID {
 	l.t.Helper()
 	l.now++
-	var pool []ledger.Candidate
-	for _, e := range l.pool.Proposable(l.now) {
-		pool = append(pool, ledger.Candidate{ID: e.ID, Signed: e.Signed, Size: e.Size, Bundle: e.Bundles[0].Bundle, Index: e.Bundles[0].Index})
-	}
-	s, err := l.op.Select(pool, ledger.SelectParams{Time: l.file.Time + 1})
+	s, err := l.op.Select(l.pool.Proposable(l.now), ledger.SelectParams{Time: l.file.Time + 1})
 	if err != nil {
 		l.t.Fatal(err)
 	}

@@ -12,62 +12,56 @@ import (
 // intent is durable, now or since an earlier call. now is in unix milliseconds.
 func (p *Pool) Add(ctx context.Context, list []Candidate, now int64) []error {
 	errs := make([]error, len(list))
-	fresh := make([]int, 0, len(list))
-	records := make([]Record, 0, len(list))
-	mine := map[intent.ID]int{}         // indexes of the candidates that this call writes
-	theirs := map[int]<-chan struct{}{} // candidates that another call is writing
-	wallets := p.newFundsReader()
-	var twins [][2]int
+	w := &write{now: now, funds: p.newFundsReader(), done: make(chan struct{}), entries: make([]*Entry, len(list)), records: make([]Record, 0, len(list))}
+	awaited := map[int]<-chan struct{}{} // candidates that are being written already, by another call or earlier in the list
 
 	for i, c := range list {
-		if first, ok := mine[c.ID]; ok {
-			twins = append(twins, [2]int{i, first})
-			continue
-		}
-		known, other, err := p.reserve(c, now, wallets)
-		errs[i] = err
+		var other <-chan struct{}
+		w.entries[i], other, errs[i] = p.reserve(c, w)
 		if other != nil {
-			theirs[i] = other
+			awaited[i] = other
 		}
-
-		if err != nil || known || other != nil {
-			continue
+		if e := w.entries[i]; e != nil {
+			w.records = append(w.records, Record{ID: c.ID, Received: now, Wire: c.Wire, Bundles: e.Bundles})
 		}
-		r := Record{ID: c.ID, Received: now, Wire: c.Wire}
-		if c.Ref != nil {
-			r.Bundles = []Ref{*c.Ref}
-		}
-		mine[c.ID] = i
-		fresh, records = append(fresh, i), append(records, r)
 	}
 
-	if len(fresh) > 0 {
-		p.store(ctx, list, now, fresh, records, errs)
+	if len(w.records) > 0 {
+		p.store(ctx, w, errs)
 	}
-	for _, t := range twins {
-		errs[t[0]] = errs[t[1]]
-	}
-	for i, done := range theirs {
+	for i, done := range awaited {
 		errs[i] = p.await(ctx, list[i], now, done)
 	}
 	return errs
 }
 
+// A write has the candidates that one call of Add stores together.
+type write struct {
+	now     int64 // unix milliseconds
+	funds   *fundsReader
+	entries []*Entry // in the candidates' order; nil for those that this call does not store
+	records []Record
+	done    chan struct{} // closed when they are stored, or could not be
+}
+
 // store makes reserved candidates durable and pools them.
-func (p *Pool) store(ctx context.Context, list []Candidate, now int64, fresh []int, records []Record, errs []error) {
-	err := p.disk.Put(ctx, records)
+func (p *Pool) store(ctx context.Context, w *write, errs []error) {
+	err := p.disk.Put(ctx, w.records)
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	for k, i := range fresh {
-		c := list[i]
-		close(p.pending[c.ID].done)
-		delete(p.pending, c.ID)
+	close(w.done)
+
+	for i, e := range w.entries {
+		if e == nil {
+			continue
+		}
+		delete(p.pending, e.ID)
 		if err != nil {
-			p.release(c.Signed, c.ID)
+			p.wallets.release(e)
 			errs[i] = fmt.Errorf("%w: %w", ErrDisk, err)
 			continue
 		}
-		p.link(&Entry{ID: c.ID, Signed: c.Signed, Size: len(c.Wire), Received: now, Bundles: records[k].Bundles})
+		p.link(e)
 	}
 }
 
@@ -81,42 +75,42 @@ func (p *Pool) await(ctx context.Context, c Candidate, now int64, done <-chan st
 	}
 }
 
-// reserve checks a candidate and reserves its place, so that two intents with one nonce cannot both be written. If another call is writing the
-// same intent, it returns that call's channel as other: the intent counts as known only when it is on disk, because that acknowledges it.
-func (p *Pool) reserve(c Candidate, now int64, wallets *fundsReader) (known bool, other <-chan struct{}, err error) {
-	if known, other = p.find(c); known || other != nil {
-		return known, other, nil
-	}
-	if err := p.admit(c, now, nil); err != nil {
-		return false, nil, err
-	}
-
-	f := funds{}
-	for {
-		p.mu.Lock()
-		known, other = p.findLocked(c) // another call may have added it meanwhile
-		if !known && other == nil {
-			if err = p.refuse(c.Signed, &reservation{}, f); err == nil {
-				p.pending[c.ID] = &writing{c.Signed, make(chan struct{})}
-				p.take(c.Signed, c.ID)
-			}
+// reserve checks a candidate and reserves its place, so that two intents with one nonce cannot both be written. It returns no entry for an intent
+// that is pooled or being written. In the second case other is that write's channel: the intent counts as known only when it is on disk, because
+// that acknowledges it.
+func (p *Pool) reserve(c Candidate, w *write) (e *Entry, other <-chan struct{}, err error) {
+	refusal := p.admit(c, w.now, nil)
+	for f := (funds{}); ; f = w.funds.read(c.Signed) {
+		if e, other, err = p.tryReserve(c, w, refusal, f); !errors.Is(err, errFunds) {
+			return e, other, err
 		}
-		p.mu.Unlock()
-
-		if !errors.Is(err, errFunds) {
-			return known, other, err
-		}
-		f, err = wallets.read(c.Signed), nil
 	}
 }
 
-// find looks for a candidate among the intents that are pooled or being written.
-func (p *Pool) find(c Candidate) (known bool, other <-chan struct{}) {
+// tryReserve is the part of reserve that holds the lock. refusal is the gate's, which counts for new intents only.
+func (p *Pool) tryReserve(c Candidate, w *write, refusal error, f funds) (*Entry, <-chan struct{}, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.findLocked(c)
+	if known, other := p.findLocked(c); known || other != nil {
+		return nil, other, nil
+	}
+	if refusal == nil {
+		refusal = p.refuse(c.Signed, &reservation{}, f)
+	}
+	if refusal != nil {
+		return nil, nil, refusal
+	}
+
+	e := &Entry{ID: c.ID, Signed: c.Signed, Size: len(c.Wire), Received: w.now}
+	if c.Ref != nil {
+		e.Bundles = []Ref{*c.Ref}
+	}
+	p.pending[c.ID] = writing{c.Signed, w.done}
+	p.wallets.take(e)
+	return e, nil, nil
 }
 
+// findLocked looks for a candidate among the intents that are pooled or being written.
 func (p *Pool) findLocked(c Candidate) (known bool, other <-chan struct{}) {
 	if e, ok := p.entries[c.ID]; ok {
 		if c.Ref != nil {
@@ -132,22 +126,13 @@ func (p *Pool) findLocked(c Candidate) (known bool, other <-chan struct{}) {
 
 // A reservation has the places that the earlier candidates of a checked list would take.
 type reservation struct {
-	nonces  map[signing]map[nonceUse]intent.ID
-	wallets map[intent.Key]*wallet
+	wallets wallets
 	asks    map[intent.ID]*intent.Signed
 	intents int
 }
 
 func (t *reservation) take(c Candidate) {
-	key, use := nonceOf(c.Signed)
-	if t.nonces[key] == nil {
-		t.nonces[key] = map[nonceUse]intent.ID{}
-	}
-	t.nonces[key][use] = c.ID
-	if t.wallets[c.Signed.From] == nil {
-		t.wallets[c.Signed.From] = newWallet()
-	}
-	t.wallets[c.Signed.From].add(c.Signed, c.ID)
+	t.wallets.take(&Entry{ID: c.ID, Signed: c.Signed})
 	t.intents++
 	if c.Signed.Kind == intent.Ask {
 		t.asks[c.ID] = c.Signed
@@ -156,11 +141,10 @@ func (t *reservation) take(c Candidate) {
 
 // Check returns the errors that Add would return for candidates that are not pooled. It adds nothing.
 func (p *Pool) Check(list []Candidate, now int64) []error {
-	t := &reservation{nonces: map[signing]map[nonceUse]intent.ID{}, wallets: map[intent.Key]*wallet{},
-		asks: map[intent.ID]*intent.Signed{}}
-	errs, wallets := make([]error, len(list)), p.newFundsReader()
+	t := &reservation{wallets: wallets{}, asks: map[intent.ID]*intent.Signed{}}
+	errs, reader := make([]error, len(list)), p.newFundsReader()
 	for i, c := range list {
-		if errs[i] = p.check(c, now, t, wallets); errs[i] == nil {
+		if errs[i] = p.check(c, now, t, reader); errs[i] == nil {
 			t.take(c)
 		}
 	}
@@ -168,7 +152,7 @@ func (p *Pool) Check(list []Candidate, now int64) []error {
 }
 
 // check returns the reason why a candidate cannot be pooled after the reservation t.
-func (p *Pool) check(c Candidate, now int64, t *reservation, wallets *fundsReader) error {
+func (p *Pool) check(c Candidate, now int64, t *reservation, reader *fundsReader) error {
 	if err := p.admit(c, now, t.asks); err != nil {
 		return err
 	}
@@ -180,7 +164,7 @@ func (p *Pool) check(c Candidate, now int64, t *reservation, wallets *fundsReade
 		if !errors.Is(err, errFunds) {
 			return err
 		}
-		f = wallets.read(c.Signed)
+		f = reader.read(c.Signed)
 	}
 }
 
@@ -197,60 +181,31 @@ func (p *Pool) admit(c Candidate, now int64, asks map[intent.ID]*intent.Signed) 
 // refuse returns the reason why the pool has no place for an intent after the reservation t, or nil. It returns errFunds if that depends on the
 // wallet's funds and f does not have them. The caller holds p.mu.
 func (p *Pool) refuse(s *intent.Signed, t *reservation, f funds) error {
-	key, use := nonceOf(s)
-	other, ok := p.nonces[key][use]
+	other, ok := p.wallets.noncesOf(s.From, s.SigningKey())[nonceOf(s)]
 	if !ok {
-		other, ok = t.nonces[key][use]
+		other, ok = t.wallets.noncesOf(s.From, s.SigningKey())[nonceOf(s)]
 	}
 	if ok {
 		return &intent.Error{Code: intent.Equivocation, Field: "nonce",
-			Detail: fmt.Sprintf("nonce %d of this signing key is already used by the pending intent %s; cancel that one or take another nonce", s.Nonce, other)}
+			Detail: fmt.Sprintf("nonce %d of this signing key is already used by the pending intent %s; cancel that one or take another nonce", s.Nonce, other.ID)}
 	}
 	return p.room(s, t, f)
-}
-
-func nonceOf(s *intent.Signed) (signing, nonceUse) {
-	return signing{s.From, s.SigningKey()}, nonceUse{s.Nonce, s.Kind == intent.Cancel}
-}
-
-func (p *Pool) take(s *intent.Signed, id intent.ID) {
-	key, use := nonceOf(s)
-	if p.nonces[key] == nil {
-		p.nonces[key] = map[nonceUse]intent.ID{}
-	}
-	p.nonces[key][use] = id
-	if p.wallets[s.From] == nil {
-		p.wallets[s.From] = newWallet()
-	}
-	p.wallets[s.From].add(s, id)
-}
-
-func (p *Pool) release(s *intent.Signed, id intent.ID) {
-	key, use := nonceOf(s)
-	if p.nonces[key][use] == id {
-		delete(p.nonces[key], use)
-	}
-	if len(p.nonces[key]) == 0 {
-		delete(p.nonces, key)
-	}
-	if w := p.wallets[s.From]; w != nil {
-		if w.remove(s, id); len(w.ids) == 0 {
-			delete(p.wallets, s.From)
-		}
-	}
 }
 
 func (p *Pool) link(e *Entry) {
 	for _, r := range e.Bundles {
 		p.bundles[r.Bundle]++
 	}
+	p.arrivals++
+	e.arrival = p.arrivals
 	p.entries[e.ID] = e
+	e.wallet.link(e)
 	p.indexes.add(e)
 	p.bytes += int64(e.Size)
 }
 
 func (p *Pool) insert(e *Entry) {
-	p.take(e.Signed, e.ID)
+	p.wallets.take(e)
 	p.link(e)
 }
 

@@ -2,6 +2,7 @@ package mempool
 
 import (
 	"bytes"
+	"cmp"
 
 	"github.com/google/btree"
 
@@ -11,28 +12,32 @@ import (
 // An order is a sorted set of entries. Adding, removing and finding the first take time logarithmic in its size.
 type order = btree.BTreeG[*Entry]
 
+type entrySet map[*Entry]struct{}
+
 // degree is the width of the trees' nodes: some cache lines of pointers.
 const degree = 32
 
 // indexes are the orders in which the pool is read, so that no reader walks all of it. An entry is in the indexes that match its
 // state: code that changes ReservedBy removes the entry before the change and adds it again after, and code that adds to Bundles calls bundled.
 type indexes struct {
-	waiting    *order            // free, but for resting asks, by arrival
-	expiring   *order            // free, by expiry
-	repeatable *order            // free, with room for another bundle, by arrival
-	unbundled  *order            // in no bundle, by arrival
-	asks       *order            // free asks, by id
-	items      map[string]*order // the same of each item
-	held       map[uint64]idSet  // by the height whose outcome holds them
+	waiting    *order              // free, but for resting asks, by arrival
+	expiring   *order              // free, by expiry
+	repeatable *order              // free, with room for another bundle, by arrival
+	unbundled  *order              // in no bundle, by arrival
+	asks       *order              // free asks, by id
+	items      map[string]*order   // the same of each item
+	held       map[uint64]entrySet // by the height whose outcome holds them
 }
 
 func newIndexes() indexes {
 	return indexes{
 		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), repeatable: btree.NewG(degree, older),
 		unbundled: btree.NewG(degree, older), asks: btree.NewG(degree, smaller),
-		items: map[string]*order{}, held: map[uint64]idSet{},
+		items: map[string]*order{}, held: map[uint64]entrySet{},
 	}
 }
+
+func byArrival(a, b *Entry) int { return cmp.Compare(a.arrival, b.arrival) }
 
 func byID(a, b *Entry) int { return bytes.Compare(a.ID[:], b.ID[:]) }
 
@@ -42,14 +47,14 @@ func older(a, b *Entry) bool {
 	if a.Received != b.Received {
 		return a.Received < b.Received
 	}
-	return smaller(a, b)
+	return a.arrival < b.arrival
 }
 
 func sooner(a, b *Entry) bool {
 	if a.Signed.Expires != b.Signed.Expires {
 		return a.Signed.Expires < b.Signed.Expires
 	}
-	return smaller(a, b)
+	return a.arrival < b.arrival
 }
 
 // add puts an entry into the indexes that match its state.
@@ -59,9 +64,9 @@ func (x *indexes) add(e *Entry) {
 	}
 	if e.ReservedBy != 0 {
 		if x.held[e.ReservedBy] == nil {
-			x.held[e.ReservedBy] = idSet{}
+			x.held[e.ReservedBy] = entrySet{}
 		}
-		x.held[e.ReservedBy][e.ID] = struct{}{}
+		x.held[e.ReservedBy][e] = struct{}{}
 		return
 	}
 
@@ -96,7 +101,7 @@ func (x *indexes) remove(e *Entry) {
 		x.unbundled.Delete(e)
 	}
 	if e.ReservedBy != 0 {
-		if delete(x.held[e.ReservedBy], e.ID); len(x.held[e.ReservedBy]) == 0 {
+		if delete(x.held[e.ReservedBy], e); len(x.held[e.ReservedBy]) == 0 {
 			delete(x.held, e.ReservedBy)
 		}
 		return

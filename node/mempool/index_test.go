@@ -51,6 +51,13 @@ func idsOf(list []Entry) []intent.ID {
 	return ids
 }
 
+func candidateIDs(list []ledger.Candidate) (ids []intent.ID) {
+	for _, c := range list {
+		ids = append(ids, c.ID)
+	}
+	return ids
+}
+
 // TestIndexesAgreeWithAWalk plays random histories and holds every indexed answer against a walk of the whole pool.
 func TestIndexesAgreeWithAWalk(t *testing.T) {
 	all := indexedCandidates(t)
@@ -108,7 +115,7 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	}
 
 	received := func(a, b Entry) int { return cmp.Compare(a.Received, b.Received) }
-	expires := func(a, b Entry) int { return cmp.Compare(a.Signed.Expires, b.Signed.Expires) }
+	expires := func(a, b Entry) int { return cmp.Or(cmp.Compare(a.Signed.Expires, b.Signed.Expires), received(a, b)) }
 	none := func(Entry, Entry) int { return 0 }
 	free := func(e Entry) bool { return e.ReservedBy == 0 }
 	sword := all[2].Signed.Item
@@ -136,7 +143,7 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 		}
 	}
 
-	got := idsOf(p.Proposable(10))
+	got := candidateIDs(p.Proposable(10))
 	slices.SortFunc(got, func(a, b intent.ID) int { return byID(&Entry{ID: a}, &Entry{ID: b}) })
 	want := walk.pick(none, func(e Entry) bool {
 		return free(e) && slices.ContainsFunc(e.Bundles, func(b Ref) bool { return b.Received <= 10 })

@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -45,7 +46,7 @@ const (
 // ErrDisk is wrapped in every error about an intent that could not be stored. The caller must not acknowledge that intent.
 var ErrDisk = errors.New("the intent could not be stored")
 
-// A Ref is a place in a bundle. Held is when this node had the bundle's bytes, in unix milliseconds.
+// A Ref is a place in a bundle. Received is when this node had the bundle's bytes, in unix milliseconds.
 type Ref struct {
 	Bundle   ledger.CID
 	Index    int
@@ -63,6 +64,10 @@ type Entry struct {
 	Code       intent.Code // why it waits; "" when nothing is known yet
 	Detail     string
 	ReservedBy uint64 // the height whose provisional outcome holds it, 0 when it is free
+
+	arrival    uint64 // counts up as entries are pooled
+	wallet     *wallet
+	prev, next *Entry // of the wallet, by arrival
 }
 
 // A Gate checks intents against the ledger's newest state for the pool. Funded reports whether the wallet has any balance at all.
@@ -88,40 +93,30 @@ type Disk interface {
 	Load(fn func(Record) error) error
 }
 
-// Each signing key has its own nonces. A cancel has the nonce of the intent that it withdraws.
-type (
-	signing  struct{ from, signer intent.Key }
-	nonceUse struct {
-		nonce  uint64
-		cancel bool
-	}
-	idSet map[intent.ID]struct{}
-)
-
 // A Pool holds the intents. It is safe for concurrent use.
 type Pool struct {
 	net  *intent.Network
 	disk Disk
 	most int // MaxIntents except in tests
 
-	mu      sync.RWMutex
-	gate    Gate
-	entries map[intent.ID]*Entry
-	nonces  map[signing]map[nonceUse]intent.ID
-	wallets map[intent.Key]*wallet
-	indexes indexes
-	bundles map[ledger.CID]int // pooled intents that a bundle carries
-	bytes   int64
-	pending map[intent.ID]*writing // neither pooled nor unknown
+	mu       sync.RWMutex
+	gate     Gate
+	entries  map[intent.ID]*Entry
+	wallets  wallets
+	indexes  indexes
+	bundles  map[ledger.CID]int // pooled intents that a bundle carries
+	bytes    int64
+	pending  map[intent.ID]writing // neither pooled nor unknown
+	arrivals uint64                // entries that were pooled so far
 }
 
 // New makes a pool with the records on disk. A record that does not decode is an error, since the pool has written it.
 func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	p := &Pool{
 		net: n, disk: disk, gate: gate, most: MaxIntents,
-		entries: map[intent.ID]*Entry{}, nonces: map[signing]map[nonceUse]intent.ID{}, wallets: map[intent.Key]*wallet{},
+		entries: map[intent.ID]*Entry{}, wallets: wallets{},
 		indexes: newIndexes(),
-		bundles: map[ledger.CID]int{}, pending: map[intent.ID]*writing{},
+		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{},
 	}
 
 	err := disk.Load(func(r Record) error {
@@ -208,13 +203,19 @@ func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	list := make([]*Entry, 0, len(ids))
 	for _, id := range ids {
 		if e, ok := p.entries[id]; ok {
-			p.indexes.remove(e)
-			e.ReservedBy, e.Code, e.Detail = height, "", ""
-			p.indexes.add(e)
-			p.wallets[e.Signed.From].served = now
+			list = append(list, e)
 		}
+	}
+
+	slices.SortFunc(list, byArrival) // neighbours in the indexes follow each other, so their nodes are in the processor's cache
+	for _, e := range list {
+		p.indexes.remove(e)
+		e.ReservedBy, e.Code, e.Detail = height, "", ""
+		p.indexes.add(e)
+		e.wallet.served = now
 	}
 }
 
@@ -222,14 +223,13 @@ func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {
 func (p *Pool) Release(height uint64) int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	ids := p.indexes.held[height]
-	n := len(ids)
-	for id := range ids {
-		e := p.entries[id]
+	held := p.indexes.held[height]
+	n := len(held)
+	for e := range held {
 		p.indexes.remove(e)
 		e.ReservedBy, e.Code, e.Detail = 0, intent.Undone, fmt.Sprintf("height %d was decided but not settled; it is decided again", height)
 		p.indexes.add(e)
-		p.wallets[e.Signed.From].served = 0 // its turn was undone
+		e.wallet.served = 0 // its turn was undone
 	}
 	return n
 }
@@ -247,7 +247,8 @@ func (p *Pool) Forget(ids []intent.ID) (gone []intent.ID, empty []ledger.CID) {
 		}
 
 		p.indexes.remove(e)
-		p.release(e.Signed, id)
+		e.wallet.unlink(e)
+		p.wallets.release(e)
 		p.bytes -= int64(e.Size)
 		delete(p.entries, id)
 		gone = append(gone, id)

@@ -302,7 +302,7 @@ func TestOnlyWhatABundleHasCarriedLongEnoughIsProposable(t *testing.T) {
 	}
 
 	got := p.Proposable(100)
-	if len(got) != 1 || got[0].ID != a.ID || got[0].Bundles[0].Bundle != "x" {
+	if len(got) != 1 || got[0].ID != a.ID || got[0].Bundle != "x" {
 		t.Fatalf("got %+v to propose, want %s of bundle x", got, a.ID)
 	}
 	p.Reserve([]intent.ID{a.ID}, 5, 200)

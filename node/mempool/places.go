@@ -55,49 +55,6 @@ func (l lane) String() string {
 	return [lanes]string{"revocations", "cancels", "intents", "cancels of its session keys", "intents of its session keys"}[l]
 }
 
-// A wallet counts the intents of a wallet that the pool has or is about to add.
-type wallet struct {
-	ids      idSet
-	places   [lanes]int
-	idle     int                  // intents that take nothing from the balance, revocations left out
-	spending map[intent.Key]total // by mint, what the others take
-	served   int64                // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
-}
-
-func newWallet() *wallet { return &wallet{ids: idSet{}, spending: map[intent.Key]total{}} }
-
-func (w *wallet) add(s *intent.Signed, id intent.ID) {
-	w.ids[id] = struct{}{}
-	l := laneOf(s)
-	w.places[l]++
-	if spends(s) {
-		w.spending[*s.Mint] = w.spending[*s.Mint].plus(s.Amount).plus(s.Fee)
-	} else if l != revocations {
-		w.idle++
-	}
-}
-
-func (w *wallet) remove(s *intent.Signed, id intent.ID) {
-	if _, ok := w.ids[id]; !ok {
-		return
-	}
-	delete(w.ids, id)
-	l := laneOf(s)
-	w.places[l]--
-	if !spends(s) {
-		if l != revocations {
-			w.idle--
-		}
-		return
-	}
-
-	if left := w.spending[*s.Mint].minus(s.Amount).minus(s.Fee); left != (total{}) {
-		w.spending[*s.Mint] = left
-	} else {
-		delete(w.spending, *s.Mint)
-	}
-}
-
 // A total is a sum of amounts, which may exceed 64 bits.
 type total struct{ high, low uint64 }
 

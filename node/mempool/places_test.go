@@ -51,7 +51,7 @@ func TestASessionKeyCannotLockItsOwnerOut(t *testing.T) {
 	if err := p.SetBundle("x", ids, 1); err != nil {
 		t.Fatal(err)
 	}
-	got := idsOf(p.Proposable(1))
+	got := candidateIDs(p.Proposable(1))
 	if want := []intent.ID{ids[2], ids[1], ids[0], ids[3]}; !slices.Equal(got, want) {
 		t.Errorf("proposed in the order %v, want revocation, cancel, payment, the session key's: %v", got, want)
 	}
@@ -140,7 +140,7 @@ func TestWalletsTakeTurns(t *testing.T) {
 
 	want := func(when string, order ...intent.ID) {
 		t.Helper()
-		if got := idsOf(p.Proposable(20)); !slices.Equal(got, order) {
+		if got := candidateIDs(p.Proposable(20)); !slices.Equal(got, order) {
 			t.Errorf("%s: got %v, want %v", when, got, order)
 		}
 	}

@@ -136,8 +136,7 @@ func (p *Pool) Expired(now int64) []Entry {
 func (p *Pool) Rival(from, signer intent.Key, nonce uint64) (Entry, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	id, ok := p.nonces[signing{from, signer}][nonceUse{nonce: nonce}]
-	if e := p.entries[id]; ok && e != nil {
+	if e := p.wallets.noncesOf(from, signer)[nonceUse(nonce)]; e != nil && p.entries[e.ID] == e {
 		return *e, true
 	}
 	return Entry{}, false
@@ -153,9 +152,8 @@ func (p *Pool) First(wallet, mint intent.Key, match func(*Entry) bool) (Entry, b
 	}
 
 	var first *Entry
-	for id := range w.ids {
-		e := p.entries[id]
-		if e == nil || e.ReservedBy != 0 || e.Signed.Mint == nil || *e.Signed.Mint != mint {
+	for e := w.first; e != nil; e = e.next {
+		if e.ReservedBy != 0 || e.Signed.Mint == nil || *e.Signed.Mint != mint {
 			continue
 		}
 		if (first == nil || e.Signed.Nonce < first.Signed.Nonce) && match(e) {
@@ -207,8 +205,8 @@ func (p *Pool) WalletNonces(from, signer intent.Key) map[uint64]bool {
 	out := map[uint64]bool{}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	for use := range p.nonces[signing{from, signer}] {
-		out[use.nonce] = true
+	for use := range p.wallets.noncesOf(from, signer) {
+		out[uint64(use&^cancelBit)] = true
 	}
 	return out
 }
@@ -218,11 +216,8 @@ func (p *Pool) OfWallet(w intent.Key) []Entry {
 	p.mu.RLock()
 	var out []Entry
 	if have := p.wallets[w]; have != nil {
-		out = make([]Entry, 0, len(have.ids))
-		for id := range have.ids {
-			if e, ok := p.entries[id]; ok {
-				out = append(out, *e)
-			}
+		for e := have.first; e != nil; e = e.next {
+			out = append(out, *e)
 		}
 	}
 	p.mu.RUnlock()

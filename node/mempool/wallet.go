@@ -1,0 +1,107 @@
+package mempool
+
+import "github.com/phantom-paradox/paradox/intent"
+
+// A wallet has the intents of one wallet. An intent takes its nonce and its place before it is written, and is linked once it is durable.
+type wallet struct {
+	nonces   map[intent.Key]map[nonceUse]*Entry // by signing key
+	places   [lanes]int
+	idle     int                  // intents that take nothing from the balance, revocations left out
+	spending map[intent.Key]total // by mint, what the others take
+
+	first, last *Entry // of the durable ones, which are linked in the order of arrival
+	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
+}
+
+// A nonceUse is a nonce, with cancelBit for a cancel: it has the nonce of the intent that it withdraws.
+type nonceUse uint64
+
+// cancelBit is in no nonce, since the largest is intent.MaxInt.
+const cancelBit nonceUse = 1 << 63
+
+func nonceOf(s *intent.Signed) nonceUse {
+	if s.Kind == intent.Cancel {
+		return nonceUse(s.Nonce) | cancelBit
+	}
+	return nonceUse(s.Nonce)
+}
+
+// wallets has the wallets that hold at least one place.
+type wallets map[intent.Key]*wallet
+
+// noncesOf returns the nonces that a signing key of a wallet has taken.
+func (all wallets) noncesOf(from, signer intent.Key) map[nonceUse]*Entry {
+	if w := all[from]; w != nil {
+		return w.nonces[signer]
+	}
+	return nil
+}
+
+// take gives an entry its nonce and a place of its wallet.
+func (all wallets) take(e *Entry) {
+	s, signer := e.Signed, e.Signed.SigningKey()
+	w := all[s.From]
+	if w == nil {
+		w = &wallet{nonces: map[intent.Key]map[nonceUse]*Entry{}, spending: map[intent.Key]total{}}
+		all[s.From] = w
+	}
+	e.wallet = w
+
+	if w.nonces[signer] == nil {
+		w.nonces[signer] = map[nonceUse]*Entry{}
+	}
+	w.nonces[signer][nonceOf(s)] = e
+
+	l := laneOf(s)
+	w.places[l]++
+	if spends(s) {
+		w.spending[*s.Mint] = w.spending[*s.Mint].plus(s.Amount).plus(s.Fee)
+	} else if l != revocations {
+		w.idle++
+	}
+}
+
+// release undoes take.
+func (all wallets) release(e *Entry) {
+	s, signer, w := e.Signed, e.Signed.SigningKey(), e.wallet
+	if nonces := w.nonces[signer]; nonces[nonceOf(s)] == e {
+		if delete(nonces, nonceOf(s)); len(nonces) == 0 {
+			delete(w.nonces, signer)
+		}
+	}
+
+	l := laneOf(s)
+	if spends(s) {
+		w.spending[*s.Mint] = w.spending[*s.Mint].minus(s.Amount).minus(s.Fee)
+	} else if l != revocations {
+		w.idle--
+	}
+	if w.places[l]--; w.places == [lanes]int{} {
+		delete(all, s.From)
+	}
+}
+
+// link appends a durable entry to the wallet's list. The links are part of the entry, which saves the 48 bytes of a container/list element.
+func (w *wallet) link(e *Entry) {
+	if e.prev = w.last; w.last == nil {
+		w.first = e
+	} else {
+		w.last.next = e
+	}
+	w.last = e
+}
+
+func (w *wallet) unlink(e *Entry) {
+	if e.prev == nil {
+		w.first = e.next
+	} else {
+		e.prev.next = e.next
+	}
+
+	if e.next == nil {
+		w.last = e.prev
+	} else {
+		e.next.prev = e.prev
+	}
+	e.prev, e.next = nil, nil
+}
