@@ -73,8 +73,7 @@ const clockSkew = 2 * time.Second
 // Select nets the pool over an opening, as the leader would whose VRF output is seed. at is the time of the header, unix
 // seconds.
 func (x *Executor) Select(op *ledger.Opening, at int64, seed intent.Hash, previous ledger.CID) (*ledger.Selection, error) {
-	before := x.Clock().Add(-time.Duration(x.File.Params.BundleAge) * time.Millisecond).UnixMilli()
-	candidates := x.Pool.Proposable(before)
+	candidates := x.Pool.Proposable(x.heldBefore())
 	defer x.took("select", time.Now())
 	sel, err := op.Select(candidates, ledger.SelectParams{Time: at, Seed: seed, PreviousBatch: previous})
 	if err != nil {
@@ -82,6 +81,9 @@ func (x *Executor) Select(op *ledger.Opening, at int64, seed intent.Hash, previo
 	}
 	return sel, nil
 }
+
+// heldBefore returns the time, in unix milliseconds, since which a bundle must have been here for its intents to be proposed.
+func (x *Executor) heldBefore() int64 { return x.Clock().UnixMilli() - x.File.Params.BundleAge }
 
 // took observes how long a step of netting took: by this machine's own time, whatever clock the rounds go by.
 func (x *Executor) took(step string, began time.Time) {

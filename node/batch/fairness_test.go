@@ -44,12 +44,12 @@ func testKey(n int) ed25519.PrivateKey {
 func publicKey(n int) intent.Key { return intent.Key(testKey(n).Public().(ed25519.PublicKey)) }
 
 // newLine has a state in which the honest wallet (0), its payee and the attackers have money.
-func newLine(t *testing.T) *line {
+func newLine(t *testing.T, maxIntents int) *line {
 	t.Helper()
 	mint, start := intent.Key{7}, int64(1_763_800_000)
 	f := &network.File{Version: network.Version, Name: "fairness", Mints: []intent.Mint{{Mint: mint, Symbol: "USDC", Decimals: 6}},
 		MaxAge: intent.MaxAge{Default: 3600, Ask: 3600, Session: 3600}, Time: start, Params: network.LocalParams()}
-	f.Params.MaxIntents, f.Params.MaxWallets = 20, 40
+	f.Params.MaxIntents, f.Params.MaxWallets = maxIntents, 40
 	state, err := ledger.Load(f, &ledger.MemStore{})
 	if err != nil {
 		t.Fatal(err)
@@ -86,7 +86,9 @@ func newLine(t *testing.T) *line {
 }
 
 // pay pools payments of a wallet, in a bundle of their own, and returns the last.
-func (l *line) pay(from, count int) (id intent.ID) {
+func (l *line) pay(from, count int) intent.ID { return l.payAmount(from, count, 1) }
+
+func (l *line) payAmount(from, count int, amount uint64) (id intent.ID) {
 	l.t.Helper()
 	l.now++
 	n, to := l.file.Intents(), publicKey((from+1)%(attackers+2))
@@ -94,7 +96,7 @@ func (l *line) pay(from, count int) (id intent.ID) {
 
 	for k := range count {
 		l.nonces[from]++
-		s, err := intent.Sign(testKey(from), n, intent.Intent{Kind: intent.Pay, From: publicKey(from), To: &to, Mint: &n.Mints[0].Mint, Amount: 1,
+		s, err := intent.Sign(testKey(from), n, intent.Intent{Kind: intent.Pay, From: publicKey(from), To: &to, Mint: &n.Mints[0].Mint, Amount: amount,
 			Nonce: l.nonces[from], Created: l.file.Time, Expires: l.file.Time + 3000})
 		if err != nil {
 			l.t.Fatal(err)
@@ -135,7 +137,7 @@ func (l *line) decide(height uint64) []intent.ID {
 // TestACoveredIntentWaitsForABoundedNumberOfHeights has attackers who know the rule of docs/spec/batch.md: each filled its places
 // before the honest payment came, pays for all of it, and puts another payment in the place of each that a height takes.
 func TestACoveredIntentWaitsForABoundedNumberOfHeights(t *testing.T) {
-	l := newLine(t)
+	l := newLine(t, 20)
 	for n := range attackers {
 		l.pay(n+2, 30)
 	}

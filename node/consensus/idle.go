@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
-	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/batch"
 )
 
 // idle reports whether a round that has begun has nothing to decide: what it began for has expired, and no member is known to be locked
@@ -27,8 +27,8 @@ func (e *Engine) fireUnlessIdle(t timer) bool {
 		return false
 	}
 
-	e.selectBeside(r, op, func(sel *ledger.Selection, err error) {
-		if err != nil || len(sel.Taken) > 0 || !e.awaitsProposal(t.timer.View) {
+	e.startDryRun(r, op, func(run batch.DryRun, err error) {
+		if err != nil || run.Selectable > 0 || !e.awaitsProposal(t.timer.View) {
 			e.fired(t.timer)
 			return
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/membership"
 )
 
@@ -163,7 +164,7 @@ func TestARepeatedFailureMakesFewLines(t *testing.T) {
 		was := m.Logger
 		m.Logger = slog.New(slog.NewTextHandler(&log, nil))
 		for range 40 {
-			m.dryRunDone(m.round, time.Now(), nil, errors.New("the disk cannot be read"))
+			m.dryRunDone(m.round, time.Now(), batch.DryRun{}, errors.New("the disk cannot be read"))
 			m.built(m.round, 0, time.Now(), nil, nil, errors.New("the disk cannot be read"))
 		}
 		m.Logger = was

@@ -21,11 +21,9 @@ func (e *Engine) poolChanged() {
 
 // explain notes why intents wait and drops those that can never run. What was taken waits for no reason of its own any more.
 func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
-	why := map[intent.ID]*intent.Error{}
+	e.Pool.ClearReasons(taken)
+	why := make(map[intent.ID]*intent.Error, len(pending))
 	drops := map[intent.ID]intent.Code{}
-	for _, t := range taken {
-		why[t.ID] = &intent.Error{}
-	}
 
 	for _, p := range pending {
 		if p.Code == intent.Expired {

@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
 )
@@ -58,15 +59,14 @@ func (e *Engine) maybeStart(now time.Time) {
 		return
 	}
 	r.dryRun.running = true
-	e.selectBeside(r, op, func(sel *ledger.Selection, err error) { e.dryRunDone(r, now, sel, err) })
+	e.startDryRun(r, op, func(run batch.DryRun, err error) { e.dryRunDone(r, now, run, err) })
 }
 
-// selectBeside selects from the pool beside the loop, as a leader would now, and hands the result back to the loop.
-func (e *Engine) selectBeside(r *round, op *ledger.Opening, done func(sel *ledger.Selection, err error)) {
-	previous := e.lastBatch
+// startDryRun makes a dry run beside the loop, and hands the result back to the loop.
+func (e *Engine) startDryRun(r *round, op *ledger.Opening, done func(run batch.DryRun, err error)) {
 	e.work(r.ctx, &r.workers, func(context.Context) func() {
-		sel, err := e.Executor.Select(op, e.Executor.HeaderTime(op, 0), op.Seed(), previous)
-		return func() { done(sel, err) }
+		run, err := e.Executor.DryRun(op)
+		return func() { done(run, err) }
 	})
 }
 
@@ -88,14 +88,14 @@ func (e *Engine) nothingWaits() bool {
 
 func ms(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 
-func (e *Engine) dryRunDone(r *round, began time.Time, sel *ledger.Selection, err error) {
+func (e *Engine) dryRunDone(r *round, began time.Time, run batch.DryRun, err error) {
 	r.dryRun = dryRun{at: began, failed: err != nil, took: e.Clock().Sub(began)}
 	e.note(&e.troubles.netting, "the pool could not be netted; it is tried again", err)
 	if err != nil {
 		return
 	}
-	r.dryRun.selectable, r.dryRun.empty = len(sel.Taken), len(sel.Taken) == 0
-	e.explain(sel.Pending, sel.Intents)
+	r.dryRun.selectable, r.dryRun.empty = run.Selectable, run.Selectable == 0
+	e.explain(run.Pending, run.Taken)
 }
 
 // due reports whether the round's conditions hold.

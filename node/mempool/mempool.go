@@ -198,6 +198,17 @@ func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 	}
 }
 
+// ClearReasons takes back the reasons of intents that a selection has taken. An undone intent keeps its reason until it is decided again.
+func (p *Pool) ClearReasons(taken []ledger.BatchIntent) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for i := range taken {
+		if e, ok := p.entries[taken[i].ID]; ok && e.Code != intent.Undone {
+			e.Code, e.Detail = "", ""
+		}
+	}
+}
+
 // Reserve marks intents as accepted by the provisional outcome of a height. now, in unix milliseconds, is when their wallets start to wait for
 // their next turn.
 func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {

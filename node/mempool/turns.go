@@ -65,3 +65,37 @@ func (e *Entry) candidate(heldBefore int64) (c ledger.Candidate, ok bool) {
 	}
 	return ledger.Candidate{ID: e.ID, Signed: e.Signed, Size: e.Size, Bundle: e.Bundles[k].Bundle, Index: e.Bundles[k].Index}, true
 }
+
+// Sample returns the oldest proposable entries, up to limit and with the asks that they buy, and an estimate of how many are proposable in all.
+// Resting asks do not count. Its cost depends on limit and on the entries that are too new, not on the size of the pool.
+func (p *Pool) Sample(heldBefore int64, limit int) (sample []ledger.Candidate, proposable int) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	proposable = p.indexes.waiting.Len()
+	p.indexes.waiting.Descend(func(e *Entry) bool {
+		_, ok := e.candidate(heldBefore)
+		if !ok {
+			proposable--
+		}
+		return !ok
+	})
+
+	sampled := entrySet{}
+	add := func(e *Entry) {
+		if _, twice := sampled[e]; twice || e == nil {
+			return
+		}
+		if c, ok := e.candidate(heldBefore); ok {
+			sample, sampled[e] = append(sample, c), struct{}{}
+		}
+	}
+
+	p.indexes.waiting.Ascend(func(e *Entry) bool {
+		if add(e); e.Signed.Kind == intent.Buy {
+			add(p.entries[*e.Signed.Ask])
+		}
+		limit--
+		return limit > 0
+	})
+	return sample, proposable
+}
