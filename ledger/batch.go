@@ -139,12 +139,45 @@ func ReadBundle(block []byte, n *intent.Network) ([]BundleIntent, error) {
 	return out, nil
 }
 
+// ReadBundleWith returns what ReadBundle does, but decodes only the intents that known does not find by their wire bytes.
+func ReadBundleWith(block []byte, n *intent.Network, known func(wire []byte) (BatchIntent, bool)) ([]BundleIntent, error) {
+	parts, err := intent.SplitList(block)
+	if err != nil {
+		return nil, err
+	}
+
+	out := make([]BundleIntent, len(parts))
+	for k, wire := range parts {
+		b, ok := known(wire)
+		if !ok {
+			if b.Signed, err = intent.Decode(wire); err == nil {
+				b.ID, err = b.Signed.ID(n)
+			}
+		}
+		if err != nil {
+			return nil, fmt.Errorf("intent %d: %w", k, err)
+		}
+		out[k] = BundleIntent{BatchIntent: b, Size: len(wire)}
+	}
+	return out, nil
+}
+
+// count returns the number of intents that the batch takes.
+func (r *BatchRoot) count() (n int) {
+	for k := range r.Bundles {
+		for _, b := range r.Bundles[k].Bitmap {
+			n += bits.OnesCount8(b)
+		}
+	}
+	return n
+}
+
 // Intents returns the intents of the batch, in batch order, and its size in bytes: that of the root and of the intents. A batch
 // that takes an intent that a bundle does not have, takes one id twice or exceeds a limit is ErrBatch.
 func (r *BatchRoot) Intents(read BundleReader, maxIntents, maxBytes int) ([]BatchIntent, uint64, error) {
-	var out []BatchIntent
+	out := make([]BatchIntent, 0, min(r.count(), maxIntents))
 	size := len(r.Encode())
-	seen := make(map[intent.ID]struct{})
+	seen := make(map[intent.ID]struct{}, cap(out))
 	for k := range r.Bundles {
 		t := &r.Bundles[k]
 		list, err := read(t.Bundle)

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"bytes"
+	"reflect"
 	"testing"
 )
 
@@ -89,6 +90,16 @@ func FuzzReadBundle(f *testing.F) {
 	f.Add(append([]byte{0x81}, w.pay(alice, bob, 5).Signed.Encode()...))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		list, err := ReadBundle(b, w.net)
+		knowsFirst := func(wire []byte) (BatchIntent, bool) {
+			if len(list) == 0 || !bytes.Equal(wire, list[0].Signed.Encode()) {
+				return BatchIntent{}, false
+			}
+			return list[0].BatchIntent, true
+		}
+		if got, other := ReadBundleWith(b, w.net, knowsFirst); (other == nil) != (err == nil) || !reflect.DeepEqual(got, list) {
+			t.Fatalf("with a known intent: got %v, %v, want %v, %v", got, other, list, err)
+		}
+
 		if err != nil {
 			return
 		}

@@ -3,7 +3,10 @@ package batch
 import (
 	"context"
 	"fmt"
+	"runtime"
 	"time"
+
+	"golang.org/x/sync/errgroup"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -50,34 +53,54 @@ type bundleReader struct {
 	from   intent.Key
 	quota  *Quota
 	rest   []ledger.BundleRef // not fetched yet
-	held   map[ledger.CID][]byte
+	held   map[ledger.CID]*decoded
 	failed error // the bundles could not be fetched, which does not make the batch wrong
 }
 
 func (r *bundleReader) read(c ledger.CID) ([]ledger.BundleIntent, error) {
 	if _, ok := r.held[c]; !ok {
-		if r.failed = r.next(); r.failed != nil {
+		if r.failed = r.decodeNext(); r.failed != nil {
 			return nil, r.failed
 		}
 	}
-	return ledger.ReadBundle(r.held[c], r.x.net)
+	return r.held[c].intents, r.held[c].err
 }
 
-func (r *bundleReader) next() error {
-	n := min(bundlesAtOnce, len(r.rest))
-	links := make([]ledger.CID, n)
-	for i, t := range r.rest[:n] {
-		links[i] = t.Bundle
-	}
-	found, err := r.x.Blocks.Fetch(r.ctx, r.from, r.quota.Add, links...)
+// A decoded is a bundle's intents, or the reason why the block is no bundle.
+type decoded struct {
+	intents []ledger.BundleIntent
+	err     error
+}
+
+// decodeNext fetches the next bundles and decodes them on all cores. Pooled intents are shared with the pool.
+func (r *bundleReader) decodeNext() error {
+	links, blocks, err := r.fetchNext()
 	if err != nil {
 		return err
 	}
-	r.rest, r.held = r.rest[n:], make(map[ledger.CID][]byte, n)
+
+	var g errgroup.Group
+	g.SetLimit(runtime.GOMAXPROCS(0))
+	r.held = make(map[ledger.CID]*decoded, len(links))
 	for i, c := range links {
-		r.held[c] = found[i]
+		d := new(decoded)
+		r.held[c] = d
+		g.Go(func() error {
+			d.intents, d.err = ledger.ReadBundleWith(blocks[i], r.x.net, r.x.Pool.ByWire)
+			return nil
+		})
 	}
-	return nil
+	return g.Wait()
+}
+
+func (r *bundleReader) fetchNext() (links []ledger.CID, blocks [][]byte, err error) {
+	n := min(bundlesAtOnce, len(r.rest))
+	for _, t := range r.rest[:n] {
+		links = append(links, t.Bundle)
+	}
+	r.rest = r.rest[n:]
+	blocks, err = r.x.Blocks.Fetch(r.ctx, r.from, r.quota.Add, links...)
+	return links, blocks, err
 }
 
 // Prefetch copies the batch of a header to the local store, a few bundles at a time.
@@ -96,7 +119,7 @@ func (x *Executor) Prefetch(ctx context.Context, h *ledger.Header) error {
 	}
 	r := &bundleReader{x: x, ctx: ctx, from: h.Leader, rest: root.Bundles}
 	for len(r.rest) > 0 {
-		if err := r.next(); err != nil {
+		if _, _, err := r.fetchNext(); err != nil {
 			return fmt.Errorf("fetching bundles of batch %s: %w", h.Batch, err)
 		}
 	}

@@ -207,3 +207,15 @@ func TestWhatAdmissionVerifiedIsNotVerifiedAgain(t *testing.T) {
 		t.Errorf("got %v signatures verified, want none", got)
 	}
 }
+
+// TestAProposalSharesItsIntentsWithThePool: a member that checks a batch decodes no pooled intent again.
+func TestAProposalSharesItsIntentsWithThePool(t *testing.T) {
+	x := newTraitor(t)
+	p, err := x.examine(t.Context(), x.first, x.good.Body, "", true, x.good.Header.Time*1000)
+	x.must(err)
+	for _, b := range p.Intents {
+		if e, _ := x.Pool.Get(b.ID); e.Signed != b.Signed {
+			t.Errorf("%s: got a copy, want the pool's", b.ID)
+		}
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -101,7 +102,7 @@ func (p *Pool) tryReserve(c Candidate, w *write, refusal error, f funds) (*Entry
 		return nil, nil, refusal
 	}
 
-	e := &Entry{ID: c.ID, Signed: c.Signed, Size: len(c.Wire), Received: w.now}
+	e := &Entry{ID: c.ID, Signed: c.Signed, Size: len(c.Wire), Received: w.now, wireHash: maphash.Bytes(p.seed, c.Wire)}
 	if c.Ref != nil {
 		e.Bundles = []Ref{*c.Ref}
 	}
@@ -198,7 +199,7 @@ func (p *Pool) link(e *Entry) {
 	}
 	p.arrivals++
 	e.arrival = p.arrivals
-	p.entries[e.ID] = e
+	p.entries[e.ID], p.wires[e.wireHash] = e, e
 	e.wallet.link(e)
 	p.indexes.add(e)
 	p.bytes += int64(e.Size)

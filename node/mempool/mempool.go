@@ -9,6 +9,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"slices"
 	"sync"
 
@@ -66,6 +67,7 @@ type Entry struct {
 	ReservedBy uint64 // the height whose provisional outcome holds it, 0 when it is free
 
 	arrival    uint64 // counts up as entries are pooled
+	wireHash   uint64
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
 }
@@ -97,11 +99,13 @@ type Disk interface {
 type Pool struct {
 	net  *intent.Network
 	disk Disk
-	most int // MaxIntents except in tests
+	most int          // MaxIntents except in tests
+	seed maphash.Seed // of wire hashes; random, so that a stranger cannot make them collide
 
 	mu       sync.RWMutex
 	gate     Gate
 	entries  map[intent.ID]*Entry
+	wires    map[uint64]*Entry // by the hash of their wire bytes; of two with one hash at most one
 	wallets  wallets
 	indexes  indexes
 	bundles  map[ledger.CID]int // pooled intents that a bundle carries
@@ -113,8 +117,8 @@ type Pool struct {
 // New makes a pool with the records on disk. A record that does not decode is an error, since the pool has written it.
 func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	p := &Pool{
-		net: n, disk: disk, gate: gate, most: MaxIntents,
-		entries: map[intent.ID]*Entry{}, wallets: wallets{},
+		net: n, disk: disk, gate: gate, most: MaxIntents, seed: maphash.MakeSeed(),
+		entries: map[intent.ID]*Entry{}, wires: map[uint64]*Entry{}, wallets: wallets{},
 		indexes: newIndexes(),
 		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{},
 	}
@@ -124,7 +128,7 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 		if err != nil {
 			return fmt.Errorf("pooled intent %s: %w", r.ID, err)
 		}
-		p.insert(&Entry{ID: r.ID, Signed: s, Size: len(r.Wire), Received: r.Received, Bundles: r.Bundles})
+		p.insert(&Entry{ID: r.ID, Signed: s, Size: len(r.Wire), Received: r.Received, Bundles: r.Bundles, wireHash: maphash.Bytes(p.seed, r.Wire)})
 		return nil
 	})
 	if err != nil {
@@ -262,6 +266,7 @@ func (p *Pool) Forget(ids []intent.ID) (gone []intent.ID, empty []ledger.CID) {
 		p.wallets.release(e)
 		p.bytes -= int64(e.Size)
 		delete(p.entries, id)
+		delete(p.wires, e.wireHash)
 		gone = append(gone, id)
 		for _, r := range e.Bundles {
 			if p.bundles[r.Bundle]--; p.bundles[r.Bundle] <= 0 {

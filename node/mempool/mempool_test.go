@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"runtime"
 	"slices"
 	"sync"
@@ -451,5 +452,26 @@ func TestFirstIsTheLowestFreeNonceThatMatches(t *testing.T) {
 	}
 	if e, ok := p.First(wallet, intent.Key{1}, five); ok {
 		t.Errorf("got %v of a mint that no intent has, want none", e.ID)
+	}
+}
+
+func TestOnlyTheSameBytesFindAnIntent(t *testing.T) {
+	disk, c := newDisk(), pay(t, 0, 1, 1)
+	add(t, open(t, disk, openGate{}), c)
+	p := open(t, disk, openGate{})
+	if got, ok := p.ByWire(c.Wire); !ok || got.ID != c.ID {
+		t.Errorf("after a restart: got %v, %t, want %s", got.ID, ok, c.ID)
+	}
+
+	forged := *c.Signed
+	forged.Sig[0] ^= 1
+	p.wires[maphash.Bytes(p.seed, forged.Encode())] = p.entries[c.ID]
+	if got, ok := p.ByWire(forged.Encode()); ok {
+		t.Errorf("another signature whose hash collides: got %s, want nothing", got.ID)
+	}
+
+	p.Forget([]intent.ID{c.ID})
+	if got, ok := p.ByWire(c.Wire); ok {
+		t.Errorf("after it has left: got %s, want nothing", got.ID)
 	}
 }

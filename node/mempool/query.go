@@ -1,6 +1,8 @@
 package mempool
 
 import (
+	"bytes"
+	"hash/maphash"
 	"sort"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -16,6 +18,19 @@ func (p *Pool) Get(id intent.ID) (Entry, bool) {
 		return Entry{}, false
 	}
 	return *e, true
+}
+
+// ByWire returns the pooled intent that has exactly these wire bytes, signature included. The caller need not decode, render or verify it again.
+func (p *Pool) ByWire(wire []byte) (ledger.BatchIntent, bool) {
+	hash := maphash.Bytes(p.seed, wire)
+	p.mu.RLock()
+	e := p.wires[hash]
+	p.mu.RUnlock()
+
+	if e == nil || !bytes.Equal(e.Signed.AppendEncode(make([]byte, 0, intent.MaxBytes)), wire) {
+		return ledger.BatchIntent{}, false
+	}
+	return ledger.BatchIntent{ID: e.ID, Signed: e.Signed}, true
 }
 
 // All returns all entries.
