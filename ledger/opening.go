@@ -40,6 +40,9 @@ type Opening struct {
 	requests atomic.Pointer[bool] // what HasOpenRequests has found; nil before it was asked
 }
 
+// SettledHeight returns the height of the state under the opening.
+func (o *Opening) SettledHeight() uint64 { return o.head.height }
+
 // Open applies events to the state. The first one must follow the state's cut, and above height 0 they must show the
 // state's own height settled (ErrNotSettled otherwise). The Opening's cut is the chain's hash after the last event; the
 // caller compares it with the vault or a header.

@@ -19,6 +19,8 @@ import (
 type Outcomes interface {
 	// HasOutcome reports whether an intent has left the pool.
 	HasOutcome(id intent.ID) bool
+	// MayHaveOutcome reports, without a read, whether that is possible for an intent whose nonce is unused at a height.
+	MayHaveOutcome(id intent.ID, height uint64) bool
 	Outcome(id intent.ID) (o records.IntentOutcome, ok bool, err error)
 }
 
@@ -119,13 +121,14 @@ func (a *Admitter) notify() {
 }
 
 func (a *Admitter) count(verdicts []outcome.Verdict) {
+	admitted := len(verdicts)
 	for _, v := range verdicts {
 		if v.Err != nil {
 			a.Metrics.Refused.WithLabelValues(string(v.Err.Code)).Inc()
-		} else {
-			a.Metrics.Admitted.WithLabelValues("http").Inc()
+			admitted--
 		}
 	}
+	a.Metrics.Admitted.WithLabelValues("http").Add(float64(admitted))
 }
 
 // AsIntentError returns the intent error in err, or else err as the detail of one.
@@ -153,6 +156,9 @@ func (a *Admitter) stateOf(id intent.ID) outcome.State {
 
 // ClosedGate is the mempool's gate before the node has a state. It admits nothing.
 type ClosedGate struct{}
+
+// SettledHeight implements mempool.Gate.
+func (ClosedGate) SettledHeight() uint64 { return 0 }
 
 // AdmitCheap implements mempool.Gate.
 func (ClosedGate) AdmitCheap(*intent.Intent) error { return ErrNotReady }

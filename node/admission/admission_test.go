@@ -1,11 +1,14 @@
 package admission_test
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 // settlingOutcomes has the outcome of an intent from the second look on.
@@ -16,6 +19,8 @@ func (o *settlingOutcomes) HasOutcome(intent.ID) bool {
 	return o.looks > 1
 }
 
+func (o *settlingOutcomes) MayHaveOutcome(intent.ID, uint64) bool { return true }
+
 func (o *settlingOutcomes) Outcome(intent.ID) (records.IntentOutcome, bool, error) {
 	return records.IntentOutcome{State: outcome.Settled}, true, nil
 }
@@ -23,13 +28,15 @@ func (o *settlingOutcomes) Outcome(intent.ID) (records.IntentOutcome, bool, erro
 // usedNonces is a gate whose state has the nonce of every intent.
 type usedNonces struct{ stateGate }
 
-func (usedNonces) AdmitCheap(*intent.Intent) error { return &intent.Error{Code: intent.NonceUsed} }
+func (usedNonces) Admit(*intent.Intent, int64, ledger.AskLookup) error {
+	return &intent.Error{Code: intent.NonceUsed}
+}
 
 // TestAnIntentThatSettlesMeanwhileIsSettled: a wallet hands an intent in again at the moment in which it settles. The node found no outcome, and then
 // that the nonce is used, by this very intent.
 func TestAnIntentThatSettlesMeanwhileIsSettled(t *testing.T) {
-	d := newDoor(t)
-	d.Pool.SetGate(usedNonces{})
+	d := newFixture(t)
+	d.Pool.SetGate(usedNonces{d.gate})
 	d.Outcomes = &settlingOutcomes{}
 	got, err := d.Submit(t.Context(), d.payments(1))
 	if err != nil || got[0].Err != nil || got[0].State != outcome.Settled || got[0].ID == nil {
@@ -39,5 +46,36 @@ func TestAnIntentThatSettlesMeanwhileIsSettled(t *testing.T) {
 	d.Outcomes = &settlingOutcomes{looks: -1}
 	if got, err = d.Submit(t.Context(), d.payments(1)); err != nil || got[0].Err == nil || got[0].Err.Code != intent.NonceUsed {
 		t.Errorf("another intent with a used nonce: got %+v, %v; want %s", got, err, intent.NonceUsed)
+	}
+}
+
+// TestAnIntentWithAnOutcomeIsNotPooledAgain hands in intents that the state would admit: one was dropped, and one was settled by a height that the
+// gate does not show yet.
+func TestAnIntentWithAnOutcomeIsNotPooledAgain(t *testing.T) {
+	for name, c := range map[string]struct {
+		outcome records.IntentOutcome
+		restart bool
+	}{
+		"settled":                  {outcome: records.IntentOutcome{State: outcome.Settled, Height: 2}},
+		"dropped":                  {outcome: records.IntentOutcome{State: outcome.Dropped}},
+		"dropped before a restart": {outcome: records.IntentOutcome{State: outcome.Dropped}, restart: true},
+	} {
+		d := newFixture(t)
+		list, batch := d.payments(3), d.store.Batch()
+
+		id, err := list[0].ID(d.Network)
+		err = errors.Join(err, d.outcomes.SetOutcome(batch, id, c.outcome), batch.Commit(storage.Buffered))
+		if err == nil && c.restart {
+			d.outcomes.Store, err = records.Open(d.store)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		d.gossip(list)
+		got, err := d.Submit(t.Context(), list[:1])
+		if err != nil || got[0].State != c.outcome.State || d.Pool.Known(id) {
+			t.Errorf("%s: got %+v, %v, pooled %t; want %s and not pooled", name, got, err, d.Pool.Known(id), c.outcome.State)
+		}
 	}
 }

@@ -51,8 +51,8 @@ func (a *Admitter) CheckBundle(ctx context.Context, data []byte) ([]Checked, err
 	if err != nil {
 		return nil, errors.Join(ErrRejected, err)
 	}
-	if 2*len(pooled) < len(list) {
-		return nil, errors.Join(ErrIgnored, a.addGossiped(ctx, pooled))
+	if 2*pooled < len(list) {
+		return nil, errors.Join(ErrIgnored, a.addGossiped(ctx, a.candidates(out, "")))
 	}
 	if err := a.verifyRest(out); err != nil {
 		return nil, errors.Join(ErrRejected, err)
@@ -60,8 +60,8 @@ func (a *Admitter) CheckBundle(ctx context.Context, data []byte) ([]Checked, err
 	return out, nil
 }
 
-// checkState notes which new intents the pool refuses, and returns the others. The error is that of a bad signature.
-func (a *Admitter) checkState(list []Checked) ([]mempool.Candidate, error) {
+// checkState notes which new intents the pool refuses, and returns the number of the others. The error is that of a bad signature.
+func (a *Admitter) checkState(list []Checked) (pooled int, err error) {
 	good, at := make([]mempool.Candidate, 0, len(list)), make([]int, 0, len(list))
 	for i := range list {
 		c := &list[i]
@@ -70,14 +70,13 @@ func (a *Admitter) checkState(list []Checked) ([]mempool.Candidate, error) {
 		case c.err == nil:
 			good, at = append(good, c.candidate()), append(at, i)
 		case AsIntentError(c.err).Code == intent.BadSignature:
-			return nil, c.err
+			return 0, c.err
 		}
 	}
 
-	pooled := good[:0]
 	for k, err := range a.Pool.Check(good, a.Clock().UnixMilli()) {
 		if list[at[k]].err = err; err == nil {
-			pooled = append(pooled, good[k])
+			pooled++
 		}
 	}
 	return pooled, nil
@@ -111,22 +110,33 @@ func (a *Admitter) verifyRest(list []Checked) error {
 
 // AddBundle pools the intents of a checked bundle, whose block is stored already.
 func (a *Admitter) AddBundle(ctx context.Context, cid ledger.CID, list []Checked) error {
-	now := a.Clock().UnixMilli()
-	candidates := make([]mempool.Candidate, 0, len(list))
+	return a.addGossiped(ctx, a.candidates(list, cid))
+}
+
+// candidates returns the good intents of a checked list that are not settled or dropped by now, with their places in its bundle. Without a bundle
+// it returns only the new ones.
+func (a *Admitter) candidates(list []Checked, bundle ledger.CID) []mempool.Candidate {
+	out, refs, now := make([]mempool.Candidate, 0, len(list)), make([]mempool.Ref, len(list)), a.Clock().UnixMilli()
 	for i := range list {
-		if list[i].err == nil {
-			c := list[i].candidate()
-			c.Ref = &mempool.Ref{Bundle: cid, Index: i, Received: now}
-			candidates = append(candidates, c)
+		c := &list[i]
+		if c.err != nil || c.known && bundle == "" || a.hasOutcome(c) && !a.Pool.Known(c.id) {
+			continue
 		}
+
+		candidate := c.candidate()
+		if bundle != "" {
+			refs[i] = mempool.Ref{Bundle: bundle, Index: i, Received: now}
+			candidate.Ref = &refs[i]
+		}
+		out = append(out, candidate)
 	}
-	return a.addGossiped(ctx, candidates)
+	return out
 }
 
 // addGossiped pools candidates that came by gossip. This node packs those without a bundle into one of its own.
 func (a *Admitter) addGossiped(ctx context.Context, candidates []mempool.Candidate) error {
 	fresh := 0
-	for _, err := range a.Pool.Add(ctx, a.unknown(candidates), a.Clock().UnixMilli()) {
+	for _, err := range a.Pool.Add(ctx, candidates, a.Clock().UnixMilli()) {
 		switch {
 		case err == nil:
 			fresh++
@@ -139,15 +149,4 @@ func (a *Admitter) addGossiped(ctx context.Context, candidates []mempool.Candida
 		a.notify()
 	}
 	return nil
-}
-
-// unknown returns the candidates that are not settled or dropped yet.
-func (a *Admitter) unknown(list []mempool.Candidate) []mempool.Candidate {
-	kept := list[:0]
-	for _, c := range list {
-		if !a.Outcomes.HasOutcome(c.ID) || a.Pool.Known(c.ID) {
-			kept = append(kept, c)
-		}
-	}
-	return kept
 }

@@ -9,8 +9,8 @@ import (
 )
 
 const (
-	// textSize is room for most texts in bytes, so that rendering a list rarely allocates twice.
-	textSize = 768
+	// renderedSize is room for the wire form and the text of a payment in bytes, so that rendering a list rarely allocates twice.
+	renderedSize = 768
 	// stride is the number of intents that a goroutine checks at a time: enough work to be worth the hand-over.
 	stride = 16
 )
@@ -19,40 +19,58 @@ const (
 type Checked struct {
 	id       intent.ID
 	signed   *intent.Signed
+	wire     []byte
 	text     []byte // what the wallet signed
 	known    bool   // the pool or the records have it
 	verified bool   // the signature was verified, and holds
 	err      error  // nil: good. An *intent.Error of state or time: ignored, not the sender's fault.
+
+	admissible bool   // the state admitted it when it was read
+	height     uint64 // of that state
 }
 
 func (c *Checked) candidate() mempool.Candidate {
-	return mempool.Candidate{ID: c.id, Signed: c.signed, Wire: c.signed.Encode()}
+	return mempool.Candidate{ID: c.id, Signed: c.signed, Wire: c.wire}
 }
 
 // read renders the texts of intents and makes the first checks of docs/spec/intent.md, which need no state: bytes and network file. It also
 // looks up which intents are known. The result has the list's order.
 func (a *Admitter) read(list []*intent.Signed) []Checked {
-	out := make([]Checked, len(list))
+	out, now := make([]Checked, len(list)), a.Clock().UnixMilli()
 	a.onAllCores(len(list), func(from, to int) {
-		texts := make([]byte, 0, (to-from)*textSize)
+		room := make([]byte, 0, (to-from)*renderedSize)
 		for i := from; i < to; i++ {
-			c := &out[i]
-			c.signed = list[i]
-
-			grown, err := c.signed.AppendText(texts, a.Network)
-			if err != nil {
-				c.err = err
-				continue
-			}
-			c.text, texts = grown[len(texts):], grown
-			c.id = intent.TextID(c.text)
-
-			if c.err = c.signed.Check(a.Network); c.err == nil {
-				c.known = a.isKnown(c.id)
-			}
+			out[i].signed = list[i]
+			room = a.readOne(&out[i], room, now)
 		}
 	})
 	return out
+}
+
+// readOne reads an intent. Its wire form and its text go into the capacity of room; readOne returns the rest. now is in unix milliseconds.
+func (a *Admitter) readOne(c *Checked, room []byte, now int64) []byte {
+	c.wire = c.signed.AppendEncode(room)
+	room = c.wire[len(c.wire):]
+	if pooled, ok := a.Pool.ByWire(c.wire); ok {
+		c.id, c.known, c.verified = pooled.ID, true, true
+		return room
+	}
+
+	if c.text, c.err = c.signed.AppendText(room, a.Network); c.err != nil {
+		return room
+	}
+	c.id = intent.TextID(c.text)
+	if c.err = c.signed.Check(a.Network); c.err == nil {
+		pooled := a.Pool.Known(c.id) // first, because an intent has its outcome before it leaves the pool
+		c.height, c.admissible = a.Pool.Admissible(c.signed, now)
+		c.known = pooled || a.hasOutcome(c)
+	}
+	return c.text[len(c.text):]
+}
+
+// hasOutcome reports whether an intent has left the pool. For a new intent, that takes no read of the disk.
+func (a *Admitter) hasOutcome(c *Checked) bool {
+	return (!c.admissible || a.Outcomes.MayHaveOutcome(c.id, c.height)) && a.Outcomes.HasOutcome(c.id)
 }
 
 // verify makes the next checks, of intents that are good so far and not known: cheap look-ups in the state, then the signature.
@@ -63,7 +81,10 @@ func (a *Admitter) verify(list []Checked) {
 			if c.err != nil || c.known {
 				continue
 			}
-			if c.err = a.Pool.CheckCheap(c.signed); c.err == nil {
+			if !c.admissible {
+				c.err = a.Pool.CheckCheap(c.signed)
+			}
+			if c.err == nil {
 				c.err = a.verifySignature(c)
 			}
 		}

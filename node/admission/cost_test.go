@@ -44,6 +44,17 @@ func (d *countingDisk) Put(ctx context.Context, list []mempool.Record) error {
 	return d.DiskStore.Put(ctx, list)
 }
 
+// countingOutcomes counts the look-ups of outcomes that reach the disk.
+type countingOutcomes struct {
+	*records.Store
+	reads atomic.Int64
+}
+
+func (o *countingOutcomes) HasOutcome(id intent.ID) bool {
+	o.reads.Add(1)
+	return o.Store.HasOutcome(id)
+}
+
 type stateGate struct{ *ledger.Opening }
 
 func (stateGate) Funded(intent.Key) bool { return true }
@@ -53,22 +64,24 @@ func (g stateGate) Spendable(wallet, mint intent.Key) uint64 {
 	return e.Spendable()
 }
 
-// A door is an admitter over a disk, which counts what each intent costs.
-type door struct {
+// A fixture is an admitter over a disk, which counts what each intent costs.
+type fixture struct {
 	*admission.Admitter
-	t       testing.TB
-	file    *network.File
-	states  *countingStates
-	disk    *countingDisk
-	gate    stateGate
-	metrics *metrics.Metrics
-	keys    []ed25519.PrivateKey
-	nonce   uint64
+	t        testing.TB
+	file     *network.File
+	store    *storage.Store
+	outcomes *countingOutcomes
+	states   *countingStates
+	disk     *countingDisk
+	gate     stateGate
+	metrics  *metrics.Metrics
+	keys     []ed25519.PrivateKey
+	nonce    uint64
 }
 
 const wallets = 4
 
-func newDoor(t testing.TB) *door {
+func newFixture(t testing.TB) *fixture {
 	t.Helper()
 	check := func(err error) {
 		t.Helper()
@@ -76,7 +89,7 @@ func newDoor(t testing.TB) *door {
 			t.Fatal(err)
 		}
 	}
-	d := &door{t: t, metrics: metrics.New(), file: &network.File{Version: 1, Name: "door", Mints: []intent.Mint{{Mint: intent.Key{7}, Symbol: "USDC", Decimals: 6}},
+	d := &fixture{t: t, metrics: metrics.New(), file: &network.File{Version: 1, Name: "door", Mints: []intent.Mint{{Mint: intent.Key{7}, Symbol: "USDC", Decimals: 6}},
 		MaxAge: intent.MaxAge{Default: 3600, Ask: 3600, Session: 3600}, Time: 1_763_800_000, Params: network.LocalParams()}}
 	store, err := storage.Open(t.TempDir(), storage.Options{})
 	check(err)
@@ -106,13 +119,14 @@ func newDoor(t testing.TB) *door {
 	check(err)
 	outcomes, err := records.Open(store)
 	check(err)
-	d.Admitter = admission.New(admission.Config{Network: d.file.Intents(), Verifier: intent.NewVerifier(wallets, 4096), Pool: pool, Outcomes: outcomes, Ready: func() bool { return true },
+	d.store, d.outcomes = store, &countingOutcomes{Store: outcomes}
+	d.Admitter = admission.New(admission.Config{Network: d.file.Intents(), Verifier: intent.NewVerifier(wallets, 4096), Pool: pool, Outcomes: d.outcomes, Ready: func() bool { return true },
 		Metrics: d.metrics.Admission, Clock: func() time.Time { return time.Unix(d.file.Time+1, 0) }})
 	return d
 }
 
 // settled returns the state after height 1, which knows the wallets and their money.
-func (d *door) settled() []ledger.Change {
+func (d *fixture) settled() []ledger.Change {
 	d.t.Helper()
 	state, err := ledger.Genesis(d.file)
 	if err != nil {
@@ -140,13 +154,13 @@ func (d *door) settled() []ledger.Change {
 	return result.Changes(intent.Hash{1})
 }
 
-func (d *door) wallet(n int) (k intent.Key) {
+func (d *fixture) wallet(n int) (k intent.Key) {
 	copy(k[:], d.keys[n][ed25519.SeedSize:])
 	return k
 }
 
 // payments signs new payments of all wallets but the last, which is paid.
-func (d *door) payments(count int) []*intent.Signed {
+func (d *fixture) payments(count int) []*intent.Signed {
 	d.t.Helper()
 	n, to := d.file.Intents(), d.wallet(wallets-1)
 	list := make([]*intent.Signed, count)
@@ -166,7 +180,7 @@ func (d *door) payments(count int) []*intent.Signed {
 	return list
 }
 
-func (d *door) submit(list []*intent.Signed) {
+func (d *fixture) submit(list []*intent.Signed) {
 	d.t.Helper()
 	verdicts, err := d.Submit(context.Background(), list)
 	if err != nil {
@@ -180,7 +194,7 @@ func (d *door) submit(list []*intent.Signed) {
 }
 
 // gossip takes a list as if it had come in a gossiped bundle.
-func (d *door) gossip(list []*intent.Signed) {
+func (d *fixture) gossip(list []*intent.Signed) {
 	d.t.Helper()
 	data := intent.EncodeList(list)
 	checked, err := d.CheckBundle(context.Background(), data)
@@ -192,7 +206,7 @@ func (d *door) gossip(list []*intent.Signed) {
 	}
 }
 
-func (d *door) verified() int {
+func (d *fixture) verified() int {
 	d.t.Helper()
 	var m prometheus.Metric
 	if err := d.metrics.Admission.Verified.WithLabelValues("door").Write(&m); err != nil {
@@ -208,14 +222,15 @@ func TestWhatAnIntentCosts(t *testing.T) {
 
 	for _, way := range []struct {
 		name        string
-		take        func(d *door, list []*intent.Signed)
+		take        func(d *fixture, list []*intent.Signed)
 		allocations uint64 // an intent; with the race detector, which empties pools of idle values at random, there are more
+		bytes       uint64 // likewise
 	}{
-		{"over HTTP", (*door).submit, 90},
-		{"in a gossiped bundle", (*door).gossip, 150},
+		{"over HTTP", (*fixture).submit, 90, 9000},
+		{"in a gossiped bundle", (*fixture).gossip, 150, 14_000},
 	} {
 		t.Run(way.name, func(t *testing.T) {
-			d := newDoor(t)
+			d := newFixture(t)
 
 			way.take(d, d.payments(size)) // the cache and the pool's maps have their content now
 			list := d.payments(size)
@@ -236,10 +251,14 @@ func TestWhatAnIntentCosts(t *testing.T) {
 				t.Errorf("got %d reads of the settled state, want none: the wallets have paid before", got)
 			}
 
-			got := (after.Mallocs - before.Mallocs) / size
-			t.Logf("%d allocations and %d bytes an intent", got, (after.TotalAlloc-before.TotalAlloc)/size)
-			if got > way.allocations {
-				t.Errorf("got %d allocations an intent, want at most %d", got, way.allocations)
+			if got := d.outcomes.reads.Load(); got != 0 {
+				t.Errorf("got %d reads of outcomes, want none: the intents are new", got)
+			}
+
+			got, bytes := (after.Mallocs-before.Mallocs)/size, (after.TotalAlloc-before.TotalAlloc)/size
+			t.Logf("%d allocations and %d bytes per intent", got, bytes)
+			if got > way.allocations || bytes > way.bytes {
+				t.Errorf("got %d allocations and %d bytes per intent, want at most %d and %d", got, bytes, way.allocations, way.bytes)
 			}
 		})
 	}
@@ -251,19 +270,19 @@ type crowdedGate struct {
 	now, most atomic.Int64
 }
 
-func (g *crowdedGate) AdmitCheap(i *intent.Intent) error {
+func (g *crowdedGate) SettledHeight() uint64 {
 	now := g.now.Add(1)
 	defer g.now.Add(-1)
 	for most := g.most.Load(); now > most && !g.most.CompareAndSwap(most, now); most = g.most.Load() {
 	}
 	runtime.Gosched() // lets the others in
-	return g.stateGate.AdmitCheap(i)
+	return g.stateGate.SettledHeight()
 }
 
 // TestRequestsShareTheCores hands in many lists at once. They must not occupy more goroutines than there are cores: the messages of a round wait in the
 // scheduler behind all of them.
 func TestRequestsShareTheCores(t *testing.T) {
-	d := newDoor(t)
+	d := newFixture(t)
 	gate := &crowdedGate{stateGate: d.gate}
 	d.Pool.SetGate(gate)
 
@@ -284,7 +303,7 @@ func TestRequestsShareTheCores(t *testing.T) {
 
 // TestAnIntentThatComesAgainIsNotVerifiedAgain hands in intents that a bundle has brought, and gossips them with new ones.
 func TestAnIntentThatComesAgainIsNotVerifiedAgain(t *testing.T) {
-	d := newDoor(t)
+	d := newFixture(t)
 	list := d.payments(60)
 	d.gossip(list[:20])
 	d.submit(list[:20])
@@ -297,7 +316,7 @@ func TestAnIntentThatComesAgainIsNotVerifiedAgain(t *testing.T) {
 
 // TestWhatAProposalBroughtIsNotVerifiedAgain hands in intents whose signatures the check of a proposal has verified, and one with another signature.
 func TestWhatAProposalBroughtIsNotVerifiedAgain(t *testing.T) {
-	d := newDoor(t)
+	d := newFixture(t)
 	list := d.payments(4)
 	for _, s := range list {
 		text, err := s.AppendText(nil, d.Network)
@@ -326,11 +345,11 @@ func BenchmarkIntent(b *testing.B) {
 	const size, lists = 240, 12 // as many as a wallet may have pending
 	for _, way := range []struct {
 		name string
-		take func(d *door, list []*intent.Signed)
-	}{{"http", (*door).submit}, {"gossip", (*door).gossip}} {
+		take func(d *fixture, list []*intent.Signed)
+	}{{"http", (*fixture).submit}, {"gossip", (*fixture).gossip}} {
 		b.Run(way.name, func(b *testing.B) {
 			var signed [][]*intent.Signed
-			d := newDoor(b)
+			d := newFixture(b)
 			for range lists {
 				signed = append(signed, d.payments(size))
 			}
@@ -338,7 +357,7 @@ func BenchmarkIntent(b *testing.B) {
 			m := meter.Start(b)
 			for b.Loop() {
 				m.Pause(b)
-				d = newDoor(b)
+				d = newFixture(b)
 				m.Resume(b)
 				for _, list := range signed {
 					way.take(d, list)

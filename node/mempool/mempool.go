@@ -74,6 +74,7 @@ type Entry struct {
 
 // A Gate checks intents against the ledger's newest state for the pool. Funded reports whether the wallet has any balance at all.
 type Gate interface {
+	SettledHeight() uint64
 	AdmitCheap(i *intent.Intent) error
 	Admit(i *intent.Intent, now int64, asks ledger.AskLookup) error
 	Funded(wallet intent.Key) bool
@@ -169,6 +170,13 @@ func (p *Pool) Known(id intent.ID) bool {
 // CheckCheap asks the gate for the cheap checks, which come before the signature is verified.
 func (p *Pool) CheckCheap(s *intent.Signed) error {
 	return p.currentGate().AdmitCheap(&s.Intent)
+}
+
+// Admissible reports whether the gate admits an intent at a time in unix milliseconds, and returns the height of the gate's state. If it does, the
+// intent passes CheckCheap, and no height up to that one has settled it.
+func (p *Pool) Admissible(s *intent.Signed, now int64) (height uint64, ok bool) {
+	g := p.currentGate()
+	return g.SettledHeight(), g.Admit(&s.Intent, now/1000, p.FindAsk) == nil
 }
 
 // SetBundle notes that a bundle carries the intents, in the order of ids.

@@ -74,6 +74,7 @@ func (d *memDisk) Load(fn func(Record) error) error {
 // openGate lets everything pass; poor are wallets without a balance.
 type openGate struct{ poor map[intent.Key]bool }
 
+func (g openGate) SettledHeight() uint64                               { return 0 }
 func (g openGate) AdmitCheap(*intent.Intent) error                     { return nil }
 func (g openGate) Admit(*intent.Intent, int64, ledger.AskLookup) error { return nil }
 func (g openGate) Funded(w intent.Key) bool                            { return !g.poor[w] }

@@ -47,6 +47,7 @@ func (s *Store) SetOutcome(batch *storage.Batch, id intent.ID, o IntentOutcome) 
 	if err != nil {
 		return fmt.Errorf("encoding the outcome of %s: %w", id, err)
 	}
+	s.filter().add(id, &o)
 	batch.Set(s.bucket, outcomeKey(id), data)
 	if o.State == outcome.Dropped {
 		batch.Set(s.bucket, droppedKey(o.Received, id), nil)

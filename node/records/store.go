@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"sync"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -38,6 +39,7 @@ var errDecode = errors.New("a record of the node's own does not decode")
 type Store struct {
 	store  *storage.Store
 	bucket *storage.Bucket
+	filter func() *outcomeFilter // loaded at the first use: most users of a Store need none
 }
 
 // Open opens the records of a data directory.
@@ -46,7 +48,9 @@ func Open(store *storage.Store) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the records: %w", err)
 	}
-	return &Store{store: store, bucket: bucket}, nil
+	s := &Store{store: store, bucket: bucket}
+	s.filter = sync.OnceValue(s.loadFilter)
+	return s, nil
 }
 
 func (s *Store) get(key []byte, v any) (bool, error) {
