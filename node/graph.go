@@ -89,11 +89,11 @@ type core struct {
 	log     *slog.Logger
 	metrics *metrics.Metrics
 
-	status    *consensus.LatestStatus       // of the engine, for everything that reads it
-	notices   *events.Bus[consensus.Notice] // of the engine
-	inbox     chan consensus.Arrival        // round messages and evidence, from gossip to the engine
-	wake      notify.Notifier               // of the engine: something that a round can take is new
-	unbundled notify.Notifier               // of the bundler: something new is pooled
+	status    *consensus.LatestStatus            // of the engine, for everything that reads it
+	heights   *events.Bus[consensus.HeightEvent] // of the engine
+	inbox     chan consensus.Arrival             // round messages and evidence, from gossip to the engine
+	wake      notify.Notifier                    // of the engine: something that a round can take is new
+	unbundled notify.Notifier                    // of the bundler: something new is pooled
 }
 
 func newCore(cfg Config) (*core, error) {
@@ -110,7 +110,7 @@ func newCore(cfg Config) (*core, error) {
 	return &core{
 		cfg: cfg, life: life, hash: cfg.File.Hash(), self: intent.Key(cfg.Keys.Member.Public().(ed25519.PublicKey)),
 		started: time.Now(), log: log, metrics: metrics.New(),
-		status: consensus.NewLatestStatus(), notices: events.New[consensus.Notice](), inbox: make(chan consensus.Arrival, consensus.InboxSize),
+		status: consensus.NewLatestStatus(), heights: events.New[consensus.HeightEvent](), inbox: make(chan consensus.Arrival, consensus.InboxSize),
 		wake: notify.New(), unbundled: notify.New(),
 	}, nil
 }
@@ -444,7 +444,7 @@ func startEngine(v view) (*consensus.Engine, error) {
 		Vault:    v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, Reaches: v.peers.Reaches,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log}).Pin,
-		Status:      v.status, Notices: v.notices, Wake: v.wake,
+		Status:      v.status, HeightEvents: v.heights, Wake: v.wake,
 	}
 
 	if v.states != nil {
@@ -496,7 +496,7 @@ func serve(r rounds) (*backend.Backend, error) {
 	b := backend.New(backend.Config{
 		File: r.cfg.File, Settings: r.cfg.Settings, Keys: r.cfg.Keys, Self: r.self, Version: r.cfg.Version, Started: r.started, Clock: time.Now,
 		Logger: r.log, LogLevel: r.cfg.LogLevel, Metrics: r.metrics,
-		Engine: r.status, Retire: r.engine.Retire, Notices: r.notices, Events: events.New[api.Event](),
+		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[api.Event](),
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,
 		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.keeper, Archives: r.archives,
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, Succeeds: r.succeeds, Host: r.host, Reaches: r.peers.Reaches, PeerHolders: r.peers.Holders,

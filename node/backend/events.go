@@ -16,7 +16,7 @@ const peerBuffer = 64
 
 // PublishEvents turns changes in the node into the API's events.
 func (be *Backend) PublishEvents(ctx context.Context) error {
-	notices, end := be.Notices.Subscribe()
+	heights, end := be.HeightEvents.Subscribe()
 	defer end()
 	peers, stop := be.Host.Events(peerBuffer)
 	defer stop()
@@ -29,9 +29,9 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 		select {
 		case <-ctx.Done():
 			return nil
-		case n := <-notices:
+		case n := <-heights:
 			kind := api.EventRound
-			if n.Step == consensus.Settled {
+			if n.Kind == consensus.Settled {
 				kind = api.EventSettled
 			}
 
@@ -66,8 +66,8 @@ func summary(h *api.Health) string {
 	return out
 }
 
-func (be *Backend) roundEvent(r consensus.Notice) api.RoundEvent {
-	e := api.RoundEvent{State: api.RoundStep(r.Step.String()), Height: r.Height, Generation: r.Generation}
+func (be *Backend) roundEvent(r consensus.HeightEvent) api.RoundEvent {
+	e := api.RoundEvent{State: api.RoundStep(r.Kind.String()), Height: r.Height, Generation: r.Generation}
 	if r.Round != nil {
 		e.Round = be.roundView(r.Header, r.Round)
 	}

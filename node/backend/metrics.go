@@ -82,8 +82,8 @@ func (be *Backend) waiting() float64 {
 }
 
 // signedOrNot counts whether this member's signature is in a settled height's certificate.
-func (be *Backend) signedOrNot(r consensus.Notice) {
-	if r.Step != consensus.Settled || r.Round == nil || !be.Engine.Status().Member {
+func (be *Backend) signedOrNot(r consensus.HeightEvent) {
+	if r.Kind != consensus.Settled || r.Round == nil || !be.Engine.Status().Member {
 		return
 	}
 	if slices.ContainsFunc(r.Round.Certificate.Signatures, func(s ledger.MemberSignature) bool { return s.Member == be.Self }) {

@@ -82,7 +82,7 @@ func (e *Engine) adopt(r *round, p *batch.Proposal) {
 	e.measure(p, d)
 	e.Logger.Info("decided", "height", height, "generation", r.inst.Generation, "view", d.cert.View, "leader", d.header.Leader,
 		"intents", p.Result.Count, "transfers", p.Result.Legs, "changes", len(p.Result.Deltas), "chunks", len(p.Result.Chunks))
-	e.Notices.Publish(Notice{Height: height, Generation: r.inst.Generation, Step: Decided, Round: rec, Header: d.header})
+	e.HeightEvents.Publish(HeightEvent{Height: height, Generation: r.inst.Generation, Kind: Decided, Round: rec, Header: d.header})
 	e.submit(r, d)
 	e.follow()
 }
@@ -183,7 +183,7 @@ func (e *Engine) undo(now ledger.Instance) {
 	}
 	e.Metrics.Undone.Inc()
 	e.Logger.Warn("a decided height was undone by the chain", "height", now.Height, "from generation", h.Generation, "to generation", now.Generation, "intents", n)
-	e.Notices.Publish(Notice{Height: now.Height, Generation: now.Generation, Step: Undone})
+	e.HeightEvents.Publish(HeightEvent{Height: now.Height, Generation: now.Generation, Kind: Undone})
 }
 
 // unpin lets go of an undone header's batch.

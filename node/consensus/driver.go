@@ -30,7 +30,7 @@ func (e *Engine) feed(call func(*agreement.Machine) []agreement.Effect) {
 	for len(r.calls) > 0 && e.failed == nil && e.round == r {
 		next := r.calls[0]
 		r.calls = r.calls[1:]
-		if err := agreement.Perform(host{e, r}, next(r.machine)); err != nil {
+		if err := agreement.Perform(effectRunner{e, r}, next(r.machine)); err != nil {
 			e.fail(err)
 		}
 	}
@@ -67,7 +67,7 @@ func (e *Engine) receive(a Arrival) {
 // receiveOther keeps messages of later instances until the own watcher shows them.
 func (e *Engine) receiveOther(a Arrival) {
 	e.hearPrevious(a)
-	err := e.later.Add(e.round.members, e.round.inst, a.Message, a.At)
+	err := e.future.Add(e.round.members, e.round.inst, a.Message, a.At)
 	if err != nil && !errors.Is(err, agreement.ErrOtherInstance) && !errors.Is(err, agreement.ErrKnown) {
 		e.Logger.Debug("message of another instance", "from", a.Message.From, "err", err)
 	}
@@ -105,33 +105,33 @@ func (e *Engine) fired(t agreement.Timer) {
 	e.feed(func(m *agreement.Machine) []agreement.Effect { return m.Fired(t) })
 }
 
-// host performs the machine's effects.
-type host struct {
+// effectRunner performs the machine's effects.
+type effectRunner struct {
 	e *Engine
 	r *round
 }
 
-func (h host) Persist(record []byte) error             { return h.e.VoteLog.Append(h.r.inst, record) }
-func (h host) Broadcast(m *agreement.Message)          { h.e.Broadcast(m) }
-func (h host) Send(_ intent.Key, m *agreement.Message) { h.e.Broadcast(m) } // gossip reaches all members
+func (h effectRunner) Persist(record []byte) error             { return h.e.VoteLog.Append(h.r.inst, record) }
+func (h effectRunner) Broadcast(m *agreement.Message)          { h.e.Broadcast(m) }
+func (h effectRunner) Send(_ intent.Key, m *agreement.Message) { h.e.Broadcast(m) } // gossip reaches all members
 
-func (h host) Build(b agreement.Build) {
+func (h effectRunner) Build(b agreement.Build) {
 	h.r.build = &b
 	h.e.rebuild()
 }
 
-func (h host) Validate(v agreement.Validate) {
+func (h effectRunner) Validate(v agreement.Validate) {
 	if header, err := ledger.ParseHeader(v.Body); err == nil && header.Members != nil {
 		h.r.changeAt = h.e.Clock()
 	}
 	h.e.validate(v)
 }
 
-func (h host) SetTimer(t agreement.Timer, after time.Duration) {
+func (h effectRunner) SetTimer(t agreement.Timer, after time.Duration) {
 	h.r.timers = append(h.r.timers, timer{h.e.Clock().Add(after), after, t})
 }
 
-func (h host) EnterView(v agreement.EnterView) {
+func (h effectRunner) EnterView(v agreement.EnterView) {
 	h.r.view, h.r.leader = v.View, v.Leader
 	if !h.r.changeAt.IsZero() {
 		h.e.missApprovers(h.r)
@@ -145,11 +145,11 @@ func (h host) EnterView(v agreement.EnterView) {
 	}
 }
 
-func (h host) Decide(d agreement.Decide) { h.e.decide(d) }
+func (h effectRunner) Decide(d agreement.Decide) { h.e.decide(d) }
 
-func (h host) Report(ev agreement.Evidence) { h.e.addEvidence(ev) }
+func (h effectRunner) Report(ev agreement.Evidence) { h.e.addEvidence(ev) }
 
-func (h host) KeyConflict(v agreement.Vote) {
+func (h effectRunner) KeyConflict(v agreement.Vote) {
 	h.e.halt(fmt.Sprintf("another process votes with this node's key, or its home is an older copy (%s at height %d view %d)", v.Kind, v.Instance.Height, v.View))
 }
 

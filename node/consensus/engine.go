@@ -66,9 +66,9 @@ type Config struct {
 	NewerState func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error)
 
 	// What others see, and what wakes the engine: something that a round can take is new.
-	Status  *LatestStatus
-	Notices *events.Bus[Notice]
-	Wake    notify.Notifier
+	Status       *LatestStatus
+	HeightEvents *events.Bus[HeightEvent]
+	Wake         notify.Notifier
 }
 
 // An Engine is the one goroutine that owns the settled state and the current round. Everything slow (selection, execution,
@@ -83,16 +83,16 @@ type Engine struct {
 	ctx    context.Context // of the loop
 	failed error           // ends the loop
 
-	standing
+	settledState
 	sync     catchUp
 	silence  silence
 	tick     tick
-	troubles troubles
+	failures recurringFailures
 
 	// The round, nil while the vote log or the vault does not allow one. round.base is settled, or the round is about to end.
 	round    *round
 	previous *agreement.Machine // of the height before, which hears what comes late
-	later    *agreement.FutureMessages
+	future   *agreement.FutureMessages
 	unused   []ledger.CID // fetched for proposals of heights that are over
 }
 
@@ -102,8 +102,8 @@ type tick struct {
 	changed time.Time // the newest moment at which an intent became, or will become, proposable
 }
 
-// troubles are what may fail at every pulse while its cause lasts. Each is logged once, and again as a warning if it lasts.
-type troubles struct {
+// recurringFailures are what may fail at every pulse while its cause lasts. Each is logged once, and again as a warning if it lasts.
+type recurringFailures struct {
 	events, netting, building grace.Failures
 }
 
@@ -125,8 +125,8 @@ func New(cfg Config) (*Engine, error) {
 		Config: cfg, schedule: leader.Draw{}, results: make(chan func()),
 		timing: agreement.Timing{View: ms(p.ViewTimeout), PerMiB: ms(p.ViewTimeout) / 4, Max: ms(p.ViewTimeoutMax),
 			BuildTime: ms(p.BundleAge), Rebroadcast: max(ms(p.ViewTimeout)/4, 100*time.Millisecond)},
-		later: agreement.NewFutureMessages(cfg.Network, intent.VerifySignature),
-		sync:  catchUp{certificates: map[uint64]*ledger.Certificate{}},
+		future: agreement.NewFutureMessages(cfg.Network, intent.VerifySignature),
+		sync:   catchUp{certificates: map[uint64]*ledger.Certificate{}},
 	}
 	if why := e.VoteLog.Halted(); why != "" && !records.Moved(why) {
 		e.Logger.Error("this node stopped voting and does not begin again by itself; `paradox resume` lets it, once the reason is gone", "reason", why)

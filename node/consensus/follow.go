@@ -19,7 +19,7 @@ func (e *Engine) follow() {
 		}
 		since := e.seenSinceStart() // before the look: what is read now is no older
 		events, shown, err := e.readEvents()
-		e.note(&e.troubles.events, "the vault's events cannot be read", err)
+		e.note(&e.failures.events, "the vault's events cannot be read", err)
 		if err != nil {
 			return
 		}

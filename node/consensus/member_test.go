@@ -121,7 +121,7 @@ func (m *member) open(file *network.File) *Engine {
 		Vault:    m.vault, Settler: m.vault,
 		Inbox: make(chan Arrival), Broadcast: func(*agreement.Message) {}, BroadcastEvidence: func(agreement.Evidence) {}, Certificates: noPeers{},
 		Reaches: func([]network.Member) bool { return true }, PinRemotely: func(uint64, ledger.CID) {},
-		Status: status, Notices: events.New[Notice](), Wake: wake,
+		Status: status, HeightEvents: events.New[HeightEvent](), Wake: wake,
 	})
 	m.must(err)
 	return e

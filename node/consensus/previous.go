@@ -36,7 +36,7 @@ func (e *Engine) retire(r *round) {
 type witness struct{ e *Engine }
 
 func (w witness) Report(ev agreement.Evidence)          { w.e.addEvidence(ev) }
-func (w witness) KeyConflict(v agreement.Vote)          { host{e: w.e}.KeyConflict(v) }
+func (w witness) KeyConflict(v agreement.Vote)          { effectRunner{e: w.e}.KeyConflict(v) }
 func (witness) Persist([]byte) error                    { return nil }
 func (witness) Broadcast(*agreement.Message)            {}
 func (witness) Send(intent.Key, *agreement.Message)     {}

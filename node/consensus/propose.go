@@ -47,7 +47,7 @@ func (e *Engine) built(r *round, view uint32, began time.Time, p *batch.Proposal
 	e.explain(pending, taken)
 
 	if !errors.Is(err, batch.ErrNothing) {
-		e.note(&e.troubles.building, "no proposal could be built", err)
+		e.note(&e.failures.building, "no proposal could be built", err)
 	}
 	switch {
 	case err != nil:

@@ -22,12 +22,12 @@ type round struct {
 	seats
 
 	scope
-	beginning
+	trigger
 	driver
 	turn
 	proposals
 	attendance
-	verdict
+	decisionState
 }
 
 // seats are the members of the instance. order has each place in members once, in the order in which they lead.
@@ -44,9 +44,9 @@ type scope struct {
 	workers sync.WaitGroup
 }
 
-// A beginning has what the start of the round depends on. started is zero until this node starts it, or hears that another did, and does not
+// A trigger has what the start of the round depends on. started is zero until this node starts it, or hears that another did, and does not
 // change after that.
-type beginning struct {
+type trigger struct {
 	since   time.Time // when the node entered the round
 	started time.Time
 	dryRun  dryRun // the newest
@@ -86,8 +86,8 @@ type attendance struct {
 	heard    map[intent.Key]time.Time // the newest message of each member
 }
 
-// A verdict is how the round ends. The decision does not change once it is set; stuck is nil once the decision is executed.
-type verdict struct {
+// A decisionState is how the round ends. The decision does not change once it is set; stuck is nil once the decision is executed.
+type decisionState struct {
 	decision *decision
 	stuck    error // why the decision cannot be executed, where that is not a matter of time
 }
@@ -129,7 +129,7 @@ func (e *Engine) enter(op *ledger.Opening) {
 	}
 	r := &round{
 		base: e.settled, inst: op.Instance(), seats: seats{members: members, order: e.schedule.Order(op.Instance().Height, e.settled.Seed(), members), place: place},
-		beginning:  beginning{since: e.Clock()},
+		trigger:    trigger{since: e.Clock()},
 		proposals:  proposals{checks: map[intent.Hash]*checking{}, held: map[intent.Hash]bool{}, good: map[intent.Hash]*batch.Proposal{}},
 		attendance: attendance{heard: map[intent.Key]time.Time{}},
 	}
@@ -161,7 +161,7 @@ func (e *Engine) enter(op *ledger.Opening) {
 		e.start()
 	}
 	e.resume()
-	for _, a := range e.later.Take(r.inst) {
+	for _, a := range e.future.Take(r.inst) {
 		e.receive(Arrival{Message: a.Message, At: a.Arrived})
 	}
 }

@@ -56,14 +56,14 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 	e.sync.confirmed = true
 	e.Metrics.Height.Set(float64(height))
 	e.Logger.Info("settled", "height", height, "slot", shown.Slot, "state", settled.Digest().Hex()[:16])
-	e.merged = &merged{gone: gone, notice: Notice{Height: height, Generation: d.header.Generation, Step: Settled, Round: rec, Header: d.header}}
+	e.merged = &merged{gone: gone, notice: HeightEvent{Height: height, Generation: d.header.Generation, Kind: Settled, Round: rec, Header: d.header}}
 }
 
 // A merged height is part of the state, but not announced yet: its intents are still in the pool. It is announced once new intents are
 // checked against its state and the status shows it, so that a wallet that hears of a settled intent can build on it at once.
 type merged struct {
 	gone   []intent.ID
-	notice Notice
+	notice HeightEvent
 }
 
 // announce shows the merged height, if there is one, to everything that reads the pool or hears notices.
@@ -80,7 +80,7 @@ func (e *Engine) announce() {
 	if n := e.Pool.Release(height); n > 0 { // an older generation's decision held them, and the settled one did not take them
 		e.Logger.Warn("a decided height was undone by the chain", "height", height, "to generation", generation, "intents", n)
 	}
-	e.Notices.Publish(m.notice)
+	e.HeightEvents.Publish(m.notice)
 }
 
 // recordOf is this node's record of what was settled. One of another header is of an older generation, which the vault undid

@@ -98,17 +98,17 @@ func (s *Status) Proposes(id intent.ID) bool {
 	})
 }
 
-// A Step is what happened to a height.
-type Step uint8
+// A HeightEventKind is what happened to a height.
+type HeightEventKind uint8
 
 const (
-	Decided Step = iota
+	Decided HeightEventKind = iota
 	Settled
 	Undone // by the vault, which moved to another generation
 )
 
 // String returns the name that the API shows.
-func (s Step) String() string {
+func (s HeightEventKind) String() string {
 	switch s {
 	case Settled:
 		return "settled"
@@ -119,11 +119,11 @@ func (s Step) String() string {
 	}
 }
 
-// A Notice tells that a height was decided, settled or undone.
-type Notice struct {
+// A HeightEvent tells that a height was decided, settled or undone.
+type HeightEvent struct {
 	Height     uint64
 	Generation uint32
-	Step       Step
+	Kind       HeightEventKind
 	Round      *records.Round // nil when undone
 	Header     *ledger.Header // nil when undone
 }

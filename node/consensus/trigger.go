@@ -90,7 +90,7 @@ func ms(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 
 func (e *Engine) dryRunDone(r *round, began time.Time, run batch.DryRun, err error) {
 	r.dryRun = dryRun{at: began, failed: err != nil, took: e.Clock().Sub(began)}
-	e.note(&e.troubles.netting, "the pool could not be netted; it is tried again", err)
+	e.note(&e.failures.netting, "the pool could not be netted; it is tried again", err)
 	if err != nil {
 		return
 	}
