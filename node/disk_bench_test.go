@@ -41,7 +41,7 @@ func BenchmarkBoundedDisk(b *testing.B) {
 		if sent >= next {
 			var m runtime.MemStats
 			runtime.ReadMemStats(&m)
-			b.Logf("%8d intents, height %5d, kept from %5d: %4d MB of disk, %4d MB of heap", sent, n.status.Status().Height, n.keeper.Report().First,
+			b.Logf("%8d intents, height %5d, kept from %5d: %4d MB of disk, %4d MB of heap", sent, n.status.Status().Height, n.pruner.Report().First,
 				(u.Tree+u.Values)>>20, m.HeapAlloc>>20)
 			next = sent + max(b.N/50, wallets*each)
 		}

@@ -50,11 +50,11 @@ import (
 
 // assemble makes all parts in order. If it fails, what is open by then is in the core's lifecycle.
 func assemble(ctx context.Context, c *core) (*Node, error) {
-	ground, err := openGround(ctx, c)
+	resources, err := openResources(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	links, err := openLinks(ctx, ground)
+	links, err := openLinks(ctx, resources)
 	if err != nil {
 		return nil, err
 	}
@@ -63,12 +63,12 @@ func assemble(ctx context.Context, c *core) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	view, err := openView(intake)
+	chainLayer, err := openChainLayer(intake)
 	if err != nil {
 		return nil, err
 	}
 
-	rounds, err := openRounds(view)
+	rounds, err := openRounds(chainLayer)
 	if err != nil {
 		return nil, err
 	}
@@ -115,8 +115,8 @@ func newCore(cfg Config) (*core, error) {
 	}, nil
 }
 
-// ground is what the node stands on: its ports, its disk, and the endpoints through which it sees Solana.
-type ground struct {
+// resources is what the node stands on: its ports, its disk, and the endpoints through which it sees Solana.
+type resources struct {
 	*core
 	api, admin net.Listener // nil: not wanted
 	store      *storage.Store
@@ -124,8 +124,8 @@ type ground struct {
 	rpc        *rpc.Pool // nil in tests with a vault in memory
 }
 
-// openGround takes the ports first: where one is taken, nothing else has been started, and that is all there is to say.
-func openGround(ctx context.Context, c *core) (g ground, err error) {
+// openResources takes the ports first: where one is taken, nothing else has been started, and that is all there is to say.
+func openResources(ctx context.Context, c *core) (g resources, err error) {
 	g.core = c
 	if g.api, err = c.life.listen(ctx, "api.listen", c.cfg.Settings.API.Listen); err != nil {
 		return g, fmt.Errorf("listeners: %w", err)
@@ -166,7 +166,7 @@ func openEndpoints(ctx context.Context, c *core) (*rpc.Pool, error) {
 
 // links connect the node with the others, and carry blocks.
 type links struct {
-	ground
+	resources
 	host   *p2p.Host
 	peers  *gossip.Peers
 	ipfs   *storage.IPFS
@@ -174,8 +174,8 @@ type links struct {
 	pinner *pinning.Pinner
 }
 
-func openLinks(ctx context.Context, g ground) (l links, err error) {
-	l.ground = g
+func openLinks(ctx context.Context, g resources) (l links, err error) {
+	l.resources = g
 	if l.host, err = openHost(ctx, g); err != nil {
 		return l, fmt.Errorf("p2p: %w", err)
 	}
@@ -204,7 +204,7 @@ func openLinks(ctx context.Context, g ground) (l links, err error) {
 	return l, nil
 }
 
-func openHost(ctx context.Context, g ground) (*p2p.Host, error) {
+func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 	s := g.cfg.Settings.P2P
 	var certificate *tls.Config
 	if s.TLSCert != "" && s.TLSKey != "" {
@@ -282,8 +282,8 @@ type vaultView interface {
 	backend.Vault
 }
 
-// view is what the node sees of the vault and of other nodes: settled heights, round messages, and who keeps which heights.
-type view struct {
+// chainLayer is what the node sees of the vault and of other nodes: settled heights, round messages, and who keeps which heights.
+type chainLayer struct {
 	intake
 	vault    vaultView
 	settler  settler
@@ -293,7 +293,7 @@ type view struct {
 	states   *archive.States // nil: every height is re-executed
 }
 
-func openView(i intake) (v view, err error) {
+func openChainLayer(i intake) (v chainLayer, err error) {
 	v.intake = i
 	v.archives, v.states = openArchives(i)
 	if i.cfg.vault != nil {
@@ -363,8 +363,8 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 
 	i.life.task(watcher.Run, settler.Run)
 	if urls := websocketsOf(endpointsOf(i.cfg)[0]); urls != nil {
-		waker := &watch.AccountSubscription{URLs: urls, Account: chain.Addresses(i.cfg.File).Vault, Logger: log}
-		i.life.task(func(ctx context.Context) error { return waker.Run(ctx, wakeWatcher, wakeSettler) })
+		subscription := &watch.AccountSubscription{URLs: urls, Account: chain.Addresses(i.cfg.File).Vault, Logger: log}
+		i.life.task(func(ctx context.Context) error { return subscription.Run(ctx, wakeWatcher, wakeSettler) })
 	}
 	return watcher, settler, nil
 }
@@ -392,37 +392,37 @@ func joinGossip(i intake, vault gossip.Vault) (*gossip.Gossip, error) {
 
 // rounds decide heights and keep them: the engine, whose status is in the core, and what works on its results.
 type rounds struct {
-	view
-	engine   *consensus.Engine
-	exchange *membership.Syncer
-	succeeds *succession.Syncer
-	keeper   *retention.Pruner
+	chainLayer
+	engine           *consensus.Engine
+	exchange         *membership.Syncer
+	successionSyncer *succession.Syncer
+	pruner           *retention.Pruner
 }
 
-func openRounds(v view) (r rounds, err error) {
-	r.view = v
+func openRounds(v chainLayer) (r rounds, err error) {
+	r.chainLayer = v
 	if r.engine, err = startEngine(v); err != nil {
 		return r, fmt.Errorf("engine: %w", err)
 	}
 	r.exchange = membership.NewSyncer(membership.SyncerConfig{Approvals: v.approvals, Host: v.host, Self: v.self,
 		Committee: func() (membership.Committee, bool) { return v.status.Status().Committee(v.cfg.File) },
 		Changed:   v.wake, Clock: time.Now, Logger: v.log.With("part", "committee")})
-	r.succeeds = succession.NewSyncer(succession.SyncerConfig{Statements: v.successor, Host: v.host, Members: func() ([]network.Member, bool) {
+	r.successionSyncer = succession.NewSyncer(succession.SyncerConfig{Statements: v.successor, Host: v.host, Members: func() ([]network.Member, bool) {
 		c, ok := v.status.Status().Committee(v.cfg.File)
 		return c.Members, ok
 	}, Clock: time.Now, Logger: v.log.With("part", "committee")})
-	v.life.task(r.exchange.Run, r.succeeds.Run)
+	v.life.task(r.exchange.Run, r.successionSyncer.Run)
 
-	r.keeper, err = retention.New(retention.Config{File: v.cfg.File, Records: v.records, Blocks: v.blocks, Disk: v.store, Status: v.status.Status, Vault: v.vault,
+	r.pruner, err = retention.New(retention.Config{File: v.cfg.File, Records: v.records, Blocks: v.blocks, Disk: v.store, Status: v.status.Status, Vault: v.vault,
 		Limits: retention.LimitsOf(&v.cfg.Settings.History), Clock: time.Now, Logger: v.log.With("part", "history")})
 	if err != nil {
 		return r, fmt.Errorf("retention: %w", err)
 	}
-	v.life.task(r.keeper.Run)
+	v.life.task(r.pruner.Run)
 	return r, nil
 }
 
-func startEngine(v view) (*consensus.Engine, error) {
+func startEngine(v chainLayer) (*consensus.Engine, error) {
 	if err := snapshot.DropSpare(v.store); err != nil {
 		return nil, fmt.Errorf("deleting a replaced state: %w", err)
 	}
@@ -498,8 +498,8 @@ func serve(r rounds) (*backend.Backend, error) {
 		Logger: r.log, LogLevel: r.cfg.LogLevel, Metrics: r.metrics,
 		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[api.Event](),
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,
-		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.keeper, Archives: r.archives,
-		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, Succeeds: r.succeeds, Host: r.host, Reaches: r.peers.Reaches, PeerHolders: r.peers.Holders,
+		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives,
+		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, Reaches: r.peers.Reaches, PeerHolders: r.peers.Holders,
 	})
 	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPace, b.WatchClock)
 	if err := callWebhook(r, b); err != nil {

@@ -36,8 +36,8 @@ func TestOldHeightsAreDeleted(t *testing.T) {
 	n := c.nodes[0]
 	keeps := func(from uint64) {
 		t.Helper()
-		n.keeper.SetLimits(n.keeper.Report().Limits) // now, and not with the next check
-		c.wait("old heights are deleted", func() bool { return n.keeper.Report().First == from })
+		n.pruner.SetLimits(n.pruner.Report().Limits) // now, and not with the next check
+		c.wait("old heights are deleted", func() bool { return n.pruner.Report().First == from })
 		for height := uint64(1); height <= heights; height++ {
 			c.wantKept(n, height, height >= from)
 		}
@@ -136,8 +136,8 @@ func TestANewNodeAmongPrunedOnes(t *testing.T) {
 
 	c.exits()
 	n := c.nodes[0]
-	n.keeper.SetLimits(retention.Limits{Heights: 10})
-	c.wait("old heights are deleted", func() bool { return n.keeper.Report().First > heights+1 })
+	n.pruner.SetLimits(retention.Limits{Heights: 10})
+	c.wait("old heights are deleted", func() bool { return n.pruner.Report().First > heights+1 })
 	if err := host.Close(); err != nil {
 		t.Fatal(err)
 	}

@@ -51,21 +51,21 @@ type Config struct {
 	LogLevel *slog.LevelVar // for the operator to change; nil: it cannot be changed
 	Metrics  *metrics.Metrics
 
-	Engine       Engine
-	Retire       func(context.Context) error // ends this node's votes for good
-	HeightEvents *events.Bus[consensus.HeightEvent]
-	Events       *events.Bus[api.Event] // where the backend publishes the API's events
-	Vault        Vault
-	Settler      Settler        // nil: this node does not submit
-	Watcher      *watch.Watcher // nil in tests, which follow the vault by other means
-	RPC          *rpc.Pool      // nil with Watcher
-	Records      *records.Store
-	Pool         *mempool.Pool
-	Admitter     *admission.Admitter
-	Exchange     *membership.Syncer
-	Succeeds     *succession.Syncer
-	Host         *p2p.Host
-	Reaches      func([]network.Member) bool // reports whether this node and those connected to it are a quorum of the members
+	Engine           Engine
+	Retire           func(context.Context) error // ends this node's votes for good
+	HeightEvents     *events.Bus[consensus.HeightEvent]
+	Events           *events.Bus[api.Event] // where the backend publishes the API's events
+	Vault            Vault
+	Settler          Settler        // nil: this node does not submit
+	Watcher          *watch.Watcher // nil in tests, which follow the vault by other means
+	RPC              *rpc.Pool      // nil with Watcher
+	Records          *records.Store
+	Pool             *mempool.Pool
+	Admitter         *admission.Admitter
+	Exchange         *membership.Syncer
+	SuccessionSyncer *succession.Syncer
+	Host             *p2p.Host
+	Reaches          func([]network.Member) bool // reports whether this node and those connected to it are a quorum of the members
 	// PeerHolders asks the other members whether they have an intent; nil: they are not asked.
 	PeerHolders func(ctx context.Context, id intent.ID) (held, answered int)
 	Store       *storage.Store

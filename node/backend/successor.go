@@ -12,7 +12,7 @@ import (
 
 // successor returns the network that the committee has announced as the next one, nil if there is none.
 func (be *Backend) successor() *api.Successor {
-	a := be.Succeeds.Announced()
+	a := be.SuccessionSyncer.Announced()
 	if a == nil {
 		return nil
 	}
@@ -27,7 +27,7 @@ func (be *Backend) successor() *api.Successor {
 func (be *Backend) NameSuccessor(_ context.Context, data []byte) (*api.Stated, error) {
 	s, err := succession.Parse(data)
 	if err == nil {
-		err = be.Succeeds.Add(s)
+		err = be.SuccessionSyncer.Add(s)
 	}
 	switch {
 	case errors.Is(err, succession.ErrNotReady):
@@ -42,7 +42,7 @@ func (be *Backend) NameSuccessor(_ context.Context, data []byte) (*api.Stated, e
 
 	members := be.members()
 	out := &api.Stated{Members: []string{}, Threshold: network.Threshold(members)}
-	for _, o := range be.Succeeds.Statements.All(members) {
+	for _, o := range be.SuccessionSyncer.Statements.All(members) {
 		if i := network.IndexOf(members, o.From); i >= 0 && o.Successor == s.Successor {
 			out.Members, out.Weight = append(out.Members, members[i].Name), out.Weight+uint32(members[i].Weight)
 		}
