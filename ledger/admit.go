@@ -104,9 +104,9 @@ func askRefusal(e *intent.Error) *intent.Error {
 }
 
 func (c *checker) admitSession(i *intent.Intent) *intent.Error {
-	book, err := c.sessionQuota(i.From)
+	quota, err := c.sessionQuota(i.From)
 	if err == nil {
-		return book.add(i)
+		return quota.add(i)
 	}
 	c.fail(err) // Admit returns it
 	return nil

@@ -299,24 +299,24 @@ func (ev *batchEvaluation) evaluateSessions(set []int32) {
 	if len(opens) == 0 {
 		return
 	}
-	books := make(map[uint32]*sessionQuota)
+	quotas := make(map[uint32]*sessionQuota)
 	for _, n := range opens {
-		if from := ev.lookups[n].from; books[from] == nil {
-			book, err := ev.sessionQuota(ev.keys[from])
+		if from := ev.lookups[n].from; quotas[from] == nil {
+			quota, err := ev.sessionQuota(ev.keys[from])
 			if ev.fail(err); err != nil {
 				return
 			}
-			books[from] = book
+			quotas[from] = quota
 		}
 	}
 
 	for _, n := range ev.ofKind(set, intent.Revoke) {
-		if book := books[ev.lookups[n].from]; book != nil {
-			book.revoke(*ev.intents[n].To)
+		if quota := quotas[ev.lookups[n].from]; quota != nil {
+			quota.revoke(*ev.intents[n].To)
 		}
 	}
 	for _, n := range opens {
-		if e := books[ev.lookups[n].from].add(ev.intents[n]); e != nil {
+		if e := quotas[ev.lookups[n].from].add(ev.intents[n]); e != nil {
 			ev.refused[n] = e
 		}
 	}

@@ -19,7 +19,7 @@ import (
 const (
 	relayCount      = 3               // relays that a host reserves a place at: one may go at any time
 	relayWait       = 5 * time.Second // after which fewer candidates than that do
-	relayLook       = 5 * time.Second // between two looks for candidates: the list is in memory
+	relayPoll       = 5 * time.Second // between two looks for candidates: the list is in memory
 	relayBackoff    = 5 * time.Minute // for which a relay that refused is left alone
 	relayCandidates = 16
 )
@@ -31,7 +31,7 @@ func (h *Host) relayOptions() []libp2p.Option {
 		libp2p.EnableRelay(),
 		libp2p.EnableRelayService(relay.WithACL(relayAccess{h.peers})),
 		libp2p.EnableAutoRelayWithPeerSource(h.findRelays, autorelay.WithNumRelays(relayCount), autorelay.WithMaxCandidates(relayCandidates),
-			autorelay.WithMinCandidates(relayCount), autorelay.WithBootDelay(relayWait), autorelay.WithMinInterval(relayLook), autorelay.WithBackoff(relayBackoff)),
+			autorelay.WithMinCandidates(relayCount), autorelay.WithBootDelay(relayWait), autorelay.WithMinInterval(relayPoll), autorelay.WithBackoff(relayBackoff)),
 	}
 }
 

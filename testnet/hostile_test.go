@@ -256,7 +256,7 @@ func (s *siege) pay(ctx context.Context) *measure {
 
 	m.busy = (s.used() - used).Seconds() / time.Since(start).Seconds()
 	for n := range s.nodes {
-		m.memory = max(m.memory, resident(s.t, s.keepers.PID(n)))
+		m.memory = max(m.memory, resident(s.t, s.supervisor.PID(n)))
 	}
 	slices.Sort(m.settled)
 	return m
@@ -322,7 +322,7 @@ func resident(t *testing.T, pid int) uint64 {
 func (s *siege) used() (sum time.Duration) {
 	const ticksPerSecond = 100 // USER_HZ, the same on all systems that Go runs on
 	for n := range s.nodes {
-		times := proc(s.t, s.keepers.PID(n), "stat", 13, 2)
+		times := proc(s.t, s.supervisor.PID(n), "stat", 13, 2)
 		sum += time.Duration(times[0]+times[1]) * time.Second / ticksPerSecond
 	}
 	return sum

@@ -141,16 +141,16 @@ func badIntents(err error) error {
 
 // A network is a running testnet.
 type running struct {
-	o        Options
-	home     string
-	settings *settings
-	file     *network.File
-	screen   *screen
-	chain    cluster
-	bank     *bank
-	nodes    []*client.Client
-	keepers  *supervise.Supervisor
-	deaths   []atomic.Int32 // of each node, so far
+	o          Options
+	home       string
+	settings   *settings
+	file       *network.File
+	screen     *screen
+	chain      cluster
+	bank       *bank
+	nodes      []*client.Client
+	supervisor *supervise.Supervisor
+	deaths     []atomic.Int32 // of each node, so far
 }
 
 // Up founds or continues a network, runs its traffic, and returns a summary. It ends when all intents have ended (Once), or without an error when
@@ -370,7 +370,7 @@ func (r *running) startNodes(ctx context.Context) error {
 	}
 
 	r.deaths = make([]atomic.Int32, len(commands))
-	r.keepers = supervise.Start(context.WithoutCancel(ctx), supervise.DefaultTiming(), commands, r.notice)
+	r.supervisor = supervise.Start(context.WithoutCancel(ctx), supervise.DefaultTiming(), commands, r.notice)
 	ctx, cancel := context.WithTimeout(ctx, readyWait)
 	defer cancel()
 	for n, c := range r.nodes {
@@ -456,9 +456,9 @@ func (r *running) notice(n supervise.Notice) {
 
 // stop stops the nodes, then the chain.
 func (r *running) stop() error {
-	if r.keepers != nil {
-		r.keepers.Stop()
-		r.keepers = nil
+	if r.supervisor != nil {
+		r.supervisor.Stop()
+		r.supervisor = nil
 	}
 	for _, c := range r.nodes {
 		c.Close()

@@ -32,7 +32,7 @@ func (r *running) work(ctx context.Context) (*Summary, error) {
 	defer closeGossip()
 	r.screen.expect(d.intents)
 	guided := &guide{r: r}
-	err = r.drive(ctx, d, rounds, guided)
+	err = r.runLoad(ctx, d, rounds, guided)
 	shown := guided.stop()
 	if errors.Is(err, context.Canceled) {
 		r.screen.close()
@@ -68,7 +68,7 @@ func (r *running) sayNetted(rounds *rounds) {
 // errTooLong means that the run was aborted while intents were pending.
 var errTooLong = fmt.Errorf("%w: intents are still pending", ErrUnexpected)
 
-func (r *running) drive(ctx context.Context, d *driver, rounds *rounds, guided *guide) error {
+func (r *running) runLoad(ctx context.Context, d *driver, rounds *rounds, guided *guide) error {
 	t := time.NewTicker(tick)
 	defer t.Stop()
 	var late <-chan time.Time

@@ -138,7 +138,7 @@ func through(ctx context.Context, t *testing.T, c cluster, program solana.Public
 	defer r.client.Close()
 	r.found()
 	store, wake := &memStore{}, make(chan struct{}, 1)
-	waker := &watch.AccountSubscription{URLs: []string{c.socket}, Account: chain.Addresses(r.file).Vault}
+	subscription := &watch.AccountSubscription{URLs: []string{c.socket}, Account: chain.Addresses(r.file).Vault}
 	var err error
 	// The socket wakes the watcher; polling is for what happens before it listens.
 	r.watch, err = watch.New(watch.Config{File: r.file, RPC: r.client, Store: store, Wake: wake, Poll: time.Second})
@@ -147,7 +147,7 @@ func through(ctx context.Context, t *testing.T, c cluster, program solana.Public
 	must(t, err)
 
 	var services sync.WaitGroup
-	for _, f := range []func(context.Context) error{r.watch.Run, r.settle.Run, func(ctx context.Context) error { return waker.Run(ctx, wake) }} {
+	for _, f := range []func(context.Context) error{r.watch.Run, r.settle.Run, func(ctx context.Context) error { return subscription.Run(ctx, wake) }} {
 		services.Go(func() {
 			if err := f(ctx); !errors.Is(err, context.Canceled) {
 				t.Errorf("%s: a service ended with %v, want %v", c.name, err, context.Canceled)

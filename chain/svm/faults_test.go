@@ -168,10 +168,10 @@ func (w *weather) live(payer solana.PrivateKey) {
 	must(w.t, err)
 	w.settle, err = settle.New(settle.Config{File: w.file, RPC: pool, Store: w.store, Payer: payer, Watcher: w.watch, Poll: slotTime})
 	must(w.t, err)
-	waker := &watch.AccountSubscription{URLs: []string{w.ends[0].WebSocket()}, Account: chain.Addresses(w.file).Vault}
+	subscription := &watch.AccountSubscription{URLs: []string{w.ends[0].WebSocket()}, Account: chain.Addresses(w.file).Vault}
 	var services sync.WaitGroup
 
-	for _, f := range []func(context.Context) error{pool.Run, w.watch.Run, w.settle.Run, func(ctx context.Context) error { return waker.Run(ctx, wake) }} {
+	for _, f := range []func(context.Context) error{pool.Run, w.watch.Run, w.settle.Run, func(ctx context.Context) error { return subscription.Run(ctx, wake) }} {
 		services.Go(func() {
 			if err := f(ctx); !errors.Is(err, context.Canceled) && ctx.Err() == nil {
 				w.t.Errorf("a service ended with %v, want %v", err, context.Canceled)

@@ -14,8 +14,8 @@ import (
 // A log that began at a state gets the events before it from other nodes, while the node is in step already: wallets ask for their history, and new
 // nodes for events. They are the vault's if their chain of hashes, from the first event on, ends where the log begins.
 
-// fillPause lies between two attempts to get all earlier events. Each can transfer gigabytes.
-const fillPause = time.Minute
+// backfillPause lies between two attempts to get all earlier events. Each can transfer gigabytes.
+const backfillPause = time.Minute
 
 // fill starts the goroutine that gets the earlier events, if there are any to get.
 func (w *Watcher) fill(ctx context.Context, group *sync.WaitGroup) {
@@ -37,7 +37,7 @@ func (w *Watcher) fill(ctx context.Context, group *sync.WaitGroup) {
 			}
 			w.cfg.Logger.Info("watcher: no node gives all events before the log's beginning yet", "to", end.Number, "err", err)
 
-			t := time.NewTimer(fillPause)
+			t := time.NewTimer(backfillPause)
 			select {
 			case <-ctx.Done():
 				t.Stop()

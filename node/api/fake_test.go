@@ -92,7 +92,7 @@ type fake struct {
 	fail      error // what every reader says
 	health    *Health
 	submitted [][]*intent.Signed
-	judge     func(*intent.Signed) *intent.Error
+	check     func(*intent.Signed) *intent.Error
 	waits     *intent.Error // of every intent that is taken
 	listeners map[chan Event]struct{}
 	listening chan struct{} // ticks when a listener comes or goes
@@ -139,8 +139,8 @@ func (f *fake) Submit(_ context.Context, list []*intent.Signed) ([]Verdict, erro
 		if id, err := s.ID(testNet); err == nil {
 			out[i].ID = &id
 		}
-		if f.judge != nil {
-			out[i].Err = f.judge(s)
+		if f.check != nil {
+			out[i].Err = f.check(s)
 		}
 		if out[i].Err == nil {
 			out[i].State = Pending

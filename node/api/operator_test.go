@@ -51,8 +51,8 @@ func (o *operated) wait(d time.Duration) {
 	o.now = o.now.Add(d)
 }
 
-// A desk is an operator with a wallet before a node.
-type desk struct {
+// An operatorClient is an operator with a wallet before a node.
+type operatorClient struct {
 	t    *testing.T
 	node *operated
 	base string
@@ -61,9 +61,9 @@ type desk struct {
 	host string // that requests name; empty: the real one
 }
 
-func newDesk(t *testing.T) *desk {
+func newOperatorClient(t *testing.T) *operatorClient {
 	t.Helper()
-	d := &desk{t: t, node: &operated{fake: newFake(t), now: testClock()}}
+	d := &operatorClient{t: t, node: &operated{fake: newFake(t), now: testClock()}}
 	d.priv, d.key = testWallet(9)
 	s, err := New(Config{Backend: d.node, Network: testNet, Clock: d.node.clock, Operators: []intent.Key{d.key}, Domains: []string{"node.example"}})
 	if err != nil {
@@ -75,7 +75,7 @@ func newDesk(t *testing.T) *desk {
 	return d
 }
 
-func (d *desk) do(method, path, token string, body any) (int, http.Header, map[string]any) {
+func (d *operatorClient) do(method, path, token string, body any) (int, http.Header, map[string]any) {
 	d.t.Helper()
 	b, err := json.Marshal(body)
 	if err != nil {
@@ -103,7 +103,7 @@ func (d *desk) do(method, path, token string, body any) (int, http.Header, map[s
 	return resp.StatusCode, resp.Header, out
 }
 
-func (d *desk) expect(status int, method, path, token string, body any) map[string]any {
+func (d *operatorClient) expect(status int, method, path, token string, body any) map[string]any {
 	d.t.Helper()
 	got, h, out := d.do(method, path, token, body)
 	if got != status || h.Get("Access-Control-Allow-Origin") != "" {
@@ -116,14 +116,14 @@ func (d *desk) expect(status int, method, path, token string, body any) map[stri
 }
 
 // text asks for a text, and signs it.
-func (d *desk) signed() map[string]any {
+func (d *operatorClient) signed() map[string]any {
 	d.t.Helper()
 	text := fmt.Sprint(d.expect(http.StatusOK, http.MethodGet, pathSignIn+"?key="+d.key.String(), "", nil)["text"])
 	return map[string]any{"key": d.key, "text": text, "sig": signText(d.priv, text)}
 }
 
 func TestAnOperatorSignsInAndOperates(t *testing.T) {
-	d := newDesk(t)
+	d := newOperatorClient(t)
 	in := d.signed()
 	token := fmt.Sprint(d.expect(http.StatusOK, http.MethodPost, pathSignIn, "", in)["token"])
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathSignIn, "", in) // a replay
@@ -144,7 +144,7 @@ func TestAnOperatorSignsInAndOperates(t *testing.T) {
 }
 
 func TestWhoMayNotOperate(t *testing.T) {
-	d := newDesk(t)
+	d := newOperatorClient(t)
 	for _, token := range []string{"", "guessed"} {
 		d.expect(http.StatusUnauthorized, http.MethodPost, pathOperator+"collect", token, nil)
 	}
@@ -189,7 +189,7 @@ func made(input map[string]any) string {
 
 // A wallet with solana:signIn makes the text itself. What it signs for another site, whose domain it puts there or insists on, opens nothing here.
 func TestSignInWithSolana(t *testing.T) {
-	d := newDesk(t)
+	d := newOperatorClient(t)
 	ask := func() map[string]any {
 		answer := d.expect(http.StatusOK, http.MethodGet, pathSignIn+"?scheme=https&key="+d.key.String(), "", nil)
 		input, _ := answer["input"].(map[string]any)
@@ -222,7 +222,7 @@ func TestSignInWithSolana(t *testing.T) {
 
 // Host names have no case, neither the request's nor the configured one.
 func TestHostNamesHaveNoCase(t *testing.T) {
-	d := newDesk(t)
+	d := newOperatorClient(t)
 	for _, pair := range [][2]string{{"NODE.example", "node.EXAMPLE"}, {"LocalHost:8080", "localhost:8080"}} {
 		d.host = pair[0]
 		in := d.signed()
@@ -233,7 +233,7 @@ func TestHostNamesHaveNoCase(t *testing.T) {
 
 // The nonce is open to pages of every origin, so it carries nothing that an operator could be made to sign.
 func TestNonceHasNoSignInText(t *testing.T) {
-	d := newDesk(t)
+	d := newOperatorClient(t)
 	_, _, got := d.do(http.MethodGet, "/api/user/nonce?wallet="+d.key.String(), "", nil)
 	if got["next"] == nil {
 		t.Errorf("got %v, want a nonce", got)
@@ -247,7 +247,7 @@ func TestNonceHasNoSignInText(t *testing.T) {
 
 // A node without operators lets no key sign in.
 func TestNoOperators(t *testing.T) {
-	d := newDesk(t)
+	d := newOperatorClient(t)
 	_, h := serve(t, newFake(t), 0)
 	d.base = h.URL
 	d.expect(http.StatusForbidden, http.MethodGet, pathSignIn+"?key="+d.key.String(), "", nil)

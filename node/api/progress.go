@@ -140,8 +140,8 @@ func (s *Server) streamStatus(ctx context.Context, w http.ResponseWriter, id int
 		return
 	}
 
-	look := time.NewTicker(watchEvery)
-	defer look.Stop()
+	poll := time.NewTicker(watchEvery)
+	defer poll.Stop()
 	beat := time.NewTicker(heartbeat)
 	defer beat.Stop()
 
@@ -163,7 +163,7 @@ func (s *Server) streamStatus(ctx context.Context, w http.ResponseWriter, id int
 			return
 		}
 
-		if !s.nextLook(ctx, out, events, look.C, beat.C) {
+		if !s.awaitChange(ctx, out, events, poll.C, beat.C) {
 			return
 		}
 		if status, err = s.intentStatus(ctx, id, true); err != nil {
@@ -172,16 +172,16 @@ func (s *Server) streamStatus(ctx context.Context, w http.ResponseWriter, id int
 	}
 }
 
-// nextLook waits until the status may have changed: a height was decided, settled or undone, or some time has passed. It returns false at the
+// awaitChange waits until the status may have changed: a height was decided, settled or undone, or some time has passed. It returns false at the
 // end of the stream.
-func (s *Server) nextLook(ctx context.Context, out *eventWriter, events <-chan Event, look, beat <-chan time.Time) bool {
+func (s *Server) awaitChange(ctx context.Context, out *eventWriter, events <-chan Event, poll, beat <-chan time.Time) bool {
 	for {
 		select {
 		case <-ctx.Done():
 			return false
 		case <-s.closing:
 			return false
-		case <-look:
+		case <-poll:
 			return true
 		case <-beat:
 			if !out.send(stillHere) {

@@ -182,11 +182,11 @@ func requestOf(ctx context.Context) *http.Request {
 
 // registerSubmit registers a path to which clients submit intents.
 func (s *Server) registerSubmit(o operations, path, id, summary string, only intent.Kind) {
-	type doorIn struct {
+	type submitIn struct {
 		RawBody []byte `contentType:"application/cbor"`
 	}
 
-	type doorOut struct {
+	type submitOut struct {
 		Status int
 		Body   *Results
 	}
@@ -196,12 +196,12 @@ func (s *Server) registerSubmit(o operations, path, id, summary string, only int
 	op.MaxBodyBytes = MaxBody + 1 // the framework refuses what reaches its limit
 	op.BodyReadTimeout = bodyTime
 	op.Description = "The status is 202 if at least one intent is accepted or known, otherwise that of the first error. The results are in the order of the intents."
-	huma.Register(o.api, op, func(ctx context.Context, in *doorIn) (*doorOut, error) {
+	huma.Register(o.api, op, func(ctx context.Context, in *submitIn) (*submitOut, error) {
 		status, results, err := s.submit(ctx, requestOf(ctx), in.RawBody, only)
 		if err != nil {
 			return nil, err
 		}
-		return &doorOut{status, results}, nil
+		return &submitOut{status, results}, nil
 	})
 
 	item := o.api.OpenAPI().Paths[path].Post

@@ -76,7 +76,7 @@ func many(t testing.TB, n int) []*intent.Signed {
 
 func TestSubmitAnswersEachInOrder(t *testing.T) {
 	f := newFake(t)
-	f.judge = func(s *intent.Signed) *intent.Error {
+	f.check = func(s *intent.Signed) *intent.Error {
 		if s.Nonce == 2 {
 			return &intent.Error{Code: intent.NonceUsed, Field: "nonce", Detail: "used"}
 		}
@@ -137,7 +137,7 @@ func TestSubmitStatusIsTheFirstErrors(t *testing.T) {
 		intent.TooLarge: 413, intent.NoEntry: 422, intent.Equivocation: 409, intent.BadSignature: 422,
 	} {
 		f := newFake(t)
-		f.judge = func(s *intent.Signed) *intent.Error {
+		f.check = func(s *intent.Signed) *intent.Error {
 			if s.Nonce == 1 {
 				return &intent.Error{Code: code}
 			}

@@ -112,8 +112,8 @@ type Backend struct {
 	epochs epochChain
 	batch  batchCache
 
-	activity activityCache
-	asking   *rate.Limiter // questions to the members
+	activity     activityCache
+	holdersLimit *rate.Limiter // questions to the members
 
 	wallets *wallet.Client // the vault, for wallets that have no connection to the chain
 
@@ -128,7 +128,7 @@ var (
 
 // New makes a backend and registers the metrics that are read on demand.
 func New(cfg Config) *Backend {
-	be := &Backend{Config: cfg, net: cfg.File.Intents(), asking: newHoldersLimit()}
+	be := &Backend{Config: cfg, net: cfg.File.Intents(), holdersLimit: newHoldersLimit()}
 	if cfg.RPC != nil {
 		be.wallets = wallet.New(wallet.Config{RPC: cfg.RPC, Addresses: chain.Addresses(cfg.File)})
 	}

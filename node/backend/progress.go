@@ -23,7 +23,7 @@ func newHoldersLimit() *rate.Limiter { return rate.NewLimiter(holdersRate, holde
 
 // Holders asks the members whether they have an intent, this node included if it is one.
 func (be *Backend) Holders(ctx context.Context, id intent.ID) *api.Holders {
-	if be.PeerHolders == nil || !be.asking.Allow() {
+	if be.PeerHolders == nil || !be.holdersLimit.Allow() {
 		return nil
 	}
 

@@ -26,8 +26,8 @@ const (
 	maxApprovals = maxOfMember * network.MaxMembers
 	// exchangeEvery is how often a random peer is asked for approvals that this node has missed, in looks at the committee.
 	exchangeEvery = 5
-	// lookEvery is how often a node compares its committee with that of its last look.
-	lookEvery = time.Second
+	// pollEvery is how often a node compares its committee with that of its last look.
+	pollEvery = time.Second
 	// exchangesAtOnce bounds the members with which the node exchanges approvals at the same time.
 	exchangesAtOnce = 8
 	// streamTime bounds one exchange.
@@ -191,10 +191,10 @@ func (x *Syncer) exchangeAll(ctx context.Context) {
 func (x *Syncer) Run(ctx context.Context) error {
 	events, cancel := x.Host.Events(eventBuffer)
 	defer cancel()
-	ticker := time.NewTicker(lookEvery)
+	ticker := time.NewTicker(pollEvery)
 	defer ticker.Stop()
 
-	for looks := 1; ; {
+	for polls := 1; ; {
 		x.follow()
 		select {
 		case <-ctx.Done():
@@ -210,8 +210,8 @@ func (x *Syncer) Run(ctx context.Context) error {
 				x.exchange(ctx, ev.Peer)
 			}
 		case <-ticker.C:
-			looks++
-			if p := x.peers(); len(p) > 0 && looks%exchangeEvery == 0 {
+			polls++
+			if p := x.peers(); len(p) > 0 && polls%exchangeEvery == 0 {
 				x.exchange(ctx, p[rand.IntN(len(p))])
 			}
 		}

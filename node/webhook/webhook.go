@@ -100,7 +100,7 @@ func (c *Caller) Run(ctx context.Context) error {
 	last := c.last(settled)
 	for pause := c.cfg.Poll; ; {
 		for last < settled {
-			if err := c.tell(ctx, last+1); err != nil {
+			if err := c.deliverHeight(ctx, last+1); err != nil {
 				c.report(ctx, last+1, err)
 				break
 			}
@@ -164,8 +164,8 @@ func (c *Caller) report(ctx context.Context, height uint64, err error) {
 	}
 }
 
-// tell calls the service for each wallet that a height concerns.
-func (c *Caller) tell(ctx context.Context, height uint64) error {
+// deliverHeight calls the service for each wallet that a height concerns.
+func (c *Caller) deliverHeight(ctx context.Context, height uint64) error {
 	for _, wallet := range c.cfg.Wallets {
 		reading, done := context.WithTimeout(ctx, readTime)
 		list, err := c.cfg.Movements(reading, height, wallet)

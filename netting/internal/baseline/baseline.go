@@ -148,8 +148,8 @@ func (n *netter) solve() {
 }
 
 // cut takes from every book the last debits without which it would not end below zero.
-func cut(books []*accountState) (out []*netting.KeyMove) {
-	for _, x := range books {
+func cut(accounts []*accountState) (out []*netting.KeyMove) {
+	for _, x := range accounts {
 		for x.open.Add(x.delta).Sign() < 0 {
 			last := len(x.debits) - 1
 			m := x.debits[last]
