@@ -37,7 +37,7 @@ func TestWithoutAStateAllEventsAreRead(t *testing.T) {
 	must(t, err)
 
 	w.until(x, "it has all events", func() bool { head, _ := x.Head(); return head.Number >= v.EventNumber })
-	if events, err := x.Events(0, v.EventNumber); err != nil || uint64(len(events)) != v.EventNumber || x.Begins() != 0 || none.asked.Load() == 0 {
-		t.Errorf("got %d events, %v, from event %d on, after asking for a state %d times, want %d from the first on, after asking", len(events), err, x.Begins(), none.asked.Load(), v.EventNumber)
+	if events, err := x.Events(0, v.EventNumber); err != nil || uint64(len(events)) != v.EventNumber || x.LogStart() != 0 || none.asked.Load() == 0 {
+		t.Errorf("got %d events, %v, from event %d on, after asking for a state %d times, want %d from the first on, after asking", len(events), err, x.LogStart(), none.asked.Load(), v.EventNumber)
 	}
 }

@@ -37,8 +37,8 @@ func refusesForm(err error) bool {
 	return errors.Is(err, endpoints.ErrAnswer)
 }
 
-// Unanswered reports whether a request failed without an answer to it, so that the same request may succeed later.
-func Unanswered(err error) bool {
+// IsTransient reports whether a request failed without an answer to it, so that the same request may succeed later.
+func IsTransient(err error) bool {
 	var said *jsonrpc.RPCError
 	switch {
 	case err == nil, errors.Is(err, context.Canceled), errors.Is(err, rpc.ErrNotFound), errors.Is(err, ErrUnsupportedTransaction), refusesForm(err):

@@ -129,7 +129,7 @@ func (n networkAdmitCmd) Run(ctx context.Context, a *app) error {
 				return nil, fmt.Errorf("another member is called %s; the candidate makes a new request: paradox network join --name OTHER", r.Name)
 			}
 		}
-		return r.Admits(net.Hash, n.Weight)
+		return r.AdmissionChange(net.Hash, n.Weight)
 	})
 }
 

@@ -36,11 +36,11 @@ func (c chainStore) Write(changes []ledger.Change) error {
 	return batch.Commit(storage.Durable)
 }
 
-// peerMemory keeps the peers from one start to the next. Losing the newest costs nothing.
-type peerMemory struct{ bucket *storage.Bucket }
+// peerStorage keeps the peers from one start to the next. Losing the newest costs nothing.
+type peerStorage struct{ bucket *storage.Bucket }
 
-func (m peerMemory) Load() ([]byte, error) { return m.bucket.Get([]byte("last")) }
-func (m peerMemory) Save(b []byte) error   { return m.bucket.Set([]byte("last"), b, storage.Buffered) }
+func (m peerStorage) Load() ([]byte, error) { return m.bucket.Get([]byte("last")) }
+func (m peerStorage) Save(b []byte) error   { return m.bucket.Set([]byte("last"), b, storage.Buffered) }
 
 // endpointsOf returns the URLs of the Solana endpoints: those of the settings, or else those of the network file.
 func endpointsOf(cfg Config) []string {

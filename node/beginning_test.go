@@ -81,7 +81,7 @@ func TestAStateHasWhatAFollowerRemembers(t *testing.T) {
 
 	want, opened := vault.NewFollower(w.addr, chain.Founding(w.file)), map[intent.Key]uint32{}
 	for i := range events {
-		want.Learn(&events[i])
+		want.ApplyEvent(&events[i])
 		if events[i].Tag == ledger.EventOpen {
 			opened[events[i].Mint]++
 		}
@@ -137,7 +137,7 @@ func TestANewObserverBeginsNearTheEnd(t *testing.T) {
 		t.Errorf("it has read %d transactions, want at most %d", got, most)
 	}
 
-	w.wait("it has all events of the vault", func() bool { return n.watcher.Begins() == 0 })
+	w.wait("it has all events of the vault", func() bool { return n.watcher.LogStart() == 0 })
 	own, err := n.backend.VaultEvents(t.Context(), api.Page{Limit: 100})
 	w.must(err)
 	others, err := w.nodes[0].backend.VaultEvents(t.Context(), api.Page{Limit: 100})

@@ -225,7 +225,7 @@ func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 	}
 	host, err := p2p.New(ctx, p2p.Config{TLS: certificate, AutoTLS: automatic, Key: g.cfg.Keys.Member, Prefix: g.cfg.File.Prefix(), Listen: s.Listen, Announce: s.Announce,
 		Bootstrap: append(slices.Clone(s.Bootstrap), g.cfg.File.Bootstrap...), Public: s.Public, MDNS: s.MDNS, Agent: "paradox/" + g.cfg.Version, Logger: g.log.With("part", "p2p"),
-		Limits: p2p.Limits{ConnsPerAddress: s.ConnsPerAddress}, Memory: peerMemory{bucket}})
+		Limits: p2p.Limits{ConnsPerAddress: s.ConnsPerAddress}, PeerStorage: peerStorage{bucket}})
 	if err != nil {
 		return nil, err
 	}
@@ -349,7 +349,7 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 	if err != nil {
 		return nil, nil, err
 	}
-	cfg.Counted = settled.Cut().Number
+	cfg.SettledCut = settled.Cut().Number
 
 	watcher, err := watch.New(cfg)
 	if err != nil {
@@ -423,7 +423,7 @@ func openRounds(v chainLayer) (r rounds, err error) {
 }
 
 func startEngine(v chainLayer) (*consensus.Engine, error) {
-	if err := snapshot.DropSpare(v.store); err != nil {
+	if err := snapshot.DeleteUnusedState(v.store); err != nil {
 		return nil, fmt.Errorf("deleting a replaced state: %w", err)
 	}
 	states, _, err := snapshot.OpenState(v.store)
@@ -442,7 +442,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Store: v.store, States: states, VoteLog: votes, Records: v.records, PoolDisk: v.poolDisk, Pool: v.pool, Blocks: v.blocks, Pins: v.pins,
 		Executor: batch.New(batch.Config{File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals, Metrics: v.metrics.Batch, Clock: time.Now}),
 		Vault:    v.vault, Settler: v.settler,
-		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, Reaches: v.peers.Reaches,
+		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log}).Pin,
 		Status:      v.status, HeightEvents: v.heights, Wake: v.wake,
 	}
@@ -499,7 +499,7 @@ func serve(r rounds) (*backend.Backend, error) {
 		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[api.Event](),
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,
 		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives,
-		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, Reaches: r.peers.Reaches, PeerHolders: r.peers.Holders,
+		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,
 	})
 	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPace, b.WatchClock)
 	if err := callWebhook(r, b); err != nil {

@@ -18,21 +18,21 @@ import (
 
 // Config is everything that New needs to start a host.
 type Config struct {
-	Key       ed25519.PrivateKey // the member's or observer's key; the peer ID is derived from it
-	Prefix    string             // network.File.Prefix(), the start of every topic and protocol name
-	Listen    []string           // multiaddrs; nil: the host only dials
-	Announce  []string           // multiaddrs advertised instead of the listen addresses (behind a load balancer or Akash)
-	Bootstrap []string           // multiaddrs that end in /p2p/ID, or /dnsaddr/DOMAIN; dialled until they answer, and again after a disconnect
-	Agent     string             // "paradox/1.2.3"
-	Versions  Versions           // supported node protocol versions; the zero value is BuildVersions
-	Public    bool               // enables NAT port mapping, reachability checks, relays and hole punching; off for a local testnet
-	MDNS      bool               // finds nodes of the same network on the local one, and is found by them
-	TLS       *tls.Config        // for /wss listeners
-	AutoTLS   *AutoTLS           // gets a certificate instead, and listens for secure WebSockets beside TCP; nil: no
-	Limits    Limits
-	Memory    Memory        // of peers, for the next start; nil: none
-	DNS       *net.Resolver // for domains and DNS names in addresses; nil: the machine's
-	Logger    *slog.Logger
+	Key         ed25519.PrivateKey // the member's or observer's key; the peer ID is derived from it
+	Prefix      string             // network.File.Prefix(), the start of every topic and protocol name
+	Listen      []string           // multiaddrs; nil: the host only dials
+	Announce    []string           // multiaddrs advertised instead of the listen addresses (behind a load balancer or Akash)
+	Bootstrap   []string           // multiaddrs that end in /p2p/ID, or /dnsaddr/DOMAIN; dialled until they answer, and again after a disconnect
+	Agent       string             // "paradox/1.2.3"
+	Versions    Versions           // supported node protocol versions; the zero value is BuildVersions
+	Public      bool               // enables NAT port mapping, reachability checks, relays and hole punching; off for a local testnet
+	MDNS        bool               // finds nodes of the same network on the local one, and is found by them
+	TLS         *tls.Config        // for /wss listeners
+	AutoTLS     *AutoTLS           // gets a certificate instead, and listens for secure WebSockets beside TCP; nil: no
+	Limits      Limits
+	PeerStorage PeerStorage   // of peers, for the next start; nil: none
+	DNS         *net.Resolver // for domains and DNS names in addresses; nil: the machine's
+	Logger      *slog.Logger
 
 	options []libp2p.Option // further ones, which come last: tests say what peers on the internet would find out
 }

@@ -27,8 +27,8 @@ const (
 	redialRemembered   = 10 * time.Minute    // after a failed dial, the pause for the peer
 )
 
-// Memory keeps bytes from one start of a host to the next.
-type Memory interface {
+// PeerStorage keeps bytes from one start of a host to the next.
+type PeerStorage interface {
 	Load() ([]byte, error) // nil: nothing is kept yet
 	Save([]byte) error
 }
@@ -43,7 +43,7 @@ type rememberedPeer struct {
 
 // rememberedPeers are the peers of this and earlier runs.
 type rememberedPeers struct {
-	store Memory // nil: nothing is kept
+	store PeerStorage // nil: nothing is kept
 
 	mu     sync.Mutex
 	list   []rememberedPeer
@@ -53,7 +53,7 @@ type rememberedPeers struct {
 
 // loadRemembered reads the peers of earlier runs. What cannot be read is logged and replaced later: a node can do without.
 func (h *Host) loadRemembered() {
-	r := &rememberedPeers{store: h.cfg.Memory, failed: map[peer.ID]time.Time{}}
+	r := &rememberedPeers{store: h.cfg.PeerStorage, failed: map[peer.ID]time.Time{}}
 	h.remembered = r
 	if r.store == nil {
 		return

@@ -23,7 +23,7 @@ func TestAllBootstrapPeersAreGone(t *testing.T) {
 	seed, other := newHost(t, "seed", nil), newHost(t, "other", nil)
 	memory := &memoryFile{}
 	start := func() *Host {
-		return newHost(t, "node", func(c *Config) { c.Bootstrap, c.Memory = seed.Addrs(), memory })
+		return newHost(t, "node", func(c *Config) { c.Bootstrap, c.PeerStorage = seed.Addrs(), memory })
 	}
 	node := start()
 	connect(t, ctx, node, other)
@@ -43,7 +43,7 @@ func TestAllBootstrapPeersAreGone(t *testing.T) {
 
 func TestWhatCannotBeReadIsForgotten(t *testing.T) {
 	for _, text := range []string{"{", `[{"id":3}]`, `[{"id":"x","addrs":["y"]}]`, "null"} {
-		h := newHost(t, "node", func(c *Config) { c.Memory = &memoryFile{data: []byte(text)} })
+		h := newHost(t, "node", func(c *Config) { c.PeerStorage = &memoryFile{data: []byte(text)} })
 		h.dialRemembered(1)
 		check(t, h.Close())
 	}

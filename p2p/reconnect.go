@@ -72,7 +72,7 @@ func (h *Host) wakeMaintenance() { h.maintenanceWake.Notify() }
 func (h *Host) startMaintenance() error {
 	h.startBootstrap()
 	h.tasks.Go(h.maintainPeers)
-	if h.cfg.Memory != nil {
+	if h.cfg.PeerStorage != nil {
 		h.tasks.Go(h.keepRemembered)
 	}
 	return nil

@@ -99,9 +99,9 @@ func (f *Follower) Agrees(v *Vault) bool {
 	return v.Height == f.v.Height && v.Epoch == f.v.Epoch && v.Generation == f.v.Generation && v.Floor == f.v.Floor
 }
 
-// Learn follows an event whose transaction is not to be had. What no event says, members and what is pending, is for Adopt
+// ApplyEvent follows an event whose transaction is not to be had. What no event says, members and what is pending, is for Adopt
 // and for the transactions that follow.
-func (f *Follower) Learn(e *ledger.Event) {
+func (f *Follower) ApplyEvent(e *ledger.Event) {
 	f.founded = true
 
 	switch e.Tag {

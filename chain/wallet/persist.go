@@ -22,7 +22,7 @@ const (
 // never end.
 func persist[T any](ctx context.Context, request func() (T, error)) (T, error) {
 	policy := retrypolicy.NewBuilder[T]().
-		HandleIf(func(_ T, err error) bool { return chain.Unanswered(err) }).
+		HandleIf(func(_ T, err error) bool { return chain.IsTransient(err) }).
 		WithBackoff(shortestPause, longestPause).WithMaxRetries(-1).WithMaxDuration(longestWait).
 		ReturnLastFailure().Build()
 	return failsafe.With(policy).WithContext(ctx).Get(request)

@@ -174,7 +174,7 @@ func (w *Watcher) replayEvents(h *backfillRun, to uint64, account *vault.Vault, 
 		if endsPending(&e, t.follower.Generation()) {
 			t.unread = unread{}
 		}
-		t.follower.Learn(&e)
+		t.follower.ApplyEvent(&e)
 		t.add(&e, h.base.Hash)
 
 		t.slot = e.Slot

@@ -269,8 +269,8 @@ func (w *Watcher) loadBeginning() error {
 	}
 
 	w.began = ledger.Cut{Number: binary.BigEndian.Uint64(b), Hash: intent.Hash(b[8:])}
-	if w.began.Number > w.cfg.Counted {
-		return fmt.Errorf("watcher: %w: it begins at event %d, behind the node's state, which counts up to event %d", errDamaged, w.began.Number, w.cfg.Counted)
+	if w.began.Number > w.cfg.SettledCut {
+		return fmt.Errorf("watcher: %w: it begins at event %d, behind the node's state, which counts up to event %d", errDamaged, w.began.Number, w.cfg.SettledCut)
 	}
 	return nil
 }

@@ -98,12 +98,12 @@ func TestEarlierEventsOutlastAFullDisk(t *testing.T) {
 	w := &Watcher{cfg: Config{Store: store, Logger: slog.New(slog.DiscardHandler)}, earlier: make(chan []point, 1), settled: map[uint64]uint64{},
 		began: ledger.Cut{Number: 1}, points: make([]point, 2)}
 	w.earlier <- make([]point, 1)
-	if err := w.join(); err == nil || w.Begins() != 1 || w.newest() != 3 {
-		t.Errorf("on a full disk: got %v, and the log begins at event %d and ends at %d, want an error, 1 and 3", err, w.Begins(), w.newest())
+	if err := w.join(); err == nil || w.LogStart() != 1 || w.newest() != 3 {
+		t.Errorf("on a full disk: got %v, and the log begins at event %d and ends at %d, want an error, 1 and 3", err, w.LogStart(), w.newest())
 	}
 
 	store.space = true
-	if err := w.join(); err != nil || w.Begins() != 0 || w.newest() != 3 {
-		t.Errorf("with space again: got %v, and the log begins at event %d and ends at %d, want no error, 0 and 3", err, w.Begins(), w.newest())
+	if err := w.join(); err != nil || w.LogStart() != 0 || w.newest() != 3 {
+		t.Errorf("with space again: got %v, and the log begins at event %d and ends at %d, want no error, 0 and 3", err, w.LogStart(), w.newest())
 	}
 }

@@ -98,7 +98,7 @@ func (w *Watcher) completeIndex(last uint64) error {
 
 // Tenures returns the entries that were opened for a wallet, those that are closed by now included: the first 1,024, the oldest first.
 func (w *Watcher) Tenures(owner intent.Key) ([]ledger.Tenure, error) {
-	if w.Begins() > 0 {
+	if w.LogStart() > 0 {
 		return nil, chain.ErrEarlierEvents
 	}
 	opened, err := w.indexedEvents(openingsOf(owner), maxTenures)

@@ -54,14 +54,14 @@ type Config struct {
 	RPC  chain.Client // the only one that is asked, where Sources names none
 	// Sources are endpoints that are asked each by itself. Of two or more, two must agree before an event counts: one that
 	// lies can stop a watcher that has but one other, and deceive none.
-	Sources []chain.Source
-	History History         // optional: where events come from that no source shows any more
-	States  States          // optional, with History: settled states at which an empty log can begin
-	Counted uint64          // the event up to which the node's own state counts: a log that begins behind it is read anew
-	Store   chain.Store     // the event log; keys under "w/"
-	Wake    <-chan struct{} // optional: something happened on chain: poll now (see AccountSubscription)
-	Poll    time.Duration   // between polls without a wake-up; default 1 s
-	Logger  *slog.Logger
+	Sources    []chain.Source
+	History    History         // optional: where events come from that no source shows any more
+	States     States          // optional, with History: settled states at which an empty log can begin
+	SettledCut uint64          // the event up to which the node's own state counts: a log that begins behind it is read anew
+	Store      chain.Store     // the event log; keys under "w/"
+	Wake       <-chan struct{} // optional: something happened on chain: poll now (see AccountSubscription)
+	Poll       time.Duration   // between polls without a wake-up; default 1 s
+	Logger     *slog.Logger
 
 	ReplayPage int           // transactions of a long replay between two writes; default 512
 	StateWait  time.Duration // for a state to begin at, before an empty log is read from the first event; default 30 s
@@ -242,9 +242,9 @@ func (w *Watcher) TimeAt(slot uint64) int64 {
 	return w.now.Time - int64(time.Duration(w.now.Slot-slot)*length/time.Second)
 }
 
-// Begins returns the number of the event behind which the events are known: 0, or that of the state at which the log began, until other nodes have
+// LogStart returns the number of the event behind which the events are known: 0, or that of the state at which the log began, until other nodes have
 // given the earlier ones.
-func (w *Watcher) Begins() uint64 {
+func (w *Watcher) LogStart() uint64 {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
 	return w.began.Number

@@ -51,21 +51,21 @@ type Config struct {
 	LogLevel *slog.LevelVar // for the operator to change; nil: it cannot be changed
 	Metrics  *metrics.Metrics
 
-	Engine           Engine
-	Retire           func(context.Context) error // ends this node's votes for good
-	HeightEvents     *events.Bus[consensus.HeightEvent]
-	Events           *events.Bus[api.Event] // where the backend publishes the API's events
-	Vault            Vault
-	Settler          Settler        // nil: this node does not submit
-	Watcher          *watch.Watcher // nil in tests, which follow the vault by other means
-	RPC              *rpc.Pool      // nil with Watcher
-	Records          *records.Store
-	Pool             *mempool.Pool
-	Admitter         *admission.Admitter
-	Exchange         *membership.Syncer
-	SuccessionSyncer *succession.Syncer
-	Host             *p2p.Host
-	Reaches          func([]network.Member) bool // reports whether this node and those connected to it are a quorum of the members
+	Engine            Engine
+	Retire            func(context.Context) error // ends this node's votes for good
+	HeightEvents      *events.Bus[consensus.HeightEvent]
+	Events            *events.Bus[api.Event] // where the backend publishes the API's events
+	Vault             Vault
+	Settler           Settler        // nil: this node does not submit
+	Watcher           *watch.Watcher // nil in tests, which follow the vault by other means
+	RPC               *rpc.Pool      // nil with Watcher
+	Records           *records.Store
+	Pool              *mempool.Pool
+	Admitter          *admission.Admitter
+	Exchange          *membership.Syncer
+	SuccessionSyncer  *succession.Syncer
+	Host              *p2p.Host
+	ConnectedToQuorum func([]network.Member) bool // reports whether this node and those connected to it are a quorum of the members
 	// PeerHolders asks the other members whether they have an intent; nil: they are not asked.
 	PeerHolders func(ctx context.Context, id intent.ID) (held, answered int)
 	Store       *storage.Store
@@ -233,7 +233,7 @@ func (be *Backend) Status(context.Context) (*api.Status, error) {
 	s := be.Engine.Status()
 	out := &api.Status{Version: be.Version, Network: be.net.Name, NetworkHash: be.net.Hash, Voting: api.Voting(s.Voting.String()),
 		Height: s.Height, Deciding: s.RoundHeight, Epoch: s.Epoch, Generation: s.Generation, View: s.View,
-		Pool: s.Pool.Intents, Peers: len(be.Host.Peers()), Synced: s.Synced, Quorum: be.Reaches(be.members()), Why: s.Why,
+		Pool: s.Pool.Intents, Peers: len(be.Host.Peers()), Synced: s.Synced, Quorum: be.ConnectedToQuorum(be.members()), Why: s.Why,
 		Chain:   api.StatusChain{Height: s.Height, Slot: s.Slot, Time: be.Vault.Time(), Events: api.Decimal(s.Events)},
 		History: be.history(), StateDigest: api.Digest(s.StateDigest), Started: be.Started.Unix(), Time: be.Clock().Unix()}
 	if s.RoundHeight != 0 {

@@ -59,7 +59,7 @@ type Config struct {
 	Broadcast         func(m *agreement.Message)
 	BroadcastEvidence func(e agreement.Evidence)
 	Certificates      CertificateSource
-	Reaches           func([]network.Member) bool           // reports whether a quorum of the members, this node included, is connected
+	ConnectedToQuorum func([]network.Member) bool           // reports whether a quorum of the members, this node included, is connected
 	PinRemotely       func(height uint64, batch ledger.CID) // asks pinning services for a settled batch
 	// NewerState returns a state that a peer has settled and that passes check, at least of a height that this node lacks, and nil if the height can be
 	// re-executed. nil: all heights are re-executed.

@@ -45,7 +45,7 @@ func (e *Engine) sweep(now time.Time) {
 func (e *Engine) quiet() bool {
 	r := e.round
 	return r != nil && r.base == e.settled && r.started.IsZero() && r.machine.Status().Untouched &&
-		e.Vault.Err() == nil && !e.sync.behind && e.Reaches(r.members)
+		e.Vault.Err() == nil && !e.sync.behind && e.ConnectedToQuorum(r.members)
 }
 
 // sessionOver reports whether a pooled intent's session expired longer ago than any header under way may lag; where there is more

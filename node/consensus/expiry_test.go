@@ -39,7 +39,7 @@ func TestWhatMaySettleIsNotCalledDropped(t *testing.T) {
 	over := time.Now().Add(600*time.Second + 2*expiryGrace) // the payments live for 600 s
 	sweep := func(now time.Time, reach bool) {
 		m.do(func() {
-			m.Reaches = func([]network.Member) bool { return reach }
+			m.ConnectedToQuorum = func([]network.Member) bool { return reach }
 			m.sweep(now)
 		})
 	}
@@ -72,7 +72,7 @@ func TestWhatMaySettleIsNotCalledDropped(t *testing.T) {
 func TestSettledTimeIsCertain(t *testing.T) {
 	m := newMember(t, 1)
 	a, poor := m.wallets()
-	m.do(func() { m.Reaches = func([]network.Member) bool { return false } })
+	m.do(func() { m.ConnectedToQuorum = func([]network.Member) bool { return false } })
 	id := m.take(poor.Pay(t, m.net, a.Public, 1<<40, 2)) // more than any wallet has, for two seconds
 	m.wait("a header's time passes the expiry", func() bool {
 		m.settled(m.take(m.pay(a, poor, 1)))
@@ -97,18 +97,18 @@ func TestASessionThatHasRunOut(t *testing.T) {
 
 	m.do(func() {
 		expired := []ledger.Skipped{{ID: id, Code: intent.SessionExpired, Permanent: true}}
-		clock, reach := m.Clock, m.Reaches
-		defer func() { m.Clock, m.Reaches = clock, reach }()
+		clock, reach := m.Clock, m.ConnectedToQuorum
+		defer func() { m.Clock, m.ConnectedToQuorum = clock, reach }()
 		at := func(seconds int64) { m.Clock = func() time.Time { return time.Unix(until+seconds, 0) } }
 		at(1)
 		m.explain(expired, nil)
 
 		m.wantFate("when a proposal may still travel", id, outcome.Pending, intent.SessionExpired)
 		at(int64(2 * expiryGrace / time.Second))
-		m.Reaches = func([]network.Member) bool { return false }
+		m.ConnectedToQuorum = func([]network.Member) bool { return false }
 		m.explain(expired, nil)
 		m.wantFate("out of touch with the members", id, outcome.Pending, intent.SessionExpired)
-		m.Reaches = reach
+		m.ConnectedToQuorum = reach
 		m.explain(expired, nil)
 		m.wantFate("in a quiet market", id, outcome.Dropped, intent.SessionExpired)
 	})

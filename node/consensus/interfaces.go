@@ -20,9 +20,9 @@ type Vault interface {
 	TimeAt(slot uint64) int64
 	// Events are those with after < number <= to.
 	Events(after, to uint64) ([]ledger.Event, error)
-	// Begins is the number of the event behind which Events has them. It is above 0 while the view began at a state of a peer, which is then
+	// LogStart is the number of the event behind which Events has them. It is above 0 while the view began at a state of a peer, which is then
 	// the next that NewerState returns.
-	Begins() uint64
+	LogStart() uint64
 	// Updates ticks after Head has changed; ticks coalesce.
 	Updates() <-chan struct{}
 	// Err is why the view cannot be trusted, nil when it can: while it is set, the node proposes nothing and

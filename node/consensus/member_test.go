@@ -120,7 +120,7 @@ func (m *member) open(file *network.File) *Engine {
 		Executor: batch.New(batch.Config{File: file, Pool: pool, Verifier: verifier, Blocks: m.blocks, Approvals: approvals, Metrics: counters.Batch, Clock: time.Now}),
 		Vault:    m.vault, Settler: m.vault,
 		Inbox: make(chan Arrival), Broadcast: func(*agreement.Message) {}, BroadcastEvidence: func(agreement.Evidence) {}, Certificates: noPeers{},
-		Reaches: func([]network.Member) bool { return true }, PinRemotely: func(uint64, ledger.CID) {},
+		ConnectedToQuorum: func([]network.Member) bool { return true }, PinRemotely: func(uint64, ledger.CID) {},
 		Status: status, HeightEvents: events.New[HeightEvent](), Wake: wake,
 	})
 	m.must(err)

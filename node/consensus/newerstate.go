@@ -89,7 +89,7 @@ func (e *Engine) settledBehind(number uint64) (*ledger.Event, error) {
 }
 
 // skipped reports whether the node's view of the vault begins behind its state: at the state of a peer, which the node is about to take.
-func (e *Engine) skipped() bool { return e.settled.Cut().Number < e.Vault.Begins() }
+func (e *Engine) skipped() bool { return e.settled.Cut().Number < e.Vault.LogStart() }
 
 // takeNewer takes the state at which the view of the vault begins.
 func (e *Engine) takeNewer() {

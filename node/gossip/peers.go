@@ -184,8 +184,8 @@ func membersFirst(peers []peer.ID, members []network.Member) []peer.ID {
 // errNoCertificate says that no peer answered with what was asked for.
 var errNoCertificate = errors.New("no peer has the certificate")
 
-// Reaches reports whether this node and those it is connected to are more than two thirds of the members by weight.
-func (s *Peers) Reaches(members []network.Member) bool {
+// ConnectedToQuorum reports whether this node and those it is connected to are more than two thirds of the members by weight.
+func (s *Peers) ConnectedToQuorum(members []network.Member) bool {
 	weight := uint32(0)
 	for _, m := range members {
 		if s.Connected(m.Key) {

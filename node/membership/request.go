@@ -46,8 +46,8 @@ func ParseRequest(b []byte) (*Request, error) {
 	return &r, nil
 }
 
-// Admits returns the change that admits the candidate with a weight.
-func (r *Request) Admits(net intent.Hash, weight uint16) (*Change, error) {
+// AdmissionChange returns the change that admits the candidate with a weight.
+func (r *Request) AdmissionChange(net intent.Hash, weight uint16) (*Change, error) {
 	if r.Network != net {
 		return nil, fmt.Errorf("membership: %w: the request is to join the network %s, and this is %s; the candidate makes it in a home with this network's file", ErrMalformed, r.Network, net)
 	}

@@ -68,8 +68,8 @@ func Settled(store *storage.Store, f *network.File) (*ledger.State, error) {
 	return state, nil
 }
 
-// DropSpare deletes a state that was replaced, or staged and not taken. No part of the node may read it any more.
-func DropSpare(store *storage.Store) error {
+// DeleteUnusedState deletes a state that was replaced, or staged and not taken. No part of the node may read it any more.
+func DeleteUnusedState(store *storage.Store) error {
 	spare, err := spareBucket(store)
 	if err != nil {
 		return err

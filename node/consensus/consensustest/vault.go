@@ -279,8 +279,8 @@ func (w *View) Events(after, to uint64) ([]ledger.Event, error) {
 	return append([]ledger.Event(nil), w.events[after:to]...), nil
 }
 
-// Begins returns 0: a view has all events.
-func (w *View) Begins() uint64 { return 0 }
+// LogStart returns 0: a view has all events.
+func (w *View) LogStart() uint64 { return 0 }
 
 // Tenures returns the entries that were opened for a wallet.
 func (w *View) Tenures(owner intent.Key) ([]ledger.Tenure, error) {
