@@ -61,23 +61,23 @@ type Decide struct {
 	Header      HeaderView
 }
 
-// Report asks the host to keep, gossip and show evidence that a member has contradicted itself.
-type Report struct{ Evidence Evidence }
+// ReportEvidence asks the host to keep, gossip and show evidence that a member has contradicted itself.
+type ReportEvidence struct{ Evidence Evidence }
 
 // KeyConflict reports a vote by this key that this machine did not cast: another process has the key. The machine no longer votes, and the host
 // must not let a later one vote until a person has looked into it.
 type KeyConflict struct{ Vote Vote }
 
-func (Persist) effect()     {}
-func (Broadcast) effect()   {}
-func (Send) effect()        {}
-func (Build) effect()       {}
-func (Validate) effect()    {}
-func (SetTimer) effect()    {}
-func (EnterView) effect()   {}
-func (Decide) effect()      {}
-func (Report) effect()      {}
-func (KeyConflict) effect() {}
+func (Persist) effect()        {}
+func (Broadcast) effect()      {}
+func (Send) effect()           {}
+func (Build) effect()          {}
+func (Validate) effect()       {}
+func (SetTimer) effect()       {}
+func (EnterView) effect()      {}
+func (Decide) effect()         {}
+func (ReportEvidence) effect() {}
+func (KeyConflict) effect()    {}
 
 // A Timer names a timer that the machine has set. One that is out of date does nothing when it fires.
 type Timer struct {
@@ -105,7 +105,7 @@ type Host interface {
 	SetTimer(t Timer, after time.Duration)
 	EnterView(e EnterView)
 	Decide(e Decide)
-	Report(e Evidence)
+	ReportEvidence(e Evidence)
 	KeyConflict(v Vote)
 }
 
@@ -134,8 +134,8 @@ func Perform(h Host, effects []Effect) error {
 			h.EnterView(e)
 		case Decide:
 			h.Decide(e)
-		case Report:
-			h.Report(e.Evidence)
+		case ReportEvidence:
+			h.ReportEvidence(e.Evidence)
 		case KeyConflict:
 			h.KeyConflict(e.Vote)
 		}

@@ -146,7 +146,7 @@ func (m *Machine) accuse(place int, a, b *Vote) {
 		return
 	}
 	p.accused[b.Kind] = true
-	m.emit(Report{NewEvidence(a, b)})
+	m.emit(ReportEvidence{NewEvidence(a, b)})
 }
 
 // checkLockShown looks for a commit and a later round change that hides its lock. Of several it reports the lowest view's.

@@ -272,7 +272,7 @@ func (s *stage) effect(e agreement.Effect) string {
 		return fmt.Sprintf("enter view %d of member %d", e.View, s.place(e.Leader))
 	case agreement.Decide:
 		return fmt.Sprintf("decide %s view %d with %d commits", s.name(e.Header.Digest), e.Certificate.View, len(e.Certificate.Signatures))
-	case agreement.Report:
+	case agreement.ReportEvidence:
 		return fmt.Sprintf("report member %d: %s, %s", s.place(e.Evidence.A.From), s.vote(&e.Evidence.A), s.vote(&e.Evidence.B))
 	case agreement.KeyConflict:
 		return "key conflict: " + s.vote(&e.Vote)

@@ -187,10 +187,10 @@ func (d *Driver) Validate(e agreement.Validate) { d.Questions = append(d.Questio
 func (d *Driver) SetTimer(t agreement.Timer, after time.Duration) {
 	d.Timers = append(d.Timers, agreement.SetTimer{Timer: t, After: after})
 }
-func (d *Driver) EnterView(e agreement.EnterView) { d.Views = append(d.Views, e) }
-func (d *Driver) Decide(e agreement.Decide)       { d.Decisions = append(d.Decisions, e) }
-func (d *Driver) Report(e agreement.Evidence)     { d.Evidence = append(d.Evidence, e) }
-func (d *Driver) KeyConflict(v agreement.Vote)    { d.Doubles = append(d.Doubles, v) }
+func (d *Driver) EnterView(e agreement.EnterView)     { d.Views = append(d.Views, e) }
+func (d *Driver) Decide(e agreement.Decide)           { d.Decisions = append(d.Decisions, e) }
+func (d *Driver) ReportEvidence(e agreement.Evidence) { d.Evidence = append(d.Evidence, e) }
+func (d *Driver) KeyConflict(v agreement.Vote)        { d.Doubles = append(d.Doubles, v) }
 
 // A Signer casts votes for a member that the test plays.
 type Signer struct {

@@ -484,7 +484,7 @@ func (n *node) submit(m *agreement.Machine, c *ledger.Certificate) {
 	})
 }
 
-func (h *host) Report(e agreement.Evidence) {
+func (h *host) ReportEvidence(e agreement.Evidence) {
 	h.w.res.Evidence++
 	if e.Verify(at.Network(), at.Verify) != nil {
 		h.w.fail("member %d reports evidence that does not verify", h.place)

@@ -38,7 +38,7 @@ func (w *world) traceEffects(place int, effects []agreement.Effect) {
 			for _, s := range e.Certificate.Signatures {
 				h.Write(s.Sig[:])
 			}
-		case agreement.Report:
+		case agreement.ReportEvidence:
 			h.Write(e.Evidence.Encode())
 		default: // values without pointers
 			fmt.Fprintf(h, "%T %+v;", e, e)

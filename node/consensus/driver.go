@@ -147,7 +147,7 @@ func (h effectRunner) EnterView(v agreement.EnterView) {
 
 func (h effectRunner) Decide(d agreement.Decide) { h.e.decide(d) }
 
-func (h effectRunner) Report(ev agreement.Evidence) { h.e.addEvidence(ev) }
+func (h effectRunner) ReportEvidence(ev agreement.Evidence) { h.e.addEvidence(ev) }
 
 func (h effectRunner) KeyConflict(v agreement.Vote) {
 	h.e.halt(fmt.Sprintf("another process votes with this node's key, or its home is an older copy (%s at height %d view %d)", v.Kind, v.Instance.Height, v.View))

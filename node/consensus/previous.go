@@ -35,7 +35,7 @@ func (e *Engine) retire(r *round) {
 // A witness performs what a machine finds out, and nothing else: its height is over.
 type witness struct{ e *Engine }
 
-func (w witness) Report(ev agreement.Evidence)          { w.e.addEvidence(ev) }
+func (w witness) ReportEvidence(ev agreement.Evidence)  { w.e.addEvidence(ev) }
 func (w witness) KeyConflict(v agreement.Vote)          { effectRunner{e: w.e}.KeyConflict(v) }
 func (witness) Persist([]byte) error                    { return nil }
 func (witness) Broadcast(*agreement.Message)            {}

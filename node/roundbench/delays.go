@@ -139,8 +139,10 @@ func (s step) SetTimer(t agreement.Timer, _ time.Duration) {
 }
 func (s step) EnterView(agreement.EnterView) {}
 func (s step) Decide(agreement.Decide)       { s.l.decided[s.i] = true }
-func (s step) Report(agreement.Evidence)     { s.l.failed = errors.New("an honest member is accused") }
-func (s step) KeyConflict(agreement.Vote)    { s.l.failed = errors.New("a member meets its twin") }
+func (s step) ReportEvidence(agreement.Evidence) {
+	s.l.failed = errors.New("an honest member is accused")
+}
+func (s step) KeyConflict(agreement.Vote) { s.l.failed = errors.New("a member meets its twin") }
 
 func (s step) Build(b agreement.Build) {
 	effects, err := s.m.Built(b.View, s.l.com.header(s.i, 1, b.View).Body())

@@ -277,8 +277,10 @@ func (m *member) EnterView(agreement.EnterView) {}
 // Decide implements agreement.Host.
 func (m *member) Decide(agreement.Decide) { m.done <- decision{m.height, time.Since(m.began)} }
 
-// Report implements agreement.Host.
-func (m *member) Report(agreement.Evidence) { m.failed = errors.New("an honest member is accused") }
+// ReportEvidence implements agreement.Host.
+func (m *member) ReportEvidence(agreement.Evidence) {
+	m.failed = errors.New("an honest member is accused")
+}
 
 // KeyConflict implements agreement.Host.
 func (m *member) KeyConflict(agreement.Vote) { m.failed = errors.New("it meets its twin") }

@@ -43,7 +43,7 @@ var mutants = []mutant{
 	{"commits-unprepared-itself", votes, "if mine == nil || mine.Digest != p.header.Digest {", "if mine == nil {"},
 	{"first-lock-stays", votes, "\tm.lock = &lock{body", "\tif m.lock != nil {\n\t\tm.cast(&Message{Vote: Vote{Kind: Commit, View: m.view, Digest: p.header.Digest}}, m.lock)\n\t\treturn true\n\t}\n\tm.lock = &lock{body"},
 	{"twin-unnoticed", receive, "\tm.silenced = true\n\tm.emit(KeyConflict{*v})", "\t_ = v"},
-	{"contradiction-unnoticed", receive, "\tm.emit(Report{NewEvidence(a, b)})", "\t_, _ = a, b"},
+	{"contradiction-unnoticed", receive, "\tm.emit(ReportEvidence{NewEvidence(a, b)})", "\t_, _ = a, b"},
 
 	// Views and time.
 	{"timers-do-not-grow", views, "\t\td += d / 2", "\t\td += 0"},
