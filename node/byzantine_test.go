@@ -125,7 +125,7 @@ type eavesdropper struct {
 	l *byzantine
 }
 
-func (f *eavesdropper) Admit(data []byte) (any, p2p.Verdict) {
+func (f *eavesdropper) Admit(data []byte) (any, p2p.ValidationResult) {
 	f.l.rawMu.Lock()
 	defer f.l.rawMu.Unlock()
 	if f.l.raw = append(f.l.raw, data); len(f.l.raw) > liarRing {

@@ -16,13 +16,13 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// Verdict is the result of validating a gossip message.
-type Verdict uint8
+// ValidationResult is the result of validating a gossip message.
+type ValidationResult uint8
 
 // The verdicts. Reject is only for faults that the delivering peer is responsible for: a relay validates before it forwards, so a
 // rejected message lowers its score. An ignored message is not forwarded, has no cost, and is not delivered again for two minutes.
 const (
-	Accept Verdict = iota
+	Accept ValidationResult = iota
 	Ignore
 	Reject
 	Unknown // ignored, because a later release may send such messages; the first one of a peer is logged with the versions of both sides
@@ -37,10 +37,10 @@ type Message struct {
 
 // TopicConfig is the configuration of a topic.
 type TopicConfig struct {
-	Validate func(ctx context.Context, m *Message) Verdict // not called for the host's own messages; nil: accept all
-	MaxBytes int                                           // larger messages are rejected; 0: 64 KiB
-	Workers  int                                           // concurrent validations; 0: one per processor
-	Buffer   int                                           // accepted messages that wait for Next before further ones are dropped; 0: 256
+	Validate func(ctx context.Context, m *Message) ValidationResult // not called for the host's own messages; nil: accept all
+	MaxBytes int                                                    // larger messages are rejected; 0: 64 KiB
+	Workers  int                                                    // concurrent validations; 0: one per processor
+	Buffer   int                                                    // accepted messages that wait for Next before further ones are dropped; 0: 256
 
 	// Inline validates in the order of arrival and never drops a message because others are being validated: one that was dropped then
 	// would count as seen. It is for validators that take milliseconds at most.

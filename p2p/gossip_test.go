@@ -18,7 +18,7 @@ import (
 )
 
 // verdicts reads the first byte: 'r' is rejected, 'i' ignored.
-func verdicts(_ context.Context, m *Message) Verdict {
+func verdicts(_ context.Context, m *Message) ValidationResult {
 	m.Value = string(m.Data)
 	switch m.Data[0] {
 	case 'r':
@@ -173,7 +173,7 @@ func TestDuplicatesAreDeliveredOnce(t *testing.T) {
 	connect(t, ctx, a, b)
 	var looked atomic.Int32
 	ta := join(t, a, TopicConfig{})
-	tb := join(t, b, TopicConfig{Validate: func(_ context.Context, m *Message) Verdict {
+	tb := join(t, b, TopicConfig{Validate: func(_ context.Context, m *Message) ValidationResult {
 		if string(m.Data) == "same" {
 			looked.Add(1)
 		}
@@ -204,7 +204,7 @@ func TestAFloodIsBoundedAndOthersAreHeard(t *testing.T) {
 	connect(t, ctx, loud, victim)
 	connect(t, ctx, quiet, victim)
 	var looked atomic.Int32
-	tv := join(t, victim, TopicConfig{Buffer: 4096, Validate: func(_ context.Context, m *Message) Verdict {
+	tv := join(t, victim, TopicConfig{Buffer: 4096, Validate: func(_ context.Context, m *Message) ValidationResult {
 		if m.Data[0] == 'L' {
 			looked.Add(1)
 		}
@@ -238,7 +238,7 @@ func TestValidationIsBounded(t *testing.T) {
 	var now, most atomic.Int32
 	gate := make(chan struct{})
 	ta := join(t, a, TopicConfig{})
-	tb := join(t, b, TopicConfig{Workers: 2, Timeout: testTime, Validate: func(context.Context, *Message) Verdict {
+	tb := join(t, b, TopicConfig{Workers: 2, Timeout: testTime, Validate: func(context.Context, *Message) ValidationResult {
 		if n := now.Add(1); n > most.Load() {
 			most.Store(n)
 		}

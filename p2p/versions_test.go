@@ -111,7 +111,7 @@ func TestMessagesOfAnUnknownFormCostNothing(t *testing.T) {
 	connect(t, ctx, a, b)
 	const messages = 50
 	seen := make(chan struct{}, messages)
-	ta := join(t, a, TopicConfig{Inline: true, Validate: func(_ context.Context, m *Message) Verdict {
+	ta := join(t, a, TopicConfig{Inline: true, Validate: func(_ context.Context, m *Message) ValidationResult {
 		if string(m.Data) == "known" {
 			return Accept
 		}

@@ -40,7 +40,7 @@ func newGossipPeer(ctx context.Context, f *network.File) (*gossipPeer, error) {
 
 // relayNothing is the verdict of a peer that publishes and validates nothing: nodes would hold unread messages that it relays against
 // it, and then they would not listen to its own intents either.
-func relayNothing(context.Context, *p2p.Message) p2p.Verdict { return p2p.Ignore }
+func relayNothing(context.Context, *p2p.Message) p2p.ValidationResult { return p2p.Ignore }
 
 // ready waits until a node listens.
 func (g *gossipPeer) ready(ctx context.Context) error {

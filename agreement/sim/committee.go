@@ -10,8 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// A committee is who votes in an epoch. The first is everybody; a header that changes the members makes the next.
-type committee struct {
+// An epochMembers is who votes in an epoch. The first is everybody; a header that changes the members makes the next.
+type epochMembers struct {
 	members []network.Member
 	places  []int  // by member: which node it is
 	total   uint64 // weights
@@ -19,7 +19,7 @@ type committee struct {
 }
 
 // committee is that of an epoch: everybody in even ones, most in odd ones.
-func (w *world) committee(epoch uint32) *committee {
+func (w *world) committee(epoch uint32) *epochMembers {
 	if c, ok := w.committees[epoch]; ok {
 		return c
 	}
@@ -43,8 +43,8 @@ func (w *world) committee(epoch uint32) *committee {
 	return c
 }
 
-func (w *world) assemble(chosen []int) *committee {
-	c := &committee{places: chosen}
+func (w *world) assemble(chosen []int) *epochMembers {
+	c := &epochMembers{places: chosen}
 	for _, i := range chosen {
 		weight := uint64(w.s.Weights[i])
 		c.members = append(c.members, w.members[i])
@@ -70,17 +70,17 @@ func (w *world) tolerates(chosen []int) bool {
 }
 
 // quorum is computed in another way than the agreement does it.
-func (c *committee) quorum(weight uint64) bool { return weight > 2*c.total/3 }
+func (c *epochMembers) quorum(weight uint64) bool { return weight > 2*c.total/3 }
 
 // place is where a node stands among the members, or agreement.Observer.
-func (c *committee) place(node int) int {
+func (c *epochMembers) place(node int) int {
 	if i := slices.Index(c.places, node); i >= 0 {
 		return i
 	}
 	return agreement.Observer
 }
 
-func (c *committee) weight(key intent.Key) uint64 {
+func (c *epochMembers) weight(key intent.Key) uint64 {
 	for _, m := range c.members {
 		if m.Key == key {
 			return uint64(m.Weight)

@@ -309,13 +309,13 @@ func (n *node) do(effects []agreement.Effect) {
 		return
 	}
 	n.w.traceEffects(n.place, effects)
-	if err := agreement.Perform(&host{n, n.machine, n.inst}, effects); err != nil {
+	if err := agreement.Perform(&effectRunner{n, n.machine, n.inst}, effects); err != nil {
 		n.crash()
 	}
 }
 
-// A host performs the effects of one machine.
-type host struct {
+// An effectRunner performs the effects of one machine.
+type effectRunner struct {
 	*node
 	m    *agreement.Machine
 	inst ledger.Instance
@@ -324,7 +324,7 @@ type host struct {
 var errCrash = errors.New("the process dies here")
 
 // Persist writes the log; the process may die right before or right after.
-func (h *host) Persist(b []byte) error {
+func (h *effectRunner) Persist(b []byte) error {
 	if h.liar != nil {
 		return nil
 	}
@@ -339,7 +339,7 @@ func (h *host) Persist(b []byte) error {
 	return nil
 }
 
-func (h *host) Broadcast(m *agreement.Message) {
+func (h *effectRunner) Broadcast(m *agreement.Message) {
 	if h.down {
 		return
 	}
@@ -355,7 +355,7 @@ func (h *host) Broadcast(m *agreement.Message) {
 	}
 }
 
-func (h *host) Send(to intent.Key, m *agreement.Message) {
+func (h *effectRunner) Send(to intent.Key, m *agreement.Message) {
 	for i := range h.w.members {
 		if h.w.members[i].Key == to && h.liar == nil {
 			h.w.send(h.place, i, m)
@@ -363,7 +363,7 @@ func (h *host) Send(to intent.Key, m *agreement.Message) {
 	}
 }
 
-func (h *host) SetTimer(t agreement.Timer, after time.Duration) {
+func (h *effectRunner) SetTimer(t agreement.Timer, after time.Duration) {
 	m := h.m
 	h.plan(after, func() {
 		if h.machine == m {
@@ -373,7 +373,7 @@ func (h *host) SetTimer(t agreement.Timer, after time.Duration) {
 }
 
 // Build proposes what the node's watcher and clock say.
-func (h *host) Build(e agreement.Build) {
+func (h *effectRunner) Build(e agreement.Build) {
 	m := h.m
 	h.plan(time.Duration(10+h.w.r.IntN(300))*time.Millisecond, func() {
 		if h.machine != m {
@@ -405,7 +405,7 @@ func (n *node) fresh(view uint32) *at.Header {
 	return h
 }
 
-func (h *host) Validate(e agreement.Validate) {
+func (h *effectRunner) Validate(e agreement.Validate) {
 	m := h.m
 	h.plan(time.Duration(5+h.w.r.IntN(100))*time.Millisecond, func() {
 		if h.machine == m {
@@ -462,10 +462,10 @@ func (n *node) answerHeld() {
 
 func abs(d int64) int64 { return max(d, -d) }
 
-func (h *host) EnterView(agreement.EnterView) { h.held = nil }
+func (h *effectRunner) EnterView(agreement.EnterView) { h.held = nil }
 
 // Decide hands the certificate to the vault, again and again until the chain has moved.
-func (h *host) Decide(d agreement.Decide) {
+func (h *effectRunner) Decide(d agreement.Decide) {
 	h.current = d.Certificate
 	if h.liar == nil {
 		h.w.watch.decides(h.node, d)
@@ -484,7 +484,7 @@ func (n *node) submit(m *agreement.Machine, c *ledger.Certificate) {
 	})
 }
 
-func (h *host) ReportEvidence(e agreement.Evidence) {
+func (h *effectRunner) ReportEvidence(e agreement.Evidence) {
 	h.w.res.Evidence++
 	if e.Verify(at.Network(), at.Verify) != nil {
 		h.w.fail("member %d reports evidence that does not verify", h.place)
@@ -494,7 +494,7 @@ func (h *host) ReportEvidence(e agreement.Evidence) {
 	}
 }
 
-func (h *host) KeyConflict(v agreement.Vote) {
+func (h *effectRunner) KeyConflict(v agreement.Vote) {
 	if h.liar == nil {
 		h.w.fail("member %d takes its own %v of view %d for a duplicate's", h.place, v.Kind, v.View)
 	}

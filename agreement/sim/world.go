@@ -52,7 +52,7 @@ type world struct {
 	queue      queue
 	seq        uint64
 	members    []network.Member // all there are; by epoch: committee
-	committees map[uint32]*committee
+	committees map[uint32]*epochMembers
 	nodes      []*node
 	vault      *vault
 	watch      *watch
@@ -63,7 +63,7 @@ type world struct {
 }
 
 func newWorld(s Scenario) *world {
-	w := &world{s: s, r: rand.New(rand.NewPCG(s.Seed, 0xa9)), members: at.Members(s.Weights...), cut: make([]int, len(s.Weights)), committees: map[uint32]*committee{}}
+	w := &world{s: s, r: rand.New(rand.NewPCG(s.Seed, 0xa9)), members: at.Members(s.Weights...), cut: make([]int, len(s.Weights)), committees: map[uint32]*epochMembers{}}
 	w.vault = newVault(w)
 	w.watch = newWatch(w)
 	for i := range w.members {

@@ -10,7 +10,7 @@ import (
 func sortedKeys[V any](m map[string]V) []string { return slices.Sorted(maps.Keys(m)) }
 
 // releaseEntries returns the binary, at the root, and the files that accompany it, under docs.
-func releaseEntries(b build, binary, docs string) ([]entry, error) {
+func releaseEntries(b build, binary, docs string) ([]archiveFile, error) {
 	info, err := buildinfo.ReadFile(binary)
 	if err != nil {
 		return nil, fmt.Errorf("reading what %s was built from: %w", binary, err)
@@ -46,7 +46,7 @@ func releaseEntries(b build, binary, docs string) ([]entry, error) {
 		return nil, err
 	}
 
-	return []entry{
+	return []archiveFile{
 		exe, licence,
 		{name: docs + "THIRD-PARTY-LICENCES.txt", mode: 0o644, data: texts},
 		{name: docs + "paradox.cdx.json", mode: 0o644, data: bom},

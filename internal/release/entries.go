@@ -10,27 +10,27 @@ import (
 	"time"
 )
 
-// entry is a file or directory of a layer or an archive.
-type entry struct {
+// archiveFile is a file or directory of a layer or an archive.
+type archiveFile struct {
 	name  string // without a leading slash; directories end in one
 	mode  int64
 	owner int
 	data  []byte
 }
 
-func (e entry) dir() bool { return e.name[len(e.name)-1] == '/' }
+func (e archiveFile) dir() bool { return e.name[len(e.name)-1] == '/' }
 
 // readEntry reads a file from disk.
-func readEntry(name string, mode int64, path string) (entry, error) {
+func readEntry(name string, mode int64, path string) (archiveFile, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
-		return entry{}, fmt.Errorf("packing %s: %w", name, err)
+		return archiveFile{}, fmt.Errorf("packing %s: %w", name, err)
 	}
-	return entry{name: name, mode: mode, data: b}, nil
+	return archiveFile{name: name, mode: mode, data: b}, nil
 }
 
 // tarOf returns a tar archive of the entries in the given order, all with one date.
-func tarOf(entries []entry, date time.Time) ([]byte, error) {
+func tarOf(entries []archiveFile, date time.Time) ([]byte, error) {
 	var b bytes.Buffer
 	w := tar.NewWriter(&b)
 	for _, e := range entries {
@@ -56,7 +56,7 @@ func tarOf(entries []entry, date time.Time) ([]byte, error) {
 }
 
 // tarball returns tarOf, compressed with gzip.
-func tarball(entries []entry, date time.Time) ([]byte, error) {
+func tarball(entries []archiveFile, date time.Time) ([]byte, error) {
 	plain, err := tarOf(entries, date)
 	if err != nil {
 		return nil, err
@@ -73,7 +73,7 @@ func tarball(entries []entry, date time.Time) ([]byte, error) {
 }
 
 // zipOf returns a zip archive, the only format that Windows opens by itself.
-func zipOf(entries []entry, date time.Time) ([]byte, error) {
+func zipOf(entries []archiveFile, date time.Time) ([]byte, error) {
 	var b bytes.Buffer
 	w := zip.NewWriter(&b)
 	for _, e := range entries {

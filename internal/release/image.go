@@ -94,8 +94,8 @@ func (c imageCmd) forDocker(arch string, img v1.Image) error {
 }
 
 // assemble builds one architecture's image from scratch: no shell, no package manager, no other user.
-func (c imageCmd) assemble(arch string, roots []byte, parts []entry) (v1.Image, error) {
-	base := []entry{
+func (c imageCmd) assemble(arch string, roots []byte, parts []archiveFile) (v1.Image, error) {
+	base := []archiveFile{
 		{name: "data/", mode: 0o700, owner: c.User},
 		{name: "etc/", mode: 0o755}, {name: "etc/paradox/", mode: 0o755},
 		{name: "etc/ssl/", mode: 0o755}, {name: "etc/ssl/certs/", mode: 0o755}, {name: "etc/ssl/certs/ca-certificates.crt", mode: 0o644, data: roots},
@@ -111,11 +111,11 @@ func (c imageCmd) assemble(arch string, roots []byte, parts []entry) (v1.Image, 
 		base = append(base, network)
 	}
 
-	above := append([]entry{{name: "usr/", mode: 0o755}, {name: "usr/share/", mode: 0o755}, {name: "usr/share/doc/", mode: 0o755}, {name: "usr/share/doc/paradox/", mode: 0o755}}, parts...)
+	above := append([]archiveFile{{name: "usr/", mode: 0o755}, {name: "usr/share/", mode: 0o755}, {name: "usr/share/doc/", mode: 0o755}, {name: "usr/share/doc/paradox/", mode: 0o755}}, parts...)
 	img := mutate.ConfigMediaType(mutate.MediaType(empty.Image, types.OCIManifestSchema1), types.OCIConfigJSON)
 	for _, l := range []struct {
 		by      string
-		entries []entry
+		entries []archiveFile
 	}{{"directories and root certificates", base}, {"paradox", above}} {
 		layer, err := layerOf(l.entries, c.date())
 		if err != nil {
@@ -172,7 +172,7 @@ func labels(b build) map[string]string {
 	return l
 }
 
-func layerOf(entries []entry, date time.Time) (v1.Layer, error) {
+func layerOf(entries []archiveFile, date time.Time) (v1.Layer, error) {
 	plain, err := tarOf(entries, date)
 	if err != nil {
 		return nil, err

@@ -214,7 +214,7 @@ func TestBillOfMaterials(t *testing.T) {
 }
 
 func TestUnpackStaysInside(t *testing.T) {
-	plain, err := tarOf([]entry{{name: "../outside", mode: 0o644, data: []byte("x")}}, build{}.date())
+	plain, err := tarOf([]archiveFile{{name: "../outside", mode: 0o644, data: []byte("x")}}, build{}.date())
 	if err != nil {
 		t.Fatal(err)
 	}

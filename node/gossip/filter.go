@@ -69,7 +69,7 @@ type sender struct {
 func NewRoundFilter(cfg FilterConfig) *RoundFilter { return &RoundFilter{FilterConfig: cfg} }
 
 // Admit decodes a round message and returns the verdict on it. The value is an *agreement.Message or an *agreement.Evidence.
-func (f *RoundFilter) Admit(data []byte) (value any, verdict p2p.Verdict) {
+func (f *RoundFilter) Admit(data []byte) (value any, verdict p2p.ValidationResult) {
 	env, err := agreement.DecodeEnvelope(data)
 	if err != nil {
 		ev, err := agreement.DecodeEvidence(data)
@@ -136,7 +136,7 @@ func (f *RoundFilter) checker(inst ledger.Instance, order []int) *agreement.Chec
 
 // valid decides on a message as the machine of its instance would: the current one, the one before, or a later one, of which the
 // leaders are not known yet. A later certificate is of no use before its height begins, and its senders repeat it.
-func (f *RoundFilter) valid(m *agreement.Message) p2p.Verdict {
+func (f *RoundFilter) valid(m *agreement.Message) p2p.ValidationResult {
 	check := f.current
 	switch order := agreement.CompareInstances(m.Instance, f.inst); {
 	case f.previous != nil && m.Instance == f.old:
@@ -222,7 +222,7 @@ func (s *sender) take(seq uint64, now time.Time) {
 }
 
 // stranger returns the verdict on a message whose sender is not a member. The peer that delivered it is at fault only if it knows the same epoch.
-func stranger(theirs, own uint32) p2p.Verdict {
+func stranger(theirs, own uint32) p2p.ValidationResult {
 	if theirs == own {
 		return p2p.Reject
 	}
@@ -231,7 +231,7 @@ func stranger(theirs, own uint32) p2p.Verdict {
 
 // evidence returns the verdict on evidence. It passes once, and only against members, since anyone can contradict themselves with a key of their
 // own. Its two votes must be in the order of their encodings, so that each piece has only one form.
-func (f *RoundFilter) evidence(ev *agreement.Evidence) p2p.Verdict {
+func (f *RoundFilter) evidence(ev *agreement.Evidence) p2p.ValidationResult {
 	f.mu.Lock()
 	ok := f.follow()
 	inst, members := f.inst, f.members

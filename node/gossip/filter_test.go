@@ -94,7 +94,7 @@ func (f *filtered) sealed(member int, seq uint64, m *agreement.Message) *agreeme
 	})
 }
 
-func (f *filtered) expect(what string, data []byte, want p2p.Verdict) {
+func (f *filtered) expect(what string, data []byte, want p2p.ValidationResult) {
 	f.t.Helper()
 	if _, got := f.filter.Admit(data); got != want {
 		f.t.Errorf("%s: verdict %d, want %d", what, got, want)
@@ -366,7 +366,7 @@ func (c *filtered) reasons() {
 	for _, x := range []struct {
 		what string
 		m    *agreement.Message
-		want p2p.Verdict
+		want p2p.ValidationResult
 	}{
 		{"a justified proposal", fresh(free...), p2p.Accept},
 		{"a header of view 0 without a lock on it", say(agreement.Propose, nil, free...), p2p.Reject},

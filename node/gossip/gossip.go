@@ -57,7 +57,7 @@ type Config struct {
 // A Filter decides which round messages are processed and passed on. RoundFilter implements it. The value is an *agreement.Message or an
 // *agreement.Evidence.
 type Filter interface {
-	Admit(data []byte) (value any, verdict p2p.Verdict)
+	Admit(data []byte) (value any, verdict p2p.ValidationResult)
 }
 
 // A Vault has the events that this node serves to others.
@@ -112,7 +112,7 @@ func (g *Gossip) Tasks() []func(ctx context.Context) error {
 func (g *Gossip) Publish(ctx context.Context, data []byte) error { return g.intents.Publish(ctx, data) }
 
 // validateBundle is the gossip validator of bundles. It attaches the result of its checks to the message.
-func (g *Gossip) validateBundle(ctx context.Context, m *p2p.Message) p2p.Verdict {
+func (g *Gossip) validateBundle(ctx context.Context, m *p2p.Message) p2p.ValidationResult {
 	list, err := g.Admitter.CheckBundle(ctx, m.Data)
 	switch {
 	case err == nil:
@@ -130,7 +130,7 @@ func (g *Gossip) validateBundle(ctx context.Context, m *p2p.Message) p2p.Verdict
 }
 
 // validateRound is the gossip validator of round messages.
-func (g *Gossip) validateRound(_ context.Context, m *p2p.Message) p2p.Verdict {
+func (g *Gossip) validateRound(_ context.Context, m *p2p.Message) p2p.ValidationResult {
 	value, verdict := g.Filter.Admit(m.Data)
 	if verdict != p2p.Accept {
 		g.Metrics.RoundRefused.Inc()

@@ -12,18 +12,18 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// A committee has members of equal weight. Their keys are public test keys.
-type committee struct {
+// A signerSet has members of equal weight. Their keys are public test keys.
+type signerSet struct {
 	net     intent.Hash
 	keys    []ed25519.PrivateKey
 	members []network.Member
 }
 
-func newCommittee(n int) (*committee, error) {
+func newSignerSet(n int) (*signerSet, error) {
 	if n < 1 || n > network.MaxMembers {
 		return nil, fmt.Errorf("a committee of %d: 1 to %d are possible", n, network.MaxMembers)
 	}
-	c := &committee{net: sha256.Sum256([]byte("figures"))}
+	c := &signerSet{net: sha256.Sum256([]byte("figures"))}
 	for i := range n {
 		seed := sha256.Sum256(binary.LittleEndian.AppendUint32([]byte("figures"), uint32(i)))
 		key := ed25519.NewKeyFromSeed(seed[:])
@@ -34,7 +34,7 @@ func newCommittee(n int) (*committee, error) {
 }
 
 // order lets all members lead in turn.
-func (c *committee) order(height uint64) []int {
+func (c *signerSet) order(height uint64) []int {
 	out := make([]int, len(c.members))
 	for i := range out {
 		out[i] = (int(height) + i) % len(out)
@@ -42,7 +42,7 @@ func (c *committee) order(height uint64) []int {
 	return out
 }
 
-func (c *committee) config(self int, height uint64, order []int) agreement.Config {
+func (c *signerSet) config(self int, height uint64, order []int) agreement.Config {
 	return agreement.Config{
 		Network: c.net, Instance: ledger.Instance{Height: height}, Members: c.members, Order: order, Self: self, Verify: intent.VerifySignature, Parse: parse,
 		Sign:   c.sign(self),
@@ -51,7 +51,7 @@ func (c *committee) config(self int, height uint64, order []int) agreement.Confi
 }
 
 // sign returns the signer of a member.
-func (c *committee) sign(member int) func([]byte) intent.Signature {
+func (c *signerSet) sign(member int) func([]byte) intent.Signature {
 	return func(m []byte) (sig intent.Signature) {
 		copy(sig[:], ed25519.Sign(c.keys[member], m))
 		return sig
@@ -67,7 +67,7 @@ func parse(body []byte) (agreement.HeaderView, error) {
 }
 
 // header returns a header of the usual length.
-func (c *committee) header(leader int, height uint64, view uint32) *ledger.Header {
+func (c *signerSet) header(leader int, height uint64, view uint32) *ledger.Header {
 	const proof = 81 // bytes of a VRF proof on P-256
 	return &ledger.Header{Network: c.net, Instance: ledger.Instance{Height: height}, Time: int64(height), View: view, Leader: c.members[leader].Key,
 		VRFProof: make([]byte, proof), Batch: ledger.BlockCID([]byte("batch"))}

@@ -21,7 +21,7 @@ const mostDelays = 16
 // lockstep runs machines in steps of one message delay.
 type lockstep struct {
 	machines []*agreement.Machine
-	com      *committee
+	com      *signerSet
 	sent     []*agreement.Message // by all, in this delay
 	timers   [][]agreement.Timer
 	decided  []bool
@@ -44,7 +44,7 @@ func CountDelays(n int) (Delays, error) {
 }
 
 func newLockstep(n int, silent bool) (*lockstep, error) {
-	com, err := newCommittee(n)
+	com, err := newSignerSet(n)
 	if err != nil {
 		return nil, err
 	}

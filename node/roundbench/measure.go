@@ -97,7 +97,7 @@ type bench struct {
 }
 
 func measure(ctx context.Context, o Options, n int, dir string) (s *Size, err error) {
-	com, err := newCommittee(n)
+	com, err := newSignerSet(n)
 	if err != nil {
 		return nil, err
 	}

@@ -24,7 +24,7 @@ const (
 // A member is an agreement machine with a libp2p host and a vote log.
 type member struct {
 	place  int
-	com    *committee
+	com    *signerSet
 	host   *p2p.Host
 	topic  *p2p.Topic
 	store  *storage.Store
@@ -57,7 +57,7 @@ type decision struct {
 	took   time.Duration
 }
 
-func newMember(ctx context.Context, dir string, com *committee, place int, done chan<- decision) (m *member, err error) {
+func newMember(ctx context.Context, dir string, com *signerSet, place int, done chan<- decision) (m *member, err error) {
 	m = &member{place: place, com: com, inbox: make(chan *agreement.Message, inboxSize), orders: make(chan func()), out: make(chan []byte, outSize), done: done}
 	defer func() {
 		if err != nil {
@@ -97,7 +97,7 @@ func (m *member) close() error {
 }
 
 // check checks a message once before it is passed on, as a node does.
-func (m *member) check(_ context.Context, in *p2p.Message) p2p.Verdict {
+func (m *member) check(_ context.Context, in *p2p.Message) p2p.ValidationResult {
 	env, err := agreement.DecodeEnvelope(in.Data)
 	if err != nil || env.Verify(m.com.net, intent.VerifySignature) != nil {
 		return p2p.Reject

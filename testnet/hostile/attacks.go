@@ -52,7 +52,7 @@ func (p *Peer) flood(next func() ([]*intent.Signed, error)) attack {
 	var topic *p2p.Topic
 	return func(ctx context.Context, _ []peer.ID) (err error) {
 		if topic == nil {
-			ignore := func(context.Context, *p2p.Message) p2p.Verdict { return p2p.Ignore }
+			ignore := func(context.Context, *p2p.Message) p2p.ValidationResult { return p2p.Ignore }
 			if topic, err = p.host.Join(intentsTopic, p2p.TopicConfig{MaxBytes: intent.MaxListBytes, Validate: ignore}); err != nil {
 				return err
 			}

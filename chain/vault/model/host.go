@@ -34,8 +34,8 @@ type Meta struct {
 // A Clock is the Clock sysvar.
 type Clock = vault.Clock
 
-// A Host runs the program.
-type Host interface {
+// A Runtime runs the program.
+type Runtime interface {
 	Clock() Clock
 	// Rent is the Rent sysvar: lamports per byte and year, and the threshold in years.
 	Rent() (perByteYear uint64, threshold float64)
@@ -53,12 +53,12 @@ const maxAccounts = 20
 
 // Execute runs one instruction of the vault program at address program. On an error the host discards every change.
 // Errors of the program are vault.Code.
-func Execute(h Host, program solana.PublicKey, accounts []Meta, data []byte) error {
+func Execute(h Runtime, program solana.PublicKey, accounts []Meta, data []byte) error {
 	if err := checkFirst(accounts, data); err != nil {
 		return err
 	}
 
-	c := &call{Host: h, program: program, acc: accounts, args: data[1:], addr: vault.Addresses{Program: program}}
+	c := &call{Runtime: h, program: program, acc: accounts, args: data[1:], addr: vault.Addresses{Program: program}}
 	if vault.Tag(data[0]) == vault.TagCreateVault {
 		return c.createVault()
 	}
@@ -84,7 +84,7 @@ func (c *call) now() uint64 { return uint64(max(c.Clock().Time, 0)) }
 
 // call is one running instruction. The vault is decoded at the start and written back at the end.
 type call struct {
-	Host
+	Runtime
 	program solana.PublicKey
 	acc     []Meta
 	args    []byte

@@ -207,21 +207,21 @@ func (t *tiny) inFlight() uint64 {
 
 var errToken = errors.New("insufficient tokens")
 
-// host runs one instruction on copies of the accounts.
-type host struct {
+// tinyRuntime runs one instruction on copies of the accounts.
+type tinyRuntime struct {
 	*tiny
 	work map[solana.PublicKey]*model.Account
 }
 
-func (h *host) Clock() model.Clock      { return h.clock }
-func (h *host) Returned() []byte        { return nil }
-func (h *host) Rent() (uint64, float64) { return 3480, 2 }
+func (h *tinyRuntime) Clock() model.Clock      { return h.clock }
+func (h *tinyRuntime) Returned() []byte        { return nil }
+func (h *tinyRuntime) Rent() (uint64, float64) { return 3480, 2 }
 
 // Verify takes every signature: here no party forges one.
-func (h *host) Verify(intent.Key, []byte, intent.Signature) bool { return true }
+func (h *tinyRuntime) Verify(intent.Key, []byte, intent.Signature) bool { return true }
 
 // Invoke does what the System and Token programs do, as far as it matters here.
-func (h *host) Invoke(program solana.PublicKey, metas []*solana.AccountMeta, data []byte, _ ...[][]byte) error {
+func (h *tinyRuntime) Invoke(program solana.PublicKey, metas []*solana.AccountMeta, data []byte, _ ...[][]byte) error {
 	le := binary.LittleEndian
 	if program == solana.TokenProgramID {
 		if data[0] != 12 { // initialize does nothing here, close ends the account
@@ -255,7 +255,7 @@ func (h *host) Invoke(program solana.PublicKey, metas []*solana.AccountMeta, dat
 
 // do runs an instruction; a failed one changes nothing.
 func (t *tiny) do(ix solana.Instruction) error {
-	h := &host{tiny: t, work: map[solana.PublicKey]*model.Account{}}
+	h := &tinyRuntime{tiny: t, work: map[solana.PublicKey]*model.Account{}}
 	var metas []model.Meta
 	for _, m := range ix.Accounts() {
 		a := t.account(m.PublicKey)

@@ -192,7 +192,7 @@ func (l *lab) test(ctx context.Context, program []byte, which string) (by string
 	defer cancel()
 	c := exec.CommandContext(ctx, l.tests, "-test.failfast", "-test.timeout=10m", which)
 	c.Dir, c.Env = testsDir, append(os.Environ(), "VAULT_SO="+so)
-	out := &verdict{stop: cancel}
+	out := &testOutput{stop: cancel}
 	c.Stdout = out
 
 	err = c.Run()
@@ -208,13 +208,13 @@ func (l *lab) test(ctx context.Context, program []byte, which string) (by string
 
 var failed = regexp.MustCompile(`--- FAIL: (\w+)`)
 
-// A verdict is what tests write until the first of them fails. The others would go on, as they run in parallel.
-type verdict struct {
+// A testOutput is what tests write until the first of them fails. The others would go on, as they run in parallel.
+type testOutput struct {
 	text bytes.Buffer
 	stop func()
 }
 
-func (v *verdict) Write(p []byte) (int, error) {
+func (v *testOutput) Write(p []byte) (int, error) {
 	v.text.Write(p)
 	if failed.Match(v.text.Bytes()) {
 		v.stop()
