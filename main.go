@@ -3,7 +3,7 @@ package main
 
 import "github.com/phantom-paradox/paradox/cli"
 
-// version is what a release sets with -ldflags '-X main.version=…'; the linker can set nothing but a variable.
+// version is set by a release with -ldflags '-X main.version=…'; the linker can set nothing but a variable.
 var version = "0.1.0-dev"
 
 func main() { cli.Main(version) }

@@ -52,7 +52,7 @@ type PreparedCertificate struct {
 	Signatures []ledger.MemberSignature
 }
 
-// A Message is what members send each other. The Vote of a Decided has only kind, instance, view and digest: the
+// A Message is a consensus message between members. The Vote of a Decided has only kind, instance, view and digest: the
 // signatures are in its certificate.
 type Message struct {
 	Vote

@@ -2,7 +2,7 @@ package akash
 
 import "context"
 
-// A Plan is what Deployer.Run would do first.
+// A Plan describes the first action that Deployer.Run would take.
 type Plan struct {
 	DSeq     string  // the home's deployment; empty: one would be made
 	Lost     bool    // first the one would be looked for whose creation had no answer

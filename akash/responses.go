@@ -85,14 +85,14 @@ func (l *Lease) Ends() time.Time {
 	return time.Time{}
 }
 
-// LeaseStatus is what a provider says of a lease.
+// LeaseStatus is a provider's report on a lease.
 type LeaseStatus struct {
 	Services map[string]ServiceStatus   `json:"services"`
 	Ports    map[string][]ForwardedPort `json:"forwarded_ports"`
 	IPs      map[string][]LeasedIP      `json:"ips"`
 }
 
-// ServiceStatus is what a provider says of one service.
+// ServiceStatus is a provider's report on one service.
 type ServiceStatus struct {
 	Available int      `json:"available"`
 	Total     int      `json:"total"`

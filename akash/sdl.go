@@ -27,7 +27,7 @@ type SDL struct {
 	Deployment  map[string]map[string]Deployment `yaml:"deployment"`
 }
 
-// Reclamation is what a deployment requires of a provider that wants its resources back. Only providers that grant it can bid.
+// Reclamation is the notice that a provider must give before it takes its resources back. Only providers that grant it can bid.
 type Reclamation struct {
 	MinWindow string `yaml:"min_window"` // between the provider's notice and the end of the lease, such as 168h
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// A Client is what this package needs of a Solana RPC endpoint, or of a pool of them. solana-go's *rpc.Client is one;
+// A Client has the methods that this package calls on a Solana RPC endpoint, or on a pool of them. solana-go's *rpc.Client is one;
 // package chain/rpc has a pool.
 type Client interface {
 	GetGenesisHash(ctx context.Context) (solana.Hash, error)

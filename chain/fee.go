@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// UsualFee is what Solana's clusters charge for a signature, in lamports. It counts where an endpoint cannot tell.
+	// UsualFee is the fee per signature on Solana's clusters, in lamports. It counts where an endpoint cannot tell.
 	UsualFee = 5_000
 	// maxFee is the highest fee per signature that an endpoint is believed: one that lies must not keep a wallet from its funds.
 	maxFee = 20 * UsualFee

@@ -18,7 +18,7 @@ func Addresses(f *network.File) vault.Addresses {
 	return a
 }
 
-// Founding is what create vault needs of the network file.
+// Founding returns the arguments of create vault for a network file.
 func Founding(f *network.File) *vault.Founding {
 	return &vault.Founding{
 		Members: members(f.Members), Threshold: f.Threshold(), WithdrawDelay: f.WithdrawDelay, DropTime: f.DropTime,

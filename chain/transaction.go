@@ -80,7 +80,7 @@ func parseResult(r *rpc.GetTransactionResult) (*vault.Transaction, error) {
 	return resolveAll(tx, r.Meta, r.Slot)
 }
 
-// LatestBlockhash is what a transaction is built on now, and the last block height at which it can be in a block.
+// LatestBlockhash returns the blockhash for a new transaction, and the last block height at which it is valid.
 func LatestBlockhash(ctx context.Context, c Client) (*rpc.LatestBlockhashResult, error) {
 	r, err := c.GetLatestBlockhash(ctx, rpc.CommitmentConfirmed)
 	if err == nil && (r == nil || r.Value == nil) {

@@ -25,7 +25,7 @@ type akashCmd struct {
 	Close    akashCloseCmd    `cmd:"" help:"End the deployment, and its volume with it."`
 }
 
-// onAkash is what commands have in common that speak to Akash for a home's deployment.
+// akashFlags are the flags of all commands that call Akash about a home's deployment.
 type akashFlags struct {
 	Home    string        `help:"The home that remembers the deployment." placeholder:"DIR"`
 	Timeout time.Duration `default:"90s" help:"Give up when the Console API has not answered a request for so long."`
@@ -76,7 +76,7 @@ func firstLine(path string) (string, error) {
 	return strings.TrimSpace(line), nil
 }
 
-// worth is what a millionth of each of Akash's moneys is in US dollars: an ACT is a dollar of compute.
+// usdPerUnit returns the price in US dollars of a millionth of each Akash currency: an ACT is a dollar of compute.
 func usdPerUnit(akt float64) map[string]float64 {
 	return map[string]float64{"uakt": akt / 1e6, "uact": 1 / 1e6}
 }

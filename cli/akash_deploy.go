@@ -102,7 +102,7 @@ func (c akashDeployCmd) checkFlags(home string) error {
 	return nil
 }
 
-// A deployStep is what the command would do next.
+// A deployStep is the command's next action.
 type deployStep string
 
 const (

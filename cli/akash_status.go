@@ -23,7 +23,7 @@ func (akashStatusCmd) Help() string {
 are what others put into p2p.bootstrap. The exit code is 4 if it is closed or does not run, or if its provider has announced the end of the lease.`
 }
 
-// akashNode is what the node itself says.
+// akashNode is the status that the deployed node reports.
 type akashNode struct {
 	Status    string   `json:"status"` // healthy, degraded, unhealthy; unreachable
 	Height    uint64   `json:"height,omitempty"`

@@ -44,7 +44,7 @@ Exit code 0: everything that was checked holds. 4: the proof does not hold, or -
 // maxProofFile bounds the file that is read: a batch of 32 MiB with its certificates fits.
 const maxProofFile = 64 << 20
 
-// A proofReport is what a receipt or a batch proves.
+// A proofReport lists the facts that a receipt or a batch proves.
 type proofReport struct {
 	ID           *intent.ID       `json:"id,omitempty"` // of a receipt
 	Intent       string           `json:"intent,omitempty"`

@@ -35,7 +35,7 @@ type movingPart interface {
 	advance(ctx context.Context, m *mover) (wait string, arrived bool, err error)
 }
 
-// A movingSession is what a key may still spend of a session.
+// A movingSession is the remaining allowance of a session key.
 type movingSession struct {
 	mint intent.Mint
 	from uint32 // the old entry
@@ -66,7 +66,7 @@ type movedNetwork struct {
 	Hash intent.Hash `json:"hash"`
 }
 
-// A remainder is what a move leaves in the old network.
+// A remainder describes something that a move leaves in the old network.
 type remainder struct {
 	What string `json:"what"`
 	Why  string `json:"why"`

@@ -9,7 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// A BatchExport is what an exported batch contains: the blocks of the batch, and those of the certificates that decide it
+// A BatchExport is the content of an exported batch: the blocks of the batch, and those of the certificates that decide it
 // (docs/spec/batch.md). The blocks have the CIDs under which they are stored.
 type BatchExport struct {
 	Root   CID

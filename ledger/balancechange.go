@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/netting"
 )
 
-// A BalanceChange is what a height did to the balance of one entry: deposits and withdrawals by the vault's events up to its
+// A BalanceChange records how a height changed the balance of one entry: deposits and withdrawals by the vault's events up to its
 // cut, the balance with which it opened, and the balance that its batch left. The balance before the events was
 // Opening - Deposited + Withdrawn, which is the Closing of the entry's previous BalanceChange.
 type BalanceChange struct {
@@ -27,7 +27,7 @@ type entryRef struct {
 	entry uint32
 }
 
-// A vaultFlow is what the vault's events paid into an entry and out of it.
+// A vaultFlow sums the amounts that the vault's events paid into an entry and out of it.
 type vaultFlow struct{ in, out netting.Int128 }
 
 // recordFlow records a deposit or a withdrawal of an opening.

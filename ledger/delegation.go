@@ -7,7 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A Delegation is what the owner of an entry permits a key to do in the entry's mint, given to the vault and not signed as an intent: so
+// A Delegation is an entry owner's permission for a key to act in the entry's mint, given to the vault and not signed as an intent: so
 // an address of a program, which cannot sign a text, can have sessions too (docs/spec/events.md).
 type Delegation struct {
 	Key     intent.Key
@@ -52,7 +52,7 @@ func (d *Delegation) session(mint intent.Key, now int64) *Session {
 	return s
 }
 
-// delegatedWallet is what a wallet has of sessions while events are applied. No other event changes it.
+// delegatedWallet holds a wallet's sessions while events are applied. No other event changes it.
 type delegatedWallet struct {
 	sessions map[sessionID]*Session
 	windows  map[intent.Key]bool // of session keys

@@ -23,7 +23,7 @@ func DepositedMint(item string) (mint intent.Key, ok bool) {
 	return intent.ItemMint(text)
 }
 
-// itemState is what the state has of an item. Only one whose token lies in the vault can have a request.
+// itemState is the state's record of an item. Only one whose token lies in the vault can have a request.
 type itemState struct {
 	owner     intent.Key
 	requester intent.Key // who made the request

@@ -18,7 +18,7 @@ const (
 	ChunkRoom = 3800
 	// FirstChunkRoom bounds the first chunk of a settlement likewise, so that it fits beside the signatures of 21 members.
 	FirstChunkRoom = 2300
-	// PageCost is what one more account takes from ChunkRoom, in bytes.
+	// PageCost is the part of ChunkRoom that one more account takes, in bytes.
 	PageCost = 33
 	// MaxPages is the largest number of pages that a chunk touches.
 	MaxPages = 16

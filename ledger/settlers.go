@@ -13,7 +13,7 @@ import (
 // The members of a committee are at most 21.
 const maxSettlers = 32
 
-// A landing is what a settler did for the height before.
+// A landing counts the chunks of the previous height that a settler landed.
 type landing struct {
 	settler intent.Key
 	chunks  uint64

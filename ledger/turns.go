@@ -49,7 +49,7 @@ func (s *selector) takeTurns(standing []int32) []int32 {
 	return out
 }
 
-// A debit is what a move takes from an account.
+// A debit is the amount and fee that a move takes from an account.
 type debit struct {
 	account     int32
 	nonce       uint64

@@ -77,7 +77,7 @@ type Tenure struct {
 	Opened, Closed uint64 // Closed is 0 while the entry is open
 }
 
-// A Header is what the committee votes on. Its body is the canonical dag-cbor map of these fields (docs/spec/header.md).
+// A Header is the value on which the committee votes. Its body is the canonical dag-cbor map of these fields (docs/spec/header.md).
 type Header struct {
 	Network        intent.Hash
 	Instance                  // epoch, height, generation

@@ -33,7 +33,7 @@ func (e Entry) Spendable() uint64 { return e.Balance - min(e.Balance, e.Requeste
 // Closing reports whether the owner is closing the entry on chain: nothing may move it. The first entry of a purse gathers the fees and stays.
 func (e Entry) Closing() bool { return e.Requested == Everything && e.Number != 0 }
 
-// A Session is what a wallet permits another key to do in one mint.
+// A Session is a wallet's permission for another key to act in one mint.
 type Session struct {
 	Key     intent.Key
 	Mint    intent.Key

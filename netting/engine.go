@@ -83,7 +83,7 @@ type Engine struct {
 	outNumbers   NumberedOutcome
 }
 
-// A walletRecord is what loading keeps of a wallet. Most wallets have one account.
+// A walletRecord holds a wallet's data during loading. Most wallets have one account.
 type walletRecord struct {
 	firstAsset, firstAccount uint32 // both 1 + the number; 0: none
 	stream                   uint32 // 1 + the stream that the wallet signs itself
@@ -108,7 +108,7 @@ type streamRecord struct {
 	seen  [nonceWindow / 64]uint64 // nonces floor+1.. that some move has
 }
 
-// A streamRest is what is rarely read of a stream.
+// A streamRest holds the rarely read fields of a stream.
 type streamRest struct {
 	usedFrom, usedTo  uint32 // into usedNonces
 	hasLimit, suspect bool
@@ -127,7 +127,7 @@ type debtor struct {
 	ordered   bool   // the queue is sorted
 }
 
-// A flatMove is what the hot loop reads: 48 bytes, one after the other.
+// A flatMove is a move as the hot loop reads it: 48 contiguous bytes.
 type flatMove struct {
 	debit, credit uint32 // accounts of the price
 	amount, fee   uint64
@@ -149,7 +149,7 @@ type saleRecord struct {
 	sellerNonce   uint64
 }
 
-// A removalRecord is what the explanation of a move needs, as it stood when the move was removed.
+// A removalRecord holds the values that explain a move's removal, as they were at that moment.
 type removalRecord struct {
 	has     Int128 // what the account held for the first move of the removed tail; of a limit: what was left
 	account uint32 // of an item move: the item

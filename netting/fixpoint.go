@@ -315,7 +315,7 @@ func (e *Engine) recordCut(r removalRecord) {
 	}
 }
 
-// needs is what a move takes from an account, all of its legs together: below zero if it brings more than it takes.
+// netDebit returns the amount that all legs of a move take from an account: negative if the move brings more than it takes.
 func (e *Engine) netDebit(move, account uint32) Int128 {
 	m := &e.moves[move]
 	var n Int128

@@ -79,13 +79,13 @@ func FlowsOf(c *Case, o *Outcome, asset string) *Flows {
 // Wallets is the number of wallets that pay or are paid.
 func (f *Flows) Wallets() int { return len(f.names) }
 
-// A Position is what one wallet pays and gets, gross.
+// A Position has the gross amounts that one wallet pays and receives.
 type Position struct {
 	Wallet  string
 	Out, In Int128
 }
 
-// Net is what the wallet gains in the end; below zero it pays.
+// Net returns the wallet's net gain, which is negative if it pays.
 func (p Position) Net() Int128 { return p.In.Sub(p.Out) }
 
 // Positions are all wallets, those with the largest turnover first.
@@ -100,7 +100,7 @@ func (f *Flows) Positions() []Position {
 	return out
 }
 
-// Between is what from paid to, if pairs are kept.
+// Between returns the amount that one wallet paid to another, if pairs are kept.
 func (f *Flows) Between(from, to string) Int128 {
 	a, ok := f.number[from]
 	b, ok2 := f.number[to]

@@ -20,7 +20,7 @@ type itemEntry struct {
 	seller, buyer uint16 // numbers within the item: at most 2*MaxItemMoves + 1
 }
 
-// An itemWallet is what one wallet does with one item.
+// An itemWallet records one wallet's transfers of one item.
 type itemWallet struct {
 	wallet    uint32
 	entryFrom uint32 // the wallet's sales: entries from..to, of which the ones below to are untouched by rule 2

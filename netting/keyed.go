@@ -27,7 +27,7 @@ type KeyMove struct {
 	Signer              uint32 // 1 + the place in Signers; 0: From itself
 }
 
-// A KeySale is what makes a move a sale.
+// A KeySale has the fields that make a move a sale.
 type KeySale struct {
 	Item                  Key
 	Quantity, SellerNonce uint64

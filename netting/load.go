@@ -96,7 +96,7 @@ func (e *Engine) newStream() uint32 {
 	return uint32(len(e.stream) - 1)
 }
 
-// restOf is what is rarely read of a stream. No stream has one until the first one needs it.
+// restOf returns the rarely read fields of a stream. No stream has one until the first one needs it.
 func (e *Engine) restOf(stream uint32) *streamRest {
 	if len(e.streamRest) == 0 {
 		zeroed(&e.streamRest, len(e.stream))

@@ -31,7 +31,7 @@ func (e *Engine) walletCount() int {
 	return len(e.wallets.keys)
 }
 
-// moveAt is what a move of a Case or a Keyed says.
+// moveAt returns a move of a Case or a Keyed by its index.
 func (e *Engine) moveAt(move uint32) Move {
 	if e.keyed != nil {
 		return e.keyed.moveAt(move)

@@ -21,7 +21,7 @@ type NumberedAccount struct {
 	Open          uint64
 }
 
-// A NumberedLimit is what is left of a session's volume in one mint.
+// A NumberedLimit is the remaining volume of a session in one mint.
 type NumberedLimit struct {
 	Stream, Asset uint32
 	Max           uint64
@@ -37,7 +37,7 @@ type NumberedMove struct {
 	Sale               uint32 // 1 + the place in Sales; 0: a pay
 }
 
-// A NumberedSale is what makes a move a sale: the owner of Credit delivers to the owner of Debit.
+// A NumberedSale has the fields that make a move a sale: the owner of Credit delivers to the owner of Debit.
 type NumberedSale struct {
 	Item                  uint32 // 1 + the number in Items; 0: a fungible delivery
 	Debit, Credit         uint32 // accounts of a fungible delivery: the seller's, the buyer's
@@ -60,7 +60,7 @@ type NumberedRejection struct {
 	Explanation *Explanation
 }
 
-// A NumberedDelta is what an outcome does to one account. It is never zero.
+// A NumberedDelta is the net change of one account in an outcome. It is never zero.
 type NumberedDelta struct {
 	Account uint32
 	Amount  Int128

@@ -24,7 +24,7 @@ type queued struct {
 	credit uint32 // the account that a pay without a fee pays, so that cutting it needs no look at the move; none: look there
 }
 
-// A lostCredit is what an account no longer gets.
+// A lostCredit is an amount that an account no longer receives.
 type lostCredit struct {
 	amount  uint64
 	account uint32

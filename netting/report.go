@@ -21,7 +21,7 @@ func (c *Case) AcceptedMoves(o *Outcome) []Move {
 	return out
 }
 
-// A StatementLine is what a batch did to one account of a wallet. Of a unique item the amounts are 0 and 1.
+// A StatementLine shows how a batch changed one account of a wallet. Of a unique item the amounts are 0 and 1.
 type StatementLine struct {
 	Asset                     string
 	Opening, In, Out, Closing Int128 // Out includes fees; Closing = Opening + In - Out

@@ -13,7 +13,7 @@ import (
 // An Extension is the type of an extension in the account of a Token-2022 mint.
 type Extension uint16
 
-// An effect is what an extension does to those who hold the mint's tokens.
+// An effect classifies how an extension affects the holders of the mint's tokens.
 type effect uint8
 
 const (
@@ -24,7 +24,7 @@ const (
 	ofAnAccount               // stands in token accounts, and never in a mint
 )
 
-// An extensionRule is what founders have to know of an extension.
+// An extensionRule describes an extension for a network's founders.
 type extensionRule struct {
 	name   string
 	effect effect

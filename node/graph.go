@@ -79,7 +79,7 @@ func assemble(ctx context.Context, c *core) (*Node, error) {
 	return &Node{rounds, answers}, nil
 }
 
-// core is what all parts share: the node's identity, where it reports, and what stands between parts that need each other.
+// core is shared by all parts: the node's identity, its log and metrics, and the channels between parts that need each other.
 type core struct {
 	cfg     Config
 	life    *lifecycle
@@ -115,7 +115,7 @@ func newCore(cfg Config) (*core, error) {
 	}, nil
 }
 
-// resources is what the node stands on: its ports, its disk, and the endpoints through which it sees Solana.
+// resources are the node's ports, its disk and its Solana endpoints.
 type resources struct {
 	*core
 	api, admin net.Listener // nil: not wanted
@@ -276,13 +276,13 @@ func openIntake(l links) (i intake, err error) {
 	return i, err
 }
 
-// vaultView is what the engine and the API need of the vault.
+// vaultView has the vault's methods that the engine and the API call.
 type vaultView interface {
 	consensus.Vault
 	backend.Vault
 }
 
-// chainLayer is what the node sees of the vault and of other nodes: settled heights, round messages, and who keeps which heights.
+// chainLayer follows the vault and the other nodes: settled heights, round messages, and the archives of old heights.
 type chainLayer struct {
 	intake
 	vault    vaultView

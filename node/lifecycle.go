@@ -12,7 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/errorreport"
 )
 
-// A lifecycle has what runs while a node does, and what is closed after it. The parts add to it while the graph is made.
+// A lifecycle holds a node's background tasks and the functions that close its parts. The parts add to it while the graph is made.
 type lifecycle struct {
 	reporter *errorreport.Reporter // of panics; nil: they are not reported
 	tasks    []func(ctx context.Context) error

@@ -20,7 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// Config is what a node is made of.
+// Config has a node's settings, network file and keys.
 type Config struct {
 	Settings *config.Config
 	File     *network.File

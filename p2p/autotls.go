@@ -131,7 +131,7 @@ func (h *Host) listenerTLS() *tls.Config {
 	return h.cfg.TLS
 }
 
-// A Certificate is what browsers check when they connect to a host. Expires is zero if the host has none.
+// A Certificate describes the TLS certificate that a host presents to browsers. Expires is zero if the host has none.
 type Certificate struct {
 	Expires   time.Time
 	Automatic bool // the host gets and renews it itself

@@ -45,7 +45,7 @@ type TopicConfig struct {
 	// Inline validates in the order of arrival and never drops a message because others are being validated: one that was dropped then
 	// would count as seen. It is for validators that take milliseconds at most.
 	Inline bool
-	// Rate is what a peer may send on this topic, apart from all other topics; nil: the topic shares the peer's Limits with them.
+	// Rate limits a peer's traffic on this topic, apart from all other topics; nil: the topic shares the peer's Limits with them.
 	Rate    *Rate
 	Timeout time.Duration // of a validation, after which the message is ignored; 0: 5 s
 }

@@ -15,7 +15,7 @@ import (
 // maxTokenBuckets bounds the token buckets in memory. It is far above the connections that a host accepts; further peers share one.
 const maxTokenBuckets = 4096
 
-// Rate is what one peer may send.
+// Rate limits the traffic of one peer.
 type Rate struct {
 	Bytes    float64 // per second
 	Messages float64 // per second

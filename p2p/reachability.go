@@ -25,7 +25,7 @@ const (
 	ReachNone    Reach = "none"    // no peer could dial an address, and no relay serves this host
 )
 
-// Reachability is what a host knows about being reached. Addresses end in /p2p/ID.
+// Reachability describes whether and where other peers can reach a host. Addresses end in /p2p/ID.
 type Reachability struct {
 	Reach     Reach
 	Confirmed []string // peers could dial these

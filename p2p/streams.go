@@ -55,7 +55,7 @@ func (r *Refusal) Error() string { return r.Text }
 // ErrBusy means that the peer serves too many requests at present.
 var ErrBusy = errors.New("the peer is busy")
 
-// ErrUndecodable is what a Handler returns for a request that it cannot decode. The peer is refused with a text that names the versions and the
+// ErrUndecodable is returned by a Handler for a request that it cannot decode. The peer is refused with a text that names the versions and the
 // release of this node, since the request may be of a later one.
 var ErrUndecodable = errors.New("the request does not decode")
 

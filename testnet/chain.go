@@ -157,7 +157,7 @@ func installPrograms(dir string) (files map[solana.PublicKey]string, vault inten
 	return files, vault, nil
 }
 
-// A ground is what a network is founded on: a cluster and the program there.
+// A ground describes the cluster and the program on which a network is founded.
 type ground struct {
 	cluster, code intent.Hash
 	program       intent.Key

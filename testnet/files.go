@@ -24,7 +24,7 @@ func localFile() *network.File {
 		WithdrawDelay: network.LocalWithdrawDelay, DropTime: network.LocalDropTime, Gap: network.LocalGap, Mints: []intent.Mint{}, Params: network.LocalParams()}
 }
 
-// chainTemplate is what networks on a bare chain begin with.
+// chainTemplate returns the template of a network file for a bare chain.
 func chainTemplate(cluster intent.Hash, url string) []byte {
 	f := localFile()
 	f.Cluster, f.RPC = cluster, []string{url}

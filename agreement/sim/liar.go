@@ -194,7 +194,7 @@ func (l *liar) twists(h *at.Header) {
 	}
 }
 
-// tick is what the liar does unasked.
+// tick runs the liar's periodic misbehaviour.
 func (l *liar) tick() {
 	l.n.w.after(time.Duration(300+l.r.IntN(900))*time.Millisecond, l.tick)
 	if l.n.down || l.n.machine == nil {

@@ -244,7 +244,7 @@ func (n *node) config(inst ledger.Instance) agreement.Config {
 	return c
 }
 
-// receive is what the network calls.
+// receive handles a message that the network delivers.
 func (n *node) receive(m *agreement.Message) {
 	if n.down {
 		return

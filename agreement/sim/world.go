@@ -190,7 +190,7 @@ func (w *world) send(from, to int, m *agreement.Message) {
 // codecEvery: encoding is the larger part of a message's cost, and has tests of its own.
 const codecEvery = 50
 
-// throughCodec is what a message becomes on its way.
+// throughCodec encodes and decodes a message, as a real network would.
 func (w *world) throughCodec(m *agreement.Message) *agreement.Message {
 	out, err := agreement.DecodeMessage(m.Encode())
 	if err != nil {

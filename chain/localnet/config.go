@@ -42,7 +42,7 @@ func DefaultVaultProgram() solana.PublicKey {
 	return solana.MustPublicKeyFromBase58("ParadoxVau1t1111111111111111111111111111111")
 }
 
-// CodeHash is what a network file on the model pins as the vault's code.
+// CodeHash returns the hash of the vault's code that a network file on the model pins.
 func CodeHash() solana.Hash { return model.CodeHash() }
 
 // slotLength is how long a slot is by the cluster's clock.
@@ -93,7 +93,7 @@ func (c Config) withDefaults() (Config, error) {
 	return c, nil
 }
 
-// Faults are what goes wrong on request, from the next request on. Shares are from 0 to 1.
+// Faults are the failures to inject, from the next request on. Shares are from 0 to 1.
 type Faults struct {
 	Delay     time.Duration // before each answer
 	DropSends float64       // share of sendTransaction calls that are acknowledged and forgotten

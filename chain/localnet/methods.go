@@ -18,7 +18,7 @@ type method func(*query) (any, error)
 // slotsPerEpoch is Solana's.
 const slotsPerEpoch = 432_000
 
-// methods is what the model answers. Those that read hold the ledger's read lock.
+// methods returns the RPC methods that the model serves. Those that read hold the ledger's read lock.
 func methods() map[string]method {
 	return map[string]method{
 		"getHealth":          func(*query) (any, error) { return "ok", nil },

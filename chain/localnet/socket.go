@@ -32,7 +32,7 @@ type subscriptions struct {
 	shut   bool
 }
 
-// A subscriptionKind is what a subscription shows, by the start of the names of its methods.
+// A subscriptionKind is the subject of a subscription, and the prefix of its methods' names.
 type subscriptionKind string
 
 const (

@@ -23,7 +23,7 @@ import (
 	"github.com/gorilla/websocket"
 )
 
-// Faults are what goes wrong from the next request on. Shares are from 0 to 1.
+// Faults are the failures to inject, from the next request on. Shares are from 0 to 1.
 type Faults struct {
 	Refuse     float64       // share of requests answered 429
 	RetryAfter time.Duration // what a 429 asks for, in whole seconds

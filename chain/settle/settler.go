@@ -63,7 +63,7 @@ const (
 	StagePassed     Stage = "passed"     // the vault is past the height, and it is not known here by which header
 )
 
-// A Status is what is known of a job.
+// A Status is the progress of a job.
 type Status struct {
 	Stage        Stage
 	Height       uint64
@@ -182,7 +182,7 @@ func (s *Settler) Run(ctx context.Context) error {
 // underWayShare: while transactions are under way the settler looks so much more often.
 const underWayShare = 4
 
-// Status is what is known of the newest job of a height.
+// Status returns the progress of the newest job of a height.
 func (s *Settler) Status(height uint64) (Status, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

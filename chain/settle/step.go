@@ -6,7 +6,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 )
 
-// A stepKind is what a transaction does to the vault.
+// A stepKind is the operation that a transaction performs on the vault.
 type stepKind uint8
 
 const (
@@ -16,7 +16,7 @@ const (
 	stepDrop
 )
 
-// A step is what the first instruction of a job's transaction does. A step that is under way is not built a second time.
+// A step identifies the first instruction of a job's transaction. A step that is under way is not built a second time.
 type step struct {
 	kind  stepKind
 	chunk int // of stepApply its index; of stepUnapply how many chunks are applied

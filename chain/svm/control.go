@@ -24,7 +24,7 @@ type Account struct {
 	Data     []byte
 }
 
-// A Result is what became of one transaction.
+// A Result is the outcome of one transaction.
 type Result struct {
 	Err   json.RawMessage // Solana's TransactionError; null if it succeeded
 	Logs  []string

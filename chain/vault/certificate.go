@@ -39,7 +39,7 @@ func (c *Certificate) Digest() intent.Hash {
 	return ledger.HeaderDigest(c.Body, c.Instance, c.Cut, c.Head)
 }
 
-// Message is what the members sign.
+// Message returns the bytes that the members sign.
 func (c *Certificate) Message(network intent.Hash) []byte {
 	return ledger.CommitMessage(network, c.Instance, c.View, c.Digest())
 }

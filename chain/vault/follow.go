@@ -23,7 +23,7 @@ type Instruction struct {
 	Data     []byte
 }
 
-// A Transaction is what a follower needs of one that succeeded.
+// A Transaction has the parts of a successful transaction that a Follower reads.
 type Transaction struct {
 	Signature solana.Signature
 	Slot      uint64

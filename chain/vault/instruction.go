@@ -39,7 +39,7 @@ const (
 	TagCloseEntry Tag = 17
 )
 
-// A Founding is what create vault binds: the consensus fields that the program must know, and the hash of the rest.
+// A Founding has the arguments of create vault: the consensus fields that the program must know, and the hash of the rest.
 type Founding struct {
 	Members       []Member
 	Threshold     uint32

@@ -35,7 +35,7 @@ func unsignedBytes(hash solana.Hash, owner solana.PublicKey, ixs ...solana.Instr
 	return raw, nil
 }
 
-// A Move is what a wallet does with the vault in one transaction, which it signs and pays.
+// A Move is a wallet's operation on the vault: one transaction, which the wallet signs and pays for.
 type Move struct {
 	Tag    vault.Tag // open or close entry; deposit, request, cancel or withdraw, also of an item
 	Wallet intent.Key

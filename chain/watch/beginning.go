@@ -142,7 +142,7 @@ func (w *Watcher) beginWith(ctx context.Context, h *backfillRun, f *vault.Follow
 	return err
 }
 
-// A proof is what the events behind a state's cut must show.
+// A proof has the facts that the events after a state's cut must confirm.
 type proof struct {
 	state   *ledger.State
 	counts  []entryCount

@@ -208,7 +208,7 @@ func (w *Watcher) loadPoints(upTo uint64, replaying *replay) (read uint64, err e
 	return read, errors.Join(err, bad)
 }
 
-// A mark is what the watcher remembers of an event.
+// A point is the summary of an event that the watcher keeps in memory.
 type point struct {
 	hash    intent.Hash
 	slot    uint64

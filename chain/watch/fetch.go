@@ -30,7 +30,7 @@ type listed struct {
 	slot uint64
 }
 
-// A reading is what came of reading a transaction.
+// A reading is the result of fetching a transaction.
 type reading struct {
 	listed
 	tx       *vault.Transaction // nil: it could not be read

@@ -15,7 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// An observation is what one source shows of the vault at finalized, all of one moment.
+// An observation is one source's view of the vault at one finalized slot.
 type observation struct {
 	source int
 	vault  *vault.Vault // nil: there is none
@@ -290,7 +290,7 @@ func (w *Watcher) notify() {
 	}
 }
 
-// A dissentKind is what a source is contradicted about.
+// A dissentKind is the subject on which a source is contradicted.
 type dissentKind string
 
 const (

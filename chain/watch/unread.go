@@ -41,7 +41,7 @@ type UnreadTransaction struct {
 	Reason    string // by endpoint, without addresses and pointers
 }
 
-// unread is what was set aside since the last event that ends everything pending.
+// unread holds the transactions that were set aside since the last event that ends everything pending.
 type unread struct {
 	list []UnreadTransaction // oldest first; never changed in place
 	more uint64              // how many beyond maxUnread
@@ -274,7 +274,7 @@ func (w *Watcher) unreadChange(u *unread) []ledger.Change {
 	return []ledger.Change{{Key: []byte(unreadKey)}}
 }
 
-// keptUnread is what was set aside as the log keeps it. It never travels.
+// keptUnread is the stored form of the transactions that were set aside. It is never sent to peers.
 type keptUnread struct {
 	From []byte   `cbor:"from"` // as the log keeps a replay
 	List []keptTx `cbor:"list"`

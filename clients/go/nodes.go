@@ -23,7 +23,7 @@ func parseNode(address string) (string, error) {
 	return strings.TrimRight(u.String(), "/"), nil
 }
 
-// An answer is what a node sent in whole.
+// An answer is a node's complete HTTP response.
 type answer struct {
 	status int
 	body   []byte

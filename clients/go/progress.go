@@ -23,7 +23,7 @@ const (
 type Progress struct {
 	// Step is the last one that is done: held, proposed, decided, on_chain, final, or dropped.
 	Step Step `json:"step"`
-	// Next is what the intent waits for: height, funds, buyer, decision, settlement or finality; "" at the end.
+	// Next names the condition that the intent waits for: height, funds, buyer, decision, settlement or finality; "" at the end.
 	Next    string     `json:"next,omitempty"`
 	Height  uint64     `json:"height,omitempty"`  // that has the intent, or the next that can take it
 	Expires int64      `json:"expires,omitempty"` // unix seconds
@@ -33,7 +33,7 @@ type Progress struct {
 	Members *Holders   `json:"members,omitempty"` // nil unless asked for
 }
 
-// Shortfall is what an intent needs and what its wallet can spend, in base units.
+// Shortfall compares the amount that an intent needs with the amount that its wallet can spend, in base units.
 type Shortfall struct {
 	Mint  intent.Key `json:"mint"`
 	Needs uint64     `json:"needs,string"`

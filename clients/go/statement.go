@@ -23,7 +23,7 @@ type Statement struct {
 	Next     string            `json:"next,omitempty"` // cursor of a page; empty in a whole statement
 }
 
-// A StatementLine is what a height did to a wallet's balance of one mint, in base units: Opening = Before + Deposited - Withdrawn,
+// A StatementLine shows how a height changed a wallet's balance of one mint, in base units: Opening = Before + Deposited - Withdrawn,
 // and Closing = Opening + In - Out. Sums may exceed 64 bits, so they stay decimal strings.
 type StatementLine struct {
 	Mint      intent.Key `json:"mint"`

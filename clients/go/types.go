@@ -57,7 +57,7 @@ type Settlement struct {
 	Time         int64    `json:"time"` // unix seconds: when the node saw it settled
 }
 
-// IntentStatus is what a node knows of an intent.
+// IntentStatus is the state of an intent at a node.
 type IntentStatus struct {
 	ID       intent.ID       `json:"id"`
 	State    State           `json:"state"`
@@ -69,7 +69,7 @@ type IntentStatus struct {
 	Progress *Progress       `json:"progress,omitempty"` // nil at a node of an older version
 }
 
-// Nonce is what a wallet's signing key may use next.
+// Nonce has the next nonce that a wallet's signing key may use.
 type Nonce struct {
 	Wallet intent.Key `json:"wallet"`
 	Signer intent.Key `json:"signer"`
@@ -87,7 +87,7 @@ type Account struct {
 	Spendable uint64     `json:"spendable,string"`
 }
 
-// Wallet is what a node knows of a wallet.
+// Wallet is the state of a wallet at a node.
 type Wallet struct {
 	Wallet  intent.Key `json:"wallet"`
 	Entries []Account  `json:"entries"`
@@ -110,7 +110,7 @@ type Session struct {
 	Actions   []intent.Action `json:"actions"`
 }
 
-// Voting is what a node does in the committee's votes.
+// Voting is a node's role in the committee's votes.
 type Voting string
 
 // The values of Voting.
@@ -144,7 +144,7 @@ type Status struct {
 	} `json:"chain"`
 	History     StatusHistory `json:"history"`
 	StateDigest string        `json:"state_digest"`
-	// Settling is what landing settlements costs and earns a member; nil at others.
+	// Settling has a member's costs and earnings from landing settlements; nil at other nodes.
 	Settling *StatusSettling `json:"settling,omitempty"`
 	// Changes are changes of the members that operators have approved and the committee has not decided.
 	Changes []MemberChange `json:"changes,omitempty"`
@@ -159,7 +159,7 @@ type Successor struct {
 	URL    string      `json:"url"`   // of its network file, whose hash is to be checked
 	Since  int64       `json:"since"` // unix seconds from which wallets should move
 	Weight uint32      `json:"weight"`
-	// Statements are what operators have signed, in hex: package succession verifies them.
+	// Statements are the operators' signed statements, in hex: package succession verifies them.
 	Statements []string `json:"statements"`
 }
 
@@ -170,7 +170,7 @@ type Stated struct {
 	Threshold uint32   `json:"threshold"` // a quorum weighs more
 }
 
-// StatusSettling is what landing settlements has cost a member and earned it since a moment.
+// StatusSettling has a member's costs and earnings from landing settlements since a given time.
 type StatusSettling struct {
 	Payer    intent.Key `json:"payer"`
 	Lamports uint64     `json:"lamports,string"` // what the fee payer has
@@ -181,7 +181,7 @@ type StatusSettling struct {
 	Earned   []Earning  `json:"earned"`
 }
 
-// An Earning is what a member earned in one mint, in base units.
+// An Earning is a member's income in one mint, in base units.
 type Earning struct {
 	Mint     intent.Key `json:"mint"`
 	Symbol   string     `json:"symbol"`
@@ -189,7 +189,7 @@ type Earning struct {
 	Amount   string     `json:"amount"`
 }
 
-// StatusHistory is what a node keeps of the settled heights.
+// StatusHistory describes the settled heights that a node retains.
 type StatusHistory struct {
 	First   uint64 `json:"first"`        // 0: an older node, which keeps all
 	Archive bool   `json:"archive"`      // it keeps all heights, for others too

@@ -21,7 +21,7 @@ const (
 	MoveClose    = "close" // closes the wallet's entry, of which it has requested 2^64-1 base units
 )
 
-// A VaultMove is what a wallet wants to do with the vault. The wallet signs the transaction and pays for it.
+// A VaultMove is a wallet's request for an operation on the vault. The wallet signs the transaction and pays for it.
 type VaultMove struct {
 	Move   string      `json:"move"`
 	Wallet intent.Key  `json:"wallet"`

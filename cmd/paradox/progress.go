@@ -17,7 +17,7 @@ const (
 	// linePause is the time between two lines of progress where it is no terminal that reads them.
 	linePause = 15 * time.Second
 	barWidth  = 20
-	// page is what comes after the build of a network on this machine.
+	// page names the step after the build of a network on this machine.
 	page = "a page to open"
 	// downloading begins the lines of a go command that name a module.
 	downloading = "go: downloading "

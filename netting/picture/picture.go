@@ -16,7 +16,7 @@ import (
 // what fits the height.
 const MaxNamed = 12
 
-// Labels are what the drawing says beside the numbers. All are optional.
+// Labels are the texts beside the drawing's numbers. All are optional.
 type Labels struct {
 	Title    string                     // "Round 7", "obligations.csv"
 	Unit     string                     // "USDC"; default: the asset of the flows

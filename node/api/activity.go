@@ -6,7 +6,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// Activity is what netting saved since this node keeps count, and the last settled heights.
+// Activity has the savings from netting since this node began to count, and the last settled heights.
 type Activity struct {
 	Since   uint64          `json:"since" doc:"the first height that is counted"`
 	Height  uint64          `json:"height" doc:"the last one"`
@@ -17,7 +17,7 @@ type Activity struct {
 	Heights []ActivityPoint `json:"heights" doc:"the last 60 that were settled, the oldest first"`
 }
 
-// Saving is what netting saved of a mint.
+// Saving compares the gross and net volume of a mint.
 type Saving struct {
 	Mint   intent.Key `json:"mint"`
 	Symbol string     `json:"symbol"`

@@ -16,7 +16,7 @@ const (
 	// connShare is the part of the process's descriptors that the connections of the HTTP API may take: one in connShare. Peers, the
 	// files of the store and the RPC endpoints need the rest, and the store cannot go on without.
 	connShare = 4
-	// minConns is what is left of that under a very low limit: a browser, a probe and a few wallets.
+	// minConns is the number of connections that remain under a very low limit: a browser, a probe and a few wallets.
 	minConns = 16
 	// maxClientConns bounds those of one address: a browser opens six, a busy client some dozens.
 	maxClientConns = 128

@@ -23,7 +23,7 @@ const (
 	heartbeat = 15 * time.Second
 	// streamWrite is how long a client may take to take one event.
 	streamWrite = 10 * time.Second
-	// retryMillis is what a browser waits before it connects again.
+	// retryMillis is the time that a browser waits before it reconnects.
 	retryMillis = 2000
 )
 

@@ -67,7 +67,7 @@ type leaf struct {
 	Reference *reference
 }
 
-// flow is what a round moves of a mint, with its drawing for wide and for narrow screens.
+// flow is a round's volume in a mint, with its drawing for wide and for narrow screens.
 type flow struct {
 	Symbol, Net  string
 	Wide, Narrow template.HTML

@@ -30,7 +30,7 @@ const (
 	StepDropped  Step = "dropped"
 )
 
-// An Awaited is what an intent waits for.
+// An Awaited is the condition that an intent waits for.
 type Awaited string
 
 // What an intent waits for.
@@ -55,7 +55,7 @@ type Progress struct {
 	Members *Holders   `json:"members,omitempty" doc:"with members=true, while it is pending; left out where the node asks for too many intents already"`
 }
 
-// Shortfall is what an intent needs and what its wallet can spend.
+// Shortfall compares the amount that an intent needs with the amount that its wallet can spend.
 type Shortfall struct {
 	Mint  intent.Key `json:"mint"`
 	Needs Decimal    `json:"needs" doc:"the fee included"`

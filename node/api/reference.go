@@ -17,7 +17,7 @@ import (
 // The API described for people and for tools that read text: a page at /api, the same as Markdown at /api.md, and a summary at /llms.txt. All
 // of it comes from the OpenAPI document.
 
-// A reference has what the OpenAPI document says, in the order in which it is read.
+// A reference holds the content of the OpenAPI document in reading order.
 type reference struct {
 	Description string
 	Topics      []topic
@@ -44,7 +44,7 @@ type parameter struct {
 	Required              bool
 }
 
-// A responseText has what a status carries, by media type.
+// A responseText describes the response bodies of a status code, by media type.
 type responseText struct {
 	Status  string
 	Content []content

@@ -39,7 +39,7 @@ type VaultBackend interface {
 	VaultEvents(ctx context.Context, p Page) (*VaultEvents, error)
 }
 
-// VaultMove is what a wallet wants to do with the vault.
+// VaultMove is a wallet's request for an operation on the vault.
 type VaultMove struct {
 	Move   string      `json:"move" enum:"open,deposit,request,cancel,withdraw,close" doc:"open opens an entry, without which a wallet cannot be paid; request asks for a withdrawal, cancel takes that back, withdraw takes what can be taken; close closes the empty entry of a wallet that has requested 18446744073709551615 base units, and its rent goes back to who paid it"`
 	Wallet intent.Key  `json:"wallet" doc:"signs the transaction and pays for it"`
@@ -78,7 +78,7 @@ type VaultSent struct {
 	Detail    string    `json:"detail,omitempty" doc:"why it failed"`
 }
 
-// VaultWallet is what a wallet has on chain besides its balances in the network.
+// VaultWallet has a wallet's funds on chain, apart from its balances in the network.
 type VaultWallet struct {
 	Wallet   intent.Key   `json:"wallet"`
 	Lamports Decimal      `json:"lamports" doc:"SOL for fees and rent, in lamports"`

@@ -277,7 +277,7 @@ func (s *Settlement) Final() bool {
 	return s.State == settle.StageSettled || s.State == settle.StageDropped
 }
 
-// A RoundStep is what happened to a height.
+// A RoundStep is the kind of a height's event: decided, settled or undone.
 type RoundStep string
 
 // What happens to a height.
@@ -489,7 +489,7 @@ type PeerEvent struct {
 	Peers  int    `json:"peers" doc:"connected now"`
 }
 
-// A Voting is what the node does with its vote.
+// A Voting is the node's role in the committee's votes.
 type Voting string
 
 // What a node does with its vote.
@@ -543,7 +543,7 @@ type StatusHistory struct {
 	Limits  string  `json:"limits" doc:"the operator's bounds, for people; all where there is none"`
 }
 
-// StatusSettling is what landing settlements has cost a member and earned it, since the node first read its fee payer's balance.
+// StatusSettling has a member's costs and earnings from landing settlements, since the node first read its fee payer's balance.
 type StatusSettling struct {
 	Payer    intent.Key `json:"payer" doc:"the fee payer, which the network pays for landing settlements"`
 	Lamports Decimal    `json:"lamports" doc:"what it has"`
@@ -554,7 +554,7 @@ type StatusSettling struct {
 	Earned   []Earning  `json:"earned" doc:"by mint; empty where the network pays nothing for settling"`
 }
 
-// An Earning is what a member earned in one mint.
+// An Earning is a member's income in one mint.
 type Earning struct {
 	Mint     intent.Key `json:"mint"`
 	Symbol   string     `json:"symbol"`

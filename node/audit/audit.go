@@ -20,7 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// A Report is what re-execution found of a batch.
+// A Report is the result of re-executing a batch.
 type Report struct {
 	Batch        ledger.CID
 	Height       uint64

@@ -9,7 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// directRemedy is what makes direct connections to a node possible.
+// directRemedy tells the operator how to allow direct connections to a node.
 const directRemedy = "Let the ports of p2p.listen through, TCP and UDP: allow them in the firewall, and forward them at the router to this machine (or turn on its UPnP). " +
 	"If they have other numbers outside, set p2p.announce."
 

@@ -17,7 +17,7 @@ import (
 // settlingLeast is how long the fee payer must be watched before its pace tells how long the rest lasts.
 const settlingLeast = 10 * time.Minute
 
-// settling is what landing settlements has cost this member, and what it has earned, since the first look at its fee payer's balance.
+// settling tracks this member's costs and earnings from landing settlements, since the first poll of its fee payer's balance.
 type settling struct {
 	since  time.Time // the first look; zero: there was none
 	last   time.Time

@@ -15,7 +15,7 @@ import (
 // An account is a wallet's money of one mint.
 type account struct{ wallet, mint intent.Key }
 
-// A queue is what the payments and purchases of an account wait for.
+// A queue records why the payments and purchases of an account wait.
 type queue struct {
 	known     bool          // false: the balance cannot be read now
 	spendable uint64        // what the wallet can spend

@@ -102,7 +102,7 @@ type tick struct {
 	changed time.Time // the newest moment at which an intent became, or will become, proposable
 }
 
-// recurringFailures are what may fail at every pulse while its cause lasts. Each is logged once, and again as a warning if it lasts.
+// recurringFailures tracks the operations that can fail again at every pulse. Each is logged once, and again as a warning if it lasts.
 type recurringFailures struct {
 	events, netting, building grace.Failures
 }

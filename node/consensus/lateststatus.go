@@ -9,7 +9,7 @@ import (
 // InboxSize bounds the round messages that wait for the engine: a full committee's messages of several views.
 const InboxSize = 1024
 
-// An Arrival is what gossip hands to the engine: a round message and when it came, or evidence that another node has found.
+// An Arrival is an input from gossip to the engine: a round message with its arrival time, or evidence that another node has found.
 type Arrival struct {
 	Message  *agreement.Message
 	At       int64 // in unix milliseconds

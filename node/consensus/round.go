@@ -44,7 +44,7 @@ type scope struct {
 	workers sync.WaitGroup
 }
 
-// A trigger has what the start of the round depends on. started is zero until this node starts it, or hears that another did, and does not
+// A trigger holds the state that decides when the round starts. started is zero until this node starts it, or hears that another did, and does not
 // change after that.
 type trigger struct {
 	since   time.Time // when the node entered the round

@@ -2,7 +2,7 @@ package consensus
 
 import "time"
 
-// silence is what a node waits for whose vote log is lost. until is set once, when the vault is shown later than began.
+// silence tracks how long a node that lost its vote log must not vote. until is set once, when the vault is first seen at a block later than began.
 type silence struct {
 	began time.Time // the loop
 	until uint64    // no vote before this height is settled; 0: not known yet

@@ -48,7 +48,7 @@ func (g gate) Funded(w intent.Key) bool {
 	return false
 }
 
-// Spendable is what a wallet's moves in a mint may take.
+// Spendable returns the amount that a wallet's moves in a mint may take.
 func (g gate) Spendable(wallet, mint intent.Key) uint64 {
 	e, ok, err := g.Account(wallet, mint)
 	if !ok || err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/records"
 )
 
-// Voting is what a node does with its vote.
+// Voting is a node's role in the committee's votes.
 type Voting uint8
 
 const (
@@ -35,7 +35,7 @@ func (v Voting) String() string {
 	}
 }
 
-// A Status is what the engine shows of itself. It does not change once it is published.
+// A Status is a snapshot of the engine's state. It does not change once it is published.
 type Status struct {
 	// The settled state. State is never ahead of what the vault shows.
 	Epoch       uint32
@@ -98,7 +98,7 @@ func (s *Status) Proposes(id intent.ID) bool {
 	})
 }
 
-// A HeightEventKind is what happened to a height.
+// A HeightEventKind distinguishes decided, settled and undone heights.
 type HeightEventKind uint8
 
 const (

@@ -20,7 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// PeersConfig is what it takes to ask peers.
+// PeersConfig has the dependencies of Peers.
 type PeersConfig struct {
 	Host   *p2p.Host
 	Self   intent.Key
@@ -88,7 +88,7 @@ func (s *Peers) Certificates(ctx context.Context, height uint64, take func([]*le
 	return err
 }
 
-// An answer is what a peer said.
+// An answer is a peer's response to a request for certificates.
 type answer struct {
 	who  peer.ID
 	list []*ledger.Certificate

@@ -28,7 +28,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/api"
 )
 
-// Config has what a Caller needs. All fields are required but for the last two.
+// Config configures a Caller. All fields are required but for the last two.
 type Config struct {
 	URL       string
 	Secret    string // as Standard Webhooks writes it: whsec_ and base64

@@ -25,7 +25,7 @@ type GroupConfig struct {
 // A Group is a number of hostile peers that attack at the same time.
 type Group struct{ peers []*Peer }
 
-// Deeds has what the peers of a kind have done.
+// Deeds counts the actions of the peers of one kind.
 type Deeds struct {
 	Kind    Kind   `json:"kind"`
 	Done    uint64 `json:"done"`

@@ -42,7 +42,7 @@ func Kinds() []Kind {
 	return []Kind{FalseBundles, DustBundles, SlowReaders, SilentStreams, MeshStorms, FalseRecords, FakeProviders, SilentBitswap}
 }
 
-// Config has what an attacker knows of a network.
+// Config has an attacker's knowledge of a network.
 type Config struct {
 	File   *network.File
 	Blocks func(ctx context.Context) []cid.Cid // the newest batches, which anyone can ask a node for

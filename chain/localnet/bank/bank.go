@@ -55,7 +55,7 @@ type Inner struct {
 	StackHeight int
 }
 
-// A Result is what a transaction did. A transaction that is not Charged leaves no trace.
+// A Result is the outcome of a transaction. A transaction that is not Charged leaves no trace.
 type Result struct {
 	Err     *TxError // nil: it succeeded
 	Charged bool
@@ -172,7 +172,7 @@ func Sanitize(tx *solana.Transaction) *TxError {
 	return nil
 }
 
-// Fee is what a transaction pays: its signatures, and its priority fee.
+// Fee returns a transaction's signature fees plus its priority fee.
 func Fee(m *solana.Message) uint64 {
 	fee := uint64(m.Header.NumRequiredSignatures) * LamportsPerSignature
 	_, priority := budget(m)

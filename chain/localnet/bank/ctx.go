@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A Ctx is what a running program sees. It is the vault model's Host.
+// A Ctx is the environment of a running program. It is the vault model's Runtime.
 type Ctx struct {
 	exec    *exec
 	program solana.PublicKey
@@ -51,7 +51,7 @@ func (c *Ctx) Clock() model.Clock { return c.exec.clock }
 // Rent is the Rent sysvar.
 func (c *Ctx) Rent() (uint64, float64) { return rentPerByteYear, rentYears }
 
-// Returned is what the program called last has returned.
+// Returned returns the return data of the program that was called last.
 func (c *Ctx) Returned() []byte { return c.exec.returned }
 
 // Verify checks a signature by Solana's rule.

@@ -14,7 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// Rates are what a cluster takes, and how a network settles.
+// Rates are a cluster's prices and a network's settlement parameters.
 type Rates struct {
 	Signature   uint64  `json:"lamports_a_signature" default:"5000" help:"Lamports of one signature of a transaction; those of the members cost none."`
 	Price       uint64  `json:"micro_lamports_a_unit" default:"1000" help:"Priority fee, micro-lamports a compute unit: what the settler begins with; it doubles with each expiry."`
@@ -50,7 +50,7 @@ func (r *Rates) Read(ctx context.Context, c chain.Client) error {
 	return nil
 }
 
-// A Cost is what a height of so many wallets costs.
+// A Cost is the price of a height with a given number of wallets.
 type Cost struct {
 	Wallets      int     `json:"wallets"`
 	Transactions int     `json:"transactions"`

@@ -90,7 +90,7 @@ func (l *lab) pass(slots uint64) {
 	}
 }
 
-// A sample is what one transaction cost.
+// A sample is the measured cost of one transaction.
 type sample struct {
 	units uint64
 	fee   uint64

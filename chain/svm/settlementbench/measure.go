@@ -16,7 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// Units is what an instruction costs.
+// Units is the cost of an instruction in compute units.
 type Units struct {
 	Name  string `json:"name"`
 	Units uint64 `json:"units"`
@@ -30,14 +30,14 @@ type Packing struct {
 	Units   uint64 `json:"units"`
 }
 
-// Rent is what accounts lock up, in lamports.
+// Rent has the deposits that accounts lock up, in lamports.
 type Rent struct {
 	Vault uint64 `json:"vault"`
 	Purse uint64 `json:"purse"` // with its token account and the header of its first page
 	Entry uint64 `json:"entry"`
 }
 
-// A Height is what settling one height costs, priority fees aside.
+// A Height is the cost of settling one height, without priority fees.
 type Height struct {
 	Members      int     `json:"members"`
 	Wallets      int     `json:"wallets"`

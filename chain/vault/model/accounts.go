@@ -62,10 +62,10 @@ func entryIn(page Meta, entry uint32) ([]byte, error) {
 	return nil, vault.BadEntry
 }
 
-// overhead is what an account costs besides its data, in bytes.
+// overhead is the size for which an account pays rent besides its data, in bytes.
 const overhead = 128
 
-// rent is what n bytes of an account cost.
+// rent returns the rent for n bytes of an account.
 func (c *call) rent(n int) (uint64, error) {
 	per, threshold := c.Rent()
 	switch threshold {

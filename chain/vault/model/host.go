@@ -44,11 +44,11 @@ type Runtime interface {
 	// Invoke runs another program's instruction, signed by the running program for the addresses of these seeds (bump
 	// included). Its error is passed on as it is.
 	Invoke(program solana.PublicKey, metas []*solana.AccountMeta, data []byte, seeds ...[][]byte) error
-	// Returned is what the program called last has returned.
+	// Returned returns the return data of the program that was called last.
 	Returned() []byte
 }
 
-// maxAccounts is what withdraw takes with the most further accounts.
+// maxAccounts is the number of accounts of the largest withdraw instruction.
 const maxAccounts = 20
 
 // Execute runs one instruction of the vault program at address program. On an error the host discards every change.

@@ -14,7 +14,7 @@ import (
 
 type accountKey struct{ wallet, mint workload.Key }
 
-// A book is what an account holds and pays.
+// An accountState holds an account's balance and debits.
 type accountState struct {
 	open, delta netting.Int128
 	debits      []*netting.KeyMove
@@ -42,7 +42,7 @@ type Rejection struct {
 	Reason netting.Reason
 }
 
-// A Delta is what changes on one account.
+// A Delta is the net change of one account.
 type Delta struct {
 	Wallet, Mint workload.Key
 	Amount       netting.Int128

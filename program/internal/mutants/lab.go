@@ -208,7 +208,7 @@ func (l *lab) test(ctx context.Context, program []byte, which string) (by string
 
 var failed = regexp.MustCompile(`--- FAIL: (\w+)`)
 
-// A testOutput is what tests write until the first of them fails. The others would go on, as they run in parallel.
+// A testOutput collects the output of tests, and stops them at the first failure. The others would go on, as they run in parallel.
 type testOutput struct {
 	text bytes.Buffer
 	stop func()
