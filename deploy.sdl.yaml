@@ -1,5 +1,5 @@
 # A node on Akash (SDL 2.0), with an address of its own for peers: docs/akash.md. ops/deploy/no-ip.sdl.yaml is the variant without.
-# Keys are made on the volume at the first start and never leave it. Nothing secret stands here: whoever runs the
+# Keys are made on the volume at the first start and never leave it. This file holds no secret, because the
 # provider can read all of it.
 version: "2.0"
 

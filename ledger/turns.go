@@ -7,9 +7,9 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// takeTurns returns the standing candidates in the order in which they get room in a full batch (docs/spec/batch.md): one of
-// each wallet, in the pool's order, then the second of each, and so on. What stands by itself goes before what stands only
-// with the money or items that others bring: that costs nothing to make, and falls away where the others find no room.
+// takeTurns returns the standing candidates in the order in which they get room in a full batch (docs/spec/batch.md): one per
+// wallet, in the pool's order, then the second of each, and so on. Candidates that their own wallet covers go before those that need
+// incoming money or items. The latter cost nothing to make, and fail if the intents that fund them find no room.
 func (s *selector) takeTurns(standing []int32) []int32 {
 	type place struct {
 		borrowed bool

@@ -124,7 +124,7 @@ type resources struct {
 	rpc        *rpc.Pool // nil in tests with a vault in memory
 }
 
-// openResources takes the ports first: where one is taken, nothing else has been started, and that is all there is to say.
+// openResources opens the ports first, so that a port in use fails the start before anything else is open.
 func openResources(ctx context.Context, c *core) (g resources, err error) {
 	g.core = c
 	if g.api, err = c.life.listen(ctx, "api.listen", c.cfg.Settings.API.Listen); err != nil {

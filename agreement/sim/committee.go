@@ -10,7 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// An epochMembers is who votes in an epoch. The first is everybody; a header that changes the members makes the next.
+// epochMembers are the voters of an epoch. All nodes vote in the first; a header that changes the members starts the next.
 type epochMembers struct {
 	members []network.Member
 	places  []int  // by member: which node it is

@@ -54,7 +54,7 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 
 		return true, s.finish(j, stage)
 	}
-	// What is under way before the vault: else it would be asked for again what it does in between.
+	// Track the sent transactions before reading the vault. In the other order, one that lands in between would be sent again.
 	if err := s.track(ctx, j); err != nil {
 		return true, err
 	}
@@ -178,8 +178,8 @@ type draft struct {
 	first  uint64 // how many come behind it
 }
 
-// pack puts calls, in order, into as few transactions as hold them. While it is not known what becomes of a transaction that was sent, there
-// is only one. What the vault has refused is tried by itself, so that the instruction at fault stops none before it.
+// pack puts calls, in order, into as few transactions as possible. It returns only one while a sent transaction has not landed.
+// After the vault has rejected a transaction, it packs the first call alone, so that a failing instruction cannot block those before it.
 func (s *Settler) pack(j *job, calls []call) []draft {
 	if j.refused > 0 && len(calls) > 1 {
 		calls = calls[:1]
@@ -441,7 +441,7 @@ func (s *Settler) send(ctx context.Context, j *job, b draft, hash *rpc.LatestBlo
 	}
 
 	err = s.deliver(ctx, t.Raw, t.Behind)
-	if refused := refusal(err); refused != nil { // it was not taken: what the chain lacks is looked at anew
+	if refused := refusal(err); refused != nil { // preflight rejected it: the next pass plans again from the vault
 		j.sent = j.sent[:len(j.sent)-1]
 		if _, ok := errors.AsType[vault.Code](refused); ok && !errors.Is(refused, errOthers) {
 			j.refused++
@@ -480,7 +480,7 @@ func (s *Settler) sign(b draft, hash solana.Hash, price uint64) (*sent, error) {
 	return &sent{What: b.what, Raw: raw, Sig: tx.Signatures[0][:], Behind: b.behind}, nil
 }
 
-// deliver sends. What is behind another cannot be simulated before that one is processed.
+// deliver sends a transaction. If it depends on an earlier one (behind), preflight is skipped: the simulation would fail until that one is processed.
 func (s *Settler) deliver(ctx context.Context, raw []byte, behind bool) error {
 	_, err := s.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{PreflightCommitment: rpc.CommitmentProcessed, SkipPreflight: behind})
 	if err != nil && strings.Contains(err.Error(), "AlreadyProcessed") {

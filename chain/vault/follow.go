@@ -94,13 +94,13 @@ func (f *Follower) Generation() uint32 { return f.v.Generation }
 // Founded reports whether the vault's beginning was seen.
 func (f *Follower) Founded() bool { return f.founded }
 
-// Agrees reports whether an account at the same event is what the events make of it.
+// Agrees reports whether a vault account, read at the follower's last event, has the follower's height, epoch, generation and floor.
 func (f *Follower) Agrees(v *Vault) bool {
 	return v.Height == f.v.Height && v.Epoch == f.v.Epoch && v.Generation == f.v.Generation && v.Floor == f.v.Floor
 }
 
-// ApplyEvent follows an event whose transaction is not to be had. What no event says, members and what is pending, is for Adopt
-// and for the transactions that follow.
+// ApplyEvent applies an event whose transaction is unavailable. Events carry neither the members nor the pending settlement: those come from
+// Adopt and from later transactions.
 func (f *Follower) ApplyEvent(e *ledger.Event) {
 	f.founded = true
 

@@ -42,9 +42,9 @@ func (w *Watcher) askOthers(ctx context.Context, good []observation) *backfillRu
 	return h
 }
 
-// overtake takes the events from a node that has them already, where more transactions name the vault than an endpoint shows at once. Strangers make
-// such a crowd for the fees, and one member with a fast endpoint is then enough for all. What the account shows besides events stands for the transactions
-// up to its slot.
+// overtake fetches the events from a peer when more transactions name the vault than an endpoint lists at once. Anyone can cause such a flood
+// for the price of the fees; one member with a fast endpoint then serves all others. State that events do not carry is taken from the vault
+// account, in place of the transactions up to its slot.
 func (w *Watcher) overtake(ctx context.Context, good []observation, sigs []listed) (bool, error) {
 	asking, cancel := context.WithTimeout(ctx, overtakeWait)
 	defer cancel()

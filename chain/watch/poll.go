@@ -184,8 +184,8 @@ func contradicts(a, b observation) bool {
 	return a.cut.Number > b.cut.Number && b.slot >= a.slot || a.cut.Number == b.cut.Number && a.cut.Hash != b.cut.Hash
 }
 
-// publishAgreed publishes what enough sources agree on that stand at the newest verified event, or beyond it on the replay; it
-// returns false where too few do. What sources ahead of the replay show must be replayed first.
+// publishAgreed publishes the state on which enough sources agree, and returns false if too few do. A source counts if it is at the newest
+// verified event, or at a later event of the replay. A source that is ahead of the replay counts only once the replay has reached it.
 func (w *Watcher) publishAgreed(good []observation, replaying *replay) bool {
 	f := w.verified.follower
 	known := f.Cut()

@@ -218,7 +218,7 @@ func (w *Watcher) replayFrom(ctx context.Context, source int, good []observation
 	return err
 }
 
-// replayTo replays what the source shows as far as any account is, and commits what meets enough accounts.
+// replayTo replays the source's transactions up to the highest observed event, and commits the events that enough observations confirm.
 func (w *Watcher) replayTo(ctx context.Context, t *replay, good []observation) (err error) {
 	defer func() {
 		if t.borrowed && errors.Is(err, ErrGap) {

@@ -57,7 +57,7 @@ type Config struct {
 	Sources    []chain.Source
 	History    History         // optional: where events come from that no source shows any more
 	States     States          // optional, with History: settled states at which an empty log can begin
-	SettledCut uint64          // the event up to which the node's own state counts: a log that begins behind it is read anew
+	SettledCut uint64          // the last event in the node's settled state: a log that starts after it is read again
 	Store      chain.Store     // the event log; keys under "w/"
 	Wake       <-chan struct{} // optional: something happened on chain: poll now (see AccountSubscription)
 	Poll       time.Duration   // between polls without a wake-up; default 1 s
@@ -242,8 +242,8 @@ func (w *Watcher) TimeAt(slot uint64) int64 {
 	return w.now.Time - int64(time.Duration(w.now.Slot-slot)*length/time.Second)
 }
 
-// LogStart returns the number of the event behind which the events are known: 0, or that of the state at which the log began, until other nodes have
-// given the earlier ones.
+// LogStart returns the event number after which the log has all events. It is 0 for a complete log. For a log that began at a peer's state
+// it is that state's cut, until the earlier events are backfilled.
 func (w *Watcher) LogStart() uint64 {
 	w.mu.RLock()
 	defer w.mu.RUnlock()

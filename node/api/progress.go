@@ -17,7 +17,7 @@ import (
 // The way of an intent from the pool to its end: what is done, what comes next, and the numbers that explain a wait. A status has it, and a stream
 // of its own sends each change.
 
-// A Step is the last step of its way that an intent has done.
+// A Step is the latest stage that an intent has reached.
 type Step string
 
 // The steps of an intent, in order. A dropped intent can have been at any of them but the last two.

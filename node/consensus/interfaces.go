@@ -20,7 +20,7 @@ type Vault interface {
 	TimeAt(slot uint64) int64
 	// Events are those with after < number <= to.
 	Events(after, to uint64) ([]ledger.Event, error)
-	// LogStart is the number of the event behind which Events has them. It is above 0 while the view began at a state of a peer, which is then
+	// LogStart returns the number after which Events has all events. It is above 0 while the view began at a state of a peer, which is then
 	// the next that NewerState returns.
 	LogStart() uint64
 	// Updates ticks after Head has changed; ticks coalesce.

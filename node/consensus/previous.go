@@ -32,7 +32,7 @@ func (e *Engine) retire(r *round) {
 	}
 }
 
-// A witness performs what a machine finds out, and nothing else: its height is over.
+// A witness runs the effects of the previous height's machine. That height is over, so it handles only evidence and key conflicts.
 type witness struct{ e *Engine }
 
 func (w witness) ReportEvidence(ev agreement.Evidence)  { w.e.addEvidence(ev) }

@@ -4,7 +4,7 @@ import "time"
 
 // silence tracks how long a node that lost its vote log must not vote. until is set once, when the vault is first seen at a block later than began.
 type silence struct {
-	began time.Time // the loop
+	began time.Time // when the loop started
 	until uint64    // no vote before this height is settled; 0: not known yet
 }
 

@@ -164,7 +164,7 @@ func NodeConfig(c *config.Config, version string, log io.Writer, ask keys.Passph
 func private(home string) error {
 	info, err := os.Stat(home)
 	if err != nil || runtime.GOOS == "windows" {
-		return nil //nolint:nilerr // what is missing in the home is named by what reads it
+		return nil //nolint:nilerr // the code that reads the home reports a missing one
 	}
 	if mode := info.Mode().Perm(); mode&0o077 != 0 {
 		return &config.Error{Field: "home", Value: home, Problem: fmt.Sprintf("can be entered by other users (mode %04o), and holds keys", mode), Remedy: "Run chmod 0700 " + home + "."}

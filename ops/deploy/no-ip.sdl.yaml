@@ -1,6 +1,6 @@
 # A node on Akash (SDL 2.0) without an address of its own: the provider picks the ports for peers, and `paradox akash deploy`
 # tells the node which (docs/akash.md).
-# Keys are made on the volume at the first start and never leave it. Nothing secret stands here: whoever runs the
+# Keys are made on the volume at the first start and never leave it. This file holds no secret, because the
 # provider can read all of it.
 version: "2.0"
 
