@@ -47,7 +47,7 @@ func (s *SDL) Advice() []string {
 	return out
 }
 
-// windowAdvice judges the notice before the lease ends.
+// windowAdvice checks the notice before the lease ends.
 func (s *SDL) windowAdvice() []string {
 	const at = "reclamation.min_window"
 	if s.Reclamation == nil {

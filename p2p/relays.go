@@ -19,7 +19,7 @@ import (
 const (
 	relayCount      = 3               // relays that a host reserves a place at: one may go at any time
 	relayWait       = 5 * time.Second // after which fewer candidates than that do
-	relayPoll       = 5 * time.Second // between two looks for candidates: the list is in memory
+	relayPoll       = 5 * time.Second // between two polls for candidates: the list is in memory
 	relayBackoff    = 5 * time.Minute // for which a relay that refused is left alone
 	relayCandidates = 16
 )

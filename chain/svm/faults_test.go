@@ -146,7 +146,7 @@ func (w *weather) traces(how string) {
 	}
 }
 
-// live starts watcher, settler, waker and pool with what the store has. stop ends them as a killed process ends.
+// live starts watcher, settler, subscription and pool with what the store has. stop ends them as a killed process ends.
 func (w *weather) live(payer solana.PrivateKey) {
 	w.t.Helper()
 	ctx, cancel := context.WithCancel(w.ctx)

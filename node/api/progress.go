@@ -69,7 +69,7 @@ type Holders struct {
 	Members  int `json:"members" doc:"all"`
 }
 
-// watchEvery is how often a followed intent is looked at where no event tells of a change. Members are asked as often.
+// watchEvery is how often a followed intent is polled when no event signals a change. Members are asked as often.
 const watchEvery = time.Second
 
 // registerProgress registers the status of an intent and its stream.

@@ -53,7 +53,7 @@ func (be *Backend) speakers(committee []network.Member) []speaker {
 	return out
 }
 
-// versionsCheck judges which protocol versions the members speak. It alarms if those that share none with this node are so many that the others
+// versionsCheck checks which protocol versions the members speak. It alarms if those that share none with this node are so many that the others
 // are no quorum, and warns if there are any, or if this node will be left out once the members drop their oldest version.
 func versionsCheck(committee []network.Member, all []speaker, self intent.Key, own p2p.Versions) api.Check {
 	const name = "versions"

@@ -119,7 +119,7 @@ func (s HeightEventKind) String() string {
 	}
 }
 
-// A HeightEvent tells that a height was decided, settled or undone.
+// A HeightEvent reports that a height was decided, settled or undone.
 type HeightEvent struct {
 	Height     uint64
 	Generation uint32

@@ -70,7 +70,7 @@ func (v *visit) disk(context.Context) []Finding {
 	return []Finding{ok(name, "%d MB free", free>>20)}
 }
 
-// history judges the disk of a running node, which deletes old heights once it exceeds its bound.
+// history checks the disk of a running node, which deletes old heights once it exceeds its bound.
 func history(name, remedy string, free uint64, h *client.StatusHistory) Finding {
 	detail := fmt.Sprintf("%s free, %s used of at most %s, heights from %d on are kept", humanize.IBytes(free), humanize.IBytes(h.Used), humanize.IBytes(h.Bound), h.First)
 	if left := h.Bound - min(h.Used, h.Bound); free < left+storage.DefaultMinFree {

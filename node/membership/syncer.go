@@ -24,9 +24,9 @@ import (
 const (
 	// maxApprovals bounds one side of an exchange: eight of each of 21 members.
 	maxApprovals = maxOfMember * network.MaxMembers
-	// exchangeEvery is how often a random peer is asked for approvals that this node has missed, in looks at the committee.
+	// exchangeEvery is how often a random peer is asked for approvals that this node has missed, in polls of the committee.
 	exchangeEvery = 5
-	// pollEvery is how often a node compares its committee with that of its last look.
+	// pollEvery is how often a node compares its committee with that of its last poll.
 	pollEvery = time.Second
 	// exchangesAtOnce bounds the members with which the node exchanges approvals at the same time.
 	exchangesAtOnce = 8
@@ -73,7 +73,7 @@ type Syncer struct {
 	known Committee // of the loop: the committee to which the host stays connected
 }
 
-// NewSyncer makes an exchange and serves its protocol. Run runs it.
+// NewSyncer makes a syncer and serves its protocol. Run runs it.
 func NewSyncer(cfg SyncerConfig) *Syncer {
 	x := &Syncer{SyncerConfig: cfg, fresh: notify.New()}
 	cfg.Host.Handle(protocolMembers(), x.serve)

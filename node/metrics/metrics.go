@@ -56,7 +56,7 @@ type Gossip struct {
 // New makes the metrics of a node; names carry their unit.
 func New() *Metrics {
 	r := register{prometheus.NewRegistry()}
-	verified := r.vector("signatures_verified_total", "Signatures of intents that were checked: at the door, where each comes once, and in a batch, of intents that were not pooled here.", "where")
+	verified := r.vector("signatures_verified_total", "Signatures of intents that were checked: at admission (door), where each comes once, and in a batch, of intents that were not pooled here.", "where")
 
 	return &Metrics{
 		Registry: r.registry,

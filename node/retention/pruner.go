@@ -53,7 +53,7 @@ type ClusterClock interface {
 	TimeAt(slot uint64) int64
 }
 
-// Config has the parts that a keeper works with.
+// Config has the parts that a pruner works with.
 type Config struct {
 	File    *network.File
 	Records *records.Store
@@ -66,7 +66,7 @@ type Config struct {
 	Logger  *slog.Logger
 }
 
-// A Report is what a keeper shows of itself.
+// A Report is what a pruner shows of itself.
 type Report struct {
 	Limits Limits
 	Bytes  uint64 // the bound in bytes that applies on this volume; 0: none
@@ -86,7 +86,7 @@ type Pruner struct {
 	report Report
 }
 
-// New returns a keeper; Run makes it work.
+// New returns a pruner; Run makes it work.
 func New(cfg Config) (*Pruner, error) {
 	first, err := cfg.Records.FirstComplete()
 	if err != nil {
@@ -102,7 +102,7 @@ func (k *Pruner) Report() Report {
 	return k.report
 }
 
-// SetLimits changes the bounds of a running keeper. Heights that exceed them are deleted soon; deleted ones do not come back.
+// SetLimits changes the bounds of a running pruner. Heights that exceed them are deleted soon; deleted ones do not come back.
 func (k *Pruner) SetLimits(l Limits) {
 	k.mu.Lock()
 	k.report.Limits = l

@@ -147,7 +147,7 @@ func (n *netter) solve() {
 	}
 }
 
-// cut takes from every book the last debits without which it would not end below zero.
+// cut takes from every account the last debits without which it would not end below zero.
 func cut(accounts []*accountState) (out []*netting.KeyMove) {
 	for _, x := range accounts {
 		for x.open.Add(x.delta).Sign() < 0 {
