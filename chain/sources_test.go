@@ -400,7 +400,7 @@ func TestLongReplayGoesOn(t *testing.T) {
 		t.Fatalf("read in pieces it ends with %+v, want %+v", a, b)
 	}
 	if n, most := total.Load(), int32(requests+20)+lives*page; n > most || lives < 3 {
-		t.Fatalf("%d transactions were read in %d lives; at most %d were to be", n, lives, most)
+		t.Fatalf("got %d transactions read in %d runs, want at most %d in at least 3 runs", n, lives, most)
 	}
 }
 

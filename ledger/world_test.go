@@ -205,7 +205,7 @@ func (w *world) opening() *Opening {
 	o, err := w.state.Open(w.events)
 	w.must(err)
 	if o.Cut() != w.cut {
-		w.t.Fatalf("the opening's cut is %v, the chain's %v", o.Cut(), w.cut)
+		w.t.Fatalf("the opening's cut: got %v, want the chain's %v", o.Cut(), w.cut)
 	}
 	return o
 }
