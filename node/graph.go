@@ -337,7 +337,7 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 		return nil, nil, err
 	}
 	log, store, poll := i.log.With("part", "chain"), chainStore{bucket, i.store}, chainPoll(i.cfg.File)
-	wakeWatcher, wakeSettler := make(chan struct{}, 1), make(chan struct{}, 1)
+	wakeWatcher, wakeSettler := notify.New(), notify.New()
 
 	cfg := watch.Config{File: i.cfg.File, Sources: sourcesOf(i.rpc), History: i.peers, Store: store, Wake: wakeWatcher,
 		Poll: poll, ReadRate: float64(i.cfg.Settings.Chain.Reads), Logger: log}

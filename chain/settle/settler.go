@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -81,7 +82,7 @@ type Settler struct {
 	cfg  Config
 	addr vault.Addresses
 	hash intent.Hash
-	kick chan struct{}
+	kick notify.Notifier
 
 	mu   sync.Mutex
 	jobs map[jobKey]*job
@@ -106,7 +107,7 @@ func New(cfg Config) (*Settler, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Settler{cfg: cfg, addr: chain.Addresses(cfg.File), hash: cfg.File.Hash(), kick: make(chan struct{}, 1), jobs: map[jobKey]*job{}}
+	s := &Settler{cfg: cfg, addr: chain.Addresses(cfg.File), hash: cfg.File.Hash(), kick: notify.New(), jobs: map[jobKey]*job{}}
 	return s, s.load()
 }
 
@@ -137,10 +138,7 @@ func (s *Settler) Submit(j Job) error {
 	}
 
 	s.jobs[n.key()] = n
-	select {
-	case s.kick <- struct{}{}:
-	default:
-	}
+	s.kick.Notify()
 
 	return nil
 }

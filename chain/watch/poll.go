@@ -280,14 +280,7 @@ func (w *Watcher) publish(v *vault.Vault, now vault.Clock, err error) {
 	}
 	w.err = err
 	w.mu.Unlock()
-	w.notify()
-}
-
-func (w *Watcher) notify() {
-	select {
-	case w.updates <- struct{}{}:
-	default:
-	}
+	w.updates.Notify()
 }
 
 // A dissentKind is the subject on which a source is contradicted.

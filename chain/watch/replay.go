@@ -307,7 +307,7 @@ func (w *Watcher) match(t *replay, good []observation) error {
 	}
 
 	if !w.publishAgreed(good, t) {
-		w.notify()
+		w.updates.Notify()
 	}
 
 	return nil

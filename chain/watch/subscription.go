@@ -10,6 +10,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/ws"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/notify"
 )
 
 // An AccountSubscription turns a WebSocket account subscription into wake-ups. It is for speed only: what is true is polled.
@@ -26,8 +27,8 @@ const (
 	maxReconnectPause = 30 * time.Second
 )
 
-// Run subscribes, and again after failures, until ctx ends; it sends to each channel without blocking.
-func (k *AccountSubscription) Run(ctx context.Context, wake ...chan<- struct{}) error {
+// Run subscribes, and again after failures, until ctx ends; a change of the account wakes each notifier.
+func (k *AccountSubscription) Run(ctx context.Context, wake ...notify.Notifier) error {
 	pause := reconnectPause
 	for attempt := 0; ; attempt++ {
 		url := k.URLs[attempt%len(k.URLs)]
@@ -56,7 +57,7 @@ func (k *AccountSubscription) Run(ctx context.Context, wake ...chan<- struct{}) 
 	}
 }
 
-func (k *AccountSubscription) listen(ctx context.Context, url string, wake []chan<- struct{}) (heard bool, err error) {
+func (k *AccountSubscription) listen(ctx context.Context, url string, wake []notify.Notifier) (heard bool, err error) {
 	c, err := ws.Connect(ctx, url)
 	if err != nil {
 		return false, err
@@ -81,10 +82,7 @@ func (k *AccountSubscription) listen(ctx context.Context, url string, wake []cha
 		heard = true
 
 		for _, w := range wake {
-			select {
-			case w <- struct{}{}:
-			default:
-			}
+			w.Notify()
 		}
 	}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -82,7 +83,7 @@ type Watcher struct {
 	cfg     Config
 	addr    vault.Addresses
 	network intent.Hash
-	updates chan struct{}
+	updates notify.Notifier
 
 	need int // sources that must agree
 
@@ -168,7 +169,7 @@ func New(cfg Config) (*Watcher, error) {
 
 func newWatcher(cfg Config) *Watcher {
 	w := &Watcher{
-		cfg: cfg, addr: chain.Addresses(cfg.File), network: cfg.File.Hash(), updates: make(chan struct{}, 1), settled: map[uint64]uint64{},
+		cfg: cfg, addr: chain.Addresses(cfg.File), network: cfg.File.Hash(), updates: notify.New(), settled: map[uint64]uint64{},
 		need: min(chain.AgreeingSources, len(cfg.Sources)), dissentPolls: map[int]int{}, dissent: map[int]Dissent{}, err: chain.ErrNotReady,
 		failures: map[solana.Signature]int{}, unreadable: map[solana.Signature]bool{}, earlier: make(chan []point, 1),
 	}
