@@ -5,8 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/fxamacker/cbor/v2"
-
+	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -259,17 +258,12 @@ func decodeRecord(b []byte) (record, error) {
 //
 //nolint:gochecknoglobals // as constant as Go allows
 var (
-	encoding = must(cbor.CoreDetEncOptions().EncMode())
-	decoding = must(decodingOptions(cbor.ExtraDecErrorUnknownField).DecMode())
-	tolerant = must(decodingOptions(cbor.ExtraDecErrorNone).DecMode()) // skips unknown fields
+	encoding = must(canonical.EncMode())
+	decoding = must(canonical.DecMode(decodingLimits()))
+	tolerant = must(canonical.DecMode(decodingLimits(), canonical.SkipUnknownFields))
 )
 
-func decodingOptions(extra cbor.ExtraDecErrorCond) cbor.DecOptions {
-	return cbor.DecOptions{
-		DupMapKey: cbor.DupMapKeyEnforcedAPF, IndefLength: cbor.IndefLengthForbidden, TagsMd: cbor.TagsForbidden,
-		MaxNestedLevels: 6, MaxArrayElements: 32, MaxMapPairs: 16, ExtraReturnErrors: extra,
-	}
-}
+func decodingLimits() canonical.Limits { return canonical.Limits{Nested: 6, List: 32, Pairs: 16} }
 
 func must[T any](v T, err error) T {
 	if err != nil {

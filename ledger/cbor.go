@@ -10,6 +10,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/canonical"
 )
 
 // codec is canonical dag-cbor by way of core deterministic CBOR: the same bytes for maps with text keys shorter than 24
@@ -23,18 +24,15 @@ type codec struct {
 //
 //nolint:gochecknoglobals // built once from constants; it never changes
 var loadCodec = sync.OnceValue(func() codec {
-	enc, err := cbor.CoreDetEncOptions().EncMode()
+	enc, err := canonical.EncMode()
 	if err != nil {
 		panic("ledger: the options of the CBOR encoder are constant: " + err.Error())
 	}
-	dec, err := cbor.DecOptions{
-		DupMapKey:         cbor.DupMapKeyEnforcedAPF,
-		IndefLength:       cbor.IndefLengthForbidden,
-		ExtraReturnErrors: cbor.ExtraDecErrorUnknownField,
-		MaxNestedLevels:   8,              // a header's deepest is members: 3
-		MaxArrayElements:  maxRootBundles, // the longest list is a root's bundles
-		MaxMapPairs:       32,             // a header has 20
-	}.DecMode()
+	dec, err := canonical.DecMode(canonical.Limits{
+		Nested: 8,              // a header's deepest is members: 3
+		List:   maxRootBundles, // the longest list is a root's bundles
+		Pairs:  32,             // a header has 20
+	}, canonical.AllowTags)
 	if err != nil {
 		panic("ledger: the options of the CBOR decoder are constant: " + err.Error())
 	}

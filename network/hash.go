@@ -4,9 +4,8 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 
-	"github.com/fxamacker/cbor/v2"
-
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/canonical"
 )
 
 // hashDomain is the domain of the network hash.
@@ -109,12 +108,9 @@ func (f *File) Rest() []byte {
 	for i := range f.Members {
 		r.Members[i] = restMember{Name: f.Members[i].Name, VRF: f.Members[i].VRF[:]}
 	}
-	mode, err := cbor.CoreDetEncOptions().EncMode()
-	if err == nil {
-		var b []byte
-		if b, err = mode.Marshal(r); err == nil {
-			return b
-		}
+	b, err := canonical.Encode(r)
+	if err != nil {
+		panic("network: the fields of a file encode: " + err.Error())
 	}
-	panic("network: the fields of a file encode: " + err.Error())
+	return b
 }
