@@ -17,7 +17,7 @@ func TestADamagedLogIsReadAgain(t *testing.T) {
 	stop := w.run(x.Run)
 	w.seen(x, 3)
 	stop()
-	want := x.CutAt(1 << 60)
+	want := headOf(x)
 
 	var log []ledger.Change
 	must(t, store.Iterate([]byte("w/"), func(k, v []byte) bool {
@@ -37,7 +37,7 @@ func TestADamagedLogIsReadAgain(t *testing.T) {
 			stop := w.run(again.Run)
 			w.seen(again, 3)
 			stop()
-			if got := again.CutAt(1 << 60); got != want {
+			if got := headOf(again); got != want {
 				t.Errorf("%q %s: got %+v, want %+v", c.Key, what, got, want)
 			}
 		}

@@ -252,7 +252,7 @@ func prunedHistory(t *testing.T, heights uint64) {
 	again := w.watcherOf(store, nil, w.sources(p)...)
 	w.run(again.Run)
 	w.until(again, "a restart knows it all", func() bool { c, _ := again.Head(); return c.Number == events+1 && again.Err() == nil })
-	if a, b := again.CutAt(1<<60), full.CutAt(1<<60); a.Number == b.Number && a != b {
+	if a, b := headOf(again), headOf(full); a.Number == b.Number && a != b {
 		t.Fatalf("got head %+v, want %+v, which the full watcher has", a, b)
 	}
 }
@@ -395,7 +395,7 @@ func TestLongReplayGoesOn(t *testing.T) {
 		<-ended
 	}
 
-	a, b := w.watcher(store).CutAt(1<<60), full.CutAt(1<<60)
+	a, b := headOf(w.watcher(store)), headOf(full)
 	if a != b {
 		t.Fatalf("read in pieces it ends with %+v, want %+v", a, b)
 	}
@@ -423,4 +423,10 @@ func TestSourceNamesInErrors(t *testing.T) {
 	x := w.watcherOf(&memStore{}, nil, w.sources(p, q)...)
 	w.run(x.Run)
 	w.until(x, "they contradict each other", func() bool { return errors.Is(x.Err(), watch.ErrMismatch) && strings.Contains(x.Err().Error(), "a: ") })
+}
+
+// headOf returns the newest event that a watcher has verified.
+func headOf(x *watch.Watcher) ledger.Cut {
+	cut, _ := x.Head()
+	return cut
 }

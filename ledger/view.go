@@ -118,11 +118,6 @@ func (v *StateReader) HasEntry(wallet intent.Key) (bool, error) {
 	return false, nil
 }
 
-// EachEntry visits every entry of a purse by number until fn returns false.
-func (v *StateReader) EachEntry(mint intent.Key, fn func(Entry) bool) error {
-	return v.eachEntry(append([]byte{kindEntry}, mint[:]...), fn)
-}
-
 // AllEntries visits every entry of every purse, also of mints that the network file does not have, until fn returns false.
 func (v *StateReader) AllEntries(fn func(Entry) bool) error {
 	return v.eachEntry([]byte{kindEntry}, fn)

@@ -514,3 +514,8 @@ func (w *world) choose(pool []BatchIntent, sp SelectParams) *Selection {
 	}
 	return s
 }
+
+// EachEntry visits every entry of a purse by number until fn returns false.
+func (v *StateReader) EachEntry(mint intent.Key, fn func(Entry) bool) error {
+	return v.eachEntry(append([]byte{kindEntry}, mint[:]...), fn)
+}

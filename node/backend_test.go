@@ -27,7 +27,7 @@ import (
 // dial makes a client of a node's API.
 func (c *cluster) dial(i int) *client.Client {
 	c.t.Helper()
-	cl, err := client.New(c.nodes[i].APIAddr().String())
+	cl, err := client.New(c.nodes[i].api.Addr().String())
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -38,7 +38,7 @@ func (c *cluster) dial(i int) *client.Client {
 // read gets a path of a node's API.
 func read[T any](c *cluster, i int, path string) *T {
 	c.t.Helper()
-	r, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet, "http://"+c.nodes[i].APIAddr().String()+path, nil)
+	r, err := http.NewRequestWithContext(c.t.Context(), http.MethodGet, "http://"+c.nodes[i].api.Addr().String()+path, nil)
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -519,14 +519,14 @@ func TestHealthSaysWhatIsWrong(t *testing.T) {
 	if st := read[api.Stats](c, 0, "/api/stats"); st.Disk.Used == 0 || st.Totals["paradox_http_requests_total"] == 0 {
 		t.Errorf("got %+v, want space used and requests counted", st)
 	}
-	for addr, paths := range map[string][]string{c.nodes[0].AdminAddr().String(): {"/debug/pprof/", "/metrics"}, c.nodes[0].APIAddr().String(): {"/", "/metrics", "/readyz"}} {
+	for addr, paths := range map[string][]string{c.nodes[0].admin.Addr().String(): {"/debug/pprof/", "/metrics"}, c.nodes[0].api.Addr().String(): {"/", "/metrics", "/readyz"}} {
 		for _, path := range paths {
 			if got := status(t, "http://"+addr+path); got != http.StatusOK {
 				t.Errorf("%s%s: got status %d, want %d", addr, path, got, http.StatusOK)
 			}
 		}
 	}
-	if got := status(t, "http://"+c.nodes[0].APIAddr().String()+"/debug/pprof/"); got != http.StatusNotFound {
+	if got := status(t, "http://"+c.nodes[0].api.Addr().String()+"/debug/pprof/"); got != http.StatusNotFound {
 		t.Errorf("profiles on the public address: got status %d, want %d", got, http.StatusNotFound)
 	}
 }
@@ -538,7 +538,7 @@ func TestReadinessTurnsFalseAgain(t *testing.T) {
 	ready := func(want int) {
 		t.Helper()
 		c.wait(fmt.Sprintf("/readyz answers %d", want), func() bool {
-			return status(t, "http://"+c.nodes[0].APIAddr().String()+"/readyz") == want
+			return status(t, "http://"+c.nodes[0].api.Addr().String()+"/readyz") == want
 		})
 	}
 

@@ -118,7 +118,7 @@ func TestALyingEndpoint(t *testing.T) {
 
 func metricsOf(t *testing.T, n *running) string {
 	t.Helper()
-	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.AdminAddr().String()+"/metrics", nil)
+	request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+n.admin.Addr().String()+"/metrics", nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -23,7 +23,7 @@ func TestAMerchantFindsAPayment(t *testing.T) {
 	a.Nonce = 1
 	c.settled(c.take(0, invoice, c.pay(a, shop, 10)))
 
-	cl, err := client.New(c.nodes[0].APIAddr().String(), c.nodes[1].APIAddr().String())
+	cl, err := client.New(c.nodes[0].api.Addr().String(), c.nodes[1].api.Addr().String())
 	if err != nil {
 		t.Fatal(err)
 	}

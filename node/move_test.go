@@ -63,7 +63,7 @@ func halfDecided(t *testing.T) (c *cluster, at int, others []int, a, b *testWall
 func TestAMemberMovesToAnotherHome(t *testing.T) {
 	c, at, others, a, b := halfDecided(t)
 	old := &config.Config{Home: filepath.Join(c.dir, fmt.Sprint(at))}
-	old.Admin.Listen = c.nodes[at].AdminAddr().String()
+	old.Admin.Listen = c.nodes[at].admin.Addr().String()
 	c.writeKeys(at, old.KeyDir())
 
 	var file bytes.Buffer

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"net"
 	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
@@ -69,19 +68,6 @@ func (n *Node) Run(ctx context.Context) error { return n.life.run(ctx) }
 
 // Close takes the node down in the reverse order of its construction.
 func (n *Node) Close() error { return n.life.close() }
-
-// APIAddr is where the HTTP API listens, nil if nowhere.
-func (n *Node) APIAddr() net.Addr { return addrOf(n.api) }
-
-// AdminAddr is where the operator's listener is, nil if nowhere.
-func (n *Node) AdminAddr() net.Addr { return addrOf(n.admin) }
-
-func addrOf(l net.Listener) net.Addr {
-	if l == nil {
-		return nil
-	}
-	return l.Addr()
-}
 
 // Audit re-executes the network's history without trust in any node: the vault's events come from the cluster, certificates
 // and batches from any peer, and every height up to the batch's is executed here and compared with what the committee

@@ -46,7 +46,7 @@ func TestOldHeightsAreDeleted(t *testing.T) {
 	keeps(heights - 20 + 1)
 	ask := func(body, origin string, want int) {
 		t.Helper()
-		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+n.AdminAddr().String()+"/history", strings.NewReader(body))
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodPost, "http://"+n.admin.Addr().String()+"/history", strings.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -53,7 +53,7 @@ func TestANodeFromASnapshot(t *testing.T) {
 		c.settled(c.take(0, c.pay(a, b, 1000)))
 		c.agreed(uint64(h) + 1)
 	}
-	answer, err := http.Get("http://" + c.nodes[0].AdminAddr().String() + "/snapshot")
+	answer, err := http.Get("http://" + c.nodes[0].admin.Addr().String() + "/snapshot")
 	if err != nil {
 		t.Fatal(err)
 	}

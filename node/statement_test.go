@@ -79,7 +79,7 @@ func landingPay(l api.StatementLine) int64 {
 // badStatements asks for what has no statement.
 func (c *cluster) badStatements(t *testing.T, top uint64, w intent.Key) {
 	t.Helper()
-	base := "http://" + c.nodes[0].APIAddr().String() + "/api/rounds/"
+	base := "http://" + c.nodes[0].api.Addr().String() + "/api/rounds/"
 	for path, want := range map[string]int{"1/wallets/x": 400, "0/wallets/" + w.String(): 400, fmt.Sprintf("%d/wallets/%s", top+9, w): 404,
 		"1/wallets/" + w.String() + "?after=x": 400, "1/wallets/" + w.String(): http.StatusOK} {
 		if got := status(t, base+path); got != want {

@@ -14,12 +14,11 @@ const (
 	PeerConnected    EventKind = iota + 1 // the first connection is open
 	PeerReady                             // the handshake succeeded: same network, a common version
 	PeerIncompatible                      // the handshake failed; Detail is the reason, the connection is closed
-	PeerBanned                            // Detail is the reason
 	PeerDisconnected                      // the last connection is closed
 )
 
 func (k EventKind) String() string {
-	return [...]string{"unknown", "connected", "ready", "incompatible", "banned", "disconnected"}[min(int(k), 5)]
+	return [...]string{"unknown", "connected", "ready", "incompatible", "disconnected"}[min(int(k), 4)]
 }
 
 // Event reports a change of a peer's state.

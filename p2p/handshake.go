@@ -297,13 +297,6 @@ func (h *Host) refuseIncompatible(p peer.ID, why error) {
 	h.disconnectAsync(p)
 }
 
-// Ban closes a peer's connections and refuses new ones for the duration d.
-func (h *Host) Ban(p peer.ID, d time.Duration, reason string) {
-	h.gater.ban(p, d, reason)
-	h.events.emit(Event{Kind: PeerBanned, Peer: p, Detail: reason})
-	h.disconnectAsync(p)
-}
-
 // disconnectAsync closes a peer's connections in the background: the caller may run in a callback of one of them.
 func (h *Host) disconnectAsync(p peer.ID) {
 	h.tasks.Go(func() {

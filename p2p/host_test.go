@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -324,4 +325,10 @@ func TestCloseIsQuickWhateverGoesOn(t *testing.T) {
 	if _, ok := <-late; ok {
 		t.Error("a closed host has news")
 	}
+}
+
+// Ban closes a peer's connections and refuses new ones for the duration d.
+func (h *Host) Ban(p peer.ID, d time.Duration, reason string) {
+	h.gater.ban(p, d, reason)
+	h.disconnectAsync(p)
 }

@@ -262,17 +262,6 @@ func (w *Watcher) cut(number uint64) ledger.Cut {
 	return ledger.Cut{Number: number, Hash: w.points[number-w.began.Number-1].hash}
 }
 
-// CutAt returns the last event at or before a slot, or the log's beginning.
-func (w *Watcher) CutAt(slot uint64) ledger.Cut {
-	w.mu.RLock()
-	defer w.mu.RUnlock()
-	n := len(w.points)
-	for n > 0 && w.points[n-1].slot > slot {
-		n--
-	}
-	return w.cut(w.began.Number + uint64(n))
-}
-
 // Cut returns the point of the chain with this number; false if it is not known (yet).
 func (w *Watcher) Cut(number uint64) (ledger.Cut, bool) {
 	w.mu.RLock()
