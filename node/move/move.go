@@ -14,7 +14,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"strings"
 
 	"filippo.io/age/armor"
 
@@ -59,7 +58,7 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 	if _, err := w.Write(text); err != nil {
 		return fmt.Errorf("writing the keys: %w", err)
 	}
-	if err := Snapshot(ctx, c, f, w); err != nil && !strings.Contains(err.Error(), snapshot.ErrNothingSettled.Error()) { // a running node sends its text
+	if err := Snapshot(ctx, c, f, w); err != nil && !errors.Is(err, snapshot.ErrNothingSettled) {
 		return fmt.Errorf("the keys are written, the state is not: %w; the node votes no more: run this again", err)
 	}
 	return nil
@@ -92,13 +91,22 @@ func ask(ctx context.Context, c *config.Config, method, path string, w io.Writer
 	defer answer.Body.Close()
 	if answer.StatusCode != http.StatusOK {
 		text, _ := io.ReadAll(io.LimitReader(answer.Body, maxError))
-		return fmt.Errorf("the running node refuses: %s", bytes.TrimSpace(text))
+		return fmt.Errorf("the running node refuses: %w", parseRefusal(text))
 	}
 
 	if _, err := io.Copy(w, answer.Body); err != nil {
 		return fmt.Errorf("reading the running node's answer: %w", err)
 	}
 	return nil
+}
+
+// parseRefusal turns the body of an error response into an error, and restores the sentinel on which callers branch.
+func parseRefusal(body []byte) error {
+	text := string(bytes.TrimSpace(body))
+	if text == snapshot.ErrNothingSettled.Error() {
+		return snapshot.ErrNothingSettled
+	}
+	return errors.New(text)
 }
 
 // In fills a new home with what Out has written. The keys come last, since a node that waits for them starts at once. Info is nil without a state.
