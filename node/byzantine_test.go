@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/blocks"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/gossip"
+	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
@@ -117,6 +118,7 @@ type shameless struct{ consensus.VoteLog }
 
 func (shameless) Halt(string) error           { return nil }
 func (shameless) Halted() string              { return "" }
+func (shameless) HaltState() records.Halt     { return records.Halt{} }
 func (shameless) MarkIncomplete(string) error { return nil }
 
 // An eavesdropper keeps the bytes of what a filter checks, for the liar to replay.

@@ -19,7 +19,6 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/membership"
-	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
@@ -282,7 +281,7 @@ func (be *Backend) diskCheck() api.Check {
 func (be *Backend) votingCheck(s *consensus.Status) api.Check {
 	const name = "voting"
 	switch {
-	case records.Moved(s.Halted):
+	case s.Moved:
 		return check(name, api.Degraded, "this node votes no more: "+s.Halted, "Stop this node once the other one runs.")
 	case s.Halted != "":
 		return check(name, api.Unhealthy, "this node stopped voting: "+s.Halted,

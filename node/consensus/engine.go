@@ -128,8 +128,8 @@ func New(cfg Config) (*Engine, error) {
 		future: agreement.NewFutureMessages(cfg.Network, intent.VerifySignature),
 		sync:   catchUp{certificates: map[uint64]*ledger.Certificate{}},
 	}
-	if why := e.VoteLog.Halted(); why != "" && !records.Moved(why) {
-		e.Logger.Error("this node stopped voting and does not begin again by itself; `paradox resume` lets it, once the reason is gone", "reason", why)
+	if halt := e.VoteLog.HaltState(); halt.Reason != "" && !halt.Moved {
+		e.Logger.Error("this node stopped voting and does not begin again by itself; `paradox resume` lets it, once the reason is gone", "reason", halt.Reason)
 	}
 
 	var err error

@@ -7,6 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/records"
 )
 
 // A Vault is the node's own view of the vault: finalised events only, checked for gaps.
@@ -66,6 +67,7 @@ type VoteLog interface {
 	// Halt notes durably why the key must not vote until its operator resumes it; Halted returns that, "" if it may vote.
 	Halt(why string) error
 	Halted() string
+	HaltState() records.Halt
 	// Retire notes durably that the key votes from another home from now on: a halt that no operator resumes.
 	Retire() error
 

@@ -3,11 +3,11 @@ package consensus
 // publish refreshes what others see.
 func (e *Engine) publish() {
 	head, slot := e.Vault.Head()
-	now, halted := e.Clock(), e.VoteLog.Halted()
+	now, halt := e.Clock(), e.VoteLog.HaltState()
 	s := &Status{
 		Height: e.settled.Height(), Epoch: e.settled.Epoch(), Generation: e.settled.Generation(),
 		StateDigest: e.settled.Digest(), Cut: e.settled.Cut(), Events: head.Number, Slot: slot,
-		Pool: e.Pool.Stats(), Opening: e.gate, State: e.settled, At: now, Halted: halted, Why: halted,
+		Pool: e.Pool.Stats(), Opening: e.gate, State: e.settled, At: now, Halted: halt.Reason, Moved: halt.Moved, Why: halt.Reason,
 	}
 
 	if r := e.round; r != nil {
@@ -22,7 +22,7 @@ func (e *Engine) publish() {
 		s.Member = r.place >= 0
 		if s.Member {
 			s.Voting = Voter
-			if st.Silent || halted != "" {
+			if st.Silent || halt.Reason != "" {
 				s.Voting = Silent
 			}
 			if e.VoteLog.Incomplete() {
@@ -37,7 +37,7 @@ func (e *Engine) publish() {
 	case e.sync.behind, e.skipped():
 		s.Why = "catching up with settled heights"
 	case e.round != nil && e.round.stuck != nil:
-		s.Why = halted
+		s.Why = halt.Reason
 	case e.gate == nil:
 		s.Why = "the vault has not been read yet"
 	default:

@@ -60,6 +60,7 @@ type Status struct {
 	Voting Voting
 	Synced bool
 	Halted string // the reason why it does not vote until its operator resumes it
+	Moved  bool   // the halt is permanent: the key votes from another home
 	Why    string // the reason why it is not synced, or does not vote
 
 	// SilentUntil is the height that must be settled before a member without its vote log votes again; 0 if its log is whole, or the vault has

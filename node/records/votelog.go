@@ -25,7 +25,7 @@ type VoteLog struct {
 	oldest uint64 // number of the oldest vote that the log must hold; it holds all from there on, or it is not whole
 	next   uint64 // number of the next vote; never below marked while the log is whole
 	loss   atomic.Pointer[string]
-	halt   atomic.Pointer[string]
+	halt   atomic.Pointer[Halt]
 }
 
 // movedReason begins the reason of a halt that lasts: the key votes from another home.
@@ -67,7 +67,7 @@ func OpenVoteLog(store *storage.Store, key intent.Key) (*VoteLog, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.halt.Store(&why)
+	l.halt.Store(parseHalt(why))
 
 	marker, err := b.Get([]byte(votesMarker))
 	if err != nil {
@@ -140,7 +140,7 @@ func (l *VoteLog) MarkIncomplete(why string) error {
 
 // Halt notes durably why the key must not vote. A person has to look into the reason, so a restart does not clear it.
 func (l *VoteLog) Halt(why string) error {
-	l.halt.Store(&why)
+	l.halt.Store(parseHalt(why))
 	if err := l.bucket.Set([]byte(votesHalt), []byte(why), storage.Durable); err != nil {
 		return fmt.Errorf("noting why this node stops voting: %w", err)
 	}
@@ -152,17 +152,28 @@ func (l *VoteLog) Retire() error { return l.Halt(retirement(l.Halted())) }
 
 // retirement returns the reason of a halt for good, with the reason of an earlier halt.
 func retirement(earlier string) string {
-	if earlier == "" || Moved(earlier) {
+	if earlier == "" || parseHalt(earlier).Moved {
 		return movedReason
 	}
 	return movedReason + "; it had stopped voting before: " + earlier
 }
 
-// Moved reports whether the reason of a halt is that the key votes from another home, so that nothing ends it.
-func Moved(why string) bool { return strings.HasPrefix(why, movedReason) }
+// A Halt is the reason why a key must not vote. The zero value means that it may.
+type Halt struct {
+	Reason string
+	Moved  bool // the key votes from another home, so the halt is permanent
+}
+
+// parseHalt parses the stored form of a halt, which is its reason.
+func parseHalt(why string) *Halt {
+	return &Halt{Reason: why, Moved: strings.HasPrefix(why, movedReason)}
+}
+
+// HaltState returns the present halt.
+func (l *VoteLog) HaltState() Halt { return *l.halt.Load() }
 
 // Halted returns why the key must not vote, "" if it may.
-func (l *VoteLog) Halted() string { return *l.halt.Load() }
+func (l *VoteLog) Halted() string { return l.HaltState().Reason }
 
 func haltIn(b *storage.Bucket) (string, error) {
 	why, err := b.Get([]byte(votesHalt))
@@ -297,7 +308,7 @@ func Resume(dir string) (why string, err error) {
 		return "", err
 	}
 
-	if Moved(why) {
+	if parseHalt(why).Moved {
 		return why, ErrMoved
 	}
 	return why, bucket.Delete([]byte(votesHalt), storage.Durable)
