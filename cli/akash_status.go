@@ -23,13 +23,16 @@ func (akashStatusCmd) Help() string {
 are what others put into p2p.bootstrap. The exit code is 4 if it is closed or does not run, or if its provider has announced the end of the lease.`
 }
 
+// healthUnreachable is the state of a node that does not answer.
+const healthUnreachable client.HealthState = "unreachable"
+
 // akashNode is the status that the deployed node reports.
 type akashNode struct {
-	Status    string   `json:"status"` // healthy, degraded, unhealthy; unreachable
-	Height    uint64   `json:"height,omitempty"`
-	Peers     int      `json:"peers,omitempty"`
-	Bootstrap []string `json:"bootstrap"`
-	Error     string   `json:"error,omitempty"`
+	Status    client.HealthState `json:"status"` // or healthUnreachable
+	Height    uint64             `json:"height,omitempty"`
+	Peers     int                `json:"peers,omitempty"`
+	Bootstrap []string           `json:"bootstrap"`
+	Error     string             `json:"error,omitempty"`
 }
 
 func (c akashStatusCmd) Run(ctx context.Context, a *app) error {
@@ -91,7 +94,7 @@ const nodeWait = 10 * time.Second
 
 // askNode asks the node itself, for what Akash cannot know: whether it is well, and its peer id.
 func queryNode(ctx context.Context, v *akashView) *akashNode {
-	n := &akashNode{Status: "unreachable", Bootstrap: []string{}}
+	n := &akashNode{Status: healthUnreachable, Bootstrap: []string{}}
 	c, err := client.New(v.URIs[0])
 	if err != nil {
 		n.Error = err.Error()
@@ -105,7 +108,7 @@ func queryNode(ctx context.Context, v *akashView) *akashNode {
 		return n
 	}
 
-	n.Status = string(health.Status)
+	n.Status = health.Status
 	if s, err := c.Status(ctx); err == nil {
 		n.Height, n.Peers = s.Height, s.Peers
 	}
