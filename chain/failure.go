@@ -49,6 +49,16 @@ func IsTransient(err error) bool {
 	return true
 }
 
+// IsAlreadyProcessed reports whether an endpoint rejected a transaction because the cluster has it already. Solana has no error code for
+// this: the name is in the error's data, and the sentence in its message.
+func IsAlreadyProcessed(err error) bool {
+	if err == nil {
+		return false
+	}
+	text := err.Error()
+	return strings.Contains(text, "AlreadyProcessed") || strings.Contains(text, "already been processed")
+}
+
 // A SourceError is a failure of one RPC endpoint.
 type SourceError struct {
 	Name string // of the Source

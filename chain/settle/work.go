@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -483,7 +482,7 @@ func (s *Settler) sign(b draft, hash solana.Hash, price uint64) (*sent, error) {
 // deliver sends a transaction. If it depends on an earlier one (behind), preflight is skipped: the simulation would fail until that one is processed.
 func (s *Settler) deliver(ctx context.Context, raw []byte, behind bool) error {
 	_, err := s.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{PreflightCommitment: rpc.CommitmentProcessed, SkipPreflight: behind})
-	if err != nil && strings.Contains(err.Error(), "AlreadyProcessed") {
+	if chain.IsAlreadyProcessed(err) {
 		return nil
 	}
 	return err

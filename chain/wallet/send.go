@@ -165,7 +165,7 @@ func (c *Client) sendRaw(ctx context.Context, raw []byte, sig solana.Signature) 
 		return ctx.Err()
 	case !errors.As(err, &said):
 		return nil // the connection failed: await finds out whether it arrived
-	case strings.Contains(said.Message, "AlreadyProcessed") || strings.Contains(said.Message, "already been processed"),
+	case chain.IsAlreadyProcessed(said),
 		strings.Contains(said.Message, "BlockhashNotFound") || strings.Contains(said.Message, "Blockhash not found"):
 		return nil
 	}
