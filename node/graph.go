@@ -439,7 +439,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 	cfg := consensus.Config{
 		File: v.cfg.File, Network: v.hash, Key: v.cfg.Keys.Member, Self: v.self, Prover: v.cfg.Keys.VRF,
 		Clock: time.Now, Logger: v.log.With("part", "round"), Metrics: v.metrics.Consensus,
-		Store: v.store, States: states, VoteLog: votes, Records: v.records, PoolDisk: v.poolDisk, Pool: v.pool, Blocks: v.blocks, Pins: v.pins,
+		Store: v.store, InitialStates: states, VoteLog: votes, Records: v.records, PoolDisk: v.poolDisk, Pool: v.pool, Blocks: v.blocks, Pins: v.pins,
 		Executor: batch.New(batch.Config{File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals, Metrics: v.metrics.Batch, Clock: time.Now}),
 		Vault:    v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,

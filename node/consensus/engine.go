@@ -40,15 +40,15 @@ type Config struct {
 	Metrics metrics.Consensus
 
 	// Disk.
-	Store    *storage.Store
-	States   *storage.Bucket // of the settled state
-	VoteLog  VoteLog
-	Records  *records.Store
-	PoolDisk *mempool.DiskStore
-	Pool     *mempool.Pool
-	Blocks   Blocks
-	Pins     *admission.BundlePins
-	Executor *batch.Executor
+	Store         *storage.Store
+	InitialStates *storage.Bucket // holds the settled state at the start; a peer's newer state comes in another bucket
+	VoteLog       VoteLog
+	Records       *records.Store
+	PoolDisk      *mempool.DiskStore
+	Pool          *mempool.Pool
+	Blocks        Blocks
+	Pins          *admission.BundlePins
+	Executor      *batch.Executor
 
 	// The chain.
 	Vault   Vault
@@ -125,15 +125,16 @@ func New(cfg Config) (*Engine, error) {
 		Config: cfg, schedule: leader.Draw{}, results: make(chan func()),
 		timing: agreement.Timing{View: ms(p.ViewTimeout), PerMiB: ms(p.ViewTimeout) / 4, Max: ms(p.ViewTimeoutMax),
 			BuildTime: ms(p.BundleAge), Rebroadcast: max(ms(p.ViewTimeout)/4, 100*time.Millisecond)},
-		future: agreement.NewFutureMessages(cfg.Network, intent.VerifySignature),
-		sync:   catchUp{certificates: map[uint64]*ledger.Certificate{}},
+		settledState: settledState{states: cfg.InitialStates},
+		future:       agreement.NewFutureMessages(cfg.Network, intent.VerifySignature),
+		sync:         catchUp{certificates: map[uint64]*ledger.Certificate{}},
 	}
 	if halt := e.VoteLog.HaltState(); halt.Reason != "" && !halt.Moved {
 		e.Logger.Error("this node stopped voting and does not begin again by itself; `paradox resume` lets it, once the reason is gone", "reason", halt.Reason)
 	}
 
 	var err error
-	if e.cache, err = ledger.NewCache(e.States, ledger.CacheSize); err != nil {
+	if e.cache, err = ledger.NewCache(e.states, ledger.CacheSize); err != nil {
 		return nil, err
 	}
 	if e.settled, err = ledger.Load(e.File, e.cache); err != nil {

@@ -116,7 +116,7 @@ func (m *member) open(file *network.File) *Engine {
 	e, err := New(Config{
 		File: file, Network: m.net.Hash, Key: m.keys[0].Key, Self: self, Prover: m.keys[0].VRF,
 		Clock: time.Now, Logger: slog.New(slog.NewTextHandler(m.t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})), Metrics: counters.Consensus,
-		Store: store, States: states, VoteLog: votes, Records: recs, PoolDisk: poolDisk, Pool: pool, Blocks: m.blocks, Pins: pins,
+		Store: store, InitialStates: states, VoteLog: votes, Records: recs, PoolDisk: poolDisk, Pool: pool, Blocks: m.blocks, Pins: pins,
 		Executor: batch.New(batch.Config{File: file, Pool: pool, Verifier: verifier, Blocks: m.blocks, Approvals: approvals, Metrics: counters.Batch, Clock: time.Now}),
 		Vault:    m.vault, Settler: m.vault,
 		Inbox: make(chan Arrival), Broadcast: func(*agreement.Message) {}, BroadcastEvidence: func(agreement.Evidence) {}, Certificates: noPeers{},

@@ -107,9 +107,9 @@ func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round) ([]
 	changes := p.Result.Changes(p.Digest)
 	for _, c := range changes {
 		if c.Value == nil {
-			tx.Delete(e.States, c.Key)
+			tx.Delete(e.states, c.Key)
 		} else {
-			tx.Set(e.States, c.Key, c.Value)
+			tx.Set(e.states, c.Key, c.Value)
 		}
 	}
 	if err := e.Records.SetRound(tx, height, rec); err != nil {

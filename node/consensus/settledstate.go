@@ -8,13 +8,15 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 // A settledState is the settled state and what is derived from it. Of settled the vault has shown that it is settled, or confirm still has to find that
 // out after a start. merge and take alone replace it, always together with lastBatch; gate and cached may stand on an older one until refresh has
 // run.
 type settledState struct {
-	cache     *ledger.Cache // of the states on disk; told of each write to them
+	states    *storage.Bucket // holds settled on disk; take replaces it together with cache
+	cache     *ledger.Cache   // of the states on disk; told of each write to them
 	settled   *ledger.State
 	lastBatch ledger.CID // of settled's height
 
