@@ -48,35 +48,41 @@ import (
 // The graph of a node, from its first part to its last. It has six layers. Each takes the layers below it as they are, adds its parts, and changes
 // nothing that is made: a part can only use what stands above it in this file.
 
+// A graph has all layers, and the backend that answers for them.
+type graph struct {
+	rounds
+	backend *backend.Backend
+}
+
 // assemble makes all parts in order. If it fails, what is open by then is in the core's lifecycle.
-func assemble(ctx context.Context, c *core) (*Node, error) {
+func assemble(ctx context.Context, c *core) (graph, error) {
 	resources, err := openResources(ctx, c)
 	if err != nil {
-		return nil, err
+		return graph{}, err
 	}
 	links, err := openLinks(ctx, resources)
 	if err != nil {
-		return nil, err
+		return graph{}, err
 	}
 
 	intake, err := openIntake(links)
 	if err != nil {
-		return nil, err
+		return graph{}, err
 	}
 	chainLayer, err := openChainLayer(intake)
 	if err != nil {
-		return nil, err
+		return graph{}, err
 	}
 
 	rounds, err := openRounds(chainLayer)
 	if err != nil {
-		return nil, err
+		return graph{}, err
 	}
 	answers, err := serve(rounds)
 	if err != nil {
-		return nil, fmt.Errorf("http: %w", err)
+		return graph{}, fmt.Errorf("http: %w", err)
 	}
-	return &Node{rounds, answers}, nil
+	return graph{rounds, answers}, nil
 }
 
 // core is shared by all parts: the node's identity, its log and metrics, and the channels between parts that need each other.

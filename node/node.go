@@ -41,11 +41,8 @@ type settler interface {
 	backend.Settler
 }
 
-// A Node is a node assembled: the layers that graph.go makes in order, and the backend that answers for them.
-type Node struct {
-	rounds
-	backend *backend.Backend
-}
+// A Node runs the parts that graph.go assembles.
+type Node struct{ graph }
 
 // New opens everything a node has. Close it, also after Run.
 func New(ctx context.Context, cfg Config) (*Node, error) {
@@ -53,11 +50,11 @@ func New(ctx context.Context, cfg Config) (*Node, error) {
 	if err != nil {
 		return nil, fmt.Errorf("starting the node: %w", err)
 	}
-	n, err := assemble(ctx, c)
+	g, err := assemble(ctx, c)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("starting the node: %w", err), c.life.close())
 	}
-	return n, nil
+	return &Node{g}, nil
 }
 
 // ProtocolVersions names the versions of the node protocol that this build speaks, such as "versions 1 to 2".
