@@ -228,6 +228,16 @@ linters:
             - github.com/phantom-paradox/paradox/node/snapshot
           deny:
             - { pkg: github.com/phantom-paradox/paradox/node, desc: "parts of a node know those that docs/architecture.md names" }
+        node-doctor:
+          files: ["${base-path}/node/doctor/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/phantom-paradox/paradox/node/clock
+            - github.com/phantom-paradox/paradox/node/config
+            - github.com/phantom-paradox/paradox/node/keys
+            - github.com/phantom-paradox/paradox/node/setup
+          deny:
+            - { pkg: github.com/phantom-paradox/paradox/node, desc: "parts of a node know those that docs/architecture.md names" }
         node-errorreport:
           files: ["${base-path}/node/errorreport/*.go", "!$test"]
           list-mode: lax
@@ -308,6 +318,18 @@ linters:
           list-mode: lax
           deny:
             - { pkg: github.com/phantom-paradox/paradox/node, desc: "parts of a node know those that docs/architecture.md names" }
+        node-setup:
+          files: ["${base-path}/node/setup/*.go", "!$test"]
+          list-mode: lax
+          allow:
+            - github.com/phantom-paradox/paradox/node/audit
+            - github.com/phantom-paradox/paradox/node/config
+            - github.com/phantom-paradox/paradox/node/keys
+            - github.com/phantom-paradox/paradox/node/move
+            - github.com/phantom-paradox/paradox/node/records
+            - github.com/phantom-paradox/paradox/node/snapshot
+          deny: # with the slash: setup may import node itself
+            - { pkg: github.com/phantom-paradox/paradox/node/, desc: "parts of a node know those that docs/architecture.md names" }
         node-snapshot:
           files: ["${base-path}/node/snapshot/*.go", "!$test"]
           list-mode: lax

@@ -3,6 +3,8 @@
 //
 // The old home votes no more before the keys leave it, and the new one is silent for a height because the vote log stays behind. So a key never
 // contradicts itself, whichever of the two runs.
+//
+// Of the node's packages it may import only config, keys, records and snapshot.
 package move
 
 import (
