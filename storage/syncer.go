@@ -125,6 +125,9 @@ func (l *logFlusher) flushLog(name string, first bool) error {
 	if err := l.sync(name); err != nil || !first {
 		return err
 	}
+	if filepath.Ext(name) == ".mem" { // the value log gets large writes, and is read later
+		useSmallPages(name)
+	}
 	if err := os.WriteFile(name+flushedMark, nil, 0o600); err != nil {
 		return fmt.Errorf("mark a flushed log: %w", err)
 	}
