@@ -15,8 +15,8 @@ const PinOwner = "pool"
 
 // Blocks is the embedded IPFS node as bundles need it.
 type Blocks interface {
-	// Put stores a block, pinned by owner.
-	Put(ctx context.Context, owner string, data []byte) (ledger.CID, error)
+	// PutUnannounced stores a block, pinned by owner.
+	PutUnannounced(ctx context.Context, owner string, data []byte) (ledger.CID, error)
 	Unpin(owner string, list ...ledger.CID) error
 	// Pins visits the blocks that an owner pins.
 	Pins(owner string, fn func(ledger.CID) bool) error
@@ -59,7 +59,7 @@ func (p *BundlePins) Pin(ctx context.Context, data []byte, fill func(cid ledger.
 func (p *BundlePins) pin(ctx context.Context, data []byte, fill func(cid ledger.CID) error) (ledger.CID, error) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	cid, err := p.blocks.Put(ctx, PinOwner, data)
+	cid, err := p.blocks.PutUnannounced(ctx, PinOwner, data)
 	if err != nil {
 		return "", fmt.Errorf("storing a bundle: %w", err)
 	}

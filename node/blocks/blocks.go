@@ -59,6 +59,16 @@ func (s *Store) Put(ctx context.Context, owner string, data []byte) (ledger.CID,
 	return ledger.CID(ids[0].Bytes()), nil
 }
 
+// PutUnannounced does what Put does, but tells the DHT nothing. It is for bundles: every node stores each of them, and an announcement is a walk
+// through the DHT. A node that has found a batch's root asks the same peer for its bundles.
+func (s *Store) PutUnannounced(ctx context.Context, owner string, data []byte) (ledger.CID, error) {
+	ids, err := s.ipfs.PutPinned(ctx, owner, data)
+	if err != nil {
+		return "", err
+	}
+	return ledger.CID(ids[0].Bytes()), nil
+}
+
 // Get reads a block of this node's own.
 func (s *Store) Get(ctx context.Context, c ledger.CID) ([]byte, error) {
 	id, err := ToCID(c)
