@@ -3,6 +3,7 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -60,6 +61,9 @@ func (t *Batch) put(key, value []byte) {
 	t.ops = append(t.ops, op{key, value})
 }
 
+// Grow makes room for n more writes.
+func (t *Batch) Grow(n int) { t.ops = slices.Grow(t.ops, n) }
+
 // Len returns the number of collected writes.
 func (t *Batch) Len() int { return len(t.ops) }
 
@@ -106,6 +110,16 @@ func (t *Batch) write(how Durability) error {
 
 // commitSmall writes ops as one Badger transaction. If they do not fit it writes nothing and returns ErrTxnTooBig.
 func (s *Store) commitSmall(ops []op) error {
+	size := 0
+	for _, o := range ops {
+		if size += len(o.key); len(o.value) < valueThreshold {
+			size += len(o.value)
+		}
+	}
+	if int64(size) >= s.db.MaxBatchSize() {
+		return badger.ErrTxnTooBig // as Badger would, but only after it has taken a megabyte of them
+	}
+
 	s.view.RLock()
 	defer s.view.RUnlock()
 	return s.commit(ops)

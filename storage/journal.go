@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"iter"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -28,12 +29,12 @@ func journalKey(part uint32) []byte {
 func (s *Store) commitLarge(ops []op) error {
 	s.journal.Lock()
 	defer s.journal.Unlock()
-	parts := splitOps(ops)
-	digest := sha256.New()
-	for i, part := range parts {
+	parts, digest := 0, sha256.New()
+	for part := range splitOps(ops) {
 		digest.Write(part)
-		if err := s.commitSmall([]op{{journalKey(uint32(i)), part}}); err != nil {
-			return errors.Join(err, s.dropJournal(len(parts)))
+		parts++
+		if err := s.commitSmall([]op{{journalKey(uint32(parts - 1)), part}}); err != nil {
+			return errors.Join(err, s.dropJournal(parts))
 		}
 	}
 
@@ -41,9 +42,9 @@ func (s *Store) commitLarge(ops []op) error {
 		return err
 	}
 
-	record := binary.BigEndian.AppendUint32(digest.Sum(nil), uint32(len(parts)))
+	record := binary.BigEndian.AppendUint32(digest.Sum(nil), uint32(parts))
 	if err := s.commitSmall([]op{{journalKey(journalCommit), record}}); err != nil {
-		return errors.Join(err, s.dropJournal(len(parts)))
+		return errors.Join(err, s.dropJournal(parts))
 	}
 
 	if err := s.flush(); err != nil {
@@ -57,7 +58,7 @@ func (s *Store) commitLarge(ops []op) error {
 		return s.fail(err)
 	}
 
-	if err := s.dropJournal(len(parts)); err != nil {
+	if err := s.dropJournal(parts); err != nil {
 		return s.fail(err)
 	}
 
@@ -130,30 +131,28 @@ func (s *Store) replay() error {
 	return s.dropJournal(len(parts))
 }
 
-// splitOps encodes ops as journal parts. Each op is uvarint(key length), key, uvarint(0 to delete, else value length + 1), value.
-func splitOps(ops []op) [][]byte {
-	var parts [][]byte
-	var part []byte
-	for _, o := range ops {
-		part = binary.AppendUvarint(part, uint64(len(o.key)))
-		part = append(part, o.key...)
-		if o.value == nil {
-			part = binary.AppendUvarint(part, 0)
-		} else {
-			part = binary.AppendUvarint(part, uint64(len(o.value))+1)
-			part = append(part, o.value...)
-		}
-
-		if len(part) >= journalPart {
-			parts, part = append(parts, part), nil
+// splitOps encodes ops as journal parts, one at a time.
+func splitOps(ops []op) iter.Seq[[]byte] {
+	return func(yield func([]byte) bool) {
+		for rest := ops; len(rest) > 0; {
+			part := make([]byte, 0, journalPart+valueThreshold)
+			for len(rest) > 0 && len(part) < journalPart {
+				part, rest = appendOp(part, rest[0]), rest[1:]
+			}
+			if !yield(part) {
+				return
+			}
 		}
 	}
+}
 
-	if len(part) > 0 {
-		parts = append(parts, part)
+// appendOp appends uvarint(key length), key, uvarint(0 to delete, else value length + 1), value.
+func appendOp(b []byte, o op) []byte {
+	b = append(binary.AppendUvarint(b, uint64(len(o.key))), o.key...)
+	if o.value == nil {
+		return binary.AppendUvarint(b, 0)
 	}
-
-	return parts
+	return append(binary.AppendUvarint(b, uint64(len(o.value))+1), o.value...)
 }
 
 // joinOps decodes the parts that splitOps made, and checks them against the commit record.

@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -99,7 +100,7 @@ func interrupted(t *testing.T, record func(parts [][]byte) []byte) (*Bucket, err
 	s := open(t, dir)
 	b := bucket(t, s, "a")
 	check(t, b.Set([]byte("k1"), []byte("old"), Buffered))
-	parts := splitOps([]op{{b.key([]byte("k1")), nil}, {b.key([]byte("k2")), []byte("new")}, {b.key([]byte("k3")), []byte{}}})
+	parts := slices.Collect(splitOps([]op{{b.key([]byte("k1")), nil}, {b.key([]byte("k2")), []byte("new")}, {b.key([]byte("k3")), []byte{}}}))
 	for i, p := range parts {
 		check(t, s.commitSmall([]op{{journalKey(uint32(i)), p}}))
 	}
@@ -156,7 +157,7 @@ func TestAJournalThatDoesNotMatchIsDamage(t *testing.T) {
 }
 
 func FuzzJournal(f *testing.F) {
-	for _, p := range splitOps([]op{{[]byte("k"), nil}, {[]byte("key"), []byte("value")}, {nil, []byte{}}}) {
+	for p := range splitOps([]op{{[]byte("k"), nil}, {[]byte("key"), []byte("value")}, {nil, []byte{}}}) {
 		f.Add(p)
 	}
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1})
@@ -165,7 +166,8 @@ func FuzzJournal(f *testing.F) {
 		if err != nil || len(part) > journalPart {
 			return
 		}
-		again, err := joinOps(splitOps(ops), sealed(splitOps(ops)))
+		split := slices.Collect(splitOps(ops))
+		again, err := joinOps(split, sealed(split))
 		if err != nil || fmt.Sprint(again) != fmt.Sprint(ops) {
 			t.Fatalf("%v, split and joined: got %v, %v, want the same", ops, again, err)
 		}

@@ -1,7 +1,9 @@
 package batch
 
 import (
+	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -27,8 +29,8 @@ func (p *Proposal) Blocks() []ledger.CID {
 	return out
 }
 
-// Places returns the places of the batch's intents in its bundles, in batch order.
-func (p *Proposal) Places() []mempool.Ref {
+// BundleRefs returns the places of the batch's intents in its bundles, in batch order.
+func (p *Proposal) BundleRefs() []mempool.Ref {
 	out := make([]mempool.Ref, 0, len(p.Intents))
 	for _, b := range p.Root.Bundles {
 		for _, i := range b.Indexes() {
@@ -36,6 +38,16 @@ func (p *Proposal) Places() []mempool.Ref {
 		}
 	}
 	return out
+}
+
+// LeafOrder returns the positions in Intents in the order of the outcome's leaves, which is that of Result.Accepted.
+func (p *Proposal) LeafOrder() []int {
+	order := make([]int, len(p.Intents))
+	for i := range order {
+		order[i] = i
+	}
+	slices.SortFunc(order, func(a, b int) int { return bytes.Compare(p.Intents[a].ID[:], p.Intents[b].ID[:]) })
+	return order
 }
 
 // PinOwner returns the owner under whose name a height's blocks are pinned.

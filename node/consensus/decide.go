@@ -23,6 +23,7 @@ type decision struct {
 	digest intent.Hash
 	at     time.Time
 	prop   *batch.Proposal
+	stored bool // the height's record on disk is of this decision
 }
 
 // decide takes the machine's decision.
@@ -77,9 +78,10 @@ func (e *Engine) adopt(r *round, p *batch.Proposal) {
 		e.fail(err)
 		return
 	}
+	d.stored = true
 	e.Pool.Reserve(p.Result.Accepted, height, d.at.UnixMilli())
 	e.Metrics.Decided.Inc()
-	e.measure(p, d)
+	observeWaits(e.Metrics.ToDecided.Observe, e.Pool.ReceivedAt(p.Intents), d.at.UnixMilli())
 	e.Logger.Info("decided", "height", height, "generation", r.inst.Generation, "view", d.cert.View, "leader", d.header.Leader,
 		"intents", p.Result.Count, "transfers", p.Result.Legs, "changes", len(p.Result.Deltas), "chunks", len(p.Result.Chunks))
 	e.HeightEvents.Publish(HeightEvent{Height: height, Generation: r.inst.Generation, Kind: Decided, Round: rec, Header: d.header})
@@ -114,11 +116,11 @@ func newRound(d *decision) *records.Round {
 	return &records.Round{Certificate: *d.cert, Outcome: res.Outcome, Chunks: res.Chunks, Decided: d.at.UnixMilli()}
 }
 
-// measure notes how long intents waited for their decision.
-func (e *Engine) measure(p *batch.Proposal, d *decision) {
-	for _, id := range p.Result.Accepted {
-		if entry, ok := e.Pool.Get(id); ok {
-			e.Metrics.ToDecided.Observe(float64(d.at.UnixMilli()-entry.Received) / 1000)
+// observeWaits observes the seconds that pooled intents have waited. Times are unix milliseconds; an intent that was not pooled has 0.
+func observeWaits(observe func(seconds float64), received []int64, now int64) {
+	for _, at := range received {
+		if at != 0 {
+			observe(float64(now-at) / 1000)
 		}
 	}
 }

@@ -26,16 +26,13 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 	}
 
 	rec.Settlement = records.Settlement{Settled: true, Slot: shown.Slot, At: e.Clock().UnixMilli(), Transactions: shown.Signatures}
-	gone, err := e.write(height, d.prop, rec)
+	received := e.Pool.ReceivedAt(d.prop.Intents)
+	gone, err := e.write(height, d.prop, rec, received)
 	if err != nil {
 		e.fail(fmt.Errorf("merging height %d: %w", height, err))
 		return
 	}
-	for _, id := range d.prop.Result.Accepted {
-		if entry, ok := e.Pool.Get(id); ok {
-			e.Metrics.ToSettled.Observe(float64(rec.Settlement.At-entry.Received) / 1000)
-		}
-	}
+	observeWaits(e.Metrics.ToSettled.Observe, received, rec.Settlement.At)
 
 	settled, err := ledger.Load(e.File, e.cache)
 	if err != nil {
@@ -86,6 +83,10 @@ func (e *Engine) announce() {
 // recordOf is this node's record of what was settled. One of another header is of an older generation, which the vault undid
 // while this node did not look; it lets go of that one's batch.
 func (e *Engine) recordOf(height uint64, d *decision) (*records.Round, error) {
+	if d.stored {
+		return newRound(d), nil
+	}
+
 	rec, err := e.Records.Round(height)
 	if err != nil || rec == nil {
 		return newRound(d), err
@@ -102,9 +103,10 @@ func (e *Engine) recordOf(height uint64, d *decision) (*records.Round, error) {
 }
 
 // write commits state, round, statuses and pool in one batch, and returns the intents that leave the pool.
-func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round) ([]intent.ID, error) {
+func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round, received []int64) ([]intent.ID, error) {
 	tx := e.Store.Batch()
 	changes := p.Result.Changes(p.Digest)
+	tx.Grow(len(changes) + len(p.Intents)*9/8) // the eighth is for histories and the pool's pages
 	for _, c := range changes {
 		if c.Value == nil {
 			tx.Delete(e.states, c.Key)
@@ -116,27 +118,39 @@ func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round) ([]
 		return nil, err
 	}
 
-	index := make(map[intent.ID]uint32, len(p.Result.Accepted))
-	for i, id := range p.Result.Accepted {
-		index[id] = uint32(i)
+	gone, err := e.recordIntents(tx, p, received)
+	if err != nil {
+		return nil, err
 	}
+	if err := e.Records.AddResult(tx, height, p.Result); err != nil {
+		return nil, err
+	}
+	deleted := e.PoolDisk.DeleteWith(tx, gone)
+	if err := tx.Commit(storage.Durable); err != nil {
+		return nil, err
+	}
+	deleted()
+	e.cache.Invalidate(changes)
+	return gone, nil
+}
 
-	places, paid, histories := p.Places(), batch.Payees(p.Intents), records.WalletIntents{}
+// recordIntents adds the outcomes of a batch's intents and the histories of their wallets to a write, and returns the intents that leave the pool.
+// It goes in the order of their leaves. That is the order of their keys too, which the database takes fastest.
+func (e *Engine) recordIntents(tx *storage.Batch, p *batch.Proposal, received []int64) ([]intent.ID, error) {
+	height, refs, paid, histories := p.Header.Height, p.BundleRefs(), batch.Payees(p.Intents), records.WalletIntents{}
 	gone := make([]intent.ID, 0, len(p.Intents))
-	for i, b := range p.Intents {
-		s := records.IntentOutcome{State: outcome.Settled, Height: height, Index: index[b.ID], Bundle: []byte(places[i].Bundle), Place: uint32(places[i].Index)}
-		if entry, ok := e.Pool.Get(b.ID); ok {
-			s.Received = entry.Received
-		}
+	for leaf, i := range p.LeafOrder() {
+		b, index := &p.Intents[i], uint32(leaf)
+		s := records.IntentOutcome{State: outcome.Settled, Height: height, Index: index, Received: received[i], Bundle: []byte(refs[i].Bundle), Place: uint32(refs[i].Index)}
 		if err := e.Records.SetOutcome(tx, b.ID, s); err != nil {
 			return nil, err
 		}
-		histories.Add(b.Signed.From, index[b.ID], b.ID)
+		histories.Add(b.Signed.From, index, b.ID)
 		if paid[i] != (intent.Key{}) {
-			histories.Add(paid[i], index[b.ID], b.ID)
+			histories.Add(paid[i], index, b.ID)
 		}
 
-		gone = append(gone, b.ID)
+		gone = append(gone, p.Intents[leaf].ID) // in batch order, in which the pool has them side by side
 		if b.Signed.Kind == intent.Issue {
 			e.Records.AddItemOwner(tx, b.Signed.Item, height, *b.Signed.To)
 		}
@@ -150,15 +164,6 @@ func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round) ([]
 	}
 
 	e.Records.SetWalletIntents(tx, height, histories)
-	if err := e.Records.AddResult(tx, height, p.Result); err != nil {
-		return nil, err
-	}
-	deleted := e.PoolDisk.DeleteWith(tx, gone)
-	if err := tx.Commit(storage.Durable); err != nil {
-		return nil, err
-	}
-	deleted()
-	e.cache.Invalidate(changes)
 	return gone, nil
 }
 

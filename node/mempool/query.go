@@ -33,6 +33,19 @@ func (p *Pool) ByWire(wire []byte) (ledger.BatchIntent, bool) {
 	return ledger.BatchIntent{ID: e.ID, Signed: e.Signed}, true
 }
 
+// ReceivedAt returns when each intent of a batch was pooled, in unix milliseconds; 0 for one that is not.
+func (p *Pool) ReceivedAt(list []ledger.BatchIntent) []int64 {
+	out := make([]int64, len(list))
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	for i := range list {
+		if e, ok := p.entries[list[i].ID]; ok {
+			out[i] = e.Received
+		}
+	}
+	return out
+}
+
 // All returns all entries.
 func (p *Pool) All() []Entry {
 	p.mu.RLock()

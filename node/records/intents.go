@@ -25,7 +25,9 @@ type IntentOutcome struct {
 	Wire     []byte // of dropped intents, whose bundles may be deleted
 }
 
-func outcomeKey(id intent.ID) []byte { return append([]byte{outcomePrefix}, id[:]...) }
+func outcomeKey(id intent.ID) []byte {
+	return append(append(make([]byte, 0, 1+len(id)), outcomePrefix), id[:]...)
+}
 
 // Outcome returns the outcome of an intent that has left the pool. ok is false if none is recorded.
 func (s *Store) Outcome(id intent.ID) (o IntentOutcome, ok bool, err error) {

@@ -1,6 +1,7 @@
 package records
 
 import (
+	"bytes"
 	"encoding/binary"
 	"slices"
 
@@ -33,9 +34,12 @@ func (s *Store) SetWalletIntents(batch *storage.Batch, height uint64, histories 
 }
 
 func sortedByIndex(list []byte) []byte {
-	parts := slices.Collect(slices.Chunk(list, walletIntentSize))
-	slices.SortFunc(parts, slices.Compare[[]byte])
-	return slices.Concat(parts...)
+	for at := walletIntentSize; at < len(list); at += walletIntentSize {
+		if binary.BigEndian.Uint32(list[at:]) < binary.BigEndian.Uint32(list[at-walletIntentSize:]) {
+			return slices.Concat(slices.SortedFunc(slices.Chunk(list, walletIntentSize), bytes.Compare)...)
+		}
+	}
+	return list
 }
 
 // WalletIntents visits a wallet's intents of a height whose index is below a bound, the highest first, until fn returns false.
