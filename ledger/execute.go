@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
@@ -32,7 +33,6 @@ type Input struct {
 // A Result is an executed height: the next state, and what the height's header must contain.
 type Result struct {
 	Outcome
-	Tree           *Tree
 	OutcomeRoot    intent.Hash
 	StateDigest    intent.Hash
 	SettlementHead intent.Hash
@@ -152,7 +152,6 @@ func (ev *batchEvaluation) write(in *Input, set []int32) (*Result, error) {
 		r.Accepted[k] = ev.ids[n]
 	}
 
-	r.sort()
 	r.head.height++
 	r.head.time = in.Time
 	r.head.previous = ev.o.Previous()
@@ -166,12 +165,22 @@ func (ev *batchEvaluation) write(in *Input, set []int32) (*Result, error) {
 	w.flush()
 	r.writes = w.writes
 	r.sum = ev.o.sum
-	r.sum.replaceAll(w.replacements())
-	r.StateDigest = r.sum.digest()
-	r.Tree = r.Outcome.Tree()
-	r.OutcomeRoot = r.Tree.Root()
-	r.SettlementHead = SettlementHeads(r.Chunks)[0]
+	r.computeDigests(w.replacements())
 	return r, nil
+}
+
+// computeDigests computes the outcome root beside the state digest and the settlement head. They share no data that changes.
+func (r *Result) computeDigests(swaps []replacement) {
+	var tree sync.WaitGroup
+	tree.Go(func() {
+		r.sort()
+		r.OutcomeRoot = r.Tree().Root()
+	})
+
+	r.sum.replaceAll(swaps)
+	r.StateDigest = r.sum.digest()
+	r.SettlementHead = SettlementHeads(r.Chunks)[0]
+	tree.Wait()
 }
 
 // writeExpiries removes the sessions and windows whose time is over.
@@ -406,13 +415,13 @@ func (ev *batchEvaluation) volumes(r *Result) {
 	}
 }
 
-// Proof returns the proof that an intent was accepted; ok is false if it was not.
+// Proof returns the proof that an intent was accepted; ok is false if it was not. It builds the tree, which a Result does not keep.
 func (r *Result) Proof(id intent.ID) (p *Proof, ok bool) {
 	k, ok := slices.BinarySearchFunc(r.Accepted, id, func(a, b intent.ID) int { return bytes.Compare(a[:], b[:]) })
 	if !ok {
 		return nil, false
 	}
-	return r.Tree.Proof(k), true
+	return r.Tree().Proof(k), true
 }
 
 // Height returns the height that was executed.

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
@@ -10,7 +11,7 @@ import (
 
 // netMoves nets the moves that stand and refuses those that netting does not accept.
 func (ev *batchEvaluation) netMoves(set []int32) {
-	ev.moves = ev.moves[:0]
+	ev.moves = slices.Grow(ev.moves[:0], len(set))
 	for _, n := range set {
 		if k := ev.intents[n].Kind; ev.refused[n] == nil && (k == intent.Pay || k == intent.Buy) {
 			ev.moves = append(ev.moves, n)
@@ -42,7 +43,7 @@ func (ev *batchEvaluation) netMoves(set []int32) {
 // already, except between moves.
 func (ev *batchEvaluation) netCase() *netting.Numbered {
 	c := &ev.numbered
-	*c = netting.Numbered{Accounts: c.Accounts[:0], Items: c.Items[:0], Limits: c.Limits[:0], Moves: c.Moves[:0], Sales: c.Sales[:0]}
+	*c = netting.Numbered{Accounts: c.Accounts[:0], Items: c.Items[:0], Limits: c.Limits[:0], Moves: slices.Grow(c.Moves[:0], len(ev.moves)), Sales: c.Sales[:0]}
 	if ev.seed != nil {
 		c.Seed = ev.seed[:]
 	}

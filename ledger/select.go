@@ -276,6 +276,8 @@ func (s *selector) touchedAccounts(n int32) []int32 {
 // selection builds the batch root of the standing candidates and the reasons of the others.
 func (s *selector) selection(standing []int32) *Selection {
 	out := &Selection{opening: s.o, evaluation: s.batchEvaluation, standing: standing, Root: &BatchRoot{Network: s.o.net.Hash, Height: s.o.head.height + 1, Previous: s.params.PreviousBatch, Bundles: []BundleRef{}}}
+	out.Taken, out.Intents = slices.Grow(out.Taken, len(standing)), slices.Grow(out.Intents, len(standing))
+	out.Pending = slices.Grow(out.Pending, len(s.pool)-len(standing))
 	taken := make([]bool, len(s.pool))
 	for _, n := range standing {
 		taken[n] = true
