@@ -172,8 +172,8 @@ func (r *reader) field(d *draft, f field) error {
 		return nil
 
 	case fieldAsk:
-		d.Ask = &d.ask
-		return r.fixed(d.ask[:])
+		d.Ask = new(ID)
+		return r.fixed(d.Ask[:])
 	case fieldSig:
 		return r.fixed(d.Sig[:])
 	case fieldNetwork:

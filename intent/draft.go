@@ -1,10 +1,9 @@
 package intent
 
-// A draft is an intent that is being read from the wire or from JSON. Its keys share one allocation with the intent.
+// A draft is an intent that is being read from the wire or from JSON. The keys that most intents have share one allocation with the intent.
 type draft struct {
 	Signed
-	signer, to, mint Key
-	ask              ID
+	to, mint Key
 
 	have     fieldSet
 	rangeErr error // a number that an Intent cannot hold; reported only if the rest is well-formed
@@ -16,8 +15,8 @@ func (d *draft) keyField(f field) *[32]byte {
 	case fieldFrom:
 		return (*[32]byte)(&d.From)
 	case fieldSigner:
-		d.Signer = &d.signer
-		return (*[32]byte)(&d.signer)
+		d.Signer = new(Key)
+		return (*[32]byte)(d.Signer)
 	case fieldTo:
 		d.To = &d.to
 		return (*[32]byte)(&d.to)

@@ -211,8 +211,8 @@ func (p *jsonReader) text(d *draft, f field, s string) (err error) {
 
 	switch f {
 	case fieldAsk:
-		d.Ask = &d.ask
-		d.ask, err = ParseID(s)
+		d.Ask = new(ID)
+		*d.Ask, err = ParseID(s)
 	case fieldSig:
 		d.Sig, err = ParseSignature(s)
 	case fieldNetwork:

@@ -45,15 +45,27 @@ const (
 type pageRecord struct {
 	_        struct{} `cbor:",toarray"`
 	Received int64    // unix milliseconds
-	IDs      []intent.ID
+	IDs      idList
 	Wires    [][]byte
 }
 
 type bundleRecord struct {
 	_        struct{} `cbor:",toarray"`
 	Received int64    // unix milliseconds
-	IDs      []intent.ID
+	IDs      idList
 	Indexes  []int
+}
+
+// An idList encodes as a list of byte strings, like any list of ids.
+type idList []intent.ID
+
+// MarshalCBOR implements cbor.Marshaler. The library would copy each array by reflection, byte by byte.
+func (l idList) MarshalCBOR() ([]byte, error) {
+	views := make([][]byte, len(l))
+	for i := range l {
+		views[i] = l[i][:]
+	}
+	return cbor.Marshal(views)
 }
 
 // A page counts the intents of a stored page that are still pooled, as bits.
