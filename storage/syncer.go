@@ -8,8 +8,10 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -67,14 +69,16 @@ func (y *groupCommit) wait() error {
 // The first flush of a log also leaves an empty file beside it, named like the log and flushedMark. An empty log with a mark has lost what was
 // acknowledged. One without a mark was being created when a crash came, so nothing was in it.
 type logFlusher struct {
-	db     *badger.DB
-	dir    string
-	sync   func(name string) error
-	closed map[string]bool // logs that existed at the last flush; true: they get no more writes, and are flushed
+	db      *badger.DB
+	dir     string
+	readDir func(name string) ([]os.DirEntry, error)
+	sync    func(name string) error
+	closed  map[string]bool // logs that existed at the last flush; true: they get no more writes, and are flushed
+	listed  time.Time       // the directory's time of modification before closed was read from it
 }
 
 func newLogFlusher(db *badger.DB, dir string) *logFlusher {
-	return &logFlusher{db: db, dir: dir, sync: syncFile}
+	return &logFlusher{db: db, dir: dir, readDir: os.ReadDir, sync: syncFile}
 }
 
 // flushedMark ends the name of a log's mark. Badger ignores such files.
@@ -85,7 +89,41 @@ func (l *logFlusher) flush() error {
 		return fmt.Errorf("flush the database: %w", err)
 	}
 
-	files, err := os.ReadDir(l.dir) // a glob would take a directory that it cannot read for an empty one
+	info, err := os.Stat(l.dir)
+	if err != nil {
+		return fmt.Errorf("list the logs: %w", err)
+	}
+	if info.ModTime().Equal(l.listed) && l.sameLogs() {
+		return nil // the usual case; listing thousands of tables would take longer than the flush
+	}
+
+	if err := l.flushOthers(); err != nil {
+		return err
+	}
+	l.listed = info.ModTime()
+	return nil
+}
+
+// sameLogs reports whether the logs that were being written at the last flush are still there, and have no successors. The directory's time alone is
+// too coarse to tell.
+func (l *logFlusher) sameLogs() bool {
+	for name, closed := range l.closed {
+		if closed {
+			continue
+		}
+		digits, kind, _ := strings.Cut(filepath.Base(name), ".")
+		number, err := strconv.Atoi(digits)
+		_, next := os.Stat(filepath.Join(l.dir, fmt.Sprintf("%0*d.%s", len(digits), number+1, kind)))
+		if _, own := os.Stat(name); err != nil || own != nil || !errors.Is(next, fs.ErrNotExist) {
+			return false
+		}
+	}
+	return len(l.closed) > 0
+}
+
+// flushOthers flushes the logs that were created or replaced since the last flush.
+func (l *logFlusher) flushOthers() error {
+	files, err := l.readDir(l.dir) // a glob would take a directory that it cannot read for an empty one
 	if err != nil {
 		return fmt.Errorf("list the logs: %w", err)
 	}

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"os"
 	"path/filepath"
 	"slices"
 	"testing"
@@ -22,9 +23,14 @@ func TestAFlushOfSmallWritesIsOneOfTheDatabase(t *testing.T) {
 	}
 
 	flushed = nil
+	listings := 0
+	l.readDir = func(name string) ([]os.DirEntry, error) { listings++; return os.ReadDir(name) }
 	for n := range 50 {
 		check(t, a.Set([]byte{byte(n)}, make([]byte, 300), Buffered))
 		check(t, l.flush())
+	}
+	if listings > 1 {
+		t.Errorf("got %d listings of the directory, want at most the one after the marks were made", listings)
 	}
 	if len(flushed) != 0 {
 		t.Errorf("flushes of small writes were also of %q, want none but the database's own", flushed)
@@ -52,6 +58,7 @@ func TestAReplacedLogIsFlushed(t *testing.T) {
 	for n := range 2 * valueLogSize / (1 << 20) { // values that go to the value log
 		check(t, a.Set([]byte{byte(n)}, make([]byte, 1<<20), Buffered))
 	}
+	check(t, os.Chtimes(l.dir, l.listed, l.listed)) // as on a file system with coarse times
 	for range 2 {
 		check(t, l.flush())
 	}
