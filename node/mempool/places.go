@@ -174,8 +174,8 @@ func covered(s *intent.Signed, have, more *wallet, spendable uint64) bool {
 		return have.idle+more.idle == 0
 	}
 
-	pending := have.spending[*s.Mint].plus(s.Amount).plus(s.Fee)
-	other := more.spending[*s.Mint]
+	pending := have.spent(*s.Mint).plus(s.Amount).plus(s.Fee)
+	other := more.spent(*s.Mint)
 	pending.high += other.high
 	pending = pending.plus(other.low)
 	return pending.high == 0 && pending.low <= spendable

@@ -199,7 +199,7 @@ func (p *Pool) Covered(wallet, mint intent.Key, amount uint64) bool {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	w := p.wallets[wallet]
-	return w == nil || w.spending[mint].high == 0 && w.spending[mint].low <= amount
+	return w == nil || w.spent(mint).high == 0 && w.spent(mint).low <= amount
 }
 
 // Asks returns at most limit free asks for which keep returns true, sorted by id, after the given id. With an item it returns only asks for

@@ -1,16 +1,40 @@
 package mempool
 
-import "github.com/phantom-paradox/paradox/intent"
+import (
+	"slices"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
 
 // A wallet has the intents of one wallet. An intent takes its nonce and its place before it is written, and is linked once it is durable.
 type wallet struct {
-	nonces   map[intent.Key]map[nonceUse]*Entry // by signing key
-	places   [lanes]int
-	idle     int                  // intents that take nothing from the balance, revocations left out
-	spending map[intent.Key]total // by mint, what the others take
+	nonces        map[nonceUse]*Entry                // of the wallet's own key
+	sessionNonces map[intent.Key]map[nonceUse]*Entry // by session key; nil while it has none
+	places        [lanes]int
+	idle          int         // intents that take nothing from the balance, revocations left out
+	spending      []mintTotal // what the others take; a network has few mints
 
 	first, last *Entry // of the durable ones, which are linked in the order of arrival
 	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
+}
+
+type mintTotal struct {
+	mint intent.Key
+	sum  total
+}
+
+// spent returns the sum that the wallet's intents take of a mint.
+func (w *wallet) spent(mint intent.Key) total {
+	for _, m := range w.spending {
+		if m.mint == mint {
+			return m.sum
+		}
+	}
+	return total{}
+}
+
+func (w *wallet) setSpent(mint intent.Key, sum total) {
+	w.spending = append(slices.DeleteFunc(w.spending, func(m mintTotal) bool { return m.mint == mint }), mintTotal{mint, sum})
 }
 
 // A nonceUse is a nonce, with cancelBit for a cancel: it has the nonce of the intent that it withdraws.
@@ -31,10 +55,14 @@ type wallets map[intent.Key]*wallet
 
 // noncesOf returns the nonces that a signing key of a wallet has taken.
 func (all wallets) noncesOf(from, signer intent.Key) map[nonceUse]*Entry {
-	if w := all[from]; w != nil {
-		return w.nonces[signer]
+	switch w := all[from]; {
+	case w == nil:
+		return nil
+	case signer == from:
+		return w.nonces
+	default:
+		return w.sessionNonces[signer]
 	}
-	return nil
 }
 
 // take gives an entry its nonce and a place of its wallet.
@@ -42,20 +70,23 @@ func (all wallets) take(e *Entry) {
 	s, signer := e.Signed, e.Signed.SigningKey()
 	w := all[s.From]
 	if w == nil {
-		w = &wallet{nonces: map[intent.Key]map[nonceUse]*Entry{}, spending: map[intent.Key]total{}}
+		w = &wallet{nonces: map[nonceUse]*Entry{}}
 		all[s.From] = w
 	}
 	e.wallet = w
 
-	if w.nonces[signer] == nil {
-		w.nonces[signer] = map[nonceUse]*Entry{}
+	if signer != s.From && w.sessionNonces[signer] == nil {
+		if w.sessionNonces == nil {
+			w.sessionNonces = map[intent.Key]map[nonceUse]*Entry{}
+		}
+		w.sessionNonces[signer] = map[nonceUse]*Entry{}
 	}
-	w.nonces[signer][nonceOf(s)] = e
+	all.noncesOf(s.From, signer)[nonceOf(s)] = e
 
 	l := laneOf(s)
 	w.places[l]++
 	if spends(s) {
-		w.spending[*s.Mint] = w.spending[*s.Mint].plus(s.Amount).plus(s.Fee)
+		w.setSpent(*s.Mint, w.spent(*s.Mint).plus(s.Amount).plus(s.Fee))
 	} else if l != revocations {
 		w.idle++
 	}
@@ -64,15 +95,15 @@ func (all wallets) take(e *Entry) {
 // release undoes take.
 func (all wallets) release(e *Entry) {
 	s, signer, w := e.Signed, e.Signed.SigningKey(), e.wallet
-	if nonces := w.nonces[signer]; nonces[nonceOf(s)] == e {
+	if nonces := all.noncesOf(s.From, signer); nonces[nonceOf(s)] == e {
 		if delete(nonces, nonceOf(s)); len(nonces) == 0 {
-			delete(w.nonces, signer)
+			delete(w.sessionNonces, signer)
 		}
 	}
 
 	l := laneOf(s)
 	if spends(s) {
-		w.spending[*s.Mint] = w.spending[*s.Mint].minus(s.Amount).minus(s.Fee)
+		w.setSpent(*s.Mint, w.spent(*s.Mint).minus(s.Amount).minus(s.Fee))
 	} else if l != revocations {
 		w.idle--
 	}
