@@ -26,6 +26,8 @@ const (
 	MaxIntents = 1_000_000
 	// sampleEvery is the shortest time between two lists whose settlement is watched: the watching must not be the load.
 	sampleEvery = 20 * time.Millisecond
+	// leastSamples is the least number of lists that are watched, however short the run is.
+	leastSamples = 100
 	// longest is the longest latency that the histograms tell apart.
 	longest = 10 * time.Minute
 )
@@ -123,13 +125,12 @@ type run struct {
 	Config
 	clients []*client.Client
 	began   time.Time
-	last    intent.ID // of the run
-	salt    int64     // in the names of its items, which no run before it has used
+	salt    int64 // in the names of its items, which no run before it has used
 
 	mu       sync.Mutex
 	report   Report
 	done     time.Duration // when the last answer came
-	end      time.Duration // when the last list settled
+	end      time.Duration // when the last of the watched lists settled; it need not be the one that was sent last
 	answered *hdrhistogram.Histogram
 	settled  *hdrhistogram.Histogram
 	waiting  map[intent.ID]time.Duration // watched and not settled, with the moment at which they were due
@@ -156,7 +157,6 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
-	r.last = lists[len(lists)-1].last
 	used := startUsage(ctx, cfg.Nodes)
 	r.began = time.Now()
 	watching, stop := context.WithCancel(ctx)
@@ -196,7 +196,7 @@ func (r *run) finish(processor, memory float64) *Report {
 	if r.done > 0 {
 		out.AcceptedRate = float64(out.Accepted) / r.done.Seconds()
 	}
-	if r.end > 0 {
+	if r.end > 0 && len(r.waiting) == 0 {
 		out.SettledRate = float64(out.Accepted) / r.end.Seconds()
 	}
 	out.Ratio = out.AcceptedRate / out.Verifications

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -64,4 +65,25 @@ func testKey(n byte) ed25519.PrivateKey {
 func testFile() *network.File {
 	return &network.File{Version: network.Version, Name: "load-test", Mints: []intent.Mint{{Mint: intent.Key{1}, Symbol: "USDC", Decimals: 6}},
 		MaxAge: intent.MaxAge{Default: 3600, Ask: 3600, Session: 3600}}
+}
+
+// TestTheRateCountsUntilAllHaveSettled: lists that are sent at once settle in any order, so the last one's settlement is not the run's end.
+func TestTheRateCountsUntilAllHaveSettled(t *testing.T) {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{"state":"settled"}`) }))
+	defer node.Close()
+	c, err := client.New(node.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+
+	r := &run{clients: []*client.Client{c}, answered: newHistogram(), settled: newHistogram(), report: Report{Accepted: 100}, end: time.Second,
+		waiting: map[intent.ID]time.Duration{{1}: 0}}
+	if got := r.finish(0, 0).SettledRate; got != 0 {
+		t.Errorf("while a list waits: got %v a second, want no rate", got)
+	}
+	r.look(t.Context(), 4*time.Second)
+	if got := r.finish(0, 0).SettledRate; got != 25 {
+		t.Errorf("100 intents, the last settled after 4 s: got %v a second, want 25", got)
+	}
 }

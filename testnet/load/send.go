@@ -26,7 +26,7 @@ func (r *run) sign(ctx context.Context) ([]list, error) {
 		return nil, err
 	}
 	every := time.Duration(float64(r.List) / r.Rate * float64(time.Second))
-	stride := max(1, int(sampleEvery/max(every, 1)))
+	stride := max(1, min(int(sampleEvery/max(every, 1)), len(lists)/leastSamples))
 	now, plan := time.Now().Unix(), r.plan(first, len(lists)*r.List)
 
 	g, ctx := errgroup.WithContext(ctx)

@@ -44,9 +44,7 @@ func (r *run) look(ctx context.Context, at time.Duration) {
 		if _, ok := r.waiting[id]; ok { // else another look has seen it
 			delete(r.waiting, id)
 			record(r.settled, at-d)
-			if id == r.last {
-				r.end = at
-			}
+			r.end = max(r.end, at)
 		}
 		r.mu.Unlock()
 	}
