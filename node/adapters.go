@@ -1,6 +1,8 @@
 package node
 
 import (
+	"log/slog"
+	"math"
 	"net"
 	"net/url"
 	"strconv"
@@ -9,8 +11,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/explorer"
 	"github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/descriptors"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning"
 )
@@ -41,6 +45,15 @@ type peerStorage struct{ bucket *storage.Bucket }
 
 func (m peerStorage) Load() ([]byte, error) { return m.bucket.Get([]byte("last")) }
 func (m peerStorage) Save(b []byte) error   { return m.bucket.Set([]byte("last"), b, storage.Buffered) }
+
+// storeOptionsOf returns the options of the database. It gets a quarter of the file descriptors, as the HTTP API does.
+func storeOptionsOf(cfg Config, log *slog.Logger) storage.Options {
+	files, limited := descriptors.Limit()
+	if !limited {
+		files = math.MaxUint64
+	}
+	return storage.Options{Logger: log, MaxBytes: retention.LimitsOf(&cfg.Settings.History).Bytes, MaxFiles: files / 4}
+}
 
 // endpointsOf returns the URLs of the Solana endpoints: those of the settings, or else those of the network file.
 func endpointsOf(cfg Config) []string {

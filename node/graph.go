@@ -140,7 +140,7 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 		return g, fmt.Errorf("listeners: %w", err)
 	}
 
-	if g.store, err = storage.Open(c.cfg.Settings.DataDir(), storage.Options{Logger: c.log.With("part", "disk")}); err != nil {
+	if g.store, err = storage.Open(c.cfg.Settings.DataDir(), storeOptionsOf(c.cfg, c.log.With("part", "disk"))); err != nil {
 		return g, fmt.Errorf("disk: %w", err)
 	}
 	c.life.closer(g.store.Close)

@@ -11,3 +11,5 @@ import (
 func FreeBytes(string) (uint64, error) { return math.MaxUint64, nil }
 
 func allocated(info os.FileInfo) uint64 { return uint64(info.Size()) }
+
+func volumeBytes(string) uint64 { return math.MaxUint64 }

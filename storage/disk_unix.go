@@ -4,6 +4,7 @@ package storage
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"syscall"
 )
@@ -23,4 +24,13 @@ func allocated(info os.FileInfo) uint64 {
 		return uint64(st.Blocks) * 512
 	}
 	return uint64(info.Size())
+}
+
+// volumeBytes returns the size of the file system of dir, or the largest number if it is not known.
+func volumeBytes(dir string) uint64 {
+	var st syscall.Statfs_t
+	if err := syscall.Statfs(dir, &st); err != nil || st.Blocks == 0 {
+		return math.MaxUint64
+	}
+	return st.Blocks * uint64(st.Bsize)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/dgraph-io/badger/v4"
 )
 
-// A batch that does not fit into one Badger transaction (about 1.2 MB or 13,000 keys here) goes through a journal. Its parts are
+// A batch that does not fit into one Badger transaction (15 % of a memtable: 0.3 to 1.2 MB) goes through a journal. Its parts are
 // written first, then a commit record, then the keys, and finally the journal is removed. After a crash before the commit record
 // nothing of the batch remains; after a later crash the next Open completes it.
 const (

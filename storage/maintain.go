@@ -88,7 +88,7 @@ func (s *Store) maintain() {
 			err := s.space.measure()
 			if err != nil && !warned {
 				s.log.Error("the store refuses writes", "error", err)
-			} else if err == nil && s.space.available() < 2*s.opts.MinFree && !warned {
+			} else if err == nil && s.space.available() < 2*s.opts.MinFree && s.opts.volume >= smallVolume && !warned {
 				s.log.Warn("the disk is running low", "dir", s.dir, "free_mb", s.space.available()>>20)
 				err = ErrDiskFull
 			}
@@ -154,8 +154,8 @@ func (s *Store) flushTree() error {
 		return err
 	}
 	newest := slices.Max(logs)
-	fill := op{key: []byte(fillPrefix), value: make([]byte, valueThreshold-1)}
-	for range memTableSize/len(fill.value) + 1 {
+	fill := op{key: []byte(fillPrefix), value: make([]byte, valueThreshold/5)}
+	for range int(s.db.Opts().MemTableSize)/len(fill.value) + 1 {
 		if err := s.commitSmall([]op{fill}); err != nil {
 			return fmt.Errorf("fill the newest table: %w", err)
 		}

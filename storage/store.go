@@ -19,12 +19,7 @@ const (
 	lockName = "LOCK"
 	dbName   = "db"
 
-	// memTableSize and the four constants below make one database cost about 30 MB of heap instead of Badger's default of 190:
-	// a node shares a small machine, and fifty of them share a test process.
-	memTableSize  = 8 << 20
 	numMemTables  = 2
-	baseTableSize = 4 << 20
-	valueLogSize  = 64 << 20 // garbage is collected per file, so one file can be wasted
 	numGoroutines = 2
 
 	// valueThreshold, in bytes, sends bundles to the value log, where compaction does not copy them repeatedly. Data that cannot
@@ -35,19 +30,28 @@ const (
 // Options are the options of a store. The zero value is ready to use.
 type Options struct {
 	Logger     *slog.Logger
-	MinFree    uint64        // bytes; writes are refused with less free space; 0: DefaultMinFree
+	MinFree    uint64        // bytes; writes are refused with less free space; 0: MinFreeOn
 	GCInterval time.Duration // between garbage collections of the value log; 0: DefaultGCInterval
 
-	free func(dir string) (uint64, error) // tests
+	// MaxBytes is the size to which the owner prunes the database, 0 if it grows without a bound. MaxFiles is the number of files that it may hold
+	// open. Where they allow small tables, its memory does not grow with its size.
+	MaxBytes, MaxFiles uint64
+
+	free   func(dir string) (uint64, error) // tests
+	volume uint64                           // bytes; tests
 }
 
-func (o Options) withDefaults() Options {
+func (o Options) withDefaults(dir string) Options {
 	if o.Logger == nil {
 		o.Logger = slog.New(slog.DiscardHandler)
 	}
-	if o.MinFree == 0 {
-		o.MinFree = DefaultMinFree
+	if o.volume == 0 {
+		o.volume = volumeBytes(dir)
 	}
+	if o.MinFree == 0 {
+		o.MinFree = minFree(o.volume)
+	}
+
 	if o.GCInterval == 0 {
 		o.GCInterval = DefaultGCInterval
 	}
@@ -87,11 +91,11 @@ type Store struct {
 // Open locks dir, which it creates with mode 0700 if absent, and opens the database in it. Errors wrap one of this package's and
 // name the remedy.
 func Open(dir string, o Options) (*Store, error) {
-	o = o.withDefaults()
 	if err := prepareDir(dir); err != nil {
 		return nil, explainOpenError(dir, err)
 	}
 
+	o = o.withDefaults(dir)
 	room := &freeSpace{dir: dir, min: o.MinFree, free: o.free}
 	if err := room.measure(); err != nil && !room.freeable(err) {
 		return nil, explainOpenError(dir, err)
@@ -102,7 +106,7 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, explainOpenError(dir, err)
 	}
 
-	ds, err := openBadger(filepath.Join(dir, dbName))
+	ds, err := openBadger(filepath.Join(dir, dbName), o)
 	if err != nil {
 		return nil, errors.Join(explainOpenError(dir, err), lock.release())
 	}
@@ -145,19 +149,21 @@ func prepareDir(dir string) error {
 }
 
 // openBadger opens the database. A panic of Badger over damaged files is an error, ErrCorrupted.
-func openBadger(path string) (ds *badgerds.Datastore, err error) {
+func openBadger(path string, o Options) (ds *badgerds.Datastore, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			ds, err = nil, fmt.Errorf("%w: %v", ErrCorrupted, r)
 		}
 	}()
 
+	sizes := chooseSizes(path, o)
 	opt := badger.DefaultOptions(path).
-		WithMemTableSize(memTableSize).
+		WithMemTableSize(sizes.memTable).
 		WithNumMemtables(numMemTables).
-		WithBaseTableSize(baseTableSize).
-		WithBaseLevelSize(4 * baseTableSize).
-		WithValueLogFileSize(valueLogSize).
+		WithBaseTableSize(sizes.table).
+		WithBaseLevelSize(4 * sizes.table).
+		WithValueLogFileSize(sizes.valueLog).
+		WithBlockSize(valueThreshold). // a table's builder takes three times the memory for values that exceed a block
 		WithValueThreshold(valueThreshold).
 		WithNumLevelZeroTables(numMemTables).
 		WithNumLevelZeroTablesStall(4 * numMemTables).
@@ -168,6 +174,7 @@ func openBadger(path string) (ds *badgerds.Datastore, err error) {
 		WithDetectConflicts(false). // batches never read what they write
 		WithMetricsEnabled(false).
 		WithSyncWrites(false) // requested per write: Batch.Commit(Durable)
+	opt.TableSizeMultiplier = sizes.tableFactor
 
 	if err := os.MkdirAll(path, 0o700); err != nil {
 		return nil, fmt.Errorf("create the database directory: %w", err)

@@ -51,14 +51,15 @@ func (v *visit) disk(context.Context) []Finding {
 		dir = filepath.Dir(dir) // the nearest existing directory: the home would be on the same volume
 	}
 
+	reserve := storage.MinFreeOn(dir)
 	free, err := storage.FreeBytes(dir)
 	switch {
 	case err != nil:
 		return []Finding{warn(name, "", "%v", err)}
-	case free < storage.DefaultMinFree:
-		return []Finding{fail(name, remedy, "%d MB free; below %d MB nothing is written", free>>20, storage.DefaultMinFree>>20)}
+	case free < reserve:
+		return []Finding{fail(name, remedy, "%d MB free; below %d MB nothing is written", free>>20, reserve>>20)}
 	case v.status != nil && v.status.History.Bound > 0:
-		return []Finding{history(name, remedy, free, &v.status.History)}
+		return []Finding{history(name, remedy, free, reserve, &v.status.History)}
 	case free < diskWant:
 		return []Finding{warn(name, remedy, "%d MB free; %d MB last longer", free>>20, diskWant>>20)}
 	}
@@ -71,9 +72,9 @@ func (v *visit) disk(context.Context) []Finding {
 }
 
 // history checks the disk of a running node, which deletes old heights once it exceeds its bound.
-func history(name, remedy string, free uint64, h *client.StatusHistory) Finding {
+func history(name, remedy string, free, reserve uint64, h *client.StatusHistory) Finding {
 	detail := fmt.Sprintf("%s free, %s used of at most %s, heights from %d on are kept", humanize.IBytes(free), humanize.IBytes(h.Used), humanize.IBytes(h.Bound), h.First)
-	if left := h.Bound - min(h.Used, h.Bound); free < left+storage.DefaultMinFree {
+	if left := h.Bound - min(h.Used, h.Bound); free < left+reserve {
 		return warn(name, remedy+" Or lower history.size.", "%s", detail)
 	}
 	return ok(name, "%s", detail)

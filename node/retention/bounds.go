@@ -76,13 +76,14 @@ func (k *Pruner) measure() (storage.Usage, error) {
 	return u, nil
 }
 
-// boundOn returns the operator's bound, or less on a small volume.
+// boundOn returns the operator's bound, or less on a small volume. A compaction needs as much room as must stay free anyway, and writes go on
+// meanwhile.
 func boundOn(u storage.Usage, bytes uint64) uint64 {
 	volume := u.Tree + u.Values + u.Free
 	if volume <= u.Min {
 		return 0
 	}
-	return min(bytes, (volume-u.Min)*volumeShare/100)
+	return min(bytes, (volume-u.Min)*volumeShare/100, max(volume, 2*u.Min+1)-2*u.Min)
 }
 
 // spared returns the first height up to wanted that must stay: one of the newest, or one that was settled within the longest exit. Within that

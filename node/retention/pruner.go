@@ -18,6 +18,8 @@ import (
 const (
 	// passEvery is how often the bounds are checked. At 1,000 intents a second a database grows by some 10 MB in between.
 	passEvery = 10 * time.Second
+	// fastestGrowth is the bytes a second that a node writes at its limit, some 10,000 intents. A small bound is checked before that can use up the slack.
+	fastestGrowth = 10 << 20
 	// leastHeights are kept whatever the bounds: peers that are a moment behind need them.
 	leastHeights = 8
 	// slack is the share of a bound in bytes, in percent, that a deletion frees beyond it, so that the database is not compacted for every height.
@@ -112,8 +114,6 @@ func (k *Pruner) SetLimits(l Limits) {
 
 // Run applies the bounds until ctx ends.
 func (k *Pruner) Run(ctx context.Context) error {
-	ticker := time.NewTicker(passEvery)
-	defer ticker.Stop()
 	for {
 		if err := k.Apply(ctx); err != nil && ctx.Err() == nil {
 			k.Logger.Warn("old heights could not be deleted; this is tried again", "err", err)
@@ -122,9 +122,17 @@ func (k *Pruner) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-k.changed:
-		case <-ticker.C:
+		case <-time.After(passInterval(k.Report().Bytes)):
 		}
 	}
+}
+
+// passInterval returns the time between two checks under a bound in bytes, 0 if there is none.
+func passInterval(bound uint64) time.Duration {
+	if bound == 0 {
+		return passEvery
+	}
+	return max(time.Second, time.Duration(min(bound/100*slack/fastestGrowth, uint64(passEvery/time.Second)))*time.Second)
 }
 
 // Apply deletes the heights that exceed the bounds now.

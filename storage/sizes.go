@@ -1,0 +1,74 @@
+package storage
+
+import (
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+)
+
+const (
+	// memTableSize and the two constants below make one database cost about 30 MB of heap instead of Badger's default of 190: a node shares a
+	// small machine, and fifty of them share a test process.
+	memTableSize  = 8 << 20
+	baseTableSize = 4 << 20
+	valueLogSize  = 64 << 20 // garbage is collected per file, so one file can be wasted
+
+	// evenTableSize is the size of all tables in a database with a bound. A compaction builds up to thirteen tables at once, each in a buffer of twice
+	// its size. Badger doubles the tables with each level by default, so memory would grow with the database.
+	evenTableSize = 3 << 20
+	// evenMemTableSize fits into such a buffer. A larger memtable would triple each of the eight buffers that Badger keeps.
+	evenMemTableSize = 4 << 20
+	// maxEvenTables bounds the number of tables: each takes a file descriptor, and one of the 65,530 mappings that Linux allows a process.
+	maxEvenTables = 16 << 10
+
+	// smallVolume is the size of a volume below which the files are smaller, and less space stays free.
+	smallVolume       = 1 << 30
+	smallValueLogSize = 8 << 20
+	smallMinFree      = 48 << 20
+)
+
+// fileSizes are the sizes of Badger's files, in bytes.
+type fileSizes struct {
+	memTable, table, valueLog int64
+	tableFactor               int // by which tables grow from one level to the next
+}
+
+// chooseSizes returns the sizes for the database at path. They can differ from those of the last start.
+func chooseSizes(path string, o Options) fileSizes {
+	s := fileSizes{memTable: memTableSize, table: baseTableSize, valueLog: valueLogSize, tableFactor: 2}
+	switch {
+	case o.volume < smallVolume:
+		s = fileSizes{memTable: evenMemTableSize / 2, table: evenTableSize / 2, valueLog: smallValueLogSize, tableFactor: 1}
+	case o.MaxBytes > 0 && o.MaxBytes/evenTableSize <= min(o.MaxFiles, maxEvenTables):
+		s = fileSizes{memTable: evenMemTableSize, table: evenTableSize, valueLog: valueLogSize, tableFactor: 1}
+	}
+
+	if !logsFit(path, s.memTable) {
+		s.memTable = memTableSize
+	}
+	return s
+}
+
+// logsFit reports whether the logs that a crash has left were written for a memtable of this size; Badger makes them twice as long. It ends the
+// process if it replays a log into a memtable that is too small.
+func logsFit(path string, memTable int64) bool {
+	files, _ := os.ReadDir(path) // a new database has no directory, and Badger reports other errors
+	return !slices.ContainsFunc(files, func(f fs.DirEntry) bool {
+		if filepath.Ext(f.Name()) != ".mem" {
+			return false
+		}
+		info, err := f.Info()
+		return err != nil || info.Size() != 2*memTable
+	})
+}
+
+// MinFreeOn returns the bytes that a store in dir leaves free by default.
+func MinFreeOn(dir string) uint64 { return minFree(volumeBytes(dir)) }
+
+func minFree(volume uint64) uint64 {
+	if volume < smallVolume {
+		return smallMinFree
+	}
+	return DefaultMinFree
+}
