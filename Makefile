@@ -19,7 +19,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -96,6 +96,12 @@ upgrade: ## a network of an older release is upgraded while it runs, member by m
 
 soak: ## payments flow while members restart, freeze and are killed, and observers come and go (DURATION=1h)
 	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -run TestSoak -v ./testnet/chaos
+
+volume: ## a million payments on a volume of 200 MiB, with the disk and memory that they take (Linux; needs root or user namespaces)
+	$(GO) test -c -o bin/node.test ./node
+	mkdir -p bin/volume
+	unshare --map-root-user --mount sh -c 'mount -t tmpfs -o size=200m tmpfs bin/volume && TMPDIR="$$PWD/bin/volume" \
+	  bin/node.test -test.run "^$$" -test.bench BoundedDisk -test.benchtime $(or $(PAYMENTS),1000000)x -test.v'
 
 program: ## build the vault program and pin program/vault.so (CHECK=--check to compare instead)
 	program/build.sh $(CHECK)
@@ -179,7 +185,7 @@ lint: ## gofmt, golangci-lint with go vet, and no function without a pause
 fmt: ## gofmt -w
 	git ls-files '*.go' | xargs gofmt -w
 
-bench: build ## the figures of docs/performance.md, measured on this machine in some minutes
+bench: build ## the figures of docs/performance.md, measured on this machine in some minutes (COMETBFT=its binary, to compare)
 	node .ci/bench.mjs
 
 benchmarks: ## all Go benchmarks (PKG=./netting to choose)

@@ -16,3 +16,5 @@ jobs:
         with:
           go-version: "1.26"
       - run: make soak
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
+      - run: make volume
