@@ -25,7 +25,7 @@ func BenchmarkBatch(b *testing.B) {
 		b.Run(fmt.Sprintf("intents=%d", size), func(b *testing.B) {
 			for b.Loop() {
 				b.StopTimer()
-				c := bigCluster(b, size)
+				c := waitingCluster(b, 4, size)
 				list := c.traffic(size, 250)
 				m := meter.Start(b)
 				b.StartTimer()
@@ -37,16 +37,12 @@ func BenchmarkBatch(b *testing.B) {
 
 				began = time.Now()
 				c.flood(list[:1])
-				c.wait("the batch is decided", func() bool {
-					s := c.nodes[0].status.Status()
-					return s.Provisional || s.Height > 0
-				})
-				b.ReportMetric(time.Since(began).Seconds(), "s/decided")
-
 				last := c.agreed(1)
 				m.Report(b, size)
 				b.ReportMetric(time.Since(began).Seconds(), "s/settled")
 				b.StopTimer()
+
+				b.ReportMetric(c.decidedAt(1).Sub(began).Seconds(), "s/decided")
 				c.report(b, last)
 				for i := range c.nodes {
 					c.halt(i)
@@ -55,6 +51,19 @@ func BenchmarkBatch(b *testing.B) {
 			}
 		})
 	}
+}
+
+// decidedAt returns when the last member decided a height.
+func (c *cluster) decidedAt(height uint64) time.Time {
+	var last int64
+	for i, n := range c.nodes {
+		r, err := n.records.Round(height)
+		if err != nil || r == nil {
+			c.t.Fatalf("node %d: got %v, %v, want the record of height %d", i, r, err, height)
+		}
+		last = max(last, r.Decided)
+	}
+	return time.UnixMilli(last)
 }
 
 // report tells the bytes and the memory of a batch that is settled.
@@ -90,7 +99,7 @@ func (c *cluster) report(b *testing.B, last *consensus.Status) {
 // A batch of several bundles, of intents that all members have pooled: no member checks a signature again when it is proposed.
 func TestPooledSignaturesAreNotCheckedAgain(t *testing.T) {
 	const size = 1500
-	c := bigCluster(t, size)
+	c := waitingCluster(t, 4, size)
 	list := c.traffic(size, 10)
 	c.flood(list[1:])
 	c.pooled(size - 1)
@@ -141,15 +150,19 @@ func (n *running) verified(t *testing.T, where string) (sum float64) {
 	return sum
 }
 
-// bigCluster waits for so many intents before it begins a round.
-func bigCluster(t testing.TB, size int) *cluster {
-	c := newClusterWith(t, 4, func(f *network.File) {
+// waitingCluster waits for so many intents before it begins a round.
+func waitingCluster(t testing.TB, members, size int) *cluster {
+	c := newClusterWith(t, members, func(f *network.File) {
 		p := &f.Params
 		p.MinIntents, p.MaxIntents, p.MaxBatchBytes, p.MaxWait = size, size, network.MaxBatchBytes, network.MaxMillis
 		p.ViewTimeout, p.ViewTimeoutMax = 10_000, 60_000
 	})
 	for i := range c.nodes {
-		c.start(i)
+		cfg := c.config(i, true)
+		cfg.Settings.History.Size = "6GiB" // the default, on which the sizes of the database's files depend
+		if err := c.startConfig(i, cfg); err != nil {
+			t.Fatal(err)
+		}
 	}
 	return c
 }

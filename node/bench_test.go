@@ -3,14 +3,18 @@ package node
 import (
 	"context"
 	"fmt"
+	"slices"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/meter"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
-// BenchmarkAdmit measures one node's door: signatures, checks and the durable write included, HTTP and JSON not. The unit
+// BenchmarkAdmit measures one node's admission: signatures, checks and the durable write included, HTTP and JSON not. The unit
 // is one intent; lists of 1 are what a lone wallet sends, of 256 what a game server sends.
 func BenchmarkAdmit(b *testing.B) {
 	for _, size := range []int{1, 16, 256} {
@@ -47,6 +51,27 @@ func BenchmarkAdmit(b *testing.B) {
 			b.ReportMetric(float64(len(list))/b.Elapsed().Seconds(), "intents/s")
 		})
 	}
+}
+
+// BenchmarkAdmissionLimit measures how many payments of 40 wallets one node admits per second from eight clients, in lists of 256. Signatures, checks,
+// the durable write and bundles are included; HTTP and rounds are not. The wallets can have 40,960 pending.
+func BenchmarkAdmissionLimit(b *testing.B) {
+	const wallets, clients = 40, 8
+	c := waitingCluster(b, 1, network.MaxIntents)
+	list := c.traffic(min(b.N, wallets*mempool.MaxPerWalletFunded), wallets)
+
+	m := meter.Start(b)
+	b.ResetTimer()
+	var all sync.WaitGroup
+	for part := range slices.Chunk(list, max(1, len(list)/clients)) {
+		all.Go(func() { c.flood(part) })
+	}
+	all.Wait()
+
+	b.StopTimer()
+	m.Report(b, len(list))
+	b.ReportMetric(float64(b.Elapsed())/float64(len(list)), "ns/op")
+	b.ReportMetric(float64(len(list))/b.Elapsed().Seconds(), "intents/s")
 }
 
 // BenchmarkRound measures a committee of four over loopback sockets, from admission at one node to the settlement on all,

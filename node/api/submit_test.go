@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -294,3 +297,14 @@ type teeWriter struct {
 }
 
 func (t teeWriter) Write(b []byte) (int, error) { return t.b.Write(b) }
+
+// BenchmarkAnswer measures the encoding of the common answer, per intent of a full list. docs/performance.md compares it with the work.
+func BenchmarkAnswer(b *testing.B) {
+	results := &Results{Results: slices.Repeat([]Result{{ID: &intent.ID{1}, State: Pending}}, intent.MaxListLen)}
+	for b.Loop() {
+		if err := huma.DefaultJSONFormat.Marshal(io.Discard, results); err != nil {
+			b.Fatal(err)
+		}
+	}
+	b.ReportMetric(float64(b.Elapsed())/float64(b.N*intent.MaxListLen), "ns/intent")
+}
