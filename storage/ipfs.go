@@ -246,8 +246,10 @@ func checkCID(id cid.Cid) error {
 
 // FetchOptions are the options of a fetch. The zero value is ready to use.
 type FetchOptions struct {
-	Timeout time.Duration   // of the whole fetch without gateways; 0: DefaultFetchTimeout
+	Timeout time.Duration   // for peers; gateways may take longer; 0: DefaultFetchTimeout
 	Peers   []peer.AddrInfo // peers that probably have the blocks: dialled at once if not connected (at most 8)
+	// PeersOnly asks no gateway.
+	PeersOnly bool
 	// Admit is called before a fetched block is stored; its error ends the fetch. nil admits all blocks.
 	Admit func(id cid.Cid, size int) error
 }

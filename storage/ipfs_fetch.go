@@ -4,6 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
 
 	blocks "github.com/ipfs/go-block-format"
 	"github.com/ipfs/go-cid"
@@ -11,7 +15,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 )
 
-// Fetch returns a block from the store, from peers or from a gateway, in this order. A fetched block is verified and stored
+// Fetch returns a block from the store, or else from peers or a gateway. A fetched block is verified and stored
 // without a pin.
 func (f *IPFS) Fetch(ctx context.Context, id cid.Cid, o FetchOptions) ([]byte, error) {
 	list, err := f.FetchMany(ctx, []cid.Cid{id}, o)
@@ -69,51 +73,93 @@ func (f *IPFS) fetchMissing(ctx context.Context, missing map[cid.Cid]bool, o Fet
 	case <-f.ctx.Done():
 		return fmt.Errorf("fetch %d blocks: %w", len(missing), ErrClosed)
 	}
-	if err := f.askPeers(ctx, missing, o); err != nil {
-		return err
-	}
-	return f.askGateways(ctx, missing, o)
-}
 
-// askPeers fetches blocks over bitswap and removes those that arrive in time from missing.
-func (f *IPFS) askPeers(ctx context.Context, missing map[cid.Cid]bool, o FetchOptions) error {
 	if o.Timeout <= 0 {
 		o.Timeout = DefaultFetchTimeout
 	}
-
-	wait, cancel := context.WithTimeout(ctx, o.Timeout)
-	defer cancel()
-	stop := context.AfterFunc(f.ctx, cancel)
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	stop := context.AfterFunc(f.ctx, func() { cancel(ErrClosed) })
 	defer stop()
+
+	wait, stopPeers := context.WithTimeout(ctx, o.Timeout)
+	defer stopPeers()
 	f.connect(wait, o.Peers)
-	ids := make([]cid.Cid, 0, len(missing))
-	for id := range missing {
-		ids = append(ids, id)
-	}
-
-	got, err := f.bitswap.NewSession(wait).GetBlocks(wait, ids)
+	fromPeers, err := f.bitswap.NewSession(wait).GetBlocks(wait, slices.Collect(maps.Keys(missing)))
 	if err != nil {
-		return fmt.Errorf("fetch %s: %w", ids[0], err)
-	}
-
-	for b := range got {
-		if err := f.accept(ctx, missing, b, o); err != nil {
-			f.log.Debug("rejected a fetched block", "cid", b.Cid(), "error", err)
-			if !errors.Is(err, ErrTooLarge) {
-				return err
-			}
-		}
-	}
-
-	if err := ctx.Err(); err != nil {
 		return fmt.Errorf("fetch %d blocks: %w", len(missing), err)
 	}
 
+	g := f.gateways
+	if o.PeersOnly {
+		g = &gateways{pause: gatewayPause} // an empty list
+	}
+	return f.receive(ctx, missing, fromPeers, g, o)
+}
+
+// receive stores blocks until none is missing. After the peers' head start it asks the gateways too, and again after each failure. It gives up when
+// the gateways fail after fromPeers is closed.
+func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers <-chan blocks.Block, g *gateways, o FetchOptions) error {
+	ctx, cancel := context.WithCancel(ctx)
+	var requests sync.WaitGroup
+	defer requests.Wait()
+	defer cancel()
+
+	fromGateways, ended, asking := make(chan blocks.Block), make(chan error, 1), false
+	next := time.NewTimer(g.delay())
+	defer next.Stop()
+
+	for len(missing) > 0 {
+		var err error
+		select {
+		case <-ctx.Done():
+			err = fmt.Errorf("fetch %d blocks: %w", len(missing), context.Cause(ctx))
+		case b, ok := <-fromPeers:
+			if ok {
+				g.deliveredLast.Store(false)
+				err = f.acceptFromPeer(ctx, missing, b, o)
+			} else if fromPeers = nil; !asking {
+				next.Reset(0)
+			}
+
+		case <-next.C:
+			asking = true
+			ids := slices.Collect(maps.Keys(missing))
+			requests.Go(func() { ended <- g.fetchAll(ctx, ids, fromGateways) })
+		case b := <-fromGateways:
+			g.deliveredLast.Store(true)
+			err = f.accept(ctx, missing, b, o)
+		case failure := <-ended:
+			if fromPeers == nil && ctx.Err() == nil {
+				return failure
+			}
+			asking = false
+			next.Reset(g.pause)
+		}
+
+		if err != nil {
+			return err
+		}
+	}
 	return nil
+}
+
+// acceptFromPeer is accept, except that a block that is too large does not end the fetch of the others.
+func (f *IPFS) acceptFromPeer(ctx context.Context, missing map[cid.Cid]bool, b blocks.Block, o FetchOptions) error {
+	err := f.accept(ctx, missing, b, o)
+	if errors.Is(err, ErrTooLarge) {
+		f.log.Debug("rejected a fetched block", "cid", b.Cid(), "error", err)
+		return nil
+	}
+	return err
 }
 
 // accept stores a block that has been verified against its CID.
 func (f *IPFS) accept(ctx context.Context, missing map[cid.Cid]bool, b blocks.Block, o FetchOptions) error {
+	if !missing[b.Cid()] { // both a peer and a gateway sent it
+		return nil
+	}
+
 	if len(b.RawData()) > MaxBlock {
 		return fmt.Errorf("fetch %s: %w", b.Cid(), ErrTooLarge)
 	}
@@ -149,22 +195,4 @@ func (f *IPFS) connect(ctx context.Context, hints []peer.AddrInfo) {
 			}
 		})
 	}
-}
-
-// askGateways fetches the blocks that no peer had.
-func (f *IPFS) askGateways(ctx context.Context, missing map[cid.Cid]bool, o FetchOptions) error {
-	for id := range missing {
-		data, err := f.gateways.fetch(ctx, id)
-		if err != nil {
-			return fmt.Errorf("fetch %s: %w: no peer had it in time; %w", id, ErrNotFound, err)
-		}
-		b, err := blocks.NewBlockWithCid(data, id)
-		if err != nil {
-			return fmt.Errorf("fetch %s: %w", id, err)
-		}
-		if err := f.accept(ctx, missing, b, o); err != nil {
-			return err
-		}
-	}
-	return nil
 }

@@ -10,12 +10,18 @@ import (
 	"sync/atomic"
 	"time"
 
+	blocks "github.com/ipfs/go-block-format"
 	"github.com/ipfs/go-cid"
+	"golang.org/x/sync/errgroup"
 )
 
 const (
 	gatewayTimeout = 5 * time.Second // per gateway and block
-	maxGateways    = 8               // a fetch asks each once
+	maxGateways    = 8               // a block is requested from each in turn
+
+	peersHeadStart  = 2 * time.Second  // before gateways are asked: a peer that has a block sends it sooner
+	gatewayPause    = 10 * time.Second // after a failure, so that a gateway that limits its rate can recover
+	gatewayRequests = 4                // at once, per fetch: each holds up to MaxBlock
 )
 
 // gateways fetches raw blocks from trustless HTTP gateways and verifies them.
@@ -24,8 +30,12 @@ type gateways struct {
 	client     *http.Client
 	ownsClient bool
 
-	timeout  time.Duration // gatewayTimeout, except in tests
-	failures atomic.Uint64
+	timeout   time.Duration // gatewayTimeout, except in tests
+	headStart time.Duration // peersHeadStart, except in tests
+	pause     time.Duration // gatewayPause, except in tests
+
+	failures      atomic.Uint64
+	deliveredLast atomic.Bool // the last fetched block came from a gateway, not from a peer
 }
 
 func newGateways(bases []string, client *http.Client) (*gateways, error) {
@@ -33,9 +43,9 @@ func newGateways(bases []string, client *http.Client) (*gateways, error) {
 		return nil, fmt.Errorf("%d gateways: at most %d", len(bases), maxGateways)
 	}
 
-	g := &gateways{client: client, timeout: gatewayTimeout}
+	g := &gateways{client: client, timeout: gatewayTimeout, headStart: peersHeadStart, pause: gatewayPause}
 	if client == nil {
-		g.client, g.ownsClient = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: 2}}, true
+		g.client, g.ownsClient = &http.Client{Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConnsPerHost: gatewayRequests}}, true
 	}
 
 	for _, base := range bases {
@@ -48,6 +58,41 @@ func newGateways(bases []string, client *http.Client) (*gateways, error) {
 	}
 
 	return g, nil
+}
+
+// delay returns how long a fetch asks peers alone. They have no head start while blocks come from gateways, or a node that catches up would wait at
+// every height.
+func (g *gateways) delay() time.Duration {
+	if g.deliveredLast.Load() {
+		return 0
+	}
+	return g.headStart
+}
+
+// fetchAll sends verified blocks to out. It stops at the first that no gateway has, so a list of invented CIDs causes few requests.
+func (g *gateways) fetchAll(ctx context.Context, ids []cid.Cid, out chan<- blocks.Block) error {
+	group, requests := errgroup.WithContext(ctx)
+	group.SetLimit(gatewayRequests)
+	for _, id := range ids {
+		group.Go(func() error {
+			data, err := g.fetch(requests, id)
+			if err != nil {
+				return fmt.Errorf("fetch %s: %w: no peer had it in time; %w", id, ErrNotFound, err)
+			}
+			b, err := blocks.NewBlockWithCid(data, id)
+			if err != nil {
+				return fmt.Errorf("fetch %s: %w", id, err)
+			}
+
+			select {
+			case out <- b:
+				return nil
+			case <-ctx.Done():
+				return ctx.Err()
+			}
+		})
+	}
+	return group.Wait()
 }
 
 func (g *gateways) fetch(ctx context.Context, id cid.Cid) ([]byte, error) {

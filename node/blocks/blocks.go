@@ -78,9 +78,22 @@ func (s *Store) Get(ctx context.Context, c ledger.CID) ([]byte, error) {
 	return s.ipfs.Get(ctx, id)
 }
 
-// Fetch gets blocks from the local store or else from peers, asking the node of the member key from first. The node asks admit
-// about each block that comes from a peer; nil admits all.
+// Fetch gets blocks from the local store or else from peers or gateways, asking the node of the member key from first. The node asks admit
+// about each block that it fetches; nil admits all.
 func (s *Store) Fetch(ctx context.Context, from intent.Key, admit Admit, list ...ledger.CID) ([][]byte, error) {
+	o := storage.FetchOptions{Timeout: FetchTimeout}
+	if admit != nil {
+		o.Admit = func(id cid.Cid, size int) error { return admit(ledger.CID(id.Bytes()), size) }
+	}
+	return s.fetch(ctx, from, o, list)
+}
+
+// FetchFromPeers is Fetch without gateways, for blocks that a stranger names: invented CIDs would use up the requests that a gateway allows.
+func (s *Store) FetchFromPeers(ctx context.Context, from intent.Key, list ...ledger.CID) ([][]byte, error) {
+	return s.fetch(ctx, from, storage.FetchOptions{Timeout: FetchTimeout, PeersOnly: true}, list)
+}
+
+func (s *Store) fetch(ctx context.Context, from intent.Key, o storage.FetchOptions, list []ledger.CID) ([][]byte, error) {
 	if len(list) == 0 {
 		return nil, nil
 	}
@@ -89,10 +102,6 @@ func (s *Store) Fetch(ctx context.Context, from intent.Key, admit Admit, list ..
 		return nil, err
 	}
 
-	o := storage.FetchOptions{Timeout: FetchTimeout}
-	if admit != nil {
-		o.Admit = func(id cid.Cid, size int) error { return admit(ledger.CID(id.Bytes()), size) }
-	}
 	if id, err := p2p.PeerID(from[:]); err == nil {
 		o.Peers = append(o.Peers, peer.AddrInfo{ID: id})
 	}

@@ -77,7 +77,7 @@ func (g *Gossip) FetchPool(ctx context.Context, who peer.ID) {
 func (g *Gossip) getBundle(ctx context.Context, who peer.ID, c ledger.CID) bool {
 	ctx, cancel := context.WithTimeout(ctx, streamTime)
 	defer cancel()
-	data, err := g.Blocks.Fetch(ctx, membership.PeerKey(who), nil, c)
+	data, err := g.Blocks.FetchFromPeers(ctx, membership.PeerKey(who), c)
 	if err != nil {
 		g.Logger.Debug("a bundle that a peer named could not be had", "bundle", c, "err", err)
 		return false
