@@ -98,6 +98,7 @@ type batchVerifyCmd struct {
 	Network   string   `required:"" help:"The network file." placeholder:"FILE"`
 	Bootstrap []string `help:"Peers to ask, besides those of the network file." placeholder:"MULTIADDR"`
 	RPC       []string `name:"rpc" help:"Solana endpoints to read the vault from, instead of those of the network file." placeholder:"URL"`
+	Gateway   []string `help:"Trustless IPFS gateways to ask for batches that no peer has, such as that of a pinning service." placeholder:"URL"`
 
 	Timeout time.Duration `default:"2m" help:"Give up when no further height was re-executed for so long."`
 }
@@ -112,7 +113,7 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 		return fmt.Errorf("%w: --timeout %s: say a positive duration", errInput, b.Timeout)
 	}
 
-	if err := errors.Join(checkEndpoints(b.RPC), config.CheckPeers("--bootstrap", b.Bootstrap)); err != nil {
+	if err := errors.Join(checkEndpoints(b.RPC), checkGateways(b.Gateway), config.CheckPeers("--bootstrap", b.Bootstrap)); err != nil {
 		return err
 	}
 	file, err := os.ReadFile(b.Network)
@@ -124,7 +125,7 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 	if a.quiet {
 		log = io.Discard
 	}
-	reexecution := setup.Audit{Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Batch: batch, Version: a.version, Log: log, Progress: a.printProgress(), Patience: b.Timeout}
+	reexecution := setup.Audit{Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch, Version: a.version, Log: log, Progress: a.printProgress(), Patience: b.Timeout}
 	r, err := reexecution.Run(ctx)
 	switch {
 	case errors.Is(err, audit.ErrNoSuchBatch):
@@ -138,6 +139,15 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 		fmt.Fprintf(w, "outcome root  %s\nstate digest  %s\n", r.OutcomeRoot.Hex(), r.StateDigest.Hex())
 		fmt.Fprintf(w, "%s, %s, certified by %s: all as computed here\n", count(r.Intents, "intent"), count(r.Changes, "balance change"), count(len(r.Signers), "member"))
 	})
+}
+
+func checkGateways(list []string) error {
+	for _, text := range list {
+		if !isHTTP(text) {
+			return fmt.Errorf("%w: --gateway: an address does not begin with http:// or https://; say the whole URL, such as https://trustless-gateway.link", errInput)
+		}
+	}
+	return nil
 }
 
 // printProgress returns a function that shows the progress of a re-execution on a terminal, and does nothing elsewhere.

@@ -3,6 +3,8 @@ package cli
 import (
 	"path/filepath"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // TestWhatAFlagNamesIsWrong: the message is about what is wrong with it, and repeating the command gives the same.
@@ -24,6 +26,7 @@ func TestWhatAFlagNamesIsWrong(t *testing.T) {
 
 		{"--rpc: an address does not begin with http", []string{"network", "verify", file, "--rpc", "api.devnet.solana.com"}},
 		{"--rpc: an address does not begin with http", []string{"wallet", "balance", "--network", file, "--rpc", "api.devnet.solana.com"}},
+		{"--gateway: an address does not begin with http", []string{"batch", "verify", ledger.BlockCID(nil).String(), "--network", file, "--gateway", "ipfs.io"}},
 		{"--timeout 0s", []string{"wallet", "balance", "--network", file, "--timeout", "0s"}},
 		{"pass --seal FILE", []string{"keys", "backup", "--home", s.nodeHome(file)}},
 	} {

@@ -106,7 +106,8 @@ func (a *Auditor) Run(ctx context.Context, stopped <-chan struct{}) (*Report, er
 func (a *Auditor) noProgress() error {
 	height := a.Status.Status().Height
 	if first := a.Archives.Lowest(); first > height+1 {
-		return fmt.Errorf("%w: height %d has to be re-executed next, and the peers keep heights from %d on; an archive has the older ones: name its address with --bootstrap", ErrNoProgress, height+1, first)
+		return fmt.Errorf("%w: height %d has to be re-executed next, and the peers keep heights from %d on; an archive has the older ones: name its address with --bootstrap, or the IPFS gateway of a pinning service with --gateway",
+			ErrNoProgress, height+1, first)
 	}
 	return fmt.Errorf("%w: in %s this audit got no further than height %d, with %d peers; %s; is this the network's own file (%s, hash %s)? --bootstrap and --rpc name other helpers",
 		ErrNoProgress, a.Patience, height, len(a.Host.Peers()), a.Dials(), a.File.Name, a.File.Hash())

@@ -19,6 +19,7 @@ type Audit struct {
 	Network   []byte        // the network file
 	Bootstrap []string      // peers besides those of the network file
 	RPC       []string      // Solana endpoints instead of those of the network file
+	Gateways  []string      // trustless IPFS gateways, for batches that no peer has
 	Batch     ledger.CID    // the last one to re-execute
 	Version   string        // of this program
 	Log       io.Writer     // warnings
@@ -33,7 +34,8 @@ func (a *Audit) Run(ctx context.Context) (report *audit.Report, err error) {
 		return nil, fmt.Errorf("making a temporary home: %w", err)
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(home)) }()
-	c := &config.Config{Home: home, Log: config.Log{Level: "warn"}, P2P: config.P2P{Bootstrap: a.Bootstrap}, Chain: config.Chain{RPC: a.RPC}}
+	c := &config.Config{Home: home, Log: config.Log{Level: "warn"}, P2P: config.P2P{Bootstrap: a.Bootstrap}, Chain: config.Chain{RPC: a.RPC},
+		IPFS: config.IPFS{Gateways: a.Gateways}}
 	if _, err := Init(c, a.Network, nil); err != nil {
 		return nil, err
 	}
