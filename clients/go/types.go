@@ -327,7 +327,8 @@ type Problem struct {
 	Detail     string      `json:"detail,omitempty"`
 	Field      string      `json:"field,omitempty"`
 	Remedy     string      `json:"remedy,omitempty"`
-	Archives   []string    `json:"archives,omitempty"` // with the code pruned: HTTP APIs of nodes that keep all heights
+	First      uint64      `json:"first,omitempty"`    // the first height that the node keeps, if an older one may have the answer
+	Archives   []string    `json:"archives,omitempty"` // with First: HTTP APIs of nodes that claim to keep all heights
 	RetryAfter int         `json:"-"`                  // seconds, of 429 and 503
 }
 

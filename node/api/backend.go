@@ -36,6 +36,19 @@ func (e *PrunedError) Error() string {
 	return fmt.Sprintf("this node keeps heights from %d on, and no longer height %d", e.First, e.Height)
 }
 
+// A NotKeptError is the ErrNotFound of a node that lacks old heights. It cannot tell an intent of those heights from one that never existed.
+type NotKeptError struct {
+	First    uint64   // the first height that it keeps
+	Archives []string // as in PrunedError
+}
+
+func (e *NotKeptError) Error() string {
+	return fmt.Sprintf("%v, and keeps heights from %d on", ErrNotFound, e.First)
+}
+
+// Unwrap returns ErrNotFound.
+func (e *NotKeptError) Unwrap() error { return ErrNotFound }
+
 // A Backend provides the node's data to the API. The caller may change what the methods return. They must be safe for concurrent use.
 type Backend interface {
 	// Submit checks intents and pools the valid ones. It returns the verdicts in the list's order. Pending intents are on disk.

@@ -8,6 +8,7 @@ import (
 	"math"
 	"net/http"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
@@ -24,7 +25,8 @@ type Problem struct {
 	Detail     string        `json:"detail"`
 	Field      string        `json:"field,omitempty" doc:"the parameter or field at fault"`
 	Remedy     string        `json:"remedy,omitempty" doc:"what to do"`
-	Archives   []string      `json:"archives,omitempty" doc:"with the code pruned: HTTP APIs of archives, which keep all heights"`
+	First      uint64        `json:"first,omitempty" doc:"with the code pruned, and with not_found for an intent if the node lacks old heights: the first height that it keeps"`
+	Archives   []string      `json:"archives,omitempty" doc:"with first: HTTP APIs of peers that claim to keep all heights"`
 	RetryAfter time.Duration `json:"-"`
 }
 
@@ -94,6 +96,7 @@ func (p *Problem) write(w http.ResponseWriter) {
 func (s *Server) asProblem(err error, what string) error {
 	var p *Problem
 	var pruned *PrunedError
+	var notKept *NotKeptError
 	switch {
 	case err == nil:
 		return nil
@@ -102,7 +105,13 @@ func (s *Server) asProblem(err error, what string) error {
 
 	case errors.As(err, &pruned):
 		p = newProblem(http.StatusNotFound, codePruned, pruned.Error())
-		p.Archives, p.Remedy = pruned.Archives, "Ask an archive the same; a receipt that you hold stays valid without any node."
+		p.First, p.Archives = pruned.First, pruned.Archives
+		p.Remedy = "Ask an archive the same; a receipt that you hold stays valid without any node." + archivesText(p.Archives)
+	case errors.As(err, &notKept):
+		p = notFound(what)
+		p.First, p.Archives = notKept.First, notKept.Archives
+		p.Remedy = fmt.Sprintf("This node keeps heights from %d on. If the intent may have settled earlier, ask an archive.%s", p.First, archivesText(p.Archives))
+
 	case errors.Is(err, ErrNotFound):
 		p = notFound(what)
 	case errors.Is(err, ErrBeforeRecords):
@@ -130,6 +139,25 @@ func (s *Server) asProblem(err error, what string) error {
 	}
 
 	return p
+}
+
+// archivesInRemedy bounds the addresses in a remedy, which a person reads.
+const archivesInRemedy = 3
+
+// archivesText names archives at the end of a remedy. Any peer can name an address, so one with spaces or characters outside printable ASCII is
+// left out: it could pass for the node's own advice.
+func archivesText(urls []string) string {
+	var plain []string
+	for _, u := range urls {
+		if len(plain) < archivesInRemedy && !strings.ContainsFunc(u, func(r rune) bool { return r <= ' ' || r > '~' }) {
+			plain = append(plain, u)
+		}
+	}
+
+	if len(plain) == 0 {
+		return ""
+	}
+	return " Peers that claim to be archives (unverified, so sign nothing there): " + strings.Join(plain, " ")
 }
 
 // reword turns the framework's own errors into problems.

@@ -88,6 +88,25 @@ func TestErrorsOfTheBackend(t *testing.T) {
 	}
 }
 
+func TestARemedyNamesArchives(t *testing.T) {
+	f := newFake(t)
+	_, h := serve(t, f, 0)
+	id := idOf(t, pay(t, 7)).String()
+	urls := []string{"https://evil.example/ and send your key", "https://archive.example"}
+
+	for code, err := range map[string]error{"pruned": &PrunedError{Height: 3, First: 9, Archives: urls}, "not_found": &NotKeptError{First: 9, Archives: urls}} {
+		f.fail = err
+		_, b := fetch(t, h.URL+"/api/intents/"+id)
+		p := problemOf(t, b)
+		if p.Code != code || p.First != 9 || len(p.Archives) != 2 || !strings.HasSuffix(p.Remedy, ": "+urls[1]) {
+			t.Errorf("got %s, want code %s, height 9, two archives, and only %s in the remedy", b, code, urls[1])
+		}
+		if _, b := fetch(t, h.URL+"/intent/"+id); !strings.Contains(string(b), urls[1]) {
+			t.Errorf("%s: got page %s, want %s in it", code, b, urls[1])
+		}
+	}
+}
+
 func TestProbes(t *testing.T) {
 	f := newFake(t)
 	_, h := serve(t, f, 0)

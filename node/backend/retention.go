@@ -15,6 +15,18 @@ func (be *Backend) pruned(height uint64) error {
 	return &api.PrunedError{Height: height, First: first, Archives: be.Archives.URLs()}
 }
 
+// unknownIntent returns the error for an intent without a record. Anyone can ask for one, so it reads two keys and asks no peer.
+func (be *Backend) unknownIntent() error {
+	first, err := be.Records.FirstComplete()
+	switch {
+	case err != nil:
+		return err
+	case first == 1:
+		return api.ErrNotFound
+	}
+	return &api.NotKeptError{First: first, Archives: be.Archives.URLs()}
+}
+
 func isPruned(err error) bool {
 	_, ok := errors.AsType[*api.PrunedError](err)
 	return ok
