@@ -30,6 +30,8 @@ const (
 	maxArchives = 8
 	// searchEvery is how often all peers are asked, and archives looked for where none is connected.
 	searchEvery = time.Minute
+	// firstPause follows the first search, and doubles up to searchEvery: the DHT learns of a peer a little later than the node does.
+	firstPause = time.Second
 	// searchTime bounds a search in the DHT.
 	searchTime = 10 * time.Second
 	// announceEvery is how often an archive announces itself: the records of the DHT last for a day.
@@ -109,30 +111,41 @@ func (d *Finder) rank(id peer.ID) int {
 // key is the CID that archives of a network provide in its DHT. The DHT is the network's own, so the key needs no name.
 func key() cid.Cid { return storage.CIDOf([]byte("\x6fparadox/archive")) }
 
-// Run keeps the directory up to date, and announces this node in the DHT while it is an archive, until ctx ends.
+// Run keeps the directory up to date, and announces this node in the DHT while it is an archive, from the first peer on until ctx ends.
 func (d *Finder) Run(ctx context.Context) error {
 	events, cancel := d.Host.Events(eventBuffer)
 	defer cancel()
-	ticker := time.NewTicker(searchEvery)
-	defer ticker.Stop()
-	var announced time.Time
-	for {
+	next := time.NewTimer(searchEvery)
+	defer next.Stop()
+	hadPeer := len(d.connected()) > 0
+	if hadPeer {
+		next.Reset(0)
+	}
 
+	var announced time.Time
+	for pause := firstPause; ; {
 		select {
 		case <-ctx.Done():
 			return nil
 		case e := <-events:
-			if e.Kind == p2p.PeerReady {
-				d.add(d.askAll(ctx, []peer.ID{e.Peer}))
+			if e.Kind != p2p.PeerReady {
+				continue
 			}
-			continue
-		case <-ticker.C:
+
+			d.add(d.askAll(ctx, []peer.ID{e.Peer}))
+			if hadPeer {
+				continue
+			}
+			hadPeer, pause = true, firstPause
+		case <-next.C:
 		}
 
 		d.search(ctx)
 		if time.Since(announced) >= announceEvery && d.announce(ctx) {
 			announced = time.Now()
 		}
+		next.Reset(pause)
+		pause = min(2*pause, searchEvery)
 	}
 }
 
