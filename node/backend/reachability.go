@@ -17,7 +17,7 @@ const directRemedy = "Let the ports of p2p.listen through, TCP and UDP: allow th
 // member should be reachable.
 func reachabilityCheck(r p2p.Reachability, member bool) api.Check {
 	const name = "reachability"
-	status, remedy := api.Healthy, ""
+	status, remedy := api.Healthy, "A node without a vote works like this, but serves fewer peers. "+directRemedy
 	if member {
 		status, remedy = api.Degraded, directRemedy
 	}

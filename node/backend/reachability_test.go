@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// TestReachabilityIsExplained: a member that others cannot dial is told what to do; an observer can do without.
+// TestReachabilityIsExplained: a node that others cannot dial is told what to do; only a member is degraded by it.
 func TestReachabilityIsExplained(t *testing.T) {
 	one := []string{"/ip4/203.0.113.7/tcp/4001/p2p/x"}
 	for name, c := range map[string]struct {
@@ -30,8 +30,8 @@ func TestReachabilityIsExplained(t *testing.T) {
 		if got.Status != c.want || !strings.Contains(got.Detail, c.says) {
 			t.Errorf("%s: got %+v, want %s and %q in it", name, got, c.want, c.says)
 		}
-		if (got.Status == api.Degraded) != strings.Contains(got.Remedy, "p2p.announce") {
-			t.Errorf("%s: got remedy %q, want one that names p2p.announce, and only where it is degraded", name, got.Remedy)
+		if hidden := c.reach.Reach == p2p.ReachRelayed || c.reach.Reach == p2p.ReachNone; hidden != strings.Contains(got.Remedy, "p2p.announce") {
+			t.Errorf("%s: got remedy %q, want one that names p2p.announce, and only where no peer can dial the node", name, got.Remedy)
 		}
 	}
 }
