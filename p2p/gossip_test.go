@@ -433,3 +433,18 @@ func TestNoPeerSendsAHostToOthers(t *testing.T) {
 		t.Errorf("got suggested peers %v, want none", got)
 	}
 }
+
+func TestAMemberScoresAboveAStranger(t *testing.T) {
+	ctx := testContext(t)
+	h, member, stranger := newHost(t, "a", nil), newHost(t, "member", nil), newHost(t, "stranger", nil)
+	connect(t, ctx, h, stranger)
+	connect(t, ctx, h, member)
+	h.StayConnected(member.ID())
+	waitFor(t, "the member's score", func() bool { return peerOf(h, member.ID()).Score > 0 })
+
+	p := topicScore()
+	best := peerOf(h, stranger.ID()).Score + p.TopicWeight*(p.TimeInMeshWeight*p.TimeInMeshCap+p.FirstMessageDeliveriesWeight*p.FirstMessageDeliveriesCap)
+	if got := peerOf(h, member.ID()).Score; got <= best {
+		t.Errorf("got score %v, want more than the %v that a stranger can earn in a topic", got, best)
+	}
+}

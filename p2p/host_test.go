@@ -12,8 +12,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	libp2pwebrtc "github.com/libp2p/go-libp2p/p2p/transport/webrtc"
 	"github.com/multiformats/go-multiaddr"
 )
 
@@ -112,6 +114,18 @@ func TestTransportsForBrowsersShareThePortOfQUIC(t *testing.T) {
 		if r.Err != nil || r.Agent != "paradox/test a" {
 			t.Errorf("%s: got agent %q and error %v, want paradox/test a", r.Address, r.Agent, r.Err)
 		}
+	}
+}
+
+func TestBothVersionsOfWebRTCAreAccepted(t *testing.T) {
+	h := newHost(t, "a", func(c *Config) { c.Listen = []string{"/ip4/127.0.0.1/udp/0/webrtc-direct"} })
+	for _, version := range []int{1, 2} {
+		dialer, err := libp2p.New(libp2p.NoListenAddrs, libp2p.Transport(libp2pwebrtc.New, libp2pwebrtc.WithDialerVersion(version)))
+		check(t, err)
+		if err := dialer.Connect(testContext(t), h.Info()); err != nil {
+			t.Errorf("version %d: got %v, want a connection", version, err)
+		}
+		check(t, dialer.Close())
 	}
 }
 

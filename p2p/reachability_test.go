@@ -1,6 +1,7 @@
 package p2p
 
 import (
+	"slices"
 	"testing"
 	"time"
 
@@ -95,5 +96,30 @@ func TestReachabilityFollowsTheHost(t *testing.T) {
 	}
 	if r := newHost(t, "b", nil).Reachability(); r.Reach != ReachLocal {
 		t.Errorf("a host of a local network: got %+v, want %s", r, ReachLocal)
+	}
+}
+
+// fakeRouter forwards one outer address to every listener.
+type fakeRouter struct{ outer multiaddr.Multiaddr }
+
+func (r fakeRouter) GetMapping(multiaddr.Multiaddr) multiaddr.Multiaddr { return r.outer }
+func (fakeRouter) HasDiscoveredNAT() bool                               { return true }
+func (fakeRouter) Close() error                                         { return nil }
+
+func TestMappedPortsAreReported(t *testing.T) {
+	h := newHost(t, "a", func(c *Config) { c.Public = true })
+	if h.reach.nat == nil {
+		t.Fatal("got no port mapper, want one on a public host")
+	}
+
+	const outer = "/ip4/203.0.113.7/tcp/31001"
+	h.reach.nat = fakeRouter{multiaddr.StringCast(outer)}
+	if got, want := h.Reachability().Mapped, []string{outer + "/p2p/" + h.ID().String()}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
+
+	h.reach.nat = fakeRouter{}
+	if got := h.Reachability().Mapped; len(got) != 0 {
+		t.Errorf("a router that forwards nothing: got %v, want none", got)
 	}
 }
