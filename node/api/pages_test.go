@@ -274,3 +274,14 @@ func TestSummaryForTools(t *testing.T) {
 		}
 	}
 }
+
+func TestTheStatusPageNamesTheSuccessor(t *testing.T) {
+	_, h := serve(t, newFake(t), 0)
+	_, b := fetch(t, h.URL+"/")
+	banner := regexp.MustCompile(`(?s)<section id="successor".*?</section>`).FindString(string(b))
+	for _, want := range []string{sampleSuccessor().Name, sampleSuccessor().Hash.String(), "paradox wallet move"} {
+		if !strings.Contains(banner, want) {
+			t.Errorf("got banner %q, want %q in it", banner, want)
+		}
+	}
+}
