@@ -38,3 +38,19 @@ func TestSnapshotFromAURL(t *testing.T) {
 	s.expect(1, "does not tell how long", "snapshot", "import", server.URL+"/ipfs/endless", "--home", home)
 	s.expect(2, "invalid character", "snapshot", "import", "https://a b/", "--home", home)
 }
+
+func TestAMembersSnapshotIsImportedFromAURL(t *testing.T) {
+	p := &person{t: t, home: t.TempDir()}
+	nodes := p.up("--members", "1", "--observers", "0")
+	p.wallets("alice", "bob")
+	p.pays("alice", "bob", "10", "settled")
+	nodes.stop()
+
+	files, home := t.TempDir(), filepath.Join(t.TempDir(), "node")
+	p.does(0, "", "snapshot", "export", filepath.Join(files, "state"), "--home", filepath.Join(p.home, "nodes", "member1"))
+	server := httptest.NewServer(http.FileServer(http.Dir(files)))
+	defer server.Close()
+
+	p.does(0, "is a home for", "init", "--home", home, "--network", filepath.Join(p.home, "network.json"))
+	p.does(0, "height", "snapshot", "import", server.URL+"/state", "--home", home)
+}
