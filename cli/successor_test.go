@@ -85,6 +85,8 @@ func (p *person) announces(next string, members ...string) {
 			p.t.Fatalf("after %s the node of another member does not tell of the successor", patience)
 		}
 	}
+
+	p.does(0, "successor     successor", "wallet", "balance", "--key", p.key("alice"))
 }
 
 // TestAWalletMovesWhileBothNetworksRun: a committee announces its successor, and a wallet with money of two mints, an item and a session moves. The command is killed in the middle and repeated. The

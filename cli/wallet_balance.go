@@ -6,16 +6,19 @@ import (
 	"io"
 	"strconv"
 	"text/tabwriter"
+	"time"
 
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
 type walletBalanceCmd struct {
 	Address    string `arg:"" optional:"" help:"Whose; default: your own."`
+	Node       string `help:"A node to ask whether a successor of the network is announced; default: that of the home." placeholder:"URL"`
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
 }
@@ -70,8 +73,39 @@ func (b walletBalanceCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		return a.print(has, func(w io.Writer) { has.text(w, t) })
+		return a.print(has, func(w io.Writer) {
+			has.text(w, t)
+			b.mentionSuccessor(ctx, w, t)
+		})
 	})
+}
+
+// successorWait bounds the question for a successor, which follows the balances.
+const successorWait = 2 * time.Second
+
+// mentionSuccessor prints the successor that a quorum of the vault's members has signed. A balance needs no node, so a failure prints nothing.
+func (b walletBalanceCmd) mentionSuccessor(ctx context.Context, w io.Writer, t *vaultClient) {
+	node, err := nodeAddress{Home: b.Home, Node: b.Node}.connect(t.a)
+	if err != nil {
+		return
+	}
+	defer node.Close()
+
+	wait, cancel := context.WithTimeout(ctx, successorWait)
+	defer cancel()
+	is, err := node.Network(wait)
+	if err != nil || is.Successor == nil {
+		return
+	}
+
+	members, err := t.members(ctx)
+	if err != nil {
+		return
+	}
+	if s, err := announced(is.Successor.Statements, t.file.Hash(), members); err == nil {
+		fmt.Fprintln(w)
+		printSuccessor(w, &client.Successor{Name: s.Name, Hash: s.Hash, Since: s.Since})
+	}
 }
 
 func (t *vaultClient) balances(ctx context.Context, who intent.Key) (*balances, error) {

@@ -126,13 +126,9 @@ func (c *walletMoveCmd) findSuccessor(ctx context.Context, t *vaultClient) error
 		return fmt.Errorf("%w: %w; --to names a network file", errInput, errNotAnnounced)
 	}
 
-	v, _, err := t.wallet.Vault(ctx)
+	members, err := t.members(ctx)
 	if err != nil {
 		return err
-	}
-	members := make([]network.Member, len(v.Members))
-	for i, m := range v.Members {
-		members[i] = network.Member{Key: m.Key, Weight: m.Weight}
 	}
 
 	s, err := announced(is.Successor.Statements, t.file.Hash(), members)
@@ -144,6 +140,20 @@ func (c *walletMoveCmd) findSuccessor(ctx context.Context, t *vaultClient) error
 	}
 	c.To = s.URL
 	return nil
+}
+
+// members returns the keys and weights that the vault has.
+func (t *vaultClient) members(ctx context.Context) ([]network.Member, error) {
+	v, _, err := t.wallet.Vault(ctx)
+	if err != nil {
+		return nil, err
+	}
+	members := make([]network.Member, len(v.Members))
+	for i, m := range v.Members {
+		members[i] = network.Member{Key: m.Key, Weight: m.Weight}
+	}
+
+	return members, nil
 }
 
 // readSuccessor reads the network file that --to names.

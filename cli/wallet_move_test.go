@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/gagliardetto/solana-go"
@@ -230,6 +231,9 @@ func TestAMoveToSomethingElse(t *testing.T) {
 	}))
 	defer node.Close()
 	c.wallet(4, "no successor is announced by a quorum", "move", "-y", "--node", node.URL)
+	if got := c.wallet(0, "in the vault", "balance", "--node", node.URL); strings.Contains(got, "successor") {
+		t.Errorf("got %q, want no successor that a quorum has not signed", got)
+	}
 
 	c.wallet(0, "has moved", "move", "--to", serve.URL+"/next.json", "--hash", c.next.Hash().String(), "-y")
 	c.moved()
