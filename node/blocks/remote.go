@@ -7,7 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/storage/pinning"
 )
 
-// A Remote has settled batches kept by remote pinning services too. What is settled is never let go, here or there; a header that the chain
+// A Remote has settled batches kept by remote pinning services too. They keep those that the node deletes later; a header that the chain
 // undid was never asked for.
 type Remote struct {
 	Pinner *pinning.Pinner
