@@ -109,7 +109,7 @@ func (a *Auditor) noProgress() error {
 		return fmt.Errorf("%w: height %d has to be re-executed next, and the peers keep heights from %d on; an archive has the older ones: name its address with --bootstrap, or the IPFS gateway of a pinning service with --gateway",
 			ErrNoProgress, height+1, first)
 	}
-	return fmt.Errorf("%w: in %s this audit got no further than height %d, with %d peers; %s; is this the network's own file (%s, hash %s)? --bootstrap and --rpc name other helpers",
+	return fmt.Errorf("%w: in %s this audit got no further than height %d, with %d peers; %s; is this the network's own file (%s, hash %s)? --bootstrap, --gateway and --rpc name other helpers",
 		ErrNoProgress, a.Patience, height, len(a.Host.Peers()), a.Dials(), a.File.Name, a.File.Hash())
 }
 
