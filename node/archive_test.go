@@ -41,8 +41,8 @@ func memberWithHistory(t *testing.T) (*cluster, *archived) {
 func (c *cluster) pruneMember() {
 	c.t.Helper()
 	n := c.nodes[0]
-	n.keeper.SetLimits(retention.Limits{Heights: prunedHistory - firstKept + 1})
-	c.wait("old heights are deleted", func() bool { return n.keeper.Report().First == firstKept })
+	n.pruner.SetLimits(retention.Limits{Heights: prunedHistory - firstKept + 1})
+	c.wait("old heights are deleted", func() bool { return n.pruner.Report().First == firstKept })
 	c.wantKept(n, 1, false)
 }
 
