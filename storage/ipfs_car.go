@@ -123,26 +123,6 @@ func ReadCAR(r io.Reader, take func(blocks.Block) error) ([]cid.Cid, error) {
 	}
 }
 
-// ImportCAR stores the blocks of an archive, pinned for owner unless it is empty, and returns the archive's roots. Each block is
-// verified. Blocks before a bad one stay stored.
-func (f *IPFS) ImportCAR(ctx context.Context, r io.Reader, owner string) ([]cid.Cid, error) {
-	roots, err := ReadCAR(r, func(b blocks.Block) error { return f.importBlock(ctx, b, owner) })
-	if err != nil {
-		return nil, fmt.Errorf("import: %w", err)
-	}
-	return roots, nil
-}
-
-func (f *IPFS) importBlock(ctx context.Context, b blocks.Block, owner string) error {
-	defer f.gcLock.PinLock(ctx).Unlock(ctx)
-	if owner != "" {
-		if err := f.Pin(owner, b.Cid()); err != nil {
-			return err
-		}
-	}
-	return f.storeBlocks(ctx, []blocks.Block{b})
-}
-
 // Links returns the CIDs that a dag-cbor block links to, in order of appearance. Blocks of other codecs have none.
 func Links(id cid.Cid, data []byte) ([]cid.Cid, error) {
 	if id.Prefix().Codec != cid.DagCBOR {

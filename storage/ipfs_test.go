@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"path"
@@ -16,6 +17,7 @@ import (
 	"testing"
 	"time"
 
+	blocks "github.com/ipfs/go-block-format"
 	"github.com/ipfs/go-cid"
 	"github.com/libp2p/go-libp2p"
 	dht "github.com/libp2p/go-libp2p-kad-dht"
@@ -540,4 +542,24 @@ func FuzzArchive(f *testing.F) {
 			t.Fatalf("got %v, want %v, %v or %v", err, ErrBadCAR, ErrBadBlock, ErrBadCID)
 		}
 	})
+}
+
+// ImportCAR stores the blocks of an archive, pinned for owner unless it is empty, and returns the archive's roots. Each block is
+// verified. Blocks before a bad one stay stored.
+func (f *IPFS) ImportCAR(ctx context.Context, r io.Reader, owner string) ([]cid.Cid, error) {
+	roots, err := ReadCAR(r, func(b blocks.Block) error { return f.importBlock(ctx, b, owner) })
+	if err != nil {
+		return nil, fmt.Errorf("import: %w", err)
+	}
+	return roots, nil
+}
+
+func (f *IPFS) importBlock(ctx context.Context, b blocks.Block, owner string) error {
+	defer f.gcLock.PinLock(ctx).Unlock(ctx)
+	if owner != "" {
+		if err := f.Pin(owner, b.Cid()); err != nil {
+			return err
+		}
+	}
+	return f.storeBlocks(ctx, []blocks.Block{b})
 }
