@@ -80,6 +80,7 @@ func started(t *testing.T, members, observers int) (c *cluster, a, b *testWallet
 // A quorum's operators admit a fifth member: it votes from the next epoch, and the network needs its vote.
 func TestAFifthMemberIsAdmitted(t *testing.T) {
 	c, a, b := started(t, 4, 1)
+	c.wantRing(4)
 	c.moves(0, a, b)
 	for i := range 3 {
 		c.approve(i, 0, c.admitting(4))
@@ -89,6 +90,8 @@ func TestAFifthMemberIsAdmitted(t *testing.T) {
 	if got := c.members(0); len(got) != 5 || got[4].Name != "m4" {
 		t.Fatalf("got members %+v, want 5, the last m4", got)
 	}
+
+	c.wantRing(5)
 	c.moves(4, a, b)
 	c.halt(3) // of five, four are a quorum: without the newcomer nothing would be decided
 	c.moves(0, a, b)
@@ -282,4 +285,20 @@ func TestApprovalsThatDoNotHold(t *testing.T) {
 	if s := c.agreed(1); s.Epoch != 0 {
 		t.Fatalf("got epoch %d, want 0, as all approvals were taken back", s.Epoch)
 	}
+}
+
+// wantRing waits until each node's direct peers in gossip are its neighbours among the first nodes, which are the members.
+func (c *cluster) wantRing(members int) {
+	c.t.Helper()
+	c.wait("the members, and no others, form a ring", func() bool {
+		for i, a := range c.nodes {
+			for j, b := range c.nodes {
+				want := max(i, j) < members && ((i+1)%members == j || (j+1)%members == i)
+				if a.host.LibP2P().ConnManager().IsProtected(b.host.ID(), "pubsub:<direct>") != want {
+					return false
+				}
+			}
+		}
+		return true
+	})
 }

@@ -96,7 +96,7 @@ func (h *Host) startGossip() error {
 		pubsub.WithAppSpecificRpcInspector(h.inspect),
 		pubsub.WithPeerScore(h.scoreParams(), scoreThresholds()),
 		pubsub.WithPeerGater(pubsub.DefaultPeerGaterParams()), // while validation is overloaded, addresses that send little of use are heard less
-		pubsub.WithPeerScoreInspect(h.peers.setScores, scoreInspect),
+		pubsub.WithPeerScoreInspect(h.inspectScores, scoreInspect),
 		pubsub.WithLogger(slog.New(libraryLog{h.log.Handler()})),
 		pubsub.WithRPCLogger(slog.New(libraryLog{h.log.Handler()})),
 	)

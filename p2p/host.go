@@ -60,6 +60,7 @@ type Host struct {
 	err             error
 	maintenanceWake notify.Notifier // makes maintainPeers run soon
 	reconnect       reconnectList
+	ring            ring
 	members         memberAddresses
 	certificates    *certificateManager // nil without AutoTLS
 	remembered      *rememberedPeers

@@ -65,6 +65,13 @@ func (b *peerTable) setScores(all map[peer.ID]*pubsub.PeerScoreSnapshot) {
 	b.mu.Unlock()
 }
 
+// score returns a peer's gossip score at the last inspection. A bad score outlasts the connection.
+func (b *peerTable) score(p peer.ID) float64 {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return b.scores[p]
+}
+
 // addConnection records a connection and reports whether it is the peer's first. A connection that has already closed is not
 // recorded, since its disconnect may have been handled before. Neither is one through a relay: it carries no gossip and no requests,
 // and only serves to arrange a direct one.

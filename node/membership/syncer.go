@@ -243,15 +243,16 @@ func (x *Syncer) follow() {
 	}
 }
 
-// connect makes the host stay connected to the other members of a committee.
+// connect makes the host stay connected to the other members of a committee, and take its place in their ring.
 func (x *Syncer) connect(c Committee) {
 	var ids []peer.ID
 	for _, m := range c.Members {
-		if id, err := p2p.PeerID(m.Key[:]); err == nil && m.Key != x.Self {
+		if id, err := p2p.PeerID(m.Key[:]); err == nil {
 			ids = append(ids, id)
 		}
 	}
-	x.Host.StayConnected(ids...)
+	x.Host.SetRing(ids...)
+	x.Host.StayConnected(slices.DeleteFunc(ids, func(id peer.ID) bool { return PeerKey(id) == x.Self })...)
 }
 
 // PeerKey returns the Ed25519 key in a peer id, the zero key where it has none. All nodes of this project have one.
