@@ -4911,7 +4911,8 @@ async function fetchStatus(settings, nodes, id, signal, { all = false, members =
 }
 async function readStatus(settings, nodes, a, id, signal) {
   if (a.has("code") && !a.has("state")) {
-    return { id, node: a.node, state: "unknown" };
+    const archives = a.texts("archives").filter((url) => /^https?:\/\//.test(url)).slice(0, 8);
+    return { id, node: a.node, state: "unknown", ...archives.length > 0 && { archives } };
   }
   if (a.id("id") !== id) {
     throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);

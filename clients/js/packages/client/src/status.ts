@@ -33,7 +33,11 @@ export interface SettledOnChain {
 
 /** What became of an intent. `node` is the one that told it. */
 export type IntentStatus = { readonly id: IntentId; readonly node: string; readonly intent?: SignedIntent; readonly progress?: Progress } & (
-  | { readonly state: 'unknown' }
+  | {
+      readonly state: 'unknown';
+      /** Up to 8 HTTP APIs that may have the intent, if the node has deleted old heights. They are the node's claim, and the client does not ask them. */
+      readonly archives?: readonly string[];
+    }
   | { readonly state: 'pending'; readonly why: Why | undefined }
   | { readonly state: 'accepted'; readonly accepted: Acceptance }
   | { readonly state: 'settled'; readonly accepted: Acceptance; readonly settled: SettledOnChain }
@@ -68,7 +72,8 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
 /** Reads what a node tells of an intent, and checks what can be proven. */
 export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id: IntentId, signal?: AbortSignal): Promise<IntentStatus> {
   if (a.has('code') && !a.has('state')) {
-    return { id, node: a.node, state: 'unknown' };
+    const archives = a.texts('archives').filter((url) => /^https?:\/\//.test(url)).slice(0, 8);
+    return { id, node: a.node, state: 'unknown', ...(archives.length > 0 && { archives }) };
   }
   if (a.id('id') !== id) {
     throw lie(a, 'an intent', `it was asked for ${id} and told of ${a.text('id')}`);

@@ -420,6 +420,13 @@ test('a node that shows another intent under an id lies', async () => {
   assert.equal(client.nodes()[0].banned, true);
 });
 
+test('an unknown intent comes with the archives that the node names', async () => {
+  const { make, nodes } = setup(['one']);
+  const notKept = () => Response.json({ code: 'not_found', archives: ['https://archive.test', 'javascript:0'] }, { status: 404 });
+  const client = make({ fetch: async (url, init) => (String(url).includes('/api/intents/') ? notKept() : nodes.fetch(url, init)) });
+  assert.deepEqual((await client.status(core.textId(new Uint8Array()))).archives, ['https://archive.test']);
+});
+
 test('an intent that one node does not know is asked for at the others', async () => {
   const { client, nodes } = setup();
   const { id } = await client.pay(payment);
