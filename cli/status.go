@@ -14,6 +14,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 type statusCmd struct {
@@ -54,9 +55,7 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 		fmt.Fprintf(w, "paradox %s on %s, %s\n", st.Version, st.Network, synced)
 		fmt.Fprintf(w, "height        %d (view %d, leader %s)\n", st.Height, st.View, cmp.Or(st.LeaderName, st.Leader, "none yet"))
 		fmt.Fprintf(w, "settled       %d, %s, seen %s\n", st.Chain.Height, count(st.Chain.Events, "vault event"), formatMoment(st.Chain.Time))
-		if h := st.History; h.First > 0 {
-			fmt.Fprintf(w, "history       from height %d on, %s used, bound: %s\n", h.First, humanize.IBytes(h.Used), h.Limits)
-		}
+		printKept(w, st.History)
 
 		if st.Settling != nil {
 			fmt.Fprintf(w, "settling      %s\n", settlingText(st.Settling))
@@ -168,4 +167,14 @@ func settlingText(s *client.StatusSettling) string {
 		text += word + " " + amount
 	}
 	return text
+}
+
+// printKept prints the heights that a node keeps, and its newest snapshot on IPFS.
+func printKept(w io.Writer, h client.StatusHistory) {
+	if h.First > 0 {
+		fmt.Fprintf(w, "history       from height %d on, %s used, bound: %s\n", h.First, humanize.IBytes(h.Used), h.Limits)
+	}
+	if id, err := ledger.ParseCID(h.Snapshot); err == nil {
+		fmt.Fprintf(w, "snapshot      of height %d: %s\n", h.SnapshotHeight, id)
+	}
 }

@@ -6,6 +6,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
 	"path/filepath"
@@ -403,6 +404,7 @@ type rounds struct {
 	exchange         *membership.Syncer
 	successionSyncer *succession.Syncer
 	pruner           *retention.Pruner
+	publisher        *archive.Publisher
 }
 
 func openRounds(v chainLayer) (r rounds, err error) {
@@ -425,6 +427,13 @@ func openRounds(v chainLayer) (r rounds, err error) {
 		return r, fmt.Errorf("retention: %w", err)
 	}
 	v.life.task(r.pruner.Run)
+
+	r.publisher, err = archive.NewPublisher(archive.PublisherConfig{Store: v.store, IPFS: v.ipfs, Status: v.status.Status, Archive: v.cfg.Settings.History.Archive,
+		Export: func(w io.Writer) (*snapshot.Info, error) { return snapshot.Export(v.store, v.cfg.File, w) }, Logger: v.log.With("part", "archives")})
+	if err != nil {
+		return r, fmt.Errorf("snapshots: %w", err)
+	}
+	v.life.task(r.publisher.Run)
 	return r, nil
 }
 
@@ -504,7 +513,7 @@ func serve(r rounds) (*backend.Backend, error) {
 		Logger: r.log, LogLevel: r.cfg.LogLevel, Metrics: r.metrics,
 		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[api.Event](),
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,
-		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives,
+		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives, Snapshots: r.publisher,
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,
 	})
 	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPace, b.WatchClock)

@@ -196,6 +196,9 @@ type StatusHistory struct {
 	Used    uint64 `json:"used,string"`  // bytes of the data directory
 	Bound   uint64 `json:"bound,string"` // bytes above which the oldest heights are deleted; 0: none
 	Limits  string `json:"limits"`       // the operator's bounds, for people
+
+	Snapshot       string `json:"snapshot,omitempty"`        // the CID of an archive's newest snapshot on IPFS
+	SnapshotHeight uint64 `json:"snapshot_height,omitempty"` // the height of that snapshot
 }
 
 // MemberChange is a pending change of the members that at least one operator has approved.

@@ -541,6 +541,9 @@ type StatusHistory struct {
 	Used    Decimal `json:"used" doc:"bytes of the data directory"`
 	Bound   Decimal `json:"bound" doc:"bytes above which the oldest heights are deleted; 0: none"`
 	Limits  string  `json:"limits" doc:"the operator's bounds, for people; all where there is none"`
+
+	Snapshot       string `json:"snapshot,omitempty" doc:"the CID of an archive's newest snapshot on IPFS, for paradox snapshot import"`
+	SnapshotHeight uint64 `json:"snapshot_height,omitempty" doc:"the height of that snapshot"`
 }
 
 // StatusSettling has a member's costs and earnings from landing settlements, since the node first read its fee payer's balance.

@@ -74,6 +74,7 @@ type Config struct {
 	Pinner      *pinning.Pinner
 	Pruner      *retention.Pruner
 	Archives    *archive.Finder
+	Snapshots   *archive.Publisher
 }
 
 // An Engine drives rounds and reports its progress.

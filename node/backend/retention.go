@@ -34,6 +34,7 @@ func isPruned(err error) bool {
 
 // history returns what the node keeps of the settled heights.
 func (be *Backend) history() api.StatusHistory {
-	r := be.Pruner.Report()
-	return api.StatusHistory{First: r.First, Archive: be.Settings.History.Archive, Used: api.Decimal(r.Used), Bound: api.Decimal(r.Bytes), Limits: r.Limits.String()}
+	r, s := be.Pruner.Report(), be.Snapshots.Newest()
+	return api.StatusHistory{First: r.First, Archive: be.Settings.History.Archive, Used: api.Decimal(r.Used), Bound: api.Decimal(r.Bytes), Limits: r.Limits.String(),
+		Snapshot: s.CID, SnapshotHeight: s.Height}
 }

@@ -1,0 +1,78 @@
+package archive
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/ipfs/go-cid"
+
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/p2p"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+// A Fetcher gets a published snapshot without a running node.
+type Fetcher struct {
+	File      *network.File
+	Dir       string        // in which a temporary directory holds the blocks in transit
+	Bootstrap []string      // peers besides those of the network file
+	Gateways  []string      // trustless IPFS gateways
+	Timeout   time.Duration // for peers to deliver a few blocks; 0: storage.DefaultFetchTimeout
+}
+
+// Fetch passes the snapshot under a root to take, which must verify it. A block that no peer or gateway delivers is storage.ErrNotFound.
+func (f *Fetcher) Fetch(ctx context.Context, id ledger.CID, take func(r io.Reader, size int64) error) (err error) {
+	rootID, err := cid.Cast([]byte(id))
+	if err != nil {
+		return fmt.Errorf("reading the snapshot's CID: %w", err)
+	}
+	dir, err := os.MkdirTemp(f.Dir, "fetch-")
+	if err != nil {
+		return fmt.Errorf("making a directory for blocks: %w", err)
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
+
+	store, err := storage.Open(dir, storage.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, store.Close()) }()
+
+	host, err := f.openHost(ctx)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, host.Close()) }()
+
+	ipfs, err := storage.NewIPFS(storage.IPFSConfig{Store: store, Host: host.LibP2P(), Routing: host.Routing(), Gateways: f.Gateways})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, ipfs.Close()) }()
+
+	return readChunks(rootID, func(ids ...cid.Cid) ([][]byte, error) {
+		blocks, err := ipfs.FetchMany(ctx, ids, storage.FetchOptions{Timeout: f.Timeout})
+		if err != nil {
+			return nil, err
+		}
+		return blocks, ipfs.DeleteUnpinned(ctx, ids...)
+	}, take)
+}
+
+// openHost joins the network with a new key, since the home's key may be in use elsewhere.
+func (f *Fetcher) openHost(ctx context.Context) (*p2p.Host, error) {
+	_, private, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		return nil, fmt.Errorf("making a temporary key: %w", err)
+	}
+	return p2p.New(ctx, p2p.Config{Key: private, Prefix: f.File.Prefix(), Bootstrap: slices.Concat(f.Bootstrap, f.File.Bootstrap),
+		Agent: "paradox/snapshot", Logger: slog.New(slog.DiscardHandler)})
+}

@@ -1,0 +1,46 @@
+package archive
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"errors"
+	"io"
+	"log/slog"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/p2p"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+func TestManyChunksAreFetchedFromAPeer(t *testing.T) {
+	file := &network.File{Name: "chunks"}
+	store, err := storage.Open(t.TempDir(), storage.Options{})
+	check(t, err)
+	host, err := p2p.New(t.Context(), p2p.Config{Key: ed25519.NewKeyFromSeed(pattern(ed25519.SeedSize)), Prefix: file.Prefix(),
+		Listen: []string{"/ip4/127.0.0.1/tcp/0"}, Agent: "test", Logger: slog.New(slog.DiscardHandler)})
+	check(t, err)
+	ipfs, err := storage.NewIPFS(storage.IPFSConfig{Store: store, Host: host.LibP2P()})
+	check(t, err)
+	t.Cleanup(func() { check(t, errors.Join(ipfs.Close(), host.Close(), store.Close())) })
+
+	want := pattern(2*chunksAtOnce*chunkBytes + 1)
+	blocks, id := chunked(t, want)
+	for _, block := range blocks {
+		_, err := ipfs.Put(t.Context(), block)
+		check(t, err)
+	}
+
+	var got []byte
+	f := Fetcher{File: file, Dir: t.TempDir(), Bootstrap: host.Addrs(), Timeout: time.Minute}
+	err = f.Fetch(t.Context(), ledger.CID(id.Bytes()), func(r io.Reader, _ int64) (err error) { got, err = io.ReadAll(r); return err })
+	if err != nil || !bytes.Equal(got, want) {
+		t.Errorf("got %d bytes, %v, want the %d that the peer has", len(got), err, len(want))
+	}
+	if left, err := os.ReadDir(f.Dir); err != nil || len(left) > 0 {
+		t.Errorf("got the files %v, %v, want none left", left, err)
+	}
+}
