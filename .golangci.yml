@@ -322,6 +322,7 @@ linters:
           files: ["${base-path}/node/setup/*.go", "!$test"]
           list-mode: lax
           allow:
+            - github.com/phantom-paradox/paradox/node/archive
             - github.com/phantom-paradox/paradox/node/audit
             - github.com/phantom-paradox/paradox/node/config
             - github.com/phantom-paradox/paradox/node/keys

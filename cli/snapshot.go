@@ -6,12 +6,16 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
 	"time"
 
 	"github.com/vbauerster/mpb/v8"
 	"github.com/vbauerster/mpb/v8/decor"
 
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
+	"github.com/phantom-paradox/paradox/node/snapshot"
 )
 
 type snapshotCmd struct {
@@ -59,7 +63,10 @@ func (s snapshotExportCmd) Run(ctx context.Context, a *app) (err error) {
 
 type snapshotImportCmd struct {
 	Home string `help:"The new node's home, made by paradox init." placeholder:"DIR"`
-	File string `arg:"" name:"file-or-url" help:"The snapshot: a file, or a URL such as https://ipfs.io/ipfs/CID."`
+	File string `arg:"" name:"source" help:"The snapshot: a file, a URL, or the CID that paradox status shows for an archive."`
+
+	Bootstrap []string `help:"Peers to ask for a CID, besides those of the home and the network file." placeholder:"MULTIADDR"`
+	Gateway   []string `help:"Trustless IPFS gateways to ask for a CID, before those of the home." placeholder:"URL"`
 
 	Timeout time.Duration `default:"30m" help:"Give up after so long."`
 }
@@ -72,23 +79,42 @@ func (s snapshotImportCmd) Run(ctx context.Context, a *app) error {
 
 	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
 	defer cancel()
-	f, err := openSource(ctx, s.File)
+	var info *snapshot.Info
+	err = s.read(ctx, c.Config, func(r io.Reader, size int64) (err error) {
+		bar := a.bytesBar("importing ", size)
+		info, err = setup.ImportSnapshot(ctx, &c.Config, bar.ProxyReader(r))
+		bar.end(err)
+		if err != nil {
+			return fmt.Errorf("%s: %w", s.File, err)
+		}
+		return nil
+	})
 	if err != nil {
 		return err
-	}
-	defer f.Close()
-
-	bar := a.bytesBar("importing ", f.size)
-	info, err := setup.ImportSnapshot(ctx, &c.Config, bar.ProxyReader(f))
-	bar.end(err)
-	if err != nil {
-		return fmt.Errorf("%s: %w", s.File, err)
 	}
 
 	return a.print(info, func(w io.Writer) {
 		fmt.Fprintf(w, "height %d of %s, signed by %s\nstate digest %x\n", info.Height, info.Network, count(info.Signers, "member"), info.State)
 		fmt.Fprintf(w, "paradox run checks it against the vault and catches up.\n")
 	})
+}
+
+// read passes the snapshot to take, wherever it comes from.
+func (s snapshotImportCmd) read(ctx context.Context, c config.Config, take func(r io.Reader, size int64) error) error {
+	if err := errors.Join(checkGateways(s.Gateway), config.CheckPeers("--bootstrap", s.Bootstrap)); err != nil {
+		return err
+	}
+	if id, err := ledger.ParseCID(s.File); err == nil {
+		c.P2P.Bootstrap, c.IPFS.Gateways = slices.Concat(s.Bootstrap, c.P2P.Bootstrap), slices.Concat(s.Gateway, c.IPFS.Gateways)
+		return setup.FetchSnapshot(ctx, &c, id, take)
+	}
+
+	f, err := openSource(ctx, s.File)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	return take(f, f.size)
 }
 
 // bytesBar shows progress in bytes on a terminal, and nothing elsewhere.

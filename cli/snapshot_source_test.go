@@ -6,6 +6,8 @@ import (
 	"net/http/httptest"
 	"path/filepath"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // TestSnapshotFromAURL imports from a server what it imports from a file. The server may answer anything, since a snapshot proves itself.
@@ -53,4 +55,23 @@ func TestAMembersSnapshotIsImportedFromAURL(t *testing.T) {
 
 	p.does(0, "is a home for", "init", "--home", home, "--network", filepath.Join(p.home, "network.json"))
 	p.does(0, "height", "snapshot", "import", server.URL+"/state", "--home", home)
+}
+
+// TestSnapshotFromACID follows a CID from an archive's status to the verification of its content.
+func TestSnapshotFromACID(t *testing.T) {
+	const chunk = "\x58\x1cparadox/node-snapshot/1\n\x00\x00\x00\x00"
+	link := ledger.BlockCID([]byte(chunk))
+	root := "\xa3\x61v\x01\x64size\x18\x1c\x66chunks\x81\xd8\x2a\x58\x25\x00" + string(link)
+	id := ledger.BlockCID([]byte(root)).String()
+
+	s := newShell(t)
+	answers := map[string]string{"/ipfs/" + id: root, "/ipfs/" + link.String(): chunk,
+		"/api/status": `{"version":"v","network":"n","peers":4,"synced":true,"history":{"snapshot":"` + id + `","snapshot_height":7}}`}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { io.WriteString(w, answers[r.URL.Path]) }))
+	defer server.Close()
+
+	home := filepath.Join(s.home, "node")
+	s.expect(0, "of height 7: "+id, "status", "--node", server.URL)
+	s.expect(0, "is a home for", "init", "--home", home, "--network", s.networkFile())
+	s.expect(4, "does not begin as one", "snapshot", "import", id, "--gateway", server.URL, "--home", home)
 }

@@ -2,13 +2,17 @@ package setup
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
 
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/archive"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 // ExportSnapshot writes a snapshot of a home: from its data directory, or, while the node runs, from its operator's listener.
@@ -31,6 +35,21 @@ func ImportSnapshot(ctx context.Context, c *config.Config, r io.Reader) (*snapsh
 		return nil, err
 	}
 	return snapshot.ImportDir(c.DataDir(), f, until{ctx: ctx, r: r})
+}
+
+// FetchSnapshot gets a snapshot that an archive has published from a home's peers and gateways, and passes it to take, which must verify it.
+func FetchSnapshot(ctx context.Context, c *config.Config, id ledger.CID, take func(r io.Reader, size int64) error) error {
+	f, err := LoadNetwork(c)
+	if err != nil {
+		return err
+	}
+
+	fetcher := archive.Fetcher{File: f, Dir: c.Home, Bootstrap: c.P2P.Bootstrap, Gateways: c.IPFS.Gateways}
+	err = fetcher.Fetch(ctx, id, take)
+	if errors.Is(err, storage.ErrNotFound) {
+		return fmt.Errorf("%w; an archive keeps only two snapshots: take its newest CID, and name it with --bootstrap", err)
+	}
+	return err
 }
 
 // until is a reader and writer that fails when its context ends.
