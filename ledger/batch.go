@@ -139,31 +139,40 @@ func ReadBundle(block []byte, n *intent.Network) ([]BundleIntent, error) {
 	return out, nil
 }
 
-// ReadBundleWith returns what ReadBundle does, but decodes only the intents that known does not find by their wire bytes.
-func ReadBundleWith(block []byte, n *intent.Network, known func(wire []byte) (BatchIntent, bool)) ([]BundleIntent, error) {
+// ReadBundleWith returns what ReadBundle does, but decodes only the intents that known does not find by their wire bytes. It passes each of those
+// to decoded, with its index and its text, which is valid during the call. An error of decoded ends the reading.
+func ReadBundleWith(block []byte, n *intent.Network, known func(wire []byte) (BatchIntent, bool), decoded func(index int, b BatchIntent, text []byte) error) ([]BundleIntent, error) {
 	parts, err := intent.SplitList(block)
 	if err != nil {
 		return nil, err
 	}
 
 	out := make([]BundleIntent, len(parts))
+	var text []byte
 	for k, wire := range parts {
-		b, ok := known(wire)
-		if !ok {
-			if b.Signed, err = intent.Decode(wire); err == nil {
-				b.ID, err = b.Signed.ID(n)
-			}
+		b := &out[k]
+		b.Size = len(wire)
+		if found, ok := known(wire); ok {
+			b.BatchIntent = found
+			continue
+		}
+
+		if b.Signed, err = intent.Decode(wire); err == nil {
+			text, err = b.Signed.AppendText(text[:0], n)
+		}
+		if err == nil {
+			b.ID = intent.TextID(text)
+			err = decoded(k, b.BatchIntent, text)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("intent %d: %w", k, err)
 		}
-		out[k] = BundleIntent{BatchIntent: b, Size: len(wire)}
 	}
 	return out, nil
 }
 
-// count returns the number of intents that the batch takes.
-func (r *BatchRoot) count() (n int) {
+// Count returns the number of intents that the batch takes.
+func (r *BatchRoot) Count() (n int) {
 	for k := range r.Bundles {
 		for _, b := range r.Bundles[k].Bitmap {
 			n += bits.OnesCount8(b)
@@ -175,7 +184,7 @@ func (r *BatchRoot) count() (n int) {
 // Intents returns the intents of the batch, in batch order, and its size in bytes: that of the root and of the intents. A batch
 // that takes an intent that a bundle does not have, takes one id twice or exceeds a limit is ErrBatch.
 func (r *BatchRoot) Intents(read BundleReader, maxIntents, maxBytes int) ([]BatchIntent, uint64, error) {
-	out := make([]BatchIntent, 0, min(r.count(), maxIntents))
+	out := make([]BatchIntent, 0, min(r.Count(), maxIntents))
 	size := len(r.Encode())
 	seen := make(map[intent.ID]struct{}, cap(out))
 	for k := range r.Bundles {

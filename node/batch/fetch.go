@@ -15,7 +15,7 @@ import (
 // fetchTimeout bounds the fetch of a batch. It is longer than any view, so a fetch never ends a round before its view does.
 const fetchTimeout = 90 * time.Second
 
-// fetch copies the batch of a header to the local store and reads its intents.
+// fetch copies the batch of a header to the local store and returns its intents, whose bytes and signatures are valid.
 func (x *Executor) fetch(ctx context.Context, h *ledger.Header, quota *Quota) (*ledger.BatchRoot, []ledger.BatchIntent, uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
@@ -28,8 +28,8 @@ func (x *Executor) fetch(ctx context.Context, h *ledger.Header, quota *Quota) (*
 		return nil, nil, 0, fmt.Errorf("%w: batch %s: %w", ErrInvalid, h.Batch, err)
 	}
 
-	if len(root.Bundles) > x.File.Params.MaxIntents {
-		return nil, nil, 0, fmt.Errorf("%w: batch %s links %d bundles", ErrInvalid, h.Batch, len(root.Bundles))
+	if root.Count() > x.File.Params.MaxIntents {
+		return nil, nil, 0, fmt.Errorf("%w: batch %s takes %d intents", ErrInvalid, h.Batch, root.Count())
 	}
 	r := &bundleReader{x: x, ctx: ctx, from: h.Leader, quota: quota, rest: root.Bundles}
 	intents, size, err := root.Intents(r.read, x.File.Params.MaxIntents, x.File.Params.MaxBatchBytes)
@@ -66,41 +66,45 @@ func (r *bundleReader) read(c ledger.CID) ([]ledger.BundleIntent, error) {
 	return r.held[c].intents, r.held[c].err
 }
 
-// A decoded is a bundle's intents, or the reason why the block is no bundle.
+// A decoded is a bundle's intents, or the reason why they are not valid.
 type decoded struct {
 	intents []ledger.BundleIntent
 	err     error
 }
 
-// decodeNext fetches the next bundles and decodes them on all cores. Pooled intents are shared with the pool.
+// decodeNext fetches the next bundles and checks them on all cores.
 func (r *bundleReader) decodeNext() error {
-	links, blocks, err := r.fetchNext()
+	refs, blocks, err := r.fetchNext()
 	if err != nil {
 		return err
 	}
 
 	var g errgroup.Group
 	g.SetLimit(runtime.GOMAXPROCS(0))
-	r.held = make(map[ledger.CID]*decoded, len(links))
-	for i, c := range links {
+	r.held = make(map[ledger.CID]*decoded, len(refs))
+	for i, ref := range refs {
 		d := new(decoded)
-		r.held[c] = d
+		r.held[ref.Bundle] = d
 		g.Go(func() error {
-			d.intents, d.err = ledger.ReadBundleWith(blocks[i], r.x.net, r.x.Pool.ByWire)
+			if err := r.ctx.Err(); err != nil {
+				return err
+			}
+			d.intents, d.err = r.x.readBundle(ref, blocks[i])
 			return nil
 		})
 	}
 	return g.Wait()
 }
 
-func (r *bundleReader) fetchNext() (links []ledger.CID, blocks [][]byte, err error) {
+func (r *bundleReader) fetchNext() (refs []ledger.BundleRef, blocks [][]byte, err error) {
 	n := min(bundlesAtOnce, len(r.rest))
-	for _, t := range r.rest[:n] {
-		links = append(links, t.Bundle)
+	refs, r.rest = r.rest[:n], r.rest[n:]
+	links := make([]ledger.CID, n)
+	for i, ref := range refs {
+		links[i] = ref.Bundle
 	}
-	r.rest = r.rest[n:]
 	blocks, err = r.x.Blocks.Fetch(r.ctx, r.from, r.quota.Add, links...)
-	return links, blocks, err
+	return refs, blocks, err
 }
 
 // Prefetch copies the batch of a header to the local store, a few bundles at a time.

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"runtime"
+	"slices"
 	"time"
-
-	"golang.org/x/sync/errgroup"
 
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -84,9 +82,6 @@ func (x *Executor) execute(ctx context.Context, q *VerificationRequest) (*Propos
 	if root.Network != x.hash || root.Height != h.Height || root.Previous != q.Previous {
 		return nil, fmt.Errorf("%w: its batch belongs to another network, height or predecessor", ErrInvalid)
 	}
-	if err := x.verify(ctx, intents); err != nil {
-		return nil, blame(ctx, err)
-	}
 
 	in := &ledger.Input{Intents: intents, Time: h.Time, VRFOutput: h.VRFOutput, Members: h.Members}
 	began := time.Now()
@@ -108,42 +103,18 @@ func (x *Executor) execute(ctx context.Context, q *VerificationRequest) (*Propos
 	return &Proposal{Header: h, Body: q.Body, Digest: h.Digest(), Result: res, Root: root, Intents: intents}, nil
 }
 
-// verify checks the bytes and signatures of intents. Pooled intents were checked on arrival.
-func (x *Executor) verify(ctx context.Context, list []ledger.BatchIntent) error {
-	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(runtime.GOMAXPROCS(0))
-	const stride = 64 // intents a task
-
-	for from := 0; from < len(list); from += stride {
-		g.Go(func() error {
-			for _, b := range list[from:min(from+stride, len(list))] {
-				if ctx.Err() != nil {
-					return ctx.Err()
-				}
-				if err := x.verifyOne(b); err != nil {
-					return fmt.Errorf("intent %s: %w", b.ID, err)
-				}
-			}
+// readBundle returns the intents of a bundle, and checks the bytes and signatures of those that the batch takes. An intent that the pool has with the
+// same bytes was checked on arrival, and is shared with the pool.
+func (x *Executor) readBundle(ref ledger.BundleRef, block []byte) ([]ledger.BundleIntent, error) {
+	taken := ref.Indexes()
+	return ledger.ReadBundleWith(block, x.net, x.Pool.ByWire, func(index int, b ledger.BatchIntent, text []byte) error {
+		if _, ok := slices.BinarySearch(taken, index); !ok {
 			return nil
-		})
-	}
-	return g.Wait()
-}
-
-// verifyOne checks the bytes and the signature of an intent. The id covers the text alone: only the very signature that admission verified needs no
-// second check.
-func (x *Executor) verifyOne(b ledger.BatchIntent) error {
-	if e, ok := x.Pool.Get(b.ID); ok && e.Signed.SameSignature(b.Signed) {
-		return nil
-	}
-	if err := b.Signed.Check(x.net); err != nil || x.Verifier.Knows(b.ID, b.Signed) {
-		return err
-	}
-
-	text, err := b.Signed.AppendText(nil, x.net)
-	if err != nil {
-		return err
-	}
-	x.Metrics.Verified.WithLabelValues("batch").Inc()
-	return x.Verifier.Verify(b.ID, b.Signed, text)
+		}
+		if err := b.Signed.Check(x.net); err != nil || x.Verifier.Knows(b.ID, b.Signed) {
+			return err
+		}
+		x.Metrics.Verified.WithLabelValues("batch").Inc()
+		return x.Verifier.Verify(b.ID, b.Signed, text)
+	})
 }
