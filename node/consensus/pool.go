@@ -12,14 +12,14 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// What leaves the pool, and what waits there with a reason.
+// This file drops intents from the pool, and records why the others wait.
 
 // poolChanged notes that the pool has changed, or the state against which it is checked.
 func (e *Engine) poolChanged() {
 	e.tick.changed = e.Clock().Add(time.Duration(e.File.Params.BundleAge) * time.Millisecond)
 }
 
-// explain notes why intents wait and drops those that can never run. What was taken waits for no reason of its own any more.
+// explain notes why intents wait and drops those that can never run. Selected intents lose their reason.
 func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 	e.Pool.ClearReasons(taken)
 	why := make(map[intent.ID]*intent.Error, len(pending))
@@ -92,7 +92,7 @@ func (e *Engine) drop(drops map[intent.ID]intent.Code) {
 		if was, known, err := e.Records.Outcome(id); err != nil {
 			e.fail(err)
 			return
-		} else if known && was.State == outcome.Settled { // it came again while its height was merged; what became of it stays
+		} else if known && was.State == outcome.Settled { // it was handed in again during the merge; its outcome stays
 			ids = append(ids, id)
 			continue
 		}

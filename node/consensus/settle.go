@@ -169,7 +169,7 @@ func (e *Engine) recordIntents(tx *storage.Batch, p *batch.Proposal, received []
 
 // cancelled drops what an accepted cancel withdraws.
 func (e *Engine) cancelled(batch *storage.Batch, c *intent.Signed) ([]intent.ID, error) {
-	rival, ok := e.Pool.Rival(c.From, c.SigningKey(), c.Nonce)
+	rival, ok := e.Pool.ByNonce(c.From, c.SigningKey(), c.Nonce)
 	if !ok {
 		return nil, nil
 	}

@@ -24,8 +24,8 @@ type dryRun struct {
 	selectable int
 }
 
-// dryRunRest is how many times as long as it took a dry run is not repeated: netting a large pool while it fills must leave most of a
-// processor to those who fill it. With a small pool the tick is longer.
+// dryRunRest is the pause after a dry run, as a multiple of its duration: netting a large pool while it fills must leave most of a
+// processor to admission. With a small pool the tick is longer.
 const dryRunRest = 4
 
 // maybeStart starts the round when its conditions hold, after a dry run where one is due.

@@ -20,18 +20,18 @@ const degree = 32
 // indexes are the orders in which the pool is read, so that no reader walks all of it. An entry is in the indexes that match its
 // state: code that changes ReservedBy removes the entry before the change and adds it again after, and code that adds to Bundles calls bundled.
 type indexes struct {
-	waiting    *order              // free, but for resting asks, by arrival
-	expiring   *order              // free, by expiry
-	repeatable *order              // free, with room for another bundle, by arrival
-	unbundled  *order              // in no bundle, by arrival
-	asks       *order              // free asks, by id
-	items      map[string]*order   // the same of each item
-	held       map[uint64]entrySet // by the height whose outcome holds them
+	waiting      *order              // free, but for resting asks, by arrival
+	expiring     *order              // free, by expiry
+	rebundleable *order              // free, with room for another bundle, by arrival
+	unbundled    *order              // in no bundle, by arrival
+	asks         *order              // free asks, by id
+	items        map[string]*order   // the same of each item
+	held         map[uint64]entrySet // by the height whose outcome holds them
 }
 
 func newIndexes() indexes {
 	return indexes{
-		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), repeatable: btree.NewG(degree, older),
+		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), rebundleable: btree.NewG(degree, older),
 		unbundled: btree.NewG(degree, older), asks: btree.NewG(degree, smaller),
 		items: map[string]*order{}, held: map[uint64]entrySet{},
 	}
@@ -72,7 +72,7 @@ func (x *indexes) add(e *Entry) {
 
 	x.expiring.ReplaceOrInsert(e)
 	if len(e.Bundles) < MaxBundlesPerIntent {
-		x.repeatable.ReplaceOrInsert(e)
+		x.rebundleable.ReplaceOrInsert(e)
 	}
 	if e.Signed.Kind != intent.Ask {
 		x.waiting.ReplaceOrInsert(e)
@@ -91,7 +91,7 @@ func (x *indexes) bundled(e *Entry) {
 	case 1:
 		x.unbundled.Delete(e)
 	case MaxBundlesPerIntent:
-		x.repeatable.Delete(e)
+		x.rebundleable.Delete(e)
 	}
 }
 
@@ -109,7 +109,7 @@ func (x *indexes) remove(e *Entry) {
 
 	x.expiring.Delete(e)
 	if len(e.Bundles) < MaxBundlesPerIntent {
-		x.repeatable.Delete(e)
+		x.rebundleable.Delete(e)
 	}
 	if e.Signed.Kind != intent.Ask {
 		x.waiting.Delete(e)

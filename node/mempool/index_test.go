@@ -127,7 +127,7 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	}{
 		{"unbundled", idsOf(p.Unbundled()), walk.pick(received, func(e Entry) bool { return len(e.Bundles) == 0 })},
 		{"expired", idsOf(p.Expired(1501)), walk.pick(expires, func(e Entry) bool { return free(e) && e.Signed.Expires < 1501 })},
-		{"repeatable", idsOf(p.Repeatable(20)), walk.pick(received, func(e Entry) bool {
+		{"rebundleable", idsOf(p.Rebundleable(20)), walk.pick(received, func(e Entry) bool {
 			return free(e) && e.Received < 20 && len(e.Bundles) < MaxBundlesPerIntent
 		})},
 

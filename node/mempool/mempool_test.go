@@ -153,7 +153,7 @@ func TestANonceIsOneIntentsUntilItLeaves(t *testing.T) {
 	if errs[0] != nil || errs[1] != nil || code(errs[2]) != intent.Equivocation || errs[3] != nil {
 		t.Fatalf("got %v, want %v for the third and no error for the others", errs, intent.Equivocation)
 	}
-	if r, ok := p.Rival(first.Signed.From, first.Signed.From, 7); !ok || r.ID != first.ID {
+	if r, ok := p.ByNonce(first.Signed.From, first.Signed.From, 7); !ok || r.ID != first.ID {
 		t.Fatalf("the cancel's rival: got %v, want %v", r.ID, first.ID)
 	}
 	p.Forget([]intent.ID{first.ID})

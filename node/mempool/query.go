@@ -97,12 +97,12 @@ func (p *Pool) Stats() Stats {
 	return s
 }
 
-// Repeatable returns the free entries that came before a time (unix milliseconds) and can be put into another bundle, oldest first.
-func (p *Pool) Repeatable(before int64) []Entry {
+// Rebundleable returns the free entries that came before a time (unix milliseconds) and can be put into another bundle, oldest first.
+func (p *Pool) Rebundleable(before int64) []Entry {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	var out []Entry
-	p.indexes.repeatable.Ascend(func(e *Entry) bool {
+	p.indexes.rebundleable.Ascend(func(e *Entry) bool {
 		if e.Received >= before {
 			return false
 		}
@@ -160,8 +160,8 @@ func (p *Pool) Expired(now int64) []Entry {
 	return out
 }
 
-// Rival returns the pooled intent that uses a nonce of a signing key and is not a cancel.
-func (p *Pool) Rival(from, signer intent.Key, nonce uint64) (Entry, bool) {
+// ByNonce returns the pooled intent that uses a nonce of a signing key and is not a cancel.
+func (p *Pool) ByNonce(from, signer intent.Key, nonce uint64) (Entry, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	if e := p.wallets.noncesOf(from, signer)[nonceUse(nonce)]; e != nil && p.entries[e.ID] == e {
