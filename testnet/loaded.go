@@ -13,7 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/testnet/traffic"
 )
 
-// A LoadTarget is what a load generator needs of a running testnet.
+// A LoadTarget describes a running testnet to a load generator.
 type LoadTarget struct {
 	Network *network.File
 	Members []string             // URLs of the members

@@ -27,7 +27,7 @@ func snapshotProtocol() p2p.Protocol {
 	return p2p.Protocol{Name: "snapshot/1", MaxResponse: maxSnapshot, Timeout: snapshotTime, PerPeer: 1}
 }
 
-// Info is what a node tells of the heights that it keeps. docs/spec/streams.md specifies it.
+// Info describes the heights that a node keeps. docs/spec/streams.md specifies it.
 type Info struct {
 	First   uint64 `cbor:"first"`   // the first height of which it has records and blocks
 	Height  uint64 `cbor:"height"`  // the last settled one

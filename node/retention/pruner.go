@@ -68,7 +68,7 @@ type Config struct {
 	Logger  *slog.Logger
 }
 
-// A Report is what a pruner shows of itself.
+// A Report has the bounds in force and the history kept under them.
 type Report struct {
 	Limits Limits
 	Bytes  uint64 // the bound in bytes that applies on this volume; 0: none

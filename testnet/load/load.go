@@ -32,7 +32,7 @@ const (
 	longest = 10 * time.Minute
 )
 
-// Config is what a run is made of.
+// Config has the parameters of a run.
 type Config struct {
 	Network  *network.File
 	Wallets  []ed25519.PrivateKey // they pay in turn, each the next one; each needs a balance
@@ -91,7 +91,7 @@ type Quantiles struct {
 	Max   float64 `json:"max_ms"`
 }
 
-// A Report is what a run measured.
+// A Report has the measurements of a run.
 type Report struct {
 	Rate          float64        `json:"rate"`          // intents a second that were due
 	List          int            `json:"list"`          // intents a request

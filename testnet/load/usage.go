@@ -19,7 +19,7 @@ const (
 	usageTimeout = 10 * time.Second
 )
 
-// A usage has what the processes of the nodes use, as their metrics tell it.
+// A usage reads the nodes' processor time and memory from their metrics.
 type usage struct {
 	nodes  []string // URLs
 	began  float64  // processor seconds of all nodes together before the run

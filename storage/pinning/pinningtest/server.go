@@ -14,7 +14,7 @@ import (
 	"time"
 )
 
-// Token is what a Server takes.
+// Token is the access token that a Server accepts.
 const Token = "a-token-that-must-stay-secret"
 
 // A Fault is one answer that goes wrong.
