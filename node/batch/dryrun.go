@@ -23,9 +23,8 @@ type DryRun struct {
 // the oldest intents stand for a large pool. The whole pool is netted only if none of them can be taken, or if one waits for a reason that its
 // wallet has not been told yet.
 func (x *Executor) DryRun(op *ledger.Opening) (DryRun, error) {
-	at := x.HeaderTime(op, 0)
 	if sample, proposable := x.Pool.Sample(x.heldBefore(), sampleSize); proposable > sampleSize {
-		sel, err := op.Select(sample, ledger.SelectParams{Time: at, Seed: op.Seed()})
+		sel, err := op.Select(sample, ledger.SelectParams{Time: x.HeaderTime(op, 0), Seed: op.Seed()})
 		if err != nil {
 			return DryRun{}, fmt.Errorf("selecting from the oldest %d intents: %w", len(sample), err)
 		}
@@ -34,7 +33,12 @@ func (x *Executor) DryRun(op *ledger.Opening) (DryRun, error) {
 		}
 	}
 
-	sel, err := x.Select(op, at, op.Seed(), "")
+	return x.FullDryRun(op)
+}
+
+// FullDryRun nets the whole pool. A sample can show intents as selectable that are not: a newer one with a lower nonce can hold them up.
+func (x *Executor) FullDryRun(op *ledger.Opening) (DryRun, error) {
+	sel, err := x.Select(op, x.HeaderTime(op, 0), op.Seed(), "")
 	if err != nil {
 		return DryRun{}, err
 	}

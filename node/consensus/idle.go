@@ -27,7 +27,7 @@ func (e *Engine) fireUnlessIdle(t timer) bool {
 		return false
 	}
 
-	e.startDryRun(r, op, func(run batch.DryRun, err error) {
+	e.startDryRun(r, op, e.Executor.FullDryRun, func(run batch.DryRun, err error) {
 		if err != nil || run.Selectable > 0 || !e.awaitsProposal(t.timer.View) {
 			e.fired(t.timer)
 			return

@@ -39,6 +39,37 @@ func TestARoundOfUnselectableIntentsStaysInItsView(t *testing.T) {
 	m := newMember(t, 4)
 	rich, poor := m.wallets()
 	m.take(m.pay(poor, rich, 1000))
+	m.staysInItsView()
+}
+
+// The oldest intents of a large pool are covered, and a newer one with a lower nonce holds them all up.
+func TestAMisleadingSampleEndsNoView(t *testing.T) {
+	m := newMember(t, 4)
+	rich, poor := m.wallets()
+	blocker := m.pay(rich, poor, 1<<40)
+	var covered []*intent.Signed
+	for range intent.MaxListLen {
+		covered = append(covered, m.pay(rich, poor, 1))
+	}
+
+	m.do(func() { // the engine waits meanwhile, and cannot propose the first bundle alone
+		m.take(covered...)
+		m.take(blocker)
+		m.wait("all are old enough", func() bool {
+			return len(m.Pool.Proposable(time.Now().UnixMilli()-m.File.Params.BundleAge)) > len(covered)
+		})
+	})
+	m.staysInItsView()
+}
+
+// staysInItsView starts the round, and lets the time of its view pass several times.
+func (m *member) staysInItsView() {
+	m.t.Helper()
+	m.wait("the engine can propose", func() (ok bool) {
+		m.do(func() { op := m.proposable(); ok = op != nil && op.Cut() == m.gate.Cut() })
+		return ok
+	})
+
 	m.do(func() { m.start() })
 	for range 4 {
 		m.do(func() { m.fire(time.Now().Add(time.Hour)) })
@@ -52,7 +83,7 @@ func TestARoundOfUnselectableIntentsStaysInItsView(t *testing.T) {
 
 	m.do(func() {
 		if got := m.round.machine.Status().View; got > 0 {
-			t.Errorf("a round without a payment that has funds: got view %d, want 0", got)
+			m.t.Errorf("a round without a payment that has funds: got view %d, want 0", got)
 		}
 	})
 }

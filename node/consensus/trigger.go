@@ -59,13 +59,13 @@ func (e *Engine) maybeStart(now time.Time) {
 		return
 	}
 	r.dryRun.running = true
-	e.startDryRun(r, op, func(run batch.DryRun, err error) { e.dryRunDone(r, now, run, err) })
+	e.startDryRun(r, op, e.Executor.DryRun, func(run batch.DryRun, err error) { e.dryRunDone(r, now, run, err) })
 }
 
 // startDryRun makes a dry run beside the loop, and hands the result back to the loop.
-func (e *Engine) startDryRun(r *round, op *ledger.Opening, done func(run batch.DryRun, err error)) {
+func (e *Engine) startDryRun(r *round, op *ledger.Opening, try func(*ledger.Opening) (batch.DryRun, error), done func(run batch.DryRun, err error)) {
 	e.work(r.ctx, &r.workers, func(context.Context) func() {
-		run, err := e.Executor.DryRun(op)
+		run, err := try(op)
 		return func() { done(run, err) }
 	})
 }
