@@ -34,7 +34,7 @@ func (c *Checked) candidate() mempool.Candidate {
 }
 
 // read renders the texts of intents and makes the first checks of docs/spec/intent.md, which need no state: bytes and network file. It also
-// looks up which intents are known. The result has the list's order.
+// looks up which intents are known, for which it asks the cached state before the disk. The result has the list's order.
 func (a *Admitter) read(list []*intent.Signed) []Checked {
 	out, now := make([]Checked, len(list)), a.Clock().UnixMilli()
 	a.onAllCores(len(list), func(from, to int) {

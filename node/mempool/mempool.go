@@ -173,8 +173,12 @@ func (p *Pool) CheckCheap(s *intent.Signed) error {
 }
 
 // Admissible reports whether the gate admits an intent at a time in unix milliseconds, and returns the height of the gate's state. If it does, the
-// intent passes CheckCheap, and no height up to that one has settled it.
+// intent passes CheckCheap, and no height up to that one has settled it. It comes before the signature, so it answers false for the rare kinds whose
+// check can scan the database.
 func (p *Pool) Admissible(s *intent.Signed, now int64) (height uint64, ok bool) {
+	if !spends(s) && s.Kind != intent.Ask {
+		return 0, false
+	}
 	g := p.currentGate()
 	return g.SettledHeight(), g.Admit(&s.Intent, now/1000, p.FindAsk) == nil
 }
