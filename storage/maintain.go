@@ -26,7 +26,7 @@ const (
 	gcRounds           = 8   // logs rewritten per collection, so that one does not run for an hour
 	fillPrefix         = "!fill" + separator
 	flushPoll          = 10 * time.Millisecond
-	flushWait          = 10 * time.Second // for a table of 8 MB
+	flushWait          = 10 * time.Second // for a table of up to 8 MB
 	spaceCheckInterval = 15 * time.Second // between measurements for the log and the usage; every write measures by itself
 )
 

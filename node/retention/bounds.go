@@ -76,14 +76,15 @@ func (k *Pruner) measure() (storage.Usage, error) {
 	return u, nil
 }
 
-// boundOn returns the operator's bound, or less on a small volume. A compaction needs as much room as must stay free anyway, and writes go on
-// meanwhile.
+// boundOn returns the operator's bound, or less on a small volume. Writes go on during a compaction, so it gets room of its own: as much as
+// must stay free anyway, or as the database has if that is less.
 func boundOn(u storage.Usage, bytes uint64) uint64 {
 	volume := u.Tree + u.Values + u.Free
 	if volume <= u.Min {
 		return 0
 	}
-	return min(bytes, (volume-u.Min)*volumeShare/100, max(volume, 2*u.Min+1)-2*u.Min)
+	usable := volume - u.Min
+	return min(bytes, usable*volumeShare/100, usable-min(u.Min, usable/2))
 }
 
 // spared returns the first height up to wanted that must stay: one of the newest, or one that was settled within the longest exit. Within that

@@ -40,6 +40,7 @@ func TestBoundInBytes(t *testing.T) {
 
 		"twice the bound":       {disk: fakeDisk{used: 200 * mb, free: 9000 * mb}, bytes: 100 * mb, bound: 100 * mb, to: 1 + 55 + 1, reclaimed: 1},
 		"a volume of 500 MB":    {disk: fakeDisk{used: 400 * mb, free: 100 * mb}, bytes: 6000 * mb, bound: 300 * mb, to: 1 + 32 + 1, reclaimed: 1},
+		"a volume of 190 MB":    {disk: fakeDisk{used: 40 * mb, free: 150 * mb}, bytes: 6000 * mb, bound: 45 * mb, to: 1},
 		"a volume of less than": {disk: fakeDisk{used: 40 * mb, free: 10 * mb}, bytes: 6000 * mb, bound: 0, to: 1 + 100 + 1, reclaimed: 1},
 	} {
 		k := &Pruner{Config: Config{Disk: &c.disk, Status: func() *consensus.Status { return &consensus.Status{Height: 100} }}}
