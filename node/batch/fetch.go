@@ -16,7 +16,7 @@ import (
 const fetchTimeout = 90 * time.Second
 
 // fetch copies the batch of a header to the local store and returns its intents, whose bytes and signatures are valid.
-func (x *Executor) fetch(ctx context.Context, h *ledger.Header, quota *Quota) (*ledger.BatchRoot, []ledger.BatchIntent, uint64, error) {
+func (x *Executor) fetch(ctx context.Context, h *ledger.Header, previous ledger.CID, quota *Quota) (*ledger.BatchRoot, []ledger.BatchIntent, uint64, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	data, err := x.Blocks.Fetch(ctx, h.Leader, quota.Add, h.Batch)
@@ -28,9 +28,13 @@ func (x *Executor) fetch(ctx context.Context, h *ledger.Header, quota *Quota) (*
 		return nil, nil, 0, fmt.Errorf("%w: batch %s: %w", ErrInvalid, h.Batch, err)
 	}
 
+	if root.Network != x.hash || root.Height != h.Height || root.Previous != previous {
+		return nil, nil, 0, fmt.Errorf("%w: its batch belongs to another network, height or predecessor", ErrInvalid)
+	}
 	if root.Count() > x.File.Params.MaxIntents {
 		return nil, nil, 0, fmt.Errorf("%w: batch %s takes %d intents", ErrInvalid, h.Batch, root.Count())
 	}
+
 	r := &bundleReader{x: x, ctx: ctx, from: h.Leader, quota: quota, rest: root.Bundles}
 	intents, size, err := root.Intents(r.read, x.File.Params.MaxIntents, x.File.Params.MaxBatchBytes)
 	switch {
@@ -42,7 +46,7 @@ func (x *Executor) fetch(ctx context.Context, h *ledger.Header, quota *Quota) (*
 	return root, intents, size, nil
 }
 
-// bundlesAtOnce is how many bundles of a batch are in memory at once: 64 of them have at most 18 MiB. A batch may accept a single intent
+// bundlesAtOnce is how many bundles of a batch are in memory at once: 64 of them have at most 18 MiB, and as much again decoded. A batch may accept a single intent
 // from each of thousands of long bundles.
 const bundlesAtOnce = 64
 

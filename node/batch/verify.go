@@ -75,12 +75,9 @@ func blame(ctx context.Context, err error) error {
 // execute fetches and re-executes the batch of a header and rebuilds the header from the result.
 func (x *Executor) execute(ctx context.Context, q *VerificationRequest) (*Proposal, error) {
 	h := q.Header
-	root, intents, size, err := x.fetch(ctx, h, q.Quota)
+	root, intents, size, err := x.fetch(ctx, h, q.Previous, q.Quota)
 	if err != nil {
 		return nil, err
-	}
-	if root.Network != x.hash || root.Height != h.Height || root.Previous != q.Previous {
-		return nil, fmt.Errorf("%w: its batch belongs to another network, height or predecessor", ErrInvalid)
 	}
 
 	in := &ledger.Input{Intents: intents, Time: h.Time, VRFOutput: h.VRFOutput, Members: h.Members}
