@@ -81,6 +81,11 @@ func (h *Host) DialResults() []DialResult {
 	return out
 }
 
+// IsBootstrap reports whether the bootstrap list names a peer, directly or through a domain.
+func (h *Host) IsBootstrap(id peer.ID) bool {
+	return slices.ContainsFunc(h.bootstrappers, func(b bootstrapper) bool { return b.has(id) })
+}
+
 func (b *bootstrapPeer) results() []DialResult {
 	var out []DialResult
 	connected := b.complete()

@@ -24,11 +24,11 @@ import (
 )
 
 const (
-	// maxAsked bounds the peers that one search asks.
+	// maxAsked bounds the strangers that one search asks, and those that are remembered.
 	maxAsked = 32
 	// maxArchives bounds the archives that one search looks for in the DHT, and the addresses that a wallet is given.
 	maxArchives = 8
-	// searchEvery is how often all peers are asked, and archives looked for where none is connected.
+	// searchEvery is how often all peers are asked, and archives looked for unless a member or bootstrap peer is one.
 	searchEvery = time.Minute
 	// firstPause follows the first search, and doubles up to searchEvery: the DHT learns of a peer a little later than the node does.
 	firstPause = time.Second
@@ -63,7 +63,7 @@ type Finder struct {
 	Config
 
 	mu    sync.Mutex
-	peers []Peer // replaced, never changed
+	peers []Peer // ordered by rank; replaced, never changed
 }
 
 // New returns a directory, and begins to answer peers. Run announces an archive.
@@ -100,12 +100,22 @@ func (d *Finder) member(id peer.ID) bool {
 	return network.IndexOf(d.Status.Status().Members(d.File), membership.PeerKey(id)) >= 0
 }
 
-// rank is 0 for a member and 1 for others.
+// Ranks of peers, in the order in which they are listed.
+const (
+	rankMember = iota
+	rankBootstrap
+	rankStranger
+)
+
 func (d *Finder) rank(id peer.ID) int {
-	if d.member(id) {
-		return 0
+	switch {
+	case d.member(id):
+		return rankMember
+	case d.Host.IsBootstrap(id):
+		return rankBootstrap
+	default:
+		return rankStranger
 	}
-	return 1
 }
 
 // key is the CID that archives of a network provide in its DHT. The DHT is the network's own, so the key needs no name.
@@ -170,27 +180,40 @@ func (d *Finder) Peers(ctx context.Context) []Peer {
 	return d.known()
 }
 
-// search asks all connected nodes again, and looks for archives if none is connected.
+// search asks all connected nodes again, and looks for archives unless a member or bootstrap peer is one.
 func (d *Finder) search(ctx context.Context) {
 	list := d.askAll(ctx, d.connected())
-	if !slices.ContainsFunc(list, func(p Peer) bool { return p.Archive }) {
+	if !hasTrustedArchive(list, d.rank) {
 		list = append(list, d.askAll(ctx, d.findArchives(ctx))...)
 	}
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.peers = list
+	d.peers = ranked(list, d.rank)
+}
+
+func hasTrustedArchive(list []Peer, rank func(peer.ID) int) bool {
+	return slices.ContainsFunc(list, func(p Peer) bool { return p.Archive && rank(p.ID) != rankStranger })
+}
+
+// ranked returns the last entry of each peer: all members, all bootstrap peers, and then the last maxAsked strangers.
+func ranked(list []Peer, rank func(peer.ID) int) []Peer {
+	var byRank [rankStranger + 1][]Peer
+	for i, p := range list {
+		if !slices.ContainsFunc(list[i+1:], func(later Peer) bool { return later.ID == p.ID }) {
+			r := rank(p.ID)
+			byRank[r] = append(byRank[r], p)
+		}
+	}
+
+	strangers := byRank[rankStranger]
+	return slices.Concat(byRank[rankMember], byRank[rankBootstrap], strangers[max(0, len(strangers)-maxAsked):])
 }
 
 // add puts what peers have told into the directory, in place of what they told before.
 func (d *Finder) add(list []Peer) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	known := slices.Clone(d.peers)
-	for _, p := range list {
-		known = slices.DeleteFunc(known, func(old Peer) bool { return old.ID == p.ID })
-		known = append(known, p)
-	}
-	d.peers = known[max(0, len(known)-maxAsked):]
+	d.peers = ranked(slices.Concat(d.peers, list), d.rank)
 }
 
 func (d *Finder) known() []Peer {
@@ -228,14 +251,13 @@ func (d *Finder) connected() []peer.ID {
 	for _, p := range d.Host.Peers() {
 		switch {
 		case p.Version == 0: // no node
-		case d.member(p.ID):
+		case d.rank(p.ID) != rankStranger:
 			first = append(first, p.ID)
 		default:
 			others = append(others, p.ID)
 		}
 	}
-	ids := append(first, others...)
-	return ids[:min(len(ids), maxAsked)]
+	return append(first, others[:min(len(others), maxAsked)]...)
 }
 
 // findArchives connects to the archives that the DHT knows.
@@ -294,11 +316,9 @@ var ErrNoState = errors.New("no peer gives a newer state")
 // members first.
 func (d *Finder) State(ctx context.Context, height uint64, take func(io.Reader) error) error {
 	d.add(d.askAll(ctx, d.connected())) // a peer that has just started had settled nothing when it was asked last
-	peers := slices.Clone(d.known())
-	slices.SortStableFunc(peers, func(a, b Peer) int { return d.rank(a.ID) - d.rank(b.ID) })
 
 	err := fmt.Errorf("%w of height %d or above", ErrNoState, height)
-	for _, p := range peers {
+	for _, p := range d.known() {
 		if p.Height < height {
 			continue
 		}
