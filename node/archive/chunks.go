@@ -21,6 +21,8 @@ const (
 	linkTag     = 42        // of a CID in dag-cbor
 )
 
+var errTooLarge = errors.New("the snapshot is larger than 4 GiB; export it as a file")
+
 // A root lists the chunks of a snapshot. All but the last have chunkBytes bytes.
 type root struct {
 	size   int64
@@ -103,7 +105,7 @@ func (w *chunkWriter) Write(b []byte) (int, error) {
 
 func (w *chunkWriter) flush() error {
 	if len(w.root.chunks) == maxChunks {
-		return errors.New("the snapshot is larger than 4 GiB; export it as a file")
+		return errTooLarge
 	}
 	block, err := canonical.Encode(w.pending)
 	if err != nil {

@@ -23,6 +23,7 @@ const (
 	publishEvery  = time.Hour   // each snapshot writes the whole state once more
 	publishPoll   = time.Second // between looks at the node's status
 	keptSnapshots = 2           // a download of the previous one can finish
+	reserveFactor = 4           // times the store's reserve stays free, so that heights can still be written
 
 	// publishedBucket is part of the format of a data directory. Under keptKey it has the list of complete snapshots. Under blockPrefix, a
 	// snapshot's number and a CID it has each block, written before the block is pinned, so that a crash loses no pin.
@@ -54,6 +55,9 @@ type Publisher struct {
 	bucket *storage.Bucket
 	kept   atomic.Pointer[[]Published] // the newest first
 	due    time.Time                   // of the next snapshot; owned by Run
+
+	tooLarge bool                             // no further attempt is made; owned by Run
+	free     func(dir string) (uint64, error) // storage.FreeBytes, except in tests
 }
 
 // NewPublisher returns a publisher that knows the snapshots of earlier runs.
@@ -71,7 +75,7 @@ func NewPublisher(cfg PublisherConfig) (*Publisher, error) {
 		return nil, fmt.Errorf("reading the list of published snapshots: %w", err)
 	}
 
-	p := &Publisher{cfg: cfg, bucket: bucket}
+	p := &Publisher{cfg: cfg, bucket: bucket, free: storage.FreeBytes}
 	p.kept.Store(&kept)
 	return p, nil
 }
@@ -110,7 +114,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 		case now := <-poll.C:
 			before := p.Newest()
 			if err := p.publishIfDue(ctx, now); err != nil && ctx.Err() == nil {
-				p.cfg.Logger.Warn("cannot publish a snapshot; the next attempt is in an hour", "err", err)
+				p.cfg.Logger.Warn("cannot publish a snapshot", "err", err, "retry_in_an_hour", !p.tooLarge)
 			}
 			if s := p.Newest(); s != before {
 				p.cfg.Logger.Info("published a snapshot on IPFS", "height", s.Height, "cid", s.CID)
@@ -122,7 +126,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 }
 
 func (p *Publisher) publishIfDue(ctx context.Context, now time.Time) error {
-	if s := p.cfg.Status(); now.Before(p.due) || !s.Synced || s.Height <= p.Newest().Height {
+	if s := p.cfg.Status(); p.tooLarge || now.Before(p.due) || !s.Synced || s.Height <= p.Newest().Height {
 		return nil
 	}
 	p.due = now.Add(publishEvery)
@@ -130,7 +134,10 @@ func (p *Publisher) publishIfDue(ctx context.Context, now time.Time) error {
 	if err := p.sweep(ctx); err != nil { // an interrupted attempt had the same number
 		return err
 	}
-	return errors.Join(p.publish(ctx), p.sweep(ctx))
+
+	err := p.publish(ctx)
+	p.tooLarge = errors.Is(err, errTooLarge)
+	return errors.Join(err, p.sweep(ctx))
 }
 
 func (p *Publisher) publish(ctx context.Context) error {
@@ -153,6 +160,10 @@ func (p *Publisher) put(ctx context.Context, number uint64, block []byte) (cid.C
 	if err := ctx.Err(); err != nil {
 		return cid.Undef, err
 	}
+	if err := p.checkSpace(); err != nil {
+		return cid.Undef, err
+	}
+
 	id := storage.CIDOf(block)
 	entry := append(binary.BigEndian.AppendUint64([]byte(blockPrefix), number), id.Bytes()...)
 	if err := p.bucket.Set(entry, []byte{1}, storage.Buffered); err != nil {
@@ -161,6 +172,20 @@ func (p *Publisher) put(ctx context.Context, number uint64, block []byte) (cid.C
 
 	_, err := p.cfg.IPFS.PutPinned(ctx, pinOwner(number), block)
 	return id, err
+}
+
+var errLowSpace = errors.New("too little disk space for a snapshot")
+
+func (p *Publisher) checkSpace() error {
+	dir := p.cfg.Store.Dir()
+	free, err := p.free(dir)
+	if err != nil {
+		return err
+	}
+	if need := reserveFactor * storage.MinFreeOn(dir); free < need {
+		return fmt.Errorf("%w: %d MB are free and %d MB must stay free; enlarge the volume", errLowSpace, free>>20, need>>20)
+	}
+	return nil
 }
 
 // pinOwner differs between snapshots, because they can share chunks.

@@ -90,3 +90,29 @@ func TestTwoSnapshotsAreKeptAcrossRestarts(t *testing.T) {
 	_, err = NewPublisher(cfg)
 	check(t, err)
 }
+
+func TestPublishingStopsAboveTheStoresReserve(t *testing.T) {
+	cfg := publisherConfig(t, &consensus.Status{Synced: true, Height: 1})
+	p, err := NewPublisher(cfg)
+	check(t, err)
+	reserves := uint64(reserveFactor + 1) // enough for one block
+	p.free = func(dir string) (uint64, error) { reserves--; return reserves * storage.MinFreeOn(dir), nil }
+
+	if err := p.publishIfDue(t.Context(), time.Unix(0, 0)); !errors.Is(err, errLowSpace) {
+		t.Errorf("got %v, want %v", err, errLowSpace)
+	}
+	wantOnly(t, cfg.IPFS)
+}
+
+func TestAnOversizedSnapshotIsTriedOnce(t *testing.T) {
+	cfg := publisherConfig(t, &consensus.Status{Synced: true, Height: 1})
+	cfg.Export = func(io.Writer) (*snapshot.Info, error) { return nil, errTooLarge }
+	p, err := NewPublisher(cfg)
+	check(t, err)
+
+	for i, want := range []error{errTooLarge, nil} {
+		if got := p.publishIfDue(t.Context(), p.due); !errors.Is(got, want) {
+			t.Errorf("hour %d: got %v, want %v", i, got, want)
+		}
+	}
+}
