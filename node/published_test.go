@@ -90,7 +90,7 @@ func TestASnapshotFromAGatewayIsVerified(t *testing.T) {
 		{"the real one, into the same home", root, chunk, nil},
 	} {
 		gateway := gatewayWith(tc.root, tc.chunk)
-		err := c.importCID(storage.CIDOf(tc.root), archive.Fetcher{Gateways: []string{gateway.URL}, Timeout: time.Millisecond})
+		err := c.importCID(storage.CIDOf(tc.root), archive.Fetcher{Gateways: []string{gateway.URL}, Timeout: time.Millisecond, NoRetry: true})
 		gateway.Close()
 
 		if !errors.Is(err, tc.want) {

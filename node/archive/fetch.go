@@ -26,6 +26,7 @@ type Fetcher struct {
 	Bootstrap []string      // peers besides those of the network file
 	Gateways  []string      // trustless IPFS gateways
 	Timeout   time.Duration // for peers to deliver a few blocks; 0: storage.DefaultFetchTimeout
+	NoRetry   bool          // a missing chunk ends the fetch; by default it is requested until the context ends
 }
 
 // Fetch passes the snapshot under a root to take, which must verify it. A block that no peer or gateway delivers is storage.ErrNotFound.
@@ -58,13 +59,35 @@ func (f *Fetcher) Fetch(ctx context.Context, id ledger.CID, take func(r io.Reade
 	}
 	defer func() { err = errors.Join(err, ipfs.Close()) }()
 
-	return readChunks(rootID, func(ids ...cid.Cid) ([][]byte, error) {
+	fetch := func(ids ...cid.Cid) ([][]byte, error) {
 		blocks, err := ipfs.FetchMany(ctx, ids, storage.FetchOptions{Timeout: f.Timeout})
 		if err != nil {
 			return nil, err
 		}
 		return blocks, ipfs.DeleteUnpinned(ctx, ids...)
-	}, take)
+	}
+	if !f.NoRetry {
+		fetch = retryAfterRoot(ctx, fetch)
+	}
+	return readChunks(rootID, fetch, take)
+}
+
+// retryAfterRoot repeats fetches that find nothing until ctx ends, once one has succeeded: a wrong CID fails early, and a stall loses no
+// progress. It needs no pause, since each fetch waits for peers.
+func retryAfterRoot(ctx context.Context, fetch func(...cid.Cid) ([][]byte, error)) func(...cid.Cid) ([][]byte, error) {
+	hasRoot := false
+	return func(ids ...cid.Cid) ([][]byte, error) {
+		blocks, err := fetch(ids...)
+		for hasRoot && errors.Is(err, storage.ErrNotFound) {
+			missing := err
+			if blocks, err = fetch(ids...); err != nil && ctx.Err() != nil {
+				return nil, fmt.Errorf("%w: %w", ctx.Err(), missing)
+			}
+		}
+
+		hasRoot = hasRoot || err == nil
+		return blocks, err
+	}
 }
 
 // openHost joins the network with a new key, since the home's key may be in use elsewhere.

@@ -2,6 +2,7 @@ package archive
 
 import (
 	"bytes"
+	"context"
 	"crypto/ed25519"
 	"errors"
 	"io"
@@ -9,6 +10,8 @@ import (
 	"os"
 	"testing"
 	"time"
+
+	"github.com/ipfs/go-cid"
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -42,5 +45,32 @@ func TestManyChunksAreFetchedFromAPeer(t *testing.T) {
 	}
 	if left, err := os.ReadDir(f.Dir); err != nil || len(left) > 0 {
 		t.Errorf("got the files %v, %v, want none left", left, err)
+	}
+}
+
+func TestChunksAreRetriedUntilTheContextEnds(t *testing.T) {
+	m, id := chunked(t, pattern(3))
+
+	// One character per fetch: + delivers, - finds nothing, x ends the context.
+	for script, want := range map[string]error{"-": storage.ErrNotFound, "+---+": nil, "+--x": storage.ErrNotFound} {
+		ctx, cancel := context.WithCancel(t.Context())
+		calls := 0
+		fetch := retryAfterRoot(ctx, func(ids ...cid.Cid) ([][]byte, error) {
+			calls++
+			switch script[calls-1] {
+			case '+':
+				return m.fetch(ids...)
+			case '-':
+				return nil, storage.ErrNotFound
+			}
+			cancel()
+			return nil, ctx.Err()
+		})
+
+		err := readChunks(id, fetch, func(r io.Reader, _ int64) error { _, err := io.ReadAll(r); return err })
+		cancel()
+		if !errors.Is(err, want) || calls != len(script) {
+			t.Errorf("%s: got %v after %d fetches, want %v after %d", script, err, calls, want, len(script))
+		}
 	}
 }
