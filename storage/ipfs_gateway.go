@@ -36,6 +36,7 @@ type gateways struct {
 
 	failures      atomic.Uint64
 	deliveredLast atomic.Bool // the last fetched block came from a gateway, not from a peer
+	slow          atomic.Bool // a request timed out, and none has been fast since
 }
 
 func newGateways(bases []string, client *http.Client) (*gateways, error) {
@@ -69,10 +70,28 @@ func (g *gateways) delay() time.Duration {
 	return g.headStart
 }
 
+// parallel returns how many requests a fetch makes at once. Requests that share a slow line would all time out.
+func (g *gateways) parallel() int {
+	if g.slow.Load() {
+		return 1
+	}
+	return gatewayRequests
+}
+
+// observe records the result of a request. It was fast if gatewayRequests like it fit the timeout.
+func (g *gateways) observe(took time.Duration, err error) {
+	switch {
+	case took >= g.timeout:
+		g.slow.Store(true)
+	case err == nil && took < g.timeout/gatewayRequests:
+		g.slow.Store(false)
+	}
+}
+
 // fetchAll sends verified blocks to out. It stops at the first that no gateway has, so a list of invented CIDs causes few requests.
 func (g *gateways) fetchAll(ctx context.Context, ids []cid.Cid, out chan<- blocks.Block) error {
 	group, requests := errgroup.WithContext(ctx)
-	group.SetLimit(gatewayRequests)
+	group.SetLimit(g.parallel())
 	for _, id := range ids {
 		group.Go(func() error {
 			data, err := g.fetch(requests, id)
@@ -102,7 +121,9 @@ func (g *gateways) fetch(ctx context.Context, id cid.Cid) ([]byte, error) {
 
 	var all []error
 	for _, base := range g.bases {
+		start := time.Now()
 		data, err := g.fetchFrom(ctx, base, id)
+		g.observe(time.Since(start), err)
 		if err == nil {
 			return data, nil
 		}

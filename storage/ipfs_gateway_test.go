@@ -90,3 +90,22 @@ func TestAFetchFromPeersOnlyAsksNoGateway(t *testing.T) {
 		t.Errorf("got %v, want %v", err, ErrNotFound)
 	}
 }
+
+func TestGatewayRequestsAreSerialAfterATimeout(t *testing.T) {
+	f, ids, _ := withGateway(t, 1, func(*http.Request) bool { return true })
+	g := f.gateways
+	g.timeout = 0
+	if _, err := g.fetch(t.Context(), ids[0]); err == nil || g.parallel() != 1 {
+		t.Errorf("got %v and %d requests at once, want a timeout and 1", err, g.parallel())
+	}
+
+	g.timeout = time.Hour
+	g.observe(g.timeout/2, nil)
+	if got := g.parallel(); got != 1 {
+		t.Errorf("after a slow answer: got %d requests at once, want 1", got)
+	}
+
+	if _, err := g.fetch(t.Context(), ids[0]); err != nil || g.parallel() != gatewayRequests {
+		t.Errorf("got %v and %d requests at once, want the block and %d", err, g.parallel(), gatewayRequests)
+	}
+}
