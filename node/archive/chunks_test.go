@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/ipfs/go-cid"
@@ -81,24 +82,30 @@ func TestChunksMatchTheVectors(t *testing.T) {
 }
 
 func TestBadRootsAreRejected(t *testing.T) {
-	m := blockMap{}
-	chunk, _ := m.put([]byte("\x41x"))
-
-	for name, r := range map[string]root{
-		"empty":           {},
-		"too many chunks": {1, []cid.Cid{chunk, chunk}},
-		"too few chunks":  {chunkBytes + 1, []cid.Cid{chunk}},
-		"a short chunk":   {2, []cid.Cid{chunk}},
-		"another codec":   {1, []cid.Cid{cid.NewCidV1(cid.Raw, chunk.Hash())}},
-	} {
-		block, err := r.encode()
+	chunk := storage.CIDOf([]byte("\x41x"))
+	encode := func(size int64, chunks ...cid.Cid) string {
+		block, err := root{size, chunks}.encode()
 		check(t, err)
-		id, _ := m.put(block)
+		return string(block)
+	}
 
-		err = readChunks(id, m.fetch, func(r io.Reader, _ int64) error { _, err := io.ReadAll(r); return err })
-		if !errors.Is(err, ledger.ErrSnapshot) {
-			t.Errorf("%s: got %v, want %v", name, err, ledger.ErrSnapshot)
+	for name, tc := range map[string]struct{ block, want string }{
+		"empty":            {encode(0, chunk), "1 chunks for 0 bytes"},
+		"too many chunks":  {encode(1, chunk, chunk), "2 chunks for"},
+		"too few chunks":   {encode(chunkBytes+1, chunk), "1 chunks for"},
+		"another codec":    {encode(1, cid.NewCidV1(cid.Raw, chunk.Hash())), "link 0"},
+		"another version":  {strings.Replace(encode(1, chunk), "v\x01", "v\x02", 1), "of version 1"},
+		"a padded integer": {strings.Replace(encode(1, chunk), "v\x01", "v\x18\x01", 1), "not canonical"},
+	} {
+		if _, err := parseRoot([]byte(tc.block)); !errors.Is(err, ledger.ErrSnapshot) || !strings.Contains(err.Error(), tc.want) {
+			t.Errorf("%s: got %v, want %v with %q", name, err, ledger.ErrSnapshot, tc.want)
 		}
+	}
+}
+
+func TestAShortChunkIsRejected(t *testing.T) {
+	if _, err := parseChunk([]byte("\x41x"), 2); !errors.Is(err, ledger.ErrSnapshot) {
+		t.Errorf("got %v, want %v", err, ledger.ErrSnapshot)
 	}
 }
 
