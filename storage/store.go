@@ -122,6 +122,18 @@ func Open(dir string, o Options) (*Store, error) {
 	return s, nil
 }
 
+// Remove deletes the directory of a store. It returns ErrLocked if the store is open.
+func Remove(dir string) error {
+	lock, err := lockDir(dir)
+	if err != nil {
+		return err
+	}
+	if err := lock.release(); err != nil { // Windows does not delete open files
+		return err
+	}
+	return os.RemoveAll(dir)
+}
+
 // prepareDir makes dir accessible to its user only. The mode of a volume that was mounted wider is tightened, since it holds the
 // keys too.
 func prepareDir(dir string) error {

@@ -8,7 +8,9 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/ipfs/go-cid"
@@ -18,6 +20,9 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/storage"
 )
+
+// fetchPrefix and a number are the name of a temporary directory.
+const fetchPrefix = "fetch-"
 
 // A Fetcher gets a published snapshot without a running node.
 type Fetcher struct {
@@ -35,7 +40,9 @@ func (f *Fetcher) Fetch(ctx context.Context, id ledger.CID, take func(r io.Reade
 	if err != nil {
 		return fmt.Errorf("reading the snapshot's CID: %w", err)
 	}
-	dir, err := os.MkdirTemp(f.Dir, "fetch-")
+
+	removeStaleFetches(f.Dir)
+	dir, err := os.MkdirTemp(f.Dir, fetchPrefix)
 	if err != nil {
 		return fmt.Errorf("making a directory for blocks: %w", err)
 	}
@@ -87,6 +94,16 @@ func retryAfterRoot(ctx context.Context, fetch func(...cid.Cid) ([][]byte, error
 
 		hasRoot = hasRoot || err == nil
 		return blocks, err
+	}
+}
+
+// removeStaleFetches deletes the directories of killed fetches. A failure only costs space, so it is ignored.
+func removeStaleFetches(dir string) {
+	entries, _ := os.ReadDir(dir)
+	for _, e := range entries {
+		if e.IsDir() && strings.TrimRight(e.Name(), "0123456789") == fetchPrefix {
+			_ = storage.Remove(filepath.Join(dir, e.Name())) // a running fetch holds its lock
+		}
 	}
 }
 

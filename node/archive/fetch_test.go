@@ -8,6 +8,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"testing"
 	"time"
 
@@ -71,6 +72,23 @@ func TestChunksAreRetriedUntilTheContextEnds(t *testing.T) {
 		cancel()
 		if !errors.Is(err, want) || calls != len(script) {
 			t.Errorf("%s: got %v after %d fetches, want %v after %d", script, err, calls, want, len(script))
+		}
+	}
+}
+
+func TestOnlyStaleFetchesAreRemoved(t *testing.T) {
+	dir, stays := t.TempDir(), map[string]bool{"fetch-1": false, "fetch-2": true, "fetch-notes": true}
+	for name := range stays {
+		check(t, os.Mkdir(filepath.Join(dir, name), 0o700))
+	}
+	running, err := storage.Open(filepath.Join(dir, "fetch-2"), storage.Options{})
+	check(t, err)
+	t.Cleanup(func() { check(t, running.Close()) })
+
+	removeStaleFetches(dir)
+	for name, want := range stays {
+		if _, err := os.Stat(filepath.Join(dir, name)); (err == nil) != want {
+			t.Errorf("%s exists: got %v, want %v", name, err == nil, want)
 		}
 	}
 }
