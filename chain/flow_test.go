@@ -79,7 +79,8 @@ func TestFromDepositToWithdrawal(t *testing.T) {
 	}
 }
 
-// TestRestarts stops settler and model at many points; every height is settled once.
+// TestRestarts stops settler and model at many points; every height is settled once. Each start lasts one poll longer: on a single
+// processor the watcher's first poll nearly always ends before the settler has sent anything.
 func TestRestarts(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	store := &memStore{}
@@ -97,11 +98,8 @@ func TestRestarts(t *testing.T) {
 		for n := 0; ; n++ {
 			z, x := w.settler(store, nil), w.watcher(store)
 			stop := w.run(z.Run, x.Run)
-			w.until(x, "something happens", func() bool { return true })
-			select {
-			case <-x.Updates():
-			case <-t.Context().Done():
-			}
+			updates := -1
+			w.until(x, "this start has lasted longer than the one before", func() bool { updates++; return updates > n })
 
 			_, done := x.Settled(h)
 			stop()
