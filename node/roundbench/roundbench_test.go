@@ -32,9 +32,9 @@ func TestACommitteeIsMeasured(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := r.Sizes[0]
-	// Four prepares, four commits and the proposal; what was lost is said again.
-	if told != 1 || s.Messages < 9 || s.Bytes <= 0 || s.Wire < s.Bytes {
-		t.Errorf("told %d times of %+v, want once, with 9 messages or more, and no fewer bytes on the wire than in them", told, s)
+	// The proposal, and a quorum's prepares and commits. A slow fourth member decides on those and sends none of its own.
+	if told != 1 || s.Messages < 7 || s.Bytes <= 0 || s.Wire < s.Bytes {
+		t.Errorf("told %d times of %+v, want once, with 7 messages or more, and no fewer bytes on the wire than in them", told, s)
 	}
 	if s.P50 <= 0 || s.P99 < s.P50 || s.Loss == nil || s.Loss.Beyond <= 0 {
 		t.Errorf("got %+v, %+v, want times above 0, also for a lost leader", s, s.Loss)
