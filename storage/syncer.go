@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -51,6 +52,7 @@ func (y *groupCommit) wait() error {
 		return r.err
 	}
 
+	runtime.Gosched() // lets writers that are ready join: a short system call keeps its processor, which may be the only one
 	y.flushing.Lock()
 	defer y.flushing.Unlock()
 	y.mu.Lock()
