@@ -15,7 +15,7 @@ type ring struct {
 	direct     []peer.ID  // the neighbours that the library treats as direct peers
 }
 
-// SetRing makes the host's two neighbours in a circular list its direct peers: it forwards every message to them, whoever is in the mesh. All hosts
+// SetRing makes the host's two neighbours in a circular list its direct peers: it forwards every message to them, regardless of the mesh. All hosts
 // in the list must use the same order. A host that is not in the list has no direct peers.
 func (h *Host) SetRing(ids ...peer.ID) {
 	h.ring.mu.Lock()
