@@ -82,19 +82,24 @@ func (g *gate) swallow(body []byte) string {
 
 	g.mu.Lock()
 	defer g.mu.Unlock()
+	if _, refused := firstOf(tx, g.tags); !refused {
+		return ""
+	}
+
+	select {
+	case g.swallowed <- tx:
+	default:
+	}
+	return fmt.Sprintf(`{"jsonrpc":"2.0","id":%s,"result":%q}`, call.ID, tx.Signatures[0])
+}
+
+// firstOf returns the first of a transaction's vault instructions that is among tags.
+func firstOf(tx *solana.Transaction, tags []vault.Tag) (vault.Tag, bool) {
 	for _, ix := range tx.Message.Instructions {
 		program, err := tx.Message.Program(ix.ProgramIDIndex)
-		if err != nil || program != localnet.DefaultVaultProgram() || len(ix.Data) == 0 {
-			continue
-		}
-
-		if slices.Contains(g.tags, vault.Tag(ix.Data[0])) {
-			select {
-			case g.swallowed <- tx:
-			default:
-			}
-			return fmt.Sprintf(`{"jsonrpc":"2.0","id":%s,"result":%q}`, call.ID, tx.Signatures[0])
+		if err == nil && program == localnet.DefaultVaultProgram() && len(ix.Data) > 0 && slices.Contains(tags, vault.Tag(ix.Data[0])) {
+			return vault.Tag(ix.Data[0]), true
 		}
 	}
-	return ""
+	return 0, false
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"testing"
 
@@ -113,15 +114,19 @@ func (c *crossing) moved() {
 func TestAnInterruptedMoveGoesOn(t *testing.T) {
 	c := newCrossing(t)
 	g := newGate(t, c.net.URL())
-	for _, tag := range []vault.Tag{vault.TagOpenEntry, vault.TagRequest, vault.TagRequestItem, vault.TagWithdraw, vault.TagCloseEntry, vault.TagDepositItem} {
-		g.refuse(tag)
+
+	// The kinds have no fixed order: the item overtakes the money if the withdraw delay ends between the command's reads of the two.
+	kinds := []vault.Tag{vault.TagOpenEntry, vault.TagRequest, vault.TagRequestItem, vault.TagWithdraw, vault.TagCloseEntry, vault.TagDepositItem}
+	for len(kinds) > 0 {
+		g.refuse(kinds...)
 		ctx, cancel := context.WithCancel(t.Context())
-		stopped := make(chan struct{})
+		stopped := make(chan *solana.Transaction, 1)
 
 		go func() {
 			defer close(stopped)
 			select {
-			case <-g.swallowed:
+			case tx := <-g.swallowed:
+				stopped <- tx
 				cancel()
 			case <-ctx.Done():
 			}
@@ -130,7 +135,12 @@ func TestAnInterruptedMoveGoesOn(t *testing.T) {
 		c.ctx = ctx
 		c.wallet(1, "may still arrive", "move", "--to", c.path, "-y", "--rpc", g.URL)
 		cancel()
-		<-stopped
+		tx := <-stopped
+		if tx == nil {
+			t.Fatalf("the move sent none of the instructions %v, want each", kinds)
+		}
+		tag, _ := firstOf(tx, kinds)
+		kinds = slices.DeleteFunc(slices.Clone(kinds), func(k vault.Tag) bool { return k == tag })
 
 		for symbol, want := range map[string]uint64{"TUSD": 10_000_000, "GEM": 10_000_000} {
 			old, outside := c.has(c.client, symbol)
