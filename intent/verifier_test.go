@@ -2,6 +2,7 @@ package intent
 
 import (
 	"crypto/ed25519"
+	"hash/maphash"
 	"testing"
 )
 
@@ -26,26 +27,40 @@ func TestVerifier(t *testing.T) {
 	}
 
 	id, s, text := sign(1)
-	forged, relabelled := *s, *s
+	knows := func(s *Signed) bool {
+		_, _, ok := v.ByWire(s.Encode())
+		return ok
+	}
+	forged, relabelled, changed := *s, *s, *s
+	changed.Amount++
 	forged.Sig[0] ^= 1
 	relabelled.Form = Offchain
-	if err := v.Verify(id, &forged, text); err == nil || v.Knows(id, &forged) {
-		t.Errorf("a forged signature: got %v and known %t, want an error and not known", err, v.Knows(id, &forged))
+
+	if err := v.Verify(id, &forged, forged.Encode(), text); err == nil || knows(&forged) {
+		t.Errorf("a forged signature: got %v and known %t, want an error and not known", err, knows(&forged))
 	}
-	if err := v.Verify(id, s, text); err != nil || !v.Knows(id, s) {
-		t.Errorf("a signature: got %v and known %t, want it valid and known", err, v.Knows(id, s))
+	if err := v.Verify(id, s, s.Encode(), text); err != nil || !knows(s) {
+		t.Errorf("a signature: got %v and known %t, want it valid and known", err, knows(s))
 	}
-	if v.Knows(id, &forged) || v.Knows(id, &relabelled) || v.Knows(ID{1}, s) {
+	if knows(&forged) || knows(&relabelled) || knows(&changed) {
 		t.Error("another signature, form or intent is known, want only what was verified")
+	}
+
+	if gotID, got, _ := v.ByWire(s.Encode()); gotID != id || got != s {
+		t.Errorf("got the intent %s at %p, want %s at %p", gotID, got, id, s)
+	}
+	v.wires[maphash.Bytes(v.seed, changed.Encode())] = 0
+	if knows(&changed) {
+		t.Error("an intent with the wire hash of a valid one is known, want equal bytes only")
 	}
 
 	for nonce := range uint64(2) {
 		id, s, text := sign(2 + nonce)
-		if err := v.Verify(id, s, text); err != nil {
+		if err := v.Verify(id, s, s.Encode(), text); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if v.Knows(id, s) {
+	if knows(s) {
 		t.Error("the first of three signatures is known, want the last two")
 	}
 }

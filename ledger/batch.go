@@ -140,8 +140,8 @@ func ReadBundle(block []byte, n *intent.Network) ([]BundleIntent, error) {
 }
 
 // ReadBundleWith returns what ReadBundle does, but decodes only the intents that known does not find by their wire bytes. It passes each of those
-// to decoded, with its index and its text, which is valid during the call. An error of decoded ends the reading.
-func ReadBundleWith(block []byte, n *intent.Network, known func(wire []byte) (BatchIntent, bool), decoded func(index int, b BatchIntent, text []byte) error) ([]BundleIntent, error) {
+// to decoded, with its index, its wire bytes and its text, which is valid during the call. An error of decoded ends the reading.
+func ReadBundleWith(block []byte, n *intent.Network, known func(wire []byte) (BatchIntent, bool), decoded func(index int, b BatchIntent, wire, text []byte) error) ([]BundleIntent, error) {
 	parts, err := intent.SplitList(block)
 	if err != nil {
 		return nil, err
@@ -162,7 +162,7 @@ func ReadBundleWith(block []byte, n *intent.Network, known func(wire []byte) (Ba
 		}
 		if err == nil {
 			b.ID = intent.TextID(text)
-			err = decoded(k, b.BatchIntent, text)
+			err = decoded(k, b.BatchIntent, wire, text)
 		}
 		if err != nil {
 			return nil, fmt.Errorf("intent %d: %w", k, err)

@@ -96,7 +96,7 @@ func FuzzReadBundle(f *testing.F) {
 			}
 			return list[0].BatchIntent, true
 		}
-		if got, other := ReadBundleWith(b, w.net, knowsFirst, func(int, BatchIntent, []byte) error { return nil }); (other == nil) != (err == nil) || !reflect.DeepEqual(got, list) {
+		if got, other := ReadBundleWith(b, w.net, knowsFirst, func(int, BatchIntent, []byte, []byte) error { return nil }); (other == nil) != (err == nil) || !reflect.DeepEqual(got, list) {
 			t.Fatalf("with a known intent: got %v, %v, want %v, %v", got, other, list, err)
 		}
 

@@ -242,8 +242,8 @@ func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 
 // Bounds of what a node remembers to verify signatures faster.
 const (
-	verifierKeys       = 4_096  // signing keys, which take 6 MB, and the tables of busy ones 10 MB
-	verifierSignatures = 16_384 // valid ones, which take 4 MB: some seconds of them
+	verifierKeys    = 4_096  // signing keys, which take 6 MB, and the tables of busy ones 10 MB
+	verifierIntents = 16_384 // valid ones, which take up to 7 MB beside the pool: some seconds of them
 )
 
 // intake takes what people sign: intents of wallets, and operators' approvals of new members.
@@ -259,7 +259,7 @@ type intake struct {
 }
 
 func openIntake(l links) (i intake, err error) {
-	i.links, i.verifier = l, intent.NewVerifier(verifierKeys, verifierSignatures)
+	i.links, i.verifier = l, intent.NewVerifier(verifierKeys, verifierIntents)
 	if i.poolDisk, err = mempool.OpenDisk(l.store); err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}

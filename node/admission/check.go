@@ -20,7 +20,7 @@ type Checked struct {
 	id       intent.ID
 	signed   *intent.Signed
 	wire     []byte
-	text     []byte // what the wallet signed
+	text     []byte // what the wallet signed; nil if the intent was verified before
 	known    bool   // the pool or the records have it
 	verified bool   // the signature was verified, and holds
 	err      error  // nil: good. An *intent.Error of state or time: ignored, not the sender's fault.
@@ -56,16 +56,18 @@ func (a *Admitter) readOne(c *Checked, room []byte, now int64) []byte {
 		return room
 	}
 
-	if c.text, c.err = c.signed.AppendText(room, a.Network); c.err != nil {
-		return room
+	if id, s, ok := a.Verifier.ByWire(c.wire); ok {
+		c.id, c.signed, c.verified = id, s, true
+	} else if c.text, c.err = c.signed.AppendText(room, a.Network); c.err == nil {
+		c.id, c.err, room = intent.TextID(c.text), c.signed.Check(a.Network), c.text[len(c.text):]
 	}
-	c.id = intent.TextID(c.text)
-	if c.err = c.signed.Check(a.Network); c.err == nil {
+
+	if c.err == nil {
 		pooled := a.Pool.Known(c.id) // first, because an intent has its outcome before it leaves the pool
 		c.height, c.admissible = a.Pool.Admissible(c.signed, now)
 		c.known = pooled || a.hasOutcome(c)
 	}
-	return c.text[len(c.text):]
+	return room
 }
 
 // hasOutcome reports whether an intent has left the pool. For a new intent, that takes no read of the disk.
@@ -84,21 +86,21 @@ func (a *Admitter) verify(list []Checked) {
 			if !c.admissible {
 				c.err = a.Pool.CheckCheap(c.signed)
 			}
-			if c.err == nil {
+			if c.err == nil && !c.verified {
 				c.err = a.verifySignature(c)
 			}
 		}
 	})
 }
 
-// verifySignature verifies one signature, and counts that, unless the check of a proposal has verified it already.
+// verifySignature verifies one signature, and counts that, unless the check of a proposal has verified it since it was read.
 func (a *Admitter) verifySignature(c *Checked) error {
-	if a.Verifier.Knows(c.id, c.signed) {
+	if _, _, ok := a.Verifier.ByWire(c.wire); ok {
 		c.verified = true
 		return nil
 	}
 	a.Metrics.Verified.WithLabelValues("door").Inc()
-	err := a.Verifier.Verify(c.id, c.signed, c.text)
+	err := a.Verifier.Verify(c.id, c.signed, c.wire, c.text)
 	c.verified = err == nil
 	return err
 }

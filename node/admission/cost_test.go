@@ -321,14 +321,20 @@ func TestWhatAProposalBroughtIsNotVerifiedAgain(t *testing.T) {
 	for _, s := range list {
 		text, err := s.AppendText(nil, d.Network)
 		if err == nil {
-			err = d.Verifier.Verify(intent.TextID(text), s, text)
+			err = d.Verifier.Verify(intent.TextID(text), s, s.Encode(), text)
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
 
-	d.submit(list[:3])
+	// Without the mint, rendering or checking them again would fail.
+	n := d.Network
+	d.Network = &intent.Network{}
+	d.submit(list[:2])
+	d.gossip(list[2:3])
+	d.Network = n
+
 	if got := d.verified(); got != 0 {
 		t.Errorf("got %d signatures verified, want none", got)
 	}

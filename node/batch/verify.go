@@ -100,18 +100,26 @@ func (x *Executor) execute(ctx context.Context, q *VerificationRequest) (*Propos
 	return &Proposal{Header: h, Body: q.Body, Digest: h.Digest(), Result: res, Root: root, Intents: intents}, nil
 }
 
-// readBundle returns the intents of a bundle, and checks the bytes and signatures of those that the batch takes. An intent that the pool has with the
-// same bytes was checked on arrival, and is shared with the pool.
+// readBundle returns the intents of a bundle, and checks the bytes and signatures of those that the batch takes.
 func (x *Executor) readBundle(ref ledger.BundleRef, block []byte) ([]ledger.BundleIntent, error) {
 	taken := ref.Indexes()
-	return ledger.ReadBundleWith(block, x.net, x.Pool.ByWire, func(index int, b ledger.BatchIntent, text []byte) error {
+	return ledger.ReadBundleWith(block, x.net, x.known, func(index int, b ledger.BatchIntent, wire, text []byte) error {
 		if _, ok := slices.BinarySearch(taken, index); !ok {
 			return nil
 		}
-		if err := b.Signed.Check(x.net); err != nil || x.Verifier.Knows(b.ID, b.Signed) {
+		if err := b.Signed.Check(x.net); err != nil {
 			return err
 		}
 		x.Metrics.Verified.WithLabelValues("batch").Inc()
-		return x.Verifier.Verify(b.ID, b.Signed, text)
+		return x.Verifier.Verify(b.ID, b.Signed, wire, text)
 	})
+}
+
+// known returns the intent with these wire bytes if this node has checked it before: it is pooled, on its way there, or was in another proposal.
+func (x *Executor) known(wire []byte) (ledger.BatchIntent, bool) {
+	if pooled, ok := x.Pool.ByWire(wire); ok {
+		return pooled, true
+	}
+	id, s, ok := x.Verifier.ByWire(wire)
+	return ledger.BatchIntent{ID: id, Signed: s}, ok
 }
