@@ -432,6 +432,33 @@ func TestTheAPIShowsItemsAndAsks(t *testing.T) {
 	}
 }
 
+func TestTheAPIListsAsksByPrice(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+	maker := c.wallet(0, 1_000_000)
+	c.seen()
+	cl, mint, item := c.dial(0), c.file.Mints[0].Mint, maker.Public.String()+"/sword"
+	c.settled(c.hand(cl, c.sign(maker, intent.Intent{Kind: intent.Issue, To: &maker.Public, Item: item})))
+	c.seen()
+
+	want := make([]intent.ID, 5)
+	for _, rank := range []uint64{3, 0, 4, 1, 2} {
+		want[rank] = c.hand(cl, c.sign(maker, intent.Intent{Kind: intent.Ask, Mint: &mint, Amount: 5000 + rank, Item: item}))[0]
+	}
+
+	var got []intent.ID
+	page := &api.Asks{}
+	for range 3 {
+		page = read[api.Asks](c, 0, "/api/asks?order=price&limit=2&item="+item+"&mint="+mint.String()+"&after="+page.Next)
+		for _, ask := range page.Asks {
+			got = append(got, ask.ID)
+		}
+	}
+	if !slices.Equal(got, want) || page.Next != "" {
+		t.Errorf("got %v and the cursor %q, want %v and none", got, page.Next, want)
+	}
+}
+
 func TestTheAPIShowsWhatIsRevocable(t *testing.T) {
 	c := newCluster(t, 1)
 	c.start(0)

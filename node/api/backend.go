@@ -113,6 +113,8 @@ type AskFilter struct {
 	Issuer *intent.Key
 	Mint   *intent.Key
 	From   *intent.Key // the wallet that sells
+
+	ByPrice bool // the lowest price per unit first; Item and Mint are set
 }
 
 // A PictureStyle is the form of a drawing.

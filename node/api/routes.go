@@ -300,17 +300,29 @@ func (s *Server) registerItems(o operations) {
 		func(ctx context.Context, in *nameIn) (*Item, error) {
 			return item(ctx, in.Issuer+"/"+in.Name, in.Paging)
 		})
+	s.registerAsks(o)
+}
+
+func (s *Server) registerAsks(o operations) {
 	type asksIn struct {
 		Item   string `query:"item" maxLength:"128"`
 		Issuer string `query:"issuer" doc:"key of the items' issuer"`
 		Mint   string `query:"mint" doc:"key of the mint of the price"`
 		From   string `query:"from" doc:"key of the wallet that sells"`
+		Order  string `query:"order" enum:"id,price" doc:"id by default; price puts the lowest price per unit first, and needs item and mint"`
 		Paging
 	}
 
 	get(o, "/api/asks", "listAsks", "items", "Open asks", "",
 		func(ctx context.Context, in *asksIn) (*Asks, error) {
-			f := AskFilter{Item: in.Item}
+			f := AskFilter{Item: in.Item, ByPrice: in.Order == "price"}
+			if !f.ByPrice && in.Order != "" && in.Order != "id" {
+				return nil, badParameter("order", "order is id or price", "Leave it out for id.")
+			}
+			if f.ByPrice && (in.Item == "" || in.Mint == "") {
+				return nil, badParameter("order", "only prices of one item in one mint have an order", "Add item and mint, or leave order out.")
+			}
+
 			for _, k := range []struct {
 				name, text string
 				into       **intent.Key

@@ -91,39 +91,3 @@ func (be *Backend) describeSale(ctx context.Context, item string, o *api.ItemOwn
 		be.Logger.Debug("the sale of an item could not be read", "item", item, "height", o.Height, "err", err)
 	}
 }
-
-// Asks returns the pool's asks that no height has accepted.
-func (be *Backend) Asks(_ context.Context, filter api.AskFilter, p api.Page) (*api.Asks, error) {
-	after := intent.ID{}
-	if p.After != "" {
-		var err error
-		if after, err = intent.ParseID(p.After); err != nil {
-			return nil, api.ErrBadCursor
-		}
-	}
-
-	list := be.Pool.Asks(filter.Item, func(s *intent.Signed) bool {
-		if filter.Mint != nil && *s.Mint != *filter.Mint || filter.From != nil && s.From != *filter.From {
-			return false
-		}
-		if filter.Issuer != nil {
-			issuer, _, ok := intent.ItemIssuer(s.Item)
-			return ok && issuer == *filter.Issuer
-		}
-		return true
-	}, after, p.Limit+1)
-
-	out := &api.Asks{Asks: []api.OpenAsk{}}
-	for i, e := range list {
-		if i == p.Limit {
-			out.Next = list[i-1].ID.String()
-			break
-		}
-		text, err := e.Signed.JSON(be.net)
-		if err != nil {
-			return nil, fmt.Errorf("pooled intent %s: %w", e.ID, err)
-		}
-		out.Asks = append(out.Asks, api.OpenAsk{ID: e.ID, Intent: text})
-	}
-	return out, nil
-}

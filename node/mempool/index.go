@@ -24,24 +24,20 @@ type indexes struct {
 	expiring     *order              // free, by expiry
 	rebundleable *order              // free, with room for another bundle, by arrival
 	unbundled    *order              // in no bundle, by arrival
-	asks         *order              // free asks, by id
-	items        map[string]*order   // the same of each item
+	asks         askIndexes          // free asks
 	held         map[uint64]entrySet // by the height whose outcome holds them
 }
 
 func newIndexes() indexes {
 	return indexes{
 		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), rebundleable: btree.NewG(degree, older),
-		unbundled: btree.NewG(degree, older), asks: btree.NewG(degree, smaller),
-		items: map[string]*order{}, held: map[uint64]entrySet{},
+		unbundled: btree.NewG(degree, older), asks: newAskIndexes(), held: map[uint64]entrySet{},
 	}
 }
 
 func byArrival(a, b *Entry) int { return cmp.Compare(a.arrival, b.arrival) }
 
 func byID(a, b *Entry) int { return bytes.Compare(a.ID[:], b.ID[:]) }
-
-func smaller(a, b *Entry) bool { return byID(a, b) < 0 }
 
 func older(a, b *Entry) bool {
 	if a.Received != b.Received {
@@ -78,11 +74,9 @@ func (x *indexes) add(e *Entry) {
 		x.waiting.ReplaceOrInsert(e)
 		return
 	}
-	x.asks.ReplaceOrInsert(e)
-	if x.items[e.Signed.Item] == nil {
-		x.items[e.Signed.Item] = btree.NewG(degree, smaller)
+	for _, index := range x.asks {
+		index.entries.ReplaceOrInsert(e)
 	}
-	x.items[e.Signed.Item].ReplaceOrInsert(e)
 }
 
 // bundled updates the indexes of an entry that has got one more bundle.
@@ -115,10 +109,7 @@ func (x *indexes) remove(e *Entry) {
 		x.waiting.Delete(e)
 		return
 	}
-	x.asks.Delete(e)
-	if of := x.items[e.Signed.Item]; of != nil {
-		if of.Delete(e); of.Len() == 0 {
-			delete(x.items, e.Signed.Item)
-		}
+	for _, index := range x.asks {
+		index.entries.Delete(e)
 	}
 }

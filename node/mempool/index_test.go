@@ -119,7 +119,6 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	none := func(Entry, Entry) int { return 0 }
 	free := func(e Entry) bool { return e.ReservedBy == 0 }
 	sword := all[2].Signed.Item
-	everyAsk := func(*intent.Signed) bool { return true }
 
 	for _, c := range []struct {
 		what      string
@@ -131,10 +130,10 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 			return free(e) && e.Received < 20 && len(e.Bundles) < MaxBundlesPerIntent
 		})},
 
-		{"asks", idsOf(p.Asks("", everyAsk, all[2].ID, 3)), first(3, walk.pick(none, func(e Entry) bool {
-			return free(e) && e.Signed.Kind == intent.Ask && smaller(&Entry{ID: all[2].ID}, &e)
+		{"asks", idsOf(p.Asks(AskQuery{After: AskCursor{ID: all[2].ID}, Limit: 3})), first(3, walk.pick(none, func(e Entry) bool {
+			return free(e) && e.Signed.Kind == intent.Ask && byID(&Entry{ID: all[2].ID}, &e) < 0
 		}))},
-		{"asks for an item", idsOf(p.Asks(sword, everyAsk, intent.ID{}, 9)), walk.pick(none, func(e Entry) bool {
+		{"asks for an item", idsOf(p.Asks(AskQuery{Item: sword, Limit: 9})), walk.pick(none, func(e Entry) bool {
 			return free(e) && e.Signed.Kind == intent.Ask && e.Signed.Item == sword
 		})},
 	} {

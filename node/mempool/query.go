@@ -90,7 +90,7 @@ type Stats struct {
 func (p *Pool) Stats() Stats {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	s := Stats{Intents: len(p.entries), Bytes: p.bytes, Free: p.indexes.expiring.Len(), Asks: p.indexes.asks.Len()}
+	s := Stats{Intents: len(p.entries), Bytes: p.bytes, Free: p.indexes.expiring.Len(), Asks: p.indexes.asks[allAsks].entries.Len()}
 	if first, ok := p.indexes.waiting.Min(); ok {
 		s.Oldest = first.Received
 	}
@@ -200,32 +200,6 @@ func (p *Pool) Covered(wallet, mint intent.Key, amount uint64) bool {
 	defer p.mu.RUnlock()
 	w := p.wallets[wallet]
 	return w == nil || w.spent(mint).high == 0 && w.spent(mint).low <= amount
-}
-
-// Asks returns at most limit free asks for which keep returns true, sorted by id, after the given id. With an item it returns only asks for
-// that item.
-func (p *Pool) Asks(item string, keep func(*intent.Signed) bool, after intent.ID, limit int) []Entry {
-	p.mu.RLock()
-	defer p.mu.RUnlock()
-	asks := p.indexes.asks
-	if item != "" {
-		asks = p.indexes.items[item]
-	}
-	if asks == nil {
-		return nil
-	}
-
-	var out []Entry
-	asks.AscendGreaterOrEqual(&Entry{ID: after}, func(e *Entry) bool {
-		if len(out) == limit {
-			return false
-		}
-		if e.ID != after && keep(e.Signed) {
-			out = append(out, *e)
-		}
-		return true
-	})
-	return out
 }
 
 // WalletNonces returns the nonces that the pool's intents of a signing key use.

@@ -137,8 +137,8 @@ export interface ParadoxClient {
   readonly wallet: (key: string, options?: WalletOptions) => Promise<WalletState>;
   /** Yields settled payments to a wallet, the newest first, each with its proof: a merchant finds them by the reference of a request. */
   readonly payments: (filter: PaymentFilter, options?: Abortable) => AsyncIterable<Payment>;
-  /** The open asks; those of one seller with `from`. */
-  readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string }, options?: Abortable) => Promise<readonly OpenAsk[]>;
+  /** The open asks; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
+  readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
   /** How far nodes' clocks are ahead of this machine's. */
   readonly clocks: (options?: Abortable) => Promise<readonly ClockReading[]>;
   /** What is known of the nodes, in the order of the config. */

@@ -1,0 +1,141 @@
+package mempool
+
+import (
+	"bytes"
+	"cmp"
+	"math/bits"
+	"strings"
+
+	"github.com/google/btree"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// An AskQuery selects free asks. Filters that are zero select all.
+type AskQuery struct {
+	Item               string
+	Issuer, Mint, From *intent.Key
+
+	// ByPrice puts the lowest price per unit first, if Item and Mint are set. Otherwise, and among equal prices, asks are sorted by id.
+	ByPrice bool
+	After   AskCursor
+	Limit   int
+}
+
+// An AskCursor is the position of an ask in a list. It stays valid when the ask has left the pool. The zero value is before all asks.
+type AskCursor struct {
+	ID               intent.ID
+	Amount, Quantity uint64 // in a list by price
+}
+
+// Asks returns the asks that a query selects. It reads the index of the narrowest filter, so its cost does not depend on the asks outside that.
+func (p *Pool) Asks(q AskQuery) []Entry {
+	start, issuer := q.start(), ""
+	if q.Issuer != nil {
+		issuer = q.Issuer.String()
+	}
+
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	var out []Entry
+	index := p.indexes.asks[q.index()]
+	index.entries.AscendGreaterOrEqual(start, func(e *Entry) bool {
+		if len(out) == q.Limit || index.group(e, start) != 0 {
+			return false
+		}
+		if e.ID != q.After.ID && q.selects(e.Signed, issuer) {
+			out = append(out, *e)
+		}
+		return true
+	})
+	return out
+}
+
+// index returns the number of the index that answers the query.
+func (q *AskQuery) index() int {
+	switch {
+	case q.ByPrice && q.Item != "" && q.Mint != nil:
+		return asksByPrice
+	case q.From != nil: // a wallet's places are bounded
+		return asksBySeller
+	case q.Item != "":
+		return asksByItem
+	case q.Issuer != nil:
+		return asksByIssuer
+	case q.Mint != nil:
+		return asksByMint
+	}
+	return allAsks
+}
+
+// start returns an entry that sorts where the query's answer begins.
+func (q *AskQuery) start() *Entry {
+	ask := intent.Intent{Item: q.Item, Mint: q.Mint, Amount: q.After.Amount, Quantity: q.After.Quantity}
+	if q.From != nil {
+		ask.From = *q.From
+	}
+	if q.Item == "" && q.Issuer != nil {
+		ask.Item = q.Issuer.String() + "/"
+	}
+	return &Entry{ID: q.After.ID, Signed: &intent.Signed{Intent: ask}}
+}
+
+// selects reports whether an ask passes all filters. issuer is the text of q.Issuer.
+func (q *AskQuery) selects(s *intent.Signed, issuer string) bool {
+	return (q.Item == "" || s.Item == q.Item) && (q.Issuer == nil || issuerOf(s) == issuer) &&
+		(q.Mint == nil || *s.Mint == *q.Mint) && (q.From == nil || s.From == *q.From)
+}
+
+// The indexes of asks, one for each filter of a query.
+const (
+	allAsks = iota
+	asksBySeller
+	asksByItem
+	asksByIssuer
+	asksByMint
+	asksByPrice
+	askIndexCount
+)
+
+type askIndexes [askIndexCount]askIndex
+
+// An askIndex has all free asks. Those that are equal by group follow each other.
+type askIndex struct {
+	entries *order
+	group   func(a, b *Entry) int
+}
+
+func newAskIndexes() askIndexes {
+	return askIndexes{
+		allAsks:      newAskIndex(func(_, _ *Entry) int { return 0 }, byID),
+		asksBySeller: newAskIndex(bySeller, byID),
+		asksByItem:   newAskIndex(byItem, byID),
+		asksByIssuer: newAskIndex(byIssuer, byID),
+		asksByMint:   newAskIndex(byMint, byID),
+		asksByPrice:  newAskIndex(func(a, b *Entry) int { return cmp.Or(byItem(a, b), byMint(a, b)) }, byPrice),
+	}
+}
+
+func newAskIndex(group, within func(a, b *Entry) int) askIndex {
+	return askIndex{btree.NewG(degree, func(a, b *Entry) bool { return cmp.Or(group(a, b), within(a, b)) < 0 }), group}
+}
+
+func bySeller(a, b *Entry) int { return bytes.Compare(a.Signed.From[:], b.Signed.From[:]) }
+
+func byItem(a, b *Entry) int { return strings.Compare(a.Signed.Item, b.Signed.Item) }
+
+func byIssuer(a, b *Entry) int { return strings.Compare(issuerOf(a.Signed), issuerOf(b.Signed)) }
+
+func byMint(a, b *Entry) int { return bytes.Compare(a.Signed.Mint[:], b.Signed.Mint[:]) }
+
+// byPrice compares prices per unit exactly, by their cross products. An item without a quantity is one unit.
+func byPrice(a, b *Entry) int {
+	aHigh, aLow := bits.Mul64(a.Signed.Amount, max(1, b.Signed.Quantity))
+	bHigh, bLow := bits.Mul64(b.Signed.Amount, max(1, a.Signed.Quantity))
+	return cmp.Or(cmp.Compare(aHigh, bHigh), cmp.Compare(aLow, bLow), byID(a, b))
+}
+
+// issuerOf returns the issuer of an ask's item in base58. It is empty for an ask that sells tokens.
+func issuerOf(s *intent.Signed) string {
+	return s.Item[:max(0, strings.IndexByte(s.Item, '/'))]
+}

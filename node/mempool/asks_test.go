@@ -1,0 +1,82 @@
+package mempool
+
+import (
+	"math"
+	"math/big"
+	"slices"
+	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// TestAskQueriesAgreeWithAWalk reads random queries page by page. The last ask of each page is bought before the next is read.
+func TestAskQueriesAgreeWithAWalk(t *testing.T) {
+	a, b := intent.Key{1}, intent.Key{2}
+	keys := rapid.SampledFrom([]intent.Key{a, b})
+	items := []string{"", a.String(), a.String() + "/axe", a.String() + "/sword", b.String() + "/axe"}
+	numbers := rapid.SampledFrom([]uint64{1, 2, 3, 6, math.MaxUint64 - 1, math.MaxUint64})
+
+	rapid.Check(t, func(r *rapid.T) {
+		p := open(t, newDisk(), openGate{})
+		for n := range byte(60) {
+			ask := intent.Intent{Kind: intent.Ask, From: keys.Draw(r, "seller"), Mint: new(keys.Draw(r, "mint")), Nonce: uint64(n),
+				Item: rapid.SampledFrom(items[1:]).Draw(r, "item"), Amount: numbers.Draw(r, "amount")}
+			if ask.Item == a.String() {
+				ask.Quantity = numbers.Draw(r, "quantity")
+			}
+			p.insert(&Entry{ID: intent.ID{n * 37, 1}, Signed: &intent.Signed{Intent: ask}})
+		}
+
+		filter := rapid.Ptr(keys, true)
+		q := AskQuery{Item: rapid.SampledFrom(items).Draw(r, "wanted"), Issuer: filter.Draw(r, "issuer"), Mint: filter.Draw(r, "in"),
+			From: filter.Draw(r, "from"), ByPrice: rapid.Bool().Draw(r, "by price"), Limit: 2}
+		want := readable{p}.asks(q)
+
+		var got []intent.ID
+		for page := p.Asks(q); len(page) > 0; page = p.Asks(q) {
+			last := page[len(page)-1]
+			got, q.After = append(got, idsOf(page)...), AskCursor{last.ID, last.Signed.Amount, last.Signed.Quantity}
+			p.Forget([]intent.ID{last.ID})
+		}
+		if !slices.Equal(got, want) {
+			r.Fatalf("got %v, want %v", got, want)
+		}
+	})
+}
+
+func (p readable) asks(q AskQuery) []intent.ID {
+	price := func(e Entry) *big.Rat {
+		if !q.ByPrice || q.Item == "" || q.Mint == nil {
+			return new(big.Rat)
+		}
+		return new(big.Rat).SetFrac(new(big.Int).SetUint64(e.Signed.Amount), new(big.Int).SetUint64(max(1, e.Signed.Quantity)))
+	}
+	passes := func(filter *intent.Key, k intent.Key) bool { return filter == nil || *filter == k }
+
+	return p.pick(func(a, b Entry) int { return price(a).Cmp(price(b)) }, func(e Entry) bool {
+		issuer, _, _ := intent.ItemIssuer(e.Signed.Item)
+		return (q.Item == "" || q.Item == e.Signed.Item) && passes(q.Issuer, issuer) && passes(q.Mint, *e.Signed.Mint) && passes(q.From, e.Signed.From)
+	})
+}
+
+// A query holds the pool's lock. One for a key that has no asks must not walk those of others.
+func TestAFilterWalksNoOtherAsks(t *testing.T) {
+	p, known, other := open(t, newDisk(), openGate{}), intent.Key{2}, intent.Key{1}
+	for n := range byte(200) {
+		ask := intent.Intent{Kind: intent.Ask, From: known, Mint: &known, Item: known.String() + "/axe", Nonce: uint64(n)}
+		p.insert(&Entry{ID: intent.ID{n, 1}, Signed: &intent.Signed{Intent: ask}})
+	}
+
+	visited := 0
+	for i, index := range p.indexes.asks {
+		p.indexes.asks[i].group = func(a, b *Entry) int { visited++; return index.group(a, b) }
+	}
+	for name, q := range map[string]AskQuery{"seller": {From: &other}, "issuer": {Issuer: &other}, "mint": {Mint: &other}, "item": {Item: other.String()}} {
+		visited, q.Limit = 0, 50
+		if got := p.Asks(q); len(got) > 0 || visited > 1 {
+			t.Errorf("another %s: got %d asks after visiting %d, want none after at most 1", name, len(got), visited)
+		}
+	}
+}
