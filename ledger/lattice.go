@@ -4,13 +4,13 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
-	"runtime"
 	"slices"
 	"sync"
 
-	"github.com/phantom-paradox/paradox/intent"
 	"lukechampine.com/blake3"
 	"lukechampine.com/blake3/guts"
+
+	"github.com/phantom-paradox/paradox/intent"
 )
 
 // latticeBytes is the size of a lattice sum: 1,024 lanes of 16 bits, the LtHash16 of 2^-200 collision work.
@@ -97,7 +97,7 @@ func parseLattice(b []byte) (l lattice, err error) {
 	return l, nil
 }
 
-// A swap replaces one element of the set.
+// A replacement replaces one element of the set.
 type replacement struct {
 	key      string
 	old, new []byte // nil: absent
@@ -109,21 +109,15 @@ const latticeShare = 512
 // replaceAll replaces elements, on all cores if that pays. Sums commute, so the result does not depend on the number of
 // cores.
 func (l *lattice) replaceAll(swaps []replacement) {
-	workers := min(runtime.GOMAXPROCS(0), len(swaps)/latticeShare)
-	if workers < 2 {
-		l.replaceEach(swaps)
-		return
-	}
-	parts := make([]lattice, workers)
-	var wg sync.WaitGroup
-	for w := range workers {
-		share := swaps[len(swaps)*w/workers : len(swaps)*(w+1)/workers]
-		wg.Go(func() { parts[w].replaceEach(share) })
-	}
-	wg.Wait()
-	for w := range parts {
-		l.merge(&parts[w])
-	}
+	var mu sync.Mutex
+	onAllCores(len(swaps), latticeShare, func(from, to int) {
+		var part lattice
+		part.replaceEach(swaps[from:to])
+
+		mu.Lock()
+		defer mu.Unlock()
+		l.merge(&part)
+	})
 }
 
 func (l *lattice) replaceEach(swaps []replacement) {

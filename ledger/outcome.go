@@ -113,28 +113,39 @@ type Tree struct {
 func (o *Outcome) Tree() *Tree { return newTree(o.leaves()) }
 
 func newTree(leaves [][]byte) *Tree {
-	t := &Tree{leaves: leaves}
 	level := make([]intent.Hash, len(leaves))
-	var buf []byte
-	for k, l := range leaves {
-		buf = append(append(buf[:0], treeLeaf), l...)
-		level[k] = sha256.Sum256(buf)
-	}
+	onAllCores(len(level), treeShare, func(from, to int) {
+		var buf []byte
+		for k := from; k < to; k++ {
+			buf = append(append(buf[:0], treeLeaf), leaves[k]...)
+			level[k] = sha256.Sum256(buf)
+		}
+	})
 
-	t.levels = append(t.levels, level)
+	t := &Tree{leaves: leaves, levels: [][]intent.Hash{level}}
 	for len(level) > 1 {
-		next := make([]intent.Hash, (len(level)+1)/2)
-		for k := range next {
+		level = parents(level)
+		t.levels = append(t.levels, level)
+	}
+	return t
+}
+
+// treeShare is the smallest number of a tree's hashes that is worth a goroutine.
+const treeShare = 2048
+
+// parents returns the level above a level.
+func parents(level []intent.Hash) []intent.Hash {
+	next := make([]intent.Hash, (len(level)+1)/2)
+	onAllCores(len(next), treeShare, func(from, to int) {
+		for k := from; k < to; k++ {
 			if 2*k+1 < len(level) {
 				next[k] = nodeHash(&level[2*k], &level[2*k+1])
 			} else {
 				next[k] = level[2*k]
 			}
 		}
-		t.levels = append(t.levels, next)
-		level = next
-	}
-	return t
+	})
+	return next
 }
 
 func nodeHash(l, r *intent.Hash) intent.Hash {
