@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -111,6 +113,7 @@ type BuildRequest struct {
 	Self     intent.Key
 	View     uint32
 	Previous ledger.CID
+	Pinned   func(root ledger.CID) // called for each root block that Build pins, also for those that it does not propose; may be nil
 }
 
 // Build makes this node's proposal for a view, and returns the reasons why the other pooled intents wait. The header has the time at which
@@ -122,14 +125,11 @@ func (x *Executor) Build(ctx context.Context, b BuildRequest) (*Proposal, []ledg
 		return nil, nil, fmt.Errorf("proving the leader's draw: %w", err)
 	}
 
-	sel, in, res, err := x.stamped(ctx, b.Opening, output, b.Previous)
+	sel, in, res, err := x.stamped(ctx, b, output)
 	if err != nil {
 		return nil, pendingOf(sel), err
 	}
-	cid, err := x.Blocks.Put(ctx, PinOwner(inst.Height), sel.Root.Encode())
-	if err != nil {
-		return nil, nil, fmt.Errorf("storing the batch: %w", err)
-	}
+	cid := ledger.BlockCID(sel.Root.Encode())
 	h := res.Header(in, ledger.HeaderFields{View: b.View, Leader: b.Self, VRFProof: proof, Batch: cid, Bytes: sel.Bytes})
 	return &Proposal{Header: h, Body: h.Body(), Digest: h.Digest(), Result: res, Root: sel.Root, Intents: in.Intents}, sel.Pending, nil
 }
@@ -142,13 +142,14 @@ func pendingOf(sel *ledger.Selection) []ledger.Skipped {
 }
 
 // stamped selects and executes with the time at which both will be done as the header's time.
-func (x *Executor) stamped(ctx context.Context, op *ledger.Opening, output intent.Hash, previous ledger.CID) (*ledger.Selection, *ledger.Input, *ledger.Result, error) {
+func (x *Executor) stamped(ctx context.Context, b BuildRequest, output intent.Hash) (*ledger.Selection, *ledger.Input, *ledger.Result, error) {
+	op := b.Opening
 	var ahead time.Duration // duration of the last attempt
 	next, _ := x.Approvals.Next(membership.Committee{Epoch: op.Instance().Epoch, Members: op.Members()}, x.Clock().Unix())
 	for try := 1; ; try++ {
 		began := x.Clock()
 		at := x.HeaderTime(op, ahead)
-		sel, err := x.Select(op, at, output, previous)
+		sel, err := x.Select(op, at, output, b.Previous)
 		if err != nil {
 			return nil, nil, nil, err
 		}
@@ -160,14 +161,14 @@ func (x *Executor) stamped(ctx context.Context, op *ledger.Opening, output inten
 
 		// Execution takes no longer than the selection did. If the header still has the selection's time, no intent is checked twice.
 		in := &ledger.Input{Time: max(at, x.HeaderTime(op, x.Clock().Sub(began))), VRFOutput: output, Members: next}
-		res, err := sel.Execute(in)
+		res, err := x.executeAndStore(ctx, sel, in, b.Pinned)
 		took := x.Clock().Sub(began)
 		switch {
 		case errors.Is(err, ledger.ErrBatch) && in.Time > at && try < stampTries:
 			ahead = took // the acceptable intents have expired in between
 			continue
 		case err != nil:
-			return nil, nil, nil, fmt.Errorf("executing the own selection: %w", err)
+			return nil, nil, nil, err
 		case x.Clock().Sub(time.Unix(in.Time, 0)) > stampSlack+time.Second && in.Time > op.MinTime() && try < stampTries && ctx.Err() == nil:
 			ahead = took
 			continue
@@ -178,6 +179,27 @@ func (x *Executor) stamped(ctx context.Context, op *ledger.Opening, output inten
 		}
 		return sel, in, res, err
 	}
+}
+
+// executeAndStore executes a selection while its root block is written.
+func (x *Executor) executeAndStore(ctx context.Context, sel *ledger.Selection, in *ledger.Input, pinned func(ledger.CID)) (*ledger.Result, error) {
+	var write errgroup.Group
+	write.Go(func() error {
+		root, err := x.Blocks.Put(ctx, PinOwner(sel.Root.Height), sel.Root.Encode())
+		if err == nil && pinned != nil {
+			pinned(root)
+		}
+		return err
+	})
+
+	res, err := sel.Execute(in)
+	if err := write.Wait(); err != nil {
+		return nil, fmt.Errorf("storing the batch: %w", err)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("executing the own selection: %w", err)
+	}
+	return res, nil
 }
 
 // untilClose waits until a time in the near future is close enough to be proposed.

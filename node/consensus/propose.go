@@ -23,11 +23,13 @@ func (e *Engine) rebuild() {
 	if op == nil || (r.dryRun.at.After(e.tick.changed) && r.dryRun.empty && !opensRequests(op) && !e.proposesChange()) {
 		return
 	}
+
 	view, previous := r.build.View, e.lastBatch
+	pinned := func(root ledger.CID) { r.ownRoots = append(r.ownRoots, root) }
 	r.building = true
 	e.work(r.ctx, &r.workers, func(ctx context.Context) func() {
 		began := e.Clock()
-		p, pending, err := e.Executor.Build(ctx, batch.BuildRequest{Opening: op, Prover: e.Prover, Self: e.Self, View: view, Previous: previous})
+		p, pending, err := e.Executor.Build(ctx, batch.BuildRequest{Opening: op, Prover: e.Prover, Self: e.Self, View: view, Previous: previous, Pinned: pinned})
 		return func() { e.built(r, view, began, p, pending, err) }
 	})
 }

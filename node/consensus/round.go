@@ -68,6 +68,7 @@ type turn struct {
 	leader   intent.Key
 	build    *agreement.Build // wanted and not yet answered
 	building bool
+	ownRoots []ledger.CID // pinned by builds; the one build under way appends, and the loop reads after it has left the round
 }
 
 // proposals are those that this node has seen, by the digests of their headers. A digest is in checks until its check has an answer, and in

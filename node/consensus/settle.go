@@ -2,6 +2,7 @@ package consensus
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -16,7 +17,7 @@ import (
 // merge makes a settled height part of the state: one atomic, durable write.
 func (e *Engine) merge(shown ledger.Event, d *decision) {
 	height := shown.Height
-	spare := e.round.spare(d.prop)
+	left := e.round
 	e.leave()
 	e.stopCatchUp()
 	rec, err := e.recordOf(height, d)
@@ -46,7 +47,7 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 	}
 	e.settled, e.lastBatch = settled, d.header.Batch
 	e.recent.forget(settled.Cut().Number)
-	e.releaseHeight(height, d.prop, spare)
+	e.releaseHeight(height, d.prop, left.spare(d.prop))
 	e.PinRemotely(height, e.lastBatch)
 	delete(e.sync.certificates, height)
 	e.sync.prefetcher.Done(height)
@@ -202,15 +203,11 @@ func (r *round) spare(settled *batch.Proposal) []ledger.CID {
 		kept[c] = true
 	}
 
-	var out []ledger.CID
+	pinned := slices.Clone(r.ownRoots)
 	for _, p := range r.good {
-		for _, c := range p.Blocks() {
-			if !kept[c] {
-				out = append(out, c)
-			}
-		}
+		pinned = append(pinned, p.Blocks()...)
 	}
-	return out
+	return slices.DeleteFunc(pinned, func(c ledger.CID) bool { return kept[c] })
 }
 
 // deleteUnused deletes what was fetched for proposals of heights that are over, but for what is pinned: the settled batch, and
