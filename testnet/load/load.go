@@ -26,6 +26,8 @@ const (
 	MaxIntents = 1_000_000
 	// sampleEvery is the shortest time between two lists whose settlement is watched: the watching must not be the load.
 	sampleEvery = 20 * time.Millisecond
+	// pollEvery is the pause between two polls of the watched intents. Their latencies do not depend on it.
+	pollEvery = time.Second
 	// leastSamples is the least number of lists that are watched, however short the run is.
 	leastSamples = 100
 	// longest is the longest latency that the histograms tell apart.
@@ -134,6 +136,7 @@ type run struct {
 	answered *hdrhistogram.Histogram
 	settled  *hdrhistogram.Histogram
 	waiting  map[intent.ID]time.Duration // watched and not settled, with the moment at which they were due
+	heights  map[uint64]time.Duration    // when each was reported settled
 }
 
 // Run signs everything, hands it in, waits for settlements, and reports.
@@ -141,7 +144,8 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err := cfg.Validate(); err != nil {
 		return nil, err
 	}
-	r := &run{Config: cfg, answered: newHistogram(), settled: newHistogram(), waiting: map[intent.ID]time.Duration{}, salt: time.Now().UnixMilli()}
+	r := &run{Config: cfg, answered: newHistogram(), settled: newHistogram(), waiting: map[intent.ID]time.Duration{},
+		heights: map[uint64]time.Duration{}, salt: time.Now().UnixMilli()}
 	r.report = Report{Rate: cfg.Rate, List: cfg.List, Nodes: len(cfg.Nodes), Gossip: cfg.Gossip != nil, Sales: cfg.Sales, Refused: map[string]int{},
 		Verifications: VerifyRate()}
 	for _, address := range cfg.Nodes {
@@ -161,7 +165,8 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	r.began = time.Now()
 	watching, stop := context.WithCancel(ctx)
 	var watch sync.WaitGroup
-	watch.Go(func() { r.watch(watching) })
+	watch.Go(func() { r.watchHeights(watching) })
+	watch.Go(func() { r.watchIntents(watching) })
 	watch.Go(func() { used.watch(watching) })
 
 	err = r.send(ctx, lists)

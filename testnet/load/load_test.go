@@ -69,7 +69,9 @@ func testFile() *network.File {
 
 // TestTheRateCountsUntilAllHaveSettled: lists that are sent at once settle in any order, so the last one's settlement is not the run's end.
 func TestTheRateCountsUntilAllHaveSettled(t *testing.T) {
-	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, `{"state":"settled"}`) }))
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"state":"settled","accepted":{"height":2}}`)
+	}))
 	defer node.Close()
 	c, err := client.New(node.URL)
 	if err != nil {
@@ -78,11 +80,11 @@ func TestTheRateCountsUntilAllHaveSettled(t *testing.T) {
 	defer c.Close()
 
 	r := &run{clients: []*client.Client{c}, answered: newHistogram(), settled: newHistogram(), report: Report{Accepted: 100}, end: time.Second,
-		waiting: map[intent.ID]time.Duration{{1}: 0}}
+		waiting: map[intent.ID]time.Duration{{1}: 0}, heights: map[uint64]time.Duration{1: time.Second, 2: 4 * time.Second, 3: 5 * time.Second}}
 	if got := r.finish(0, 0).SettledRate; got != 0 {
 		t.Errorf("while a list waits: got %v a second, want no rate", got)
 	}
-	r.look(t.Context(), 4*time.Second)
+	r.poll(t.Context())
 	if got := r.finish(0, 0).SettledRate; got != 25 {
 		t.Errorf("100 intents, the last settled after 4 s: got %v a second, want 25", got)
 	}

@@ -1,10 +1,13 @@
 package load
 
 import (
-	"bytes"
+	"cmp"
 	"context"
 	"crypto/ed25519"
+	"encoding/json"
+	"maps"
 	"runtime"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -13,12 +16,15 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// watch looks at the watched intents whenever the first node tells of a settled height.
-func (r *run) watch(ctx context.Context) {
+// watchHeights notes when the first node reports each height settled. It asks the node nothing, so that no event waits.
+func (r *run) watchHeights(ctx context.Context) {
 	for ctx.Err() == nil {
-		_ = r.clients[0].Events(ctx, func(_ string, data []byte) bool { // a stream that ends is opened again
-			if bytes.Contains(data, []byte(`"settled"`)) {
-				r.look(ctx, time.Since(r.began))
+		_ = r.clients[0].Events(ctx, func(kind string, data []byte) bool { // a stream that ends is opened again
+			var event struct{ Height uint64 }
+			if kind == "settled" && json.Unmarshal(data, &event) == nil {
+				r.mu.Lock()
+				r.heights[event.Height] = time.Since(r.began)
+				r.mu.Unlock()
 			}
 			return true
 		})
@@ -26,27 +32,39 @@ func (r *run) watch(ctx context.Context) {
 	}
 }
 
-// look asks which of the watched intents have settled; at is when the height did.
-func (r *run) look(ctx context.Context, at time.Duration) {
-	r.mu.Lock()
-	due := make(map[intent.ID]time.Duration, len(r.waiting))
-	for id, d := range r.waiting {
-		due[id] = d
+// watchIntents polls until ctx ends.
+func (r *run) watchIntents(ctx context.Context) {
+	for sleepUntil(ctx, time.Now().Add(pollEvery)) == nil {
+		r.poll(ctx)
 	}
+}
+
+// poll asks which of the watched intents have settled.
+func (r *run) poll(ctx context.Context) {
+	r.mu.Lock()
+	ids := slices.Collect(maps.Keys(r.waiting))
 	r.mu.Unlock()
 
-	for id, d := range due {
-		s, err := r.clients[0].Intent(ctx, id)
-		if err != nil || s.State != client.Settled {
-			continue
+	for _, id := range ids {
+		if s, err := r.clients[0].Intent(ctx, id); err == nil && s.State == client.Settled {
+			r.noteSettled(id, s.Accepted)
 		}
-		r.mu.Lock()
-		if _, ok := r.waiting[id]; ok { // else another look has seen it
-			delete(r.waiting, id)
-			record(r.settled, at-d)
-			r.end = max(r.end, at)
-		}
-		r.mu.Unlock()
+	}
+}
+
+// noteSettled records an intent's latency up to the event of its own height. If the stream missed that event, it counts up to now.
+func (r *run) noteSettled(id intent.ID, in *client.Acceptance) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	at := time.Since(r.began)
+	if in != nil {
+		at = cmp.Or(r.heights[in.Height], at)
+	}
+
+	if due, ok := r.waiting[id]; ok {
+		delete(r.waiting, id)
+		record(r.settled, at-due)
+		r.end = max(r.end, at)
 	}
 }
 
@@ -61,9 +79,9 @@ func (r *run) awaitSettled(ctx context.Context) {
 		if left == 0 {
 			return
 		}
-		_ = sleepUntil(ctx, time.Now().Add(time.Second/4))
-		r.look(ctx, time.Since(r.began)) // the event may have come while the stream was opened again
+		_ = sleepUntil(ctx, time.Now().Add(pollEvery/10))
 	}
+	r.poll(ctx)
 }
 
 func publicOf(key ed25519.PrivateKey) (k intent.Key) {
