@@ -223,11 +223,11 @@ func TestWhatAnIntentCosts(t *testing.T) {
 	for _, way := range []struct {
 		name        string
 		take        func(d *fixture, list []*intent.Signed)
-		allocations uint64 // an intent; with the race detector, which empties pools of idle values at random, there are more
+		allocations uint64 // per intent
 		bytes       uint64 // likewise
 	}{
-		{"over HTTP", (*fixture).submit, 90, 9000},
-		{"in a gossiped bundle", (*fixture).gossip, 150, 14_000},
+		{"over HTTP", (*fixture).submit, 9, 4000},
+		{"in a gossiped bundle", (*fixture).gossip, 14, 6000},
 	} {
 		t.Run(way.name, func(t *testing.T) {
 			d := newFixture(t)
@@ -257,8 +257,8 @@ func TestWhatAnIntentCosts(t *testing.T) {
 
 			got, bytes := (after.Mallocs-before.Mallocs)/size, (after.TotalAlloc-before.TotalAlloc)/size
 			t.Logf("%d allocations and %d bytes per intent", got, bytes)
-			if got > way.allocations || bytes > way.bytes {
-				t.Errorf("got %d allocations and %d bytes per intent, want at most %d and %d", got, bytes, way.allocations, way.bytes)
+			if got > allocationSlack*way.allocations || bytes > allocationSlack*way.bytes {
+				t.Errorf("got %d allocations and %d bytes per intent, want at most %d and %d", got, bytes, allocationSlack*way.allocations, allocationSlack*way.bytes)
 			}
 		})
 	}
