@@ -303,7 +303,10 @@ func (t *Topic) Next(ctx context.Context) (Message, error) {
 		}
 		return Message{}, fmt.Errorf("read %s: %w", t.name, err)
 	}
-	return Message{From: m.ReceivedFrom, Data: m.GetData(), Value: m.ValidatorData}, nil
+
+	value := m.ValidatorData
+	m.ValidatorData = nil // the library caches the message for some heartbeats, and a decoded value can be several times as large
+	return Message{From: m.ReceivedFrom, Data: m.GetData(), Value: value}, nil
 }
 
 // Peers returns the connected peers that are subscribed.

@@ -107,6 +107,23 @@ func TestGossipReachesThoseBehindAnother(t *testing.T) {
 	}
 }
 
+func TestADeliveredValueIsNotCached(t *testing.T) {
+	ctx := testContext(t)
+	topic := join(t, newHost(t, "a", nil), TopicConfig{Validate: verdicts})
+	library, err := topic.topic.Subscribe() // gets the message that the library caches
+	check(t, err)
+	defer library.Cancel()
+	check(t, topic.topic.Publish(ctx, []byte("x"), pubsub.WithValidatorData("hello")))
+
+	delivered, err := topic.Next(ctx)
+	check(t, err)
+	cached, err := library.Next(ctx)
+	check(t, err)
+	if delivered.Value != "hello" || cached.ValidatorData != nil {
+		t.Errorf("got %v delivered and %v cached, want hello and nothing", delivered.Value, cached.ValidatorData)
+	}
+}
+
 func TestBadMessagesAreNotDeliveredAndCostTheirSender(t *testing.T) {
 	ctx := testContext(t)
 	a, b, c := newHost(t, "a", nil), newHost(t, "b", nil), newHost(t, "c", nil)
