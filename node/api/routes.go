@@ -313,14 +313,14 @@ func (s *Server) registerAsks(o operations) {
 		Paging
 	}
 
-	get(o, "/api/asks", "listAsks", "items", "Open asks", "",
+	get(o, "/api/asks", "listAsks", "items", "Open asks", "With several filters a page can be short or empty; the list ends where next is left out.",
 		func(ctx context.Context, in *asksIn) (*Asks, error) {
 			f := AskFilter{Item: in.Item, ByPrice: in.Order == "price"}
 			if !f.ByPrice && in.Order != "" && in.Order != "id" {
 				return nil, badParameter("order", "order is id or price", "Leave it out for id.")
 			}
 			if f.ByPrice && (in.Item == "" || in.Mint == "") {
-				return nil, badParameter("order", "only prices of one item in one mint have an order", "Add item and mint, or leave order out.")
+				return nil, badParameter("order", "order=price needs item and mint", "Add item and mint, or leave order out.")
 			}
 
 			for _, k := range []struct {

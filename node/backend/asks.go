@@ -18,14 +18,13 @@ func (be *Backend) Asks(_ context.Context, f api.AskFilter, p api.Page) (*api.As
 	if err != nil {
 		return nil, api.ErrBadCursor
 	}
-	list := be.Pool.Asks(mempool.AskQuery{Item: f.Item, Issuer: f.Issuer, Mint: f.Mint, From: f.From, ByPrice: f.ByPrice, After: after, Limit: p.Limit + 1})
+	list, next := be.Pool.Asks(mempool.AskQuery{Item: f.Item, Issuer: f.Issuer, Mint: f.Mint, From: f.From, ByPrice: f.ByPrice, After: after, Limit: p.Limit})
 
 	out := &api.Asks{Asks: []api.OpenAsk{}}
-	for i, e := range list {
-		if i == p.Limit {
-			out.Next = askCursor(&list[i-1], f.ByPrice)
-			break
-		}
+	if next != nil {
+		out.Next = askCursor(*next, f.ByPrice)
+	}
+	for _, e := range list {
 		text, err := e.Signed.JSON(be.net)
 		if err != nil {
 			return nil, fmt.Errorf("pooled intent %s: %w", e.ID, err)
@@ -35,11 +34,11 @@ func (be *Backend) Asks(_ context.Context, f api.AskFilter, p api.Page) (*api.As
 	return out, nil
 }
 
-func askCursor(e *mempool.Entry, byPrice bool) string {
+func askCursor(c mempool.AskCursor, byPrice bool) string {
 	if byPrice {
-		return fmt.Sprintf(priceCursor, e.Signed.Amount, e.Signed.Quantity, e.ID)
+		return fmt.Sprintf(priceCursor, c.Amount, c.Quantity, c.ID)
 	}
-	return e.ID.String()
+	return c.ID.String()
 }
 
 func parseAskCursor(text string, byPrice bool) (c mempool.AskCursor, err error) {

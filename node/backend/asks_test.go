@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
 func FuzzAskCursor(f *testing.F) {
@@ -16,8 +15,7 @@ func FuzzAskCursor(f *testing.F) {
 			return
 		}
 
-		e := &mempool.Entry{ID: want.ID, Signed: &intent.Signed{Intent: intent.Intent{Amount: want.Amount, Quantity: want.Quantity}}}
-		if got, err := parseAskCursor(askCursor(e, byPrice), byPrice); err != nil || got != want {
+		if got, err := parseAskCursor(askCursor(want, byPrice), byPrice); err != nil || got != want {
 			t.Errorf("got %+v, %v, want %+v", got, err, want)
 		}
 	})

@@ -28,8 +28,12 @@ type AskCursor struct {
 	Amount, Quantity uint64 // in a list by price
 }
 
-// Asks returns the asks that a query selects. It reads the index of the narrowest filter, so its cost does not depend on the asks outside that.
-func (p *Pool) Asks(q AskQuery) []Entry {
+// maxAskVisits bounds the asks that one query looks at while it holds the pool's lock.
+const maxAskVisits = 8192
+
+// Asks returns a page of the asks that a query selects, and the cursor of the next page; nil after the last. It reads the index of one filter. If other
+// filters refuse most of that, a page can be short or empty without being the last.
+func (p *Pool) Asks(q AskQuery) (page []Entry, next *AskCursor) {
 	start, issuer := q.start(), ""
 	if q.Issuer != nil {
 		issuer = q.Issuer.String()
@@ -37,18 +41,23 @@ func (p *Pool) Asks(q AskQuery) []Entry {
 
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	var out []Entry
-	index := p.indexes.asks[q.index()]
+	index, last, visits := p.indexes.asks[q.index()], start, 0
 	index.entries.AscendGreaterOrEqual(start, func(e *Entry) bool {
-		if len(out) == q.Limit || index.group(e, start) != 0 {
+		if index.group(e, start) != 0 {
 			return false
 		}
-		if e.ID != q.After.ID && q.selects(e.Signed, issuer) {
-			out = append(out, *e)
+		selected := e.ID != q.After.ID && q.selects(e.Signed, issuer)
+		if visits++; visits > maxAskVisits || selected && len(page) == q.Limit {
+			next = &AskCursor{last.ID, last.Signed.Amount, last.Signed.Quantity}
+			return false
+		}
+
+		if last = e; selected {
+			page = append(page, *e)
 		}
 		return true
 	})
-	return out
+	return page, next
 }
 
 // index returns the number of the index that answers the query.
@@ -117,7 +126,13 @@ func newAskIndexes() askIndexes {
 }
 
 func newAskIndex(group, within func(a, b *Entry) int) askIndex {
-	return askIndex{btree.NewG(degree, func(a, b *Entry) bool { return cmp.Or(group(a, b), within(a, b)) < 0 }), group}
+	less := func(a, b *Entry) bool {
+		if c := group(a, b); c != 0 {
+			return c < 0
+		}
+		return within(a, b) < 0
+	}
+	return askIndex{btree.NewG(degree, less), group}
 }
 
 func bySeller(a, b *Entry) int { return bytes.Compare(a.Signed.From[:], b.Signed.From[:]) }

@@ -35,10 +35,13 @@ func TestAskQueriesAgreeWithAWalk(t *testing.T) {
 		want := readable{p}.asks(q)
 
 		var got []intent.ID
-		for page := p.Asks(q); len(page) > 0; page = p.Asks(q) {
-			last := page[len(page)-1]
-			got, q.After = append(got, idsOf(page)...), AskCursor{last.ID, last.Signed.Amount, last.Signed.Quantity}
-			p.Forget([]intent.ID{last.ID})
+		for {
+			page, next := p.Asks(q)
+			if got = append(got, idsOf(page)...); next == nil {
+				break
+			}
+			q.After = *next
+			p.Forget([]intent.ID{next.ID})
 		}
 		if !slices.Equal(got, want) {
 			r.Fatalf("got %v, want %v", got, want)
@@ -63,11 +66,7 @@ func (p readable) asks(q AskQuery) []intent.ID {
 
 // A query holds the pool's lock. One for a key that has no asks must not walk those of others.
 func TestAFilterWalksNoOtherAsks(t *testing.T) {
-	p, known, other := open(t, newDisk(), openGate{}), intent.Key{2}, intent.Key{1}
-	for n := range byte(200) {
-		ask := intent.Intent{Kind: intent.Ask, From: known, Mint: &known, Item: known.String() + "/axe", Nonce: uint64(n)}
-		p.insert(&Entry{ID: intent.ID{n, 1}, Signed: &intent.Signed{Intent: ask}})
-	}
+	p, other := poolOfAsks(t, 200), intent.Key{1}
 
 	visited := 0
 	for i, index := range p.indexes.asks {
@@ -75,8 +74,31 @@ func TestAFilterWalksNoOtherAsks(t *testing.T) {
 	}
 	for name, q := range map[string]AskQuery{"seller": {From: &other}, "issuer": {Issuer: &other}, "mint": {Mint: &other}, "item": {Item: other.String()}} {
 		visited, q.Limit = 0, 50
-		if got := p.Asks(q); len(got) > 0 || visited > 1 {
+		if got, _ := p.Asks(q); len(got) > 0 || visited > 1 {
 			t.Errorf("another %s: got %d asks after visiting %d, want none after at most 1", name, len(got), visited)
 		}
+	}
+}
+
+// poolOfAsks returns a pool of proposable asks. Their seller, issuer and mint are the key {2}.
+func poolOfAsks(t *testing.T, count int) *Pool {
+	p, key := open(t, newDisk(), openGate{}), intent.Key{2}
+	for n := range count {
+		ask := intent.Intent{Kind: intent.Ask, From: key, Mint: &key, Item: key.String() + "/axe", Nonce: uint64(n)}
+		p.insert(&Entry{ID: intent.ID{byte(n), byte(n >> 8), 1}, Signed: &intent.Signed{Intent: ask}, Bundles: []Ref{{Bundle: "a"}}})
+	}
+	return p
+}
+
+func TestTwoFiltersWalkOnlyAPartOfTheAsks(t *testing.T) {
+	p, q := poolOfAsks(t, maxAskVisits+10), AskQuery{Issuer: &intent.Key{2}, Mint: &intent.Key{1}, Limit: 50}
+	page, next := p.Asks(q)
+	if len(page) > 0 || next == nil {
+		t.Fatalf("the first page: got %d asks and the cursor %v, want none and a cursor", len(page), next)
+	}
+
+	q.After = *next
+	if page, next = p.Asks(q); len(page) > 0 || next != nil {
+		t.Errorf("the second page: got %d asks and the cursor %v, want neither", len(page), next)
 	}
 }

@@ -51,6 +51,8 @@ func idsOf(list []Entry) []intent.ID {
 	return ids
 }
 
+func pageIDs(page []Entry, _ *AskCursor) []intent.ID { return idsOf(page) }
+
 func candidateIDs(list []ledger.Candidate) (ids []intent.ID) {
 	for _, c := range list {
 		ids = append(ids, c.ID)
@@ -130,10 +132,10 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 			return free(e) && e.Received < 20 && len(e.Bundles) < MaxBundlesPerIntent
 		})},
 
-		{"asks", idsOf(p.Asks(AskQuery{After: AskCursor{ID: all[2].ID}, Limit: 3})), first(3, walk.pick(none, func(e Entry) bool {
+		{"asks", pageIDs(p.Asks(AskQuery{After: AskCursor{ID: all[2].ID}, Limit: 3})), first(3, walk.pick(none, func(e Entry) bool {
 			return free(e) && e.Signed.Kind == intent.Ask && byID(&Entry{ID: all[2].ID}, &e) < 0
 		}))},
-		{"asks for an item", idsOf(p.Asks(AskQuery{Item: sword, Limit: 9})), walk.pick(none, func(e Entry) bool {
+		{"asks for an item", pageIDs(p.Asks(AskQuery{Item: sword, Limit: 9})), walk.pick(none, func(e Entry) bool {
 			return free(e) && e.Signed.Kind == intent.Ask && e.Signed.Item == sword
 		})},
 	} {
