@@ -102,3 +102,27 @@ func TestTwoFiltersWalkOnlyAPartOfTheAsks(t *testing.T) {
 		t.Errorf("the second page: got %d asks and the cursor %v, want neither", len(page), next)
 	}
 }
+
+// A selection costs the same however many asks rest. It has the ask of each buy, and the others take turns.
+func TestRestingAsksTakeTurns(t *testing.T) {
+	const asks = 1000
+	p, bought := poolOfAsks(t, asks), intent.ID{77, 0, 1}
+	for n := range byte(2) {
+		buy := intent.Intent{Kind: intent.Buy, From: intent.Key{3, n}, Mint: &intent.Key{2}, Ask: &bought}
+		p.insert(&Entry{ID: intent.ID{n, 0, 2}, Signed: &intent.Signed{Intent: buy}, Bundles: []Ref{{Bundle: "b"}}})
+	}
+
+	seen := map[intent.ID]int{}
+	for range 4 {
+		got := p.Proposable(1)
+		if want := restingAsks + 3; len(got) > want {
+			t.Errorf("got %d candidates, want at most %d", len(got), want)
+		}
+		for _, c := range got {
+			seen[c.ID]++
+		}
+	}
+	if len(seen) != asks+2 || seen[bought] != 4 {
+		t.Errorf("four selections: got %d intents, and the bought ask %d times, want %d and 4", len(seen), seen[bought], asks+2)
+	}
+}

@@ -12,6 +12,7 @@ import (
 	"hash/maphash"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -102,6 +103,8 @@ type Pool struct {
 	disk Disk
 	most int          // MaxIntents except in tests
 	seed maphash.Seed // of wire hashes; random, so that a stranger cannot make them collide
+
+	lastAsk atomic.Pointer[Entry] // the last resting ask that a selection checked
 
 	mu       sync.RWMutex
 	gate     Gate

@@ -10,7 +10,7 @@ import (
 )
 
 // Proposable returns the free entries that have been in a bundle since before heldBefore (unix milliseconds), so that the other members have
-// had the time to receive them.
+// had the time to receive them. Of the asks without a pooled buy it returns at most restingAsks, and the next ones with each call.
 //
 // The order is that of docs/spec/batch.md. The wallet that has waited the longest comes first: since its oldest entry came, or since a height
 // last accepted one of its intents. The entries of a wallet are its revocations, its cancels, its other own intents, and those of its session
@@ -18,34 +18,78 @@ import (
 func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
+	asks, byWallet := p.nextRestingAsks(), map[*wallet][]*Entry{}
+	p.indexes.waiting.Ascend(func(e *Entry) bool {
+		byWallet[e.wallet] = append(byWallet[e.wallet], e)
+		if ask := p.askOf(e); ask != nil {
+			asks[ask] = struct{}{}
+		}
+		return true
+	})
+	for e := range asks {
+		byWallet[e.wallet] = append(byWallet[e.wallet], e)
+	}
 
-	out := make([]ledger.Candidate, 0, p.indexes.expiring.Len())
-	for _, t := range p.turns(heldBefore) {
-		for l, taken := range t.wallet.places {
-			for e := t.wallet.first; e != nil && taken > 0; e = e.next {
-				if c, ok := e.candidate(heldBefore); ok && laneOf(e.Signed) == lane(l) {
-					out = append(out, c)
-				}
+	out := make([]ledger.Candidate, 0, p.indexes.waiting.Len()+len(asks))
+	for _, t := range turns(byWallet, heldBefore) {
+		slices.SortFunc(t.entries, byLane)
+		for _, e := range t.entries {
+			if c, ok := e.candidate(heldBefore); ok {
+				out = append(out, c)
 			}
 		}
 	}
 	return out
 }
 
-// A turn is a wallet's place in the line.
-type turn struct {
-	key    intent.Key
-	wallet *wallet
-	since  int64 // unix milliseconds
+func byLane(a, b *Entry) int {
+	return cmp.Or(cmp.Compare(laneOf(a.Signed), laneOf(b.Signed)), byArrival(a, b))
 }
 
-// turns returns the wallets that have a proposable entry, in their order. The caller holds p.mu.
-func (p *Pool) turns(heldBefore int64) []turn {
-	turns := make([]turn, 0, len(p.wallets))
-	for key, w := range p.wallets {
+// askOf returns the pooled ask that an entry buys, or nil. The caller holds p.mu.
+func (p *Pool) askOf(e *Entry) *Entry {
+	if e.Signed.Kind != intent.Buy {
+		return nil
+	}
+	if ask := p.entries[*e.Signed.Ask]; ask != nil && ask.Signed.Kind == intent.Ask {
+		return ask
+	}
+	return nil
+}
+
+// restingAsks is the number of asks without a buy that one selection checks. A batch cannot take them; the check finds those that can never be sold.
+const restingAsks = 256
+
+// nextRestingAsks returns the asks whose turn it is to be checked. The caller holds p.mu.
+func (p *Pool) nextRestingAsks() entrySet {
+	out, start := entrySet{}, cmp.Or(p.lastAsk.Load(), &Entry{})
+	add := func(e *Entry) bool {
+		out[e] = struct{}{}
+		p.lastAsk.Store(e)
+		return len(out) < restingAsks
+	}
+
+	all := p.indexes.asks[allAsks].entries
+	if all.AscendGreaterOrEqual(start, add); len(out) < restingAsks {
+		all.AscendLessThan(start, add)
+	}
+	return out
+}
+
+// A turn is a wallet's place in the line.
+type turn struct {
+	key     intent.Key
+	entries []*Entry
+	since   int64 // unix milliseconds
+}
+
+// turns returns the wallets that have a proposable entry, in their order. The caller holds the pool's lock.
+func turns(byWallet map[*wallet][]*Entry, heldBefore int64) []turn {
+	turns := make([]turn, 0, len(byWallet))
+	for w, entries := range byWallet {
 		for e := w.first; e != nil; e = e.next {
 			if _, ok := e.candidate(heldBefore); ok {
-				turns = append(turns, turn{key, w, max(e.Received, w.served)})
+				turns = append(turns, turn{e.Signed.From, entries, max(e.Received, w.served)})
 				break
 			}
 		}
@@ -91,9 +135,8 @@ func (p *Pool) Sample(heldBefore int64, limit int) (sample []ledger.Candidate, p
 	}
 
 	p.indexes.waiting.Ascend(func(e *Entry) bool {
-		if add(e); e.Signed.Kind == intent.Buy {
-			add(p.entries[*e.Signed.Ask])
-		}
+		add(e)
+		add(p.askOf(e))
 		limit--
 		return limit > 0
 	})
