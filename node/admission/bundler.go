@@ -62,10 +62,10 @@ func (b *Bundler) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-again.C:
-			b.bundle(ctx, b.Pool.Rebundleable(b.Clock().Add(-regossipAfter).UnixMilli()))
+			b.bundle(ctx, b.Pool.TakeRepeats(b.Clock().Add(-regossipAfter).UnixMilli()))
 			continue
 		case <-start.C:
-			b.bundle(ctx, b.Pool.Rebundleable(old.UnixMilli()))
+			b.bundle(ctx, b.Pool.TakeRepeats(old.UnixMilli()))
 			continue
 		case <-b.Wake:
 		}

@@ -22,7 +22,7 @@ const degree = 32
 type indexes struct {
 	waiting      *order              // free, but for resting asks, by arrival
 	expiring     *order              // free, by expiry
-	rebundleable *order              // free, with room for another bundle, by arrival
+	rebundleable *order              // free, and may be gossiped again, by arrival
 	unbundled    *order              // in no bundle, by arrival
 	asks         askIndexes          // free asks
 	held         map[uint64]entrySet // by the height whose outcome holds them
@@ -53,6 +53,11 @@ func sooner(a, b *Entry) bool {
 	return a.arrival < b.arrival
 }
 
+// rebundleable reports whether a free entry may be gossiped again.
+func (e *Entry) rebundleable() bool {
+	return len(e.Bundles) < MaxBundlesPerIntent && e.repeats < maxRepeats
+}
+
 // add puts an entry into the indexes that match its state.
 func (x *indexes) add(e *Entry) {
 	if len(e.Bundles) == 0 {
@@ -67,7 +72,7 @@ func (x *indexes) add(e *Entry) {
 	}
 
 	x.expiring.ReplaceOrInsert(e)
-	if len(e.Bundles) < MaxBundlesPerIntent {
+	if e.rebundleable() {
 		x.rebundleable.ReplaceOrInsert(e)
 	}
 	if e.Signed.Kind != intent.Ask {
@@ -102,7 +107,7 @@ func (x *indexes) remove(e *Entry) {
 	}
 
 	x.expiring.Delete(e)
-	if len(e.Bundles) < MaxBundlesPerIntent {
+	if e.rebundleable() {
 		x.rebundleable.Delete(e)
 	}
 	if e.Signed.Kind != intent.Ask {

@@ -121,6 +121,9 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	none := func(Entry, Entry) int { return 0 }
 	free := func(e Entry) bool { return e.ReservedBy == 0 }
 	sword := all[2].Signed.Item
+	repeats := walk.pick(received, func(e Entry) bool {
+		return free(e) && e.Received < 20 && len(e.Bundles) < MaxBundlesPerIntent && e.repeats < maxRepeats
+	})
 
 	for _, c := range []struct {
 		what      string
@@ -128,9 +131,7 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	}{
 		{"unbundled", idsOf(p.Unbundled()), walk.pick(received, func(e Entry) bool { return len(e.Bundles) == 0 })},
 		{"expired", idsOf(p.Expired(1501)), walk.pick(expires, func(e Entry) bool { return free(e) && e.Signed.Expires < 1501 })},
-		{"rebundleable", idsOf(p.Rebundleable(20)), walk.pick(received, func(e Entry) bool {
-			return free(e) && e.Received < 20 && len(e.Bundles) < MaxBundlesPerIntent
-		})},
+		{"rebundleable", idsOf(p.TakeRepeats(20)), repeats},
 
 		{"asks", pageIDs(p.Asks(AskQuery{After: AskCursor{ID: all[2].ID}, Limit: 3})), first(3, walk.pick(none, func(e Entry) bool {
 			return free(e) && e.Signed.Kind == intent.Ask && byID(&Entry{ID: all[2].ID}, &e) < 0
@@ -155,3 +156,12 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 }
 
 func first(n int, list []intent.ID) []intent.ID { return list[:min(n, len(list))] }
+
+func TestAnUnchangedPoolComesToRest(t *testing.T) {
+	p := poolOfAsks(t, 10)
+	for turn, want := range []int{10, 10, 10, 0, 0} {
+		if got := len(p.TakeRepeats(1)); got != want {
+			t.Errorf("turn %d: got %d intents to gossip again, want %d", turn, got, want)
+		}
+	}
+}

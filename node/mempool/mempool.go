@@ -43,6 +43,8 @@ const (
 	// MaxBundlesPerIntent bounds how many bundles are remembered for an intent. One is enough; a second helps if the first is
 	// withheld.
 	MaxBundlesPerIntent = 4
+	// maxRepeats bounds how often a running node gossips a pooled intent again. Peers that still lack it find it by the pool protocol.
+	maxRepeats = 3
 )
 
 // ErrDisk is wrapped in every error about an intent that could not be stored. The caller must not acknowledge that intent.
@@ -69,6 +71,7 @@ type Entry struct {
 
 	arrival    uint64 // counts up as entries are pooled
 	wireHash   uint64
+	repeats    uint8 // how often it was gossiped again
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
 }

@@ -97,18 +97,23 @@ func (p *Pool) Stats() Stats {
 	return s
 }
 
-// Rebundleable returns the free entries that came before a time (unix milliseconds) and can be put into another bundle, oldest first.
-func (p *Pool) Rebundleable(before int64) []Entry {
-	p.mu.RLock()
-	defer p.mu.RUnlock()
+// TakeRepeats returns the free entries that came before a time (unix milliseconds) and can be gossiped again in another bundle, oldest first. It
+// returns an entry at most maxRepeats times, so a pool in which nothing changes comes to rest.
+func (p *Pool) TakeRepeats(before int64) []Entry {
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	var out []Entry
-	p.indexes.rebundleable.Ascend(func(e *Entry) bool {
-		if e.Received >= before {
-			return false
-		}
+	p.indexes.rebundleable.AscendLessThan(&Entry{Received: before}, func(e *Entry) bool {
+		e.repeats++
 		out = append(out, *e)
 		return true
 	})
+
+	for i := range out {
+		if !out[i].rebundleable() {
+			p.indexes.rebundleable.Delete(&out[i])
+		}
+	}
 	return out
 }
 
