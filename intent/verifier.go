@@ -55,6 +55,9 @@ func (v *Verifier) Verify(id ID, s *Signed, wire, text []byte) error {
 	hash := maphash.Bytes(v.seed, wire)
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	if _, ok := v.wires[hash]; ok {
+		return nil // a concurrent call was first
+	}
 	delete(v.wires, v.recent[v.oldest].wireHash)
 	v.recent[v.oldest], v.wires[hash] = verified{id, s, hash}, v.oldest
 	v.oldest = (v.oldest + 1) % len(v.recent)

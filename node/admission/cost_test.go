@@ -3,6 +3,7 @@ package admission_test
 import (
 	"context"
 	"crypto/ed25519"
+	"errors"
 	"runtime"
 	"sync"
 	"sync/atomic"
@@ -343,6 +344,26 @@ func TestWhatAProposalBroughtIsNotVerifiedAgain(t *testing.T) {
 	got, err := d.Submit(t.Context(), []*intent.Signed{&forged})
 	if err != nil || got[0].Err == nil || got[0].Err.Code != intent.BadSignature {
 		t.Errorf("another signature of the same intent: got %+v, %v, want %s", got, err, intent.BadSignature)
+	}
+}
+
+// An intent that its own bytes refuse is not remembered as checked, although its signature is valid.
+func TestAMalformedIntentIsRefusedEachTime(t *testing.T) {
+	d := newFixture(t)
+	malformed := d.payments(1)[0].Intent
+	malformed.Expires += 1_000_000
+	s, err := intent.Sign(d.keys[0], d.Network, malformed)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for turn := range 2 {
+		if got, err := d.Submit(t.Context(), []*intent.Signed{s}); err != nil || got[0].Err == nil {
+			t.Errorf("turn %d, over HTTP: got %+v, %v, want a refusal", turn, got, err)
+		}
+		if _, err := d.CheckBundle(t.Context(), intent.EncodeList([]*intent.Signed{s})); !errors.Is(err, admission.ErrRejected) {
+			t.Errorf("turn %d, in a bundle: got %v, want %v", turn, err, admission.ErrRejected)
+		}
 	}
 }
 
