@@ -5,10 +5,10 @@ import (
 	"sync"
 )
 
-// onAllCores divides a list of n into parts of at least share elements, one per core, and calls do for each. The result of do must not depend on
+// inParallel divides a list of n into parts of at least minPart elements, one per core, and calls do for each. What do writes must not depend on
 // where the list is divided.
-func onAllCores(n, share int, do func(from, to int)) {
-	workers := min(runtime.GOMAXPROCS(0), n/share)
+func inParallel(n, minPart int, do func(from, to int)) {
+	workers := min(runtime.GOMAXPROCS(0), n/minPart)
 	if workers < 2 {
 		do(0, n)
 		return

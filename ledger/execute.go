@@ -170,14 +170,14 @@ func (ev *batchEvaluation) write(in *Input, set []int32) (*Result, error) {
 }
 
 // computeDigests computes the outcome root beside the state digest and the settlement head. They share no data that changes.
-func (r *Result) computeDigests(swaps []replacement) {
+func (r *Result) computeDigests(replacements []replacement) {
 	var tree sync.WaitGroup
 	tree.Go(func() {
 		r.sort()
 		r.OutcomeRoot = r.Tree().Root()
 	})
 
-	r.sum.replaceAll(swaps)
+	r.sum.replaceAll(replacements)
 	r.StateDigest = r.sum.digest()
 	r.SettlementHead = SettlementHeads(r.Chunks)[0]
 	tree.Wait()

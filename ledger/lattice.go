@@ -97,7 +97,7 @@ func parseLattice(b []byte) (l lattice, err error) {
 	return l, nil
 }
 
-// A replacement replaces one element of the set.
+// A replacement has the old and the new value of one key.
 type replacement struct {
 	key      string
 	old, new []byte // nil: absent
@@ -108,11 +108,11 @@ const latticeShare = 512
 
 // replaceAll replaces elements, on all cores if that pays. Sums commute, so the result does not depend on the number of
 // cores.
-func (l *lattice) replaceAll(swaps []replacement) {
+func (l *lattice) replaceAll(replacements []replacement) {
 	var mu sync.Mutex
-	onAllCores(len(swaps), latticeShare, func(from, to int) {
+	inParallel(len(replacements), latticeShare, func(from, to int) {
 		var part lattice
-		part.replaceEach(swaps[from:to])
+		part.replaceEach(replacements[from:to])
 
 		mu.Lock()
 		defer mu.Unlock()
@@ -120,8 +120,8 @@ func (l *lattice) replaceAll(swaps []replacement) {
 	})
 }
 
-func (l *lattice) replaceEach(swaps []replacement) {
-	for _, s := range swaps {
+func (l *lattice) replaceEach(replacements []replacement) {
+	for _, s := range replacements {
 		if s.old != nil {
 			l.remove(s.key, s.old)
 		}

@@ -114,7 +114,7 @@ func (o *Outcome) Tree() *Tree { return newTree(o.leaves()) }
 
 func newTree(leaves [][]byte) *Tree {
 	level := make([]intent.Hash, len(leaves))
-	onAllCores(len(level), treeShare, func(from, to int) {
+	inParallel(len(level), treeShare, func(from, to int) {
 		var buf []byte
 		for k := from; k < to; k++ {
 			buf = append(append(buf[:0], treeLeaf), leaves[k]...)
@@ -136,7 +136,7 @@ const treeShare = 2048
 // parents returns the level above a level.
 func parents(level []intent.Hash) []intent.Hash {
 	next := make([]intent.Hash, (len(level)+1)/2)
-	onAllCores(len(next), treeShare, func(from, to int) {
+	inParallel(len(next), treeShare, func(from, to int) {
 		for k := from; k < to; k++ {
 			if 2*k+1 < len(level) {
 				next[k] = nodeHash(&level[2*k], &level[2*k+1])

@@ -113,7 +113,9 @@ type BuildRequest struct {
 	Self     intent.Key
 	View     uint32
 	Previous ledger.CID
-	Pinned   func(root ledger.CID) // called for each root block that Build pins, also for those that it does not propose; may be nil
+
+	// Pinned, if set, gets each root block that Build pins, also those that it does not propose. It runs on another goroutine, before Build returns.
+	Pinned func(root ledger.CID)
 }
 
 // Build makes this node's proposal for a view, and returns the reasons why the other pooled intents wait. The header has the time at which
@@ -197,7 +199,7 @@ func (x *Executor) executeAndStore(ctx context.Context, sel *ledger.Selection, i
 		return nil, fmt.Errorf("storing the batch: %w", err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("executing the own selection: %w", err)
+		return nil, fmt.Errorf("executing this node's selection: %w", err)
 	}
 	return res, nil
 }

@@ -17,7 +17,7 @@ import (
 // merge makes a settled height part of the state: one atomic, durable write.
 func (e *Engine) merge(shown ledger.Event, d *decision) {
 	height := shown.Height
-	left := e.round
+	ended := e.round
 	e.leave()
 	e.stopCatchUp()
 	rec, err := e.recordOf(height, d)
@@ -47,7 +47,7 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 	}
 	e.settled, e.lastBatch = settled, d.header.Batch
 	e.recent.forget(settled.Cut().Number)
-	e.releaseHeight(height, d.prop, left.spare(d.prop))
+	e.releaseHeight(height, d.prop, ended.spare(d.prop))
 	e.PinRemotely(height, e.lastBatch)
 	delete(e.sync.certificates, height)
 	e.sync.prefetcher.Done(height)

@@ -26,7 +26,7 @@ const (
 	MaxIntents = 1_000_000
 	// sampleEvery is the shortest time between two lists whose settlement is watched: the watching must not be the load.
 	sampleEvery = 20 * time.Millisecond
-	// pollEvery is the pause between two polls of the watched intents. Their latencies do not depend on it.
+	// pollEvery is the pause between two polls of the watched intents. It lengthens a latency only if the event of its height was missed.
 	pollEvery = time.Second
 	// leastSamples is the least number of lists that are watched, however short the run is.
 	leastSamples = 100
