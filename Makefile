@@ -65,7 +65,7 @@ test-single:
 # of SINGLE packages start no goroutine, but for those that are RACED: engines side by side, readers of one state, a sum on many cores, and the
 # clients of a chain on the Solana VM. Those of testnet/chaos start programs that they build without the detector.
 SKIP  := $(if $(RACE),$(if $(filter ./...,$(PKG)),$(if $(filter .,$(RUN)),$(shell .ci/pattern .ci/norace))))
-RACED  = TestNothingButTheCaseReachesTheOutcome|TestClientOnMachineAndModel|TestKilled|TestWatcherKilled|TestFaults|TestFinality|TestPayer|TestReadersShareAnOpening|TestSwapAllOnManyCores
+RACED  = TestNothingButTheCaseReachesTheOutcome|TestClientOnMachineAndModel|TestKilled|TestWatcherKilled|TestFaults|TestFinality|TestPayer|TestReadersShareAnOpening|TestSwapAllOnManyCores|TestTheRootDoesNotDependOnTheCores
 race: ## the tests under the race detector, but for those that .ci/norace lists (PKG and RUN to choose from all)
 	@$(MAKE) --no-print-directory test RACE=-race
 
