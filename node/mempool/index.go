@@ -22,7 +22,7 @@ const degree = 32
 type indexes struct {
 	waiting      *order              // free, but for resting asks, by arrival
 	expiring     *order              // free, by expiry
-	rebundleable *order              // free, and may be gossiped again, by arrival
+	rebundleable *order              // free, with room for another bundle, by repeatAt
 	unbundled    *order              // in no bundle, by arrival
 	asks         askIndexes          // free asks
 	held         map[uint64]entrySet // by the height whose outcome holds them
@@ -30,7 +30,7 @@ type indexes struct {
 
 func newIndexes() indexes {
 	return indexes{
-		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), rebundleable: btree.NewG(degree, older),
+		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), rebundleable: btree.NewG(degree, repeatsSooner),
 		unbundled: btree.NewG(degree, older), asks: newAskIndexes(), held: map[uint64]entrySet{},
 	}
 }
@@ -53,9 +53,11 @@ func sooner(a, b *Entry) bool {
 	return a.arrival < b.arrival
 }
 
-// rebundleable reports whether a free entry may be gossiped again.
-func (e *Entry) rebundleable() bool {
-	return len(e.Bundles) < MaxBundlesPerIntent && e.repeats < maxRepeats
+// repeatAt returns the time, in unix milliseconds, after which an entry is gossiped again.
+func (e *Entry) repeatAt() int64 { return e.Received + e.backoff }
+
+func repeatsSooner(a, b *Entry) bool {
+	return cmp.Or(cmp.Compare(a.repeatAt(), b.repeatAt()), byArrival(a, b)) < 0
 }
 
 // add puts an entry into the indexes that match its state.
@@ -72,7 +74,7 @@ func (x *indexes) add(e *Entry) {
 	}
 
 	x.expiring.ReplaceOrInsert(e)
-	if e.rebundleable() {
+	if len(e.Bundles) < MaxBundlesPerIntent {
 		x.rebundleable.ReplaceOrInsert(e)
 	}
 	if e.Signed.Kind != intent.Ask {
@@ -107,7 +109,7 @@ func (x *indexes) remove(e *Entry) {
 	}
 
 	x.expiring.Delete(e)
-	if e.rebundleable() {
+	if len(e.Bundles) < MaxBundlesPerIntent {
 		x.rebundleable.Delete(e)
 	}
 	if e.Signed.Kind != intent.Ask {

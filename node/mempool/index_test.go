@@ -122,7 +122,7 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	free := func(e Entry) bool { return e.ReservedBy == 0 }
 	sword := all[2].Signed.Item
 	repeats := walk.pick(received, func(e Entry) bool {
-		return free(e) && e.Received < 20 && len(e.Bundles) < MaxBundlesPerIntent && e.repeats < maxRepeats
+		return free(e) && e.Received < 20 && len(e.Bundles) < MaxBundlesPerIntent && e.backoff == 0
 	})
 
 	for _, c := range []struct {
@@ -157,11 +157,15 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 
 func first(n int, list []intent.ID) []intent.ID { return list[:min(n, len(list))] }
 
-func TestAnUnchangedPoolComesToRest(t *testing.T) {
+func TestRepeatsBecomeRarerAndDoNotEnd(t *testing.T) {
 	p := poolOfAsks(t, 10)
-	for turn, want := range []int{10, 10, 10, 0, 0} {
-		if got := len(p.TakeRepeats(1)); got != want {
-			t.Errorf("turn %d: got %d intents to gossip again, want %d", turn, got, want)
+	var got []int64
+	for age := range int64(200) {
+		if len(p.TakeRepeats(age)) > 0 {
+			got = append(got, age)
 		}
+	}
+	if want := []int64{1, 3, 7, 15, 31, 63, 127}; !slices.Equal(got, want) {
+		t.Errorf("got repeats at the ages %v, want %v", got, want)
 	}
 }

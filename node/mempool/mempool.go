@@ -43,8 +43,6 @@ const (
 	// MaxBundlesPerIntent bounds how many bundles are remembered for an intent. One is enough; a second helps if the first is
 	// withheld.
 	MaxBundlesPerIntent = 4
-	// maxRepeats bounds how often a running node gossips a pooled intent again. Peers that still lack it find it by the pool protocol.
-	maxRepeats = 3
 )
 
 // ErrDisk is wrapped in every error about an intent that could not be stored. The caller must not acknowledge that intent.
@@ -71,7 +69,7 @@ type Entry struct {
 
 	arrival    uint64 // counts up as entries are pooled
 	wireHash   uint64
-	repeats    uint8 // how often it was gossiped again
+	backoff    int64 // the age at which it is gossiped again, in milliseconds; 0 after a start
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
 }

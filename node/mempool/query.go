@@ -97,22 +97,18 @@ func (p *Pool) Stats() Stats {
 	return s
 }
 
-// TakeRepeats returns the free entries that came before a time (unix milliseconds) and can be gossiped again in another bundle, oldest first. It
-// returns an entry at most maxRepeats times, so a pool in which nothing changes comes to rest.
+// TakeRepeats returns the free entries that came before a time (unix milliseconds) and are due to be gossiped again in another bundle. An entry is
+// next due at twice the age. So an unchanged pool costs less and less, and a peer that once refused an intent still gets it again.
 func (p *Pool) TakeRepeats(before int64) []Entry {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var out []Entry
-	p.indexes.rebundleable.AscendLessThan(&Entry{Received: before}, func(e *Entry) bool {
-		e.repeats++
+	index := p.indexes.rebundleable
+	for e, ok := index.Min(); ok && e.repeatAt() < before; e, ok = index.Min() {
+		index.DeleteMin()
+		e.backoff = 2 * (before - e.Received)
+		index.ReplaceOrInsert(e)
 		out = append(out, *e)
-		return true
-	})
-
-	for i := range out {
-		if !out[i].rebundleable() {
-			p.indexes.rebundleable.Delete(&out[i])
-		}
 	}
 	return out
 }
