@@ -313,7 +313,7 @@ func (s *Server) registerAsks(o operations) {
 		Paging
 	}
 
-	get(o, "/api/asks", "listAsks", "items", "Open asks", "With several filters a page can be short or empty; the list ends where next is left out.",
+	get(o, "/api/asks", "listAsks", "items", "Open asks. With several filters a page can be short or empty; the list ends where next is left out", "",
 		func(ctx context.Context, in *asksIn) (*Asks, error) {
 			f := AskFilter{Item: in.Item, ByPrice: in.Order == "price"}
 			if !f.ByPrice && in.Order != "" && in.Order != "id" {

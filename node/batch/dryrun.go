@@ -36,7 +36,7 @@ func (x *Executor) DryRun(op *ledger.Opening) (DryRun, error) {
 	return x.FullDryRun(op)
 }
 
-// FullDryRun nets the whole pool. A sample can show intents as selectable that are not: a newer one with a lower nonce can hold them up.
+// FullDryRun nets all that a leader would. A sample can show intents as selectable that are not: a newer one with a lower nonce can hold them up.
 func (x *Executor) FullDryRun(op *ledger.Opening) (DryRun, error) {
 	sel, err := x.Select(op, x.HeaderTime(op, 0), op.Seed(), "")
 	if err != nil {
