@@ -295,7 +295,7 @@ func (s *Store) Close() error {
 		return fmt.Errorf("close %s: the next start reads the logs: %w", s.dir, errors.Join(err, s.flush()))
 	}
 
-	if err := errors.Join(s.flush(), s.ds.Close(), s.lock.release()); err != nil {
+	if err := errors.Join(s.flush(), unmarkWriteAheadLogs(filepath.Join(s.dir, dbName)), s.ds.Close(), s.lock.release()); err != nil {
 		return fmt.Errorf("close %s: %w", s.dir, err)
 	}
 	return nil

@@ -69,7 +69,7 @@ func (y *groupCommit) wait() error {
 // system's journal, so each of these is flushed once, and most flushes are Badger's alone. Its flushes must not overlap.
 //
 // The first flush of a log also leaves an empty file beside it, named like the log and flushedMark. An empty log with a mark has lost what was
-// acknowledged. One without a mark was being created when a crash came, so nothing was in it.
+// acknowledged, unless Badger was deleting it (finishDeletions). One without a mark was being created when a crash came, so nothing was in it.
 type logFlusher struct {
 	db      *badger.DB
 	dir     string
@@ -189,6 +189,20 @@ func removeStaleMarks(dir string) error {
 		}
 	}
 	return nil
+}
+
+// unmarkWriteAheadLogs comes before Badger opens or closes, when it may empty and remove even the newest of them. The next flush marks those that stay.
+func unmarkWriteAheadLogs(dir string) error {
+	marks, err := filepath.Glob(filepath.Join(dir, "*.mem"+flushedMark))
+	if err != nil || len(marks) == 0 {
+		return err
+	}
+	for _, mark := range marks {
+		if err := os.Remove(mark); err != nil {
+			return fmt.Errorf("remove the mark of a log: %w", err)
+		}
+	}
+	return syncFile(dir)
 }
 
 // byNumber orders logs by age. Badger numbers them, with leading zeros as long as they fit.

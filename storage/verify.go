@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/pb"
@@ -27,7 +28,7 @@ const maxTableChecksum = 64
 // verifyFiles checks the files of a database before Badger opens it: Badger panics, in goroutines of its own, on a table that is cut
 // short, and does not tell an empty log from a new one. Errors wrap ErrCorrupted and name the file.
 func verifyFiles(dir string) error {
-	if err := removeStaleMarks(dir); err != nil {
+	if err := errors.Join(finishDeletions(dir), removeStaleMarks(dir)); err != nil {
 		return err
 	}
 	listed, err := listedTables(dir)
@@ -56,6 +57,33 @@ func verifyFiles(dir string) error {
 		}
 	}
 
+	return unmarkWriteAheadLogs(dir)
+}
+
+// finishDeletions removes the logs that Badger was deleting when the process was killed. It empties a log before it removes it, and while it runs
+// it deletes only logs that have a successor. A database without a write-ahead log was closed, so its empty logs are damaged.
+func finishDeletions(dir string) error {
+	writeAhead, err := filepath.Glob(filepath.Join(dir, "*.mem"))
+	if err != nil || len(writeAhead) == 0 {
+		return err
+	}
+	values, err := filepath.Glob(filepath.Join(dir, "*.vlog"))
+	if err != nil {
+		return err
+	}
+
+	for _, logs := range [][]string{writeAhead, values} {
+		slices.SortFunc(logs, byNumber)
+		for _, path := range logs[:max(0, len(logs)-1)] {
+			info, err := os.Stat(path)
+			if err == nil && info.Size() == 0 {
+				err = os.Remove(path)
+			}
+			if err != nil {
+				return fmt.Errorf("finish the deletion of a log: %w", err)
+			}
+		}
+	}
 	return nil
 }
 
