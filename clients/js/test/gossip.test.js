@@ -16,6 +16,7 @@ import { createParadoxClient } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 import { connectGossip } from '@phantom-paradox/gossip/node';
 import { build } from 'esbuild';
+import { cleanup } from 'node-datachannel';
 import { chromium } from 'playwright-core';
 
 import { addWallet } from './ghost.js';
@@ -41,6 +42,7 @@ before(async () => {
 after(async () => {
   await door?.stop();
   await net?.stop();
+  cleanup(); // WebRTC's native library sometimes keeps a callback of a closed connection, and with it the process
 }, bounded);
 
 /** A wallet whose deposit the network has counted. */
