@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
@@ -16,6 +17,19 @@ import (
 type forwarder struct {
 	net.Listener
 	tasks sync.WaitGroup
+	delay time.Duration // of all that it forwards, in each direction
+}
+
+// A slowReader delivers what it reads after a delay.
+type slowReader struct {
+	io.Reader
+	delay time.Duration
+}
+
+func (r slowReader) Read(b []byte) (int, error) {
+	n, err := r.Reader.Read(b)
+	<-time.After(r.delay)
+	return n, err
 }
 
 func newForwarder(t *testing.T) *forwarder {
@@ -43,7 +57,7 @@ func (f *forwarder) serve(to string) {
 
 			for _, pair := range [][2]net.Conn{{in, out}, {out, in}} {
 				f.tasks.Go(func() {
-					_, _ = io.Copy(pair[0], pair[1]) // whatever ends it
+					_, _ = io.Copy(pair[0], slowReader{pair[1], f.delay}) // whatever ends it
 					pair[0].Close()
 					pair[1].Close()
 				})

@@ -176,11 +176,14 @@ func (h *Host) initiateHandshake(c network.Conn) error {
 	}
 	defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
 	defer s.Close()
+
+	// Only the choice of the protocol takes a round trip: the other side sends its handshake without waiting for ours.
+	began := now()
 	if err := selectHandshakeProtocol(c, s); err != nil {
 		return err
 	}
+	latency := now().Sub(began)
 
-	began := now()
 	if err := writeFrame(s, h.localHandshake(s.Conn()).encode(), maxHandshake); err != nil {
 		return fmt.Errorf("send the handshake: %w", err)
 	}
@@ -193,7 +196,7 @@ func (h *Host) initiateHandshake(c network.Conn) error {
 		return err
 	}
 
-	h.peers.setLatency(c.RemotePeer(), now().Sub(began))
+	h.peers.setLatency(c.RemotePeer(), latency)
 	return awaitRemoteClose(s)
 }
 
