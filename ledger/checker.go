@@ -337,6 +337,7 @@ func (c *checker) checkSession(i *intent.Intent, f *lookup) *intent.Error {
 		return refuse(intent.ActionNotAllowed, "mint", "the session is not for mint %s", *i.Mint)
 	}
 
+	f.session = n
 	if s.Expires <= c.now {
 		return refuse(intent.SessionExpired, "signer", "the session expired at %s, now is %s", timeText(s.Expires), timeText(c.now))
 	}
@@ -346,7 +347,6 @@ func (c *checker) checkSession(i *intent.Intent, f *lookup) *intent.Error {
 	if left := s.Max - s.Used; i.Amount > left || i.Fee > left-i.Amount {
 		return refuse(intent.SessionVolume, "amount", "needs %s, has %s of the session's volume", c.amountText(netting.FromUint64(i.Amount).AddUint64(i.Fee), *i.Mint), c.amountText(netting.FromUint64(left), *i.Mint))
 	}
-	f.session = n
 	return nil
 }
 

@@ -33,7 +33,8 @@ type Skipped struct {
 	ID        intent.ID
 	Code      intent.Code
 	Detail    string
-	Permanent bool // it can never be taken: the pool may drop it
+	Permanent bool  // it can never be taken: the pool may drop it
+	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never
 }
 
 // A Selection is a batch that Execute accepts.
@@ -312,7 +313,7 @@ func (s *selector) selection(standing []int32) *Selection {
 
 // pending returns the reason why one candidate was not taken.
 func (s *selector) pending(n int) Skipped {
-	p := Skipped{Place: n, ID: s.ids[n]}
+	p := Skipped{Place: n, ID: s.ids[n], RecheckAt: s.recheckAt(n)}
 	e := s.ownRefusals[n]
 	p.Permanent = e != nil && isFinal(e.Code)
 	if e == nil {
@@ -329,6 +330,31 @@ func (s *selector) pending(n int) Skipped {
 		p.Code, p.Detail = intent.Deferred, "the batch is full; it waits for the next"
 	}
 	return p
+}
+
+// recheckAt returns the next time at which a candidate, its ask or its session begins or ends, or 0. An ask matters only to its buys.
+func (s *selector) recheckAt(n int) (next int64) {
+	i := s.intents[n]
+	if i.Kind == intent.Ask {
+		return 0
+	}
+
+	times := append(make([]int64, 0, 5), i.Created, i.Expires)
+	if session := s.lookups[n].session; session >= 0 {
+		times = append(times, s.sessions[session].Expires)
+	}
+	if i.Kind == intent.Buy {
+		if a, ok := s.asks[*i.Ask]; ok {
+			times = append(times, s.intents[a].Created, s.intents[a].Expires)
+		}
+	}
+
+	for _, t := range times {
+		if t > s.now && (next == 0 || t < next) {
+			next = t
+		}
+	}
+	return next
 }
 
 // isFinal reports whether a refusal by the opening state can never change.

@@ -100,6 +100,7 @@ type Engine struct {
 type tick struct {
 	swept   time.Time
 	changed time.Time // the newest moment at which an intent became, or will become, proposable
+	recheck int64     // when time alone can next change the verdict on a waiting intent, in unix seconds; 0: never
 }
 
 // recurringFailures tracks the operations that can fail again at every pulse. Each is logged once, and again as a warning if it lasts.
@@ -248,6 +249,7 @@ func (e *Engine) work(ctx context.Context, wg *sync.WaitGroup, fn func(ctx conte
 // onPulse does what is due at every pulse: timers, round start, unanswered builds, expiry, retries.
 func (e *Engine) onPulse() {
 	now := e.Clock()
+	e.recheckIfDue(now)
 	e.fire(now)
 	e.rebuild()
 	e.maybeStart(now)

@@ -36,6 +36,7 @@ func TestWhatMaySettleIsNotCalledDropped(t *testing.T) {
 	m := newMember(t, 1)
 	a, poor := m.wallets()
 	first, second := m.take(m.pay(poor, a, 10)), m.take(m.pay(poor, a, 11))
+	m.wait("the pool is netted", m.isNetted)
 	over := time.Now().Add(600*time.Second + 2*expiryGrace) // the payments live for 600 s
 	sweep := func(now time.Time, reach bool) {
 		m.do(func() {
@@ -45,7 +46,7 @@ func TestWhatMaySettleIsNotCalledDropped(t *testing.T) {
 	}
 
 	sweep(over.Add(-3*expiryGrace), true)
-	m.wantFate("before its expiry", first, outcome.Pending, "")
+	m.wantFate("before its expiry", first, outcome.Pending, intent.Uncovered)
 	sweep(over, false)
 	m.wantFate("out of touch with the members", first, outcome.Pending, intent.Expired)
 

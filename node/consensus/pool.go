@@ -19,6 +19,14 @@ func (e *Engine) poolChanged() {
 	e.tick.changed = e.Clock().Add(time.Duration(e.File.Params.BundleAge) * time.Millisecond)
 }
 
+// recheckIfDue counts it as a change of the pool when a waiting intent becomes valid or expires. In a quiet market nothing else would.
+func (e *Engine) recheckIfDue(now time.Time) {
+	if e.tick.recheck != 0 && now.Unix() >= e.tick.recheck {
+		e.tick.recheck = 0
+		e.poolChanged()
+	}
+}
+
 // explain notes why intents wait and drops those that can never run. Selected intents lose their reason.
 func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 	e.Pool.ClearReasons(taken)
@@ -26,6 +34,10 @@ func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 	drops := map[intent.ID]intent.Code{}
 
 	for _, p := range pending {
+		if p.RecheckAt != 0 && (e.tick.recheck == 0 || p.RecheckAt < e.tick.recheck) {
+			e.tick.recheck = p.RecheckAt
+		}
+
 		if p.Code == intent.Expired {
 			continue // the sweep's
 		}

@@ -1,0 +1,36 @@
+package consensus
+
+import (
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+)
+
+// A wallet's clock may be ahead. Its payment settles when its time has come, although nothing else happens.
+func TestAnEarlyPaymentSettlesInAQuietMarket(t *testing.T) {
+	t.Parallel()
+	m := newMember(t, 1)
+	rich, poor := m.wallets()
+	early := m.pay(rich, poor, 1).Intent
+	early.Created = time.Now().Unix() + 3
+	m.settled(m.take(consensustest.Sign(t, m.net, rich.Key, early)))
+}
+
+// A payment without funds holds up the later ones of its wallet, but only until it expires.
+func TestAPaymentSettlesWhenTheOneBeforeItExpires(t *testing.T) {
+	t.Parallel()
+	m := newMember(t, 1)
+	rich, poor := m.wallets()
+	blocker := rich.Pay(t, m.net, poor.Public, 1<<40, 3)
+	m.settled(m.take(m.pay(rich, poor, 1), blocker))
+}
+
+// isNetted reports whether a dry run has seen the pool and the vault as they are now.
+func (m *member) isNetted() (ok bool) {
+	m.do(func() {
+		op, run := m.proposable(), m.round.dryRun
+		ok = op != nil && op.Cut() == m.gate.Cut() && len(m.Wake) == 0 && !run.running && run.at.After(m.tick.changed)
+	})
+	return ok
+}
