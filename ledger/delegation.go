@@ -100,6 +100,7 @@ func (o *Opening) applyDelegated(e *Event) error {
 		return nil // the window of a wallet's own key must never be forgotten
 	}
 
+	o.lastEvents[wallet] = e.Number
 	d, err := o.delegatedWallet(wallet)
 	if err != nil {
 		return err

@@ -25,6 +25,7 @@ type batchEvaluation struct {
 	bought      []int32                  // of an ask: the buy that stands, or -1
 	moves       []int32                  // the pays and buys that stand
 	outcome     *netting.NumberedOutcome // netting's result for moves
+	sellerShort map[int32]bool           // the buys whose seller lacked the goods, in any set so far
 	ranks       map[int32]intent.Hash
 	wantedOnce  []uint64 // per window, the nonces that a candidate wants: bit i is floor+1+i
 	wantedTwice []uint64 // those that more than one candidate wants
@@ -41,7 +42,7 @@ func newBatchEvaluation(o *Opening, now int64, seed *intent.Hash, ids []intent.I
 	ev = &batchEvaluation{
 		checker: newChecker(o, now), seed: seed, ids: ids, intents: intents,
 		lookups: make([]lookup, len(ids)), asks: make(map[intent.ID]int32), ranks: make(map[int32]intent.Hash),
-		refused: make([]*intent.Error, len(ids)), bought: make([]int32, len(ids)),
+		refused: make([]*intent.Error, len(ids)), bought: make([]int32, len(ids)), sellerShort: make(map[int32]bool),
 	}
 
 	fixed = make([]*intent.Error, len(ids))

@@ -41,6 +41,7 @@ type Result struct {
 
 	opening *Opening
 	earned  map[entryRef]netting.Int128 // by settlers; less than zero of the fee owner, who pays them
+	wallets []intent.Key                // that have an intent in the batch
 	head    head
 	members []network.Member
 	writes  map[string][]byte
@@ -138,7 +139,7 @@ func (ev *batchEvaluation) write(in *Input, set []int32) (*Result, error) {
 		func() error { return ev.writeExpiries(w) },
 		func() error { return ev.writeKinds(w, set) },
 		func() error { return ev.writeSpending(w) },
-		func() error { ev.writeWindows(w); return ev.err },
+		func() error { r.wallets = ev.writeWindows(w); return ev.err },
 		func() error { return ev.writeOutcome(w, r, in.Members) },
 	}
 
@@ -314,8 +315,8 @@ func (ev *batchEvaluation) writeSpending(w *writer) error {
 	return nil
 }
 
-// writeWindows writes the nonce windows that the batch has changed.
-func (ev *batchEvaluation) writeWindows(w *writer) {
+// writeWindows writes the nonce windows that the batch has changed, and returns their wallets.
+func (ev *batchEvaluation) writeWindows(w *writer) (wallets []intent.Key) {
 	for k := range ev.windows {
 		win := &ev.windows[k]
 		if !win.dirty {
@@ -323,7 +324,9 @@ func (ev *batchEvaluation) writeWindows(w *writer) {
 		}
 		win.nonces.advanceFloor()
 		w.putWindow(ev.keys[win.wallet], ev.keys[win.signer], win.before, &win.nonces)
+		wallets = append(wallets, ev.keys[win.wallet])
 	}
+	return wallets
 }
 
 // writeOutcome moves money and items, and divides the settlement into chunks.
@@ -422,6 +425,15 @@ func (r *Result) Proof(id intent.ID) (p *Proof, ok bool) {
 		return nil, false
 	}
 	return r.Tree().Proof(k), true
+}
+
+// ChangedWallets returns the wallets whose funds, nonces or sessions the height's events and intents have changed. Some occur more than once.
+func (r *Result) ChangedWallets() []intent.Key {
+	wallets := append(r.opening.ChangedWallets(0), r.wallets...)
+	for k := range r.Deltas {
+		wallets = append(wallets, r.Deltas[k].Wallet)
+	}
+	return wallets
 }
 
 // Height returns the height that was executed.

@@ -32,6 +32,7 @@ type Opening struct {
 	sum    lattice
 
 	vaultFlows map[entryRef]vaultFlow          // deposits and withdrawals among the events, per entry
+	lastEvents map[intent.Key]uint64           // per wallet, the number of the last event that changed its funds or sessions
 	landings   []landing                       // chunks of the state's own height, by settler
 	landed     uint64                          // all of these chunks that a settler landed
 	delegated  map[intent.Key]*delegatedWallet // wallets that delegate among the events; nil once they are applied
@@ -47,7 +48,7 @@ func (o *Opening) SettledHeight() uint64 { return o.head.height }
 // state's own height settled (ErrNotSettled otherwise). The Opening's cut is the chain's hash after the last event; the
 // caller compares it with the vault or a header.
 func (s *State) Open(events []Event) (*Opening, error) {
-	o := &Opening{StateReader: s.StateReader, state: s, events: newWriter(s.table), sum: s.sum}
+	o := &Opening{StateReader: s.StateReader, state: s, events: newWriter(s.table), sum: s.sum, lastEvents: make(map[intent.Key]uint64)}
 	o.table = o.events.layer
 	settled := s.head.height == 0
 	for i := range events {
@@ -126,6 +127,7 @@ func (o *Opening) applyEntryEvent(e *Event) error {
 		return fmt.Errorf("%w: entry %d of %s is not open", ErrConflict, e.Entry, e.Mint)
 	}
 
+	o.lastEvents[old.Owner] = e.Number
 	now := old
 	switch e.Tag {
 	case EventDeposit:
@@ -200,6 +202,16 @@ func (o *Opening) applyGeneration(e *Event) error {
 // Instance returns the instance that is decided next.
 func (o *Opening) Instance() Instance {
 	return Instance{Epoch: o.head.epoch, Height: o.head.height + 1, Generation: o.head.generation}
+}
+
+// ChangedWallets returns the wallets whose funds or sessions the opening's events after a number have changed, in no particular order.
+func (o *Opening) ChangedWallets(after uint64) (wallets []intent.Key) {
+	for wallet, last := range o.lastEvents {
+		if last > after {
+			wallets = append(wallets, wallet)
+		}
+	}
+	return wallets
 }
 
 // Previous returns the digest of the header before, which is the network hash for height 1.

@@ -34,6 +34,7 @@ type Skipped struct {
 	Code      intent.Code
 	Detail    string
 	Permanent bool  // it can never be taken: the pool may drop it
+	Unfunded  bool  // its wallet lacks the balance or the session volume; never set for the fee owner, whom every move pays
 	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never
 }
 
@@ -318,6 +319,9 @@ func (s *selector) pending(n int) Skipped {
 	p.Permanent = e != nil && isFinal(e.Code)
 	if e == nil {
 		e = s.firstRefusals[n]
+	}
+	if e != nil && s.intents[n].From != s.o.file.FeeOwner {
+		p.Unfunded = e.Code == intent.SessionVolume || e.Code == intent.Uncovered && !s.sellerShort[int32(n)]
 	}
 
 	if e == nil {

@@ -22,18 +22,27 @@ func (e *Engine) awaitsProposal(view uint32) bool {
 // fireUnlessIdle selects from the pool before a view without a proposal ends. If nothing can be selected (asks that no wallet buys, payments
 // without funds), the leader had nothing to propose, and the view lasts its full time anew. It returns false if the timer has to fire now.
 func (e *Engine) fireUnlessIdle(t timer) bool {
-	r, op := e.round, e.proposable()
+	r, op, began := e.round, e.proposable(), e.Clock()
 	if op == nil || !e.awaitsProposal(t.timer.View) || opensRequests(op) || e.changeWaits() {
 		return false
 	}
 
+	restart := func() {
+		t.at = e.Clock().Add(t.after)
+		r.timers = append(r.timers, t)
+	}
+	if e.knownEmpty() {
+		restart()
+		return true
+	}
+
 	e.startDryRun(r, op, e.Executor.FullDryRun, func(run batch.DryRun, err error) {
+		e.dryRunDone(r, began, run, err)
 		if err != nil || run.Selectable > 0 || !e.awaitsProposal(t.timer.View) {
 			e.fired(t.timer)
 			return
 		}
-		t.at = e.Clock().Add(t.after)
-		r.timers = append(r.timers, t)
+		restart()
 	})
 	return true
 }

@@ -137,6 +137,7 @@ func (e *Engine) take(state *snapshot.Staged) error {
 	e.Logger.Info("took a newer state from a peer", "from", e.settled.Height(), "height", h.Height, "state", settled.Digest().Hex()[:16])
 	e.states, e.cache, e.settled, e.lastBatch = states, cache, settled, h.Batch
 	e.gate, e.cached, e.sync.confirmed = nil, cachedOpening{}, false
+	e.Pool.UnparkAll()
 	e.sync.prefetcher.Stop()
 	clear(e.sync.certificates)
 	e.Metrics.Height.Set(float64(h.Height))

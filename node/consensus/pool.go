@@ -7,6 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
@@ -19,11 +20,18 @@ func (e *Engine) poolChanged() {
 	e.tick.changed = e.Clock().Add(time.Duration(e.File.Params.BundleAge) * time.Millisecond)
 }
 
-// recheckIfDue counts it as a change of the pool when a waiting intent becomes valid or expires. In a quiet market nothing else would.
+// verdictsChanged notes that the last selection is out of date, although nothing has come that has to age first.
+func (e *Engine) verdictsChanged() {
+	if now := e.Clock(); now.After(e.tick.changed) {
+		e.tick.changed = now
+	}
+}
+
+// recheckIfDue asks for another selection when a waiting intent becomes valid or expires. In a quiet market nothing else would.
 func (e *Engine) recheckIfDue(now time.Time) {
-	if e.tick.recheck != 0 && now.Unix() >= e.tick.recheck {
+	if e.Pool.UnparkDue(now.Unix()) || e.tick.recheck != 0 && now.Unix() >= e.tick.recheck {
 		e.tick.recheck = 0
-		e.poolChanged()
+		e.verdictsChanged()
 	}
 }
 
@@ -54,6 +62,13 @@ func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 	}
 	e.Pool.SetReasons(why)
 	e.drop(drops)
+}
+
+// park parks the wallets without funds, by the verdicts of a selection that began at a version of the pool.
+func (e *Engine) park(pending []ledger.Skipped, since mempool.Version) {
+	if e.Pool.Park(pending, since) {
+		e.verdictsChanged() // a parked buy no longer keeps its ask from other buyers
+	}
 }
 
 // isOver reports whether an intent that cannot run in a proposal can never run. A proposal's cut is older than the vault's newest events, and one of them may
@@ -123,6 +138,9 @@ func (e *Engine) drop(drops map[intent.ID]intent.Code) {
 	}
 	deleted()
 	e.forget(ids)
+	if len(ids) > 0 {
+		e.verdictsChanged() // the buys of a dropped ask are over too
+	}
 	e.Metrics.Dropped.Add(float64(len(ids)))
 }
 

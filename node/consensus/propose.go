@@ -16,21 +16,27 @@ const rebuildAfter = time.Second
 // rebuild answers the machine's request for a proposal, and tries again until there is something to propose.
 func (e *Engine) rebuild() {
 	r := e.round
-	if r == nil || r.build == nil || r.building || r.dryRun.failed && e.Clock().Sub(r.dryRun.at) < rebuildAfter {
+	if r == nil || r.build == nil || r.building {
+		return
+	}
+	if since := e.Clock().Sub(r.dryRun.at); r.dryRun.failed && since < rebuildAfter || r.dryRun.empty && since < dryRunRest*r.dryRun.took {
 		return
 	}
 	op := e.proposable()
-	if op == nil || (r.dryRun.at.After(e.tick.changed) && r.dryRun.empty && !opensRequests(op) && !e.proposesChange()) {
+	if op == nil || (e.knownEmpty() && !opensRequests(op) && !e.proposesChange()) {
 		return
 	}
 
-	view, previous := r.build.View, e.lastBatch
+	view, previous, version := r.build.View, e.lastBatch, e.Pool.Version()
 	pinned := func(root ledger.CID) { r.ownRoots = append(r.ownRoots, root) }
 	r.building = true
 	e.work(r.ctx, &r.workers, func(ctx context.Context) func() {
 		began := e.Clock()
 		p, pending, err := e.Executor.Build(ctx, batch.BuildRequest{Opening: op, Prover: e.Prover, Self: e.Self, View: view, Previous: previous, Pinned: pinned})
-		return func() { e.built(r, view, began, p, pending, err) }
+		return func() {
+			e.park(pending, version)
+			e.built(r, view, began, p, pending, err)
+		}
 	})
 }
 
@@ -53,7 +59,7 @@ func (e *Engine) built(r *round, view uint32, began time.Time, p *batch.Proposal
 	}
 	switch {
 	case err != nil:
-		r.dryRun = dryRun{at: began, empty: errors.Is(err, batch.ErrNothing), failed: !errors.Is(err, batch.ErrNothing)}
+		r.dryRun = dryRun{at: began, took: e.Clock().Sub(began), empty: errors.Is(err, batch.ErrNothing), failed: !errors.Is(err, batch.ErrNothing)}
 		return
 	case r.build == nil || r.build.View != view:
 		return

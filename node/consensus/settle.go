@@ -46,6 +46,7 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 		return
 	}
 	e.settled, e.lastBatch = settled, d.header.Batch
+	e.Pool.Unpark(d.prop.Result.ChangedWallets())
 	e.recent.forget(settled.Cut().Number)
 	e.releaseHeight(height, d.prop, ended.spare(d.prop))
 	e.PinRemotely(height, e.lastBatch)

@@ -96,13 +96,23 @@ func (e *Engine) proposable() *ledger.Opening {
 		if err != nil {
 			return nil
 		}
-		e.cached = cachedOpening{e.settled, number, op}
-		e.poolChanged() // what had no funds a moment ago may have them at this cut
+		e.setProposable(op)
 	}
 	if e.cached.opening.Instance() != e.round.inst {
 		return nil
 	}
 	return e.cached.opening
+}
+
+// setProposable replaces the cached opening. Wallets that had no funds a moment ago may have them at its cut.
+func (e *Engine) setProposable(op *ledger.Opening) {
+	number := op.Cut().Number
+	if number < e.cached.number {
+		e.Pool.UnparkAll()
+	}
+	e.Pool.Unpark(op.ChangedWallets(e.cached.number))
+	e.cached = cachedOpening{e.settled, number, op}
+	e.poolChanged()
 }
 
 // openAt opens the state at a header's cut. batch.ErrBehind: the watcher has not seen it yet.

@@ -64,10 +64,19 @@ func (e *Engine) maybeStart(now time.Time) {
 
 // startDryRun makes a dry run beside the loop, and hands the result back to the loop.
 func (e *Engine) startDryRun(r *round, op *ledger.Opening, try func(*ledger.Opening) (batch.DryRun, error), done func(run batch.DryRun, err error)) {
+	version := e.Pool.Version()
 	e.work(r.ctx, &r.workers, func(context.Context) func() {
 		run, err := try(op)
-		return func() { done(run, err) }
+		return func() {
+			e.park(run.Pending, version)
+			done(run, err)
+		}
 	})
+}
+
+// knownEmpty reports whether the round's last selection took nothing, and nothing has changed since it began.
+func (e *Engine) knownEmpty() bool {
+	return e.round.dryRun.empty && e.round.dryRun.at.After(e.tick.changed)
 }
 
 // couldBeDue reports whether the round would start if all free intents were selectable. Before that, a dry run could start nothing.

@@ -30,7 +30,7 @@ func TestAPaymentSettlesWhenTheOneBeforeItExpires(t *testing.T) {
 func (m *member) isNetted() (ok bool) {
 	m.do(func() {
 		op, run := m.proposable(), m.round.dryRun
-		ok = op != nil && op.Cut() == m.gate.Cut() && len(m.Wake) == 0 && !run.running && run.at.After(m.tick.changed)
+		ok = op != nil && op.Cut() == m.vault.Cut() && len(m.Wake) == 0 && !run.running && run.at.After(m.tick.changed)
 	})
 	return ok
 }

@@ -200,6 +200,7 @@ func (p *Pool) link(e *Entry) {
 	p.arrivals++
 	e.arrival = p.arrivals
 	p.entries[e.ID], p.wires[e.wireHash] = e, e
+	p.touch(e.wallet)
 	e.wallet.link(e)
 	p.indexes.add(e)
 	p.bytes += int64(e.Size)

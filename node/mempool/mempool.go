@@ -113,6 +113,8 @@ type Pool struct {
 	wires    map[uint64]*Entry // by the hash of their wire bytes; of two with one hash at most one
 	wallets  wallets
 	indexes  indexes
+	parked   parking
+	version  Version
 	bundles  map[ledger.CID]int // pooled intents that a bundle carries
 	bytes    int64
 	pending  map[intent.ID]writing // neither pooled nor unknown
@@ -124,7 +126,7 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	p := &Pool{
 		net: n, disk: disk, gate: gate, most: MaxIntents, seed: maphash.MakeSeed(),
 		entries: map[intent.ID]*Entry{}, wires: map[uint64]*Entry{}, wallets: wallets{},
-		indexes: newIndexes(),
+		indexes: newIndexes(), parked: newParking(),
 		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{},
 	}
 
@@ -218,12 +220,18 @@ func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 	}
 }
 
-// ClearReasons takes back the reasons of intents that a selection has taken. An undone intent keeps its reason until it is decided again.
+// ClearReasons takes back the reasons of intents that a selection has taken, and unparks their wallets. An undone intent keeps its reason until it is
+// decided again.
 func (p *Pool) ClearReasons(taken []ledger.BatchIntent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i := range taken {
-		if e, ok := p.entries[taken[i].ID]; ok && e.Code != intent.Undone {
+		e, ok := p.entries[taken[i].ID]
+		if !ok {
+			continue
+		}
+		p.touch(e.wallet)
+		if e.Code != intent.Undone {
 			e.Code, e.Detail = "", ""
 		}
 	}
@@ -243,6 +251,7 @@ func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {
 
 	slices.SortFunc(list, byArrival) // neighbours in the indexes follow each other, so their nodes are in the processor's cache
 	for _, e := range list {
+		p.touch(e.wallet)
 		p.indexes.remove(e)
 		e.ReservedBy, e.Code, e.Detail = height, "", ""
 		p.indexes.add(e)
@@ -257,6 +266,7 @@ func (p *Pool) Release(height uint64) int {
 	held := p.indexes.held[height]
 	n := len(held)
 	for e := range held {
+		p.touch(e.wallet)
 		p.indexes.remove(e)
 		e.ReservedBy, e.Code, e.Detail = 0, intent.Undone, fmt.Sprintf("height %d was decided but not settled; it is decided again", height)
 		p.indexes.add(e)
@@ -277,6 +287,7 @@ func (p *Pool) Forget(ids []intent.ID) (gone []intent.ID, empty []ledger.CID) {
 			continue
 		}
 
+		p.touchParties(e)
 		p.indexes.remove(e)
 		e.wallet.unlink(e)
 		p.wallets.release(e)

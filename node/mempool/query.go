@@ -91,8 +91,10 @@ func (p *Pool) Stats() Stats {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	s := Stats{Intents: len(p.entries), Bytes: p.bytes, Free: p.indexes.expiring.Len(), Asks: p.indexes.asks[allAsks].entries.Len()}
-	if first, ok := p.indexes.waiting.Min(); ok {
-		s.Oldest = first.Received
+	for _, index := range []*order{p.indexes.waiting, p.parked.entries} {
+		if first, ok := index.Min(); ok && (s.Oldest == 0 || first.Received < s.Oldest) {
+			s.Oldest = first.Received
+		}
 	}
 	return s
 }

@@ -10,7 +10,8 @@ import (
 )
 
 // Proposable returns the free entries that have been in a bundle since before heldBefore (unix milliseconds), so that the other members have
-// had the time to receive them. Of the asks without a pooled buy it returns at most restingAsks, and the next ones with each call.
+// had the time to receive them. Of the asks without a pooled buy it returns at most restingAsks, and the next ones with each call. It leaves out
+// the parked wallets that nothing pays.
 //
 // The order is that of docs/spec/batch.md. The wallet that has waited the longest comes first: since its oldest entry came, or since a height
 // last accepted one of its intents. The entries of a wallet are its revocations, its cancels, its other own intents, and those of its session
@@ -18,19 +19,18 @@ import (
 func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	asks, byWallet := p.nextRestingAsks(), map[*wallet][]*Entry{}
-	p.indexes.waiting.Ascend(func(e *Entry) bool {
+	entries, asks, byWallet := p.selectable(), p.nextRestingAsks(), map[*wallet][]*Entry{}
+	for _, e := range entries {
 		byWallet[e.wallet] = append(byWallet[e.wallet], e)
 		if ask := p.askOf(e); ask != nil {
 			asks[ask] = struct{}{}
 		}
-		return true
-	})
+	}
 	for e := range asks {
 		byWallet[e.wallet] = append(byWallet[e.wallet], e)
 	}
 
-	out := make([]ledger.Candidate, 0, p.indexes.waiting.Len()+len(asks))
+	out := make([]ledger.Candidate, 0, len(entries)+len(asks))
 	for _, t := range turns(byWallet, heldBefore) {
 		slices.SortFunc(t.entries, byLane)
 		for _, e := range t.entries {
@@ -111,7 +111,7 @@ func (e *Entry) candidate(heldBefore int64) (c ledger.Candidate, ok bool) {
 }
 
 // Sample returns the oldest proposable entries, up to limit and with the asks that they buy, and an estimate of how many are proposable in all.
-// Resting asks do not count. Its cost depends on limit and on the entries that are too new, not on the size of the pool.
+// Resting asks and parked wallets do not count. Its cost depends on limit and on the entries that are too new, not on the size of the pool.
 func (p *Pool) Sample(heldBefore int64, limit int) (sample []ledger.Candidate, proposable int) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()

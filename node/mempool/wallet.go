@@ -16,6 +16,9 @@ type wallet struct {
 
 	first, last *Entry // of the durable ones, which are linked in the order of arrival
 	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
+
+	changed     Version // of its last change; no two wallets with a durable intent have the same
+	parkedUntil int64   // unix seconds; 0: it is not parked
 }
 
 type mintTotal struct {
