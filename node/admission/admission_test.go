@@ -3,6 +3,7 @@ package admission_test
 import (
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -76,6 +77,23 @@ func TestAnIntentWithAnOutcomeIsNotPooledAgain(t *testing.T) {
 		got, err := d.Submit(t.Context(), list[:1])
 		if err != nil || got[0].State != c.outcome.State || d.Pool.Known(id) {
 			t.Errorf("%s: got %+v, %v, pooled %t; want %s and not pooled", name, got, err, d.Pool.Known(id), c.outcome.State)
+		}
+	}
+}
+
+// An intent is checked again if the state changes, or if it expires, before its bundle is stored.
+func TestAPassEnds(t *testing.T) {
+	for name, change := range map[string]func(d *fixture){
+		"with its gate":   func(d *fixture) { d.Pool.SetGate(usedNonces{d.gate}) },
+		"with its intent": func(d *fixture) { d.Clock = func() time.Time { return time.Unix(d.file.Time+3000, 0) } },
+	} {
+		d := newFixture(t)
+		data := intent.EncodeList(d.payments(1))
+		checked, err := d.CheckBundle(t.Context(), data)
+		change(d)
+		err = errors.Join(err, d.AddBundle(t.Context(), ledger.BlockCID(data), checked))
+		if got := d.Pool.Stats().Intents; err != nil || got != 0 {
+			t.Errorf("%s: got %d pooled, %v, want none", name, got, err)
 		}
 	}
 }

@@ -75,7 +75,7 @@ func (a *Admitter) checkState(list []Checked) (pooled int, err error) {
 	}
 
 	for k, err := range a.Pool.Check(good, a.Clock().UnixMilli()) {
-		if list[at[k]].err = err; err == nil {
+		if list[at[k]].pass, list[at[k]].err = good[k].Pass, err; err == nil {
 			pooled++
 		}
 	}

@@ -25,12 +25,11 @@ type Checked struct {
 	verified bool   // the signature was verified, and holds
 	err      error  // nil: good. An *intent.Error of state or time: ignored, not the sender's fault.
 
-	admissible bool   // the state admitted it when it was read
-	height     uint64 // of that state
+	pass mempool.Pass
 }
 
 func (c *Checked) candidate() mempool.Candidate {
-	return mempool.Candidate{ID: c.id, Signed: c.signed, Wire: c.wire}
+	return mempool.Candidate{ID: c.id, Signed: c.signed, Wire: c.wire, Pass: c.pass}
 }
 
 // read renders the texts of intents and makes the first checks of docs/spec/intent.md, which need no state: bytes and network file. It also
@@ -64,7 +63,7 @@ func (a *Admitter) readOne(c *Checked, room []byte, now int64) []byte {
 
 	if c.err == nil {
 		pooled := a.Pool.Known(c.id) // first, because an intent has its outcome before it leaves the pool
-		c.height, c.admissible = a.Pool.Admissible(c.signed, now)
+		c.pass = a.Pool.Precheck(c.signed, now)
 		c.known = pooled || a.hasOutcome(c)
 	}
 	return room
@@ -72,7 +71,8 @@ func (a *Admitter) readOne(c *Checked, room []byte, now int64) []byte {
 
 // hasOutcome reports whether an intent has left the pool. For a new intent, that takes no read of the disk.
 func (a *Admitter) hasOutcome(c *Checked) bool {
-	return (!c.admissible || a.Outcomes.MayHaveOutcome(c.id, c.height)) && a.Outcomes.HasOutcome(c.id)
+	height, admitted := c.pass.Height()
+	return (!admitted || a.Outcomes.MayHaveOutcome(c.id, height)) && a.Outcomes.HasOutcome(c.id)
 }
 
 // verify makes the next checks, of intents that are good so far and not known: cheap look-ups in the state, then the signature.
@@ -83,7 +83,7 @@ func (a *Admitter) verify(list []Checked) {
 			if c.err != nil || c.known {
 				continue
 			}
-			if !c.admissible {
+			if c.pass == (mempool.Pass{}) {
 				c.err = a.Pool.CheckCheap(c.signed)
 			}
 			if c.err == nil && !c.verified {

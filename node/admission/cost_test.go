@@ -65,6 +65,17 @@ func (g stateGate) Spendable(wallet, mint intent.Key) uint64 {
 	return e.Spendable()
 }
 
+// countingGate counts the checks of intents against the state.
+type countingGate struct {
+	stateGate
+	checks atomic.Int64
+}
+
+func (g *countingGate) Admit(i *intent.Intent, now int64, asks ledger.AskLookup) error {
+	g.checks.Add(1)
+	return g.stateGate.Admit(i, now, asks)
+}
+
 // A fixture is an admitter over a disk, which counts what each intent costs.
 type fixture struct {
 	*admission.Admitter
@@ -234,7 +245,8 @@ func TestWhatAnIntentCosts(t *testing.T) {
 			d := newFixture(t)
 
 			way.take(d, d.payments(size)) // the cache and the pool's maps have their content now
-			list := d.payments(size)
+			list, gate := d.payments(size), &countingGate{stateGate: d.gate}
+			d.Pool.SetGate(gate)
 			verified, writes, reads := d.verified(), d.disk.writes.Load(), d.states.reads.Load()
 
 			var before, after runtime.MemStats
@@ -252,6 +264,9 @@ func TestWhatAnIntentCosts(t *testing.T) {
 				t.Errorf("got %d reads of the settled state, want none: the wallets have paid before", got)
 			}
 
+			if got := gate.checks.Load(); got != size {
+				t.Errorf("got %d checks against the state, want %d", got, size)
+			}
 			if got := d.outcomes.reads.Load(); got != 0 {
 				t.Errorf("got %d reads of outcomes, want none: the intents are new", got)
 			}

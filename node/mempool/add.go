@@ -80,7 +80,7 @@ func (p *Pool) await(ctx context.Context, c Candidate, now int64, done <-chan st
 // that is pooled or being written. In the second case other is that write's channel: the intent counts as known only when it is on disk, because
 // that acknowledges it.
 func (p *Pool) reserve(c Candidate, w *write) (e *Entry, other <-chan struct{}, err error) {
-	refusal := p.admit(c, w.now, nil)
+	refusal := p.admit(&c, w.now, nil)
 	for f := (funds{}); ; f = w.funds.read(c.Signed) {
 		if e, other, err = p.tryReserve(c, w, refusal, f); !errors.Is(err, errFunds) {
 			return e, other, err
@@ -140,12 +140,12 @@ func (t *reservation) take(c Candidate) {
 	}
 }
 
-// Check returns the errors that Add would return for candidates that are not pooled. It adds nothing.
+// Check returns the errors that Add would return for candidates that are not pooled. It adds nothing, but sets their passes.
 func (p *Pool) Check(list []Candidate, now int64) []error {
 	t := &reservation{wallets: wallets{}, asks: map[intent.ID]*intent.Signed{}}
 	errs, reader := make([]error, len(list)), p.newFundsReader()
 	for i, c := range list {
-		if errs[i] = p.check(c, now, t, reader); errs[i] == nil {
+		if errs[i] = p.check(&list[i], now, t, reader); errs[i] == nil {
 			t.take(c)
 		}
 	}
@@ -153,7 +153,7 @@ func (p *Pool) Check(list []Candidate, now int64) []error {
 }
 
 // check returns the reason why a candidate cannot be pooled after the reservation t.
-func (p *Pool) check(c Candidate, now int64, t *reservation, reader *fundsReader) error {
+func (p *Pool) check(c *Candidate, now int64, t *reservation, reader *fundsReader) error {
 	if err := p.admit(c, now, t.asks); err != nil {
 		return err
 	}
@@ -167,16 +167,6 @@ func (p *Pool) check(c Candidate, now int64, t *reservation, reader *fundsReader
 		}
 		f = reader.read(c.Signed)
 	}
-}
-
-// admit asks the gate, which reads the settled state. The pool is not locked meanwhile.
-func (p *Pool) admit(c Candidate, now int64, asks map[intent.ID]*intent.Signed) error {
-	return p.currentGate().Admit(&c.Signed.Intent, now/1000, func(id intent.ID) (*intent.Signed, bool) {
-		if a, ok := asks[id]; ok {
-			return a, true
-		}
-		return p.FindAsk(id)
-	})
 }
 
 // refuse returns the reason why the pool has no place for an intent after the reservation t, or nil. It returns errFunds if that depends on the

@@ -74,15 +74,6 @@ type Entry struct {
 	prev, next *Entry // of the wallet, by arrival
 }
 
-// A Gate checks intents against the ledger's newest state for the pool. Funded reports whether the wallet has any balance at all.
-type Gate interface {
-	SettledHeight() uint64
-	AdmitCheap(i *intent.Intent) error
-	Admit(i *intent.Intent, now int64, asks ledger.AskLookup) error
-	Funded(wallet intent.Key) bool
-	Spendable(wallet, mint intent.Key) uint64
-}
-
 // A Record is an entry as it is stored on disk.
 type Record struct {
 	ID       intent.ID
@@ -105,10 +96,10 @@ type Pool struct {
 	most int          // MaxIntents except in tests
 	seed maphash.Seed // of wire hashes; random, so that a stranger cannot make them collide
 
+	gate    atomic.Pointer[Gate]
 	lastAsk atomic.Pointer[Entry] // the last resting ask that a selection checked
 
 	mu       sync.RWMutex
-	gate     Gate
 	entries  map[intent.ID]*Entry
 	wires    map[uint64]*Entry // by the hash of their wire bytes; of two with one hash at most one
 	wallets  wallets
@@ -124,11 +115,12 @@ type Pool struct {
 // New makes a pool with the records on disk. A record that does not decode is an error, since the pool has written it.
 func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	p := &Pool{
-		net: n, disk: disk, gate: gate, most: MaxIntents, seed: maphash.MakeSeed(),
+		net: n, disk: disk, most: MaxIntents, seed: maphash.MakeSeed(),
 		entries: map[intent.ID]*Entry{}, wires: map[uint64]*Entry{}, wallets: wallets{},
 		indexes: newIndexes(), parked: newParking(),
 		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{},
 	}
+	p.SetGate(gate)
 
 	err := disk.Load(func(r Record) error {
 		s, err := intent.Decode(r.Wire)
@@ -144,19 +136,13 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	return p, nil
 }
 
-// SetGate replaces the state against which new intents are checked.
-func (p *Pool) SetGate(g Gate) {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.gate = g
-}
-
 // A Candidate is an intent that can be added to the pool: decoded, checked without state, with its id.
 type Candidate struct {
 	ID     intent.ID
 	Signed *intent.Signed
 	Wire   []byte
 	Ref    *Ref // the bundle that it came in, nil if none
+	Pass   Pass // of Precheck or Check, if they gave one
 }
 
 // A writing is an intent that is being written to disk. done is closed when it is stored, or could not be.
@@ -171,22 +157,6 @@ func (p *Pool) Known(id intent.ID) bool {
 	defer p.mu.RUnlock()
 	_, ok := p.entries[id]
 	return ok
-}
-
-// CheckCheap asks the gate for the cheap checks, which come before the signature is verified.
-func (p *Pool) CheckCheap(s *intent.Signed) error {
-	return p.currentGate().AdmitCheap(&s.Intent)
-}
-
-// Admissible reports whether the gate admits an intent at a time in unix milliseconds, and returns the height of the gate's state. If it does, the
-// intent passes CheckCheap, and no height up to that one has settled it. It comes before the signature, so it answers false for the rare kinds whose
-// check can scan the database.
-func (p *Pool) Admissible(s *intent.Signed, now int64) (height uint64, ok bool) {
-	if !spends(s) && s.Kind != intent.Ask {
-		return 0, false
-	}
-	g := p.currentGate()
-	return g.SettledHeight(), g.Admit(&s.Intent, now/1000, p.FindAsk) == nil
 }
 
 // SetBundle notes that a bundle carries the intents, in the order of ids.

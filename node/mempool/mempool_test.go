@@ -480,7 +480,7 @@ func TestOnlyTheSameBytesFindAnIntent(t *testing.T) {
 func TestNoSessionIsCheckedAgainstTheStateBeforeItsSignature(t *testing.T) {
 	p := open(t, newDisk(), openGate{})
 	for kind, want := range map[intent.Kind]bool{intent.Pay: true, intent.Session: false, intent.Cancel: false} {
-		if _, got := p.Admissible(&intent.Signed{Intent: intent.Intent{Kind: kind}}, 0); got != want {
+		if _, got := p.Precheck(&intent.Signed{Intent: intent.Intent{Kind: kind}}, 0).Height(); got != want {
 			t.Errorf("%s at a gate that admits all: got %t, want %t", kind, got, want)
 		}
 	}

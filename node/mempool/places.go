@@ -108,12 +108,6 @@ func (r *fundsReader) read(s *intent.Signed) funds {
 	return f
 }
 
-func (p *Pool) currentGate() Gate {
-	p.mu.RLock()
-	defer p.mu.RUnlock()
-	return p.gate
-}
-
 // room returns the reason why a wallet has no place for an intent after the reservation t, or nil. It returns errFunds if that depends on funds
 // that are not read yet. The caller holds p.mu.
 func (p *Pool) room(s *intent.Signed, t *reservation, f funds) error {
