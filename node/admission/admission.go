@@ -56,8 +56,14 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 	if !a.Ready() {
 		return nil, ErrNotReady
 	}
-	checked := a.read(list)
+
+	checked := make([]Checked, len(list))
+	for i, s := range list {
+		checked[i].signed = s
+	}
+	a.read(checked)
 	a.verify(checked)
+
 	verdicts := make([]outcome.Verdict, len(list))
 	candidates, at := make([]mempool.Candidate, 0, len(list)), make([]int, 0, len(list))
 	for i := range checked {

@@ -1,8 +1,10 @@
 package admission
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"sync/atomic"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -21,28 +23,15 @@ var (
 // worth keeping and passing on: at least half of it is new and can be pooled here. The few new intents of another bundle are
 // pooled as if they had come alone, so that padding makes no node carry it and keeps no honest intent away.
 func (a *Admitter) CheckBundle(ctx context.Context, data []byte) ([]Checked, error) {
-	list, err := intent.DecodeList(data)
-	if intent.IsLaterVersion(err) {
+	out, err := a.readBundle(data)
+	switch {
+	case intent.IsLaterVersion(err):
 		return nil, errors.Join(ErrUnknown, err)
-	}
-	if err != nil {
+	case err != nil: // before any signature is verified
 		return nil, errors.Join(ErrRejected, err)
-	}
-	if !a.Ready() {
+	case !a.Ready():
 		return nil, errors.Join(ErrIgnored, ErrNotReady)
-	}
-
-	out := a.read(list)
-	fresh := 0
-	for i := range out {
-		if out[i].err != nil { // a faulty list is rejected before any signature is verified
-			return nil, errors.Join(ErrRejected, out[i].err)
-		}
-		if !out[i].known {
-			fresh++
-		}
-	}
-	if fresh == 0 {
+	case !slices.ContainsFunc(out, func(c Checked) bool { return !c.known }):
 		return nil, ErrIgnored
 	}
 
@@ -51,13 +40,33 @@ func (a *Admitter) CheckBundle(ctx context.Context, data []byte) ([]Checked, err
 	if err != nil {
 		return nil, errors.Join(ErrRejected, err)
 	}
-	if 2*pooled < len(list) {
+	if 2*pooled < len(out) {
 		return nil, errors.Join(ErrIgnored, a.addGossiped(ctx, a.candidates(out, "")))
 	}
 	if err := a.verifyRest(out); err != nil {
 		return nil, errors.Join(ErrRejected, err)
 	}
 	return out, nil
+}
+
+// readBundle reads the intents of a bundle, which share its memory. It decodes only those that this node has not seen. The error is that of the
+// bundle's bytes, or else that of its first faulty intent.
+func (a *Admitter) readBundle(data []byte) ([]Checked, error) {
+	wires, err := intent.SplitList(data)
+	list := make([]Checked, len(wires))
+	for i, wire := range wires {
+		list[i].wire = wire
+	}
+	a.read(list)
+
+	for i := range list {
+		err = cmp.Or(err, list[i].err)
+	}
+	if err != nil {
+		_, malformed := intent.DecodeList(data) // it tells a later version, whose list SplitList may refuse, from a fault
+		return nil, cmp.Or(malformed, err)
+	}
+	return list, nil
 }
 
 // checkState notes which new intents the pool refuses, and returns the number of the others. The error is that of a bad signature.

@@ -32,41 +32,57 @@ func (c *Checked) candidate() mempool.Candidate {
 	return mempool.Candidate{ID: c.id, Signed: c.signed, Wire: c.wire, Pass: c.pass}
 }
 
-// read renders the texts of intents and makes the first checks of docs/spec/intent.md, which need no state: bytes and network file. It also
-// looks up which intents are known, for which it asks the cached state before the disk. The result has the list's order.
-func (a *Admitter) read(list []*intent.Signed) []Checked {
-	out, now := make([]Checked, len(list)), a.Clock().UnixMilli()
+// read completes intents that have either their wire bytes or their decoded form. It renders their texts and makes the first checks of
+// docs/spec/intent.md, which need no state: bytes and network file. It also looks up which intents are known, for which it asks the cached state
+// before the disk.
+func (a *Admitter) read(list []Checked) {
+	now := a.Clock().UnixMilli()
 	a.onAllCores(len(list), func(from, to int) {
 		room := make([]byte, 0, (to-from)*renderedSize)
 		for i := from; i < to; i++ {
-			out[i].signed = list[i]
-			room = a.readOne(&out[i], room, now)
+			room = a.readOne(&list[i], room, now)
 		}
 	})
-	return out
 }
 
 // readOne reads an intent. Its wire form and its text go into the capacity of room; readOne returns the rest. now is in unix milliseconds.
 func (a *Admitter) readOne(c *Checked, room []byte, now int64) []byte {
-	c.wire = c.signed.AppendEncode(room)
-	room = c.wire[len(c.wire):]
+	if c.wire == nil {
+		c.wire = c.signed.AppendEncode(room)
+		room = c.wire[len(c.wire):]
+	}
 	if pooled, ok := a.Pool.ByWire(c.wire); ok {
-		c.id, c.known, c.verified = pooled.ID, true, true
+		c.id, c.signed, c.known, c.verified = pooled.ID, pooled.Signed, true, true
 		return room
 	}
 
 	if id, s, ok := a.Verifier.ByWire(c.wire); ok {
 		c.id, c.signed, c.verified = id, s, true
-	} else if c.text, c.err = c.signed.AppendText(room, a.Network); c.err == nil {
-		c.id, c.err, room = intent.TextID(c.text), c.signed.Check(a.Network), c.text[len(c.text):]
+	} else {
+		if c.err = a.render(c, room); c.err != nil {
+			return room
+		}
+		room = c.text[len(c.text):]
 	}
 
-	if c.err == nil {
-		pooled := a.Pool.Known(c.id) // first, because an intent has its outcome before it leaves the pool
-		c.pass = a.Pool.Precheck(c.signed, now)
-		c.known = pooled || a.hasOutcome(c)
-	}
+	pooled := a.Pool.Known(c.id) // first, because an intent has its outcome before it leaves the pool
+	c.pass = a.Pool.Precheck(c.signed, now)
+	c.known = pooled || a.hasOutcome(c)
 	return room
+}
+
+// render decodes an intent that this node has not seen, renders its text into room, hashes it and checks it against the network file.
+func (a *Admitter) render(c *Checked, room []byte) (err error) {
+	if c.signed == nil {
+		if c.signed, err = intent.Decode(c.wire); err != nil {
+			return err
+		}
+	}
+	if c.text, err = c.signed.AppendText(room, a.Network); err != nil {
+		return err
+	}
+	c.id = intent.TextID(c.text)
+	return c.signed.Check(a.Network)
 }
 
 // hasOutcome reports whether an intent has left the pool. For a new intent, that takes no read of the disk.

@@ -330,6 +330,22 @@ func TestAnIntentThatComesAgainIsNotVerifiedAgain(t *testing.T) {
 	}
 }
 
+func TestAnIntentThatComesAgainIsNotDecodedAgain(t *testing.T) {
+	d := newFixture(t)
+	list := d.payments(240)
+	d.submit(list)
+	data := intent.EncodeList(list)
+
+	got := testing.AllocsPerRun(5, func() {
+		if _, err := d.CheckBundle(t.Context(), data); !errors.Is(err, admission.ErrIgnored) {
+			t.Fatalf("got %v, want %v", err, admission.ErrIgnored)
+		}
+	})
+	if got >= float64(len(list)) {
+		t.Errorf("got %.0f allocations for %d pooled intents, want fewer than the one each that decoding takes", got, len(list))
+	}
+}
+
 // TestWhatAProposalBroughtIsNotVerifiedAgain hands in intents whose signatures the check of a proposal has verified, and one with another signature.
 func TestWhatAProposalBroughtIsNotVerifiedAgain(t *testing.T) {
 	d := newFixture(t)
