@@ -72,9 +72,9 @@ type sessionKeyPair struct {
 // liveSession is a session that an intent signs under.
 type liveSession struct {
 	Session
-	wallet uint32
-	ok     bool
-	spent  uint64 // by the batch that is being written, in base units
+	sessionKeyPair
+	ok    bool
+	spent uint64 // by the batch that is being written, in base units
 }
 
 func newChecker(o *Opening, now int64) *checker {
@@ -160,7 +160,7 @@ func (c *checker) session(wallet, signer uint32, mint intent.Key) int32 {
 		key := sessionKey(c.keys[wallet], c.keys[signer], mint)
 		v, err := c.o.table.Get(key)
 		c.fail(err)
-		slot := liveSession{wallet: wallet}
+		slot := liveSession{sessionKeyPair: k}
 		if v != nil {
 			slot.Session, err = parseSession(key, v)
 			c.fail(err)
@@ -201,7 +201,7 @@ type lookup struct {
 // checkAccess makes the checks that come before the signature: that the accounts exist, and that the signing key has any
 // session with the wallet.
 func (c *checker) checkAccess(i *intent.Intent, f *lookup) *intent.Error {
-	*f = lookup{from: c.keyNumber(i.From), payer: -1, payee: -1, fee: -1, goods: -1, session: -1, ask: -1}
+	*f = lookup{from: c.keyNumber(i.From), window: -1, payer: -1, payee: -1, fee: -1, goods: -1, session: -1, ask: -1}
 	f.signer = f.from
 	if i.Signer != nil {
 		f.signer = c.keyNumber(*i.Signer)

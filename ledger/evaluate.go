@@ -3,6 +3,7 @@ package ledger
 import (
 	"bytes"
 	"crypto/sha256"
+	"runtime"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -46,11 +47,8 @@ func newBatchEvaluation(o *Opening, now int64, seed *intent.Hash, ids []intent.I
 	}
 
 	fixed = make([]*intent.Error, len(ids))
+	ev.checkInParts(max(1, min(runtime.GOMAXPROCS(0), len(ids)/minCheckPart)), intents, ev.lookups, fixed)
 	for n, i := range intents {
-		f := &ev.lookups[n]
-		if fixed[n] = ev.checkAccess(i, f); fixed[n] == nil {
-			fixed[n] = ev.checkState(i, f, 0)
-		}
 		if i.Kind == intent.Ask {
 			ev.asks[ids[n]] = int32(n)
 		}

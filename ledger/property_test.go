@@ -7,9 +7,10 @@ import (
 	"slices"
 	"testing"
 
+	"pgregory.net/rapid"
+
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
-	"pgregory.net/rapid"
 )
 
 // A play makes random heights of a world.
@@ -270,6 +271,7 @@ func (p *play) height() {
 		p.t.Fatalf("%d entries and items of the vault change, want at most %d and %d (0: no limit)", changes, p.file.Params.MaxWallets, sp.MaxDeltas)
 	}
 
+	p.checkedInParts(o, sp.Time, pool)
 	p.shuffled(o, in, res)
 	p.executeSelection(sel, in, res)
 	p.modelled(o, in, res)
