@@ -24,10 +24,7 @@ func Fee(amount, bps uint64) uint64 {
 // their codes: bad_encoding, wrong_network, unknown_mint, too_long_lived, self_trade, bad_amount, bad_fee, not_the_owner. The
 // error is an *Error.
 func (i *Intent) Check(n *Network) error {
-	if err := i.validateStructure(); err != nil {
-		return err
-	}
-	if _, _, err := i.resolveMints(n); err != nil {
+	if err := i.CheckText(n); err != nil {
 		return err
 	}
 	if age := n.MaxAge.of(i.Kind); i.Expires-i.Created > age {

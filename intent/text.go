@@ -54,6 +54,15 @@ func (i *Intent) AppendText(dst []byte, n *Network) ([]byte, error) {
 	return i.render(dst, n, mint, unit), nil
 }
 
+// CheckText returns the error that AppendText would, without rendering the text.
+func (i *Intent) CheckText(n *Network) error {
+	if err := i.validateStructure(); err != nil {
+		return err
+	}
+	_, _, err := i.resolveMints(n)
+	return err
+}
+
 // resolveMints checks the network and finds the intent's mint, and the mint of its item if that is fungible.
 func (i *Intent) resolveMints(n *Network) (mint, unit Mint, err error) {
 	if i.Network != n.Hash {

@@ -33,6 +33,9 @@ func (t *BundleRef) Add(i int) {
 	t.Bitmap[i/8] |= 1 << (i % 8)
 }
 
+// Has reports whether intent i is selected.
+func (t *BundleRef) Has(i int) bool { return i/8 < len(t.Bitmap) && t.Bitmap[i/8]>>(i%8)&1 == 1 }
+
 // Indexes returns the indices of the selected intents, ascending.
 func (t *BundleRef) Indexes() []int {
 	var out []int
@@ -135,38 +138,6 @@ func ReadBundle(block []byte, n *intent.Network) ([]BundleIntent, error) {
 			return nil, fmt.Errorf("intent %d: %w", k, err)
 		}
 		out[k] = BundleIntent{BatchIntent: BatchIntent{ID: id, Signed: s}, Size: len(parts[k])}
-	}
-	return out, nil
-}
-
-// ReadBundleWith returns what ReadBundle does, but decodes only the intents that known does not find by their wire bytes. It passes each of those
-// to decoded, with its index, its wire bytes and its text, which is valid during the call. An error of decoded ends the reading.
-func ReadBundleWith(block []byte, n *intent.Network, known func(wire []byte) (BatchIntent, bool), decoded func(index int, b BatchIntent, wire, text []byte) error) ([]BundleIntent, error) {
-	parts, err := intent.SplitList(block)
-	if err != nil {
-		return nil, err
-	}
-
-	out := make([]BundleIntent, len(parts))
-	var text []byte
-	for k, wire := range parts {
-		b := &out[k]
-		b.Size = len(wire)
-		if found, ok := known(wire); ok {
-			b.BatchIntent = found
-			continue
-		}
-
-		if b.Signed, err = intent.Decode(wire); err == nil {
-			text, err = b.Signed.AppendText(text[:0], n)
-		}
-		if err == nil {
-			b.ID = intent.TextID(text)
-			err = decoded(k, b.BatchIntent, wire, text)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("intent %d: %w", k, err)
-		}
 	}
 	return out, nil
 }

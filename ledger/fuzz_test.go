@@ -88,6 +88,10 @@ func FuzzReadBundle(f *testing.F) {
 	w := funded(f)
 	f.Add([]byte{0x80})
 	f.Add(append([]byte{0x81}, w.pay(alice, bob, 5).Signed.Encode()...))
+	foreign := *w.pay(alice, bob, 5).Signed
+	foreign.Network[0] ^= 1
+	f.Add(append([]byte{0x81}, foreign.Encode()...))
+
 	f.Fuzz(func(t *testing.T, b []byte) {
 		list, err := ReadBundle(b, w.net)
 		knowsFirst := func(wire []byte) (BatchIntent, bool) {
@@ -96,7 +100,12 @@ func FuzzReadBundle(f *testing.F) {
 			}
 			return list[0].BatchIntent, true
 		}
-		if got, other := ReadBundleWith(b, w.net, knowsFirst, func(int, BatchIntent, []byte, []byte) error { return nil }); (other == nil) != (err == nil) || !reflect.DeepEqual(got, list) {
+
+		d := BundleDecoder{Network: w.net, Known: knowsFirst, Verify: func(BatchIntent, []byte, []byte) error { return nil }}
+		if _, other := d.Decode(BundleRef{}, b); (other == nil) != (err == nil) {
+			t.Fatalf("with nothing taken: got %v, want %v", other, err)
+		}
+		if got, other := d.Decode(BundleRef{Bitmap: bytes.Repeat([]byte{0xff}, maxBitmap)}, b); (other == nil) != (err == nil) || !reflect.DeepEqual(got, list) {
 			t.Fatalf("with a known intent: got %v, %v, want %v, %v", got, other, list, err)
 		}
 

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/leader"
@@ -102,17 +101,15 @@ func (x *Executor) execute(ctx context.Context, q *VerificationRequest) (*Propos
 
 // readBundle returns the intents of a bundle, and checks the bytes and signatures of those that the batch takes.
 func (x *Executor) readBundle(ref ledger.BundleRef, block []byte) ([]ledger.BundleIntent, error) {
-	taken := ref.Indexes()
-	return ledger.ReadBundleWith(block, x.net, x.known, func(index int, b ledger.BatchIntent, wire, text []byte) error {
-		if _, ok := slices.BinarySearch(taken, index); !ok {
-			return nil
-		}
-		if err := b.Signed.Check(x.net); err != nil {
-			return err
-		}
-		x.Metrics.Verified.WithLabelValues("batch").Inc()
-		return x.Verifier.Verify(b.ID, b.Signed, wire, text)
-	})
+	return ledger.BundleDecoder{Network: x.net, Known: x.known, Verify: x.verify}.Decode(ref, block)
+}
+
+func (x *Executor) verify(b ledger.BatchIntent, wire, text []byte) error {
+	if err := b.Signed.Check(x.net); err != nil {
+		return err
+	}
+	x.Metrics.Verified.WithLabelValues("batch").Inc()
+	return x.Verifier.Verify(b.ID, b.Signed, wire, text)
 }
 
 // known returns the intent with these wire bytes if this node has checked it before: it is pooled, on its way there, or was in another proposal.
