@@ -10,7 +10,7 @@ import (
 
 // benchWorld has wallets, each with money, and a pool of payments among them, all covered. The ids are not the texts'
 // hashes: computing 100,000 of them is the work of admission.
-func benchWorld(b *testing.B, wallets, intents int) (*world, []BatchIntent) {
+func benchWorld(b testing.TB, wallets, intents int) (*world, []BatchIntent) {
 	f := testFile()
 	f.Params.MaxIntents, f.Params.MaxWallets, f.Params.MaxBatchBytes = 100_000, 1<<30, 32<<20
 	w := newWorld(b, f)

@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"runtime"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -100,4 +101,27 @@ func TestLargeHeightSettlesInChunks(t *testing.T) {
 		t.Fatalf("%d deltas in %d chunks, want %d in at least 3", len(r.Deltas), len(r.Chunks), n+1)
 	}
 	w.sameEntries(&w.opening().StateReader)
+}
+
+// All that a leader allocates to select and execute a batch is bounded per candidate, and so by the size of the pool.
+func TestMemoryOfBuildingABatch(t *testing.T) {
+	const most = 1200 // bytes per candidate
+	for _, n := range []int{5_000, 50_000} {
+		w, list := benchWorld(t, 250, n)
+		o, pool := w.opening(), candidates(list)
+
+		var before, after runtime.MemStats
+		runtime.ReadMemStats(&before)
+		s, err := o.Select(pool, SelectParams{Time: w.input().Time})
+		w.must(err)
+		_, err = s.Execute(w.input())
+		w.must(err)
+		runtime.ReadMemStats(&after)
+
+		got := int(after.TotalAlloc-before.TotalAlloc) / n
+		t.Logf("%d candidates: %d bytes each", n, got)
+		if got > most || len(s.Taken) != n {
+			t.Errorf("got %d bytes per candidate and %d taken, want at most %d and %d", got, len(s.Taken), most, n)
+		}
+	}
 }

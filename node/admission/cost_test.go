@@ -238,8 +238,8 @@ func TestWhatAnIntentCosts(t *testing.T) {
 		allocations uint64 // per intent
 		bytes       uint64 // likewise
 	}{
-		{"over HTTP", (*fixture).submit, 9, 4000},
-		{"in a gossiped bundle", (*fixture).gossip, 14, 6000},
+		{"over HTTP", (*fixture).submit, 7, 4000},
+		{"in a gossiped bundle", (*fixture).gossip, 11, 6000},
 	} {
 		t.Run(way.name, func(t *testing.T) {
 			d := newFixture(t)

@@ -9,11 +9,15 @@ import (
 	"github.com/phantom-paradox/paradox/node/metrics"
 )
 
-// dryRun makes a dry run at the moment at which everything pooled up to a time has become proposable.
+// executor returns an executor at the moment at which everything pooled up to a time has become proposable.
+func (l *line) executor(pooledUntil int64) *batch.Executor {
+	clock := func() time.Time { return time.UnixMilli(pooledUntil + l.file.Params.BundleAge) }
+	return batch.New(batch.Config{File: l.file, Pool: l.pool, Metrics: metrics.New().Batch, Clock: clock})
+}
+
 func (l *line) dryRun(pooledUntil int64) batch.DryRun {
 	l.t.Helper()
-	clock := func() time.Time { return time.UnixMilli(pooledUntil + l.file.Params.BundleAge) }
-	run, err := batch.New(batch.Config{File: l.file, Pool: l.pool, Metrics: metrics.New().Batch, Clock: clock}).DryRun(l.op)
+	run, err := l.executor(pooledUntil).DryRun(l.op)
 	if err != nil {
 		l.t.Fatal(err)
 	}

@@ -25,7 +25,7 @@ func (g stateGate) Spendable(wallet, mint intent.Key) uint64 {
 
 // A line is a pool from which one leader after another chooses.
 type line struct {
-	t      *testing.T
+	t      testing.TB
 	file   *network.File
 	op     *ledger.Opening
 	pool   *mempool.Pool
@@ -44,7 +44,7 @@ func testKey(n int) ed25519.PrivateKey {
 func publicKey(n int) intent.Key { return intent.Key(testKey(n).Public().(ed25519.PublicKey)) }
 
 // newLine has a state in which the honest wallet (0), its payee and the attackers have money.
-func newLine(t *testing.T, maxIntents int) *line {
+func newLine(t testing.TB, maxIntents int) *line {
 	t.Helper()
 	mint, start := intent.Key{7}, int64(1_763_800_000)
 	f := &network.File{Version: network.Version, Name: "fairness", Mints: []intent.Mint{{Mint: mint, Symbol: "USDC", Decimals: 6}},

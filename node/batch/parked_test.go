@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/sha256"
+	"fmt"
 	"slices"
 	"testing"
 
@@ -246,4 +247,27 @@ func TestAFailedBuyDoesNotHoldUpItsSeller(t *testing.T) {
 			t.Fatalf("got %d intents, want the seller's payment", len(got))
 		}
 	})
+}
+
+// BenchmarkUnfundedPool measures the dry run for one new payment beside payments that lack funds.
+func BenchmarkUnfundedPool(b *testing.B) {
+	for _, each := range []int{10, 1000} {
+		l := newLine(b, 10_000)
+		for n := range attackers - 1 {
+			l.payAmount(n+2, each, 1<<40)
+		}
+		l.pay(0, 1)
+		x := l.executor(l.now)
+
+		for _, state := range []string{"new", "parked"} {
+			b.Run(fmt.Sprintf("%s=%d", state, each*(attackers-1)), func(b *testing.B) {
+				for b.Loop() {
+					if run, err := x.DryRun(l.op); err != nil || run.Selectable != 1 {
+						b.Fatalf("got %d selectable, %v, want 1", run.Selectable, err)
+					}
+				}
+			})
+			l.pool.Park(l.dryRun(l.now).Pending, l.pool.Version())
+		}
+	}
 }
