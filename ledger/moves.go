@@ -31,6 +31,7 @@ func (ev *batchEvaluation) netMoves(set []int32) {
 			ev.sellerShort[n] = r.Reason == netting.Insolvent && int32(r.Explanation.Account) != ev.lookups[n].payer
 		}
 	}
+
 	kept := ev.moves[:0]
 	for _, n := range ev.moves {
 		if ev.refused[n] == nil {

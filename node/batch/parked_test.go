@@ -158,6 +158,7 @@ func (m *market) step(sales bool) {
 		m.late()
 		version, s := m.pool.Version(), m.selectFrom(m.pool.Proposable(0))
 		m.late = func() { m.pool.Park(s.Pending, version) }
+
 	case step == 4:
 		m.now++
 	case step == 5 && m.pool.Stats().Intents > 0:

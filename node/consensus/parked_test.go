@@ -61,6 +61,7 @@ func TestAParkedPaymentSettles(t *testing.T) {
 			t.Parallel()
 			m := newMember(t, 1)
 			rich, poor := m.wallets()
+
 			id := m.takeParked(m.pay(poor, rich, 10))
 			fund(m, rich, poor)
 			m.settled(id)

@@ -131,6 +131,7 @@ func (e *Engine) drop(drops map[intent.ID]intent.Code) {
 		}
 		ids = append(ids, id)
 	}
+
 	deleted := e.PoolDisk.DeleteWith(batch, ids)
 	if err := batch.Commit(storage.Buffered); err != nil {
 		e.fail(fmt.Errorf("dropping %d intents: %w", len(ids), err))

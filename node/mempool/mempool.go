@@ -265,6 +265,7 @@ func (p *Pool) Forget(ids []intent.ID) (gone []intent.ID, empty []ledger.CID) {
 		delete(p.entries, id)
 		delete(p.wires, e.wireHash)
 		gone = append(gone, id)
+
 		for _, r := range e.Bundles {
 			if p.bundles[r.Bundle]--; p.bundles[r.Bundle] <= 0 {
 				delete(p.bundles, r.Bundle)
