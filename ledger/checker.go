@@ -194,7 +194,7 @@ type lookup struct {
 	payee        int32 // account of to: pay
 	fee          int32 // fee account, -1 without a fee
 	goods        int32 // account of from in the mint that is sold or bought (a fungible ask and its buy)
-	session      int32 // session that authorises the payment; -1: from signs itself
+	session      int32 // session under which it is signed; -1: from signs itself
 	ask          int32 // of a buy: index of its ask among the candidates
 }
 

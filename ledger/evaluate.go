@@ -26,7 +26,7 @@ type batchEvaluation struct {
 	bought      []int32                  // of an ask: the buy that stands, or -1
 	moves       []int32                  // the pays and buys that stand
 	outcome     *netting.NumberedOutcome // netting's result for moves
-	sellerShort map[int32]bool           // the buys whose seller lacked the goods, in any set so far
+	sellerShort map[int32]bool           // the buys whose seller lacked the goods, also in an earlier set
 	ranks       map[int32]intent.Hash
 	wantedOnce  []uint64 // per window, the nonces that a candidate wants: bit i is floor+1+i
 	wantedTwice []uint64 // those that more than one candidate wants

@@ -28,7 +28,7 @@ func (ev *batchEvaluation) netMoves(set []int32) {
 		ev.refused[n] = ev.rejection(r, ev.intents[n])
 		if a := ev.lookups[n].ask; a >= 0 {
 			ev.bought[a] = -1
-			ev.sellerShort[n] = r.Reason == netting.Insolvent && int32(r.Explanation.Account) != ev.lookups[n].payer
+			ev.sellerShort[n] = ev.sellerShort[n] || r.Reason == netting.Insolvent && int32(r.Explanation.Account) != ev.lookups[n].payer
 		}
 	}
 

@@ -27,17 +27,6 @@ type SelectParams struct {
 	MaxDeltas     int
 }
 
-// A Skipped is a candidate that was not taken, with the reason. Code is "" for an ask that waits for a buyer.
-type Skipped struct {
-	Place     int // index among the candidates
-	ID        intent.ID
-	Code      intent.Code
-	Detail    string
-	Permanent bool  // it can never be taken: the pool may drop it
-	Unfunded  bool  // its wallet lacks the balance or the session volume; never set for the fee owner, whom every move pays
-	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never
-}
-
 // A Selection is a batch that Execute accepts.
 type Selection struct {
 	Taken   []int // indices of the candidates taken, in batch order
@@ -92,7 +81,7 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 	if err := ev.evaluate(set); err != nil {
 		return nil, err
 	}
-	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed, firstRefusals: slices.Clone(ev.refused)}
+	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed, firstRefusals: slices.Clone(ev.refused), buyers: ev.buyers()}
 	standing := s.standing(set)
 	if s.exceedsLimits(standing) {
 		var err error
@@ -122,6 +111,7 @@ type selector struct {
 	params        SelectParams
 	ownRefusals   []*intent.Error
 	firstRefusals []*intent.Error // refusals when the whole pool was evaluated
+	buyers        map[uint32]bool // the wallets with a buy among the candidates
 }
 
 // standing returns the candidates of an evaluated set that stand, asks with their buys, in the pool's order.
@@ -310,62 +300,4 @@ func (s *selector) selection(standing []int32) *Selection {
 		}
 	}
 	return out
-}
-
-// pending returns the reason why one candidate was not taken.
-func (s *selector) pending(n int) Skipped {
-	p := Skipped{Place: n, ID: s.ids[n], RecheckAt: s.recheckAt(n)}
-	e := s.ownRefusals[n]
-	p.Permanent = e != nil && isFinal(e.Code)
-	if e == nil {
-		e = s.firstRefusals[n]
-	}
-	if e != nil && s.intents[n].From != s.o.file.FeeOwner {
-		p.Unfunded = e.Code == intent.SessionVolume || e.Code == intent.Uncovered && !s.sellerShort[int32(n)]
-	}
-
-	if e == nil {
-		e = s.refused[n] // from the evaluation of those that fit
-	}
-	switch {
-	case e != nil:
-		p.Code, p.Detail = e.Code, e.Detail
-	case s.intents[n].Kind != intent.Ask:
-		p.Code, p.Detail = intent.Deferred, "the batch is full; it waits for the next"
-	}
-	return p
-}
-
-// recheckAt returns the next time at which a candidate, its ask or its session begins or ends, or 0. An ask matters only to its buys.
-func (s *selector) recheckAt(n int) (next int64) {
-	i := s.intents[n]
-	if i.Kind == intent.Ask {
-		return 0
-	}
-
-	times := append(make([]int64, 0, 5), i.Created, i.Expires)
-	if session := s.lookups[n].session; session >= 0 {
-		times = append(times, s.sessions[session].Expires)
-	}
-	if i.Kind == intent.Buy {
-		if a, ok := s.asks[*i.Ask]; ok {
-			times = append(times, s.intents[a].Created, s.intents[a].Expires)
-		}
-	}
-
-	for _, t := range times {
-		if t > s.now && (next == 0 || t < next) {
-			next = t
-		}
-	}
-	return next
-}
-
-// isFinal reports whether a refusal by the opening state can never change.
-func isFinal(c intent.Code) bool {
-	switch c {
-	case intent.Expired, intent.NonceUsed, intent.AskTaken, intent.UnknownSession, intent.SessionExpired, intent.ItemExists:
-		return true
-	}
-	return false
 }

@@ -39,7 +39,7 @@ func TestAWalletThatChangedDuringASelectionIsNotParked(t *testing.T) {
 	wantRun(t, "afterwards", l.dryRun(l.now), 0, 1)
 }
 
-// A market plays a pool against the ledger, and parks wallets as the engine does. Its intents have no signatures.
+// A market plays a pool against the ledger. Its intents have no signatures.
 type market struct {
 	*rapid.T
 	file   *network.File
@@ -49,6 +49,7 @@ type market struct {
 	pool   *mempool.Pool
 	now    int64 // unix seconds
 	nonce  uint64
+	seed   intent.Hash
 	late   func() // parks by an earlier selection
 }
 
@@ -106,12 +107,14 @@ func (m *market) add(from int, i intent.Intent) intent.ID {
 	s := &intent.Signed{Intent: i}
 	id := intent.ID(sha256.Sum256(s.Encode()))
 	c := mempool.Candidate{ID: id, Signed: s, Wire: s.Encode(), Ref: &mempool.Ref{Bundle: ledger.BlockCID(id[:])}}
-	m.must(m.pool.Add(m.Context(), []mempool.Candidate{c}, m.now*1000)[0])
+	if err := m.pool.Add(m.Context(), []mempool.Candidate{c}, m.now*1000)[0]; i.Signer == nil { // a session may be over, or too small
+		m.must(err)
+	}
 	return id
 }
 
 func (m *market) selectFrom(list []ledger.Candidate) *ledger.Selection {
-	s, err := m.op.Select(list, ledger.SelectParams{Time: m.now})
+	s, err := m.op.Select(list, ledger.SelectParams{Time: m.now, Seed: m.seed})
 	m.must(err)
 	return s
 }
@@ -121,7 +124,9 @@ func (m *market) everything() (list []ledger.Candidate) {
 	for _, e := range m.pool.All() {
 		list = append(list, ledger.Candidate{ID: e.ID, Signed: e.Signed, Size: e.Size, Bundle: e.Bundles[0].Bundle})
 	}
-	slices.SortFunc(list, func(a, b ledger.Candidate) int { return cmp.Compare(a.Signed.Nonce, b.Signed.Nonce) })
+	slices.SortFunc(list, func(a, b ledger.Candidate) int {
+		return cmp.Or(cmp.Compare(a.Signed.Nonce, b.Signed.Nonce), cmp.Compare(a.Bundle, b.Bundle))
+	})
 	return list
 }
 
@@ -139,6 +144,21 @@ func (m *market) settle() {
 	m.pool.Forget(res.Accepted)
 	m.state, m.events = res.State(intent.Hash{1}), nil
 	m.emit(ledger.Event{Tag: ledger.EventSettled, Height: res.Height(), Digest: intent.Hash{1}})
+}
+
+// payBySession pools a payment of a session key, and perhaps one of the wallet's own key with the same nonce. It may renew the session first.
+func (m *market) payBySession(from, to int, amount uint64) {
+	key, mint := intent.Key{99}, m.file.Mints[0].Mint
+	if volume := uint64(m.draw("volume", 0, 6)); volume > 1 {
+		d := ledger.Delegation{Key: key, Actions: ledger.ActionBits([]intent.Action{"pay"}), Volume: volume, End: uint64(m.now + 2)}
+		m.emit(ledger.Event{Tag: ledger.EventDelegated, Mint: mint, Entry: uint32(from), Delegation: d})
+	}
+
+	m.add(from, intent.Intent{Kind: intent.Pay, Signer: &key, To: &intent.Key{byte(to + 1)}, Mint: &mint, Amount: amount})
+	if own := uint64(m.draw("own amount", 0, 4)); own > 0 {
+		m.nonce--
+		m.add(from, intent.Intent{Kind: intent.Pay, To: &intent.Key{byte(to + 1)}, Mint: &mint, Amount: own})
+	}
 }
 
 func (m *market) step(sales bool) {
@@ -166,6 +186,8 @@ func (m *market) step(sales bool) {
 	case step >= 8 && sales:
 		ask := m.add(to, intent.Intent{Kind: intent.Ask, Mint: &money, Amount: amount, Item: goods.String(), Quantity: amount})
 		m.add(from, intent.Intent{Kind: intent.Buy, Mint: &money, Amount: amount, Ask: &ask})
+	case step >= 8:
+		m.payBySession(from, to, amount)
 	default:
 		m.add(from, intent.Intent{Kind: intent.Pay, To: &intent.Key{byte(to + 1)}, Mint: &money, Amount: amount})
 	}
@@ -176,6 +198,7 @@ func (m *market) step(sales bool) {
 func (m *market) play(sales bool, check func(candidates []ledger.Candidate)) {
 	for range 60 {
 		m.step(sales)
+		m.seed[0]++
 		candidates := m.pool.Proposable(0)
 		check(candidates)
 		if m.draw("parks", 0, 1) == 0 {
@@ -271,4 +294,22 @@ func BenchmarkUnfundedPool(b *testing.B) {
 			l.pool.Park(l.dryRun(l.now).Pending, l.pool.Version())
 		}
 	}
+}
+
+func TestAPaymentBehindABuyIsSelectedOnceTheAskFails(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMarket(t)
+		money, goods := m.file.Mints[0].Mint, m.file.Mints[1].Mint
+		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: goods, Entry: 1, Amount: 1})
+		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: money, Entry: 2, Amount: 1})
+		ask := m.add(1, intent.Intent{Kind: intent.Ask, Mint: &money, Amount: 2, Item: goods.String(), Quantity: 1})
+		m.add(2, intent.Intent{Kind: intent.Buy, Mint: &money, Amount: 2, Ask: &ask})
+		m.add(2, intent.Intent{Kind: intent.Pay, To: &intent.Key{4}, Mint: &money, Amount: 1})
+		m.pool.Park(m.selectFrom(m.pool.Proposable(0)).Pending, m.pool.Version())
+
+		m.emit(ledger.Event{Tag: ledger.EventRequest, Mint: goods, Entry: 1, Amount: ledger.Everything})
+		if got := m.selectFrom(m.pool.Proposable(0)).Intents; len(got) != 1 {
+			t.Fatalf("got %d intents, want the buyer's payment", len(got))
+		}
+	})
 }

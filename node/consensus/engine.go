@@ -98,9 +98,10 @@ type Engine struct {
 
 // tick is when the engine last did what it does now and then.
 type tick struct {
-	swept   time.Time
-	changed time.Time // the newest moment at which an intent became, or will become, proposable
-	recheck int64     // when time alone can next change the verdict on a waiting intent, in unix seconds; 0: never
+	swept      time.Time
+	changed    time.Time // the newest moment at which an intent became, or will become, proposable
+	recheck    int64     // when time alone can next change the verdict on a waiting intent, in unix seconds; 0: never
+	reselected bool      // a parked buy has caused another selection since the pool changed
 }
 
 // recurringFailures tracks the operations that can fail again at every pulse. Each is logged once, and again as a warning if it lasts.

@@ -19,7 +19,7 @@ func (e *Engine) awaitsProposal(view uint32) bool {
 	return s.View == view && (s.Phase == agreement.PhaseWaiting || s.Phase == agreement.PhaseBuilding) && !s.Locked
 }
 
-// fireUnlessIdle selects from the pool before a view without a proposal ends. If nothing can be selected (asks that no wallet buys, payments
+// fireUnlessIdle makes sure that something can be selected before a view without a proposal ends. If nothing can (asks that no wallet buys, payments
 // without funds), the leader had nothing to propose, and the view lasts its full time anew. It returns false if the timer has to fire now.
 func (e *Engine) fireUnlessIdle(t timer) bool {
 	r, op, began := e.round, e.proposable(), e.Clock()

@@ -79,7 +79,8 @@ func TestAParkedPaymentSettlesAfterTheHeightThatFundsIt(t *testing.T) {
 	m.wait("a height is decided", func() bool { return m.Status.Status().Provisional })
 
 	id := m.take(m.pay(poor, rich, 10))
-	if !m.Pool.Park([]ledger.Skipped{{ID: id, Unfunded: true, RecheckAt: math.MaxInt64}}, m.Pool.Version()) {
+	m.Pool.Park([]ledger.Skipped{{ID: id, Unfunded: true, RecheckAt: math.MaxInt64}}, m.Pool.Version())
+	if len(m.Pool.Proposable(math.MaxInt64)) > 0 {
 		t.Fatal("the wallet is not parked, want it to be")
 	}
 	m.do(func() { m.vault.Refuse(false); m.submit(m.round, m.round.decision) })
@@ -109,15 +110,37 @@ func TestAParkedPaymentSettlesUnderANewDelegation(t *testing.T) {
 	m.settled(id)
 }
 
-func TestAParkedBuyLosesItsAsk(t *testing.T) {
-	t.Parallel()
-	m := newMember(t, 1)
-	seller, mint := m.vault.Wallet(2, 0), m.File.Mints[0].Mint
-	rich, poor := m.wallets()
+// offer issues an item and pools an ask for it. It returns a buy to be signed.
+func (m *member) offer(seller *consensustest.Wallet) intent.Intent {
+	m.t.Helper()
+	mint := m.File.Mints[0].Mint
 	item := seller.Public.String() + "/sword"
 	m.settled(m.take(m.signed(seller, intent.Intent{Kind: intent.Issue, To: &seller.Public, Item: item})))
 	ask := m.take(m.signed(seller, intent.Intent{Kind: intent.Ask, Mint: &mint, Amount: 10, Item: item}))
-	buy := intent.Intent{Kind: intent.Buy, Mint: &mint, Amount: 10, Ask: &ask}
+	return intent.Intent{Kind: intent.Buy, Mint: &mint, Amount: 10, Ask: &ask}
+}
+
+// One of the unfunded buys nearly always has the best rank.
+func TestUnfundedBuysDoNotKeepAnAskFromAFundedOne(t *testing.T) {
+	t.Parallel()
+	m := newMember(t, 1)
+	seller := m.vault.Wallet(2, 0)
+	rich, poor := m.wallets()
+	buy := m.offer(seller)
+
+	list := []*intent.Signed{m.signed(rich, buy)}
+	for range 50 {
+		list = append(list, m.signed(poor, buy))
+	}
+	m.settled(m.take(list...))
+}
+
+func TestAParkedBuyLosesItsAsk(t *testing.T) {
+	t.Parallel()
+	m := newMember(t, 1)
+	seller := m.vault.Wallet(2, 0)
+	rich, poor := m.wallets()
+	buy := m.offer(seller)
 
 	unfunded := m.takeParked(m.signed(poor, buy))
 	m.settled(m.take(m.signed(rich, buy)))

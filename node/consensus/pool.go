@@ -17,6 +17,7 @@ import (
 
 // poolChanged notes that the pool has changed, or the state against which it is checked.
 func (e *Engine) poolChanged() {
+	e.tick.reselected = false
 	e.tick.changed = e.Clock().Add(time.Duration(e.File.Params.BundleAge) * time.Millisecond)
 }
 
@@ -37,7 +38,7 @@ func (e *Engine) recheckIfDue(now time.Time) {
 
 // explain notes why intents wait and drops those that can never run. Selected intents lose their reason.
 func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
-	e.Pool.ClearReasons(taken)
+	e.Pool.MarkSelected(taken)
 	why := make(map[intent.ID]*intent.Error, len(pending))
 	drops := map[intent.ID]intent.Code{}
 
@@ -66,8 +67,9 @@ func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 
 // park parks the wallets without funds, by the verdicts of a selection that began at a version of the pool.
 func (e *Engine) park(pending []ledger.Skipped, since mempool.Version) {
-	if e.Pool.Park(pending, since) {
-		e.verdictsChanged() // a parked buy no longer keeps its ask from other buyers
+	if e.Pool.Park(pending, since) && e.knownEmpty() && !e.tick.reselected {
+		e.tick.reselected = true // once, or a chain of unfunded buyers would cost a selection each
+		e.verdictsChanged()
 	}
 }
 

@@ -34,8 +34,8 @@ func (e *Engine) rebuild() {
 		began := e.Clock()
 		p, pending, err := e.Executor.Build(ctx, batch.BuildRequest{Opening: op, Prover: e.Prover, Self: e.Self, View: view, Previous: previous, Pinned: pinned})
 		return func() {
-			e.park(pending, version)
 			e.built(r, view, began, p, pending, err)
+			e.park(pending, version)
 		}
 	})
 }

@@ -24,7 +24,7 @@ type dryRun struct {
 	selectable int
 }
 
-// dryRunRest is the pause after a dry run, as a multiple of its duration: netting a large pool while it fills must leave most of a
+// dryRunRest is the time from one dry run to the next, as a multiple of its duration: netting a large pool while it fills must leave most of a
 // processor to admission. With a small pool the tick is longer.
 const dryRunRest = 4
 
@@ -68,15 +68,15 @@ func (e *Engine) startDryRun(r *round, op *ledger.Opening, try func(*ledger.Open
 	e.work(r.ctx, &r.workers, func(context.Context) func() {
 		run, err := try(op)
 		return func() {
-			e.park(run.Pending, version)
 			done(run, err)
+			e.park(run.Pending, version)
 		}
 	})
 }
 
 // knownEmpty reports whether the round's last selection took nothing, and nothing has changed since it began.
 func (e *Engine) knownEmpty() bool {
-	return e.round.dryRun.empty && e.round.dryRun.at.After(e.tick.changed)
+	return e.round != nil && e.round.dryRun.empty && e.round.dryRun.at.After(e.tick.changed)
 }
 
 // couldBeDue reports whether the round would start if all free intents were selectable. Before that, a dry run could start nothing.

@@ -14,7 +14,8 @@ type Gate interface {
 	Spendable(wallet, mint intent.Key) uint64
 }
 
-// A Pass shows that a gate has admitted an intent. The pool does not ask the same gate again. The zero Pass shows nothing.
+// A Pass shows that a gate has admitted an intent. The pool does not ask the same gate again until the intent expires. If its session or its ask
+// ends meanwhile, a selection finds that out, as for any pooled intent. The zero Pass shows nothing.
 type Pass struct {
 	gate *Gate
 }

@@ -18,7 +18,8 @@ type entrySet map[*Entry]struct{}
 const degree = 32
 
 // indexes are the orders in which the pool is read, so that no reader walks all of it. An entry is in the indexes that match its
-// state: code that changes ReservedBy removes the entry before the change and adds it again after, and code that adds to Bundles calls bundled.
+// state: code that changes ReservedBy touches the wallet and removes the entry before the change, and adds it again after.
+// Code that adds to Bundles calls bundled.
 type indexes struct {
 	waiting      *order              // free, but for asks and the entries of parked wallets, by arrival
 	expiring     *order              // free, by expiry

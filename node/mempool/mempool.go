@@ -190,9 +190,9 @@ func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 	}
 }
 
-// ClearReasons takes back the reasons of intents that a selection has taken, and unparks their wallets. An undone intent keeps its reason until it is
+// MarkSelected takes back the reasons of intents that a selection has taken, and unparks their wallets. An undone intent keeps its reason until it is
 // decided again.
-func (p *Pool) ClearReasons(taken []ledger.BatchIntent) {
+func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for i := range taken {

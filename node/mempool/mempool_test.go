@@ -316,7 +316,7 @@ func TestOnlyWhatABundleHasCarriedLongEnoughIsProposable(t *testing.T) {
 		t.Fatalf("an undone intent: got %d freed and %d to propose, want 1 and 1", n, len(p.Proposable(100)))
 	}
 	p.SetReasons(map[intent.ID]*intent.Error{a.ID: {}})
-	p.ClearReasons([]ledger.BatchIntent{{ID: a.ID}}) // a proposal takes it again, which is no decision yet
+	p.MarkSelected([]ledger.BatchIntent{{ID: a.ID}}) // a proposal takes it again, which is no decision yet
 	if e, _ := p.Get(a.ID); e.Code != intent.Undone {
 		t.Fatalf("an undone intent: got code %q, want %q", e.Code, intent.Undone)
 	}

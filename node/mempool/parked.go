@@ -39,27 +39,46 @@ func (p *Pool) Version() Version {
 	return p.version
 }
 
-// Park parks the wallets whose waiting intents are all unfunded, and reports whether there were any. pending is of a selection from all that
-// Proposable returned. Wallets that have changed since the version are not parked, because their verdicts are out of date.
-func (p *Pool) Park(pending []ledger.Skipped, since Version) (parked bool) {
+// Park parks the wallets whose waiting intents are all unfunded. pending is of a selection from all that Proposable returned. Wallets that have
+// changed since the version are not parked, because their verdicts are out of date.
+//
+// It reports whether it parked a buy. That frees the ask and the seller's goods, so another selection can take more.
+func (p *Pool) Park(pending []ledger.Skipped, since Version) (freed bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for w, v := range p.verdicts(pending, since) {
-		for range w.waiting() {
-			v.unfunded--
+		if !v.parks(w) {
+			continue
 		}
-		if v.unfunded == 0 && v.until != 0 {
-			p.park(w, v.until)
-			parked = true
+
+		p.park(w, v.until)
+		for e := range w.waiting() {
+			if ask := p.askOf(e); ask != nil {
+				p.touch(ask.wallet)
+				freed = true
+			}
 		}
 	}
-	return parked
+	return freed
 }
 
 // A verdict has the number of a wallet's unfunded intents, and the earliest of their RecheckAt.
 type verdict struct {
 	unfunded int
 	until    int64
+}
+
+// parks reports whether the verdict is on all waiting intents of a wallet, and holds for every seed. The seed orders intents of one nonce, which
+// different signing keys can have.
+func (v verdict) parks(w *wallet) bool {
+	nonces := make(map[uint64]bool, v.unfunded)
+	for e := range w.waiting() {
+		if nonces[e.Signed.Nonce] {
+			return false
+		}
+		nonces[e.Signed.Nonce] = true
+	}
+	return len(nonces) == v.unfunded && v.until != 0
 }
 
 // verdicts sums up a selection for the wallets that it can park. The caller holds p.mu.
@@ -72,7 +91,7 @@ func (p *Pool) verdicts(pending []ledger.Skipped, since Version) map[*wallet]ver
 			continue
 		}
 
-		if ask := p.askOf(e); ask != nil && ask.Signed.Quantity > 0 {
+		if ask := p.askOf(e); ask != nil {
 			sellers = append(sellers, ask.wallet)
 		}
 		if s.Unfunded && p.unchanged(e, since) && !e.wallet.isParked() {
@@ -81,7 +100,7 @@ func (p *Pool) verdicts(pending []ledger.Skipped, since Version) map[*wallet]ver
 		}
 	}
 
-	// Netting counts tokens as sold until it rejects their buy. Their seller may have the funds once the buyer is parked.
+	// A rejected buy can keep its seller from another buyer's money, or from spending the tokens on offer.
 	for _, w := range sellers {
 		delete(out, w)
 	}
@@ -175,9 +194,9 @@ func (p *Pool) unpark(w *wallet) {
 	}
 }
 
-// selectable returns the waiting entries of the wallets that are not parked, and of the parked wallets that those pay, directly or through others.
+// unparkedAndPayees returns the waiting entries of the wallets that are not parked, and of the parked wallets that those pay, directly or through others.
 // The caller holds p.mu.
-func (p *Pool) selectable() []*Entry {
+func (p *Pool) unparkedAndPayees() []*Entry {
 	list := make([]*Entry, 0, p.indexes.waiting.Len())
 	p.indexes.waiting.Ascend(func(e *Entry) bool {
 		list = append(list, e)
@@ -210,7 +229,7 @@ func (p *Pool) payee(e *Entry) *wallet {
 
 func (w *wallet) isParked() bool { return w.parkedUntil != 0 }
 
-// waiting visits the wallet's free entries, but for its asks.
+// waiting visits the wallet's free entries, parked or not, but for its asks.
 func (w *wallet) waiting() iter.Seq[*Entry] {
 	return func(yield func(*Entry) bool) {
 		for e := w.first; e != nil; e = e.next {

@@ -19,7 +19,7 @@ import (
 func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	entries, asks, byWallet := p.selectable(), p.nextRestingAsks(), map[*wallet][]*Entry{}
+	entries, asks, byWallet := p.unparkedAndPayees(), p.nextRestingAsks(), map[*wallet][]*Entry{}
 	for _, e := range entries {
 		byWallet[e.wallet] = append(byWallet[e.wallet], e)
 		if ask := p.askOf(e); ask != nil {
