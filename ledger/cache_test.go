@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -61,6 +62,36 @@ func TestACacheIsExact(t *testing.T) {
 	}
 	if held := c.values.Len(); held > 16 {
 		t.Errorf("got %d values held, want at most 16", held)
+	}
+}
+
+// TestCachedListsAreExact does the same for ranges of keys.
+func TestCachedListsAreExact(t *testing.T) {
+	below, r := &MemStore{}, rand.New(rand.NewPCG(1, 2))
+	c := newTestCache(t, below, 16)
+	randomKey := func() []byte {
+		return pairKey([]byte{kindSession, kindWindow, kindAccount}[r.IntN(3)], intent.Key{byte(r.IntN(3))}, intent.Key{byte(r.IntN(4))})
+	}
+	read := func(s Store, prefix []byte) (rows []string) {
+		_ = s.Iterate(prefix, func(key, value []byte) bool {
+			rows = append(rows, string(key)+string(value))
+			return len(rows) < 3
+		})
+		return rows
+	}
+
+	for step := range 5000 {
+		w := []Change{{Key: randomKey()}}
+		if r.IntN(3) > 0 {
+			w[0].Value = []byte{byte(step)}
+		}
+		_ = below.Apply(w)
+		c.Invalidate(w)
+
+		prefix := randomKey()[:1+32*r.IntN(3)]
+		if got, want := read(c, prefix), read(below, prefix); !slices.Equal(got, want) {
+			t.Fatalf("step %d, prefix %x: got %x, want %x", step, prefix, got, want)
+		}
 	}
 }
 

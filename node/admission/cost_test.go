@@ -34,6 +34,11 @@ func (s *countingStates) Get(key []byte) ([]byte, error) {
 	return s.Store.Get(key)
 }
 
+func (s *countingStates) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
+	s.reads.Add(1)
+	return s.Store.Iterate(prefix, fn)
+}
+
 // countingDisk counts the durable writes of the pool.
 type countingDisk struct {
 	*mempool.DiskStore
@@ -277,6 +282,26 @@ func TestWhatAnIntentCosts(t *testing.T) {
 				t.Errorf("got %d allocations and %d bytes per intent, want at most %d and %d", got, bytes, allocationSlack*way.allocations, allocationSlack*way.bytes)
 			}
 		})
+	}
+}
+
+// A stranger needs no key to name session keys that a wallet does not have.
+func TestUnknownSessionKeysScanTheDatabaseOnce(t *testing.T) {
+	d := newFixture(t)
+	list := d.payments(90)
+	for n, s := range list {
+		s.Signer = &intent.Key{byte(n + 1)}
+	}
+
+	var reads int64
+	for range 2 {
+		reads = d.states.reads.Load()
+		if got, err := d.Submit(t.Context(), list); err != nil || got[0].Err == nil || got[0].Err.Code != intent.UnknownSession {
+			t.Fatalf("got %+v, %v, want %s", got, err, intent.UnknownSession)
+		}
+	}
+	if got := d.states.reads.Load() - reads; got != 0 {
+		t.Errorf("got %d reads the second time, want none", got)
 	}
 }
 
