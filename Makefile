@@ -62,10 +62,10 @@ test-single:
 
 # The race detector has to compile everything again, and makes a network of nodes six times slower. So it is a command of its own, which .ci/run calls
 # for every change. Many tests run code that others run under it, and do without: SKIP, from the list in .ci/norace, which has the reasons. The tests
-# of SINGLE packages start no goroutine, but for those that are RACED: engines side by side, readers of one state, a sum on many cores, and the
+# of SINGLE packages start no goroutine, but for those that are RACED: engines side by side, readers of one state, sums and checks on many cores, and the
 # clients of a chain on the Solana VM. Those of testnet/chaos start programs that they build without the detector.
 SKIP  := $(if $(RACE),$(if $(filter ./...,$(PKG)),$(if $(filter .,$(RUN)),$(shell .ci/pattern .ci/norace))))
-RACED  = TestNothingButTheCaseReachesTheOutcome|TestClientOnMachineAndModel|TestKilled|TestWatcherKilled|TestFaults|TestFinality|TestPayer|TestReadersShareAnOpening|TestSwapAllOnManyCores|TestTheRootDoesNotDependOnTheCores
+RACED  = TestNothingButTheCaseReachesTheOutcome|TestClientOnMachineAndModel|TestKilled|TestWatcherKilled|TestFaults|TestFinality|TestPayer|TestReadersShareAnOpening|TestSwapAllOnManyCores|TestTheRootDoesNotDependOnTheCores|TestRandomHeights|TestEveryTakenIntentIsVerified
 race: ## the tests under the race detector, but for those that .ci/norace lists (PKG and RUN to choose from all)
 	@$(MAKE) --no-print-directory test RACE=-race
 

@@ -90,6 +90,7 @@ type fixture struct {
 	outcomes *countingOutcomes
 	states   *countingStates
 	disk     *countingDisk
+	state    *ledger.State
 	gate     stateGate
 	metrics  *metrics.Metrics
 	keys     []ed25519.PrivateKey
@@ -125,13 +126,12 @@ func newFixture(t testing.TB) *fixture {
 	check(err)
 	state, err := ledger.Load(d.file, cache)
 	check(err)
-	opening, err := state.Open([]ledger.Event{{Tag: ledger.EventSettled, Number: state.Cut().Number + 1, Height: 1, Digest: state.HeaderDigest()}})
-	check(err)
+	d.state = state
 
 	disk, err := mempool.OpenDisk(store)
 	check(err)
 	d.disk = &countingDisk{DiskStore: disk}
-	d.gate = stateGate{opening}
+	d.gate = d.newGate()
 	pool, err := mempool.New(d.file.Intents(), d.disk, d.gate)
 	check(err)
 	outcomes, err := records.Open(store)
@@ -140,6 +140,16 @@ func newFixture(t testing.TB) *fixture {
 	d.Admitter = admission.New(admission.Config{Network: d.file.Intents(), Verifier: intent.NewVerifier(wallets, 4096), Pool: pool, Outcomes: d.outcomes, Ready: func() bool { return true },
 		Metrics: d.metrics.Admission, Clock: func() time.Time { return time.Unix(d.file.Time+1, 0) }})
 	return d
+}
+
+// newGate opens the state anew. The gate remembers nothing, so its reads go to the cache.
+func (d *fixture) newGate() stateGate {
+	d.t.Helper()
+	opening, err := d.state.Open([]ledger.Event{{Tag: ledger.EventSettled, Number: d.state.Cut().Number + 1, Height: 1, Digest: d.state.HeaderDigest()}})
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	return stateGate{opening}
 }
 
 // settled returns the state after height 1, which knows the wallets and their money.
@@ -243,14 +253,14 @@ func TestWhatAnIntentCosts(t *testing.T) {
 		allocations uint64 // per intent
 		bytes       uint64 // likewise
 	}{
-		{"over HTTP", (*fixture).submit, 7, 4000},
+		{"decoded from a request", (*fixture).submit, 7, 4000},
 		{"in a gossiped bundle", (*fixture).gossip, 11, 6000},
 	} {
 		t.Run(way.name, func(t *testing.T) {
 			d := newFixture(t)
 
 			way.take(d, d.payments(size)) // the cache and the pool's maps have their content now
-			list, gate := d.payments(size), &countingGate{stateGate: d.gate}
+			list, gate := d.payments(size), &countingGate{stateGate: d.newGate()}
 			d.Pool.SetGate(gate)
 			verified, writes, reads := d.verified(), d.disk.writes.Load(), d.states.reads.Load()
 

@@ -20,7 +20,7 @@ import (
 
 // Bounds that keep strangers, alone or together, from filling a node.
 const (
-	// MaxIntents bounds the pool: at the largest wire size it is 200 MB, at the usual one about a quarter of that.
+	// MaxIntents bounds the pool: so many payments take about 60 MB on disk and 160 MB of heap.
 	MaxIntents = 200_000
 	// coveredFrom is the number of quarters of the pool above which it accepts only intents that their wallet's balance covers: those
 	// can settle in the next heights, and pay for it. Accounts with tiny balances are cheap. Without this bound many of them could fill
