@@ -22,22 +22,28 @@ import (
 // time may differ from a member's clock, that member's clock from this one's, and three seconds to travel.
 const expiryGrace = 8 * time.Second
 
-// sweep drops what has expired for certain.
+// sweep drops what has expired for certain, and marks what has expired since the last sweep.
 func (e *Engine) sweep(now time.Time) {
 	if e.gate == nil {
 		return
 	}
-	drops, why := map[intent.ID]intent.Code{}, map[intent.ID]*intent.Error{}
-	past, quiet := e.gate.MinTime(), e.quiet()
-	for _, p := range e.Pool.Expired(now.Unix()) {
-		if p.Signed.Expires <= past || quiet && p.Signed.Expires <= now.Add(-expiryGrace).Unix() {
-			drops[p.ID] = intent.Expired
-		} else if p.Code != intent.Expired {
-			why[p.ID] = &intent.Error{Code: intent.Expired, Detail: "no new batch can take it; it is dropped when no batch that is under way can hold it"}
-		}
+
+	certain := e.gate.MinTime()
+	if e.quiet() {
+		certain = max(certain, now.Add(-expiryGrace).Unix())
+	}
+	drops := map[intent.ID]intent.Code{}
+	for _, p := range e.Pool.Expiring(0, min(certain+1, now.Unix())) {
+		drops[p.ID] = intent.Expired
+	}
+	e.drop(drops)
+
+	why := map[intent.ID]*intent.Error{}
+	for _, p := range e.Pool.Expiring(e.tick.marked, now.Unix()) {
+		why[p.ID] = &intent.Error{Code: intent.Expired, Detail: "no new batch can take it; it is dropped when no batch that is under way can hold it"}
 	}
 	e.Pool.SetReasons(why)
-	e.drop(drops)
+	e.tick.marked = now.Unix()
 }
 
 // quiet reports whether no proposal of the current height is under way, as far as a node can know that sees the vault and hears

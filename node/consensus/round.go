@@ -123,6 +123,7 @@ func (r *round) taken() map[intent.ID]bool {
 // enter makes the opening's instance the current round. What an older generation decided is undone.
 func (e *Engine) enter(op *ledger.Opening) {
 	e.undo(op.Instance())
+	e.tick.marked = 0 // undone intents are free again
 	e.leave()
 	members, place := op.Members(), agreement.Observer
 	if i := network.IndexOf(members, e.Self); i >= 0 && e.Key != nil {

@@ -26,7 +26,7 @@ func BenchmarkPooled(b *testing.B) {
 		}{
 			{"stats", func() { p.Stats() }},
 			{"unbundled", func() { p.Unbundled() }},
-			{"expired", func() { p.Expired(1000) }},
+			{"expired", func() { p.Expiring(0, 1000) }},
 			{"free", func() { p.Release(7) }},
 		} {
 			b.Run(fmt.Sprintf("%s/intents=%d", ask.name, size), func(b *testing.B) {

@@ -130,7 +130,7 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 		got, want []intent.ID
 	}{
 		{"unbundled", idsOf(p.Unbundled()), walk.pick(received, func(e Entry) bool { return len(e.Bundles) == 0 })},
-		{"expired", idsOf(p.Expired(1501)), walk.pick(expires, func(e Entry) bool { return free(e) && e.Signed.Expires < 1501 })},
+		{"expired", idsOf(p.Expiring(1501, 1502)), walk.pick(expires, func(e Entry) bool { return free(e) && e.Signed.Expires == 1501 })},
 		{"rebundleable", idsOf(p.TakeRepeats(20)), repeats},
 
 		{"asks", pageIDs(p.Asks(AskQuery{After: AskCursor{ID: all[2].ID}, Limit: 3})), first(3, walk.pick(none, func(e Entry) bool {

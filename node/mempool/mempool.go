@@ -177,21 +177,21 @@ func (p *Pool) SetBundle(bundle ledger.CID, ids []intent.ID, held int64) error {
 }
 
 // SetReasons notes the reasons why intents wait. An empty reason takes back the one before it, except from an undone intent, which says so until
-// it is decided again.
+// it is decided again. An expired intent keeps that reason, whatever a selection from before its expiry says.
 func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for id, why := range reasons {
 		e, ok := p.entries[id]
-		if !ok || e.ReservedBy != 0 || why.Code == "" && e.Code == intent.Undone {
+		if !ok || e.ReservedBy != 0 || e.Code == intent.Expired || why.Code == "" && e.Code == intent.Undone {
 			continue
 		}
 		e.Code, e.Detail = why.Code, why.Detail
 	}
 }
 
-// MarkSelected takes back the reasons of intents that a selection has taken, and unparks their wallets. An undone intent keeps its reason until it is
-// decided again.
+// MarkSelected takes back the reasons of intents that a selection has taken, and unparks their wallets. An undone or expired intent keeps its reason
+// until it is decided.
 func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -201,7 +201,7 @@ func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 			continue
 		}
 		p.touch(e.wallet)
-		if e.Code != intent.Undone {
+		if e.Code != intent.Undone && e.Code != intent.Expired {
 			e.Code, e.Detail = "", ""
 		}
 	}

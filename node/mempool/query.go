@@ -148,15 +148,15 @@ func (p *Pool) HasBundle(cid ledger.CID) bool {
 	return p.bundles[cid] > 0
 }
 
-// Expired returns the free intents that expired before now (unix seconds), the longest expired first.
-func (p *Pool) Expired(now int64) []Entry {
+// Expiring returns the free intents whose expiry is at least from and less than to, in unix seconds, the earliest first.
+func (p *Pool) Expiring(from, to int64) []Entry {
+	at := func(expires int64) *Entry {
+		return &Entry{Signed: &intent.Signed{Intent: intent.Intent{Expires: expires}}}
+	}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	var out []Entry
-	p.indexes.expiring.Ascend(func(e *Entry) bool {
-		if e.Signed.Expires >= now {
-			return false
-		}
+	p.indexes.expiring.AscendRange(at(from), at(to), func(e *Entry) bool {
 		out = append(out, *e)
 		return true
 	})
