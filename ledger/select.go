@@ -35,6 +35,10 @@ type Selection struct {
 	Root    *BatchRoot
 	Bytes   uint64 // of the batch: root and intents
 
+	// Saturated is true if the batch has its most intents, and each candidate that stands is covered by its own wallet. Then no intent of a later
+	// turn would get room.
+	Saturated bool
+
 	opening    *Opening
 	evaluation *batchEvaluation // as of the standing candidates; nil after it was used
 	standing   []int32
@@ -82,14 +86,23 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 		return nil, err
 	}
 	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed, firstRefusals: slices.Clone(ev.refused), buyers: ev.buyers()}
-	standing := s.standing(set)
-	if s.exceedsLimits(standing) {
-		var err error
-		if standing, err = s.shrink(s.takeTurns(standing)); err != nil {
-			return nil, err
-		}
+	return s.fit(s.standing(set))
+}
+
+// fit selects as many of the standing candidates as the limits allow.
+func (s *selector) fit(standing []int32) (*Selection, error) {
+	if !s.exceedsLimits(standing) {
+		return s.selection(standing), nil
 	}
-	return s.selection(standing), nil
+
+	borrowed := s.borrowed(standing)
+	fitting, err := s.shrink(s.takeTurns(standing, borrowed))
+	if err != nil {
+		return nil, err
+	}
+	out := s.selection(fitting)
+	out.Saturated = len(borrowed) == 0 && len(fitting) >= s.params.MaxIntents-1 // a sale takes two places
+	return out, nil
 }
 
 // clampLimits brings the parameters within the network file's limits.

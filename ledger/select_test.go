@@ -106,13 +106,13 @@ func TestLargeHeightSettlesInChunks(t *testing.T) {
 // All that a leader allocates to select and execute a batch is bounded per candidate, and so by the size of the pool.
 func TestMemoryOfBuildingABatch(t *testing.T) {
 	const most = 1200 // bytes per candidate
-	for _, n := range []int{5_000, 50_000} {
+	for n, room := range map[int]int{5_000: 5_000, 50_000: 50_000, 40_000: 10_000} {
 		w, list := benchWorld(t, 250, n)
 		o, pool := w.opening(), candidates(list)
 
 		var before, after runtime.MemStats
 		runtime.ReadMemStats(&before)
-		s, err := o.Select(pool, SelectParams{Time: w.input().Time})
+		s, err := o.Select(pool, SelectParams{Time: w.input().Time, MaxIntents: room})
 		w.must(err)
 		_, err = s.Execute(w.input())
 		w.must(err)
@@ -120,8 +120,8 @@ func TestMemoryOfBuildingABatch(t *testing.T) {
 
 		got := int(after.TotalAlloc-before.TotalAlloc) / n
 		t.Logf("%d candidates: %d bytes each", n, got)
-		if got > most || len(s.Taken) != n {
-			t.Errorf("got %d bytes per candidate and %d taken, want at most %d and %d", got, len(s.Taken), most, n)
+		if got > most || len(s.Taken) != room {
+			t.Errorf("got %d bytes per candidate and %d taken, want at most %d and %d", got, len(s.Taken), most, room)
 		}
 	}
 }

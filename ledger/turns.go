@@ -10,14 +10,13 @@ import (
 // takeTurns returns the standing candidates in the order in which they get room in a full batch (docs/spec/batch.md): one per
 // wallet, in the pool's order, then the second of each, and so on. Candidates that their own wallet covers go before those that need
 // incoming money or items. The latter cost nothing to make, and fail if the intents that fund them find no room.
-func (s *selector) takeTurns(standing []int32) []int32 {
+func (s *selector) takeTurns(standing []int32, borrowed map[int32]bool) []int32 {
 	type place struct {
 		borrowed bool
 		turn     int
 		n        int32
 	}
 
-	borrowed := s.borrowed(standing)
 	turns := [2][]int{make([]int, len(s.keys)), make([]int, len(s.keys))}
 	places := make([]place, len(standing))
 	for k, n := range standing {
@@ -80,7 +79,9 @@ func (s *selector) borrowed(standing []int32) map[int32]bool {
 			continue
 		}
 		sales[ask.Item]++
-		out[n] = s.items[ask.Item].owner != ask.From
+		if s.items[ask.Item].owner != ask.From {
+			out[n] = true
+		}
 	}
 
 	for _, n := range standing {

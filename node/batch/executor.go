@@ -72,18 +72,6 @@ var (
 // clockSkew is how far a fresh header's time may be from a member's clock (docs/spec/round.md).
 const clockSkew = 2 * time.Second
 
-// Select nets the pool over an opening, as the leader would whose VRF output is seed. at is the time of the header, unix
-// seconds.
-func (x *Executor) Select(op *ledger.Opening, at int64, seed intent.Hash, previous ledger.CID) (*ledger.Selection, error) {
-	candidates := x.Pool.Proposable(x.heldBefore())
-	defer x.took("select", time.Now())
-	sel, err := op.Select(candidates, ledger.SelectParams{Time: at, Seed: seed, PreviousBatch: previous})
-	if err != nil {
-		return nil, fmt.Errorf("selecting from %d intents: %w", len(candidates), err)
-	}
-	return sel, nil
-}
-
 // heldBefore returns the time, in unix milliseconds, since which a bundle must have been here for its intents to be proposed.
 func (x *Executor) heldBefore() int64 { return x.Clock().UnixMilli() - x.File.Params.BundleAge }
 
@@ -118,7 +106,7 @@ type BuildRequest struct {
 	Pinned func(root ledger.CID)
 }
 
-// Build makes this node's proposal for a view, and returns the reasons why the other pooled intents wait. The header has the time at which
+// Build makes this node's proposal for a view, and returns the reasons why other intents wait. The header has the time at which
 // the proposal is sent, not the time at which the work on it began: for a large pool that work can take longer than members tolerate.
 func (x *Executor) Build(ctx context.Context, b BuildRequest) (*Proposal, []ledger.Skipped, error) {
 	inst := b.Opening.Instance()

@@ -19,7 +19,12 @@ import (
 func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	entries, asks, byWallet := p.unparkedAndPayees(), p.nextRestingAsks(), map[*wallet][]*Entry{}
+	return p.inTurns(p.unparkedAndPayees(), heldBefore)
+}
+
+// inTurns returns the proposable ones of entries in the order of Proposable, with their asks and the next resting ones. The caller holds p.mu.
+func (p *Pool) inTurns(entries []*Entry, heldBefore int64) []ledger.Candidate {
+	asks, byWallet := p.nextRestingAsks(), map[*wallet][]*Entry{}
 	for _, e := range entries {
 		byWallet[e.wallet] = append(byWallet[e.wallet], e)
 		if ask := p.askOf(e); ask != nil {
