@@ -93,6 +93,25 @@ func TestTheDiskHasWhatThePoolHas(t *testing.T) {
 	}
 }
 
+func TestABundleTakesFewKeys(t *testing.T) {
+	d, _ := loaded(t, openStore(t))
+	list := make([]Record, intent.MaxListLen)
+	for i := range list {
+		list[i] = record(i, 300, Ref{Bundle: ledger.BlockCID(nil), Index: i})
+		list[i].Received = 1
+	}
+	must(t, d.Put(t.Context(), list))
+
+	keys, size := 0, 0
+	must(t, d.bucket.Iterate(nil, func(k, v []byte) bool {
+		keys, size = keys+1, size+len(k)+len(v)
+		return true
+	}))
+	if keys > 8 || size/len(list) > 380 {
+		t.Errorf("256 intents of 300 bytes: got %d keys and %d bytes each, want at most 8 and 380", keys, size/len(list))
+	}
+}
+
 func TestBundlesOfPooledIntents(t *testing.T) {
 	store := openStore(t)
 	d, _ := loaded(t, store)
