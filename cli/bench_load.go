@@ -41,15 +41,21 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	cfg := load.Config{Rate: b.Rate, Duration: b.Duration, List: b.List, Sales: b.Sales, InFlight: b.InFlight, Settle: b.Settle}
+	if err := cfg.ValidateLoad(); err != nil {
+		return fmt.Errorf("%w: %w", errInput, err)
+	}
+
+	progress := a.err
+	if a.json && !a.tty {
+		progress = io.Discard // a script expects errors there, as JSON
+	}
+	fmt.Fprintf(progress, "funding %d wallets\n", b.Wallets)
 	target, err := testnet.PrepareLoad(ctx, b.Home, b.Wallets)
 	if err != nil {
 		return err
 	}
 
 	cfg.Network, cfg.Wallets, cfg.Nodes = target.Network, target.Wallets, target.Members
-	if err := cfg.Validate(); err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
-	}
 	if err := awaitBalances(ctx, target); err != nil {
 		return err
 	}
@@ -63,10 +69,10 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 		cfg.Gossip = publish
 	}
 
+	fmt.Fprintln(progress, "signing the intents")
 	cfg.Progress = func(p load.Progress) {
-		if a.tty && !a.json {
-			fmt.Fprintf(a.err, "%s: %d due, %d accepted, %d refused\n", p.Elapsed.Round(time.Second), p.Due, p.Accepted, p.Refused)
-		}
+		fmt.Fprintf(progress, "%s: %d due, %d handed in, %d refused; %d watched lists are not settled yet\n",
+			p.Elapsed.Round(time.Second), p.Due, p.Accepted, p.Refused, p.Unsettled)
 	}
 	r, err := load.Run(ctx, cfg)
 	if err != nil {
@@ -104,23 +110,29 @@ func awaitBalances(ctx context.Context, t *testnet.LoadTarget) error {
 }
 
 func loadText(w io.Writer, r *load.Report) {
-	fmt.Fprintf(w, "%d intents handed to %d members in lists of %d, %.0f/s due\n", r.Intents, r.Nodes, r.List, r.Rate)
-	fmt.Fprintf(w, "accepted   %d, %.0f/s; this machine verifies %.0f signatures/s, so that is %.1f %%\n", r.Accepted, r.AcceptedRate, r.Verifications, 100*r.Ratio)
+	latencies := func(name string, q load.Quantiles) {
+		fmt.Fprintf(w, "%-10s p50 %.1f ms, p90 %.1f, p99 %.1f, p99.9 %.1f, max %.1f (%d lists)\n", name, q.P50, q.P90, q.P99, q.P999, q.Max, q.Count)
+	}
+	fmt.Fprintf(w, "%d intents (%d %% sales) for %d members in lists of %d, %.0f/s due\n", r.Intents, r.Sales, r.Nodes, r.List, r.Rate)
+	fmt.Fprintf(w, "machine    verifies %.0f signatures/s\n", r.Verifications)
+
+	if r.Gossip {
+		fmt.Fprintf(w, "published  %d, %.0f/s, by gossip, which has no answers\n", r.Accepted, r.AcceptedRate)
+	} else {
+		fmt.Fprintf(w, "accepted   %d, %.0f/s: %.1f %% of the machine's verifications\n", r.Accepted, r.AcceptedRate, 100*r.Ratio)
+		latencies("answered", r.Answered)
+	}
 	for _, code := range slices.Sorted(maps.Keys(r.Refused)) {
 		fmt.Fprintf(w, "refused    %d %s\n", r.Refused[code], code)
 	}
-	for _, q := range []struct {
-		name string
-		load.Quantiles
-	}{{"answered", r.Answered}, {"settled", r.Settled}} {
-		fmt.Fprintf(w, "%-10s p50 %.1f ms, p90 %.1f, p99 %.1f, p99.9 %.1f, max %.1f (%d lists)\n", q.name, q.P50, q.P90, q.P99, q.P999, q.Max, q.Count)
-	}
 
+	latencies("settled", r.Settled)
 	if r.SettledRate > 0 {
-		fmt.Fprintf(w, "           %.0f/s, from the first list to the settlement of the last\n", r.SettledRate)
+		fmt.Fprintf(w, "           %.0f/s from the first list to the last settlement: %.1f %% of a member's share of the verifications\n",
+			r.SettledRate, 100*r.SettledRate*float64(r.Nodes)/r.Verifications)
 	}
 	if r.Memory > 0 {
-		fmt.Fprintf(w, "an intent  %.2f ms of processor time, all members together; a member took at most %.0f MB of memory\n", r.Processor, r.Memory/1e6)
+		fmt.Fprintf(w, "members    %.2f ms of processor time per intent together, fixed costs included; at most %.0f MiB each\n", r.Processor, r.Memory/(1<<20))
 	}
 	if r.Unsettled > 0 {
 		fmt.Fprintf(w, "unsettled  %d of the watched lists\n", r.Unsettled)

@@ -46,7 +46,7 @@ type Config struct {
 	InFlight int                  // requests at once; a list that finds no place waits, and the wait counts
 	Settle   time.Duration        // how long after the last list settlements are waited for
 	Gossip   Publisher            // publishes the lists instead; nil: HTTP
-	Progress func(Progress)       // called about once a second; may be nil
+	Progress func(Progress)       // called once a second from the first list to the last settlement; may be nil
 }
 
 // A Publisher hands a list to the network by gossip. No node answers it.
@@ -59,6 +59,13 @@ func (c *Config) Validate() error {
 		return errors.New("at least two wallets are needed: they pay each other")
 	case len(c.Nodes) == 0:
 		return errors.New("no node is named")
+	}
+	return c.ValidateLoad()
+}
+
+// ValidateLoad is the part of Validate that needs neither wallets nor nodes.
+func (c *Config) ValidateLoad() error {
+	switch {
 	case c.List < 1 || c.List > intent.MaxListLen:
 		return fmt.Errorf("a list has 1 to %d intents, not %d", intent.MaxListLen, c.List)
 	case c.Sales < 0 || c.Sales > 100:
@@ -68,7 +75,7 @@ func (c *Config) Validate() error {
 	case c.InFlight < 1:
 		return errors.New("at least one request at once is needed")
 	case !(c.Rate > 0 && c.Duration > 0 && c.intents() >= float64(c.List) && c.intents() <= MaxIntents): // written this way, it also rejects NaN
-		return fmt.Errorf("rate times duration must be between one list and %d intents", MaxIntents)
+		return fmt.Errorf("a rate of %g for %s makes %.0f intents; a run has %d (one list) to %d", c.Rate, c.Duration, c.intents(), c.List, MaxIntents)
 	}
 	return nil
 }
@@ -77,10 +84,11 @@ func (c *Config) intents() float64 { return c.Rate * c.Duration.Seconds() }
 
 // Progress is how far a run is.
 type Progress struct {
-	Elapsed  time.Duration
-	Due      int // intents
-	Accepted int
-	Refused  int
+	Elapsed   time.Duration
+	Due       int // intents
+	Accepted  int
+	Refused   int
+	Unsettled int // watched lists
 }
 
 // Quantiles are latencies in milliseconds.
@@ -168,6 +176,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	watch.Go(func() { r.watchHeights(watching) })
 	watch.Go(func() { r.watchIntents(watching) })
 	watch.Go(func() { used.watch(watching) })
+	watch.Go(func() { r.reportProgress(watching, len(lists)) })
 
 	err = r.send(ctx, lists)
 	if err == nil {
@@ -198,11 +207,14 @@ func (r *run) finish(processor, memory float64) *Report {
 	out := r.report
 	out.Processor, out.Memory = processor*1000/float64(max(1, out.Accepted)), memory
 	out.Answered, out.Settled, out.Unsettled = quantiles(r.answered), quantiles(r.settled), len(r.waiting)
+
+	// A list stands for the time until the next is due, the last one too. So no rate exceeds the one that was due.
+	planned := float64(out.Intents) / r.Rate
 	if r.done > 0 {
-		out.AcceptedRate = float64(out.Accepted) / r.done.Seconds()
+		out.AcceptedRate = float64(out.Accepted) / max(planned, r.done.Seconds())
 	}
 	if r.end > 0 && len(r.waiting) == 0 {
-		out.SettledRate = float64(out.Accepted) / r.end.Seconds()
+		out.SettledRate = float64(out.Accepted) / max(planned, r.end.Seconds())
 	}
 	out.Ratio = out.AcceptedRate / out.Verifications
 	return &out

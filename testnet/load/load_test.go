@@ -1,14 +1,17 @@
 package load
 
 import (
+	"context"
 	"crypto/ed25519"
 	"encoding/json"
 	"io"
 	"net/http"
 	"net/http/httptest"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -79,7 +82,7 @@ func TestTheRateCountsUntilAllHaveSettled(t *testing.T) {
 	}
 	defer c.Close()
 
-	r := &run{clients: []*client.Client{c}, answered: newHistogram(), settled: newHistogram(), report: Report{Accepted: 100}, end: time.Second,
+	r := &run{Config: Config{Rate: 100}, clients: []*client.Client{c}, answered: newHistogram(), settled: newHistogram(), report: Report{Accepted: 100}, end: time.Second,
 		waiting: map[intent.ID]time.Duration{{1}: 0}, heights: map[uint64]time.Duration{1: time.Second, 2: 4 * time.Second, 3: 5 * time.Second}}
 	if got := r.finish(0, 0).SettledRate; got != 0 {
 		t.Errorf("while a list waits: got %v a second, want no rate", got)
@@ -88,4 +91,26 @@ func TestTheRateCountsUntilAllHaveSettled(t *testing.T) {
 	if got := r.finish(0, 0).SettledRate; got != 25 {
 		t.Errorf("100 intents, the last settled after 4 s: got %v a second, want 25", got)
 	}
+}
+
+func TestNoRateExceedsTheOneThatWasDue(t *testing.T) {
+	r := &run{Config: Config{Rate: 100}, answered: newHistogram(), settled: newHistogram(), report: Report{Intents: 200, Accepted: 200},
+		done: time.Second, end: time.Second}
+	if got := r.finish(0, 0); got.AcceptedRate != 100 || got.SettledRate != 100 {
+		t.Errorf("two lists of 100, a second apart: got %v accepted and %v settled a second, want 100", got.AcceptedRate, got.SettledRate)
+	}
+}
+
+func TestProgressComesWhileNothingIsAnswered(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var due []int
+		r := &run{Config: Config{Rate: 100, List: 50, Progress: func(p Progress) { due = append(due, p.Due) }}, began: time.Now()}
+		ctx, cancel := context.WithTimeout(t.Context(), 3500*time.Millisecond)
+		defer cancel()
+
+		r.reportProgress(ctx, 4)
+		if want := []int{150, 200, 200}; !slices.Equal(due, want) {
+			t.Errorf("got %v due, want %v", due, want)
+		}
+	})
 }

@@ -69,7 +69,7 @@ func (r *run) send(ctx context.Context, lists []list) error {
 	places := make(chan struct{}, r.InFlight)
 	var requests sync.WaitGroup
 	defer requests.Wait()
-	progress := time.Now()
+
 	for k := range lists {
 		l := &lists[k]
 		if err := sleepUntil(ctx, r.began.Add(l.due)); err != nil {
@@ -85,11 +85,6 @@ func (r *run) send(ctx context.Context, lists []list) error {
 			r.submit(ctx, r.clients[k%len(r.clients)], l)
 			<-places
 		})
-
-		if r.Progress != nil && time.Since(progress) >= time.Second {
-			progress = time.Now()
-			r.Progress(r.progress((k + 1) * r.List))
-		}
 	}
 	return nil
 }
@@ -109,10 +104,17 @@ func sleepUntil(ctx context.Context, at time.Time) error {
 	}
 }
 
-func (r *run) progress(due int) Progress {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	return Progress{Elapsed: time.Since(r.began), Due: due, Accepted: r.report.Accepted, Refused: r.report.Intents - r.report.Accepted}
+// reportProgress reports on a run of a number of lists until ctx ends, also while nodes stall.
+func (r *run) reportProgress(ctx context.Context, lists int) {
+	for r.Progress != nil && sleepUntil(ctx, time.Now().Add(time.Second)) == nil {
+		p := Progress{Elapsed: time.Since(r.began)}
+		p.Due = r.List * int(min(float64(lists), 1+p.Elapsed.Seconds()*r.Rate/float64(r.List)))
+
+		r.mu.Lock()
+		p.Accepted, p.Refused, p.Unsettled = r.report.Accepted, r.report.Intents-r.report.Accepted, len(r.waiting)
+		r.mu.Unlock()
+		r.Progress(p)
+	}
 }
 
 // submit hands in one list and notes the answer.
