@@ -82,7 +82,7 @@ for (const [name, title, times, share, processor] of [['lists', 'lists of 250', 
   row('peak memory of a member, MiB', '', 0, (t) => t[name].memory_bytes / 2 ** 20)
 }
 row('**one node, lists of 256:** admitted per second', '', 0, (t) => t.admission['intents/s'])
-row('in % of the verifications', '85', 0, (t) => 100 * t.admission['intents/s'] * t.admission['cpu-µs/intent'] / t.admission['verifications/intent'] / 1e6 / cpus().length)
+row('in % of the verifications', '85', 0, (t) => 100 * t.admission['intents/s'] / t.admission['verifications/s'])
 row('**100,000 pooled intents:** decided after, s', '4', 1, (t) => t.batch['s/decided'])
 row('settled after, s', '', 1, (t) => t.batch['s/settled'])
 row('peak memory per member, MiB', '250', 0, (t) => t.batch['MiB-peak'] / members)

@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/meter"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/testnet/load"
 )
 
 // BenchmarkAdmit measures one node's admission: signatures, checks and the durable write included, HTTP and JSON not. The unit
@@ -60,7 +61,7 @@ func BenchmarkAdmissionLimit(b *testing.B) {
 	c := waitingCluster(b, 1, network.MaxIntents)
 	list := c.traffic(min(b.N, wallets*mempool.MaxPerWalletFunded), wallets)
 
-	m := meter.Start(b)
+	before, m := load.VerifyRate(), meter.Start(b)
 	b.ResetTimer()
 	var all sync.WaitGroup
 	for part := range slices.Chunk(list, max(1, len(list)/clients)) {
@@ -71,6 +72,8 @@ func BenchmarkAdmissionLimit(b *testing.B) {
 	b.StopTimer()
 	m.Report(b, len(list))
 	b.ReportMetric(float64(b.Elapsed())/float64(len(list)), "ns/op")
+	c.halt(0) // its compactions would lower the limit
+	b.ReportMetric((before+load.VerifyRate())/2, "verifications/s")
 	b.ReportMetric(float64(len(list))/b.Elapsed().Seconds(), "intents/s")
 }
 
