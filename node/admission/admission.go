@@ -40,12 +40,13 @@ type Config struct {
 // concurrent use.
 type Admitter struct {
 	Config
-	cores chan struct{} // holds one value for each goroutine that checks intents
+	cores    chan struct{} // holds one value for each goroutine that checks intents
+	inFlight *inFlight
 }
 
 // New makes an admitter.
 func New(cfg Config) *Admitter {
-	return &Admitter{cfg, make(chan struct{}, runtime.GOMAXPROCS(0))}
+	return &Admitter{cfg, make(chan struct{}, runtime.GOMAXPROCS(0)), newInFlight()}
 }
 
 // ErrNotReady is returned while the node has no state to check intents against.
@@ -57,10 +58,8 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 		return nil, ErrNotReady
 	}
 
-	checked := make([]Checked, len(list))
-	for i, s := range list {
-		checked[i].signed = s
-	}
+	checked := withWires(list)
+	defer a.inFlight.enter(ctx, checked)()
 	a.read(checked)
 	a.verify(checked)
 

@@ -1,7 +1,6 @@
 package admission
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -23,12 +22,16 @@ var (
 // worth keeping and passing on: at least half of it is new and can be pooled here. The few new intents of another bundle are
 // pooled as if they had come alone, so that padding makes no node carry it and keeps no honest intent away.
 func (a *Admitter) CheckBundle(ctx context.Context, data []byte) ([]Checked, error) {
-	out, err := a.readBundle(data)
-	switch {
-	case intent.IsLaterVersion(err):
-		return nil, errors.Join(ErrUnknown, err)
-	case err != nil: // before any signature is verified
-		return nil, errors.Join(ErrRejected, err)
+	out, err := splitBundle(data)
+	if err != nil {
+		return nil, faultOf(data, err)
+	}
+	defer a.inFlight.enter(ctx, out)()
+
+	a.read(out)
+	switch faulty := slices.IndexFunc(out, func(c Checked) bool { return c.err != nil }); {
+	case faulty >= 0: // before any signature is verified
+		return nil, faultOf(data, out[faulty].err)
 	case !a.Ready():
 		return nil, errors.Join(ErrIgnored, ErrNotReady)
 	case !slices.ContainsFunc(out, func(c Checked) bool { return !c.known }):
@@ -49,24 +52,22 @@ func (a *Admitter) CheckBundle(ctx context.Context, data []byte) ([]Checked, err
 	return out, nil
 }
 
-// readBundle reads the intents of a bundle, which share its memory. It decodes only those that this node has not seen. The error is that of the
-// bundle's bytes, or else that of its first faulty intent.
-func (a *Admitter) readBundle(data []byte) ([]Checked, error) {
+// splitBundle returns the intents of a bundle as wire bytes, which share its memory.
+func splitBundle(data []byte) ([]Checked, error) {
 	wires, err := intent.SplitList(data)
 	list := make([]Checked, len(wires))
 	for i, wire := range wires {
 		list[i].wire = wire
 	}
-	a.read(list)
+	return list, err
+}
 
-	for i := range list {
-		err = cmp.Or(err, list[i].err)
+// faultOf returns the verdict on a bundle that could not be read for a reason. A later version, which may not even split, is no fault.
+func faultOf(data []byte, reason error) error {
+	if _, err := intent.DecodeList(data); intent.IsLaterVersion(err) {
+		return errors.Join(ErrUnknown, err)
 	}
-	if err != nil {
-		_, malformed := intent.DecodeList(data) // it tells a later version, whose list SplitList may refuse, from a fault
-		return nil, cmp.Or(malformed, err)
-	}
-	return list, nil
+	return errors.Join(ErrRejected, reason)
 }
 
 // checkState notes which new intents the pool refuses, and returns the number of the others. The error is that of a bad signature.

@@ -9,8 +9,9 @@ import (
 )
 
 const (
-	// renderedSize is room for the wire form and the text of a payment in bytes, so that rendering a list rarely allocates twice.
-	renderedSize = 768
+	// wireSize and textSize are room for the wire form and the text of a payment in bytes, so that a list rarely allocates twice.
+	wireSize = 320
+	textSize = 448
 	// stride is the number of intents that a goroutine checks at a time: enough work to be worth the hand-over.
 	stride = 16
 )
@@ -32,25 +33,31 @@ func (c *Checked) candidate() mempool.Candidate {
 	return mempool.Candidate{ID: c.id, Signed: c.signed, Wire: c.wire, Pass: c.pass}
 }
 
-// read completes intents that have either their wire bytes or their decoded form. It renders their texts and makes the first checks of
+// withWires returns decoded intents with their wire bytes.
+func withWires(list []*intent.Signed) []Checked {
+	out, room := make([]Checked, len(list)), make([]byte, 0, len(list)*wireSize)
+	for i, s := range list {
+		out[i].signed, out[i].wire = s, s.AppendEncode(room)
+		room = out[i].wire[len(out[i].wire):]
+	}
+	return out
+}
+
+// read completes intents that have their wire bytes, and may be decoded. It renders their texts and makes the first checks of
 // docs/spec/intent.md, which need no state: bytes and network file. It also looks up which intents are known, for which it asks the cached state
 // before the disk.
 func (a *Admitter) read(list []Checked) {
 	now := a.Clock().UnixMilli()
 	a.onAllCores(len(list), func(from, to int) {
-		room := make([]byte, 0, (to-from)*renderedSize)
+		room := make([]byte, 0, (to-from)*textSize)
 		for i := from; i < to; i++ {
 			room = a.readOne(&list[i], room, now)
 		}
 	})
 }
 
-// readOne reads an intent. Its wire form and its text go into the capacity of room; readOne returns the rest. now is in unix milliseconds.
+// readOne reads an intent. Its text goes into the capacity of room; readOne returns the rest. now is in unix milliseconds.
 func (a *Admitter) readOne(c *Checked, room []byte, now int64) []byte {
-	if c.wire == nil {
-		c.wire = c.signed.AppendEncode(room)
-		room = c.wire[len(c.wire):]
-	}
 	if pooled, ok := a.Pool.ByWire(c.wire); ok {
 		c.id, c.signed, c.known, c.verified = pooled.ID, pooled.Signed, true, true
 		return room

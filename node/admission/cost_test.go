@@ -365,6 +365,25 @@ func TestAnIntentThatComesAgainIsNotVerifiedAgain(t *testing.T) {
 	}
 }
 
+func TestCopiesThatArriveTogetherAreCheckedOnce(t *testing.T) {
+	d := newFixture(t)
+	list, gate := d.payments(240), &countingGate{stateGate: d.gate}
+	d.Pool.SetGate(gate)
+
+	var requests sync.WaitGroup
+	for range 4 {
+		requests.Go(func() {
+			if got, err := d.Submit(t.Context(), list); err != nil || got[0].Err != nil {
+				t.Errorf("got %v, %v, want the intents admitted", got, err)
+			}
+		})
+	}
+	requests.Wait()
+	if checks := int(gate.checks.Load()); checks != len(list) || d.verified() != len(list) {
+		t.Errorf("got %d checks against the state and %d signatures verified, want %d of each", checks, d.verified(), len(list))
+	}
+}
+
 func TestAnIntentThatComesAgainIsNotDecodedAgain(t *testing.T) {
 	d := newFixture(t)
 	list := d.payments(240)
