@@ -85,8 +85,42 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 	if err := ev.evaluate(set); err != nil {
 		return nil, err
 	}
+	if funded := ev.withoutUnfundedBuys(set); len(funded) < len(set) {
+		if err := ev.evaluate(funded); err != nil {
+			return nil, err
+		}
+	}
+
 	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed, firstRefusals: slices.Clone(ev.refused), buyers: ev.buyers()}
 	return s.fit(s.standing(set))
+}
+
+// withoutUnfundedBuys returns an evaluated set without the refused buys that their buyers cannot pay, and what waits behind them. Such a buy costs
+// nothing, and would keep its ask from other buyers and the goods from their seller.
+func (ev *batchEvaluation) withoutUnfundedBuys(set []int32) []int32 {
+	lacksFunds := func(n int32) bool {
+		if e := ev.refused[n]; e != nil {
+			return e.Code == intent.Uncovered && !ev.sellerShort[n] || ev.intents[n].Kind == intent.Buy && ev.exceedsBalance(n)
+		}
+		return false
+	}
+
+	buyers := make(map[int32]bool) // by account
+	for _, n := range set {
+		if lacksFunds(n) && ev.intents[n].Kind == intent.Buy {
+			buyers[ev.lookups[n].payer] = true
+		}
+	}
+	if len(buyers) == 0 {
+		return set
+	}
+	return slices.DeleteFunc(slices.Clone(set), func(n int32) bool { return lacksFunds(n) && buyers[ev.lookups[n].payer] })
+}
+
+// exceedsBalance reports whether a move takes more than its payer's opening balance.
+func (ev *batchEvaluation) exceedsBalance(n int32) bool {
+	i, has := ev.intents[n], ev.accounts[ev.lookups[n].payer].Spendable()
+	return i.Amount > has || i.Fee > has-i.Amount
 }
 
 // fit selects as many of the standing candidates as the limits allow.

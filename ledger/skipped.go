@@ -9,7 +9,7 @@ type Skipped struct {
 	Code      intent.Code
 	Detail    string
 	Permanent bool  // it can never be taken: the pool may drop it
-	Unfunded  bool  // its wallet lacks the balance or the session volume, for it or for one before it
+	Unfunded  bool  // it waits for nothing but its own wallet's balance or session volume
 	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never, or it is an ask
 }
 
@@ -45,8 +45,7 @@ func (s *selector) unfunded(n int, refusal intent.Code) bool {
 		return false
 	case s.buyers[f.from] && (refusal == intent.Uncovered || refusal == intent.AskTaken):
 		// A buy can fail for its seller or a rival, and then holds up nothing. So only the wallet's balance counts, not its queue.
-		has := s.accounts[f.payer].Spendable()
-		return i.Amount > has || i.Fee > has-i.Amount
+		return s.exceedsBalance(int32(n))
 	}
 	return refusal == intent.Uncovered || refusal == intent.SessionVolume
 }

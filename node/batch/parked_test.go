@@ -296,6 +296,24 @@ func BenchmarkUnfundedPool(b *testing.B) {
 	}
 }
 
+// The buyer's payment waits behind its buy. The seller's does not, although no wallet is parked.
+func TestAnUnfundedBuyHoldsUpOnlyItsOwnWallet(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMarket(t)
+		money, goods := m.file.Mints[0].Mint, m.file.Mints[1].Mint
+		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: goods, Entry: 1, Amount: 1})
+		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: money, Entry: 2, Amount: 1})
+		ask := m.add(1, intent.Intent{Kind: intent.Ask, Mint: &money, Amount: 2, Item: goods.String(), Quantity: 1})
+		want := m.add(1, intent.Intent{Kind: intent.Pay, To: &intent.Key{4}, Mint: &goods, Amount: 1})
+		m.add(2, intent.Intent{Kind: intent.Buy, Mint: &money, Amount: 2, Ask: &ask})
+		m.add(2, intent.Intent{Kind: intent.Pay, To: &intent.Key{4}, Mint: &money, Amount: 1})
+
+		if got := m.selectFrom(m.everything()).Intents; len(got) != 1 || got[0].ID != want {
+			t.Fatalf("got %v, want the seller's payment alone", got)
+		}
+	})
+}
+
 func TestAPaymentBehindABuyIsSelectedOnceTheAskFails(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := newMarket(t)

@@ -98,11 +98,10 @@ type Engine struct {
 
 // tick is when the engine last did what it does now and then.
 type tick struct {
-	swept      time.Time
-	changed    time.Time // the newest moment at which an intent became, or will become, proposable
-	recheck    int64     // when time alone can next change the verdict on a waiting intent, in unix seconds; 0: never
-	marked     int64     // free intents that expired before this time, in unix seconds, are marked as expired
-	reselected bool      // a parked buy has caused another selection since the pool changed
+	swept   time.Time
+	changed time.Time // the newest moment at which an intent became, or will become, proposable
+	recheck int64     // when time alone can next change the verdict on a waiting intent, in unix seconds; 0: never
+	marked  int64     // free intents that expired before this time, in unix seconds, are marked as expired
 }
 
 // recurringFailures tracks the operations that can fail again at every pulse. Each is logged once, and again as a warning if it lasts.

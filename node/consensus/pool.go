@@ -7,7 +7,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
@@ -17,7 +16,6 @@ import (
 
 // poolChanged notes that the pool has changed, or the state against which it is checked.
 func (e *Engine) poolChanged() {
-	e.tick.reselected = false
 	e.tick.changed = e.Clock().Add(time.Duration(e.File.Params.BundleAge) * time.Millisecond)
 }
 
@@ -63,14 +61,6 @@ func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 	}
 	e.Pool.SetReasons(why)
 	e.drop(drops)
-}
-
-// park parks the wallets without funds, by the verdicts of a selection that began at a version of the pool.
-func (e *Engine) park(pending []ledger.Skipped, since mempool.Version) {
-	if e.Pool.Park(pending, since) && e.knownEmpty() && !e.tick.reselected {
-		e.tick.reselected = true // once, or a chain of unfunded buyers would cost a selection each
-		e.verdictsChanged()
-	}
 }
 
 // isOver reports whether an intent that cannot run in a proposal can never run. A proposal's cut is older than the vault's newest events, and one of them may

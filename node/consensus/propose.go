@@ -35,7 +35,7 @@ func (e *Engine) rebuild() {
 		p, pending, err := e.Executor.Build(ctx, batch.BuildRequest{Opening: op, Prover: e.Prover, Self: e.Self, View: view, Previous: previous, Pinned: pinned})
 		return func() {
 			e.built(r, view, began, p, pending, err)
-			e.park(pending, version)
+			e.Pool.Park(pending, version)
 		}
 	})
 }

@@ -69,7 +69,7 @@ func (e *Engine) startDryRun(r *round, op *ledger.Opening, try func(*ledger.Open
 		run, err := try(op)
 		return func() {
 			done(run, err)
-			e.park(run.Pending, version)
+			e.Pool.Park(run.Pending, version)
 		}
 	})
 }

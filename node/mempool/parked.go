@@ -39,11 +39,9 @@ func (p *Pool) Version() Version {
 	return p.version
 }
 
-// Park parks the wallets whose waiting intents are all unfunded. pending is of a selection from all that Proposable returned. Wallets that have
+// Park parks the wallets whose waiting intents are all unfunded. Those verdicts must be of a selection from all that Proposable returned. Wallets that have
 // changed since the version are not parked, because their verdicts are out of date.
-//
-// It reports whether it parked a buy. That frees the ask and the seller's goods, so another selection can take more.
-func (p *Pool) Park(pending []ledger.Skipped, since Version) (freed bool) {
+func (p *Pool) Park(pending []ledger.Skipped, since Version) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for w, v := range p.verdicts(pending, since) {
@@ -55,11 +53,9 @@ func (p *Pool) Park(pending []ledger.Skipped, since Version) (freed bool) {
 		for e := range w.waiting() {
 			if ask := p.askOf(e); ask != nil {
 				p.touch(ask.wallet)
-				freed = true
 			}
 		}
 	}
-	return freed
 }
 
 // A verdict has the number of a wallet's unfunded intents, and the earliest of their RecheckAt.
