@@ -35,8 +35,7 @@ type Selection struct {
 	Root    *BatchRoot
 	Bytes   uint64 // of the batch: root and intents
 
-	// Saturated is true if the batch has its most intents, and each candidate that stands is covered by its own wallet. Then no intent of a later
-	// turn would get room.
+	// Saturated is true if the batch has room for one more intent at most, and each candidate that stands is covered by its own wallet.
 	Saturated bool
 
 	opening    *Opening

@@ -30,11 +30,10 @@ func (x *Executor) selectAll(op *ledger.Opening, params ledger.SelectParams) (*l
 	return sel, nil
 }
 
-// selectFirstTurns nets only the first turns of a backlog, so that a height costs the same however many more wait. It returns nil unless those fill
-// the batch with covered intents, and no wallet loses a turn.
+// selectFirstTurns nets only the first turns of a backlog. It returns nil unless those fill the batch with covered intents, and no wallet loses a turn.
 func (x *Executor) selectFirstTurns(op *ledger.Opening, params ledger.SelectParams) *ledger.Selection {
 	first, cut := x.Pool.FirstTurns(x.heldBefore(), x.File.Params.MaxIntents)
-	if first == nil {
+	if first == nil || !x.allCovered(op, cut) {
 		return nil
 	}
 
@@ -46,6 +45,22 @@ func (x *Executor) selectFirstTurns(op *ledger.Opening, params ledger.SelectPara
 	// An intent of a later turn may fund what was rejected here.
 	sel.Pending = slices.DeleteFunc(sel.Pending, func(s ledger.Skipped) bool { return s.Code != intent.Deferred && !s.Permanent })
 	return sel
+}
+
+// allCovered reports whether the balances of wallets cover all of their pooled intents. Otherwise one that came late, with a low nonce, would have
+// the first claim to the money.
+func (x *Executor) allCovered(op *ledger.Opening, wallets map[intent.Key]bool) bool {
+	for wallet := range wallets {
+		for _, m := range x.File.Mints {
+			if x.Pool.Covered(wallet, m.Mint, 0) {
+				continue // it spends none of this mint
+			}
+			if e, _, err := op.Account(wallet, m.Mint); err != nil || !x.Pool.Covered(wallet, m.Mint, e.Spendable()) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // allDeferred reports whether each of the wallets has a candidate that found no room, and none that was rejected.

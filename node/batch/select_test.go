@@ -31,6 +31,19 @@ func TestAHeightCostsTheSameInAnyBacklog(t *testing.T) {
 	}
 }
 
+func TestALowNonceAtTheEndOfABacklogGoesFirst(t *testing.T) {
+	l := newLine(t, 10)
+	l.nonces[0] = 1
+	l.pay(0, 50)
+	l.nonces[0] = 0
+	want := l.payAmount(0, 1, 1_000_000) // the whole balance
+
+	s, err := l.executor(l.now).Select(l.op, l.file.Time, intent.Hash{}, "")
+	if err != nil || len(s.Intents) != 1 || s.Intents[0].ID != want {
+		t.Errorf("got %+v, %v, want the payment with the lowest nonce alone", s, err)
+	}
+}
+
 // backlog pools covered payments, among them a few in a mint that no wallet has, and a few cancels.
 func (m *market) backlog() {
 	money, lacking := m.file.Mints[0].Mint, m.file.Mints[1].Mint
@@ -38,10 +51,11 @@ func (m *market) backlog() {
 		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: money, Entry: n, Amount: 1000})
 	}
 
+	rare := m.draw("how rare the others are", 3, 40)
 	for range 20 + m.draw("intents", 0, 40) {
 		from := m.draw("from", 0, traders-1)
 		pay := intent.Intent{Kind: intent.Pay, To: &intent.Key{byte((from ^ 1) + 1)}, Mint: &money, Amount: 1}
-		switch m.draw("kind", 0, 9) {
+		switch m.draw("kind", 0, rare) {
 		case 4:
 			pay.Mint = &lacking
 			m.add(from, pay)

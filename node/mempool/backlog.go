@@ -6,7 +6,7 @@ import (
 )
 
 // FirstTurns returns the part of Proposable that comes first when wallets take turns: more than room intents, and all cancels and revocations. cut has
-// the wallets with further intents. Its cost depends on room, not on the backlog. It returns nothing unless more than twice room intents wait, of
+// the wallets with further intents. It returns nothing unless more than twice room intents wait, of
 // at most room wallets.
 func (p *Pool) FirstTurns(heldBefore int64, room int) (first []ledger.Candidate, cut map[intent.Key]bool) {
 	p.mu.RLock()
