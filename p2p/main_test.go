@@ -65,15 +65,23 @@ func newHost(t *testing.T, name string, change func(*Config)) *Host {
 	return h
 }
 
+// connect dials b from a, and waits until each knows the other as a node.
 func connect(t *testing.T, ctx context.Context, a, b *Host) {
 	t.Helper()
-	ea, stopA := a.Events(64)
-	defer stopA()
-	eb, stopB := b.Events(64)
-	defer stopB()
 	check(t, a.Connect(ctx, b.Info()))
-	await(t, ctx, ea, PeerReady, b.ID())
-	await(t, ctx, eb, PeerReady, a.ID())
+	awaitNode(t, ctx, a, b.ID())
+	awaitNode(t, ctx, b, a.ID())
+}
+
+// awaitNode waits until h knows p as a node. The event alone would not do: there is none if the DHT has introduced the two before, or if a new
+// connection opens before h has seen the old one close.
+func awaitNode(t *testing.T, ctx context.Context, h *Host, p peer.ID) {
+	t.Helper()
+	events, stop := h.Events(64)
+	defer stop()
+	if !h.peers.isNode(p) {
+		await(t, ctx, events, PeerReady, p)
+	}
 }
 
 // await reads events until the wanted one.

@@ -30,15 +30,7 @@ func TestAllBootstrapPeersAreGone(t *testing.T) {
 	check(t, node.Close())
 	check(t, seed.Close())
 
-	node = start()
-	events, stop := node.Events(64)
-	defer stop()
-	for _, p := range node.Peers() {
-		if p.ID == other.ID() && p.Version > 0 {
-			return
-		}
-	}
-	await(t, ctx, events, PeerReady, other.ID())
+	awaitNode(t, ctx, start(), other.ID())
 }
 
 func TestWhatCannotBeReadIsForgotten(t *testing.T) {
