@@ -35,9 +35,6 @@ type Selection struct {
 	Root    *BatchRoot
 	Bytes   uint64 // of the batch: root and intents
 
-	// Saturated is true if the batch has room for one more intent at most, and each candidate that stands is covered by its own wallet.
-	Saturated bool
-
 	opening    *Opening
 	evaluation *batchEvaluation // as of the standing candidates; nil after it was used
 	standing   []int32
@@ -128,14 +125,11 @@ func (s *selector) fit(standing []int32) (*Selection, error) {
 		return s.selection(standing), nil
 	}
 
-	borrowed := s.borrowed(standing)
-	fitting, err := s.shrink(s.takeTurns(standing, borrowed))
+	fitting, err := s.shrink(s.takeTurns(standing, s.borrowed(standing)))
 	if err != nil {
 		return nil, err
 	}
-	out := s.selection(fitting)
-	out.Saturated = len(borrowed) == 0 && len(fitting) >= s.params.MaxIntents-1 // a sale takes two places
-	return out, nil
+	return s.selection(fitting), nil
 }
 
 // clampLimits brings the parameters within the network file's limits.

@@ -3,7 +3,6 @@ package batch
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -15,13 +14,13 @@ const sampleSize = 256
 type DryRun struct {
 	Selectable int // intents; an estimate if a sample stood for the pool, but never zero then
 
-	// Taken and Pending are the result of netting all that is proposable. They are empty if a sample stood for it.
+	// Taken and Pending are the result of the selection. They are empty if a sample stood for it.
 	Taken   []ledger.BatchIntent
 	Pending []ledger.Skipped
 }
 
 // DryRun finds out whether a round has anything to decide. Every node asks that before every height, and only the leader needs the selection. So
-// the oldest intents stand for a large pool. All are netted only if none of them can be taken, or if one waits for a reason that its
+// the oldest intents stand for a large pool. It selects as a leader does only if none of them can be taken, or if one waits for a reason that its
 // wallet has not been told yet.
 func (x *Executor) DryRun(op *ledger.Opening) (DryRun, error) {
 	if sample, proposable := x.Pool.Sample(x.heldBefore(), sampleSize); proposable > sampleSize {
@@ -34,13 +33,12 @@ func (x *Executor) DryRun(op *ledger.Opening) (DryRun, error) {
 		}
 	}
 
-	return x.FullDryRun(op)
+	return x.ExactDryRun(op)
 }
 
-// FullDryRun nets all that is proposable. A sample can show intents as selectable that are not: a newer one with a lower nonce can hold them up.
-func (x *Executor) FullDryRun(op *ledger.Opening) (DryRun, error) {
-	defer x.took("select", time.Now())
-	sel, err := x.selectAll(op, ledger.SelectParams{Time: x.HeaderTime(op, 0), Seed: op.Seed()})
+// ExactDryRun finds a batch if a leader with this pool would. A sample can show intents as selectable that are not: a newer one with a lower nonce can hold them up.
+func (x *Executor) ExactDryRun(op *ledger.Opening) (DryRun, error) {
+	sel, err := x.selectBatch(op, ledger.SelectParams{Time: x.HeaderTime(op, 0), Seed: op.Seed()}, false)
 	if err != nil {
 		return DryRun{}, err
 	}

@@ -48,11 +48,12 @@ type Config struct {
 	Clock     func() time.Time
 }
 
-// An Executor builds and checks proposals. It holds no state of a round: each call names what it works on.
+// An Executor builds and checks proposals. Each call names what it works on; only the schedule of full selections lasts between calls.
 type Executor struct {
 	Config
 	hash intent.Hash     // of the network file
 	net  *intent.Network // likewise
+	full schedule
 }
 
 // New makes an executor.

@@ -120,13 +120,8 @@ func (l *line) payAmount(from, count int, amount uint64) (id intent.ID) {
 func (l *line) decide(height uint64) []intent.ID {
 	l.t.Helper()
 	l.now++
-	s, err := l.op.Select(l.pool.Proposable(l.now), ledger.SelectParams{Time: l.file.Time + 1})
-	if err != nil {
-		l.t.Fatal(err)
-	}
-
 	var ids []intent.ID
-	for _, b := range s.Intents {
+	for _, b := range l.selection().Intents {
 		ids = append(ids, b.ID)
 	}
 	l.pool.Reserve(ids, height, l.now)

@@ -133,10 +133,13 @@ func (m *market) everything() (list []ledger.Candidate) {
 // settle settles a height of a leader that has only some of the intents.
 func (m *market) settle() {
 	s := m.selectFrom(slices.DeleteFunc(m.everything(), func(ledger.Candidate) bool { return m.draw("lacks", 0, 2) == 2 }))
-	if len(s.Taken) == 0 {
-		return
+	if len(s.Taken) > 0 {
+		m.execute(s)
 	}
+}
 
+// execute settles a selection as the next height.
+func (m *market) execute(s *ledger.Selection) {
 	res, err := s.Execute(&ledger.Input{Time: m.now})
 	m.must(err)
 	m.pool.Reserve(res.Accepted, res.Height(), m.now*1000)
@@ -291,7 +294,7 @@ func BenchmarkUnfundedPool(b *testing.B) {
 					}
 				}
 			})
-			l.pool.Park(l.dryRun(l.now).Pending, l.pool.Version())
+			l.pool.Park(l.fullSelection().Pending, l.pool.Version())
 		}
 	}
 }

@@ -1,80 +1,96 @@
 package batch
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// Select chooses a batch over an opening, as the leader would whose VRF output is seed. at is the time of the header, in unix seconds. Pending has
+// A backlog is a pool with more candidates than two batches hold. A selection nets only its first turns, and now and then all of it
+// (docs/decisions/0030-selecting-from-a-backlog.md).
+
+// backlogFrom returns the number of candidates above which a pool is a backlog.
+func (x *Executor) backlogFrom() int { return 2 * x.File.Params.MaxIntents }
+
+// Select chooses a batch over an opening, as the leader would whose VRF output is seed. at is the time of the header, in unix seconds. Pending may have
 // no reasons for parked wallets, nor for the later turns of a backlog.
 func (x *Executor) Select(op *ledger.Opening, at int64, seed intent.Hash, previous ledger.CID) (*ledger.Selection, error) {
-	defer x.took("select", time.Now())
-	params := ledger.SelectParams{Time: at, Seed: seed, PreviousBatch: previous}
-	if sel := x.selectFirstTurns(op, params); sel != nil {
-		return sel, nil
-	}
-	return x.selectAll(op, params)
+	fullHeight := op.Instance().Height%uint64(interval(x.waiting(), x.backlogFrom())) == 0
+	return x.selectBatch(op, ledger.SelectParams{Time: at, Seed: seed, PreviousBatch: previous}, fullHeight)
 }
 
-// selectAll nets all that is proposable.
-func (x *Executor) selectAll(op *ledger.Opening, params ledger.SelectParams) (*ledger.Selection, error) {
-	candidates := x.Pool.Proposable(x.heldBefore())
-	sel, err := op.Select(candidates, params)
+// selectBatch nets the pool, or the first turns of a backlog. It nets all of a backlog if fullHeight is set and the first turns make a batch, or if
+// they make none and a full selection is due.
+func (x *Executor) selectBatch(op *ledger.Opening, params ledger.SelectParams, fullHeight bool) (*ledger.Selection, error) {
+	defer x.took("select", time.Now())
+	if all, ok := x.Pool.ProposableUpTo(x.heldBefore(), x.backlogFrom()); ok {
+		return x.selectFrom(op, all, params)
+	}
+
+	first, err := x.selectFirstTurns(op, params)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(first.Taken) == 0:
+		return x.selectAllIfDue(op, params, first)
+	case !fullHeight:
+		return first, nil
+	}
+
+	all, err := x.selectFrom(op, x.Pool.Proposable(x.heldBefore()), params)
+	if err == nil && len(all.Taken) == 0 {
+		return first, nil // the other members expect a proposal
+	}
+	return all, err
+}
+
+// selectFirstTurns nets the first turns of a backlog.
+func (x *Executor) selectFirstTurns(op *ledger.Opening, params ledger.SelectParams) (*ledger.Selection, error) {
+	room := x.File.Params.MaxIntents
+	candidates := x.Pool.FirstTurns(x.heldBefore(), room+room/4) // some may be rejected
+	sel, err := x.selectFrom(op, candidates, params)
 	if err != nil {
-		return nil, fmt.Errorf("selecting from %d intents: %w", len(candidates), err)
+		return nil, err
+	}
+
+	for i := range sel.Pending {
+		sel.Pending[i].Unfunded = false // a later turn may pay its wallet, so that must not be parked
 	}
 	return sel, nil
 }
 
-// selectFirstTurns nets only the first turns of a backlog. It returns nil unless those fill the batch with covered intents, and no wallet loses a turn.
-func (x *Executor) selectFirstTurns(op *ledger.Opening, params ledger.SelectParams) *ledger.Selection {
-	first, cut := x.Pool.FirstTurns(x.heldBefore(), x.File.Params.MaxIntents)
-	if first == nil || !x.allCovered(op, cut) {
-		return nil
+// selectAllIfDue nets all of a backlog whose first turns make no batch. Until that is due it returns first, whose verdicts then end at that time.
+func (x *Executor) selectAllIfDue(op *ledger.Opening, params ledger.SelectParams, first *ledger.Selection) (*ledger.Selection, error) {
+	now := x.Clock()
+	if due := x.full.next(op.Instance().Height, now.Unix(), x.waiting()); now.Unix() < due {
+		for i, s := range first.Pending {
+			first.Pending[i].RecheckAt = min(cmp.Or(s.RecheckAt, due), due)
+		}
+		return first, nil
 	}
 
-	sel, err := op.Select(first, params)
-	if err != nil || !sel.Saturated || !allDeferred(cut, first, sel.Pending) { // selectAll meets an error of the store again
-		return nil
+	all, err := x.selectFrom(op, x.Pool.Proposable(x.heldBefore()), params)
+	if err == nil && len(all.Taken) == 0 {
+		x.full.foundNothing(now)
 	}
-
-	// An intent of a later turn may fund what was rejected here.
-	sel.Pending = slices.DeleteFunc(sel.Pending, func(s ledger.Skipped) bool { return s.Code != intent.Deferred && !s.Permanent })
-	return sel
+	return all, err
 }
 
-// allCovered reports whether the balances of wallets cover all of their pooled intents. Otherwise one that came late, with a low nonce, would have
-// the first claim to the money.
-func (x *Executor) allCovered(op *ledger.Opening, wallets map[intent.Key]bool) bool {
-	for wallet := range wallets {
-		for _, m := range x.File.Mints {
-			if x.Pool.Covered(wallet, m.Mint, 0) {
-				continue // it spends none of this mint
-			}
-			if e, _, err := op.Account(wallet, m.Mint); err != nil || !x.Pool.Covered(wallet, m.Mint, e.Spendable()) {
-				return false
-			}
-		}
-	}
-	return true
+// waiting returns the number of intents that a full selection may have to net, asks left out.
+func (x *Executor) waiting() int {
+	s := x.Pool.Stats()
+	return s.Free - s.Asks
 }
 
-// allDeferred reports whether each of the wallets has a candidate that found no room, and none that was rejected.
-func allDeferred(wallets map[intent.Key]bool, candidates []ledger.Candidate, pending []ledger.Skipped) bool {
-	deferred := map[intent.Key]bool{}
-	for _, s := range pending {
-		i := candidates[s.Place].Signed
-		if !wallets[i.From] || i.Kind == intent.Ask {
-			continue
-		}
-		if s.Code != intent.Deferred {
-			return false
-		}
-		deferred[i.From] = true
+// selectFrom nets candidates, and tells the pool which wallets are blocked.
+func (x *Executor) selectFrom(op *ledger.Opening, candidates []ledger.Candidate, params ledger.SelectParams) (*ledger.Selection, error) {
+	sel, err := op.Select(candidates, params)
+	if err != nil {
+		return nil, fmt.Errorf("selecting from %d intents: %w", len(candidates), err)
 	}
-	return len(deferred) == len(wallets)
+	x.Pool.Requeue(candidates, sel.Pending)
+	return sel, nil
 }

@@ -36,7 +36,7 @@ func (e *Engine) fireUnlessIdle(t timer) bool {
 		return true
 	}
 
-	e.startDryRun(r, op, e.Executor.FullDryRun, func(run batch.DryRun, err error) {
+	e.startDryRun(r, op, e.Executor.ExactDryRun, func(run batch.DryRun, err error) {
 		e.dryRunDone(r, began, run, err)
 		if err != nil || run.Selectable > 0 || !e.awaitsProposal(t.timer.View) {
 			e.fired(t.timer)

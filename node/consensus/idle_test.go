@@ -140,7 +140,7 @@ func TestALeaderThatDoesNotApproveNetsOnce(t *testing.T) {
 					m.round.dryRun = dryRun{at: time.Now(), empty: true}
 				}
 
-				m.round.dryRun.took = 0 // no pause hides a build
+				m.round.dryRun.restUntil = time.Time{} // no pause hides a build
 				done = m.round.dryRun.empty && m.round.dryRun.at.After(m.tick.changed)
 				m.lead()
 				again = m.round.building

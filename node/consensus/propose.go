@@ -19,7 +19,7 @@ func (e *Engine) rebuild() {
 	if r == nil || r.build == nil || r.building {
 		return
 	}
-	if since := e.Clock().Sub(r.dryRun.at); r.dryRun.failed && since < rebuildAfter || r.dryRun.empty && since < dryRunRest*r.dryRun.took {
+	if now := e.Clock(); r.dryRun.failed && now.Sub(r.dryRun.at) < rebuildAfter || r.dryRun.empty && now.Before(r.dryRun.restUntil) {
 		return
 	}
 	op := e.proposable()
@@ -59,7 +59,7 @@ func (e *Engine) built(r *round, view uint32, began time.Time, p *batch.Proposal
 	}
 	switch {
 	case err != nil:
-		r.dryRun = dryRun{at: began, took: e.Clock().Sub(began), empty: errors.Is(err, batch.ErrNothing), failed: !errors.Is(err, batch.ErrNothing)}
+		r.dryRun = dryRun{at: began, restUntil: e.Executor.RestUntil(began), empty: errors.Is(err, batch.ErrNothing), failed: !errors.Is(err, batch.ErrNothing)}
 		return
 	case r.build == nil || r.build.View != view:
 		return

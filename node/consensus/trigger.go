@@ -17,16 +17,12 @@ import (
 // A dryRun is a selection on the current pool that shows whether there is anything to propose.
 type dryRun struct {
 	at         time.Time // when it began; zero: none yet
-	took       time.Duration
+	restUntil  time.Time // no other begins before
 	running    bool
 	failed     bool // its result tells nothing
 	empty      bool
 	selectable int
 }
-
-// dryRunRest is the time from one dry run to the next, as a multiple of its duration: netting a large pool while it fills must leave most of a
-// processor to admission. With a small pool the tick is longer.
-const dryRunRest = 4
 
 // maybeStart starts the round when its conditions hold, after a dry run where one is due.
 func (e *Engine) maybeStart(now time.Time) {
@@ -55,7 +51,7 @@ func (e *Engine) maybeStart(now time.Time) {
 		return // nothing has changed since
 	}
 
-	if now.Sub(r.dryRun.at) < max(ms(e.File.Params.Tick)/4, dryRunRest*r.dryRun.took) {
+	if now.Sub(r.dryRun.at) < ms(e.File.Params.Tick)/4 || now.Before(r.dryRun.restUntil) {
 		return
 	}
 	r.dryRun.running = true
@@ -98,7 +94,7 @@ func (e *Engine) nothingWaits() bool {
 func ms(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 
 func (e *Engine) dryRunDone(r *round, began time.Time, run batch.DryRun, err error) {
-	r.dryRun = dryRun{at: began, failed: err != nil, took: e.Clock().Sub(began)}
+	r.dryRun = dryRun{at: began, failed: err != nil, restUntil: e.Executor.RestUntil(began)}
 	e.note(&e.failures.netting, "the pool could not be netted; it is tried again", err)
 	if err != nil {
 		return

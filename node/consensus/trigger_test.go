@@ -1,9 +1,12 @@
 package consensus
 
 import (
+	"slices"
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
@@ -24,6 +27,20 @@ func TestAPaymentSettlesWhenTheOneBeforeItExpires(t *testing.T) {
 	rich, poor := m.wallets()
 	blocker := rich.Pay(t, m.net, poor.Public, 1<<40, 3)
 	m.settled(m.take(m.pay(rich, poor, 1), blocker))
+}
+
+// The first turns are payments that lack funds. Nothing else happens that would make the engine select again.
+func TestALaterTurnOfABacklogSettlesInAQuietMarket(t *testing.T) {
+	t.Parallel()
+	m := newMemberOf(t, 1, func(f *network.File) { f.Params.MinIntents, f.Params.MaxIntents = 1, 2 })
+	rich, poor := m.wallets()
+	var list []*intent.Signed
+	for range 10 {
+		list = append(list, m.pay(rich, poor, 1<<40))
+	}
+
+	issue := m.signed(rich, intent.Intent{Kind: intent.Issue, To: &rich.Public, Item: rich.Public.String() + "/sword"})
+	m.settled(m.take(slices.Insert(list, 0, issue)...))
 }
 
 // isNetted reports whether a dry run has seen the pool and the vault as they are now.

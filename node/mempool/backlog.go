@@ -1,62 +1,60 @@
 package mempool
 
 import (
-	"github.com/phantom-paradox/paradox/intent"
+	"container/list"
+	"slices"
+
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// FirstTurns returns the part of Proposable that comes first when wallets take turns: more than room intents, and all cancels and revocations. cut has
-// the wallets with further intents. It returns nothing unless more than twice room intents wait, of
-// at most room wallets.
-func (p *Pool) FirstTurns(heldBefore int64, room int) (first []ledger.Candidate, cut map[intent.Key]bool) {
+// FirstTurns returns the proposable entries that come first when wallets take turns, with their asks, in the order of Proposable. Each of the two
+// lines gives share entries if it has them, and fewer than twice as many. The cost depends on share and on the entries that are too new, not on the
+// size of the pool.
+func (p *Pool) FirstTurns(heldBefore int64, share int) []ledger.Candidate {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	if p.indexes.waiting.Len() <= 2*room || len(p.wallets) > room {
-		return nil, nil
-	}
-
-	enough := room + room/4 // some may be rejected
-	for turns := enough/len(p.wallets) + 2; ; turns *= 2 {
-		var entries []*Entry
-		count, cut := 0, map[intent.Key]bool{}
-		for key, w := range p.wallets {
-			if w.isParked() {
-				continue
-			}
-			list, more := w.firstTurns(turns, heldBefore)
-			entries, count = append(entries, list...), count+min(turns, len(list))
-			if more {
-				cut[key] = true
-			}
-		}
-
-		switch {
-		case len(cut) == 0:
-			return nil, nil
-		case count > enough:
-			return p.inTurns(entries, heldBefore), cut
-		}
-	}
+	l := p.indexes.lines
+	entries := append(firstTurns(&l.ready, heldBefore, share), firstTurns(&l.blocked, heldBefore, share)...)
+	return p.inTurns(p.withAskCancels(entries), heldBefore)
 }
 
-// firstTurns returns a wallet's proposable cancels and revocations, and the first n of each other lane. more reports whether it may have left any out.
-func (w *wallet) firstTurns(n int, heldBefore int64) (list []*Entry, more bool) {
-	var taken [lanes]int
-	left := w.places // to be visited
-	for e := w.first; e != nil && left != [lanes]int{}; e = e.next {
-		l := laneOf(e.Signed)
-		if left[l] == 0 {
-			continue
-		}
-		left[l]--
-		if _, ok := e.candidate(heldBefore); !ok || e.Signed.Kind == intent.Ask {
-			continue
-		}
-
-		list = append(list, e)
-		if taken[l]++; taken[l] == n && (l == own || l == sessions) {
-			more, left[l] = more || left[l] > 0, 0
+// firstTurns takes one proposable entry of each of a line's first share wallets, then a second of each, and so on, until it has share entries.
+func firstTurns(line *list.List, heldBefore int64, share int) (taken []*Entry) {
+	var queues [][]*Entry
+	for at := line.Front(); at != nil && len(queues) < share; at = at.Next() {
+		if queue := skipToProposable(at.Value.(*wallet).queue, heldBefore); len(queue) > 0 {
+			queues = append(queues, queue)
 		}
 	}
-	return list, more
+
+	for len(queues) > 0 && len(taken) < share {
+		for i, queue := range queues {
+			taken, queues[i] = append(taken, queue[0]), skipToProposable(queue[1:], heldBefore)
+		}
+		queues = slices.DeleteFunc(queues, func(queue []*Entry) bool { return len(queue) == 0 })
+	}
+	return taken
+}
+
+// skipToProposable returns a queue from its first proposable entry on.
+func skipToProposable(queue []*Entry, heldBefore int64) []*Entry {
+	for i, e := range queue {
+		if _, ok := e.candidate(heldBefore); ok {
+			return queue[i:]
+		}
+	}
+	return nil
+}
+
+// withAskCancels adds the cancels of the asks that entries buy: an ask comes in its buyer's turn, perhaps before its seller's. A cancel can then be in
+// the list twice. The caller holds p.mu.
+func (p *Pool) withAskCancels(entries []*Entry) []*Entry {
+	for _, e := range entries {
+		if ask := p.askOf(e); ask != nil {
+			if c := ask.wallet.nonces[nonceOf(ask.Signed)|cancelBit]; c != nil && p.entries[c.ID] == c { // it may not be durable yet
+				entries = append(entries, c)
+			}
+		}
+	}
+	return entries
 }

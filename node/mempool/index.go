@@ -22,6 +22,7 @@ const degree = 32
 // Code that adds to Bundles calls bundled.
 type indexes struct {
 	waiting      *order              // free, but for asks and the entries of parked wallets, by arrival
+	lines        *lines              // free, but for asks, by wallet
 	expiring     *order              // free, by expiry
 	rebundleable *order              // free, with room for another bundle, by repeatAt
 	unbundled    *order              // in no bundle, by arrival
@@ -32,7 +33,7 @@ type indexes struct {
 func newIndexes() indexes {
 	return indexes{
 		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), rebundleable: btree.NewG(degree, repeatsSooner),
-		unbundled: btree.NewG(degree, older), asks: newAskIndexes(), held: map[uint64]entrySet{},
+		unbundled: btree.NewG(degree, older), asks: newAskIndexes(), held: map[uint64]entrySet{}, lines: &lines{},
 	}
 }
 
@@ -80,6 +81,7 @@ func (x *indexes) add(e *Entry) {
 	}
 	if e.Signed.Kind != intent.Ask {
 		x.waiting.ReplaceOrInsert(e)
+		x.lines.add(e)
 		return
 	}
 	for _, index := range x.asks {
@@ -115,6 +117,7 @@ func (x *indexes) remove(e *Entry) {
 	}
 	if e.Signed.Kind != intent.Ask {
 		x.waiting.Delete(e)
+		x.lines.remove(e)
 		return
 	}
 	for _, index := range x.asks {

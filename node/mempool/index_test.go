@@ -90,7 +90,7 @@ func playStep(r *rapid.T, p *Pool, all []Candidate, now int64) {
 	c := all[rapid.IntRange(0, len(all)-1).Draw(r, "candidate")]
 	height := rapid.Uint64Range(1, 2).Draw(r, "height")
 
-	switch rapid.IntRange(0, 5).Draw(r, "what") {
+	switch rapid.IntRange(0, 6).Draw(r, "what") {
 	case 0:
 		p.Forget([]intent.ID{c.ID})
 	case 1:
@@ -103,6 +103,8 @@ func playStep(r *rapid.T, p *Pool, all []Candidate, now int64) {
 		if err := p.SetBundle(bundle, []intent.ID{c.ID}, now); err != nil {
 			r.Fatal(err)
 		}
+	case 6:
+		p.Requeue([]ledger.Candidate{{Signed: c.Signed}}, []ledger.Skipped{{Code: intent.Uncovered}})
 	default:
 		if err := p.Add(context.Background(), []Candidate{c}, now)[0]; err != nil {
 			r.Fatal(err)
@@ -152,6 +154,9 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	})
 	if !slices.Equal(got, want) {
 		r.Fatalf("proposable: got %v, want %v", got, want)
+	}
+	if got, want := p.FirstTurns(10, len(all)), p.Proposable(10); !slices.Equal(got, want) {
+		r.Fatalf("all turns: got %v, want %v", got, want)
 	}
 }
 

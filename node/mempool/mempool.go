@@ -225,7 +225,7 @@ func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {
 		p.indexes.remove(e)
 		e.ReservedBy, e.Code, e.Detail = height, "", ""
 		p.indexes.add(e)
-		e.wallet.served = now
+		p.indexes.lines.serve(e.wallet, now)
 	}
 }
 
@@ -240,7 +240,7 @@ func (p *Pool) Release(height uint64) int {
 		p.indexes.remove(e)
 		e.ReservedBy, e.Code, e.Detail = 0, intent.Undone, fmt.Sprintf("height %d was decided but not settled; it is decided again", height)
 		p.indexes.add(e)
-		e.wallet.served = 0 // its turn was undone
+		p.indexes.lines.serve(e.wallet, 0)
 	}
 	return n
 }

@@ -2,9 +2,7 @@ package mempool
 
 import (
 	"cmp"
-	"iter"
 	"math"
-	"slices"
 
 	"github.com/google/btree"
 
@@ -50,7 +48,7 @@ func (p *Pool) Park(pending []ledger.Skipped, since Version) {
 		}
 
 		p.park(w, v.until)
-		for e := range w.waiting() {
+		for _, e := range w.queue {
 			if ask := p.askOf(e); ask != nil {
 				p.touch(ask.wallet)
 			}
@@ -68,7 +66,7 @@ type verdict struct {
 // different signing keys can have.
 func (v verdict) parks(w *wallet) bool {
 	nonces := make(map[uint64]bool, v.unfunded)
-	for e := range w.waiting() {
+	for _, e := range w.queue {
 		if nonces[e.Signed.Nonce] {
 			return false
 		}
@@ -163,7 +161,7 @@ func (p *Pool) park(w *wallet, until int64) {
 	w.parkedUntil = until
 	p.parked.wallets.ReplaceOrInsert(w)
 
-	for e := range w.waiting() {
+	for _, e := range w.queue {
 		p.indexes.waiting.Delete(e)
 		p.parked.entries.ReplaceOrInsert(e)
 		if ask := e.Signed.Ask; ask != nil {
@@ -179,7 +177,7 @@ func (p *Pool) unpark(w *wallet) {
 	p.parked.wallets.Delete(w)
 	w.parkedUntil = 0
 
-	for e := range w.waiting() {
+	for _, e := range w.queue {
 		p.parked.entries.Delete(e)
 		p.indexes.waiting.ReplaceOrInsert(e)
 		if ask := e.Signed.Ask; ask != nil {
@@ -191,25 +189,28 @@ func (p *Pool) unpark(w *wallet) {
 }
 
 // unparkedAndPayees returns the waiting entries of the wallets that are not parked, and of the parked wallets that those pay, directly or through others.
-// The caller holds p.mu.
-func (p *Pool) unparkedAndPayees() []*Entry {
-	list := make([]*Entry, 0, p.indexes.waiting.Len())
+// ok is false if they are more than limit. The caller holds p.mu.
+func (p *Pool) unparkedAndPayees(limit int) (list []*Entry, ok bool) {
+	if p.indexes.waiting.Len() > limit {
+		return nil, false
+	}
+	list = make([]*Entry, 0, p.indexes.waiting.Len())
 	p.indexes.waiting.Ascend(func(e *Entry) bool {
 		list = append(list, e)
 		return true
 	})
 	if p.parked.wallets.Len() == 0 {
-		return list
+		return list, true
 	}
 
 	added := map[*wallet]bool{}
-	for i := 0; i < len(list); i++ { // the list grows
+	for i := 0; i < len(list) && len(list) <= limit; i++ { // the list grows
 		if w := p.payee(list[i]); w != nil && w.isParked() && !added[w] {
 			added[w] = true
-			list = slices.AppendSeq(list, w.waiting())
+			list = append(list, w.queue...)
 		}
 	}
-	return list
+	return list, len(list) <= limit
 }
 
 // payee returns the wallet that an entry pays, if that has intents here. The caller holds p.mu.
@@ -224,14 +225,3 @@ func (p *Pool) payee(e *Entry) *wallet {
 }
 
 func (w *wallet) isParked() bool { return w.parkedUntil != 0 }
-
-// waiting visits the wallet's free entries, parked or not, but for its asks.
-func (w *wallet) waiting() iter.Seq[*Entry] {
-	return func(yield func(*Entry) bool) {
-		for e := w.first; e != nil; e = e.next {
-			if e.ReservedBy == 0 && e.Signed.Kind != intent.Ask && !yield(e) {
-				return
-			}
-		}
-	}
-}

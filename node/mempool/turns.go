@@ -3,6 +3,7 @@ package mempool
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -17,12 +18,22 @@ import (
 // last accepted one of its intents. The entries of a wallet are its revocations, its cancels, its other own intents, and those of its session
 // keys, each group in the order of arrival.
 func (p *Pool) Proposable(heldBefore int64) []ledger.Candidate {
-	p.mu.RLock()
-	defer p.mu.RUnlock()
-	return p.inTurns(p.unparkedAndPayees(), heldBefore)
+	all, _ := p.ProposableUpTo(heldBefore, math.MaxInt)
+	return all
 }
 
-// inTurns returns the proposable ones of entries in the order of Proposable, with their asks and the next resting ones. The caller holds p.mu.
+// ProposableUpTo is Proposable at a cost that limit bounds. ok is false if it would have to visit more than limit entries, not counting asks.
+func (p *Pool) ProposableUpTo(heldBefore int64, limit int) (all []ledger.Candidate, ok bool) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	entries, ok := p.unparkedAndPayees(limit)
+	if !ok {
+		return nil, false
+	}
+	return p.inTurns(entries, heldBefore), true
+}
+
+// inTurns returns the proposable ones of entries, each once, in the order of Proposable, with their asks and the next resting ones. The caller holds p.mu.
 func (p *Pool) inTurns(entries []*Entry, heldBefore int64) []ledger.Candidate {
 	asks, byWallet := p.nextRestingAsks(), map[*wallet][]*Entry{}
 	for _, e := range entries {
@@ -38,7 +49,7 @@ func (p *Pool) inTurns(entries []*Entry, heldBefore int64) []ledger.Candidate {
 	out := make([]ledger.Candidate, 0, len(entries)+len(asks))
 	for _, t := range turns(byWallet, heldBefore) {
 		slices.SortFunc(t.entries, byLane)
-		for _, e := range t.entries {
+		for _, e := range slices.Compact(t.entries) {
 			if c, ok := e.candidate(heldBefore); ok {
 				out = append(out, c)
 			}

@@ -1,6 +1,7 @@
 package mempool
 
 import (
+	"container/list"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -16,6 +17,10 @@ type wallet struct {
 
 	first, last *Entry // of the durable ones, which are linked in the order of arrival
 	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
+
+	queue   []*Entry      // the free entries, parked or not, but for asks; sorted byNonce
+	inLine  *list.Element // its place in a line; nil while the queue is empty
+	blocked bool          // which of the lines that is
 
 	changed     Version // of its last change; no two wallets with a durable intent have the same
 	parkedUntil int64   // unix seconds; 0: it is not parked
