@@ -13,6 +13,8 @@ import (
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
 	badgerds "github.com/ipfs/go-ds-badger4"
+
+	"github.com/phantom-paradox/paradox/internal/groupcommit"
 )
 
 const (
@@ -63,14 +65,14 @@ func (o Options) withDefaults(dir string) Options {
 
 // Store is a node's locked directory with one Badger database. Its methods are safe for concurrent use.
 type Store struct {
-	dir         string
-	opts        Options
-	log         *slog.Logger
-	lock        *dirLock
-	ds          *badgerds.Datastore
-	db          *badger.DB
-	groupCommit *groupCommit
-	space       *freeSpace
+	dir     string
+	opts    Options
+	log     *slog.Logger
+	lock    *dirLock
+	ds      *badgerds.Datastore
+	db      *badger.DB
+	flushes *groupcommit.Queue[struct{}]
+	space   *freeSpace
 
 	// view makes batches that are larger than a Badger transaction atomic to readers: such a batch holds it exclusively, taking
 	// a read timestamp or committing a small batch holds it shared.
@@ -112,7 +114,8 @@ func Open(dir string, o Options) (*Store, error) {
 	}
 
 	s := &Store{dir: dir, opts: o, log: o.Logger, lock: lock, ds: ds, db: ds.DB, space: room, stop: make(chan struct{})}
-	s.groupCommit = newGroupCommit(newLogFlusher(s.db, filepath.Join(dir, dbName)).flush)
+	logs := newLogFlusher(s.db, filepath.Join(dir, dbName))
+	s.flushes = groupcommit.New(func([]struct{}) error { return logs.flush() })
 	if err := s.start(); err != nil {
 		return nil, errors.Join(explainOpenError(dir, err), ds.Close(), lock.release())
 	}
@@ -271,7 +274,7 @@ func (s *Store) Sync() error {
 // flush makes all commits so far durable. After a failure the operating system may have dropped what it could not write, and a
 // later flush would succeed with a gap: the store stops writing instead.
 func (s *Store) flush() error {
-	if err := s.groupCommit.wait(); err != nil {
+	if err := s.flushes.Commit(struct{}{}); err != nil {
 		return s.fail(err)
 	}
 	return nil

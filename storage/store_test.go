@@ -6,7 +6,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -15,6 +14,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/phantom-paradox/paradox/internal/groupcommit"
 )
 
 func TestOpenMakesAPrivateDirectoryAndTightensAWiderOne(t *testing.T) {
@@ -251,49 +252,10 @@ func TestMigrationsRunOnceInOrder(t *testing.T) {
 	}
 }
 
-func TestOneFlushServesAllThatWait(t *testing.T) {
-	const waiters = 100
-	var flushes atomic.Int32
-	first, release := make(chan struct{}), make(chan struct{})
-	y := newGroupCommit(func() error {
-		if flushes.Add(1) == 1 {
-			close(first)
-			<-release
-		}
-		return nil
-	})
-
-	var all sync.WaitGroup
-	all.Go(func() { _ = y.wait() })
-	<-first
-	for range waiters {
-		all.Go(func() {
-			if err := y.wait(); err != nil {
-				t.Error(err)
-			}
-		})
-	}
-
-	for flushWaiters() < waiters { // the first, in its flush, and all but the one that leads the next round
-		runtime.Gosched()
-	}
-	close(release)
-	all.Wait()
-	if got := flushes.Load(); got != 2 {
-		t.Errorf("%d calls during a flush: got %d flushes in all, want 2", waiters, got)
-	}
-}
-
-// flushWaiters counts the goroutines that wait for a channel in a call of groupCommit.wait.
-func flushWaiters() (n int) {
-	stacks := make([]byte, 4<<20)
-	stacks = stacks[:runtime.Stack(stacks, true)]
-	for g := range strings.SplitSeq(string(stacks), "\n\n") {
-		if strings.Contains(g, " [chan receive") && strings.Contains(g, ".(*groupCommit).wait(") {
-			n++
-		}
-	}
-	return n
+// onFlush calls before at the start of each flush of a store. Its error is that of the flush.
+func onFlush(s *Store, before func() error) {
+	logs := newLogFlusher(s.db, filepath.Join(s.dir, dbName))
+	s.flushes = groupcommit.New(func([]struct{}) error { return errors.Join(before(), logs.flush()) })
 }
 
 func TestAFailedFlushStopsTheStore(t *testing.T) {
@@ -301,11 +263,11 @@ func TestAFailedFlushStopsTheStore(t *testing.T) {
 	check(t, err)
 	a := bucket(t, s, "a")
 	bad := errors.New("input/output error")
-	s.groupCommit.flush = func() error { return bad }
+	onFlush(s, func() error { return bad })
 	if err := a.Set([]byte("k"), nil, Durable); !errors.Is(err, ErrFailed) {
 		t.Errorf("a write whose flush fails: got %v, want %v", err, ErrFailed)
 	}
-	s.groupCommit.flush = func() error { return nil }
+	onFlush(s, func() error { return nil })
 	if err := a.Set([]byte("k"), nil, Durable); !errors.Is(err, ErrFailed) {
 		t.Errorf("the write after a failed flush: got %v, want %v", err, ErrFailed)
 	}
@@ -316,8 +278,7 @@ func TestConcurrentDurableWrites(t *testing.T) {
 	s := open(t, t.TempDir())
 	a := bucket(t, s, "a")
 	var flushes atomic.Int32
-	flush := s.groupCommit.flush
-	s.groupCommit.flush = func() error { flushes.Add(1); return flush() }
+	onFlush(s, func() error { flushes.Add(1); return nil })
 	const writers, each = 64, 20
 	began := time.Now()
 	var all sync.WaitGroup

@@ -7,62 +7,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/dgraph-io/badger/v4"
 )
-
-// groupCommit lets concurrent durable writes share flushes: callers that arrive while a flush runs wait for the next one
-// together, so that a thousand writes cost a few flushes.
-type groupCommit struct {
-	flush    func() error
-	flushing sync.Mutex
-
-	mu   sync.Mutex
-	next *flushRound // the flush that has not begun yet
-}
-
-type flushRound struct {
-	hasLeader bool
-	done      chan struct{}
-	err       error
-}
-
-func newGroupCommit(flush func() error) *groupCommit {
-	return &groupCommit{flush: flush, next: newFlushRound()}
-}
-
-func newFlushRound() *flushRound { return &flushRound{done: make(chan struct{})} }
-
-// wait returns when a flush that began after the call has ended. The first caller of a round leads it: it waits for the
-// running flush, while others join, and then flushes for all of them.
-func (y *groupCommit) wait() error {
-	y.mu.Lock()
-	r := y.next
-	lead := !r.hasLeader
-	r.hasLeader = true
-	y.mu.Unlock()
-	if !lead {
-		<-r.done
-		return r.err
-	}
-
-	runtime.Gosched() // lets writers that are ready join: a short system call keeps its processor, which may be the only one
-	y.flushing.Lock()
-	defer y.flushing.Unlock()
-	y.mu.Lock()
-	y.next = newFlushRound()
-	y.mu.Unlock()
-	r.err = y.flush()
-	close(r.done)
-
-	return r.err
-}
 
 // logFlusher flushes what Badger's own Sync flushes, the logs that are being written, and also what that omits: new files, and logs that were
 // full and replaced since the last flush and whose tables are not yet written. Flushing an unchanged file also costs a write of the file

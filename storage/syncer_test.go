@@ -3,9 +3,7 @@ package storage
 import (
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
-	"sync"
 	"testing"
 )
 
@@ -74,22 +72,5 @@ func TestLogsAreOrderedByNumber(t *testing.T) {
 	slices.SortFunc(names, byNumber)
 	if want := []string{"00002.mem", "99999.mem", "100000.mem"}; !slices.Equal(names, want) {
 		t.Errorf("got %q, want %q", names, want)
-	}
-}
-
-// TestWritersShareFlushesOnOneProcessor has a flush that keeps the processor, as a short system call does.
-func TestWritersShareFlushesOnOneProcessor(t *testing.T) {
-	const writers = 64
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	flushes := 0
-	group := newGroupCommit(func() error { flushes++; return nil })
-
-	var all sync.WaitGroup
-	for range writers {
-		all.Go(func() { _ = group.wait() })
-	}
-	all.Wait()
-	if flushes > writers/2 {
-		t.Errorf("got %d flushes for %d writers that were ready at once, want at most half as many", flushes, writers)
 	}
 }
