@@ -116,7 +116,7 @@ func (s *Store) CollectValueLog() (int, error) {
 		default:
 		}
 
-		err := s.db.RunValueLogGC(gcDiscard)
+		err := s.rewriteValueLog()
 		if errors.Is(err, badger.ErrNoRewrite) || errors.Is(err, badger.ErrRejected) {
 			return n, nil
 		}
@@ -126,6 +126,23 @@ func (s *Store) CollectValueLog() (int, error) {
 	}
 
 	return gcRounds, nil
+}
+
+// rewriteValueLog moves the live values of one log, and deletes the log once they are durable. Badger flushes nothing before it deletes, but it
+// postpones the deletion while an iterator is open.
+func (s *Store) rewriteValueLog() error {
+	txn := s.db.NewTransaction(false)
+	iterator := txn.NewIterator(badger.IteratorOptions{})
+	err := s.db.RunValueLogGC(gcDiscard)
+	if err == nil {
+		if err := s.flush(); err != nil {
+			return err // the iterator stays open, and the log with it: the store has stopped
+		}
+	}
+
+	iterator.Close()
+	txn.Discard()
+	return err
 }
 
 // Compact returns the space of deleted data to the disk. Badger compacts by the amount that is written, so data that was deleted by the

@@ -2,6 +2,9 @@ package storage
 
 import (
 	"encoding/binary"
+	"errors"
+	"os"
+	"path/filepath"
 	"testing"
 )
 
@@ -48,5 +51,46 @@ func TestDeletedDataReturnsToTheDisk(t *testing.T) {
 		if v, err := b.Get(binary.BigEndian.AppendUint32([]byte{heights - 1}, uint32(i))); err != nil || len(v) != block {
 			t.Errorf("a block that was kept has %d bytes, %v; want %d", len(v), err, block)
 		}
+	}
+}
+
+// storeWithGarbage returns a store whose first value log is worth a rewrite, and that log's name.
+func storeWithGarbage(t *testing.T) (*Store, string) {
+	t.Helper()
+	s, err := Open(t.TempDir(), Options{volume: smallVolume / 2})
+	check(t, err)
+	t.Cleanup(func() { _ = s.Close() }) // one test makes its flush fail
+	b := bucket(t, s, "a")
+	check(t, b.Set([]byte("live"), make([]byte, 1<<20), Buffered))
+	for range smallValueLogSize >> 20 {
+		check(t, b.Set([]byte("dead"), make([]byte, 1<<20), Buffered))
+	}
+
+	for range numMemTables + 1 { // only a compaction finds dead values, and so many tables cause one
+		check(t, b.Delete([]byte("dead"), Buffered))
+		check(t, s.flushTree())
+	}
+	check(t, s.db.Flatten(1))
+	return s, filepath.Join(s.dir, dbName, "000001.vlog")
+}
+
+func TestAValueLogStaysUntilItsMovedValuesAreFlushed(t *testing.T) {
+	for name, failure := range map[string]error{"the flush succeeds": nil, "the flush fails": errors.New("input/output error")} {
+		t.Run(name, func(t *testing.T) {
+			s, log := storeWithGarbage(t)
+			exists := func() bool { _, err := os.Stat(log); return err == nil }
+			flushedFirst := false
+			onFlush(s, func() error {
+				flushedFirst = flushedFirst || exists()
+				return failure
+			})
+
+			if _, err := s.CollectValueLog(); !errors.Is(err, failure) {
+				t.Errorf("got %v, want %v", err, failure)
+			}
+			if want := failure != nil; !flushedFirst || exists() != want {
+				t.Errorf("got a flush before the deletion: %t, and the log left: %t; want true and %t", flushedFirst, exists(), want)
+			}
+		})
 	}
 }

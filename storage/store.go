@@ -24,8 +24,7 @@ const (
 	numMemTables  = 2
 	numGoroutines = 2
 
-	// valueThreshold, in bytes, sends bundles to the value log, where compaction does not copy them repeatedly. Data that cannot
-	// be fetched again stays in the tree: Badger collects the value log without flushing what it moved.
+	// valueThreshold, in bytes, sends bundles to the value log, where compaction does not copy them repeatedly.
 	valueThreshold = 16 << 10
 )
 
