@@ -22,6 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/notify"
+	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/api"
@@ -66,7 +67,7 @@ func assemble(ctx context.Context, c *core) (graph, error) {
 		return graph{}, err
 	}
 
-	intake, err := openIntake(links)
+	intake, err := openIntake(ctx, links)
 	if err != nil {
 		return graph{}, err
 	}
@@ -258,15 +259,16 @@ type intake struct {
 	successor *succession.Statements
 }
 
-func openIntake(l links) (i intake, err error) {
+func openIntake(ctx context.Context, l links) (i intake, err error) {
 	i.links, i.verifier = l, intent.NewVerifier(verifierKeys, verifierIntents)
-	if i.poolDisk, err = mempool.OpenDisk(l.store); err != nil {
+	readBundle := func(c ledger.CID) ([]byte, error) { return l.blocks.Get(ctx, c) }
+	if i.poolDisk, err = mempool.OpenDisk(mempool.DiskConfig{Store: l.store, ReadBundle: readBundle, Logger: l.log.With("part", "pool")}); err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}
 	if i.pool, err = mempool.New(l.cfg.File.Intents(), i.poolDisk, admission.ClosedGate{}); err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}
-	if i.pins, err = admission.NewBundlePins(i.pool, l.blocks); err != nil {
+	if i.pins, err = admission.NewBundlePins(ctx, i.pool, l.blocks); err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}
 	i.admitter = admission.New(admission.Config{Network: l.cfg.File.Intents(), Verifier: i.verifier, Pool: i.pool, Outcomes: l.records, Ready: l.status.Ready,

@@ -7,7 +7,10 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 // A bundle may come again between the step that empties it and the step that lets it go; then it must stay pinned.
@@ -60,5 +63,32 @@ func TestABundleThatComesAgainStaysPinned(t *testing.T) {
 	refused := errors.New("refused")
 	if _, kept, err := n.pins.Pin(context.Background(), data, func(ledger.CID) error { return refused }); kept || !errors.Is(err, refused) || pinned() {
 		t.Errorf("what was not pooled: got kept %v, pinned %v, %v, want false, false, %v", kept, pinned(), err, refused)
+	}
+}
+
+// The pool's records of gossiped intents name their bundle instead of repeating its bytes.
+func TestGossipedIntentsSurviveARestartWithoutPeers(t *testing.T) {
+	const size = 300
+	c := waitingCluster(t, 2, network.MaxIntents)
+	list := c.traffic(size, 3)
+	c.take(0, list[:size/2]...)
+	c.take(0, list[size/2:]...)
+	c.pooled(size)
+
+	left, err := c.nodes[1].blocks.PutUnannounced(t.Context(), admission.PinOwner, []byte("its intents were not pooled before a crash"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.halt(0)
+	c.halt(1)
+	c.start(1)
+
+	for i, s := range list {
+		if _, ok := c.nodes[1].pool.ByWire(s.Encode()); !ok {
+			t.Fatalf("intent %d is not pooled after the restart, want all %d", i, size)
+		}
+	}
+	if _, err := c.nodes[1].blocks.Get(t.Context(), left); !errors.Is(err, storage.ErrNotFound) {
+		t.Errorf("a bundle without pooled intents: got %v, want %v", err, storage.ErrNotFound)
 	}
 }

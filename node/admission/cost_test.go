@@ -128,7 +128,7 @@ func newFixture(t testing.TB) *fixture {
 	check(err)
 	d.state = state
 
-	disk, err := mempool.OpenDisk(store)
+	disk, err := mempool.OpenDisk(mempool.DiskConfig{Store: store}) // a new pool reads no bundle
 	check(err)
 	d.disk = &countingDisk{DiskStore: disk}
 	d.gate = d.newGate()

@@ -18,6 +18,7 @@ type Blocks interface {
 	// PutUnannounced stores a block, pinned by owner.
 	PutUnannounced(ctx context.Context, owner string, data []byte) (ledger.CID, error)
 	Unpin(owner string, list ...ledger.CID) error
+	DeleteUnpinned(ctx context.Context, list ...ledger.CID) error
 	// Pins visits the blocks that an owner pins.
 	Pins(owner string, fn func(ledger.CID) bool) error
 }
@@ -31,8 +32,9 @@ type BundlePins struct {
 	mu     sync.RWMutex // held for reading from a pin until its intents are pooled, for writing while releasing
 }
 
-// NewBundlePins returns the pins of a pool's bundles. It releases bundles without pooled intents, which a crash can leave pinned.
-func NewBundlePins(pool *mempool.Pool, blocks Blocks) (*BundlePins, error) {
+// NewBundlePins returns the pins of a pool's bundles. It releases bundles without pooled intents, which a crash can leave pinned. It also deletes
+// them: after a loss of power their blocks can be damaged, and a block that is stored is not fetched again.
+func NewBundlePins(ctx context.Context, pool *mempool.Pool, blocks Blocks) (*BundlePins, error) {
 	p := &BundlePins{pool: pool, blocks: blocks}
 	var left []ledger.CID
 	err := blocks.Pins(PinOwner, func(c ledger.CID) bool {
@@ -44,7 +46,10 @@ func NewBundlePins(pool *mempool.Pool, blocks Blocks) (*BundlePins, error) {
 	if err != nil {
 		return nil, fmt.Errorf("reading the pins of bundles: %w", err)
 	}
-	return p, p.Release(left...)
+	if err := p.Release(left...); err != nil {
+		return nil, err
+	}
+	return p, blocks.DeleteUnpinned(ctx, left...)
 }
 
 // Pin stores and pins a bundle and calls fill, which pools its intents. It reports whether any was pooled; if not, it removes the pin.

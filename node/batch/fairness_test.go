@@ -74,7 +74,7 @@ func newLine(t testing.TB, maxIntents int) *line {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = store.Close() })
-	disk, err := mempool.OpenDisk(store)
+	disk, err := mempool.OpenDisk(mempool.DiskConfig{Store: store}) // a new pool reads no bundle
 	if err != nil {
 		t.Fatal(err)
 	}

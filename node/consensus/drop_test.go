@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -47,6 +48,23 @@ func TestWhatMaySettleIsNotDropped(t *testing.T) {
 			t.Error("what was settled stays pooled")
 		}
 	})
+}
+
+// A bundle can come between the write of the height that took its intents and their removal from the pool.
+func TestAnIntentThatIsPooledDuringItsMergeLeavesNoRecord(t *testing.T) {
+	m := newMember(t, 1)
+	a, b := m.wallets()
+	late := m.pay(a, b, 20)
+	id, err := late.ID(m.net)
+	m.must(err)
+
+	m.do(func() {
+		m.Pool.Add(t.Context(), []mempool.Candidate{{ID: id, Signed: late, Wire: late.Encode()}}, time.Now().UnixMilli())
+		m.forget([]intent.ID{id})
+	})
+	disk, err := mempool.OpenDisk(m.PoolDisk.DiskConfig)
+	m.must(err)
+	m.must(disk.Load(func(r mempool.Record) error { return fmt.Errorf("got the record of %s, want none", r.ID) }))
 }
 
 // What was fetched for proposals of heights that are over is deleted, but for what is pinned.

@@ -99,11 +99,11 @@ func (m *member) open(file *network.File) *Engine {
 	counters := metrics.New()
 	states, recs, err := snapshot.OpenState(store)
 	m.must(err)
-	poolDisk, err := mempool.OpenDisk(store)
+	poolDisk, err := mempool.OpenDisk(mempool.DiskConfig{Store: store}) // a new pool reads no bundle
 	m.must(err)
 	pool, err := mempool.New(m.net, poolDisk, admission.ClosedGate{})
 	m.must(err)
-	pins, err := admission.NewBundlePins(pool, m.blocks)
+	pins, err := admission.NewBundlePins(m.t.Context(), pool, m.blocks)
 	m.must(err)
 	approvalsDisk, err := membership.OpenDisk(store)
 	m.must(err)

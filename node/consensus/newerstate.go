@@ -160,7 +160,7 @@ func (e *Engine) forgetSkipped() error {
 	}
 
 	tx := e.Store.Batch()
-	deleted := e.PoolDisk.DeleteWith(tx, ids)
+	deleted := e.PoolDisk.DeleteWith(tx, e.Pool.Locations(ids))
 	if err := tx.Commit(storage.Durable); err != nil {
 		return fmt.Errorf("forgetting %d intents of skipped heights: %w", len(ids), err)
 	}

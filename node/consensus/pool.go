@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"errors"
 	"fmt"
 	"time"
 
@@ -124,7 +123,7 @@ func (e *Engine) drop(drops map[intent.ID]intent.Code) {
 		ids = append(ids, id)
 	}
 
-	deleted := e.PoolDisk.DeleteWith(batch, ids)
+	deleted := e.PoolDisk.DeleteWith(batch, e.Pool.Locations(ids))
 	if err := batch.Commit(storage.Buffered); err != nil {
 		e.fail(fmt.Errorf("dropping %d intents: %w", len(ids), err))
 		return
@@ -137,10 +136,14 @@ func (e *Engine) drop(drops map[intent.ID]intent.Code) {
 	e.Metrics.Dropped.Add(float64(len(ids)))
 }
 
-// forget takes intents out of the pool whose records are deleted already, and lets go of bundles that carry nothing more.
+// forget takes intents out of the pool whose end is written already, and lets go of bundles that carry nothing more.
 func (e *Engine) forget(ids []intent.ID) {
-	_, empty := e.Pool.Forget(ids)
-	if err := errors.Join(e.Pins.Release(empty...), e.PoolDisk.DeleteBundles(empty)); err != nil {
+	gone, empty := e.Pool.Forget(ids)
+	err := e.PoolDisk.Delete(gone, empty)
+	if err == nil { // otherwise a record may still need its bundle
+		err = e.Pins.Release(empty...)
+	}
+	if err != nil {
 		e.Logger.Warn("bundles stay pinned", "err", err)
 	}
 }

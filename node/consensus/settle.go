@@ -127,7 +127,7 @@ func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round, rec
 	if err := e.Records.AddResult(tx, height, p.Result); err != nil {
 		return nil, err
 	}
-	deleted := e.PoolDisk.DeleteWith(tx, gone)
+	deleted := e.PoolDisk.DeleteWith(tx, e.Pool.Locations(gone))
 	if err := tx.Commit(storage.Durable); err != nil {
 		return nil, err
 	}

@@ -52,6 +52,7 @@ func (p *Pool) store(ctx context.Context, w *write, errs []error) {
 	defer p.mu.Unlock()
 	close(w.done)
 
+	stored := w.records
 	for i, e := range w.entries {
 		if e == nil {
 			continue
@@ -62,6 +63,7 @@ func (p *Pool) store(ctx context.Context, w *write, errs []error) {
 			errs[i] = fmt.Errorf("%w: %w", ErrDisk, err)
 			continue
 		}
+		e.location, stored = stored[0].Location, stored[1:]
 		p.link(e)
 	}
 }

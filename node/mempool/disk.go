@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/binary"
 	"fmt"
+	"log/slog"
 	"sync"
 
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/groupcommit"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -16,17 +18,24 @@ import (
 // bucketName is the bucket of the pool's records. It is part of the format of a data directory.
 const bucketName = "pool"
 
-// A DiskStore is the Disk of a node. Intents that arrive together are stored together, in pages: a write of a key costs the database as much as the
-// verification of a tenth of a signature, and several keys an intent were a third of all that a node did for it. A page goes when its last intent
-// does; until then it has a record of those that are gone. So an intent that stays for long keeps at most maxPageBytes on disk.
-type DiskStore struct {
-	store  *storage.Store
-	bucket *storage.Bucket
+// DiskConfig has the parts that a DiskStore needs. All fields are required.
+type DiskConfig struct {
+	Store *storage.Store
+	// ReadBundle returns a block of the same store, or storage.ErrNotFound. The block of a bundle stays there while the bundle carries a pooled intent.
+	ReadBundle func(ledger.CID) ([]byte, error)
+	Logger     *slog.Logger
+}
 
-	mu     sync.Mutex
-	next   uint64 // page
-	pages  map[uint64]*page
-	places map[intent.ID]place
+// A DiskStore is the Disk of a node. It stores intents that arrive together in pages, because the database's cost is mostly per key. A page
+// goes when its last intent does; until then it has a record of those that are gone. So an intent that stays for long keeps at most maxPageBytes on disk.
+type DiskStore struct {
+	DiskConfig
+	bucket     *storage.Bucket
+	shortLists *groupcommit.Queue[[]Record]
+
+	mu   sync.Mutex
+	next uint64            // page
+	live map[uint64]uint64 // by page: its intents that are not gone, as bits
 }
 
 // Keys of the bucket. Numbers are big-endian, so that pages are loaded in the order in which they were written.
@@ -36,19 +45,32 @@ const (
 	bundlePrefix = 'c' // bundle's binary CID, id of its first intent in the record -> bundleRecord
 )
 
-// Bounds of a page. Records above storage's threshold go to files whose garbage is collected without a flush, which is not durable enough here.
 const (
-	maxPage      = 64       // intents, the bits of its bitmap
-	maxPageBytes = 12 << 10 // of wire bytes, unless a single intent is larger
+	// maxPage bounds the intents of a page: they are the bits of its bitmap.
+	maxPage = 64
+	// maxPageBytes bounds the wire bytes of a page. A larger one would go to the value log, which frees space only when half of a file is dead.
+	maxPageBytes = 12 << 10
+	// maxShortList is the length up to which concurrent lists share their pages and their transaction. Longer ones fill pages of their own.
+	maxShortList = 8
 )
 
+// A pageRecord has either the wire bytes of its intents or their places in a bundle, whose block has those bytes already.
 type pageRecord struct {
 	_        struct{} `cbor:",toarray"`
-	Received int64    // unix milliseconds
 	IDs      idList
+	Received []int64 // unix milliseconds
 	Wires    [][]byte
+	Bundle   *pageBundle
 }
 
+type pageBundle struct {
+	_        struct{} `cbor:",toarray"`
+	CID      []byte
+	Received int64 // unix milliseconds
+	Indexes  []int
+}
+
+// A bundleRecord has the places of intents in a bundle that came after their pages.
 type bundleRecord struct {
 	_        struct{} `cbor:",toarray"`
 	Received int64    // unix milliseconds
@@ -68,101 +90,129 @@ func (l idList) MarshalCBOR() ([]byte, error) {
 	return cbor.Marshal(views)
 }
 
-// A page counts the intents of a stored page that are still pooled, as bits.
-type page struct{ live uint64 }
+// A Location is where a record is stored: a page, and a bit of its bitmap.
+type Location uint64
 
-type place struct {
-	page uint64
-	bit  uint8
-}
+func locate(page uint64, bit int) Location { return Location(page*maxPage + uint64(bit)) }
+
+func (l Location) page() uint64 { return uint64(l) / maxPage }
+func (l Location) mask() uint64 { return 1 << (l % maxPage) }
 
 // OpenDisk opens the pool's records in a data directory.
-func OpenDisk(store *storage.Store) (*DiskStore, error) {
-	bucket, err := store.Bucket(bucketName, intoPages)
+func OpenDisk(cfg DiskConfig) (*DiskStore, error) {
+	bucket, err := cfg.Store.Bucket(bucketName, intoPages, timeEachIntent)
 	if err != nil {
 		return nil, fmt.Errorf("opening the pool's records: %w", err)
 	}
-	return &DiskStore{store: store, bucket: bucket, pages: map[uint64]*page{}, places: map[intent.ID]place{}}, nil
+	d := &DiskStore{DiskConfig: cfg, bucket: bucket, live: map[uint64]uint64{}}
+	d.shortLists = groupcommit.New(d.write)
+	return d, nil
 }
 
 func pageKey(kind byte, number uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte{kind}, number)
 }
 
-// Put stores records durably.
+func bundleKey(bundle ledger.CID) []byte { return append([]byte{bundlePrefix}, bundle...) }
+
+// Put stores records durably and sets their locations. A record has at most one bundle, whose block is stored already.
 func (d *DiskStore) Put(_ context.Context, records []Record) error {
-	batch := d.store.Batch()
-	var written []uint64
-	for rest := records; len(rest) > 0; {
-		n, size := 0, 0
-		for n < len(rest) && n < maxPage && (n == 0 || rest[n].Received == rest[0].Received && size+len(rest[n].Wire) <= maxPageBytes) {
-			size += len(rest[n].Wire)
-			n++
-		}
-
-		number, err := d.addPage(batch, rest[:n])
-		if err != nil {
-			return err
-		}
-		written, rest = append(written, number), rest[n:]
+	if len(records) <= maxShortList {
+		return d.shortLists.Commit(records)
 	}
+	return d.write([][]Record{records})
+}
 
-	if err := d.addBundles(batch, records); err != nil {
-		return err
+// write stores lists of records in one durable write.
+func (d *DiskStore) write(lists [][]Record) error {
+	pages, batch := paginate(lists), d.Store.Batch()
+	first := d.takePages(len(pages))
+	for n, page := range pages {
+		data, err := encodePage(page)
+		if err != nil {
+			return fmt.Errorf("encoding a page of the pool: %w", err)
+		}
+		batch.Set(d.bucket, pageKey(pagePrefix, first+uint64(n)), data)
 	}
 	if err := batch.Commit(storage.Durable); err != nil {
-		d.unplace(written, records)
 		return err
+	}
+
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for n, page := range pages {
+		d.live[first+uint64(n)] = firstBits(len(page))
+		for bit, r := range page {
+			r.Location = locate(first+uint64(n), bit)
+		}
 	}
 	return nil
 }
 
-// addPage adds a page to a write batch, and returns its number.
-func (d *DiskStore) addPage(batch *storage.Batch, records []Record) (uint64, error) {
-	r := pageRecord{Received: records[0].Received, IDs: make([]intent.ID, len(records)), Wires: make([][]byte, len(records))}
-	for i := range records {
-		r.IDs[i], r.Wires[i] = records[i].ID, records[i].Wire
-	}
-	data, err := cbor.Marshal(&r)
-	if err != nil {
-		return 0, fmt.Errorf("encoding a page of the pool: %w", err)
-	}
+// firstBits returns the bitmap of a page with n intents, none of which is gone.
+func firstBits(n int) uint64 { return 1<<n - 1 }
 
+// takePages returns the first of n unused page numbers.
+func (d *DiskStore) takePages(n int) (first uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	number := d.next
-	d.next++
-	d.place(number, r.IDs, 0)
-	batch.Set(d.bucket, pageKey(pagePrefix, number), data)
-	return number, nil
+	first, d.next = d.next, d.next+uint64(n)
+	return first
 }
 
-// place notes where the intents of a page are, but for those that are gone. The caller holds d.mu.
-func (d *DiskStore) place(number uint64, ids []intent.ID, gone uint64) {
-	p := &page{}
-	for i, id := range ids {
-		if gone>>i&1 == 0 {
-			p.live |= 1 << i
-			d.places[id] = place{number, uint8(i)}
+// paginate divides records into pages, in their order. The records of a page have the same bundle, or none.
+func paginate(lists [][]Record) (pages [][]*Record) {
+	var page []*Record
+	size := 0
+	for _, list := range lists {
+		for i := range list {
+			r, bytes := &list[i], 0
+			if len(r.Bundles) == 0 {
+				bytes = len(r.Wire)
+			}
+
+			if len(page) == maxPage || len(page) > 0 && (size+bytes > maxPageBytes || r.carrier() != page[0].carrier()) {
+				pages, page, size = append(pages, page), nil, 0
+			}
+			page, size = append(page, r), size+bytes
 		}
 	}
-	d.pages[number] = p
+
+	if len(page) > 0 {
+		pages = append(pages, page)
+	}
+	return pages
 }
 
-// unplace forgets pages that could not be written.
-func (d *DiskStore) unplace(numbers []uint64, records []Record) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, n := range numbers {
-		delete(d.pages, n)
+// carrier returns the bundle of a new record without its index, or the zero Ref.
+func (r *Record) carrier() Ref {
+	if len(r.Bundles) == 0 {
+		return Ref{}
 	}
-	for _, r := range records {
-		delete(d.places, r.ID)
-	}
+	return Ref{Bundle: r.Bundles[0].Bundle, Received: r.Bundles[0].Received}
 }
 
-// addBundles adds the bundles that carry records to a write batch.
-func (d *DiskStore) addBundles(batch *storage.Batch, records []Record) error {
+func encodePage(page []*Record) ([]byte, error) {
+	p := pageRecord{IDs: make(idList, len(page)), Received: make([]int64, len(page))}
+	if c := page[0].carrier(); c.Bundle != "" {
+		p.Bundle = &pageBundle{CID: []byte(c.Bundle), Received: c.Received, Indexes: make([]int, len(page))}
+	} else {
+		p.Wires = make([][]byte, len(page))
+	}
+
+	for i, r := range page {
+		p.IDs[i], p.Received[i] = r.ID, r.Received
+		if p.Bundle != nil {
+			p.Bundle.Indexes[i] = r.Bundles[0].Index
+		} else {
+			p.Wires[i] = r.Wire
+		}
+	}
+	return cbor.Marshal(&p)
+}
+
+// SetBundles stores the bundles that have come to carry intents. It is not durable: after a crash, intents without a bundle are bundled again.
+func (d *DiskStore) SetBundles(records []Record) error {
 	carried := map[ledger.CID]*bundleRecord{}
 	for _, r := range records {
 		for _, ref := range r.Bundles {
@@ -175,77 +225,13 @@ func (d *DiskStore) addBundles(batch *storage.Batch, records []Record) error {
 		}
 	}
 
+	batch := d.Store.Batch()
 	for bundle, b := range carried {
 		data, err := cbor.Marshal(b)
 		if err != nil {
 			return fmt.Errorf("encoding a bundle of the pool: %w", err)
 		}
 		batch.Set(d.bucket, append(bundleKey(bundle), b.IDs[0][:]...), data)
-	}
-	return nil
-}
-
-func bundleKey(bundle ledger.CID) []byte { return append([]byte{bundlePrefix}, bundle...) }
-
-// SetBundles stores the bundles that have come to carry intents. It is not durable: after a crash, intents without a bundle are bundled again.
-func (d *DiskStore) SetBundles(records []Record) error {
-	batch := d.store.Batch()
-	if err := d.addBundles(batch, records); err != nil {
-		return err
-	}
-	return batch.Commit(storage.Buffered)
-}
-
-// DeleteWith adds the deletion of records to the caller's write batch. The caller calls done once the batch is committed, and before it deletes
-// others.
-func (d *DiskStore) DeleteWith(batch *storage.Batch, ids []intent.ID) (done func()) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	gone := map[uint64]uint64{} // page -> bits
-	for _, id := range ids {
-		if at, ok := d.places[id]; ok {
-			gone[at.page] |= 1 << at.bit
-		}
-	}
-
-	for number, bits := range gone {
-		if live := d.pages[number].live &^ bits; live == 0 {
-			batch.Delete(d.bucket, pageKey(pagePrefix, number))
-			batch.Delete(d.bucket, pageKey(gonePrefix, number))
-		} else {
-			batch.Set(d.bucket, pageKey(gonePrefix, number), binary.BigEndian.AppendUint64(nil, ^live))
-		}
-	}
-	return func() { d.deleted(ids, gone) }
-}
-
-// deleted notes that intents are no longer on disk.
-func (d *DiskStore) deleted(ids []intent.ID, gone map[uint64]uint64) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	for _, id := range ids {
-		if at, ok := d.places[id]; ok && gone[at.page]>>at.bit&1 == 1 {
-			delete(d.places, id)
-		}
-	}
-	for number, bits := range gone {
-		if d.pages[number].live &^= bits; d.pages[number].live == 0 {
-			delete(d.pages, number)
-		}
-	}
-}
-
-// DeleteBundles deletes the records of bundles that carry no pooled intent any more. Those that a crash leaves are deleted by the next Load.
-func (d *DiskStore) DeleteBundles(bundles []ledger.CID) error {
-	batch := d.store.FreeingBatch()
-	for _, b := range bundles {
-		err := d.bucket.Scan(storage.Range{Prefix: bundleKey(b), KeysOnly: true}, func(k, _ []byte) bool {
-			batch.Delete(d.bucket, k)
-			return true
-		})
-		if err != nil {
-			return fmt.Errorf("looking for the records of a bundle: %w", err)
-		}
 	}
 	return batch.Commit(storage.Buffered)
 }

@@ -2,11 +2,16 @@ package mempool
 
 import (
 	"crypto/sha256"
+	"encoding/binary"
+	"errors"
 	"fmt"
+	"log/slog"
 	"maps"
 	"math/rand/v2"
 	"reflect"
+	"runtime"
 	"slices"
+	"sync"
 	"testing"
 
 	"github.com/fxamacker/cbor/v2"
@@ -31,118 +36,217 @@ func must(t *testing.T, err error) {
 	}
 }
 
-// loaded opens the pool's records as a start of the node does.
-func loaded(t *testing.T, s *storage.Store) (*DiskStore, map[intent.ID]Record) {
-	t.Helper()
-	d, err := OpenDisk(s)
-	must(t, err)
+// A home is a data directory, with the blocks of its bundles in a map.
+type home struct {
+	*DiskStore
+	t      *testing.T
+	store  *storage.Store
+	blocks map[ledger.CID][]byte
+}
+
+func newHome(t *testing.T) *home {
+	h := &home{t: t, store: openStore(t), blocks: map[ledger.CID][]byte{}}
+	h.restart()
+	return h
+}
+
+// restart opens the pool's records as a start of the node does, and returns them.
+func (h *home) restart() map[intent.ID]Record {
+	h.t.Helper()
+	read := func(c ledger.CID) ([]byte, error) {
+		if block, ok := h.blocks[c]; ok {
+			return block, nil
+		}
+		return nil, storage.ErrNotFound
+	}
+	var err error
+	h.DiskStore, err = OpenDisk(DiskConfig{Store: h.store, ReadBundle: read, Logger: slog.New(slog.DiscardHandler)})
+	must(h.t, err)
+
 	got := map[intent.ID]Record{}
-	must(t, d.Load(func(r Record) error {
+	must(h.t, h.Load(func(r Record) error {
 		if _, twice := got[r.ID]; twice {
-			t.Errorf("record %s is loaded twice", r.ID)
+			h.t.Errorf("record %s is loaded twice", r.ID)
 		}
 		got[r.ID] = r
 		return nil
 	}))
-	return d, got
+	return got
 }
 
-func record(n, size int, bundles ...Ref) Record {
-	return Record{ID: sha256.Sum256(fmt.Append(nil, n)), Received: int64(n / 100), Wire: make([]byte, size), Bundles: bundles}
+// bundle stores the block of a bundle of records, and gives them their places in it.
+func (h *home) bundle(list []Record, received int64) ledger.CID {
+	h.t.Helper()
+	wires := make([]cbor.RawMessage, len(list))
+	for i := range list {
+		wires[i] = list[i].Wire
+	}
+	block, err := cbor.Marshal(wires)
+	must(h.t, err)
+
+	cid := ledger.BlockCID(block)
+	h.blocks[cid] = block
+	for i := range list {
+		list[i].Bundles = []Ref{{Bundle: cid, Index: i, Received: received}}
+	}
+	return cid
+}
+
+// stored returns the number of keys and bytes in the pool's bucket.
+func (h *home) stored() (keys, size int) {
+	h.t.Helper()
+	must(h.t, h.bucket.Iterate(nil, func(k, v []byte) bool {
+		keys, size = keys+1, size+len(k)+len(v)
+		return true
+	}))
+	return keys, size
+}
+
+// records returns count records from a number on. Their wire bytes are distinct strings of CBOR, of about size bytes.
+func records(first, count, size int) (list []Record) {
+	for n := first; n < first+count; n++ {
+		wire, _ := cbor.Marshal(fmt.Appendf(nil, "%*d", size, n))
+		list = append(list, Record{ID: sha256.Sum256(wire), Received: 1_763_800_000_000 + int64(n), Wire: wire})
+	}
+	return list
+}
+
+func byIDs(lists ...[]Record) map[intent.ID]Record {
+	out := map[intent.ID]Record{}
+	for _, r := range slices.Concat(lists...) {
+		out[r.ID] = r
+	}
+	return out
 }
 
 // TestTheDiskHasWhatThePoolHas stores, deletes and restarts at random, and compares the disk with a map.
 func TestTheDiskHasWhatThePoolHas(t *testing.T) {
-	store, random, want, next := openStore(t), rand.New(rand.NewPCG(1, 2)), map[intent.ID]Record{}, 0
-	d, _ := loaded(t, store)
+	h, random, want := newHome(t), rand.New(rand.NewPCG(1, 2)), map[intent.ID]Record{}
 	for step := range 200 {
 		switch random.IntN(5) {
 		case 0, 1: // a list of its own, or one that came in a bundle
-			var list []Record
-			bundle := ledger.BlockCID(fmt.Append(nil, step))
-
-			for i := range 1 + random.IntN(200) {
-				next++
-				r := record(next, random.IntN(400))
-				if step%2 == 0 {
-					r.Bundles = []Ref{{Bundle: bundle, Index: i, Received: int64(step)}}
-				}
-				list, want[r.ID] = append(list, r), r
+			list := records(200*step, 1+random.IntN(200), random.IntN(400))
+			if step%2 == 0 {
+				h.bundle(list, int64(step))
+				list = list[random.IntN(len(list)):]
 			}
-			must(t, d.Put(t.Context(), list))
+			must(t, h.Put(t.Context(), list))
+			maps.Copy(want, byIDs(list))
 
 		case 2, 3: // a settled height
-			batch, ids := store.Batch(), slices.Collect(maps.Keys(want))
-			ids = ids[:random.IntN(len(ids)+1)]
-			done := d.DeleteWith(batch, append(ids, intent.ID{1})) // a height takes intents that the pool does not know, too
+			ended, at := slices.Collect(maps.Values(want))[:random.IntN(len(want)+1)], []Location{}
+			for _, r := range ended {
+				at = append(at, r.Location)
+			}
+			batch := h.store.Batch()
+			done := h.DeleteWith(batch, at[:len(at)/2]) // the others are pooled meanwhile
 			if random.IntN(4) == 0 {
 				continue // the write failed
 			}
+
 			must(t, batch.Commit(storage.Buffered))
 			done()
-			for _, id := range ids {
-				delete(want, id)
+			must(t, h.Delete(at, nil))
+			for _, r := range ended {
+				delete(want, r.ID)
 			}
 
 		case 4:
-			var got map[intent.ID]Record
-			if d, got = loaded(t, store); !reflect.DeepEqual(got, want) {
+			if got := h.restart(); !reflect.DeepEqual(got, want) {
 				t.Fatalf("step %d: got %d records, want %d, or their contents differ", step, len(got), len(want))
 			}
 		}
 	}
 }
 
-func TestABundleTakesFewKeys(t *testing.T) {
-	d, _ := loaded(t, openStore(t))
-	list := make([]Record, intent.MaxListLen)
-	for i := range list {
-		list[i] = record(i, 300, Ref{Bundle: ledger.BlockCID(nil), Index: i})
-		list[i].Received = 1
-	}
-	must(t, d.Put(t.Context(), list))
+func TestAListTakesFewKeys(t *testing.T) {
+	for name, c := range map[string]struct {
+		bundled     bool
+		keys, bytes int
+	}{"handed in": {false, 7, 360}, "in a gossiped bundle": {true, 4, 50}} {
+		h, list := newHome(t), records(0, intent.MaxListLen, 300)
+		if c.bundled {
+			h.bundle(list, 1)
+		}
+		must(t, h.Put(t.Context(), list))
 
-	keys, size := 0, 0
-	must(t, d.bucket.Iterate(nil, func(k, v []byte) bool {
-		keys, size = keys+1, size+len(k)+len(v)
-		return true
-	}))
-	if keys > 8 || size/len(list) > 380 {
-		t.Errorf("256 intents of 300 bytes: got %d keys and %d bytes each, want at most 8 and 380", keys, size/len(list))
+		if keys, size := h.stored(); keys > c.keys || size/len(list) > c.bytes {
+			t.Errorf("256 intents of 300 bytes, %s: got %d keys and %d bytes each, want at most %d and %d", name, keys, size/len(list), c.keys, c.bytes)
+		}
+	}
+}
+
+// TestConcurrentShortListsSharePages has single intents that are handed in together, and a short bundle among them.
+func TestConcurrentShortListsSharePages(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	h, singles, bundled := newHome(t), records(0, 64, 300), records(64, 3, 300)
+	h.bundle(bundled, 1)
+
+	var requests sync.WaitGroup
+	for _, list := range slices.Insert(slices.Collect(slices.Chunk(singles, 1)), 30, bundled) {
+		requests.Go(func() {
+			if err := h.Put(t.Context(), list); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	requests.Wait()
+
+	if keys, _ := h.stored(); keys > len(singles)/2 {
+		t.Errorf("got %d pages for %d requests, want at most half as many", keys, len(singles))
+	}
+	if got, want := h.restart(), byIDs(singles, bundled); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %d records, want %d, or their contents differ", len(got), len(want))
+	}
+}
+
+// TestALostBundleDoesNotStopAStart: the power failed after the pages of a gossiped bundle had reached the disk, and before its block had.
+func TestALostBundleDoesNotStopAStart(t *testing.T) {
+	for name, lose := range map[string]func(map[ledger.CID][]byte, ledger.CID){
+		"missing": func(blocks map[ledger.CID][]byte, c ledger.CID) { delete(blocks, c) },
+		"damaged": func(blocks map[ledger.CID][]byte, c ledger.CID) { blocks[c][100]++ },
+	} {
+		h, lost, kept := newHome(t), records(0, 100, 300), records(100, 3, 300)
+		cid := h.bundle(lost, 1)
+		h.bundle(kept, 2)
+		must(t, errors.Join(h.Put(t.Context(), lost), h.Put(t.Context(), kept)))
+
+		lose(h.blocks, cid)
+		if got := h.restart(); !reflect.DeepEqual(got, byIDs(kept)) {
+			t.Errorf("%s: got %d records, want the %d of the other bundle", name, len(got), len(kept))
+		}
+		if keys, _ := h.stored(); keys != 1 {
+			t.Errorf("%s: got %d keys, want the other bundle's page alone", name, keys)
+		}
 	}
 }
 
 func TestBundlesOfPooledIntents(t *testing.T) {
-	store := openStore(t)
-	d, _ := loaded(t, store)
-	a, b := record(1, 10), record(2, 10)
-	must(t, d.Put(t.Context(), []Record{a, b}))
+	h, list := newHome(t), records(1, 2, 10)
+	must(t, h.Put(t.Context(), list))
+	a, b := list[0], list[1]
 	first, second := Ref{Bundle: ledger.BlockCID([]byte("1")), Index: 3, Received: 9}, Ref{Bundle: ledger.BlockCID([]byte("2")), Received: 10}
-	must(t, d.SetBundles([]Record{{ID: a.ID, Bundles: []Ref{first}}, {ID: b.ID, Bundles: []Ref{second}}}))
+	must(t, h.SetBundles([]Record{{ID: a.ID, Bundles: []Ref{first}}, {ID: b.ID, Bundles: []Ref{second}}}))
 
-	d, got := loaded(t, store)
-	if !slices.Equal(got[a.ID].Bundles, []Ref{first}) || !slices.Equal(got[b.ID].Bundles, []Ref{second}) {
-		t.Errorf("got bundles %v and %v, want %v and %v", got[a.ID].Bundles, got[b.ID].Bundles, first, second)
+	for range 2 {
+		if got := h.restart(); !slices.Equal(got[a.ID].Bundles, []Ref{first}) || !slices.Equal(got[b.ID].Bundles, []Ref{second}) {
+			t.Errorf("got bundles %v and %v, want %v and %v", got[a.ID].Bundles, got[b.ID].Bundles, first, second)
+		}
 	}
-	batch := store.Batch()
-	done := d.DeleteWith(batch, []intent.ID{a.ID, b.ID})
-	must(t, batch.Commit(storage.Buffered))
-	done()
 
-	must(t, d.DeleteBundles([]ledger.CID{first.Bundle}))
-	loaded(t, store) // deletes the other bundle's record, which a crash left
-	must(t, d.bucket.Iterate(nil, func(k, _ []byte) bool { t.Errorf("key %x is left, want none", k); return true }))
+	must(t, h.Delete([]Location{a.Location, b.Location}, []ledger.CID{first.Bundle}))
+	h.restart() // deletes the other bundle's record, which a crash left
+	if keys, _ := h.stored(); keys != 0 {
+		t.Errorf("%d keys are left, want none", keys)
+	}
 }
 
 // TestTheFirstSchemaIsMigrated: a node that is updated keeps the intents that it has acknowledged.
 func TestTheFirstSchemaIsMigrated(t *testing.T) {
-	store := openStore(t)
-	old, err := store.Bucket(bucketName)
+	h, want := &home{t: t, store: openStore(t)}, records(0, 100, 30)
+	old, err := h.store.Bucket(bucketName)
 	must(t, err)
-	want := map[intent.ID]Record{}
-	for n := range 100 {
-		r := record(n, n)
-		want[r.ID] = r
+	for _, r := range want {
 		data, err := cbor.Marshal(struct {
 			Received int64
 			Wire     []byte
@@ -152,7 +256,25 @@ func TestTheFirstSchemaIsMigrated(t *testing.T) {
 		must(t, old.Set(append([]byte{'b'}, r.ID[:]...), []byte("places"), storage.Buffered))
 	}
 
-	if _, got := loaded(t, store); !reflect.DeepEqual(got, want) {
-		t.Errorf("got %d records, want the %d of the first schema", len(got), len(want))
+	got := h.restart()
+	for _, r := range want {
+		if r.Location = got[r.ID].Location; !reflect.DeepEqual(got[r.ID], r) {
+			t.Errorf("got %+v, want %+v", got[r.ID], r)
+		}
+	}
+}
+
+func TestTheSecondSchemaIsMigrated(t *testing.T) {
+	h, list := &home{t: t, store: openStore(t)}, records(0, 2, 30)
+	old, err := h.store.Bucket(bucketName, intoPages)
+	must(t, err)
+	page, err := cbor.Marshal([]any{77, []intent.ID{list[0].ID, list[1].ID}, [][]byte{list[0].Wire, list[1].Wire}})
+	must(t, err)
+	must(t, old.Set(pageKey(pagePrefix, 5), page, storage.Buffered))
+	must(t, old.Set(pageKey(gonePrefix, 5), binary.BigEndian.AppendUint64(nil, ^uint64(2)), storage.Buffered))
+
+	want := byIDs([]Record{{ID: list[1].ID, Received: 77, Wire: list[1].Wire, Location: locate(5, 1)}})
+	if got := h.restart(); !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -31,10 +32,19 @@ func (d *DiskStore) Load(fn func(Record) error) error {
 			refs[id] = append(refs[id], Ref{Bundle: b.bundle, Index: b.Indexes[i], Received: b.Received})
 		}
 	}
-	if err := d.loadPages(gone, refs, fn); err != nil {
+
+	lost, err := d.loadPages(gone, func(r Record) error {
+		r.Bundles = append(r.Bundles, refs[r.ID]...)
+		delete(refs, r.ID)
+		return fn(r)
+	})
+	if err != nil {
 		return fmt.Errorf("reading the intents of the pool: %w", err)
 	}
-	return d.deleteStale(bundles)
+	if len(lost) > 0 {
+		d.Logger.Warn("gossiped bundles are missing on disk, as after a loss of power; the node gets their intents from its peers again", "pages", len(lost))
+	}
+	return d.deleteStale(lost, bundles, refs)
 }
 
 // loadGone reads which intents of each page are gone, as bits.
@@ -78,88 +88,113 @@ func (d *DiskStore) loadBundles() (list []storedBundle, err error) {
 	return list, errors.Join(err, bad)
 }
 
-// loadPages hands the intents that are not gone to fn.
-func (d *DiskStore) loadPages(gone map[uint64]uint64, refs map[intent.ID][]Ref, fn func(Record) error) error {
+// loadPages hands the intents that are not gone to fn, and returns the pages whose bundles are lost.
+func (d *DiskStore) loadPages(gone map[uint64]uint64, fn func(Record) error) (lost []uint64, err error) {
+	bundles := &bundleCache{read: d.ReadBundle}
 	var bad error
-	err := d.bucket.Iterate([]byte{pagePrefix}, func(k, v []byte) bool {
-		var r pageRecord
-		if bad = cbor.Unmarshal(v, &r); bad != nil {
-			return false
-		}
-		if len(k) != 9 || len(r.IDs) > maxPage || len(r.Wires) != len(r.IDs) {
+	err = d.bucket.Iterate([]byte{pagePrefix}, func(k, v []byte) bool {
+		if len(k) != 9 {
 			bad = storage.ErrCorrupted
 			return false
 		}
-
 		number := binary.BigEndian.Uint64(k[1:])
 		d.next = number + 1
-		d.place(number, r.IDs, gone[number])
-		for i, id := range r.IDs {
-			if gone[number]>>i&1 == 1 {
-				continue
-			}
-			if bad = fn(Record{ID: id, Received: r.Received, Wire: r.Wires[i], Bundles: refs[id]}); bad != nil {
-				return false
-			}
+
+		if bad = d.loadPage(number, v, gone[number], bundles, fn); errors.Is(bad, errLostBundle) {
+			lost, bad = append(lost, number), nil
 		}
-		return true
+		return bad == nil
 	})
-	return errors.Join(err, bad)
+	return lost, errors.Join(err, bad)
 }
 
-// deleteStale deletes the records of bundles that carry no pooled intent: a crash came before DeleteBundles.
-func (d *DiskStore) deleteStale(bundles []storedBundle) error {
-	batch := d.store.FreeingBatch()
-	for _, b := range bundles {
-		pooled := false
-		for _, id := range b.IDs {
-			_, ok := d.places[id]
-			pooled = pooled || ok
-		}
-		if !pooled {
-			batch.Delete(d.bucket, b.key)
-		}
+// loadPage hands the intents of a page to fn, but for those that are gone.
+func (d *DiskStore) loadPage(number uint64, data []byte, gone uint64, bundles *bundleCache, fn func(Record) error) error {
+	var p pageRecord
+	err := cbor.Unmarshal(data, &p)
+	if err == nil && p.Bundle != nil {
+		p.Wires, err = bundles.wires(p.Bundle)
 	}
-	if err := batch.Commit(storage.Buffered); err != nil {
-		return fmt.Errorf("deleting the records of old bundles: %w", err)
+	if err != nil {
+		return err
+	}
+	if len(p.IDs) > maxPage || len(p.Wires) != len(p.IDs) || len(p.Received) != len(p.IDs) {
+		return storage.ErrCorrupted
+	}
+
+	d.live[number] = firstBits(len(p.IDs)) &^ gone
+	for i, id := range p.IDs {
+		r := Record{ID: id, Received: p.Received[i], Wire: p.Wires[i], Location: locate(number, i)}
+		if gone&r.Location.mask() != 0 {
+			continue
+		}
+		if p.Bundle != nil {
+			r.Bundles = []Ref{{Bundle: bundles.cid, Index: p.Bundle.Indexes[i], Received: p.Bundle.Received}}
+		}
+		if err := fn(r); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
-// intoPages migrates the first schema, which had a key for each intent and another for its bundles. The bundles are dropped: intents without one
-// are bundled again.
-func intoPages(old *storage.Bucket, batch *storage.Batch) error {
-	const intentPrefix, bundlesPrefix = 'i', 'b'
-	type pooled struct {
-		Received int64
-		Wire     []byte
+// errLostBundle means that a page's bundle is missing or damaged. A loss of power before their common flush can leave the page without the block.
+// The page's intents were not pooled then, so none was acknowledged.
+var errLostBundle = errors.New("the bundle is not on disk")
+
+// A bundleCache holds the last bundle that was read: its pages follow each other.
+type bundleCache struct {
+	read func(ledger.CID) ([]byte, error)
+	cid  ledger.CID
+	all  [][]byte
+}
+
+// wires returns the wire bytes of a page's intents.
+func (c *bundleCache) wires(b *pageBundle) ([][]byte, error) {
+	if cid := ledger.CID(b.CID); cid != c.cid {
+		if err := c.load(cid); err != nil {
+			return nil, fmt.Errorf("bundle %s: %w", cid, err)
+		}
 	}
 
-	number := uint64(0)
-	var bad error
-	err := old.Iterate([]byte{intentPrefix}, func(k, v []byte) bool {
-		var p pooled
-		if bad = cbor.Unmarshal(v, &p); bad != nil {
-			return false
+	out := make([][]byte, len(b.Indexes))
+	for i, index := range b.Indexes {
+		if index < 0 || index >= len(c.all) {
+			return nil, storage.ErrCorrupted
 		}
-		if len(k) != 1+len(intent.ID{}) {
-			bad = storage.ErrCorrupted
-			return false
-		}
+		out[i] = c.all[index]
+	}
+	return out, nil
+}
 
-		r := pageRecord{Received: p.Received, IDs: []intent.ID{intent.ID(k[1:])}, Wires: [][]byte{p.Wire}}
-		var data []byte
-		if data, bad = cbor.Marshal(&r); bad != nil {
-			return false
-		}
-
-		batch.Delete(old, k)
-		batch.Set(old, pageKey(pagePrefix, number), data)
-		number++
-		return true
-	})
-	if err := errors.Join(err, bad); err != nil {
+func (c *bundleCache) load(cid ledger.CID) error {
+	block, err := c.read(cid)
+	if errors.Is(err, storage.ErrNotFound) || err == nil && ledger.BlockCID(block) != cid {
+		return errLostBundle
+	}
+	if err != nil {
 		return err
 	}
-	return old.Iterate([]byte{bundlesPrefix}, func(k, _ []byte) bool { batch.Delete(old, k); return true })
+	c.cid = cid
+	c.all, err = intent.SplitList(block)
+	return err
+}
+
+// deleteStale deletes what a crash has left: lost pages, and the records of bundles that carry no pooled intent. unused has the intents that are not pooled.
+func (d *DiskStore) deleteStale(lost []uint64, bundles []storedBundle, unused map[intent.ID][]Ref) error {
+	batch := d.Store.FreeingBatch()
+	for _, number := range lost {
+		batch.Delete(d.bucket, pageKey(pagePrefix, number))
+		batch.Delete(d.bucket, pageKey(gonePrefix, number))
+	}
+	for _, b := range bundles {
+		if !slices.ContainsFunc(b.IDs, func(id intent.ID) bool { return unused[id] == nil }) {
+			batch.Delete(d.bucket, b.key)
+		}
+	}
+
+	if err := batch.Commit(storage.Buffered); err != nil {
+		return fmt.Errorf("deleting stale records of the pool: %w", err)
+	}
+	return nil
 }

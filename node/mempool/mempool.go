@@ -68,6 +68,7 @@ type Entry struct {
 	ReservedBy uint64 // the height whose provisional outcome holds it, 0 when it is free
 
 	arrival    uint64 // counts up as entries are pooled
+	location   Location
 	wireHash   uint64
 	backoff    int64 // the age at which it is gossiped again, in milliseconds; 0 after a start
 	wallet     *wallet
@@ -80,9 +81,10 @@ type Record struct {
 	Received int64
 	Wire     []byte
 	Bundles  []Ref
+	Location Location // set by the Disk
 }
 
-// A Disk keeps records. Put returns when they are durable. The caller of Forget deletes them, with a write of its own.
+// A Disk keeps records. Put returns when they are durable, and sets their locations. The caller of Forget deletes them, with a write of its own.
 type Disk interface {
 	Put(ctx context.Context, records []Record) error
 	SetBundles(records []Record) error // of known intents: only the id and the bundles that are new
@@ -127,7 +129,8 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 		if err != nil {
 			return fmt.Errorf("pooled intent %s: %w", r.ID, err)
 		}
-		p.insert(&Entry{ID: r.ID, Signed: s, Size: len(r.Wire), Received: r.Received, Bundles: r.Bundles, wireHash: maphash.Bytes(p.seed, r.Wire)})
+		p.insert(&Entry{ID: r.ID, Signed: s, Size: len(r.Wire), Received: r.Received, Bundles: r.Bundles, location: r.Location,
+			wireHash: maphash.Bytes(p.seed, r.Wire)})
 		return nil
 	})
 	if err != nil {
@@ -245,12 +248,12 @@ func (p *Pool) Release(height uint64) int {
 	return n
 }
 
-// Forget removes intents from the pool. The caller deletes their records in a write of its own. Forget returns the removed intents, and the
-// bundles that carry no pooled intent any more.
-func (p *Pool) Forget(ids []intent.ID) (gone []intent.ID, empty []ledger.CID) {
+// Forget removes intents from the pool. The caller deletes their records in a write of its own. Forget returns the locations of those records,
+// and the bundles that carry no pooled intent any more.
+func (p *Pool) Forget(ids []intent.ID) (gone []Location, empty []ledger.CID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	gone = make([]intent.ID, 0, len(ids))
+	gone = make([]Location, 0, len(ids))
 	for _, id := range ids {
 		e, ok := p.entries[id]
 		if !ok {
@@ -264,7 +267,7 @@ func (p *Pool) Forget(ids []intent.ID) (gone []intent.ID, empty []ledger.CID) {
 		p.bytes -= int64(e.Size)
 		delete(p.entries, id)
 		delete(p.wires, e.wireHash)
-		gone = append(gone, id)
+		gone = append(gone, e.location)
 
 		for _, r := range e.Bundles {
 			if p.bundles[r.Bundle]--; p.bundles[r.Bundle] <= 0 {

@@ -347,8 +347,8 @@ func TestAgainstAModel(t *testing.T) {
 		for range rapid.IntRange(1, 30).Draw(r, "steps") {
 			c := all[rapid.IntRange(0, len(all)-1).Draw(r, "candidate")]
 			if rapid.Bool().Draw(r, "remove") {
-				gone, _ := p.Forget([]intent.ID{c.ID})
-				d.remove(gone)
+				p.Forget([]intent.ID{c.ID})
+				d.remove([]intent.ID{c.ID})
 				delete(have, c.ID)
 				continue
 			}

@@ -46,6 +46,19 @@ func (p *Pool) ReceivedAt(list []ledger.BatchIntent) []int64 {
 	return out
 }
 
+// Locations returns where the pooled ones among some intents are stored.
+func (p *Pool) Locations(ids []intent.ID) []Location {
+	out := make([]Location, 0, len(ids))
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	for _, id := range ids {
+		if e, ok := p.entries[id]; ok {
+			out = append(out, e.location)
+		}
+	}
+	return out
+}
+
 // All returns all entries.
 func (p *Pool) All() []Entry {
 	p.mu.RLock()
