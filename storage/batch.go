@@ -3,7 +3,6 @@ package storage
 import (
 	"errors"
 	"fmt"
-	"slices"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -25,7 +24,9 @@ type op struct {
 // goroutine and one Commit.
 type Batch struct {
 	store *Store
-	ops   []op
+	parts [][]byte // the writes as the journal holds them, which takes a third of the memory that a slice for each key and value would
+	count int
+	key   []byte // room for a key with its prefix
 	err   error
 	frees bool // it may use a part of the space that other writes leave
 }
@@ -36,7 +37,7 @@ func (s *Store) Batch() *Batch { return &Batch{store: s} }
 // FreeingBatch returns an empty batch for writes that delete far more than they add. A disk that is too full for others still takes it.
 func (s *Store) FreeingBatch() *Batch { return &Batch{store: s, frees: true} }
 
-// Set writes a value. The batch retains key and value: they must not change before Commit returns.
+// Set writes a value. The batch copies key and value.
 func (t *Batch) Set(b *Bucket, key, value []byte) {
 	if value == nil {
 		value = []byte{}
@@ -54,18 +55,25 @@ func (t *Batch) add(b *Bucket, key, value []byte) {
 	case len(key) > maxKey:
 		t.err = fmt.Errorf("a key of %d bytes in %s: at most %d", len(key), b.name, maxKey)
 	}
-	t.put(b.key(key), value)
+	t.key = append(append(t.key[:0], b.prefix...), key...)
+	t.put(t.key, value)
 }
 
 func (t *Batch) put(key, value []byte) {
-	t.ops = append(t.ops, op{key, value})
+	switch n := len(t.parts); {
+	case n == 0:
+		t.parts = [][]byte{nil} // most batches are small
+	case len(t.parts[n-1]) >= journalPart:
+		t.parts = append(t.parts, make([]byte, 0, journalPart+valueThreshold))
+	}
+
+	last := &t.parts[len(t.parts)-1]
+	*last = appendOp(*last, op{key, value})
+	t.count++
 }
 
-// Grow makes room for n more writes.
-func (t *Batch) Grow(n int) { t.ops = slices.Grow(t.ops, n) }
-
 // Len returns the number of collected writes.
-func (t *Batch) Len() int { return len(t.ops) }
+func (t *Batch) Len() int { return t.count }
 
 // Commit writes the batch.
 func (t *Batch) Commit(how Durability) error {
@@ -80,7 +88,7 @@ func (t *Batch) write(how Durability) error {
 	if t.err != nil {
 		return fmt.Errorf("write a batch: %w", t.err)
 	}
-	if len(t.ops) == 0 {
+	if t.count == 0 {
 		return nil
 	}
 
@@ -94,32 +102,44 @@ func (t *Batch) write(how Durability) error {
 	}
 	defer s.users.Done()
 
-	err := s.commitSmall(t.ops)
+	err := t.commitAtOnce()
 	if errors.Is(err, badger.ErrTxnTooBig) {
-		err = s.commitLarge(t.ops)
+		err = s.commitLarge(t.parts)
 	}
 	if err == nil && how == Durable {
 		err = s.flush()
 	}
 	if err != nil {
-		return fmt.Errorf("write a batch of %d: %w", len(t.ops), err)
+		return fmt.Errorf("write a batch of %d: %w", t.count, err)
 	}
 
 	return nil
 }
 
-// commitSmall writes ops as one Badger transaction. If they do not fit it writes nothing and returns ErrTxnTooBig.
-func (s *Store) commitSmall(ops []op) error {
-	size := 0
-	for _, o := range ops {
-		if size += len(o.key); len(o.value) < valueThreshold {
-			size += len(o.value)
+// commitAtOnce writes the batch as one Badger transaction. If it does not fit it writes nothing and returns ErrTxnTooBig.
+func (t *Batch) commitAtOnce() (err error) {
+	var ops []op
+	size := int64(0)
+	for _, part := range t.parts {
+		before := len(ops)
+		if ops, err = appendOps(ops, part); err != nil {
+			return err
+		}
+
+		for _, o := range ops[before:] {
+			if size += int64(len(o.key)); len(o.value) < valueThreshold {
+				size += int64(len(o.value))
+			}
+		}
+		if size >= t.store.db.MaxBatchSize() {
+			return badger.ErrTxnTooBig // as Badger would, but only after it has taken a megabyte of them
 		}
 	}
-	if int64(size) >= s.db.MaxBatchSize() {
-		return badger.ErrTxnTooBig // as Badger would, but only after it has taken a megabyte of them
-	}
+	return t.store.commitSmall(ops)
+}
 
+// commitSmall writes ops as one Badger transaction.
+func (s *Store) commitSmall(ops []op) error {
 	s.view.RLock()
 	defer s.view.RUnlock()
 	return s.commit(ops)

@@ -1,11 +1,11 @@
 package storage
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"iter"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -25,16 +25,13 @@ func journalKey(part uint32) []byte {
 	return binary.BigEndian.AppendUint32([]byte(journalPrefix), part)
 }
 
-// commitLarge writes ops through the journal. Readers see all of them or none.
-func (s *Store) commitLarge(ops []op) error {
+// commitLarge writes the parts of a batch through the journal. Readers see all of them or none.
+func (s *Store) commitLarge(parts [][]byte) error {
 	s.journal.Lock()
 	defer s.journal.Unlock()
-	parts, digest := 0, sha256.New()
-	for part := range splitOps(ops) {
-		digest.Write(part)
-		parts++
-		if err := s.commitSmall([]op{{journalKey(uint32(parts - 1)), part}}); err != nil {
-			return errors.Join(err, s.dropJournal(parts))
+	for n, part := range parts {
+		if err := s.commitSmall([]op{{journalKey(uint32(n)), part}}); err != nil {
+			return errors.Join(err, s.dropJournal(n+1))
 		}
 	}
 
@@ -42,9 +39,8 @@ func (s *Store) commitLarge(ops []op) error {
 		return err
 	}
 
-	record := binary.BigEndian.AppendUint32(digest.Sum(nil), uint32(parts))
-	if err := s.commitSmall([]op{{journalKey(journalCommit), record}}); err != nil {
-		return errors.Join(err, s.dropJournal(parts))
+	if err := s.commitSmall([]op{{journalKey(journalCommit), commitRecord(parts)}}); err != nil {
+		return errors.Join(err, s.dropJournal(len(parts)))
 	}
 
 	if err := s.flush(); err != nil {
@@ -52,25 +48,48 @@ func (s *Store) commitLarge(ops []op) error {
 	}
 
 	s.view.Lock()
-	err := s.apply(ops)
+	err := s.apply(parts)
 	s.view.Unlock()
 	if err != nil {
 		return s.fail(err)
 	}
 
-	if err := s.dropJournal(parts); err != nil {
+	if err := s.dropJournal(len(parts)); err != nil {
 		return s.fail(err)
 	}
 
 	return nil
 }
 
-// apply writes ops in as many transactions as needed, and flushes them.
-func (s *Store) apply(ops []op) error {
+// commitRecord returns the record that commits parts: their SHA-256 and their number.
+func commitRecord(parts [][]byte) []byte {
+	digest := sha256.New()
+	for _, part := range parts {
+		digest.Write(part)
+	}
+	return binary.BigEndian.AppendUint32(digest.Sum(nil), uint32(len(parts)))
+}
+
+// apply writes the operations of parts, and flushes them.
+func (s *Store) apply(parts [][]byte) (err error) {
+	var ops []op
+	for _, part := range parts {
+		if ops, err = appendOps(ops[:0], part); err != nil {
+			return err
+		}
+		if err := s.commitEach(ops); err != nil {
+			return err
+		}
+	}
+	return s.flush()
+}
+
+// commitEach writes ops in as many transactions as needed.
+func (s *Store) commitEach(ops []op) error {
 	for len(ops) > 0 {
-		n, bytes := 0, 0
-		for n < len(ops) && n < applyOps && (n == 0 || bytes+len(ops[n].key)+len(ops[n].value) <= applyBytes) {
-			bytes += len(ops[n].key) + len(ops[n].value)
+		n, size := 0, 0
+		for n < len(ops) && n < applyOps && (n == 0 || size+len(ops[n].key)+len(ops[n].value) <= applyBytes) {
+			size += len(ops[n].key) + len(ops[n].value)
 			n++
 		}
 		if err := s.commit(ops[:n]); err != nil {
@@ -78,16 +97,16 @@ func (s *Store) apply(ops []op) error {
 		}
 		ops = ops[n:]
 	}
-	return s.flush()
+	return nil
 }
 
 // dropJournal removes the journal, the commit record first: parts without it are ignored.
 func (s *Store) dropJournal(parts int) error {
-	ops := []op{{journalKey(journalCommit), nil}}
+	deletions := appendOp(nil, op{journalKey(journalCommit), nil})
 	for i := range parts {
-		ops = append(ops, op{journalKey(uint32(i)), nil})
+		deletions = appendOp(deletions, op{journalKey(uint32(i)), nil})
 	}
-	return s.apply(ops)
+	return s.apply([][]byte{deletions})
 }
 
 // replay completes or discards the batch that a crash interrupted.
@@ -119,31 +138,14 @@ func (s *Store) replay() error {
 		return s.dropJournal(len(parts))
 	}
 
-	ops, err := joinOps(parts, record)
-	if err != nil {
-		return err
+	if !bytes.Equal(record, commitRecord(parts)) {
+		return fmt.Errorf("%w: the journal of a committed batch is incomplete", ErrCorrupted)
 	}
-
-	if err := s.apply(ops); err != nil {
+	if err := s.apply(parts); err != nil {
 		return err
 	}
 
 	return s.dropJournal(len(parts))
-}
-
-// splitOps encodes ops as journal parts, one at a time.
-func splitOps(ops []op) iter.Seq[[]byte] {
-	return func(yield func([]byte) bool) {
-		for rest := ops; len(rest) > 0; {
-			part := make([]byte, 0, journalPart+valueThreshold)
-			for len(rest) > 0 && len(part) < journalPart {
-				part, rest = appendOp(part, rest[0]), rest[1:]
-			}
-			if !yield(part) {
-				return
-			}
-		}
-	}
 }
 
 // appendOp appends uvarint(key length), key, uvarint(0 to delete, else value length + 1), value.
@@ -155,30 +157,15 @@ func appendOp(b []byte, o op) []byte {
 	return append(binary.AppendUvarint(b, uint64(len(o.value))+1), o.value...)
 }
 
-// joinOps decodes the parts that splitOps made, and checks them against the commit record.
-func joinOps(parts [][]byte, record []byte) ([]op, error) {
-	digest := sha256.New()
-	for _, part := range parts {
-		digest.Write(part)
-	}
-
-	want := binary.BigEndian.AppendUint32(digest.Sum(nil), uint32(len(parts)))
-	if string(want) != string(record) {
-		return nil, fmt.Errorf("%w: the journal of a committed batch is incomplete", ErrCorrupted)
-	}
-
-	var ops []op
-	for _, part := range parts {
-		for len(part) > 0 {
-			o, rest, err := readOp(part)
-			if err != nil {
-				return nil, err
-			}
-
-			ops, part = append(ops, o), rest
+// appendOps appends the operations of a part, which share its memory.
+func appendOps(ops []op, part []byte) ([]op, error) {
+	for len(part) > 0 {
+		o, rest, err := readOp(part)
+		if err != nil {
+			return nil, err
 		}
+		ops, part = append(ops, o), rest
 	}
-
 	return ops, nil
 }
 

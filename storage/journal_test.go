@@ -11,7 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -70,6 +70,24 @@ func TestALargeBatchIsAtomicToReaders(t *testing.T) {
 	}
 }
 
+// TestMemoryOfABatch counts what the writes of a large height take until they are committed.
+func TestMemoryOfABatch(t *testing.T) {
+	s := open(t, t.TempDir())
+	b, key, value := bucket(t, s, "a"), make([]byte, 33), make([]byte, 65)
+
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	batch := s.Batch()
+	for range 100_000 {
+		batch.Set(b, key, value)
+	}
+	runtime.ReadMemStats(&after)
+
+	if got, want := (after.TotalAlloc-before.TotalAlloc)/uint64(batch.Len()), uint64(130); got > want {
+		t.Errorf("got %d bytes for a write of %d, want at most %d", got, len(key)+len(value), want)
+	}
+}
+
 func TestABatchLargerThanMemory(t *testing.T) {
 	s := open(t, t.TempDir())
 	b := bucket(t, s, "a")
@@ -100,7 +118,12 @@ func interrupted(t *testing.T, record func(parts [][]byte) []byte) (*Bucket, err
 	s := open(t, dir)
 	b := bucket(t, s, "a")
 	check(t, b.Set([]byte("k1"), []byte("old"), Buffered))
-	parts := slices.Collect(splitOps([]op{{b.key([]byte("k1")), nil}, {b.key([]byte("k2")), []byte("new")}, {b.key([]byte("k3")), []byte{}}}))
+	batch := s.Batch()
+	batch.Delete(b, []byte("k1"))
+	batch.Set(b, []byte("k2"), []byte("new"))
+	batch.Set(b, []byte("k3"), nil)
+
+	parts := batch.parts
 	for i, p := range parts {
 		check(t, s.commitSmall([]op{{journalKey(uint32(i)), p}}))
 	}
@@ -157,19 +180,21 @@ func TestAJournalThatDoesNotMatchIsDamage(t *testing.T) {
 }
 
 func FuzzJournal(f *testing.F) {
-	for p := range splitOps([]op{{[]byte("k"), nil}, {[]byte("key"), []byte("value")}, {nil, []byte{}}}) {
-		f.Add(p)
-	}
+	f.Add(appendOp(appendOp(appendOp(nil, op{[]byte("k"), nil}), op{[]byte("key"), []byte("value")}), op{nil, []byte{}}))
 	f.Add([]byte{0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 0xff, 1})
 	f.Fuzz(func(t *testing.T, part []byte) {
-		ops, err := joinOps([][]byte{part}, sealed([][]byte{part}))
-		if err != nil || len(part) > journalPart {
+		ops, err := appendOps(nil, part)
+		if err != nil {
 			return
 		}
-		split := slices.Collect(splitOps(ops))
-		again, err := joinOps(split, sealed(split))
+
+		var encoded []byte
+		for _, o := range ops {
+			encoded = appendOp(encoded, o)
+		}
+		again, err := appendOps(nil, encoded)
 		if err != nil || fmt.Sprint(again) != fmt.Sprint(ops) {
-			t.Fatalf("%v, split and joined: got %v, %v, want the same", ops, again, err)
+			t.Fatalf("%v, encoded and decoded: got %v, %v, want the same", ops, again, err)
 		}
 	})
 }

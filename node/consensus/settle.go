@@ -108,7 +108,6 @@ func (e *Engine) recordOf(height uint64, d *decision) (*records.Round, error) {
 func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round, received []int64) ([]intent.ID, error) {
 	tx := e.Store.Batch()
 	changes := p.Result.Changes(p.Digest)
-	tx.Grow(len(changes) + len(p.Intents)*9/8) // the eighth is for histories and the pool's pages
 	for _, c := range changes {
 		if c.Value == nil {
 			tx.Delete(e.states, c.Key)
