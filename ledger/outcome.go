@@ -48,7 +48,7 @@ type Volume struct {
 
 // An Outcome is what a batch does. Its lists are sorted like their leaves (docs/spec/batch.md).
 type Outcome struct {
-	Accepted []intent.ID
+	Accepted intent.IDList
 	Deltas   []Delta
 	Owners   []Owner
 	Volumes  []Volume

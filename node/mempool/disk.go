@@ -57,7 +57,7 @@ const (
 // A pageRecord has either the wire bytes of its intents or their places in a bundle, whose block has those bytes already.
 type pageRecord struct {
 	_        struct{} `cbor:",toarray"`
-	IDs      idList
+	IDs      intent.IDList
 	Received []int64 // unix milliseconds
 	Wires    [][]byte
 	Bundle   *pageBundle
@@ -74,20 +74,8 @@ type pageBundle struct {
 type bundleRecord struct {
 	_        struct{} `cbor:",toarray"`
 	Received int64    // unix milliseconds
-	IDs      idList
+	IDs      intent.IDList
 	Indexes  []int
-}
-
-// An idList encodes as a list of byte strings, like any list of ids.
-type idList []intent.ID
-
-// MarshalCBOR implements cbor.Marshaler. The library would copy each array by reflection, byte by byte.
-func (l idList) MarshalCBOR() ([]byte, error) {
-	views := make([][]byte, len(l))
-	for i := range l {
-		views[i] = l[i][:]
-	}
-	return cbor.Marshal(views)
 }
 
 // A Location is where a record is stored: a page, and a bit of its bitmap.
@@ -193,7 +181,7 @@ func (r *Record) carrier() Ref {
 }
 
 func encodePage(page []*Record) ([]byte, error) {
-	p := pageRecord{IDs: make(idList, len(page)), Received: make([]int64, len(page))}
+	p := pageRecord{IDs: make(intent.IDList, len(page)), Received: make([]int64, len(page))}
 	if c := page[0].carrier(); c.Bundle != "" {
 		p.Bundle = &pageBundle{CID: []byte(c.Bundle), Received: c.Received, Indexes: make([]int, len(page))}
 	} else {

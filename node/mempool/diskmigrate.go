@@ -14,7 +14,7 @@ import (
 type secondSchemaPage struct {
 	_        struct{} `cbor:",toarray"`
 	Received int64    // unix milliseconds
-	IDs      idList
+	IDs      intent.IDList
 	Wires    [][]byte
 }
 
