@@ -20,7 +20,7 @@ func (p *Pool) FirstTurns(heldBefore int64, share int) []ledger.Candidate {
 
 // firstTurns takes one proposable entry of each of a line's first share wallets, then a second of each, and so on, until it has share entries.
 func firstTurns(line *list.List, heldBefore int64, share int) (taken []*Entry) {
-	var queues [][]*Entry
+	var queues [][]queued
 	for at := line.Front(); at != nil && len(queues) < share; at = at.Next() {
 		if queue := skipToProposable(at.Value.(*wallet).queue, heldBefore); len(queue) > 0 {
 			queues = append(queues, queue)
@@ -29,15 +29,15 @@ func firstTurns(line *list.List, heldBefore int64, share int) (taken []*Entry) {
 
 	for len(queues) > 0 && len(taken) < share {
 		for i, queue := range queues {
-			taken, queues[i] = append(taken, queue[0]), skipToProposable(queue[1:], heldBefore)
+			taken, queues[i] = append(taken, queue[0].Entry), skipToProposable(queue[1:], heldBefore)
 		}
-		queues = slices.DeleteFunc(queues, func(queue []*Entry) bool { return len(queue) == 0 })
+		queues = slices.DeleteFunc(queues, func(queue []queued) bool { return len(queue) == 0 })
 	}
 	return taken
 }
 
 // skipToProposable returns a queue from its first proposable entry on.
-func skipToProposable(queue []*Entry, heldBefore int64) []*Entry {
+func skipToProposable(queue []queued, heldBefore int64) []queued {
 	for i, e := range queue {
 		if _, ok := e.candidate(heldBefore); ok {
 			return queue[i:]

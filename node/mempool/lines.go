@@ -23,20 +23,36 @@ func (l *lines) of(w *wallet) *list.List {
 	return &l.ready
 }
 
+// A queued is an entry in its wallet's queue. It repeats what orders it, so a search in the queue reads no entries: those are rarely in the
+// processor's cache.
+type queued struct {
+	rank uint64 // the lane in the three highest bits, and below them the nonce, or maxRankedNonce if that is less
+	*Entry
+}
+
+const maxRankedNonce = 1<<61 - 1
+
+func queuedOf(e *Entry) queued {
+	return queued{uint64(laneOf(e.Signed))<<61 | min(e.Signed.Nonce, maxRankedNonce), e}
+}
+
 // byNonce is the order of a wallet's queue. It puts a revocation or a cancel before the payments that it ends, and gives the lowest nonce the first
 // claim to the wallet's money, as netting does.
-func byNonce(a, b *Entry) int {
-	return cmp.Or(cmp.Compare(laneOf(a.Signed), laneOf(b.Signed)), cmp.Compare(a.Signed.Nonce, b.Signed.Nonce), byArrival(a, b))
+func byNonce(a, b queued) int {
+	if a.rank != b.rank {
+		return cmp.Compare(a.rank, b.rank)
+	}
+	return cmp.Or(cmp.Compare(a.Signed.Nonce, b.Signed.Nonce), byArrival(a.Entry, b.Entry))
 }
 
 // add puts an entry into its wallet's queue, and the wallet into a line.
 func (l *lines) add(e *Entry) {
-	w := e.wallet
+	w, q := e.wallet, queuedOf(e)
 	if len(w.queue) == 0 {
 		w.inLine = l.ready.PushBack(w)
 	}
-	at, _ := slices.BinarySearchFunc(w.queue, e, byNonce)
-	w.queue = slices.Insert(w.queue, at, e)
+	at, _ := slices.BinarySearchFunc(w.queue, q, byNonce)
+	w.queue = slices.Insert(w.queue, at, q)
 }
 
 // remove undoes add.
@@ -46,10 +62,10 @@ func (l *lines) remove(e *Entry) {
 	case len(w.queue) == 1:
 		l.of(w).Remove(w.inLine)
 		w.queue, w.inLine, w.blocked = nil, nil, false
-	case w.queue[0] == e: // the usual case moves nothing
-		w.queue[0], w.queue = nil, w.queue[1:]
+	case w.queue[0].Entry == e: // the usual case moves nothing
+		w.queue[0], w.queue = queued{}, w.queue[1:]
 	default:
-		at, _ := slices.BinarySearchFunc(w.queue, e, byNonce)
+		at, _ := slices.BinarySearchFunc(w.queue, queuedOf(e), byNonce)
 		w.queue = slices.Delete(w.queue, at, at+1)
 	}
 }

@@ -48,8 +48,8 @@ func (p *Pool) Park(pending []ledger.Skipped, since Version) {
 		}
 
 		p.park(w, v.until)
-		for _, e := range w.queue {
-			if ask := p.askOf(e); ask != nil {
+		for _, q := range w.queue {
+			if ask := p.askOf(q.Entry); ask != nil {
 				p.touch(ask.wallet)
 			}
 		}
@@ -161,7 +161,8 @@ func (p *Pool) park(w *wallet, until int64) {
 	w.parkedUntil = until
 	p.parked.wallets.ReplaceOrInsert(w)
 
-	for _, e := range w.queue {
+	for _, q := range w.queue {
+		e := q.Entry
 		p.indexes.waiting.Delete(e)
 		p.parked.entries.ReplaceOrInsert(e)
 		if ask := e.Signed.Ask; ask != nil {
@@ -177,7 +178,8 @@ func (p *Pool) unpark(w *wallet) {
 	p.parked.wallets.Delete(w)
 	w.parkedUntil = 0
 
-	for _, e := range w.queue {
+	for _, q := range w.queue {
+		e := q.Entry
 		p.parked.entries.Delete(e)
 		p.indexes.waiting.ReplaceOrInsert(e)
 		if ask := e.Signed.Ask; ask != nil {
@@ -207,7 +209,9 @@ func (p *Pool) unparkedAndPayees(limit int) (list []*Entry, ok bool) {
 	for i := 0; i < len(list) && len(list) <= limit; i++ { // the list grows
 		if w := p.payee(list[i]); w != nil && w.isParked() && !added[w] {
 			added[w] = true
-			list = append(list, w.queue...)
+			for _, q := range w.queue {
+				list = append(list, q.Entry)
+			}
 		}
 	}
 	return list, len(list) <= limit

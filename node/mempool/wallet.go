@@ -18,7 +18,7 @@ type wallet struct {
 	first, last *Entry // of the durable ones, which are linked in the order of arrival
 	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
 
-	queue   []*Entry      // the free entries, parked or not, but for asks; sorted byNonce
+	queue   []queued      // the free entries, parked or not, but for asks; sorted byNonce
 	inLine  *list.Element // its place in a line; nil while the queue is empty
 	blocked bool          // which of the lines that is
 
