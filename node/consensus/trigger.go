@@ -54,8 +54,9 @@ func (e *Engine) maybeStart(now time.Time) {
 	if now.Sub(r.dryRun.at) < ms(e.File.Params.Tick)/4 || now.Before(r.dryRun.restUntil) {
 		return
 	}
+	began := e.Clock() // not now: a change that this pulse has noted is later, and would make the dry run stale
 	r.dryRun.running = true
-	e.startDryRun(r, op, e.Executor.DryRun, func(run batch.DryRun, err error) { e.dryRunDone(r, now, run, err) })
+	e.startDryRun(r, op, e.Executor.DryRun, func(run batch.DryRun, err error) { e.dryRunDone(r, began, run, err) })
 }
 
 // startDryRun makes a dry run beside the loop, and hands the result back to the loop.

@@ -51,3 +51,24 @@ func (m *member) isNetted() (ok bool) {
 	})
 	return ok
 }
+
+// A backlog that cannot be parked has one full selection at its time, which plans no other.
+func TestAQuietBacklogIsNettedOnce(t *testing.T) {
+	t.Parallel()
+	m := newMemberOf(t, 1, func(f *network.File) { f.Params.MinIntents, f.Params.MaxIntents = 1, 2 })
+	seller := m.vault.Wallet(2, 0)
+	rich, poor := m.wallets()
+	buy := m.offer(seller)
+
+	var list []*intent.Signed
+	for range 10 {
+		list = append(list, m.pay(rich, poor, 1<<40))
+	}
+	m.take(append(list, m.signed(rich, buy))...) // the balance covers the buy, so its wallet is not parked
+
+	m.wait("no selection is planned before the intents expire", func() (quiet bool) {
+		netted := m.isNetted()
+		m.do(func() { quiet = m.tick.recheck == 0 || m.tick.recheck >= list[0].Expires })
+		return netted && quiet && m.isNetted()
+	})
+}
