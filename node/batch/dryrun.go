@@ -38,7 +38,7 @@ func (x *Executor) DryRun(op *ledger.Opening) (DryRun, error) {
 
 // ExactDryRun finds a batch if a leader with this pool would. A sample can show intents as selectable that are not: a newer one with a lower nonce can hold them up.
 func (x *Executor) ExactDryRun(op *ledger.Opening) (DryRun, error) {
-	sel, err := x.selectBatch(op, ledger.SelectParams{Time: x.HeaderTime(op, 0), Seed: op.Seed()}, false)
+	sel, err := x.selectBatch(op, request{SelectParams: ledger.SelectParams{Time: x.HeaderTime(op, 0), Seed: op.Seed()}})
 	if err != nil {
 		return DryRun{}, err
 	}

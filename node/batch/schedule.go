@@ -27,7 +27,7 @@ type schedule struct {
 }
 
 // next returns when the full selection of a height is due, in unix seconds, and plans one if there is none. That is at a multiple of the interval, so
-// the leader finds a batch when the other members begin to expect one. It stays due until it finds nothing.
+// the leader usually finds a batch when the other members begin to expect one. It stays due until it finds nothing.
 func (s *schedule) next(height uint64, now int64, waiting int) int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()

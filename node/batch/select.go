@@ -18,28 +18,43 @@ func (x *Executor) backlogFrom() int { return 2 * x.File.Params.MaxIntents }
 // Select chooses a batch over an opening, as the leader would whose VRF output is seed. at is the time of the header, in unix seconds. Pending may have
 // no reasons for parked wallets, nor for the later turns of a backlog.
 func (x *Executor) Select(op *ledger.Opening, at int64, seed intent.Hash, previous ledger.CID) (*ledger.Selection, error) {
-	fullHeight := op.Instance().Height%uint64(interval(x.waiting(), x.backlogFrom())) == 0
-	return x.selectBatch(op, ledger.SelectParams{Time: at, Seed: seed, PreviousBatch: previous}, fullHeight)
+	return x.selectBatch(op, request{SelectParams: ledger.SelectParams{Time: at, Seed: seed, PreviousBatch: previous}, leads: true})
 }
 
-// selectBatch nets the pool, or the first turns of a backlog. It nets all of a backlog if fullHeight is set and the first turns make a batch, or if
-// they make none and a full selection is due.
-func (x *Executor) selectBatch(op *ledger.Opening, params ledger.SelectParams, fullHeight bool) (*ledger.Selection, error) {
+// A request asks for the selection of a leader, or for that of a dry run.
+type request struct {
+	ledger.SelectParams
+	leads bool
+}
+
+// selectBatch nets the pool, or the first turns of a backlog. It nets all of a backlog for a proposal at a full height, and if the first turns
+// make no batch and a full selection is due.
+func (x *Executor) selectBatch(op *ledger.Opening, params request) (*ledger.Selection, error) {
 	defer x.took("select", time.Now())
 	if all, ok := x.Pool.ProposableUpTo(x.heldBefore(), x.backlogFrom()); ok {
 		return x.selectFrom(op, all, params)
 	}
 
 	first, err := x.selectFirstTurns(op, params)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
-	case len(first.Taken) == 0:
-		return x.selectAllIfDue(op, params, first)
-	case !fullHeight:
-		return first, nil
+	}
+	requests, err := op.HasOpenRequests() // with one, a leader proposes an empty batch too
+	if err != nil {
+		return nil, fmt.Errorf("looking for withdrawal requests: %w", err)
 	}
 
+	switch fullHeight := op.Instance().Height%uint64(interval(x.waiting(), x.backlogFrom())) == 0; {
+	case params.leads && fullHeight && (len(first.Taken) > 0 || requests):
+		return x.selectAllOr(op, params, first)
+	case len(first.Taken) == 0:
+		return x.selectAllIfDue(op, params, first)
+	}
+	return first, nil
+}
+
+// selectAllOr nets all of a backlog. It returns first if that takes nothing.
+func (x *Executor) selectAllOr(op *ledger.Opening, params request, first *ledger.Selection) (*ledger.Selection, error) {
 	all, err := x.selectFrom(op, x.Pool.Proposable(x.heldBefore()), params)
 	if err == nil && len(all.Taken) == 0 {
 		return first, nil // the other members expect a proposal
@@ -48,7 +63,7 @@ func (x *Executor) selectBatch(op *ledger.Opening, params ledger.SelectParams, f
 }
 
 // selectFirstTurns nets the first turns of a backlog.
-func (x *Executor) selectFirstTurns(op *ledger.Opening, params ledger.SelectParams) (*ledger.Selection, error) {
+func (x *Executor) selectFirstTurns(op *ledger.Opening, params request) (*ledger.Selection, error) {
 	room := x.File.Params.MaxIntents
 	candidates := x.Pool.FirstTurns(x.heldBefore(), room+room/4) // some may be rejected
 	sel, err := x.selectFrom(op, candidates, params)
@@ -63,7 +78,7 @@ func (x *Executor) selectFirstTurns(op *ledger.Opening, params ledger.SelectPara
 }
 
 // selectAllIfDue nets all of a backlog whose first turns make no batch. Until that is due it returns first, whose verdicts then end at that time.
-func (x *Executor) selectAllIfDue(op *ledger.Opening, params ledger.SelectParams, first *ledger.Selection) (*ledger.Selection, error) {
+func (x *Executor) selectAllIfDue(op *ledger.Opening, params request, first *ledger.Selection) (*ledger.Selection, error) {
 	now := x.Clock()
 	if due := x.full.next(op.Instance().Height, now.Unix(), x.waiting()); now.Unix() < due {
 		for i, s := range first.Pending {
@@ -85,12 +100,15 @@ func (x *Executor) waiting() int {
 	return s.Free - s.Asks
 }
 
-// selectFrom nets candidates, and tells the pool which wallets are blocked.
-func (x *Executor) selectFrom(op *ledger.Opening, candidates []ledger.Candidate, params ledger.SelectParams) (*ledger.Selection, error) {
-	sel, err := op.Select(candidates, params)
+// selectFrom nets candidates, and tells the pool which wallets are blocked. A dry run that finds a batch does not: the leader's first turns would
+// then be others, perhaps without that batch.
+func (x *Executor) selectFrom(op *ledger.Opening, candidates []ledger.Candidate, params request) (*ledger.Selection, error) {
+	sel, err := op.Select(candidates, params.SelectParams)
 	if err != nil {
 		return nil, fmt.Errorf("selecting from %d intents: %w", len(candidates), err)
 	}
-	x.Pool.Requeue(candidates, sel.Pending)
+	if params.leads || len(sel.Taken) == 0 {
+		x.Pool.Requeue(candidates, sel.Pending)
+	}
 	return sel, nil
 }

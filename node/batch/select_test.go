@@ -168,25 +168,72 @@ func TestALaterTurnIsTakenAtAFullHeight(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		m := newMarket(t)
 		m.file.Params.MaxIntents = 2
-		pay := func(from, mint int) intent.ID {
-			return m.add(from, intent.Intent{Kind: intent.Pay, To: &intent.Key{4}, Mint: &m.file.Mints[mint].Mint, Amount: 1})
-		}
-		for n := range uint32(traders) {
-			m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: m.file.Mints[0].Mint, Entry: n, Amount: 1000})
-		}
-		for range m.draw("unfunded", 7, 14) { // the pool then has more than 8 intents, and at most 16
-			pay(1, 1)
-		}
+		hidden, x := m.hiddenPayment(m.draw("unfunded", 7, 14)), m.executor() // the pool then has more than 8 intents, and at most 16
 
-		hidden, x := pay(1, 0), m.executor()
 		for height := 1; height <= 4; height++ {
-			pay(2, 0)
+			m.add(2, intent.Intent{Kind: intent.Pay, To: &intent.Key{4}, Mint: &m.file.Mints[0].Mint, Amount: 1})
 			s, err := x.Select(m.op, m.now, m.seed, "")
 			m.must(err)
 			if got, want := takes(s, hidden), height == 4; got != want {
 				t.Fatalf("height %d takes the payment: got %t, want %t", height, got, want)
 			}
 			m.execute(s)
+		}
+	})
+}
+
+// hiddenPayment pools a number of payments of wallet 1 in a mint that it lacks, and behind them one that is covered.
+func (m *market) hiddenPayment(unfunded int) intent.ID {
+	pay := func(mint int) intent.ID {
+		return m.add(1, intent.Intent{Kind: intent.Pay, To: &intent.Key{4}, Mint: &m.file.Mints[mint].Mint, Amount: 1})
+	}
+	for n := range uint32(traders) {
+		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: m.file.Mints[0].Mint, Entry: n, Amount: 1000})
+	}
+	for range unfunded {
+		pay(1)
+	}
+	return pay(0)
+}
+
+// A stranger's withdrawal requests make empty heights, each of which starts the wait in seconds anew.
+func TestEmptyHeightsDoNotHideALaterTurn(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMarket(t)
+		m.file.Params.MaxIntents = 2
+		hidden, x := m.hiddenPayment(m.draw("unfunded", 8, 15)), m.executor()
+
+		for height := 1; height <= 4; height++ {
+			m.emit(ledger.Event{Tag: ledger.EventRequest, Mint: m.file.Mints[0].Mint, Entry: 2, Amount: uint64(height)})
+			s, err := x.Select(m.op, m.now, m.seed, "")
+			m.must(err)
+			if got, want := takes(s, hidden), height == 4; got != want {
+				t.Fatalf("height %d takes the payment: got %t, want %t", height, got, want)
+			}
+			m.execute(s)
+		}
+	})
+}
+
+// The hidden payment is in the first turns only while its wallet is ready: in the blocked line it shares them with two other wallets.
+func TestALeaderFindsTheBatchOfItsDryRun(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		m := newMarket(t)
+		m.file.Params.MaxIntents = 4
+		for n := range 10 {
+			m.add(2+n%2, intent.Intent{Kind: intent.Pay, To: &intent.Key{1}, Mint: &m.file.Mints[1].Mint, Amount: 1})
+		}
+		x := m.executor()
+		_, err := x.ExactDryRun(m.op)
+		m.must(err)
+
+		hidden := m.hiddenPayment(3)
+		run, err := x.ExactDryRun(m.op)
+		m.must(err)
+		s, err := x.Select(m.op, m.now, m.seed, "")
+		m.must(err)
+		if run.Selectable != 1 || !takes(s, hidden) {
+			t.Fatalf("got %d selectable, and the payment taken: %t; want 1, true", run.Selectable, takes(s, hidden))
 		}
 	})
 }
