@@ -3,6 +3,7 @@ package admission
 import (
 	"context"
 	"log/slog"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -36,7 +37,7 @@ type BundlerConfig struct {
 	Pins      *BundlePins
 	Publisher Publisher
 	Wake      notify.Notifier // notified when an intent is pooled
-	Made      notify.Notifier // notified when a bundle is made
+	Made      notify.Notifier // notified when an intent gets its first bundle
 	Metrics   metrics.Admission
 	Logger    *slog.Logger
 	Clock     func() time.Time
@@ -62,10 +63,10 @@ func (b *Bundler) Run(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case <-again.C:
-			b.bundle(ctx, b.Pool.TakeRepeats(b.Clock().Add(-regossipAfter).UnixMilli()))
+			b.repeat(ctx, b.Clock().Add(-regossipAfter))
 			continue
 		case <-start.C:
-			b.bundle(ctx, b.Pool.TakeRepeats(old.UnixMilli()))
+			b.repeat(ctx, old)
 			continue
 		case <-b.Wake:
 		}
@@ -75,6 +76,19 @@ func (b *Bundler) Run(ctx context.Context) error {
 			return nil
 		case <-time.After(bundleWait):
 		}
+	}
+}
+
+// repeat gossips the intents again that came before a time and are due, one bundle's worth at a time. New intents go in between: a whole pool can be
+// due at once.
+func (b *Bundler) repeat(ctx context.Context, before time.Time) {
+	for ctx.Err() == nil {
+		due := b.Pool.TakeRepeats(before.UnixMilli(), intent.MaxListLen)
+		if len(due) == 0 {
+			return
+		}
+		b.bundle(ctx, due)
+		b.bundle(ctx, b.Pool.Unbundled())
 	}
 }
 
@@ -108,7 +122,10 @@ func (b *Bundler) pack(ctx context.Context, entries []mempool.Entry) {
 	if !kept {
 		return
 	}
-	b.Made.Notify()
+
+	if slices.ContainsFunc(entries, func(e mempool.Entry) bool { return len(e.Bundles) == 0 }) {
+		b.Made.Notify()
+	}
 	b.Metrics.Bundles.Inc()
 	b.Metrics.BundleBytes.Add(float64(len(data)))
 	if err := b.Publisher.Publish(ctx, data); err != nil && ctx.Err() == nil {

@@ -133,7 +133,7 @@ func compareWithWalk(r *rapid.T, p *Pool, all []Candidate) {
 	}{
 		{"unbundled", idsOf(p.Unbundled()), walk.pick(received, func(e Entry) bool { return len(e.Bundles) == 0 })},
 		{"expired", idsOf(p.Expiring(1501, 1502)), walk.pick(expires, func(e Entry) bool { return free(e) && e.Signed.Expires == 1501 })},
-		{"rebundleable", idsOf(p.TakeRepeats(20)), repeats},
+		{"rebundleable", idsOf(p.TakeRepeats(20, 3)), first(3, repeats)},
 
 		{"asks", pageIDs(p.Asks(AskQuery{After: AskCursor{ID: all[2].ID}, Limit: 3})), first(3, walk.pick(none, func(e Entry) bool {
 			return free(e) && e.Signed.Kind == intent.Ask && byID(&Entry{ID: all[2].ID}, &e) < 0
@@ -166,7 +166,7 @@ func TestRepeatsBecomeRarerAndDoNotEnd(t *testing.T) {
 	p := poolOfAsks(t, 10)
 	var got []int64
 	for age := range int64(200) {
-		if len(p.TakeRepeats(age)) > 0 {
+		if len(p.TakeRepeats(age, 10)) > 0 {
 			got = append(got, age)
 		}
 	}

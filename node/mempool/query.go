@@ -112,14 +112,14 @@ func (p *Pool) Stats() Stats {
 	return s
 }
 
-// TakeRepeats returns the free entries that came before a time (unix milliseconds) and are due to be gossiped again in another bundle. An entry is
-// next due at twice the age. So an unchanged pool costs less and less, and a peer that once refused an intent still gets it again.
-func (p *Pool) TakeRepeats(before int64) []Entry {
+// TakeRepeats returns up to limit free entries that came before a time (unix milliseconds) and are due to be gossiped again in another bundle. An
+// entry is next due at twice the age. So an unchanged pool costs less and less, and a peer that once refused an intent still gets it again.
+func (p *Pool) TakeRepeats(before int64, limit int) []Entry {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	var out []Entry
 	index := p.indexes.rebundleable
-	for e, ok := index.Min(); ok && e.repeatAt() < before; e, ok = index.Min() {
+	for e, ok := index.Min(); ok && e.repeatAt() < before && len(out) < limit; e, ok = index.Min() {
 		index.DeleteMin()
 		e.backoff = 2 * (before - e.Received)
 		index.ReplaceOrInsert(e)

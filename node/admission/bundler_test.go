@@ -1,0 +1,82 @@
+package admission_test
+
+import (
+	"context"
+	"log/slog"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/notify"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/admission"
+	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/node/metrics"
+)
+
+// nowhere stores neither records nor blocks: Badger's goroutines cannot share the clock of a test.
+type nowhere struct{}
+
+func (nowhere) Put(context.Context, []mempool.Record) error         { return nil }
+func (nowhere) SetBundles([]mempool.Record) error                   { return nil }
+func (nowhere) Load(func(mempool.Record) error) error               { return nil }
+func (nowhere) Unpin(string, ...ledger.CID) error                   { return nil }
+func (nowhere) DeleteUnpinned(context.Context, ...ledger.CID) error { return nil }
+func (nowhere) Pins(string, func(ledger.CID) bool) error            { return nil }
+
+func (nowhere) PutUnannounced(_ context.Context, _ string, data []byte) (ledger.CID, error) {
+	return ledger.BlockCID(data), nil
+}
+
+// openGate admits every intent of every wallet.
+type openGate struct{ admission.ClosedGate }
+
+func (openGate) Admit(*intent.Intent, int64, ledger.AskLookup) error { return nil }
+func (openGate) Funded(intent.Key) bool                              { return true }
+
+// lengths is a Publisher that sends the length of each bundle, and then waits for its receiver.
+type lengths chan int
+
+func (l lengths) Publish(ctx context.Context, data []byte) error {
+	wires, err := intent.SplitList(data)
+	select {
+	case l <- len(wires):
+	case <-ctx.Done():
+	}
+	return err
+}
+
+func TestRepeatsLetNewIntentsPassAndStartNoSelection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pool, _ := mempool.New(&intent.Network{}, nowhere{}, openGate{})
+		pins, _ := admission.NewBundlePins(t.Context(), pool, nowhere{})
+		add := func(nonce int, in *mempool.Ref, at time.Time) {
+			s := &intent.Signed{Intent: intent.Intent{Kind: intent.Revoke, From: intent.Key{byte(nonce), byte(nonce >> 8)}, To: &intent.Key{}}}
+			if err := pool.Add(t.Context(), []mempool.Candidate{{ID: intent.ID(s.From), Signed: s, Wire: s.Encode(), Ref: in}}, at.UnixMilli())[0]; err != nil {
+				t.Fatal(err)
+			}
+		}
+		for n := range 600 {
+			add(n, &mempool.Ref{Bundle: "old"}, time.Now().Add(-time.Second))
+		}
+
+		published, made := make(lengths), notify.New()
+		bundler := admission.NewBundler(admission.BundlerConfig{Pool: pool, Pins: pins, Publisher: published, Wake: notify.New(), Made: made,
+			Metrics: metrics.New().Admission, Logger: slog.New(slog.DiscardHandler), Clock: time.Now})
+		go func() { _ = bundler.Run(t.Context()) }()
+
+		got := []int{<-published}
+		synctest.Wait()
+		if len(made) > 0 {
+			t.Error("a repeat has woken the engine, want it to rest")
+		}
+
+		add(600, nil, time.Now())
+		got = append(got, <-published, <-published, <-published)
+		if want := []int{256, 256, 1, 88}; !slices.Equal(got, want) || len(made) == 0 {
+			t.Errorf("got bundles of %v intents, and the engine woken: %t; want %v, true", got, len(made) > 0, want)
+		}
+	})
+}
