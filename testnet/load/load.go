@@ -59,6 +59,8 @@ func (c *Config) Validate() error {
 		return errors.New("at least two wallets are needed: they pay each other")
 	case len(c.Nodes) == 0:
 		return errors.New("no node is named")
+	case (c.Duration + c.Settle).Seconds() > float64(c.life()):
+		return fmt.Errorf("a run of %s with a wait of %s outlasts its intents, which are signed before it and expire after %d s", c.Duration, c.Settle, c.life())
 	}
 	return c.ValidateLoad()
 }
@@ -81,6 +83,9 @@ func (c *Config) ValidateLoad() error {
 }
 
 func (c *Config) intents() float64 { return c.Rate * c.Duration.Seconds() }
+
+// life returns how long the run's intents are valid, in seconds.
+func (c *Config) life() int64 { return min(c.Network.MaxAge.Default, c.Network.MaxAge.Ask) }
 
 // Progress is how far a run is.
 type Progress struct {

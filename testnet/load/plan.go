@@ -2,7 +2,6 @@ package load
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -68,7 +67,7 @@ func (r *run) signed(n *intent.Network, plan []planned, i int, now int64) (*inte
 func (r *run) intentAt(n *intent.Network, plan []planned, i int, now int64) (intent.Intent, error) {
 	p := plan[i]
 	owner, next := publicOf(r.Wallets[p.wallet]), publicOf(r.Wallets[(p.wallet+1)%len(r.Wallets)])
-	out := intent.Intent{Network: n.Hash, Kind: p.kind, From: owner, Nonce: p.nonce, Created: now, Expires: now + n.MaxAge.Default}
+	out := intent.Intent{Network: n.Hash, Kind: p.kind, From: owner, Nonce: p.nonce, Created: now, Expires: now + r.life()}
 	if p.kind == intent.Issue {
 		out.To, out.Item = &owner, itemOf(owner, r.salt, i)
 		return out, nil
@@ -78,7 +77,7 @@ func (r *run) intentAt(n *intent.Network, plan []planned, i int, now int64) (int
 
 	switch p.kind {
 	case intent.Ask:
-		out.Item, out.Expires = itemOf(owner, r.salt, p.item), now+int64(time.Minute.Seconds())
+		out.Item = itemOf(owner, r.salt, p.item)
 	case intent.Pay:
 		out.To, out.Fee = &next, intent.Fee(1, r.Network.FeeBps)
 

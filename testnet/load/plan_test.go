@@ -30,6 +30,10 @@ func TestAPlanIsValid(t *testing.T) {
 		if err := s.Check(n); err != nil {
 			t.Fatalf("intent %d: %v", i, err)
 		}
+		if life := s.Expires - s.Created; life != r.life() {
+			t.Errorf("intent %d, of kind %s: got a life of %d s, want %d", i, s.Kind, life, r.life())
+		}
+
 		if before := last[s.From]; before != 0 && s.Nonce != before+1 {
 			t.Errorf("intent %d: got nonce %d after %d", i, s.Nonce, before)
 		}
