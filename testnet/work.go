@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -32,7 +33,7 @@ func (r *running) work(ctx context.Context) (*Summary, error) {
 	defer closeGossip()
 	r.screen.expect(d.intents)
 	guided := &guide{r: r}
-	err = r.runLoad(ctx, d, rounds, guided)
+	err = r.runLoad(ctx, d, rounds, guided, closeGossip)
 	shown := guided.stop()
 	if errors.Is(err, context.Canceled) {
 		r.screen.close()
@@ -68,7 +69,7 @@ func (r *running) sayNetted(rounds *rounds) {
 // errTooLong means that the run was aborted while intents were pending.
 var errTooLong = fmt.Errorf("%w: intents are still pending", ErrUnexpected)
 
-func (r *running) runLoad(ctx context.Context, d *driver, rounds *rounds, guided *guide) error {
+func (r *running) runLoad(ctx context.Context, d *driver, rounds *rounds, guided *guide, closeGossip func()) error {
 	t := time.NewTicker(tick)
 	defer t.Stop()
 	var late <-chan time.Time
@@ -93,11 +94,13 @@ func (r *running) runLoad(ctx context.Context, d *driver, rounds *rounds, guided
 				return err
 			}
 		}
+
 		if !more && r.o.Once && guided.ended() {
 			return nil
 		}
 		if !more && !r.o.Once && !idle {
 			idle = true
+			closeGossip() // the members would go on sending it every bundle
 			r.rest(ctx, d)
 		}
 
@@ -173,7 +176,7 @@ func (r *running) driver(ctx context.Context) (*driver, func(), error) {
 		d.lines = &lineReport{say: r.screen.say}
 	}
 	r.settings.Runs++
-	return d, func() { g.Close() }, r.settings.save(r.home)
+	return d, sync.OnceFunc(func() { g.Close() }), r.settings.save(r.home)
 }
 
 // trafficConfig returns the wallets' balances and nonces as the traffic starts. It reads them from a node, or uses the deposits in a first run.
