@@ -9,12 +9,17 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// useSmallPages asks the kernel not to read ahead in this process's mapping of a file. Badger writes its logs through mappings. Where the file
+// setReadAhead tells the kernel whether to read ahead in this process's mapping of a file. Badger writes its logs through mappings. Where the file
 // system caches what it reads ahead in large folios, as XFS and recent ext4 do, each flush writes a whole folio: 430 kB were measured for a write of 20 kB.
 //
 // Badger does not hand out its mappings, so they are looked up. The advice changes no data. So it does no harm if it fails, or if the address
 // belongs to another file by then.
-func useSmallPages(name string) {
+func setReadAhead(name string, on bool) {
+	advice := uintptr(unix.MADV_RANDOM)
+	if on {
+		advice = unix.MADV_NORMAL
+	}
+
 	name, err := filepath.Abs(name)
 	if err == nil {
 		name, err = filepath.EvalSymlinks(name)
@@ -30,7 +35,7 @@ func useSmallPages(name string) {
 		}
 		var from, to uintptr
 		if _, err := fmt.Sscanf(line, "%x-%x", &from, &to); err == nil {
-			_, _, _ = unix.Syscall(unix.SYS_MADVISE, from, to-from, unix.MADV_RANDOM)
+			_, _, _ = unix.Syscall(unix.SYS_MADVISE, from, to-from, advice)
 		}
 	}
 }

@@ -2,5 +2,5 @@
 
 package storage
 
-// useSmallPages does nothing: the large folios that it avoids are Linux's.
-func useSmallPages(string) {}
+// setReadAhead does nothing: the large folios that it avoids are Linux's.
+func setReadAhead(string, bool) {}

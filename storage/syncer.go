@@ -96,6 +96,7 @@ func (l *logFlusher) flushOthers() error {
 			if known && was == closed[name] {
 				continue
 			}
+			setReadAhead(name, closed[name]) // a full value log is only read
 			if err := l.flushLog(name, !known); err != nil {
 				return err
 			}
@@ -115,9 +116,6 @@ func (l *logFlusher) flushOthers() error {
 func (l *logFlusher) flushLog(name string, first bool) error {
 	if err := l.sync(name); err != nil || !first {
 		return err
-	}
-	if filepath.Ext(name) == ".mem" { // the value log gets large writes, and is read later
-		useSmallPages(name)
 	}
 	if err := os.WriteFile(name+flushedMark, nil, 0o600); err != nil {
 		return fmt.Errorf("mark a flushed log: %w", err)
