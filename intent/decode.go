@@ -185,7 +185,7 @@ func (r *reader) field(d *draft, f field) error {
 	case fieldKind:
 		s, err := r.str(cborText, "text", len(Session))
 
-		d.Kind = Kind(s)
+		d.Kind = kindNamed(s)
 		return err
 	case fieldItem:
 		s, err := r.str(cborText, "text", maxItemText)

@@ -79,6 +79,16 @@ func fieldNamed(name []byte) (field, bool) {
 	return 0, false
 }
 
+// kindNamed returns Kind(name). It allocates nothing for a kind that exists.
+func kindNamed(name []byte) Kind {
+	for _, k := range [...]Kind{Pay, Ask, Buy, Cancel, Session, Revoke, Issue} {
+		if string(k) == string(name) {
+			return k
+		}
+	}
+	return Kind(name)
+}
+
 // A fieldSet is a set of fields, one bit each.
 type fieldSet uint32
 

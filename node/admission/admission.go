@@ -63,13 +63,13 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 	a.read(checked)
 	a.verify(checked)
 
-	verdicts := make([]outcome.Verdict, len(list))
+	verdicts, ids := make([]outcome.Verdict, len(list)), make([]intent.ID, len(list))
 	candidates, at := make([]mempool.Candidate, 0, len(list)), make([]int, 0, len(list))
 	for i := range checked {
 		c := &checked[i]
 		if c.id != (intent.ID{}) {
-			id := c.id // a copy, so that the verdict does not hold the text
-			verdicts[i].ID = &id
+			ids[i] = c.id // a copy, so that the verdict does not hold the text
+			verdicts[i].ID = &ids[i]
 		}
 
 		switch {

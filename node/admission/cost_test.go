@@ -253,8 +253,8 @@ func TestWhatAnIntentCosts(t *testing.T) {
 		allocations uint64 // per intent
 		bytes       uint64 // likewise
 	}{
-		{"decoded from a request", (*fixture).submit, 7, 4000},
-		{"in a gossiped bundle", (*fixture).gossip, 11, 6000},
+		{"decoded from a request", (*fixture).submit, 6, 4000},
+		{"in a gossiped bundle", (*fixture).gossip, 8, 5000},
 	} {
 		t.Run(way.name, func(t *testing.T) {
 			d := newFixture(t)

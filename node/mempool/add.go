@@ -131,12 +131,12 @@ func (p *Pool) findLocked(c Candidate) (known bool, other <-chan struct{}) {
 type reservation struct {
 	wallets wallets
 	asks    map[intent.ID]*intent.Signed
-	intents int
+	entries []Entry
 }
 
 func (t *reservation) take(c Candidate) {
-	t.wallets.take(&Entry{ID: c.ID, Signed: c.Signed})
-	t.intents++
+	t.entries = append(t.entries, Entry{ID: c.ID, Signed: c.Signed})
+	t.wallets.take(&t.entries[len(t.entries)-1])
 	if c.Signed.Kind == intent.Ask {
 		t.asks[c.ID] = c.Signed
 	}
@@ -144,7 +144,7 @@ func (t *reservation) take(c Candidate) {
 
 // Check returns the errors that Add would return for candidates that are not pooled. It adds nothing, but sets their passes.
 func (p *Pool) Check(list []Candidate, now int64) []error {
-	t := &reservation{wallets: wallets{}, asks: map[intent.ID]*intent.Signed{}}
+	t := &reservation{wallets: wallets{}, asks: map[intent.ID]*intent.Signed{}, entries: make([]Entry, 0, len(list))}
 	errs, reader := make([]error, len(list)), p.newFundsReader()
 	for i, c := range list {
 		if errs[i] = p.check(&list[i], now, t, reader); errs[i] == nil {

@@ -118,7 +118,7 @@ func (p *Pool) room(s *intent.Signed, t *reservation, f funds) error {
 	if more == nil {
 		more = &wallet{}
 	}
-	if err := p.full(s, have, more, t.intents, f); err != nil {
+	if err := p.full(s, have, more, len(t.entries), f); err != nil {
 		return err
 	}
 
