@@ -13,7 +13,7 @@ import (
 // intent is durable, now or since an earlier call. now is in unix milliseconds.
 func (p *Pool) Add(ctx context.Context, list []Candidate, now int64) []error {
 	errs := make([]error, len(list))
-	w := &write{now: now, funds: p.newFundsReader(), done: make(chan struct{}), entries: make([]*Entry, len(list)), records: make([]Record, 0, len(list))}
+	w := &write{now: now, done: make(chan struct{}), entries: make([]*Entry, len(list)), records: make([]Record, 0, len(list))}
 	awaited := map[int]<-chan struct{}{} // candidates that are being written already, by another call or earlier in the list
 
 	for i, c := range list {
@@ -38,8 +38,7 @@ func (p *Pool) Add(ctx context.Context, list []Candidate, now int64) []error {
 
 // A write has the candidates that one call of Add stores together.
 type write struct {
-	now     int64 // unix milliseconds
-	funds   *fundsReader
+	now     int64    // unix milliseconds
 	entries []*Entry // in the candidates' order; nil for those that this call does not store
 	records []Record
 	done    chan struct{} // closed when they are stored, or could not be
@@ -83,7 +82,7 @@ func (p *Pool) await(ctx context.Context, c Candidate, now int64, done <-chan st
 // that acknowledges it.
 func (p *Pool) reserve(c Candidate, w *write) (e *Entry, other <-chan struct{}, err error) {
 	refusal := p.admit(&c, w.now, nil)
-	for f := (funds{}); ; f = w.funds.read(c.Signed) {
+	for f := (funds{}); ; f = p.gate.Load().fundsOf(c.Signed) {
 		if e, other, err = p.tryReserve(c, w, refusal, f); !errors.Is(err, errFunds) {
 			return e, other, err
 		}
@@ -145,9 +144,9 @@ func (t *reservation) take(c Candidate) {
 // Check returns the errors that Add would return for candidates that are not pooled. It adds nothing, but sets their passes.
 func (p *Pool) Check(list []Candidate, now int64) []error {
 	t := &reservation{wallets: wallets{}, asks: map[intent.ID]*intent.Signed{}, entries: make([]Entry, 0, len(list))}
-	errs, reader := make([]error, len(list)), p.newFundsReader()
+	errs := make([]error, len(list))
 	for i, c := range list {
-		if errs[i] = p.check(&list[i], now, t, reader); errs[i] == nil {
+		if errs[i] = p.check(&list[i], now, t); errs[i] == nil {
 			t.take(c)
 		}
 	}
@@ -155,7 +154,7 @@ func (p *Pool) Check(list []Candidate, now int64) []error {
 }
 
 // check returns the reason why a candidate cannot be pooled after the reservation t.
-func (p *Pool) check(c *Candidate, now int64, t *reservation, reader *fundsReader) error {
+func (p *Pool) check(c *Candidate, now int64, t *reservation) error {
 	if err := p.admit(c, now, t.asks); err != nil {
 		return err
 	}
@@ -167,7 +166,7 @@ func (p *Pool) check(c *Candidate, now int64, t *reservation, reader *fundsReade
 		if !errors.Is(err, errFunds) {
 			return err
 		}
-		f = reader.read(c.Signed)
+		f = p.gate.Load().fundsOf(c.Signed)
 	}
 }
 

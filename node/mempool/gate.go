@@ -1,6 +1,8 @@
 package mempool
 
 import (
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -17,7 +19,7 @@ type Gate interface {
 // A Pass shows that a gate has admitted an intent. The pool does not ask the same gate again until the intent expires. If its session or its ask
 // ends meanwhile, a selection finds that out, as for any pooled intent. The zero Pass shows nothing.
 type Pass struct {
-	gate *Gate
+	gate *cachingGate
 }
 
 // Height returns the height of the state that admitted the intent: no height up to that one has settled it. ok is false for the zero Pass.
@@ -25,17 +27,28 @@ func (p Pass) Height() (height uint64, ok bool) {
 	if p.gate == nil {
 		return 0, false
 	}
-	return (*p.gate).SettledHeight(), true
+	return p.gate.SettledHeight(), true
 }
 
-// SetGate replaces the state against which new intents are checked.
-func (p *Pool) SetGate(g Gate) { p.gate.Store(&g) }
+// cachedFunds bounds the accounts whose funds are remembered, at 250 bytes each. It has room for all wallets of a full pool that are past the bound of
+// a wallet without funds.
+const cachedFunds = MaxIntents / MaxPerWalletEmpty
 
-func (p *Pool) currentGate() Gate { return *p.gate.Load() }
+// A cachingGate is a Gate with the funds that were read from it.
+type cachingGate struct {
+	Gate
+	funds *lru.Cache[account, funds]
+}
+
+// SetGate replaces the state against which new intents are checked. That state must not change afterwards.
+func (p *Pool) SetGate(g Gate) {
+	cache, _ := lru.New[account, funds](cachedFunds) // it fails for sizes below one only
+	p.gate.Store(&cachingGate{g, cache})
+}
 
 // CheckCheap asks the gate for the cheap checks, which come before the signature is verified.
 func (p *Pool) CheckCheap(s *intent.Signed) error {
-	return p.currentGate().AdmitCheap(&s.Intent)
+	return p.gate.Load().AdmitCheap(&s.Intent)
 }
 
 // Precheck returns a pass if the gate admits an intent at a time in unix milliseconds; such an intent passes CheckCheap too. It comes before the
@@ -65,7 +78,7 @@ func (p *Pool) admit(c *Candidate, now int64, asks map[intent.ID]*intent.Signed)
 		}
 	}
 
-	if err := (*gate).Admit(&c.Signed.Intent, now/1000, findAsk); err != nil {
+	if err := gate.Admit(&c.Signed.Intent, now/1000, findAsk); err != nil {
 		return err
 	}
 	c.Pass = Pass{gate}

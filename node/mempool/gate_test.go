@@ -47,3 +47,20 @@ func TestTheStateIsNotReadUnderThePoolsLock(t *testing.T) {
 		t.Errorf("got the calls %v, %d of them under the lock; want calls of three methods, none under the lock", gate.calls, gate.locked)
 	}
 }
+
+func TestFundsAreReadOncePerState(t *testing.T) {
+	gate := &lockProbe{calls: map[string]int{}}
+	gate.pool = open(t, newDisk(), gate)
+	add := func(nonce uint64) error { return gate.pool.Add(t.Context(), []Candidate{pay(t, 0, nonce, 1)}, 1)[0] }
+	for nonce := range uint64(MaxPerWalletEmpty + 10) {
+		must(t, add(nonce+1))
+	}
+	if got := gate.calls["Funded"]; got != 1 {
+		t.Errorf("got %d reads of the wallet's funds, want 1", got)
+	}
+
+	gate.pool.SetGate(openGate{poor: map[intent.Key]bool{keyOf("w", 0): true}})
+	if err := add(1000); err == nil {
+		t.Error("the wallet has lost its funds: got its intent pooled, want it refused")
+	}
+}

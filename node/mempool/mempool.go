@@ -98,7 +98,7 @@ type Pool struct {
 	most int          // MaxIntents except in tests
 	seed maphash.Seed // of wire hashes; random, so that a stranger cannot make them collide
 
-	gate    atomic.Pointer[Gate]
+	gate    atomic.Pointer[cachingGate]
 	lastAsk atomic.Pointer[Entry] // the last resting ask that a selection checked
 
 	mu       sync.RWMutex

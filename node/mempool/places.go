@@ -78,33 +78,24 @@ type funds struct {
 // errFunds means that the caller has to read the wallet's funds first.
 var errFunds = errors.New("the wallet's funds are not read yet")
 
-// A fundsReader reads the funds of each wallet once for a list of intents. It is for one goroutine.
-type fundsReader struct {
-	gate Gate
-	seen map[account]funds
-}
-
 // An account is a wallet's money of one mint; the zero mint stands for an intent that takes none.
 type account struct{ wallet, mint intent.Key }
 
-func (p *Pool) newFundsReader() *fundsReader {
-	return &fundsReader{p.currentGate(), map[account]funds{}}
-}
-
-func (r *fundsReader) read(s *intent.Signed) funds {
+// fundsOf returns the funds of an intent's wallet.
+func (g *cachingGate) fundsOf(s *intent.Signed) funds {
 	at := account{wallet: s.From}
 	if spends(s) {
 		at.mint = *s.Mint
 	}
-	if f, ok := r.seen[at]; ok {
+	if f, ok := g.funds.Peek(at); ok {
 		return f
 	}
 
-	f := funds{read: true, any: r.gate.Funded(s.From)}
+	f := funds{read: true, any: g.Funded(s.From)}
 	if spends(s) {
-		f.spendable = r.gate.Spendable(s.From, *s.Mint)
+		f.spendable = g.Spendable(s.From, *s.Mint)
 	}
-	r.seen[at] = f
+	g.funds.Add(at, f)
 	return f
 }
 
