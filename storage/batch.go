@@ -3,6 +3,7 @@ package storage
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -68,6 +69,9 @@ func (t *Batch) put(key, value []byte) {
 	}
 
 	last := &t.parts[len(t.parts)-1]
+	if need := len(key) + len(value); cap(*last)-len(*last) < need {
+		*last = slices.Grow(*last, need+len(*last)) // append grows a large slice by a quarter only, and would copy it many times
+	}
 	*last = appendOp(*last, op{key, value})
 	t.count++
 }
