@@ -24,7 +24,8 @@ const (
 	numMemTables  = 2
 	numGoroutines = 2
 
-	// valueThreshold, in bytes, sends bundles to the value log, where compaction does not copy them repeatedly.
+	// valueThreshold, in bytes, sends bundles to the value log, where compaction does not copy them repeatedly. Data that cannot
+	// be fetched again stays in the tree: if the power fails while Badger moves a value, its new pointer can be on disk without it.
 	valueThreshold = 16 << 10
 )
 
@@ -79,6 +80,7 @@ type Store struct {
 	journal sync.Mutex // one large batch at a time
 
 	failures atomic.Uint64 // writes that failed
+	flushed  atomic.Uint64 // flushes that began
 
 	mu     sync.Mutex // guards closed and failed, and users.Add against users.Wait
 	closed bool
@@ -114,7 +116,10 @@ func Open(dir string, o Options) (*Store, error) {
 
 	s := &Store{dir: dir, opts: o, log: o.Logger, lock: lock, ds: ds, db: ds.DB, space: room, stop: make(chan struct{})}
 	logs := newLogFlusher(s.db, filepath.Join(dir, dbName))
-	s.flushes = groupcommit.New(func([]struct{}) error { return logs.flush() })
+	s.flushes = groupcommit.New(func([]struct{}) error {
+		s.flushed.Add(1)
+		return logs.flush()
+	})
 	if err := s.start(); err != nil {
 		return nil, errors.Join(explainOpenError(dir, err), ds.Close(), lock.release())
 	}
@@ -213,6 +218,9 @@ func (s *Store) Dir() string { return s.dir }
 
 // Failures returns the number of writes that failed since the store was opened, because of a full or broken disk.
 func (s *Store) Failures() uint64 { return s.failures.Load() }
+
+// Flushes returns the number of flushes since the store was opened. It shows which writes wait for the disk.
+func (s *Store) Flushes() uint64 { return s.flushed.Load() }
 
 // acquire registers a user of the database, which Close waits for. The caller calls users.Done afterwards.
 func (s *Store) acquire() error {

@@ -277,8 +277,6 @@ func TestAFailedFlushStopsTheStore(t *testing.T) {
 func TestConcurrentDurableWrites(t *testing.T) {
 	s := open(t, t.TempDir())
 	a := bucket(t, s, "a")
-	var flushes atomic.Int32
-	onFlush(s, func() error { flushes.Add(1); return nil })
 	const writers, each = 64, 20
 	began := time.Now()
 	var all sync.WaitGroup
@@ -294,8 +292,8 @@ func TestConcurrentDurableWrites(t *testing.T) {
 	}
 
 	all.Wait()
-	t.Logf("%d durable writes, %d flushes, %v", writers*each, flushes.Load(), time.Since(began))
-	if got := flushes.Load(); got >= writers*each {
+	t.Logf("%d durable writes, %d flushes, %v", writers*each, s.Flushes(), time.Since(began))
+	if got := s.Flushes(); got >= writers*each {
 		t.Errorf("%d durable writes caused %d flushes, want fewer, as they share them", writers*each, got)
 	}
 }

@@ -52,7 +52,7 @@ func New(cfg Config) *Admitter {
 // ErrNotReady is returned while the node has no state to check intents against.
 var ErrNotReady = errors.New("the node is not ready")
 
-// Submit checks and pools intents that came over HTTP. It returns the verdicts in the list's order. Pending intents are on disk.
+// Submit checks and pools intents that came over HTTP. It returns the verdicts in the list's order. Pending intents are durable.
 func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome.Verdict, error) {
 	if !a.Ready() {
 		return nil, ErrNotReady
@@ -95,11 +95,26 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 		}
 	}
 
+	if err := a.Pool.Secure(ctx, acknowledged(verdicts)); err != nil {
+		return nil, err
+	}
+
 	a.count(verdicts)
 	if fresh > 0 {
 		a.notify()
 	}
 	return verdicts, nil
+}
+
+// acknowledged returns the ids of the intents that were not refused.
+func acknowledged(verdicts []outcome.Verdict) []intent.ID {
+	ids := make([]intent.ID, 0, len(verdicts))
+	for _, v := range verdicts {
+		if v.Err == nil {
+			ids = append(ids, *v.ID)
+		}
+	}
+	return ids
 }
 
 // refusal returns the verdict on an intent that was refused. It is not refused if it has settled since this node looked for it: then its own

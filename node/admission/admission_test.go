@@ -2,11 +2,13 @@ package admission_test
 
 import (
 	"errors"
+	"log/slog"
 	"testing"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
@@ -94,6 +96,35 @@ func TestAPassEnds(t *testing.T) {
 		err = errors.Join(err, d.AddBundle(t.Context(), ledger.BlockCID(data), checked))
 		if got := d.Pool.Stats().Intents; err != nil || got != 0 {
 			t.Errorf("%s: got %d pooled, %v, want none", name, got, err)
+		}
+	}
+}
+
+// The answer "pending" promises that the intent survives a loss of power. The block of a gossiped bundle may not.
+func TestAGossipedIntentIsDurableOnceItIsAcknowledged(t *testing.T) {
+	d := newFixture(t)
+	list := d.payments(6)
+	d.gossip(list)
+	before := d.store.Flushes()
+	d.submit(list[:2])
+	d.submit(list[:2])
+	if got := d.store.Flushes() - before; got != 1 {
+		t.Errorf("got %d flushes for two requests, want one for the first", got)
+	}
+
+	lost := func(ledger.CID) ([]byte, error) { return nil, storage.ErrNotFound }
+	disk, err := mempool.OpenDisk(mempool.DiskConfig{Store: d.store, ReadBundle: lost, Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	pool, err := mempool.New(d.Network, disk, d.gate)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for i, s := range list {
+		if _, got := pool.ByWire(s.Encode()); got != (i < 2) {
+			t.Errorf("intent %d after the restart: got pooled %t, want %t", i, got, i < 2)
 		}
 	}
 }

@@ -39,7 +39,7 @@ func (s *countingStates) Iterate(prefix []byte, fn func(key, value []byte) bool)
 	return s.Store.Iterate(prefix, fn)
 }
 
-// countingDisk counts the durable writes of the pool.
+// countingDisk counts the writes of the pool.
 type countingDisk struct {
 	*mempool.DiskStore
 	writes atomic.Int64
@@ -242,7 +242,7 @@ func (d *fixture) verified() int {
 	return int(m.GetCounter().GetValue())
 }
 
-// TestWhatAnIntentCosts counts, so that no change makes admission dearer without a word: signatures, durable writes, reads of the settled
+// TestWhatAnIntentCosts counts, so that no change makes admission dearer without a word: signatures, writes, flushes, reads of the settled
 // state, and allocations.
 func TestWhatAnIntentCosts(t *testing.T) {
 	const size = 240
@@ -250,11 +250,12 @@ func TestWhatAnIntentCosts(t *testing.T) {
 	for _, way := range []struct {
 		name        string
 		take        func(d *fixture, list []*intent.Signed)
+		flushes     uint64 // per list
 		allocations uint64 // per intent
 		bytes       uint64 // likewise
 	}{
-		{"decoded from a request", (*fixture).submit, 6, 4000},
-		{"in a gossiped bundle", (*fixture).gossip, 8, 5000},
+		{"decoded from a request", (*fixture).submit, 1, 6, 4000},
+		{"in a gossiped bundle", (*fixture).gossip, 0, 7, 4000},
 	} {
 		t.Run(way.name, func(t *testing.T) {
 			d := newFixture(t)
@@ -262,7 +263,7 @@ func TestWhatAnIntentCosts(t *testing.T) {
 			way.take(d, d.payments(size)) // the cache and the pool's maps have their content now
 			list, gate := d.payments(size), &countingGate{stateGate: d.newGate()}
 			d.Pool.SetGate(gate)
-			verified, writes, reads := d.verified(), d.disk.writes.Load(), d.states.reads.Load()
+			verified, writes, flushes, reads := d.verified(), d.disk.writes.Load(), d.store.Flushes(), d.states.reads.Load()
 
 			var before, after runtime.MemStats
 			runtime.ReadMemStats(&before)
@@ -273,7 +274,10 @@ func TestWhatAnIntentCosts(t *testing.T) {
 				t.Errorf("got %d signatures verified, want %d", got, size)
 			}
 			if got := d.disk.writes.Load() - writes; got != 1 {
-				t.Errorf("got %d durable writes of a list, want 1", got)
+				t.Errorf("got %d writes of a list, want 1", got)
+			}
+			if got := d.store.Flushes() - flushes; got != way.flushes {
+				t.Errorf("got %d flushes for a list, want %d", got, way.flushes)
 			}
 			if got := d.states.reads.Load() - reads; got != 0 {
 				t.Errorf("got %d reads of the settled state, want none: the wallets have paid before", got)

@@ -10,7 +10,7 @@ import (
 )
 
 // Add checks candidates with valid signatures and stores those that pass. It returns the errors in the candidates' order. nil means that the
-// intent is durable, now or since an earlier call. now is in unix milliseconds.
+// intent is pooled, now or since an earlier call. It is durable unless it first came in a bundle; see Secure. now is in unix milliseconds.
 func (p *Pool) Add(ctx context.Context, list []Candidate, now int64) []error {
 	errs := make([]error, len(list))
 	w := &write{now: now, done: make(chan struct{}), entries: make([]*Entry, len(list)), records: make([]Record, 0, len(list))}
@@ -44,7 +44,7 @@ type write struct {
 	done    chan struct{} // closed when they are stored, or could not be
 }
 
-// store makes reserved candidates durable and pools them.
+// store writes reserved candidates and pools them.
 func (p *Pool) store(ctx context.Context, w *write, errs []error) {
 	err := p.disk.Put(ctx, w.records)
 	p.mu.Lock()

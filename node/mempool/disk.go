@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 
 	"github.com/fxamacker/cbor/v2"
@@ -34,40 +35,46 @@ type DiskStore struct {
 	shortLists *groupcommit.Queue[[]Record]
 
 	mu   sync.Mutex
-	next uint64            // page
-	live map[uint64]uint64 // by page: its intents that are not gone, as bits
+	next pageID            // page
+	live map[pageID]uint64 // by page: its intents that are not gone, as bits
 }
 
-// Keys of the bucket. Numbers are big-endian, so that pages are loaded in the order in which they were written.
+// Keys of the bucket. Numbers are big-endian, so that pages are loaded in the order in which they were written. Older releases ignore gossip pages.
 const (
-	pagePrefix   = 'p' // page u64 -> pageRecord
-	gonePrefix   = 'g' // page u64 -> the intents of the page that are gone, as a bitmap
-	bundlePrefix = 'c' // bundle's binary CID, id of its first intent in the record -> bundleRecord
+	pagePrefix       = 'p' // page u64 -> pageRecord
+	gonePrefix       = 'g' // page u64 -> the intents of the page that are gone, as a bitmap
+	gossipPagePrefix = 'q' // page u64 -> gossipPageRecord
+	gossipGonePrefix = 'h' // like gonePrefix
+	bundlePrefix     = 'c' // bundle's binary CID, id of its first intent in the record -> bundleRecord
 )
 
 const (
 	// maxPage bounds the intents of a page: they are the bits of its bitmap.
 	maxPage = 64
-	// maxPageBytes bounds the wire bytes of a page. A larger one would go to the value log, which frees space only when half of a file is dead.
+	// maxPageBytes bounds the wire bytes of a page. A larger one would go to storage's value log, which is not durable enough here.
 	maxPageBytes = 12 << 10
+	// maxPageSpread bounds how far the arrivals of a page's intents lie from that of its first, in milliseconds. A start gives all of them that time.
+	maxPageSpread = 100
 	// maxShortList is the length up to which concurrent lists share their pages and their transaction. Longer ones fill pages of their own.
 	maxShortList = 8
 )
 
-// A pageRecord has either the wire bytes of its intents or their places in a bundle, whose block has those bytes already.
+// A pageRecord has the wire bytes of its intents.
 type pageRecord struct {
 	_        struct{} `cbor:",toarray"`
+	Received int64    // unix milliseconds
 	IDs      intent.IDList
-	Received []int64 // unix milliseconds
 	Wires    [][]byte
-	Bundle   *pageBundle
 }
 
-type pageBundle struct {
-	_        struct{} `cbor:",toarray"`
-	CID      []byte
-	Received int64 // unix milliseconds
-	Indexes  []int
+// A gossipPageRecord has the places of its intents in a gossiped bundle, whose block has their bytes.
+type gossipPageRecord struct {
+	_              struct{} `cbor:",toarray"`
+	Received       int64    // unix milliseconds
+	IDs            intent.IDList
+	Bundle         []byte // binary CID
+	BundleReceived int64  // unix milliseconds
+	Indexes        []int
 }
 
 // A bundleRecord has the places of intents in a bundle that came after their pages.
@@ -78,22 +85,39 @@ type bundleRecord struct {
 	Indexes  []int
 }
 
+// A pageID is the number of a page, with gossipPage if it is one.
+type pageID uint64
+
+// gossipPage is the highest bit of a pageID that a Location has room for.
+const gossipPage pageID = 1 << 57
+
+// keys returns the keys of a page and of its bitmap.
+func (p pageID) keys() (page, gone []byte) {
+	if p&gossipPage != 0 {
+		return pageKey(gossipPagePrefix, uint64(p&^gossipPage)), pageKey(gossipGonePrefix, uint64(p&^gossipPage))
+	}
+	return pageKey(pagePrefix, uint64(p)), pageKey(gonePrefix, uint64(p))
+}
+
 // A Location is where a record is stored: a page, and a bit of its bitmap.
 type Location uint64
 
-func locate(page uint64, bit int) Location { return Location(page*maxPage + uint64(bit)) }
+func locate(page pageID, bit int) Location { return Location(page)*maxPage + Location(bit) }
 
-func (l Location) page() uint64 { return uint64(l) / maxPage }
+func (l Location) page() pageID { return pageID(l / maxPage) }
 func (l Location) mask() uint64 { return 1 << (l % maxPage) }
+
+// durable reports whether the record is sure to survive a loss of power.
+func (l Location) durable() bool { return l.page()&gossipPage == 0 }
 
 // OpenDisk opens the pool's records in a data directory.
 func OpenDisk(cfg DiskConfig) (*DiskStore, error) {
-	bucket, err := cfg.Store.Bucket(bucketName, intoPages, timeEachIntent)
+	bucket, err := cfg.Store.Bucket(bucketName, intoPages)
 	if err != nil {
 		return nil, fmt.Errorf("opening the pool's records: %w", err)
 	}
-	d := &DiskStore{DiskConfig: cfg, bucket: bucket, live: map[uint64]uint64{}}
-	d.shortLists = groupcommit.New(d.write)
+	d := &DiskStore{DiskConfig: cfg, bucket: bucket, live: map[pageID]uint64{}}
+	d.shortLists = groupcommit.New(func(lists [][]Record) error { return d.write(lists, storage.Durable) })
 	return d, nil
 }
 
@@ -103,35 +127,40 @@ func pageKey(kind byte, number uint64) []byte {
 
 func bundleKey(bundle ledger.CID) []byte { return append([]byte{bundlePrefix}, bundle...) }
 
-// Put stores records durably and sets their locations. A record has at most one bundle, whose block is stored already.
+// Put stores records and sets their locations. A record without a bundle is durable. One with a bundle, whose block is stored already, survives only
+// the end of the process for sure (docs/decisions/0031-gossip-pages.md).
 func (d *DiskStore) Put(_ context.Context, records []Record) error {
-	if len(records) <= maxShortList {
+	switch {
+	case !slices.ContainsFunc(records, func(r Record) bool { return len(r.Bundles) == 0 }):
+		return d.write([][]Record{records}, storage.Buffered)
+	case len(records) <= maxShortList:
 		return d.shortLists.Commit(records)
 	}
-	return d.write([][]Record{records})
+	return d.write([][]Record{records}, storage.Durable)
 }
 
-// write stores lists of records in one durable write.
-func (d *DiskStore) write(lists [][]Record) error {
+// write stores lists of records in one batch.
+func (d *DiskStore) write(lists [][]Record, how storage.Durability) error {
 	pages, batch := paginate(lists), d.Store.Batch()
-	first := d.takePages(len(pages))
+	ids := d.newPages(pages)
 	for n, page := range pages {
 		data, err := encodePage(page)
 		if err != nil {
 			return fmt.Errorf("encoding a page of the pool: %w", err)
 		}
-		batch.Set(d.bucket, pageKey(pagePrefix, first+uint64(n)), data)
+		key, _ := ids[n].keys()
+		batch.Set(d.bucket, key, data)
 	}
-	if err := batch.Commit(storage.Durable); err != nil {
+	if err := batch.Commit(how); err != nil {
 		return err
 	}
 
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	for n, page := range pages {
-		d.live[first+uint64(n)] = firstBits(len(page))
+		d.live[ids[n]] = firstBits(len(page))
 		for bit, r := range page {
-			r.Location = locate(first+uint64(n), bit)
+			r.Location = locate(ids[n], bit)
 		}
 	}
 	return nil
@@ -140,15 +169,21 @@ func (d *DiskStore) write(lists [][]Record) error {
 // firstBits returns the bitmap of a page with n intents, none of which is gone.
 func firstBits(n int) uint64 { return 1<<n - 1 }
 
-// takePages returns the first of n unused page numbers.
-func (d *DiskStore) takePages(n int) (first uint64) {
+// newPages returns unused ids for pages.
+func (d *DiskStore) newPages(pages [][]*Record) []pageID {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	first, d.next = d.next, d.next+uint64(n)
-	return first
+	ids := make([]pageID, len(pages))
+	for n, page := range pages {
+		if ids[n] = d.next; len(page[0].Bundles) > 0 {
+			ids[n] |= gossipPage
+		}
+		d.next++
+	}
+	return ids
 }
 
-// paginate divides records into pages, in their order. The records of a page have the same bundle, or none.
+// paginate divides records into pages, in their order.
 func paginate(lists [][]Record) (pages [][]*Record) {
 	var page []*Record
 	size := 0
@@ -159,7 +194,7 @@ func paginate(lists [][]Record) (pages [][]*Record) {
 				bytes = len(r.Wire)
 			}
 
-			if len(page) == maxPage || len(page) > 0 && (size+bytes > maxPageBytes || r.carrier() != page[0].carrier()) {
+			if len(page) == maxPage || len(page) > 0 && (size+bytes > maxPageBytes || !r.fitsWith(page[0])) {
 				pages, page, size = append(pages, page), nil, 0
 			}
 			page, size = append(page, r), size+bytes
@@ -172,6 +207,11 @@ func paginate(lists [][]Record) (pages [][]*Record) {
 	return pages
 }
 
+// fitsWith reports whether a new record can share the page that another one begins.
+func (r *Record) fitsWith(first *Record) bool {
+	return r.carrier() == first.carrier() && max(r.Received-first.Received, first.Received-r.Received) <= maxPageSpread
+}
+
 // carrier returns the bundle of a new record without its index, or the zero Ref.
 func (r *Record) carrier() Ref {
 	if len(r.Bundles) == 0 {
@@ -181,22 +221,17 @@ func (r *Record) carrier() Ref {
 }
 
 func encodePage(page []*Record) ([]byte, error) {
-	p := pageRecord{IDs: make(intent.IDList, len(page)), Received: make([]int64, len(page))}
-	if c := page[0].carrier(); c.Bundle != "" {
-		p.Bundle = &pageBundle{CID: []byte(c.Bundle), Received: c.Received, Indexes: make([]int, len(page))}
-	} else {
-		p.Wires = make([][]byte, len(page))
-	}
-
+	ids, wires, indexes := make(intent.IDList, len(page)), make([][]byte, len(page)), make([]int, len(page))
 	for i, r := range page {
-		p.IDs[i], p.Received[i] = r.ID, r.Received
-		if p.Bundle != nil {
-			p.Bundle.Indexes[i] = r.Bundles[0].Index
-		} else {
-			p.Wires[i] = r.Wire
+		if ids[i], wires[i] = r.ID, r.Wire; len(r.Bundles) > 0 {
+			indexes[i] = r.Bundles[0].Index
 		}
 	}
-	return cbor.Marshal(&p)
+
+	if c := page[0].carrier(); c.Bundle != "" {
+		return cbor.Marshal(&gossipPageRecord{Received: page[0].Received, IDs: ids, Bundle: []byte(c.Bundle), BundleReceived: c.Received, Indexes: indexes})
+	}
+	return cbor.Marshal(&pageRecord{Received: page[0].Received, IDs: ids, Wires: wires})
 }
 
 // SetBundles stores the bundles that have come to carry intents. It is not durable: after a crash, intents without a bundle are bundled again.

@@ -2,7 +2,6 @@ package mempool
 
 import (
 	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -106,7 +105,7 @@ func (h *home) stored() (keys, size int) {
 func records(first, count, size int) (list []Record) {
 	for n := first; n < first+count; n++ {
 		wire, _ := cbor.Marshal(fmt.Appendf(nil, "%*d", size, n))
-		list = append(list, Record{ID: sha256.Sum256(wire), Received: 1_763_800_000_000 + int64(n), Wire: wire})
+		list = append(list, Record{ID: sha256.Sum256(wire), Received: 1_763_800_000_000 + int64(n/100*(maxPageSpread+1)), Wire: wire})
 	}
 	return list
 }
@@ -165,6 +164,9 @@ func TestAListTakesFewKeys(t *testing.T) {
 		keys, bytes int
 	}{"handed in": {false, 7, 360}, "in a gossiped bundle": {true, 4, 50}} {
 		h, list := newHome(t), records(0, intent.MaxListLen, 300)
+		for i := range list {
+			list[i].Received = 1
+		}
 		if c.bundled {
 			h.bundle(list, 1)
 		}
@@ -261,20 +263,5 @@ func TestTheFirstSchemaIsMigrated(t *testing.T) {
 		if r.Location = got[r.ID].Location; !reflect.DeepEqual(got[r.ID], r) {
 			t.Errorf("got %+v, want %+v", got[r.ID], r)
 		}
-	}
-}
-
-func TestTheSecondSchemaIsMigrated(t *testing.T) {
-	h, list := &home{t: t, store: openStore(t)}, records(0, 2, 30)
-	old, err := h.store.Bucket(bucketName, intoPages)
-	must(t, err)
-	page, err := cbor.Marshal([]any{77, []intent.ID{list[0].ID, list[1].ID}, [][]byte{list[0].Wire, list[1].Wire}})
-	must(t, err)
-	must(t, old.Set(pageKey(pagePrefix, 5), page, storage.Buffered))
-	must(t, old.Set(pageKey(gonePrefix, 5), binary.BigEndian.AppendUint64(nil, ^uint64(2)), storage.Buffered))
-
-	want := byIDs([]Record{{ID: list[1].ID, Received: 77, Wire: list[1].Wire, Location: locate(5, 1)}})
-	if got := h.restart(); !reflect.DeepEqual(got, want) {
-		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

@@ -11,33 +11,34 @@ import (
 // DeleteWith adds the deletion of records to the caller's write batch; it skips those that are deleted already. The caller calls done once the batch is
 // committed, and before it deletes others.
 func (d *DiskStore) DeleteWith(batch *storage.Batch, records []Location) (done func()) {
-	gone := map[uint64]uint64{} // page -> bits
+	gone := map[pageID]uint64{} // bits
 	for _, at := range records {
 		gone[at.page()] |= at.mask()
 	}
 
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for number, bits := range gone {
-		switch live := d.live[number]; {
+	for page, bits := range gone {
+		pageKey, goneKey := page.keys()
+		switch live := d.live[page]; {
 		case live&bits == 0:
 		case live&^bits == 0:
-			batch.Delete(d.bucket, pageKey(pagePrefix, number))
-			batch.Delete(d.bucket, pageKey(gonePrefix, number))
+			batch.Delete(d.bucket, pageKey)
+			batch.Delete(d.bucket, goneKey)
 		default:
-			batch.Set(d.bucket, pageKey(gonePrefix, number), binary.BigEndian.AppendUint64(nil, ^live|bits))
+			batch.Set(d.bucket, goneKey, binary.BigEndian.AppendUint64(nil, ^live|bits))
 		}
 	}
 	return func() { d.deleted(gone) }
 }
 
 // deleted notes that records are no longer on disk.
-func (d *DiskStore) deleted(gone map[uint64]uint64) {
+func (d *DiskStore) deleted(gone map[pageID]uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for number, bits := range gone {
-		if d.live[number] &^= bits; d.live[number] == 0 {
-			delete(d.live, number)
+	for page, bits := range gone {
+		if d.live[page] &^= bits; d.live[page] == 0 {
+			delete(d.live, page)
 		}
 	}
 }

@@ -13,14 +13,11 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// Load reads all records, in the order in which they were written. It is called once, before the other methods.
+// Load reads all records: the durable ones and then those of gossip pages, each in the order in which they were written. An intent can have one of
+// each. Load is called once, before the other methods.
 func (d *DiskStore) Load(fn func(Record) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	gone, err := d.loadGone()
-	if err != nil {
-		return fmt.Errorf("reading which intents of the pool are gone: %w", err)
-	}
 	bundles, err := d.loadBundles()
 	if err != nil {
 		return fmt.Errorf("reading the bundles of the pool: %w", err)
@@ -33,7 +30,7 @@ func (d *DiskStore) Load(fn func(Record) error) error {
 		}
 	}
 
-	lost, err := d.loadPages(gone, func(r Record) error {
+	lost, err := d.loadPages(func(r Record) error {
 		r.Bundles = append(r.Bundles, refs[r.ID]...)
 		delete(refs, r.ID)
 		return fn(r)
@@ -45,21 +42,6 @@ func (d *DiskStore) Load(fn func(Record) error) error {
 		d.Logger.Warn("gossiped bundles are missing on disk, as after a loss of power; the node gets their intents from its peers again", "pages", len(lost))
 	}
 	return d.deleteStale(lost, bundles, refs)
-}
-
-// loadGone reads which intents of each page are gone, as bits.
-func (d *DiskStore) loadGone() (gone map[uint64]uint64, err error) {
-	gone = map[uint64]uint64{}
-	var bad error
-	err = d.bucket.Iterate([]byte{gonePrefix}, func(k, v []byte) bool {
-		if len(k) != 9 || len(v) != 8 {
-			bad = storage.ErrCorrupted
-			return false
-		}
-		gone[binary.BigEndian.Uint64(k[1:])] = binary.BigEndian.Uint64(v)
-		return true
-	})
-	return gone, errors.Join(err, bad)
 }
 
 // A storedBundle is the record of a bundle with its key.
@@ -89,57 +71,89 @@ func (d *DiskStore) loadBundles() (list []storedBundle, err error) {
 }
 
 // loadPages hands the intents that are not gone to fn, and returns the pages whose bundles are lost.
-func (d *DiskStore) loadPages(gone map[uint64]uint64, fn func(Record) error) (lost []uint64, err error) {
+func (d *DiskStore) loadPages(fn func(Record) error) (lost []pageID, err error) {
+	err = d.eachPage(0, func(page pageID, data []byte) error {
+		var p pageRecord
+		if err := cbor.Unmarshal(data, &p); err != nil {
+			return err
+		}
+		return d.loadPage(page, &p, fn)
+	})
+	if err != nil {
+		return nil, err
+	}
+
 	bundles := &bundleCache{read: d.ReadBundle}
+	err = d.eachPage(gossipPage, func(page pageID, data []byte) error {
+		err := d.loadGossipPage(page, data, bundles, fn)
+		if errors.Is(err, errLostBundle) {
+			lost, err = append(lost, page), nil
+		}
+		return err
+	})
+	return lost, err
+}
+
+// eachPage visits the pages of a kind, 0 or gossipPage, until fn fails.
+func (d *DiskStore) eachPage(kind pageID, fn func(page pageID, data []byte) error) error {
+	first, _ := kind.keys()
 	var bad error
-	err = d.bucket.Iterate([]byte{pagePrefix}, func(k, v []byte) bool {
-		if len(k) != 9 {
+	err := d.bucket.Iterate(first[:1], func(k, v []byte) bool {
+		if len(k) != len(first) {
 			bad = storage.ErrCorrupted
 			return false
 		}
-		number := binary.BigEndian.Uint64(k[1:])
-		d.next = number + 1
-
-		if bad = d.loadPage(number, v, gone[number], bundles, fn); errors.Is(bad, errLostBundle) {
-			lost, bad = append(lost, number), nil
-		}
+		number := pageID(binary.BigEndian.Uint64(k[1:]))
+		d.next = max(d.next, number+1)
+		bad = fn(kind|number, v)
 		return bad == nil
 	})
-	return lost, errors.Join(err, bad)
+	return errors.Join(err, bad)
 }
 
 // loadPage hands the intents of a page to fn, but for those that are gone.
-func (d *DiskStore) loadPage(number uint64, data []byte, gone uint64, bundles *bundleCache, fn func(Record) error) error {
-	var p pageRecord
-	err := cbor.Unmarshal(data, &p)
-	if err == nil && p.Bundle != nil {
-		p.Wires, err = bundles.wires(p.Bundle)
-	}
+func (d *DiskStore) loadPage(page pageID, p *pageRecord, fn func(Record) error) error {
+	_, goneKey := page.keys()
+	gone, err := d.bucket.Get(goneKey)
 	if err != nil {
 		return err
 	}
-	if len(p.IDs) > maxPage || len(p.Wires) != len(p.IDs) || len(p.Received) != len(p.IDs) {
+	if len(p.IDs) > maxPage || len(p.Wires) != len(p.IDs) || gone != nil && len(gone) != 8 {
 		return storage.ErrCorrupted
 	}
 
-	d.live[number] = firstBits(len(p.IDs)) &^ gone
+	if d.live[page] = firstBits(len(p.IDs)); gone != nil {
+		d.live[page] &^= binary.BigEndian.Uint64(gone)
+	}
 	for i, id := range p.IDs {
-		r := Record{ID: id, Received: p.Received[i], Wire: p.Wires[i], Location: locate(number, i)}
-		if gone&r.Location.mask() != 0 {
-			continue
-		}
-		if p.Bundle != nil {
-			r.Bundles = []Ref{{Bundle: bundles.cid, Index: p.Bundle.Indexes[i], Received: p.Bundle.Received}}
-		}
-		if err := fn(r); err != nil {
-			return err
+		if at := locate(page, i); d.live[page]&at.mask() != 0 {
+			if err := fn(Record{ID: id, Received: p.Received, Wire: p.Wires[i], Location: at}); err != nil {
+				return err
+			}
 		}
 	}
 	return nil
 }
 
-// errLostBundle means that a page's bundle is missing or damaged. A loss of power before their common flush can leave the page without the block.
-// The page's intents were not pooled then, so none was acknowledged.
+// loadGossipPage is loadPage for a page whose wire bytes are in a bundle.
+func (d *DiskStore) loadGossipPage(page pageID, data []byte, bundles *bundleCache, fn func(Record) error) error {
+	var p gossipPageRecord
+	if err := cbor.Unmarshal(data, &p); err != nil {
+		return err
+	}
+	wires, err := bundles.wires(ledger.CID(p.Bundle), p.Indexes)
+	if err != nil {
+		return err
+	}
+
+	return d.loadPage(page, &pageRecord{Received: p.Received, IDs: p.IDs, Wires: wires}, func(r Record) error {
+		r.Bundles = []Ref{{Bundle: bundles.cid, Index: p.Indexes[r.Location%maxPage], Received: p.BundleReceived}}
+		return fn(r)
+	})
+}
+
+// errLostBundle means that the block of a gossip page is missing or damaged, as a loss of power can leave it. Those of its intents that were
+// acknowledged have a durable record too.
 var errLostBundle = errors.New("the bundle is not on disk")
 
 // A bundleCache holds the last bundle that was read: its pages follow each other.
@@ -149,16 +163,16 @@ type bundleCache struct {
 	all  [][]byte
 }
 
-// wires returns the wire bytes of a page's intents.
-func (c *bundleCache) wires(b *pageBundle) ([][]byte, error) {
-	if cid := ledger.CID(b.CID); cid != c.cid {
+// wires returns the wire bytes of some of a bundle's intents.
+func (c *bundleCache) wires(cid ledger.CID, indexes []int) ([][]byte, error) {
+	if cid != c.cid {
 		if err := c.load(cid); err != nil {
 			return nil, fmt.Errorf("bundle %s: %w", cid, err)
 		}
 	}
 
-	out := make([][]byte, len(b.Indexes))
-	for i, index := range b.Indexes {
+	out := make([][]byte, len(indexes))
+	for i, index := range indexes {
 		if index < 0 || index >= len(c.all) {
 			return nil, storage.ErrCorrupted
 		}
@@ -181,11 +195,12 @@ func (c *bundleCache) load(cid ledger.CID) error {
 }
 
 // deleteStale deletes what a crash has left: lost pages, and the records of bundles that carry no pooled intent. unused has the intents that are not pooled.
-func (d *DiskStore) deleteStale(lost []uint64, bundles []storedBundle, unused map[intent.ID][]Ref) error {
+func (d *DiskStore) deleteStale(lost []pageID, bundles []storedBundle, unused map[intent.ID][]Ref) error {
 	batch := d.Store.FreeingBatch()
-	for _, number := range lost {
-		batch.Delete(d.bucket, pageKey(pagePrefix, number))
-		batch.Delete(d.bucket, pageKey(gonePrefix, number))
+	for _, page := range lost {
+		pageKey, goneKey := page.keys()
+		batch.Delete(d.bucket, pageKey)
+		batch.Delete(d.bucket, goneKey)
 	}
 	for _, b := range bundles {
 		if !slices.ContainsFunc(b.IDs, func(id intent.ID) bool { return unused[id] == nil }) {

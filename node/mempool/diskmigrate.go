@@ -2,21 +2,12 @@ package mempool
 
 import (
 	"errors"
-	"slices"
 
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/storage"
 )
-
-// A secondSchemaPage has one time for all of its intents, and always their wire bytes.
-type secondSchemaPage struct {
-	_        struct{} `cbor:",toarray"`
-	Received int64    // unix milliseconds
-	IDs      intent.IDList
-	Wires    [][]byte
-}
 
 // intoPages migrates the first schema, which had a key for each intent and another for its bundles. The bundles are dropped: intents without one
 // are bundled again.
@@ -39,7 +30,7 @@ func intoPages(old *storage.Bucket, batch *storage.Batch) error {
 			return false
 		}
 
-		r := secondSchemaPage{Received: p.Received, IDs: []intent.ID{intent.ID(k[1:])}, Wires: [][]byte{p.Wire}}
+		r := pageRecord{Received: p.Received, IDs: []intent.ID{intent.ID(k[1:])}, Wires: [][]byte{p.Wire}}
 		var data []byte
 		if data, bad = cbor.Marshal(&r); bad != nil {
 			return false
@@ -54,21 +45,4 @@ func intoPages(old *storage.Bucket, batch *storage.Batch) error {
 		return err
 	}
 	return old.Iterate([]byte{bundlesPrefix}, func(k, _ []byte) bool { batch.Delete(old, k); return true })
-}
-
-// timeEachIntent migrates the pages of the second schema.
-func timeEachIntent(old *storage.Bucket, batch *storage.Batch) error {
-	var bad error
-	err := old.Iterate([]byte{pagePrefix}, func(k, v []byte) bool {
-		var p secondSchemaPage
-		if bad = cbor.Unmarshal(v, &p); bad != nil {
-			return false
-		}
-
-		var data []byte
-		data, bad = cbor.Marshal(&pageRecord{IDs: p.IDs, Received: slices.Repeat([]int64{p.Received}, len(p.IDs)), Wires: p.Wires})
-		batch.Set(old, k, data)
-		return bad == nil
-	})
-	return errors.Join(err, bad)
 }

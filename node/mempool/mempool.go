@@ -84,7 +84,7 @@ type Record struct {
 	Location Location // set by the Disk
 }
 
-// A Disk keeps records. Put returns when they are durable, and sets their locations. The caller of Forget deletes them, with a write of its own.
+// A Disk keeps records. Put sets their locations, and returns when those without a bundle are durable. The caller of Forget deletes them, with a write of its own.
 type Disk interface {
 	Put(ctx context.Context, records []Record) error
 	SetBundles(records []Record) error // of known intents: only the id and the bundles that are new
@@ -111,6 +111,7 @@ type Pool struct {
 	bundles  map[ledger.CID]int // pooled intents that a bundle carries
 	bytes    int64
 	pending  map[intent.ID]writing // neither pooled nor unknown
+	replaced []Location            // records that no entry has any more; the next Forget returns them
 	arrivals uint64                // entries that were pooled so far
 }
 
@@ -125,6 +126,14 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	p.SetGate(gate)
 
 	err := disk.Load(func(r Record) error {
+		if e := p.entries[r.ID]; e != nil { // Secure has replaced this record
+			p.replaced = append(p.replaced, r.Location)
+			for _, ref := range r.Bundles {
+				p.addRef(e, ref)
+			}
+			return nil
+		}
+
 		s, err := intent.Decode(r.Wire)
 		if err != nil {
 			return fmt.Errorf("pooled intent %s: %w", r.ID, err)
@@ -154,7 +163,7 @@ type writing struct {
 	done   chan struct{}
 }
 
-// Known reports whether the pool has the intent durably. An intent that is still being written is not known yet.
+// Known reports whether the pool has stored the intent. An intent that is still being written is not known yet.
 func (p *Pool) Known(id intent.ID) bool {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
@@ -249,11 +258,11 @@ func (p *Pool) Release(height uint64) int {
 }
 
 // Forget removes intents from the pool. The caller deletes their records in a write of its own. Forget returns the locations of those records,
-// and the bundles that carry no pooled intent any more.
+// with those that Secure has replaced, and the bundles that carry no pooled intent any more.
 func (p *Pool) Forget(ids []intent.ID) (gone []Location, empty []ledger.CID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	gone = make([]Location, 0, len(ids))
+	gone, p.replaced = slices.Grow(p.replaced, len(ids)), nil
 	for _, id := range ids {
 		e, ok := p.entries[id]
 		if !ok {

@@ -46,11 +46,11 @@ func (p *Pool) ReceivedAt(list []ledger.BatchIntent) []int64 {
 	return out
 }
 
-// Locations returns where the pooled ones among some intents are stored.
+// Locations returns where the pooled ones among some intents are stored, and the records that Secure has replaced: one of those may be theirs.
 func (p *Pool) Locations(ids []intent.ID) []Location {
-	out := make([]Location, 0, len(ids))
 	p.mu.RLock()
 	defer p.mu.RUnlock()
+	out := append(make([]Location, 0, len(p.replaced)+len(ids)), p.replaced...)
 	for _, id := range ids {
 		if e, ok := p.entries[id]; ok {
 			out = append(out, e.location)
