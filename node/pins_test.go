@@ -3,6 +3,7 @@ package node
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -79,9 +80,18 @@ func TestGossipedIntentsSurviveARestartWithoutPeers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	bundles := pooledPins(t, c.nodes[1])
+	bundles = slices.DeleteFunc(bundles, func(b ledger.CID) bool { return b == left })
+	if err := c.nodes[1].blocks.Unpin(admission.PinOwner, bundles[0]); err != nil { // as an older release does
+		t.Fatal(err)
+	}
+
 	c.halt(0)
 	c.halt(1)
 	c.start(1)
+	if got := pooledPins(t, c.nodes[1]); !slices.Equal(got, bundles) {
+		t.Errorf("got the pins %v, want %v", got, bundles)
+	}
 
 	for i, s := range list {
 		if _, ok := c.nodes[1].pool.ByWire(s.Encode()); !ok {

@@ -95,14 +95,13 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 		}
 	}
 
-	if err := a.Pool.Secure(ctx, acknowledged(verdicts)); err != nil {
-		return nil, err
-	}
-
-	a.count(verdicts)
 	if fresh > 0 {
 		a.notify()
 	}
+	if err := a.Pool.Secure(ctx, acknowledged(verdicts)); err != nil {
+		return nil, err
+	}
+	a.count(verdicts)
 	return verdicts, nil
 }
 

@@ -22,6 +22,7 @@ type nowhere struct{}
 func (nowhere) Put(context.Context, []mempool.Record) error         { return nil }
 func (nowhere) SetBundles([]mempool.Record) error                   { return nil }
 func (nowhere) Load(func(mempool.Record) error) error               { return nil }
+func (nowhere) Pin(string, ...ledger.CID) error                     { return nil }
 func (nowhere) Unpin(string, ...ledger.CID) error                   { return nil }
 func (nowhere) DeleteUnpinned(context.Context, ...ledger.CID) error { return nil }
 func (nowhere) Pins(string, func(ledger.CID) bool) error            { return nil }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"sync"
 
 	"github.com/phantom-paradox/paradox/ledger"
@@ -17,6 +19,7 @@ const PinOwner = "pool"
 type Blocks interface {
 	// PutUnannounced stores a block, pinned by owner.
 	PutUnannounced(ctx context.Context, owner string, data []byte) (ledger.CID, error)
+	Pin(owner string, list ...ledger.CID) error
 	Unpin(owner string, list ...ledger.CID) error
 	DeleteUnpinned(ctx context.Context, list ...ledger.CID) error
 	// Pins visits the blocks that an owner pins.
@@ -32,13 +35,13 @@ type BundlePins struct {
 	mu     sync.RWMutex // held for reading from a pin until its intents are pooled, for writing while releasing
 }
 
-// NewBundlePins returns the pins of a pool's bundles. It releases bundles without pooled intents, which a crash can leave pinned. It also deletes
-// them: after a loss of power their blocks can be damaged, and a block that is stored is not fetched again.
+// NewBundlePins returns the pins of a pool's bundles, and makes them agree with the pool. A crash can leave bundles without pooled intents pinned.
+// Those are deleted too: after a loss of power their blocks can be damaged, and a stored block is not fetched again. An older release does not
+// read gossip pages, and leaves their bundles unpinned.
 func NewBundlePins(ctx context.Context, pool *mempool.Pool, blocks Blocks) (*BundlePins, error) {
-	p := &BundlePins{pool: pool, blocks: blocks}
-	var left []ledger.CID
+	pinned, left := map[ledger.CID]bool{}, []ledger.CID{}
 	err := blocks.Pins(PinOwner, func(c ledger.CID) bool {
-		if !pool.HasBundle(c) {
+		if pinned[c] = true; !pool.HasBundle(c) {
 			left = append(left, c)
 		}
 		return true
@@ -46,6 +49,12 @@ func NewBundlePins(ctx context.Context, pool *mempool.Pool, blocks Blocks) (*Bun
 	if err != nil {
 		return nil, fmt.Errorf("reading the pins of bundles: %w", err)
 	}
+
+	unpinned := slices.DeleteFunc(pool.Bundles(math.MaxInt), func(c ledger.CID) bool { return pinned[c] })
+	if err := blocks.Pin(PinOwner, unpinned...); err != nil {
+		return nil, fmt.Errorf("pinning the bundles of pooled intents: %w", err)
+	}
+	p := &BundlePins{pool: pool, blocks: blocks}
 	if err := p.Release(left...); err != nil {
 		return nil, err
 	}

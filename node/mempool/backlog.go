@@ -51,7 +51,7 @@ func skipToProposable(queue []queued, heldBefore int64) []queued {
 func (p *Pool) withAskCancels(entries []*Entry) []*Entry {
 	for _, e := range entries {
 		if ask := p.askOf(e); ask != nil {
-			if c := ask.wallet.nonces[nonceOf(ask.Signed)|cancelBit]; c != nil && p.entries[c.ID] == c { // it may not be durable yet
+			if c := ask.wallet.nonces[nonceOf(ask.Signed)|cancelBit]; c != nil && p.entries[c.ID] == c { // it may not be stored yet
 				entries = append(entries, c)
 			}
 		}

@@ -1,6 +1,7 @@
 package mempool
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"errors"
 	"fmt"
@@ -133,7 +134,8 @@ func TestTheDiskHasWhatThePoolHas(t *testing.T) {
 			maps.Copy(want, byIDs(list))
 
 		case 2, 3: // a settled height
-			ended, at := slices.Collect(maps.Values(want))[:random.IntN(len(want)+1)], []Location{}
+			all := slices.SortedFunc(maps.Values(want), func(a, b Record) int { return bytes.Compare(a.ID[:], b.ID[:]) })
+			ended, at := all[:random.IntN(len(all)+1)], []Location{}
 			for _, r := range ended {
 				at = append(at, r.Location)
 			}
@@ -237,6 +239,9 @@ func TestBundlesOfPooledIntents(t *testing.T) {
 	}
 
 	must(t, h.Delete([]Location{a.Location, b.Location}, []ledger.CID{first.Bundle}))
+	if keys, _ := h.stored(); keys != 1 {
+		t.Errorf("%d keys are left, want that of the other bundle", keys)
+	}
 	h.restart() // deletes the other bundle's record, which a crash left
 	if keys, _ := h.stored(); keys != 0 {
 		t.Errorf("%d keys are left, want none", keys)

@@ -13,8 +13,8 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// Load reads all records: the durable ones and then those of gossip pages, each in the order in which they were written. An intent can have one of
-// each. Load is called once, before the other methods.
+// Load reads all records: the durable ones and then those of gossip pages, each in the order in which they were written. An intent can have
+// several. Load is called once, before the other methods.
 func (d *DiskStore) Load(fn func(Record) error) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A wallet has the intents of one wallet. An intent takes its nonce and its place before it is written, and is linked once it is durable.
+// A wallet has the intents of one wallet. An intent takes its nonce and its place before it is written, and is linked once it is stored.
 type wallet struct {
 	nonces        map[nonceUse]*Entry                // of the wallet's own key
 	sessionNonces map[intent.Key]map[nonceUse]*Entry // by session key; nil while it has none
@@ -15,14 +15,14 @@ type wallet struct {
 	idle          int         // intents that take nothing from the balance, revocations left out
 	spending      []mintTotal // what the others take; a network has few mints
 
-	first, last *Entry // of the durable ones, which are linked in the order of arrival
+	first, last *Entry // of the stored ones, which are linked in the order of arrival
 	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
 
 	queue   []queued      // the free entries, parked or not, but for asks; sorted byNonce
 	inLine  *list.Element // its place in a line; nil while the queue is empty
 	blocked bool          // which of the lines that is
 
-	changed     Version // of its last change; no two wallets with a durable intent have the same
+	changed     Version // of its last change; no two wallets with a stored intent have the same
 	parkedUntil int64   // unix seconds; 0: it is not parked
 }
 
@@ -120,7 +120,7 @@ func (all wallets) release(e *Entry) {
 	}
 }
 
-// link appends a durable entry to the wallet's list. The links are part of the entry, which saves the 48 bytes of a container/list element.
+// link appends a stored entry to the wallet's list. The links are part of the entry, which saves the 48 bytes of a container/list element.
 func (w *wallet) link(e *Entry) {
 	if e.prev = w.last; w.last == nil {
 		w.first = e
