@@ -140,7 +140,7 @@ func (c *checker) window(wallet, signer uint32) int32 {
 		slot := window{windowKey: k}
 		if found {
 			slot.before = &w
-			if w.ForgetAt == 0 || w.ForgetAt > c.now {
+			if !w.ForgottenBy(c.now) {
 				slot.nonces = w
 			}
 		}

@@ -18,6 +18,9 @@ type Nonces struct {
 	used     [NonceWindow / 64]uint64
 }
 
+// ForgottenBy reports whether the window counts as absent at a time, in unix seconds. It stays stored until the next height.
+func (w *Nonces) ForgottenBy(now int64) bool { return w.ForgetAt != 0 && w.ForgetAt <= now }
+
 // Used reports whether nonce n is used.
 func (w *Nonces) Used(n uint64) bool {
 	if n <= w.Floor {

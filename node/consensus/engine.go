@@ -142,6 +142,9 @@ func New(cfg Config) (*Engine, error) {
 	if e.settled, err = ledger.Load(e.File, e.cache); err != nil {
 		return nil, fmt.Errorf("loading the settled state: %w", err)
 	}
+	if err := e.forgetSkipped(); err != nil { // a crash can come between the write of a state and that of the pool
+		return nil, err
+	}
 
 	last, err := e.Records.Certificate(e.settled.Height())
 	if err != nil || last == nil {

@@ -144,7 +144,7 @@ func (e *Engine) take(state *snapshot.Staged) error {
 	return e.forgetSkipped()
 }
 
-// forgetSkipped lets go of pooled intents whose nonces the newer state has used. Most of them were settled in a height that this node has skipped. It
+// forgetSkipped lets go of pooled intents whose nonces the settled state has used. After a newer state, most were settled in a height that this node has skipped. It
 // cannot tell which, and a wallet that is told that a settled payment was dropped would pay again. So the node knows nothing of them any more, as if they had
 // been handed to another one, and a wallet that asks for one is sent to those that have it.
 func (e *Engine) forgetSkipped() error {
@@ -154,12 +154,12 @@ func (e *Engine) forgetSkipped() error {
 		if err != nil {
 			return fmt.Errorf("the nonces of %s: %w", p.Signed.From, err)
 		}
-		if nonces.Used(p.Signed.Nonce) {
+		if nonces.Used(p.Signed.Nonce) && !nonces.ForgottenBy(p.Received/1000) { // a key with a new session begins at nonce 1 again
 			ids = append(ids, p.ID)
 		}
 	}
 
-	tx := e.Store.Batch()
+	tx := e.Store.FreeingBatch()
 	deleted := e.PoolDisk.DeleteWith(tx, e.Pool.Locations(ids))
 	if err := tx.Commit(storage.Durable); err != nil {
 		return fmt.Errorf("forgetting %d intents of skipped heights: %w", len(ids), err)
