@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
@@ -24,6 +25,34 @@ func TestAStartForgetsIntentsWhoseNoncesAreUsed(t *testing.T) {
 		m.Pool.Add(t.Context(), list, time.Now().UnixMilli())
 		if _, err := New(m.Config); err != nil || m.Pool.Stats().Intents != 1 || !m.Pool.Known(list[1].ID) || m.Records.HasOutcome(list[0].ID) {
 			t.Errorf("got %v and %d pooled intents, want the one with a free nonce, and no outcome of the other", err, m.Pool.Stats().Intents)
+		}
+	})
+}
+
+// A session key's window stays stored after its time, until the next height. An intent that came after that time may use its nonces again.
+func TestAStartKeepsAnIntentOfAForgottenWindow(t *testing.T) {
+	const end = 1 << 39 // of the session, in unix seconds
+	m := newMember(t, 1)
+	rich, poor := m.wallets()
+	game, e := consensustest.NewWallet(7), m.entryOf(rich)
+	m.vault.Delegate(e.Mint, e.Number, ledger.Delegation{Key: game.Public, Actions: ledger.ActionBits([]intent.Action{"pay"}), Volume: 100, End: end})
+	m.wait("the engine sees the delegation", func() bool { return m.Status.Status().Opening.Cut() == m.vault.Cut() })
+
+	i := m.pay(game, poor, 10).Intent
+	i.From, i.Signer = rich.Public, &game.Public
+	s := consensustest.Sign(t, m.net, game.Key, i)
+	m.settled(m.take(s))
+
+	m.do(func() {
+		m.Pool.SetGate(openGate{gate{m.gate}})
+		for _, c := range []struct {
+			received int64 // unix milliseconds
+			kept     bool
+		}{{time.Now().UnixMilli(), false}, {2 * end * 1000, true}} {
+			m.Pool.Add(t.Context(), []mempool.Candidate{{ID: intent.ID{1}, Signed: s, Wire: s.Encode()}}, c.received)
+			if err := m.forgetSkipped(); err != nil || m.Pool.Known(intent.ID{1}) != c.kept {
+				t.Errorf("received at %d: got %v and kept %t, want kept %t", c.received, err, m.Pool.Known(intent.ID{1}), c.kept)
+			}
 		}
 	})
 }
