@@ -129,7 +129,7 @@ func (s *Store) CollectValueLog() (int, error) {
 }
 
 // rewriteValueLog moves the live values of one log, and deletes the log once they are durable. Badger flushes nothing before it deletes, but it
-// postpones the deletion while an iterator is open.
+// postpones the deletion while an iterator is open. A loss of power before the flush can still lose a moved value; see valueThreshold.
 func (s *Store) rewriteValueLog() error {
 	txn := s.db.NewTransaction(false)
 	iterator := txn.NewIterator(badger.IteratorOptions{})
