@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -109,6 +110,8 @@ func (s *Store) FirstBalances() (uint64, error) {
 
 // Balance returns a height's change of an entry's balance. now is the entry's settled balance, which the caller must read first: then a
 // height that is merged in between has a record here.
+//
+// The error is a GapError if only heights that this node does not hold could tell the balance.
 func (s *Store) Balance(mint intent.Key, entry uint32, height, now uint64) (*BalanceChange, error) {
 	b, at, err := s.nearestBalance(mint, entry, height, true)
 	switch {
@@ -116,17 +119,20 @@ func (s *Store) Balance(mint intent.Key, entry uint32, height, now uint64) (*Bal
 		return nil, err
 	case b != nil && at == height:
 		return b, nil
-	case b != nil: // no later height changed it
+	case b != nil && s.complete(at, height) == nil: // no later height changed it
 		return &BalanceChange{Opening: b.Closing, Closing: b.Closing}, nil
 	}
 
-	if b, _, err = s.nearestBalance(mint, entry, height, false); err != nil {
+	if b, at, err = s.nearestBalance(mint, entry, height, false); err != nil {
 		return nil, err
 	}
-	if b != nil { // no earlier height changed it
-		if now, err = b.Before(); err != nil {
-			return nil, err
-		}
+	if b == nil {
+		at = math.MaxUint64
+	} else if now, err = b.Before(); err != nil { // no earlier height changed it
+		return nil, err
+	}
+	if err := s.complete(height, at); err != nil {
+		return nil, err
 	}
 	return &BalanceChange{Opening: now, Closing: now}, nil
 }

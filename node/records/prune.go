@@ -2,7 +2,6 @@ package records
 
 import (
 	"encoding/binary"
-	"errors"
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -17,23 +16,14 @@ import (
 // pruneWrites is how many keys one write deletes, so that other writes wait for milliseconds only.
 const pruneWrites = 1000
 
-// FirstComplete returns the first height from which on this node has all records. It is 1 unless the node began from a snapshot or has pruned.
+// FirstComplete returns the first height from which on this node has all records. It is 1 unless the
+// node took a snapshot or has pruned. Lower heights may be held too: see Gaps.
 func (s *Store) FirstComplete() (uint64, error) {
-	origin, err := s.SnapshotHeight()
+	gaps, err := s.Gaps()
 	if err != nil {
 		return 0, err
 	}
-	data, err := s.bucket.Get([]byte{keptPrefix})
-	if err != nil {
-		return 0, err
-	}
-	if data == nil {
-		return origin + 1, nil
-	}
-	if len(data) != 8 {
-		return 0, errors.New("the first height that is kept does not decode")
-	}
-	return max(origin+1, binary.BigEndian.Uint64(data)), nil
+	return gaps.end() + 1, nil
 }
 
 // PruneHeight deletes the records of a settled height but for its round and its certificate: the outcomes of its intents, their places in the

@@ -132,7 +132,7 @@ func (s *Store) Epochs(epoch uint32, settled uint64) (ledger.Epochs, error) {
 	return list, nil
 }
 
-// SnapshotHeight returns the height of the snapshot that this node started from, 0 if it started from the network file.
+// SnapshotHeight returns the height of the last snapshot that this node took, 0 if it took none.
 func (s *Store) SnapshotHeight() (uint64, error) {
 	v, err := s.bucket.Get([]byte{originPrefix})
 	if err != nil || len(v) != 8 {
@@ -162,8 +162,18 @@ func (s *Store) AbortImport() error {
 
 // FinishImport stores the certificates of a snapshot and ends its import, in one durable write. epochs are the certificates that changed the
 // members; last is the certificate of the snapshot's height; bucket is the name of the one that holds the state from now on.
+//
+// The heights that the snapshot skips become a gap. The records of older heights stay.
 func (s *Store) FinishImport(epochs ledger.Epochs, last *ledger.Certificate, bucket string) error {
+	h, err := ledger.ParseHeader(last.Body)
+	if err != nil {
+		return err
+	}
 	batch := s.store.Batch()
+	if err := s.skipThrough(batch, h.Height); err != nil {
+		return err
+	}
+
 	for i := range epochs {
 		h, err := ledger.ParseHeader(epochs[i].Body)
 		if err != nil {
@@ -172,10 +182,6 @@ func (s *Store) FinishImport(epochs ledger.Epochs, last *ledger.Certificate, buc
 		s.setCertificate(batch, h.Height, &epochs[i])
 	}
 
-	h, err := ledger.ParseHeader(last.Body)
-	if err != nil {
-		return err
-	}
 	s.setCertificate(batch, h.Height, last)
 	batch.Set(s.bucket, []byte{originPrefix}, binary.BigEndian.AppendUint64(nil, h.Height))
 	batch.Set(s.bucket, []byte{statePrefix}, []byte(bucket))

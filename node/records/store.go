@@ -22,7 +22,7 @@ const (
 	outcomePrefix     = 's' // intent id -> IntentOutcome
 	walletPrefix      = 'w' // wallet, height -> index and intent id of each: a wallet's accepted intents
 	itemPrefix        = 'o' // item, 0, height -> owner: the owner that a height gave an item
-	originPrefix      = 'p' // -> height of the snapshot that the node began from
+	originPrefix      = 'p' // -> height of the last snapshot that the node took
 	statePrefix       = 'a' // -> the name of the bucket with the settled state
 	importingPrefix   = 'i' // present while a snapshot is being imported
 	evidencePrefix    = 'e' // member, height, view, kind -> two votes that contradict each other
@@ -30,6 +30,7 @@ const (
 	firstPrefix       = 'f' // -> the first height that has balances
 	totalsPrefix      = 't' // -> Totals
 	keptPrefix        = 'k' // -> the first height that was not pruned
+	gapsPrefix        = 'g' // -> Gaps, as of the last snapshot that the node took
 )
 
 // errDecode is in errors about a record that this node wrote and cannot read.

@@ -4,6 +4,7 @@ import (
 	"sort"
 
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -31,7 +32,8 @@ func (k *Pruner) byHeight(l Limits, first uint64) (uint64, error) {
 
 // bySize returns the bound in bytes that applies, and the first height that can stay under it, first if all can. It takes all heights for
 // equally large; the next pass corrects what that is wrong by.
-func (k *Pruner) bySize(l Limits, first uint64) (bound, to uint64, err error) {
+// holes are the gaps above first.
+func (k *Pruner) bySize(l Limits, first uint64, holes ...records.Gap) (bound, to uint64, err error) {
 	u, err := k.measure()
 	if err != nil || l.Bytes == 0 {
 		return 0, first, err
@@ -50,8 +52,18 @@ func (k *Pruner) bySize(l Limits, first uint64) (bound, to uint64, err error) {
 		return bound, first, nil
 	}
 	kept := k.Status().Height + 1 - first
+	for _, gap := range holes {
+		kept -= gap.Last + 1 - gap.First
+	}
+
 	excess := used - bound + bound*slack/100
-	return bound, first + uint64(float64(kept)*min(1, float64(excess)/float64(used))) + 1, nil
+	to = first + uint64(float64(kept)*min(1, float64(excess)/float64(used))) + 1
+	for _, gap := range holes {
+		if gap.First < to {
+			to += gap.Last + 1 - gap.First
+		}
+	}
+	return bound, to, nil
 }
 
 // reclaim returns the space of deleted data to the disk, and measures what is left.
@@ -101,13 +113,19 @@ func (k *Pruner) spared(first, wanted uint64) (uint64, error) {
 }
 
 // search returns the first height in [from, to) for which ok, which stays true once it is, or to.
+// A height in a gap has the answer of the held height before it.
 func (k *Pruner) search(from, to uint64, ok func(uint64) (bool, error)) (uint64, error) {
 	if from >= to {
 		return from, nil
 	}
-	var bad error
+	gaps, bad := k.Records.Gaps()
 	n := sort.Search(int(to-from), func(i int) bool {
-		yes, err := ok(from + uint64(i))
+		height := from + uint64(i)
+		if gap, missing := gaps.Find(height); missing {
+			height = gap.First - 1
+		}
+
+		yes, err := ok(height)
 		if err != nil {
 			bad = err
 		}

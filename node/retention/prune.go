@@ -13,7 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// finish deletes what is left below first: of a height whose deletion a crash interrupted, and heights before a newer state that the node took.
+// finish deletes what is left below first, of a height whose deletion a crash interrupted.
 func (k *Pruner) finish(ctx context.Context, first uint64) error {
 	for ctx.Err() == nil {
 		height, ok, err := k.Records.LowestRound()

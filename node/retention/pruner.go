@@ -73,7 +73,7 @@ type Report struct {
 	Limits Limits
 	Bytes  uint64 // the bound in bytes that applies on this volume; 0: none
 	Used   uint64 // bytes of the data directory, measured at the last check
-	First  uint64 // the first height that is kept
+	First  uint64 // the first height from which on all are kept
 	Tight  bool   // the bound is too small for the heights that must be kept
 }
 
@@ -138,10 +138,11 @@ func passInterval(bound uint64) time.Duration {
 // Apply deletes the heights that exceed the bounds now.
 func (k *Pruner) Apply(ctx context.Context) error {
 	limits := k.Report().Limits
-	first, err := k.Records.FirstComplete()
+	gaps, err := k.Records.Gaps()
 	if err != nil {
 		return err
 	}
+	first := gaps.Next(1)
 	if err := k.finish(ctx, first); err != nil {
 		return err
 	}
@@ -150,30 +151,31 @@ func (k *Pruner) Apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	bound, more, err := k.bySize(limits, first)
+	bound, more, err := k.bySize(limits, first, gaps.Within(first, k.Status().Height)...)
 	if err != nil {
 		return err
 	}
 	if wanted = max(wanted, more); wanted == first {
-		k.note(bound, first, false)
-		return nil
+		return k.note(bound, false)
 	}
 
 	to, err := k.spared(first, wanted)
 	if err != nil {
 		return err
 	}
-	k.note(bound, first, more > to)
-	return k.pruneUntil(ctx, first, to)
+	if err := k.note(bound, more > to); err != nil {
+		return err
+	}
+	return k.pruneUntil(ctx, gaps, first, to)
 }
 
-// pruneUntil deletes the heights from first to the one before to.
-func (k *Pruner) pruneUntil(ctx context.Context, first, to uint64) error {
+// pruneUntil deletes the held heights from first to the one before to.
+func (k *Pruner) pruneUntil(ctx context.Context, gaps records.Gaps, first, to uint64) error {
 	if first == to {
 		return nil
 	}
 	kept := k.Status().Height - first
-	for height := first; height < to; height++ {
+	for height := first; height < to; height = gaps.Next(height + 1) {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
@@ -181,7 +183,7 @@ func (k *Pruner) pruneUntil(ctx context.Context, first, to uint64) error {
 			return fmt.Errorf("height %d: %w", height, err)
 		}
 		k.mu.Lock()
-		k.report.First = height + 1
+		k.report.First = max(k.report.First, gaps.Next(height+1))
 		k.mu.Unlock()
 	}
 
@@ -193,8 +195,14 @@ func (k *Pruner) pruneUntil(ctx context.Context, first, to uint64) error {
 	return err
 }
 
-func (k *Pruner) note(bound, first uint64, tight bool) {
+func (k *Pruner) note(bound uint64, tight bool) error {
+	first, err := k.Records.FirstComplete()
+	if err != nil {
+		return err
+	}
+
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	k.report.Bytes, k.report.First, k.report.Tight = bound, first, tight
+	return nil
 }
