@@ -91,6 +91,7 @@ type app struct {
 	logLinks        bool                         // standard error is a terminal that has links
 	self            string                       // path of this binary
 	version         string                       // of the program
+	commit          string                       // commit is empty if the build has not recorded one.
 	now             func() time.Time
 	json            bool
 	quiet           bool           // print nothing for people beside answers and errors: --json

@@ -8,11 +8,17 @@ import (
 	"context"
 	"os"
 	"os/signal"
+	"runtime/debug"
 	"syscall"
 )
 
 // Main executes the process's command line as the given version of the program, and exits.
-func Main(version string) { os.Exit(run(newSystemApp(version))) }
+func Main(version string) {
+	a := newSystemApp(version)
+	info, _ := debug.ReadBuildInfo()
+	a.version, a.commit = identify(version, info)
+	os.Exit(run(a))
+}
 
 // run executes the process's command line until it ends or is interrupted, and returns the exit code.
 func run(a *app) int {

@@ -26,7 +26,13 @@ func (versionFlag) BeforeReset(k *kong.Kong, a *app) error {
 
 func (versionCmd) Run(a *app) error {
 	v := map[string]string{"version": a.version, "go": runtime.Version(), "platform": runtime.GOOS + "/" + runtime.GOARCH, "protocol": node.ProtocolVersions()}
+	build := v["go"] + ", " + v["platform"]
+	if a.commit != "" {
+		v["commit"] = a.commit
+		build += ", commit " + a.commit
+	}
+
 	return a.print(v, func(w io.Writer) {
-		fmt.Fprintf(w, "paradox %s (%s, %s), node protocol %s\n", v["version"], v["go"], v["platform"], v["protocol"])
+		fmt.Fprintf(w, "paradox %s (%s), node protocol %s\n", v["version"], build, v["protocol"])
 	})
 }
