@@ -153,7 +153,6 @@ func TestBadInputIsExitTwo(t *testing.T) {
 	s.expect(2, "network", "init", "--home", s.home)
 	s.expect(2, "log.level", "config", "--log-level", "loud")
 	s.expect(2, "net.json", "network", "show", filepath.Join(s.home, "net.json"))
-	s.expect(2, "--intents", "testnet", "up", "--once")
 	s.expect(2, "is not 1s to 720h", "testnet", "up", "--withdraw-delay", "300ms")
 
 	s.expect(2, "is not 1s to 720h", "testnet", "up", "--drop-time", "721h")

@@ -32,7 +32,7 @@ type testnetUpCmd struct {
 	Validator   string  `type:"path" help:"The program solana-test-validator, for --chain validator; default: that of make validator, or the one in the PATH." placeholder:"FILE"`
 	Members     *int    `help:"Nodes with a vote; default: 4." placeholder:"N"`
 	Observers   int     `default:"-1" help:"Nodes without a vote; default: 1." placeholder:"N"`
-	Intents     int     `default:"-1" help:"How many intents; default: without end." placeholder:"N"`
+	Intents     int     `default:"-1" help:"How many intents; default: without end, or 200 with --once." placeholder:"N"`
 	Rate        float64 `default:"100" help:"Intents a second; 0 is as fast as it goes."`
 	Seed        uint64  `default:"1" help:"Of the traffic: the same seed, the same intents."`
 	IntentsFile string  `type:"path" help:"Intents of your own, one JSON object per line, instead of generated ones; docs/testnet.md has the format." placeholder:"FILE"`

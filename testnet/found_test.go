@@ -185,7 +185,6 @@ func TestUpRefuses(t *testing.T) {
 		"too many members":   {Options{Members: 22}, "--members"},
 		"too many observers": {Options{Observers: 99}, "--observers"},
 		"negative rate":      {Options{Rate: -1}, "--rate"},
-		"no end":             {Options{Once: true, Intents: -1}, "--intents"},
 		"a full home":        {Options{Home: full, Observers: -1}, "empty directory"},
 		"other members":      {Options{Home: founded, Members: 7, Observers: -1}, "founded with 1"},
 		"other observers":    {Options{Home: founded, Observers: 3}, "founded with 0"},

@@ -23,6 +23,10 @@ import (
 	"github.com/phantom-paradox/paradox/testnet/traffic"
 )
 
+// onceIntents is the number of intents of a run that must end and names no number: enough for
+// every kind of intent, and two seconds of traffic at the default rate.
+const onceIntents = 200
+
 // Options select the network and the traffic of a run.
 type Options struct {
 	Home        string // empty: a temporary directory
@@ -32,7 +36,7 @@ type Options struct {
 	Validator   string // the validator's program; empty: looked for
 	Members     int    // 0: as founded, or the default
 	Observers   int    // negative: as founded, or the default
-	Intents     int    // negative: without end
+	Intents     int    // negative: without end, or 200 with Once
 	Rate        float64
 	Seed        uint64
 	IntentsFile string
@@ -112,8 +116,6 @@ func (o *Options) Validate() error {
 		return &OptionError{"--pace", "quick is not for a validator, which has Solana's own", "say alpenglow or towerbft"}
 	case o.Rate != 0 && !(o.Rate >= minRate && o.Rate <= maxRate): // written this way, it also rejects NaN
 		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)), "say how many intents a second; 0 is as fast as it goes"}
-	case o.Once && o.Intents < 0 && o.IntentsFile == "":
-		return &OptionError{"--once", "has no end without a number of intents", "say --intents N or --intents-file FILE"}
 	}
 	return o.checkIntents()
 }
@@ -159,6 +161,10 @@ func Up(ctx context.Context, o Options) (sum *Summary, err error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
+	if o.Once && o.Intents < 0 && o.IntentsFile == "" {
+		o.Intents = onceIntents
+	}
+
 	r := &running{o: o, home: o.Home, screen: newScreen(&o)}
 	defer r.screen.close()
 	temporary := o.Home == ""
