@@ -79,13 +79,9 @@ linters:
             - { pkg: github.com/phantom-paradox/paradox/chain, desc: "arrows point one way" }
             - { pkg: github.com/phantom-paradox/paradox/testnet, desc: "arrows point one way" }
         cli:
-          files: ["$all", "!${base-path}/main.go"]
+          files: ["$all", "!${base-path}/main.go", "!${base-path}/cmd/paradox/main.go"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/cli$, desc: "only the program's main package imports its commands" }
-        cmd:
-          files: ["${base-path}/cmd/**/*.go", "!$test"]
-          list-mode: strict
-          allow: [$gostd]
         p2p:
           files: ["**/p2p/**/*.go", "!$test"]
           deny:
