@@ -124,7 +124,7 @@ func (b *ledger) replay(bl block) error {
 		if err != nil {
 			return fmt.Errorf("slot %d, transaction %d: %w", bl.slot, i, err)
 		}
-		res := b.bank.Execute(b.latest, tx, model.Clock{Slot: bl.slot, Time: bl.time})
+		res := b.bank.Replay(b.latest, tx, model.Clock{Slot: bl.slot, Time: bl.time})
 		if !res.Charged {
 			return fmt.Errorf("slot %d, transaction %d: it fails now: %w", bl.slot, i, res.Err)
 		}

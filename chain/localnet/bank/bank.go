@@ -238,6 +238,15 @@ func budget(m *solana.Message) (units, priority uint64) {
 
 // Execute runs a sanitized, verified transaction at a time of the cluster. It changes nothing: what is new is in the result.
 func (b *Bank) Execute(read Accounts, tx *solana.Transaction, clock model.Clock) *Result {
+	if b.loaded(read, &tx.Message) > loadLimit(&tx.Message) {
+		return &Result{Err: txError("MaxLoadedAccountsDataSizeExceeded")}
+	}
+	return b.Replay(read, tx, clock)
+}
+
+// Replay runs a transaction that is in a block already. It does not limit the loaded account data,
+// because a stored block must give the result that it had when it was written.
+func (b *Bank) Replay(read Accounts, tx *solana.Transaction, clock model.Clock) *Result {
 	e := &exec{bank: b, tx: tx, keys: tx.Message.AccountKeys, clock: clock, inner: map[int][]Inner{}}
 	r := &Result{Fee: Fee(&tx.Message), Writes: map[solana.PublicKey]*Account{}}
 
@@ -307,12 +316,8 @@ func stored(a *Account) *Account {
 	return a
 }
 
-// payable checks the fee payer, the programs and that a version-1 transaction may load accounts, before anything is charged.
+// payable checks the fee payer and the programs, before anything is charged.
 func (e *exec) payable(before []*Account, fee uint64) *TxError {
-	if limit := e.tx.Message.TransactionConfig.LoadedAccountsDataSizeLimit; isV1(e.tx) && (limit == nil || *limit == 0) {
-		return txError("MaxLoadedAccountsDataSizeExceeded")
-	}
-
 	for _, ix := range e.tx.Message.Instructions {
 		if e.bank.program(e.keys[ix.ProgramIDIndex]) == nil {
 			return txError("ProgramAccountNotFound")
