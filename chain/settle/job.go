@@ -31,6 +31,10 @@ type job struct {
 	sent   []sent // under way
 	price  uint64 // micro-lamports a unit, risen with each expiry; 0 before the first transaction
 
+	// alone is set once the cluster has refused a transaction of the job for a reason that others'
+	// work does not explain. From then on each call has a transaction of its own.
+	alone bool
+
 	refused int // how often the vault refused the step of seen, for a reason that others' work does not explain
 }
 

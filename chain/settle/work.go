@@ -178,7 +178,8 @@ type draft struct {
 }
 
 // pack puts calls, in order, into as few transactions as possible. It returns only one while a sent transaction has not landed.
-// After the vault has rejected a transaction, it packs the first call alone, so that a failing instruction cannot block those before it.
+// After any refusal it packs each call alone, so that neither a limit of the cluster nor a failing
+// instruction can block the calls before it. While the vault rejects a step, only that step is sent.
 func (s *Settler) pack(j *job, calls []call) []draft {
 	if j.refused > 0 && len(calls) > 1 {
 		calls = calls[:1]
@@ -188,7 +189,11 @@ func (s *Settler) pack(j *job, calls []call) []draft {
 		ixs[i] = calls[i].ix
 	}
 
-	groups := vault.Pack(s.cfg.payerKey(), ixs)
+	groups := slices.Collect(slices.Chunk(ixs, 1))
+	if !j.alone {
+		groups = vault.Pack(s.cfg.payerKey(), ixs)
+	}
+
 	most := transactionsAtOnce
 	if slices.ContainsFunc(j.sent, func(t sent) bool { return !t.landed }) {
 		most = 1
@@ -411,6 +416,7 @@ func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.Signatur
 			s.cfg.Logger.Debug("settler: another was quicker", "height", j.header.Height, "step", t.What, "code", uint32(code))
 			return false
 		}
+		j.alone = true
 		if known {
 			j.refused++
 		}
@@ -442,6 +448,7 @@ func (s *Settler) send(ctx context.Context, j *job, b draft, hash *rpc.LatestBlo
 	err = s.deliver(ctx, t.Raw, t.Behind)
 	if refused := refusal(err); refused != nil { // preflight rejected it: the next pass plans again from the vault
 		j.sent = j.sent[:len(j.sent)-1]
+		j.alone = j.alone || !errors.Is(refused, errOthers)
 		if _, ok := errors.AsType[vault.Code](refused); ok && !errors.Is(refused, errOthers) {
 			j.refused++
 		}
@@ -488,11 +495,11 @@ func (s *Settler) deliver(ctx context.Context, raw []byte, behind bool) error {
 	return err
 }
 
-// refusal returns why the cluster refused a transaction after simulating it; nil for other errors, which leave open whether it
-// arrived.
+// refusal returns why the cluster refused a transaction for its form or after simulating it; nil
+// for other errors, which leave open whether it arrived.
 func refusal(err error) error {
 	var said *jsonrpc.RPCError
-	if !errors.As(err, &said) || said.Code != preflightFailed {
+	if !errors.As(err, &said) || said.Code != preflightFailed && said.Code != invalidTransaction {
 		return nil
 	}
 
@@ -524,8 +531,11 @@ func othersCode(c vault.Code) bool {
 	return false
 }
 
-// preflightFailed is Solana's code for a simulation that failed.
-const preflightFailed = -32002
+// Solana's codes for a simulation that failed, and for a transaction that is too large or malformed.
+const (
+	preflightFailed    = -32002
+	invalidTransaction = -32602
+)
 
 // maxSignatures bounds what a status lists: the newest transactions of a job.
 const maxSignatures = 128

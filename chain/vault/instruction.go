@@ -189,7 +189,11 @@ func (a Addresses) Unapply(chunk []byte, previous intent.Hash) (solana.Instructi
 }
 
 func (a Addresses) chunkInstruction(tag Tag, chunk []byte, hash intent.Hash, first ...*solana.AccountMeta) (solana.Instruction, error) {
-	c, err := ParseChunk(chunk)
+	parse := ParseChunk
+	if tag == TagUnapply {
+		parse = ParseAppliedChunk
+	}
+	c, err := parse(chunk)
 	if err != nil {
 		return nil, fmt.Errorf("building %s: %w", tag, err)
 	}

@@ -10,8 +10,14 @@ import (
 const (
 	// maxUnits is the highest compute limit of a transaction.
 	maxUnits = 1_400_000
-	// loadedBytes bounds the accounts loaded: a chunk's 16 pages have 1.8 MB, the programs the rest.
+	// loadedBytes is the limit on the data of all accounts that a transaction loads.
 	loadedBytes = 4 << 20
+	// programBytes is the part of loadedBytes that is kept for the vault program's code and for
+	// small accounts. The rest holds 33 full pages, so two chunks of 16 fit.
+	programBytes = 512 << 10
+	// pageBytes is what a full page counts towards the limit, with the 64 bytes that SIMD-0186 adds
+	// for each account.
+	pageBytes = 64 + PageHeaderSize + PageEntries*EntrySize
 )
 
 // NewTransaction returns an unsigned transaction of version 1 that pays a priority fee in lamports, for the whole transaction.
@@ -59,14 +65,36 @@ func Units(ixs []solana.Instruction) uint32 {
 	return units
 }
 
-// Fits reports whether instructions fit one transaction that the payer alone signs.
+// pagesOf counts the distinct pages that the chunks among the instructions touch.
+func pagesOf(ixs []solana.Instruction) int {
+	const kindAt = 1 + 32 // behind the tag and the hash
+
+	pages := map[solana.PublicKey]bool{}
+	for _, ix := range ixs {
+		data, err := ix.Data()
+		if err != nil || len(data) <= kindAt || data[kindAt] > ChunkCredits {
+			continue
+		}
+
+		if tag := Tag(data[0]); tag == TagApply || tag == TagLand || tag == TagUnapply {
+			accounts := ix.Accounts()
+			for _, a := range accounts[min(tag.VaultPlace()+2, len(accounts)):] { // behind vault and purse
+				pages[a.PublicKey] = true
+			}
+		}
+	}
+	return len(pages)
+}
+
+// Fits reports whether instructions fit one transaction that the payer alone signs: in bytes,
+// accounts, compute units and loaded account data. Every page of a chunk counts as full.
 func Fits(payer solana.PublicKey, ixs ...solana.Instruction) bool {
-	if len(ixs) > solana.MaxInstructionsV1 || Units(ixs) > maxUnits {
+	if len(ixs) > solana.MaxInstructionsV1 || Units(ixs) > maxUnits || programBytes+pagesOf(ixs)*pageBytes > loadedBytes {
 		return false
 	}
 
 	tx, err := NewTransaction(payer, solana.Hash{}, 0, ixs...)
-	if err != nil {
+	if err != nil || len(tx.Message.AccountKeys) > solana.MaxAddressesV1 {
 		return false
 	}
 	tx.Signatures = make([]solana.Signature, tx.Message.Header.NumRequiredSignatures)

@@ -109,7 +109,7 @@ func (h *history) chunk(ix vault.Instruction) {
 		return
 	}
 
-	k, err := vault.ParseChunk(args[len(intent.Hash{}):])
+	k, err := vault.ParseAppliedChunk(args[len(intent.Hash{}):])
 	if err != nil || k.Kind == vault.ChunkMembers {
 		return
 	}

@@ -21,8 +21,9 @@ var ErrChunks = errors.New("the RPC endpoint does not show the chunks of the pen
 const dropAttempts = 64
 
 // DropPending gives up the vault's pending height after its drop time: it begins the reversal and takes back the applied chunks, the newest
-// first, as many at once as fit a transaction. With the last one the height is dropped. Anyone may do this; payer pays. It returns nil if
-// others drop or complete the height meanwhile.
+// first, as many at once as fit a transaction, and one by one after the cluster has refused
+// several. With the last one the height is dropped. Anyone may do this; payer pays. It returns nil
+// if others drop or complete the height meanwhile.
 func (c *Client) DropPending(ctx context.Context, payer solana.PrivateKey) error {
 	v, _, err := c.Vault(ctx)
 	if err != nil || v.Pending == nil {
@@ -30,17 +31,23 @@ func (c *Client) DropPending(ctx context.Context, payer solana.PrivateKey) error
 	}
 	height, digest, since := v.Pending.Height, v.Pending.Digest, v.Pending.SinceSlot
 
-	var steps []applied
+	steps, alone := appliedChunks{}, false
 	for overtakings := 0; overtakings < dropAttempts; {
-		ixs, err := c.dropStep(ctx, payer.PublicKey(), v, &steps)
+		ixs, err := c.dropStep(ctx, payer.PublicKey(), v, steps)
 		if err != nil {
 			return fmt.Errorf("dropping height %d: %w", height, err)
 		}
+		if alone {
+			ixs = ixs[:1]
+		}
 
 		err = c.send(ctx, []unit{{payer: payer, instructions: ixs}})
-		if overtaken(err) {
+		switch _, refused := errors.AsType[*FailedError](err); {
+		case overtaken(err):
 			overtakings++
-		} else if err != nil {
+		case refused && len(ixs) > 1:
+			alone = true
+		case err != nil:
 			return fmt.Errorf("dropping height %d: %w", height, err)
 		}
 
@@ -67,30 +74,29 @@ type applied struct {
 	before intent.Hash
 }
 
+// appliedChunks has the chunks of the pending height by the accumulator after each.
+type appliedChunks map[intent.Hash]applied
+
 // dropStep returns the instructions of the next transaction: drop, then unapply for each chunk.
-func (c *Client) dropStep(ctx context.Context, payer solana.PublicKey, v *vault.Vault, steps *[]applied) ([]solana.Instruction, error) {
+func (c *Client) dropStep(
+	ctx context.Context, payer solana.PublicKey, v *vault.Vault, steps appliedChunks,
+) ([]solana.Instruction, error) {
 	if !v.Pending.Reversing {
 		return []solana.Instruction{c.cfg.Addresses.Drop()}, nil
 	}
+	if _, ok := steps[v.Pending.Accumulator]; !ok {
+		if err := c.readApplied(ctx, v.Pending.SinceSlot, steps); err != nil {
+			return nil, err
+		}
+	}
 
 	var ixs []solana.Instruction
-	for acc := v.Pending.Accumulator; acc != (intent.Hash{}); {
-		meets := func(a applied) bool { return vault.Accumulate(a.before, a.chunk) == acc }
-
-		i := slices.IndexFunc(*steps, meets)
-		if i < 0 && len(ixs) == 0 {
-			var err error
-			if *steps, err = c.applied(ctx, v.Pending.SinceSlot); err != nil {
-				return nil, err
-			}
-			i = slices.IndexFunc(*steps, meets)
-		}
-
-		if i < 0 {
+	for acc := v.Pending.Accumulator; len(ixs) == 0 || acc != (intent.Hash{}); {
+		step, ok := steps[acc]
+		if !ok {
 			return nil, fmt.Errorf("%w; name another with --rpc, or wait for its history", ErrChunks)
 		}
-
-		ix, err := c.cfg.Addresses.Unapply((*steps)[i].chunk, (*steps)[i].before)
+		ix, err := c.cfg.Addresses.Unapply(step.chunk, step.before)
 		if err != nil {
 			return nil, err
 		}
@@ -98,38 +104,31 @@ func (c *Client) dropStep(ctx context.Context, payer solana.PublicKey, v *vault.
 		if len(ixs) > 0 && !vault.Fits(payer, append(ixs, ix)...) {
 			break
 		}
-		ixs, acc = append(ixs, ix), (*steps)[i].before
+		ixs, acc = append(ixs, ix), step.before
 	}
 
 	return ixs, nil
 }
 
-// applied returns the chunks that the vault's transactions have applied since a slot.
-func (c *Client) applied(ctx context.Context, since uint64) ([]applied, error) {
-	var out []applied
+// readApplied adds the chunks that the vault's transactions have applied since a slot.
+func (c *Client) readApplied(ctx context.Context, since uint64, steps appliedChunks) error {
 	var acc intent.Hash
-	err := c.eachTransaction(ctx, since, func(tx *vault.Transaction, _ int64) error {
+	return c.eachTransaction(ctx, since, func(tx *vault.Transaction, _ int64) error {
 		for i, top := range tx.Top {
 			for _, ix := range append([]vault.Instruction{top}, tx.Inner[i]...) {
-				tag, args, mine := c.own(ix)
-				if !mine || len(args) <= len(acc) {
-					continue
-				}
-
-				switch tag {
-				case vault.TagApply:
-					out = append(out, applied{chunk: args[len(acc):], before: acc})
-					acc = vault.Accumulate(acc, args[len(acc):])
-				case vault.TagUnapply:
-					acc = intent.Hash(args[:len(acc)])
+				switch tag, args, mine := c.own(ix); {
+				case mine && tag == vault.TagCertify: // the height before may have ended in the same slot
+					acc = intent.Hash{}
+				case mine && tag == vault.TagApply && len(args) > len(acc):
+					step := applied{chunk: args[len(acc):], before: acc}
+					acc = vault.Accumulate(acc, step.chunk)
+					steps[acc] = step
 				}
 			}
 		}
 
 		return nil
 	})
-
-	return out, err
 }
 
 // own reports whether an instruction is one of this vault whose accounts begin with the vault, or land. The tag of land is that of apply, which it
