@@ -102,7 +102,7 @@ func (m moveInCmd) Run(ctx context.Context, a *app) error {
 	var in io.Reader
 	pass := a.passphrase(ctx, m.PassphraseFile)
 	if m.File == "-" {
-		if in, pass, err = withPassphrase(a.in, pass); err != nil {
+		if in, pass, err = withPassphrase(&stallingReader{ctx: ctx, in: a.in}, pass); err != nil {
 			return fmt.Errorf("%w: %w", errInput, err)
 		}
 	} else {

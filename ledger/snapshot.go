@@ -74,6 +74,17 @@ func (s *State) Export(w io.Writer, c *Certificate) error {
 // members of the last epoch must have signed. After an error the store must be discarded; Load refuses it. The certificate
 // proves that the height was decided. That it was settled is proven by Open, from the vault's events.
 func Import(f *network.File, epochs Epochs, r io.Reader, to WritableStore) (*Certificate, error) {
+	return importSnapshot(f, epochs, r, to, true)
+}
+
+// ImportStream is [Import] for an input that may stay open: it returns after the snapshot's last
+// element, without waiting for the end of r.
+func ImportStream(f *network.File, epochs Epochs, r io.Reader, to WritableStore) (*Certificate, error) {
+	return importSnapshot(f, epochs, r, to, false)
+}
+
+// importSnapshot imports a snapshot. If whole is set, r must end with it.
+func importSnapshot(f *network.File, epochs Epochs, r io.Reader, to WritableStore, whole bool) (*Certificate, error) {
 	in := bufio.NewReader(r)
 	c, h, err := importCertificate(f, epochs, in)
 	if err != nil {
@@ -87,9 +98,12 @@ func Import(f *network.File, epochs Epochs, r io.Reader, to WritableStore) (*Cer
 		return nil, fmt.Errorf("%w: its elements do not sum to the certified state digest", ErrSnapshot)
 	}
 
-	if _, err := in.ReadByte(); !errors.Is(err, io.EOF) {
-		return nil, fmt.Errorf("%w: bytes follow the last element", ErrSnapshot)
+	if whole || in.Buffered() > 0 {
+		if _, err := in.ReadByte(); !errors.Is(err, io.EOF) {
+			return nil, fmt.Errorf("%w: bytes follow the last element", ErrSnapshot)
+		}
 	}
+
 	digest, err := c.Digest()
 	if err != nil {
 		return nil, err

@@ -6,11 +6,13 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/leader"
@@ -82,7 +84,8 @@ func TestAMemberMovesToAnotherHome(t *testing.T) {
 	volume := &config.Config{Home: filepath.Join(t.TempDir(), "volume")}
 	text := file.Bytes()
 	wrong := func(string) (string, error) { return "other words", nil }
-	if _, _, err := move.In(volume, c.file, bytes.NewReader(text), wrong); !errors.Is(err, keys.ErrPassphrase) {
+	unended := io.MultiReader(bytes.NewReader(text), iotest.ErrReader(errors.New("it waits for the end of input")))
+	if _, _, err := move.In(volume, c.file, unended, wrong); !errors.Is(err, keys.ErrPassphrase) {
 		t.Errorf("another passphrase: got %v, want %v", err, keys.ErrPassphrase)
 	}
 	k, _, err := move.In(volume, c.file, bytes.NewReader(text), func(string) (string, error) { return "some words", nil })

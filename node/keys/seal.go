@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
@@ -154,13 +155,12 @@ func PassphraseFile(path string) (string, error) {
 	}
 
 	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, maxPassphrase+1))
-	if err != nil {
+	line, err := bufio.NewReader(io.LimitReader(f, maxPassphrase+1)).ReadString('\n') // A pipe may stay open.
+	if err != nil && !errors.Is(err, io.EOF) {
 		return "", fmt.Errorf("keys: reading %s: %w", path, err)
 	}
 
-	line, _, _ := strings.Cut(string(b), "\n")
-	line = strings.TrimSuffix(line, "\r")
+	line = strings.TrimSuffix(strings.TrimSuffix(line, "\n"), "\r")
 	if line == "" || len(line) > maxPassphrase {
 		return "", fmt.Errorf("keys: %s: %w: its first line must have 1 to %d bytes", path, ErrPassphrase, maxPassphrase)
 	}

@@ -32,6 +32,10 @@ const (
 	maxError = 1 << 10  // bytes of an error's text from the running node
 )
 
+// noState follows the keys in place of a snapshot when nothing is settled, so that the reader knows
+// the end of the file without an end of input. A file may also end with the keys.
+const noState = "paradox/no-state\n"
+
 // errBusy means that the node runs and cannot be asked.
 var errBusy = fmt.Errorf("%w: the node runs; stop it, or let it answer while it runs: paradox config set admin.listen 127.0.0.1:6060, and start it again", storage.ErrLocked)
 
@@ -60,7 +64,12 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 	if _, err := w.Write(text); err != nil {
 		return fmt.Errorf("writing the keys: %w", err)
 	}
-	if err := Snapshot(ctx, c, f, w); err != nil && !errors.Is(err, snapshot.ErrNothingSettled) {
+
+	err = Snapshot(ctx, c, f, w)
+	if errors.Is(err, snapshot.ErrNothingSettled) {
+		_, err = io.WriteString(w, noState)
+	}
+	if err != nil {
 		return fmt.Errorf("the keys are written, the state is not: %w; the node votes no more: run this again", err)
 	}
 	return nil
@@ -112,6 +121,7 @@ func parseRefusal(body []byte) error {
 }
 
 // In fills a new home with what Out has written. The keys come last, since a node that waits for them starts at once. Info is nil without a state.
+// In does not wait for the end of r, which a shell into a container never sends.
 func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*keys.Keys, *snapshot.Info, error) {
 	if entries, err := os.ReadDir(c.KeyDir()); err == nil && len(entries) > 0 {
 		return nil, nil, fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", c.KeyDir(), keys.ErrExists)
@@ -127,8 +137,12 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 	}
 
 	var info *snapshot.Info
-	if _, err := in.Peek(1); err == nil {
-		info, err = snapshot.ImportDir(c.DataDir(), f, in)
+	next, err := in.Peek(len(noState)) // A snapshot is longer.
+	if err != nil && !errors.Is(err, io.EOF) {
+		return nil, nil, fmt.Errorf("reading the state: %w", err)
+	}
+	if len(next) > 0 && string(next) != noState {
+		info, err = snapshot.ImportDir(c.DataDir(), f, snapshot.Stream{Reader: in})
 		if err != nil && !errors.Is(err, snapshot.ErrHasState) { // an earlier attempt has brought the state, and failed at the passphrase
 			return nil, nil, err
 		}

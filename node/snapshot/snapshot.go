@@ -192,6 +192,10 @@ func fill(store *storage.Store, states *storage.Bucket, recs *records.Store, f *
 	return &s.Info, recs.FinishImport(s.epochs, s.cert, states.Name())
 }
 
+// A Stream is an input that may stay open after the snapshot, such as a shell into a container. An
+// import from it does not wait for its end.
+type Stream struct{ io.Reader }
+
 // read verifies a snapshot while it writes the state to an empty store.
 func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error) {
 	count := &counter{r: r}
@@ -200,7 +204,11 @@ func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error
 	if err != nil {
 		return nil, err
 	}
-	cert, err := ledger.Import(f, epochs, in, to)
+	importState := ledger.Import
+	if _, open := r.(Stream); open {
+		importState = ledger.ImportStream
+	}
+	cert, err := importState(f, epochs, in, to)
 	if err != nil {
 		return nil, err
 	}
