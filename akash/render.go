@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"gopkg.in/yaml.v3"
 )
@@ -51,11 +52,7 @@ func (n Node) SDL() *SDL {
 
 	s.Services = map[string]Service{"node": {
 		Image: n.Image, Command: []string{"/paradox"}, Args: []string{"run", keys},
-		Env: append([]string{
-			"PARADOX_HOME=/data/paradox", "PARADOX_NETWORK=/etc/paradox/network.json", fmt.Sprintf("PARADOX_API_LISTEN=0.0.0.0:%d", apiPort),
-			fmt.Sprintf("PARADOX_P2P_LISTEN=/ip4/0.0.0.0/tcp/%d,/ip4/0.0.0.0/udp/%d/quic-v1", peerPort, peerPort), "PARADOX_ADMIN_LISTEN=127.0.0.1:6060", // for `paradox move out` beside the running node
-			"PARADOX_LOG_FORMAT=json",
-		}, n.Env...),
+		Env: n.environment(),
 		Expose: []Expose{
 			{Port: apiPort, As: 80, Proto: "tcp", To: []To{{Global: true}}},
 			{Port: peerPort, As: peerPort, Proto: "tcp", To: []To{peers}},
@@ -74,6 +71,25 @@ func (n Node) SDL() *SDL {
 	s.Deployment = map[string]map[string]Deployment{"node": {"anywhere": {Profile: "node", Count: 1}}}
 
 	return s
+}
+
+// environment returns the variables of the container: those of every node, unless n.Env sets them,
+// and then n.Env.
+func (n Node) environment() []string {
+	env := []string{
+		"PARADOX_HOME=/data/paradox",
+		"PARADOX_NETWORK=/etc/paradox/network.json",
+		fmt.Sprintf("PARADOX_API_LISTEN=0.0.0.0:%d", apiPort),
+		fmt.Sprintf("PARADOX_P2P_LISTEN=/ip4/0.0.0.0/tcp/%d,/ip4/0.0.0.0/udp/%d/quic-v1", peerPort, peerPort),
+		"PARADOX_ADMIN_LISTEN=127.0.0.1:6060", // for `paradox move out` beside the running node
+		"PARADOX_LOG_FORMAT=json",
+	}
+
+	env = slices.DeleteFunc(env, func(usual string) bool {
+		name, _, _ := strings.Cut(usual, "=")
+		return slices.ContainsFunc(n.Env, func(e string) bool { return strings.HasPrefix(e, name+"=") })
+	})
+	return append(env, n.Env...)
 }
 
 // YAML returns the file that Akash accepts.

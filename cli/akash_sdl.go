@@ -25,8 +25,8 @@ type akashSDLCmd struct {
 	Price  float64 `help:"The most to pay for a block, of which there is one in six seconds; default: twice what providers ask for this." placeholder:"AMOUNT"`
 	AKT    float64 `name:"akt-usd" help:"Price of an AKT in US dollars: with --denom uakt the default price needs it." placeholder:"USD"`
 
-	Prices   akash.Prices  `embed:"" prefix:"usd-"`
-	Settings config.Config `embed:""`
+	Prices       akash.Prices `embed:"" prefix:"usd-"`
+	settingFlags `embed:""`
 }
 
 func (c akashSDLCmd) Run(a *app) error {
@@ -94,7 +94,11 @@ func priceLimit(n akash.Node, p akash.Prices, usd float64) (amount float64, err 
 func deployed(c *config.Loaded, refer bool) (env, left []string) {
 	for _, f := range config.Fields() {
 		switch f.Key {
-		case "home", "network", "passphrase_file", "api.listen", "admin.listen", "p2p.listen", "log.format":
+		case "home", "passphrase_file", "api.listen", "admin.listen", "p2p.listen", "log.format":
+			continue
+		}
+
+		if f.Key == "network" && !config.IsURL(c.Network) { // a path on this machine
 			continue
 		}
 

@@ -27,7 +27,7 @@ const description = `Paradox is a decentralised netting network on Solana: walle
 round, net it, and settle the net on chain.
 
   paradox testnet up                      a whole network on this machine
-  paradox init --network FILE             a home for a node of a network
+  paradox init --network URL --hash HASH  a home for a node of a network
   paradox run                             the node
   paradox status                          what it does
   paradox doctor                          what is wrong, and what to do
@@ -182,30 +182,14 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	}
 
 	a.json = c.JSON
-	a.set = flagValues(parsed)
+	if a.set, err = flagValues(parsed); err != nil {
+		return a.fail(err)
+	}
 	if err := parsed.Run(a); err != nil {
 		return a.fail(err)
 	}
 
 	return exitOK
-}
-
-// flagValues returns the configuration flags on the command line.
-func flagValues(k *kong.Context) map[string]any {
-	keys := map[string]string{}
-	for _, f := range config.Fields() {
-		keys[f.Flag] = f.Key
-	}
-	set := map[string]any{}
-	for _, p := range k.Path {
-		if p.Flag == nil || p.Resolved {
-			continue
-		}
-		if key := keys["--"+p.Flag.Name]; key != "" {
-			set[key] = p.Flag.Target.Interface()
-		}
-	}
-	return set
 }
 
 // load reads the configuration from the command line, the environment and config.toml.

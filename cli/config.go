@@ -15,7 +15,7 @@ type configCmd struct {
 }
 
 type configShowCmd struct {
-	Settings config.Config `embed:""`
+	settingFlags `embed:""`
 }
 
 type settingView struct {

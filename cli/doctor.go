@@ -6,13 +6,12 @@ import (
 	"io"
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/doctor"
 )
 
 type doctorCmd struct {
-	Settings config.Config `embed:""`
-	Timeout  time.Duration `default:"2m" help:"End after so long; what has not answered by then has failed."`
+	settingFlags `embed:""`
+	Timeout      time.Duration `default:"2m" help:"End after so long; what has not answered by then has failed."`
 }
 
 // Help returns the text that --help adds.

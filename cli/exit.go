@@ -62,6 +62,8 @@ func codeOf(err error) int {
 		return exitUnhealthy
 	case errors.Is(err, client.ErrUnreachable), errors.Is(err, audit.ErrNoProgress), errors.Is(err, akash.ErrUnreachable), errors.Is(err, faucet.ErrUnreachable), errors.Is(err, chainrpc.ErrNoEndpoint), errors.Is(err, testnet.ErrNotRunning):
 		return exitUnreachable
+	case errors.Is(err, setup.ErrUnreachable):
+		return exitUnreachable
 	case errors.Is(err, errUnhealthy), errors.Is(err, errMismatch), errors.Is(err, inspect.ErrProgram), errors.Is(err, testnet.ErrUnexpected), errors.Is(err, ledger.ErrSnapshot):
 		return exitUnhealthy
 	case is[*testnet.InUseError](err), errors.Is(err, setup.ErrInitialised), errors.Is(err, akash.ErrBusy), errors.Is(err, keys.ErrExists),

@@ -11,8 +11,8 @@ import (
 	"time"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
-	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
 )
 
@@ -20,7 +20,7 @@ type runCmd struct {
 	Init      bool `help:"Make keys first where the home has none: for a container with an empty volume." xor:"keys"`
 	AwaitKeys bool `help:"Wait until paradox keys restore has put keys into the home: for a container that takes up another's." xor:"keys"`
 
-	Settings config.Config `embed:""`
+	settingFlags `embed:""`
 }
 
 func (r runCmd) Run(ctx context.Context, a *app) error {
@@ -30,6 +30,11 @@ func (r runCmd) Run(ctx context.Context, a *app) error {
 	}
 	if a.json {
 		c.Log.Format = "json"
+	}
+
+	accept := func(f *network.File) error { return a.acceptNetwork(ctx, f) }
+	if err := setup.Join(ctx, &c.Config, accept); err != nil {
+		return err
 	}
 
 	made := false
@@ -55,6 +60,10 @@ func (r runCmd) Run(ctx context.Context, a *app) error {
 	}
 	if len(c.Unknown) > 0 {
 		parts.Logger.Warn("these environment variables name no setting", "variables", c.Unknown)
+	}
+
+	if _, err := c.Endpoints(parts.File); err != nil {
+		return err
 	}
 
 	n, err := node.New(ctx, parts)

@@ -21,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -536,7 +537,7 @@ func serve(r rounds) (*backend.Backend, error) {
 	}
 
 	file := *r.cfg.File
-	file.RPC = nil // an endpoint's address can hold a secret
+	file.RPC = clusters.Keyless(file.RPC)
 	server, err := api.New(api.Config{Backend: b, Explorer: explorerOf(r.cfg).Link, Network: r.cfg.File.Intents(), File: file.JSON(),
 		Version: r.cfg.Version, Rate: r.cfg.Settings.API.Rate,
 		Registry: r.metrics.Registry, Logger: r.log.With("part", "api"), Operators: operators, Domains: r.cfg.Settings.Admin.Domains})

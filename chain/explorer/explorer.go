@@ -9,15 +9,16 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/clusters"
 )
 
 const site = "https://explorer.solana.com/"
 
 // Genesis hashes of the public clusters.
 const (
-	mainnet = "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d"
-	devnet  = "EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG"
-	testnet = "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY"
+	mainnet = clusters.Mainnet
+	devnet  = clusters.Devnet
+	testnet = clusters.Testnet
 )
 
 // A Site makes links for one cluster.

@@ -18,8 +18,11 @@ import (
 // Tags: koanf is the name in config.toml, help the one description, default the value that applies where no source sets one, legacy
 // an environment name of the service that Paradox replaces, redact what `paradox config` hides.
 type Config struct {
-	Home    string `koanf:"home" help:"Directory of the node's keys, configuration and data; kept 0700." placeholder:"DIR"`
-	Network string `koanf:"network" help:"The network file; network.json in the home directory by default." placeholder:"FILE"`
+	Home string `koanf:"home" help:"Directory of the node's keys, configuration and data; kept 0700." placeholder:"DIR"`
+
+	Network string `koanf:"network" redact:"network" help:"The network file, or a node's address." placeholder:"FILE|URL"`
+
+	Hash string `koanf:"hash" help:"The hash that the network file must have." placeholder:"HASH"`
 
 	PassphraseFile string `koanf:"passphrase_file" help:"File whose first line opens keys that are sealed with a passphrase; /dev/fd/3 for an open descriptor. Without it a terminal is asked." placeholder:"FILE"`
 
@@ -83,8 +86,9 @@ type P2P struct {
 	Bootstrap       []string `koanf:"bootstrap" help:"Peers to dial first, besides those of the network file; each ends in /p2p/ID. /dnsaddr/DOMAIN stands for the peers that a domain names." placeholder:"MULTIADDR"`
 	TLSCert         string   `koanf:"tls_cert" help:"File with the certificate chain, PEM, of /wss listeners, which browsers need; it is read again when it changes." placeholder:"FILE"`
 	TLSKey          string   `koanf:"tls_key" help:"File with the certificate's key, PEM." placeholder:"FILE"`
-	AutoTLS         bool     `koanf:"autotls" default:"true" negatable:"" help:"Get a certificate for browsers without p2p.tls_cert, after an hour in which others have confirmed that they reach this node, and listen for secure WebSockets at the TCP ports too. The services are libp2p.direct, which learns the node's addresses, and Let's Encrypt, which publishes its peer id. Only where p2p.public is on."`
 	ConnsPerAddress int      `koanf:"conns_per_address" default:"64" help:"Inbound connections from one IPv4 address or IPv6 /64; members have places of their own beside these. Raise it where many nodes share an address, behind NAT or a provider's proxy." placeholder:"N"`
+
+	AutoTLS bool `koanf:"autotls" name:"autotls" default:"true" negatable:"" help:"Get a certificate for browsers."`
 
 	MDNS   bool `koanf:"mdns" help:"Find nodes of the same network on the local one by multicast DNS, and be found by them. All machines there see that a node runs, and at which address."`
 	Public bool `koanf:"public" default:"true" negatable:"" help:"Map ports at the router, find out whether others can reach this node, and relay; off for a network on one machine."`
@@ -132,9 +136,9 @@ type Expect struct {
 	BatchWindow int    `koanf:"batch_window" legacy:"BATCH_WINDOW_SECONDS" help:"The tick, in seconds, the operator expects the network to have."`
 }
 
-// NetworkFile returns the path of the network file.
+// NetworkFile returns the path of the network file. One that was fetched is in the home.
 func (c *Config) NetworkFile() string {
-	if c.Network != "" {
+	if c.Network != "" && !IsURL(c.Network) {
 		return c.Network
 	}
 	return filepath.Join(c.Home, "network.json")

@@ -25,7 +25,7 @@ func Set(s Sources, key string, values []string) (*Loaded, error) {
 
 	value := ""
 	if len(values) > 0 {
-		if f.file && len(values) == 1 && values[0] != "" {
+		if f.file && len(values) == 1 && values[0] != "" && (key != "network" || !IsURL(values[0])) {
 			if values, err = f.path(values[0]); err != nil {
 				return nil, err
 			}

@@ -18,6 +18,9 @@ const (
 	redactURL redaction = "url" // what a URL can hold besides its host
 )
 
+// redactNetwork hides what RedactNetwork does.
+const redactNetwork redaction = "network"
+
 // A Field is one value that can be set, with every name it has.
 type Field struct {
 	Key     string // in config.toml: "p2p.listen"
@@ -51,8 +54,9 @@ func collect(t reflect.Type, prefix string, index []int, flags bool) []Field {
 		name := strings.NewReplacer(".", "_", "-", "_").Replace(key)
 		field := Field{
 			Key: key, Env: Prefix + strings.ToUpper(name), Legacy: f.Tag.Get("legacy"),
-			Default: f.Tag.Get("default"), Help: f.Tag.Get("help"),
-			redact: redaction(f.Tag.Get("redact")), file: f.Tag.Get("placeholder") == "FILE", typ: f.Type, index: at,
+			Default: f.Tag.Get("default"), Help: f.Tag.Get("help") + details(key),
+			redact: redaction(f.Tag.Get("redact")), file: strings.HasPrefix(f.Tag.Get("placeholder"), "FILE"),
+			typ: f.Type, index: at,
 		}
 		if hasFlag {
 			field.Flag = "--" + strings.ReplaceAll(name, "_", "-")
@@ -63,11 +67,31 @@ func collect(t reflect.Type, prefix string, index []int, flags bool) []Field {
 	return out
 }
 
+// details returns what `paradox config` and the reference add to the line that --help shows.
+func details(key string) string {
+	switch key {
+	case "network":
+		return " A path, or the http(s) address of a node or of the file, which is fetched once into the home." +
+			" By default network.json in the home."
+	case "hash":
+		return " It is checked at every start. Without it, a fetched file needs confirmation at a terminal."
+	case "p2p.autotls":
+		return " Without p2p.tls_cert, the node asks for one after an hour in which others have confirmed that they" +
+			" reach it, and listens for secure WebSockets at the TCP ports too. The services are libp2p.direct," +
+			" which learns the node's addresses, and Let's Encrypt, which publishes its peer id." +
+			" Only where p2p.public is on."
+	}
+	return ""
+}
+
 // Value returns the field's value in c as `paradox config` shows it, without the parts that may contain a secret.
 func (f *Field) Value(c *Config) any {
 	v := reflect.ValueOf(c).Elem().FieldByIndex(f.index).Interface()
 	if f.redact == redactAll {
 		return hidden(v)
+	}
+	if f.redact == redactNetwork {
+		return RedactNetwork(textOf(v))
 	}
 	if f.redact != redactURL {
 		return v

@@ -66,6 +66,7 @@ func (c *Config) Check() error {
 		bad("api.rate", strconv.Itoa(c.API.Rate), "is less than 1", "Say how many intents a second this node may take in.")
 	}
 
+	errs = append(errs, c.checkSource()...)
 	errs = append(errs, c.P2P.check()...)
 	errs = append(errs, c.Chain.check()...)
 	errs = append(errs, c.IPFS.check()...)
@@ -174,7 +175,7 @@ func oneOf(s string, list ...string) bool {
 
 // CheckNetwork returns an error if the network file contradicts the values that the operator's environment expects.
 func (c *Config) CheckNetwork(f *network.File) error {
-	var errs []error
+	errs := []error{c.checkHash(f)}
 	check := func(field, name, expected, actual string) {
 		if expected != actual {
 			errs = append(errs, &Error{field, expected, fmt.Sprintf("the network file of %s says %s", f.Name, actual),

@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/p2p"
 )
@@ -63,7 +64,11 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 
 	switch len(out) {
 	case 0:
-		out = append(out, fail(name, "Set chain.rpc, for instance to https://api.devnet.solana.com.", "no Solana endpoint is named"))
+		cluster := "the network's cluster"
+		if v.file != nil {
+			cluster = clusters.Describe(v.file.Cluster)
+		}
+		out = append(out, fail(name, "Set chain.rpc to an endpoint of "+cluster+".", "no Solana endpoint is named"))
 	case 1:
 		if out[0].Status == OK {
 			out[0].Detail += "; it is the only one"

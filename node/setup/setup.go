@@ -102,13 +102,7 @@ func Ensure(c *config.Config) (made bool, err error) {
 		return false, nil
 	}
 
-	if err := os.MkdirAll(c.Home, 0o700); errors.Is(err, fs.ErrPermission) {
-		return false, fmt.Errorf("home: %w; give the volume to the user who runs the node: chown %d %s", err, os.Getuid(), filepath.Dir(c.Home))
-	} else if err != nil {
-		return false, fmt.Errorf("home: %w", err)
-	}
-
-	if err := tighten(c.Home); err != nil {
+	if err := makeHome(c.Home); err != nil {
 		return false, err
 	}
 
@@ -123,6 +117,19 @@ func Ensure(c *config.Config) (made bool, err error) {
 	}
 
 	return true, InitVoteLog(c.Home, pub.Member)
+}
+
+// makeHome makes the directory of a home, closed to other users, on a volume that may be empty.
+func makeHome(home string) error {
+	err := os.MkdirAll(home, 0o700)
+	if errors.Is(err, fs.ErrPermission) {
+		return fmt.Errorf("home: %w; give the volume to the user who runs the node: chown %d %s",
+			err, os.Getuid(), filepath.Dir(home))
+	}
+	if err != nil {
+		return fmt.Errorf("home: %w", err)
+	}
+	return tighten(home)
 }
 
 // InitVoteLog makes the vote log that belongs to a new member key.

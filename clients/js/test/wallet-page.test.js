@@ -194,10 +194,10 @@ test('a browser whose clock is wrong signs nothing', bounded, async (t) => {
   await page.locator('#notice-text', { hasText: 'set the clock of this machine' }).waitFor();
 });
 
-test('the network file that a node serves names no RPC endpoint', bounded, async () => {
+test('the network file that a node serves names only endpoints that cannot hold a key', bounded, async () => {
   const file = await (await fetch(`${net.nodes[0]}/network.json`, { signal: until() })).json();
   assert.equal(file.name, net.file.name);
-  assert.equal(file.rpc, undefined, 'an endpoint can hold a secret');
+  for (const endpoint of file.rpc) assert.match(endpoint, /^http:\/\/127\.0\.0\.1:\d+$/);
 });
 
 test('a wallet that switches accounts pays from the new one', bounded, async (t) => {

@@ -1,0 +1,55 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/phantom-paradox/paradox/node/config"
+)
+
+// settingFlags are the flags of all settings. A flag with the tag setting is a second name of one.
+type settingFlags struct {
+	Settings config.Config `embed:""`
+
+	Bootstrap []string `setting:"p2p.bootstrap" help:"Short for --p2p-bootstrap." placeholder:"MULTIADDR"`
+
+	AutoTLS bool `setting:"p2p.autotls" name:"p2p-auto-tls" negatable:"" help:"Another spelling of --p2p-autotls."`
+}
+
+// flagValues returns the settings on the command line, by their keys.
+func flagValues(k *kong.Context) (map[string]any, error) {
+	keys := map[string]string{}
+	for _, f := range config.Fields() {
+		keys[f.Flag] = f.Key
+	}
+
+	// The other commands read a network file from the disk, and their --hash is not this home's.
+	joins := slices.ContainsFunc(k.Flags(), func(f *kong.Flag) bool { return f.PlaceHolder == "FILE|URL" })
+	if !joins {
+		delete(keys, "--hash")
+	}
+
+	set, by := map[string]any{}, map[string]string{}
+	for _, p := range k.Path {
+		if p.Flag == nil || p.Resolved {
+			continue
+		}
+		key := cmp.Or(p.Flag.Tag.Get("setting"), keys["--"+p.Flag.Name])
+		if key == "" {
+			continue
+		}
+		if first := cmp.Or(by[key], p.Flag.Name); first != p.Flag.Name {
+			return nil, fmt.Errorf("%w: --%s and --%s are the same setting; use one", errInput, first, p.Flag.Name)
+		}
+		set[key], by[key] = p.Flag.Target.Interface(), p.Flag.Name
+	}
+
+	if value, _ := set["network"].(string); config.IsURL(value) && !joins {
+		return nil, fmt.Errorf("%w: --network: this command reads a file; "+
+			"`paradox init --network URL --hash HASH` fetches one into a home", errInput)
+	}
+	return set, nil
+}

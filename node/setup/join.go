@@ -1,0 +1,229 @@
+package setup
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+	"github.com/multiformats/go-multiaddr"
+	manet "github.com/multiformats/go-multiaddr/net"
+
+	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+)
+
+// ErrUnreachable means that the address of a network file does not answer.
+var ErrUnreachable = errors.New("the address does not answer")
+
+const (
+	// servedFile is the path at which a node serves its network file.
+	servedFile = "network.json"
+
+	// fetchWait bounds one request, including its body of at most network.MaxFileBytes.
+	fetchWait = 30 * time.Second
+
+	// maxLearned bounds the addresses that one node adds to the first peers of a fetched file.
+	maxLearned = 8
+)
+
+// Fetch downloads the network file from the address in c.Network, which is a node's or the file's
+// own, and checks it against the settings, among them the hash. If the address is a node's, the
+// addresses of that node are added to the file's first peers.
+//
+// The hash covers neither the first peers nor the RPC endpoints: those are the server's word.
+func Fetch(ctx context.Context, c *config.Config) (*network.File, error) {
+	at, err := url.Parse(c.Network)
+	if err != nil {
+		return nil, fmt.Errorf("%w: network: the address cannot be parsed", ErrNetworkFile)
+	}
+
+	// An address with a path is that of the file, or that of a node behind a proxy.
+	places := []*url.URL{at, at.JoinPath(servedFile)}
+	if at.Path == "" || strings.HasSuffix(at.Path, "/") {
+		places = places[1:]
+	} else if strings.HasSuffix(at.Path, ".json") {
+		places = places[:1]
+	}
+
+	var faults []error
+	for _, place := range places {
+		f, err := fetchFile(ctx, place)
+		if err != nil {
+			faults = append(faults, fmt.Errorf("fetching %s: %w", config.RedactNetwork(place.String()), err))
+			if errors.Is(err, ErrUnreachable) {
+				break
+			}
+			continue
+		}
+
+		if err := c.CheckNetwork(f); err != nil {
+			return nil, err
+		}
+		if strings.HasSuffix(place.Path, servedFile) {
+			learnPeers(ctx, f, place.JoinPath("../api/network"))
+		}
+		return f, nil
+	}
+	return nil, errors.Join(faults...)
+}
+
+func fetchFile(ctx context.Context, at *url.URL) (*network.File, error) {
+	b, err := download(ctx, at)
+	if err != nil {
+		return nil, err
+	}
+
+	f, err := founded(b)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNetworkFile, err)
+	}
+	return f, nil
+}
+
+// download returns the body at an address. Its errors omit the address, which may hold a secret.
+func download(ctx context.Context, at *url.URL) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, fetchWait)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), nil)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrNetworkFile, withoutURL(err))
+	}
+	req.Close = true
+
+	answer, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnreachable, withoutURL(err))
+	}
+	defer answer.Body.Close()
+
+	switch code := answer.StatusCode; {
+	case code >= http.StatusInternalServerError || code == http.StatusTooManyRequests:
+		return nil, fmt.Errorf("%w: HTTP status %d; try again, or ask another node", ErrUnreachable, code)
+	case code != http.StatusOK:
+		return nil, fmt.Errorf("%w: HTTP status %d; give the address of a node or of the file", ErrNetworkFile, code)
+	}
+
+	b, err := io.ReadAll(io.LimitReader(answer.Body, network.MaxFileBytes+1))
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+	}
+	if len(b) > network.MaxFileBytes {
+		return nil, fmt.Errorf("%w: a network file has at most %d bytes", ErrNetworkFile, network.MaxFileBytes)
+	}
+	return b, nil
+}
+
+func withoutURL(err error) error {
+	if e, ok := errors.AsType[*url.Error](err); ok {
+		return e.Err
+	}
+	return err
+}
+
+// learnPeers adds the addresses of the node that served f, since the founders' may be gone. A web
+// server that is not a node has none to give, which is not an error.
+func learnPeers(ctx context.Context, f *network.File, api *url.URL) {
+	var view struct{ Bootstrap []string }
+	if b, err := download(ctx, api); err != nil || json.Unmarshal(b, &view) != nil {
+		return
+	}
+
+	most, local := len(f.Bootstrap)+maxLearned, config.IsLoopback(api.Hostname())
+	for _, text := range view.Bootstrap {
+		if len(f.Bootstrap) == most || slices.Contains(f.Bootstrap, text) || !worthKeeping(text, local) {
+			continue
+		}
+
+		f.Bootstrap = append(f.Bootstrap, text)
+		if f.Validate() != nil { // the list is full, or the address is too long
+			f.Bootstrap = f.Bootstrap[:len(f.Bootstrap)-1]
+			return
+		}
+	}
+}
+
+// worthKeeping reports whether a peer's address can be dialled from here, also next month: the hash
+// of a certificate expires, and a loopback address is only of use on the peer's own machine.
+func worthKeeping(text string, local bool) bool {
+	m, err := multiaddr.NewMultiaddr(text)
+	if err != nil || config.CheckPeers("bootstrap", []string{text}) != nil {
+		return false
+	}
+	return !strings.Contains(text, "/certhash/") && (local || !manet.IsIPLoopback(m))
+}
+
+// Join gives a home the network file at the address in c.Network, and does nothing if that setting
+// is a path. It never replaces a file: a home that has one, and knows the hash, starts whether or
+// not the address answers. Without the setting hash, accept decides on a file that is new to the
+// home.
+func Join(ctx context.Context, c *config.Config, accept func(*network.File) error) error {
+	if !config.IsURL(c.Network) {
+		return nil
+	}
+
+	kept, err := LoadNetwork(c)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) || err == nil && c.Hash != "" {
+		return err
+	}
+
+	expected := *c
+	if kept != nil {
+		expected.Hash = kept.Hash().String()
+	}
+	f, err := Fetch(ctx, &expected)
+	if err != nil || kept != nil {
+		return err
+	}
+	if c.Hash == "" {
+		if err := accept(f); err != nil {
+			return err
+		}
+	}
+
+	if err := makeHome(c.Home); err != nil {
+		return err
+	}
+	if err := atomicfile.Write(c.NetworkFile(), f.JSON(), 0o600); err != nil {
+		return fmt.Errorf("writing the network file: %w", err)
+	}
+	return nil
+}
+
+// CheckEndpoints asks the Solana endpoints that a node would use for their cluster, as its start
+// does.
+func CheckEndpoints(ctx context.Context, c *config.Config, f *network.File) error {
+	list, err := c.Endpoints(f)
+	if err != nil {
+		return err
+	}
+
+	pool, err := chainrpc.New(ctx, chainrpc.Config{Endpoints: list, Genesis: solana.Hash(f.Cluster)})
+	if err != nil {
+		return err
+	}
+	return pool.Close()
+}
+
+// Remember writes settings into the config.toml of a home, by their keys.
+func Remember(home string, settings map[string][]string) error {
+	for _, f := range config.Fields() {
+		if len(settings[f.Key]) == 0 {
+			continue
+		}
+		if _, err := config.Set(config.Sources{Flags: map[string]any{"home": home}}, f.Key, settings[f.Key]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
