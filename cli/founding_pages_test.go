@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -106,12 +107,11 @@ func prefixIsFree(t *testing.T, p string) bool {
 	return true
 }
 
-// TestFourFoundAndAStrangerJoins runs docs/founding.md and docs/join.md as their readers would: four founders and a stranger, each
-// with a folder and processes of its own, on a chain that is a process of its own.
+// TestFourFoundAndAStrangerJoins runs docs/founding.md as its readers would: four founders and a
+// stranger, each with a folder and processes of its own, on a chain that is a process of its own.
 func TestFourFoundAndAStrangerJoins(t *testing.T) {
-	r := newReader(t, "p="+freePrefix(t))
-	r.reads("../docs/founding.md", 12)
-	r.reads("../docs/join.md", 7)
+	r := newReader(t, "p="+freePrefix(t), "PARADOX_CLOCK_NTP=,")
+	r.reads("../docs/founding.md", 16)
 	if len(r.terminals) != 7 {
 		t.Errorf("%d terminals, want 7", len(r.terminals))
 	}
@@ -124,6 +124,27 @@ func TestFourFoundAndAStrangerJoins(t *testing.T) {
 		"is immutable", "the vault of garden-1 stands at", "epoch 0: 4 members", "All 4 founders have signed the network file",
 		"1000 TUSD", "deposited 50 TUSD", "is settled\nheight 1, batch ", "on the state at height 1",
 	} {
+		if !strings.Contains(r.said.String(), want) {
+			t.Errorf("got\n%s\nwant %q in it", r.said.String(), want)
+		}
+	}
+}
+
+// TestJoiningTheTestnetByItsAddress runs docs/join.md against `testnet up` without any flag.
+func TestJoiningTheTestnetByItsAddress(t *testing.T) {
+	r := newReader(t, "TMPDIR="+t.TempDir())
+	up := begin(t, r.shell(context.WithoutCancel(t.Context()), "exec paradox testnet up"))
+	said := up.until(" --hash ")
+	m := regexp.MustCompile(`(?s)home: (\S+);.*--network (\S+) --hash (\w+)`).FindStringSubmatch(said)
+	if m == nil {
+		t.Fatalf("got\n%s\nwant a home, an address and a hash in it", said)
+	}
+
+	// Other programs may have the usual ports.
+	r.env = append(r.env, "NET="+m[1], "NODE="+m[2], "HASH="+m[3], "PARADOX_CLOCK_NTP=,",
+		"PARADOX_API_LISTEN="+freeAddress(t), "PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0")
+	r.reads("../docs/join.md", 5)
+	for _, want := range []string{"has the hash that you gave", "deposited 50 TUSD", "is settled"} {
 		if !strings.Contains(r.said.String(), want) {
 			t.Errorf("got\n%s\nwant %q in it", r.said.String(), want)
 		}

@@ -388,6 +388,7 @@ func (r *running) startNodes(ctx context.Context) error {
 	members := r.settings.members()
 	r.screen.say("all nodes are ready: %s, %s; status page: %s", plural.Count(members, "member"), plural.Count(len(r.nodes)-members, "observer"), r.nodes[0].Address())
 	r.screen.say("home: %s; a node of yours joins with its %s", r.home, networkFile)
+	r.screen.say("or by its address: paradox init --network %s --hash %s", r.nodes[0].Address(), r.file.Hash())
 	return nil
 }
 
