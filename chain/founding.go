@@ -9,6 +9,7 @@ import (
 // Addresses derives the addresses of the network's vault.
 func Addresses(f *network.File) vault.Addresses {
 	a := vault.NewAddresses(f.ProgramID, f.Hash())
+	a.Revision = vault.RevisionOf(f.CodeHash)
 	a.Token2022 = map[intent.Key]bool{}
 	for i := range f.Mints {
 		if f.Mints[i].Token2022 {

@@ -86,7 +86,12 @@ main() {
   tmp=$(mktemp -d)
   trap 'rm -rf "$tmp"' EXIT
   case "${1:-}" in
-    "") build_all && cp "$tmp"/{vault,ed25519,relay,testwallet}.so . && pin && say "vault.so $(sum vault.so)" ;;
+    "") # one command a line: in a list with && a failure within build_all would not end the script
+      build_all
+      cp "$tmp"/{vault,ed25519,relay,testwallet}.so .
+      pin
+      say "vault.so $(sum vault.so)"
+      ;;
     --check) check ;;
     --vault) mkdir -p "$2.d" && build vault "$2.d" "$2" ;;
     *) say "usage: build.sh [--check | --vault FILE]"; exit 1 ;;

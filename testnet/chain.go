@@ -41,12 +41,14 @@ func (c Chain) String() string {
 	}
 }
 
-// code returns the hash of the vault's code that the network file pins.
-func (c Chain) code() intent.Hash {
-	if c == SVM {
-		return program.Hash()
+// code returns the hash of the vault's code on the running model or VM. A chain that a home has
+// kept runs the revision of the program that it began with.
+func (r *running) code() (intent.Hash, error) {
+	if model, ok := r.chain.(*localnet.Server); ok {
+		return intent.Hash(model.CodeHash()), nil
 	}
-	return intent.Hash(localnet.CodeHash())
+	_, hash, err := installPrograms(filepath.Join(r.home, chainDir))
+	return hash, err
 }
 
 // pace returns the pace of a chain for which the user names none.
@@ -170,7 +172,11 @@ func (r *running) ground(ctx context.Context, payer solana.PrivateKey) (ground, 
 	if r.settings.Chain == Validator {
 		return r.deployVault(ctx, payer)
 	}
-	return ground{cluster: intent.Hash(r.chain.GenesisHash()), code: r.settings.Chain.code(), program: intent.Key(localnet.DefaultVaultProgram()), gap: r.settings.gap()}, nil
+	code, err := r.code()
+	return ground{
+		cluster: intent.Hash(r.chain.GenesisHash()), code: code, program: intent.Key(localnet.DefaultVaultProgram()),
+		gap: r.settings.gap(),
+	}, err
 }
 
 // checkCode refuses a chain with another program than the network was founded with.
@@ -178,12 +184,9 @@ func (r *running) checkCode() error {
 	if r.settings.Chain == Validator { // its ledger has the program for ever
 		return nil
 	}
-	code := r.settings.Chain.code()
-	if r.settings.Chain == SVM {
-		var err error
-		if _, code, err = installPrograms(filepath.Join(r.home, chainDir)); err != nil {
-			return err
-		}
+	code, err := r.code()
+	if err != nil {
+		return err
 	}
 	if code != r.file.CodeHash {
 		return fmt.Errorf("--home: %s was founded with the vault's code %s, and %s has %s; take another --home", r.home, r.file.CodeHash, r.settings.Chain, code)

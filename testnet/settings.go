@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/network"
@@ -44,7 +45,7 @@ type settings struct {
 // gap is the gap that the network needs at the chain's pace.
 func (s *settings) gap() uint64 {
 	_, lag := s.Pace.slots()
-	return lag.Finalized
+	return inspect.Pace{Finality: lag.Finalized}.Gap()
 }
 
 // settingsVersion changes when a release cannot read the settings of an older one.

@@ -9,6 +9,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -64,7 +65,8 @@ func MeasurePace(ctx context.Context, c chain.Client, over time.Duration) (Pace,
 }
 
 // Gap is the gap that a network on this cluster needs: what is settled is final before the next height is certified.
-func (p Pace) Gap() uint64 { return min(max(p.Finality, 1), network.MaxGap) }
+// It leaves owners at least one whole slot.
+func (p Pace) Gap() uint64 { return min(max(p.Finality, vault.LeastGap), network.MaxGap) }
 
 // Tick is the time between the heights of a busy network on this cluster: until the one before is final, since nothing settles sooner. It is at
 // least a second, because each height costs its settler a transaction, and at most the default.

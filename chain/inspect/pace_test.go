@@ -40,7 +40,10 @@ func TestMeasurePace(t *testing.T) {
 		what, wantError string
 	}{
 		{what: "400 ms and 32 slots", cluster: paced{slot: 400 * time.Millisecond, finality: 32}, slot: 400 * time.Millisecond, gap: 32, cutMargin: 5, tick: 5 * time.Second},
-		{what: "250 ms, final at once", cluster: paced{slot: 250 * time.Millisecond}, slot: 250 * time.Millisecond, gap: 1, cutMargin: 8, tick: time.Second},
+		{
+			what: "250 ms, final at once", cluster: paced{slot: 250 * time.Millisecond},
+			slot: 250 * time.Millisecond, gap: 2, cutMargin: 8, tick: time.Second,
+		},
 		{what: "a cluster that stands", cluster: paced{}, wantError: "does not move"},
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/vault/model"
 )
 
@@ -21,6 +22,10 @@ type Config struct {
 	HashSlots     uint64
 	VaultPrograms []solana.PublicKey // program ids at which the vault's model answers; default DefaultVaultProgram
 	Logger        *slog.Logger
+
+	// Revision is that of the vault program on a new ledger; default the latest. A ledger that is
+	// kept in Dir stays with the revision that it began with.
+	Revision vault.Revision
 }
 
 // Lag is how many slots a commitment is behind the newest one. Zero fields: confirmed 1, finalized 2.
@@ -43,7 +48,11 @@ func DefaultVaultProgram() solana.PublicKey {
 }
 
 // CodeHash returns the hash of the vault's code that a network file on the model pins.
+// It is that of the latest revision.
 func CodeHash() solana.Hash { return model.CodeHash() }
+
+// CodeHash returns the hash of the vault's code that a network file on this server pins.
+func (s *Server) CodeHash() solana.Hash { return model.CodeHashOf(s.ledger.revision) }
 
 // slotLength is how long a slot is by the cluster's clock.
 func (c Config) slotLength() time.Duration {
@@ -84,6 +93,14 @@ func (c Config) withDefaults() (Config, error) {
 
 	if len(c.VaultPrograms) > 255 {
 		return c, errors.New("localnet: more than 255 vault programs")
+	}
+
+	if c.Revision == 0 {
+		c.Revision = vault.LatestRevision
+	}
+
+	if c.Revision > vault.LatestRevision {
+		return c, fmt.Errorf("localnet: revision %d of the vault: the latest is %d", c.Revision, vault.LatestRevision)
 	}
 
 	if c.Logger == nil {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 )
 
@@ -20,10 +21,17 @@ import (
 // holds can be confirmed. A record is a block: {slot u64, unix time u64, count u32, count × {length u16, transaction}}. A
 // record with count 0 says only that the slot was reached. A torn record at the end is cut off.
 const (
-	journalName  = "localnet.journal"
-	journalMagic = "paradox localnet 1\n"
-	maxRecord    = 64 << 20 // more than a block can hold
+	journalName = "localnet.journal"
+	magicSize   = len("paradox localnet 1\n")
+	maxRecord   = 64 << 20 // more than a block can hold
 )
+
+// journalMagic returns the first line of a journal. It names the revision of the vault program,
+// because the transactions have to be replayed by the same rules.
+func journalMagic(r vault.Revision) string { return fmt.Sprintf("paradox localnet %d\n", r) }
+
+// A replayer begins a ledger and returns the function that takes its blocks.
+type replayer func(seed [32]byte, r vault.Revision) func(block) error
 
 type journal struct {
 	f *os.File // nil: in memory
@@ -35,12 +43,13 @@ type block struct {
 	txs  [][]byte
 }
 
-// openJournal opens or begins the journal in dir and hands each block to replay.
-func openJournal(dir string, vaults []solana.PublicKey, replay func(seed [32]byte) func(block) error) (*journal, error) {
+// openJournal opens or begins the journal in cfg.Dir and hands each block to replay.
+func openJournal(cfg Config, replay replayer) (*journal, error) {
+	dir := cfg.Dir
 	if dir == "" {
 		var seed [32]byte
 		_, _ = rand.Read(seed[:])
-		replay(seed)
+		replay(seed, cfg.Revision)
 		return &journal{}, nil
 	}
 
@@ -59,7 +68,7 @@ func openJournal(dir string, vaults []solana.PublicKey, replay func(seed [32]byt
 		return nil, fmt.Errorf("localnet: %s is in use by another process: %w", dir, err)
 	}
 
-	if err := j.load(vaults, replay); err != nil {
+	if err := j.load(cfg, replay); err != nil {
 		f.Close()
 		return nil, fmt.Errorf("localnet: reading %s: %w", f.Name(), err)
 	}
@@ -67,15 +76,15 @@ func openJournal(dir string, vaults []solana.PublicKey, replay func(seed [32]byt
 	return j, nil
 }
 
-func (j *journal) load(vaults []solana.PublicKey, replay func(seed [32]byte) func(block) error) error {
+func (j *journal) load(cfg Config, replay replayer) error {
 	info, err := j.f.Stat()
 	if err != nil {
 		return err
 	}
 
-	headerSize := int64(len(journalMagic) + 32 + 1 + 32*len(vaults))
+	headerSize := int64(magicSize + 32 + 1 + 32*len(cfg.VaultPrograms))
 	if info.Size() < headerSize {
-		return j.begin(vaults, replay)
+		return j.begin(cfg, replay)
 	}
 	r := bufio.NewReaderSize(j.f, 1<<20)
 
@@ -84,15 +93,16 @@ func (j *journal) load(vaults []solana.PublicKey, replay func(seed [32]byte) fun
 		return err
 	}
 
-	if string(h[:len(journalMagic)]) != journalMagic {
-		return errors.New("not a localnet journal")
+	revision := vault.Revision(h[magicSize-2] - '0')
+	if revision == 0 || revision > vault.LatestRevision || string(h[:magicSize]) != journalMagic(revision) {
+		return errors.New("not a localnet journal, or one of a later release")
 	}
 
-	h = h[len(journalMagic):]
-	if string(h[32:]) != string(programs(vaults)) {
+	h = h[magicSize:]
+	if string(h[32:]) != string(programs(cfg.VaultPrograms)) {
 		return errors.New("it was made with other vault programs")
 	}
-	next := replay([32]byte(h[:32]))
+	next := replay([32]byte(h[:32]), revision)
 
 	end := headerSize
 	for {
@@ -115,20 +125,20 @@ func (j *journal) load(vaults []solana.PublicKey, replay func(seed [32]byte) fun
 	return err
 }
 
-func (j *journal) begin(vaults []solana.PublicKey, replay func(seed [32]byte) func(block) error) error {
+func (j *journal) begin(cfg Config, replay replayer) error {
 	var seed [32]byte
 	_, _ = rand.Read(seed[:])
-	h := append([]byte(journalMagic), seed[:]...)
+	h := append([]byte(journalMagic(cfg.Revision)), seed[:]...)
 	if err := j.f.Truncate(0); err != nil {
 		return err
 	}
-	if _, err := j.f.WriteAt(append(h, programs(vaults)...), 0); err != nil {
+	if _, err := j.f.WriteAt(append(h, programs(cfg.VaultPrograms)...), 0); err != nil {
 		return err
 	}
 	if _, err := j.f.Seek(0, io.SeekEnd); err != nil {
 		return err
 	}
-	replay(seed)
+	replay(seed, cfg.Revision)
 	return j.f.Sync()
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/localnet/bank"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/vault/model"
 )
 
@@ -44,6 +45,7 @@ type version struct {
 type ledger struct {
 	mu       sync.RWMutex
 	bank     *bank.Bank
+	revision vault.Revision
 	journal  *journal
 	lag      Lag
 	window   uint64 // slots for which a blockhash is good
@@ -67,12 +69,13 @@ type ledger struct {
 
 func openLedger(cfg Config) (*ledger, error) {
 	b := &ledger{
-		bank: bank.New(cfg.VaultPrograms...), lag: cfg.Lag, window: cfg.HashSlots, slotTime: cfg.slotLength(), slot: firstSlot,
+		lag: cfg.Lag, window: cfg.HashSlots, slotTime: cfg.slotLength(), slot: firstSlot,
 		versions: map[solana.PublicKey][]version{}, records: map[solana.Signature]*record{},
 		byKey: map[solana.PublicKey][]*record{}, bySlot: map[uint64][]*record{}, hashes: map[solana.Hash]uint64{},
 	}
 
-	j, err := openJournal(cfg.Dir, cfg.VaultPrograms, func(seed [32]byte) func(block) error {
+	j, err := openJournal(cfg, func(seed [32]byte, r vault.Revision) func(block) error {
+		b.bank, b.revision = bank.NewOfRevision(r, cfg.VaultPrograms...), r
 		b.genesis(seed)
 		return b.replay
 	})

@@ -43,7 +43,8 @@ func TestAnOwnerLeavesATurnedQuorum(t *testing.T) {
 	equal(t, w.tokens(to), 100)
 }
 
-// However long a quorum keeps a height pending, the vault is free for a quarter of that afterwards, also with a gap of none.
+// However long a quorum keeps a height pending, the vault is free for a quarter of that afterwards
+// and for at least one whole slot, also with a gap of none.
 func TestTheVaultRests(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, 4)
@@ -52,7 +53,7 @@ func TestTheVaultRests(t *testing.T) {
 	w.ok(w.CreateVault(w.payer.PublicKey(), w.founding))
 	list := (&vault.Chunk{Kind: vault.ChunkMembers, Members: w.founding.Members}).Encode()
 
-	for held, want := range map[uint64]uint64{0: 0, 1: 1, 4: 1, 5: 2, 400: 100} {
+	for held, want := range map[uint64]uint64{0: 2, 1: 2, 8: 2, 9: 3, 400: 100} {
 		h := w.next(list)
 		w.decide(h)
 		w.pass(held, 0)

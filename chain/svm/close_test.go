@@ -132,28 +132,64 @@ func TestAPendingHeightKeepsEntriesOpen(t *testing.T) {
 	equal(t, w.tokens(to), 60)
 }
 
-// An owner who paid gets the rent, and a payer without lamports gets it only once its account can hold it: the owner loses nothing.
+// The rent goes to who paid it, else to the owner, else it stays in the page: an account that could
+// not exist with it keeps no entry open.
 func TestWhoGetsTheRent(t *testing.T) {
 	t.Parallel()
-	w := founded(t, 4, "ann")
+	const (
+		rent   = vault.EntrySize * 6960
+		enough = 128*6960 - rent // with the rent, an account without data is free of rent
+	)
+	w := founded(t, 4)
 	ann, gone := w.person("ann").PublicKey(), w.person("gone").PublicKey()
-	w.ok(w.OpenEntry(ann, w.mint, intent.Key(ann), 2))
-	w.ok(w.OpenEntry(gone, w.mint, intent.Key(ann), 3))
-	w.ok(w.Request(ann, w.mint, 2, vault.Everything), w.Request(ann, w.mint, 3, vault.Everything))
-	w.settle()
-
-	had := w.account(ann).Lamports
-	w.ok(w.Close(ann, ann, w.mint, 2))
-	equal(t, w.account(ann).Lamports, had+vault.EntrySize*6960)
-
-	w.alone = true
-	w.put(gone, solana.SystemProgramID, nil, 0)
-	if r := w.run(w.Close(ann, gone, w.mint, 3)); !r.Failed() {
-		t.Fatal("rent went to an account that cannot hold it, want the transaction refused")
+	lamports := func(k solana.PublicKey) uint64 {
+		if a := w.account(k); a != nil {
+			return a.Lamports
+		}
+		return 0
 	}
-	w.put(gone, solana.SystemProgramID, nil, sol)
-	w.ok(w.Close(ann, gone, w.mint, 3))
-	equal(t, w.account(gone).Lamports, sol+vault.EntrySize*6960)
+
+	for i, c := range []struct {
+		name      string
+		opener    solana.PublicKey
+		goneData  int
+		gone, ann uint64    // lamports before
+		want      [3]uint64 // what gone, ann and the page have of the rent afterwards
+	}{
+		{"the owner paid", ann, 0, sol, sol, [3]uint64{0, rent, 0}},
+		{"the opener has just enough", gone, 0, enough, sol, [3]uint64{rent, 0, 0}},
+		{"the opener has too little", gone, 0, enough - 1, sol, [3]uint64{0, rent, 0}},
+		{"the opener has too little for its data", gone, 1, enough, sol, [3]uint64{0, rent, 0}},
+		{"the opener has nothing", gone, 0, 0, sol, [3]uint64{0, rent, 0}},
+		{"neither has anything", gone, 0, 0, 0, [3]uint64{0, 0, rent}},
+	} {
+		entry := uint32(i + 1)
+		w.put(c.opener, solana.SystemProgramID, nil, sol)
+		w.ok(w.OpenEntry(c.opener, w.mint, intent.Key(ann), entry))
+		w.leave("ann", entry)
+		w.put(gone, solana.SystemProgramID, make([]byte, c.goneData), c.gone)
+		w.put(ann, solana.SystemProgramID, nil, c.ann)
+
+		page := w.page(0).Lamports - rent
+		w.ok(w.Close(ann, c.opener, w.mint, entry))
+		if got := [3]uint64{lamports(gone) - c.gone, lamports(ann) - c.ann, w.page(0).Lamports - page}; got != c.want {
+			t.Errorf("%s: opener, owner and page got %v, want %v", c.name, got, c.want)
+		}
+	}
+}
+
+// A price of rent that the program cannot read keeps no entry open.
+func TestClosingWithAnUnknownRent(t *testing.T) {
+	t.Parallel()
+	w := founded(t, 4, "ann")
+	w.alone = true
+	w.leave("ann", 1)
+	must(t, w.s.SetRent(w.ctx, 348, math.Float64bits(1.5)))
+
+	payer := w.payer.PublicKey()
+	had := w.account(payer).Lamports
+	w.ok(w.Close(w.person("ann").PublicKey(), payer, w.mint, 1))
+	equal(t, w.account(payer).Lamports+w.last.Fee-had, vault.EntrySize*6960)
 }
 
 // The search for an entry among closed ones stays within the units that a chunk has.

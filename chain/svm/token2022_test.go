@@ -256,6 +256,28 @@ func TestAHookGetsNoSignature(t *testing.T) {
 	}
 }
 
+// A hook may ask for the token program and for any account of the transfer, which a withdrawal
+// cannot name a second time.
+func TestAHookThatAsksForTheTransfersAccounts(t *testing.T) {
+	t.Parallel()
+	w := with2022(t, "transfer-hook")
+	ann, mint, hook := w.person("ann").PublicKey(), solana.PublicKey(w.mint), solana.ComputeBudget
+	from := w.depositWorks(1000)
+	w.ok(token2022(join([]byte{36, 1}, hook[:]), "ws", mint, w.payer.PublicKey()))
+	asks, _, err := solana.FindProgramAddress([][]byte{[]byte("extra-account-metas"), mint[:]}, hook)
+	must(t, err)
+
+	purse, _ := w.Purse(w.mint)
+	for _, k := range []solana.PublicKey{solana.Token2022ProgramID, mint, w.purseNow().Tokens, from, purse} {
+		list := []byte{105, 37, 101, 197, 75, 251, 102, 26, 39, 0, 0, 0, 1, 0, 0, 0, 0} // as in the test above
+		w.put(asks, hook, join(list, k[:], []byte{0, 0}), sol)
+		w.ok(w.Request(ann, w.mint, 1, 100))
+		w.settle()
+		w.ok(w.Withdraw(ann, from, w.mint, 1, solana.Meta(hook), solana.Meta(asks)))
+	}
+	equal(t, w.tokens(from), 500)
+}
+
 // An issuer that pauses its mint holds up deposits and withdrawals. Entries and requests stay as they are, and are paid afterwards.
 func TestAPausedMint(t *testing.T) {
 	t.Parallel()

@@ -149,7 +149,14 @@ const (
 func newWorld(t *testing.T, n int) *world {
 	t.Helper()
 	ctx, s := start(t)
-	w := &world{T: t, ctx: ctx, s: s, slot: 1000, time: epoch + 1000, twin: newTwin(), keys: map[solana.PublicKey]solana.PrivateKey{}}
+	return worldOn(ctx, t, s, newTwin(), n)
+}
+
+// worldOn is newWorld on a given machine and model.
+func worldOn(ctx context.Context, t *testing.T, s *Server, model *twin, n int) *world {
+	t.Helper()
+	w := &world{T: t, ctx: ctx, s: s, slot: 1000, time: epoch + 1000, twin: model}
+	w.keys = map[solana.PublicKey]solana.PrivateKey{}
 	w.payer = w.person("payer")
 	f := &vault.Founding{WithdrawDelay: withdrawDelay, DropTime: dropTime, Gap: rest, FeeOwner: intent.Key(w.person("fees").PublicKey())}
 	for i := range n {

@@ -16,6 +16,9 @@ type Addresses struct {
 
 	// Token2022 has the mints of Token-2022. All others are of the classic Token program.
 	Token2022 map[intent.Key]bool
+
+	// Revision is that of the program. NewAddresses leaves it zero, which counts as the latest.
+	Revision Revision
 }
 
 // NewAddresses derives the vault of the network with this hash.

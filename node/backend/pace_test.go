@@ -45,7 +45,7 @@ func TestAClusterThatHasChanged(t *testing.T) {
 
 		"a local network on a chain of before": {local, towerBFT(), []string{"gap: after 32 slots"}},
 		"a cluster that has become slower": {foundedOn(alpenglow()), towerBFT(),
-			[]string{"gap: after 32 slots, and the network's gap is 1", "tick: tick is 1s, and founding would measure 5s"}},
+			[]string{"gap: after 32 slots, and the network's gap is 2", "tick: tick is 1s, and founding would measure 5s"}},
 
 		"one that has become faster": {foundedOn(towerBFT()), alpenglow(),
 			[]string{"gap: gap is 32 slots, and the cluster finalises a slot after 1: each height waits 9.3s longer"}},

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/vault/model"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -69,12 +70,16 @@ type Result struct {
 
 // A Bank is the programs of the model.
 type Bank struct {
-	vaults map[solana.PublicKey]bool
+	vaults   map[solana.PublicKey]bool
+	revision vault.Revision
 }
 
 // New makes a bank whose vault model answers at these program ids.
-func New(vaults ...solana.PublicKey) *Bank {
-	b := &Bank{vaults: map[solana.PublicKey]bool{}}
+func New(vaults ...solana.PublicKey) *Bank { return NewOfRevision(vault.LatestRevision, vaults...) }
+
+// NewOfRevision is New with the model of a given revision of the vault program.
+func NewOfRevision(r vault.Revision, vaults ...solana.PublicKey) *Bank {
+	b := &Bank{vaults: map[solana.PublicKey]bool{}, revision: r}
 	for _, k := range vaults {
 		b.vaults[k] = true
 	}
@@ -88,7 +93,7 @@ func (b *Bank) Builtin(k solana.PublicKey) *Account {
 	}
 	a := &Account{Owner: solana.BPFLoaderProgramID, Executable: true}
 	if b.vaults[k] { // its code is what it says of itself: a model
-		a.Data = []byte(model.Version)
+		a.Data = []byte(b.revision.ModelText())
 	}
 	a.Lamports = RentExempt(uint64(len(a.Data)))
 	return a

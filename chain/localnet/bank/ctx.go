@@ -39,7 +39,7 @@ func (b *Bank) program(k solana.PublicKey) program {
 	}
 
 	if b.vaults[k] {
-		return func(c *Ctx, data []byte) error { return model.Execute(c, c.program, c.acc, data) }
+		return func(c *Ctx, data []byte) error { return model.ExecuteRevision(b.revision, c, c.program, c.acc, data) }
 	}
 
 	return nil

@@ -78,6 +78,8 @@ func tokSpend(a, authority model.Meta, amount uint64, stays bool) error {
 		return tokInsufficient
 	case stays:
 		return nil
+	case left == amount && a.Owner == solana.Token2022ProgramID: // it clears the key too
+		clear(d[tokDelegate : tokDelegate+36])
 	case left == amount:
 		le.PutUint32(d[tokDelegate:], 0)
 	}

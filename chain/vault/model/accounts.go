@@ -77,6 +77,13 @@ func (c *call) rent(n int) (uint64, error) {
 	return 0, vault.BadRent
 }
 
+// canKeep reports whether an account is free of rent with that many lamports more, or the price is
+// of an unknown kind.
+func (c *call) canKeep(a Meta, more uint64) bool {
+	need, err := c.rent(overhead + len(a.Data))
+	return err != nil || addSat(a.Lamports, more) >= need
+}
+
 // make makes the account at a place, payer being at place 0.
 func (c *call) make(at, size int, owner, want solana.PublicKey, seeds [][]byte) error {
 	a := c.acc[at]

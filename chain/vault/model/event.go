@@ -63,6 +63,9 @@ func (c *call) dropped() error {
 // keep owners from a vault that is free.
 func (c *call) end() {
 	slot, rest := c.Clock().Slot, uint64(c.v.Gap)
+	if !c.first() {
+		rest = max(rest, vault.LeastGap)
+	}
 	if p := c.v.Pending; p != nil && slot > p.SinceSlot {
 		rest = max(rest, (slot-p.SinceSlot+3)/4)
 	}

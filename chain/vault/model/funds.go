@@ -70,6 +70,8 @@ const (
 	mintInitialized     = 45
 	tokenAccountSize    = 165
 	tokenAmount         = 64
+	tokenDelegated      = 121
+	approve             = 4
 	kindMint            = 1 // behind the size of a token account, where a mint has extensions
 	initializeAccount3  = 18
 	getAccountDataSize  = 21
@@ -227,7 +229,11 @@ func (c *call) transfer(from, to, authority solana.PublicKey, amount uint64, see
 		solana.NewAccountMeta(to, true, false), solana.NewAccountMeta(authority, false, true),
 	}
 	if further := c.acc[8:]; len(further) > 0 { // for a transfer hook, with the wallet that withdraws: they sign nothing
-		for _, a := range append(slices.Clone(further), c.acc[0]) {
+		handed := append(slices.Clone(further), c.acc[0])
+		if !c.first() {
+			handed = append(handed, c.acc[7], c.acc[6], c.acc[4], c.acc[5], c.acc[2])
+		}
+		for _, a := range handed {
 			metas = append(metas, solana.NewAccountMeta(a.Key, a.Writable, false))
 		}
 	}
@@ -254,6 +260,10 @@ func (c *call) deposit() error {
 		return err
 	}
 
+	if owner := c.args[12:]; len(owner) > 0 && intent.Key(owner) != vault.ReadEntry(d).Owner {
+		return vault.NotOwner
+	}
+
 	before := binary.LittleEndian.Uint64(c.acc[5].Data[tokenAmount:])
 	if err := c.transfer(c.acc[4].Key, c.acc[5].Key, c.acc[0].Key, amount); err != nil {
 		return err
@@ -261,6 +271,10 @@ func (c *call) deposit() error {
 
 	if binary.LittleEndian.Uint64(c.acc[5].Data[tokenAmount:])-before != amount {
 		return vault.TransferFee
+	}
+
+	if err := c.owe(p, amount); err != nil {
+		return err
 	}
 
 	e := vault.ReadEntry(d)
@@ -271,6 +285,27 @@ func (c *call) deposit() error {
 	e.Put(d)
 
 	return c.push(binary.LittleEndian.AppendUint64(c.entryEvent(ledger.EventDeposit, p.Mint, entry), amount))
+}
+
+// owe adds a deposit to what a purse of Token-2022 owes, which is the amount that its token account
+// has delegated to the purse.
+func (c *call) owe(p *vault.Purse, amount uint64) error {
+	purse, tokens, token := c.acc[2].Key, c.acc[5], c.acc[7].Key
+	if c.first() || token != solana.Token2022ProgramID {
+		return nil
+	}
+
+	owed := binary.LittleEndian.Uint64(tokens.Data[tokenDelegated:]) + amount
+	if owed < amount {
+		return vault.Overflow
+	}
+	metas := []*solana.AccountMeta{solana.Meta(tokens.Key).WRITE(), solana.Meta(purse), solana.Meta(purse).SIGNER()}
+	return c.Invoke(token, metas, binary.LittleEndian.AppendUint64([]byte{approve}, owed), c.purseSeeds(p))
+}
+
+// purseSeeds returns the seeds with which the program signs for a purse.
+func (c *call) purseSeeds(p *vault.Purse) [][]byte {
+	return [][]byte{[]byte("purse"), c.addr.Vault[:], p.Mint[:], {p.Bump}}
 }
 
 // ownEntry is the entry's bytes if the signer at place 0 owns it.
@@ -382,8 +417,7 @@ func (c *call) withdraw() error {
 	}
 	purse := c.acc[2].Key
 
-	seeds := [][]byte{[]byte("purse"), c.addr.Vault[:], p.Mint[:], {p.Bump}}
-	if err := c.transfer(c.acc[4].Key, c.acc[5].Key, purse, paid, seeds); err != nil {
+	if err := c.transfer(c.acc[4].Key, c.acc[5].Key, purse, paid, c.purseSeeds(p)); err != nil {
 		return err
 	}
 	e.Available -= paid
@@ -426,8 +460,13 @@ func (c *call) closeEntry() error {
 	}
 
 	c.shrinkPage(3, entry)
-	c.acc[3].Lamports -= e.Rent
-	payer.Lamports += e.Rent
+	for _, to := range []Meta{payer, c.acc[0]} {
+		if c.first() || c.canKeep(to, e.Rent) {
+			c.acc[3].Lamports -= e.Rent
+			to.Lamports += e.Rent
+			break
+		}
+	}
 	return c.withdrawn(c.entryEvent(ledger.EventClosed, p.Mint, entry), second)
 }
 

@@ -60,7 +60,7 @@ func (c *call) depositItem() error {
 	case c.acc[7].Key != solana.SystemProgramID:
 		return vault.BadSystemProgram
 	}
-	if err := vault.CheckItem(mint.Data, source.Data); err != nil {
+	if err := c.addr.Revision.CheckItem(intent.Key(mint.Key), mint.Data, source.Data); err != nil {
 		return err
 	}
 

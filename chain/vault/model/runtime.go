@@ -9,11 +9,15 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// Version names the rules that this model implements; a network file on a model pins its hash as code hash.
+// Version is the text whose hash a network file on the model of revision 1 pins as its code hash.
+// [vault.Revision.ModelText] returns the text of each revision.
 const Version = "paradox vault model 2"
 
-// CodeHash is the SHA-256 of Version.
-func CodeHash() [32]byte { return sha256.Sum256([]byte(Version)) }
+// CodeHash returns the code hash of a network file on the model of the latest revision.
+func CodeHash() [32]byte { return CodeHashOf(vault.LatestRevision) }
+
+// CodeHashOf returns the code hash of a network file on the model of a revision.
+func CodeHashOf(r vault.Revision) [32]byte { return sha256.Sum256([]byte(r.ModelText())) }
 
 // An Account is an account of the cluster.
 type Account struct {
@@ -54,11 +58,17 @@ const maxAccounts = 20
 // Execute runs one instruction of the vault program at address program. On an error the host discards every change.
 // Errors of the program are vault.Code.
 func Execute(h Runtime, program solana.PublicKey, accounts []Meta, data []byte) error {
-	if err := checkFirst(accounts, data); err != nil {
+	return ExecuteRevision(vault.LatestRevision, h, program, accounts, data)
+}
+
+// ExecuteRevision is Execute by the rules of a given revision.
+func ExecuteRevision(r vault.Revision, h Runtime, program solana.PublicKey, accounts []Meta, data []byte) error {
+	if err := checkFirst(r, accounts, data); err != nil {
 		return err
 	}
 
 	c := &call{Runtime: h, program: program, acc: accounts, args: data[1:], addr: vault.Addresses{Program: program}}
+	c.addr.Revision = r
 	if vault.Tag(data[0]) == vault.TagCreateVault {
 		return c.createVault()
 	}
@@ -78,6 +88,9 @@ func Execute(h Runtime, program solana.PublicKey, accounts []Meta, data []byte) 
 
 	return nil
 }
+
+// first reports whether the rules are those of revision 1.
+func (c *call) first() bool { return c.addr.Revision == vault.Revision1 }
 
 // now is the clock's time in unix seconds; 0 before 1970.
 func (c *call) now() uint64 { return uint64(max(c.Clock().Time, 0)) }
@@ -126,7 +139,7 @@ func shapes(t vault.Tag) (shape, bool) {
 }
 
 // checkFirst is "Checks that come first".
-func checkFirst(accounts []Meta, data []byte) error {
+func checkFirst(r vault.Revision, accounts []Meta, data []byte) error {
 	if len(accounts) > maxAccounts {
 		return vault.BadAccounts
 	}
@@ -149,7 +162,8 @@ func checkFirst(accounts []Meta, data []byte) error {
 		return vault.BadInstruction
 	}
 
-	if !lengthOK(t, s, data) {
+	namesOwner := r != vault.Revision1 && t == vault.TagDeposit && len(data) == s.data+len(intent.Key{})
+	if !namesOwner && !lengthOK(t, s, data) {
 		return vault.BadData
 	}
 

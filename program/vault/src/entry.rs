@@ -7,8 +7,9 @@ use crate::account::{Account, Accounts, Input, READS, SIGNS, SIGNS_WRITES, WRITE
 use crate::event::{self, Delegation};
 use crate::fault::{self, Fault, Outcome};
 use crate::layout::{EVERYTHING, Entry, Page, Purse, Vault};
+use crate::make;
 use crate::record::Record;
-use crate::sys::{Clock, bytes};
+use crate::sys::{Bytes, Clock, bytes};
 use crate::token::{self, Transfer};
 
 /// The arguments of deposit and request withdrawal.
@@ -16,6 +17,13 @@ use crate::token::{self, Transfer};
 struct Amount {
     entry: u32,
     amount: u64,
+}
+
+/// The arguments of a deposit that names the owner of the entry.
+#[repr(C, packed)]
+struct OwnedAmount {
+    amount: Amount,
+    owner: Key,
 }
 
 /// The argument of cancel request, withdraw and close entry.
@@ -33,6 +41,9 @@ struct Delegated {
 
 // SAFETY: packed, of integers alone.
 unsafe impl Record for Amount {}
+
+// SAFETY: packed, of another record and bytes.
+unsafe impl Record for OwnedAmount {}
 
 // SAFETY: packed, of an integer and bytes.
 unsafe impl Record for Delegated {}
@@ -88,27 +99,47 @@ fn own_entry<'a>(page: Page<'a>, number: u32, owner: &Key) -> Result<&'a mut Ent
     }
 }
 
-/// 3, deposit.
+/// The seeds with which the program signs for a purse.
+#[inline(always)]
+fn purse_seeds<'a>(vault: &'a Key, purse: &'a Purse) -> [Bytes<'a>; 4] {
+    [bytes(b"purse"), bytes(vault), bytes(&purse.mint), bytes(core::slice::from_ref(&purse.bump))]
+}
+
+/// 3, deposit. It may name the owner that the entry must have.
+///
+/// A purse never owes more than 2^64 - 1, so no chunk can overflow, forwards or
+/// backwards. The classic Token program sees to that: a purse has all that it
+/// owes. An issuer of Token-2022 may take tokens out, so there it is counted.
 #[inline(never)]
 pub fn deposit(input: Input) -> Outcome {
     let program = input.program;
-    let &Amount { entry: number, amount } = input.arguments()?;
+    let (&Amount { entry: number, amount }, owner) = match input.arguments::<OwnedAmount>() {
+        Ok(named) => (&named.amount, Some(&named.owner)),
+        Err(_) => (input.arguments()?, None),
+    };
     let [authority, vault_account, purse_account, page_account, source, tokens, mint, token] =
         input.accounts.named([SIGNS, WRITES, READS, WRITES, WRITES, WRITES, READS, READS])?;
+    let vault_key = vault_account.key();
     let place = Place::of(program, vault_account, purse_account, page_account)?;
     place.check_tokens(tokens, mint, token)?;
     if amount == 0 {
         return Err(fault::ZERO_AMOUNT);
     }
     let entry = place.page.entry(number)?;
+    if owner.is_some_and(|key| !same(key, &entry.owner)) {
+        return Err(fault::NOT_OWNER);
+    }
 
     let before = token::balance(tokens);
-    Transfer { program: token.key(), from: source, mint, to: tokens, authority, amount, further: &[], wallet: None, seeds: &[] }
-        .run();
+    Transfer { program: token, from: source, mint, to: tokens, authority, amount, further: &[], wallet: None, seeds: &[] }.run();
     if token::balance(tokens).wrapping_sub(before) != amount {
         return Err(fault::TRANSFER_FEE);
     }
 
+    if token.is(&token::TOKEN_2022) {
+        let owed = token::owed(tokens).checked_add(amount).ok_or(fault::OVERFLOW)?;
+        token::set_owed(tokens, purse_account, owed, &purse_seeds(vault_key, place.purse));
+    }
     entry.available = entry.available.checked_add(amount).ok_or(fault::OVERFLOW)?;
     event::deposit(place.vault, mint.key(), number, amount)
 }
@@ -192,10 +223,10 @@ pub fn withdraw(input: Input) -> Outcome {
         return Err(fault::NOTHING_TO_WITHDRAW);
     }
 
-    let seeds = [bytes(b"purse"), bytes(vault_key), bytes(mint.key()), bytes(core::slice::from_ref(&purse.bump))];
+    let seeds = purse_seeds(vault_key, purse);
     let wallet = if further.is_empty() { None } else { Some(&*owner) };
     Transfer {
-        program: token.key(),
+        program: token,
         from: tokens,
         mint,
         to: destination,
@@ -257,7 +288,8 @@ pub fn delegate(input: Input) -> Outcome {
 }
 
 /// 17, close entry. The rent goes back to who paid it: an account behind the
-/// four, or the owner.
+/// four, or the owner. An account that could not exist with it would make the
+/// runtime refuse the transaction: then the owner gets it, or else the page keeps it.
 ///
 /// The request of everything and the two paths of a withdrawal make sure that no
 /// header which can settle from now on moves the entry. Its number is not given
@@ -272,7 +304,8 @@ pub fn close(input: Input) -> Outcome {
     let ([owner, vault_account, purse_account, page_account], further) =
         input.accounts.leading([SIGNS_WRITES, WRITES, READS, WRITES])?;
     let owner_key = owner.key();
-    let payer = if further.is_empty() { owner } else { Accounts(further).writable()?.0 };
+    let other = if further.is_empty() { None } else { Some(Accounts(further).writable()?.0) };
+    let payer = other.as_deref().unwrap_or(owner);
     let Place { vault, purse, page } = Place::of(program, vault_account, purse_account, page_account)?;
     let entry = own_entry(page, number, owner_key)?;
     if entry.requested != EVERYTHING {
@@ -299,6 +332,10 @@ pub fn close(input: Input) -> Outcome {
         vault.floor = vault.event_number;
     }
     Page::remove(page_account, number)?;
-    page_account.pay(payer, rent);
+    match other {
+        Some(opener) if make::can_keep(opener, rent) => page_account.pay(opener, rent),
+        _ if make::can_keep(owner, rent) => page_account.pay(owner, rent),
+        _ => {}
+    }
     Ok(())
 }

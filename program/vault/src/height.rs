@@ -11,6 +11,10 @@ use crate::sys::Clock;
 /// was pending, at least. A committee cannot keep it busy for good.
 const REST_SHARE: u64 = 4;
 
+/// Slots that the vault rests whatever the gap. A height may end late in one
+/// slot and the next begin early in another, so only the one between is free.
+const LEAST_REST: u64 = 2;
+
 /// The height is done; the next may come.
 #[inline(never)]
 pub fn settle(vault: &mut Vault, height: u64, digest: &Key) -> Outcome {
@@ -44,7 +48,7 @@ fn end(vault: &mut Vault) {
 #[inline(always)]
 fn next_slot(slot: u64, gap: u32, since: Option<u64>) -> u64 {
     let held = since.map_or(0, |first| slot.saturating_sub(first));
-    slot.saturating_add(held.div_ceil(REST_SHARE).max(u64::from(gap)))
+    slot.saturating_add(held.div_ceil(REST_SHARE).max(u64::from(gap)).max(LEAST_REST))
 }
 
 #[cfg(test)]
@@ -58,8 +62,9 @@ mod tests {
             (1000, 3, Some(1000), 1003),
             (1000, 3, Some(988), 1003),
             (1000, 3, Some(987), 1004),
-            (1000, 0, Some(1000), 1000),
-            (1000, 0, Some(999), 1001),
+            (1000, 0, Some(1000), 1002),
+            (1000, 1, None, 1002),
+            (1000, 1, Some(991), 1003),
             (1000, 250, Some(0), 1250),
             (1000, 249, Some(0), 1250),
             (u64::MAX, 1, None, u64::MAX),

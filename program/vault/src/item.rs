@@ -65,18 +65,8 @@ pub fn deposit(input: Input) -> Outcome {
     let size = token::account_size(mint);
     New { payer: authority, account: tokens, size, owner: token.key(), program, seeds: &tokens_seeds }.make(&mut 0)?;
     token::initialize(token.key(), tokens, mint, item_key);
-    Transfer {
-        program: token.key(),
-        from: source,
-        mint,
-        to: tokens,
-        authority,
-        amount: 1,
-        further: &[],
-        wallet: None,
-        seeds: &[],
-    }
-    .run();
+    Transfer { program: token, from: source, mint, to: tokens, authority, amount: 1, further: &[], wallet: None, seeds: &[] }
+        .run();
     event::item_deposited(vault, mint.key(), owner)
 }
 
@@ -165,7 +155,7 @@ pub fn withdraw(input: Input) -> Outcome {
     let seeds = [bytes(b"item"), bytes(vault_key), bytes(mint.key()), bytes(&bump)];
     let authority = &*account;
     Transfer {
-        program: token.key(),
+        program: token,
         from: tokens,
         mint,
         to: destination,

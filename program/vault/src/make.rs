@@ -90,6 +90,14 @@ fn fund(payer: &mut Account, account: &mut Account, len: usize, least: u64) -> O
     Ok(())
 }
 
+/// Whether an account is free of rent with that many lamports more. Where the
+/// price is of an unknown kind, the runtime is left to judge.
+#[inline(never)]
+pub fn can_keep(account: &Account, more: u64) -> bool {
+    let mut needs = 0;
+    sys::rent(account.data().len() + sys::OVERHEAD, &mut needs).is_err() || account.lamports().saturating_add(more) >= needs
+}
+
 /// Makes a page without entries.
 #[inline(never)]
 pub fn page(payer: &mut Account, account: &mut Account, purse: &Key, index: u32, program: &Key) -> Outcome {
