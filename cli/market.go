@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -163,14 +164,37 @@ func (c itemsCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return c.explainUnreachable(err)
 	}
-	return a.print(map[string]any{"wallet": who, "items": items}, func(w io.Writer) {
+
+	names := tokenNames(ctx, node, who, items)
+	return a.print(map[string]any{"wallet": who, "items": items, "names": names}, func(w io.Writer) {
 		if len(items) == 0 {
 			fmt.Fprintf(w, "%s has no items\n", who)
 		}
 		for _, item := range items {
-			fmt.Fprintf(w, "%s  %s\n", item, placeOf(item))
+			fmt.Fprintf(w, "%s  %s", item, placeOf(item))
+			if names[item] != "" {
+				fmt.Fprintf(w, "  %q", names[item])
+			}
+			fmt.Fprintln(w)
 		}
 	})
+}
+
+// tokenNames returns the names that a wallet's items in the vault have in their metadata. The list
+// of items is complete without them, so a node that cannot reach the chain is not an error.
+func tokenNames(ctx context.Context, node *client.Client, owner intent.Key, items []string) map[string]string {
+	names := map[string]string{}
+	if !slices.ContainsFunc(items, func(item string) bool { _, ok := ledger.DepositedMint(item); return ok }) {
+		return names
+	}
+
+	tokens, _ := node.VaultItems(ctx, owner)
+	for _, t := range tokens {
+		if t.InVault && t.Name != "" {
+			names[t.Item] = t.Name
+		}
+	}
+	return names
 }
 
 // placeOf tells what remains of an item if the network stops.

@@ -49,7 +49,11 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		cost += t.wallet.Fees(ctx)
+		topUp, err := t.wallet.TopUp(ctx, e)
+		if err != nil {
+			return err
+		}
+		cost += t.wallet.Fees(ctx) + topUp
 		if err := t.canPay(ctx, cost); err != nil {
 			return err
 		}

@@ -24,8 +24,9 @@ func (walletDepositCmd) Help() string {
 	return `The tokens come from the wallet's associated token account. A wallet's first deposit of a mint opens its entry in the vault, whose
 rent stays there. The network counts a deposit some seconds after the cluster has finalised it.
 
-An item is a token of supply one without decimals, of which no key can make another or freeze it. Its owner sells it by ask and buy, and can
-take it out as money. An item that was issued in the network exists there only.`
+An item is a Metaplex NFT, or another token of supply one without decimals of which no key can make another or
+freeze it. Programmable, Core and compressed NFTs are refused. Its owner sells it by ask and buy, and can take it out
+as money. An item that was issued in the network exists there only.`
 }
 
 func (d walletDepositCmd) Run(ctx context.Context, a *app) error {

@@ -39,12 +39,23 @@ type itemView struct {
 	Wallet       intent.Key        `json:"wallet"`
 	Mint         intent.Key        `json:"mint"`
 	Item         string            `json:"item"`           // its name in intents
+	Name         string            `json:"name,omitempty"` // in its metadata
 	Time         uint64            `json:"time,omitempty"` // unix seconds from which it can be taken at the latest
 	Transactions []transactionView `json:"transactions"`
 }
 
-func (t *vaultClient) itemView(mint intent.Key) itemView {
-	return itemView{Wallet: t.address(), Mint: mint, Item: ledger.DepositedItem(mint), Transactions: t.landed}
+func (t *vaultClient) itemView(i *wallet.Item) itemView {
+	return itemView{
+		Wallet: t.address(), Mint: i.Mint, Item: ledger.DepositedItem(i.Mint), Name: i.Name(), Transactions: t.landed,
+	}
+}
+
+// itemLabel returns an item's mint, followed by the name in its metadata if it has one.
+func itemLabel(i *wallet.Item) string {
+	if i.Name() == "" {
+		return i.Mint.String()
+	}
+	return fmt.Sprintf("%s (%q)", i.Mint, i.Name())
 }
 
 // ownItem returns an item that the wallet has in the vault.
@@ -87,7 +98,7 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 	}
 
 	err = t.a.confirm(ctx, d.Yes, func(w io.Writer) {
-		fmt.Fprintf(w, "deposit  item %s\nfrom     %s\ninto     the vault of %s\n", mint, t.address(), t.net.Name)
+		fmt.Fprintf(w, "deposit  item %s\nfrom     %s\ninto     the vault of %s\n", itemLabel(i), t.address(), t.net.Name)
 		fmt.Fprintf(w, "costs    at most %s, paid by %s; %s of it come back to the owner who withdraws it\n", formatSOL(cost), publicOf(t.payer), formatSOL(rent))
 	})
 	if err != nil {
@@ -96,8 +107,8 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 	if err := t.wallet.DepositItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), i); err != nil {
 		return withTransaction(err)
 	}
-	return t.a.print(t.itemView(mint), func(w io.Writer) {
-		fmt.Fprintf(w, "deposited item %s\n", mint)
+	return t.a.print(t.itemView(i), func(w io.Writer) {
+		fmt.Fprintf(w, "deposited item %s\n", itemLabel(i))
 		t.printTransactions(w)
 		fmt.Fprintf(w, "Its name in asks is %s\n", ledger.DepositedItem(mint))
 	})
@@ -105,7 +116,8 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 
 func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *r.Item
-	if _, err := t.ownItem(ctx, mint); err != nil {
+	i, err := t.ownItem(ctx, mint)
+	if err != nil {
 		return err
 	}
 	if err := t.canPay(ctx, t.wallet.Fees(ctx)); err != nil {
@@ -119,18 +131,17 @@ func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 		return withTransaction(err)
 	}
 
-	i, err := t.ownItem(ctx, mint)
-	if err != nil {
+	if i, err = t.ownItem(ctx, mint); err != nil {
 		return err
 	}
 	v, now, err := t.wallet.Vault(ctx)
 	if err != nil {
 		return err
 	}
-	view := t.itemView(mint)
+	view := t.itemView(i)
 	view.Time = i.Vault.Unlock
 	return t.a.print(view, func(w io.Writer) {
-		fmt.Fprintf(w, "requested item %s\n", mint)
+		fmt.Fprintf(w, "requested item %s\n", itemLabel(i))
 		t.printTransactions(w)
 		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw --item %s --wait\n", waitText(wallet.NextStep(v, i.Entry(), now), now), mint)
 	})
@@ -155,15 +166,16 @@ func (c walletCancelCmd) item(ctx context.Context, t *vaultClient) error {
 	if err := t.wallet.CancelItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), mint); err != nil {
 		return withTransaction(err)
 	}
-	return t.a.print(t.itemView(mint), func(w io.Writer) {
-		fmt.Fprintf(w, "cancelled the request of item %s\n", mint)
+	return t.a.print(t.itemView(i), func(w io.Writer) {
+		fmt.Fprintf(w, "cancelled the request of item %s\n", itemLabel(i))
 		t.printTransactions(w)
 	})
 }
 
 func (c walletWithdrawCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *c.Item
-	if _, err := t.ownItem(ctx, mint); err != nil {
+	i, err := t.ownItem(ctx, mint)
+	if err != nil {
 		return err
 	}
 	cost, err := t.wallet.ItemRent(ctx) // as much as a token account costs, at least
@@ -175,7 +187,7 @@ func (c walletWithdrawCmd) item(ctx context.Context, t *vaultClient) error {
 	}
 
 	show := func(w io.Writer) {
-		fmt.Fprintf(w, "withdraw item %s from the vault of %s to %s\n", mint, t.net.Name, t.address())
+		fmt.Fprintf(w, "withdraw item %s from the vault of %s to %s\n", itemLabel(i), t.net.Name, t.address())
 	}
 	if err := t.a.confirm(ctx, c.Yes, show); err != nil {
 		return err
@@ -183,8 +195,8 @@ func (c walletWithdrawCmd) item(ctx context.Context, t *vaultClient) error {
 	if err := t.withdrawItem(ctx, mint, c.Wait); err != nil {
 		return err
 	}
-	return t.a.print(t.itemView(mint), func(w io.Writer) {
-		fmt.Fprintf(w, "withdrew item %s\n", mint)
+	return t.a.print(t.itemView(i), func(w io.Writer) {
+		fmt.Fprintf(w, "withdrew item %s\n", itemLabel(i))
 		t.printTransactions(w)
 	})
 }

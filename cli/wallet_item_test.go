@@ -5,6 +5,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -20,6 +21,8 @@ func TestAnItemInAndOutOfTheVault(t *testing.T) {
 	c.wallet(2, "say either AMOUNT MINT or --item MINT", append([]string{"deposit", "5", "TUSD"}, item...)...)
 	c.wallet(1, "there is no mint", append([]string{"deposit"}, item...)...)
 	c.wallet(1, "the item's mint has decimals", "deposit", "--item", c.file.Mints[0].Mint.String(), "--yes")
+	derived := vault.Edition(mint) // without an account, as the ID of a compressed NFT
+	c.wallet(1, "compressed NFT", "deposit", "--item", derived.String(), "--yes")
 
 	c.good(c.client.CreateItem(t.Context(), c.payer, seeded('i'), solana.PublicKey(c.me)))
 	c.wallet(1, "is not in the vault", append([]string{"request"}, item...)...)

@@ -3,6 +3,8 @@ package svm_test
 import (
 	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
+	"os"
 	"path/filepath"
 	"slices"
 	"sync"
@@ -10,6 +12,7 @@ import (
 	"time"
 
 	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/svm"
@@ -28,14 +31,37 @@ type desk struct {
 	work    sync.WaitGroup
 }
 
-func newDesk(t *testing.T) *desk {
+// hookKey is the key of a transfer hook that accepts any transfer which lends it no signature.
+const hookKey = 78
+
+func pubKey(n uint64) solana.PublicKey { return key(n).PublicKey() }
+
+// onBothRevisions runs a test on each revision of the program.
+func onBothRevisions(t *testing.T, test func(*testing.T, *desk)) {
+	t.Parallel()
+	for _, so := range []string{"released/vault-1.so", "vault.so"} {
+		t.Run(filepath.Base(so), func(t *testing.T) {
+			t.Parallel()
+			test(t, newDeskOf(t, so))
+		})
+	}
+}
+
+func newDesk(t *testing.T) *desk { return newDeskOf(t, "vault.so") }
+
+func newDeskOf(t *testing.T, name string) *desk {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), clientTimeout)
 	program := key(77).PublicKey()
-	so, err := filepath.Abs("../../program/vault.so")
+	so, err := filepath.Abs("../../program/" + name)
+	must(t, err)
+	code, err := os.ReadFile(so)
+	must(t, err)
+	programs := map[solana.PublicKey]string{program: so}
+	programs[pubKey(hookKey)], err = filepath.Abs("../../program/relay.so")
 	must(t, err)
 	machine, err := svm.Start(context.WithoutCancel(ctx), svm.Config{
-		Dir: "../../program/svm", Programs: map[solana.PublicKey]string{program: so}, SlotTime: slotTime, Control: true,
+		Dir: "../../program/svm", Programs: programs, SlotTime: slotTime, Control: true,
 	})
 	must(t, err)
 
@@ -46,7 +72,7 @@ func newDesk(t *testing.T) *desk {
 		d.client.Close()
 		must(t, machine.Close())
 	})
-	d.file.DropTime, d.file.WithdrawDelay = 1, 0
+	d.file.DropTime, d.file.WithdrawDelay, d.file.CodeHash = 1, 0, sha256.Sum256(code)
 	d.at = chain.Addresses(d.file)
 	d.wallet = wallet.New(wallet.Config{RPC: d.client, Addresses: d.at})
 
@@ -112,4 +138,49 @@ func (d *desk) abandon(chunks [][]byte, accountsOf func(chunk []byte) []*solana.
 	d.await("the drop time is over", func(v *vault.Vault, now vault.Clock) bool {
 		return now.Time > int64(v.Pending.Since+v.DropTime+1)
 	})
+}
+
+// relayed makes a move as a wallet without an endpoint does: a builder drafts it, and the wallet
+// checks and signs it.
+func (d *desk) relayed(builder *wallet.Client, owner solana.PrivateKey, m wallet.Move) error {
+	d.t.Helper()
+	m.Wallet, m.Extended = intent.Key(owner.PublicKey()), true
+	draft, err := builder.Unsigned(d.ctx, m)
+	must(d.t, err)
+	must(d.t, wallet.CheckMove(d.at, m, draft.Bytes))
+
+	tx, err := solana.TransactionFromBytes(draft.Bytes)
+	must(d.t, err)
+	tx.Signatures = nil
+	_, err = tx.Sign(func(solana.PublicKey) *solana.PrivateKey { return &owner })
+	must(d.t, err)
+	raw, err := tx.MarshalBinary()
+	must(d.t, err)
+
+	sig, err := builder.Relay(d.ctx, raw)
+	d.await("the transaction is confirmed", func(*vault.Vault, vault.Clock) bool {
+		var state rpc.ConfirmationStatusType
+		if err == nil {
+			state, err = builder.TransactionState(d.ctx, sig)
+		}
+		return err != nil || state == rpc.ConfirmationStatusConfirmed || state == rpc.ConfirmationStatusFinalized
+	})
+	return err
+}
+
+// open gives a wallet SOL, an entry that the payer pays for, and tokens outside the vault.
+func (d *desk) open(who uint64, mint intent.Key, tokens uint64) uint32 {
+	d.t.Helper()
+	must(d.t, d.wallet.Airdrop(d.ctx, solana.LAMPORTS_PER_SOL, pubKey(who)))
+	must(d.t, d.wallet.Mint(d.ctx, key(payerKey), mint, []wallet.Grant{{Owner: pubKey(who), Amount: tokens}}))
+	of, err := d.wallet.OpenEntries(d.ctx, key(payerKey), mint, []intent.Key{pub(who)})
+	must(d.t, err)
+	return of[pub(who)]
+}
+
+func (d *desk) wantTokens(who uint64, mint intent.Key, want uint64) {
+	d.t.Helper()
+	if got, err := d.wallet.TokenBalance(d.ctx, pubKey(who), mint); err != nil || got != want {
+		d.t.Errorf("got %d tokens outside the vault, %v, want %d", got, err, want)
+	}
 }

@@ -12,6 +12,7 @@ import (
 
 func TestFitsCountsEachPageOnceAndAsFull(t *testing.T) {
 	at, payer := vault.NewAddresses(intent.Key{1}, intent.Hash{2}), solana.PublicKey{3}
+
 	for name, c := range map[string]struct {
 		firstPages []uint32 // of chunks of 12 pages
 		want       bool
@@ -21,11 +22,13 @@ func TestFitsCountsEachPageOnceAndAsFull(t *testing.T) {
 		"12 pages thrice": {[]uint32{0, 0, 0}, true},
 	} {
 		var ixs []solana.Instruction
+
 		for _, first := range c.firstPages {
 			chunk := vault.Chunk{Kind: vault.ChunkDebits}
 			for i := range uint32(12) {
 				chunk.Pairs = append(chunk.Pairs, vault.Pair{Entry: (first + i) * vault.PageEntries, Amount: 1})
 			}
+
 			ix, err := at.Land(payer, chunk.Encode(), intent.Hash{})
 			if err != nil {
 				t.Fatal(err)

@@ -197,6 +197,7 @@ func (a Addresses) chunkInstruction(tag Tag, chunk []byte, hash intent.Hash, fir
 	if err != nil {
 		return nil, fmt.Errorf("building %s: %w", tag, err)
 	}
+
 	metas := append(first, w(a.Vault))
 	switch c.Kind {
 	case ChunkMembers:

@@ -103,21 +103,31 @@ const tokenMetadata = 19
 
 // ItemName returns the name that a mint's own metadata gives its token, "" if it has none. Anyone can give any name to a token of their own.
 func ItemName(mint []byte) string {
-	for rest := mint[min(extensionsAt, len(mint)):]; len(rest) >= 4; {
+	const name = 32 + 32 + 4 // behind the update authority, the mint, and the length of the name
+
+	value := Extension(mint, tokenMetadata)
+	if len(value) < name {
+		return ""
+	}
+	length := min(uint64(binary.LittleEndian.Uint32(value[name-4:])), uint64(len(value)-name), maxItemName)
+	return strings.ToValidUTF8(string(value[name:name+length]), "")
+}
+
+// Extension returns the value of an extension in a mint or token account of Token-2022, or nil if
+// the account has none of this type.
+func Extension(account []byte, extension uint16) []byte {
+	for rest := account[min(extensionsAt, len(account)):]; len(rest) >= 4; {
 		kind, size := binary.LittleEndian.Uint16(rest), int(binary.LittleEndian.Uint16(rest[2:]))
 		value := rest[4:min(4+size, len(rest))]
-		if kind == 0 {
-			break
-		}
-
-		const name = 32 + 32 + 4 // behind the update authority, the mint, and the length of the name
-		if kind == tokenMetadata && len(value) >= name {
-			length := min(uint64(binary.LittleEndian.Uint32(value[name-4:])), uint64(len(value)-name), maxItemName)
-			return strings.ToValidUTF8(string(value[name:name+length]), "")
+		switch kind {
+		case 0:
+			return nil
+		case extension:
+			return value
 		}
 		rest = rest[4+len(value):]
 	}
-	return ""
+	return nil
 }
 
 // maxItemName is how many bytes of a name are returned: more than anyone reads.

@@ -2,6 +2,7 @@ package vault
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/gagliardetto/solana-go"
 )
@@ -12,6 +13,8 @@ const (
 	maxUnits = 1_400_000
 	// loadedBytes is the limit on the data of all accounts that a transaction loads.
 	loadedBytes = 4 << 20
+	// maxLoadedBytes is the highest such limit.
+	maxLoadedBytes = 64 << 20
 	// programBytes is the part of loadedBytes that is kept for the vault program's code and for
 	// small accounts. The rest holds 33 full pages, so two chunks of 16 fit.
 	programBytes = 512 << 10
@@ -22,7 +25,12 @@ const (
 
 // NewTransaction returns an unsigned transaction of version 1 that pays a priority fee in lamports, for the whole transaction.
 func NewTransaction(payer solana.PublicKey, hash solana.Hash, priorityFee uint64, ixs ...solana.Instruction) (*solana.Transaction, error) {
-	limits := solana.TransactionConfig{}.WithComputeUnitLimit(min(Units(ixs), maxUnits)).WithLoadedAccountsDataSizeLimit(loadedBytes).WithPriorityFee(priorityFee)
+	units, loaded := min(Units(ixs), maxUnits), uint32(loadedBytes)
+	if slices.ContainsFunc(ixs, CallsHook) {
+		units, loaded = maxUnits, maxLoadedBytes
+	}
+	limits := solana.TransactionConfig{}.
+		WithComputeUnitLimit(units).WithLoadedAccountsDataSizeLimit(loaded).WithPriorityFee(priorityFee)
 
 	tx, err := solana.NewTransaction(ixs, hash, solana.TransactionPayer(payer),
 		solana.TransactionMessageVersion(solana.MessageVersionV1), solana.TransactionV1Config(limits))
@@ -31,6 +39,16 @@ func NewTransaction(payer solana.PublicKey, hash solana.Hash, priorityFee uint64
 	}
 
 	return tx, nil
+}
+
+// WithdrawAccounts is the number of a withdrawal's own accounts. Those of a transfer hook follow.
+const WithdrawAccounts = 8
+
+// CallsHook reports whether an instruction of the vault is a withdrawal with the accounts of a
+// transfer hook. The hook is the issuer's program, so its size and its compute units are unknown.
+func CallsHook(ix solana.Instruction) bool {
+	data, err := ix.Data()
+	return err == nil && len(data) > 0 && Tag(data[0]) == TagWithdraw && len(ix.Accounts()) > WithdrawAccounts
 }
 
 // Units is a compute limit that instructions cannot exceed. No transaction may ask for more than 1,400,000.

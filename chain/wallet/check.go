@@ -19,6 +19,9 @@ var ErrOtherMove = errors.New("do not sign this transaction")
 // CheckMove checks that a transaction which a node built does the move and nothing else. A wallet that signed unchecked transactions would trust the
 // node with all its funds. The Entry of an opening does not count: the program accepts only the next free place. Neither does Token2022: with the wrong
 // token program, the transaction of an item fails. Nor the Payer of a closing: the program pays the rent to no other.
+//
+// It accepts what Move.Extended adds, within the bounds of docs/spec/vault.md. Set Extended to
+// require the check of a deposit's owner: without it, the node is trusted for the entry's number.
 func CheckMove(at vault.Addresses, m Move, raw []byte) error {
 	err := checkMove(at, m, raw)
 	if err != nil && m.ofItem() {
@@ -31,29 +34,33 @@ func CheckMove(at vault.Addresses, m Move, raw []byte) error {
 }
 
 func checkMove(at vault.Addresses, m Move, raw []byte) error {
-	want, err := m.instructions(at)
-	if err != nil {
-		return fmt.Errorf("%w: %w", ErrOtherMove, err)
-	}
-
-	_, err = parseTransaction(raw, func(tx *solana.Transaction) error {
+	_, err := parseTransaction(raw, func(tx *solana.Transaction) error {
 		if payer, err := tx.Message.Account(0); err != nil || payer != solana.PublicKey(m.Wallet) {
 			return errors.New("another wallet signs it")
 		}
+		got, err := instructionsOf(&tx.Message)
+		if err != nil {
+			return err
+		}
 
-		next := 0
-		for _, ix := range tx.Message.Instructions {
-			switch {
-			case limitsUnits(&tx.Message, &ix):
-			case next < len(want) && equalInstructions(&tx.Message, &ix, want[next], m.Tag):
-				next++
-			default:
+		x, payer := claimedExtras(at, m, got)
+		m.Payer = payer
+		want, err := m.build(at, solana.PublicKey(m.Wallet), x)
+		if err != nil {
+			return err
+		}
+
+		for i, ix := range got {
+			if i >= len(want) || !equalInstructions(ix, want[i], m.Tag) {
 				return fmt.Errorf("it does something else than %s", m.Tag)
 			}
 		}
-
-		if next < len(want) {
+		if len(got) < len(want) {
 			return fmt.Errorf("it does not do %s", m.Tag)
+		}
+
+		if m.Extended && m.Tag == vault.TagDeposit && x.owner == noOwnerCheck {
+			return errors.New("it does not have the chain check the entry's owner; the node may be too old for that")
 		}
 		return nil
 	})
@@ -63,36 +70,42 @@ func checkMove(at vault.Addresses, m Move, raw []byte) error {
 	return nil
 }
 
-// limitsUnits reports whether an instruction limits the compute units. The other instructions of that program can raise the fee without a bound.
-func limitsUnits(m *solana.Message, ix *solana.CompiledInstruction) bool {
+// instructionsOf returns a message's instructions without those that limit the compute units. The
+// other instructions of that program stay, because they can raise the fee without a bound.
+func instructionsOf(m *solana.Message) (out []vault.Instruction, err error) {
 	const setUnitLimit = 2
-	program, err := m.Program(ix.ProgramIDIndex)
-	return err == nil && program == solana.ComputeBudget && len(ix.Data) == 5 && ix.Data[0] == setUnitLimit
+
+	for _, compiled := range m.Instructions {
+		ix := vault.Instruction{Data: compiled.Data, Accounts: make([]solana.PublicKey, len(compiled.Accounts))}
+		if ix.Program, err = m.Program(compiled.ProgramIDIndex); err != nil {
+			return nil, errUndecodable
+		}
+		for i, index := range compiled.Accounts {
+			if ix.Accounts[i], err = m.Account(index); err != nil {
+				return nil, errUndecodable
+			}
+		}
+
+		if ix.Program != solana.ComputeBudget || len(ix.Data) != 5 || ix.Data[0] != setUnitLimit {
+			out = append(out, ix)
+		}
+	}
+	return out, nil
 }
 
-// Places of accounts that may be any: the page of an opening, and who paid the rent of an entry that is closed.
-const (
-	openPage   = 3
-	closePayer = 4
-)
+// equalInstructions compares a transaction's instruction with a wanted one. The page of an opening
+// may be any.
+func equalInstructions(got vault.Instruction, want solana.Instruction, move vault.Tag) bool {
+	const openPage = 3
 
-// equalInstructions compares a transaction's instruction with a wanted one, but for accounts that may be any in this move.
-func equalInstructions(m *solana.Message, got *solana.CompiledInstruction, want solana.Instruction, move vault.Tag) bool {
-	program, err := m.Program(got.ProgramIDIndex)
-	data, dataErr := want.Data()
-	if err != nil || dataErr != nil || program != want.ProgramID() || !bytes.Equal(got.Data, data) {
-		return false
-	}
-	accounts, has := want.Accounts(), got.Accounts
-	if move == vault.TagCloseEntry {
-		accounts, has = accounts[:closePayer], has[:min(closePayer, len(has))]
-	}
-
-	if len(has) != len(accounts) {
+	data, err := want.Data()
+	accounts := want.Accounts()
+	if err != nil || got.Program != want.ProgramID() || !bytes.Equal(got.Data, data) ||
+		len(got.Accounts) != len(accounts) {
 		return false
 	}
 	for i, a := range accounts {
-		if at, err := m.Account(has[i]); err != nil || at != a.PublicKey && (move != vault.TagOpenEntry || i != openPage) {
+		if got.Accounts[i] != a.PublicKey && (move != vault.TagOpenEntry || i != openPage) {
 			return false
 		}
 	}

@@ -31,3 +31,16 @@ func CreateAssociated(at vault.Addresses, owner solana.PublicKey, mint intent.Ke
 func (m Move) Instructions(at vault.Addresses) ([]solana.Instruction, error) {
 	return m.instructions(at)
 }
+
+// Extras are the additions to a move, for tests that build them without a chain.
+type Extras struct {
+	Hook  []*solana.AccountMeta
+	Memo  bool
+	TopUp uint64
+}
+
+// WithExtras returns a move with extras, and with the check of a deposit's owner.
+func (m Move) WithExtras(at vault.Addresses, x Extras) ([]solana.Instruction, error) {
+	all := extras{owner: ownerCheckOf(at), hook: x.Hook, memo: x.Memo, topUp: x.TopUp}
+	return m.build(at, solana.PublicKey(m.Wallet), all)
+}

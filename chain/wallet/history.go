@@ -175,6 +175,9 @@ func (h *history) event(e *ledger.Event) {
 
 	amount := e.Amount
 	if e.Tag == ledger.EventDelegated {
+		if e.Delegation.Key == h.owner {
+			return // it permits nothing: it checks the owner of a deposit
+		}
 		amount = e.Delegation.Volume
 	}
 	if what != "" && h.entries[at] {

@@ -1,6 +1,7 @@
 package wallet
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -26,6 +27,7 @@ type Item struct {
 	at    vault.Addresses // which know the mint's program
 	data  []byte          // of the mint
 	token []byte          // of the source
+	nft   metadata        // zero if Token Metadata has no account of the mint
 }
 
 // Item returns an item, and whether the wallet has it outside the vault.
@@ -34,8 +36,11 @@ func (c *Client) Item(ctx context.Context, owner, mint intent.Key) (*Item, error
 	if err != nil && !errors.Is(err, rpc.ErrNotFound) {
 		return nil, fmt.Errorf("reading mint %s: %w", mint, err)
 	}
-	if err != nil || r.Value.Owner != solana.TokenProgramID && r.Value.Owner != solana.Token2022ProgramID {
-		return nil, fmt.Errorf("%w at %s", ErrNoMint, mint)
+	if err != nil {
+		return nil, noMint(mint, solana.SystemProgramID)
+	}
+	if r.Value.Owner != solana.TokenProgramID && r.Value.Owner != solana.Token2022ProgramID {
+		return nil, noMint(mint, r.Value.Owner)
 	}
 
 	i := &Item{Mint: mint}
@@ -45,6 +50,10 @@ func (c *Client) Item(ctx context.Context, owner, mint intent.Key) (*Item, error
 	}
 	if len(i.token) >= 72 {
 		i.Tokens = binary.LittleEndian.Uint64(i.token[64:])
+	}
+
+	if err := c.readMetadata(ctx, []*Item{i}); err != nil {
+		return nil, err
 	}
 
 	item, _ := i.at.Item(mint)
@@ -62,11 +71,23 @@ func (i *Item) set(at vault.Addresses, owner intent.Key, mint *rpc.Account) {
 	i.Source = i.at.Associated(solana.PublicKey(owner), i.Mint)
 }
 
-// Check returns the code with which the vault would refuse the item, nil if it can be deposited.
-func (i *Item) Check() error { return vault.CheckItem(i.data, i.token) }
+// Check returns an error that wraps the code with which the vault would refuse the item, or nil if
+// it can be deposited.
+func (i *Item) Check() error {
+	if i.nft.programmable {
+		return fmt.Errorf("%w: %w", ErrProgrammableNFT, vault.ItemFrozen)
+	}
 
-// Name returns the name that the item's own metadata has, "" if there is none. It proves nothing: anyone can give any name to a token.
-func (i *Item) Name() string { return vault.ItemName(i.data) }
+	err := i.at.Revision.CheckItem(i.Mint, i.data, i.token)
+	if err != nil && vault.LatestRevision.CheckItem(i.Mint, i.data, i.token) == nil {
+		return fmt.Errorf("it is a Metaplex NFT, which this network's vault program is too old to take: %w", err)
+	}
+	return err
+}
+
+// Name returns the name that the item has in Metaplex Token Metadata or in its mint, "" if there is
+// none. It proves nothing: anyone can give any name to a token.
+func (i *Item) Name() string { return cmp.Or(i.nft.name, vault.ItemName(i.data)) }
 
 // Token2022 reports whether the item's mint is of Token-2022.
 func (i *Item) Token2022() bool { return i.at.Token2022[i.Mint] }
@@ -141,11 +162,14 @@ func (c *Client) CancelItem(ctx context.Context, payer, owner solana.PrivateKey,
 
 // WithdrawItem moves a requested item to the owner's associated token account, and creates that account if it is missing.
 func (c *Client) WithdrawItem(ctx context.Context, payer, owner solana.PrivateKey, i *Item) error {
-	k, pays := owner.PublicKey(), owner.PublicKey()
-	if payer != nil {
-		pays = payer.PublicKey()
+	if err := c.sendMoves(ctx, payer, owner, i.withdrawal(owner.PublicKey())); err != nil {
+		return fmt.Errorf("withdrawing an item: %w", err)
 	}
-	return c.sendItem(ctx, "withdrawing", payer, owner, createAssociated(i.at, pays, k, i.Mint), i.at.WithdrawItem(k, i.Source, i.at.TokenProgram(i.Mint), i.Mint))
+	return nil
+}
+
+func (i *Item) withdrawal(owner solana.PublicKey) Move {
+	return Move{Tag: vault.TagWithdrawItem, Wallet: intent.Key(owner), Mint: i.Mint, Token2022: i.Token2022()}
 }
 
 func (c *Client) sendItem(ctx context.Context, what string, payer, owner solana.PrivateKey, ixs ...solana.Instruction) error {

@@ -136,6 +136,10 @@ func (c *Client) complete(ctx context.Context, owner intent.Key, list []*Item) (
 		return nil, fmt.Errorf("reading items: %w", err)
 	}
 
+	if err := c.readMetadata(ctx, list); err != nil {
+		return nil, err
+	}
+
 	var out []*Item
 	for n, i := range list {
 		if atMints[n] == nil {

@@ -18,13 +18,13 @@ import (
 //
 // The amount is that of e. Where more has arrived meanwhile, the rest stays in the owner's token account.
 func (c *Client) MigrateEntry(ctx context.Context, payer, owner solana.PrivateKey, mint intent.Key, e vault.Entry, successor *Client, entry uint32) error {
-	k, from := owner.PublicKey(), c.cfg.Addresses
-	source := from.Associated(k, mint)
-	err := c.send(ctx, []unit{{payer: payer, signers: []solana.PrivateKey{owner}, instructions: []solana.Instruction{
-		createAssociated(from, payer.PublicKey(), k, mint),
-		from.Withdraw(k, source, mint, e.Number),
-		successor.cfg.Addresses.Deposit(k, source, mint, entry, min(e.Requested, e.Available)),
-	}}})
+	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: e.Number}
+	ixs, err := c.prepare(ctx, payer, m)
+	if err == nil {
+		to := successor.cfg.Addresses
+		m.Entry, m.Amount = entry, min(e.Requested, e.Available)
+		err = c.SendSigned(ctx, payer, []solana.PrivateKey{owner}, append(ixs, deposit(to, m, ownerCheckOf(to))...)...)
+	}
 	if err != nil {
 		return fmt.Errorf("moving entry %d: %w", e.Number, err)
 	}
@@ -33,11 +33,13 @@ func (c *Client) MigrateEntry(ctx context.Context, payer, owner solana.PrivateKe
 
 // MigrateItem withdraws a requested item, and deposits it into the successor's vault. The rent that the first returns to the owner pays for the second.
 func (c *Client) MigrateItem(ctx context.Context, payer, owner solana.PrivateKey, i *Item, successor *Client) error {
-	k, token := owner.PublicKey(), i.at.TokenProgram(i.Mint)
-	return c.sendItem(ctx, "moving", payer, owner,
-		createAssociated(i.at, payer.PublicKey(), k, i.Mint),
-		i.at.WithdrawItem(k, i.Source, token, i.Mint),
-		successor.cfg.Addresses.DepositItem(k, i.Source, token, i.Mint, intent.Key(k)))
+	k := owner.PublicKey()
+	ixs, err := c.prepare(ctx, payer, i.withdrawal(k))
+	if err != nil {
+		return fmt.Errorf("moving an item: %w", err)
+	}
+	into := successor.cfg.Addresses.DepositItem(k, i.Source, i.at.TokenProgram(i.Mint), i.Mint, intent.Key(k))
+	return c.sendItem(ctx, "moving", payer, owner, append(ixs, into)...)
 }
 
 // MigrateSession ends what a key may do for the owner of an entry, and permits it in the successor's network.

@@ -23,7 +23,12 @@ type Unsigned struct {
 }
 
 func unsignedBytes(hash solana.Hash, owner solana.PublicKey, ixs ...solana.Instruction) ([]byte, error) {
-	tx, err := solana.NewTransaction(append([]solana.Instruction{vault.ComputeLimit(moveUnits)}, ixs...), hash, solana.TransactionPayer(owner))
+	limit := vault.ComputeLimit(moveUnits)
+	if slices.ContainsFunc(ixs, vault.CallsHook) {
+		limit = vault.ComputeLimit(hookUnits)
+	}
+
+	tx, err := solana.NewTransaction(append([]solana.Instruction{limit}, ixs...), hash, solana.TransactionPayer(owner))
 	if err != nil {
 		return nil, fmt.Errorf("building a transaction: %w", err)
 	}
@@ -46,30 +51,50 @@ type Move struct {
 	Payer  intent.Key // of the rent of an entry that is closed: it gets it back
 
 	Token2022 bool // the mint of the item is of Token-2022
+
+	// Extended makes Unsigned add what the move needs besides the vault's instruction: the check of
+	// a deposit's owner, a transfer hook's accounts, a memo, or the top-up of a closing. It makes
+	// CheckMove refuse a deposit without the check of its owner.
+	Extended bool
 }
 
-// instructions returns what a move consists of. Deposits come from the wallet's associated token account; withdrawals go there, and create it if it is missing.
-func (m Move) instructions(at vault.Addresses) ([]solana.Instruction, error) {
-	k := solana.PublicKey(m.Wallet)
+// addresses returns the addresses with the token program of an item, which is in no network file.
+func (m Move) addresses(at vault.Addresses) vault.Addresses {
 	if m.ofItem() {
-		at.Token2022 = map[intent.Key]bool{m.Mint: m.Token2022} // an item's mint is in no network file
+		at.Token2022 = map[intent.Key]bool{m.Mint: m.Token2022}
 	}
+	return at
+}
+
+// instructions returns a move without extras, for which the wallet pays.
+func (m Move) instructions(at vault.Addresses) ([]solana.Instruction, error) {
+	return m.build(at, solana.PublicKey(m.Wallet), extras{})
+}
+
+// build returns what a move consists of. Deposits come from the wallet's associated token account;
+// withdrawals go there, and create it at the cost of pays if it is missing.
+func (m Move) build(at vault.Addresses, pays solana.PublicKey, x extras) ([]solana.Instruction, error) {
+	at, k := m.addresses(at), solana.PublicKey(m.Wallet)
 	own := at.Associated(k, m.Mint)
 
 	switch m.Tag {
 	case vault.TagOpenEntry:
 		return []solana.Instruction{at.OpenEntry(k, m.Mint, m.Owner, m.Entry)}, nil
 	case vault.TagDeposit:
-		return []solana.Instruction{at.Deposit(k, own, m.Mint, m.Entry, m.Amount)}, nil
+		return deposit(at, m, x.owner), nil
 	case vault.TagRequest:
 		return []solana.Instruction{at.Request(k, m.Mint, m.Entry, m.Amount)}, nil
 	case vault.TagCancel:
 		return []solana.Instruction{at.Cancel(k, m.Mint, m.Entry)}, nil
 
 	case vault.TagWithdraw:
-		return []solana.Instruction{createAssociated(at, k, k, m.Mint), at.Withdraw(k, own, m.Mint, m.Entry)}, nil
+		return payOut(at, pays, m, x.memo, at.Withdraw(k, own, m.Mint, m.Entry, x.hook...)), nil
 	case vault.TagCloseEntry:
-		return []solana.Instruction{at.Close(k, solana.PublicKey(m.Payer), m.Mint, m.Entry)}, nil
+		end := at.Close(k, solana.PublicKey(m.Payer), m.Mint, m.Entry)
+		if x.topUp > 0 {
+			return []solana.Instruction{transfer(pays, solana.PublicKey(m.Payer), x.topUp), end}, nil
+		}
+		return []solana.Instruction{end}, nil
 
 	case vault.TagDepositItem:
 		return []solana.Instruction{at.DepositItem(k, own, at.TokenProgram(m.Mint), m.Mint, m.Wallet)}, nil
@@ -78,10 +103,12 @@ func (m Move) instructions(at vault.Addresses) ([]solana.Instruction, error) {
 	case vault.TagCancelItem:
 		return []solana.Instruction{at.CancelItem(k, m.Mint)}, nil
 	case vault.TagWithdrawItem:
-		return []solana.Instruction{createAssociated(at, k, k, m.Mint), at.WithdrawItem(k, own, at.TokenProgram(m.Mint), m.Mint)}, nil
+		return payOut(at, pays, m, x.memo, at.WithdrawItem(k, own, at.TokenProgram(m.Mint), m.Mint)), nil
 	}
 	return nil, fmt.Errorf("a wallet does not make the move %q", m.Tag)
 }
+
+func (m Move) withdraws() bool { return m.Tag == vault.TagWithdraw || m.Tag == vault.TagWithdrawItem }
 
 // ofItem reports whether the move is one of an item.
 func (m Move) ofItem() bool {
@@ -97,7 +124,11 @@ func (c *Client) Unsigned(ctx context.Context, m Move) (*Unsigned, error) {
 		}
 		m.Entry = purse.Entries
 	}
+
 	ixs, err := m.instructions(c.cfg.Addresses)
+	if m.Extended {
+		ixs, err = c.prepare(ctx, nil, m)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -175,10 +206,13 @@ var errUndecodable = errors.New("it does not decode")
 const (
 	// moveUnits is the compute limit of a wallet's transaction, several times what it needs. It is of the old format: not every wallet signs version 1.
 	moveUnits = 600_000
+	// hookUnits is the limit where a transfer hook runs: the highest that Solana allows.
+	hookUnits = 1_400_000
 	// maxTransaction is Solana's limit on the bytes of a transaction.
 	maxTransaction = 1232
-	// maxRelayed bounds the instructions of a relayed transaction: wallets add limits, priority fees and assertions to the two that were built.
-	maxRelayed = 12
+	// maxRelayed bounds the instructions of a relayed transaction: wallets add limits, priority
+	// fees and assertions to what was built.
+	maxRelayed = 16
 	// assertions is Lighthouse, the program whose assertions wallets add to what they sign (docs.phantom.com/developer-powertools/lighthouse).
 	assertions = "L2TExMFKdjpN9kozasaurPirfHy9P8sbXoAN1qA3S95"
 )
@@ -234,7 +268,11 @@ func parseTransaction(raw []byte, check func(*solana.Transaction) error) (tx *so
 
 // checkPrograms checks that a message calls the vault, and besides it only programs that such transactions need.
 func (c *Client) checkPrograms(m *solana.Message) error {
-	calls := 0
+	first := slices.IndexFunc(m.Instructions, func(ix solana.CompiledInstruction) bool {
+		program, err := m.Program(ix.ProgramIDIndex)
+		return err == nil && program == c.cfg.Addresses.Program && c.isMove(m, &ix)
+	})
+
 	for _, ix := range m.Instructions {
 		program, err := m.Program(ix.ProgramIDIndex)
 		if err != nil {
@@ -243,14 +281,14 @@ func (c *Client) checkPrograms(m *solana.Message) error {
 
 		switch {
 		case program == c.cfg.Addresses.Program && c.isMove(m, &ix):
-			calls++
+		case first >= 0 && isExtra(c.cfg.Addresses.Program, vault.Tag(m.Instructions[first].Data[0]), program, ix.Data):
 		case program == solana.ComputeBudget, program == solana.SPLAssociatedTokenAccountProgramID, program.String() == assertions:
 		default:
 			return fmt.Errorf("it calls %s", program)
 		}
 	}
 
-	if calls == 0 {
+	if first < 0 {
 		return errors.New("it does not call the vault")
 	}
 	return nil

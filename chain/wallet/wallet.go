@@ -177,11 +177,12 @@ type EntryAmount struct {
 }
 
 // Deposit moves amounts from the owners' associated token accounts into entries. Payer pays the fees; without one (nil) each
-// owner does.
+// owner does. The chain checks that each entry is its owner's (vault.NotOwner), so an endpoint that
+// lies about entries cannot redirect a deposit.
 func (c *Client) Deposit(ctx context.Context, payer solana.PrivateKey, mint intent.Key, deposits []EntryAmount) error {
 	err := c.forEntries(ctx, payer, deposits, func(e EntryAmount) []solana.Instruction {
-		k := e.Owner.PublicKey()
-		return []solana.Instruction{c.cfg.Addresses.Deposit(k, c.Associated(k, mint), mint, e.Entry, e.Amount)}
+		m := Move{Wallet: intent.Key(e.Owner.PublicKey()), Mint: mint, Entry: e.Entry, Amount: e.Amount}
+		return deposit(c.cfg.Addresses, m, ownerCheckOf(c.cfg.Addresses))
 	})
 	if err != nil {
 		return fmt.Errorf("depositing: %w", err)
@@ -223,16 +224,10 @@ func (c *Client) Delegate(ctx context.Context, payer solana.PrivateKey, mint int
 }
 
 // Withdraw pays the requested amount to the owner's associated token account, and creates that account if it is missing.
+// It serves a transfer hook of the mint, and an account that requires memos.
 func (c *Client) Withdraw(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owner solana.PrivateKey, entry uint32) error {
-	k := owner.PublicKey()
-	err := c.forEntries(ctx, payer, []EntryAmount{{Owner: owner, Entry: entry}}, func(EntryAmount) []solana.Instruction {
-		pays := k
-		if payer != nil {
-			pays = payer.PublicKey()
-		}
-		return []solana.Instruction{createAssociated(c.cfg.Addresses, pays, k, mint), c.cfg.Addresses.Withdraw(k, c.Associated(k, mint), mint, entry)}
-	})
-	if err != nil {
+	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: entry}
+	if err := c.sendMoves(ctx, payer, owner, m); err != nil {
 		return fmt.Errorf("withdrawing: %w", err)
 	}
 	return nil
@@ -244,23 +239,37 @@ func (c *Client) Close(ctx context.Context, payer solana.PrivateKey, mint intent
 	if err != nil {
 		return err
 	}
-	pays := owner
-	if payer != nil {
-		pays = payer
+
+	k := intent.Key(owner.PublicKey())
+	moves := []Move{
+		{Tag: vault.TagWithdraw, Wallet: k, Mint: mint, Entry: entry},
+		{Tag: vault.TagCloseEntry, Wallet: k, Mint: mint, Entry: entry, Payer: e.Payer},
+	}
+	if e.Available == 0 {
+		moves = moves[1:]
 	}
 
-	err = c.forEntries(ctx, payer, []EntryAmount{{Owner: owner, Entry: entry}}, func(EntryAmount) []solana.Instruction {
-		k, at := owner.PublicKey(), c.cfg.Addresses
-		end := at.Close(k, solana.PublicKey(e.Payer), mint, entry)
-		if e.Available == 0 {
-			return []solana.Instruction{end}
-		}
-		return []solana.Instruction{createAssociated(at, pays.PublicKey(), k, mint), at.Withdraw(k, c.Associated(k, mint), mint, entry), end}
-	})
-	if err != nil {
+	if err := c.sendMoves(ctx, payer, owner, moves...); err != nil {
 		return fmt.Errorf("closing entry %d: %w", entry, err)
 	}
 	return nil
+}
+
+// sendMoves sends moves of one owner in one transaction. Without a payer (nil) the owner pays.
+func (c *Client) sendMoves(ctx context.Context, payer, owner solana.PrivateKey, moves ...Move) error {
+	if payer == nil {
+		payer = owner
+	}
+
+	u := unit{payer: payer, signers: []solana.PrivateKey{owner}}
+	for _, m := range moves {
+		ixs, err := c.prepare(ctx, payer, m)
+		if err != nil {
+			return err
+		}
+		u.instructions = append(u.instructions, ixs...)
+	}
+	return c.send(ctx, []unit{u})
 }
 
 // forEntries packs the instructions of several owners into as few transactions as their signatures allow.

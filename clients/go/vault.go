@@ -74,9 +74,11 @@ func (c *Client) VaultItems(ctx context.Context, wallet intent.Key) ([]VaultItem
 	return list.Items, nil
 }
 
-// DraftMove has the node build the transaction of a move. Check it before you sign it, as CheckMove of chain/wallet does.
+// DraftMove has the node build the extended transaction of a move: with the check of a deposit's
+// owner, and with what a transfer hook, a required memo or a closing needs. Check it before you sign
+// it, as CheckMove of chain/wallet does with Move.Extended.
 func (c *Client) DraftMove(ctx context.Context, m VaultMove) (*VaultDraft, error) {
-	return post[VaultDraft](ctx, c, "/api/vault/drafts", m)
+	return post[VaultDraft](ctx, c, "/api/vault/drafts?extended=true", m)
 }
 
 // SendMove has the node pass a signed transaction on to the chain.

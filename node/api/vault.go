@@ -47,6 +47,10 @@ type VaultMove struct {
 	Item   bool        `json:"item,omitempty" doc:"the mint is that of an item, a token of supply one, which is moved whole: without an amount, and without an entry"`
 	Owner  *intent.Key `json:"owner,omitempty" doc:"whose entry open opens: any wallet; without it, the wallet's own"`
 	Amount Decimal     `json:"amount,omitempty" doc:"base units, of deposit and request; a request replaces the one before"`
+
+	// Extended is the query parameter of that name. It is not in the body, because earlier releases
+	// refuse unknown fields.
+	Extended bool `json:"-"`
 }
 
 // VaultDraft is a transaction for the wallet to sign. The wallet pays its fee and is its only signer.
@@ -114,7 +118,7 @@ type VaultItems struct {
 type VaultItem struct {
 	Mint       intent.Key  `json:"mint"`
 	Item       string      `json:"item" doc:"its name in intents, by which it can be sold once it is in the vault"`
-	Name       string      `json:"name,omitempty" doc:"what the mint's own metadata calls it; anyone can give any name to a token"`
+	Name       string      `json:"name,omitempty" doc:"from its metadata; anyone can give any name to a token"`
 	InVault    bool        `json:"in_vault" doc:"false: it is in the wallet's token account, and can be deposited"`
 	Withdrawal *Withdrawal `json:"withdrawal,omitempty" doc:"where one is requested; its amount is 1"`
 }
@@ -169,22 +173,32 @@ func (s *Server) registerVault(o operations) {
 		})
 
 	registerVaultEvents(o, b)
-	postVault(o, "/api/vault/drafts", "draftVaultTransaction", "Build the next transaction of a deposit or withdrawal, or one that opens an entry for any wallet, for the wallet that pays to sign", b.DraftMove)
-	postVault(o, "/api/vault/transactions", "sendVaultTransaction", "Pass a signed transaction with the vault on to the chain",
-		func(ctx context.Context, in *VaultSigned) (*VaultSent, error) {
-			return b.RelayMove(ctx, in.Transaction)
+	postVault(o, "/api/vault/drafts", "draftVaultTransaction",
+		"Build the next transaction of a deposit or withdrawal, or one that opens an entry for any wallet, "+
+			"for the wallet that pays to sign",
+		func(ctx context.Context, in *draftIn) (*VaultDraft, error) {
+			in.Body.Extended = in.Extended
+			return b.DraftMove(ctx, &in.Body)
 		})
+	postVault(o, "/api/vault/transactions", "sendVaultTransaction", "Pass a signed transaction with the vault on to the chain",
+		func(ctx context.Context, in *struct{ Body VaultSigned }) (*VaultSent, error) {
+			return b.RelayMove(ctx, in.Body.Transaction)
+		})
+}
+
+// draftIn is a request for a draft.
+type draftIn struct {
+	Extended bool `query:"extended" doc:"add a deposit's owner check, a hook's accounts, a memo or a closing's top-up"`
+	Body     VaultMove
 }
 
 // postVault registers a path of the vault that takes a JSON body.
 func postVault[I, O any](o operations, path, id, summary string, fn func(context.Context, *I) (*O, error)) {
-	type bodyIn struct{ Body I }
-
 	op := o.operation(http.MethodPost, path, id, "vault", summary)
 	op.SkipValidateBody = false
 	op.MaxBodyBytes, op.BodyReadTimeout = maxMove, bodyTime
-	huma.Register(o.checked, op, func(ctx context.Context, in *bodyIn) (*body[O], error) {
-		out, err := limitedToChain(ctx, o.s, func(ctx context.Context) (*O, error) { return fn(ctx, &in.Body) })
+	huma.Register(o.checked, op, func(ctx context.Context, in *I) (*body[O], error) {
+		out, err := limitedToChain(ctx, o.s, func(ctx context.Context) (*O, error) { return fn(ctx, in) })
 		if err != nil {
 			return nil, o.s.asProblem(err, "")
 		}

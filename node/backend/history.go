@@ -182,7 +182,8 @@ func (h *history) take(ctx context.Context, e *ledger.Event, at moment) (full bo
 		return h.takeHeight(ctx, e, at)
 	}
 	x, ok := happeningOf(e)
-	if !ok || !at.whole || !h.mine(e) {
+	checksOwner := e.Tag == ledger.EventDelegated && e.Delegation.Key == h.key // of a deposit; it permits nothing
+	if !ok || !at.whole || !h.mine(e) || checksOwner {
 		return false, nil
 	}
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/gagliardetto/solana-go"
 
@@ -28,7 +29,8 @@ func (be *Backend) chainError(err error) error {
 		return nil
 	case errors.As(err, &failed):
 		return fmt.Errorf("%w: %w", api.ErrRefused, err)
-	case errors.Is(err, wallet.ErrForeign), errors.Is(err, wallet.ErrNoWallet), errors.Is(err, wallet.ErrNoMint), errors.Is(err, wallet.ErrNoEntry):
+	case errors.Is(err, wallet.ErrForeign), errors.Is(err, wallet.ErrNoWallet), errors.Is(err, wallet.ErrNoMint),
+		errors.Is(err, wallet.ErrNoEntry), errors.Is(err, wallet.ErrHook):
 		return fmt.Errorf("%w: %w", api.ErrRefused, err)
 	}
 	be.Logger.Warn("the chain did not answer a wallet", "err", err)
@@ -167,7 +169,7 @@ func (be *Backend) draftOpen(ctx context.Context, m *api.VaultMove, owner intent
 	if err := be.affords(ctx, m.Wallet, cost); err != nil {
 		return nil, err
 	}
-	return be.draft(ctx, api.MoveOpen, nil, cost, wallet.Move{Tag: vault.TagOpenEntry, Wallet: m.Wallet, Mint: m.Mint, Owner: owner})
+	return be.draft(ctx, m, nil, cost, wallet.Move{Tag: vault.TagOpenEntry, Wallet: m.Wallet, Mint: m.Mint, Owner: owner})
 }
 
 // draftDeposit builds a deposit, or the opening of the entry that it needs.
@@ -189,9 +191,40 @@ func (be *Backend) draftDeposit(ctx context.Context, m *api.VaultMove, number ui
 	}
 
 	if !open {
-		return be.draft(ctx, api.MoveOpen, nil, cost, wallet.Move{Tag: vault.TagOpenEntry, Wallet: m.Wallet, Mint: m.Mint, Owner: m.Wallet})
+		return be.draft(ctx, m, nil, cost, wallet.Move{
+			Tag: vault.TagOpenEntry, Wallet: m.Wallet, Mint: m.Mint, Owner: m.Wallet,
+		})
 	}
-	return be.draft(ctx, m.Move, &number, cost, wallet.Move{Tag: vault.TagDeposit, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount)})
+	if !m.Extended {
+		if number, err = be.provenEntry(ctx, m.Wallet, m.Mint); err != nil {
+			return nil, err
+		}
+	}
+	return be.draft(ctx, m, &number, cost, wallet.Move{
+		Tag: vault.TagDeposit, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount),
+	})
+}
+
+// provenEntry waits until the state has a wallet's entry, and returns its number. A deposit whose
+// owner the chain does not check must not rest on the word of a single endpoint.
+func (be *Backend) provenEntry(ctx context.Context, owner, mint intent.Key) (uint32, error) {
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		v, _, err := be.view()
+		if err != nil {
+			return 0, err
+		}
+		if e, ok, err := v.Account(owner, mint); err != nil || ok {
+			return e.Number, err
+		}
+
+		select {
+		case <-tick.C:
+		case <-ctx.Done(): // the API bounds it
+			return 0, fmt.Errorf("%w: the wallet's entry is not finalised yet; ask again", api.ErrNotReady)
+		}
+	}
 }
 
 // draftWithdrawal builds one of the three transactions of a withdrawal.
@@ -223,7 +256,9 @@ func (be *Backend) draftWithdrawal(ctx context.Context, m *api.VaultMove, number
 	if !ok {
 		return nil, fmt.Errorf("%w: there is no move %q; use open, deposit, request, cancel, withdraw or close", api.ErrRefused, m.Move)
 	}
-	return be.draft(ctx, m.Move, &number, cost, wallet.Move{Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount)})
+	return be.draft(ctx, m, &number, cost, wallet.Move{
+		Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount),
+	})
 }
 
 // draftClosing builds the end of an entry, once nothing is in it and no height can move it.
@@ -250,14 +285,31 @@ func (be *Backend) draftClosing(ctx context.Context, m *api.VaultMove, number ui
 	}
 
 	cost := be.wallets.Fees(ctx)
+	if m.Extended {
+		topUp, err := be.wallets.TopUp(ctx, entry)
+		if err != nil {
+			return nil, be.chainError(err)
+		}
+		cost += topUp
+	}
 	if err := be.affords(ctx, m.Wallet, cost); err != nil {
 		return nil, err
 	}
-	return be.draft(ctx, m.Move, &number, cost, wallet.Move{Tag: vault.TagCloseEntry, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Payer: entry.Payer})
+	return be.draft(ctx, m, &number, cost, wallet.Move{
+		Tag: vault.TagCloseEntry, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Payer: entry.Payer,
+	})
 }
 
 // draft builds the transaction of a move that can succeed.
-func (be *Backend) draft(ctx context.Context, move string, entry *uint32, cost uint64, m wallet.Move) (*api.VaultDraft, error) {
+func (be *Backend) draft(
+	ctx context.Context, asked *api.VaultMove, entry *uint32, cost uint64, m wallet.Move,
+) (*api.VaultDraft, error) {
+	move := asked.Move
+	if m.Tag == vault.TagOpenEntry {
+		move = api.MoveOpen // also where a deposit was asked for
+	}
+
+	m.Extended = asked.Extended
 	tx, err := be.wallets.Unsigned(ctx, m)
 	if err != nil {
 		return nil, be.chainError(err)

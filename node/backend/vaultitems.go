@@ -79,7 +79,7 @@ func (be *Backend) draftItem(ctx context.Context, m *api.VaultMove) (*api.VaultD
 	if err := be.affords(ctx, m.Wallet, cost); err != nil {
 		return nil, err
 	}
-	return be.draft(ctx, m.Move, nil, cost, wallet.Move{Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Token2022: i.Token2022()})
+	return be.draft(ctx, m, nil, cost, wallet.Move{Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Token2022: i.Token2022()})
 }
 
 // checkItemMove returns the reason for which the vault would refuse a move of an item, and what the wallet can do about it.
