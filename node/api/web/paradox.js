@@ -4447,6 +4447,11 @@ var setUnitLimit = 2;
 var tokenProgram = "TokenkegQfeZyiNwAJbNbGKPFXCWuBvf9Ss623VQ5DA";
 var token2022Program = "TokenzQdBNbLqP5VEhdkAS6EPFLC1PHnBqCXEpPxuEb";
 var associatedProgram = "ATokenGPvbdGVxr1b2hvZbsiqW5xWH25efTNsLJA8knL";
+var systemProgram = "11111111111111111111111111111111";
+var memoProgram = "MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr";
+var maxTopUp = 890880n;
+var depositSize = 13;
+var namedDepositSize = 45;
 var assertions = "L2TExMFKdjpN9kozasaurPirfHy9P8sbXoAN1qA3S95";
 function programAddress(program, ...seeds) {
   for (let bump = 255; ; bump--) {
@@ -4507,21 +4512,47 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   }
   const harmless = ({ program, data }) => program === computeBudget && (signed || data[0] === setUnitLimit) || signed && program === assertions;
   const others = parsed2.instructions.filter((i) => !harmless(i));
-  const last = others.pop();
-  if (last === void 0 || last.program !== file.programId) {
+  const at = others.map((i) => i.program).lastIndexOf(file.programId);
+  const call = others[at];
+  if (call === void 0) {
     return "it does not call the vault program";
   }
   const { wallet: wallet2, mint, item } = expected;
   const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet2, mint, token2022));
-  const creates = ({ program, accounts, data }) => program === associatedProgram && data.length === 1 && data[0] === 1 && own.includes(accounts[1]);
-  if (others.length > 1 || !others.every((i) => expected.move === "withdraw" && creates(i))) {
+  const [before, after] = [others.slice(0, at), others.slice(at + 1)];
+  if (!surroundings(call, expected, own).some(([first, last]) => matches(before, first) && matches(after, last))) {
     return "it does more than was asked for";
   }
   const vault = programAddress(file.programId, utf8Bytes("vault"), hashBytes(networkHash(file)));
-  const fault = item ? itemFault(file, vault, last, expected) : moveFault(file, vault, last, expected);
-  const tokens = last.accounts[{ deposit: item ? 5 : 4, withdraw: item ? 4 : 5 }[expected.move] ?? -1];
-  return fault ?? (tokens === void 0 || own.includes(tokens) ? void 0 : "the tokens are not those of the wallet's own account");
+  const fault = item ? itemFault(file, vault, call, expected) : moveFault(file, vault, call, expected);
+  const tokens = call.accounts[{ deposit: item ? 5 : 4, withdraw: item ? 4 : 5 }[expected.move] ?? -1];
+  if (fault !== void 0 || tokens !== void 0 && !own.includes(tokens)) {
+    return fault ?? "the tokens are not those of the wallet's own account";
+  }
+  const unchecked = expected.move === "deposit" && !item && before.length === 0 && call.data.length === depositSize;
+  return expected.extended && unchecked ? "it does not have the chain check the entry's owner" : void 0;
+}
+var matches = (list2, pattern) => list2.length === pattern.length && pattern.every((fits, k) => fits(list2[k]));
+var instruction = (program, data, ...accounts) => (i) => i.program === program && compareBytes(i.data, Uint8Array.from(data)) === 0 && accounts.every((a, k) => a !== void 0 && i.accounts[k] === a);
+function surroundings(call, { move, wallet: wallet2, item }, own) {
+  const nothing = [[], []];
+  if (move === "deposit" && !item) {
+    const data = concatBytes(Uint8Array.of(12), call.data.subarray(1, 5), keyBytes(wallet2), new Uint8Array(17));
+    return [nothing, [[instruction(call.program, data, wallet2, ...call.accounts.slice(1, 4))], []]];
+  }
+  if (move === "withdraw") {
+    const destination = call.accounts[item ? 4 : 5];
+    const creates = (i) => instruction(associatedProgram, [1])(i) && own.includes(i.accounts[1]);
+    const [requires, waives] = [0, 1].map((k) => instruction(token2022Program, [30, k], destination, wallet2));
+    const memo = instruction(memoProgram, utf8Bytes("Paradox withdrawal"));
+    return [nothing, [[creates], []], [[creates, waives, memo], [requires]]];
+  }
+  if (move === "close") {
+    const topsUp = (i) => i.data.length === 12 && readLittleEndian(i.data, 4, 8) <= maxTopUp && instruction(systemProgram, [2, 0, 0, 0, ...i.data.subarray(4)], wallet2, call.accounts[4])(i);
+    return [nothing, [[topsUp], []]];
+  }
+  return [nothing];
 }
 function itemFault(file, vault, { accounts, data }, { move, wallet: wallet2, mint }) {
   if (data[0] !== itemTags[move]) {
@@ -4547,6 +4578,10 @@ function moveFault(file, vault, { accounts, data }, { move, wallet: wallet2, min
   }
   if (entry !== void 0 && readLittleEndian(arguments_, 0, 4) !== BigInt(entry)) {
     return "it is of an entry that is not the wallet's";
+  }
+  const named = data.length === namedDepositSize && keyFromBytes(data.slice(depositSize)) === wallet2;
+  if (move === "deposit" && data.length !== depositSize && !named) {
+    return "it deposits for another wallet";
   }
   if (amount !== void 0 && readLittleEndian(arguments_, 4, 8) !== amount) {
     return "it is of another amount";
@@ -5198,7 +5233,8 @@ var Nodes = class {
   async ask(question, read) {
     const attempts = [];
     const errors = [];
-    for (const node of this.usable()) {
+    const later = (n) => n.address === question.first ? 0 : 1;
+    for (const node of this.usable().sort((a, b) => later(a) - later(b))) {
       question.signal?.throwIfAborted();
       try {
         return await this.askNode(node, question, read);
@@ -5542,7 +5578,7 @@ var Vault = class {
     const expected = this.expected(move, wish);
     for (; ; ) {
       const made = await this.draft(expected, signal);
-      const signature = await this.send(await this.sign(wish.signer, made, signal), signal);
+      const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
       if (made.move !== "open") {
         return signature;
       }
@@ -5561,7 +5597,8 @@ var Vault = class {
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
   async open(wish, signal) {
     const expected = this.opening(wish);
-    const signature = await this.send(await this.sign(wish.signer, await this.draft(expected, signal), signal), signal);
+    const made = await this.draft(expected, signal);
+    const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal);
     return signature;
   }
@@ -5582,7 +5619,8 @@ var Vault = class {
   async draft(expected, signal) {
     const { move, wallet: wallet2, mint, item, owner, amount } = expected;
     const body = bodyOf({ move, wallet: wallet2, mint, ...item && { item }, ...owner !== void 0 && { owner }, ...amount !== void 0 && { amount: `${amount}` } });
-    return this.nodes.ask({ path: "/api/vault/drafts", body, contentType: json, signal }, async (a) => {
+    const path2 = "/api/vault/drafts?extended=true";
+    return this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
       const opens = move === "open" || move === "deposit" && a.text("move") === "open";
       const next = item ? expected : opens ? { ...expected, move: "open", amount: void 0 } : { ...expected, entry: a.number("entry") };
       const transaction = asBytes(a.text("transaction"));
@@ -5590,10 +5628,15 @@ var Vault = class {
       if (fault !== void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
+      const lack = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
+      if (lack !== void 0) {
+        const detail = `the node is too old to build a safe deposit: ${lack}`;
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path: path2, detail });
+      }
       if (next.entry !== void 0) {
         await this.agreeOnEntry(next, signal);
       }
-      return { ...next, transaction, cost: a.amount("cost") };
+      return { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node };
     });
   }
   /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. */
@@ -5616,9 +5659,9 @@ var Vault = class {
     return signed;
   }
   /** Sends a signed transaction and waits until it is confirmed. It is sent again as it is, never signed anew: so it moves funds once at most. */
-  async send(transaction, signal) {
+  async send(transaction, builder, signal) {
     const question = { path: "/api/vault/transactions", body: bodyOf({ transaction: asText(transaction) }), contentType: json, signal };
-    const signature = await this.nodes.ask(question, (a) => a.text("signature"));
+    const signature = await this.nodes.ask({ ...question, first: builder }, (a) => a.text("signature"));
     for (let waited = 0; waited < patience2; waited += this.settings.pollInterval) {
       const { state, detail } = await this.nodes.ask({ path: `/api/vault/transactions/${signature}`, signal }, (a) => ({ state: a.text("state"), detail: a.textOr("detail", "") }));
       if (state === "failed") {

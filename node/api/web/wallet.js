@@ -229,9 +229,11 @@ async function showItems() {
 
 const onChainIssuer = /^1{32}$/; // a key that cannot sign: the issuer of all items with a token on chain
 
+const offeredNames = new Map(); // of others' items in the vault; empty while the name is unknown
+
 const itemName = (item) => {
   const [issuer, name] = item.split("/");
-  return onChain.find((i) => i.item === item)?.name || (onChainIssuer.test(issuer) ? short(name) : name ?? item);
+  return onChain.find((i) => i.item === item)?.name || offeredNames.get(item) || (onChainIssuer.test(issuer) ? short(name) : name ?? item);
 };
 
 function drawItems() {
@@ -388,8 +390,29 @@ function fillPayment(wish) {
   for (const [name, value] of Object.entries(wish)) at("pay").elements[name].value = value;
 }
 
+// nameOffers looks up the names of offered NFTs and reports whether it found any. It asks for three sellers
+// at most, because a node limits a client's calls to the chain, and deposits need them too.
+async function nameOffers(asks) {
+  const unnamed = asks.map(({ ask }) => ask)
+    .filter(({ item }) => onChainIssuer.test(item.split("/")[0]) && !offeredNames.has(item));
+  let found = false;
+  for (const seller of [...new Set(unnamed.map((ask) => ask.from))].slice(0, 3)) {
+    for (const ask of unnamed) if (ask.from === seller) offeredNames.set(ask.item, "");
+    for (const { item, name } of await client.vaultItems(seller).catch(() => [])) {
+      offeredNames.set(item, name);
+      found ||= name !== "";
+    }
+  }
+  return found;
+}
+
 async function showAsks() {
   const asks = await client.asks();
+  drawAsks(asks);
+  if (await nameOffers(asks)) drawAsks(await client.asks());
+}
+
+function drawAsks(asks) {
   at("asks").replaceChildren(...asks.map(({ id, ask }) => {
     const mint = findMint(client.network, ask.mint);
     const unit = ask.quantity === undefined ? undefined : findMint(client.network, ask.item);
@@ -398,9 +421,10 @@ async function showAsks() {
     const button = make("button", "", `Buy for ${price}`);
     button.disabled = ask.from === signer.address || (ask.to !== undefined && ask.to !== signer.address);
     button.onclick = () => submit(button, `Buy ${name} for ${price}`, (options) => client.buy({ signer, ask: id, mint: ask.mint, amount: ask.amount }, options));
-    const [issuer] = ask.item.split("/");
+    const [issuer, token] = ask.item.split("/");
     const more = unit || issuer === ask.from ? "" : onChainIssuer.test(issuer) ? ", its token is in the vault" : `, made by ${short(issuer)}`;
-    const from = make("span", "soft", `from ${short(ask.from)}${more}`);
+    const named = !unit && onChainIssuer.test(issuer) && name !== short(token); // anyone can give any name to a token
+    const from = make("span", "soft", `${named ? `${short(token)}, ` : ""}from ${short(ask.from)}${more}`);
     from.title = plain(ask.item);
     return make("li", "", make("b", "", name), from, button);
   }));

@@ -20,6 +20,8 @@ export interface Question {
   readonly contentType?: string;
   /** Statuses besides 200 and 202 whose body is an answer too. */
   readonly accept?: readonly number[];
+  /** The address of the node that `ask` tries first. */
+  readonly first?: string;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -69,7 +71,8 @@ export class Nodes {
   async ask<T>(question: Question, read: (answer: Answer) => T | Promise<T>): Promise<T> {
     const attempts: NodeAttempt[] = [];
     const errors: unknown[] = [];
-    for (const node of this.usable()) {
+    const later = (n: Node): number => (n.address === question.first ? 0 : 1);
+    for (const node of this.usable().sort((a, b) => later(a) - later(b))) {
       question.signal?.throwIfAborted();
       try {
         return await this.askNode(node, question, read);

@@ -1,5 +1,6 @@
 import {
   PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER,
   PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING, ParadoxError, mintOf, parseAmount, parseKey, vaultTransactionFault,
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
@@ -63,7 +64,7 @@ export interface VaultItem {
   readonly mint: Key;
   /** Its name in intents, by which it can be sold once it is in the vault. */
   readonly item: string;
-  /** What its own metadata calls it, if anything. Anyone can give any name to a token. */
+  /** Its name in Metaplex Token Metadata or in its mint, if any. Anyone can give any name to a token. */
   readonly name: string;
   /** False while it lies in the wallet's token account. */
   readonly inVault: boolean;
@@ -119,7 +120,7 @@ function readWithdrawal(of: Answer): VaultFunds['withdrawal'] {
   return { amount: a.amount('amount'), ready: a.raw('ready') === true, time: a.has('time') ? a.number('time') : 0, now: a.number('now') };
 }
 
-type Draft = ExpectedMove & { readonly transaction: Uint8Array; readonly cost: bigint };
+type Draft = ExpectedMove & { readonly transaction: Uint8Array; readonly cost: bigint; readonly node: string };
 
 /** Makes deposits and withdrawals, and opens entries: a node builds each transaction, it is checked here, the wallet signs it, and a node passes it on. */
 export class Vault {
@@ -133,7 +134,7 @@ export class Vault {
     const expected = this.expected(move, wish);
     for (;;) {
       const made = await this.draft(expected, signal);
-      const signature = await this.send(await this.sign(wish.signer, made, signal), signal);
+      const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
       if (made.move !== 'open') {
         return signature;
       }
@@ -154,7 +155,8 @@ export class Vault {
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
   async open(wish: EntryWish, signal?: AbortSignal): Promise<string> {
     const expected = this.opening(wish);
-    const signature = await this.send(await this.sign(wish.signer, await this.draft(expected, signal), signal), signal);
+    const made = await this.draft(expected, signal);
+    const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal);
     return signature;
   }
@@ -179,7 +181,8 @@ export class Vault {
   private async draft(expected: ExpectedMove, signal?: AbortSignal): Promise<Draft> {
     const { move, wallet, mint, item, owner, amount } = expected;
     const body = bodyOf({ move, wallet, mint, ...(item && { item }), ...(owner !== undefined && { owner }), ...(amount !== undefined && { amount: `${amount}` }) });
-    return this.nodes.ask({ path: '/api/vault/drafts', body, contentType: json, signal }, async (a) => {
+    const path = '/api/vault/drafts?extended=true';
+    return this.nodes.ask({ path, body, contentType: json, signal }, async (a) => {
       const opens = move === 'open' || (move === 'deposit' && a.text('move') === 'open');
       const next: ExpectedMove = item ? expected : opens ? { ...expected, move: 'open', amount: undefined } : { ...expected, entry: a.number('entry') };
       const transaction = asBytes(a.text('transaction'));
@@ -187,10 +190,16 @@ export class Vault {
       if (fault !== undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
+      // A node of an earlier release ignores the parameter. That is no lie, so it stays in use for everything else.
+      const lack = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
+      if (lack !== undefined) {
+        const detail = `the node is too old to build a safe deposit: ${lack}`;
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path, detail });
+      }
       if (next.entry !== undefined) {
         await this.agreeOnEntry(next, signal);
       }
-      return { ...next, transaction, cost: a.amount('cost') };
+      return { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node };
     });
   }
 
@@ -216,9 +225,10 @@ export class Vault {
   }
 
   /** Sends a signed transaction and waits until it is confirmed. It is sent again as it is, never signed anew: so it moves funds once at most. */
-  private async send(transaction: Uint8Array, signal?: AbortSignal): Promise<string> {
+  private async send(transaction: Uint8Array, builder: string, signal?: AbortSignal): Promise<string> {
     const question = { path: '/api/vault/transactions', body: bodyOf({ transaction: asText(transaction) }), contentType: json, signal };
-    const signature = await this.nodes.ask(question, (a) => a.text('signature'));
+    // A node of an earlier release does not pass an extended transaction on.
+    const signature = await this.nodes.ask({ ...question, first: builder }, (a) => a.text('signature'));
     for (let waited = 0; waited < patience; waited += this.settings.pollInterval) {
       const { state, detail } = await this.nodes.ask({ path: `/api/vault/transactions/${signature}`, signal }, (a) => ({ state: a.text('state'), detail: a.textOr('detail', '') }));
       if (state === 'failed') {

@@ -1,6 +1,6 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 
-import { concatBytes, hashBytes, keyBytes, keyFromBytes, readLittleEndian, utf8Bytes } from './bytes.js';
+import { compareBytes, concatBytes, hashBytes, keyBytes, keyFromBytes, readLittleEndian, utf8Bytes } from './bytes.js';
 import { networkHash } from './network.js';
 import type { NetworkFile } from './network.js';
 import { isOnCurve } from './signature.js';
@@ -25,6 +25,8 @@ export interface ExpectedMove {
   readonly amount?: bigint | undefined;
   /** The wallet's entry. */
   readonly entry?: number | undefined;
+  /** Whether a deposit must have the chain check that the entry is the wallet's, as an extended draft does. */
+  readonly extended?: boolean | undefined;
 }
 
 const tags: Readonly<Record<VaultMove, number>> = { open: 2, deposit: 3, request: 4, cancel: 5, withdraw: 6, close: 17 };
@@ -36,6 +38,13 @@ const setUnitLimit = 2;
 const tokenProgram = 'TokenkegQfeZyiNwAJbNbGKPFXCWuBvf9Ss623VQ5DA';
 const token2022Program = 'TokenzQdBNbLqP5VEhdkAS6EPFLC1PHnBqCXEpPxuEb';
 const associatedProgram = 'ATokenGPvbdGVxr1b2hvZbsiqW5xWH25efTNsLJA8knL';
+const systemProgram = '11111111111111111111111111111111';
+const memoProgram = 'MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr';
+// The most that a closing may send to the entry's payer, in lamports: the rent minimum of an account without data.
+const maxTopUp = 890_880n;
+// The sizes of a deposit's data, without and with the owner that the entry must have.
+const depositSize = 13;
+const namedDepositSize = 45;
 // Lighthouse: its assertions, which move nothing, are added by wallets to what they sign.
 const assertions = 'L2TExMFKdjpN9kozasaurPirfHy9P8sbXoAN1qA3S95';
 
@@ -122,23 +131,63 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   // A wallet sets the fee that it pays; a node may only limit the units, or it could have the wallet spend all its SOL on a fee.
   const harmless = ({ program, data }: Instruction): boolean => (program === computeBudget && (signed || data[0] === setUnitLimit)) || (signed && program === assertions);
   const others = parsed.instructions.filter((i) => !harmless(i));
-  const last = others.pop();
-  if (last === undefined || last.program !== file.programId) {
+  const at = others.map((i) => i.program).lastIndexOf(file.programId);
+  const call = others[at];
+  if (call === undefined) {
     return 'it does not call the vault program';
   }
   const { wallet, mint, item } = expected;
   // An item's mint is in no network file. With the wrong one of the two token programs, its transaction fails.
   const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet, mint, token2022));
-  const creates = ({ program, accounts, data }: Instruction): boolean => program === associatedProgram && data.length === 1 && data[0] === 1 && own.includes(accounts[1]!);
-  if (others.length > 1 || !others.every((i) => expected.move === 'withdraw' && creates(i))) {
+  const [before, after] = [others.slice(0, at), others.slice(at + 1)];
+  if (!surroundings(call, expected, own).some(([first, last]) => matches(before, first) && matches(after, last))) {
     return 'it does more than was asked for';
   }
   const vault = programAddress(file.programId, utf8Bytes('vault'), hashBytes(networkHash(file)));
-  const fault = item ? itemFault(file, vault, last, expected) : moveFault(file, vault, last, expected);
+  const fault = item ? itemFault(file, vault, call, expected) : moveFault(file, vault, call, expected);
   // Where the tokens come from or go to.
-  const tokens = last.accounts[{ deposit: item ? 5 : 4, withdraw: item ? 4 : 5 }[expected.move as string] ?? -1];
-  return fault ?? (tokens === undefined || own.includes(tokens) ? undefined : 'the tokens are not those of the wallet\'s own account');
+  const tokens = call.accounts[{ deposit: item ? 5 : 4, withdraw: item ? 4 : 5 }[expected.move as string] ?? -1];
+  if (fault !== undefined || (tokens !== undefined && !own.includes(tokens))) {
+    return fault ?? 'the tokens are not those of the wallet\'s own account';
+  }
+  const unchecked = expected.move === 'deposit' && !item && before.length === 0 && call.data.length === depositSize;
+  return expected.extended && unchecked ? 'it does not have the chain check the entry\'s owner' : undefined;
+}
+
+type Pattern = readonly ((instruction: Instruction) => boolean)[];
+
+const matches = (list: readonly Instruction[], pattern: Pattern): boolean =>
+  list.length === pattern.length && pattern.every((fits, k) => fits(list[k]!));
+
+/** Matches an instruction by its program, its whole data, and its first accounts. */
+const instruction = (program: string, data: ArrayLike<number>, ...accounts: readonly (Key | undefined)[]) =>
+  (i: Instruction): boolean =>
+    i.program === program && compareBytes(i.data, Uint8Array.from(data)) === 0 &&
+    accounts.every((a, k) => a !== undefined && i.accounts[k] === a);
+
+/** Lists what may stand before and after a move's call of the vault (docs/spec/vault.md, "What clients add"). */
+function surroundings(call: Instruction, { move, wallet, item }: ExpectedMove, own: Key[]): [Pattern, Pattern][] {
+  const nothing: [Pattern, Pattern] = [[], []];
+  if (move === 'deposit' && !item) {
+    // A delegation to the wallet's own key permits nothing, and fails for the entry of another wallet.
+    const data = concatBytes(Uint8Array.of(12), call.data.subarray(1, 5), keyBytes(wallet), new Uint8Array(17));
+    return [nothing, [[instruction(call.program, data, wallet, ...call.accounts.slice(1, 4))], []]];
+  }
+  if (move === 'withdraw') {
+    const destination = call.accounts[item ? 4 : 5];
+    const creates = (i: Instruction): boolean => instruction(associatedProgram, [1])(i) && own.includes(i.accounts[1]!);
+    const [requires, waives] = [0, 1].map((k) => instruction(token2022Program, [30, k], destination, wallet));
+    const memo = instruction(memoProgram, utf8Bytes('Paradox withdrawal'));
+    return [nothing, [[creates], []], [[creates, waives!, memo], [requires!]]];
+  }
+  if (move === 'close') {
+    const topsUp = (i: Instruction): boolean =>
+      i.data.length === 12 && readLittleEndian(i.data, 4, 8) <= maxTopUp &&
+      instruction(systemProgram, [2, 0, 0, 0, ...i.data.subarray(4)], wallet, call.accounts[4])(i);
+    return [nothing, [[topsUp], []]];
+  }
+  return [nothing];
 }
 
 function itemFault(file: NetworkFile, vault: Key, { accounts, data }: Instruction, { move, wallet, mint }: ExpectedMove): string | undefined {
@@ -166,6 +215,10 @@ function moveFault(file: NetworkFile, vault: Key, { accounts, data }: Instructio
   }
   if (entry !== undefined && readLittleEndian(arguments_, 0, 4) !== BigInt(entry)) {
     return 'it is of an entry that is not the wallet\'s';
+  }
+  const named = data.length === namedDepositSize && keyFromBytes(data.slice(depositSize)) === wallet;
+  if (move === 'deposit' && data.length !== depositSize && !named) {
+    return 'it deposits for another wallet';
   }
   if (amount !== undefined && readLittleEndian(arguments_, 4, 8) !== amount) {
     return 'it is of another amount';

@@ -64,3 +64,12 @@ test('a keypair signs a transaction', async () => {
   assert.deepEqual(signed.slice(65), transaction.slice(65));
   assert.ok(verifySignature(signer.address, signed.slice(65), signed.slice(1, 65)));
 });
+
+test('what an extended draft adds is accepted, and nothing that only looks like it', () => {
+  const extended = load('docs/spec/vectors/moves-extended.json');
+  assert.equal(extended.length, 15);
+  for (const m of extended) {
+    const fault = vaultTransactionFault(file, unhex(m.transaction), { ...expected(m), extended: true });
+    assert.equal(fault === undefined, m.valid, `${m.name}: ${fault}`);
+  }
+});
