@@ -1,6 +1,7 @@
 package akash
 
 import (
+	"cmp"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -11,7 +12,7 @@ import (
 const AnnounceEnv = "PARADOX_P2P_ANNOUNCE"
 
 // Announce returns the multiaddrs at which others reach the peer port of a lease: a container only sees its pod's address, and the
-// provider maps the port to another one. If a provider does not name a port's protocol, both TCP and UDP are returned.
+// provider maps the port to another one. If a provider does not name a port's protocol, the file's are returned.
 func Announce(s *SDL, at *LeaseStatus) []string {
 	if at == nil {
 		return nil
@@ -19,22 +20,27 @@ func Announce(s *SDL, at *LeaseStatus) []string {
 
 	var out []string
 	for _, name := range sortedKeys(s.Services) {
-		peers := map[uint16]bool{}
+		peers := map[uint16]string{} // The protocol of each port for peers; "" if it has both.
 		for _, e := range s.Services[name].Expose {
 			if e.As != 80 && e.As != 443 && e.Port > 0 && e.Port <= 65535 {
-				peers[uint16(e.Port)] = true
+				proto := cmp.Or(e.Proto, "tcp")
+				if other, twice := peers[uint16(e.Port)]; twice && other != proto {
+					proto = ""
+				}
+
+				peers[uint16(e.Port)] = proto
 			}
 		}
 
 		for _, p := range at.IPs[name] {
-			if peers[p.Port] {
-				out = append(out, multiaddrs(p.IP, p.External, p.Proto)...)
+			if proto, ok := peers[p.Port]; ok {
+				out = append(out, multiaddrs(p.IP, p.External, cmp.Or(p.Proto, proto))...)
 			}
 		}
 
 		for _, p := range at.Ports[name] {
-			if peers[p.Port] {
-				out = append(out, multiaddrs(p.Host, p.External, p.Proto)...)
+			if proto, ok := peers[p.Port]; ok {
+				out = append(out, multiaddrs(p.Host, p.External, cmp.Or(p.Proto, proto))...)
 			}
 		}
 	}

@@ -76,9 +76,9 @@ func (n *requirements) missing(b *Bid) string {
 	switch {
 	case b.State != stateOpen:
 		return "is " + b.State
-	case b.Price.Denom != n.denom:
+	case b.Price.Denom != n.denom && b.Price.Denom != consoleDenom:
 		return "wants " + b.Price.Denom
-	case err != nil || price > n.price:
+	case err != nil || price < 0 || price > n.price:
 		return "wants more than the file pays"
 	case len(b.Offer) == 0: // the bid offers exactly what was requested
 		return ""

@@ -2,6 +2,7 @@ package akash
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -48,6 +49,18 @@ var (
 	ErrLost = errors.New("the response is lost")
 )
 
+// The API's error codes that change what happens next.
+const (
+	codeBudget     = "project_budget_exceeded"  // 403
+	codeFairUse    = "fair_use_policy_required" // 403
+	codeNoMember   = "organization_forbidden"   // 403: the key's creator has left the team.
+	codeNoProvider = "provider_unreachable"     // 502: no lease was made.
+)
+
+// consoleDenom is the currency of every deployment of the Console, a millionth of a US dollar. The
+// Console writes it over the denomination of each price in a file, and keeps the amount.
+const consoleDenom = "uact"
+
 // Refusal is an error response of the API.
 type Refusal struct {
 	Status  int
@@ -60,10 +73,16 @@ type Refusal struct {
 func (r *Refusal) Error() string {
 	text := fmt.Sprintf("Akash's Console API says no (%d): %s", r.Status, r.Message)
 	switch {
+	case r.Code == codeBudget:
+		text += "; raise the project's monthly budget at https://console.akash.network"
+	case r.Code == codeFairUse:
+		text += "; accept the Fair Use Policy at https://console.akash.network"
 	case r.Is(ErrKey):
 		text += "; look at the key that akash.key, akash.key_file or PARADOX_AKASH_KEY names"
 	case r.Is(ErrFunds):
 		text += "; add credits at https://console.akash.network"
+	case r.Status == http.StatusForbidden:
+		text += "; the key is valid, and its account may not do this: a trial has limits, and a team has roles"
 	case r.Status == http.StatusTooManyRequests:
 		text += "; wait a minute"
 	}
@@ -74,10 +93,10 @@ func (r *Refusal) Error() string {
 func (r *Refusal) Is(target error) bool {
 	switch target {
 	case ErrKey:
-		return r.Status == http.StatusUnauthorized || r.Status == http.StatusForbidden
+		return r.Status == http.StatusUnauthorized || r.Code == codeNoMember
 	case ErrFunds:
 		said := strings.ToLower(r.Message)
-		return r.Status == http.StatusPaymentRequired ||
+		return r.Status == http.StatusPaymentRequired || r.Code == codeBudget ||
 			r.Status == http.StatusBadRequest && (strings.Contains(said, "insufficient") || strings.Contains(said, "deposit too low"))
 	case ErrGone:
 		return r.Status == http.StatusNotFound
@@ -89,7 +108,8 @@ func (r *Refusal) Is(target error) bool {
 
 // temporary reports whether the request is worth repeating.
 func (r *Refusal) temporary() bool {
-	return r.Status == http.StatusTooManyRequests || r.Status >= 500 && r.Status != http.StatusNotImplemented
+	return r.Status == http.StatusTooManyRequests ||
+		r.Status >= 500 && r.Status != http.StatusNotImplemented && r.Code != codeNoProvider
 }
 
 // ConsoleConfig is everything that NewConsole needs.
@@ -98,11 +118,16 @@ type ConsoleConfig struct {
 	Key     string        // never shown
 	Timeout time.Duration // per request
 	Pause   time.Duration // before the first repetition; doubles
+
+	// Chain is a REST endpoint of Akash's chain, which lists the certificates of providers. If it is
+	// empty, DefaultAPI comes with DefaultChain, and any other API is asked itself.
+	Chain string
 }
 
 // Console is a client of Akash's Console API, whose wallet pays: https://akash.network/docs/api-documentation/console-api.
 type Console struct {
 	base   string
+	chain  string
 	key    string
 	client *http.Client
 	pause  time.Duration
@@ -114,9 +139,16 @@ func NewConsole(c ConsoleConfig) (*Console, error) {
 		c.API = DefaultAPI
 	}
 
-	u, err := url.Parse(c.API)
-	if err != nil || u.Host == "" || u.User != nil || u.RawQuery != "" || u.Fragment != "" || u.Scheme != "https" && (u.Scheme != "http" || !isLoopback(u.Hostname())) {
+	c.API = strings.TrimSuffix(c.API, "/")
+	if c.Chain == "" && c.API == DefaultAPI {
+		c.Chain = DefaultChain
+	}
+
+	if !isSafeBase(c.API) {
 		return nil, errors.New("akash.api: is no address that a key can be sent to; say for instance " + DefaultAPI)
+	}
+	if c.Chain != "" && !isSafeBase(c.Chain) {
+		return nil, errors.New("the chain's endpoint must be an HTTPS address, such as " + DefaultChain)
 	}
 	if c.Key == "" || strings.ContainsFunc(c.Key, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return nil, errors.New("akash.key: is empty or holds what no key does; make one at https://console.akash.network under Settings, API Keys")
@@ -128,7 +160,8 @@ func NewConsole(c ConsoleConfig) (*Console, error) {
 		c.Pause = defaultPause
 	}
 
-	return &Console{base: strings.TrimSuffix(c.API, "/"), key: c.Key, pause: c.Pause, client: &http.Client{
+	chain := strings.TrimSuffix(cmp.Or(c.Chain, c.API), "/")
+	return &Console{base: c.API, chain: chain, key: c.Key, pause: c.Pause, client: &http.Client{
 		Timeout: c.Timeout,
 		// A redirect would send the key to another host.
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
@@ -139,6 +172,13 @@ func NewConsole(c ConsoleConfig) (*Console, error) {
 // Close closes idle connections.
 func (c *Console) Close() { c.client.CloseIdleConnections() }
 
+// isSafeBase reports whether an address is a base for requests that nobody in between can read or change.
+func isSafeBase(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && u.Host != "" && u.User == nil && u.RawQuery == "" && u.Fragment == "" &&
+		(u.Scheme == "https" || u.Scheme == "http" && isLoopback(u.Hostname()))
+}
+
 // isLoopback reports whether a host is this machine, to which a key may be sent unencrypted.
 func isLoopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
@@ -148,6 +188,7 @@ func isLoopback(host string) bool {
 // request is a request to the API. Repeating one that is not idempotent could spend twice.
 type request struct {
 	method, path string
+	base         string // "": the API
 	body         any
 	idempotent   bool
 	anonymous    bool // sent without the key
@@ -199,7 +240,7 @@ func retryDelay(err error) time.Duration {
 
 // doOnce sends a request without repetition.
 func (c *Console) doOnce(ctx context.Context, r request, body []byte) ([]byte, error) {
-	req, err := http.NewRequestWithContext(ctx, r.method, c.base+r.path, bytes.NewReader(body))
+	req, err := http.NewRequestWithContext(ctx, r.method, cmp.Or(r.base, c.base)+r.path, bytes.NewReader(body))
 	if err != nil {
 		return nil, fmt.Errorf("making the request: %w", err)
 	}
@@ -253,8 +294,9 @@ func retryAfter(text string, now time.Time) time.Duration {
 	return min(max(d, minRetryAfter), maxRetryAfter)
 }
 
-// Create creates a deployment from an SDL and the values of the secrets that it refers to; the API's wallet signs and pays the deposit in US
-// dollars. If the response is lost it returns ErrLost: the deployment may exist.
+// Create creates a deployment from an SDL and the values of the secrets that it refers to; the API's wallet signs.
+// Akash's Console funds it from the account's credits and ignores the deposit, which is in US dollars.
+// If the response is lost it returns ErrLost: the deployment may exist.
 func (c *Console) Create(ctx context.Context, sdl string, deposit float64, secrets map[string]string) (*Created, error) {
 	data := map[string]any{"sdl": sdl, "deposit": deposit}
 	if len(secrets) > 0 {
@@ -280,7 +322,7 @@ func (c *Console) Create(ctx context.Context, sdl string, deposit float64, secre
 	return nil, fmt.Errorf("%w: %w", ErrLost, err)
 }
 
-// seal encrypts secrets to the API's current key.
+// seal encrypts secrets to the API's current key. The seal is valid with that SDL alone, unless it is "".
 func (c *Console) seal(ctx context.Context, secrets map[string]string, sdl string) (string, error) {
 	out, err := c.do(ctx, request{method: http.MethodGet, path: "/v1/sdl-secrets-context", idempotent: true})
 	if err != nil {
@@ -293,7 +335,7 @@ func (c *Console) seal(ctx context.Context, secrets map[string]string, sdl strin
 	return key.seal(secrets, sdl, time.Now())
 }
 
-// Deployments returns the account's deployments, including closed ones.
+// Deployments returns the account's deployments. Akash's Console lists the active ones alone.
 func (c *Console) Deployments(ctx context.Context) ([]DeploymentInfo, error) {
 	var all []DeploymentInfo
 	for page := range maxPages {
@@ -336,12 +378,6 @@ func (c *Console) Lease(ctx context.Context, manifest string, of LeaseID) (*Depl
 	}})
 }
 
-// Update changes a deployment's SDL, with the same resources: the provider restarts the container on its volume.
-func (c *Console) Update(ctx context.Context, dseq, sdl string) (*DeploymentInfo, error) {
-	return c.deploymentInfo(ctx, dseq, request{method: http.MethodPut, path: "/v1/deployments/" + url.PathEscape(dseq), idempotent: true,
-		body: map[string]any{"data": map[string]any{"sdl": sdl}}})
-}
-
 // Remove closes a deployment and its lease. The volume is deleted with them.
 func (c *Console) Remove(ctx context.Context, dseq string) error {
 	out, err := c.do(ctx, request{method: http.MethodDelete, path: "/v1/deployments/" + url.PathEscape(dseq), idempotent: true})
@@ -366,17 +402,4 @@ func (c *Console) providerURL(ctx context.Context, provider string) (*url.URL, e
 		return nil, err
 	}
 	return parseProvider(out)
-}
-
-// logToken returns a token that allows its bearer to read one lease's logs at its provider for the duration life.
-func (c *Console) logToken(ctx context.Context, of LeaseID, life time.Duration) (string, error) {
-	out, err := c.do(ctx, request{method: http.MethodPost, path: "/v1/create-jwt-token", idempotent: true, body: map[string]any{"data": map[string]any{
-		"ttl": int(life / time.Second), "leases": map[string]any{"access": "granular", "permissions": []any{map[string]any{
-			"provider": of.Provider, "access": "scoped", "scope": []string{"logs"},
-		}}},
-	}}})
-	if err != nil {
-		return "", err
-	}
-	return parseToken(out)
 }

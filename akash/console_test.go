@@ -207,6 +207,8 @@ func FuzzAnswers(f *testing.F) {
 		`{"data":{"dseq":"1","manifest":"m"}}`, `{"data":{"success":true}}`, `{"data":{"token":"a.b.c"}}`, `{"hostUri":"https://p.example:8443"}`, `{"error":"x","message":"y","data":{"errorCode":"z"}}`,
 		`{"data":{"deployment":{"id":{"dseq":"1"},"state":"active"},"leases":[{"id":{"dseq":"1","gseq":1,"oseq":1,"provider":"` + akashtest.Cheap + `"},"state":"active","price":{"denom":"uact","amount":"1"},"status":{"services":{"node":{"available":1,"total":1,"uris":["x"]}},"forwarded_ports":{"node":[{"host":"a.b","port":4001,"externalPort":1}]},"ips":{"node":[{"IP":"::1","Port":4001,"ExternalPort":1,"Protocol":"UDP"}]}}}]}}`,
 		`{"data":[{"bid":{"id":{"dseq":"1","gseq":1,"oseq":1,"provider":"` + akashtest.Cheap + `"},"state":"open","price":{"denom":"uact","amount":"1"},"resources_offer":[{"resources":{"cpu":{"units":{"val":"1"}}},"count":1}]}}]}`,
+		`{"status":"unhealthy","checks":[{"name":"a","detail":"b"}]}`, `{"exit_code":1}`,
+		`{"certificates":[{"certificate":{"state":"valid","cert":"YQ=="}}]}`,
 		`{"name":"node-0","message":"a\nb"}`, `{"version":1,"stage":"created","dseq":"1"}`, "\x1b[2J",
 	} {
 		f.Add([]byte(s))
@@ -244,6 +246,14 @@ func FuzzAnswers(f *testing.F) {
 
 		code, message := parseError(b)
 		service, lines := parseLog(b)
+		if h := parseHealth(b); h != nil {
+			lines = append(lines, h.Findings...)
+		}
+		if err := parseResult(b, b); err != nil {
+			lines = append(lines, err.Error())
+		}
+
+		_, _ = published(b, b), sealedKeys(b) // must not panic
 		for _, s := range append(lines, code, message, service) {
 			if strings.ContainsAny(s, "\x1b\r\n\x00") {
 				t.Errorf("got text %q, want one without control characters", s)

@@ -1,9 +1,11 @@
 package akash
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -15,7 +17,7 @@ const (
 	defaultWindow = 30 * time.Second // bids arrive within a minute, the cheap ones not always first
 	defaultWait   = 5 * time.Minute
 	defaultLost   = 2 * time.Minute // within which a creation whose response was lost becomes visible
-	maxLeaseTries = 5               // bids that disappear before they are accepted
+	maxLeaseTries = 5               // bids that disappear, or whose providers do not answer
 )
 
 // ErrClosed means that the deployment or its lease has ended.
@@ -27,8 +29,11 @@ var ErrNoSecret = errors.New("a secret has no value")
 // ErrReclaiming means that the provider wants its resources back: the lease ends soon, and the volume with it.
 var ErrReclaiming = errors.New("the provider takes its resources back")
 
-// ErrNotReady means that the provider has not started the node yet.
+// ErrNotReady means that the provider has not started the node yet, or that the node does not work.
 var ErrNotReady = errors.New("the provider has not started the node yet")
+
+// errNoProvider means that a bid's provider does not answer, and that another bid can be taken.
+var errNoProvider = errors.New("the provider does not answer")
 
 // Operator confirms every step that costs money and receives progress messages. An error from it ends the run and changes nothing.
 type Operator interface {
@@ -43,8 +48,8 @@ type Operator interface {
 type Deployer struct {
 	Console   *Console
 	Home      string
-	SDL       string // as the operator's file has it
-	Deposit   float64
+	SDL       string             // as the operator's file has it
+	Deposit   float64            // US dollars; Akash's Console ignores it
 	Provider  string             // whose bid is accepted; "": the cheapest
 	AdoptDSeq string             // the account's deployment that belongs to this home, if that is ambiguous
 	Secrets   map[string]string  // values by name; those that the file refers to are needed when the deployment is created
@@ -53,7 +58,7 @@ type Deployer struct {
 
 	Poll       time.Duration // between two requests
 	Window     time.Duration // in which bids are collected before one is accepted
-	Wait       time.Duration // for the first bid, and for the container
+	Wait       time.Duration // for the first bid, and for the node to work after each start
 	LostWindow time.Duration // see ErrLost
 	Now        func() time.Time
 }
@@ -72,30 +77,63 @@ func (d *Deployer) defaults() {
 	}
 }
 
-// Run continues from the home's recorded stage, and returns the deployment once the node runs and announces its addresses.
+// A Result is a deployment as a run has left it. Its fields are nil as far as the run did not get.
+type Result struct {
+	State      *State
+	Deployment *DeploymentInfo
+	Health     *Health
+}
+
+// Run is [Deployer.Deploy] for callers that do not need the node's health.
 func (d *Deployer) Run(ctx context.Context) (*State, *DeploymentInfo, error) {
+	r, err := d.Deploy(ctx)
+	return r.State, r.Deployment, err
+}
+
+// Deploy continues from the home's recorded stage. It succeeds once the node runs the operator's file,
+// announces its addresses, and works or waits for keys. If the node does not get there within Wait, or
+// refuses its settings, the error is a [*NodeError], and the lease stays. The result is never nil.
+func (d *Deployer) Deploy(ctx context.Context) (*Result, error) {
 	d.defaults()
+	r := new(Result)
 	if err := d.check(); err != nil {
-		return nil, nil, err
-	}
-	release, err := lockState(d.Home)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer release()
-	s, err := d.recorded()
-	if err != nil {
-		return nil, nil, err
+		return r, err
 	}
 
-	for _, step := range []func(context.Context, *State) error{d.create, d.lease} {
-		if err := step(ctx, s); err != nil {
-			return s, nil, err
+	release, err := lockState(d.Home)
+	if err != nil {
+		return r, err
+	}
+	defer release()
+	if r.State, err = d.recorded(); err != nil {
+		return r, err
+	}
+
+	for _, step := range []func(context.Context, *State) error{d.create, d.unchanged, d.lease} {
+		if err := step(ctx, r.State); err != nil {
+			return r, err
 		}
 	}
 
-	lot, err := d.awaitRunning(ctx, s)
-	return s, lot, err
+	return r, d.await(ctx, r, true)
+}
+
+// unchanged refuses a file that changes what was fixed when the deployment was created.
+func (d *Deployer) unchanged(_ context.Context, s *State) error { return checkFixed(s.SDL, d.SDL) }
+
+// leased returns the home's deployment, which must have a lease.
+func (d *Deployer) leased() (*State, error) {
+	s, err := d.recorded()
+	switch {
+	case err != nil:
+		return nil, err
+	case s.Stage == "":
+		return nil, ErrNoDeployment
+	case s.Stage != stageLeased:
+		return nil, fmt.Errorf("%w: there is no lease yet; `paradox akash deploy` goes on", ErrNotReady)
+	}
+
+	return s, nil
 }
 
 // check checks the operator's file.
@@ -136,7 +174,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 		return err
 	}
 
-	secrets, err := d.secrets(sdl)
+	secrets, err := secretsOf(sdl, d.Secrets, nil)
 	if err != nil {
 		return err
 	}
@@ -180,21 +218,6 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 	return s.save(d.Home)
 }
 
-// secrets returns the values of the secrets that the file refers to.
-func (d *Deployer) secrets(sdl *SDL) (map[string]string, error) {
-	out := map[string]string{}
-	var missing []string
-	for _, name := range sdl.SecretNames() {
-		if out[name] = d.Secrets[name]; out[name] == "" {
-			missing = append(missing, name)
-		}
-	}
-	if len(missing) > 0 {
-		return nil, fmt.Errorf("%w: the file refers to %s; set the environment variable of that name, or the setting that it stands for", ErrNoSecret, strings.Join(missing, ", "))
-	}
-	return out, nil
-}
-
 // findCreated looks for a deployment whose creation was requested but whose response was lost. If none appears in time the stage
 // is unchanged, and the creation can be requested again.
 func (d *Deployer) findCreated(ctx context.Context, s *State) error {
@@ -230,14 +253,14 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 			return nil
 		}
 
-		if err := d.pause(ctx); err != nil {
+		if err := d.pause(ctx, d.Poll); err != nil {
 			return err
 		}
 	}
 }
 
-func (d *Deployer) pause(ctx context.Context) error {
-	t := time.NewTimer(d.Poll)
+func (d *Deployer) pause(ctx context.Context, length time.Duration) error {
+	t := time.NewTimer(length)
 	defer t.Stop()
 	select {
 	case <-ctx.Done():
@@ -259,8 +282,9 @@ func (d *Deployer) lease(ctx context.Context, s *State) error {
 		}
 	}
 
+	var silent []string // Providers that the Console cannot reach.
 	for range maxLeaseTries {
-		o, err := d.chooseBid(ctx, s)
+		o, err := d.chooseBid(ctx, s, silent)
 		if err != nil {
 			return err
 		}
@@ -271,6 +295,11 @@ func (d *Deployer) lease(ctx context.Context, s *State) error {
 		}
 
 		again, err := d.acceptBid(ctx, s)
+		if errors.Is(err, errNoProvider) {
+			d.Operator.Note("Provider " + o.ID.Provider + " does not answer; no lease was made.")
+			silent = append(silent, o.ID.Provider)
+			continue
+		}
 		if err != nil || !again {
 			return err
 		}
@@ -278,7 +307,7 @@ func (d *Deployer) lease(ctx context.Context, s *State) error {
 		d.Operator.Note("The bid of " + o.ID.Provider + " is gone; looking at the others.")
 	}
 
-	return fmt.Errorf("%w: %d bids disappeared as they were taken; try again later", ErrNoOffer, maxLeaseTries)
+	return fmt.Errorf("%w: %d bids could not be taken; try again later", ErrNoOffer, maxLeaseTries)
 }
 
 // resumeLease completes what an earlier run began: if the chain has a lease, the manifest is sent again.
@@ -305,7 +334,9 @@ func (d *Deployer) acceptBid(ctx context.Context, s *State) (again bool, err err
 		return false, s.save(d.Home)
 	}
 
-	if _, refused := errors.AsType[*Refusal](err); !refused || errors.Is(err, ErrKey) || errors.Is(err, ErrFunds) || ctx.Err() != nil {
+	no, refused := errors.AsType[*Refusal](err)
+	if !refused || errors.Is(err, ErrKey) || errors.Is(err, ErrFunds) || no.Status == http.StatusForbidden ||
+		ctx.Err() != nil {
 		return false, err
 	}
 
@@ -315,6 +346,9 @@ func (d *Deployer) acceptBid(ctx context.Context, s *State) (again bool, err err
 		return false, errors.Join(err, lookErr)
 	case lot.ActiveLease() != nil:
 		return false, fmt.Errorf("the lease exists and is paid for, but the provider has not taken the manifest: %w; deploy again tries it once more, `paradox akash close` ends it", err)
+	case no.Code == codeNoProvider:
+		s.Stage, s.Lease = stageCreated, nil
+		return false, cmp.Or(s.save(d.Home), errNoProvider)
 	case s.Manifest == "" && !errors.Is(err, ErrUnreachable):
 		return false, fmt.Errorf("no lease, perhaps since the answer with the manifest was lost: %w; `paradox akash close`, then deploy again", err)
 	}
@@ -398,8 +432,8 @@ func (d *Deployer) offers(ctx context.Context, s *State) ([]Offer, error) {
 	return rankBids(sdl, bids, d.USD)
 }
 
-// chooseBid collects bids, chooses one, and asks the operator.
-func (d *Deployer) chooseBid(ctx context.Context, s *State) (*Offer, error) {
+// chooseBid collects bids, chooses one, and asks the operator. It passes over the bids of silent providers.
+func (d *Deployer) chooseBid(ctx context.Context, s *State, silent []string) (*Offer, error) {
 	begin := d.Now()
 	d.Operator.Note("Waiting for bids.")
 	for {
@@ -408,102 +442,32 @@ func (d *Deployer) chooseBid(ctx context.Context, s *State) (*Offer, error) {
 			return nil, err
 		}
 
+		for i := range offers {
+			if slices.Contains(silent, offers[i].ID.Provider) {
+				offers[i].Lacks = "comes from a provider that does not answer"
+			}
+		}
+
 		chosen, err := choose(offers, d.Provider)
 		waited := d.Now().Sub(begin)
-		if err == nil && (waited >= d.Window || d.Provider != "") {
+		if err == nil && (waited >= d.Window || d.Provider != "" || len(silent) > 0) {
 			return chosen, d.Operator.Lease(ctx, offers, chosen)
 		}
 
-		if err != nil && waited >= d.Wait {
+		if err != nil && (waited >= d.Wait || slices.Contains(silent, d.Provider)) {
 			if _, ended := d.deployment(ctx, s); ended != nil {
 				return nil, ended
 			}
 
-			return nil, errors.Join(fmt.Errorf("%w; raise the price in the file, ask for less, or wait: deploy again goes on, `paradox akash close` gives the deposit back", err), d.Operator.Lease(ctx, offers, nil))
+			err = fmt.Errorf("%w; `paradox akash deploy` waits again. A deployment's price and resources are fixed: "+
+				"to pay more or ask for less, run `paradox akash close`, change the file and deploy it", err)
+			return nil, errors.Join(err, d.Operator.Lease(ctx, offers, nil))
 		}
 
-		if err := d.pause(ctx); err != nil {
+		if err := d.pause(ctx, d.Poll); err != nil {
 			return nil, err
 		}
 	}
-}
-
-// awaitRunning waits until the provider runs the container, and gives the node the addresses at which it can be reached.
-func (d *Deployer) awaitRunning(ctx context.Context, s *State) (*DeploymentInfo, error) {
-	begin := d.Now()
-	d.Operator.Note("Waiting for the provider to start the node.")
-	for {
-		lot, err := d.deployment(ctx, s)
-		if err != nil {
-			return lot, err
-		}
-
-		lease := lot.ActiveLease()
-		if lease != nil && lease.Status != nil && lease.Status.running() {
-			updated, err := d.updateAnnounced(ctx, s, lease.Status)
-			if updated != nil {
-				lot = updated
-			}
-
-			return lot, err
-		}
-
-		if d.Now().Sub(begin) >= d.Wait {
-			return lot, fmt.Errorf("%w: `paradox akash status` and `paradox akash logs` tell more, deploy again goes on", ErrNotReady)
-		}
-
-		if err := d.pause(ctx); err != nil {
-			return lot, err
-		}
-	}
-}
-
-// running reports whether the provider runs all services.
-func (l *LeaseStatus) running() bool {
-	for _, s := range l.Services {
-		if s.Available < max(s.Total, 1) {
-			return false
-		}
-	}
-	return len(l.Services) > 0
-}
-
-// updateAnnounced makes the node announce the lease's addresses, and sends the operator's file to the provider if it has changed.
-// Addresses in the operator's own file take precedence.
-func (d *Deployer) updateAnnounced(ctx context.Context, s *State, at *LeaseStatus) (*DeploymentInfo, error) {
-	sdl, err := Parse([]byte(d.SDL))
-	if err != nil {
-		return nil, err
-	}
-
-	addresses := Announce(sdl, at)
-	want := d.SDL
-	if sdl.announced() == "" {
-		if want, err = withAnnounce(d.SDL, addresses); err != nil {
-			return nil, err
-		}
-	} else {
-		addresses = strings.Split(sdl.announced(), ",")
-	}
-
-	if want == s.Sent && d.SDL == s.SDL {
-		return nil, nil
-	}
-
-	if d.SDL != s.SDL {
-		if err := d.Operator.Update(ctx, s.DSeq); err != nil {
-			return nil, err
-		}
-	}
-
-	d.Operator.Note("Telling the node its addresses, and starting it anew: " + strings.Join(addresses, " "))
-	lot, err := d.Console.Update(ctx, s.DSeq, want)
-	if err != nil {
-		return nil, fmt.Errorf("the node runs, and does not know its addresses or its new file yet: %w; deploy again tries it once more", err)
-	}
-
-	s.SDL, s.Sent, s.Announce = d.SDL, want, addresses
-	return lot, s.save(d.Home)
 }
 
 // Close closes the home's deployment and removes its state, also if it is already closed or was never created.
@@ -514,9 +478,12 @@ func (d *Deployer) Close(ctx context.Context) (dseq string, err error) {
 		return "", err
 	}
 	defer release()
-	s, err := LoadState(d.Home)
+	s, err := d.recorded() // Another API would not know the deployment, and it would be forgotten.
 	if err != nil {
 		return "", err
+	}
+	if s.Stage == "" {
+		return "", ErrNoDeployment
 	}
 
 	if s.Stage == stageCreating {
@@ -532,9 +499,9 @@ func (d *Deployer) Close(ctx context.Context) (dseq string, err error) {
 	lot, err := d.Console.Deployment(ctx, s.DSeq)
 	switch {
 	case errors.Is(err, ErrGone):
-	case err != nil:
+	case err != nil && !errors.Is(err, ErrResponse): // An answer that cannot be read must not keep a lease alive.
 		return s.DSeq, err
-	case lot.Deployment.State == stateActive:
+	case err != nil, lot.Deployment.State == stateActive:
 		if err := d.Console.Remove(ctx, s.DSeq); err != nil && !errors.Is(err, ErrGone) {
 			return s.DSeq, err
 		}

@@ -139,7 +139,7 @@ func TestARunThatIsCutOffGoesOn(t *testing.T) {
 			var n atomic.Int64
 			var hit atomic.Bool
 
-			for _, m := range []string{http.MethodGet, http.MethodPost, http.MethodPut} {
+			for _, m := range []string{http.MethodGet, http.MethodPost, http.MethodPatch} {
 				for range 30 {
 					w.server.On(m, "/v1/", func(rw http.ResponseWriter, r *http.Request) bool {
 						if n.Add(1)-1 != int64(at) {
@@ -147,7 +147,7 @@ func TestARunThatIsCutOffGoesOn(t *testing.T) {
 						}
 						hit.Store(true)
 						cut := func(rw http.ResponseWriter, r *http.Request) bool { cancel(); return akashtest.Drop(rw, r) }
-						if acted && r.Method == http.MethodPost {
+						if acted && r.Method != http.MethodGet {
 							cut = w.server.After(cut)
 						}
 						return cut(rw, r)
@@ -391,8 +391,8 @@ func TestAnnouncedAddressesFollowTheLease(t *testing.T) {
 	if _, _, err := w.deployer(own).Run(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	if d := w.one(); d.SDL != own {
-		t.Errorf("a file that sets %s: the provider has\n%s\nwant it unchanged:\n%s", AnnounceEnv, d.SDL, own)
+	if d := w.one(); !strings.Contains(d.SDL, AnnounceEnv+"=/dns/me.example.org/tcp/1\n") {
+		t.Errorf("a file that sets %s: the provider has\n%s\nwant the file's own address", AnnounceEnv, d.SDL)
 	}
 	if got := w.op.asked[len(w.op.asked)-1]; got != "update" {
 		t.Errorf("the operator was asked %q last, want update", got)

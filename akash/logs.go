@@ -2,12 +2,9 @@ package akash
 
 import (
 	"context"
-	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
-	"net/http"
 	"net/url"
 	"strconv"
 	"strings"
@@ -19,9 +16,8 @@ import (
 
 // Bounds of a stream of logs.
 const (
-	tokenLife    = time.Hour // a stream ends when its token expires
-	logHandshake = 20 * time.Second
-	maxLogFrame  = 1 << 20 // bytes; a line is one frame
+	tokenLife   = time.Hour // a stream ends when its token expires
+	maxLogFrame = 1 << 20   // bytes; a line is one frame
 )
 
 // ErrStream means that the provider ended the stream of logs, or never began it.
@@ -36,43 +32,32 @@ type LogOptions struct {
 // Logs calls each for every line of a lease's containers until the logs end, each fails, or ctx ends. The Console API has no logs:
 // the provider streams them to the bearer of a token that the API signs.
 //
-// Providers use self-signed certificates, and the chain's record of them cannot be read here. So the connection is encrypted but
-// not authenticated: an attacker in between can read the logs, and can use the token to read this account's logs at that provider
+// Logs hold no keys and are needed most when things fail, so they do not depend on the chain's record of
+// the provider's certificate. The connection is encrypted but not authenticated:
+// an attacker in between can read the logs, and can use the token to read this account's logs at that provider
 // for an hour. The token permits nothing else.
 func (c *Console) Logs(ctx context.Context, of LeaseID, o LogOptions, each func(service, line string) error) error {
-	host, err := c.providerURL(ctx, of.Provider)
+	conn, release, err := c.open(ctx, stream{
+		lease: of, scope: "logs", life: tokenLife, refusal: ErrStream,
+		query: url.Values{"follow": {strconv.FormatBool(o.Follow)}, "tail": {strconv.Itoa(o.Tail)}},
+	})
 	if err != nil {
 		return err
 	}
-
-	token, err := c.logToken(ctx, of, tokenLife)
-	if err != nil {
-		return err
-	}
-
-	conn, err := dialLogs(ctx, host, of, o, token)
-	if err != nil {
-		return err
-	}
-
+	defer release()
 	conn.SetReadLimit(maxLogFrame)
-	done := make(chan struct{})
-	stop := context.AfterFunc(ctx, func() { conn.Close(); close(done) })
-	defer func() {
-		if !stop() {
-			<-done
-		}
-
-		conn.Close()
-	}()
 
 	for {
 		_, frame, err := conn.ReadMessage()
 		switch {
 		case ctx.Err() != nil:
 			return ctx.Err()
-		case websocket.IsCloseError(err, websocket.CloseNormalClosure, websocket.CloseGoingAway), errors.Is(err, io.EOF) && !o.Follow:
+		case websocket.IsCloseError(err, websocket.CloseNormalClosure, websocket.CloseGoingAway):
 			return nil
+		case websocket.IsCloseError(err, websocket.CloseAbnormalClosure) && !o.Follow:
+			return nil // A provider drops the connection after the last line, without a close frame.
+		case websocket.IsCloseError(err, websocket.CloseAbnormalClosure):
+			return fmt.Errorf("%w any more: the container has ended or the connection broke; run it again", ErrStream)
 		case err != nil:
 			return fmt.Errorf("%w any more: %s; run it again", ErrStream, printable(err.Error()))
 		}
@@ -84,30 +69,6 @@ func (c *Console) Logs(ctx context.Context, of LeaseID, o LogOptions, each func(
 			}
 		}
 	}
-}
-
-func dialLogs(ctx context.Context, host *url.URL, of LeaseID, o LogOptions, token string) (*websocket.Conn, error) {
-	u := url.URL{Scheme: "wss", Host: host.Host, Path: fmt.Sprintf("/lease/%s/%d/%d/logs", of.DSeq, of.GSeq, of.OSeq), RawQuery: url.Values{
-		"follow": {strconv.FormatBool(o.Follow)}, "tail": {strconv.Itoa(o.Tail)},
-	}.Encode()}
-
-	d := websocket.Dialer{
-		Proxy: http.ProxyFromEnvironment, HandshakeTimeout: logHandshake,
-		TLSClientConfig: &tls.Config{InsecureSkipVerify: true}, // see the comment of Logs
-	}
-
-	conn, resp, err := d.DialContext(ctx, u.String(), http.Header{"Authorization": {"Bearer " + token}}) //nolint:bodyclose // the dialer has read what there is
-	if err == nil {
-		return conn, nil
-	}
-	if resp != nil {
-		return nil, fmt.Errorf("%w: %s says %d %s; is the node started? `paradox akash status`", ErrStream, host.Host, resp.StatusCode, http.StatusText(resp.StatusCode))
-	}
-	if ctx.Err() != nil {
-		return nil, ctx.Err()
-	}
-
-	return nil, fmt.Errorf("%w: %s", ErrStream, printable(err.Error()))
 }
 
 // parseLog parses one frame: an object with name and message, as providers write it, or plain text.

@@ -31,6 +31,9 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
+	if err := checkFixed(s.SDL, d.SDL); err != nil {
+		return nil, err
+	}
 	if lease := lot.ActiveLease(); lease != nil {
 		return &Plan{DSeq: s.DSeq, Provider: lease.ID.Provider, Update: d.SDL != s.SDL}, nil
 	}

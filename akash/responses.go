@@ -35,10 +35,10 @@ type Coin struct {
 	Amount string `json:"amount"`
 }
 
-// Value returns the amount as a number.
+// Value returns the amount as a number. The funds of an overdrawn deployment are negative.
 func (c Coin) Value() (float64, error) {
 	f, err := strconv.ParseFloat(c.Amount, 64)
-	if err != nil || f < 0 || math.IsInf(f, 0) || math.IsNaN(f) {
+	if err != nil || math.IsInf(f, 0) || math.IsNaN(f) {
 		return 0, fmt.Errorf("%w: the amount %q", ErrResponse, printable(c.Amount))
 	}
 	return f, nil
@@ -58,6 +58,25 @@ type DeploymentInfo struct {
 			Funds []Coin `json:"funds"`
 		} `json:"state"`
 	} `json:"escrow_account"`
+
+	// Stored is the definition that the Console keeps and patches; nil if it has none.
+	Stored *Definition `json:"consoleSettings"`
+	// Version identifies the manifest that a patch has made. Only the answer to a patch has it.
+	Version string `json:"manifestVersion"`
+}
+
+// A Definition is a deployment's file as the Console stores it, with references in place of secrets.
+type Definition struct {
+	SDL     string `json:"sdl"`
+	Version string `json:"manifestVersion"`
+}
+
+func (l *DeploymentInfo) storedVersion() string {
+	if l.Stored == nil {
+		return ""
+	}
+
+	return l.Stored.Version
 }
 
 // A Lease is a provider's word, and what it says of the container.
@@ -97,6 +116,10 @@ type ServiceStatus struct {
 	Available int      `json:"available"`
 	Total     int      `json:"total"`
 	URIs      []string `json:"uris"`
+
+	Ready      int   `json:"ready_replicas"`      // Ready counts the pods whose process runs.
+	Updated    int   `json:"updated_replicas"`    // Updated counts the pods of the newest generation.
+	Generation int64 `json:"observed_generation"` // Generation rises with each change of the container.
 }
 
 // ForwardedPort is a port of the provider's that leads to one of the container's.
@@ -255,6 +278,15 @@ func (c Coin) check() error {
 	return err
 }
 
+// checkPrice checks an amount that cannot be negative.
+func (c Coin) checkPrice() error {
+	if v, err := c.Value(); err == nil && v < 0 {
+		return fmt.Errorf("%w: the price %q", ErrResponse, printable(c.Amount))
+	}
+
+	return c.check()
+}
+
 func (l *Lease) check(dseq string) error {
 	if err := l.ID.check(dseq); err != nil {
 		return err
@@ -265,7 +297,7 @@ func (l *Lease) check(dseq string) error {
 
 	l.Reason = printable(l.Reason)
 	if l.Status == nil {
-		return l.Price.check()
+		return l.Price.checkPrice()
 	}
 
 	for name, s := range l.Status.Services {
@@ -291,7 +323,7 @@ func (l *Lease) check(dseq string) error {
 		return fmt.Errorf("%w: %d ports", ErrResponse, ports)
 	}
 
-	return l.Price.check()
+	return l.Price.checkPrice()
 }
 
 func (id LeaseID) check(dseq string) error {
@@ -318,7 +350,7 @@ func parseBids(b []byte, dseq string) ([]Bid, error) {
 			return nil, err
 		}
 
-		if err := e.Bid.Price.check(); err != nil {
+		if err := e.Bid.Price.checkPrice(); err != nil {
 			return nil, err
 		}
 		if !wordShape.MatchString(e.Bid.State) {

@@ -95,6 +95,7 @@ func (k *sealingKey) public() (*rsa.PublicKey, error) {
 }
 
 // seal encrypts secrets for the Console, as a compact JWE (RFC 7516) that is valid with this SDL alone.
+// With an empty SDL it is valid with any.
 func (k *sealingKey) seal(secrets map[string]string, sdl string, now time.Time) (string, error) {
 	key, err := k.public()
 	if err != nil {
@@ -103,7 +104,14 @@ func (k *sealingKey) seal(secrets map[string]string, sdl string, now time.Time) 
 
 	digest := sha256.Sum256([]byte(sdl))
 	encode := base64.RawURLEncoding.EncodeToString
-	header, err := json.Marshal(map[string]any{"alg": sealKey, "enc": sealCipher, "kid": k.ID, "sub": k.Subject, "exp": now.Add(sealLife).Unix(), "sdlHash": encode(digest[:])})
+	claims := map[string]any{
+		"alg": sealKey, "enc": sealCipher, "kid": k.ID, "sub": k.Subject, "exp": now.Add(sealLife).Unix(),
+	}
+	if sdl != "" {
+		claims["sdlHash"] = encode(digest[:])
+	}
+
+	header, err := json.Marshal(claims)
 	if err != nil {
 		return "", fmt.Errorf("sealing the secrets: %w", err)
 	}

@@ -49,6 +49,26 @@ type State struct {
 	Manifest string   `json:"manifest,omitempty"` //
 	Lease    *LeaseID `json:"lease,omitempty"`
 	Announce []string `json:"announce,omitempty"`
+
+	// Generation is the provider's last generation of containers that lacks Sent; 0 if any will do.
+	Generation int64 `json:"generation,omitempty"`
+	// Replaces is the version of the manifest that Generation runs. It is set, and Sent is empty, from
+	// before an update is sent until its answer arrives.
+	Replaces string `json:"replaces,omitempty"`
+}
+
+// service returns the service of the deployment's file that runs the node: the first by name.
+func (s *State) service() (name string, svc Service, err error) {
+	sdl, err := Parse([]byte(s.SDL))
+	if err != nil {
+		return "", svc, fmt.Errorf("the file in %s: %w", StateFile, err)
+	}
+	if len(sdl.Services) == 0 {
+		return "", svc, fmt.Errorf("the file in %s has no service", StateFile)
+	}
+
+	name = sortedKeys(sdl.Services)[0]
+	return name, sdl.Services[name], nil
 }
 
 // LoadState reads a home's state. It returns ErrNoDeployment if there is none.

@@ -22,6 +22,9 @@ type akashCmd struct {
 	Deploy   akashDeployCmd   `cmd:"" help:"Make the deployment, take a bid, start the node; or go on where an earlier run ended, or give it a new file."`
 	Status   akashStatusCmd   `cmd:"" help:"What the deployment does, what it costs, and the addresses to hand to others."`
 	Logs     akashLogsCmd     `cmd:"" help:"What the node says, from its provider."`
+	Backup   akashBackupCmd   `cmd:"" help:"Write the keys of the deployment's node to a file, sealed with a passphrase."`
+	Restore  akashRestoreCmd  `cmd:"" help:"Give a backup to the deployment's node, which waits for keys."`
+	Move     akashMoveCmd     `cmd:"" help:"Take a node's keys and state from one deployment to another."`
 	Close    akashCloseCmd    `cmd:"" help:"End the deployment, and its volume with it."`
 }
 
@@ -32,7 +35,10 @@ type akashFlags struct {
 }
 
 // open reads the configuration and makes a client of Akash's API.
-func (f akashFlags) open(a *app) (*config.Config, *akash.Console, error) {
+func (f akashFlags) open(a *app) (*config.Config, *akash.Console, error) { return f.openWith(a, "") }
+
+// openWith is open with an endpoint of Akash's chain; "" is the default.
+func (f akashFlags) openWith(a *app, chain string) (*config.Config, *akash.Console, error) {
 	c, err := a.load()
 	if err != nil {
 		return nil, nil, err
@@ -49,7 +55,7 @@ func (f akashFlags) open(a *app) (*config.Config, *akash.Console, error) {
 		return nil, nil, fmt.Errorf("%w: no API key: make one at https://console.akash.network under Settings, API Keys, and say it in PARADOX_AKASH_KEY or in a file that PARADOX_AKASH_KEY_FILE names; `paradox akash practice` needs no account", errInput)
 	}
 
-	console, err := akash.NewConsole(akash.ConsoleConfig{API: c.Akash.API, Key: key, Timeout: f.Timeout})
+	console, err := akash.NewConsole(akash.ConsoleConfig{API: c.Akash.API, Key: key, Timeout: f.Timeout, Chain: chain})
 	if err != nil {
 		return nil, nil, fmt.Errorf("%w: %w", errInput, err)
 	}

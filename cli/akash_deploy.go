@@ -13,14 +13,17 @@ import (
 	"github.com/phantom-paradox/paradox/akash"
 )
 
+// defaultDeposit is the default of --deposit, in US dollars.
+const defaultDeposit = 5
+
 type akashDeployCmd struct {
 	akashFlags `embed:""`
 	File       string        `arg:"" default:"deploy.sdl.yaml" help:"The deployment file."`
-	Deposit    float64       `default:"5" help:"US dollars that the account sets aside for it; what is not spent comes back with close." placeholder:"USD"`
+	Deposit    float64       `default:"5" help:"Ignored: Akash pays from the account's credits." placeholder:"USD"`
 	Provider   string        `help:"Take this provider's bid; default: the cheapest that has what the file requires." placeholder:"ADDRESS"`
 	DSeq       string        `name:"dseq" help:"The account's deployment that is this home's, where an answer was lost and it cannot tell." placeholder:"NUMBER"`
 	Window     time.Duration `default:"30s" help:"How long bids are gathered before the cheapest is taken." placeholder:"TIME"`
-	Wait       time.Duration `default:"5m" help:"How long to wait for a bid, and for the node to start." placeholder:"TIME"`
+	Wait       time.Duration `default:"5m" help:"How long to wait for a bid, and for a healthy node." placeholder:"TIME"`
 	AKT        float64       `name:"akt-usd" help:"Price of an AKT in US dollars, for a file that pays in AKT." placeholder:"USD"`
 	Yes        bool          `short:"y" help:"Do not ask."`
 	DryRun     bool          `help:"Check the file, the key and the account, print what would be done and what it costs, and change nothing."`
@@ -32,7 +35,8 @@ type akashDeployCmd struct {
 func (akashDeployCmd) Help() string {
 	return `Speaks to Akash's Console API, whose wallet pays, with the key in PARADOX_AKASH_KEY, akash.key or akash.key_file. The home remembers
 the deployment, in akash.json: run it again after it was interrupted, after the provider has changed its ports, or with a new
-file of the same resources, for instance with another image.`
+file, for instance with another image. Price, resources and min_window cannot change. The exit code is 4 if the node
+does not become healthy; the lease then goes on costing money.`
 }
 
 func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
@@ -55,8 +59,13 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 
+	if c.Deposit != defaultDeposit {
+		a.note("Akash ignores --deposit: it funds a deployment from the account's credits, for as long as they last.\n")
+	}
+
 	usd := usdPerUnit(c.AKT)
-	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: mostOf(sdl, usd)}
+	most := mostOf(sdl, usdPerUnit(1)) // The Console reads every amount as uact.
+	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: most}
 	d := &akash.Deployer{
 		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
 		Operator: prompter,
@@ -65,24 +74,35 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
 		return c.plan(ctx, prompter, d, sdl)
 	}
 
-	s, lot, err := d.Run(ctx)
+	r, err := d.Deploy(ctx)
 	if err != nil {
 		return err
 	}
 
-	view := viewOf(s, lot, usd)
-	a.linkNodes(view)
+	return a.printDeployed(ctx, r, usd)
+}
+
+// printDeployed prints a deployment whose node works or waits for keys.
+func (a *app) printDeployed(ctx context.Context, r *akash.Result, usd map[string]float64) error {
+	view := statusOf(ctx, r, usd)
+	a.linkNodes(view.akashView)
+
 	return a.print(view, func(w io.Writer) {
-		fmt.Fprintf(w, "Deployment %s runs.\n", view.DSeq)
+		if r.Health.Works() {
+			fmt.Fprintf(w, "Deployment %s runs.\n", view.DSeq)
+		} else {
+			fmt.Fprintf(w, "Deployment %s waits for keys.\n", view.DSeq)
+		}
+
 		view.write(w)
-		fmt.Fprintln(w, "\n`paradox akash status` says more, also the address to hand to others; `paradox akash logs --follow` what the node says.")
+		fmt.Fprintln(w, "\n`paradox akash status` shows this again, and `paradox akash logs --follow` what the node says.")
 	})
 }
 
 // checkFlags refuses flags that the command would pass over: it goes on with the home's deployment, and that costs money.
 func (c akashDeployCmd) checkFlags(home string) error {
 	if c.Deposit <= 0 {
-		return fmt.Errorf("%w: --deposit %g: say how many US dollars the account sets aside, such as 5", errInput, c.Deposit)
+		return fmt.Errorf("%w: --deposit %g: leave it out, or say how many US dollars, such as 5", errInput, c.Deposit)
 	}
 
 	s, err := akash.LoadState(home)
@@ -150,7 +170,7 @@ func (c akashDeployCmd) plan(ctx context.Context, q *akashPrompter, d *akash.Dep
 			if p.Lost {
 				fmt.Fprintln(w, "Looks for the deployment that an earlier run asked for without getting an answer. Only if there is none:")
 			}
-			q.describeCreation(w, cost, c.Deposit)
+			q.describeCreation(w, cost)
 		case deployLease:
 			q.describeLease(w, p.Offers, p.Chosen)
 		case deployUpdate:
@@ -173,21 +193,23 @@ type akashPrompter struct {
 
 func (q *akashPrompter) Note(text string) { q.a.note("%s\n", text) }
 
-func (q *akashPrompter) Create(ctx context.Context, s *akash.SDL, deposit float64) error {
+func (q *akashPrompter) Create(ctx context.Context, s *akash.SDL, _ float64) error {
 	cost, err := akash.CostOf(s, q.prices)
 	if err != nil {
 		return fmt.Errorf("%w: %w", errInput, err)
 	}
-	return q.a.confirm(ctx, q.yes, func(w io.Writer) { q.describeCreation(w, cost, deposit) })
+	return q.a.confirm(ctx, q.yes, func(w io.Writer) { q.describeCreation(w, cost) })
 }
 
-func (q *akashPrompter) describeCreation(w io.Writer, cost *akash.Cost, deposit float64) {
-	fmt.Fprintf(w, "Makes a deployment on Akash. The account sets aside $%.2f, of which what is not spent comes back.\n", deposit)
+func (q *akashPrompter) describeCreation(w io.Writer, cost *akash.Cost) {
+	fmt.Fprintln(w, "Makes a deployment on Akash, which the account's credits pay until it is closed or they run out.")
 	fmt.Fprintf(w, "Providers ask some $%.2f a month for it (`paradox akash cost`)", cost.Month)
 	if q.most > 0 {
 		fmt.Fprintf(w, "; the file pays at most $%.2f", q.most)
 	}
 	fmt.Fprintln(w, ". You see the bids before one is taken.")
+	fmt.Fprintln(w, "Price, resources and min_window cannot change later.")
+	fmt.Fprintln(w, "On a trial account it ends after 24 hours, and the node's keys are deleted with it.")
 }
 
 func (q *akashPrompter) Lease(ctx context.Context, offers []akash.Offer, chosen *akash.Offer) error {
@@ -278,7 +300,7 @@ func viewOf(s *akash.State, lot *akash.DeploymentInfo, usd map[string]float64) *
 	if n, err := lease.Price.Value(); err == nil {
 		v.Month = n * usd[lease.Price.Denom] * akash.BlocksPerMonth
 	}
-	if v.Month > 0 {
+	if v.Month > 0 && v.Left > 0 {
 		v.Days = v.Left / v.Month * 365.25 / 12
 	}
 	if lease.Status == nil {
@@ -286,7 +308,7 @@ func viewOf(s *akash.State, lot *akash.DeploymentInfo, usd map[string]float64) *
 	}
 
 	for _, svc := range lease.Status.Services {
-		v.Running, v.Wanted, v.URIs = v.Running+svc.Available, v.Wanted+max(svc.Total, 1), append(v.URIs, svc.URIs...)
+		v.Running, v.Wanted, v.URIs = v.Running+svc.Ready, v.Wanted+max(svc.Total, 1), append(v.URIs, svc.URIs...)
 	}
 
 	if sdl, err := akash.Parse([]byte(s.SDL)); err == nil {
@@ -311,6 +333,10 @@ func (v *akashView) write(w io.Writer) {
 	}
 
 	line("deployment", "%s, %s", v.DSeq, v.State)
+	if v.Left < 0 {
+		line("overdrawn", "by $%.2f; add credits to the account", -v.Left)
+	}
+
 	if v.Provider == "" {
 		line("lease", "none")
 		return

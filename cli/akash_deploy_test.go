@@ -91,11 +91,15 @@ func TestAkashAsksBeforeItSpends(t *testing.T) {
 
 	s.in = "y\n" // and nothing to the second question
 	_, _, told := s.run(deployArgs()...)
-	for _, want := range []string{"sets aside $5.00", "some $7.96 a month", "at most $16.", akashtest.Dear, "$13.1", "Leases from " + akashtest.Cheap + " for $7.95 a month"} {
+	for _, want := range []string{
+		"credits pay", "cannot change later", "ends after 24 hours", "some $7.96 a month", "at most $16.",
+		akashtest.Dear, "$13.1", "Leases from " + akashtest.Cheap + " for $7.95 a month",
+	} {
 		if !strings.Contains(told, want) {
 			t.Errorf("the operator was told\n%s\nwant %q in it", told, want)
 		}
 	}
+
 	if all := server.Deployments(); len(all) != 1 || all[0].Lease != "" {
 		t.Errorf("got deployments %+v, want one without a lease", all)
 	}
@@ -115,7 +119,7 @@ func TestAkashDryRun(t *testing.T) {
 			t.Errorf("%d requests that change something, want %d", got, want)
 		}
 	}
-	out := s.expect(0, "sets aside $5.00", deployArgs("--dry-run")...)
+	out := s.expect(0, "credits pay", deployArgs("--dry-run")...)
 	if !strings.Contains(out, "nothing has changed") {
 		t.Errorf("got %s, want a word that nothing has changed", out)
 	}
@@ -205,4 +209,20 @@ func TestAkashKey(t *testing.T) {
 	if strings.Contains(all.String(), "Left out: akash") {
 		t.Error("the account's settings are taken for the node's")
 	}
+}
+
+func TestAkashStatusFailsUnlessTheNodeWorks(t *testing.T) {
+	s, server := tenant(t)
+	s.expect(0, "Akash ignores --deposit", deployArgs("--yes", "--deposit", "50")...)
+	server.Change(func(all []*akashtest.Deployment) { all[0].Overdrawn = 0.25 })
+	s.expect(0, "overdrawn   by $0.25", "akash", "status")
+
+	const report = `{"status":"unhealthy","checks":[{"name":"peers","status":"unhealthy","detail":"no peers"}]}`
+	server.On(http.MethodGet, "/health", akashtest.Says(http.StatusServiceUnavailable, report))
+	s.expect(4, "peers: no peers", "akash", "status")
+	server.On(http.MethodGet, "/health", akashtest.Says(http.StatusBadGateway, "<html>"))
+	s.expect(4, "The lease still costs money", "akash", "status")
+
+	server.Running(map[string]any{"services": map[string]any{"node": map[string]any{"available": 1, "total": 1}}})
+	s.expect(4, "running     0 of 1", "akash", "status")
 }

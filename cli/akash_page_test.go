@@ -3,29 +3,75 @@
 package cli
 
 import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/akash/practice"
 )
 
-// TestTheAkashPage runs docs/akash.md from its first line to its last, as its reader would who has no account: the page begins with
-// the API for practice. Only its port is another, and the test does not wait for more bids.
+// What the test types besides the page's own commands: a payment through the deployed node, an upgrade
+// to a file with which the node cannot start, and a restore, first with a wrong passphrase.
+const (
+	akashPayment = `api=$(paradox akash status | sed -n 's/^api  *//p')
+for key in anna ben; do
+	paradox wallet new --key $key.json
+	paradox testnet fund $(paradox wallet address --key $key.json) --home "$NET"
+	paradox wallet deposit 5 TUSD --key $key.json --home "$NET/you" --yes
+done
+paradox intent pay 1.5 TUSD $(paradox wallet address --key ben.json) --key anna.json \
+	--home "$NET/you" --node "$api" --wait settled --yes
+`
+	akashBrokenUpgrade = `sed 's,^\( *- \)PARADOX_LOG_FORMAT=json,&\n\1PARADOX_CHAIN_RPC='$NODE',' new.yaml > broken.yaml
+paradox akash deploy broken.yaml --home new --wait 5s --yes || echo "deploy exits with $?"
+paradox akash status --home new || echo "status exits with $?"
+`
+	akashRestore = `paradox akash deploy new.yaml --home third --window 1ns --yes
+paradox akash restore backup.txt --home third --passphrase-file akash.key || true
+paradox akash restore backup.txt --home third --passphrase-file backup.pass > restored
+grep -q "/p2p/$(cat peer)" restored && echo the backup runs
+paradox akash close --home third --yes
+`
+)
+
+// TestTheAkashPage runs docs/akash.md from its first line to its last, as its reader would who has no
+// account: against a test network and the server for practice, whose nodes are real processes.
 func TestTheAkashPage(t *testing.T) {
+	home := filepath.Join(t.TempDir(), "demo")
+	cmd := exec.Command(self(t), "testnet", "up", "--home", home, "--intents", "0")
+	cmd.Env = append(os.Environ(), asParadox+"=1")
+	joining := regexp.MustCompile(`--network (\S+) --hash (\S+)`).FindStringSubmatch(begin(t, cmd).until(" --hash "))
+	if joining == nil {
+		t.Fatal("the test network names no address and hash")
+	}
+
 	addr := freeAddress(t)
-	differ := strings.NewReplacer("akash practice\n", "akash practice --listen "+addr+"\n", "127.0.0.1:8098", addr, "--window 30s", "--window 1ns")
-	api := page{"akash.md", "practice", nil, 8, []string{
-		"holds what a node needs", "$7.96 a month", "nothing has changed", "Leased from " + practice.Cheap, "Deployment 1001 runs.",
-		"/ip4/198.51.100.7/tcp/4001/p2p/" + practice.NodePeer, "healthy, height 7", "This is practice: no node runs.",
-		"Gives deployment 1001 the file as it is now", "Deployment 1001 is closed", "The keys of",
+	const logs, end = "paradox akash logs --tail 20\n", "paradox akash close --home new --yes\n"
+	differ := strings.NewReplacer(
+		"akash practice\n", "akash practice --listen "+addr+"\n", "127.0.0.1:8098", addr, "--window 30s", "--window 1ns",
+		logs, logs+akashPayment, end, akashBrokenUpgrade+end+akashRestore,
+		"rm -r check\n", "paradox akash status | sed -n 's,^bootstrap.*/p2p/,,p' | head -1 > peer\n",
+		"rm node.move\n", "paradox akash status --home new | grep -q \"/p2p/$(cat peer)\" && echo the same key runs\n",
+	)
+
+	env := []string{"NET=" + home, "NODE=" + joining[1], "HASH=" + joining[2]}
+	api := page{"akash.md", "practice", env, 9, []string{
+		"holds what a node needs", "$7.96 a month", "nothing has changed", "Leased from " + practice.Cheap,
+		"Deployment 1001 runs.", "healthy, height", `"level":"INFO"`, "is settled",
+		"backup.txt has the keys of deployment 1001", "The keys of", "Gives deployment 1001 the file as it is now",
+		"Deployment 1002 waits for keys.", "Deployment 1001 is closed", "Deployment 1002 runs.", "the same key runs",
+		"Its last log lines:", "still costs money", "deploy exits with 4", "status exits with 4",
+		"Deployment 1002 is closed", "does not open it", "the backup runs",
 	}, differ}.run(t)
 
 	api.stop()
 	said := api.said.String()
 	for _, want := range []string{
 		"Nothing is rented", "PARADOX_AKASH_API=http://" + addr, "echo " + practice.Key,
-		"Deployment 1001: made; $5.00 would be set aside", "leased from " + practice.Cheap, "would start registry.example.com/you/paradox:0.1.1 anew",
-		"Deployment 1001: closed; $", "of the $5.00 would go back",
+		`runs ["/paradox" "run" "--await-keys"]`, "would start registry.example.com/you/paradox:0.1.1 anew",
 	} {
 		if !strings.Contains(said, want) {
 			t.Errorf("the API for practice did not say %q:\n%s", want, said)

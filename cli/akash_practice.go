@@ -6,8 +6,13 @@ import (
 	"fmt"
 	"io"
 	"net"
+	"os"
+	"slices"
+	"strings"
+	"time"
 
 	"github.com/phantom-paradox/paradox/akash/practice"
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 type akashPracticeCmd struct {
@@ -16,9 +21,10 @@ type akashPracticeCmd struct {
 
 // Help returns the text that --help adds.
 func (akashPracticeCmd) Help() string {
-	return `Answers as Akash's Console API, with an account that has credits and two providers that bid. Nothing is rented, nothing runs and
-nothing is paid. It prints what to type in another terminal, so that the other akash commands use it; docs/akash.md then runs from
-its first line to its last. Ctrl-C ends it, and forgets its deployments.`
+	return `Answers as Akash's Console API, with an account that has credits and two providers that bid. Nothing is rented
+and nothing is paid. A leased node really runs: this program, with the file's arguments and variables, on loopback.
+It prints what to type in another terminal, so that the other akash commands use it; docs/akash.md then runs from its
+first line to its last. Ctrl-C ends it and its nodes, and deletes their volumes.`
 }
 
 func (p akashPracticeCmd) Run(ctx context.Context, a *app) error {
@@ -34,7 +40,7 @@ func (p akashPracticeCmd) Run(ctx context.Context, a *app) error {
 	url := "http://" + ln.Addr().String()
 	err = a.print(map[string]string{"api": url, "key": practice.Key}, func(w io.Writer) {
 		fmt.Fprintf(w, `Akash's Console API, for practice, answers at %s.
-Nothing is rented, nothing runs and nothing is paid. In another terminal type:
+Nothing is rented and nothing is paid; a leased node runs on this machine. In another terminal type:
 
   mkdir practice && cd practice
   export PARADOX_HOME=$PWD PARADOX_AKASH_API=%s
@@ -49,5 +55,26 @@ That terminal then practises; any other speaks to Akash itself. Go on with docs/
 		return errors.Join(err, ln.Close())
 	}
 
-	return practice.Serve(ctx, ln, func(format string, args ...any) { a.note(format+"\n", args...) })
+	dir, err := os.MkdirTemp("", "paradox-practice-")
+	if err != nil {
+		return errors.Join(err, ln.Close())
+	}
+
+	err = practice.ServeNodes(ctx, ln, practice.Config{
+		Note: func(format string, args ...any) { a.note(format+"\n", args...) }, Now: time.Now,
+		Executable: a.self, Dir: dir, Environ: withoutSettings(a.environ),
+	})
+
+	return errors.Join(err, os.RemoveAll(dir))
+}
+
+// withoutSettings returns an environment without the variables that configure a node: a container has
+// only those of its file.
+func withoutSettings(environ []string) []string {
+	fields := config.Fields()
+	return slices.DeleteFunc(slices.Clone(environ), func(e string) bool {
+		name, _, _ := strings.Cut(e, "=")
+		return strings.HasPrefix(name, config.Prefix) ||
+			slices.ContainsFunc(fields, func(f config.Field) bool { return f.Legacy == name })
+	})
 }

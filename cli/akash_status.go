@@ -2,14 +2,18 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/akash"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
 )
 
 type akashStatusCmd struct {
@@ -20,7 +24,8 @@ type akashStatusCmd struct {
 // Help returns the text that --help adds.
 func (akashStatusCmd) Help() string {
 	return `Asks Akash for the deployment that the home remembers, and the node itself through the provider's ingress. The bootstrap lines
-are what others put into p2p.bootstrap. The exit code is 4 if it is closed or does not run, or if its provider has announced the end of the lease.`
+are what others put into p2p.bootstrap. The exit code is 4 if it is closed, if the node is unhealthy or does not
+answer, or if its provider has announced the end of the lease.`
 }
 
 // healthUnreachable is the state of a node that does not answer.
@@ -28,10 +33,11 @@ const healthUnreachable client.HealthState = "unreachable"
 
 // akashNode is the status that the deployed node reports.
 type akashNode struct {
-	Status    client.HealthState `json:"status"` // or healthUnreachable
+	Status    client.HealthState `json:"status"` // or healthUnreachable, or akash.AwaitingKeys
 	Height    uint64             `json:"height,omitempty"`
 	Peers     int                `json:"peers,omitempty"`
 	Bootstrap []string           `json:"bootstrap"`
+	Findings  []string           `json:"findings,omitempty"` // Findings are the checks that are not healthy.
 	Error     string             `json:"error,omitempty"`
 }
 
@@ -54,80 +60,98 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 
-	view := struct {
-		*akashView
-		Node *akashNode `json:"node,omitempty"`
-	}{viewOf(s, lot, usdPerUnit(c.AKT)), nil}
+	health := console.Health(ctx, s, lot)
+	view := statusOf(ctx, &akash.Result{State: s, Deployment: lot, Health: health}, usdPerUnit(c.AKT))
 	a.linkNodes(view.akashView)
-	if len(view.URIs) > 0 {
-		view.Node = queryNode(ctx, view.akashView)
-	}
-
-	if err := a.print(view, func(w io.Writer) {
-		view.write(w)
-		if n := view.Node; n != nil {
-			fmt.Fprintf(w, "%-11s %s, height %d, %s\n", "node", n.Status, n.Height, count(n.Peers, "peer"))
-			for _, m := range n.Bootstrap {
-				fmt.Fprintf(w, "%-11s %s\n", "bootstrap", m)
-			}
-
-			if n.Error != "" {
-				fmt.Fprintf(w, "%-11s %s\n", "", n.Error)
-			}
-		}
-	}); err != nil {
+	if err := a.print(view, view.write); err != nil {
 		return err
 	}
 
-	switch {
-	case lot.CheckActive() != nil:
-		return lot.CheckActive()
-	case view.Wanted == 0 || view.Running < view.Wanted:
-		return akash.ErrNotReady
+	if err := lot.CheckActive(); err != nil {
+		return err
+	}
+	if !health.Works() {
+		return errors.Join(lot.CheckReclaiming(), console.Explain(ctx, lot, health))
 	}
 
 	return lot.CheckReclaiming()
 }
 
+// akashStatus is a deployment with what its node says of itself.
+type akashStatus struct {
+	*akashView
+	Node *akashNode `json:"node,omitempty"`
+}
+
+func statusOf(ctx context.Context, r *akash.Result, usd map[string]float64) *akashStatus {
+	s := &akashStatus{akashView: viewOf(r.State, r.Deployment, usd)}
+	if len(s.URIs) == 0 {
+		return s
+	}
+
+	s.Node = &akashNode{Status: client.HealthState(r.Health.Condition), Bootstrap: []string{}}
+	switch r.Health.Condition {
+	case akash.NotStarted, akash.Unreachable:
+		s.Node.Status, s.Node.Error = healthUnreachable, strings.Join(r.Health.Findings, "; ")
+	case akash.AwaitingKeys:
+		s.Node.Findings = r.Health.Findings
+	case akash.Healthy, akash.Degraded, akash.Unhealthy:
+		s.Node.Findings = r.Health.Findings
+		if err := s.Node.query(ctx, s.akashView); err != nil {
+			s.Node.Error = sanitize.Text(err.Error())
+		}
+	}
+
+	return s
+}
+
+func (s *akashStatus) write(w io.Writer) {
+	s.akashView.write(w)
+	n := s.Node
+	if n == nil {
+		return
+	}
+
+	fmt.Fprintf(w, "%-11s %s, height %d, %s\n", "node", n.Status, n.Height, count(n.Peers, "peer"))
+	for _, text := range append(slices.Clone(n.Findings), n.Error) {
+		if text != "" {
+			fmt.Fprintf(w, "%-11s %s\n", "", text)
+		}
+	}
+
+	for _, m := range n.Bootstrap {
+		fmt.Fprintf(w, "%-11s %s\n", "bootstrap", m)
+	}
+}
+
 // nodeWait is how long the node may take to answer through the provider's ingress.
 const nodeWait = 10 * time.Second
 
-// askNode asks the node itself, for what Akash cannot know: whether it is well, and its peer id.
-func queryNode(ctx context.Context, v *akashView) *akashNode {
-	n := &akashNode{Status: healthUnreachable, Bootstrap: []string{}}
+// query asks the node for its height, its peers and its peer id.
+func (n *akashNode) query(ctx context.Context, v *akashView) error {
 	c, err := client.New(v.URIs[0])
 	if err != nil {
-		n.Error = err.Error()
-		return n
+		return err
 	}
 	defer c.Close()
-	c = c.WithTimeout(nodeWait)
-	health, err := c.Health(ctx)
-	if err != nil {
-		n.Error = err.Error()
-		return n
-	}
 
-	n.Status = health.Status
+	c = c.WithTimeout(nodeWait)
 	if s, err := c.Status(ctx); err == nil {
 		n.Height, n.Peers = s.Height, s.Peers
 	}
 
 	peers, err := c.Peers(ctx)
 	if err != nil {
-		n.Error = err.Error()
-		return n
+		return err
 	}
-
 	id, err := peer.Decode(peers.ID)
 	if err != nil {
-		n.Error = "the node's peer id makes no sense"
-		return n
+		return errors.New("the node's peer id makes no sense")
 	}
 
 	for _, m := range v.Announce {
 		n.Bootstrap = append(n.Bootstrap, m+"/p2p/"+id.String())
 	}
 
-	return n
+	return nil
 }

@@ -55,6 +55,7 @@ func codeOf(err error) int {
 		return exitFailed
 	case is[*config.Error](err), is[*network.Error](err), is[*testnet.OptionError](err), errors.Is(err, errInput),
 		errors.Is(err, draft.ErrDraft), errors.Is(err, chainrpc.ErrWrongCluster), errors.Is(err, wallet.ErrNoVault), errors.Is(err, wallet.ErrNoWallet),
+		errors.Is(err, akash.ErrFixed),
 		errors.Is(err, akash.ErrKey), errors.Is(err, akash.ErrNoDeployment), errors.Is(err, akash.ErrNoSecret),
 		errors.Is(err, setup.ErrNetworkFile), errors.Is(err, command.ErrInput), errors.Is(err, netting.ErrCase), errors.Is(err, netting.ErrObligations):
 		return exitUsage

@@ -48,14 +48,20 @@ type Console struct {
 }
 
 // New starts one, with two bids for whatever is deployed, and a lease status as it is with an address of the lease's own.
-func New() *Console {
+func New() *Console { return NewWithNodes("", "", nil) }
+
+// NewWithNodes is [New] with a provider that runs each lease's node: executable with environ, and its
+// files below dir.
+func NewWithNodes(executable, dir string, environ []string) *Console {
 	c := &Console{server: httptest.NewUnstartedServer(nil), Provider: httptest.NewUnstartedServer(nil)}
 	c.Console = practice.New(practice.Config{
 		Provider: "https://" + c.Provider.Listener.Addr().String(), Node: c.server.Listener.Addr().String(), Now: time.Now,
+		Executable: executable, Dir: dir, Environ: environ,
 	})
 
 	c.Provider.Config.Handler = c.Console.Provider()
 	c.Provider.StartTLS()
+	c.Publish(c.Provider.Certificate().Raw)
 	c.server.Config.Handler = http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if !c.fault(w, r) {
 			c.ServeHTTP(w, r)
@@ -67,10 +73,11 @@ func New() *Console {
 	return c
 }
 
-// Close ends both.
+// Close ends both, and the nodes.
 func (c *Console) Close() {
 	c.server.Close()
 	c.Provider.Close()
+	c.Stop()
 }
 
 // On puts faults before the next requests of one kind, one each.

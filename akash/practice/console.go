@@ -1,10 +1,21 @@
-// Package practice answers as Akash's Console API and a provider behind it do, as far as their documentation tells. Nothing is
-// rented, nothing runs and nothing is paid, so people can try the commands of `paradox akash` without an account, and tests can
-// use the same server.
+// Package practice answers as Akash's Console API, its chain and a provider do, and runs each lease's
+// node as a process on this machine. Nothing is rented and nothing is paid, so people can try the
+// commands of `paradox akash` without an account, and tests can use the same server.
+//
+// Each answer names its source in github.com/akash-network, with paths below these roots:
+//
+//	console:   console/apps/api/src at d84c9e9 (August 2026)
+//	console*:  the same at f276ee8 and c560cbf, for what came later
+//	provider:  provider at afc4dd7
+//	chain-sdk: chain-sdk at 55f1c68
+//
+// Without an executable in its [Config] the server runs nothing and invents a healthy node, which
+// suits tests of the client alone.
 package practice
 
 import (
 	"cmp"
+	"crypto/rand"
 	"crypto/rsa"
 	"encoding/json"
 	"fmt"
@@ -30,7 +41,7 @@ const (
 const (
 	maxBody        = 4 << 20 // bytes of a request; an SDL has some 2 kB
 	maxDeployments = 1_000   // of the account, which forgets none until the server ends
-	defaultDeposit = 5       // US dollars, of a request that names none
+	deposit        = 5       // US dollars; the Console's own setting DEPLOYMENT_DEFAULT_DEPOSIT
 	blockTime      = 6117 * time.Millisecond
 )
 
@@ -42,11 +53,12 @@ type Deployment struct {
 	Sent                       bool // the provider has the manifest
 	Updates                    int
 	Ends                       int64             // unix seconds; when the provider may end a lease that it reclaims
-	Secrets                    map[string]string // by name, as they came with the creation
+	Secrets                    map[string]string // by name
+	Overdrawn                  float64           // US dollars by which the funds are below zero; 0: they are not
 
-	deposit float64 // US dollars
-	price   Bid
-	leased  time.Time
+	pod    *pod // nil: no process runs for it
+	price  Bid
+	leased time.Time
 }
 
 // A Bid is a provider's.
@@ -70,6 +82,13 @@ type Config struct {
 	Node     string                           // HOST:PORT of the node that a lease runs: the server itself has one that invents its answers
 	Note     func(format string, args ...any) // of what would have happened; nil: no one is told
 	Now      func() time.Time
+
+	// Executable is the program that stands for /paradox in every image; "": no node runs.
+	Executable string
+	// Dir is where the containers' files are kept, one directory for each lease.
+	Dir string
+	// Environ is the environment that the nodes get besides that of their files.
+	Environ []string
 }
 
 // Console is the API with one account. It keeps its deployments in memory.
@@ -86,6 +105,12 @@ type Console struct {
 	said    []string // what the provider streams
 	refused bool
 	older   bool
+	silent  []string // Providers that do not answer.
+	cert    []byte   // The providers' certificate as the chain has it, in DER.
+	closed  bool     // No further node starts.
+
+	signing []byte // The key of the tokens.
+	pods    sync.WaitGroup
 
 	sealing sync.Once // makes private, or noKey
 	private *rsa.PrivateKey
@@ -99,7 +124,11 @@ func New(cfg Config) *Console {
 		{Provider: Cheap, State: "open", Denom: "uact", Amount: "18.500000000000000000"},
 	}}
 
+	c.signing = []byte(rand.Text())
 	c.status = func(d *Deployment) any {
+		if d.pod != nil {
+			return d.pod.status()
+		}
 		if leasesAddress(d.SDL) {
 			return Status("198.51.100.7", 4001, 4001, cfg.Node)
 		}
@@ -107,19 +136,42 @@ func New(cfg Config) *Console {
 	}
 
 	for pattern, answer := range map[string]http.HandlerFunc{
-		"POST /v1/deployments": c.create, "GET /v1/deployments": c.list, "GET /v1/deployments/{dseq}": c.get,
-		"PUT /v1/deployments/{dseq}": c.update, "DELETE /v1/deployments/{dseq}": c.remove,
-		"GET /v1/sdl-secrets-context": c.secretsContext, "GET /v1/bids": c.listBids, "POST /v1/leases": c.lease, "POST /v1/create-jwt-token": c.token,
+		"POST /v1/deployments":          c.create,
+		"GET /v1/deployments":           c.list,
+		"GET /v1/deployments/{dseq}":    c.get,
+		"PUT /v1/deployments/{dseq}":    c.update,
+		"PATCH /v1/deployments/{dseq}":  c.patch,
+		"DELETE /v1/deployments/{dseq}": c.remove,
+		"GET /v1/sdl-secrets-context":   c.secretsContext,
+		"GET /v1/bids":                  c.listBids,
+		"POST /v1/leases":               c.lease,
+		"POST /v1/create-jwt-token":     c.token,
 	} {
 		c.mux.HandleFunc(pattern, withKey(answer))
 	}
+
 	c.mux.HandleFunc("GET /v1/providers/{address}", c.provider)
-	handleNode(c.mux)
+	c.mux.HandleFunc("GET /akash/cert/v1/certificates/list", c.certificates)
+	if cfg.Executable == "" {
+		handleNode(c.mux)
+	}
 
 	return c
 }
 
-// withKey refuses requests without the API key.
+// Stop ends all nodes and deletes their files. It returns when they have ended.
+func (c *Console) Stop() {
+	c.mu.Lock()
+	c.closed = true
+	for _, d := range c.all {
+		d.pod.stop()
+	}
+	c.mu.Unlock()
+
+	c.pods.Wait()
+}
+
+// withKey refuses requests without the API key (console: auth/services/auth.interceptor.ts).
 func withKey(answer http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("x-api-key") != Key {
@@ -192,7 +244,22 @@ func (c *Console) Bidding(b ...Bid) {
 	c.bids = b
 }
 
-// Running sets the lease status that the provider reports; nil means none.
+// Silence makes these providers, and no others, unreachable for the Console.
+func (c *Console) Silence(providers ...string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.silent = providers
+}
+
+// Publish puts a certificate, in DER, on the chain as that of every provider.
+func (c *Console) Publish(certificate []byte) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.cert = certificate
+}
+
+// Running sets the lease status that the provider reports; nil means none. Each update of a deployment
+// adds one to its generation, and a service without an ingress gets that of the invented node.
 func (c *Console) Running(status any) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -213,14 +280,16 @@ func (c *Console) RefuseManifests(yes bool) {
 	c.refused = yes
 }
 
-// Older makes the API one that keeps no manifests: each lease must bring its own.
+// Older makes the API one that keeps no definitions: each lease must bring its manifest, and nothing
+// can be patched.
 func (c *Console) Older() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.older = true
 }
 
-// Status is a lease's with an address of its own; with an empty one the provider forwards ports of its own.
+// Status is a lease's with an address of its own; with an empty one the provider forwards ports of its own
+// (provider: leaseStatusHandler in gateway/rest/router.go).
 func Status(ip string, tcp, udp int, uris ...string) any {
 	services := map[string]any{"node": map[string]any{"name": "node", "available": 1, "total": 1, "uris": uris,
 		"observed_generation": 1, "replicas": 1, "updated_replicas": 1, "ready_replicas": 1, "available_replicas": 1}}
@@ -236,9 +305,40 @@ func Status(ip string, tcp, udp int, uris ...string) any {
 	}}}
 }
 
+// reported returns the provider's status of a deployment's lease. An invented one follows the updates.
+func (c *Console) reported(d *Deployment) any {
+	status := c.status(d)
+	var copied map[string]any
+	if b, err := json.Marshal(status); d.pod != nil || err != nil || json.Unmarshal(b, &copied) != nil {
+		return status
+	}
+
+	services, _ := copied["services"].(map[string]any)
+	for _, s := range services {
+		if service, ok := s.(map[string]any); ok {
+			if n, ok := service["observed_generation"].(float64); ok {
+				service["observed_generation"] = n + float64(d.Updates)
+			}
+			if service["uris"] == nil {
+				service["uris"] = []string{c.cfg.Node}
+			}
+		}
+	}
+
+	return copied
+}
+
+// no writes an error whose code follows from its status.
 func no(w http.ResponseWriter, status int, name, message string) {
+	refuse(w, status, name, cmp.Or(map[int]string{
+		http.StatusBadRequest: "bad_request", http.StatusUnauthorized: "unauthorized", http.StatusNotFound: "not_found",
+	}[status], "unknown_error"), message)
+}
+
+// refuse writes an error (console: core/services/hono-error-handler/hono-error-handler.service.ts).
+func refuse(w http.ResponseWriter, status int, name, code, message string) {
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(map[string]any{"error": name, "message": message})
+	_ = json.NewEncoder(w).Encode(map[string]any{"error": name, "code": code, "message": message})
 }
 
 func yes(w http.ResponseWriter, status int, data any) {
@@ -247,20 +347,21 @@ func yes(w http.ResponseWriter, status int, data any) {
 	_ = json.NewEncoder(w).Encode(map[string]any{"data": data})
 }
 
+// create ignores the request's deposit (console*: create in deployment/services/deployment-writer/
+// deployment-writer.service.ts, and CreateDeploymentRequestSchema in deployment/http-schemas).
 func (c *Console) create(w http.ResponseWriter, r *http.Request) {
 	var in struct {
 		Data struct {
-			SDL     string  `json:"sdl"`
-			Deposit float64 `json:"deposit"`
-			Sealed  string  `json:"sealedSecrets"`
+			SDL    string `json:"sdl"`
+			Sealed string `json:"sealedSecrets"`
 		} `json:"data"`
 	}
-	if json.NewDecoder(r.Body).Decode(&in) != nil || in.Data.SDL == "" || in.Data.Deposit < 0 {
+	if json.NewDecoder(r.Body).Decode(&in) != nil || in.Data.SDL == "" {
 		no(w, http.StatusBadRequest, "BadRequestError", "Validation error")
 		return
 	}
 
-	secrets, err := c.unseal(in.Data.Sealed, in.Data.SDL)
+	secrets, err := c.unseal(in.Data.Sealed, in.Data.SDL, in.Data.SDL, nil)
 	if err != nil {
 		no(w, http.StatusBadRequest, "BadRequestError", err.Error())
 		return
@@ -273,11 +374,12 @@ func (c *Console) create(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	d := &Deployment{
-		DSeq: strconv.Itoa(c.next), State: "active", SDL: in.Data.SDL, Manifest: fmt.Sprintf("[manifest %d]", c.next), deposit: cmp.Or(in.Data.Deposit, defaultDeposit), Secrets: secrets,
+		DSeq: strconv.Itoa(c.next), State: "active", SDL: in.Data.SDL, Manifest: fmt.Sprintf("[manifest %d]", c.next),
+		Secrets: secrets,
 	}
 	c.next++
 	c.all = append(c.all, d)
-	c.note("Deployment %s: made; $%.2f would be set aside for it, and two providers bid.", d.DSeq, d.deposit)
+	c.note("Deployment %s: made; $%.2f would be set aside for it, and two providers bid.", d.DSeq, float64(deposit))
 	yes(w, http.StatusCreated, map[string]any{"dseq": d.DSeq, "manifest": d.Manifest, "signTx": map[string]any{"code": 0, "transactionHash": "AB", "rawLog": "[]"}})
 }
 
@@ -290,7 +392,9 @@ func (c *Console) find(dseq string) *Deployment {
 	return nil
 }
 
-// shape is a deployment as the API shows it.
+// shape is a deployment as the API shows it (console*: DeploymentResponseSchema in deployment/
+// http-schemas/deployment.schema.ts). Funds can be negative (chain-sdk: go/node/escrow/types/v1/
+// balance.pb.go).
 func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 	leases := []any{}
 	if d.Lease != "" {
@@ -306,17 +410,29 @@ func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 		if detail {
 			l["status"] = nil
 			if d.Sent && d.LeaseState != "closed" {
-				l["status"] = c.status(d)
+				l["status"] = c.reported(d)
 			}
 		}
 		leases = append(leases, l)
 	}
 
-	left := strconv.FormatFloat((d.deposit-c.spent(d))*1e6, 'f', 18, 64)
+	funds, account := deposit-c.spent(d), "open"
+	if d.Overdrawn > 0 {
+		funds, account = -d.Overdrawn, "overdrawn"
+	}
+
+	var stored any
+	if detail && !c.older {
+		stored = map[string]any{"sdl": d.SDL, "manifestVersion": d.version()}
+	}
+
+	left := strconv.FormatFloat(funds*1e6, 'f', 18, 64)
 	return map[string]any{
+		"consoleSettings": stored,
+
 		"deployment": map[string]any{"id": map[string]any{"owner": Owner, "dseq": d.DSeq}, "state": d.State, "hash": "aGFzaA==", "created_at": "92"}, "leases": leases,
 		"escrow_account": map[string]any{"id": map[string]any{"scope": "deployment", "xid": Owner + "/" + d.DSeq}, "state": map[string]any{
-			"owner": Owner, "state": "open", "transferred": []any{}, "settled_at": "92", "deposits": []any{},
+			"owner": Owner, "state": account, "transferred": []any{}, "settled_at": "92", "deposits": []any{},
 			"funds": []any{map[string]any{"denom": "uact", "amount": left}},
 		}},
 	}
@@ -327,27 +443,35 @@ func (c *Console) spent(d *Deployment) float64 {
 	if d.leased.IsZero() {
 		return 0
 	}
-	return min(d.price.perBlock()/1e6*float64(c.cfg.Now().Sub(d.leased)/blockTime), d.deposit)
+	return min(d.price.perBlock()/1e6*float64(c.cfg.Now().Sub(d.leased)/blockTime), deposit)
 }
 
 func (c *Console) id(dseq, provider string) map[string]any {
 	return map[string]any{"owner": Owner, "dseq": dseq, "gseq": 1, "oseq": 1, "provider": provider, "bseq": 92}
 }
 
+// list has the active deployments, unless others are asked for (console*: ListDeploymentsQuerySchema
+// and ListDeploymentsResponseSchema in deployment/http-schemas/deployment.schema.ts).
 func (c *Console) list(w http.ResponseWriter, r *http.Request) {
 	skip, _ := strconv.Atoi(r.URL.Query().Get("skip"))   // 0
 	limit, _ := strconv.Atoi(r.URL.Query().Get("limit")) // 0
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	end := min(skip+limit, len(c.all))
+	state := cmp.Or(r.URL.Query().Get("state"), "active")
+	all := slices.DeleteFunc(slices.Clone(c.all), func(d *Deployment) bool { return d.State != state })
+	skip = max(skip, 0)
+	end := max(min(skip+max(limit, 0), len(all)), 0)
 	page := []any{}
-	for _, d := range c.all[min(skip, end):end] {
+	for _, d := range all[min(skip, end):end] {
 		page = append(page, c.shape(d, false))
 	}
-	yes(w, http.StatusOK, map[string]any{"deployments": page, "pagination": map[string]any{"total": len(c.all), "skip": skip, "limit": limit, "hasMore": end < len(c.all)}})
+	yes(w, http.StatusOK, map[string]any{"deployments": page, "pagination": map[string]any{
+		"total": len(all), "skip": skip, "limit": limit, "hasMore": end < len(all),
+	}})
 }
 
-// with changes a deployment and answers with it, or with 404 if there is none.
+// with changes a deployment and answers with it, or with 404 if there is none (console:
+// deployment/services/deployment-reader/deployment-reader.service.ts).
 func (c *Console) with(w http.ResponseWriter, dseq string, change func(*Deployment) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -365,33 +489,16 @@ func (c *Console) get(w http.ResponseWriter, r *http.Request) {
 	c.with(w, r.PathValue("dseq"), func(*Deployment) bool { return true })
 }
 
-func (c *Console) update(w http.ResponseWriter, r *http.Request) {
-	var in struct {
-		Data struct {
-			SDL string `json:"sdl"`
-		} `json:"data"`
-	}
-	if json.NewDecoder(r.Body).Decode(&in) != nil || in.Data.SDL == "" {
-		no(w, http.StatusBadRequest, "BadRequestError", "Validation error")
-		return
-	}
-
-	c.with(w, r.PathValue("dseq"), func(d *Deployment) bool {
-		if d.State != "active" {
-			no(w, http.StatusBadRequest, "BadRequestError", "Deployment closed")
-			return false
-		}
-		d.SDL, d.Updates = in.Data.SDL, d.Updates+1
-		c.note("Deployment %s: has a new file, and would start %s anew on its volume.", d.DSeq, image(d.SDL))
-		return true
-	})
-}
-
+// remove closes a deployment, also twice (console: close in deployment/services/deployment-writer/
+// deployment-writer.service.ts). The lease's volume goes with it.
 func (c *Console) remove(w http.ResponseWriter, r *http.Request) {
 	c.with(w, r.PathValue("dseq"), func(d *Deployment) bool {
 		if d.State != "closed" {
-			c.note("Deployment %s: closed; $%.4f of the $%.2f would go back to the account.", d.DSeq, d.deposit-c.spent(d), d.deposit)
+			c.note("Deployment %s: closed; $%.4f of the $%.2f would go back to the account.",
+				d.DSeq, deposit-c.spent(d), float64(deposit))
 		}
+
+		d.pod.stop()
 		d.State = "closed"
 		if d.Lease != "" {
 			d.LeaseState = "closed"
@@ -401,6 +508,8 @@ func (c *Console) remove(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
+// listBids follows console: bid/http-schemas/bid.schema.ts. Bids are in uact whatever the file says
+// (console: generateManifest in deployment/services/sdl/sdl.service.ts).
 func (c *Console) listBids(w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -426,6 +535,8 @@ func (c *Console) listBids(w http.ResponseWriter, r *http.Request) {
 	yes(w, http.StatusOK, out)
 }
 
+// lease makes a lease unless there is one, and sends the manifest (console*: deployment/services/lease/
+// lease.service.ts; the chain's refusals are in console: billing/services/chain-error).
 func (c *Console) lease(w http.ResponseWriter, r *http.Request) {
 	var in struct {
 		Manifest string `json:"manifest"`
@@ -451,8 +562,12 @@ func (c *Console) lease(w http.ResponseWriter, r *http.Request) {
 		case d.State != "active":
 			no(w, http.StatusBadRequest, "BadRequestError", "Failed to create lease: Deployment closed")
 			return false
+
 		case d.Lease == "" && bid < 0:
 			no(w, http.StatusBadRequest, "BadRequestError", "Cannot create lease: The selected bid is no longer open. Please refresh and select an available bid.")
+			return false
+		case d.Lease == "" && slices.Contains(c.silent, l.Provider):
+			refuse(w, http.StatusBadGateway, "BadGatewayError", "provider_unreachable", "The provider is unreachable")
 			return false
 		}
 
@@ -461,10 +576,12 @@ func (c *Console) lease(w http.ResponseWriter, r *http.Request) {
 			c.note("Deployment %s: would be leased from %s for %g %s a block, to run %s.", d.DSeq, l.Provider, d.price.perBlock(), d.price.Denom, image(d.SDL))
 		}
 		if c.refused {
-			no(w, http.StatusUnprocessableEntity, "UnprocessableEntityError", "The lease for deployment "+d.DSeq+" exists, but provider "+d.Lease+" did not receive its manifest.")
+			refuse(w, http.StatusUnprocessableEntity, "UnprocessableEntityError", "manifest_not_delivered",
+				"The lease for deployment "+d.DSeq+" exists, but provider "+d.Lease+" did not receive its manifest.")
 			return false
 		}
 		d.Sent = true
+		c.deliver(d)
 		return true
 	})
 }

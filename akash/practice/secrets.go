@@ -32,6 +32,7 @@ func (c *Console) key() (*rsa.PrivateKey, error) {
 	return c.private, c.noKey
 }
 
+// secretsContext follows console: deployment/services/sdl-secrets-context.
 func (c *Console) secretsContext(w http.ResponseWriter, _ *http.Request) {
 	k, err := c.key()
 	if err != nil {
@@ -44,21 +45,26 @@ func (c *Console) secretsContext(w http.ResponseWriter, _ *http.Request) {
 		"jwk": map[string]any{"kty": "RSA", "n": encode(k.N.Bytes()), "e": encode(big.NewInt(int64(k.E)).Bytes())}})
 }
 
-// unseal returns the secrets of a new deployment. Each one that its file refers to must be there, and no other.
-func (c *Console) unseal(token, sdl string) (map[string]string, error) {
+// unseal returns the secrets of a file: those of a seal, over those that are held already. Each one
+// that the file refers to must be there, and the seal may have no other. A seal that names a file must
+// name sealedFor (console: deployment/services/sdl-secrets-unsealer).
+func (c *Console) unseal(token, sealedFor, sdl string, held map[string]string) (map[string]string, error) {
 	secrets := map[string]string{}
 	if token != "" {
 		k, err := c.key()
 		if err != nil {
 			return nil, err
 		}
-		if secrets, err = open(k, token, sdl, c.cfg.Now().Unix()); err != nil {
+		if secrets, err = open(k, token, sealedFor, c.cfg.Now().Unix()); err != nil {
 			return nil, err
 		}
 	}
 
 	named := map[string]bool{}
 	for _, m := range reference.FindAllStringSubmatch(sdl, -1) {
+		if _, sealed := secrets[m[1]]; !sealed && held[m[1]] != "" {
+			secrets[m[1]] = held[m[1]]
+		}
 		if _, there := secrets[m[1]]; !there {
 			return nil, fmt.Errorf("Invalid SDL: no value supplied for SDL Reference %q", m[0]) //nolint:staticcheck // the API's own words
 		}

@@ -23,7 +23,14 @@ const (
 )
 
 // Serve answers at ln until ctx ends, and closes ln. note receives what would have happened on Akash.
+// No node runs; see [ServeNodes].
 func Serve(ctx context.Context, ln net.Listener, note func(format string, args ...any)) error {
+	return ServeNodes(ctx, ln, Config{Note: note, Now: time.Now})
+}
+
+// ServeNodes answers at ln until ctx ends, closes ln, and ends the nodes that it has started. It fills
+// in the configuration's addresses.
+func ServeNodes(ctx context.Context, ln net.Listener, cfg Config) error {
 	cert, err := selfSigned()
 	if err != nil {
 		return errors.Join(err, ln.Close())
@@ -33,7 +40,10 @@ func Serve(ctx context.Context, ln net.Listener, note func(format string, args .
 		return errors.Join(fmt.Errorf("listening as the provider: %w", err), ln.Close())
 	}
 
-	c := New(Config{Provider: "https://" + provider.Addr().String(), Node: ln.Addr().String(), Note: note, Now: time.Now})
+	cfg.Provider, cfg.Node = "https://"+provider.Addr().String(), ln.Addr().String()
+	c := New(cfg)
+	c.Publish(cert.Certificate[0])
+
 	inner, cancel := context.WithCancel(ctx)
 	defer cancel()
 	base := func(net.Listener) context.Context { return inner }
@@ -63,6 +73,7 @@ func Serve(ctx context.Context, ln net.Listener, note func(format string, args .
 			err = errors.Join(err, e)
 		}
 	}
+	c.Stop()
 	c.streams.Wait()
 
 	return errors.Join(failed, err)

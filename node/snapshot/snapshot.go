@@ -204,6 +204,7 @@ func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error
 	if err != nil {
 		return nil, err
 	}
+
 	importState := ledger.Import
 	if _, open := r.(Stream); open {
 		importState = ledger.ImportStream

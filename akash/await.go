@@ -1,0 +1,155 @@
+package akash
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+)
+
+const (
+	// degradedGrace is how long a degraded node gets to become healthy: most are degraded only while
+	// they find peers and catch up.
+	degradedGrace = 20 * time.Second
+	// firstPoll is the first pause after a start. The pauses then grow to the Deployer's Poll.
+	firstPoll = 250 * time.Millisecond
+	// maxUpdates bounds the restarts of one run: a new file, the forwarded ports, and the leased
+	// address, which a provider may report last.
+	maxUpdates = 3
+)
+
+// Await waits until the node of the home's deployment works, for instance after it has received keys.
+// It sends no new file. It returns a [*NodeError] if the node does not work within Wait.
+func (d *Deployer) Await(ctx context.Context) (*Result, error) {
+	d.defaults()
+	s, err := d.leased()
+	if err != nil {
+		return nil, err
+	}
+
+	r := &Result{State: s}
+	return r, d.await(ctx, r, false)
+}
+
+// await polls until the node works. While deploying it also sends the node its file and addresses, and
+// is content with a node that waits for keys.
+func (d *Deployer) await(ctx context.Context, r *Result, deploying bool) (err error) {
+	d.Operator.Note("Waiting for the node to be healthy.")
+	begin, worked := d.Now(), time.Time{}
+	for updates := 0; ; {
+		if r.Deployment, err = d.deployment(ctx, r.State); err != nil {
+			return err
+		}
+
+		if deploying && updates < maxUpdates {
+			sent, err := d.update(ctx, r.State, r.Deployment)
+			if err != nil {
+				return err
+			}
+			if sent {
+				updates, begin, worked = updates+1, d.Now(), time.Time{}
+				continue
+			}
+		}
+
+		h := d.health(ctx, r.State, r.Deployment)
+		if r.Health = h; h.Works() && worked.IsZero() {
+			worked = d.Now()
+		}
+
+		late := d.Now().Sub(begin) >= d.Wait
+		switch {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case h.Condition == Healthy, h.Condition == AwaitingKeys && deploying:
+			return nil
+		case h.Condition == Degraded && (late || d.Now().Sub(worked) >= degradedGrace):
+			return nil
+		case late, h.refused:
+			return d.Console.Explain(ctx, r.Deployment, h)
+		}
+
+		if err := d.pause(ctx, min(d.Poll, max(firstPoll, d.Now().Sub(begin)/2))); err != nil {
+			return err
+		}
+	}
+}
+
+// health is the Console's Health, except that the container from before the last update does not
+// count: it goes on answering until the provider replaces it.
+func (d *Deployer) health(ctx context.Context, s *State, lot *DeploymentInfo) *Health {
+	if lease := lot.ActiveLease(); lease != nil {
+		if why := lease.Status.waiting(s.Generation); why != "" {
+			return &Health{Condition: NotStarted, Findings: []string{why}}
+		}
+	}
+
+	return d.Console.Health(ctx, s, lot)
+}
+
+// update sends the operator's file, with the lease's addresses for the node to announce, unless the
+// provider has it. A changed file goes out at once, since it may be the fix for a node that does not
+// start; new addresses wait for a ready container.
+func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (sent bool, err error) {
+	lease := lot.ActiveLease()
+	changed := d.SDL != s.SDL || s.Sent == ""
+	if lease == nil || !changed && lease.Status.waiting(s.Generation) != "" {
+		return false, nil
+	}
+
+	want, addresses, err := d.announcing(s, lease.Status)
+	if err != nil || !changed && want == s.Sent {
+		return false, err
+	}
+
+	if d.SDL != s.SDL {
+		if err := d.Operator.Update(ctx, s.DSeq); err != nil {
+			return false, err
+		}
+	}
+
+	// What the provider runs now is noted first. An earlier attempt without an answer keeps its note,
+	// unless the provider has acted on it.
+	before := s.Sent
+	if now := lease.Status.generation(); before != "" || now > s.Generation {
+		s.Generation, s.Replaces = now, lot.storedVersion()
+	}
+
+	s.Sent = ""
+	if err := s.save(d.Home); err != nil {
+		return false, err
+	}
+
+	d.Operator.Note(strings.TrimSpace("Restarting the node with its file and addresses. " + strings.Join(addresses, " ")))
+	after, err := d.Console.update(ctx, lot, want, d.Secrets)
+	if err != nil {
+		return false, fmt.Errorf("sending the node its file and addresses: %w; the lease still costs money, "+
+			"and `paradox akash deploy` tries again", err)
+	}
+
+	if after.Version != "" && after.Version == s.Replaces || sameContainers(before, want) {
+		s.Generation = 0 // No pod will be replaced.
+	}
+
+	s.SDL, s.Sent, s.Announce, s.Replaces = d.SDL, want, addresses, ""
+	return true, s.save(d.Home)
+}
+
+// announcing returns the operator's file with the addresses that the node is to announce. Addresses in
+// the file itself take precedence.
+func (d *Deployer) announcing(s *State, at *LeaseStatus) (file string, addresses []string, err error) {
+	sdl, err := Parse([]byte(d.SDL))
+	if err != nil {
+		return "", nil, err
+	}
+	if sdl.Announces() {
+		return d.SDL, strings.Split(sdl.announced(), ","), nil
+	}
+
+	if addresses = Announce(sdl, at); len(addresses) == 0 {
+		addresses = s.Announce
+	}
+
+	file, err = withAnnounce(d.SDL, addresses)
+	return file, addresses, err
+}

@@ -1,0 +1,243 @@
+package akash
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+)
+
+// Bounds of an inspection.
+const (
+	healthTimeout = 10 * time.Second // for the node's answer through the provider's ingress
+	logTimeout    = 30 * time.Second // for the last lines of its log
+	maxHealth     = 256 << 10        // bytes; a report has some 3 kB
+	maxChecks     = 64
+	lastLines     = 15
+	maxLine       = 2 << 10 // bytes of a log line that an error quotes
+)
+
+// A Condition is a node's state in one word.
+type Condition string
+
+// The conditions of a node. The first three are those of its own health report.
+const (
+	Healthy      Condition = "healthy"
+	Degraded     Condition = "degraded" // It works, and a check has a reservation.
+	Unhealthy    Condition = "unhealthy"
+	Unreachable  Condition = "unreachable"   // Its container runs, and it does not answer.
+	NotStarted   Condition = "not_started"   // The provider has no ready container of the current file.
+	AwaitingKeys Condition = "awaiting_keys" // It starts when a move or a backup brings keys.
+)
+
+// Health is what is known of a deployed node.
+type Health struct {
+	Condition Condition
+	// Findings explain a condition other than Healthy. Each is one line that is safe for a terminal.
+	Findings []string
+
+	// refused is set if the node has refused its own settings, so that waiting cannot help.
+	refused bool
+}
+
+// Works reports whether the node does its job.
+func (h *Health) Works() bool { return h.Condition == Healthy || h.Condition == Degraded }
+
+// Health asks the provider's report whether the node's container runs, and then the node itself. The
+// provider's report alone proves little: it sets no readiness probe, so any live process is ready.
+func (c *Console) Health(ctx context.Context, s *State, lot *DeploymentInfo) *Health {
+	lease := lot.ActiveLease()
+	if lease == nil {
+		return &Health{Condition: NotStarted, Findings: []string{"there is no lease"}}
+	}
+	if why := lease.Status.waiting(0); why != "" {
+		return &Health{Condition: NotStarted, Findings: []string{why}}
+	}
+
+	h, err := c.askNode(ctx, lease.Status)
+	if err == nil {
+		return h
+	}
+
+	if _, svc, _ := s.service(); slices.Contains(svc.Args, "--await-keys") {
+		lines, _ := c.lastLog(ctx, lease.ID, 1) // Without its log the node counts as unreachable.
+		if len(lines) > 0 && strings.Contains(lines[0], "waiting for keys") {
+			return &Health{Condition: AwaitingKeys, Findings: []string{
+				"`paradox akash move in` or `paradox akash restore` brings them",
+			}}
+		}
+	}
+
+	return &Health{Condition: Unreachable, Findings: []string{printable(err.Error())}}
+}
+
+// waiting returns why the provider does not yet run ready containers of a generation later than
+// after, or "" if it does. The field Available is of no use here: for a service with a volume it counts
+// the pods that exist, also those that crash.
+func (l *LeaseStatus) waiting(after int64) string {
+	if l == nil || len(l.Services) == 0 {
+		return "the provider reports nothing about the lease"
+	}
+
+	for _, name := range sortedKeys(l.Services) {
+		s := l.Services[name]
+		want := max(s.Total, 1)
+		switch {
+		case s.Ready < want:
+			return "its container is not ready: the image is being pulled or cannot be, or the process keeps exiting"
+		case s.Generation > 0 && (s.Generation <= after || s.Updated < want):
+			return "the provider still runs the container of an earlier file"
+		}
+	}
+
+	return ""
+}
+
+// generation returns the provider's count of the versions of the lease's containers; 0 if unknown.
+func (l *LeaseStatus) generation() (n int64) {
+	if l != nil {
+		for _, s := range l.Services {
+			n = max(n, s.Generation)
+		}
+	}
+
+	return n
+}
+
+// askNode reads the node's health through the provider's ingress.
+func (c *Console) askNode(ctx context.Context, at *LeaseStatus) (*Health, error) {
+	var hosts []string
+	for _, name := range sortedKeys(at.Services) {
+		hosts = append(hosts, at.Services[name].URIs...)
+	}
+	if len(hosts) == 0 {
+		return nil, fmt.Errorf("the provider names no address for the node's API, which needs an expose with `as: 80`")
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+hosts[0]+"/health", nil)
+	if err != nil {
+		return nil, err
+	}
+
+	// This request carries no key, so it may follow an ingress's redirect to HTTPS.
+	resp, err := (&http.Client{Transport: c.client.Transport}).Do(req)
+	if err != nil {
+		return nil, err
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, maxHealth))
+	if err != nil {
+		return nil, err
+	}
+
+	if h := parseHealth(body); h != nil {
+		return h, nil
+	}
+
+	return nil, fmt.Errorf("%s answers %s, and not as a node", req.URL, resp.Status)
+}
+
+// parseHealth parses a node's health report; nil if the body is none.
+func parseHealth(body []byte) *Health {
+	var report struct {
+		Status Condition `json:"status"`
+		Checks []struct {
+			Name   string    `json:"name"`
+			Status Condition `json:"status"`
+			Detail string    `json:"detail"`
+			Remedy string    `json:"remedy"`
+		} `json:"checks"`
+	}
+	if json.Unmarshal(body, &report) != nil || !slices.Contains([]Condition{Healthy, Degraded, Unhealthy}, report.Status) {
+		return nil
+	}
+
+	h := &Health{Condition: report.Status}
+	for _, c := range report.Checks[:min(len(report.Checks), maxChecks)] {
+		if c.Status == Healthy {
+			continue
+		}
+
+		finding := printable(c.Name + ": " + c.Detail)
+		if c.Remedy != "" {
+			finding += ". " + printable(c.Remedy)
+		}
+
+		h.Findings = append(h.Findings, finding)
+		h.refused = h.refused || c.Name == "start" && strings.Contains(c.Detail, "exit code 2")
+	}
+
+	return h
+}
+
+// lastLog returns the last n lines of a lease's log.
+func (c *Console) lastLog(ctx context.Context, of LeaseID, n int) (lines []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, logTimeout)
+	defer cancel()
+	err = c.Logs(ctx, of, LogOptions{Tail: n}, func(_, line string) error {
+		if len(line) > maxLine {
+			line = strings.ToValidUTF8(line[:maxLine], "") + "…"
+		}
+
+		lines = append(lines[max(len(lines)-n+1, 0):], line)
+		return nil
+	})
+
+	return lines, err
+}
+
+// A NodeError reports a lease whose node does not work. It is an ErrNotReady.
+type NodeError struct {
+	Health *Health
+	Log    []string // Log has the last lines of the node's log.
+	NoLog  error    // NoLog is why the log could not be read, if it could not.
+	Price  Coin     // Price is what the lease goes on costing per block.
+}
+
+// Explain returns the error for a node that does not work, with the end of its log.
+func (c *Console) Explain(ctx context.Context, lot *DeploymentInfo, h *Health) error {
+	lease := lot.ActiveLease()
+	if lease == nil {
+		return fmt.Errorf("%w: there is no lease; `paradox akash deploy` goes on", ErrNotReady)
+	}
+
+	e := &NodeError{Health: h, Price: lease.Price}
+	e.Log, e.NoLog = c.lastLog(ctx, lease.ID, lastLines)
+
+	return e
+}
+
+func (e *NodeError) Error() string {
+	var b strings.Builder
+	b.WriteString(cmp.Or(map[Condition]string{
+		Unhealthy: "the node is unhealthy", Unreachable: "the node does not answer", AwaitingKeys: "the node waits for keys",
+	}[e.Health.Condition], ErrNotReady.Error()))
+	for _, f := range e.Health.Findings {
+		b.WriteString("\n  " + f)
+	}
+
+	if len(e.Log) > 0 {
+		b.WriteString("\nIts last log lines:\n  " + strings.Join(e.Log, "\n  "))
+	} else if e.NoLog != nil {
+		b.WriteString("\nThere is no log: " + e.NoLog.Error())
+	}
+
+	b.WriteString("\nThe lease still costs money")
+	if price, err := e.Price.Value(); err == nil && e.Price.Denom == consoleDenom {
+		fmt.Fprintf(&b, ", $%.2f a month", price/1e6*BlocksPerMonth)
+	}
+
+	b.WriteString(". `paradox akash deploy` waits again or sends a corrected file; `paradox akash close` ends the lease")
+
+	return b.String()
+}
+
+// Is reports whether target is ErrNotReady.
+func (e *NodeError) Is(target error) bool { return target == ErrNotReady }

@@ -1,0 +1,159 @@
+package akash
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"filippo.io/age/armor"
+)
+
+const (
+	// maxBackup bounds a backup of keys, which has some 1,300 bytes.
+	maxBackup = 8 << 10
+	// maxMove bounds what a provider can make this machine store: far more than any node's state.
+	maxMove = 64 << 30
+	// padding is how many line ends follow a passphrase. Some versions of the node read a passphrase's
+	// file up to its end or to 1 kB, and a shell's input has no end.
+	padding = 2 << 10
+)
+
+// ErrNoKeys means that a file or a command's output does not begin with sealed keys.
+var ErrNoKeys = errors.New("it does not begin with sealed keys")
+
+// A Container is the node of a home's deployment, reached through its provider's shell. The provider
+// sees everything that goes in and out, including passphrases.
+type Container struct {
+	console *Console
+	lease   LeaseID
+	service string
+	program string
+	flags   []string // flags are those of the node's arguments that select its home.
+}
+
+// Container returns the node of the home's deployment. It needs Console and Home alone.
+func (d *Deployer) Container() (*Container, error) {
+	s, err := d.leased()
+	if err != nil {
+		return nil, err
+	}
+	name, svc, err := s.service()
+	if err != nil {
+		return nil, err
+	}
+
+	words := slices.Concat(svc.Command, svc.Args)
+	c := &Container{console: d.Console, lease: *s.Lease, service: name, program: "/paradox"}
+	if len(svc.Command) > 0 {
+		c.program = svc.Command[0]
+	}
+
+	for i, word := range words {
+		if word == "--home" && i+1 < len(words) {
+			c.flags = []string{word, words[i+1]}
+		} else if strings.HasPrefix(word, "--home=") {
+			c.flags = []string{word}
+		}
+	}
+
+	return c, nil
+}
+
+// DSeq returns the number of the container's deployment.
+func (c *Container) DSeq() string { return c.lease.DSeq }
+
+func (c *Container) run(ctx context.Context, in io.Reader, out io.Writer, args ...string) error {
+	return c.console.shell(ctx, c.lease, c.service, slices.Concat([]string{c.program}, args, c.flags), in, out)
+}
+
+// Backup writes the node's keys, sealed with a passphrase, as `paradox keys backup` prints them.
+func (c *Container) Backup(ctx context.Context, passphrase string, w io.Writer) error {
+	return c.fetch(ctx, passphrase, w, maxBackup, "keys", "backup")
+}
+
+// MoveOut ends the node's votes for good, and writes its keys and state as `paradox move out` does.
+// If it fails it can be called again.
+func (c *Container) MoveOut(ctx context.Context, passphrase string, w io.Writer) error {
+	return c.fetch(ctx, passphrase, w, maxMove, "move", "out", "-", "--yes")
+}
+
+// fetch runs a command that prints sealed keys, and at most limit bytes.
+func (c *Container) fetch(ctx context.Context, passphrase string, w io.Writer, limit int64, args ...string) error {
+	out := &keysWriter{to: w, left: limit}
+	if err := c.run(ctx, passphraseLines(passphrase), out, append(args, "--seal", "/dev/stdin")...); err != nil {
+		return err
+	}
+	if sealedKeys(out.head) == nil {
+		return fmt.Errorf("%w: the command's output: %w", ErrShell, ErrNoKeys)
+	}
+
+	return nil
+}
+
+// Restore gives a backup to a node that waits for keys.
+func (c *Container) Restore(ctx context.Context, passphrase string, backup io.Reader) error {
+	text, err := io.ReadAll(io.LimitReader(backup, maxBackup))
+	if err != nil {
+		return fmt.Errorf("reading the backup: %w", err)
+	}
+	if text = sealedKeys(bytes.ReplaceAll(append(bytes.TrimSpace(text), '\n'), []byte("\r"), nil)); text == nil {
+		return fmt.Errorf("reading the backup: %w", ErrNoKeys)
+	}
+
+	in := io.MultiReader(bytes.NewReader(text), passphraseLines(passphrase))
+	return c.run(ctx, in, io.Discard, "keys", "restore", "-", "--passphrase-file", "/dev/stdin")
+}
+
+// MoveIn gives what MoveOut or `paradox move out` has written to a node that waits for keys.
+func (c *Container) MoveIn(ctx context.Context, passphrase string, file io.Reader) error {
+	head, err := io.ReadAll(io.LimitReader(file, maxBackup))
+	if err != nil {
+		return fmt.Errorf("reading the file: %w", err)
+	}
+
+	keys := sealedKeys(head)
+	switch {
+	case keys == nil:
+		return fmt.Errorf("reading the file: %w", ErrNoKeys)
+	case len(keys) == len(head): // The node would wait for a state to follow.
+		return c.Restore(ctx, passphrase, bytes.NewReader(keys))
+	}
+
+	in := io.MultiReader(strings.NewReader(passphrase+"\n"), bytes.NewReader(head), file)
+	return c.run(ctx, in, io.Discard, "move", "in", "-")
+}
+
+func passphraseLines(passphrase string) io.Reader {
+	return strings.NewReader(passphrase + strings.Repeat("\n", padding))
+}
+
+// sealedKeys returns the armoured text with which b begins; nil if there is none or it is incomplete.
+func sealedKeys(b []byte) []byte {
+	const footer = armor.Footer + "\n"
+	end := bytes.Index(b, []byte(footer))
+	if end < 0 || !bytes.HasPrefix(b, []byte(armor.Header)) {
+		return nil
+	}
+
+	return b[:end+len(footer)]
+}
+
+// A keysWriter bounds a command's output and keeps its beginning.
+type keysWriter struct {
+	to   io.Writer
+	left int64
+	head []byte
+}
+
+func (w *keysWriter) Write(p []byte) (int, error) {
+	if w.left -= int64(len(p)); w.left < 0 {
+		return 0, errors.New("the provider sends more than a node writes")
+	}
+
+	w.head = append(w.head, p[:min(len(p), maxBackup-len(w.head))]...)
+	return w.to.Write(p)
+}

@@ -1,0 +1,152 @@
+package akash
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gorilla/websocket"
+)
+
+// The first byte of a shell's frame names its stream (provider, gateway/rest/constants.go).
+const (
+	frameStdout = 100 + iota
+	frameStderr
+	frameResult
+	frameFailure
+	frameStdin
+)
+
+// Bounds of a shell.
+const (
+	shellTokenLife = 5 * time.Minute // The provider checks the token only when the shell opens.
+	shellSilence   = 2 * time.Minute // A provider pings every ten seconds.
+	shellChunk     = 32 << 10        // bytes of input in a frame
+	maxShellFrame  = 1 << 20
+	maxStderr      = 8 << 10 // bytes of a command's messages that are kept
+)
+
+// ErrShell means that the provider has not run a command to its end.
+var ErrShell = errors.New("the provider's shell failed")
+
+// An ExitError reports a command that ran in the node's container and failed.
+type ExitError struct {
+	Code   int
+	Stderr string // Stderr is the end of what the command printed there, safe for a terminal.
+}
+
+func (e *ExitError) Error() string {
+	return fmt.Sprintf("the command in the node's container ended with exit code %d: %s", e.Code, e.Stderr)
+}
+
+// shell runs a command in a lease's container. The provider never passes on the end of the input, so
+// the command must know by itself when it has read enough. Keys and their passphrase go through here,
+// so the provider has to prove its identity.
+func (c *Console) shell(
+	ctx context.Context, of LeaseID, service string, command []string, in io.Reader, out io.Writer,
+) error {
+	query := url.Values{"service": {service}, "podIndex": {"0"}, "tty": {"0"}, "stdin": {"1"}}
+	for i, word := range command {
+		query.Set("cmd"+strconv.Itoa(i), word)
+	}
+
+	conn, release, err := c.open(ctx, stream{
+		lease: of, scope: "shell", service: service, query: query, life: shellTokenLife, verified: true, refusal: ErrShell,
+	})
+	if err != nil {
+		return err
+	}
+
+	sent := make(chan error, 1)
+	go func() { sent <- sendInput(conn, in) }()
+	err = receiveOutput(conn, out)
+	release()
+
+	switch unread := <-sent; {
+	case err == nil:
+		return nil
+	case ctx.Err() != nil:
+		return ctx.Err()
+	case unread != nil:
+		return unread
+	}
+
+	return err
+}
+
+// sendInput copies in to the command. It returns only errors of reading: a command may end before it
+// has taken all its input, and a broken connection is reported by the receiving side.
+func sendInput(conn *websocket.Conn, in io.Reader) error {
+	frame := make([]byte, 1+shellChunk)
+	frame[0] = frameStdin
+	for {
+		n, err := in.Read(frame[1:])
+		if n > 0 && conn.WriteMessage(websocket.BinaryMessage, frame[:1+n]) != nil || errors.Is(err, io.EOF) {
+			return nil
+		}
+		if err != nil {
+			return errors.Join(fmt.Errorf("reading the command's input: %w", err), conn.Close())
+		}
+	}
+}
+
+// receiveOutput copies the command's output until its result arrives. Output without a result may be
+// incomplete, and is an error.
+func receiveOutput(conn *websocket.Conn, out io.Writer) error {
+	conn.SetReadLimit(maxShellFrame)
+	alive, pong := func() error { return conn.SetReadDeadline(time.Now().Add(shellSilence)) }, conn.PingHandler()
+	conn.SetPingHandler(func(data string) error { return errors.Join(alive(), pong(data)) })
+
+	var stderr []byte
+	for {
+		err := alive()
+		var frame []byte
+		if err == nil {
+			_, frame, err = conn.ReadMessage()
+		}
+
+		switch {
+		case err != nil:
+			return fmt.Errorf("%w: it ended before the command: %s", ErrShell, printable(err.Error()))
+		case len(frame) == 0:
+		case frame[0] == frameStdout:
+			if _, err := out.Write(frame[1:]); err != nil {
+				return fmt.Errorf("keeping the command's output: %w", err)
+			}
+
+		case frame[0] == frameStderr:
+			stderr = append(stderr, frame[1:]...)
+			stderr = stderr[max(len(stderr)-maxStderr, 0):]
+		case frame[0] == frameResult:
+			return parseResult(frame[1:], stderr)
+		case frame[0] == frameFailure:
+			return fmt.Errorf("%w, and the provider does not say why", ErrShell)
+		}
+	}
+}
+
+// parseResult returns the error that a shell's last frame reports, if any.
+func parseResult(frame, stderr []byte) error {
+	var result struct {
+		Code    *int   `json:"exit_code"`
+		Message string `json:"message"`
+	}
+
+	switch {
+	case json.Unmarshal(frame, &result) != nil || result.Code == nil:
+		return fmt.Errorf("%w: its result is unreadable", ErrShell)
+	case result.Message != "":
+		return fmt.Errorf("%w: %s; it needs a running container: `paradox akash status`", ErrShell, printable(result.Message))
+	case *result.Code != 0:
+		text := strings.ReplaceAll(strings.TrimSpace(string(stderr)), "\n", " ")
+		return &ExitError{Code: *result.Code, Stderr: sanitizeLine(text)}
+	}
+
+	return nil
+}

@@ -1,0 +1,94 @@
+package akash
+
+import (
+	"bytes"
+	"io"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"filippo.io/age/armor"
+	"github.com/gorilla/websocket"
+
+	"github.com/phantom-paradox/paradox/akash/akashtest"
+)
+
+const someKeys = armor.Header + "\nAAAA\n" + armor.Footer + "\n"
+
+// scripted returns a deployed node whose provider answers each shell with frames, and counts the shells.
+func scripted(t *testing.T, frames ...string) (*world, *Container, *atomic.Int32) {
+	w, shells := newWorld(t), new(atomic.Int32)
+	w.server.Provider.Config.Handler = http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		shells.Add(1)
+		conn, err := new(websocket.Upgrader).Upgrade(rw, r, nil)
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer conn.Close()
+
+		_, _, _ = conn.ReadMessage() // The passphrase.
+		for _, f := range frames {
+			_ = conn.WriteMessage(websocket.BinaryMessage, []byte(f)) // The client may have had enough.
+		}
+	})
+
+	w.must()
+	node, err := w.deployer("").Container()
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return w, node, shells
+}
+
+// The frames begin with their stream's code: d is output, e messages, f the result and g a failure.
+func TestABackupCountsOnlyWhenItIsWhole(t *testing.T) {
+	const done = `f{"exit_code":0}`
+	for says, frames := range map[string][]string{
+		"":                         {"d" + someKeys[:9], "", "ea note", "d" + someKeys[9:], done},
+		"ended before the command": {"d" + someKeys},
+		"does not begin with":      {"d" + someKeys[:40], done},
+		"exit code 2: no keys":     {"eno keys\x1b\n", `f{"exit_code":2}`},
+		"needs a running":          {`f{"exit_code":0,"message":"no active replicas"}`},
+		"does not say why":         {"g"},
+		"unreadable":               {"d" + someKeys, "f{}"},
+		"more than a node writes":  {"d" + someKeys + strings.Repeat("x", maxBackup), done},
+	} {
+		_, node, _ := scripted(t, frames...)
+
+		var out bytes.Buffer
+		err := node.Backup(t.Context(), "some words", &out)
+		if says == "" && (err != nil || out.String() != someKeys) {
+			t.Errorf("got %q, %v, want the keys", &out, err)
+		}
+		if says != "" && (err == nil || !strings.Contains(err.Error(), says)) {
+			t.Errorf("got %v, want an error with %q", err, says)
+		}
+	}
+}
+
+func TestNoPassphraseGoesToAnUnprovenProvider(t *testing.T) {
+	w, node, shells := scripted(t, "d"+someKeys, `f{"exit_code":0}`)
+	w.server.On(http.MethodGet, "/akash/cert", akashtest.Says(http.StatusNotFound, ""))
+	wantError(t, node.Backup(t.Context(), "some words", io.Discard), ErrImpostor, "--chain-api")
+
+	w.server.Publish([]byte("another certificate"))
+	wantError(t, node.Backup(t.Context(), "some words", io.Discard), ErrImpostor, "has not published")
+	if n := shells.Load(); n != 0 {
+		t.Errorf("the provider got %d requests, want none", n)
+	}
+}
+
+func TestAFileWithoutKeysIsNotSent(t *testing.T) {
+	_, node, shells := scripted(t)
+	for _, text := range []string{"", "{}", someKeys[:40]} {
+		wantError(t, node.Restore(t.Context(), "some words", strings.NewReader(text)), ErrNoKeys)
+		wantError(t, node.MoveIn(t.Context(), "some words", strings.NewReader(text)), ErrNoKeys)
+	}
+
+	if n := shells.Load(); n != 0 {
+		t.Errorf("the provider got %d requests, want none", n)
+	}
+}

@@ -1,0 +1,198 @@
+package akash
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"reflect"
+	"slices"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+)
+
+// ErrFixed means that a file changes what Akash's chain fixes when a deployment is created.
+var ErrFixed = errors.New("a deployment cannot change this")
+
+// checkFixed returns ErrFixed if the file next differs from the file first in what providers bid on.
+func checkFixed(first, next string) error {
+	a, err := Parse([]byte(first))
+	if err != nil {
+		return err
+	}
+	b, err := Parse([]byte(next))
+	if err != nil {
+		return err
+	}
+
+	var changed []string
+	compare := func(what string, x, y any) {
+		if !reflect.DeepEqual(x, y) {
+			changed = append(changed, what)
+		}
+	}
+
+	compare("the price", a.prices(), b.prices())
+	compare("the resources", a.Profiles.Compute, b.Profiles.Compute)
+	compare("reclamation.min_window", a.Reclamation, b.Reclamation)
+	compare("the leased address", sortedKeys(a.Endpoints), sortedKeys(b.Endpoints))
+	compare("the placement", a.Deployment, b.Deployment)
+	for _, name := range sortedKeys(a.Services) {
+		compare("params.tee", a.Services[name].Params.TEE, b.Services[name].Params.TEE)
+	}
+	if len(changed) == 0 {
+		return nil
+	}
+
+	return fmt.Errorf("%w: the file changes %s. Undo that, or deploy the file from another home (--home) and "+
+		"close this deployment, which deletes its volume", ErrFixed, strings.Join(changed, " and "))
+}
+
+// prices returns the price limits by placement and profile. Their denominations are left out, because
+// the Console replaces them all with its own.
+func (s *SDL) prices() map[string]float64 {
+	out := map[string]float64{}
+	for place, p := range s.Profiles.Placement {
+		for profile, price := range p.Pricing {
+			out[place+"."+profile] = price.Amount
+		}
+	}
+
+	return out
+}
+
+// Update gives a deployment a new SDL with the same resources: the provider restarts the container on
+// its volume. The secrets that the Console stores for the deployment stay.
+func (c *Console) Update(ctx context.Context, dseq, sdl string) (*DeploymentInfo, error) {
+	lot, err := c.Deployment(ctx, dseq)
+	if err != nil {
+		return nil, err
+	}
+
+	return c.update(ctx, lot, sdl, nil)
+}
+
+// update patches the definition that the Console stores, which keeps the stored secrets. A patch
+// cannot express every change, and needs a stored definition. The deprecated PUT covers the rest, but
+// drops the stored secrets and so needs all their values.
+func (c *Console) update(
+	ctx context.Context, lot *DeploymentInfo, text string, values map[string]string,
+) (*DeploymentInfo, error) {
+	var sdl, stored SDL
+	if err := yaml.Unmarshal([]byte(text), &sdl); err != nil {
+		return nil, fmt.Errorf("reading the new file: %w", err)
+	}
+
+	method, data, boundTo := http.MethodPut, map[string]any{"sdl": text}, text
+	var held []string
+	if lot.Stored != nil && yaml.Unmarshal([]byte(lot.Stored.SDL), &stored) == nil && patchable(&stored, &sdl) {
+		method, data, boundTo = http.MethodPatch, map[string]any{"services": patchOf(&stored, &sdl)}, ""
+		held = stored.SecretNames()
+	}
+
+	secrets, err := secretsOf(&sdl, values, held)
+	if err != nil {
+		return nil, err
+	}
+	if len(sdl.SecretNames()) > 0 { // Without a seal, even an empty one, the Console seals every value it is sent.
+		if data["sealedSecrets"], err = c.seal(ctx, secrets, boundTo); err != nil {
+			return nil, err
+		}
+	}
+
+	dseq := lot.Deployment.ID.DSeq
+	return c.deploymentInfo(ctx, dseq, request{
+		method: method, path: "/v1/deployments/" + url.PathEscape(dseq), idempotent: true,
+		body: map[string]any{"data": data},
+	})
+}
+
+// secretsOf returns the values of the secrets that a file refers to. Only those that the Console
+// holds already may be missing.
+func secretsOf(sdl *SDL, values map[string]string, held []string) (map[string]string, error) {
+	out := map[string]string{}
+	var missing []string
+	for _, name := range sdl.SecretNames() {
+		if values[name] != "" {
+			out[name] = values[name]
+		} else if !slices.Contains(held, name) {
+			missing = append(missing, name)
+		}
+	}
+	if len(missing) > 0 {
+		return nil, fmt.Errorf("%w: the file refers to %s; set the environment variable of that name, "+
+			"or the setting that it stands for", ErrNoSecret, strings.Join(missing, ", "))
+	}
+
+	return out, nil
+}
+
+// patchable reports whether two files differ in nothing but images, commands, arguments and variables.
+func patchable(a, b *SDL) bool {
+	rest := func(s *SDL) []any {
+		out := []any{s.prices(), s.Profiles.Compute, s.Reclamation, s.Deployment}
+		for _, name := range sortedKeys(s.Services) {
+			out = append(out, name, s.Services[name].Expose, s.Services[name].Params)
+		}
+
+		return out
+	}
+
+	return reflect.DeepEqual(rest(a), rest(b))
+}
+
+// patchOf returns the patch that turns the stored file's services into those of next. It always names
+// the image, so that a repeated patch is never empty and sends the manifest again.
+func patchOf(stored, next *SDL) map[string]any {
+	out := map[string]any{}
+	for name, svc := range next.Services {
+		env, was := map[string]any{}, variables(stored.Services[name].Env)
+		for key := range was {
+			env[key] = nil // A null removes the variable.
+		}
+
+		for key, value := range variables(svc.Env) {
+			env[key] = value
+			if old, ok := was[key]; ok && old == value {
+				delete(env, key)
+			}
+		}
+
+		out[name] = map[string]any{"image": svc.Image, "command": svc.Command, "args": svc.Args, "env": env}
+	}
+
+	return out
+}
+
+// variables returns a service's environment by name. The last entry of a name counts.
+func variables(env []string) map[string]string {
+	out := map[string]string{}
+	for _, e := range env {
+		name, value, _ := strings.Cut(e, "=")
+		out[name] = value
+	}
+
+	return out
+}
+
+// sameContainers reports whether two valid files start the same containers, so that a provider
+// replaces no pod when it goes from one to the other.
+func sameContainers(a, b string) bool {
+	containers := func(text string) (out []any) {
+		s, err := Parse([]byte(text))
+		if err != nil {
+			return []any{text}
+		}
+
+		for _, name := range sortedKeys(s.Services) {
+			svc := s.Services[name]
+			out = append(out, svc.Image, svc.Command, svc.Args, svc.Env, svc.Params)
+		}
+
+		return out
+	}
+
+	return reflect.DeepEqual(containers(a), containers(b))
+}

@@ -1,0 +1,201 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	"github.com/phantom-paradox/paradox/akash"
+)
+
+// akashShellFlags are the flags of the commands that go through the provider's shell.
+type akashShellFlags struct {
+	akashFlags `embed:""`
+
+	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
+
+	Wait time.Duration `default:"30m" help:"Give up when the transfer has taken so long." placeholder:"TIME"`
+}
+
+// withContainer calls do with the node of the home's deployment.
+func (f akashShellFlags) withContainer(a *app, do func(*akash.Deployer, *akash.Container) error) error {
+	cfg, console, err := f.openWith(a, f.Chain)
+	if err != nil {
+		return err
+	}
+	defer console.Close()
+
+	d := &akash.Deployer{Console: console, Home: cfg.Home, Operator: &akashPrompter{a: a}}
+	node, err := d.Container()
+	if err != nil {
+		return err
+	}
+
+	return do(d, node)
+}
+
+// A keyFetcher is a method of [akash.Container] that writes sealed keys.
+type keyFetcher func(ctx context.Context, passphrase string, w io.Writer) error
+
+// fetch writes a new file with what a node hands out, after the operator has agreed. A failure leaves
+// no file.
+func (f akashShellFlags) fetch(
+	ctx context.Context, a *app, path, seal string, agree func() error, from keyFetcher,
+) error {
+	pass, err := a.newPassphrase(ctx, "--seal", seal)
+	if err != nil {
+		return err
+	}
+	if err := agree(); err != nil {
+		return err
+	}
+	out, err := newFile(path, 0o600)
+	if err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, f.Wait)
+	defer cancel()
+
+	return finishFile(out, errors.Join(from(ctx, pass, out), out.Sync()))
+}
+
+// A keyTaker is a method of [akash.Container] that reads sealed keys.
+type keyTaker func(c *akash.Container, ctx context.Context, passphrase string, file io.Reader) error
+
+// give hands a file to a node that waits for keys, and waits until the node works.
+func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile string, take keyTaker) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return fmt.Errorf("%w: %w", errInput, err)
+	}
+	defer file.Close()
+
+	ask := a.passphrase(ctx, passphraseFile)
+	if ask == nil {
+		return fmt.Errorf("%w: %w for the passphrase; pass --passphrase-file FILE", errInput, errTerminal)
+	}
+
+	return f.withContainer(a, func(d *akash.Deployer, node *akash.Container) error {
+		pass, err := ask(path)
+		if err != nil {
+			return err
+		}
+
+		transfer, cancel := context.WithTimeout(ctx, f.Wait)
+		defer cancel()
+		if err := take(node, transfer, pass, file); errors.Is(err, akash.ErrNoKeys) {
+			return fmt.Errorf("%w: %s: %w", errInput, path, err)
+		} else if err != nil {
+			return err
+		}
+
+		a.note("The node has the keys. Give them to no other node.\n")
+		r, err := d.Await(ctx)
+		if err != nil {
+			return err
+		}
+
+		return a.printDeployed(ctx, r, usdPerUnit(0))
+	})
+}
+
+type akashBackupCmd struct {
+	akashShellFlags `embed:""`
+
+	File string `arg:"" help:"The file to write; it must not be there yet."`
+	Seal string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
+}
+
+// Help returns the text that --help adds.
+func (akashBackupCmd) Help() string {
+	return `Runs paradox keys backup in the node's container, through its provider. The node goes on running. The provider
+sees the passphrase, as it can see the keys: use one that opens nothing else.`
+}
+
+func (c akashBackupCmd) Run(ctx context.Context, a *app) error {
+	return c.withContainer(a, func(_ *akash.Deployer, node *akash.Container) error {
+		if err := c.fetch(ctx, a, c.File, c.Seal, func() error { return nil }, node.Backup); err != nil {
+			return err
+		}
+
+		return a.print(map[string]string{"file": c.File, "dseq": node.DSeq()}, func(w io.Writer) {
+			fmt.Fprintf(w, "%s has the keys of deployment %s. Keep it and its passphrase.\n", c.File, node.DSeq())
+		})
+	})
+}
+
+type akashRestoreCmd struct {
+	akashShellFlags `embed:""`
+
+	File           string `arg:"" help:"What akash backup or keys backup has written."`
+	PassphraseFile string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
+}
+
+// Help returns the text that --help adds.
+func (akashRestoreCmd) Help() string {
+	return `The deployment's node must wait for keys (paradox akash sdl --await-keys). Make sure that no other node runs
+with these keys. The node gets its state from peers.`
+}
+
+func (c akashRestoreCmd) Run(ctx context.Context, a *app) error {
+	return c.give(ctx, a, c.File, c.PassphraseFile, (*akash.Container).Restore)
+}
+
+type akashMoveCmd struct {
+	Out akashMoveOutCmd `cmd:"" help:"End the votes of the deployment's node, and write its keys and its state to a file."`
+	In  akashMoveInCmd  `cmd:"" help:"Give such a file to the deployment's node, which waits for keys."`
+}
+
+type akashMoveOutCmd struct {
+	akashShellFlags `embed:""`
+
+	File string `arg:"" help:"The file to write; it must not be there yet."`
+	Seal string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
+	Yes  bool   `short:"y" help:"Do not ask."`
+}
+
+// Help returns the text that --help adds.
+func (akashMoveOutCmd) Help() string {
+	return `Runs paradox move out in the node's container, through its provider. That node never votes again. If the
+command fails, run it again. The lease costs money until paradox akash close.`
+}
+
+func (c akashMoveOutCmd) Run(ctx context.Context, a *app) error {
+	return c.withContainer(a, func(_ *akash.Deployer, node *akash.Container) error {
+		agree := func() error {
+			return a.confirm(ctx, c.Yes, func(w io.Writer) {
+				fmt.Fprintf(w, "The node of deployment %s never votes again. ", node.DSeq())
+				fmt.Fprintln(w, "Its keys vote from the home that takes in the file.")
+			})
+		}
+		if err := c.fetch(ctx, a, c.File, c.Seal, agree, node.MoveOut); err != nil {
+			return err
+		}
+
+		return a.print(map[string]string{"file": c.File, "dseq": node.DSeq()}, func(w io.Writer) {
+			fmt.Fprintf(w, "%s has the keys and the state. End deployment %s with `paradox akash close`,\n", c.File, node.DSeq())
+			fmt.Fprintln(w, "and give the file to the new node: `paradox akash move in`, or `paradox move in` at home.")
+		})
+	})
+}
+
+type akashMoveInCmd struct {
+	akashShellFlags `embed:""`
+
+	File           string `arg:"" help:"What akash move out or move out has written."`
+	PassphraseFile string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
+}
+
+// Help returns the text that --help adds.
+func (akashMoveInCmd) Help() string {
+	return `The deployment's node must wait for keys (paradox akash sdl --await-keys); it then starts by itself. Give a
+file to one node only. A member is silent until a height has settled that began after its start.`
+}
+
+func (c akashMoveInCmd) Run(ctx context.Context, a *app) error {
+	return c.give(ctx, a, c.File, c.PassphraseFile, (*akash.Container).MoveIn)
+}
