@@ -51,7 +51,10 @@ func (networkCmd) Help() string {
 After the first height, members change by approvals: join, admit, remove (docs/committee.md).`
 }
 
-func readNetwork(path string) (*network.File, error) {
+func readNetwork(path string) (*network.File, error) { return readFounded(path, network.Parse) }
+
+// readFounded reads the file of a founded network with parse, and checks the founders' signatures.
+func readFounded(path string, parse func([]byte) (*network.File, error)) (*network.File, error) {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%w: there is no network file at %s; --network FILE names one, --home DIR a home that has one. To try it all without one: paradox testnet up", errInput, path)
@@ -60,7 +63,7 @@ func readNetwork(path string) (*network.File, error) {
 		return nil, fmt.Errorf("%w: %w", errInput, err)
 	}
 
-	f, err := network.Parse(b)
+	f, err := parse(b)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w; --network names another file", errInput, path, err)
 	}
@@ -72,11 +75,15 @@ func readNetwork(path string) (*network.File, error) {
 
 // readDraft reads a network file, or a draft of one that may have no members yet.
 func readDraft(path string) (f *network.File, draft bool, err error) {
+	return readDraftWith(path, network.ParseDraft)
+}
+
+func readDraftWith(path string, parse func([]byte) (*network.File, string, error)) (*network.File, bool, error) {
 	b, err := os.ReadFile(path)
 	if err != nil {
 		return nil, false, fmt.Errorf("%w: %w", errInput, err)
 	}
-	f, says, err := network.ParseDraft(b)
+	f, says, err := parse(b)
 	if err != nil {
 		return nil, false, fmt.Errorf("%w: %s: %w", errInput, path, err)
 	}
@@ -88,7 +95,7 @@ type networkShowCmd struct {
 }
 
 func (n networkShowCmd) Run(a *app) error {
-	f, _, err := readDraft(n.File)
+	f, _, err := readDraftWith(n.File, network.ParseAnyDraft)
 	if err != nil {
 		return err
 	}
@@ -108,8 +115,7 @@ func printNetworkFile(w io.Writer, f *network.File) {
 	if f.Params.SettlerBps > 0 {
 		fmt.Fprintf(w, "settlers   %d/10000 of the fees to those who land settlements\n", f.Params.SettlerBps)
 	}
-	fmt.Fprintf(w, "delays     a withdrawal needs no consent after %s; a height that does not settle can be dropped after %s\n", formatDelay(f.WithdrawDelay), formatDelay(f.DropTime))
-	fmt.Fprintf(w, "gap        %s between two heights\n", count(f.Gap, "slot"))
+	printDelays(w, f)
 	fmt.Fprintf(w, "intents    live for at most %s, asks %s, sessions %s\n", formatDelay(uint64(f.MaxAge.Default)), formatDelay(uint64(f.MaxAge.Ask)),
 		formatDelay(uint64(f.MaxAge.Session)))
 	p := f.Params
@@ -133,6 +139,22 @@ func printNetworkFile(w io.Writer, f *network.File) {
 			fmt.Fprintf(w, "  %-10s accepted: %s: %s\n", "", e, network.Meaning(e))
 		}
 	}
+}
+
+// version1Notice tells the reader of a version-1 file what runs it.
+const version1Notice = "only commit " + network.Version1Commit + " of Paradox runs this network"
+
+func printDelays(w io.Writer, f *network.File) {
+	const delays = "delays     a withdrawal needs no consent after %s; " +
+		"a height that does not settle can be dropped after %s\n"
+	if f.Version == 1 {
+		fmt.Fprintf(w, "version    1: %s\n", version1Notice)
+		fmt.Fprintf(w, delays, count(f.WithdrawDelay, "slot"), count(f.DropTime, "slot"))
+		return
+	}
+
+	fmt.Fprintf(w, delays, formatDelay(f.WithdrawDelay), formatDelay(f.DropTime))
+	fmt.Fprintf(w, "gap        %s between two heights\n", count(f.Gap, "slot"))
 }
 
 type networkVerifyCmd struct {
@@ -161,7 +183,7 @@ type verified struct {
 }
 
 func (n networkVerifyCmd) Run(ctx context.Context, a *app) error {
-	f, draft, err := readDraft(n.File)
+	f, draft, err := readDraftWith(n.File, network.ParseAnyDraft)
 	if err != nil {
 		return err
 	}
@@ -209,6 +231,10 @@ func (n networkVerifyCmd) text(w io.Writer, f *network.File, out *verified) {
 	} else {
 		fmt.Fprintf(w, "%s is well formed: %s %s\n", n.File, f.Name, out.Hash)
 		fmt.Fprintln(w, "Compare the hash with what others told you, or say it with --hash.")
+	}
+
+	if f.Version == 1 {
+		fmt.Fprintf(w, "It is of version 1: %s.\n", version1Notice)
 	}
 
 	for _, name := range out.Signed {

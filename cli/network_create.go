@@ -33,8 +33,8 @@ type networkCreateCmd struct {
 	Bootstrap []string `help:"Multiaddrs of first peers, each with /p2p/ID, or /dnsaddr/DOMAIN; founders' cards bring their own." placeholder:"MULTIADDR"`
 	RPC       []string `name:"rpc" help:"Solana RPC endpoints." placeholder:"URL"`
 
-	WithdrawDelay time.Duration `help:"Time after which an owner takes a withdrawal without anyone's leave; default: 1h." placeholder:"TIME"`
-	DropTime      time.Duration `help:"Time after which anyone may take back a height that does not settle; default: 30m." placeholder:"TIME"`
+	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
+	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 30m." placeholder:"TIME"`
 
 	Gap       uint64 `help:"Slots that the vault stays free after a height; default: what the cluster of --rpc needs to finalise a slot." placeholder:"SLOTS"`
 	CutMargin uint64 `help:"Slots by which a leader's cut is older than its newest event; default: two seconds of the cluster of --rpc." placeholder:"SLOTS"`
@@ -139,7 +139,7 @@ func (n networkCreateCmd) baseFile(a *app) (*network.File, error) {
 			return nil, fmt.Errorf("--from: %w", err)
 		}
 
-		if f, err = network.ParseTemplate(b); err != nil {
+		if f, err = n.template(a, b); err != nil {
 			return nil, fmt.Errorf("--from: %w", err)
 		}
 	}
@@ -149,6 +149,28 @@ func (n networkCreateCmd) baseFile(a *app) (*network.File, error) {
 		f.Mints = []intent.Mint{}
 	}
 
+	return f, nil
+}
+
+// template reads the file of --from, and converts one of version 1.
+func (n networkCreateCmd) template(a *app, text []byte) (*network.File, error) {
+	f, err := network.ParseTemplate(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case f.Version > network.Version:
+		return nil, f.ValidateDraft()
+	case f.Version != 1:
+		return f, nil
+	case n.ProgramID == "":
+		return nil, fmt.Errorf("%s is of version 1, whose vault program only commit %s of Paradox can use; "+
+			"name a deployment of this release's program with --program-id", n.From, network.Version1Commit)
+	}
+
+	f.ConvertVersion1()
+	f.CodeHash = program.Hash()
+	a.note("%s is of version 1: its program is not taken over, and its delays in slots come to %s and %s\n",
+		n.From, formatDelay(f.WithdrawDelay), formatDelay(f.DropTime))
 	return f, nil
 }
 
@@ -181,7 +203,7 @@ func (n networkCreateCmd) buildFile(a *app) (*network.File, error) {
 		return nil, err
 	}
 
-	n.applyNumbers(f)
+	n.applyNumbers(a, f)
 	return f, f.ValidateDraft()
 }
 
@@ -218,7 +240,7 @@ func (n networkCreateCmd) applyLists(f *network.File) error {
 }
 
 // numbers lays names and numbers over the file.
-func (n networkCreateCmd) applyNumbers(f *network.File) {
+func (n networkCreateCmd) applyNumbers(a *app, f *network.File) {
 	if n.Name != "" {
 		f.Name = n.Name
 	}
@@ -228,12 +250,12 @@ func (n networkCreateCmd) applyNumbers(f *network.File) {
 	if n.Settlers != nil {
 		f.Params.SettlerBps = *n.Settlers
 	}
-	if n.WithdrawDelay > 0 {
-		f.WithdrawDelay = uint64(n.WithdrawDelay / time.Second)
+	if d := n.WithdrawDelay.duration(a, "--withdraw-delay", network.Version1Slot); d > 0 {
+		f.WithdrawDelay = uint64(d / time.Second)
 	}
 
-	if n.DropTime > 0 {
-		f.DropTime = uint64(n.DropTime / time.Second)
+	if d := n.DropTime.duration(a, "--drop-time", network.Version1Slot); d > 0 {
+		f.DropTime = uint64(d / time.Second)
 	}
 	if n.Gap > 0 {
 		f.Gap = n.Gap

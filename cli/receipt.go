@@ -70,7 +70,7 @@ func (r receiptVerifyCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	f, err := readNetwork(c.NetworkFile())
+	f, err := readFounded(c.NetworkFile(), network.ParseAny)
 	if err != nil {
 		return err
 	}
@@ -247,6 +247,11 @@ func verifyCAR(f *network.File, data []byte) (*proofReport, error) {
 	report.Proved = append(report.Proved, fmt.Sprintf("the batch is whole: %s, with valid signatures", count(len(intents), "intent")))
 
 	d := archive.Decision()
+	if d == nil && f.Version == 1 {
+		report.NotProved = append(report.NotProved,
+			"that the committee decided this batch: an export of version 1 has no certificate; a receipt has one")
+		return report, nil
+	}
 	if d == nil {
 		report.NotProved = append(report.NotProved, "that the committee decided this batch: the file has no certificate; export it again from a node that took part")
 		return report, nil
@@ -277,6 +282,14 @@ func (p *proofReport) decided(f *network.File, d *ledger.Decision) error {
 // checkFinality asks an RPC endpoint, if one is named, whether this header settled the height.
 func (r receiptVerifyCmd) checkFinality(ctx context.Context, a *app, f *network.File, p *proofReport) error {
 	if len(p.Signers) == 0 {
+		return nil
+	}
+	if f.Version == 1 {
+		const why = "only commit " + network.Version1Commit + " of Paradox reads a vault of version 1"
+		if len(r.RPC) > 0 {
+			return fmt.Errorf("%w: --rpc: %s; leave the flag out", errInput, why)
+		}
+		p.NotProved = append(p.NotProved, fmt.Sprintf("that height %d is final on chain: %s", p.Height, why))
 		return nil
 	}
 	if len(r.RPC) == 0 {

@@ -37,8 +37,8 @@ type testnetUpCmd struct {
 	Seed        uint64  `default:"1" help:"Of the traffic: the same seed, the same intents."`
 	IntentsFile string  `type:"path" help:"Intents of your own, one JSON object per line, instead of generated ones; docs/testnet.md has the format." placeholder:"FILE"`
 
-	WithdrawDelay time.Duration `help:"Time after which a withdrawal needs no node, for a new network; default: 2m." placeholder:"TIME"`
-	DropTime      time.Duration `help:"Time after which anyone may drop an incomplete settlement, for a new network; default: 1m." placeholder:"TIME"`
+	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
+	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 1m." placeholder:"TIME"`
 
 	Once bool          `help:"End when all intents have ended."`
 	Wait time.Duration `default:"10m" help:"With --once: give up after so long, with intents pending."`
@@ -57,7 +57,10 @@ func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
 
 	sum, err := testnet.Up(ctx, testnet.Options{
 		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator, Members: members, Observers: t.Observers, Intents: t.Intents, Rate: t.Rate, Seed: t.Seed,
-		IntentsFile: t.IntentsFile, WithdrawDelay: t.WithdrawDelay, DropTime: t.DropTime, Once: t.Once, Wait: t.Wait,
+		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait,
+		WithdrawDelay: t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
+		DropTime:      t.DropTime.duration(a, "--drop-time", testnetSlot),
+
 		Executable: a.self, InitNode: setup.InitVoteLog, Out: a.err, TTY: a.tty, Links: a.logLinks, Columns: wide, Now: a.now,
 	})
 	if sum == nil || !a.json {

@@ -18,8 +18,10 @@ const MaxFileBytes = 256 << 10
 const maxFileDepth = 4
 
 // Parse reads and validates a network file. The error is an *Error if a field is at fault.
-func Parse(b []byte) (*File, error) {
-	f, draft, err := ParseDraft(b)
+func Parse(b []byte) (*File, error) { return refuseDraft(ParseDraft(b)) }
+
+// refuseDraft passes on the result of ParseDraft, with an error in the place of a draft.
+func refuseDraft(f *File, draft string, err error) (*File, error) {
 	if err == nil && draft != "" {
 		err = &Error{"draft", "is there: this file is a draft and founds no network yet", draft}
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -36,29 +37,31 @@ type Marks [fieldCount][8]byte
 
 // MarshalText implements encoding.TextMarshaler: lower-case hex.
 func (m Marks) MarshalText() ([]byte, error) {
-	var s strings.Builder
-	for i := range m {
-		s.WriteString(hex.EncodeToString(m[i][:]))
-	}
-	return []byte(s.String()), nil
+	return hex.AppendEncode(nil, m.bytes()), nil
 }
 
 // UnmarshalText implements encoding.TextUnmarshaler.
 func (m *Marks) UnmarshalText(text []byte) error {
-	var raw [fieldCount * 8]byte
-	if len(text) != hex.EncodedLen(len(raw)) || strings.ToLower(string(text)) != string(text) {
+	raw, err := hex.DecodeString(string(text))
+	if err != nil || strings.ToLower(string(text)) != string(text) {
 		return errMarks
 	}
-	if _, err := hex.Decode(raw[:], text); err != nil {
+
+	var read Marks
+	rest := raw
+	for i := range read {
+		if i != gapMark || !read.isVersion1() {
+			rest = rest[copy(read[i][:], rest):]
+		}
+	}
+	if len(raw) != len(read.bytes()) {
 		return errMarks
 	}
-	for i := range m {
-		copy(m[i][:], raw[8*i:])
-	}
+	*m = read
 	return nil
 }
 
-var errMarks = errors.New("marks are not 240 lower-case hexadecimal digits")
+var errMarks = errors.New("marks are not 240 lower-case hexadecimal digits, or 224 in version 1")
 
 // A field is a top-level field that the hash covers.
 type field struct {
@@ -84,16 +87,19 @@ func (f *File) Marks() (m Marks) {
 		sum := sha256.Sum256(b)
 		copy(m[i][:], sum[:])
 	}
+	if f.Version == 1 {
+		m[gapMark] = [8]byte{}
+	}
 	return m
 }
 
 // bytes returns the bytes that the founder signs.
 func (s *Signature) bytes() []byte {
-	b := append([]byte(foundingDomain), s.Network[:]...)
-	for i := range s.Marks {
-		b = append(b, s.Marks[i][:]...)
+	domain := foundingDomain
+	if s.Marks.isVersion1() {
+		domain = foundingDomain1
 	}
-	return b
+	return slices.Concat([]byte(domain), s.Network[:], s.Marks.bytes())
 }
 
 // Sign returns a founder's signature of the file.

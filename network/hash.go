@@ -13,7 +13,11 @@ const hashDomain = "paradox/network/2"
 
 // Hash returns the network hash. It covers first what the vault program checks by itself, then the digest of everything else.
 func (f *File) Hash() intent.Hash {
-	b := append(make([]byte, 0, 1024), hashDomain...)
+	domain := hashDomain
+	if f.Version == 1 {
+		domain = hashDomain1
+	}
+	b := append(make([]byte, 0, 1024), domain...)
 	b = append(b, f.ProgramID[:]...)
 	return sha256.Sum256(append(b, f.VaultArgs()...))
 }
@@ -29,7 +33,9 @@ func (f *File) VaultArgs() []byte {
 	b = binary.LittleEndian.AppendUint32(b, f.Threshold())
 	b = binary.LittleEndian.AppendUint64(b, f.WithdrawDelay)
 	b = binary.LittleEndian.AppendUint64(b, f.DropTime)
-	b = binary.LittleEndian.AppendUint32(b, uint32(f.Gap))
+	if f.Version != 1 {
+		b = binary.LittleEndian.AppendUint32(b, uint32(f.Gap))
+	}
 	b = append(b, f.FeeOwner[:]...)
 	rest := f.RestHash()
 	return append(b, rest[:]...)

@@ -20,7 +20,7 @@ type VRFKey [33]byte
 
 // A File is the network file. Hash covers everything except Bootstrap, RPC and Signatures.
 type File struct {
-	Version       int           `json:"version"` // 2
+	Version       int           `json:"version"` // 2; see ParseAny for 1
 	Name          string        `json:"name"`
 	ProgramID     intent.Key    `json:"program_id"`
 	CodeHash      intent.Hash   `json:"code_hash"` // SHA-256 of the vault program's code; on the localnet, of the model's version text
@@ -28,7 +28,7 @@ type File struct {
 	Members       []Member      `json:"members"`
 	WithdrawDelay uint64        `json:"withdraw_delay"` // seconds
 	DropTime      uint64        `json:"drop_time"`      // seconds
-	Gap           uint64        `json:"gap"`            // slots that the vault stays free after a height
+	Gap           uint64        `json:"gap,omitempty"`  // slots that the vault stays free after a height
 	FeeOwner      intent.Key    `json:"fee_owner"`
 	FeeBps        uint64        `json:"fee_bps"`
 	Mints         []intent.Mint `json:"mints"`

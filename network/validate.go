@@ -10,7 +10,7 @@ import (
 
 // Bounds of the file.
 const (
-	// Version is the only version of the network file.
+	// Version is the version of the network files that this release makes and runs.
 	Version = 2
 	// MaxMints bounds the purses, and with them what a watcher follows and what a list of chunks visits.
 	MaxMints = 64
@@ -48,6 +48,9 @@ func (f *File) Validate() error {
 
 // ValidateDraft does what Validate does, for a file that may have no members yet.
 func (f *File) ValidateDraft() error {
+	if f.Version == 1 {
+		return ErrVersion1
+	}
 	if f.Version != Version {
 		return &Error{"version", "is " + strconv.Itoa(f.Version), "this release reads version 2; use the release that made the file"}
 	}
