@@ -21,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/audit"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
+	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
@@ -58,6 +59,8 @@ func codeOf(err error) int {
 		errors.Is(err, akash.ErrFixed),
 		errors.Is(err, akash.ErrKey), errors.Is(err, akash.ErrNoDeployment), errors.Is(err, akash.ErrNoSecret),
 		errors.Is(err, setup.ErrNetworkFile), errors.Is(err, command.ErrInput), errors.Is(err, netting.ErrCase), errors.Is(err, netting.ErrObligations):
+		return exitUsage
+	case is[*records.NetworkError](err):
 		return exitUsage
 	case errors.Is(err, akash.ErrClosed), errors.Is(err, akash.ErrNotReady), errors.Is(err, akash.ErrReclaiming):
 		return exitUnhealthy

@@ -7,6 +7,7 @@ import (
 	"os"
 
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -33,7 +34,10 @@ func (resumeCmd) Run(a *app) error {
 		return fmt.Errorf("%w: --home: %w: no node has run in %s; --home names another", errInput, err, c.Home)
 	}
 
-	why, err := records.Resume(c.DataDir())
+	var why string
+	if err = setup.CheckHome(&c.Config); err == nil {
+		why, err = records.Resume(c.DataDir())
+	}
 	if errors.Is(err, storage.ErrLocked) {
 		return fmt.Errorf("%s: %w: its node runs, and would not notice; stop it, run this again, and start it", c.Home, storage.ErrLocked)
 	}

@@ -143,6 +143,9 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 		return g, fmt.Errorf("listeners: %w", err)
 	}
 
+	if err := records.CheckNetwork(c.cfg.Settings.DataDir(), c.cfg.File); err != nil {
+		return g, fmt.Errorf("disk: %w", err)
+	}
 	if g.store, err = storage.Open(c.cfg.Settings.DataDir(), storeOptionsOf(c.cfg, c.log.With("part", "disk"))); err != nil {
 		return g, fmt.Errorf("disk: %w", err)
 	}
@@ -155,6 +158,11 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 		if g.rpc, err = openEndpoints(ctx, c); err != nil {
 			return g, fmt.Errorf("chain: %w", err)
 		}
+	}
+
+	// A file whose cluster or program is wrong has failed by now, and has not bound the home.
+	if err := records.BindNetwork(g.store, c.hash); err != nil {
+		return g, fmt.Errorf("disk: %w", err)
 	}
 	return g, nil
 }

@@ -91,8 +91,13 @@ func loadSettings(home string) (*settings, error) {
 	if err := json.Unmarshal(b, s); err != nil {
 		return nil, fmt.Errorf("%s: %w; take another --home, or delete this one to found anew", path, err)
 	}
-	if s.Version != settingsVersion {
-		return nil, fmt.Errorf("%s: version %d is not %d; take another --home, or delete this one to found anew", path, s.Version, settingsVersion)
+	switch {
+	case s.Version == 1:
+		return nil, &OptionError{"--home", home + " holds a testnet of version 1",
+			"only commit " + network.Version1Commit + " of Paradox runs it; use that release, or take another --home"}
+	case s.Version != settingsVersion:
+		return nil, fmt.Errorf("%s: version %d is not %d; use the release that made it, or take another --home",
+			path, s.Version, settingsVersion)
 	}
 	return s, nil
 }

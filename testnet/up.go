@@ -184,6 +184,9 @@ func Up(ctx context.Context, o Options) (sum *Summary, err error) {
 		return nil, fmt.Errorf("--home: %w", err)
 	}
 
+	if _, err := loadSettings(r.home); err != nil { // a home of another release is not even locked
+		return nil, err
+	}
 	unlock, err := lockHome(r.home)
 	if err != nil {
 		return nil, err

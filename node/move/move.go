@@ -53,7 +53,9 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 		return err
 	}
 
-	err = records.Retire(c.DataDir())
+	if err = records.CheckNetwork(c.DataDir(), f); err == nil {
+		err = records.Retire(c.DataDir())
+	}
 	if errors.Is(err, storage.ErrLocked) {
 		err = ask(ctx, c, http.MethodPost, "/retire", io.Discard)
 	}

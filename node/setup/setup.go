@@ -52,6 +52,9 @@ func Init(c *config.Config, networkFile []byte, bootstrap []string) (*Home, erro
 	if err := c.CheckNetwork(f); err != nil {
 		return nil, err
 	}
+	if err := refuseOtherNetwork(c, f); err != nil {
+		return nil, err
+	}
 	if err := os.MkdirAll(c.Home, 0o700); err != nil {
 		return nil, fmt.Errorf("home: %w", err)
 	}
@@ -100,6 +103,9 @@ func Ensure(c *config.Config) (made bool, err error) {
 	}
 	if len(entries) > 0 {
 		return false, nil
+	}
+	if err := CheckHome(c); err != nil {
+		return false, err
 	}
 
 	if err := makeHome(c.Home); err != nil {
@@ -192,7 +198,7 @@ func tighten(home string) error {
 	return nil
 }
 
-// LoadNetwork reads the network file of a home.
+// LoadNetwork reads the network file of a home. It refuses one that is not that of the home's data.
 func LoadNetwork(c *config.Config) (*network.File, error) {
 	b, err := os.ReadFile(c.NetworkFile())
 	if errors.Is(err, fs.ErrNotExist) {
@@ -204,6 +210,9 @@ func LoadNetwork(c *config.Config) (*network.File, error) {
 	f, err := founded(b)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %s: %w", ErrNetworkFile, c.NetworkFile(), err)
+	}
+	if err := refuseOtherNetwork(c, f); err != nil {
+		return nil, err
 	}
 	return f, c.CheckNetwork(f)
 }

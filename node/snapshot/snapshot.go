@@ -57,6 +57,9 @@ type Info struct {
 
 // ExportDir writes the settled state of a stopped node's data directory.
 func ExportDir(dir string, f *network.File, w io.Writer) (info *Info, err error) {
+	if err := records.CheckNetwork(dir, f); err != nil {
+		return nil, err
+	}
 	store, err := storage.Open(dir, storage.Options{})
 	if err != nil {
 		return nil, err
@@ -147,6 +150,9 @@ func OpenState(store *storage.Store) (*storage.Bucket, *records.Store, error) {
 // ImportDir fills the data directory of a new node. If the snapshot does not match its certificates, ImportDir returns an error and leaves no
 // data behind. The node itself checks that the vault has settled this height, before it votes or serves.
 func ImportDir(dir string, f *network.File, r io.Reader) (info *Info, err error) {
+	if err := records.CheckNetwork(dir, f); err != nil {
+		return nil, err
+	}
 	store, err := storage.Open(dir, storage.Options{})
 	if err != nil {
 		return nil, err

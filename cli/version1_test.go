@@ -1,0 +1,92 @@
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/program"
+)
+
+// version1File is a network file of f02a454, and version1Hash the hash which that release prints for it.
+const (
+	version1File = "testdata/f02a454/network.json"
+	version1Hash = "9ZPZx62VC9QDHzsN5EvT2etUf1JFAURvnvh2dStHhPtN"
+)
+
+func TestAVersion1FileIsShownAndVerified(t *testing.T) {
+	s := newShell(t)
+	for _, says := range []string{version1Hash, "after 3000 slots", "only commit f02a454"} {
+		s.expect(exitOK, says, "network", "show", version1File)
+	}
+	s.expect(exitOK, "only commit f02a454", "network", "verify", version1File, "--hash", version1Hash)
+	s.expect(exitOK, "has signed it", "network", "verify", "../network/testdata/version1-signed.json", "--signed")
+	s.expect(exitUsage, "only commit f02a454", "network", "sign", "../network/testdata/version1-draft.json", "--yes")
+}
+
+func TestVersion1ProofsAreVerified(t *testing.T) {
+	s := newShell(t)
+	verify := func(code int, says, file string, more ...string) {
+		t.Helper()
+		s.expect(code, says, append([]string{"receipt", "verify", file, "--network", version1File}, more...)...)
+	}
+	verify(exitOK, "the committee accepted this intent in height 4", "testdata/f02a454/receipt.json")
+	verify(exitOK, "memo: rent", "testdata/f02a454/intent.json")
+	verify(exitUnhealthy, "the batch is whole: 4 intents", "testdata/f02a454/batch.car") // it has no certificate
+	verify(exitUsage, "only commit f02a454", "testdata/f02a454/receipt.json", "--rpc", "http://127.0.0.1:1")
+
+	if err := os.CopyFS(s.home, os.DirFS("testdata/f02a454")); err != nil {
+		t.Fatal(err)
+	}
+	forged := filepath.Join(s.home, "receipt.json")
+	editFile(t, forged, `"index":0`, `"index":1`)
+	verify(exitUnhealthy, "does not hold", forged)
+}
+
+// created runs network create and returns the file that it has written.
+func (s *shell) created(says string, args ...string) *network.File {
+	s.t.Helper()
+	path := filepath.Join(s.t.TempDir(), "new.json")
+	s.expect(exitOK, says, slices.Concat([]string{"network", "create", "--out", path}, args)...)
+	f, _, err := readDraft(path)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return f
+}
+
+func TestCreateConvertsAVersion1File(t *testing.T) {
+	s, id := newShell(t), intent.Key{1}
+	s.expect(exitUsage, "--program-id", "network", "create", "--from", version1File, "-o", filepath.Join(s.home, "x"))
+
+	f := s.created("come to 20m and 10m", "--from", version1File, "--program-id", id.String())
+	if f.WithdrawDelay != 1200 || f.DropTime != 600 || f.Gap != network.DefaultGap {
+		t.Errorf("got delays of %d and %d s and a gap of %d, want 1200, 600 and the default",
+			f.WithdrawDelay, f.DropTime, f.Gap)
+	}
+	if f.ProgramID != id || f.CodeHash != program.Hash() {
+		t.Errorf("got the program %s with code %s, want %s with %s", f.ProgramID, f.CodeHash, id, program.Hash())
+	}
+}
+
+func TestDelaysAreTimesOrSlots(t *testing.T) {
+	s := newShell(t)
+	from := s.networkFile()
+	for text, want := range map[string]uint64{"9000": 3600, "64": 26, "90s": 90} {
+		f := s.created("", "--from", from, "--withdraw-delay", text, "--drop-time", text)
+		if f.WithdrawDelay != want || f.DropTime != want {
+			t.Errorf("%s: got %d and %d seconds, want %d", text, f.WithdrawDelay, f.DropTime, want)
+		}
+	}
+
+	s.expect(exitUsage, "64 to 10000000 slots; for seconds, write 3s", "testnet", "up", "--withdraw-delay", "3")
+	s.expect(exitUsage, "64 to 10000000 slots", "testnet", "up", "--drop-time", "10000001")
+	s.expect(exitUsage, "no length of time", "testnet", "up", "--drop-time", "soon")
+	// The invalid number of members ends the command before it founds anything.
+	s.expect(exitUsage, "150 slots of 40ms are "+(6*time.Second).String(),
+		"testnet", "up", "--withdraw-delay", "150", "--members", "99")
+}

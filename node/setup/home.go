@@ -1,0 +1,33 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/records"
+)
+
+// CheckHome refuses a home of version 1, and one whose data belongs to another network than its network
+// file. It is for jobs that open the database and need no network file, so it accepts a home without a
+// valid one.
+func CheckHome(c *config.Config) error {
+	var f *network.File
+	if b, err := os.ReadFile(c.NetworkFile()); err == nil {
+		if f, err = network.Parse(b); errors.Is(err, network.ErrVersion1) {
+			return fmt.Errorf("%w: %s: %w", ErrNetworkFile, c.NetworkFile(), err)
+		}
+	}
+	return records.CheckNetwork(c.DataDir(), f)
+}
+
+// refuseOtherNetwork returns an error if a home's data is known to belong to another network than f.
+// A database that is locked or damaged is reported by the code that opens it, which checks again.
+func refuseOtherNetwork(c *config.Config, f *network.File) error {
+	if other, ok := errors.AsType[*records.NetworkError](records.CheckNetwork(c.DataDir(), f)); ok {
+		return other
+	}
+	return nil
+}

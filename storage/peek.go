@@ -1,0 +1,93 @@
+package storage
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/dgraph-io/badger/v4"
+	"github.com/dgraph-io/badger/v4/options"
+)
+
+// A Reader reads the buckets of a store as they are on disk, whatever their schema versions.
+type Reader struct{ snap *Snapshot }
+
+// Scan is Bucket.Scan on the bucket of that name. A bucket that was never opened is empty.
+func (r Reader) Scan(bucket string, keys Range, fn func(key, value []byte) bool) error {
+	return r.snap.Scan(&Bucket{store: r.snap.store, name: bucket, prefix: []byte(bucket + separator)}, keys, fn)
+}
+
+// Peek calls read with the store in dir, if there is one, and migrates nothing, so that the release that wrote the
+// store can still open it. The files of a store that was closed stay as they are. After a crash, Badger moves the
+// content of its logs into tables, as it does at any start. The errors are those of Open.
+func Peek(dir string, read func(Reader) error) (err error) {
+	path := filepath.Join(dir, dbName)
+	if _, err := os.Stat(filepath.Join(path, badger.ManifestFilename)); errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+
+	db := openReadOnly(path)
+	if db == nil {
+		var lock *dirLock
+		if db, lock, err = openRecovering(dir); err != nil {
+			return explainOpenError(dir, err)
+		}
+		defer func() { err = errors.Join(err, lock.release()) }()
+	}
+	defer func() { err = errors.Join(err, db.Close()) }()
+
+	snap, err := (&Store{dir: dir, db: db}).Snapshot()
+	if err != nil {
+		return err
+	}
+	defer snap.Close()
+	return read(Reader{snap})
+}
+
+// openReadOnly opens a database that was closed and is intact. It returns nil for any other, and on systems where
+// Badger has no read-only mode: openRecovering then opens the database or reports why it cannot.
+func openReadOnly(path string) (db *badger.DB) {
+	defer func() {
+		if recover() != nil {
+			db = nil
+		}
+	}()
+
+	files, err := os.ReadDir(path)
+	if err != nil {
+		return nil
+	}
+	for _, f := range files {
+		kind := filepath.Ext(f.Name())
+		if kind == ".mem" || kind == ".sst" && verifyTable(filepath.Join(path, f.Name())) != nil {
+			return nil
+		}
+	}
+
+	db, err = badger.Open(badger.DefaultOptions(path).WithReadOnly(true).WithLogger(nil).WithMetricsEnabled(false).
+		WithCompression(options.None).WithBlockCacheSize(0))
+	if err != nil {
+		return nil
+	}
+	return db
+}
+
+// openRecovering locks dir and opens its database as Open does, but does not start a store on it.
+func openRecovering(dir string) (*badger.DB, *dirLock, error) {
+	o := Options{}.withDefaults(dir)
+	room := &freeSpace{dir: dir, min: o.MinFree, free: o.free}
+	if err := room.measure(); err != nil && !room.freeable(err) {
+		return nil, nil, err
+	}
+
+	lock, err := lockDir(dir)
+	if err != nil {
+		return nil, nil, err
+	}
+	ds, err := openBadger(filepath.Join(dir, dbName), o)
+	if err != nil {
+		return nil, nil, errors.Join(err, lock.release())
+	}
+	return ds.DB, lock, nil
+}
