@@ -15,6 +15,7 @@ import (
 type cli struct {
 	Image    imageCmd    `cmd:"" help:"An OCI image index of binaries for Linux, as a layout directory and one archive for docker load each."`
 	Unpack   unpackCmd   `cmd:"" help:"The files of an image into a directory, and its configuration beside it."`
+	Layout   layoutCmd   `cmd:"" help:"A layout with the image's index as its one entry, for skopeo."`
 	Archives archivesCmd `cmd:"" help:"An archive of each binary, a bill of materials, and SHA256SUMS."`
 	Licences licencesCmd `cmd:"" help:"Write docs/licences.md: what the binary is linked from, and under which licences."`
 }

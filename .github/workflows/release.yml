@@ -1,0 +1,55 @@
+# A tag such as v0.1.0 publishes the image ghcr.io/phantom-paradox/paradox:0.1.0, and a release with the archives.
+name: release
+on:
+  push:
+    tags: ["v[0-9]+.[0-9]+.[0-9]+*"]
+permissions:
+  contents: read
+jobs:
+  check:
+    runs-on: ubuntu-latest
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+      - uses: actions/setup-node@v4
+        with:
+          node-version: "20"
+      - run: .ci/run
+
+  publish:
+    needs: check
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: write
+      packages: write
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache: false # nothing that another run has stored goes into a release
+      - run: echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
+      - run: make image release
+      - name: Publish the image
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          echo "$TOKEN" | skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin
+          go run ./internal/release layout dist/image dist/layout
+          skopeo copy --all --preserve-digests oci:dist/layout "docker://ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION"
+      - name: Publish the archives
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          flags=(--verify-tag --title "Paradox $VERSION")
+          if [[ $VERSION == *-* ]]; then flags+=(--prerelease); fi
+          gh release create "$GITHUB_REF_NAME" dist/release/* dist/image.digest "${flags[@]}" \
+            --notes "Image: ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION@$(cat dist/image.digest), built with $(go env GOVERSION)."
