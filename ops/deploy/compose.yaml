@@ -1,6 +1,6 @@
 # Four nodes on one machine, of a network that is there already: observers, or members whose keys its founders know.
 #   docker load -i dist/paradox-0.1.0-dev-linux-amd64.image.tar      what `make image` left
-#   PARADOX_NETWORK_FILE=./network.json docker compose -f ops/deploy/compose.yaml up -d
+#   PARADOX_NETWORK_FILE=$PWD/network.json docker compose -f ops/deploy/compose.yaml up -d
 #   docker compose -f ops/deploy/compose.yaml exec node1 /paradox status
 # http://127.0.0.1:3000 has Grafana with the dashboard of ../dashboard.json, http://127.0.0.1:9090 Prometheus with the rules of ../alerts.yml.
 # Keys are made on each volume at the first start and lie nowhere else. `docker compose down --volumes` deletes them.
@@ -107,4 +107,4 @@ configs:
   dashboard:
     file: ../dashboard.json
   network:
-    file: ${PARADOX_NETWORK_FILE:?say where the network file lies, for instance PARADOX_NETWORK_FILE=./network.json}
+    file: ${PARADOX_NETWORK_FILE:?set it to the absolute path of the network file}
