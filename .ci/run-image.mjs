@@ -1,5 +1,6 @@
 // Runs a node from the unpacked image, with nothing else in sight: its own root directory, the image's user, environment and
-// command. It joins a network on this machine, and the image's own probe has to find it healthy.
+// command. On a volume that is root's, it joins a network on this machine by address and hash, and
+// the image's own probe has to find it healthy.
 //   node .ci/run-image.mjs ARCH      needs dist/image, bin/paradox, bin/release, and root, sudo, or user namespaces
 import { spawn, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFileSync } from 'node:fs'
@@ -35,7 +36,7 @@ function network (home) {
     const late = setTimeout(() => reject(new Error(`the network is not ready:\n${said}`)), deadline)
     child.stderr.on('data', (b) => {
       said += b
-      if (said.includes('stays up for you: ')) { clearTimeout(late); resolve() }
+      if (said.includes('stays up for you: ')) { clearTimeout(late); resolve(said) }
     })
     child.on('exit', (code) => { clearTimeout(late); reject(new Error(`the network ended with ${code}:\n${said}`)) })
   })
@@ -46,7 +47,7 @@ function network (home) {
 function within (root, config, args) {
   const env = [...config.Env,
     `PARADOX_API_LISTEN=127.${randomly[0]}.${randomly[1]}.${randomly[2]}:8080`, // an address that nobody else has
-    'PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0', 'PARADOX_P2P_PUBLIC=false', 'PARADOX_CLOCK_NTP=']
+    'PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0', 'PARADOX_P2P_PUBLIC=false', 'PARADOX_CLOCK_NTP=,']
   const user = alone ? [] : ['--userspec=' + config.User]
   return ['env', '-i', 'PATH=/usr/sbin:/usr/bin:/sbin:/bin', ...env, 'chroot', ...user, root, ...args]
 }
@@ -75,14 +76,11 @@ function start (args) {
   return running
 }
 
-// refused has a node start on a volume that is root's, as clusters mount them: it must say what to do.
-function refused (root, config) {
-  const volume = join(root, 'data')
-  must(['chmod', '755', volume])
-  const [command, ...rest] = [...as, ...within(root, { ...config, User: '65533:65533' }, [...config.Entrypoint, ...config.Cmd])]
-  const r = spawnSync(command, rest, { encoding: 'utf8', timeout: deadline })
-  must(['chmod', '700', volume])
-  if (r.status === 0 || !r.stderr.includes('chown 65533 /data')) throw new Error(`on a volume of another user's the node ends with ${r.status}:\n${r.stderr}`)
+// onRootsVolume checks what the provider's shell relies on: a second command reads the keys, and neither runs as root.
+function onRootsVolume (root, config) {
+  must(within(root, config, ['/paradox', 'keys', 'show']))
+  const roots = must(['find', join(root, 'data'), '-user', '0'])
+  if (!alone && roots !== '') throw new Error(`the node has not dropped root, which owns:\n${roots}`)
 }
 
 // outside lists all that is not on the volume: what a node with a read-only root could not have changed.
@@ -94,18 +92,20 @@ try {
   must([join(top, 'bin', 'release'), 'unpack', '--arch', arch, join(top, 'dist', 'image'), root])
   const config = JSON.parse(readFileSync(root + '.json', 'utf8'))
   net = network(join(work, 'net'))
-  await net.ready
-  must(['install', '-m', '0644', join(work, 'net', 'network.json'), join(root, 'etc', 'paradox', 'network.json')])
+  const [, address, hash] = /--network (\S+) --hash (\w+)/.exec(await net.ready)
+  config.Env.push(`PARADOX_NETWORK=${address}`, `PARADOX_HASH=${hash}`)
   must(['chmod', '755', work])
-  if (!alone) refused(root, config)
+  must(['chown', '0:0', join(root, 'data')]) // as Akash's providers mount it
+  must(['chmod', '755', join(root, 'data')])
   const before = outside(root)
   running = start(within(root, config, [...config.Entrypoint, ...config.Cmd]))
   console.log((await healthy(root, config, running)).trim())
+  onRootsVolume(root, config)
   must(['kill', '-TERM', String(running.child.pid)])
   const code = await running.gone
   if (code !== 0) throw new Error(`told to stop, the node ended with ${code}:\n${running.said}`)
   if (outside(root) !== before) throw new Error(`the node wrote outside its volume:\n${before}\n${outside(root)}`)
-  console.log(`a node ran from the image as ${alone ? 'the only user there is' : config.User}, and wrote to its volume alone`)
+  console.log(`a node ran from the image on a volume of root's, and wrote to its volume alone`)
 } catch (e) {
   console.error(String(e.message ?? e))
   process.exitCode = 1

@@ -41,6 +41,15 @@ func (s *SDL) Advice() []string {
 		}
 	}
 
+	for _, name := range sortedKeys(s.Profiles.Placement) {
+		for _, price := range s.Profiles.Placement[name].Pricing {
+			if price.Denom == "uakt" {
+				out = append(out, "profiles.placement."+name+" is priced in uakt: Akash's Console, and so "+
+					"`paradox akash deploy`, reads the same amount as uact")
+			}
+		}
+	}
+
 	if n := len(s.SecretNames()); n > 0 {
 		out = append(out, fmt.Sprintf("%s to secrets: Akash's Console keeps the values, and puts them into the container, where the provider can read them", plural.Count(n, "reference")))
 	}

@@ -34,11 +34,12 @@ const (
 
 // SDL renders the deployment description. The caller validates it.
 func (n Node) SDL() *SDL {
-	peers := To{Global: true}
+	// Without a leased IP, the provider opens only one of two ports with the same number.
+	peers, quicPort := To{Global: true}, peerPort+1
 	s := &SDL{Version: "2.0"}
 	if n.IP {
 		s.Endpoints = map[string]Endpoint{"p2p": {Kind: "ip"}}
-		peers.IP = "p2p"
+		peers.IP, quicPort = "p2p", peerPort
 	}
 
 	if n.MinWindow != "" {
@@ -56,7 +57,7 @@ func (n Node) SDL() *SDL {
 		Expose: []Expose{
 			{Port: apiPort, As: 80, Proto: "tcp", To: []To{{Global: true}}},
 			{Port: peerPort, As: peerPort, Proto: "tcp", To: []To{peers}},
-			{Port: peerPort, As: peerPort, Proto: "udp", To: []To{peers}},
+			{Port: peerPort, As: quicPort, Proto: "udp", To: []To{peers}},
 		},
 		Params: Params{Storage: map[string]Mount{"data": {Mount: "/data"}}, TEE: n.TEE},
 	}}
@@ -83,6 +84,7 @@ func (n Node) environment() []string {
 		fmt.Sprintf("PARADOX_P2P_LISTEN=/ip4/0.0.0.0/tcp/%d,/ip4/0.0.0.0/udp/%d/quic-v1", peerPort, peerPort),
 		"PARADOX_ADMIN_LISTEN=127.0.0.1:6060", // for `paradox move out` beside the running node
 		"PARADOX_LOG_FORMAT=json",
+		"PARADOX_STAY_UP=true",
 	}
 
 	env = slices.DeleteFunc(env, func(usual string) bool {

@@ -63,6 +63,8 @@ func TestTheVariantWithoutAnAddress(t *testing.T) {
 		e.To[0].IP = ""
 	}
 
+	whole.Services["node"].Expose[2].As = 4002 // UDP cannot share TCP's number
+
 	for where, limits := range whole.Profiles.Placement {
 		cheaper := bare.Profiles.Placement[where].Pricing["node"]
 		if cheaper.Amount >= limits.Pricing["node"].Amount {

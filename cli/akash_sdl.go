@@ -35,6 +35,10 @@ func (c akashSDLCmd) Run(a *app) error {
 		return err
 	}
 
+	if config.IsURL(loaded.Network) && loaded.Hash == "" {
+		return fmt.Errorf("%w: --network is an address, so the file needs --hash too", errInput)
+	}
+
 	image := c.Image
 	if image == "" {
 		image = "ghcr.io/phantom-paradox/paradox:" + a.version
@@ -58,10 +62,11 @@ func (c akashSDLCmd) Run(a *app) error {
 		return err
 	}
 
+	c.warn(a, &loaded.Config, left)
 	return a.print(map[string]any{"sdl": string(text), "left_out": left}, func(w io.Writer) {
-		fmt.Fprintln(w, "# A node on Akash, made by `paradox akash sdl`. The network file stands in the image, at /etc/paradox/network.json.")
+		fmt.Fprintln(w, "# A node on Akash, made by `paradox akash sdl`.")
 		for _, name := range left {
-			fmt.Fprintf(w, "# Left out: %s, which may carry a secret. Write it into config.toml on the volume, or say --secrets.\n", name)
+			fmt.Fprintf(w, "# Left out: %s, which may carry a secret. --secrets includes it.\n", name)
 		}
 
 		if !c.IP {
@@ -70,6 +75,20 @@ func (c akashSDLCmd) Run(a *app) error {
 
 		fmt.Fprintf(w, "%s", text)
 	})
+}
+
+// warn says on standard error what the file lacks, since standard output goes into the file unread.
+func (c akashSDLCmd) warn(a *app, settings *config.Config, left []string) {
+	for _, name := range left {
+		a.note("warning: %s is left out, because it may carry a secret; --secrets includes it\n", name)
+	}
+	if !config.IsURL(settings.Network) {
+		a.note("warning: the node needs an image that contains its network file, and the project's image does not; " +
+			"pass --network URL --hash HASH\n")
+	}
+	if c.Denom == "uakt" {
+		a.note("warning: Akash's Console reads an amount of uakt as uact; use this file with other tools only\n")
+	}
 }
 
 // priceLimit returns twice the price that most providers ask for a node, in units of which each is worth usd: enough for many to bid, and a bound
@@ -112,6 +131,8 @@ func deployed(c *config.Loaded, refer bool) (env, left []string) {
 
 		text, secret := f.Text(&c.Config)
 		switch {
+		case text == "" && strings.Contains(f.Default, ","): // an empty variable would mean the default list
+			env = append(env, f.Env+"=,")
 		case text == "" || strings.HasPrefix(f.Key, "expect."):
 		case secret && refer:
 			env = append(env, f.Env+"="+akash.SecretReference(f.Env))

@@ -24,5 +24,5 @@ func Main(version string) {
 func run(a *app) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	return execute(ctx, a, os.Args[1:])
+	return executeProcess(ctx, a, os.Args[1:])
 }

@@ -2,7 +2,9 @@ package cli
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/alecthomas/kong"
@@ -52,4 +54,27 @@ func flagValues(k *kong.Context) (map[string]any, error) {
 			"`paradox init --network URL --hash HASH` fetches one into a home", errInput)
 	}
 	return set, nil
+}
+
+// parseRun parses the command line of a node without running it. It returns the flags of run, and
+// the settings among them.
+func parseRun(args []string) (*runCmd, map[string]any, error) {
+	var c cli
+	exits := false
+	parser, err := newParser(&c, append(onlyNamed(args),
+		kong.Writers(io.Discard, io.Discard), kong.Bind(&app{out: io.Discard}), kong.Exit(func(int) { exits = true }))...)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	parsed, err := parser.Parse(args)
+	if err != nil {
+		return nil, nil, err
+	}
+	if exits || parsed.Command() != "run" {
+		return nil, nil, errors.New("this does not run a node; write run --init")
+	}
+
+	set, err := flagValues(parsed)
+	return &c.Run, set, err
 }

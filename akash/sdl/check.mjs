@@ -46,7 +46,7 @@ for (const [name, { text, ip, window, tee, env }] of Object.entries(files)) {
   const [service, ...rest] = groups.flatMap((g) => g.services)
   must(rest.length === 0 && service.count === 1, `${name}: one service, once`)
   const open = service.expose.map((e) => `${e.proto} ${e.port} as ${e.externalPort}${e.ip ? ' own' : ''}`).sort()
-  const want = [`TCP 4001 as 4001${ip ? ' own' : ''}`, 'TCP 8080 as 80', `UDP 4001 as 4001${ip ? ' own' : ''}`].sort()
+  const want = [`TCP 4001 as 4001${ip ? ' own' : ''}`, 'TCP 8080 as 80', `UDP 4001 as ${ip ? '4001 own' : '4002'}`].sort()
   must(open.join() === want.join(), `${name}: opens ${open.join(', ')}`)
   const volume = service.resources.storage.find((s) => s.attributes.some((a) => a.key === 'persistent' && a.value === 'true'))
   must(volume && service.params.storage.some((m) => m.name === volume.name && m.mount === '/data'), `${name}: a persistent volume is mounted`)

@@ -16,6 +16,8 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	dockertar "github.com/google/go-containerregistry/pkg/v1/tarball"
 	"github.com/google/go-containerregistry/pkg/v1/types"
+
+	"github.com/phantom-paradox/paradox/internal/container"
 )
 
 // repository is where the image is published; docker load gives it this name.
@@ -24,8 +26,8 @@ const repository = "ghcr.io/phantom-paradox/paradox"
 type imageCmd struct {
 	build
 
-	// A number, so that a cluster can see that it is not root; 65532 is what other images without a distribution use.
-	User     int               `default:"65532" help:"User ID of the node; 0 only where volumes must belong to root."`
+	// 65532 is what other images without a distribution use.
+	User     int               `default:"65532" help:"User ID that the node changes to once it has its volume."`
 	Network  string            `help:"A network file to put in, at /etc/paradox/network.json, for where none can be mounted." placeholder:"FILE"`
 	Out      string            `required:"" help:"Directory to make anew: the layout under image/, the archives beside it." placeholder:"DIR"`
 	Binaries map[string]string `arg:"" help:"ARCHITECTURE=FILE, for each binary."`
@@ -96,7 +98,7 @@ func (c imageCmd) forDocker(arch string, img v1.Image) error {
 // assemble builds one architecture's image from scratch: no shell, no package manager, no other user.
 func (c imageCmd) assemble(arch string, roots []byte, parts []archiveFile) (v1.Image, error) {
 	base := []archiveFile{
-		{name: "data/", mode: 0o700, owner: c.User},
+		{name: "data/", mode: 0o1777}, // so that a container started as any user can make its home
 		{name: "etc/", mode: 0o755}, {name: "etc/paradox/", mode: 0o755},
 		{name: "etc/ssl/", mode: 0o755}, {name: "etc/ssl/certs/", mode: 0o755}, {name: "etc/ssl/certs/ca-certificates.crt", mode: 0o644, data: roots},
 		{name: "tmp/", mode: 0o1777},
@@ -140,11 +142,13 @@ func (c imageCmd) assemble(arch string, roots []byte, parts []archiveFile) (v1.I
 func (c imageCmd) configured(arch string, f *v1.ConfigFile) *v1.ConfigFile {
 	f.OS, f.Architecture, f.Created = "linux", arch, v1.Time{Time: c.date()}
 	f.Config = v1.Config{
-		User: fmt.Sprintf("%d:%d", c.User, c.User), WorkingDir: "/",
+		// Akash mounts volumes as root's and has no way to name a user. The program drops root itself.
+		User: "0:0", WorkingDir: "/",
 		Entrypoint: []string{"/paradox"}, Cmd: []string{"run", "--init"},
 		Env: []string{
 			"PARADOX_HOME=/data/paradox", "PARADOX_NETWORK=/etc/paradox/network.json", "PARADOX_API_LISTEN=0.0.0.0:8080", "PARADOX_LOG_FORMAT=json",
 			"SSL_CERT_FILE=/etc/ssl/certs/ca-certificates.crt",
+			fmt.Sprintf("%s=%d", container.UserEnv, c.User),
 		},
 		ExposedPorts: map[string]struct{}{"8080/tcp": {}, "4001/tcp": {}, "4001/udp": {}},
 		Volumes:      map[string]struct{}{"/data": {}},

@@ -130,7 +130,8 @@ func TestImage(t *testing.T) {
 		t.Error("the licence is not in the image")
 	}
 
-	for path, mode := range map[string]os.FileMode{"paradox": 0o755, "data": 0o700 | os.ModeDir, "tmp": 0o777 | os.ModeSticky | os.ModeDir} {
+	const shared = 0o777 | os.ModeSticky | os.ModeDir
+	for path, mode := range map[string]os.FileMode{"paradox": 0o755, "data": shared, "tmp": shared} {
 		info, err := os.Stat(filepath.Join(root, path))
 		if err != nil {
 			t.Error(err)
@@ -141,6 +142,14 @@ func TestImage(t *testing.T) {
 		}
 	}
 	checkConfig(t, root+".json")
+
+	if err := (layoutCmd{Image: filepath.Join(out, "one", "image"), Out: filepath.Join(out, "layout")}).Run(); err != nil {
+		t.Fatal(err)
+	}
+	index, digest := tree(t, filepath.Join(out, "layout"))["/index.json"], tree(t, out)["/one/image.digest"]
+	if strings.Count(index, "sha256:") != 1 || !strings.Contains(index, strings.TrimSpace(digest)) {
+		t.Errorf("got the layout %s, want %s as its only entry", index, digest)
+	}
 }
 
 func checkConfig(t *testing.T, path string) {
@@ -164,8 +173,8 @@ func checkConfig(t *testing.T, path string) {
 	if got, want := strings.Join(append(c.Entrypoint, c.Cmd...), " "), "/paradox run --init"; got != want {
 		t.Errorf("runs %q, want %q", got, want)
 	}
-	if c.User != "65532:65532" || len(c.Volumes) != 1 {
-		t.Errorf("runs as %q with volumes %v, want 65532:65532 with one", c.User, c.Volumes)
+	if c.User != "0:0" || !strings.Contains(string(b), "PARADOX_CONTAINER_USER=65532") || len(c.Volumes) != 1 {
+		t.Errorf("runs as %q with volumes %v, want 0:0, which changes to 65532, with one", c.User, c.Volumes)
 	}
 	if got, want := strings.Join(c.Healthcheck.Test, " "), "CMD /paradox health"; got != want {
 		t.Errorf("got probe %q, want %q", got, want)

@@ -6,11 +6,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"sort"
 	"strings"
 
 	"github.com/knadh/koanf/parsers/toml/v2"
 	"github.com/knadh/koanf/v2"
+
+	"github.com/phantom-paradox/paradox/internal/container"
 )
 
 // Sources are the places that Load reads besides the home directory.
@@ -48,8 +51,48 @@ func Load(s Sources) (*Loaded, error) {
 	return load(s, text)
 }
 
+// LoadWithoutFile is Load for a new home on another machine, which has no config.toml. The
+// variables in withheld are set there to values that are not known here, so the faults of their
+// sections are not reported.
+func LoadWithoutFile(s Sources, withheld []string) (*Loaded, error) {
+	c, err := read(s, nil)
+	if err != nil {
+		return nil, err
+	}
+
+	var unknown []string
+	for _, f := range Fields() {
+		if slices.Contains(withheld, f.Env) || slices.Contains(withheld, f.Legacy) {
+			section, _, _ := strings.Cut(f.Key, ".")
+			unknown = append(unknown, section)
+		}
+	}
+
+	faults := slices.DeleteFunc(c.faults(), func(err error) bool {
+		e, ok := errors.AsType[*Error](err)
+		if !ok {
+			return false
+		}
+		section, _, _ := strings.Cut(e.Field, ".")
+		return slices.Contains(unknown, section)
+	})
+	return c, errors.Join(faults...)
+}
+
 // load is Load with the text of config.toml.
 func load(s Sources, text []byte) (*Loaded, error) {
+	c, err := read(s, text)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.Check(); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// read merges the sources without validating the result.
+func read(s Sources, text []byte) (*Loaded, error) {
 	l := &loader{Loaded: &Loaded{Origin: map[string]Origin{}}, k: koanf.New("."), fields: Fields()}
 	env := environ(s.Environ)
 	layers := []func() error{
@@ -67,9 +110,6 @@ func load(s Sources, text []byte) (*Loaded, error) {
 
 	if err := l.k.Unmarshal("", &l.Config); err != nil {
 		return nil, l.unreadable(err)
-	}
-	if err := l.Check(); err != nil {
-		return nil, err
 	}
 
 	return l.Loaded, nil
@@ -163,7 +203,7 @@ func (rawText) Read() (map[string]any, error) { return nil, errors.ErrUnsupporte
 
 // environment reads legacy names first, so that PARADOX_ names win over them.
 func (l *loader) environment(env map[string]string) error {
-	m, known := map[string]any{}, map[string]bool{}
+	m, known := map[string]any{}, map[string]bool{container.UserEnv: true, container.StayUpEnv: true}
 	for _, f := range l.fields {
 		known[f.Env] = true
 		for _, name := range []string{f.Legacy, f.Env} {

@@ -37,7 +37,9 @@ func (e *Error) Error() string {
 
 // Check returns all faults at once, as joined *Errors. It is not called Validate, because kong would call a method of that name before all
 // sources are read.
-func (c *Config) Check() error {
+func (c *Config) Check() error { return errors.Join(c.faults()...) }
+
+func (c *Config) faults() []error {
 	var errs []error
 	bad := func(field, value, problem, remedy string) {
 		errs = append(errs, &Error{field, value, problem, remedy})
@@ -86,7 +88,7 @@ func (c *Config) Check() error {
 		}
 	}
 
-	return errors.Join(errs...)
+	return errs
 }
 
 func (c *Chain) check() []error {

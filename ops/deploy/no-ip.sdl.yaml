@@ -14,11 +14,14 @@ services:
       - --init
     env:
       - PARADOX_HOME=/data/paradox
+      # Replace the path with the address of a node, and add the network's hash as PARADOX_HASH:
+      # `paradox akash sdl --network URL --hash HASH` does both. The project's image has no network file.
       - PARADOX_NETWORK=/etc/paradox/network.json
       - PARADOX_API_LISTEN=0.0.0.0:8080
       - PARADOX_P2P_LISTEN=/ip4/0.0.0.0/tcp/4001,/ip4/0.0.0.0/udp/4001/quic-v1
       - PARADOX_ADMIN_LISTEN=127.0.0.1:6060 # not open to others: for paradox move out, and snapshots
       - PARADOX_LOG_FORMAT=json
+      - PARADOX_STAY_UP=true # the shell and updates need a running container, also if the node fails
     expose:
       - port: 8080
         as: 80
@@ -31,7 +34,7 @@ services:
         to:
           - global: true
       - port: 4001
-        as: 4001
+        as: 4002 # the provider opens only one of two ports with the same number
         proto: udp
         to:
           - global: true

@@ -1,0 +1,137 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/akash"
+	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/setup"
+)
+
+// imageEnv has the variables of the image that decide whether a node starts.
+const imageEnv = "PARADOX_HOME=/data/paradox PARADOX_NETWORK=/etc/paradox/network.json PARADOX_API_LISTEN=0.0.0.0:8080"
+
+// checkStart returns an error if a node of the file cannot start, and warnings about what cannot be
+// known from here. It asks the network's address and endpoints. If rented is set, the file is for
+// a real provider, which does not reach this machine's loopback addresses.
+func (a *app) checkStart(ctx context.Context, s *akash.SDL, rented bool) (warnings []string, err error) {
+	if len(s.Services) == 0 {
+		return nil, fmt.Errorf("%w: SDL: services: there is none", errInput)
+	}
+
+	for _, name := range slices.Sorted(maps.Keys(s.Services)) {
+		c, secrets, err := settingsOf(s.Services[name])
+		if err != nil {
+			return nil, fmt.Errorf("%w: SDL: services.%s: %w", errInput, name, err)
+		}
+		if err := s.CheckProcess(name, c.Home, c.API.Listen); err != nil {
+			return nil, fmt.Errorf("%w: %w", errInput, err)
+		}
+
+		warning, err := checkNetworkOf(ctx, &c.Config, secrets, rented)
+		if err != nil {
+			return nil, fmt.Errorf("%w: SDL: services.%s: %w", errInput, name, err)
+		}
+		if warning != "" {
+			warnings = append(warnings, warning)
+		}
+	}
+	return warnings, nil
+}
+
+// settingsOf runs a service's arguments and variables through the node's own parser. Variables that
+// refer to secrets have no value here; their names are returned.
+func settingsOf(svc akash.Service) (c *config.Loaded, secrets []string, err error) {
+	// As in Kubernetes, a command replaces both the image's entry point and its arguments.
+	args := svc.Args
+	switch {
+	case len(svc.Command) > 0 && path.Base(svc.Command[0]) != "paradox":
+		return nil, nil, fmt.Errorf("command: is %q; the image has only /paradox", svc.Command[0])
+	case len(svc.Command) > 0:
+		args = slices.Concat(svc.Command[1:], args)
+	case len(args) == 0:
+		args = []string{"run", "--init"}
+	}
+
+	run, flags, err := parseRun(args)
+	if err != nil {
+		return nil, nil, fmt.Errorf("args: %w", err)
+	}
+	if args[0] != "run" || !run.Init && !run.AwaitKeys {
+		return nil, nil, errors.New("args: must be run, then --init or --await-keys: a new volume has no keys")
+	}
+
+	env := strings.Fields(imageEnv)
+	for _, e := range svc.Env {
+		if name, value, _ := strings.Cut(e, "="); strings.HasPrefix(value, akash.SecretReference("")) {
+			secrets = append(secrets, name)
+		} else {
+			env = append(env, e)
+		}
+	}
+
+	c, err = config.LoadWithoutFile(config.Sources{Flags: flags, Environ: env}, secrets)
+	if err == nil && len(c.Unknown) > 0 {
+		err = fmt.Errorf("env: there is no setting %s; `paradox config` lists them", strings.Join(c.Unknown, " or "))
+	}
+	return c, secrets, err
+}
+
+// checkNetworkOf checks that a deployed node gets its network file and has a Solana endpoint.
+func checkNetworkOf(ctx context.Context, c *config.Config, secrets []string, rented bool) (warning string, err error) {
+	practice := !rented && onLoopback(c.Network)
+	for _, address := range append([]string{c.Network}, c.Chain.RPC...) {
+		if !practice && onLoopback(address) {
+			return "", fmt.Errorf("env: %s is the container itself at a provider; set PARADOX_NETWORK and "+
+				"PARADOX_CHAIN_RPC to addresses that it can reach", config.RedactURL(address))
+		}
+	}
+
+	switch {
+	case slices.Contains(secrets, "PARADOX_NETWORK"):
+		return "PARADOX_NETWORK is a secret, so the network was not checked", nil
+	case !config.IsURL(c.Network):
+		return "The node starts only from an image that contains " + c.Network + ", and the project's image does not: " +
+			"set PARADOX_NETWORK to a node's address, and PARADOX_HASH", nil
+	case c.Hash == "":
+		return "", errors.New("env: PARADOX_HASH is missing, and a container has no terminal to confirm a network at")
+	}
+
+	f, err := setup.Fetch(ctx, c)
+	if errors.Is(err, setup.ErrUnreachable) {
+		return fmt.Sprintf("The network was not checked: %v", err), nil
+	}
+	if err != nil || slices.Contains(secrets, "PARADOX_CHAIN_RPC") || slices.Contains(secrets, "SOLANA_RPC_URL") {
+		return "", err
+	}
+
+	endpoints, err := c.Endpoints(f)
+	if err == nil && !practice && !slices.ContainsFunc(endpoints, func(e string) bool { return !onLoopback(e) }) {
+		err = errors.New("the network file has only loopback endpoints, which a provider cannot reach")
+	}
+	if err == nil {
+		err = setup.CheckEndpoints(ctx, c, f)
+	}
+	switch {
+	case errors.Is(err, chainrpc.ErrNoEndpoint):
+		return fmt.Sprintf("The node starts only if the provider reaches a Solana endpoint; from here, %v", err), nil
+	case err != nil:
+		return "", fmt.Errorf("env: PARADOX_CHAIN_RPC: %w", err)
+	case practice:
+		return "The network is on this machine, so the file is for `paradox akash practice` only", nil
+	}
+	return "", nil
+}
+
+func onLoopback(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && config.IsLoopback(u.Hostname())
+}

@@ -1,0 +1,53 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"log/slog"
+	"os"
+	"strconv"
+
+	"github.com/phantom-paradox/paradox/internal/container"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/setup"
+)
+
+// executeProcess executes the command line of the process, after what a container's environment
+// asks for.
+func executeProcess(ctx context.Context, a *app, args []string) int {
+	if err := container.DropRoot(os.Getenv(container.UserEnv), os.Getenv(config.Prefix+"HOME")); err != nil {
+		return a.fail(fmt.Errorf("%w: %w", errInput, err))
+	}
+	if len(args) == 0 || args[0] != "run" || !staysUp() {
+		return execute(ctx, a, args)
+	}
+
+	// The settings may be what makes the node fail, so the environment alone has to be enough.
+	listen := cmp.Or(os.Getenv(config.Prefix+"API_LISTEN"), "127.0.0.1:8080")
+	log := config.Log{Format: os.Getenv(config.Prefix + "LOG_FORMAT")}
+	if _, set, err := parseRun(args); err == nil {
+		a.set = set
+		if c, err := a.load(); err == nil {
+			listen, log = c.API.Listen, c.Log
+		}
+	}
+
+	supervisor := container.Supervisor{
+		Program: a.self, Args: args, Env: a.environ, In: os.Stdin, Out: a.out, Err: a.err,
+		Listen: listen, Logger: setup.Logger(log, a.err, new(slog.LevelVar)),
+	}
+	if err := supervisor.Run(ctx); err != nil {
+		return a.fail(fmt.Errorf("stopping the node: %w", err))
+	}
+	return exitOK
+}
+
+// staysUp reports whether the process must outlive its node. That is the default on Akash, whose
+// providers set the variable below in every container.
+func staysUp() bool {
+	if on, err := strconv.ParseBool(os.Getenv(container.StayUpEnv)); err == nil {
+		return on
+	}
+	return os.Getenv("AKASH_DEPLOYMENT_SEQUENCE") != ""
+}

@@ -1,0 +1,122 @@
+package container
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"os/exec"
+	"runtime"
+	"syscall"
+	"time"
+)
+
+const (
+	// The pause after a failure doubles from firstPause to longestPause. It starts over after a
+	// run that lasted longer than that.
+	firstPause   = time.Second
+	longestPause = time.Minute
+
+	// requestWait bounds a request for the health of a failed node.
+	requestWait = 5 * time.Second
+)
+
+// A Supervisor runs a node as a child process, and starts it again when it fails. A child, because
+// a panic or a fatal error of the runtime cannot be caught within a process.
+type Supervisor struct {
+	Program   string
+	Args, Env []string
+	In        io.Reader
+	Out, Err  io.Writer
+
+	// Listen is the address of the node's API, at which a failure is reported between attempts.
+	Listen string
+	Logger *slog.Logger
+}
+
+// Run runs the node until it ends without an error, or until ctx ends and the node has shut down.
+// It returns the node's error only for a shutdown that failed.
+func (s Supervisor) Run(ctx context.Context) error {
+	// The signal that ends the child with its parent is tied to the thread that started it.
+	runtime.LockOSThread()
+	defer runtime.UnlockOSThread()
+
+	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
+		began := time.Now()
+		err := s.attempt(ctx)
+		if err == nil || ctx.Err() != nil {
+			return err
+		}
+		if time.Since(began) > longestPause {
+			pause = firstPause
+		}
+
+		stop := s.report(ctx, err)
+		s.Logger.Error("the node has failed; this process stays up, so that its keys can be reached and it can be updated",
+			"error", err.Error(), "next_attempt_in", pause.String())
+		select {
+		case <-ctx.Done():
+		case <-time.After(pause):
+		}
+		stop()
+	}
+	return nil
+}
+
+// attempt runs the node once, and asks it to shut down when ctx ends.
+func (s Supervisor) attempt(ctx context.Context) error {
+	cmd := exec.CommandContext(ctx, s.Program, s.Args...)
+	cmd.Env = append(append([]string{}, s.Env...), StayUpEnv+"=false")
+	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.SysProcAttr = s.In, s.Out, s.Err, endsWithParent()
+	cmd.Cancel = func() error { return cmd.Process.Signal(syscall.SIGTERM) }
+
+	err := cmd.Run()
+	switch state := cmd.ProcessState; {
+	case state == nil && ctx.Err() == nil:
+		return fmt.Errorf("starting the process: %w", err)
+	case state == nil, state.Success(), !state.Exited() && ctx.Err() != nil:
+		return nil
+	case state.Exited():
+		return fmt.Errorf("exit code %d", state.ExitCode())
+	}
+	return err
+}
+
+// report answers at the API's address that the node has failed, until stop is called. The port is
+// public, so the cause, which may quote a setting, is only in the log.
+func (s Supervisor) report(ctx context.Context, failure error) (stop func()) {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Listen)
+	if err != nil {
+		s.Logger.Warn("cannot report the failure at the API's address", "error", err.Error())
+		return func() {}
+	}
+
+	detail, remedy := "the node has failed: "+failure.Error(), "Read the cause in its log."
+	answer := func(status int, kind, body string) http.HandlerFunc {
+		return func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set("Content-Type", kind)
+			w.WriteHeader(status)
+			fmt.Fprintln(w, body)
+		}
+	}
+
+	mux := http.NewServeMux()
+	mux.Handle("/livez", answer(http.StatusOK, "application/json", `{"status":"ok"}`))
+	mux.Handle("/health", answer(http.StatusServiceUnavailable, "application/json", fmt.Sprintf(
+		`{"status":"unhealthy","checks":[{"name":"start","status":"unhealthy","detail":%q,"remedy":%q}]}`, detail, remedy)))
+	mux.Handle("/", answer(http.StatusServiceUnavailable, "application/problem+json", fmt.Sprintf(
+		`{"status":503,"title":"Service Unavailable","detail":%q,"remedy":%q}`, detail, remedy)))
+
+	server := &http.Server{Handler: mux, ReadTimeout: requestWait, WriteTimeout: requestWait}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		_ = server.Serve(listener) // it ends with Close, and the next attempt goes on without it
+	}()
+	return func() {
+		_ = server.Close() // nothing is left to be written
+		<-done
+	}
+}
