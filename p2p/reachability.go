@@ -57,7 +57,14 @@ type reachability struct {
 // newNATManager maps ports at the router.
 func (r *reachability) newNATManager(n network.Network) basichost.NATManager {
 	r.nat = basichost.NewNATManager(n)
-	return r.nat
+	return translatedPorts{NATManager: r.nat, listening: n.ListenAddresses, confirmed: r.confirmed}
+}
+
+// confirmed returns the addresses that peers could dial.
+func (r *reachability) confirmed() []multiaddr.Multiaddr {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.addresses.Reachable
 }
 
 // HolePunchFinished implements holepunch.MetricsTracer. Without a direct connection the attempt has failed.
