@@ -144,7 +144,7 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 func checkGateways(list []string) error {
 	for _, text := range list {
 		if !isHTTP(text) {
-			return fmt.Errorf("%w: --gateway: an address does not begin with http:// or https://; say the whole URL, such as https://trustless-gateway.link", errInput)
+			return fmt.Errorf("%w: --gateway: an address does not begin with http:// or https://; say the whole URL", errInput)
 		}
 	}
 	return nil

@@ -52,7 +52,7 @@ func newGateways(bases []string, client *http.Client) (*gateways, error) {
 	for _, base := range bases {
 		u, err := url.Parse(base)
 		if err != nil || (u.Scheme != "https" && u.Scheme != "http") || u.Host == "" {
-			return nil, fmt.Errorf("gateway %q: not an http or https URL such as https://trustless-gateway.link", base)
+			return nil, fmt.Errorf("gateway %q: not an http or https URL such as https://gateway.example.org", base)
 		}
 
 		g.bases = append(g.bases, u)
