@@ -86,7 +86,7 @@ const ghost = ({ addresses, offchain, signsIn }) => {
   window.dispatchEvent(new CustomEvent('wallet-standard:register-wallet', { detail: register }));
 };
 
-async function open (t, { offchain = false, hash = '', wallet = payer, refusals = 0, ...options } = {}) {
+async function open (t, { offchain = false, hash = '', wallet = payer, refusals = 0, itemName, ...options } = {}) {
   const context = await browser.newContext({ viewport: { width: 1100, height: 900 }, ...options });
   t.after(() => context.close(), bounded);
   context.setDefaultTimeout(deadline);
@@ -99,6 +99,14 @@ async function open (t, { offchain = false, hash = '', wallet = payer, refusals 
   await page.exposeFunction('ghostSign', async (address, message) => [...await signers.get(address).sign({ message: Uint8Array.from(message), text: '' })]);
   await page.exposeFunction('ghostSignTransaction', async (address, transaction) => [...await signers.get(address).signTransaction(Uint8Array.from(transaction))]);
   await page.addInitScript(ghost, { addresses: [wallet.signer.address], offchain });
+  if (itemName !== undefined) { // a testnet's items have no metadata
+    await page.route('**/api/vault/wallets/*/items', async (route) => {
+      const response = await route.fetch();
+      const json = await response.json();
+      json.items?.forEach((i) => { i.name = itemName; });
+      await route.fulfill({ response, json });
+    });
+  }
   const answer = await page.goto(`${net.nodes[0]}/wallet${hash}`);
   assert.match(answer.headers()['content-security-policy'], /default-src 'none'.*connect-src 'self'/);
   await page.getByRole('button', { name: 'Ghost' }).click();
@@ -318,8 +326,9 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   await row(seller).getByText('for sale for 0.4 TUSD, in the vault').waitFor();
   await picture(seller, 'items');
 
-  const buyer = await open(t, { wallet: other });
+  const buyer = await open(t, { wallet: other, itemName: 'Sword #7' });
   await buyer.getByRole('tab', { name: 'Market' }).click();
+  await buyer.locator('#asks li', { hasText: 'Sword #7' }).getByText(item.slice(0, 4)).waitFor();
   await buyer.locator('#asks li', { hasText: 'its token is in the vault' }).getByRole('button', { name: 'Buy for 0.4 TUSD' }).click();
   await settled(buyer);
   await row(seller).waitFor({ state: 'detached' });
@@ -327,6 +336,7 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   await press(buyer, 'Take it');
   await row(buyer).getByText('in your wallet, outside the vault').waitFor();
   await picture(buyer, 'item-taken');
+  await buyer.unrouteAll({ behavior: 'ignoreErrors' });
   const has = await client.vaultItems(other.signer.address);
   assert.deepEqual(has.map((i) => [i.mint, i.inVault]), [[item, false]]);
 });
