@@ -26,6 +26,7 @@ type Machine struct {
 	lock  *lock
 
 	view     uint32
+	floor    uint32     // after a rejoin, no vote is cast below this view; 0 otherwise
 	thirdAt  uint32     // more than a third was seen at this view or above
 	quorumAt uint32     // a quorum was
 	ready    []decision // with enough commits

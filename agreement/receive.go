@@ -76,7 +76,7 @@ func (m *Machine) answer(msg *Message) {
 // checkOwn checks a vote that is signed with this node's own key. If this machine did not cast it, another process did.
 func (m *Machine) checkOwn(v *Vote) {
 	mine := m.own[voteKey{v.Kind, v.View}]
-	if !m.votes() || mine != nil && sameContent(&mine.Vote, v) {
+	if !m.votes() || v.View < m.floor || mine != nil && sameContent(&mine.Vote, v) {
 		return
 	}
 	m.silenced = true

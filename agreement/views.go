@@ -11,12 +11,17 @@ import (
 const mib = 1 << 20
 
 // tryJoin enters the highest view that more than a third of the weight has reached, since at least one honest member is there.
+// A member that has rejoined leaves the views of its lost votes here, before any rule casts a vote.
 func (m *Machine) tryJoin() bool {
 	if m.broken(mutation.NoJoin) {
 		return false
 	}
 	if m.thirdAt > m.view {
-		m.enter(m.thirdAt)
+		m.enter(max(m.thirdAt, m.floor))
+		return true
+	}
+	if m.started && m.floor > m.view {
+		m.enter(m.floor)
 		return true
 	}
 	return false
