@@ -85,8 +85,9 @@ type moveInCmd struct {
 
 // Help returns the text that --help adds.
 func (moveInCmd) Help() string {
-	return `Take a file into one home only. The node of this home is silent until a height has settled that began after its start, since the record of what
-its key has signed stays behind. A node that waits for its keys (paradox run --await-keys) starts by itself.`
+	return `Take a file into one home only, and only once: its vote log lacks what the key signs later. The node
+is silent until a height has settled that began after its start, or the other members need its vote.
+A node that waits for its keys (paradox run --await-keys) starts by itself.`
 }
 
 func (m moveInCmd) Run(ctx context.Context, a *app) error {
@@ -128,7 +129,7 @@ func (m moveInCmd) Run(ctx context.Context, a *app) error {
 		if info != nil {
 			fmt.Fprintf(w, ", with the state of height %d", info.Height)
 		}
-		fmt.Fprintln(w, ".\nThe node is silent until a height has settled that began after its start.")
+		fmt.Fprintln(w, ".\nThe node is silent until a height has settled, or the other members need its vote.")
 	})
 }
 

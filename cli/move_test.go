@@ -21,6 +21,8 @@ func TestANodeMovesInAFile(t *testing.T) {
 	s.expect(0, "has the keys and the state", "move", "out", file, "--home", first, "--seal", pass, "-y")
 	s.expect(1, "must never vote from here again", "resume", "--home", first)
 	s.expect(0, "is silent until", "move", "in", file, "--home", second, "--passphrase-file", pass)
+	s.expect(2, "two batches could be certified", "resume", "--home", second)
+	s.expect(0, "votes again", "resume", "--home", second, "-y")
 	s.expect(5, "take another home", "move", "in", file, "--home", second, "--passphrase-file", pass)
 	if got, want := s.expect(0, "", "keys", "show", "--home", second), s.expect(0, "", "keys", "show", "--home", first); got != want {
 		t.Errorf("the new home has the keys\n%swant\n%s", got, want)

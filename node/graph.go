@@ -470,7 +470,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Vault:    v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log}).Pin,
-		Status:      v.status, HeightEvents: v.heights, Wake: v.wake,
+		Status:      v.status, HeightEvents: v.heights, Wake: v.wake, Standings: v.peers.Standings,
 	}
 
 	if v.states != nil {
@@ -483,6 +483,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 	if err != nil {
 		return nil, err
 	}
+	v.peers.ServeStanding(engine.Standing)
 	v.life.task(engine.Run)
 	return engine, nil
 }

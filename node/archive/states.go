@@ -6,8 +6,11 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
+
+	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -51,9 +54,10 @@ type States struct {
 	proven   *snapshot.Staged // the vault's events begin at it: the node takes it next
 	failures grace.Failures
 
-	height uint64 // of the newest call
-	tries  int    // the calls for it, each of which shows that it could not be re-executed yet
-	failed bool   // no peer gave a state for it that holds
+	height uint64    // of the newest call
+	tries  int       // one more than the attempts at it that failed although a peer that claims it was connected
+	asked  []peer.ID // the connected peers that claimed it at the last call
+	failed bool      // no peer gave a state for it that holds
 	quiet  time.Time
 }
 
@@ -111,18 +115,25 @@ func (s *States) Newer(ctx context.Context, height uint64, check func(*ledger.St
 		return staged, nil
 	}
 
-	if height != s.height {
+	first := height != s.height
+	if first {
 		if s.failed { // the height was re-executed after all, so some node keeps those that follow
 			s.quiet = time.Now().Add(newerPause)
 		}
-		s.height, s.tries, s.failed = height, 0, false
+		s.height, s.tries, s.failed = height, 1, false
+		s.asked = nil
 	}
-	s.tries++
+	peers := s.Directory.reachable(ctx)
+	s.count(peers)
 
-	if s.tries == 1 && time.Now().Before(s.quiet) {
+	if first && time.Now().Before(s.quiet) {
 		return nil, nil
 	}
-	if !needsNewerState(s.Directory.Peers(ctx), height, s.tries, s.Heights) {
+	if !needsNewerState(peers, height, s.tries, s.Heights) {
+		return nil, nil
+	}
+	s.Directory.add(s.Directory.askAll(ctx, s.Directory.connected())) // what they told can be a minute old
+	if !needsNewerState(s.Directory.reachable(ctx), height, s.tries, s.Heights) {
 		return nil, nil
 	}
 
@@ -136,6 +147,29 @@ func (s *States) Newer(ctx context.Context, height uint64, check func(*ledger.St
 		return nil, nil
 	}
 	return out, err
+}
+
+// count notes a call for the height. The attempt since the last call has failed, and counts if a peer
+// that claims the height was connected both before and after it.
+func (s *States) count(peers []Peer) {
+	var claim []peer.ID
+	for _, p := range peers {
+		if p.First <= s.height && s.height <= p.Height {
+			claim = append(claim, p.ID)
+		}
+	}
+
+	if slices.ContainsFunc(claim, func(id peer.ID) bool { return slices.Contains(s.asked, id) }) {
+		s.tries++
+	}
+	s.asked = claim
+}
+
+// reachable returns those of Peers that are connected now.
+func (d *Finder) reachable(ctx context.Context) []Peer {
+	return slices.DeleteFunc(slices.Clone(d.Peers(ctx)), func(p Peer) bool {
+		return len(d.Host.LibP2P().Network().ConnsToPeer(p.ID)) == 0
+	})
 }
 
 // needsNewerState reports whether a node takes a newer state instead of re-executing a height: no peer that has settled the height keeps it any

@@ -30,3 +30,16 @@ func TestWhenANodeTakesANewerState(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyAttemptsAtAPeerWithTheHeightCount(t *testing.T) {
+	keeps, behind := []Peer{{ID: "a", Info: Info{First: 1, Height: 9}}}, []Peer{{ID: "b", Info: Info{First: 1, Height: 3}}}
+	s := &States{height: 4, tries: 1}
+	for i, c := range []struct {
+		peers []Peer
+		want  int
+	}{{nil, 1}, {nil, 1}, {behind, 1}, {behind, 1}, {keeps, 1}, {nil, 1}, {keeps, 1}, {keeps, 2}, {keeps, 3}} {
+		if s.count(c.peers); s.tries != c.want {
+			t.Errorf("call %d: got try %d, want %d", i, s.tries, c.want)
+		}
+	}
+}

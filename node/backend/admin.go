@@ -28,6 +28,7 @@ func (be *Backend) AdminHandler() http.Handler {
 	mux.HandleFunc("GET /snapshot", be.serveSnapshot)
 	mux.HandleFunc("POST /history", be.serveHistory)
 	mux.HandleFunc("POST /retire", be.serveRetire)
+	mux.HandleFunc("GET /votes", be.serveVotes)
 	mux.Handle("/metrics", promhttp.HandlerFor(be.Metrics.Registry, promhttp.HandlerOpts{}))
 	return mux
 }

@@ -288,10 +288,8 @@ func (be *Backend) votingCheck(s *consensus.Status) api.Check {
 			"Nothing unsafe happens while it is silent. Mend the reason (stop the other process with this key; upgrade), stop the node, run `paradox resume`, and start it.")
 	case s.Voting == consensus.Silent && s.Why != "":
 		return check(name, api.Unhealthy, "this member does not vote: "+s.Why, "Read the reason and the log; nothing unsafe happens while it is silent.")
-	case s.SilentUntil > 0:
-		return check(name, api.Degraded, fmt.Sprintf("this member is silent until height %d is settled, which begins after its start: its vote log is new", s.SilentUntil), "Wait; it votes by itself then.")
-	case s.Voting == consensus.Silent:
-		return check(name, api.Degraded, "this member is silent until a height settles that began after its start: its vote log is new", "Wait; it votes by itself then.")
+	case s.SilentUntil > 0, s.Voting == consensus.Silent:
+		return silenceCheck(name, s, s.Members(be.File))
 	case s.Member && !be.ownDraw():
 		return check(name, api.Unhealthy, "the VRF key of this home is not the one that the committee knows of this member: whatever it proposes is refused",
 			"Stop the node, and restore "+keys.VRFFile+" from the backup of this member's home.")
@@ -309,6 +307,9 @@ func (be *Backend) votingCheck(s *consensus.Status) api.Check {
 // connections. The caller holds c.mu.
 func (be *Backend) roundsCheck(s *consensus.Status, now time.Time) api.Check {
 	const name = "rounds"
+	if stalled := noQuorum(s.Turnout, s.Members(be.File)); stalled != "" && !s.Moved {
+		return check(name, api.Unhealthy, stalled, "The check `voting` of each silent member says what it needs.")
+	}
 	if lasts := be.health.tries.last(s, now); lasts >= roundSlow {
 		detail := fmt.Sprintf("nothing is being decided: height %d has not been decided for %s", s.RoundHeight, lasts.Round(time.Second))
 		if s.Member {

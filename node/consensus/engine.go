@@ -64,6 +64,8 @@ type Config struct {
 	// NewerState returns a state that a peer has settled and that passes check, at least of a height that this node lacks, and nil if the height can be
 	// re-executed. nil: all heights are re-executed.
 	NewerState func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error)
+	// Standings asks the other members for their part in an instance. nil: none answers.
+	Standings func(context.Context, ledger.Instance, []network.Member) map[intent.Key]agreement.Standing
 
 	// What others see, and what wakes the engine: something that a round can take is new.
 	Status       *LatestStatus
@@ -128,6 +130,7 @@ func New(cfg Config) (*Engine, error) {
 		timing: agreement.Timing{View: ms(p.ViewTimeout), PerMiB: ms(p.ViewTimeout) / 4, Max: ms(p.ViewTimeoutMax),
 			BuildTime: ms(p.BundleAge), Rebroadcast: max(ms(p.ViewTimeout)/4, 100*time.Millisecond)},
 		settledState: settledState{states: cfg.InitialStates},
+		silence:      newSilence(cfg.VoteLog),
 		future:       agreement.NewFutureMessages(cfg.Network, intent.VerifySignature),
 		sync:         catchUp{certificates: map[uint64]*ledger.Certificate{}},
 	}
@@ -257,6 +260,7 @@ func (e *Engine) onPulse() {
 	e.fire(now)
 	e.rebuild()
 	e.maybeStart(now)
+	e.pollMembers(now)
 	if now.Sub(e.tick.swept) >= time.Second {
 		e.tick.swept = now
 		e.sweep(now)

@@ -103,9 +103,7 @@ func settledEvent(events []ledger.Event, height uint64) *ledger.Event {
 func (e *Engine) refresh(events []ledger.Event, newer bool) {
 	head := e.settled.Cut().Number + uint64(len(events))
 	if e.gate != nil && e.round != nil && e.round.base == e.settled && e.gate.Cut().Number == head {
-		if newer {
-			e.endSilence()
-		}
+		e.endSilence(newer)
 		return
 	}
 	op, err := e.settled.Open(events)
@@ -118,9 +116,7 @@ func (e *Engine) refresh(events []ledger.Event, newer bool) {
 	}
 
 	e.gate = op
-	if newer {
-		e.endSilence()
-	}
+	e.endSilence(newer)
 	e.Pool.SetGate(gate{op})
 	e.poolChanged()
 	e.stopCatchUp()

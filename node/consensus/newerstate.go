@@ -25,6 +25,10 @@ func (e *Engine) skipAhead(ctx context.Context, base *ledger.State, height uint6
 	if err == nil && state == nil {
 		return nil
 	}
+	var own []*decision
+	if err == nil {
+		own = e.ownCommits(ctx, height, state.Height)
+	}
 
 	return func() {
 		e.endCatchUp()
@@ -37,6 +41,7 @@ func (e *Engine) skipAhead(ctx context.Context, base *ledger.State, height uint6
 			return
 		}
 
+		e.leaveHeight(own)
 		if err := e.take(state); err != nil {
 			e.fail(err)
 			return
@@ -135,12 +140,15 @@ func (e *Engine) take(state *snapshot.Staged) error {
 	}
 
 	e.Logger.Info("took a newer state from a peer", "from", e.settled.Height(), "height", h.Height, "state", settled.Digest().Hex()[:16])
+	from := e.settled.Height()
+	e.compareVotes(&decision{cert: cert, header: h, digest: h.Digest()})
 	e.states, e.cache, e.settled, e.lastBatch = states, cache, settled, h.Batch
 	e.gate, e.cached, e.sync.confirmed = nil, cachedOpening{}, false
 	e.Pool.UnparkAll()
 	e.sync.prefetcher.Stop()
 	clear(e.sync.certificates)
 	e.Metrics.Height.Set(float64(h.Height))
+	defer e.releaseSkipped(from) // afterwards, so that no intent that has settled is shown as undone
 	return e.forgetSkipped()
 }
 

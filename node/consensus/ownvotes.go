@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/records"
 )
 
 // A home that is restored as a whole, from a snapshot of a disk, brings an older vote log and the mark that belongs to it. What the
@@ -15,11 +16,11 @@ import (
 // older than what the key has said.
 func (e *Engine) compareVotes(d *decision) {
 	signed := func(s ledger.MemberSignature) bool { return s.Member == e.Self }
-	if e.Key == nil || e.VoteLog.Incomplete() || !slices.ContainsFunc(d.cert.Signatures, signed) {
+	inst := d.header.Instance
+	if e.Key == nil || e.lossCovers(inst) || !slices.ContainsFunc(d.cert.Signatures, signed) {
 		return
 	}
 
-	inst := d.header.Instance
 	held, err := e.VoteLog.Committed(inst, d.cert.View, d.digest)
 	if err == nil && !held {
 		err = e.VoteLog.MarkIncomplete(fmt.Sprintf("this key has committed at height %d, and the vote log does not hold it", inst.Height))
@@ -27,6 +28,14 @@ func (e *Engine) compareVotes(d *decision) {
 	if err != nil {
 		e.fail(fmt.Errorf("comparing the vote log with a certificate: %w", err))
 	}
+}
+
+// lossCovers reports whether the vote log is known to lack votes of an instance. A log that was
+// carried here should have them all, and one whose loss has a bound all after that.
+func (e *Engine) lossCovers(inst ledger.Instance) bool {
+	loss := e.silence.log.Loss()
+	return e.VoteLog.Incomplete() && loss.Waiver != records.Carried &&
+		(loss.Through.Height == 0 || agreement.CompareInstances(inst, loss.Through) <= 0)
 }
 
 // selfAccused stops the votes of a member against which there is evidence: it does not know why its key contradicts itself.

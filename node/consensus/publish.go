@@ -25,9 +25,10 @@ func (e *Engine) publish() {
 			if st.Silent || halt.Reason != "" {
 				s.Voting = Silent
 			}
-			if e.VoteLog.Incomplete() {
-				s.SilentUntil = e.silence.until
+			if e.VoteLog.Incomplete() && s.Voting == Silent {
+				s.SilentUntil = e.silence.log.Loss().Through.Height
 			}
+			s.Turnout = r.ownTurnout(s.Voting == Voter)
 		}
 	}
 

@@ -27,6 +27,7 @@ type round struct {
 	turn
 	proposals
 	attendance
+	roll
 	decisionState
 }
 

@@ -66,6 +66,8 @@ type Status struct {
 	// SilentUntil is the height that must be settled before a member without its vote log votes again; 0 if its log is whole, or the vault has
 	// not shown the height yet.
 	SilentUntil uint64
+	// Turnout is the weight that votes and the weight that is silent, as far as a member knows.
+	Turnout Turnout
 
 	// What it sees.
 	Events  uint64 // the newest event of the vault

@@ -1,8 +1,8 @@
 // Package move takes a node from one home to another, for instance when its provider takes the machine back. What it writes holds the keys, sealed
-// with a passphrase, and a snapshot of the settled state (docs/akash.md).
+// with a passphrase, the vote log, and a snapshot of the settled state (docs/akash.md).
 //
-// The old home votes no more before the keys leave it, and the new one is silent for a height because the vote log stays behind. So a key never
-// contradicts itself, whichever of the two runs.
+// The old home votes no more before the keys leave it. The new one is silent for a height if the other
+// members can decide without it, since the file may have been taken in before; otherwise it relies on the log.
 //
 // Of the node's packages it may import only config, keys, records and snapshot.
 package move
@@ -66,6 +66,9 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 	if _, err := w.Write(text); err != nil {
 		return fmt.Errorf("writing the keys: %w", err)
 	}
+	if err := writeVotes(ctx, c, w); err != nil {
+		return fmt.Errorf("the keys are written, the vote log is not: %w; the node votes no more: run this again", err)
+	}
 
 	err = Snapshot(ctx, c, f, w)
 	if errors.Is(err, snapshot.ErrNothingSettled) {
@@ -119,6 +122,9 @@ func parseRefusal(body []byte) error {
 	if text == snapshot.ErrNothingSettled.Error() {
 		return snapshot.ErrNothingSettled
 	}
+	if text == errNoRoute.Error() {
+		return errNoRoute
+	}
 	return errors.New(text)
 }
 
@@ -138,6 +144,11 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 		return nil, nil, err
 	}
 
+	votes, err := readVotes(in)
+	if err != nil {
+		return nil, nil, err
+	}
+
 	var info *snapshot.Info
 	next, err := in.Peek(len(noState)) // A snapshot is longer.
 	if err != nil && !errors.Is(err, io.EOF) {
@@ -146,6 +157,12 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 	if len(next) > 0 && string(next) != noState {
 		info, err = snapshot.ImportDir(c.DataDir(), f, snapshot.Stream{Reader: in})
 		if err != nil && !errors.Is(err, snapshot.ErrHasState) { // an earlier attempt has brought the state, and failed at the passphrase
+			return nil, nil, err
+		}
+	}
+
+	if votes != nil {
+		if err := records.ImportVotes(c.DataDir(), votes); err != nil {
 			return nil, nil, err
 		}
 	}

@@ -19,12 +19,13 @@ const votesBucket = "votes"
 // A VoteLog stores the agreement's records. A vote is on disk before it is sent. The log is made together with the key. A member whose log is
 // incomplete does not know its earlier votes, so it does not vote until a height that began after its start is settled.
 type VoteLog struct {
+	store  *storage.Store
 	bucket *storage.Bucket
 	mark   *voteMark
 	marked uint64 // votes that the mark counts
 	oldest uint64 // number of the oldest vote that the log must hold; it holds all from there on, or it is not whole
 	next   uint64 // number of the next vote; never below marked while the log is whole
-	loss   atomic.Pointer[string]
+	loss   atomic.Pointer[Loss]
 	halt   atomic.Pointer[Halt]
 }
 
@@ -37,6 +38,7 @@ var ErrMoved = errors.New("the keys of this home have moved to another one, and 
 const (
 	votesMarker = "m" // -> the member's key
 	votesHalt   = "h" // -> why this key must not vote until its operator resumes it
+	votesLoss   = "l" // -> Loss, while there is no marker
 	votesOldest = "o" // -> the number, big-endian, of the oldest vote that the log must hold
 	votesPrefix = "v" // sequence number, big-endian -> record
 )
@@ -52,6 +54,10 @@ func createVoteLog(b *storage.Bucket, key intent.Key) error {
 	case have != nil:
 		return nil
 	}
+
+	if lost, err := b.Has([]byte(votesLoss)); err != nil || lost {
+		return err // a log that is known to lack votes is not a new one
+	}
 	return b.Set([]byte(votesMarker), key[:], storage.Durable)
 }
 
@@ -62,7 +68,7 @@ func OpenVoteLog(store *storage.Store, key intent.Key) (*VoteLog, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the vote log: %w", err)
 	}
-	l := &VoteLog{bucket: b}
+	l := &VoteLog{store: store, bucket: b}
 	why, err := haltIn(b)
 	if err != nil {
 		return nil, err
@@ -84,12 +90,12 @@ func OpenVoteLog(store *storage.Store, key intent.Key) (*VoteLog, error) {
 		l.lose(err.Error())
 	case err != nil:
 		return nil, err
-	case string(marker) != string(key[:]):
-		l.lose("this key has no vote log here")
 	case l.next < l.marked:
 		l.lose(fmt.Sprintf("the vote log is older than what this key has said: it ends at vote %d of %d", l.next, l.marked))
 	case missing:
 		return l, l.MarkIncomplete("votes are missing within the vote log")
+	case string(marker) != string(key[:]):
+		return l, l.restoreLoss(key)
 	}
 	return l, nil
 }
@@ -127,12 +133,15 @@ func (l *VoteLog) setOldest(n uint64, how storage.Durability) error {
 // Close closes the mark; the store is its owner's.
 func (l *VoteLog) Close() error { return l.mark.file.Close() }
 
-func (l *VoteLog) lose(why string) { l.loss.Store(&why) }
+func (l *VoteLog) lose(why string) { l.loss.Store(&Loss{Reason: why}) }
 
 // MarkIncomplete notes durably that the log is incomplete, because a vote of the key was found that the log does not have.
 func (l *VoteLog) MarkIncomplete(why string) error {
 	l.lose(why)
-	if err := l.bucket.Delete([]byte(votesMarker), storage.Durable); err != nil {
+	batch := l.store.Batch()
+	batch.Delete(l.bucket, []byte(votesMarker))
+	batch.Delete(l.bucket, []byte(votesLoss))
+	if err := batch.Commit(storage.Durable); err != nil {
 		return fmt.Errorf("noting that the vote log is not whole: %w", err)
 	}
 	return nil
@@ -187,29 +196,22 @@ func haltIn(b *storage.Bucket) (string, error) {
 func (l *VoteLog) Incomplete() bool { return l.loss.Load() != nil }
 
 // IncompleteReason returns why the log counts as lost, "" if it is complete.
-func (l *VoteLog) IncompleteReason() string {
-	if why := l.loss.Load(); why != nil {
-		return *why
-	}
-	return ""
-}
+func (l *VoteLog) IncompleteReason() string { return l.Loss().Reason }
 
 // MarkComplete lets a member with a lost log vote again: from now on the log has every vote that still matters. Its numbers continue above the mark,
 // so the old log would be too short if it were put back.
 func (l *VoteLog) MarkComplete(key intent.Key) error {
-	next := max(l.next, l.marked)
-	err := l.setOldest(next, storage.Durable)
+	err := l.renumber()
 	if err == nil {
-		err = l.mark.set(next)
-	}
-	if err == nil {
-		err = l.bucket.Set([]byte(votesMarker), key[:], storage.Durable)
+		batch := l.store.Batch()
+		batch.Set(l.bucket, []byte(votesMarker), key[:])
+		batch.Delete(l.bucket, []byte(votesLoss))
+		err = batch.Commit(storage.Durable)
 	}
 	if err != nil {
 		return fmt.Errorf("renewing the vote log: %w", err)
 	}
 
-	l.next, l.marked = next, next
 	l.loss.Store(nil)
 	return nil
 }
@@ -290,28 +292,6 @@ func (l *VoteLog) Committed(inst ledger.Instance, view uint32, digest intent.Has
 		return !found
 	})
 	return found, err
-}
-
-// Resume lets the key of a data directory vote again after its node had halted. It returns the reason of the halt, "" if there
-// was none. The node must not run.
-func Resume(dir string) (why string, err error) {
-	store, err := storage.Open(dir, storage.Options{})
-	if err != nil {
-		return "", fmt.Errorf("letting the node vote again: %w", err)
-	}
-	defer func() { err = errors.Join(err, store.Close()) }()
-	bucket, err := store.Bucket(votesBucket)
-	if err != nil {
-		return "", err
-	}
-	if why, err = haltIn(bucket); err != nil || why == "" {
-		return "", err
-	}
-
-	if parseHalt(why).Moved {
-		return why, ErrMoved
-	}
-	return why, bucket.Delete([]byte(votesHalt), storage.Durable)
 }
 
 // Retire lets the key of a data directory never vote from there again. The node must not run.

@@ -1,0 +1,222 @@
+package records
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/phantom-paradox/paradox/agreement"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+// A Waiver is a reason to vote with an incomplete log although the other members cannot prove that safe.
+type Waiver uint8
+
+// The waivers.
+const (
+	// NoWaiver means that there is no such reason.
+	NoWaiver Waiver = iota
+	// Carried means that the log came whole from a home that votes no more. It lacks votes only if
+	// another home took it in too.
+	Carried
+	// Accepted means that the operator has accepted the risk.
+	Accepted
+)
+
+// A Loss describes what an incomplete vote log lacks. It is forgotten when the log loses more.
+type Loss struct {
+	// Reason is why the log is incomplete.
+	Reason string
+	// Key is the member that it is about; zero means the one that opens the log.
+	Key intent.Key
+	// Through is the last instance of which votes can be missing; zero while that is not known.
+	Through ledger.Instance
+	// Waiver is why the member may vote in that instance without proof.
+	Waiver Waiver
+}
+
+// Loss returns what the log lacks, the zero value if it is complete.
+func (l *VoteLog) Loss() Loss {
+	if loss := l.loss.Load(); loss != nil {
+		return *loss
+	}
+	return Loss{}
+}
+
+// SetLoss notes durably what an incomplete log lacks. From here on it counts its votes like a
+// complete one, so that a further loss is noticed.
+func (l *VoteLog) SetLoss(loss Loss) error {
+	data, err := cbor.Marshal(loss)
+	if err != nil {
+		return fmt.Errorf("encoding what the vote log lacks: %w", err)
+	}
+
+	batch := l.store.Batch()
+	batch.Delete(l.bucket, []byte(votesMarker))
+	batch.Set(l.bucket, []byte(votesLoss), data)
+	if err = batch.Commit(storage.Durable); err == nil {
+		err = l.renumber()
+	}
+	if err != nil {
+		return fmt.Errorf("noting what the vote log lacks: %w", err)
+	}
+
+	l.loss.Store(&loss)
+	return nil
+}
+
+// renumber makes the log count from above the mark, so an older log is too short if it is put back.
+func (l *VoteLog) renumber() error {
+	next := max(l.next, l.marked)
+	if err := l.setOldest(next, storage.Durable); err != nil {
+		return err
+	}
+	if err := errors.Join(l.mark.set(next), l.mark.file.Sync()); err != nil {
+		return err
+	}
+	l.next, l.marked = next, next
+	return nil
+}
+
+// restoreLoss reads what a log without the key's marker lacks. A zero key matches any.
+func (l *VoteLog) restoreLoss(key intent.Key) error {
+	data, err := l.bucket.Get([]byte(votesLoss))
+	if err != nil {
+		return fmt.Errorf("reading the vote log: %w", err)
+	}
+
+	var loss Loss
+	if cbor.Unmarshal(data, &loss) != nil || loss.Key != key && loss.Key != (intent.Key{}) && key != (intent.Key{}) {
+		loss = Loss{Reason: "this key has no vote log here"}
+	}
+	l.loss.Store(&loss)
+	return nil
+}
+
+// openOwn opens a vote log for the key that its marker names, and closes it after use.
+func openOwn(store *storage.Store, use func(l *VoteLog, key intent.Key) error) error {
+	bucket, err := store.Bucket(votesBucket)
+	if err != nil {
+		return err
+	}
+	marker, err := bucket.Get([]byte(votesMarker))
+	if err != nil {
+		return fmt.Errorf("reading the vote log: %w", err)
+	}
+
+	var key intent.Key
+	copy(key[:], marker)
+	l, err := OpenVoteLog(store, key)
+	if err != nil {
+		return err
+	}
+	return errors.Join(use(l, key), l.Close())
+}
+
+// openOwnIn is openOwn for the data directory of a node that does not run.
+func openOwnIn(dir string, use func(l *VoteLog, key intent.Key) error) error {
+	store, err := storage.Open(dir, storage.Options{})
+	if err != nil {
+		return fmt.Errorf("opening the vote log: %w", err)
+	}
+	return errors.Join(openOwn(store, use), store.Close())
+}
+
+// Silence returns what keeps the key of a data directory from voting. The node must not run.
+func Silence(dir string) (halt Halt, loss Loss, err error) {
+	err = openOwnIn(dir, func(l *VoteLog, _ intent.Key) error {
+		halt, loss = l.HaltState(), l.Loss()
+		return nil
+	})
+	return halt, loss, err
+}
+
+// Resume lets the key of a data directory vote again, and returns why it did not, "" if nothing kept
+// it from voting. It ends a halt. Without one it accepts the risk of an incomplete vote log: the key
+// may then contradict its lost votes. The node must not run.
+func Resume(dir string) (why string, err error) {
+	err = openOwnIn(dir, func(l *VoteLog, _ intent.Key) error {
+		halt, loss := l.HaltState(), l.Loss()
+		switch why = halt.Reason; {
+		case halt.Moved:
+			return ErrMoved
+		case why != "":
+			return l.bucket.Delete([]byte(votesHalt), storage.Durable)
+		case !l.Incomplete():
+			return nil
+		}
+
+		why, loss.Waiver = loss.Reason, Accepted
+		return l.SetLoss(loss)
+	})
+	return why, err
+}
+
+// carriedVotes is a vote log on its way to another home.
+type carriedVotes struct {
+	_       struct{} `cbor:",toarray"`
+	Key     intent.Key
+	Records [][]byte
+}
+
+// ExportVotes returns the vote log of a retired key for ImportVotes, or nil if it is incomplete.
+func ExportVotes(store *storage.Store) (data []byte, err error) {
+	err = openOwn(store, func(l *VoteLog, key intent.Key) error {
+		if !l.HaltState().Moved {
+			return errors.New("the vote log leaves a home only after its node has stopped voting for good")
+		}
+		if loss := l.Loss(); loss.Waiver == Carried {
+			key = loss.Key
+		} else if l.Incomplete() {
+			return nil
+		}
+
+		votes := carriedVotes{Key: key}
+		err := l.bucket.Iterate([]byte(votesPrefix), func(_, v []byte) bool {
+			votes.Records = append(votes.Records, v)
+			return true
+		})
+		if err == nil {
+			data, err = cbor.Marshal(votes)
+		}
+		return err
+	})
+	return data, err
+}
+
+func parseVotes(data []byte) (*carriedVotes, error) {
+	votes := new(carriedVotes)
+	if err := cbor.Unmarshal(data, votes); err != nil {
+		return nil, err
+	}
+	for i, record := range votes.Records {
+		if vote, err := agreement.RecordedVote(record); err != nil || vote.From != votes.Key {
+			return nil, errors.Join(fmt.Errorf("record %d is not a vote of this key", i), err)
+		}
+	}
+	return votes, nil
+}
+
+// ImportVotes puts the output of ExportVotes into a data directory. It leaves one alone that has a
+// vote log already.
+func ImportVotes(dir string, data []byte) error {
+	votes, err := parseVotes(data)
+	if err != nil {
+		return fmt.Errorf("reading the vote log that has moved: %w", err)
+	}
+
+	return openOwnIn(dir, func(l *VoteLog, key intent.Key) error {
+		if key != (intent.Key{}) || l.next > 0 || l.marked > 0 || l.Halted() != "" {
+			return nil
+		}
+		for _, record := range votes.Records {
+			if err := l.Append(ledger.Instance{}, record); err != nil {
+				return err
+			}
+		}
+		return l.SetLoss(Loss{Reason: "its vote log has moved here from another home", Key: votes.Key, Waiver: Carried})
+	})
+}
