@@ -12,6 +12,7 @@ import (
 type Durability bool
 
 // A Buffered write survives the end of the process, including kill -9; a Durable write also survives a loss of power.
+// Badger flushes the bytes of both. Durable also waits for the directory entries of new logs.
 const (
 	Buffered Durability = false
 	Durable  Durability = true

@@ -123,7 +123,7 @@ func get(txn *badger.Txn, key []byte) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return item.ValueCopy([]byte{})
+	return valueOf(item)
 }
 
 // Scan is Bucket.Scan on the snapshot.
@@ -138,7 +138,7 @@ func (n *Snapshot) Scan(b *Bucket, r Range, fn func(key, value []byte) bool) err
 		var value []byte
 		if !r.KeysOnly {
 			var err error
-			if value, err = it.Item().ValueCopy([]byte{}); err != nil {
+			if value, err = valueOf(it.Item()); err != nil {
 				return fmt.Errorf("read %s: %w", b.name, err)
 			}
 		}

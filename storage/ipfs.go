@@ -112,6 +112,7 @@ func NewIPFS(cfg IPFSConfig) (*IPFS, error) {
 		bitswap.ProviderSearchDelay(providerDelay), bitswap.WithoutDuplicatedBlockStats())
 
 	f.announcer = newAnnouncer(ctx, cfg.Routing, f.eachPinned, cfg.Logger)
+	f.tasks.Go(f.refetch)
 	return f, nil
 }
 

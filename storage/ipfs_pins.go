@@ -178,14 +178,19 @@ func (f *IPFS) collect(ctx context.Context, chunk []cid.Cid, res *GCResult) erro
 // the last.
 type trackedBlocks struct {
 	blockstore.Blockstore
-	store *Store
+	store   *Store
+	repair  sync.Mutex   // one damaged block is deleted at a time
+	damaged chan cid.Cid // blocks to fetch again
 
 	mu               sync.Mutex
 	recent, previous map[string]struct{}
 }
 
 func newTrackedBlocks(b blockstore.Blockstore, s *Store) *trackedBlocks {
-	return &trackedBlocks{Blockstore: b, store: s, recent: map[string]struct{}{}, previous: map[string]struct{}{}}
+	return &trackedBlocks{
+		Blockstore: b, store: s, damaged: make(chan cid.Cid, maxDamaged),
+		recent: map[string]struct{}{}, previous: map[string]struct{}{},
+	}
 }
 
 func (g *trackedBlocks) Put(ctx context.Context, b blocks.Block) error {
@@ -204,6 +209,12 @@ func (g *trackedBlocks) PutMany(ctx context.Context, list []blocks.Block) error 
 	}
 
 	g.mu.Unlock()
+	for _, b := range list {
+		if _, err := g.Has(ctx, b.Cid()); err != nil { // deletes a damaged copy, which would count as stored
+			return err
+		}
+	}
+
 	if err := g.Blockstore.PutMany(ctx, list); err != nil {
 		return errors.Join(err, g.store.space.check())
 	}

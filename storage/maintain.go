@@ -128,8 +128,8 @@ func (s *Store) CollectValueLog() (int, error) {
 	return gcRounds, nil
 }
 
-// rewriteValueLog moves the live values of one log, and deletes the log once they are durable. Badger flushes nothing before it deletes, but it
-// postpones the deletion while an iterator is open. A loss of power before the flush can still lose a moved value; see valueThreshold.
+// rewriteValueLog moves the live values of one log, and deletes the log once they are durable. Badger
+// postpones the deletion while an iterator is open.
 func (s *Store) rewriteValueLog() error {
 	txn := s.db.NewTransaction(false)
 	iterator := txn.NewIterator(badger.IteratorOptions{})
@@ -164,20 +164,25 @@ func (s *Store) Compact() error {
 }
 
 // flushTree makes Badger write its newest records to a table: compaction sees deletions only there. Badger has no call for it, and does it
-// when they fill their space in memory. So one key is overwritten until they do.
+// when they fill their space in memory. So a few keys are overwritten until they do.
 func (s *Store) flushTree() error {
 	logs, err := filepath.Glob(filepath.Join(s.dir, dbName, "*.mem"))
 	if err != nil || len(logs) == 0 {
 		return err
 	}
 	newest := slices.Max(logs)
-	fill := op{key: []byte(fillPrefix), value: make([]byte, valueThreshold/5)}
-	for range int(s.db.Opts().MemTableSize)/len(fill.value) + 1 {
-		if err := s.commitSmall([]op{fill}); err != nil {
+	const atOnce = 32 // keys of one commit, which is flushed
+	value, fill, drop := make([]byte, valueThreshold/5), make([]op, atOnce), make([]op, atOnce)
+	for i := range atOnce {
+		key := append([]byte(fillPrefix), byte(i))
+		fill[i], drop[i] = op{key, value}, op{key: key}
+	}
+	for range int(s.db.Opts().MemTableSize)/len(value)/atOnce + 1 {
+		if err := s.commitSmall(fill); err != nil {
 			return fmt.Errorf("fill the newest table: %w", err)
 		}
 	}
-	if err := s.commitSmall([]op{{key: fill.key}}); err != nil {
+	if err := s.commitSmall(drop); err != nil {
 		return fmt.Errorf("fill the newest table: %w", err)
 	}
 

@@ -24,8 +24,7 @@ const (
 	numMemTables  = 2
 	numGoroutines = 2
 
-	// valueThreshold, in bytes, sends bundles to the value log, where compaction does not copy them repeatedly. Data that cannot
-	// be fetched again stays in the tree: if the power fails while Badger moves a value, its new pointer can be on disk without it.
+	// valueThreshold, in bytes, sends bundles to the value log, where compaction does not copy them repeatedly.
 	valueThreshold = 16 << 10
 )
 
@@ -109,6 +108,7 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, explainOpenError(dir, err)
 	}
 
+	unclosed, _ := filepath.Glob(filepath.Join(dir, dbName, "*.mem")) // a pattern that is refused matches nothing
 	ds, err := openBadger(filepath.Join(dir, dbName), o)
 	if err != nil {
 		return nil, errors.Join(explainOpenError(dir, err), lock.release())
@@ -120,7 +120,7 @@ func Open(dir string, o Options) (*Store, error) {
 		s.flushed.Add(1)
 		return logs.flush()
 	})
-	if err := s.start(); err != nil {
+	if err := s.start(len(unclosed) > 0); err != nil {
 		return nil, errors.Join(explainOpenError(dir, err), ds.Close(), lock.release())
 	}
 
@@ -192,7 +192,8 @@ func openBadger(path string, o Options) (ds *badgerds.Datastore, err error) {
 		WithBlockCacheSize(0).
 		WithDetectConflicts(false). // batches never read what they write
 		WithMetricsEnabled(false).
-		WithSyncWrites(false) // requested per write: Batch.Commit(Durable)
+		WithVerifyValueChecksum(true).
+		WithSyncWrites(true) // only then is a value on disk before its pointer can be, and each log before the next
 	opt.TableSizeMultiplier = sizes.tableFactor
 
 	if err := os.MkdirAll(path, 0o700); err != nil {
@@ -206,11 +207,14 @@ func openBadger(path string, o Options) (ds *badgerds.Datastore, err error) {
 }
 
 // start completes a write that a crash interrupted, and checks the layout.
-func (s *Store) start() error {
+func (s *Store) start(crashed bool) error {
 	if err := s.replay(); err != nil {
 		return fmt.Errorf("finish an interrupted write: %w", err)
 	}
-	return s.checkLayout()
+	if err := s.checkLayout(); err != nil || !crashed {
+		return err
+	}
+	return s.dropLostTail()
 }
 
 // Dir returns the store's directory.

@@ -111,13 +111,14 @@ func listedTables(dir string) (listed func(id uint64) bool, err error) {
 	return func(id uint64) bool { _, ok := m.Tables[id]; return ok }, nil
 }
 
-// verifyLog checks that a log has its header. An empty log that was never flushed is removed: a crash came while Badger created it.
+// verifyLog checks that a log has its header. One without it that was never flushed is removed:
+// a crash came while Badger created it.
 func verifyLog(path string) error {
 	info, err := os.Stat(path)
 	if err != nil {
 		return err
 	}
-	if _, err := os.Stat(path + flushedMark); info.Size() == 0 && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(path + flushedMark); info.Size() < logHeader && errors.Is(err, fs.ErrNotExist) {
 		return os.Remove(path)
 	}
 	return atLeast(logHeader)(path)

@@ -1,0 +1,84 @@
+package storage
+
+import (
+	"context"
+	"time"
+
+	blocks "github.com/ipfs/go-block-format"
+	"github.com/ipfs/go-cid"
+	format "github.com/ipfs/go-ipld-format"
+)
+
+const (
+	// maxDamaged bounds the damaged blocks that wait to be fetched again. Others are fetched when needed.
+	maxDamaged = 1024
+	// refetchPause follows a failed fetch of a damaged block.
+	refetchPause = time.Second
+)
+
+// Get returns a block that matches its CID. It deletes one that does not, and reports it as absent.
+func (g *trackedBlocks) Get(ctx context.Context, id cid.Cid) (blocks.Block, error) {
+	b, err := g.Blockstore.Get(ctx, id)
+	if err != nil || intact(b) {
+		return b, err
+	}
+
+	g.repair.Lock()
+	defer g.repair.Unlock()
+	if b, err = g.Blockstore.Get(ctx, id); err != nil || intact(b) { // another reader has dealt with it
+		return b, err
+	}
+	g.store.log.Warn("a stored block is damaged; it is deleted and fetched again", "cid", id)
+	if err := g.DeleteBlock(ctx, id); err != nil {
+		return nil, err
+	}
+
+	g.fetchAgain(id)
+	return nil, format.ErrNotFound{Cid: id}
+}
+
+// Has reports whether a block is stored and intact.
+func (g *trackedBlocks) Has(ctx context.Context, id cid.Cid) (bool, error) {
+	_, err := g.Get(ctx, id)
+	if format.IsNotFound(err) {
+		return false, nil
+	}
+	return err == nil, err
+}
+
+func intact(b blocks.Block) bool {
+	sum, err := b.Cid().Prefix().Sum(b.RawData())
+	return err == nil && sum.Equals(b.Cid())
+}
+
+func (g *trackedBlocks) fetchAgain(id cid.Cid) {
+	select {
+	case g.damaged <- id:
+	default:
+	}
+}
+
+// refetch fetches damaged blocks again for as long as they are pinned, until the node closes.
+func (f *IPFS) refetch() {
+	for {
+		var id cid.Cid
+		select {
+		case <-f.ctx.Done():
+			return
+		case id = <-f.blocks.damaged:
+		}
+
+		if owners, err := f.Pinned(id); err != nil || len(owners) == 0 {
+			continue
+		}
+		if _, err := f.Fetch(f.ctx, id, FetchOptions{}); err == nil {
+			continue
+		}
+
+		f.blocks.fetchAgain(id)
+		select {
+		case <-f.ctx.Done():
+		case <-time.After(refetchPause):
+		}
+	}
+}
