@@ -69,7 +69,7 @@ func pairs() map[string]struct {
 		"Holders":         {client.Holders{}, nil},
 		"Acceptance":      {client.Acceptance{}, nil},
 		"Transactions":    {client.Settlement{}, nil},
-		"Nonce":           {client.Nonce{}, nil},
+		"Nonce":           {client.Nonce{}, []string{"sign_in"}},
 		"Entry":           {client.Account{}, nil},
 		"Wallet":          {client.Wallet{}, []string{"next"}},
 		"Session":         {client.Session{}, nil},

@@ -299,6 +299,16 @@ func (s *Server) signInText(r *http.Request, text, scheme string) (*SignInText, 
 	return &SignInText{input.text(), input, s.clock().Add(signInLife).Unix()}, nil
 }
 
+// signInBesideNonce returns the sign-in text for the answer of /api/user/nonce, or "". Pages of every
+// origin may read that answer, and must not get a text that they could make an operator sign. A browser
+// sends Origin with such a request, and a page that has rebound its name to this node has a foreign host.
+func (s *Server) signInBesideNonce(r *http.Request, key intent.Key) string {
+	if len(r.Header.Values("Origin")) > 0 || !s.operators.ownDomain(r.Host) {
+		return ""
+	}
+	return s.signIns.input(signInPage{schemeHTTP, r.Host}, s.net.Name, key).text()
+}
+
 func (s *Server) signIn(ctx context.Context, in *SignIn) (*SignedIn, error) {
 	r := requestOf(ctx)
 	if _, err := s.mayOperate(r, in.Key.String()); err != nil {

@@ -231,18 +231,39 @@ func TestHostNamesHaveNoCase(t *testing.T) {
 	}
 }
 
-// The nonce is open to pages of every origin, so it carries nothing that an operator could be made to sign.
+// The nonce is open to pages of every origin, so it gives them nothing that an operator could be made to sign.
 func TestNonceHasNoSignInText(t *testing.T) {
 	d := newOperatorClient(t)
-	_, _, got := d.do(http.MethodGet, "/api/user/nonce?wallet="+d.key.String(), "", nil)
-	if got["next"] == nil {
-		t.Errorf("got %v, want a nonce", got)
-	}
-	for field, v := range got {
-		if strings.Contains(fmt.Sprint(v), "sign in with your Solana account") {
-			t.Errorf("got a sign-in text in %s, want none", field)
+	for what, fromPage := range map[string]func(*http.Request){
+		"another origin": func(r *http.Request) { r.Header.Set("Origin", "https://shop.example") },
+		"a rebound name": func(r *http.Request) { r.Host = "shop.example" },
+	} {
+		url := d.base + "/api/user/nonce?wallet=" + d.key.String()
+		r, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		fromPage(r)
+		resp, err := http.DefaultClient.Do(r)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		var got map[string]any
+		err = json.NewDecoder(resp.Body).Decode(&got)
+		resp.Body.Close()
+		if err != nil || got["next"] == nil || strings.Contains(fmt.Sprint(got), "sign in with your Solana account") {
+			t.Errorf("%s: got %v and error %v, want a nonce without a sign-in text", what, got, err)
 		}
 	}
+}
+
+func TestAProgramSignsInWithTheTextBesideTheNonce(t *testing.T) {
+	d := newOperatorClient(t)
+	_, _, got := d.do(http.MethodGet, "/api/user/nonce?wallet="+d.key.String(), "", nil)
+	text, _ := got["sign_in"].(string)
+	in := SignIn{Key: d.key, Text: text, Sig: intent.Signature(ed25519.Sign(d.priv, []byte(text)))}
+	d.expect(http.StatusOK, http.MethodPost, pathSignIn, "", in)
 }
 
 // A node without operators lets no key sign in.

@@ -164,7 +164,9 @@ func (s *Server) nonce(ctx context.Context, wallet, signer string) (*Nonce, erro
 	if err != nil {
 		return nil, err
 	}
-	return &Nonce{Wallet: w, Signer: k, Next: Decimal(next), Floor: Decimal(floor)}, nil
+
+	signIn := s.signInBesideNonce(requestOf(ctx), k)
+	return &Nonce{Wallet: w, Signer: k, Next: Decimal(next), Floor: Decimal(floor), SignIn: signIn}, nil
 }
 
 type requestKey struct{}

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -70,6 +71,7 @@ func TestShapes(t *testing.T) {
 	_, doc := fetch(t, h.URL+"/openapi.json")
 	for name, path := range paths(t) {
 		r, b := fetch(t, h.URL+path)
+		b = regexp.MustCompile(`"sign_in":"[^"]+"`).ReplaceAll(b, []byte(`"sign_in":"…"`)) // it is random
 		var pretty bytes.Buffer
 		if err := json.Indent(&pretty, b, "", "  "); err != nil {
 			t.Fatalf("%s: %v: %s", name, err, b)

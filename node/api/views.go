@@ -201,6 +201,8 @@ type Nonce struct {
 	Signer intent.Key `json:"signer"`
 	Next   Decimal    `json:"next" doc:"the lowest free one, what is pending on this node counted; 0 where the window is full"`
 	Floor  Decimal    `json:"floor" doc:"all up to it are used"`
+
+	SignIn string `json:"sign_in,omitempty" doc:"the text of GET /api/sign-in for the signer; not for web pages"`
 }
 
 // Wallet is the state of a wallet as of the last settled height, with its pending intents.
