@@ -59,6 +59,14 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 
+	warnings, err := a.checkStart(ctx, sdl, !onLoopback(cfg.Akash.API))
+	if err != nil {
+		return fmt.Errorf("%s: %w", c.File, err)
+	}
+	for _, text := range warnings {
+		a.note("%s.\n", text)
+	}
+
 	if c.Deposit != defaultDeposit {
 		a.note("Akash ignores --deposit: it funds a deployment from the account's credits, for as long as they last.\n")
 	}

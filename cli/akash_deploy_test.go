@@ -226,3 +226,16 @@ func TestAkashStatusFailsUnlessTheNodeWorks(t *testing.T) {
 	server.Running(map[string]any{"services": map[string]any{"node": map[string]any{"available": 1, "total": 1}}})
 	s.expect(4, "running     0 of 1", "akash", "status")
 }
+
+func TestAkashPaysNothingForAFileThatCannotStart(t *testing.T) {
+	s, server := tenant(t)
+	text, err := os.ReadFile(deployFile)
+	must(t, err)
+	file := filepath.Join(s.home, "typo.yaml")
+	must(t, os.WriteFile(file, []byte(strings.Replace(string(text), "- --init", "- --inti", 1)), 0o600))
+
+	s.expect(2, "--inti", "akash", "deploy", file, "--yes", "--window", "1ns")
+	if n := server.Calls(""); n != 0 {
+		t.Errorf("got %d requests, want none", n)
+	}
+}

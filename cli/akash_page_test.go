@@ -14,7 +14,8 @@ import (
 )
 
 // What the test types besides the page's own commands: a payment through the deployed node, an upgrade
-// to a file with which the node cannot start, and a restore, first with a wrong passphrase.
+// to a file with which the node cannot start and its repair,
+// and a restore, first with a wrong passphrase.
 const (
 	akashPayment = `api=$(paradox akash status | sed -n 's/^api  *//p')
 for key in anna ben; do
@@ -25,9 +26,12 @@ done
 paradox intent pay 1.5 TUSD $(paradox wallet address --key ben.json) --key anna.json \
 	--home "$NET/you" --node "$api" --wait settled --yes
 `
-	akashBrokenUpgrade = `sed 's,^\( *- \)PARADOX_LOG_FORMAT=json,&\n\1PARADOX_CHAIN_RPC='$NODE',' new.yaml > broken.yaml
-paradox akash deploy broken.yaml --home new --wait 5s --yes || echo "deploy exits with $?"
-paradox akash status --home new || echo "status exits with $?"
+	akashBrokenUpgrade = `set -- --p2p-tls-cert=/no/cert --p2p-tls-key=/no/key
+sed "s,^\( *- \)--init,&\n\1$1\n\1$2," node.yaml > broken.yaml
+paradox akash deploy broken.yaml --wait 1m --yes || echo "deploy exits with $?"
+paradox akash status || echo "status exits with $?"
+paradox akash backup rescued.txt --seal backup.pass
+paradox akash deploy node.yaml --yes
 `
 	akashRestore = `paradox akash deploy new.yaml --home third --window 1ns --yes
 paradox akash restore backup.txt --home third --passphrase-file akash.key || true
@@ -50,9 +54,10 @@ func TestTheAkashPage(t *testing.T) {
 
 	addr := freeAddress(t)
 	const logs, end = "paradox akash logs --tail 20\n", "paradox akash close --home new --yes\n"
+	const upgrade = "paradox akash deploy node.yaml --yes\n"
 	differ := strings.NewReplacer(
 		"akash practice\n", "akash practice --listen "+addr+"\n", "127.0.0.1:8098", addr, "--window 30s", "--window 1ns",
-		logs, logs+akashPayment, end, akashBrokenUpgrade+end+akashRestore,
+		logs, logs+akashPayment, upgrade, upgrade+akashBrokenUpgrade, end, end+akashRestore,
 		"rm -r check\n", "paradox akash status | sed -n 's,^bootstrap.*/p2p/,,p' | head -1 > peer\n",
 		"rm node.move\n", "paradox akash status --home new | grep -q \"/p2p/$(cat peer)\" && echo the same key runs\n",
 	)
@@ -64,6 +69,7 @@ func TestTheAkashPage(t *testing.T) {
 		"backup.txt has the keys of deployment 1001", "The keys of", "Gives deployment 1001 the file as it is now",
 		"Deployment 1002 waits for keys.", "Deployment 1001 is closed", "Deployment 1002 runs.", "the same key runs",
 		"Its last log lines:", "still costs money", "deploy exits with 4", "status exits with 4",
+		"start: ", "/no/cert", "rescued.txt has the keys",
 		"Deployment 1002 is closed", "does not open it", "the backup runs",
 	}, differ}.run(t)
 
