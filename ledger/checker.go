@@ -39,6 +39,7 @@ type checker struct {
 	sessionIndex map[sessionKeyPair]int32
 	sessions     []liveSession
 	items        map[string]*itemState // nil: the item does not exist
+	inflated     map[intent.Key]bool   // by mint
 }
 
 type accountKey struct {
@@ -46,7 +47,8 @@ type accountKey struct {
 	mint   intent.Key
 }
 
-// account is an account of the opening; ok is false if there is none, or if its owner is closing it.
+// account is an account of the opening; ok is false if there is none, if its owner is closing it,
+// or if its mint is inflated.
 type account struct {
 	Entry
 	wallet uint32
@@ -85,6 +87,7 @@ func newChecker(o *Opening, now int64) *checker {
 		windowIndex:  make(map[windowKey]int32),
 		sessionIndex: make(map[sessionKeyPair]int32),
 		items:        make(map[string]*itemState),
+		inflated:     make(map[intent.Key]bool),
 	}
 }
 
@@ -125,7 +128,8 @@ func (c *checker) account(wallet uint32, mint intent.Key) int32 {
 		c.fail(err)
 		n = int32(len(c.accounts))
 		c.accountIndex[k] = n
-		c.accounts = append(c.accounts, account{Entry: e, wallet: wallet, mint: mint, ok: found && !e.Closing()})
+		movable := found && !e.Closing() && !c.isInflated(mint)
+		c.accounts = append(c.accounts, account{Entry: e, wallet: wallet, mint: mint, ok: movable})
 	}
 	return n
 }
@@ -256,6 +260,10 @@ func (c *checker) checkEntries(i *intent.Intent, f *lookup) *intent.Error {
 // noEntry refuses an intent for an account that cannot be moved.
 func (c *checker) noEntry(field string, account int32) *intent.Error {
 	a := &c.accounts[account]
+	if c.isInflated(a.mint) {
+		return refuse(intent.NoEntry, field,
+			"the vault owes more of mint %s than a token can have, so the network moves none of it; withdraw it", a.mint)
+	}
 	if a.Closing() {
 		cannot := "be paid"
 		if field == "from" {

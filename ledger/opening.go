@@ -37,6 +37,11 @@ type Opening struct {
 	landed     uint64                          // all of these chunks that a settler landed
 	delegated  map[intent.Key]*delegatedWallet // wallets that delegate among the events; nil once they are applied
 
+	settled bool // the events so far show the state's own height settled
+	// carries counts how often a balance has wrapped. The state has the credits of its own height
+	// before the vault has, so until that is settled a deposit can fit there and not here.
+	carries map[entryRef]uint64
+
 	checkers sync.Pool            // idle checkers, of Admit and AdmitCheap
 	requests atomic.Pointer[bool] // what HasOpenRequests has found; nil before it was asked
 }
@@ -50,16 +55,16 @@ func (o *Opening) SettledHeight() uint64 { return o.head.height }
 func (s *State) Open(events []Event) (*Opening, error) {
 	o := &Opening{StateReader: s.StateReader, state: s, events: newWriter(s.table), sum: s.sum, lastEvents: make(map[intent.Key]uint64)}
 	o.table = o.events.layer
-	settled := s.head.height == 0
+	o.settled, o.carries = s.head.height == 0, map[entryRef]uint64{}
 	for i := range events {
 		e := &events[i]
 		if e.Number != o.head.cut.Number+1 {
 			return nil, fmt.Errorf("%w: event %d stands where %d must", ErrChain, e.Number, o.head.cut.Number+1)
 		}
-		if e.Tag == EventSettled && !settled && e.Height == s.head.height {
-			settled = true
+		if e.Tag == EventSettled && !o.settled && e.Height == s.head.height {
+			o.settled = true
 		}
-		if e.Tag == EventLanded && !settled { // behind it stand those of heights that were dropped
+		if e.Tag == EventLanded && !o.settled { // behind it stand those of heights that were dropped
 			o.recordLanding(e.Settler)
 		}
 
@@ -68,7 +73,7 @@ func (s *State) Open(events []Event) (*Opening, error) {
 			return nil, fmt.Errorf("event %d: %w", e.Number, err)
 		}
 	}
-	if !settled {
+	if !o.settled {
 		return nil, fmt.Errorf("%w: height %d at event %d", ErrNotSettled, s.head.height, o.head.cut.Number)
 	}
 	o.events.putHead(&s.head, &o.head)
@@ -128,11 +133,14 @@ func (o *Opening) applyEntryEvent(e *Event) error {
 	}
 
 	o.lastEvents[old.Owner] = e.Number
-	now := old
+	now, at := old, entryRef{e.Mint, e.Entry}
 	switch e.Tag {
 	case EventDeposit:
 		if e.Amount > math.MaxUint64-old.Balance {
-			return fmt.Errorf("%w: a deposit of %d on %d", ErrConflict, e.Amount, old.Balance)
+			if o.settled {
+				return fmt.Errorf("%w: a deposit of %d on %d", ErrConflict, e.Amount, old.Balance)
+			}
+			o.carries[at]++
 		}
 
 		now.Balance += e.Amount
@@ -145,7 +153,7 @@ func (o *Opening) applyEntryEvent(e *Event) error {
 	case EventCancel:
 		now.Requested, now.RequestNumber = 0, 0
 	case EventWithdraw:
-		if e.Amount > old.Balance || e.Amount > old.Requested {
+		if e.Amount > old.Balance && !o.borrow(at) || e.Amount > old.Requested {
 			return fmt.Errorf("%w: %d withdrawn of %d, requested %d", ErrConflict, e.Amount, old.Balance, old.Requested)
 		}
 
@@ -170,6 +178,15 @@ func (o *Opening) applyEntryEvent(e *Event) error {
 	return o.events.putEntry(&old, now)
 }
 
+// borrow takes one carry of an entry, and reports whether it had one.
+func (o *Opening) borrow(at entryRef) bool {
+	n := o.carries[at]
+	if o.carries[at]--; n <= 1 {
+		delete(o.carries, at)
+	}
+	return n > 0
+}
+
 // applySettled applies the settled event of the state's own height. It sets the floor and the epoch only, because the state
 // holds the deltas already.
 func (o *Opening) applySettled(e *Event) error {
@@ -180,6 +197,8 @@ func (o *Opening) applySettled(e *Event) error {
 		return fmt.Errorf("%w: height %d settled again", ErrConflict, e.Height)
 	case e.Digest != o.state.tip:
 		return fmt.Errorf("%w: the vault settled another header of height %d: %s", ErrConflict, e.Height, e.Digest.Hex())
+	case len(o.carries) > 0:
+		return fmt.Errorf("%w: height %d is settled with a balance above 2^64 - 1", ErrConflict, e.Height)
 	case e.Epoch < o.head.epoch || e.Epoch > o.head.epoch+1:
 		return fmt.Errorf("%w: epoch %d after %d", ErrConflict, e.Epoch, o.head.epoch)
 	}

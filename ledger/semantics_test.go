@@ -544,7 +544,6 @@ func TestOpenChecksTheChain(t *testing.T) {
 		"an entry opened twice":     {ErrConflict, Event{Number: next, Tag: EventOpen, Mint: w.file.Mints[0].Mint, Entry: 1}},
 		"no such entry":             {ErrConflict, Event{Number: next, Tag: EventDeposit, Mint: w.file.Mints[0].Mint, Entry: 99, Amount: 1}},
 		"too much":                  {ErrConflict, Event{Number: next, Tag: EventDeposit, Mint: w.file.Mints[0].Mint, Entry: 1, Amount: 1<<64 - 1}},
-		"too much in all":           {ErrConflict, Event{Number: next, Tag: EventDeposit, Mint: w.file.Mints[0].Mint, Entry: 0, Amount: 1<<64 - 100}},
 		"paid without a request":    {ErrConflict, Event{Number: next, Tag: EventWithdraw, Mint: w.file.Mints[0].Mint, Entry: 1, Amount: 1}},
 		"an unknown tag":            {ErrChain, Event{Number: next, Tag: 15}},
 	} {

@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -153,9 +154,13 @@ func (v *StateReader) DepositedItems(fn func(mint intent.Key, request uint64) bo
 	return bad
 }
 
-// Total returns the sum of the balances of a mint.
+// Total returns the sum of the balances of a mint, or 2^64 - 1 if the mint is [StateReader.Inflated].
 func (v *StateReader) Total(mint intent.Key) (uint64, error) {
-	return readCounter(v.table, mintKey(mint))
+	sum, err := readTotal(v.table, mint)
+	if sum.high != 0 {
+		return math.MaxUint64, err
+	}
+	return sum.low, err
 }
 
 // Item returns the owner of an item; ok is false if the item does not exist.

@@ -3,8 +3,6 @@ package ledger
 import (
 	"bytes"
 	"encoding/binary"
-	"fmt"
-	"math"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -14,8 +12,8 @@ import (
 // else writes either.
 type writer struct {
 	*layer
-	olds    map[string][]byte      // values before the layer, of the hashed elements written; nil: none
-	totals  map[intent.Key]*uint64 // read on first use, written by flush
+	olds    map[string][]byte     // values before the layer, of the hashed elements written; nil: none
+	totals  map[intent.Key]*total // read on first use, written by flush
 	issuers map[string]*uint64
 	further map[ownerMint][]uint32 // entries of an owner above the lowest, ascending; read on first use
 }
@@ -25,8 +23,8 @@ type ownerMint struct{ owner, mint intent.Key }
 
 func newWriter(below Store) *writer {
 	return &writer{
-		layer: newLayer(below), olds: make(map[string][]byte), totals: make(map[intent.Key]*uint64), issuers: make(map[string]*uint64),
-		further: make(map[ownerMint][]uint32),
+		layer: newLayer(below), olds: make(map[string][]byte), totals: make(map[intent.Key]*total),
+		issuers: make(map[string]*uint64), further: make(map[ownerMint][]uint32),
 	}
 }
 
@@ -58,7 +56,7 @@ func markerValue() []byte { return []byte{1} }
 // flush writes the counters. The writer must not be used for writing afterwards.
 func (w *writer) flush() {
 	for mint, n := range w.totals {
-		w.put(mintKey(mint), binary.LittleEndian.AppendUint64(nil, *n))
+		w.put(mintKey(mint), n.encode())
 	}
 	for issuer, n := range w.issuers {
 		w.put(textKey(kindIssuer, issuer), binary.LittleEndian.AppendUint64(nil, *n))
@@ -98,15 +96,14 @@ func (w *writer) putEntry(before *Entry, e Entry) error {
 	}
 
 	if old.Balance != e.Balance {
-		total, err := counter(w, w.totals, e.Mint, mintKey(e.Mint))
-		if err != nil {
-			return err
+		if w.totals[e.Mint] == nil {
+			sum, err := readTotal(w, e.Mint)
+			if err != nil {
+				return err
+			}
+			w.totals[e.Mint] = &sum
 		}
-		rest := *total - old.Balance
-		if rest > math.MaxUint64-e.Balance {
-			return fmt.Errorf("%w: more of mint %s than a token can have", ErrConflict, e.Mint)
-		}
-		*total = rest + e.Balance
+		w.totals[e.Mint].replace(old.Balance, e.Balance)
 	}
 
 	if old.RequestNumber != e.RequestNumber {
