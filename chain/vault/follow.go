@@ -60,7 +60,7 @@ type Follower struct {
 	v        Vault // members, epoch, generation, height, events, floor, pending (height, digest, cut, credits, accumulator)
 	founded  bool
 	purses   map[solana.PublicKey]purseState
-	requests map[entryKey]requestState
+	requests map[entryKey]requestState      // above the floor: all others are acknowledged for good
 	items    map[solana.PublicKey]itemState // by their accounts
 	bringing []solana.Signature             // the pending height's transactions so far
 }
@@ -119,7 +119,8 @@ func (f *Follower) ApplyEvent(e *ledger.Event) {
 		} else {
 			f.v.Generation = e.Generation
 		}
-		f.v.Floor, f.v.Pending, f.bringing = e.Number, nil, nil
+		f.raiseFloor(e.Number)
+		f.v.Pending, f.bringing = nil, nil
 	}
 	f.v.EventNumber, f.v.EventHash = e.Number, e.Next(f.v.EventHash)
 }
@@ -157,7 +158,17 @@ func (f *Follower) keepItem(e *ledger.Event) {
 // withdrawn follows a withdrawal that may have begun a generation.
 func (f *Follower) withdrawn(e *ledger.Event) {
 	if e.Generation != f.v.Generation {
-		f.v.Generation, f.v.Floor = e.Generation, e.Number
+		f.v.Generation = e.Generation
+		f.raiseFloor(e.Number)
+	}
+}
+
+// raiseFloor moves the floor to the newest event. That acknowledges every open request, and nothing
+// else about a request decides an event, so they are forgotten.
+func (f *Follower) raiseFloor(newest uint64) {
+	f.v.Floor = newest
+	if len(f.requests) > 0 {
+		f.requests = map[entryKey]requestState{}
 	}
 }
 
@@ -232,7 +243,8 @@ func (f *Follower) push(e ledger.Event, tx *Transaction) ledger.Event {
 			e.Signatures = append(e.Signatures, sig.String())
 		}
 
-		f.v.Floor, f.bringing = e.Number, nil
+		f.raiseFloor(e.Number)
+		f.bringing = nil
 	case ledger.EventRequest, ledger.EventCancel, ledger.EventWithdraw, ledger.EventClosed:
 		f.keepRequest(&e)
 	case ledger.EventItemDeposited, ledger.EventItemRequested, ledger.EventItemCancelled, ledger.EventItemWithdrawn:
@@ -329,7 +341,7 @@ func (s *step) entry(tag Tag) (*ledger.Event, error) {
 
 	case TagWithdraw, TagCloseEntry:
 		r, ok := s.f.requests[entryKey{e.Mint, e.Entry}]
-		if !ok {
+		if !ok && s.f.v.Floor == 0 {
 			return nil, fmt.Errorf("%w: it has no request", ErrFollow)
 		}
 		e.Generation = s.f.v.Generation

@@ -23,7 +23,7 @@ func FollowerAt(a Addresses, founding *Founding, s *ledger.State, opened map[int
 			purse, _ := a.Purse(e.Mint)
 			f.purses[purse] = purseState{mint: e.Mint, entries: opened[e.Mint]}
 		}
-		if e.RequestNumber != 0 {
+		if e.RequestNumber > f.v.Floor {
 			f.requests[entryKey{e.Mint, e.Number}] = requestState{e.RequestNumber, e.Requested == Everything}
 		}
 		return true

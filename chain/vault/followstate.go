@@ -2,10 +2,11 @@ package vault
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
-	"strings"
 
 	"github.com/fxamacker/cbor/v2"
 	"github.com/gagliardetto/solana-go"
@@ -59,7 +60,7 @@ func (f *Follower) Encode() []byte {
 	}
 	slices.SortFunc(s.Purses, func(a, b keptPurse) int { return bytes.Compare(a.Purse, b.Purse) })
 	slices.SortFunc(s.Requests, func(a, b keptRequest) int {
-		return strings.Compare(fmt.Sprintf("%x%08x", a.Mint, a.Entry), fmt.Sprintf("%x%08x", b.Mint, b.Entry))
+		return cmp.Or(bytes.Compare(a.Mint, b.Mint), cmp.Compare(a.Entry, b.Entry))
 	})
 
 	for k, i := range f.items {
@@ -77,8 +78,13 @@ func (f *Follower) Encode() []byte {
 
 // DecodeFollower reads what Encode wrote.
 func DecodeFollower(b []byte, a Addresses, founding *Founding) (*Follower, error) {
+	// The decoder checks the length of a list against the bytes that are there, so this needs no bound.
+	decoder, err := cbor.DecOptions{MaxArrayElements: math.MaxInt32}.DecMode()
+	if err != nil {
+		return nil, fmt.Errorf("follower state: %w", err)
+	}
 	var s followState
-	if err := cbor.Unmarshal(b, &s); err != nil {
+	if err := decoder.Unmarshal(b, &s); err != nil {
 		return nil, fmt.Errorf("follower state: %w", err)
 	}
 
@@ -105,7 +111,9 @@ func DecodeFollower(b []byte, a Addresses, founding *Founding) (*Follower, error
 		if len(r.Mint) != 32 {
 			return nil, bad
 		}
-		f.requests[entryKey{intent.Key(r.Mint), r.Entry}] = requestState{r.Number, r.Everything}
+		if r.Number > f.v.Floor {
+			f.requests[entryKey{intent.Key(r.Mint), r.Entry}] = requestState{r.Number, r.Everything}
+		}
 	}
 
 	for _, i := range s.Items {
