@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -94,10 +95,15 @@ func (w *Watcher) join() error {
 	}
 
 	w.mu.Lock()
-	later := w.points
-	w.began, w.points = ledger.Cut{}, nil
-	w.addPoints(earlier)
-	w.addPoints(later)
+	later := w.marks
+	w.began, w.marks = ledger.Cut{}, nil
+	for block := range slices.Chunk(earlier, markEvents) {
+		w.addMark(block)
+	}
+	for _, m := range later {
+		m.settled = max(m.settled, w.marks[len(w.marks)-1].settled)
+		w.marks = append(w.marks, m)
+	}
 	w.mu.Unlock()
 	w.cfg.Logger.Info("watcher: the log has all events of the vault", "earlier", len(earlier))
 	return nil

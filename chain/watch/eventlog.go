@@ -230,6 +230,9 @@ func (w *Watcher) addPoints(points []point) {
 		if m.settled != 0 {
 			w.settled[m.settled] = w.newest()
 		}
+		if len(w.points) == recentEvents+markEvents {
+			w.fold()
+		}
 	}
 }
 

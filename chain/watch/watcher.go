@@ -120,8 +120,9 @@ type Watcher struct {
 
 	mu      sync.RWMutex
 	began   ledger.Cut        // the log has the events behind it; zero: all
-	points  []point           // points[n-1] is event began.Number + n
-	settled map[uint64]uint64 // height -> number of its settled event
+	marks   []mark            // of the older events, ascending
+	points  []point           // of the events behind the last mark, or else behind began
+	settled map[uint64]uint64 // height -> number of its settled event, among points
 	dissent map[int]Dissent   // by source
 
 	named       []UnreadTransaction // set aside
@@ -252,14 +253,16 @@ func (w *Watcher) LogStart() uint64 {
 }
 
 // newest returns the number of the newest verified event.
-func (w *Watcher) newest() uint64 { return w.began.Number + uint64(len(w.points)) }
+func (w *Watcher) newest() uint64 { return w.markCut(len(w.marks)).Number + uint64(len(w.points)) }
 
-// cut returns a point of the chain between the log's beginning and the newest event.
+// cut returns a point of the chain between the log's beginning and the newest event. It is the zero
+// cut for an old event that cannot be read.
 func (w *Watcher) cut(number uint64) ledger.Cut {
-	if number == w.began.Number {
-		return w.began
+	base := w.markCut(len(w.marks))
+	if number <= base.Number {
+		return w.oldCut(number)
 	}
-	return ledger.Cut{Number: number, Hash: w.points[number-w.began.Number-1].hash}
+	return ledger.Cut{Number: number, Hash: w.points[number-base.Number-1].hash}
 }
 
 // Cut returns the point of the chain with this number; false if it is not known (yet).
@@ -269,7 +272,8 @@ func (w *Watcher) Cut(number uint64) (ledger.Cut, bool) {
 	if number < w.began.Number || number > w.newest() {
 		return ledger.Cut{}, false
 	}
-	return w.cut(number), true
+	c := w.cut(number)
+	return c, c.Number == number
 }
 
 // Events returns the events with after < number <= to, as far as they are known; chain.ErrEarlierEvents for those before the log's beginning.
@@ -345,7 +349,7 @@ func (w *Watcher) Settled(height uint64) (ledger.Event, bool) {
 	n, ok := w.settled[height]
 	w.mu.RUnlock()
 	if !ok {
-		return ledger.Event{}, false
+		return w.oldSettled(height)
 	}
 	es, err := w.Events(n-1, n)
 	if err != nil || len(es) != 1 {
