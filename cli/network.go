@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -180,6 +181,7 @@ type verified struct {
 	Signed  []string         `json:"signed"`  // members whose founders' signatures are in the file
 	Missing []string         `json:"missing"` // the others
 	Program *inspect.Program `json:"program,omitempty"`
+	Lacks   []string         `json:"program_lacks,omitempty"` // compared with the latest revision
 }
 
 func (n networkVerifyCmd) Run(ctx context.Context, a *app) error {
@@ -189,6 +191,7 @@ func (n networkVerifyCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	out := verified{Name: f.Name, Hash: f.Hash().String(), Draft: draft}
+	out.Lacks = vault.RevisionOf(f.CodeHash).Lacks(f.Gap)
 	if n.Hash != "" {
 		if _, err := intent.ParseHash(n.Hash); err != nil {
 			return fmt.Errorf("%w: --hash: %w", errInput, err)
@@ -250,6 +253,14 @@ func (n networkVerifyCmd) text(w io.Writer, f *network.File, out *verified) {
 		fmt.Fprintln(w, "The mints are as the file has them.")
 	} else {
 		fmt.Fprintln(w, "Of the program on chain nothing was checked; --rpc URL does that.")
+	}
+
+	if len(out.Lacks) > 0 {
+		fmt.Fprintf(w, "The file pins revision %d of the vault program. Unlike with revision %d:\n",
+			vault.RevisionOf(f.CodeHash), vault.LatestRevision)
+	}
+	for _, lack := range out.Lacks {
+		fmt.Fprintf(w, "  - %s\n", lack)
 	}
 }
 

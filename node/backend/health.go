@@ -99,6 +99,7 @@ func (be *Backend) Health(context.Context) (*api.Health, error) {
 			certificateCheck(be.Host.Certificate(), now), be.votingCheck(s), be.roundsCheck(s, now), be.syncCheck(s), be.settlerCheck(s), be.clockCheck(),
 			be.pinningCheck(now), be.evidenceCheck(), spreadCheck(committee, be.places()),
 			versionsCheck(committee, be.speakers(committee), be.Self, be.Host.Versions()),
+			programCheck(be.File),
 		}
 		c.last = api.NewHealth(append(checks, c.pace.checks(be.File)...)...)
 	}

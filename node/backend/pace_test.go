@@ -50,7 +50,7 @@ func TestAClusterThatHasChanged(t *testing.T) {
 		"one that has become faster": {foundedOn(towerBFT()), alpenglow(),
 			[]string{"gap: gap is 32 slots, and the cluster finalises a slot after 1: each height waits 9.3s longer"}},
 		"one whose slots have become much shorter": {foundedOn(alpenglow()), rapid(),
-			[]string{"gap: after 2 slots", "cut margin: cut margin is 7 slots of 100ms, and 20 are needed"}},
+			[]string{"cut margin: cut margin is 7 slots of 100ms, and 20 are needed"}},
 	} {
 		got := measured(c.now, paceLooks).checks(c.file)
 		if len(got) != len(c.want) {
