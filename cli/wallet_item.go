@@ -205,6 +205,7 @@ func (c walletWithdrawCmd) item(ctx context.Context, t *vaultClient) error {
 func (t *vaultClient) withdrawItem(ctx context.Context, mint intent.Key, wait bool) error {
 	tick := time.NewTicker(withdrawEvery)
 	defer tick.Stop()
+	var race wallet.Race
 	for {
 		i, err := t.ownItem(ctx, mint)
 		if err != nil {
@@ -215,7 +216,7 @@ func (t *vaultClient) withdrawItem(ctx context.Context, mint intent.Key, wait bo
 			return err
 		}
 
-		switch r.Step {
+		switch step, client := race.Next(t.wallet, r); step {
 		case wallet.StepRequest:
 			return fmt.Errorf("%w: nothing is requested; paradox wallet request --item %s does", errNotYet, mint)
 		case wallet.StepDrop:
@@ -224,10 +225,11 @@ func (t *vaultClient) withdrawItem(ctx context.Context, mint intent.Key, wait bo
 			}
 			continue
 		case wallet.StepTake:
-			err := t.wallet.WithdrawItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), i)
+			err := client.WithdrawItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), i)
 			if !mustWaitAgain(err) {
 				return withTransaction(err)
 			}
+			race.Lost()
 		}
 
 		if !wait {

@@ -118,6 +118,7 @@ func (t *vaultClient) showWithdraw(w io.Writer, m intent.Mint, e *vault.Entry, r
 func (t *vaultClient) withdraw(ctx context.Context, m intent.Mint, entry uint32, wait bool) (uint64, error) {
 	tick := time.NewTicker(withdrawEvery)
 	defer tick.Stop()
+	var race wallet.Race
 	for {
 		_, e, err := t.entry(ctx, m.Symbol, &entry)
 		if err != nil {
@@ -133,7 +134,7 @@ func (t *vaultClient) withdraw(ctx context.Context, m intent.Mint, entry uint32,
 			return 0, err
 		}
 
-		switch r.Step {
+		switch step, client := race.Next(t.wallet, r); step {
 		case wallet.StepDrop:
 			if err := t.wallet.DropPending(ctx, solana.PrivateKey(t.payer)); err != nil {
 				return 0, err
@@ -141,10 +142,11 @@ func (t *vaultClient) withdraw(ctx context.Context, m intent.Mint, entry uint32,
 
 			continue
 		case wallet.StepTake:
-			paid, err := t.withdrawNow(ctx, m, entry)
+			paid, err := t.withdrawNow(ctx, client, m, entry)
 			if !mustWaitAgain(err) {
 				return paid, withTransaction(err)
 			}
+			race.Lost()
 		}
 
 		select {
@@ -162,12 +164,12 @@ func mustWaitAgain(err error) bool {
 }
 
 // withdrawNow withdraws and returns the amount that arrived: a settlement may have reduced the entry meanwhile.
-func (t *vaultClient) withdrawNow(ctx context.Context, m intent.Mint, entry uint32) (uint64, error) {
+func (t *vaultClient) withdrawNow(ctx context.Context, c *wallet.Client, m intent.Mint, entry uint32) (uint64, error) {
 	before, err := t.wallet.TokenBalance(ctx, solana.PublicKey(t.address()), m.Mint)
 	if err != nil {
 		return 0, err
 	}
-	if err := t.wallet.Withdraw(ctx, solana.PrivateKey(t.payer), m.Mint, solana.PrivateKey(t.key), entry); err != nil {
+	if err := c.Withdraw(ctx, solana.PrivateKey(t.payer), m.Mint, solana.PrivateKey(t.key), entry); err != nil {
 		return 0, err
 	}
 	after, err := t.wallet.TokenBalance(ctx, solana.PublicKey(t.address()), m.Mint)

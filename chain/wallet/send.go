@@ -64,6 +64,10 @@ func (c *Client) SendSigned(ctx context.Context, payer solana.PrivateKey, signer
 
 // send sends all units and waits for them; it returns the first failure. Order is not kept.
 func (c *Client) send(ctx context.Context, units []unit) error {
+	if c.racing && len(units) == 1 {
+		return c.race(ctx, &units[0])
+	}
+
 	for len(units) > 0 {
 		n := min(len(units), window)
 		if err := c.sendWindow(ctx, units[:n]); err != nil {

@@ -32,7 +32,8 @@ type Config struct {
 // A Client sends transactions for wallets. Each call returns when all of its transactions have reached the commitment, or returns an error that
 // names the first failed one.
 type Client struct {
-	cfg Config
+	cfg    Config
+	racing bool // see Racing
 }
 
 // New makes a client.

@@ -1,0 +1,107 @@
+package wallet
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/vault"
+)
+
+// Bounds of a race.
+const (
+	// raceAfter is how many heights must have held a withdrawal up before it pays for failures.
+	raceAfter = 3
+	// racePause lies between two copies of a transaction. It is shorter than a slot.
+	racePause = 150 * time.Millisecond
+	// raceCopies take 19 s. A height that is pending for longer is followed by a rest of 5 s, which a
+	// wallet can see and use.
+	raceCopies = 128
+)
+
+// A Race decides when a withdrawal stops waiting to see the vault free. A turned quorum can leave it
+// free for single slots, which are over before a transaction arrives. The zero value is ready to use.
+type Race struct {
+	heights int    // that have held the withdrawal up
+	last    uint64 // the newest of them
+}
+
+// Lost records that a withdrawal which saw the vault free has met a pending height.
+func (r *Race) Lost() { r.heights++ }
+
+// Next returns the step to take at a status, and the client to withdraw with. Once three heights
+// have held up an acknowledged request, it is tried during each new one, with [Client.Racing].
+func (r *Race) Next(c *Client, s WithdrawalStatus) (WithdrawalStep, *Client) {
+	fresh := s.Step == StepPending && s.Acknowledged && s.Height != r.last
+	if fresh {
+		r.heights, r.last = r.heights+1, s.Height
+	}
+	if r.heights >= raceAfter && (fresh || s.Step == StepTake) {
+		return StepTake, c.Racing()
+	}
+	return s.Step, c
+}
+
+// Racing returns a client for withdrawals. It sends a copy of a transaction in every slot, without
+// a simulation, until one gets past the pending heights. Each copy costs its fee, and there are at
+// most 128. Use it only for what the program does once, however often it is asked.
+func (c *Client) Racing() *Client {
+	racing := *c
+	racing.racing = true
+	return &racing
+}
+
+// race sends copies of a unit, and returns nil if one of them succeeds.
+func (c *Client) race(ctx context.Context, u *unit) error {
+	hash, err := chain.LatestBlockhash(ctx, c.cfg.RPC)
+	if err != nil {
+		return err
+	}
+
+	var sent []underWay
+	for i := 0; i < raceCopies && (i%4 != 3 || !c.gotPast(ctx, sent)); i++ {
+		raw, sig, err := u.sign(hash.Blockhash, i)
+		if err != nil {
+			return err
+		}
+		c.cfg.Sent(sig)
+		sent = append(sent, underWay{unit: u, sig: sig, valid: hash.LastValidBlockHeight})
+		// A copy whose answer is an error may have arrived too: its status decides.
+		_, _ = c.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{SkipPreflight: true})
+		if err := wait(ctx, racePause); err != nil {
+			return err
+		}
+	}
+
+	var failed error = &FailedError{Code: vault.HeightPending}
+	for _, s := range slices.Backward(sent) { // the one that succeeds is among the last
+		expired, err := c.await(ctx, []underWay{s})
+		switch {
+		case err == nil && len(expired) == 0, ctx.Err() != nil:
+			return err
+		case err != nil && !isCode(err, vault.HeightPending):
+			failed = err
+		}
+	}
+	return failed
+}
+
+// gotPast reports whether a copy has run without meeting a pending height.
+func (c *Client) gotPast(ctx context.Context, sent []underWay) bool {
+	sigs := make([]solana.Signature, len(sent))
+	for i, s := range sent {
+		sigs[i] = s.sig
+	}
+	statuses, err := c.cfg.RPC.GetSignatureStatuses(ctx, false, sigs...)
+	return err == nil && slices.ContainsFunc(statuses.Value, func(s *rpc.SignatureStatusesResult) bool {
+		if s == nil {
+			return false
+		}
+		code, _ := vault.CodeOf(s.Err)
+		return code != vault.HeightPending
+	})
+}
