@@ -56,3 +56,20 @@ func TestPreparesOfAnEarlierGenerationProveNoLock(t *testing.T) {
 	refuse(t, d, "prepares of generation 0", s[0].Change(1, h, at.Prepared(0, h.Digest(), old[:3]...)))
 	accept(t, d, s[0].Change(1, h, at.Prepared(0, h.Digest(), s[:3]...)))
 }
+
+func TestManyLaggardsShareOneAnswer(t *testing.T) {
+	members := at.Members(slices.Repeat([]uint16{1}, 21)...)
+	d, s := at.NewDriver(t, members, 1), at.Signers(members)
+	h := s[0].Fresh(0, 1)
+	accept(t, d, s[0].Propose(0, h, nil))
+	for i := 2; i < 17; i++ {
+		accept(t, d, s[i].Vote(agreement.Commit, 0, h.Digest()))
+	}
+
+	for i := 11; i < 21; i++ {
+		accept(t, d, s[i].Change(1, nil, nil))
+	}
+	if all := d.Count(agreement.Decided, 0); len(d.Replies) != 1 || all != 1 {
+		t.Errorf("ten members lag: got %d replies and %d broadcasts of the decision, want 1 and 1", len(d.Replies), all)
+	}
+}

@@ -70,7 +70,12 @@ func (m *Machine) answer(msg *Message) {
 	m.answered[msg.From] = true
 	decided := NewDecided(m.cfg.Instance, m.digest, m.decided)
 	decided.Attempt = m.answers // the same for all who ask before the next repeat, so that a gossip carries it once
-	m.emit(Send{To: msg.From, Message: decided})
+	switch len(m.answered) {
+	case 1:
+		m.emit(Send{To: msg.From, Message: decided})
+	case 2:
+		m.emit(Broadcast{decided}) // one message serves all further ones until the next repeat
+	}
 }
 
 // checkOwn checks a vote that is signed with this node's own key. If this machine did not cast it, another process did.

@@ -343,6 +343,14 @@ func (h *effectRunner) Broadcast(m *agreement.Message) {
 	if h.down {
 		return
 	}
+	if m.Kind == agreement.Decided { // an answer to all who lag, and not a vote
+		for place := range h.w.members {
+			if place != h.place {
+				h.Send(h.w.members[place].Key, m)
+			}
+		}
+		return
+	}
 	if h.liar != nil {
 		h.liar.says(m)
 		return
