@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/ipfs/boxo/blockstore"
 	blocks "github.com/ipfs/go-block-format"
@@ -82,5 +83,25 @@ func TestADamagedBlockIsAbsentAndWanted(t *testing.T) {
 	check(t, errors.Join(kept.Blockstore.Put(t.Context(), bad), kept.Put(t.Context(), good)))
 	if b, err := kept.Get(t.Context(), good.Cid()); err != nil || !bytes.Equal(b.RawData(), good.RawData()) {
 		t.Errorf("stored over a damaged copy: got %v, %v; want the block", b, err)
+	}
+}
+
+func TestAPinnedBlockThatIsDamagedIsFetchedAgain(t *testing.T) {
+	ctx, data := testContext(t), bytestring(40_000, 1)
+	here, there := newHost(t), newHost(t)
+	own, other := newIPFS(t, here, nil), newIPFS(t, there, nil)
+	id, err := other.Put(ctx, data)
+	check(t, err)
+	bad, err := blocks.NewBlockWithCid(nil, id)
+	check(t, err)
+	check(t, errors.Join(own.Pin("height", id), own.blocks.Blockstore.Put(ctx, bad), here.Connect(ctx, info(there))))
+
+	tick := time.NewTicker(10 * time.Millisecond)
+	defer tick.Stop()
+	for got, err := own.Get(ctx, id); !bytes.Equal(got, data); got, err = own.Get(ctx, id) {
+		if !errors.Is(err, ErrNotFound) || ctx.Err() != nil {
+			t.Fatalf("got %d bytes, %v; want ErrNotFound, and then the block", len(got), err)
+		}
+		<-tick.C
 	}
 }
