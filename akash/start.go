@@ -40,6 +40,7 @@ func (s *SDL) CheckProcess(service, home, apiListen string) error {
 		if !slices.ContainsFunc(e.To, func(to To) bool { return to.Global && to.IP == "" }) {
 			continue
 		}
+
 		outside := e.As
 		if outside == 0 {
 			outside = e.Port

@@ -120,6 +120,7 @@ func checkNetworkOf(ctx context.Context, c *config.Config, secrets []string, ren
 	if err == nil {
 		err = setup.CheckEndpoints(ctx, c, f)
 	}
+
 	switch {
 	case errors.Is(err, chainrpc.ErrNoEndpoint):
 		return fmt.Sprintf("The node starts only if the provider reaches a Solana endpoint; from here, %v", err), nil

@@ -53,6 +53,7 @@ func TestValidateRefusesWhatCannotStart(t *testing.T) {
 	const spare = "PARADOX_LOG_FORMAT=json"
 	s.validates(0, "holds", text, spare, "PARADOX_IPFS_PINNING_TOKENS=ac-secret://TOKENS\n"+
 		"      - PARADOX_IPFS_PINNING=https://pins.example.org")
+
 	for _, c := range []struct{ old, replacement, says string }{
 		{"- --init", "- --inti", "--inti"},
 		{"- --init", "- --help", "does not run a node"},
@@ -60,6 +61,7 @@ func TestValidateRefusesWhatCannotStart(t *testing.T) {
 		{"- --init", "- --json", "a new volume has no keys"},
 		{"- run", "- rnu", "rnu"},
 		{"- /paradox", "- /bin/sh", "only /paradox"},
+
 		{spare, "PARADOX_P2P_BOOTSTRAP=127.0.0.1:4001", "p2p.bootstrap"},
 		{spare, "PARADOX_LOG_FROMAT=json", "PARADOX_LOG_FROMAT"},
 		{spare, "PARADOX_CHAIN_RPC=rpc.example.org", "chain.rpc"},

@@ -34,6 +34,7 @@ func TestTheTCPAddressBehindOneToOneNATFollowsFromQUIC(t *testing.T) {
 	} {
 		var r reachability
 		r.record(c.seen)
+
 		ports := translatedPorts{noRouter{}, func() []multiaddr.Multiaddr {
 			return list("/ip4/0.0.0.0/udp/4001/quic-v1")
 		}, r.confirmed}
