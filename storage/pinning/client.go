@@ -63,7 +63,7 @@ func (s Service) Validate() error {
 // client is a client of one service.
 type client struct {
 	service Service
-	name    string // the name of this node's pins
+	name    string // name is what the names of this node's pins begin with.
 	pins    *openapi.PinsApiService
 	now     func() time.Time
 	close   func()
@@ -87,6 +87,11 @@ func newClient(s Service, name string, inner http.RoundTripper, timeout time.Dur
 type limitedTransport struct{ inner http.RoundTripper }
 
 func (b limitedTransport) RoundTrip(r *http.Request) (*http.Response, error) {
+	if r.URL.Query().Has("name") { // boxo's client lacks the parameter by which a name matches in part
+		r = r.Clone(r.Context())
+		r.URL.RawQuery += "&match=partial"
+	}
+
 	res, err := b.inner.RoundTrip(r)
 	if err != nil {
 		return nil, err
@@ -110,7 +115,7 @@ func (c *client) do(ctx context.Context, v action, r remotePin, origins []string
 		return c.find(ctx, id)
 	case actionAdd:
 		pin := openapi.Pin{Cid: id.String()}
-		pin.SetName(c.name)
+		pin.SetName(c.nameOf(r))
 		if len(origins) > 0 {
 			pin.SetOrigins(origins[:min(len(origins), maxOrigins)])
 		}
@@ -124,17 +129,21 @@ func (c *client) do(ctx context.Context, v action, r remotePin, origins []string
 		res, err := c.pins.PinsRequestidDelete(ctx, r.Request).Execute() //nolint:bodyclose // boxo reads and closes it
 		a := c.classify(res, err)
 		if a.outcome == outcomeNotFound {
-			return response{}, nil // already removed
+			return response{denied: true}, nil // already removed, unless the service's index lags
 		}
 
 		return a, nil
 	}
 }
 
+func allStatuses() []openapi.Status {
+	return []openapi.Status{openapi.QUEUED, openapi.PINNING, openapi.PINNED, openapi.FAILED}
+}
+
 // find looks for this node's request for id. A pin under another name counts once it is complete.
 func (c *client) find(ctx context.Context, id cid.Cid) (response, []peer.AddrInfo) {
-	all := []openapi.Status{openapi.QUEUED, openapi.PINNING, openapi.PINNED, openapi.FAILED}
-	got, res, err := c.pins.PinsGet(ctx).Cid([]string{id.String()}).Status(all).Limit(10).Execute() //nolint:bodyclose // boxo reads and closes it
+	list := c.pins.PinsGet(ctx).Cid([]string{id.String()}).Status(allStatuses()).Limit(10)
+	got, res, err := list.Execute() //nolint:bodyclose // boxo reads and closes it
 	a := c.classify(res, err)
 	if a.outcome == outcomeNotFound { // there is no list at all, so the address is wrong
 		a.outcome = outcomeUnavailable
@@ -144,7 +153,7 @@ func (c *client) find(ctx context.Context, id cid.Cid) (response, []peer.AddrInf
 	}
 
 	for _, p := range got.Results {
-		if p.Pin.GetName() == c.name && sameCID(id, p.Pin.Cid) {
+		if _, own := c.owns(p.Pin.GetName()); own && sameCID(id, p.Pin.Cid) {
 			return c.read(id, p, res, nil)
 		}
 	}

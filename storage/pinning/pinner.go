@@ -33,9 +33,10 @@ type Dialer interface {
 
 // Config is everything that New needs.
 type Config struct {
-	Store     *storage.Store
-	Services  []Service
-	Name      string          // name of this node's pins at the services, at most 255 bytes; pins with another name are not removed
+	Store    *storage.Store
+	Services []Service
+	// Name begins the names of this node's pins at the services. Pins with other names are not removed.
+	Name      string
 	Origins   func() []string // multiaddrs with /p2p/ID from which services can fetch the blocks; nil: none
 	Dialer    Dialer          // nil: delegates are not dialled
 	Intervals Intervals
@@ -171,6 +172,7 @@ func (p *Pinner) Run(ctx context.Context) error {
 func (p *Pinner) runService(ctx context.Context, w *serviceQueue) {
 	defer w.client.close()
 	for ctx.Err() == nil {
+		sweep := p.sweep(ctx, w)
 		v, r, again, err := p.startStep(w)
 		if err != nil {
 			p.log.Warn("cannot write the pinning queue; retrying later", "service", w.host, "error", err)
@@ -179,6 +181,9 @@ func (p *Pinner) runService(ctx context.Context, w *serviceQueue) {
 		}
 
 		if v == actionNone {
+			if again.IsZero() || !sweep.IsZero() && sweep.Before(again) {
+				again = sweep
+			}
 			w.sleep(ctx, again)
 			continue
 		}

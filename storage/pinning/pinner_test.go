@@ -82,8 +82,9 @@ func TestARootIsPinnedEverywhereAndTheOneBeforeLetGo(t *testing.T) {
 		until(t, ctx, "both hold it, and nothing else", func() bool { return holds(a, root(n)) && holds(b, root(n)) })
 	}
 
-	if got := a.Pins()[0]; got.Name != testName || !slices.Equal(got.Origins, c.Origins()) {
-		t.Errorf("got pin %+v, want name %s and origins %v", got, testName, c.Origins())
+	name := testName + " height 3 "
+	if got := a.Pins()[0]; !strings.HasPrefix(got.Name, name) || !slices.Equal(got.Origins, c.Origins()) {
+		t.Errorf("got pin %+v, want name %s… and origins %v", got, name, c.Origins())
 	}
 	until(t, ctx, "the node knows", func() bool {
 		s := p.Status()

@@ -14,6 +14,8 @@ const (
 	maxPins = 16
 	// maxRetryAfter is the longest Retry-After that is respected.
 	maxRetryAfter = time.Hour
+	// lagPolls is how many polls a service may take to know a request that it accepted: about a minute.
+	lagPolls = 6
 )
 
 // Intervals are the times between requests to a service. The zero value is ready to use.
@@ -98,6 +100,7 @@ type response struct {
 	wait    time.Duration // Retry-After
 	request string        // request ID; "": pinned under another name, so this node must not remove it
 	state   pinState      // statePinning, statePinned or stateFailed; 0 if actionFind found nothing
+	denied  bool          // denied is set if the service did not know the request that was to be removed.
 }
 
 // scheduler decides what to ask of one service. It does no I/O and has no clock. Its pins are ordered by height.
@@ -111,6 +114,9 @@ type scheduler struct {
 	unauthorized        bool      // the token was rejected the last time
 	failures            uint64
 	lost                uint64
+
+	sweepAt time.Time // sweepAt is the earliest time of the next sweep.
+	sweeps  uint8     // sweeps counts those since the last doubt.
 
 	dirty   map[uint64]*remotePin // pins to be written
 	deleted map[uint64]bool       // heights of pins to be deleted
@@ -242,6 +248,9 @@ func (s *scheduler) newest(r *remotePin) bool { return s.pins[len(s.pins)-1] == 
 
 // apply updates the state with the service's response to an action.
 func (s *scheduler) apply(v action, r *remotePin, a response, now time.Time) {
+	if a.denied || a.outcome == outcomeNotFound || v == actionAdd && a.outcome == outcomeUnavailable {
+		s.doubt()
+	}
 	if !slices.Contains(s.pins, r) {
 		return // a newer root replaced it meanwhile
 	}
@@ -266,6 +275,8 @@ func (s *scheduler) apply(v action, r *remotePin, a response, now time.Time) {
 		s.rejected(v, r, a, now)
 	case v == actionRemove:
 		s.removed(r, now)
+	case a.outcome == outcomeNotFound && r.State == statePinning && r.Polls < lagPolls:
+		s.updateState(r, response{state: statePinning}, now)
 	case a.outcome == outcomeNotFound:
 		s.pinLost(r, now)
 	case v == actionFind && a.state == 0 && r.State == statePinned:

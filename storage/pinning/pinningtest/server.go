@@ -46,6 +46,7 @@ type Server struct {
 	pins    []*Request
 	faults  []Fault
 	posts   int
+	lagging bool
 	deleted []string
 	ctx     context.Context
 	cancel  context.CancelFunc
@@ -123,6 +124,21 @@ func (s *Server) Lose() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.pins = nil
+}
+
+// Lag makes the service accept requests and deny that it has any, as one does whose index lags.
+func (s *Server) Lag(on bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lagging = on
+}
+
+// indexed returns the requests that the service admits to having; s.mu is held.
+func (s *Server) indexed() []*Request {
+	if s.lagging {
+		return nil
+	}
+	return s.pins
 }
 
 // Put adds a pin that another client made with the same token.
@@ -246,8 +262,12 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	found := []any{}
-	for _, p := range slices.Backward(s.pins) {
-		if slices.Contains(strings.Split(q.Get("cid"), ","), p.CID) && slices.Contains(strings.Split(q.Get("status"), ","), p.Status) {
+	for _, p := range slices.Backward(s.indexed()) {
+		// The filters are those of GET /pins in github.com/ipfs/pinning-services-api-spec.
+		byCID := !q.Has("cid") || slices.Contains(strings.Split(q.Get("cid"), ","), p.CID)
+		byName := !q.Has("name") || p.Name == q.Get("name") ||
+			q.Get("match") == "partial" && strings.Contains(p.Name, q.Get("name"))
+		if byCID && byName && slices.Contains(strings.Split(q.Get("status"), ","), p.Status) {
 			found = append(found, s.view(p))
 		}
 	}
@@ -257,7 +277,7 @@ func (s *Server) list(w http.ResponseWriter, r *http.Request) {
 func (s *Server) look(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, p := range s.pins {
+	for _, p := range s.indexed() {
 		if p.ID != r.PathValue("id") {
 			continue
 		}
@@ -273,7 +293,7 @@ func (s *Server) look(w http.ResponseWriter, r *http.Request) {
 func (s *Server) remove(w http.ResponseWriter, r *http.Request) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for i, p := range s.pins {
+	for i, p := range s.indexed() {
 		if p.ID == r.PathValue("id") {
 			s.deleted = append(s.deleted, p.CID)
 			s.pins = slices.Delete(s.pins, i, i+1)
