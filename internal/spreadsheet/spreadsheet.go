@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
@@ -29,10 +31,23 @@ type Movement struct {
 	Transaction  string
 }
 
+// Incomplete returns the line that ends a table which lacks movements. Its state is "incomplete",
+// its memo the notice, and it has no amount.
+func Incomplete(notice string) Movement { return Movement{State: "incomplete", Memo: notice} }
+
+const titles = "time (UTC),height,state,kind,amount,fee,mint,balance,counterparty,item,memo,intent,transaction\n"
+
 // Write writes the movements under a line of titles. Texts from the network cannot become formulas.
 func Write(w io.Writer, list []Movement) error {
+	if _, err := io.WriteString(w, titles); err != nil {
+		return err
+	}
+	return Append(w, list)
+}
+
+// Append continues a table that Write began.
+func Append(w io.Writer, list []Movement) error {
 	out := csv.NewWriter(w)
-	_ = out.Write([]string{"time (UTC)", "height", "state", "kind", "amount", "fee", "mint", "balance", "counterparty", "item", "memo", "intent", "transaction"}) // Error has it
 	for i := range list {
 		m := &list[i]
 		when, height := "", ""
@@ -52,13 +67,17 @@ func Write(w io.Writer, list []Movement) error {
 	return out.Error()
 }
 
-// text returns a cell that no spreadsheet takes for a formula.
+// text returns a cell that no spreadsheet takes for a formula. In much of Europe, spreadsheets split
+// lines at semicolons, whatever the quotes say, so each part behind one must be safe too.
 func text(s string) string {
-	s = sanitize.Line(s)
-	if trimmed := strings.TrimLeft(s, " \u00a0\ufffd"); trimmed != "" && strings.ContainsRune("=+-@＝＋－＠", []rune(trimmed)[0]) {
-		return "'" + s
+	parts := strings.Split(sanitize.Line(s), ";")
+	for i, part := range parts {
+		start := strings.TrimLeftFunc(part, func(r rune) bool { return unicode.IsSpace(r) || r == '"' || r == '\ufffd' })
+		if first, _ := utf8.DecodeRuneInString(start); strings.ContainsRune("=+-@＝＋－＠", first) {
+			parts[i] = "'" + part
+		}
 	}
-	return s
+	return strings.Join(parts, ";")
 }
 
 // amount returns base units as a decimal number of whole units, without the symbol, so that a spreadsheet can sum it.

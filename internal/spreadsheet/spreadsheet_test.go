@@ -30,3 +30,27 @@ func TestTextsAreNoFormulas(t *testing.T) {
 		}
 	}
 }
+
+func FuzzNoSeparatorMakesAFormula(f *testing.F) {
+	for _, memo := range []string{"x;=1+1;", "x;@SUM(1+1);", `x;"=1+1";`, "x; +1", "x,=1", "x\t=1", "x\n=1", `";-1`} {
+		f.Add(memo)
+	}
+
+	f.Fuzz(func(t *testing.T, memo string) {
+		var b strings.Builder
+		if err := Write(&b, []Movement{{Item: memo, Memo: memo}}); err != nil {
+			t.Fatal(err)
+		}
+
+		rows, err := csv.NewReader(strings.NewReader(b.String())).ReadAll()
+		if err != nil || len(rows) != 2 {
+			t.Fatalf("got %q, %v, want two rows", b.String(), err)
+		}
+		split := strings.FieldsFunc(b.String(), func(r rune) bool { return r == ';' || r == '\t' || r == '\n' })
+		for _, cell := range append(rows[1], split...) {
+			if start := strings.TrimLeft(cell, ` "`); strings.IndexAny(start, "=+-@") == 0 {
+				t.Errorf("the memo %q gives the cell %q, want no formula", memo, cell)
+			}
+		}
+	})
+}
