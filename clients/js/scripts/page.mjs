@@ -8,6 +8,7 @@ const file = new URL('../../../node/api/web/paradox.js', import.meta.url);
 const contents = `
 export { canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry, describeStatus, progressLine, signInWith, watchWallets } from '@phantom-paradox/client';
 export { findMint, formatDecimal, networkHash, parseAmount, parseNetworkFile } from '@phantom-paradox/core';
+export { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE } from '@phantom-paradox/core';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;

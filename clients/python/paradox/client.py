@@ -31,6 +31,13 @@ class Status:
     receipt: dict[str, Any] | None = None
 
 
+def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
+    """Returns the first height that a node keeps and the archives that it names, as far as a problem has them."""
+    first, archives = problem.get("first"), problem.get("archives")
+    urls = [u for u in archives if isinstance(u, str) and u.startswith(("http://", "https://"))] if isinstance(archives, list) else []
+    return first if isinstance(first, int) else 0, tuple(urls[:8])
+
+
 class Client:
     """Speaks with one node of a network."""
 
@@ -86,7 +93,8 @@ class Client:
         return intent.sign(self.network, key, i)
 
     def submit(self, signed: Iterable[intent.Intent]) -> list[str]:
-        """Submits 1 to 256 signed intents and returns their ids. The first refused one is an IntentError; the others may have been taken."""
+        """Submits 1 to 256 signed intents and returns their ids. The first refused one is an IntentError; the others may have been taken.
+        With the code `pruned` the intent may be settled already: ask an archive for its status before you sign it again."""
         signed = list(signed)
         ids = [intent.verify(self.network, s) for s in signed]
         body = f'{{"intents":[{",".join(intent.to_json(self.network, s) for s in signed)}]}}'.encode()
@@ -130,7 +138,7 @@ class Client:
                 return answer  # refused intents have a code each
             wait = error.headers.get("Retry-After", "0")
             text = " ".join(filter(None, (answer.get("detail"), answer.get("remedy"))))
-            raise NodeError(error.code, answer.get("code", ""), text, int(wait) if wait.isdecimal() else 0) from None
+            raise NodeError(error.code, answer.get("code", ""), text, int(wait) if wait.isdecimal() else 0, *_kept(answer)) from None
 
     def _read(self, data: bytes, path: str) -> Any:
         try:

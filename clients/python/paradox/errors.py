@@ -22,8 +22,12 @@ class ProofError(ParadoxError):
 
 
 class NodeError(ParadoxError):
-    """A node refused a request or could not answer it. `code` is the problem's, `retry_after` in seconds, 0 if the node names none."""
+    """A node refused a request or could not answer it. `code` is the problem's, `retry_after` in seconds, 0 if the node names none.
 
-    def __init__(self, status: int, code: str, detail: str, retry_after: int = 0):
+    `first` is above 0 if the node lacks heights that may have the answer: it keeps all from `first` on, and `archives` claim to have the
+    others. Then `not_found` does not mean that an intent was never settled."""
+
+    def __init__(self, status: int, code: str, detail: str, retry_after: int = 0, first: int = 0, archives: tuple[str, ...] = ()):
         super().__init__(f"the node answered {status} {code}: {detail}")
         self.status, self.code, self.detail, self.retry_after = status, code, detail, retry_after
+        self.first, self.archives = first, archives

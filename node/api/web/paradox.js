@@ -41,6 +41,7 @@ var PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL = 2012;
 var PARADOX_ERROR__CLIENT__DROPPED = 2013;
 var PARADOX_ERROR__CLIENT__TRANSACTION_FAILED = 2014;
 var PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN = 2015;
+var PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE = 2030;
 
 // packages/core/dist/errors.js
 var messages = {
@@ -85,6 +86,7 @@ var messages = {
   2013: "the intent {id} was dropped: {code}: {detail}",
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
   2015: "the transaction {signature} was sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
+  2030: "the node {node} lacks heights before {first}: {detail}",
   3e3: "{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>",
   4e3: "gossip configuration: {field}: {detail}",
   4001: "no node takes gossip: {attempts}; name other addresses, or send over HTTP",
@@ -4875,6 +4877,16 @@ function readEvent(node, name, data) {
   }
 }
 
+// packages/client/dist/incomplete.js
+function readIncomplete(a) {
+  const archives = a.texts("archives").filter((url) => /^https?:\/\/[!-~]+$/.test(url)).slice(0, 8);
+  return { ...a.has("first") && { first: a.number("first") }, ...archives.length > 0 && { archives } };
+}
+function incompleteError(node, { first = 0, archives = [] }, doubt) {
+  const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
+  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt + where });
+}
+
 // packages/client/dist/progress.js
 var steps = ["held", "proposed", "decided", "on_chain", "final"];
 var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
@@ -4942,12 +4954,14 @@ async function fetchStatus(settings, nodes, id, signal, { all = false, members =
     return status;
   }
   const others = (await nodes.askAll(question, read)).map((s) => s.answer);
-  return [status, ...others].reduce((best, s) => ranks.indexOf(s.state) < ranks.indexOf(best.state) ? s : best);
+  return [status, ...others].reduce((best, s) => rank(s) < rank(best) ? s : best);
+}
+function rank(status) {
+  return ranks.indexOf(status.state) + (status.state === "unknown" && status.first === void 0 ? 1 : 0);
 }
 async function readStatus(settings, nodes, a, id, signal) {
   if (a.has("code") && !a.has("state")) {
-    const archives = a.texts("archives").filter((url) => /^https?:\/\//.test(url)).slice(0, 8);
-    return { id, node: a.node, state: "unknown", ...archives.length > 0 && { archives } };
+    return { id, node: a.node, state: "unknown", ...readIncomplete(a) };
   }
   if (a.id("id") !== id) {
     throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);
@@ -5052,7 +5066,7 @@ var sentences = {
 function describeStatus(status, network) {
   switch (status.state) {
     case "unknown":
-      return "No node has it: send it again.";
+      return status.first === void 0 ? "No node has it: send it again." : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case "pending":
       if (status.why?.blockedBy !== void 0) {
         return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one.`;
@@ -5454,9 +5468,9 @@ function sameNetwork(settings, a) {
 
 // packages/client/dist/pages.js
 var mostPages = 50;
-async function* pages(nodes, path2, query, signal) {
+async function* pages(nodes, path2, query, signal, most = mostPages) {
   query.set("limit", "200");
-  for (let k = 0; k < mostPages; k++) {
+  for (let k = 0; k < most; k++) {
     const page = await nodes.ask({ path: `${path2}?${query}`, signal }, (a) => a);
     yield page;
     const next = page.textOr("next", "");
@@ -5468,13 +5482,31 @@ async function* pages(nodes, path2, query, signal) {
 }
 
 // packages/client/dist/payments.js
+var mostHistoryPages = 1e5;
 async function* findPayments(settings, nodes, filter, signal) {
   const mint = filter.mint === void 0 ? void 0 : mintOf(settings.network, filter.mint).mint;
   const query = new URLSearchParams({ kind: "pay", direction: "in", ...filter.memo !== void 0 && { memo: filter.memo } });
-  for await (const page of pages(nodes, `/api/wallets/${filter.to}/history`, query, signal)) {
+  if (filter.since !== void 0) {
+    query.set("since", `${Math.max(1, Math.floor(filter.since.getTime() / 1e3))}`);
+  }
+  const doubt = "they may have further payments: ask an archive, or search with `since`.";
+  const cursors = /* @__PURE__ */ new Set();
+  let incomplete;
+  for await (const page of pages(nodes, `/api/wallets/${filter.to}/history`, query, signal, Infinity)) {
+    const next = page.textOr("next", "");
+    if (cursors.has(next) || cursors.size === mostHistoryPages) {
+      throw page.wrong("the pages of the history do not end");
+    }
+    cursors.add(next);
+    if (page.has("first")) {
+      incomplete = incompleteError(page.node, readIncomplete(page), doubt);
+    }
     const named = page.objects("history").filter((h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in");
     for (const h of named.filter((h2) => filter.memo === void 0 || h2.textOr("memo", "") === filter.memo)) {
       const status = await fetchStatus(settings, nodes, h.id("id"), signal);
+      if (status.state === "unknown" && status.first !== void 0) {
+        incomplete = incompleteError(status.node, status, doubt);
+      }
       const { intent } = status;
       if (!("accepted" in status) || intent?.kind !== "pay" || intent.to !== filter.to) {
         continue;
@@ -5483,6 +5515,9 @@ async function* findPayments(settings, nodes, filter, signal) {
         yield { id: status.id, from: intent.from, intent, accepted: status.accepted };
       }
     }
+  }
+  if (incomplete !== void 0) {
+    throw incomplete;
   }
 }
 
@@ -5784,6 +5819,10 @@ var Wishes = class {
         const signed = signedOf(intent, record.sig, record.form);
         return { id: record.id, signed, reference: record.reference, node: status.node, state: status.state, resumed: true };
       }
+      if (over && status.state === "unknown" && status.first !== void 0 && !await this.unspent(intent, signal)) {
+        const doubt = `they may have settled ${record.id}: ask an archive, and forget the reference "${record.reference}" only if they have not.`;
+        throw incompleteError(status.node, status, doubt);
+      }
     }
     if (!over) {
       return this.signAndSend(record, intent, plan.signer, true, signal);
@@ -5794,6 +5833,11 @@ var Wishes = class {
     }
     await store.delete(record.reference);
     return this.begin(plan, signal);
+  }
+  /** Reports whether the nonce of an expired intent shows that no height took it. That of a session key cannot: the network forgets it. */
+  async unspent(intent, signal) {
+    const path2 = `/api/user/nonce?wallet=${intent.from}`;
+    return signingKey(intent) === intent.from && await this.nodes.ask({ path: path2, signal }, (a) => a.amount("next")) === intent.nonce;
   }
   /** Notes that a node has an intent. A record without the caller's reference is not needed any more. */
   async acknowledge(record) {
@@ -5967,7 +6011,12 @@ function readOne(a, id) {
 }
 function sendingError(error, id, reference) {
   const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
-  const refusal = all.find((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+  const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+  const doubts = refusals.filter((e) => e.context.code === "pruned").map((e) => ({ node: e.context.node, reason: e.context.detail }));
+  if (doubts.length > 0) {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error });
+  }
+  const [refusal] = refusals;
   if (refusal !== void 0) {
     const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal.context, unanimous }, { cause: error });
@@ -7185,6 +7234,7 @@ function addBorder(input, border = 1) {
   return input;
 }
 export {
+  PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
   canSignIn,
   canSignIntents,
   connectWallet,

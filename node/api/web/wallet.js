@@ -1,6 +1,7 @@
 // The wallet page. It believes the network file and what it can prove; all that others say becomes a text node, never markup.
 import { at, make, plain } from "./dom.js";
 import {
+  PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
   canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry, describeStatus, encode, findMint, formatDecimal, networkHash, parseAmount, parseNetworkFile, progressLine, watchWallets,
 } from "./paradox.js";
 const short = (s) => (s.length <= 12 ? s : s.slice(0, 6) + "…" + s.slice(-4));
@@ -367,16 +368,23 @@ at("move").onsubmit = (event) => {
 async function showReceived() {
   const memo = at("reference").value.trim();
   const rows = [];
-  for await (const { id, from, intent } of client.payments({ to: signer.address, ...(memo && { memo }) })) {
-    const mint = findMint(client.network, intent.mint);
-    const amount = formatDecimal(intent.amount, mint.decimals);
-    const link = make("a", "mono", short(from));
-    link.href = `${nodes[0]}/intent/${id}`;
-    const refund = make("button", "", "Refund");
-    refund.type = "button";
-    refund.onclick = () => fillPayment({ to: from, mint: mint.symbol, amount, memo: `refund ${intent.memo ?? ""}`.trim().slice(0, 64) });
-    rows.push(make("li", "", make("b", "", `${amount} ${mint.symbol}`), make("span", "soft", intent.memo ?? "no reference"), link, refund));
-    if (rows.length === 20) break;
+  try {
+    for await (const { id, from, intent } of client.payments({ to: signer.address, ...(memo && { memo }) })) {
+      const mint = findMint(client.network, intent.mint);
+      const amount = formatDecimal(intent.amount, mint.decimals);
+      const link = make("a", "mono", short(from));
+      link.href = `${nodes[0]}/intent/${id}`;
+      const refund = make("button", "", "Refund");
+      refund.type = "button";
+      refund.onclick = () => fillPayment({ to: from, mint: mint.symbol, amount, memo: `refund ${intent.memo ?? ""}`.trim().slice(0, 64) });
+      rows.push(make("li", "", make("b", "", `${amount} ${mint.symbol}`), make("span", "soft", intent.memo ?? "no reference"), link, refund));
+      if (rows.length === 20) break;
+    }
+  } catch (error) {
+    if (error.code !== PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE) throw error;
+    const { first, archives } = error.context;
+    const where = archives.length > 0 ? ` Peers that claim to be archives (unverified, so sign nothing there): ${archives.slice(0, 3).join(" ")}` : "";
+    rows.push(make("li", "empty", `Payments before height ${first} may be missing: this node does not keep them. Ask an archive.${where}`));
   }
   if (at("reference").value.trim() !== memo) return; // a newer search is under way
   at("received").replaceChildren(...rows);

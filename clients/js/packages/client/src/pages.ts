@@ -4,10 +4,10 @@ import type { Nodes } from './nodes.js';
 // The most pages of a list that are read: a node that leads in circles is not followed for ever.
 const mostPages = 50;
 
-/** Yields the pages of a list. */
-export async function* pages(nodes: Nodes, path: string, query: URLSearchParams, signal?: AbortSignal): AsyncGenerator<Answer, void, void> {
+/** Yields the pages of a list, at most `most`. */
+export async function* pages(nodes: Nodes, path: string, query: URLSearchParams, signal?: AbortSignal, most = mostPages): AsyncGenerator<Answer, void, void> {
   query.set('limit', '200');
-  for (let k = 0; k < mostPages; k++) {
+  for (let k = 0; k < most; k++) {
     const page = await nodes.ask({ path: `${path}?${query}`, signal }, (a) => a);
     yield page;
     const next = page.textOr('next', '');

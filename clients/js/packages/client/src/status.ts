@@ -4,6 +4,7 @@ import {
 import type { Header, IntentId, Network, Receipt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import { readIncomplete } from './incomplete.js';
 import { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
 import { describeWait, readProgress } from './progress.js';
@@ -35,6 +36,8 @@ export interface SettledOnChain {
 export type IntentStatus = { readonly id: IntentId; readonly node: string; readonly intent?: SignedIntent; readonly progress?: Progress } & (
   | {
       readonly state: 'unknown';
+      /** Set if the node lacks heights below this one. One of them may have settled the intent. */
+      readonly first?: number;
       /** Up to 8 HTTP APIs that may have the intent, if the node has deleted old heights. They are the node's claim, and the client does not ask them. */
       readonly archives?: readonly string[];
     }
@@ -66,14 +69,18 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
     return status;
   }
   const others = (await nodes.askAll(question, read)).map((s) => s.answer);
-  return [status, ...others].reduce((best, s) => (ranks.indexOf(s.state) < ranks.indexOf(best.state) ? s : best));
+  return [status, ...others].reduce((best, s) => (rank(s) < rank(best) ? s : best));
+}
+
+/** Of two nodes that do not know an intent, the one that lacks heights counts: the other may only be behind. */
+function rank(status: IntentStatus): number {
+  return ranks.indexOf(status.state) + (status.state === 'unknown' && status.first === undefined ? 1 : 0);
 }
 
 /** Reads what a node tells of an intent, and checks what can be proven. */
 export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id: IntentId, signal?: AbortSignal): Promise<IntentStatus> {
   if (a.has('code') && !a.has('state')) {
-    const archives = a.texts('archives').filter((url) => /^https?:\/\//.test(url)).slice(0, 8);
-    return { id, node: a.node, state: 'unknown', ...(archives.length > 0 && { archives }) };
+    return { id, node: a.node, state: 'unknown', ...readIncomplete(a) };
   }
   if (a.id('id') !== id) {
     throw lie(a, 'an intent', `it was asked for ${id} and told of ${a.text('id')}`);
@@ -192,7 +199,9 @@ const sentences: { readonly [code: string]: string } = {
 export function describeStatus(status: IntentStatus, network?: Network): string {
   switch (status.state) {
     case 'unknown':
-      return 'No node has it: send it again.';
+      return status.first === undefined
+        ? 'No node has it: send it again.'
+        : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case 'pending':
       if (status.why?.blockedBy !== undefined) {
         return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one.`;

@@ -6,6 +6,7 @@ import {
 import type { Intent, IntentId, Key, NodeAttempt, RefusalCode, SignatureForm, SignedIntent, Signer } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import { incompleteError } from './incomplete.js';
 import type { Answer } from './json.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
@@ -137,6 +138,10 @@ export class Wishes {
         const signed = signedOf(intent, record.sig, record.form);
         return { id: record.id, signed, reference: record.reference, node: status.node, state: status.state, resumed: true };
       }
+      if (over && status.state === 'unknown' && status.first !== undefined && !(await this.unspent(intent, signal))) {
+        const doubt = `they may have settled ${record.id}: ask an archive, and forget the reference "${record.reference}" only if they have not.`;
+        throw incompleteError(status.node, status, doubt);
+      }
     }
     if (!over) {
       return this.signAndSend(record, intent, plan.signer, true, signal);
@@ -147,6 +152,12 @@ export class Wishes {
     }
     await store.delete(record.reference); // no header can hold it any more
     return this.begin(plan, signal);
+  }
+
+  /** Reports whether the nonce of an expired intent shows that no height took it. That of a session key cannot: the network forgets it. */
+  private async unspent(intent: Intent, signal?: AbortSignal): Promise<boolean> {
+    const path = `/api/user/nonce?wallet=${intent.from}`;
+    return signingKey(intent) === intent.from && (await this.nodes.ask({ path, signal }, (a) => a.amount('next'))) === intent.nonce;
   }
 
   /** Notes that a node has an intent. A record without the caller's reference is not needed any more. */
@@ -340,7 +351,12 @@ function readOne(a: Answer, id: IntentId): { node: string; state: SentIntent['st
 /** The error of an intent that no node took: refused, where a node said so, else uncertain. */
 function sendingError(error: unknown, id: IntentId, reference: string): Error {
   const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
-  const refusal = all.find((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+  const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+  const doubts = refusals.filter((e) => e.context.code === 'pruned').map((e) => ({ node: e.context.node, reason: e.context.detail }));
+  if (doubts.length > 0) {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error }); // it may be settled
+  }
+  const [refusal] = refusals;
   if (refusal !== undefined) {
     const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
     return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal.context, unanimous }, { cause: error });

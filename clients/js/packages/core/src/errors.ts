@@ -63,6 +63,14 @@ export interface ParadoxErrorContexts {
   [codes.PARADOX_ERROR__CLIENT__UNCERTAIN]: { id: string; reference: string; attempts: readonly NodeAttempt[] };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT]: { reference: string; id: string };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED]: { reference: string; id: string; expires: bigint };
+  [codes.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE]: {
+    node: string;
+    /** The node keeps all heights from this one on. */
+    first: number;
+    /** HTTP APIs that claim to have the others. Any peer can make that claim, so the client does not ask them. */
+    archives: readonly string[];
+    detail: string;
+  };
   [codes.PARADOX_ERROR__CLIENT__NODES_DISAGREE]: { what: string; answers: readonly { node: string; answer: string }[] };
   [codes.PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL]: { wallet: string; signer: string };
   [codes.PARADOX_ERROR__CLIENT__DROPPED]: { id: string; code: RefusalCode; detail: string };
@@ -120,6 +128,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2013: 'the intent {id} was dropped: {code}: {detail}',
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
   2015: 'the transaction {signature} was sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
+  2030: 'the node {node} lacks heights before {first}: {detail}',
   3000: '{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>',
   4000: 'gossip configuration: {field}: {detail}',
   4001: 'no node takes gossip: {attempts}; name other addresses, or send over HTTP',

@@ -50,7 +50,8 @@ export type RefusalCode =
   | 'uncovered'
   | 'deferred'
   | 'cancelled'
-  | 'undone';
+  | 'undone'
+  | 'pruned';
 
 /** What every intent has. `created` and `expires` are unix seconds. */
 export interface IntentBase {
