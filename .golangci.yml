@@ -183,6 +183,7 @@ linters:
             - github.com/phantom-paradox/paradox/node/retention
             - github.com/phantom-paradox/paradox/node/snapshot
             - github.com/phantom-paradox/paradox/node/succession
+            - github.com/phantom-paradox/paradox/node/webhook
           deny:
             - { pkg: github.com/phantom-paradox/paradox/node, desc: "parts of a node know those that docs/architecture.md names" }
         node-batch:

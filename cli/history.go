@@ -3,11 +3,15 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
+
+	"github.com/alecthomas/kong"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -25,7 +29,7 @@ type historyCmd struct {
 	With      string `help:"Only with this wallet." placeholder:"KEY|CONTACT"`
 	Since     string `help:"From this day on, in UTC: 2026-12-01, or 2026-12-01T15:04:05Z." placeholder:"DATE"`
 	Until     string `help:"Up to this day, which is left out." placeholder:"DATE"`
-	Limit     int    `default:"50" help:"The newest so many; 0: all."`
+	Limit     int    `default:"50" help:"The newest so many; 0: all. With --csv the default is all."`
 	CSV       string `name:"csv" help:"Write a table for a spreadsheet instead; - is standard output." placeholder:"FILE"`
 	nodeFlags `embed:""`
 	keyFlags  `embed:""`
@@ -36,7 +40,17 @@ func (historyCmd) Help() string {
 	return `Payments, sales, deposits and withdrawals, the newest first, with amount, counterparty, memo and the balance after the height: all intents of
 a height take effect at once. What is not settled yet comes first; paradox intent list has the reasons why intents wait. A sale of fungible
 goods has a line for the money and one for the goods. A deposit counts in the next height, which begins when there is an intent to settle.
-A node answers from what it kept; paradox wallet history reads deposits, withdrawals and settlements from the chain alone.`
+A node answers from what it kept, and names the heights that it lacks and the archives that have them.
+paradox wallet history reads deposits, withdrawals and settlements from the chain alone.`
+}
+
+// AfterApply makes a table for a spreadsheet whole, unless --limit is given.
+func (h *historyCmd) AfterApply(k *kong.Context) error {
+	given := slices.ContainsFunc(k.Path, func(p *kong.Path) bool { return p.Flag != nil && p.Flag.Name == "limit" })
+	if h.CSV != "" && !given {
+		h.Limit = 0
+	}
+	return nil
 }
 
 // historyPage is how many entries are asked for at once: the most that a node gives.
@@ -80,14 +94,33 @@ func (h historyCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	list, more, err := h.read(ctx, c, who, filter)
-	if err != nil {
+	incomplete, partial := errors.AsType[*client.IncompleteError](err)
+	if err != nil && !partial {
 		return h.explainUnreachable(err)
 	}
 
-	if h.CSV != "" {
-		return h.writeCSV(a, list, n.Mints)
+	answer := map[string]any{"more": more}
+	if partial {
+		answer["missing"], answer["archives"] = incomplete.Missing, append([]string{}, incomplete.Archives...)
 	}
-	return a.print(map[string]any{"wallet": who, "history": list, "more": more}, func(w io.Writer) {
+	if partial && !a.json { // also with --quiet
+		defer fmt.Fprintf(a.err, "\n%s\n--node URL asks another node.\n", incomplete)
+	}
+
+	if h.CSV != "" {
+		rows := historyRows(list, n.Mints)
+		if partial {
+			rows = append(rows, spreadsheet.Incomplete(incomplete.Error()))
+		}
+		if more {
+			defer a.note("Older entries are left out: without --limit, all are written.\n")
+		}
+		answer["file"], answer["rows"] = h.CSV, len(rows)
+		return h.writeCSV(a, rows, answer)
+	}
+
+	answer["wallet"], answer["history"] = who, list
+	return a.print(answer, func(w io.Writer) {
 		historyTable(w, who, list, n.Mints, book)
 		if more {
 			fmt.Fprintf(w, "\nThere is more: --limit 0 prints all, --csv FILE writes them.\n")
@@ -131,9 +164,11 @@ func (h historyCmd) filter(name string, mints []intent.Mint) (url.Values, error)
 	return q, nil
 }
 
-// read returns the newest entries up to the limit, and whether there are more.
+// read returns the newest entries up to the limit, and whether there are more. If the node lacks heights
+// among them, it returns the others with a *client.IncompleteError.
 func (h historyCmd) read(ctx context.Context, c *client.Client, who intent.Key, filter url.Values) (list []client.Happening, more bool, err error) {
 	list = []client.Happening{}
+	var incomplete error
 	for after := ""; ; {
 		size := historyPage
 		if h.Limit > 0 {
@@ -145,15 +180,17 @@ func (h historyCmd) read(ctx context.Context, c *client.Client, who intent.Key, 
 			return nil, false, err
 		}
 		list = append(append(list, page.Unsettled...), page.History...)
-		if h.Limit > 0 && len(list) > h.Limit { // what is not settled comes beside a page
-			return list[:h.Limit], true, nil
-		}
+		incomplete = cmp.Or(page.Incomplete(), incomplete)
 
 		switch {
+		case h.Limit > 0 && (len(list) > h.Limit || len(list) == h.Limit && page.Next != ""):
+			list = list[:h.Limit] // what is not settled comes beside a page
+			if oldest := list[h.Limit-1]; page.Incomplete() != nil && oldest.Height >= page.First {
+				incomplete = nil // the missing heights are older than what was asked for
+			}
+			return list, true, incomplete
 		case page.Next == "":
-			return list, false, nil
-		case h.Limit > 0 && len(list) >= h.Limit:
-			return list, true, nil
+			return list, false, incomplete
 		case page.Next == after:
 			return nil, false, fmt.Errorf("%w: the node repeats a page of the history", errUnhealthy)
 		}
@@ -161,7 +198,7 @@ func (h historyCmd) read(ctx context.Context, c *client.Client, who intent.Key, 
 	}
 }
 
-func (h historyCmd) writeCSV(a *app, list []client.Happening, mints []intent.Mint) error {
+func historyRows(list []client.Happening, mints []intent.Mint) []spreadsheet.Movement {
 	rows := make([]spreadsheet.Movement, len(list))
 	for i := range list {
 		x := &list[i]
@@ -174,6 +211,10 @@ func (h historyCmd) writeCSV(a *app, list []client.Happening, mints []intent.Min
 			rows[i].Amount = nil // a request, which stands for no sum
 		}
 	}
+	return rows
+}
+
+func (h historyCmd) writeCSV(a *app, rows []spreadsheet.Movement, answer map[string]any) error {
 	if h.CSV == "-" {
 		return spreadsheet.Write(a.out, rows)
 	}
@@ -185,7 +226,7 @@ func (h historyCmd) writeCSV(a *app, list []client.Happening, mints []intent.Min
 	if err := finishFile(f, spreadsheet.Write(f, rows)); err != nil {
 		return err
 	}
-	return a.print(map[string]any{"file": h.CSV, "rows": len(rows)}, func(w io.Writer) { fmt.Fprintf(w, "%s: %s\n", h.CSV, count(len(rows), "row")) })
+	return a.print(answer, func(w io.Writer) { fmt.Fprintf(w, "%s: %s\n", h.CSV, count(len(rows), "row")) })
 }
 
 // mintOf returns a mint of the network; one that it does not have has its key as symbol.

@@ -1,9 +1,12 @@
 package cli
 
 import (
+	"cmp"
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -70,6 +73,49 @@ func TestAHistoryNamesGoods(t *testing.T) {
 	} {
 		if got := goodsText(&x, []intent.Mint{gem}); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+// pagedNode serves a history of heights 240 down to 11, and lacks the heights before them.
+func pagedNode(t *testing.T) string {
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		page := client.History{Missing: []client.Gap{{First: 1, Last: 10}}, First: 11, Notice: "Ask an archive."}
+		limit, _ := strconv.Atoi(r.FormValue("limit"))
+		from, _ := strconv.Atoi(cmp.Or(r.FormValue("after"), "240"))
+		for height := from; height > 10; height-- {
+			if len(page.History) == limit {
+				page.Next = strconv.Itoa(height)
+				break
+			}
+			page.History = append(page.History, client.Happening{State: client.Settled, Kind: "pay", Height: uint64(height)})
+		}
+		_ = json.NewEncoder(w).Encode(page)
+	}))
+	t.Cleanup(node.Close)
+	return node.URL
+}
+
+func TestAHistorySaysWhatItLeavesOut(t *testing.T) {
+	sh, history := newShell(t), []string{"history", intent.Key{1}.String(), "--node", pagedNode(t)}
+	for flags, want := range map[string]struct {
+		payments         int
+		incomplete, more bool
+	}{
+		"":                   {50, false, true},
+		"--limit 0":          {230, true, false},
+		"--csv -":            {230, true, false},
+		"--csv - --limit 50": {50, false, true},
+	} {
+		_, out, errs := sh.run(append(history, strings.Fields(flags)...)...)
+		payments := strings.Count(out, "pay")
+		incomplete, more := strings.Contains(errs, "Ask an archive."), strings.Contains(out+errs, "--limit")
+		if payments != want.payments || incomplete != want.incomplete || more != want.more {
+			t.Errorf("%q: got %d payments, incomplete: %v, more: %v; want %+v\n%s",
+				flags, payments, incomplete, more, want, errs)
+		}
+		if flags == "--csv -" && !strings.HasSuffix(out, ",incomplete,,,,,,,,Ask an archive.,,\n") {
+			t.Errorf("got the table %s, want a last line that calls it incomplete", out)
 		}
 	}
 }

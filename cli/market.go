@@ -242,5 +242,8 @@ func (c itemsCmd) showItem(ctx context.Context, a *app, node *client.Client, hom
 		if item.Next != "" {
 			fmt.Fprintln(w, "\nThere is more: the item's page at the node has it.")
 		}
+		if item.Notice != "" {
+			fmt.Fprintf(w, "\n%s\n", sanitize.Line(item.Notice))
+		}
 	})
 }

@@ -132,6 +132,7 @@ const (
 	Deferred         Code = "deferred"
 	Cancelled        Code = "cancelled"
 	Undone           Code = "undone"
+	Pruned           Code = "pruned"
 )
 
 // An Error is the refusal of an intent. Code is stable. Field names the field at fault, if there is one. Detail is a text for

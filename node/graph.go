@@ -416,6 +416,7 @@ type rounds struct {
 	successionSyncer *succession.Syncer
 	pruner           *retention.Pruner
 	publisher        *archive.Publisher
+	webhook          *webhook.Progress // webhook is nil if the node has none.
 }
 
 func openRounds(v chainLayer) (r rounds, err error) {
@@ -432,7 +433,13 @@ func openRounds(v chainLayer) (r rounds, err error) {
 	}, Clock: time.Now, Logger: v.log.With("part", "committee")})
 	v.life.task(r.exchange.Run, r.successionSyncer.Run)
 
+	var needed func() uint64
+	if s := v.cfg.Settings; s.Webhook.URL != "" {
+		r.webhook = webhook.OpenProgress(filepath.Join(s.Home, "webhook"), v.log.With("part", "webhook"))
+		needed = r.webhook.Needed
+	}
 	r.pruner, err = retention.New(retention.Config{File: v.cfg.File, Records: v.records, Blocks: v.blocks, Disk: v.store, Status: v.status.Status, Vault: v.vault,
+		Needed: needed,
 		Limits: retention.LimitsOf(&v.cfg.Settings.History), Clock: time.Now, Logger: v.log.With("part", "history")})
 	if err != nil {
 		return r, fmt.Errorf("retention: %w", err)
@@ -503,7 +510,8 @@ func callWebhook(r rounds, b *backend.Backend) error {
 		return err
 	}
 
-	caller, err := webhook.New(webhook.Config{URL: settings.URL, Secret: secret, Wallets: wallets, File: filepath.Join(r.cfg.Settings.Home, "webhook"),
+	caller, err := webhook.New(webhook.Config{URL: settings.URL, Secret: secret, Wallets: wallets, Progress: r.webhook,
+		Fetch: b.FetchMovements, Synced: func() bool { return r.status.Status().Synced },
 		Height: func() (uint64, error) {
 			if s := r.status.Status(); s.Opening != nil {
 				return s.Height, nil
@@ -527,6 +535,7 @@ func serve(r rounds) (*backend.Backend, error) {
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,
 		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives, Snapshots: r.publisher,
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,
+		Webhook: r.webhook,
 	})
 	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPace, b.WatchClock)
 	if err := callWebhook(r, b); err != nil {

@@ -65,6 +65,7 @@ func TestMetricsPage(t *testing.T) {
 	c := newCluster(t, 1)
 	cfg := c.config(0, true)
 	cfg.Settings.IPFS.Pinning, cfg.Settings.IPFS.PinningTokens = []string{"http://127.0.0.1:1/psa"}, []string{"a-token"} // its metrics have a sample then
+	withWebhook(&cfg, "http://127.0.0.1:1/", c.wallet(0, 0))
 	if err := c.startConfig(0, cfg); err != nil {
 		t.Fatal(err)
 	}

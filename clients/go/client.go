@@ -133,7 +133,8 @@ func (c *Client) submit(ctx context.Context, kind string, body []byte, n int) ([
 	return nil, problem(status, b, header)
 }
 
-// Intent returns the state of an intent. The error is ErrUnknown if the node has never seen it.
+// Intent returns the state of an intent. The error is ErrUnknown if the node has never seen it,
+// or has deleted the height that settled it: then the error is also a [Problem] that names archives.
 func (c *Client) Intent(ctx context.Context, id intent.ID) (*IntentStatus, error) {
 	return get[IntentStatus](ctx, c, "/api/intents/"+id.String())
 }
@@ -316,7 +317,8 @@ func (c *Client) stream(ctx context.Context, path string, take func(name string,
 	}
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
-		return problem(resp.StatusCode, nil, resp.Header)
+		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxEvent)) // without a body, the status is the problem
+		return problem(resp.StatusCode, b, resp.Header)
 	}
 
 	switch err := readEvents(resp.Body, take); {

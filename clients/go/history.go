@@ -23,6 +23,13 @@ type History struct {
 	// Unsettled has, on the first page, what no height has settled yet.
 	Unsettled []Happening `json:"unsettled,omitempty"`
 	Next      string      `json:"next,omitempty"`
+
+	// Missing are the heights that the node lacks and that may belong to the list. With them, First is
+	// the height from which on the list is complete; Archives and Notice are as in [IncompleteError].
+	Missing  []Gap    `json:"missing,omitempty"`
+	First    uint64   `json:"first,omitempty"`
+	Archives []string `json:"archives,omitempty"`
+	Notice   string   `json:"notice,omitempty"`
 }
 
 // A Happening is an intent that a wallet signed or that paid it, or an event of its entries in the vault. Amounts are base units.
@@ -79,6 +86,13 @@ type Item struct {
 	Leaving bool        `json:"leaving,omitempty"` // the owner has asked the vault for it
 	History []ItemOwner `json:"history"`           // the newest first
 	Next    string      `json:"next,omitempty"`
+
+	// Missing are the heights that the node lacks and that may belong to the list. With them, First is
+	// the height from which on the list is complete; Archives and Notice are as in [IncompleteError].
+	Missing  []Gap    `json:"missing,omitempty"`
+	First    uint64   `json:"first,omitempty"`
+	Archives []string `json:"archives,omitempty"`
+	Notice   string   `json:"notice,omitempty"`
 }
 
 // An ItemOwner is an owner of an item, with the intent by which the item became theirs, where the node still has it.

@@ -119,6 +119,7 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 }
 
 // Forget removes what was signed for a reference. The next Submit with it signs a new intent, so forget only what is settled, dropped or expired.
+// An intent that is refused as [intent.Pruned] may be settled: ask an archive first.
 func (o *Outbox) Forget(reference string) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

@@ -1,10 +1,13 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"iter"
 	"net/url"
+	"strconv"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -20,13 +23,27 @@ type Payment struct {
 
 // Payments yields the settled payments to a wallet, the newest first; with a memo, those that have it, which is how a merchant finds who has paid an
 // invoice. A node names them, and each is checked by its signature and its receipt. That none is left out is not proven. An error is the last pair.
+//
+// If the node lacks heights that may have such a payment, the last pair has an [*IncompleteError].
 func (c *Client) Payments(ctx context.Context, f *network.File, to intent.Key, memo string) iter.Seq2[*Payment, error] {
+	return c.PaymentsSince(ctx, f, to, memo, time.Time{})
+}
+
+// PaymentsSince is [Client.Payments] for the heights from a time on, such as that of an invoice. A node
+// that has deleted older heights can answer it completely.
+func (c *Client) PaymentsSince(
+	ctx context.Context, f *network.File, to intent.Key, memo string, since time.Time,
+) iter.Seq2[*Payment, error] {
 	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Inward}}
 	if memo != "" {
 		filter.Set("memo", memo)
 	}
+	if since.Unix() > 0 {
+		filter.Set("since", strconv.FormatInt(since.Unix(), 10))
+	}
 
 	return func(yield func(*Payment, error) bool) {
+		var incomplete error
 		for after := ""; ; {
 			page, err := c.History(ctx, to, filter, 100, after)
 			if err != nil {
@@ -43,9 +60,14 @@ func (c *Client) Payments(ctx context.Context, f *network.File, to intent.Key, m
 					return
 				}
 			}
+			incomplete = cmp.Or(page.Incomplete(), incomplete)
 			if after = page.Next; after == "" {
-				return
+				break
 			}
+		}
+
+		if incomplete != nil {
+			yield(nil, fmt.Errorf("client: payments to %s: %w", to, incomplete))
 		}
 	}
 }

@@ -332,6 +332,7 @@ type Problem struct {
 	Remedy     string      `json:"remedy,omitempty"`
 	First      uint64      `json:"first,omitempty"`    // the first height that the node keeps, if an older one may have the answer
 	Archives   []string    `json:"archives,omitempty"` // with First: HTTP APIs of nodes that claim to keep all heights
+	Missing    []Gap       `json:"missing,omitempty"`  // with First: the heights that the node lacks
 	RetryAfter int         `json:"-"`                  // seconds, of 429 and 503
 }
 

@@ -26,10 +26,11 @@ var (
 	ErrBadCursor = errors.New("not the next of a page")
 )
 
-// A PrunedError means that a height is older than the first that this node keeps. Archives have it.
+// A PrunedError means that a height is settled and this node does not keep it. Archives have it.
 type PrunedError struct {
 	Height, First uint64
 	Archives      []string // the addresses of their HTTP APIs, as far as this node knows
+	Missing       []Gap    // Missing has all heights that the node lacks; First follows the last of them.
 }
 
 func (e *PrunedError) Error() string {
@@ -40,6 +41,7 @@ func (e *PrunedError) Error() string {
 type NotKeptError struct {
 	First    uint64   // the first height that it keeps
 	Archives []string // as in PrunedError
+	Missing  []Gap    // Missing has all heights that it lacks.
 }
 
 func (e *NotKeptError) Error() string {

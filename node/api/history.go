@@ -1,11 +1,9 @@
 package api
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"net/http"
-	"net/url"
 	"reflect"
 	"slices"
 	"strconv"
@@ -26,6 +24,7 @@ type History struct {
 	History   []Happening `json:"history"`
 	Unsettled []Happening `json:"unsettled,omitempty" doc:"on the first page: what the wallet signed and no height has settled, at most 200, and what the decided height pays it"`
 	Next      string      `json:"next,omitempty"`
+	Incomplete
 }
 
 // Happening is an intent that a wallet signed or that paid it, or an event of its entries in the vault.
@@ -149,6 +148,7 @@ func (in *HistoryFilterIn) filter() (HistoryFilter, error) {
 type historyIn struct {
 	Key    string `path:"key" doc:"the wallet's key"`
 	Format string `query:"format" enum:"json,csv" doc:"csv for a spreadsheet; the header Link has the next page"`
+	All    string `query:"all" enum:"true,false" doc:"with csv: all pages in one file"`
 	HistoryFilterIn
 	Paging
 }
@@ -172,12 +172,20 @@ func (s *Server) registerHistory(o operations) {
 		if in.Format != "" && in.Format != "json" && in.Format != "csv" {
 			return nil, badParameter("format", "format is json or csv", "Leave it out for JSON.")
 		}
+		all := in.All == "true"
+		if all && in.Format != "csv" || !all && in.All != "" && in.All != "false" {
+			return nil, badParameter("all", "all is true or false, and needs format=csv", "Follow next for all pages of JSON.")
+		}
 
 		h, err := paged(in.Paging, func(p Page) (*History, error) { return s.backend.History(ctx, key, filter, p) })
 		if err != nil {
 			return nil, s.asProblem(err, "")
 		}
 		return &huma.StreamResponse{Body: func(hc huma.Context) {
+			if all {
+				s.exportHistory(hc, key, filter, h)
+				return
+			}
 			if in.Format == "csv" {
 				s.writeHistoryCSV(hc, key, h)
 				return
@@ -187,31 +195,6 @@ func (s *Server) registerHistory(o operations) {
 			_ = o.api.Marshal(hc.BodyWriter(), typeJSON, h) // the client has gone if this fails
 		}}, nil
 	})
-}
-
-func (s *Server) writeHistoryCSV(hc huma.Context, key intent.Key, h *History) {
-	rows := make([]spreadsheet.Movement, 0, len(h.Unsettled)+len(h.History))
-	for _, list := range [][]Happening{h.Unsettled, h.History} {
-		for i := range list {
-			rows = append(rows, s.movement(&list[i]))
-		}
-	}
-	var b bytes.Buffer
-	if err := spreadsheet.Write(&b, rows); err != nil {
-		s.log.Error("a history could not be written as CSV", "err", err)
-	}
-
-	hc.SetHeader("Content-Type", typeCSV+"; charset=utf-8")
-	hc.SetHeader("Content-Disposition", `attachment; filename="`+key.String()+`.csv"`)
-	if h.Next != "" {
-		next := hc.URL()
-		q := next.Query()
-		q.Set("after", h.Next)
-		link := url.URL{Path: next.Path, RawQuery: q.Encode()}
-		hc.SetHeader("Link", "<"+link.String()+`>; rel="next"`)
-	}
-	hc.SetStatus(http.StatusOK)
-	_, _ = hc.BodyWriter().Write(b.Bytes()) // the client has gone if this fails
 }
 
 // amountOf returns the amount of a happening; nil for a request of everything, which stands for no sum.

@@ -27,7 +27,7 @@ func (s *Server) roundsPage(ctx context.Context, r *http.Request, l *leaf) error
 		return err
 	}
 	l.Title, l.Raw, l.Rounds, l.Next = "Rounds", "/api/rounds", list.Rounds, list.Next
-	l.Paged = cursor(r) != ""
+	l.Paged, l.Notice = cursor(r) != "", list.Notice
 	return nil
 }
 
@@ -75,6 +75,7 @@ func (s *Server) itemPage(ctx context.Context, r *http.Request, l *leaf) error {
 		return err
 	}
 	l.Title, l.Raw, l.Next = "Item "+r.PathValue("name"), "/api/items/"+item, l.Item.Next
+	l.Notice = l.Item.Notice
 	return nil
 }
 

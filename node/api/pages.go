@@ -33,6 +33,7 @@ type leaf struct {
 	Again                bool   // it will change soon
 	Problem, Remedy      string
 	Link                 string // where else to look
+	Notice               string // Notice names the heights that a list lacks.
 
 	network  *Network
 	explorer func(signature string) string

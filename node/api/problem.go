@@ -27,6 +27,7 @@ type Problem struct {
 	Remedy     string        `json:"remedy,omitempty" doc:"what to do"`
 	First      uint64        `json:"first,omitempty" doc:"with the code pruned, and with not_found for an intent if the node lacks old heights: the first height that it keeps"`
 	Archives   []string      `json:"archives,omitempty" doc:"with first: HTTP APIs of peers that claim to keep all heights"`
+	Missing    []Gap         `json:"missing,omitempty" doc:"with first: the heights that the node lacks"`
 	RetryAfter time.Duration `json:"-"`
 }
 
@@ -105,12 +106,13 @@ func (s *Server) asProblem(err error, what string) error {
 
 	case errors.As(err, &pruned):
 		p = newProblem(http.StatusNotFound, codePruned, pruned.Error())
-		p.First, p.Archives = pruned.First, pruned.Archives
+		p.First, p.Archives, p.Missing = pruned.First, pruned.Archives, pruned.Missing
 		p.Remedy = "Ask an archive the same; a receipt that you hold stays valid without any node." + archivesText(p.Archives)
 	case errors.As(err, &notKept):
 		p = notFound(what)
-		p.First, p.Archives = notKept.First, notKept.Archives
-		p.Remedy = fmt.Sprintf("This node keeps heights from %d on. If the intent may have settled earlier, ask an archive.%s", p.First, archivesText(p.Archives))
+		p.First, p.Archives, p.Missing = notKept.First, notKept.Archives, notKept.Missing
+		p.Remedy = fmt.Sprintf("This node keeps heights from %d on. If it may have settled earlier, ask an archive.%s",
+			p.First, archivesText(p.Archives))
 
 	case errors.Is(err, ErrNotFound):
 		p = notFound(what)
@@ -197,7 +199,7 @@ func statusOf(c intent.Code) int {
 		return http.StatusRequestEntityTooLarge
 	case intent.RateLimited, intent.PoolFull:
 		return http.StatusTooManyRequests
-	case intent.NonceUsed, intent.Equivocation, intent.SessionExists, intent.ItemExists, intent.AskTaken:
+	case intent.NonceUsed, intent.Equivocation, intent.SessionExists, intent.ItemExists, intent.AskTaken, intent.Pruned:
 		return http.StatusConflict
 	default:
 		return http.StatusUnprocessableEntity

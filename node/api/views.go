@@ -241,6 +241,7 @@ type Session struct {
 type Rounds struct {
 	Rounds []Round `json:"rounds"`
 	Next   string  `json:"next,omitempty"`
+	Incomplete
 }
 
 // Round is a decided height.
@@ -338,6 +339,7 @@ type Item struct {
 	Leaving bool        `json:"leaving,omitempty" doc:"whether the owner has asked the vault for it: then it is not sold"`
 	History []ItemOwner `json:"history" doc:"a page of the owners, the newest first, as far as this node has seen them"`
 	Next    string      `json:"next,omitempty" doc:"of the owners"`
+	Incomplete
 }
 
 // ItemOwner is an owner of an item, with the height at which it became theirs and the intent by which it did.
@@ -538,7 +540,7 @@ type Status struct {
 
 // StatusHistory has the settled heights that the node keeps, and the disk that they take.
 type StatusHistory struct {
-	First   uint64  `json:"first" doc:"the first height that is kept; older ones are at archives"`
+	First   uint64  `json:"first" doc:"the height from which on all are kept; older ones are at archives"`
 	Archive bool    `json:"archive" doc:"it keeps all heights, for others too"`
 	Used    Decimal `json:"used" doc:"bytes of the data directory"`
 	Bound   Decimal `json:"bound" doc:"bytes above which the oldest heights are deleted; 0: none"`

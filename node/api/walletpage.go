@@ -31,6 +31,7 @@ func (s *Server) walletPage(ctx context.Context, r *http.Request, l *leaf) error
 		return err
 	}
 	l.Title, l.Raw, l.History, l.Unsettled, l.Next = "Wallet "+short(key), "/api/wallets/"+key.String(), history.History, history.Unsettled, history.Next
+	l.Notice = history.Notice
 	return nil
 }
 
@@ -68,7 +69,7 @@ func (l *leaf) NextPage() string {
 func (l *leaf) CSV() string {
 	q := l.filterQuery()
 	q.Set("format", "csv")
-	q.Set("limit", "200")
+	q.Set("all", "true")
 	return l.Raw + "/history?" + q.Encode()
 }
 

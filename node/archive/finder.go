@@ -83,7 +83,11 @@ func New(cfg Config) *Finder {
 // info returns what this node tells of itself.
 func (d *Finder) info() (Info, error) {
 	first, err := d.Records.FirstComplete()
-	return Info{First: first, Height: d.Status.Status().Height, Archive: d.Archive, URL: d.URL}, err
+	info := Info{First: first, Height: d.Status.Status().Height}
+	if d.Archive {
+		info.Archive, info.URL = first == 1, d.URL
+	}
+	return info, err
 }
 
 // export writes this node's settled state as a snapshot.
@@ -192,7 +196,7 @@ func (d *Finder) search(ctx context.Context) {
 }
 
 func hasTrustedArchive(list []Peer, rank func(peer.ID) int) bool {
-	return slices.ContainsFunc(list, func(p Peer) bool { return p.Archive && rank(p.ID) != rankStranger })
+	return slices.ContainsFunc(list, func(p Peer) bool { return p.Archive && p.First <= 1 && rank(p.ID) != rankStranger })
 }
 
 // ranked returns the last entry of each peer: all members, all bootstrap peers, and then the last maxAsked strangers.
@@ -222,13 +226,22 @@ func (d *Finder) known() []Peer {
 	return d.peers
 }
 
-// URLs returns the HTTP APIs of the archives that the last search found, for a wallet.
-func (d *Finder) URLs() []string {
-	list := d.known()
+// URLs returns the HTTP APIs of the archives with all heights that the last search found, for a wallet.
+func (d *Finder) URLs() []string { return d.URLsFor(1) }
+
+// URLsFor returns the HTTP APIs of the nodes that claim to keep a height and all after it. Archives
+// with all heights come first.
+func (d *Finder) URLsFor(height uint64) []string {
 	var out []string
-	for _, p := range list {
-		if p.Archive && p.URL != "" && len(out) < maxArchives && !slices.Contains(out, p.URL) {
-			out = append(out, p.URL)
+	for _, complete := range []bool{true, false} {
+		for _, p := range d.known() {
+			keeps := p.Archive && p.First <= 1
+			if !complete {
+				keeps = p.First > 1 && p.First <= height
+			}
+			if keeps && p.URL != "" && len(out) < maxArchives && !slices.Contains(out, p.URL) {
+				out = append(out, p.URL)
+			}
 		}
 	}
 	return out

@@ -31,7 +31,7 @@ func snapshotProtocol() p2p.Protocol {
 type Info struct {
 	First   uint64 `cbor:"first"`   // the first height of which it has records and blocks
 	Height  uint64 `cbor:"height"`  // the last settled one
-	Archive bool   `cbor:"archive"` // it means to keep all
+	Archive bool   `cbor:"archive"` // it has all, and means to keep them
 	URL     string `cbor:"url"`     // of its HTTP API; "" where it names none
 }
 

@@ -33,6 +33,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/node/retention"
 	"github.com/phantom-paradox/paradox/node/succession"
+	"github.com/phantom-paradox/paradox/node/webhook"
 	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/storage/pinning"
@@ -75,6 +76,7 @@ type Config struct {
 	Pruner      *retention.Pruner
 	Archives    *archive.Finder
 	Snapshots   *archive.Publisher
+	Webhook     *webhook.Progress // Webhook is nil if the node has none.
 }
 
 // An Engine drives rounds and reports its progress.
@@ -112,6 +114,7 @@ type Backend struct {
 	health healthCache
 	epochs epochChain
 	batch  batchCache
+	trail  batchTrail
 
 	activity     activityCache
 	holdersLimit *rate.Limiter // questions to the members
@@ -134,6 +137,7 @@ func New(cfg Config) *Backend {
 		be.wallets = wallet.New(wallet.Config{RPC: cfg.RPC, Addresses: chain.Addresses(cfg.File)})
 	}
 	be.registerMetrics()
+	be.registerWebhookMetrics()
 	return be
 }
 
@@ -208,6 +212,9 @@ func (be *Backend) Submit(ctx context.Context, list []*intent.Signed) ([]api.Ver
 		return nil, err
 	}
 
+	if err := be.explainPruned(list, verdicts); err != nil {
+		return nil, err
+	}
 	be.explainWaiting(list, verdicts)
 	return verdicts, nil
 }

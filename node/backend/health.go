@@ -101,6 +101,7 @@ func (be *Backend) Health(context.Context) (*api.Health, error) {
 			versionsCheck(committee, be.speakers(committee), be.Self, be.Host.Versions()),
 			programCheck(be.File),
 		}
+		checks = append(append(checks, be.archiveChecks()...), be.webhookChecks(now)...)
 		c.last = api.NewHealth(append(checks, c.pace.checks(be.File)...)...)
 	}
 	out := *c.last

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/records"
 )
 
 const (
@@ -115,7 +116,10 @@ func (be *Backend) History(ctx context.Context, key intent.Key, f api.HistoryFil
 		return nil, notYet(err)
 	}
 	h.balances = be.balances(&s.State.StateReader, h.tenures)
-	if h.first, err = be.Records.FirstBalances(); err != nil {
+	if h.first, err = be.Records.BalancesSince(); err != nil {
+		return nil, err
+	}
+	if h.gaps, err = be.Records.Gaps(); err != nil {
 		return nil, err
 	}
 
@@ -124,7 +128,10 @@ func (be *Backend) History(ctx context.Context, key intent.Key, f api.HistoryFil
 			return nil, err
 		}
 	}
-	return h.out, h.walk(ctx, at)
+	if err := h.walk(ctx, at); err != nil {
+		return nil, err
+	}
+	return h.out, h.noteMissing()
 }
 
 // history collects one page.
@@ -140,6 +147,10 @@ type history struct {
 	first    uint64 // height from which balances are recorded; 0: none
 	read     int    // intents
 	out      *api.History
+
+	gaps       records.Gaps // gaps are those at the start of the page.
+	unreadable []uint64     // unreadable are held heights with an intent whose bytes are gone.
+	tooOld     uint64       // tooOld is an event up to which everything is older than the filter allows.
 }
 
 func (h *history) walk(ctx context.Context, at moment) error {
@@ -159,6 +170,10 @@ func (h *history) walk(ctx context.Context, at moment) error {
 
 		for i := len(list) - 1; i >= 0; i-- {
 			e := &list[i]
+			if e.Number <= h.tooOld {
+				return nil
+			}
+
 			here := moment{event: e.Number, whole: true}
 			if e.Number == at.event {
 				here = at
@@ -176,6 +191,15 @@ func (h *history) walk(ctx context.Context, at moment) error {
 // take adds the effects of an event on the wallet. It reports whether the page is full, in which case it has set Next.
 func (h *history) take(ctx context.Context, e *ledger.Event, at moment) (full bool, err error) {
 	if e.Tag == ledger.EventSettled {
+		if h.filter.Since != 0 {
+			if header := h.balances.header(e.Height); header != nil && header.Time < h.filter.Since {
+				h.tooOld = max(h.tooOld, header.Cut.Number)
+			}
+		}
+		if !h.gaps.Holds(e.Height) {
+			return false, nil
+		}
+
 		if full, err := h.takeLanding(e, at); full || err != nil {
 			return full, err
 		}
@@ -262,10 +286,17 @@ func (h *history) balanceNow(mint intent.Key) uint64 {
 // height has counted yet has the chain's time, the balance of now, and the height that is due to count it.
 func (h *history) countEvent(x *api.Happening, e *ledger.Event) error {
 	top := h.status.Height
+	var bad error
 	n := uint64(sort.Search(int(top), func(k int) bool {
 		header := h.balances.header(uint64(k) + 1)
+		if header == nil && bad == nil {
+			header, bad = h.be.Records.HeaderFrom(uint64(k) + 1)
+		}
 		return header != nil && header.Cut.Number >= e.Number
 	})) + 1
+	if bad != nil {
+		return bad
+	}
 
 	if n > top {
 		if x.Mint != nil {
@@ -275,8 +306,9 @@ func (h *history) countEvent(x *api.Happening, e *ledger.Event) error {
 		x.Time, x.Due = h.be.Vault.TimeAt(e.Slot), h.due(e)
 		return nil
 	}
-	if n > 1 && h.balances.header(n-1) == nil {
-		return nil // from before this node's snapshot
+	if h.balances.header(n) == nil || n > 1 && h.balances.header(n-1) == nil {
+		x.Time = h.be.Vault.TimeAt(e.Slot) // a newer state skipped the height that counted it
+		return nil
 	}
 
 	x.Height, x.Time = n, h.balances.header(n).Time
@@ -296,11 +328,14 @@ func (h *history) due(e *ledger.Event) uint64 {
 
 // addBalance adds the wallet's balance of a movement's mint at the opening or at the end of a settled height.
 func (h *history) addBalance(x *api.Happening, height uint64, opening bool) error {
-	if x.Mint == nil || h.first == 0 || height < h.first {
+	if x.Mint == nil || h.first == 0 || height < h.first || !h.gaps.Holds(height) {
 		return nil
 	}
 
 	b, err := h.balances.at(*x.Mint, height)
+	if isGap(err) {
+		return nil
+	}
 	if err != nil || !b.has {
 		return err
 	}
@@ -325,6 +360,9 @@ func (h *history) takeLanding(e *ledger.Event, at moment) (full bool, err error)
 			continue
 		}
 		b, err := h.balances.at(m.Mint, e.Height)
+		if isGap(err) {
+			continue // the height has no record of the entry, so it paid nothing
+		}
 		if err != nil {
 			return false, err
 		}
@@ -375,6 +413,8 @@ func (h *history) takeHeight(ctx context.Context, e *ledger.Event, at moment) (f
 		list := []api.Happening{x}
 		if signed := h.be.settledIntent(ctx, id); signed != nil {
 			list = h.describe(ctx, x, &signed.Intent)
+		} else {
+			h.unreadable = append(h.unreadable, e.Height)
 		}
 
 		for n := skip; n < len(list); n++ {

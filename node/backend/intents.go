@@ -24,7 +24,7 @@ func (be *Backend) Intent(ctx context.Context, id intent.ID) (*api.IntentStatus,
 		return nil, err
 	}
 	if !ok {
-		return nil, be.unknownIntent()
+		return nil, be.notKept()
 	}
 	out := &api.IntentStatus{ID: id, State: s.State, Received: s.Received / 1000}
 	signed, err := be.recorded(ctx, &s)

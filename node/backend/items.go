@@ -3,6 +3,7 @@ package backend
 import (
 	"context"
 	"fmt"
+	"math"
 	"strconv"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -57,6 +58,15 @@ func (be *Backend) Item(ctx context.Context, item string, p api.Page) (*api.Item
 		for i := range out.History {
 			be.describeSale(ctx, item, &out.History[i])
 		}
+		if err != nil {
+			return nil, err
+		}
+
+		gaps, err := be.Records.Gaps()
+		if n := len(out.History); n > 0 && out.Next == "" && out.History[n-1].ID != nil && out.History[n-1].Price == nil {
+			gaps = gaps.Within(out.History[n-1].Height, math.MaxUint64) // it had no owner before its issue
+		}
+		out.Incomplete = be.incomplete(gaps)
 		return out, err
 	})
 }

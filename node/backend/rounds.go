@@ -2,6 +2,7 @@ package backend
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -99,6 +100,10 @@ func (c *roundCache) keepBrief(r *api.Round) {
 
 // round returns a decided height, api.ErrNotFound if this node has not decided it.
 func (be *Backend) round(height uint64) (*kept, error) {
+	if err := be.pruned(height); err != nil {
+		return nil, err
+	}
+
 	s := be.Engine.Status()
 	k := be.rounds.find(height, func(k *kept) bool {
 		return k.rec.Settlement.Settled || s.Height < height && k.header.Generation == s.Generation
@@ -106,16 +111,13 @@ func (be *Backend) round(height uint64) (*kept, error) {
 	if k != nil {
 		return k, nil
 	}
-	if err := be.pruned(height); err != nil {
-		return nil, err
-	}
 
 	rec, err := be.Records.Round(height)
 	if err != nil {
 		return nil, err
 	}
 	if rec == nil {
-		return nil, api.ErrNotFound
+		return nil, cmp.Or(be.pruned(height), api.ErrNotFound) // it may have been deleted just now
 	}
 
 	h, err := ledger.ParseHeader(rec.Certificate.Body)
@@ -161,8 +163,17 @@ func (be *Backend) Rounds(ctx context.Context, p api.Page) (*api.Rounds, error) 
 		top = min(top, n-1)
 	}
 
-	out := &api.Rounds{Rounds: []api.Round{}}
+	gaps, err := be.Records.Gaps()
+	if err != nil {
+		return nil, err
+	}
+
+	out := &api.Rounds{Rounds: []api.Round{}, Incomplete: be.incomplete(gaps)}
 	for h := top; h > 0; h-- {
+		if gap, missing := gaps.Find(h); missing {
+			h = gap.First
+			continue
+		}
 		if len(out.Rounds) == p.Limit {
 			out.Next = strconv.FormatUint(h+1, 10)
 			break
@@ -172,7 +183,11 @@ func (be *Backend) Rounds(ctx context.Context, p api.Page) (*api.Rounds, error) 
 		switch {
 		case errors.Is(err, api.ErrNotFound) && h > s.Height:
 			continue // the height has just been undone
-		case errors.Is(err, api.ErrNotFound), isPruned(err):
+		case isPruned(err): // just now, with all below it
+			gaps, err = be.Records.Gaps()
+			out.Incomplete = be.incomplete(gaps)
+			return out, err
+		case errors.Is(err, api.ErrNotFound):
 			return out, nil
 		case err != nil:
 			return nil, err
@@ -309,7 +324,7 @@ func (be *Backend) root(ctx context.Context, text string) (*ledger.BatchRoot, ci
 
 	block, err := be.IPFS.Get(ctx, id)
 	if err != nil {
-		return nil, cid.Undef, fmt.Errorf("%w: %w", api.ErrNotFound, err)
+		return nil, cid.Undef, fmt.Errorf("%w: %w", be.notKept(), err)
 	}
 	root, err := ledger.ParseBatchRoot(block)
 	if err != nil {
@@ -360,7 +375,7 @@ func (be *Backend) Batch(ctx context.Context, text string, p api.Page) (*api.Bat
 func (be *Backend) bundleIntents(ctx context.Context, to []api.BatchIntent, bundle ledger.CID, places []int) ([]api.BatchIntent, error) {
 	block, err := be.Blocks.Get(ctx, bundle)
 	if err != nil {
-		return nil, fmt.Errorf("%w: bundle %s: %w", api.ErrNotFound, bundle, err)
+		return nil, fmt.Errorf("%w: bundle %s: %w", be.notKept(), bundle, err)
 	}
 	parts, err := intent.SplitList(block)
 	if err != nil {
@@ -402,7 +417,7 @@ func (be *Backend) BatchCAR(ctx context.Context, text string, w io.Writer) error
 			return err
 		}
 		if has, err := be.IPFS.Has(ctx, b); err != nil || !has {
-			return fmt.Errorf("%w: bundle %s: %w", api.ErrNotFound, b, storage.ErrNotFound)
+			return fmt.Errorf("%w: bundle %s: %w", be.notKept(), b, storage.ErrNotFound)
 		}
 	}
 

@@ -1,7 +1,9 @@
 package backend
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -12,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/node/records"
 )
 
 // Statement returns a wallet's account of a settled height: the balances that were recorded when the height was merged, and the gross
@@ -53,7 +56,11 @@ func (be *Backend) Movements(ctx context.Context, height uint64, key intent.Key)
 	if err != nil {
 		return nil, err
 	}
-	list, err := be.batchIntents(ctx, k.header)
+	return be.movementsIn(ctx, k.header, key)
+}
+
+func (be *Backend) movementsIn(ctx context.Context, h *ledger.Header, key intent.Key) ([]api.StatementIntent, error) {
+	list, err := be.batchIntents(ctx, h)
 	if err != nil {
 		return nil, err
 	}
@@ -80,7 +87,7 @@ func (be *Backend) settledRound(height uint64) (*kept, error) {
 	if !k.rec.Settlement.Settled {
 		return nil, fmt.Errorf("height %d: %w", height, api.ErrNotSettled)
 	}
-	first, err := be.Records.FirstBalances()
+	first, err := be.Records.BalancesSince()
 	if err == nil && (first == 0 || height < first) {
 		err = fmt.Errorf("height %d: %w %d", height, api.ErrBeforeRecords, first)
 	}
@@ -102,6 +109,9 @@ func (be *Backend) statementLines(height uint64, key intent.Key, moved map[strin
 	out := []api.StatementLine{}
 	for _, m := range be.File.Mints {
 		rec, err := balances.at(m.Mint, height)
+		if gap, ok := errors.AsType[*records.GapError](err); ok {
+			err = cmp.Or(be.pruned(gap.First), err)
+		}
 		if err != nil {
 			return nil, err
 		}

@@ -97,6 +97,17 @@ func (s *Store) AddBalances(batch *storage.Batch, height uint64, list []ledger.B
 
 // FirstBalances returns the first height whose balances are stored and not pruned, 0 if there is none.
 func (s *Store) FirstBalances() (uint64, error) {
+	since, err := s.BalancesSince()
+	if err != nil || since == 0 {
+		return 0, err
+	}
+	first, err := s.FirstComplete()
+	return max(first, since), err
+}
+
+// BalancesSince returns the first height whose balances were stored, 0 if there is none. Every later
+// height that is in no gap has them.
+func (s *Store) BalancesSince() (uint64, error) {
 	data, err := s.bucket.Get([]byte{firstPrefix})
 	if err != nil || data == nil {
 		return 0, err
@@ -104,8 +115,7 @@ func (s *Store) FirstBalances() (uint64, error) {
 	if len(data) != 8 {
 		return 0, errors.New("the height from which balances are kept does not decode")
 	}
-	first, err := s.FirstComplete()
-	return max(first, binary.BigEndian.Uint64(data)), err
+	return binary.BigEndian.Uint64(data), nil
 }
 
 // Balance returns a height's change of an entry's balance. now is the entry's settled balance, which the caller must read first: then a

@@ -66,6 +66,10 @@ type Config struct {
 	Limits  Limits
 	Clock   func() time.Time
 	Logger  *slog.Logger
+
+	// Needed returns the first height that a reader such as the webhook still needs. Only the bound
+	// in bytes deletes it and later ones. It may be nil.
+	Needed func() uint64
 }
 
 // A Report has the bounds in force and the history kept under them.
@@ -151,6 +155,10 @@ func (k *Pruner) Apply(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if k.Needed != nil {
+		wanted = max(first, min(wanted, k.Needed()))
+	}
+
 	bound, more, err := k.bySize(limits, first, gaps.Within(first, k.Status().Height)...)
 	if err != nil {
 		return err

@@ -3,6 +3,9 @@
 // Calls are signed as Standard Webhooks describes (standardwebhooks.com). They come in the order of the heights, and each is repeated until the
 // service takes it: none is lost while the service or the node is down, and one may come twice, with the same id.
 //
+// A height that the node does not hold when its turn comes is missed, and does not delay later ones.
+// It is delivered out of order once its batch can be fetched; until then the [Progress] lists it.
+//
 // The package knows heights and movements only through its Config; it imports the API for the form of what it sends.
 package webhook
 
@@ -12,23 +15,20 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io/fs"
 	"log/slog"
 	"net/http"
-	"os"
 	"strconv"
-	"strings"
+	"sync"
 	"time"
 
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/node/api"
 )
 
-// Config configures a Caller. All fields are required but for the last two.
+// Config configures a Caller. The fields up to Logger are required.
 type Config struct {
 	URL       string
 	Secret    string // as Standard Webhooks writes it: whsec_ and base64
@@ -40,6 +40,14 @@ type Config struct {
 
 	Poll  time.Duration // between looks at the height, and before the first repetition; default 1 s
 	Clock func() time.Time
+
+	// Progress takes the place of File if others read it too. By default New opens that of File.
+	Progress *Progress
+	// Fetch is Movements for a height that the node does not hold. The default is Movements.
+	Fetch func(ctx context.Context, height uint64, wallet intent.Key) ([]api.StatementIntent, error)
+	// Synced reports whether the node has caught up. The heights that a node skips before it first
+	// does are older than its webhook, and are not missed. By default it has caught up.
+	Synced func() bool
 }
 
 const (
@@ -57,6 +65,8 @@ type Caller struct {
 	signer *standardwebhooks.Webhook
 	client *http.Client
 	failed grace.Failures
+
+	calling sync.Mutex // calling is held during a call, so that the service gets one at a time.
 }
 
 // A Message is the body of a call.
@@ -77,9 +87,20 @@ func New(cfg Config) (*Caller, error) {
 	if cfg.Clock == nil {
 		cfg.Clock = time.Now
 	}
+	if cfg.Fetch == nil {
+		cfg.Fetch = cfg.Movements
+	}
+	if cfg.Synced == nil {
+		cfg.Synced = func() bool { return true }
+	}
+
 	signer, err := standardwebhooks.NewWebhook(cfg.Secret)
 	if err != nil {
 		return nil, errors.New("webhook.secret is not whsec_ and base64") // the library's error has the secret in it
+	}
+
+	if cfg.Progress == nil {
+		cfg.Progress = OpenProgress(cfg.File, cfg.Logger)
 	}
 
 	client := &http.Client{Timeout: callTime, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConns: 1, IdleConnTimeout: time.Minute},
@@ -90,24 +111,35 @@ func New(cfg Config) (*Caller, error) {
 // Run calls the service for each settled height that concerns a wallet, until ctx ends. The first time it begins with the next height.
 func (c *Caller) Run(ctx context.Context) error {
 	defer c.client.CloseIdleConnections()
+	var recovering sync.WaitGroup
+	defer recovering.Wait()
+	recovering.Go(func() { c.recoverMissed(ctx) })
+
+	synced := c.cfg.Synced() // before the height, which is then that of a node that has caught up
 	settled, err := c.cfg.Height()
 	for ; err != nil; settled, err = c.cfg.Height() {
 		if !wait(ctx, c.cfg.Poll) {
 			return nil
 		}
+		synced = c.cfg.Synced()
 	}
 
-	last := c.last(settled)
+	last, fresh := c.cfg.Progress.begin(settled)
+	var older uint64 // heights up to this one are older than the webhook
 	for pause := c.cfg.Poll; ; {
-		for last < settled {
-			if err := c.deliverHeight(ctx, last+1); err != nil {
+		if fresh {
+			older, fresh = settled, !synced
+		}
+
+		for last < settled && ctx.Err() == nil {
+			done, err := c.step(ctx, last+1, settled, older)
+			if err != nil {
 				c.report(ctx, last+1, err)
 				break
 			}
-			last++
-			c.remember(last)
+			last, pause = done, c.cfg.Poll
+			c.cfg.Progress.advance(last)
 			c.failed.Passed()
-			pause = c.cfg.Poll
 		}
 
 		if !wait(ctx, pause) {
@@ -116,10 +148,28 @@ func (c *Caller) Run(ctx context.Context) error {
 		if last < settled {
 			pause = min(2*pause, longestPause)
 		}
+		synced = c.cfg.Synced()
 		if height, err := c.cfg.Height(); err == nil {
 			settled = height
 		}
 	}
+}
+
+// step delivers a height, or notes the gap that begins with it as missed. It returns the last
+// height that it has dealt with.
+func (c *Caller) step(ctx context.Context, height, settled, older uint64) (uint64, error) {
+	err := c.deliverHeight(ctx, height, c.cfg.Movements)
+	gap, ok := missing(err, height, settled)
+	if !ok || ctx.Err() != nil {
+		return height, err
+	}
+	if gap.First = max(gap.First, older+1); gap.First > gap.Last {
+		return gap.Last, nil
+	}
+
+	c.cfg.Logger.Warn("the webhook misses heights that this node does not keep; it asks peers for them",
+		"from", gap.First, "to", gap.Last)
+	return gap.Last, c.cfg.Progress.miss(gap)
 }
 
 // wait lets time pass. It returns false when ctx has ended.
@@ -132,48 +182,42 @@ func wait(ctx context.Context, pause time.Duration) bool {
 	}
 }
 
-// last returns the last height that the service took, or the settled one if it was never called.
-func (c *Caller) last(settled uint64) uint64 {
-	b, err := os.ReadFile(c.cfg.File)
-	if err == nil {
-		var n uint64
-		if n, err = strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64); err == nil {
-			return n
-		}
-	}
-	if !errors.Is(err, fs.ErrNotExist) {
-		c.cfg.Logger.Warn("the last height that the webhook took cannot be read; calls begin with the next height", "height", settled+1, "err", err)
-	}
-	c.remember(settled) // at once: the service may refuse until the node starts again
-	return settled
-}
-
-// remember stores the last height that the service took. A full disk is no reason to stop, here or in the node: some calls come twice then.
-func (c *Caller) remember(height uint64) {
-	if err := atomicfile.Write(c.cfg.File, []byte(strconv.FormatUint(height, 10)+"\n"), 0o600); err != nil {
-		c.cfg.Logger.Warn("the last height that the webhook took cannot be stored; after a restart its calls come again", "height", height, "err", err)
-	}
-}
-
 func (c *Caller) report(ctx context.Context, height uint64, err error) {
 	if ctx.Err() != nil {
 		return
 	}
+
+	problem := "the node's log has the reason"
+	if status, ok := errors.AsType[statusError](err); ok {
+		problem = status.Error()
+	} else if errors.Is(err, errNoAnswer) {
+		problem = errNoAnswer.Error()
+	}
+	c.cfg.Progress.failed(c.cfg.Clock(), problem)
+
 	if level, news := c.failed.Record(c.cfg.Clock(), "call"); news {
 		c.cfg.Logger.Log(ctx, level, "the webhook did not take a height; it is tried again", "height", height, "err", err)
 	}
 }
 
+var errNoAnswer = errors.New("the service does not answer")
+
+// A statusError is an answer of the service other than 2xx.
+type statusError int
+
+func (e statusError) Error() string {
+	return fmt.Sprintf("the service answered with status %d", int(e))
+}
+
+// A reader returns the movements of a wallet at a height.
+type reader = func(ctx context.Context, height uint64, wallet intent.Key) ([]api.StatementIntent, error)
+
 // deliverHeight calls the service for each wallet that a height concerns.
-func (c *Caller) deliverHeight(ctx context.Context, height uint64) error {
+func (c *Caller) deliverHeight(ctx context.Context, height uint64, read reader) error {
 	for _, wallet := range c.cfg.Wallets {
 		reading, done := context.WithTimeout(ctx, readTime)
-		list, err := c.cfg.Movements(reading, height, wallet)
+		list, err := read(reading, height, wallet)
 		done()
-		if errors.Is(err, api.ErrNotFound) {
-			c.cfg.Logger.Warn("the webhook misses a height that this node has deleted", "height", height)
-			return nil
-		}
 		if err != nil {
 			return fmt.Errorf("reading the movements of %s at height %d: %w", wallet, height, err)
 		}
@@ -191,6 +235,9 @@ func (c *Caller) deliverHeight(ctx context.Context, height uint64) error {
 
 // call sends one message and wants a 2xx answer.
 func (c *Caller) call(ctx context.Context, id string, event api.WalletEvent) error {
+	c.calling.Lock()
+	defer c.calling.Unlock()
+
 	now := c.cfg.Clock()
 	body, err := json.Marshal(Message{walletSettled, now.UTC(), event})
 	if err != nil {
@@ -212,13 +259,13 @@ func (c *Caller) call(ctx context.Context, id string, event api.WalletEvent) err
 
 	answer, err := c.client.Do(r)
 	if err != nil {
-		return withoutURL(err)
+		return fmt.Errorf("%w: %w", errNoAnswer, withoutURL(err))
 	}
 	if err := answer.Body.Close(); err != nil {
 		return err
 	}
 	if answer.StatusCode/100 != 2 {
-		return fmt.Errorf("the service answered with status %d", answer.StatusCode)
+		return statusError(answer.StatusCode)
 	}
 	return nil
 }

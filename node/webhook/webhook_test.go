@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -175,4 +176,64 @@ func TestASecretThatIsNone(t *testing.T) {
 	if _, err := New(Config{Secret: "whsec_!"}); err == nil || strings.Contains(err.Error(), "!") {
 		t.Errorf("got %v, want an error without the secret", err)
 	}
+}
+
+// A node that starts from a state has skipped heights that are older than its webhook. It owes the
+// service only those that it skips later.
+func TestOnlyHeightsAfterTheFirstCatchUpAreMissed(t *testing.T) {
+	s, ann, file := newShop(t, 0), intent.Key{1}, filepath.Join(t.TempDir(), "webhook")
+	gaps := []api.Gap{{First: 1, Last: 1_000_000}, {First: 1_000_002, Last: 1_000_005}}
+	var height atomic.Uint64
+	c, err := New(Config{
+		URL: s.URL, Secret: secret, Wallets: []intent.Key{ann}, File: file, Poll: time.Millisecond,
+		Logger: slog.New(slog.DiscardHandler),
+		Height: func() (uint64, error) { return height.Load(), nil },
+		Synced: func() bool { return height.Load() > 0 },
+		Movements: func(_ context.Context, h uint64, _ intent.Key) ([]api.StatementIntent, error) {
+			if h == 1_000_001 || h == 1_000_006 {
+				return []api.StatementIntent{{Kind: intent.Pay}}, nil
+			}
+			return nil, &api.PrunedError{Height: h, Missing: gaps}
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	ctx, cancel := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { _ = c.Run(ctx) })
+	reach := func(needed uint64) {
+		for c.cfg.Progress.Needed() != needed {
+			runtime.Gosched()
+		}
+	}
+	reach(1)
+	height.Store(1_000_000)
+	reach(1_000_001)
+	height.Store(1_000_001)
+	s.want(1_000_001, ann)
+	height.Store(1_000_006)
+	s.want(1_000_006, ann)
+	cancel()
+	running.Wait()
+
+	if got := OpenProgress(file, c.cfg.Logger).Status().Missed; !slices.Equal(got, gaps[1:]) {
+		t.Errorf("after a restart the missed heights are %v, want %v", got, gaps[1:])
+	}
+}
+
+func FuzzMissedHeights(f *testing.F) {
+	for _, text := range []string{"", "1 4\n7 7\n", "0 3\n", "5 4\n", "1 4\n3 9\n", "1\n"} {
+		f.Add(text)
+	}
+
+	f.Fuzz(func(t *testing.T, text string) {
+		gaps, _ := parseMissed(text)
+		for i, g := range gaps {
+			if g.First == 0 || g.Last < g.First || i > 0 && g.First <= gaps[i-1].Last {
+				t.Fatalf("got %v, want ascending ranges from 1 on", gaps)
+			}
+		}
+	})
 }

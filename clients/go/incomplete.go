@@ -1,0 +1,41 @@
+package client
+
+import (
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+)
+
+// A Gap is a run of settled heights that a node does not hold. Both ends are part of it.
+type Gap struct {
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
+}
+
+// An IncompleteError means that a list may lack entries, because the node does not hold some of
+// the heights that it covers. The entries that it has are right.
+type IncompleteError struct {
+	// Missing are those heights, in ascending order.
+	Missing []Gap
+	// Archives are the HTTP APIs of nodes that claim to have them. Any peer can make that claim, so
+	// the client does not ask them by itself.
+	Archives []string
+	// Notice is the node's text for people.
+	Notice string
+}
+
+// Error returns the node's notice.
+func (e *IncompleteError) Error() string {
+	if e.Notice == "" {
+		return fmt.Sprintf("the node lacks the heights %v; ask an archive", e.Missing)
+	}
+	return sanitize.Line(e.Notice)
+}
+
+// Incomplete returns an *IncompleteError if the history that the page belongs to may lack entries.
+func (h *History) Incomplete() error {
+	if len(h.Missing) == 0 {
+		return nil
+	}
+	return &IncompleteError{Missing: h.Missing, Archives: h.Archives, Notice: h.Notice}
+}

@@ -1,0 +1,105 @@
+package api
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/danielgtaylor/huma/v2"
+	"github.com/danielgtaylor/huma/v2/adapters/humago"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/spreadsheet"
+)
+
+// A wallet's history as CSV: one page of it, or all pages in one download.
+
+func setCSVHeaders(hc huma.Context, key intent.Key) {
+	hc.SetHeader("Content-Type", typeCSV+"; charset=utf-8")
+	hc.SetHeader("Content-Disposition", `attachment; filename="`+key.String()+`.csv"`)
+}
+
+// rows returns the lines of a page. The last page ends with the notice of missing heights, if any.
+func (s *Server) rows(h *History) []spreadsheet.Movement {
+	var rows []spreadsheet.Movement
+	for _, x := range slices.Concat(h.Unsettled, h.History) {
+		rows = append(rows, s.movement(&x))
+	}
+	if h.Next == "" && h.Notice != "" {
+		rows = append(rows, spreadsheet.Incomplete(h.Notice))
+	}
+	return rows
+}
+
+// writeHistoryCSV writes one page, with a link to the next.
+func (s *Server) writeHistoryCSV(hc huma.Context, key intent.Key, h *History) {
+	setCSVHeaders(hc, key)
+	if h.Next != "" {
+		next := hc.URL()
+		q := next.Query()
+		q.Set("after", h.Next)
+		link := url.URL{Path: next.Path, RawQuery: q.Encode()}
+		hc.SetHeader("Link", "<"+link.String()+`>; rel="next"`)
+	}
+	hc.SetStatus(http.StatusOK)
+	_ = spreadsheet.Write(hc.BodyWriter(), s.rows(h)) // the client has gone if this fails
+}
+
+// exportHistory writes a page and all that follow it. After a failure it drops the connection, so
+// that no client takes a part for the whole.
+func (s *Server) exportHistory(hc huma.Context, key intent.Key, filter HistoryFilter, h *History) {
+	r, w := humago.Unwrap(hc)
+	setCSVHeaders(hc, key)
+	hc.SetStatus(http.StatusOK)
+	if r.Method == http.MethodHead {
+		return
+	}
+
+	err := spreadsheet.Write(w, s.rows(h))
+	for err == nil && h.Next != "" {
+		before := h.Incomplete
+		if h, err = s.nextPage(w, r, key, filter, h.Next); err != nil {
+			break
+		}
+		if h.Notice == "" { // only the page that needs a damaged block notices it
+			h.Incomplete = before
+		}
+		err = spreadsheet.Append(w, s.rows(h))
+	}
+
+	if err != nil {
+		s.log.Debug("the export of a history was cut off", "err", err)
+		panic(http.ErrAbortHandler)
+	}
+}
+
+// nextPage reads a further page of an export. Each consumes a token of the client's rate limit, so
+// an export costs the node no more than a client that asks for the pages one by one.
+func (s *Server) nextPage(
+	w http.ResponseWriter, r *http.Request, key intent.Key, filter HistoryFilter, after string,
+) (*History, error) {
+	for {
+		wait := s.limits.request(r)
+		select {
+		case <-r.Context().Done():
+			return nil, context.Cause(r.Context())
+		case <-s.closing:
+			return nil, http.ErrServerClosed
+		case <-time.After(wait):
+		}
+		if wait == 0 {
+			break
+		}
+	}
+
+	out := http.NewResponseController(w)
+	// The request's read deadline would end its context.
+	err := errors.Join(out.SetReadDeadline(time.Time{}), out.SetWriteDeadline(time.Now().Add(writeTime)), out.Flush())
+	if err != nil && !errors.Is(err, http.ErrNotSupported) {
+		return nil, err
+	}
+	return s.backend.History(r.Context(), key, filter, Page{Limit: maxPage, After: after})
+}

@@ -1,0 +1,68 @@
+package api
+
+import (
+	"context"
+	"encoding/csv"
+	"errors"
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strconv"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// longHistory has 630 payments, and fails at one of them if failAt is not 0.
+type longHistory struct {
+	*fake
+	failAt int
+}
+
+func (b longHistory) History(_ context.Context, _ intent.Key, _ HistoryFilter, p Page) (*History, error) {
+	from, _ := strconv.Atoi(p.After)
+	out := &History{}
+	for n := from; n < 630; n++ {
+		if n == b.failAt && n > 0 {
+			return nil, errors.New("the disk fails")
+		}
+		if len(out.History) == p.Limit {
+			out.Next = strconv.Itoa(n)
+			break
+		}
+		out.History = append(out.History, Happening{State: Settled, Kind: intent.Pay, Memo: strconv.Itoa(n)})
+	}
+	return out, nil
+}
+
+func TestTheLinkOfAWalletsPageExportsAllOrFails(t *testing.T) {
+	for _, failAt := range []int{0, 400} {
+		f := newFake(t)
+		s, _ := serve(t, f, 0)
+		s.backend = longHistory{f, failAt}
+		h := httptest.NewServer(s)
+		defer h.Close()
+
+		_, wallet := testWallet(1)
+		_, page := fetch(t, h.URL+"/wallet/"+wallet.String())
+		link := regexp.MustCompile(`href="([^"]*format=csv[^"]*)"`).FindSubmatch(page)
+		if link == nil {
+			t.Fatalf("got the page %s, want a link to its CSV", page)
+		}
+
+		r, err := h.Client().Get(h.URL + html.UnescapeString(string(link[1])))
+		if err != nil || r.StatusCode != http.StatusOK {
+			t.Fatalf("got %v, %v, want status 200", r, err)
+		}
+		rows, err := csv.NewReader(r.Body).ReadAll()
+		_ = r.Body.Close()
+
+		if failAt == 0 && (err != nil || len(rows) != 631 || rows[630][10] != "629") {
+			t.Errorf("got %d lines, %v, want the titles and 630 payments", len(rows), err)
+		}
+		if failAt != 0 && err == nil {
+			t.Errorf("got %d lines that look whole, want a failed download", len(rows))
+		}
+	}
+}

@@ -1,0 +1,52 @@
+package webhook
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/node/api"
+)
+
+// missing returns the heights from one on, up to settled, that an error of Config.Movements shows
+// the node not to hold. ok is false for any other error.
+func missing(err error, height, settled uint64) (gap api.Gap, ok bool) {
+	gap = api.Gap{First: height, Last: height}
+	pruned, ok := errors.AsType[*api.PrunedError](err)
+	if !ok {
+		return gap, errors.Is(err, api.ErrNotFound)
+	}
+
+	for _, g := range pruned.Missing {
+		if g.First <= height && height <= g.Last {
+			gap.Last = min(g.Last, settled)
+		}
+	}
+	return gap, true
+}
+
+// recoverMissed delivers missed heights until ctx ends. It goes through each gap from its newest
+// height down, because a batch names the one before it and peers delete the oldest first.
+func (c *Caller) recoverMissed(ctx context.Context) {
+	for pause := c.cfg.Poll; wait(ctx, pause); {
+		stuck := false
+		for _, gap := range slices.Backward(c.cfg.Progress.Status().Missed) {
+			for height := gap.Last; height >= gap.First; height-- {
+				err := c.deliverHeight(ctx, height, c.cfg.Fetch)
+				if err == nil {
+					err = c.cfg.Progress.recovered(height)
+				}
+				if err != nil {
+					c.cfg.Logger.Debug("a missed height is not delivered yet", "height", height, "err", err)
+					stuck = true
+					break
+				}
+				pause = c.cfg.Poll
+			}
+		}
+
+		if stuck {
+			pause = min(2*pause, longestPause)
+		}
+	}
+}

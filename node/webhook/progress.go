@@ -1,0 +1,204 @@
+package webhook
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"log/slog"
+	"math"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/node/api"
+)
+
+const (
+	// missedSuffix names the file of the missed heights, beside that of the last height. It has one
+	// line per gap, with its first and last height.
+	missedSuffix = ".missed"
+	// maxMissed bounds the gaps that are remembered. Beyond it the last one grows, and the heights
+	// that it then includes are delivered a second time.
+	maxMissed = 1024
+)
+
+// Progress records which heights the service has taken. The pruner and the health check read it
+// while a Caller writes it. It is safe for concurrent use.
+type Progress struct {
+	file string
+	log  *slog.Logger
+
+	writing sync.Mutex // writing is held while the missed heights are changed and stored.
+	mu      sync.Mutex // mu guards begun and status.
+	begun   bool
+	status  Status
+}
+
+// Status is the state of the deliveries.
+type Status struct {
+	// Height is the height up to which all are delivered or missed.
+	Height uint64
+	// Missed are the heights that the node did not hold when their turn came, in ascending order.
+	// They are delivered once a peer or a gateway provides their batches.
+	Missed []api.Gap
+	// Failing is the time of the first failure since the last delivery, or zero.
+	Failing time.Time
+	// Problem describes the last failure. It contains no address, so it may be shown to anyone.
+	Problem string
+	// Failures counts the failed attempts since the start.
+	Failures uint64
+}
+
+// MissedHeights returns the number of missed heights.
+func (s Status) MissedHeights() (n uint64) {
+	for _, g := range s.Missed {
+		n += g.Last - g.First + 1
+	}
+	return n
+}
+
+// OpenProgress reads the progress that is stored in a file. A damaged file is logged, since a
+// webhook is no reason to keep a node from starting.
+func OpenProgress(file string, log *slog.Logger) *Progress {
+	p := &Progress{file: file, log: log}
+	b, err := os.ReadFile(file)
+	if err == nil {
+		p.status.Height, err = strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64)
+	}
+	if p.begun = err == nil; !p.begun && !errors.Is(err, fs.ErrNotExist) {
+		log.Warn("the last height that the webhook took cannot be read; calls begin with the next height", "err", err)
+	}
+
+	if b, err = os.ReadFile(file + missedSuffix); err == nil {
+		p.status.Missed, err = parseMissed(string(b))
+	}
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		log.Warn("the heights that the webhook missed cannot all be read", "err", err)
+	}
+	return p
+}
+
+// parseMissed returns the gaps up to the first line that is not one.
+func parseMissed(text string) (gaps []api.Gap, err error) {
+	var end uint64
+	for line := range strings.Lines(text) {
+		var g api.Gap
+		_, err := fmt.Sscan(line, &g.First, &g.Last)
+		if err != nil || g.First <= end || g.Last < g.First || len(gaps) == maxMissed {
+			return gaps, fmt.Errorf("line %d is not a range of heights above those before it", len(gaps)+1)
+		}
+		gaps, end = append(gaps, g), g.Last
+	}
+	return gaps, nil
+}
+
+// Status returns the state of the deliveries.
+func (p *Progress) Status() Status {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	s := p.status
+	s.Missed = slices.Clone(s.Missed)
+	return s
+}
+
+// Needed returns the first height that is still to be delivered from the node's own records.
+func (p *Progress) Needed() uint64 {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if !p.begun {
+		return math.MaxUint64
+	}
+	return p.status.Height + 1
+}
+
+// begin returns the last height that the service took. If it was never called, that is settled.
+func (p *Progress) begin(settled uint64) (last uint64, first bool) {
+	p.mu.Lock()
+	last, begun := p.status.Height, p.begun
+	p.mu.Unlock()
+	if begun {
+		return last, false
+	}
+
+	p.advance(settled) // at once: the service may refuse until the node starts again
+	return settled, true
+}
+
+// advance stores the last height that is delivered or missed. A full disk is no reason to stop,
+// here or in the node: some calls come twice then.
+func (p *Progress) advance(height uint64) {
+	p.mu.Lock()
+	p.begun, p.status.Height, p.status.Failing, p.status.Problem = true, height, time.Time{}, ""
+	p.mu.Unlock()
+
+	if err := atomicfile.Write(p.file, []byte(strconv.FormatUint(height, 10)+"\n"), 0o600); err != nil {
+		p.log.Warn("the last height that the webhook took cannot be stored; after a restart its calls come again",
+			"height", height, "err", err)
+	}
+}
+
+// failed notes a failed attempt to deliver the next height.
+func (p *Progress) failed(now time.Time, problem string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.status.Failing.IsZero() {
+		p.status.Failing = now
+	}
+	p.status.Problem = problem
+	p.status.Failures++
+}
+
+// miss adds heights to the missed ones. They must be stored before the last height passes them.
+func (p *Progress) miss(g api.Gap) error {
+	return p.changeMissed(func(list []api.Gap) []api.Gap {
+		n := len(list)
+		for n > 0 && (list[n-1].Last+1 >= g.First || n >= maxMissed) {
+			n--
+			g = api.Gap{First: min(g.First, list[n].First), Last: max(g.Last, list[n].Last)}
+		}
+		return append(list[:n], g)
+	})
+}
+
+// recovered removes a height from the missed ones.
+func (p *Progress) recovered(height uint64) error {
+	return p.changeMissed(func(list []api.Gap) (out []api.Gap) {
+		for _, g := range list {
+			if height < g.First || height > g.Last {
+				out = append(out, g)
+				continue
+			}
+
+			if g.First < height {
+				out = append(out, api.Gap{First: g.First, Last: height - 1})
+			}
+			if height < g.Last {
+				out = append(out, api.Gap{First: height + 1, Last: g.Last})
+			}
+		}
+		return out
+	})
+}
+
+func (p *Progress) changeMissed(change func([]api.Gap) []api.Gap) error {
+	p.writing.Lock()
+	defer p.writing.Unlock()
+	list := change(p.Status().Missed)
+
+	var text []byte
+	for _, g := range list {
+		text = fmt.Appendf(text, "%d %d\n", g.First, g.Last)
+	}
+	if err := atomicfile.Write(p.file+missedSuffix, text, 0o600); err != nil {
+		return fmt.Errorf("storing the missed heights: %w", err)
+	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.status.Missed = list
+	return nil
+}
