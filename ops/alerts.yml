@@ -122,3 +122,11 @@ groups:
           summary: '{{ $labels.instance }}: {{ $value | humanize1024 }}B free, now or within a day'
           description: 'The volume of the home directory is nearly full, or will be within a day. Below `paradox_disk_least_bytes` the node writes nothing.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/disk-low.md
+      - alert: ParadoxWebhook
+        expr: 'paradox_webhook_failing_seconds > 600 or paradox_webhook_missed_heights > 0'
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }}: the webhook does not deliver all heights'
+          description: 'The webhook has failed for ten minutes, or heights that it has not delivered are no longer on the node.'
+          runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/webhook.md

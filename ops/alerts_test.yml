@@ -255,3 +255,21 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDiskLow",instance="n"})
         eval_time: 50m
         exp_samples: [{labels: '{alertname="ParadoxDiskLow"}', value: 1}]
+  - name: ParadoxWebhook 1
+    interval: 1m
+    input_series:
+      - series: 'paradox_webhook_failing_seconds{instance="n",job="paradox"}'
+        values: '0+60x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxWebhook",instance="n"})
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="ParadoxWebhook"}', value: 1}]
+  - name: ParadoxWebhook 2
+    interval: 1m
+    input_series:
+      - series: 'paradox_webhook_missed_heights{instance="n",job="paradox"}'
+        values: '3x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxWebhook",instance="n"})
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="ParadoxWebhook"}', value: 1}]
