@@ -66,6 +66,7 @@ func staysUntouched(t *testing.T, dir string, commands func()) {
 			if err == nil && !d.IsDir() {
 				data, err = os.ReadFile(path)
 			}
+
 			files[path] = sha256.Sum256(data)
 			return err
 		})

@@ -256,6 +256,7 @@ func verifyCAR(f *network.File, data []byte) (*proofReport, error) {
 		report.NotProved = append(report.NotProved, "that the committee decided this batch: the file has no certificate; export it again from a node that took part")
 		return report, nil
 	}
+
 	if err := report.decided(f, d); err != nil {
 		return nil, err
 	}

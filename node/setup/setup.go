@@ -55,6 +55,7 @@ func Init(c *config.Config, networkFile []byte, bootstrap []string) (*Home, erro
 	if err := refuseOtherNetwork(c, f); err != nil {
 		return nil, err
 	}
+
 	if err := os.MkdirAll(c.Home, 0o700); err != nil {
 		return nil, fmt.Errorf("home: %w", err)
 	}

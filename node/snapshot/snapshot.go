@@ -60,6 +60,7 @@ func ExportDir(dir string, f *network.File, w io.Writer) (info *Info, err error)
 	if err := records.CheckNetwork(dir, f); err != nil {
 		return nil, err
 	}
+
 	store, err := storage.Open(dir, storage.Options{})
 	if err != nil {
 		return nil, err
@@ -153,6 +154,7 @@ func ImportDir(dir string, f *network.File, r io.Reader) (info *Info, err error)
 	if err := records.CheckNetwork(dir, f); err != nil {
 		return nil, err
 	}
+
 	store, err := storage.Open(dir, storage.Options{})
 	if err != nil {
 		return nil, err
