@@ -80,3 +80,13 @@ func TestAWithdrawalRacesATurnedQuorum(t *testing.T) {
 		t.Errorf("got %d tokens after %d copies, %v, want 5 and an early end", got, copies, err)
 	}
 }
+
+// An entry that a pending height has emptied gets its money back when that height is dropped.
+func TestAnEntryThatAPendingHeightEmptied(t *testing.T) {
+	v, e := &vault.Vault{DropTime: 10, Pending: &vault.Pending{Cut: 3}}, vault.Entry{Requested: 5, Request: 4}
+	for now, want := range map[int64]wallet.WithdrawalStep{10: wallet.StepPending, 11: wallet.StepDrop} {
+		if got := wallet.NextStep(v, e, vault.Clock{Time: now}).Step; got != want {
+			t.Errorf("at %d s: got step %d, want %d", now, got, want)
+		}
+	}
+}

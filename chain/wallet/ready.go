@@ -50,7 +50,7 @@ func NextStep(v *vault.Vault, e vault.Entry, clock vault.Clock) WithdrawalStatus
 	switch {
 	case e.Requested == 0:
 		return WithdrawalStatus{Step: StepRequest}
-	case r.Amount == 0:
+	case r.Amount == 0 && (v.Pending == nil || r.Acknowledged): // else the pending height may hold the money
 		r.Step = StepEmpty
 	case r.Acknowledged && !begun:
 		r.Step = StepTake
