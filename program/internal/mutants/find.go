@@ -46,6 +46,10 @@ func rules() []rule {
 		{regexp.MustCompile(`\n    ([^;{}\n]* && [^;{}\n]*)\n\}`), operands("&&", "true")},
 		{regexp.MustCompile(`(\.checked_(?:add|sub)\([^()]*(?:\(\))?\)\.ok_or\(fault::\w+\)\?)`), unchecked},
 		{regexp.MustCompile(`(?m)^\s+((?:\w+(?:::|\.))?check\w*\([^;]*\)\?;)`), instead("")},
+		{regexp.MustCompile(`if ((?:\w+::)?can_\w+\([^()]*\)) =>`), instead("true", "false")},
+		{regexp.MustCompile(`(?m)\.is_err\(\) \|\| (.* >= \w+)$`), operands("&&", "true")},
+		{regexp.MustCompile(`let of_\w+ = ([^;]*);`), operands("&&", "true")},
+		{regexp.MustCompile(`\.max\((LEAST_\w+)\)`), instead("1")},
 		{regexp.MustCompile(`[\[ ](WRITES|SIGNS)[,\]]`), instead("crate::account::READS")},
 		{regexp.MustCompile(`[\[ ](SIGNS_WRITES)[,\]]`), instead("crate::account::SIGNS", "crate::account::WRITES")},
 	}
