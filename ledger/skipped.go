@@ -8,7 +8,7 @@ type Skipped struct {
 	ID        intent.ID
 	Code      intent.Code
 	Detail    string
-	Permanent bool  // it can never be taken: the pool may drop it
+	Permanent bool  // no header of this time or later can take it
 	Unfunded  bool  // it waits for nothing but its own wallet's balance or session volume
 	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never, or it is an ask
 }
@@ -86,10 +86,12 @@ func (s *selector) recheckAt(n int) (next int64) {
 	return next
 }
 
-// isFinal reports whether a refusal by the opening state can never change.
+// isFinal reports whether a refusal by the opening state holds for every cut, and for every header of
+// this time or later. A session that has ended is no such refusal: a header with an older cut still has
+// it, and the wallet can open another for the same key.
 func isFinal(c intent.Code) bool {
 	switch c {
-	case intent.Expired, intent.NonceUsed, intent.AskTaken, intent.UnknownSession, intent.SessionExpired, intent.ItemExists:
+	case intent.Expired, intent.NonceUsed, intent.AskTaken, intent.ItemExists:
 		return true
 	}
 	return false

@@ -327,7 +327,7 @@ func openChainLayer(i intake) (v chainLayer, err error) {
 	}
 	bundler := admission.NewBundler(admission.BundlerConfig{Pool: i.pool, Pins: i.pins, Publisher: v.gossip, Wake: i.unbundled, Made: i.wake,
 		Metrics: i.metrics.Admission, Logger: i.log.With("part", "bundles"), Clock: time.Now})
-	i.life.task(bundler.Run)
+	i.life.task(bundler.Run, newHeartbeat(v).Run)
 	return v, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"runtime"
+	"sync/atomic"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -42,11 +43,14 @@ type Admitter struct {
 	Config
 	cores    chan struct{} // holds one value for each goroutine that checks intents
 	inFlight *inFlight
+
+	// peerExpiry is the latest expiry of the gossiped intents that came too late, in unix seconds.
+	peerExpiry *atomic.Int64
 }
 
 // New makes an admitter.
 func New(cfg Config) *Admitter {
-	return &Admitter{cfg, make(chan struct{}, runtime.GOMAXPROCS(0)), newInFlight()}
+	return &Admitter{cfg, make(chan struct{}, runtime.GOMAXPROCS(0)), newInFlight(), new(atomic.Int64)}
 }
 
 // ErrNotReady is returned while the node has no state to check intents against.

@@ -87,6 +87,8 @@ func (a *Admitter) checkState(list []Checked) (pooled int, err error) {
 	for k, err := range a.Pool.Check(good, a.Clock().UnixMilli()) {
 		if list[at[k]].pass, list[at[k]].err = good[k].Pass, err; err == nil {
 			pooled++
+		} else if AsIntentError(err).Code == intent.Expired {
+			a.noteExpired(good[k].Signed)
 		}
 	}
 	return pooled, nil

@@ -85,6 +85,9 @@ type Engine struct {
 	ctx    context.Context // of the loop
 	failed error           // ends the loop
 
+	// startHeight is the settled height at the start. No intent that was pooled then had settled by it.
+	startHeight uint64
+
 	settledState
 	sync     catchUp
 	silence  silence
@@ -145,6 +148,7 @@ func New(cfg Config) (*Engine, error) {
 	if e.settled, err = ledger.Load(e.File, e.cache); err != nil {
 		return nil, fmt.Errorf("loading the settled state: %w", err)
 	}
+	e.startHeight = e.settled.Height()
 	if err := e.forgetSkipped(); err != nil { // a crash can come between the write of a state and that of the pool
 		return nil, err
 	}

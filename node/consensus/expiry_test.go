@@ -6,8 +6,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
 )
 
@@ -31,49 +31,23 @@ func (m *member) wantFate(what string, id intent.ID, state outcome.State, code i
 	}
 }
 
-// A node says that an intent was dropped when no header can take it any more, and until then that it waits.
+// No time on this node's clock makes an intent dropped: a header that it has not heard of may hold it.
 func TestWhatMaySettleIsNotCalledDropped(t *testing.T) {
 	m := newMember(t, 1)
 	a, poor := m.wallets()
-	first, second := m.take(m.pay(poor, a, 10)), m.take(m.pay(poor, a, 11))
+	id := m.take(m.pay(poor, a, 10))
 	m.wait("the pool is netted", m.isNetted)
-	over := time.Now().Add(600*time.Second + 2*expiryGrace) // the payments live for 600 s
-	sweep := func(now time.Time, reach bool) {
-		m.do(func() {
-			m.ConnectedToQuorum = func([]network.Member) bool { return reach }
-			m.sweep(now)
-		})
-	}
 
-	sweep(over.Add(-3*expiryGrace), true)
-	m.wantFate("before its expiry", first, outcome.Pending, intent.Uncovered)
-	sweep(over, false)
-	m.wantFate("out of touch with the members", first, outcome.Pending, intent.Expired)
-
-	m.vault.Refuse(true)
-	paid := m.take(m.pay(a, poor, 1))
-	m.wait("a height is decided", func() bool { return m.Status.Status().Provisional })
-	sweep(over, true)
-	m.wantFate("with a header under way", first, outcome.Pending, intent.Expired)
-	m.do(func() { m.vault.Refuse(false); m.submit(m.round, m.round.decision) })
-	m.settled(paid)
-
-	m.wait("the next round waits", func() (ok bool) {
-		m.do(func() { ok = m.quiet() })
-		return ok
-	})
-	sweep(over.Add(-expiryGrace-expiryGrace/2), true)
-	m.wantFate("when a proposal may still travel", first, outcome.Pending, intent.Expired)
-	sweep(over, true)
-	m.wantFate("in a quiet market", first, outcome.Dropped, intent.Expired)
-	m.wantFate("in a quiet market", second, outcome.Dropped, intent.Expired)
+	m.do(func() { m.sweep(time.Now().Add(300 * time.Second)) }) // the payment lives for 600 s
+	m.wantFate("before its expiry", id, outcome.Pending, intent.Uncovered)
+	m.do(func() { m.sweep(time.Now().Add(24 * time.Hour)) })
+	m.wantFate("a day later", id, outcome.Pending, intent.Expired)
 }
 
 // Once the settled header's time has passed an expiry, no peer needs to be asked.
 func TestSettledTimeIsCertain(t *testing.T) {
 	m := newMember(t, 1)
 	a, poor := m.wallets()
-	m.do(func() { m.ConnectedToQuorum = func([]network.Member) bool { return false } })
 	id := m.take(poor.Pay(t, m.net, a.Public, 1<<40, 2)) // more than any wallet has, for two seconds
 	m.wait("a header's time passes the expiry", func() bool {
 		m.settled(m.take(m.pay(a, poor, 1)))
@@ -83,34 +57,55 @@ func TestSettledTimeIsCertain(t *testing.T) {
 	m.wantFate("after it", id, outcome.Dropped, intent.Expired)
 }
 
-// A session that has run out is no reason to call an intent dropped while a header may still take it.
-func TestASessionThatHasRunOut(t *testing.T) {
+// The end of a session is not final: the wallet can open another for the same key.
+func TestAnIntentOutlastsItsSession(t *testing.T) {
 	m := newMember(t, 1)
 	a, b := m.wallets()
 	game := consensustest.NewKey("game", 0)
 	key, mint, now := consensustest.Public(game), m.File.Mints[0].Mint, time.Now().Unix()
-	until := now + 600
-	a.Nonce++
-	m.settled(m.take(consensustest.Sign(t, m.net, a.Key, intent.Intent{Kind: intent.Session, From: a.Public, To: &key, Mint: &mint, MaxVolume: 1 << 40,
-		Actions: []intent.Action{"pay"}, Nonce: a.Nonce, Created: now, Expires: until})))
-	id := m.take(consensustest.Sign(t, m.net, game, intent.Intent{Kind: intent.Pay, From: a.Public, Signer: &key, To: &b.Public, Mint: &mint, Amount: 1 << 30,
-		Fee: intent.Fee(1<<30, m.File.FeeBps), Nonce: 1, Created: now, Expires: until + 600}))
+	session := ledger.Delegation{Key: key, Actions: 7, Volume: 1000, End: uint64(now + 600)}
+	entry := m.entryOf(b).Number
+	m.vault.Delegate(mint, entry, session)
+	m.wait("the session is open", func() bool { return m.Status.Status().Opening.Cut() == m.vault.Cut() })
+	id := m.take(consensustest.Sign(t, m.net, game, intent.Intent{Kind: intent.Pay, From: b.Public, Signer: &key,
+		To: &a.Public, Mint: &mint, Amount: 100, Nonce: 1, Created: now, Expires: now + 600}))
+
+	m.vault.Delegate(mint, entry, ledger.Delegation{Key: key})
+	m.wait("a selection finds no session", func() bool {
+		_, code := m.fate(id)
+		return code == intent.UnknownSession
+	})
+	m.settled(m.take(m.pay(a, b, 500)))
+	m.wantFate("after a height without the session", id, outcome.Pending, intent.UnknownSession)
+
+	m.vault.Delegate(mint, entry, session)
+	m.settled(id)
+}
+
+// An earlyGate admits every intent, as if it had checked it before the next height was merged.
+type earlyGate struct{ gate }
+
+func (earlyGate) Admit(*intent.Intent, int64, ledger.AskLookup) error { return nil }
+
+// A node that lacks the records of a height cannot tell which intent used a nonce there.
+func TestAnIntentOfAPrunedHeightIsNotCalledDropped(t *testing.T) {
+	m := newMember(t, 1)
+	a, b := m.wallets()
+	before, payment := m.Status.Status().Opening, m.pay(a, b, 10)
+	id := m.take(payment)
+	m.settled(id)
+	m.settled(m.take(m.pay(a, b, 20)))
+	m.must(m.Records.PruneHeight(1, nil))
 
 	m.do(func() {
-		expired := []ledger.Skipped{{ID: id, Code: intent.SessionExpired, Permanent: true}}
-		clock, reach := m.Clock, m.ConnectedToQuorum
-		defer func() { m.Clock, m.ConnectedToQuorum = clock, reach }()
-		at := func(seconds int64) { m.Clock = func() time.Time { return time.Unix(until+seconds, 0) } }
-		at(1)
-		m.explain(expired, nil)
-
-		m.wantFate("when a proposal may still travel", id, outcome.Pending, intent.SessionExpired)
-		at(int64(2 * expiryGrace / time.Second))
-		m.ConnectedToQuorum = func([]network.Member) bool { return false }
-		m.explain(expired, nil)
-		m.wantFate("out of touch with the members", id, outcome.Pending, intent.SessionExpired)
-		m.ConnectedToQuorum = reach
-		m.explain(expired, nil)
-		m.wantFate("in a quiet market", id, outcome.Dropped, intent.SessionExpired)
+		m.Pool.SetGate(earlyGate{gate{before}})
+		late := []mempool.Candidate{{ID: id, Signed: payment, Wire: payment.Encode()}}
+		if err := m.Pool.Add(t.Context(), late, time.Now().UnixMilli())[0]; err != nil {
+			t.Errorf("pooling the payment again: %v", err)
+		}
+		m.drop(map[intent.ID]intent.Code{id: intent.NonceUsed})
 	})
+	if pooled, recorded := m.Pool.Known(id), m.Records.HasOutcome(id); pooled || recorded {
+		t.Errorf("got pooled %t and recorded %t, want the intent forgotten", pooled, recorded)
+	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
@@ -47,7 +48,7 @@ func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 		if p.Code == intent.Expired {
 			continue // the sweep's
 		}
-		if p.Permanent && e.isOver(&p) {
+		if p.Permanent {
 			drops[p.ID] = finalCode(p.Code)
 			continue
 		}
@@ -60,19 +61,6 @@ func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 	}
 	e.Pool.SetReasons(why)
 	e.drop(drops)
-}
-
-// isOver reports whether an intent that cannot run in a proposal can never run. A proposal's cut is older than the vault's newest events, and one of them may
-// have opened the intent's session.
-func (e *Engine) isOver(p *ledger.Skipped) bool {
-	switch p.Code {
-	case intent.SessionExpired:
-		return e.sessionOver(p.ID, e.Clock())
-	case intent.UnknownSession:
-		return e.newestRefusal(p.ID, e.Clock()) == intent.UnknownSession
-	default:
-		return true
-	}
 }
 
 // askIsOver reports whether the ask that a pooled intent buys was sold, cancelled or has expired. An ask that is only unknown may still come.
@@ -107,10 +95,10 @@ func (e *Engine) drop(drops map[intent.ID]intent.Code) {
 		if !ok || p.ReservedBy != 0 || taken[id] {
 			continue
 		}
-		if was, known, err := e.Records.Outcome(id); err != nil {
+		if settled, err := e.mayHaveSettled(&p); err != nil {
 			e.fail(err)
 			return
-		} else if known && was.State == outcome.Settled { // it was handed in again during the merge; its outcome stays
+		} else if settled { // it leaves the pool without an answer
 			ids = append(ids, id)
 			continue
 		}
@@ -134,6 +122,29 @@ func (e *Engine) drop(drops map[intent.ID]intent.Code) {
 		e.verdictsChanged() // the buys of a dropped ask are over too
 	}
 	e.Metrics.Dropped.Add(float64(len(ids)))
+}
+
+// mayHaveSettled reports whether a pooled intent has settled, or may have in a height that this node
+// has skipped or pruned. A used nonce does not show which intent used it.
+func (e *Engine) mayHaveSettled(p *mempool.Entry) (bool, error) {
+	was, known, err := e.Records.Outcome(p.ID)
+	if err != nil || known {
+		return was.State == outcome.Settled, err
+	}
+	first, err := e.Records.FirstComplete() // after the outcome, which the pruner may delete meanwhile
+	if err != nil || first <= max(p.AdmittedAt, e.startHeight)+1 {
+		return false, err
+	}
+
+	i, ages := p.Signed, e.File.MaxAge
+	if i.Signer != nil && e.settled.Time() >= i.Created+max(ages.Default, ages.Ask, ages.Session) {
+		return true, nil // the state may have forgotten the nonces of the session key
+	}
+	nonces, err := e.settled.NonceWindow(i.From, i.SigningKey())
+	if err != nil {
+		return false, fmt.Errorf("reading the nonces of %s: %w", i.From, err)
+	}
+	return nonces.Used(i.Nonce), nil
 }
 
 // forget takes intents out of the pool whose end is written already, and lets go of bundles that carry nothing more.

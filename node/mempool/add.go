@@ -96,17 +96,23 @@ func (p *Pool) tryReserve(c Candidate, w *write, refusal error, f funds) (*Entry
 	if known, other := p.findLocked(c); known || other != nil {
 		return nil, other, nil
 	}
-	if refusal == nil {
-		refusal = p.refuse(c.Signed, &reservation{}, f)
-	}
 	if refusal != nil {
 		return nil, nil, refusal
 	}
+	victim, err := p.refuse(c.Signed, &reservation{}, f)
+	if err != nil {
+		return nil, nil, err
+	}
+	if victim != nil {
+		p.evict(victim)
+	}
 
 	e := &Entry{ID: c.ID, Signed: c.Signed, Size: len(c.Wire), Received: w.now, wireHash: maphash.Bytes(p.seed, c.Wire)}
+	e.AdmittedAt, _ = c.Pass.Height()
 	if c.Ref != nil {
 		e.Bundles = []Ref{*c.Ref}
 	}
+	e.stuck = f.read && spends(c.Signed) && !covered(c.Signed, p.wallets.of(c.Signed.From), &wallet{}, f.spendable)
 	p.pending[c.ID] = writing{c.Signed, w.done}
 	p.wallets.take(e)
 	return e, nil, nil
@@ -161,7 +167,7 @@ func (p *Pool) check(c *Candidate, now int64, t *reservation) error {
 	f := funds{}
 	for {
 		p.mu.RLock()
-		err := p.refuse(c.Signed, t, f)
+		_, err := p.refuse(c.Signed, t, f)
 		p.mu.RUnlock()
 		if !errors.Is(err, errFunds) {
 			return err
@@ -172,13 +178,14 @@ func (p *Pool) check(c *Candidate, now int64, t *reservation) error {
 
 // refuse returns the reason why the pool has no place for an intent after the reservation t, or nil. It returns errFunds if that depends on the
 // wallet's funds and f does not have them. The caller holds p.mu.
-func (p *Pool) refuse(s *intent.Signed, t *reservation, f funds) error {
+// If victim is not nil, the place is that entry's.
+func (p *Pool) refuse(s *intent.Signed, t *reservation, f funds) (victim *Entry, err error) {
 	other, ok := p.wallets.noncesOf(s.From, s.SigningKey())[nonceOf(s)]
 	if !ok {
 		other, ok = t.wallets.noncesOf(s.From, s.SigningKey())[nonceOf(s)]
 	}
 	if ok {
-		return &intent.Error{Code: intent.Equivocation, Field: "nonce",
+		return nil, &intent.Error{Code: intent.Equivocation, Field: "nonce",
 			Detail: fmt.Sprintf("nonce %d of this signing key is already used by the pending intent %s; cancel that one or take another nonce", s.Nonce, other.ID)}
 	}
 	return p.room(s, t, f)
@@ -195,6 +202,10 @@ func (p *Pool) link(e *Entry) {
 	e.wallet.link(e)
 	p.indexes.add(e)
 	p.bytes += int64(e.Size)
+
+	stuck := e.stuck || e.Signed.Kind == intent.Ask // it is not counted yet
+	e.stuck = false
+	p.setStuck(e, stuck)
 }
 
 func (p *Pool) insert(e *Entry) {

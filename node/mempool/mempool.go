@@ -67,10 +67,14 @@ type Entry struct {
 	Detail     string
 	ReservedBy uint64 // the height whose provisional outcome holds it, 0 when it is free
 
+	// AdmittedAt is a settled height by which the intent had not settled. It is 0 after a restart.
+	AdmittedAt uint64
+
 	arrival    uint64 // counts up as entries are pooled
 	location   Location
 	wireHash   uint64
 	backoff    int64 // the age at which it is gossiped again, in milliseconds; 0 after a start
+	stuck      bool  // it counts in its wallet's stuck; see evict.go
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
 }
@@ -107,6 +111,8 @@ type Pool struct {
 	wallets  wallets
 	indexes  indexes
 	parked   parking
+	hoarders hoarders
+	emptied  []ledger.CID // bundles whose last intent was evicted; the next Forget returns them
 	version  Version
 	bundles  map[ledger.CID]int // pooled intents that a bundle carries
 	bytes    int64
@@ -199,6 +205,7 @@ func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 			continue
 		}
 		e.Code, e.Detail = why.Code, why.Detail
+		p.setStuck(e, e.Signed.Kind == intent.Ask || isRejection(e.Code))
 	}
 }
 
@@ -213,6 +220,7 @@ func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 			continue
 		}
 		p.touch(e.wallet)
+		p.setStuck(e, false)
 		if e.Code != intent.Undone && e.Code != intent.Expired {
 			e.Code, e.Detail = "", ""
 		}
@@ -235,6 +243,7 @@ func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {
 	for _, e := range list {
 		p.touch(e.wallet)
 		p.indexes.remove(e)
+		p.setStuck(e, false)
 		e.ReservedBy, e.Code, e.Detail = height, "", ""
 		p.indexes.add(e)
 		p.indexes.lines.serve(e.wallet, now)
@@ -258,32 +267,37 @@ func (p *Pool) Release(height uint64) int {
 }
 
 // Forget removes intents from the pool. The caller deletes their records in a write of its own. Forget returns the locations of those records,
-// with those that Secure has replaced, and the bundles that carry no pooled intent any more.
+// with those that Secure has replaced or that were evicted, and the bundles that carry no pooled intent any more.
 func (p *Pool) Forget(ids []intent.ID) (gone []Location, empty []ledger.CID) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	gone, p.replaced = slices.Grow(p.replaced, len(ids)), nil
+	empty, p.emptied = slices.DeleteFunc(p.emptied, func(b ledger.CID) bool { return p.bundles[b] > 0 }), nil
 	for _, id := range ids {
-		e, ok := p.entries[id]
-		if !ok {
-			continue
-		}
-
-		p.touchParties(e)
-		p.indexes.remove(e)
-		e.wallet.unlink(e)
-		p.wallets.release(e)
-		p.bytes -= int64(e.Size)
-		delete(p.entries, id)
-		delete(p.wires, e.wireHash)
-		gone = append(gone, e.location)
-
-		for _, r := range e.Bundles {
-			if p.bundles[r.Bundle]--; p.bundles[r.Bundle] <= 0 {
-				delete(p.bundles, r.Bundle)
-				empty = append(empty, r.Bundle)
-			}
+		if e, ok := p.entries[id]; ok {
+			gone, empty = append(gone, e.location), p.remove(e, empty)
 		}
 	}
 	return gone, empty
+}
+
+// remove takes an entry out of the pool, and appends the bundles that carry nothing more to empty. The
+// caller holds p.mu.
+func (p *Pool) remove(e *Entry, empty []ledger.CID) []ledger.CID {
+	p.touchParties(e)
+	p.setStuck(e, false)
+	p.indexes.remove(e)
+	e.wallet.unlink(e)
+	p.wallets.release(e)
+	p.bytes -= int64(e.Size)
+	delete(p.entries, e.ID)
+	delete(p.wires, e.wireHash)
+
+	for _, r := range e.Bundles {
+		if p.bundles[r.Bundle]--; p.bundles[r.Bundle] <= 0 {
+			delete(p.bundles, r.Bundle)
+			empty = append(empty, r.Bundle)
+		}
+	}
+	return empty
 }

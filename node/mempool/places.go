@@ -101,27 +101,32 @@ func (g *cachingGate) fundsOf(s *intent.Signed) funds {
 
 // room returns the reason why a wallet has no place for an intent after the reservation t, or nil. It returns errFunds if that depends on funds
 // that are not read yet. The caller holds p.mu.
-func (p *Pool) room(s *intent.Signed, t *reservation, f funds) error {
-	have, more := p.wallets[s.From], t.wallets[s.From]
-	if have == nil {
-		have = &wallet{}
-	}
-	if more == nil {
-		more = &wallet{}
-	}
-	if err := p.full(s, have, more, len(t.entries), f); err != nil {
-		return err
-	}
-
-	l := laneOf(s)
+// If victim is not nil, the place is that entry's.
+func (p *Pool) room(s *intent.Signed, t *reservation, f funds) (victim *Entry, err error) {
+	have, more, l := p.wallets.of(s.From), t.wallets.of(s.From), laneOf(s)
 	limit, has := l.limit(f.any), have.places[l]+more.places[l]
 	if has >= limit {
 		if !f.read {
-			return errFunds
+			return nil, errFunds
 		}
-		return &intent.Error{Code: intent.PoolFull, Field: "from", Detail: fmt.Sprintf("this wallet has its most pending %s, %d; wait until some settle", l, limit)}
+		if victim = have.newest(l, (*Entry).hasLapsed); victim != nil {
+			return victim, nil
+		}
+		return nil, &intent.Error{Code: intent.PoolFull, Field: "from",
+			Detail: fmt.Sprintf("this wallet has its most pending %s, %d; wait until some settle", l, limit)}
 	}
-	return nil
+
+	err = p.full(s, have, more, len(t.entries), f)
+	if err == nil || errors.Is(err, errFunds) {
+		return nil, err
+	}
+	if victim = p.victim(has); victim == nil {
+		return nil, err
+	}
+	if !f.read {
+		return nil, errFunds // they show whether the newcomer is stuck too
+	}
+	return victim, nil
 }
 
 // full returns the reason why the pool as a whole has no room for an intent, nil if it has.
@@ -146,21 +151,17 @@ func (p *Pool) full(s *intent.Signed, have, more *wallet, reserved int, f funds)
 	return nil
 }
 
-// covered reports whether the wallet's balance is enough for an intent and for its other pending intents. Intents that take nothing from the
-// balance cost nothing to make, so only one revocation and one other of a wallet count as covered. Asks never do, since they may wait for
-// days.
+// covered reports whether the wallet's balance is enough for an intent and for its other pending intents.
+// What session keys have pooled does not count against the wallet's own key. Intents that take nothing
+// from the balance cost nothing to make, so only the first in each lane counts as covered.
 func covered(s *intent.Signed, have, more *wallet, spendable uint64) bool {
-	switch {
-	case s.Kind == intent.Ask:
-		return false
-	case s.Kind == intent.Revoke:
-		return have.places[revocations]+more.places[revocations] == 0
-	case !spends(s):
-		return have.idle+more.idle == 0
+	l := laneOf(s)
+	if !spends(s) {
+		return have.idle[l]+more.idle[l] == 0
 	}
 
-	pending := have.spent(*s.Mint).plus(s.Amount).plus(s.Fee)
-	other := more.spent(*s.Mint)
+	pending := have.spent(*s.Mint, l).plus(s.Amount).plus(s.Fee)
+	other := more.spent(*s.Mint, l)
 	pending.high += other.high
 	pending = pending.plus(other.low)
 	return pending.high == 0 && pending.low <= spendable

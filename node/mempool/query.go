@@ -163,17 +163,30 @@ func (p *Pool) HasBundle(cid ledger.CID) bool {
 
 // Expiring returns the free intents whose expiry is at least from and less than to, in unix seconds, the earliest first.
 func (p *Pool) Expiring(from, to int64) []Entry {
-	at := func(expires int64) *Entry {
-		return &Entry{Signed: &intent.Signed{Intent: intent.Intent{Expires: expires}}}
-	}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	var out []Entry
-	p.indexes.expiring.AscendRange(at(from), at(to), func(e *Entry) bool {
+	p.indexes.expiring.AscendRange(expiringAt(from), expiringAt(to), func(e *Entry) bool {
 		out = append(out, *e)
 		return true
 	})
 	return out
+}
+
+// HasExpiring reports whether Expiring would return an intent.
+func (p *Pool) HasExpiring(from, to int64) (found bool) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	p.indexes.expiring.AscendRange(expiringAt(from), expiringAt(to), func(*Entry) bool {
+		found = true
+		return false
+	})
+	return found
+}
+
+// expiringAt returns an entry that sorts before all pooled ones with that expiry.
+func expiringAt(expires int64) *Entry {
+	return &Entry{Signed: &intent.Signed{Intent: intent.Intent{Expires: expires}}}
 }
 
 // ByNonce returns the pooled intent that uses a nonce of a signing key and is not a cancel.
@@ -215,7 +228,7 @@ func (p *Pool) Covered(wallet, mint intent.Key, amount uint64) bool {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	w := p.wallets[wallet]
-	return w == nil || w.spent(mint).high == 0 && w.spent(mint).low <= amount
+	return w == nil || w.spent(mint, sessions).high == 0 && w.spent(mint, sessions).low <= amount
 }
 
 // WalletNonces returns the nonces that the pool's intents of a signing key use.

@@ -12,8 +12,11 @@ type wallet struct {
 	nonces        map[nonceUse]*Entry                // of the wallet's own key
 	sessionNonces map[intent.Key]map[nonceUse]*Entry // by session key; nil while it has none
 	places        [lanes]int
-	idle          int         // intents that take nothing from the balance, revocations left out
-	spending      []mintTotal // what the others take; a network has few mints
+	idle          [lanes]int32 // intents that take nothing from the balance
+	spending      []mintTotal  // what the others take; a network has few mints
+
+	stuck   [lanes]int32 // the stuck ones among the stored entries
+	hoarder int          // its index in the pool's hoarders while it has any
 
 	first, last *Entry // of the stored ones, which are linked in the order of arrival
 	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
@@ -26,23 +29,36 @@ type wallet struct {
 	parkedUntil int64   // unix seconds; 0: it is not parked
 }
 
+// A mintTotal has what a wallet's intents take of a mint: those of its own key, and all.
 type mintTotal struct {
-	mint intent.Key
-	sum  total
+	mint     intent.Key
+	own, all total
 }
 
-// spent returns the sum that the wallet's intents take of a mint.
-func (w *wallet) spent(mint intent.Key) total {
-	for _, m := range w.spending {
-		if m.mint == mint {
-			return m.sum
-		}
+// spent returns the sum of a mint that counts against a lane. Only the wallet's own intents count against its own lane.
+func (w *wallet) spent(mint intent.Key, l lane) total {
+	switch k := slices.IndexFunc(w.spending, func(m mintTotal) bool { return m.mint == mint }); {
+	case k < 0:
+		return total{}
+	case l == own:
+		return w.spending[k].own
+	default:
+		return w.spending[k].all
 	}
-	return total{}
 }
 
-func (w *wallet) setSpent(mint intent.Key, sum total) {
-	w.spending = append(slices.DeleteFunc(w.spending, func(m mintTotal) bool { return m.mint == mint }), mintTotal{mint, sum})
+// count applies total.plus or total.minus, with what a payment or a purchase takes, to the wallet's sums.
+func (w *wallet) count(s *intent.Signed, change func(total, uint64) total) {
+	k := slices.IndexFunc(w.spending, func(m mintTotal) bool { return m.mint == *s.Mint })
+	if k < 0 {
+		k, w.spending = len(w.spending), append(w.spending, mintTotal{mint: *s.Mint})
+	}
+
+	m := &w.spending[k]
+	m.all = change(change(m.all, s.Amount), s.Fee)
+	if laneOf(s) == own {
+		m.own = change(change(m.own, s.Amount), s.Fee)
+	}
 }
 
 // A nonceUse is a nonce, with cancelBit for a cancel: it has the nonce of the intent that it withdraws.
@@ -60,6 +76,14 @@ func nonceOf(s *intent.Signed) nonceUse {
 
 // wallets has the wallets that hold at least one place.
 type wallets map[intent.Key]*wallet
+
+// of returns a wallet, or an empty one if it holds no place.
+func (all wallets) of(key intent.Key) *wallet {
+	if w := all[key]; w != nil {
+		return w
+	}
+	return &wallet{}
+}
 
 // noncesOf returns the nonces that a signing key of a wallet has taken.
 func (all wallets) noncesOf(from, signer intent.Key) map[nonceUse]*Entry {
@@ -94,9 +118,9 @@ func (all wallets) take(e *Entry) {
 	l := laneOf(s)
 	w.places[l]++
 	if spends(s) {
-		w.setSpent(*s.Mint, w.spent(*s.Mint).plus(s.Amount).plus(s.Fee))
-	} else if l != revocations {
-		w.idle++
+		w.count(s, total.plus)
+	} else {
+		w.idle[l]++
 	}
 }
 
@@ -111,9 +135,9 @@ func (all wallets) release(e *Entry) {
 
 	l := laneOf(s)
 	if spends(s) {
-		w.setSpent(*s.Mint, w.spent(*s.Mint).minus(s.Amount).minus(s.Fee))
-	} else if l != revocations {
-		w.idle--
+		w.count(s, total.minus)
+	} else {
+		w.idle[l]--
 	}
 	if w.places[l]--; w.places == [lanes]int{} {
 		delete(all, s.From)

@@ -5063,15 +5063,20 @@ var sentences = {
   session_exists: "The key has a session for this mint already: end that one first.",
   too_many_sessions: "The wallet has as many sessions as it can have: end one first."
 };
+var notFinal = {
+  expired: "Its time is over, but a height that is under way may hold it: wait until it is dropped before you sign a new one.",
+  unknown_session: "The key has no session now, but it may still settle: wait until it is dropped before you sign a new one.",
+  session_expired: "The session is over, but it may still settle: wait until it is dropped before you sign a new one."
+};
 function describeStatus(status, network) {
   switch (status.state) {
     case "unknown":
       return status.first === void 0 ? "No node has it: send it again." : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case "pending":
       if (status.why?.blockedBy !== void 0) {
-        return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one.`;
+        return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one with the key that signed it.`;
       }
-      return describeWait(status.progress, network) ?? sentences[status.why?.code ?? ""] ?? (status.why === void 0 ? "It waits for the next height." : `It waits: ${status.why.code}. ${status.why.detail}`.trim());
+      return describeWait(status.progress, network) ?? notFinal[status.why?.code ?? ""] ?? sentences[status.why?.code ?? ""] ?? (status.why === void 0 ? "It waits for the next height." : `It waits: ${status.why.code}. ${status.why.detail}`.trim());
     case "accepted":
       return status.progress?.step === "on_chain" ? `The chain has height ${status.accepted.height}; it is final within seconds.` : `The committee has accepted it in height ${status.accepted.height}; the chain has not finalised that yet.`;
     case "settled":
@@ -6491,7 +6496,7 @@ function decided(file, { certificate, epochs }) {
     throw invalid3("the certificate does not hold", cause);
   }
 }
-var notFinal = (height) => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
+var notFinal2 = (height) => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
 function readReceipt(data) {
   let value;
   try {
@@ -6537,10 +6542,10 @@ function verifyReceiptFile(file, data) {
   const accepted = `the committee accepted this intent in height ${report.height}`;
   if (intent === void 0) {
     const unknown = "what the intent says: a receipt has only its hash; `paradox intent show` prints its text";
-    return { id: receipt.id, ...report, proved: [accepted], notProved: [unknown, notFinal(report.height)] };
+    return { id: receipt.id, ...report, proved: [accepted], notProved: [unknown, notFinal2(report.height)] };
   }
   const signed = "the intent is signed by its wallet, or by a key that the wallet let sign";
-  return { id: receipt.id, intent: provenText(file, receipt.id, intent), ...report, proved: [accepted, signed], notProved: [notFinal(report.height)] };
+  return { id: receipt.id, intent: provenText(file, receipt.id, intent), ...report, proved: [accepted, signed], notProved: [notFinal2(report.height)] };
 }
 function* verifyArchive(file, data) {
   const blocks = readCar(data);
@@ -6566,7 +6571,7 @@ function* verifyArchive(file, data) {
     intents: batch.intents,
     ...report,
     proved: [whole2, `the committee accepted all of them in height ${report.height}`],
-    notProved: ["that the balances after it are right: `paradox batch verify` computes them from the first height on", notFinal(report.height)]
+    notProved: ["that the balances after it are right: `paradox batch verify` computes them from the first height on", notFinal2(report.height)]
   };
 }
 function* proofSteps(file, data) {

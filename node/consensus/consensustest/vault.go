@@ -71,6 +71,12 @@ func (v *Vault) Open(mint, owner intent.Key) uint32 {
 	return n
 }
 
+// OpenEntry opens an entry for an owner in the network's first mint, as a member does for itself.
+func (v *Vault) OpenEntry(_ context.Context, owner intent.Key) error {
+	v.Open(v.mint, owner)
+	return nil
+}
+
 // Wallet returns the nth wallet, with an entry and funds in the network's first mint.
 func (v *Vault) Wallet(n int, funds uint64) *Wallet {
 	w := NewWallet(n)

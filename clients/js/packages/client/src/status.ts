@@ -195,6 +195,13 @@ const sentences: { readonly [code: string]: string } = {
   too_many_sessions: 'The wallet has as many sessions as it can have: end one first.',
 };
 
+/** The sentences for a pending intent where those above would advise signing again: it may still settle. */
+const notFinal: { readonly [code: string]: string } = {
+  expired: 'Its time is over, but a height that is under way may hold it: wait until it is dropped before you sign a new one.',
+  unknown_session: 'The key has no session now, but it may still settle: wait until it is dropped before you sign a new one.',
+  session_expired: 'The session is over, but it may still settle: wait until it is dropped before you sign a new one.',
+};
+
 /** A sentence for a person: what the state means, and what to do, if anything. With the network, amounts are in it. */
 export function describeStatus(status: IntentStatus, network?: Network): string {
   switch (status.state) {
@@ -204,9 +211,9 @@ export function describeStatus(status: IntentStatus, network?: Network): string 
         : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case 'pending':
       if (status.why?.blockedBy !== undefined) {
-        return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one.`;
+        return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one with the key that signed it.`;
       }
-      return describeWait(status.progress, network) ?? sentences[status.why?.code ?? ''] ?? (status.why === undefined ? 'It waits for the next height.' : `It waits: ${status.why.code}. ${status.why.detail}`.trim());
+      return describeWait(status.progress, network) ?? notFinal[status.why?.code ?? ''] ?? sentences[status.why?.code ?? ''] ?? (status.why === undefined ? 'It waits for the next height.' : `It waits: ${status.why.code}. ${status.why.detail}`.trim());
     case 'accepted':
       return status.progress?.step === 'on_chain'
         ? `The chain has height ${status.accepted.height}; it is final within seconds.`

@@ -378,6 +378,12 @@ test('each reason to wait or to be dropped has a sentence that tells what to do'
   }
 });
 
+test('a pending intent is never said to be over', () => {
+  for (const code of ['expired', 'unknown_session', 'session_expired']) {
+    assert.match(describeStatus({ state: 'pending', why: { code, detail: '' } }), /wait until it is dropped/, code);
+  }
+});
+
 test('a proof that the status leaves out is asked for', async () => {
   const { client, nodes } = setup();
   const { id } = await client.pay(payment);
