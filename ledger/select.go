@@ -60,6 +60,7 @@ func (s *Selection) Execute(in *Input) (*Result, error) {
 // Select chooses from the pool what the next batch takes: everything that stands together, as far as it fits. Candidates get
 // room in turns: one of each wallet, in the order in which the pool has them, then the second of each, and so on. Conflicts are
 // decided by rank, which depends on the VRF output and cannot be ground in advance.
+// A covered move loses only to another covered one.
 // Candidates must be distinct, and the ask of a buy must be among them.
 func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) {
 	o.clampLimits(&sp)
@@ -87,8 +88,13 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 		}
 	}
 
-	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed, firstRefusals: slices.Clone(ev.refused), buyers: ev.buyers()}
-	return s.fit(s.standing(set))
+	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed, buyers: ev.buyers()}
+	if s.hasRefusedBuy(set) {
+		if err := s.cover(set, s.standingFirst).enforce(set); err != nil {
+			return nil, err
+		}
+	}
+	return s.fit(set)
 }
 
 // withoutUnfundedBuys returns an evaluated set without the refused buys that their buyers cannot pay, and what waits behind them. Such a buy costs
@@ -119,13 +125,21 @@ func (ev *batchEvaluation) exceedsBalance(n int32) bool {
 	return i.Amount > has || i.Fee > has-i.Amount
 }
 
-// fit selects as many of the standing candidates as the limits allow.
-func (s *selector) fit(standing []int32) (*Selection, error) {
-	if !s.exceedsLimits(standing) {
+// fit selects as many of the standing candidates of an evaluated set as the limits allow. In a full batch
+// turns decide between covered rivals: one that won by rank and found no room would block the others.
+func (s *selector) fit(set []int32) (*Selection, error) {
+	if standing := s.standing(set); !s.exceedsLimits(standing) {
+		s.firstRefusals = s.refused
 		return s.selection(standing), nil
 	}
 
-	fitting, err := s.shrink(s.takeTurns(standing, s.borrowed(standing)))
+	covered := s.cover(set, func(candidates []int32) []int32 { return s.takeTurns(candidates, nil) })
+	if err := covered.enforce(set); err != nil {
+		return nil, err
+	}
+	s.firstRefusals = slices.Clone(s.refused)
+
+	fitting, err := s.shrink(s.takeTurns(s.standing(set), covered.has))
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,227 @@
+package batch_test
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"sort"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/mempool"
+)
+
+// A history is a seeded sequence of intents of all kinds, events, dry runs and heights.
+type history struct {
+	*rig
+	r     *rand.Rand
+	sales bool
+	items []string
+	asks  []intent.ID
+	late  func()
+}
+
+const historyWallets = 6
+
+func (m *history) everything() (list []ledger.Candidate) {
+	all := m.pool.All()
+	sort.Slice(all, func(a, b int) bool { return all[a].Bundles[0].Index < all[b].Bundles[0].Index })
+	for _, e := range all {
+		if e.ReservedBy == 0 {
+			list = append(list, ledger.Candidate{ID: e.ID, Signed: e.Signed, Size: e.Size,
+				Bundle: e.Bundles[0].Bundle, Index: e.Bundles[0].Index})
+		}
+	}
+	return list
+}
+
+func (m *history) naive(list []ledger.Candidate, seed int) *ledger.Selection {
+	sel, err := m.op.Select(list, ledger.SelectParams{Time: m.now / 1000, Seed: m.seed(seed)})
+	m.must(err)
+	return sel
+}
+
+func (m *history) dryRun() (int, func()) {
+	m.dirty = false
+	version := m.pool.Version()
+	run, err := m.x.DryRun(m.op)
+	m.must(err)
+	return run.Selectable, func() { m.explain(run.Pending, run.Taken); m.pool.Park(run.Pending, version) }
+}
+
+func (m *history) pass(ms int64) {
+	m.now += ms
+	if m.pool.UnparkDue(m.now/1000) || m.recheck != 0 && m.now/1000 >= m.recheck {
+		m.recheck, m.dirty = 0, true
+	}
+	var ids []intent.ID
+	for _, e := range m.pool.Expiring(0, m.op.MinTime()+1) {
+		ids = append(ids, e.ID)
+	}
+	m.pool.Forget(ids)
+	m.dirty = m.dirty || len(ids) > 0
+}
+
+func (m *history) step() {
+	r := m.r
+	from, mint, amount := r.IntN(historyWallets), r.IntN(2), uint64(1+r.IntN(5))
+	to := walletKey((from + 1 + r.IntN(historyWallets-1)) % historyWallets)
+	key := intent.Key{90 + byte(r.IntN(2))}
+	i := intent.Intent{Mint: m.mint(mint), Amount: amount}
+	if r.IntN(4) == 0 {
+		i.Expires = m.now/1000 + 3 + int64(r.IntN(6))
+	}
+	if r.IntN(10) == 0 {
+		i.Created = m.now/1000 + 2
+	}
+	if r.IntN(5) == 0 {
+		i.Nonce = uint64(1 + r.IntN(12))
+	}
+	signer := &key
+	if r.IntN(4) != 0 {
+		signer = nil
+	}
+
+	switch n := r.IntN(30); {
+	case n < 10:
+		i.Kind, i.To, i.Signer = intent.Pay, &to, signer
+	case n < 12:
+		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: *m.mint(mint), Entry: uint32(from), Amount: amount})
+	case n == 12:
+		if r.IntN(2) == 0 {
+			m.emit(ledger.Event{Tag: ledger.EventRequest, Mint: *m.mint(mint), Entry: uint32(from), Amount: amount})
+		} else {
+			m.emit(ledger.Event{Tag: ledger.EventCancel, Mint: *m.mint(mint), Entry: uint32(from)})
+		}
+	case n == 13:
+		m.emit(ledger.Event{Tag: ledger.EventDelegated, Mint: *m.mint(mint), Entry: uint32(from),
+			Delegation: ledger.Delegation{Key: key, Actions: uint8(7 * min(1, r.IntN(5))), Volume: 2 * amount,
+				End: uint64(m.now/1000) + uint64(2+r.IntN(60))}})
+	case n == 14:
+		i.Kind, i.Mint, i.Amount, i.Nonce, i.Signer = intent.Cancel, nil, 0, uint64(1+r.IntN(8)), signer
+	case n == 15 && r.IntN(2) == 0:
+		i.Kind, i.Mint, i.Amount, i.To = intent.Revoke, nil, 0, &key
+	case n == 15:
+		i.Kind, i.Amount, i.To, i.MaxVolume, i.Actions = intent.Session, 0, &key, 2*amount, []intent.Action{"buy",
+			"cancel", "pay"}
+	case n == 16:
+		m.pass(int64(r.IntN(1500)))
+	case n < 20: // a dry run whose result reaches the loop later
+		m.late()
+		_, m.late = m.dryRun()
+	case n == 20 || n == 21:
+		m.late()
+		m.late = func() {}
+		if sel, res := m.lead(); res != nil && r.IntN(4) == 0 { // the chain undoes it
+			m.pool.Reserve(res.Accepted, res.Height(), m.now)
+			m.gen++
+			m.emit(ledger.Event{Tag: ledger.EventDropped, Height: res.Height(), Generation: m.gen})
+			m.pool.Release(res.Height())
+		} else if res != nil {
+			m.settle(sel, res)
+		}
+	case n == 22: // another leader, who has some of the intents
+		if sel := m.naive(slices.DeleteFunc(m.everything(), func(ledger.Candidate) bool { return r.IntN(2) == 0 }),
+			1); len(sel.Taken) > 0 {
+			m.late = func() {} // the round's workers end with it
+			m.settle(sel, m.both(sel))
+		}
+	case !m.sales:
+		i.Kind, i.To = intent.Pay, &to
+	case n == 23:
+		i.Kind, i.Mint, i.Amount, i.To, i.Item = intent.Issue, nil, 0, &to, fmt.Sprint(walletKey(from), "/", r.IntN(2))
+		m.items = append(m.items, i.Item)
+	case n < 27:
+		i.Kind, i.Item, i.Quantity = intent.Ask, m.mint(1-mint).String(), uint64(1+r.IntN(4))
+		if len(m.items) > 0 && r.IntN(2) == 0 {
+			i.Item, i.Quantity = m.items[r.IntN(len(m.items))], 0
+		}
+	case len(m.asks) > 0:
+		id := m.asks[r.IntN(len(m.asks))]
+		if ask, ok := m.pool.FindAsk(id); ok {
+			i.Kind, i.Ask, i.Mint, i.Amount, i.Signer = intent.Buy, &id, ask.Mint, ask.Amount, signer
+		}
+	}
+	if i.Kind != "" && m.added < 255 {
+		if id, err := m.add(from, i); err == nil && i.Kind == intent.Ask {
+			m.asks = append(m.asks, id)
+		}
+	}
+}
+
+// invariants holds the pool's counts against a walk over it.
+func (m *history) invariants() {
+	var want mempool.Stats
+	for _, e := range m.pool.All() {
+		want.Intents, want.Bytes = want.Intents+1, want.Bytes+int64(e.Size)
+		if e.ReservedBy != 0 {
+			continue
+		}
+		if want.Free++; e.Signed.Kind == intent.Ask {
+			want.Asks++
+		} else if want.Oldest == 0 || e.Received < want.Oldest {
+			want.Oldest = e.Received
+		}
+	}
+	if got := m.pool.Stats(); got != want {
+		m.t.Fatalf("got the stats %+v, want %+v", got, want)
+	}
+	if got := len(m.pool.FirstTurns(m.now, 1000)); got != want.Free {
+		m.t.Fatalf("got %d intents in the lines, want the %d free ones", got, want.Free)
+	}
+}
+
+// drain runs the node as the engine does, which nets only when something has changed, until it has
+// been quiet for four seconds.
+func (m *history) drain() {
+	m.late()
+	m.dirty = true
+	for quiet := 0; quiet < 16; m.pass(250) {
+		if quiet++; !m.dirty {
+			continue
+		}
+		n, done := m.dryRun()
+		if done(); n > 0 {
+			if sel, res := m.lead(); res != nil {
+				m.settle(sel, res)
+				quiet = 0
+			}
+		}
+		if m.recheck != 0 && m.recheck < m.now/1000+100 || m.dirty {
+			quiet = 0
+		}
+	}
+}
+
+// Each batch executes alike at a member without a cache, and the pool's counts hold. When the node has
+// come to rest, a naive leader that nets the whole pool finds nothing either.
+func TestPoolAndSelectionAgreeWithANaiveLeader(t *testing.T) {
+	for seed := range uint64(100) {
+		r := rand.New(rand.NewPCG(seed, 7))
+		w := newRig(t, func(f *network.File) {
+			f.FeeBps = []uint64{0, 3400}[r.IntN(2)]
+			f.Params.MaxIntents, f.Params.MaxWallets = []int{2, 3, 5, 100}[r.IntN(4)], []int{5, 3000}[r.IntN(2)]
+		})
+		w.wallets(historyWallets-1, 3)
+		m := &history{rig: w, r: r, sales: seed%4 != 0, late: func() {}}
+		for range 40 + r.IntN(160) {
+			m.step()
+			m.invariants()
+		}
+		m.drain()
+
+		m.pool.UnparkAll()
+		all, hidden := m.pool.Proposable(m.now), true
+		if got, want := len(all), len(m.everything()); got != want {
+			t.Fatalf("seed %d: got %d proposable intents, want %d", seed, got, want)
+		}
+		for n := range 8 {
+			hidden = hidden && len(m.naive(all, n).Taken) > 0
+		}
+		if hidden {
+			t.Errorf("seed %d: got a node at rest, want the batch that the whole pool has under every rank", seed)
+		}
+	}
+}
