@@ -382,7 +382,8 @@ func (h *submitResult) remedy() string {
 	if h.BlockedBy != nil {
 		first = *h.BlockedBy
 	}
-	return "deposit what is missing, or withdraw the intent that holds the account up: paradox intent cancel " + first.String()
+	return "deposit what is missing, or withdraw the intent that holds the account up, with the key that signed it: " +
+		"paradox intent cancel " + first.String()
 }
 
 func (h *submitResult) stateText() string {

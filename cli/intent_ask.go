@@ -166,7 +166,7 @@ func (c intentCancelCmd) Run(ctx context.Context, a *app) error {
 				return nil, err
 			}
 			if old.From != k.frame.From || old.SigningKey() != k.frame.Signer {
-				return nil, fmt.Errorf("%w: %s was signed by %s for %s; cancel it with that key (--key, --from)", errInput, id, old.SigningKey(), old.From)
+				return nil, wrongCanceller(id, old)
 			}
 
 			nonce = old.Nonce
@@ -174,6 +174,15 @@ func (c intentCancelCmd) Run(ctx context.Context, a *app) error {
 
 		return k.frame.Cancel(k.net, nonce)
 	})
+}
+
+// wrongCanceller returns the error for a cancel by another key than the one that signed the intent.
+func wrongCanceller(id intent.ID, old *intent.Signed) error {
+	remedy := "cancel it with that key (--key, --from)"
+	if old.Signer != nil {
+		remedy += ", or end its session with the wallet's key: paradox session revoke " + old.Signer.String()
+	}
+	return fmt.Errorf("%w: %s was signed by %s for %s; %s", errInput, id, old.SigningKey(), old.From, remedy)
 }
 
 // checkCancellable rejects the cancellation of an intent that has ended. It warns if the intent is decided: only if the chain

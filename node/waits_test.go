@@ -7,6 +7,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // TestAPaymentBehindAnotherNamesIt: a payment that the balance covers waits behind an earlier one that it does not cover. Its reasons name that one, and
@@ -41,4 +42,27 @@ func TestAPaymentBehindAnotherNamesIt(t *testing.T) {
 	now := time.Now().Unix()
 	c.hand(cl, c.signAs(a.Key, intent.Intent{Kind: intent.Cancel, From: a.Public, Nonce: large.Nonce, Created: now, Expires: now + 600}))
 	c.settled([]intent.ID{second, *answer[1].ID})
+}
+
+// Each key has its own nonces, so the owner's cancel of the blocker's nonce would withdraw another intent.
+func TestAPaymentBehindThatOfASessionKeyNamesTheKey(t *testing.T) {
+	c, a, b := started(t, 1, 0)
+	key, mint, now := seedKey("session", 0), c.file.Mints[0].Mint, time.Now().Unix()
+	signer := publicOf(key)
+	c.vault.Delegate(mint, 1, ledger.Delegation{Key: signer, Actions: 7, Volume: 1 << 40, End: uint64(now + 600)})
+	c.seen()
+	cl := c.dial(0)
+	const large = 5_000_000
+	c.hand(cl, c.signAs(key, intent.Intent{Kind: intent.Pay, From: a.Public, Signer: &signer, To: &b.Public,
+		Mint: &mint, Amount: large, Fee: intent.Fee(large, c.file.FeeBps), Nonce: 1, Created: now, Expires: now + 600}))
+
+	a.Nonce++
+	answer, err := cl.Submit(t.Context(), []*intent.Signed{c.pay(a, b, 10)})
+	want := "revoke the session key " + signer.String()
+	if err != nil || answer[0].Pending == nil || !strings.Contains(answer[0].Pending.Detail, want) {
+		t.Fatalf("got %+v, %v, want the advice to %s", answer, err, want)
+	}
+
+	c.hand(cl, c.sign(a, intent.Intent{Kind: intent.Revoke, To: &signer}))
+	c.settled([]intent.ID{*answer[0].ID})
 }

@@ -35,6 +35,9 @@ func (be *Backend) queueOf(i *intent.Intent) queue {
 		return q // without a look at each intent of the wallet
 	}
 	q.short, q.blocked = be.Pool.First(i.From, *i.Mint, func(e *mempool.Entry) bool {
+		if e.Code == intent.Expired || e.Code == intent.UnknownSession || e.Code == intent.SessionExpired {
+			return false // it only waits to be dropped
+		}
 		// A purchase can also wait for the goods of its seller, which holds nothing up.
 		return spends(&e.Signed.Intent) && (exceeds(&e.Signed.Intent, has) || e.Signed.Kind == intent.Pay && e.Code == intent.Uncovered)
 	})
@@ -72,16 +75,32 @@ func (be *Backend) waits(i *intent.Intent, q *queue) (*intent.Error, *intent.ID)
 	case exceeds(i, q.spendable):
 		m, _ := be.net.MintOf(*i.Mint)
 		return &intent.Error{Code: intent.Uncovered, Field: "amount", Detail: fmt.Sprintf(
-			"it takes %s, and the wallet has %s: it waits until the wallet is paid or deposits more, or it expires, and later intents of the wallet may wait behind it; sign a cancel with its nonce %d to withdraw it",
-			be.needText(i), intent.FormatUnits(q.spendable, m), i.Nonce)}, nil
+			"it takes %s, and the wallet has %s: it waits until the wallet is paid or deposits more, or it expires, "+
+				"and later intents of the wallet may wait behind it; to withdraw it, %s",
+			be.needText(i), intent.FormatUnits(q.spendable, m), withdrawal(i))}, nil
 	case !q.holdsUp(i):
 		return nil, nil
 	}
 
 	first := q.short
 	return &intent.Error{Code: intent.Uncovered, Field: "amount", Detail: fmt.Sprintf(
-		"it waits behind %s of the same wallet, which takes %s and is not covered: deposit what is missing, or sign a cancel with the nonce %d to withdraw that one",
-		first.ID, be.needText(&first.Signed.Intent), first.Signed.Nonce)}, &first.ID
+		"it waits behind %s of the same wallet, which takes %s and is not covered: %s",
+		first.ID, be.needText(&first.Signed.Intent), q.remedy())}, &first.ID
+}
+
+// remedy returns how to free the intents that wait behind q.short.
+func (q *queue) remedy() string {
+	return "deposit what is missing, or, to withdraw that one, " + withdrawal(&q.short.Signed.Intent)
+}
+
+// withdrawal returns how to withdraw an intent. Each signing key has its own nonces, so a cancel that
+// another key signs would withdraw another intent.
+func withdrawal(i *intent.Intent) string {
+	if i.Signer == nil {
+		return fmt.Sprintf("sign a cancel with the nonce %d with the wallet's own key", i.Nonce)
+	}
+	return fmt.Sprintf("revoke the session key %s, which signed it, or, if the session may cancel, "+
+		"let that key sign a cancel with the nonce %d", *i.Signer, i.Nonce)
 }
 
 // spends reports whether an intent takes money from its wallet.
@@ -120,7 +139,7 @@ func (be *Backend) whyPending(e *mempool.Entry) *api.Why {
 	why := &api.Why{Code: e.Code, Detail: e.Detail}
 	if i := &e.Signed.Intent; e.Code == intent.Uncovered && spends(i) {
 		if q := be.queueOf(i); q.holdsUp(i) {
-			why.BlockedBy = &q.short.ID
+			why.BlockedBy, why.Detail = &q.short.ID, why.Detail+"; "+q.remedy()
 		}
 	}
 	return why
