@@ -485,6 +485,8 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 		remedy = fmt.Sprintf("nothing was paid; open one with paradox wallet open %s %s, or let the payee deposit, and pay again", i.To, mint)
 	case r.Code == intent.NoEntry:
 		remedy = fmt.Sprintf("deposit first: paradox wallet deposit AMOUNT %s; the network counts it some seconds later", mint)
+	case r.Code == intent.Expired:
+		remedy += "; if it was sent before, first check that it is dropped: paradox intent show ID"
 	case r.Code == intent.NonceUsed && i.Kind == intent.Cancel:
 		remedy = "what was signed with it is decided or has ended, and nothing is left to withdraw"
 	}

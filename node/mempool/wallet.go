@@ -35,7 +35,8 @@ type mintTotal struct {
 	own, all total
 }
 
-// spent returns the sum of a mint that counts against a lane. Only the wallet's own intents count against its own lane.
+// spent returns the sum of a mint that counts against a lane. Only the wallet's own intents count
+// against its own lane.
 func (w *wallet) spent(mint intent.Key, l lane) total {
 	switch k := slices.IndexFunc(w.spending, func(m mintTotal) bool { return m.mint == mint }); {
 	case k < 0:
