@@ -190,3 +190,16 @@ func TestAHomeKeepsTheFileThatItFetched(t *testing.T) {
 	server.Close()
 	s.expect(2, started, "run", "--init", "--network", server.URL, "--hash", f.Hash().String())
 }
+
+// A container that has used a mounted network file has data, but no file in its home.
+func TestAHomeDoesNotKeepTheFileOfAnotherNetwork(t *testing.T) {
+	s, home := newShell(t), releasedHome(t, "5306189/settled.zip")
+	must(t, os.Remove(filepath.Join(home, "network.json")))
+	other := s.someNetwork()
+	server := serveTexts(t, map[string]string{"/network.json": string(other.JSON())})
+
+	staysUntouched(t, home, func() {
+		s.expect(2, "belongs to another network",
+			"run", "--init", "--home", home, "--network", server.URL, "--hash", other.Hash().String())
+	})
+}

@@ -191,6 +191,9 @@ func Join(ctx context.Context, c *config.Config, accept func(*network.File) erro
 		}
 	}
 
+	if err := refuseOtherNetwork(c, f); err != nil {
+		return err
+	}
 	if err := makeHome(c.Home); err != nil {
 		return err
 	}
