@@ -43,6 +43,7 @@ func TestAMemberRejoinsOnlyOnProof(t *testing.T) {
 		"a lock is not shown":       {standings{witness(1, 1, 1), witness(1, 1, 0), lost}, agreement.ErrLockUnknown, 0},
 	} {
 		d, s := four(t, 3, silent)
+
 		others := map[intent.Key]agreement.Standing{}
 		for i, standing := range c.others {
 			others[s[i].Key] = standing

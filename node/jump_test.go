@@ -8,6 +8,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/node/archive"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/retention"
 )
 
 // TestARestoredHomeFindsItsVotesInSkippedHeights has the member commit in the first height only, so
@@ -42,5 +44,46 @@ func TestARestoredHomeFindsItsVotesInSkippedHeights(t *testing.T) {
 	}
 	if got := n.status.Status().Voting; got != consensus.Silent {
 		t.Errorf("after the jump: got %s, want %s", got, consensus.Silent)
+	}
+}
+
+func TestAJumpKeepsOldHeightsAndFreesReservations(t *testing.T) {
+	c, a, b := briskCommittee(t, 1)
+	c.observer()
+	c.agreed(1)
+	c.vault.Refuse(true)
+	id := c.take(1, c.pay(a, b, 1000))[0]
+	c.wait("the observer has decided height 2", func() bool {
+		e, ok := c.nodes[1].pool.Get(id)
+		return ok && e.ReservedBy == 2
+	})
+	c.halt(1)
+
+	c.halt(0)
+	c.vault.Withdraw(c.file.Mints[0].Mint, 1, 1) // a new generation, so another header settles
+	c.vault.Refuse(false)
+	c.start(0)
+	c.agreed(2)
+	for range 10 {
+		c.moves(0, a, b)
+	}
+
+	c.exits()
+	c.nodes[0].pruner.SetLimits(retention.Limits{Heights: 8})
+	c.wait("height 2 is deleted", func() bool { return c.nodes[0].pruner.Report().First > 2 })
+
+	c.start(1)
+	last, n := c.agreed(12).Height, c.nodes[1]
+	if err := n.pruner.Apply(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if gaps, err := n.records.Gaps(); err != nil || len(gaps) != 1 || gaps[0] != (records.Gap{First: 2, Last: last}) {
+		t.Errorf("got the gaps %v, %v; want heights 2 to %d", gaps, err, last)
+	}
+	if r, err := n.records.Round(1); err != nil || r == nil {
+		t.Errorf("height 1: got %v, %v; want it kept", r, err)
+	}
+	if r, err := n.records.Round(2); err != nil || r != nil || n.pool.Known(id) {
+		t.Errorf("height 2: got %v, %v, and its payment pooled: %v; want neither", r, err, n.pool.Known(id))
 	}
 }

@@ -35,6 +35,7 @@ func (s *Store) dropLostTail() error {
 			if item.ValueSize() < valueThreshold/2 || item.Key()[0] == systemMark {
 				continue
 			}
+
 			if _, err := valueOf(item); err != nil {
 				s.log.Warn("a value was lost in a crash, and its key is deleted", "key", fmt.Sprintf("%q", item.Key()))
 				lost = append(lost, op{key: item.KeyCopy(nil)})

@@ -171,6 +171,7 @@ func (s *Store) flushTree() error {
 		return err
 	}
 	newest := slices.Max(logs)
+
 	const atOnce = 32 // keys of one commit, which is flushed
 	value, fill, drop := make([]byte, valueThreshold/5), make([]op, atOnce), make([]op, atOnce)
 	for i := range atOnce {

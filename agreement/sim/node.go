@@ -351,6 +351,7 @@ func (h *effectRunner) Broadcast(m *agreement.Message) {
 		}
 		return
 	}
+
 	if h.liar != nil {
 		h.liar.says(m)
 		return

@@ -40,6 +40,7 @@ func (e *Engine) ownCommits(ctx context.Context, from, through uint64) (own []*d
 			next += uint64(len(list))
 			return len(list) > 0, false
 		})
+
 		if err != nil || next == asked {
 			break
 		}

@@ -102,6 +102,7 @@ func (s *Store) Gaps() (Gaps, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	kept, err := s.bucket.Get([]byte{keptPrefix})
 	if err != nil {
 		return nil, err

@@ -63,6 +63,7 @@ func TestHeightsBeforeAJumpGoByTheBoundsAlone(t *testing.T) {
 		"twice the size bound": {Limits{Bytes: 100 * mb}, 98},
 	} {
 		recs := jumpedRecords(t)
+
 		k, err := New(Config{
 			File: &network.File{}, Records: recs, Blocks: absentBlocks{}, Disk: &fakeDisk{used: 200 * mb, free: 9000 * mb},
 			Status: func() *consensus.Status { return &consensus.Status{Height: 110} }, Vault: fakeClock{slot: 2000},
