@@ -125,7 +125,9 @@ func TestAHomeOfAReleaseOpensWithItsNetworkAtOtherAddresses(t *testing.T) {
 	s, home := newShell(t), releasedHome(t, "5306189/settled.zip")
 	editFile(t, filepath.Join(home, "network.json"), "http://127.0.0.1:", "http://localhost:")
 	s.expect(exitOK, "bytes", "snapshot", "export", filepath.Join(s.home, "out"), "--home", home)
-	s.expect(exitOK, "had not stopped", "resume", "--home", releasedHome(t, "5306189/no-height.zip"))
+
+	home = releasedHome(t, "5306189/no-height.zip")
+	s.expect(exitFailed, "no height is settled", "snapshot", "export", filepath.Join(s.home, "none"), "--home", home)
 }
 
 func TestAVersion1HomeIsLeftToItsRelease(t *testing.T) {
