@@ -1,0 +1,27 @@
+# Rules for the Go lines that were added or changed after the release below. .golangci.yml has those for all code.
+version: "2"
+
+run:
+  timeout: 15m
+  modules-download-mode: readonly
+  build-tags: [compat, hostile, soak, upgrade, validator]
+
+linters:
+  default: none
+  enable:
+    - godoclint
+    - lll
+  settings:
+    godoclint:
+      default: none
+      enable: [start-with-name]
+      options:
+        start-with-name:
+          include-unexported: true
+    lll:
+      line-length: 120
+
+issues:
+  new-from-rev: "5306189"
+  max-issues-per-linter: 0
+  max-same-issues: 0

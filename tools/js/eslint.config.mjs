@@ -1,0 +1,11 @@
+// The rules for JavaScript and TypeScript files that .ci/lint-new passes to ESLint.
+import js from '@eslint/js';
+import { defineConfig } from 'eslint/config';
+import globals from 'globals';
+import typescript from 'typescript-eslint';
+
+export default defineConfig(
+  js.configs.recommended,
+  { files: ['**/*.{ts,tsx,mts,cts}'], extends: [typescript.configs.recommended] },
+  { languageOptions: { globals: { ...globals.node, ...globals.browser } } },
+);
