@@ -1,0 +1,56 @@
+//go:build compat
+
+package compat
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"golang.org/x/exp/apidiff"
+	"golang.org/x/tools/go/packages"
+)
+
+func TestGoProgramsStillCompile(t *testing.T) {
+	eachRelease(t, func(t *testing.T, release, current tree) {
+		old, oldMains := importable(t, release)
+		now, mains := importable(t, current)
+
+		for _, change := range apidiff.ModuleChanges(old, now).Changes {
+			if !change.Compatible {
+				t.Errorf("%s; want it as in release %s", change.Message, release.name)
+			}
+		}
+		for _, main := range oldMains {
+			if !slices.Contains(mains, main) {
+				t.Errorf("got no main package %s, want it as in release %s", main, release.name)
+			}
+		}
+	})
+}
+
+// importable returns the packages of a tree that other modules can import, and those that they can install.
+func importable(t *testing.T, tr tree) (module *apidiff.Module, mains []string) {
+	t.Helper()
+	config := &packages.Config{Context: t.Context(), Dir: tr.dir, Mode: packages.NeedName | packages.NeedTypes}
+	list, err := packages.Load(config, "./...")
+	must(t, err)
+
+	module = &apidiff.Module{Path: modulePath}
+	for _, p := range list {
+		switch {
+		case len(p.Errors) > 0:
+			t.Fatalf("loading %s of %s: %v", p.PkgPath, tr.name, p.Errors)
+		case slices.Contains(strings.Split(p.PkgPath, "/"), "internal"):
+		case p.Name == "main":
+			mains = append(mains, p.PkgPath)
+		default:
+			module.Packages = append(module.Packages, p.Types)
+		}
+	}
+
+	if len(module.Packages) == 0 {
+		t.Fatalf("got no importable package in %s, want some", tr.name)
+	}
+	return module, mains
+}

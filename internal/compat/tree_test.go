@@ -1,0 +1,123 @@
+//go:build compat
+
+package compat
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+const modulePath = "github.com/phantom-paradox/paradox"
+
+// A tree is the source of a release, or of the checkout, with its binary built.
+type tree struct {
+	name string
+	dir  string
+}
+
+func (tr tree) path(parts ...string) string {
+	return filepath.Join(append([]string{tr.dir}, parts...)...)
+}
+
+func (tr tree) binary() string { return tr.path("bin", "compat", "paradox") }
+
+// build compiles the binary. It uses the flags of `go test`, so that the two share Go's cache.
+func (tr tree) build(t *testing.T) tree {
+	t.Helper()
+	run(t, tr.dir, "go", "build", "-buildvcs=false", "-ldflags=-s -w", "-o", tr.binary(), ".")
+	return tr
+}
+
+// eachRelease runs a check once per release, with the checkout to compare it to.
+func eachRelease(t *testing.T, check func(t *testing.T, release, current tree)) {
+	root, err := filepath.Abs("../..")
+	must(t, err)
+	current := tree{"the checkout", root}.build(t)
+
+	list, err := os.ReadFile("releases.txt")
+	must(t, err)
+	commits := slices.DeleteFunc(lines(string(list)), func(line string) bool { return line[0] == '#' })
+	if len(commits) == 0 {
+		t.Fatal("releases.txt names no release, want at least one")
+	}
+
+	for _, commit := range commits {
+		name := fmt.Sprintf("%.7s", commit)
+		t.Run(name, func(t *testing.T) { check(t, tree{name, unpack(t, root, commit)}.build(t), current) })
+	}
+}
+
+// unpack returns a directory with the files of a commit. It is in the user's cache directory, because
+// Go's build cache only serves a package at the path where it was compiled.
+func unpack(t *testing.T, repository, commit string) string {
+	t.Helper()
+	cache, err := os.UserCacheDir()
+	must(t, err)
+	dir := filepath.Join(cache, "paradox", "releases", commit)
+	if _, err := os.Stat(dir); err == nil {
+		return dir
+	}
+
+	if _, err := output(t.Context(), repository, "git", "cat-file", "-e", commit); err != nil {
+		t.Fatalf("the history lacks release %s; a shallow clone needs `git fetch --unshallow`", commit)
+	}
+	must(t, os.MkdirAll(filepath.Dir(dir), 0o755))
+	draft, err := os.MkdirTemp(filepath.Dir(dir), "draft")
+	must(t, err)
+	defer os.RemoveAll(draft)
+
+	archive := filepath.Join(t.TempDir(), "release.tar")
+	run(t, repository, "git", "archive", "--output", archive, commit)
+	run(t, draft, "tar", "-xf", archive)
+	run(t, filepath.Join(draft, "clients", "js"), "npm", "ci", "--no-fund", "--no-audit")
+	run(t, filepath.Join(draft, "clients", "js"), "npm", "run", "build")
+	must(t, os.Rename(draft, dir))
+	return dir
+}
+
+// command returns a command that none of the caller's settings of Paradox reach.
+func command(ctx context.Context, dir, program string, args ...string) *exec.Cmd {
+	cmd := exec.CommandContext(ctx, program, args...)
+	cmd.Dir = dir
+	cmd.Env = slices.DeleteFunc(cmd.Environ(), func(v string) bool { return strings.HasPrefix(v, "PARADOX_") })
+	return cmd
+}
+
+func output(ctx context.Context, dir, program string, args ...string) (string, error) {
+	var stderr bytes.Buffer
+	cmd := command(ctx, dir, program, args...)
+	cmd.Stderr = &stderr
+
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("%s: %w\n%s%s", cmd, err, out, &stderr)
+	}
+	return strings.TrimSpace(string(out)), nil
+}
+
+// run returns the standard output of a command that must succeed.
+func run(t *testing.T, dir, program string, args ...string) string {
+	t.Helper()
+	out, err := output(t.Context(), dir, program, args...)
+	must(t, err)
+	return out
+}
+
+// lines returns the lines of a text that are not empty.
+func lines(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' })
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
