@@ -19,7 +19,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build nightly
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -60,8 +60,8 @@ test-rest:
 test-single:
 	@$(if $(SINGLE),.ci/gotest $(RACE) -timeout 30m $(if $(SKIP),-run '$(RACED)' $(filter %/chain/svm %/ledger %/netting,$(SINGLE)),-run '$(RUN)' $(SINGLE)))
 
-# The race detector has to compile everything again, and makes a network of nodes six times slower. So it is a command of its own, which .ci/run calls
-# for every change. Many tests run code that others run under it, and do without: SKIP, from the list in .ci/norace, which has the reasons. The tests
+# The race detector has to compile everything again, and makes a network of nodes six times slower. So it is a command of its own, which CI calls
+# each night. Many tests run code that others run under it, and do without: SKIP, from the list in .ci/norace, which has the reasons. The tests
 # of SINGLE packages start no goroutine, but for those that are RACED: engines side by side, readers of one state, sums and checks on many cores, and the
 # clients of a chain on the Solana VM. Those of testnet/chaos start programs that they build without the detector.
 SKIP  := $(if $(RACE),$(if $(filter ./...,$(PKG)),$(if $(filter .,$(RUN)),$(shell .ci/pattern .ci/norace))))
@@ -163,10 +163,12 @@ js: build js-packages $(CHROMIUM) ## the JavaScript packages in clients/js: type
 	npm run page --prefix clients/js -- --check
 	CHROMIUM=$(CHROMIUM) npm run test:live --prefix clients/js
 
-js-packages: ## dist/js: the JavaScript packages, built and packed
-	npm ci --prefix clients/js --no-fund --no-audit
-	npm run build --prefix clients/js
+js-packages: js-build ## dist/js: the JavaScript packages, built and packed
 	npm run packages --prefix clients/js
+js-build: clients/js/node_modules/.package-lock.json
+	npm run build --prefix clients/js
+clients/js/node_modules/.package-lock.json: clients/js/package-lock.json
+	npm ci --prefix clients/js --no-fund --no-audit
 
 python: build clients/python/.venv/made ## the Python package in clients/python: the golden vectors, and a payment on a real network (needs Python 3.11)
 	PYTHONPATH=clients/python PYTHONDONTWRITEBYTECODE=1 clients/python/.venv/bin/python -m unittest discover --start-directory clients/python/tests
@@ -175,12 +177,39 @@ clients/python/.venv/made: clients/python/requirements.txt
 	clients/python/.venv/bin/pip install --quiet --disable-pip-version-check --requirement $<
 	touch $@
 
-lint: ## gofmt, golangci-lint with go vet, and no function without a pause
-	@out=$$(git ls-files '*.go' | xargs gofmt -l); if [ -n "$$out" ]; then echo "not gofmt'ed:"; echo "$$out"; exit 1; fi
-	$(GO) vet -tags validator,hostile ./testnet
-	$(GO) vet -tags upgrade,soak ./testnet/chaos
-	$(LINT) run
+# The linter reads the packages that `go list` compiles, so formatting and the other languages come first: they answer in seconds.
+lint: formatted lint-new ## formatting, linters and type checkers of every language but Rust (needs Python 3.11, shellcheck and the git history)
 	$(GO) run ./internal/paragraphs .
+	$(LINT) run --config .golangci.new.yml
+	$(LINT) run --build-tags compat,hostile,soak,upgrade,validator
+
+formatted:
+	@out=$$(git ls-files '*.go' | xargs gofmt -l); if [ -n "$$out" ]; then echo "not gofmt'ed:"; echo "$$out"; exit 1; fi
+
+lint-new: tools js-build ## the part of make lint that is not for Go
+	.ci/lint-new
+
+tools: tools/js/node_modules/.package-lock.json tools/python/.venv/made
+tools/js/node_modules/.package-lock.json: tools/js/package-lock.json
+	npm ci --prefix tools/js --no-fund --no-audit
+tools/python/.venv/made: tools/python/requirements.txt clients/python/requirements.txt
+	python3 -m venv --clear tools/python/.venv
+	tools/python/.venv/bin/pip install --quiet --disable-pip-version-check --requirement $<
+	touch $@
+
+# Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
+compat: tools js-build ## programs and data of every release in internal/compat/releases.txt still work (needs Python 3.11 and the git history)
+	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
+	.ci/gotest -tags compat -count 1 -timeout 20m -run '$(RUN)' ./internal/compat
+
+compat-add: ## add COMMIT to the releases that make compat checks
+	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
+
+nightly: ## the checks that CI runs each night: race, cross, fuzz-api, autotls, netns and hostile
+	.ci/run --nightly
+
+install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
+	.ci/install
 
 fmt: ## gofmt -w
 	git ls-files '*.go' | xargs gofmt -w

@@ -14,6 +14,8 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0 # releases are built from the history, and new code is told from old by it
       - uses: actions/setup-go@v5
         with:
           go-version: "1.26"
@@ -24,6 +26,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: "20"
+      - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
 
   # A network of an older release is upgraded while it runs. The older release is built from the history, which a clone need not have.

@@ -45,7 +45,7 @@ jobs:
           node-version: "20"
       - run: make race-all
 
-  # Compiles and links for the systems for which each change is type-checked only.
+  # Compiles and links for the systems that are otherwise only type-checked.
   release:
     runs-on: ubuntu-latest
     timeout-minutes: 60

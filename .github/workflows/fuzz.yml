@@ -1,4 +1,4 @@
-# Fuzzes every target for three minutes each night. Every change runs them for three seconds.
+# Fuzzes every target for three minutes each night. Every change runs their seeds and past findings.
 name: fuzz
 on:
   schedule:
