@@ -123,12 +123,15 @@ func jsonFields(t *testing.T, tr tree) []string {
 	return inSource(t, tr, `json:"(\w+)[,"]`, ".")
 }
 
+// foreign lists the directories whose names are not ours to keep. Those of akash/practice are the Console's.
+var foreign = []string{"node_modules", "testdata", "target", "practice"}
+
 // inSource returns the groups of a pattern's matches in the Go source below some directories, tests apart.
 func inSource(t *testing.T, tr tree, pattern string, dirs ...string) []string {
 	re := regexp.MustCompile(pattern)
 	var facts []string
 	visit := func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && slices.Contains([]string{"node_modules", "testdata", "target"}, d.Name()) {
+		if err == nil && d.IsDir() && slices.Contains(foreign, d.Name()) {
 			return fs.SkipDir
 		}
 		if err != nil || !strings.HasSuffix(path, ".go") || strings.HasSuffix(path, "_test.go") {
