@@ -108,6 +108,7 @@ func TestAHistorySaysWhatItLeavesOut(t *testing.T) {
 		"--csv - --limit 50": {50, false, true},
 	} {
 		_, out, errs := sh.run(append(history, strings.Fields(flags)...)...)
+
 		payments := strings.Count(out, "pay")
 		incomplete, more := strings.Contains(errs, "Ask an archive."), strings.Contains(out+errs, "--limit")
 		if payments != want.payments || incomplete != want.incomplete || more != want.more {

@@ -179,6 +179,7 @@ func (c *cover) enforce(set []int32) error {
 			c.yield(n, by)
 			return true
 		}
+
 		if !isMove(c.intents[n]) || !c.threatens(n, buys) {
 			return false
 		}

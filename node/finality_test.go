@@ -168,6 +168,7 @@ func TestNoFinalAnswerIsContradicted(t *testing.T) {
 					return slot >= until+5
 				})
 			}
+
 			o.finish()
 		})
 	}
@@ -230,6 +231,7 @@ func (o *ordeal) act() {
 	case choice < 5:
 		key = seedKey("session", n)
 		signer := publicOf(key)
+
 		i.Signer = &signer
 	case choice == 5:
 		i.Amount = 1 << 40

@@ -127,6 +127,7 @@ func TestEveryReaderNamesAHoleInTheHistory(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var got []string
 		for _, x := range h.History {
 			if got = append(got, x.Memo); x.Balance == nil || uint64(*x.Balance) != 10*x.Height {
@@ -160,6 +161,7 @@ func TestEveryReaderNamesAHoleInTheHistory(t *testing.T) {
 			"a wallet without an entry": {intent.Key{9}, "order 5", time.Time{}, 0, false},
 		} {
 			found, incomplete := 0, false
+
 			for _, err := range g.client.PaymentsSince(ctx, g.file, c.to, c.memo, c.since) {
 				if _, incomplete = errors.AsType[*client.IncompleteError](err); err == nil {
 					found++

@@ -164,6 +164,7 @@ func TestWhoGetsTheRent(t *testing.T) {
 		{"neither has anything", gone, 0, 0, 0, [3]uint64{0, 0, rent}},
 	} {
 		entry := uint32(i + 1)
+
 		w.put(c.opener, solana.SystemProgramID, nil, sol)
 		w.ok(w.OpenEntry(c.opener, w.mint, intent.Key(ann), entry))
 		w.leave("ann", entry)

@@ -123,6 +123,7 @@ func (o *triple) wallets(stage string) {
 		o.try("cancel"+stage, o.Cancel(owner, mint, e.Number))
 	case n < 13:
 		o.try("withdraw"+stage, o.Withdraw(owner, own, mint, e.Number))
+
 		o.try("close"+stage, o.Close(owner, solana.PublicKey(e.Payer), mint, e.Number))
 	case n < 14:
 		d := ledger.Delegation{Key: intent.Key{byte(1 + o.rand.IntN(2))}, Actions: uint8(o.rand.IntN(8))}
@@ -170,6 +171,7 @@ func (o *triple) pool(op *ledger.Opening) (out []ledger.Candidate) {
 		for window.Check(next[at]) != nil && next[at] < window.Floor+1000 {
 			next[at]++
 		}
+
 		i.Nonce, i.Created, i.Expires = next[at], int64(o.time), int64(o.time+60)
 		if i.Kind != intent.Ask {
 			i.Fee = intent.Fee(i.Amount, o.file.FeeBps)
@@ -196,6 +198,7 @@ func (o *triple) pool(op *ledger.Opening) (out []ledger.Candidate) {
 			if e, ok, _ := op.Account(from, mint); ok && e.Spendable() > 20 && kind == 0 { // all that it can spend
 				amount = e.Spendable() / 11 * 10
 			}
+
 			add(intent.Intent{Kind: intent.Pay, From: from, To: &to, Mint: &mint, Amount: amount})
 		case kind == 2:
 			signer := intent.Key{byte(1 + o.rand.IntN(2))}
@@ -229,12 +232,14 @@ func (o *triple) committee(v *vault.Vault) {
 		if open, _ := op.HasOpenRequests(); len(s.Intents) == 0 && !open && in.Members == nil {
 			return
 		}
+
 		o.result, err = op.Execute(in)
 		must(o, err)
 		o.decided = o.next(o.result.Chunks...)
 		o.decided.Instance, o.decided.Cut = op.Instance(), cut
 	case p == nil:
 		o.jump(v.NextSlot - min(o.slot, v.NextSlot))
+
 		o.sure("certify", o.certify(o.decided, o.keys[solana.PublicKey(v.Members[0].Key)]))
 	case p.Reversing:
 		o.sure("unapply", o.unapply(o.decided, int(p.Chunks)-1))
@@ -280,6 +285,7 @@ func (o *triple) compare() *vault.Vault {
 		}
 		return true
 	}))
+
 	for _, mint := range o.mints {
 		sum := uint64(0)
 		for _, e := range o.entries(mint) {
@@ -291,6 +297,7 @@ func (o *triple) compare() *vault.Vault {
 			})
 			n, sum = n-1, sum+e.Available
 		}
+
 		purse, _ := o.Purse(mint)
 		tokens, _ := o.Tokens(purse)
 		switch {
@@ -377,8 +384,10 @@ func (o *triple) leaveAll() {
 		for i, e := range o.entries(mint) {
 			owner, to := solana.PublicKey(e.Owner), o.accounts[fmt.Sprint(o.nameOf(e.Owner), mint)]
 			o.sure("request all", o.Request(owner, mint, e.Number, vault.Everything))
+
 			for steps, done := 0, false; !done; steps++ {
 				e = o.entries(mint)[i]
+
 				switch r := wallet.NextStep(o.vaultNow(), e, vault.Clock{Slot: o.slot, Time: int64(o.time)}); {
 				case r.Step == wallet.StepEmpty:
 					done = true
@@ -393,6 +402,7 @@ func (o *triple) leaveAll() {
 				}
 			}
 		}
+
 		purse, _ := o.Purse(mint)
 		tokens, _ := o.Tokens(purse)
 		equal(o, o.tokens(tokens), 0)
@@ -424,6 +434,7 @@ func newTriple(t *testing.T, r vault.Revision) *triple {
 		w.mint, intent.Key(w.newMint("other", solana.TokenProgramID)),
 		w.makeMint("listed", "permanent-delegate"), w.makeMint("unlisted", "permanent-delegate"),
 	}
+
 	w.Token2022 = map[intent.Key]bool{o.mints[2]: true, o.mints[3]: true}
 	o.file = &network.File{
 		Version: 2, Name: "triple", FeeOwner: w.founding.FeeOwner, FeeBps: 1000, Params: network.LocalParams(),
@@ -499,6 +510,7 @@ func TestProgramFollowerAndLedgerAgree(t *testing.T) {
 		t.Run(fmt.Sprint("revision ", r), func(t *testing.T) {
 			t.Parallel()
 			o := newTriple(t, r)
+
 			for range setting(t, "PARADOX_SVM_STEPS", 300) {
 				switch v, n := o.compare(), o.rand.IntN(100); {
 				case n < 2:

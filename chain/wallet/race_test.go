@@ -52,6 +52,7 @@ func TestAWithdrawalRacesATurnedQuorum(t *testing.T) {
 		signature := ed25519.Sign(ed25519.PrivateKey(key(100+uint64(i))), c.Message(f.Hash(program)))
 		c.Signed = append(c.Signed, vault.MemberSignature{Member: i, Signature: intent.Signature(signature)})
 	}
+
 	height := []solana.Instruction{a.Certify(c)}
 	for i := range chunks {
 		ix, err := a.Apply(chunks[i], heads[i+1])
@@ -66,6 +67,7 @@ func TestAWithdrawalRacesATurnedQuorum(t *testing.T) {
 			must(t, w.SendSigned(ctx, ann, nil, height[3]))
 		}
 	}}})
+
 	var race wallet.Race
 	for i, h := range []uint64{7, 7, 8, 9} {
 		step, racer := race.Next(hers, wallet.WithdrawalStatus{Step: wallet.StepPending, Acknowledged: true, Height: h})

@@ -65,6 +65,7 @@ func differences(at string, got, want any) (list []string) {
 		if len(got.([]any)) != len(want) {
 			return wrong
 		}
+
 		for i := range want {
 			list = append(list, differences(fmt.Sprintf("%s[%d]", at, i), got.([]any)[i], want[i])...)
 		}

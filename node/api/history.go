@@ -169,6 +169,7 @@ func (s *Server) registerHistory(o operations) {
 		if err != nil {
 			return nil, err
 		}
+
 		if in.Format != "" && in.Format != "json" && in.Format != "csv" {
 			return nil, badParameter("format", "format is json or csv", "Leave it out for JSON.")
 		}
@@ -186,6 +187,7 @@ func (s *Server) registerHistory(o operations) {
 				s.exportHistory(hc, key, filter, h)
 				return
 			}
+
 			if in.Format == "csv" {
 				s.writeHistoryCSV(hc, key, h)
 				return

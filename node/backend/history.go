@@ -363,6 +363,7 @@ func (h *history) takeLanding(e *ledger.Event, at moment) (full bool, err error)
 		if isGap(err) {
 			continue // the height has no record of the entry, so it paid nothing
 		}
+
 		if err != nil {
 			return false, err
 		}

@@ -192,6 +192,7 @@ func (be *Backend) Rounds(ctx context.Context, p api.Page) (*api.Rounds, error) 
 		case err != nil:
 			return nil, err
 		}
+
 		out.Rounds = append(out.Rounds, *r)
 	}
 	return out, nil

@@ -112,6 +112,7 @@ func (be *Backend) statementLines(height uint64, key intent.Key, moved map[strin
 		if gap, ok := errors.AsType[*records.GapError](err); ok {
 			err = cmp.Or(be.pruned(gap.First), err)
 		}
+
 		if err != nil {
 			return nil, err
 		}

@@ -73,6 +73,7 @@ func (m *history) step() {
 	if r.IntN(4) == 0 {
 		i.Expires = m.now/1000 + 3 + int64(r.IntN(6))
 	}
+
 	if r.IntN(10) == 0 {
 		i.Created = m.now/1000 + 2
 	}
@@ -110,14 +111,17 @@ func (m *history) step() {
 		m.pass(int64(r.IntN(1500)))
 	case n < 20: // a dry run whose result reaches the loop later
 		m.late()
+
 		_, m.late = m.dryRun()
 	case n == 20 || n == 21:
 		m.late()
+
 		m.late = func() {}
 		if sel, res := m.lead(); res != nil && r.IntN(4) == 0 { // the chain undoes it
 			m.pool.Reserve(res.Accepted, res.Height(), m.now)
 			m.gen++
 			m.emit(ledger.Event{Tag: ledger.EventDropped, Height: res.Height(), Generation: m.gen})
+
 			m.pool.Release(res.Height())
 		} else if res != nil {
 			m.settle(sel, res)
@@ -132,6 +136,7 @@ func (m *history) step() {
 		i.Kind, i.To = intent.Pay, &to
 	case n == 23:
 		i.Kind, i.Mint, i.Amount, i.To, i.Item = intent.Issue, nil, 0, &to, fmt.Sprint(walletKey(from), "/", r.IntN(2))
+
 		m.items = append(m.items, i.Item)
 	case n < 27:
 		i.Kind, i.Item, i.Quantity = intent.Ask, m.mint(1-mint).String(), uint64(1+r.IntN(4))
@@ -144,6 +149,7 @@ func (m *history) step() {
 			i.Kind, i.Ask, i.Mint, i.Amount, i.Signer = intent.Buy, &id, ask.Mint, ask.Amount, signer
 		}
 	}
+
 	if i.Kind != "" && m.added < 255 {
 		if id, err := m.add(from, i); err == nil && i.Kind == intent.Ask {
 			m.asks = append(m.asks, id)
@@ -165,6 +171,7 @@ func (m *history) invariants() {
 			want.Oldest = e.Received
 		}
 	}
+
 	if got := m.pool.Stats(); got != want {
 		m.t.Fatalf("got the stats %+v, want %+v", got, want)
 	}
@@ -182,6 +189,7 @@ func (m *history) drain() {
 		if quiet++; !m.dirty {
 			continue
 		}
+
 		n, done := m.dryRun()
 		if done(); n > 0 {
 			if sel, res := m.lead(); res != nil {

@@ -61,6 +61,7 @@ func newRig(t testing.TB, change func(*network.File)) *rig {
 	if change != nil {
 		change(w.file)
 	}
+
 	var err error
 	w.cache, err = ledger.NewCache(w.store, 16) // small, so that it evicts
 	w.must(err)
@@ -132,6 +133,7 @@ func (w *rig) add(from int, i intent.Intent) (intent.ID, error) {
 	if i.Expires == 0 {
 		i.Expires = i.Created + 3600
 	}
+
 	if i.Kind == intent.Pay || i.Kind == intent.Buy {
 		i.Fee = intent.Fee(i.Amount, w.file.FeeBps)
 	}
@@ -166,6 +168,7 @@ func (w *rig) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 		if p.RecheckAt != 0 && (w.recheck == 0 || p.RecheckAt < w.recheck) {
 			w.recheck = p.RecheckAt
 		}
+
 		if e, ok := w.pool.Get(p.ID); ok && e.ReservedBy == 0 && p.Permanent && p.Code != intent.Expired {
 			drops = append(drops, p.ID)
 		} else if p.Code != intent.Expired {
@@ -222,6 +225,7 @@ func (w *rig) settle(sel *ledger.Selection, res *ledger.Result) {
 	w.state, err = ledger.Load(w.file, w.cache)
 	w.must(err)
 	gone := slices.Clone(res.Accepted)
+
 	for _, b := range sel.Intents {
 		if rival, ok := w.pool.ByNonce(b.Signed.From, b.Signed.SigningKey(), b.Signed.Nonce); ok &&
 			b.Signed.Kind == intent.Cancel {

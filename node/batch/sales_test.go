@@ -79,6 +79,7 @@ func TestSalesThatCannotSettleBlockNoCoveredSale(t *testing.T) {
 	} {
 		for _, tokens := range []bool{false, true} {
 			w := newRig(t, func(f *network.File) { f.Params.MaxIntents = c.room })
+
 			s := &coveredSale{rig: w, seller: w.wallets(2, 1_000_000), strangers: w.wallets(10, 1)}
 			s.ask = intent.Intent{Kind: intent.Ask, Mint: w.mint(0), Amount: 500, Item: w.item(s.seller)}
 			if tokens {

@@ -36,6 +36,7 @@ func (c *Caller) recoverMissed(ctx context.Context) {
 				if err == nil {
 					err = c.cfg.Progress.recovered(height)
 				}
+
 				if err != nil {
 					c.cfg.Logger.Debug("a missed height is not delivered yet", "height", height, "err", err)
 					stuck = true

@@ -196,6 +196,7 @@ func TestOnlyHeightsAfterTheFirstCatchUpAreMissed(t *testing.T) {
 			return nil, &api.PrunedError{Height: h, Missing: gaps}
 		},
 	})
+
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -208,6 +209,7 @@ func TestOnlyHeightsAfterTheFirstCatchUpAreMissed(t *testing.T) {
 			runtime.Gosched()
 		}
 	}
+
 	reach(1)
 	height.Store(1_000_000)
 	reach(1_000_001)

@@ -228,6 +228,7 @@ func (c *call) transfer(from, to, authority solana.PublicKey, amount uint64, see
 		solana.NewAccountMeta(from, true, false), solana.NewAccountMeta(c.acc[6].Key, false, false),
 		solana.NewAccountMeta(to, true, false), solana.NewAccountMeta(authority, false, true),
 	}
+
 	if further := c.acc[8:]; len(further) > 0 { // for a transfer hook, with the wallet that withdraws: they sign nothing
 		handed := append(slices.Clone(further), c.acc[0])
 		if !c.first() {
