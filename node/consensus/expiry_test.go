@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -105,6 +106,43 @@ func TestAnIntentOfAPrunedHeightIsNotCalledDropped(t *testing.T) {
 		}
 		m.drop(map[intent.ID]intent.Code{id: intent.NonceUsed})
 	})
+	if pooled, recorded := m.Pool.Known(id), m.Records.HasOutcome(id); pooled || recorded {
+		t.Errorf("got pooled %t and recorded %t, want the intent forgotten", pooled, recorded)
+	}
+}
+
+// A longAgoGate admits every intent, as the state did in which its session was open.
+type longAgoGate struct{ earlyGate }
+
+func (longAgoGate) AdmitCheap(*intent.Intent) error { return nil }
+
+// A node comes back with a pooled payment of a session key, takes a state that has forgotten the
+// key's nonces, and restarts before its first sweep.
+func TestAnOldSessionsPaymentIsNotCalledDroppedAfterAJumpAndARestart(t *testing.T) {
+	m := newMember(t, 1)
+	a, b := m.wallets()
+	m.settled(m.take(m.pay(a, b, 10)))
+	cert, err := m.Records.Certificate(1)
+	m.must(err)
+
+	game, ages := consensustest.NewKey("game", 0), m.File.MaxAge
+	key, mint := consensustest.Public(game), m.File.Mints[0].Mint
+	then := time.Now().Unix() - 2*max(ages.Default, ages.Ask, ages.Session)
+	payment := consensustest.Sign(t, m.net, game, intent.Intent{Kind: intent.Pay, From: a.Public, Signer: &key,
+		To: &b.Public, Mint: &mint, Amount: 100, Nonce: 1, Created: then, Expires: then + 600})
+	id, err := payment.ID(m.net)
+	m.must(err)
+
+	m.do(func() {
+		m.Pool.SetGate(longAgoGate{earlyGate{gate{m.gate}}})
+		old := []mempool.Candidate{{ID: id, Signed: payment, Wire: payment.Encode()}}
+		err = errors.Join(m.Pool.Add(t.Context(), old, then*1000)[0], m.Records.FinishImport(nil, cert, m.states.Name()))
+
+		m.startHeight = m.Engine.settled.Height()
+		err = errors.Join(err, m.forgetSkipped())
+		m.sweep(time.Now())
+	})
+	m.must(err)
 	if pooled, recorded := m.Pool.Known(id), m.Records.HasOutcome(id); pooled || recorded {
 		t.Errorf("got pooled %t and recorded %t, want the intent forgotten", pooled, recorded)
 	}

@@ -155,9 +155,22 @@ func (e *Engine) take(state *snapshot.Staged) error {
 // forgetSkipped lets go of pooled intents whose nonces the settled state has used. After a newer state, most were settled in a height that this node has skipped. It
 // cannot tell which, and a wallet that is told that a settled payment was dropped would pay again. So the node knows nothing of them any more, as if they had
 // been handed to another one, and a wallet that asks for one is sent to those that have it.
+//
+// The same goes for intents whose nonces a newer state may have forgotten. They cannot be left to the
+// sweep, which after a restart takes all that is pooled for unsettled.
 func (e *Engine) forgetSkipped() error {
+	origin, err := e.Records.SnapshotHeight()
+	if err != nil {
+		return fmt.Errorf("reading the height of the last snapshot: %w", err)
+	}
+
 	var ids []intent.ID
 	for _, p := range e.Pool.All() {
+		if origin != 0 && origin == e.settled.Height() && e.mayLackNonce(p.Signed) {
+			ids = append(ids, p.ID)
+			continue
+		}
+
 		nonces, err := e.settled.NonceWindow(p.Signed.From, p.Signed.SigningKey())
 		if err != nil {
 			return fmt.Errorf("the nonces of %s: %w", p.Signed.From, err)

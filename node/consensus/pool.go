@@ -136,15 +136,22 @@ func (e *Engine) mayHaveSettled(p *mempool.Entry) (bool, error) {
 		return false, err
 	}
 
-	i, ages := p.Signed, e.File.MaxAge
-	if i.Signer != nil && e.settled.Time() >= i.Created+max(ages.Default, ages.Ask, ages.Session) {
-		return true, nil // the state may have forgotten the nonces of the session key
+	i := p.Signed
+	if e.mayLackNonce(i) {
+		return true, nil
 	}
 	nonces, err := e.settled.NonceWindow(i.From, i.SigningKey())
 	if err != nil {
 		return false, fmt.Errorf("reading the nonces of %s: %w", i.From, err)
 	}
 	return nonces.Used(i.Nonce), nil
+}
+
+// mayLackNonce reports whether an intent is a session key's, and so old that the settled state may
+// have forgotten that its nonce is used.
+func (e *Engine) mayLackNonce(i *intent.Signed) bool {
+	ages := e.File.MaxAge
+	return i.Signer != nil && e.settled.Time() >= i.Created+max(ages.Default, ages.Ask, ages.Session)
 }
 
 // forget takes intents out of the pool whose end is written already, and lets go of bundles that carry nothing more.
