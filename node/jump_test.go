@@ -47,7 +47,7 @@ func TestARestoredHomeFindsItsVotesInSkippedHeights(t *testing.T) {
 	}
 }
 
-func TestAJumpKeepsOldHeightsAndFreesReservations(t *testing.T) {
+func TestAJumpKeepsOldHeightsAndDeletesAnUndoneOne(t *testing.T) {
 	c, a, b := briskCommittee(t, 1)
 	c.observer()
 	c.agreed(1)
