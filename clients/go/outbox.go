@@ -118,7 +118,8 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	return out, nil
 }
 
-// Forget removes what was signed for a reference. The next Submit with it signs a new intent, so forget only what is settled, dropped or expired.
+// Forget removes what was signed for a reference. The next Submit with it signs a new intent, so
+// forget only what is settled or dropped: a height that is under way may hold an expired one.
 // An intent that is refused as [intent.Pruned] may be settled: ask an archive first.
 func (o *Outbox) Forget(reference string) error {
 	o.mu.Lock()

@@ -5819,7 +5819,7 @@ var Wishes = class {
     if (record.sig !== void 0 && (record.known || over)) {
       const status = await fetchStatus(this.settings, this.nodes, record.id, signal);
       const taken = status.state === "accepted" || status.state === "settled";
-      if (taken || !over && status.state !== "unknown") {
+      if (taken || status.state === "pending" || !over && status.state !== "unknown") {
         await this.acknowledge({ ...record, known: true });
         const signed = signedOf(intent, record.sig, record.form);
         return { id: record.id, signed, reference: record.reference, node: status.node, state: status.state, resumed: true };

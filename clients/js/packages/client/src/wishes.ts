@@ -133,7 +133,8 @@ export class Wishes {
     if (record.sig !== undefined && (record.known || over)) {
       const status = await fetchStatus(this.settings, this.nodes, record.id, signal);
       const taken = status.state === 'accepted' || status.state === 'settled';
-      if (taken || (!over && status.state !== 'unknown')) {
+      // No clock ends a pending intent: a height that is under way may hold it.
+      if (taken || status.state === 'pending' || (!over && status.state !== 'unknown')) {
         await this.acknowledge({ ...record, known: true });
         const signed = signedOf(intent, record.sig, record.form);
         return { id: record.id, signed, reference: record.reference, node: status.node, state: status.state, resumed: true };

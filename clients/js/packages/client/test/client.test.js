@@ -201,6 +201,23 @@ test('a wish without a reference whose intent is over for long is signed anew', 
   assert.equal(ids(nodes.one).size, 1);
 });
 
+test('an intent that is over and still pending is not signed anew', async () => {
+  for (const wish of [payment, { ...payment, reference: 'order 9' }]) {
+    const { client, nodes, clock } = setup(['one']);
+    nodes.one.submit = () => { throw new TypeError('connection reset'); };
+    await assert.rejects(client.pay(wish), fails(core.PARADOX_ERROR__CLIENT__UNCERTAIN));
+    delete nodes.one.submit;
+    const [{ id, text, sig }] = await client.outbox();
+    nodes.one.intents.set(id, { ...core.parseIntentText(network, text), sig });
+    nodes.one.states.set(id, { state: 'pending' });
+
+    clock.time += 3_600_000;
+    const sent = await client.pay(wish);
+    assert.deepEqual([sent.id, sent.state, sent.resumed], [id, 'pending', true]);
+    assert.equal(ids(nodes.one).size, 1);
+  }
+});
+
 test('a draft that a crash left unsigned holds its nonce until it is over, and its reference no longer', async () => {
   const store = createMemoryStore();
   const { make, nodes, clock } = setup(['one'], { store });
