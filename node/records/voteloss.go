@@ -164,10 +164,19 @@ type carriedVotes struct {
 
 // ExportVotes returns the vote log of a retired key for ImportVotes, or nil if it is incomplete.
 func ExportVotes(store *storage.Store) (data []byte, err error) {
+	bucket, err := store.Bucket(votesBucket)
+	if err != nil {
+		return nil, err
+	}
+	why, err := haltIn(bucket)
+	if err != nil {
+		return nil, err
+	}
+	if !parseHalt(why).Moved { // before it is opened: a log that is being written can look incomplete
+		return nil, errors.New("the vote log leaves a home only after its node has stopped voting for good")
+	}
+
 	err = openOwn(store, func(l *VoteLog, key intent.Key) error {
-		if !l.HaltState().Moved {
-			return errors.New("the vote log leaves a home only after its node has stopped voting for good")
-		}
 		if loss := l.Loss(); loss.Waiver == Carried {
 			key = loss.Key
 		} else if l.Incomplete() {

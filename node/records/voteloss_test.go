@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/storage"
 )
 
 func TestAFurtherLossEndsAWaiverAndItsBound(t *testing.T) {
@@ -27,6 +28,29 @@ func TestAFurtherLossEndsAWaiverAndItsBound(t *testing.T) {
 	kept("for another key", intent.Key{2}, false)
 	check(t, os.WriteFile(markPath(dir), fmt.Appendf(nil, markFormat, 3), 0o600))
 	kept("in an older copy", key, false)
+}
+
+// A running node prunes its log, so another reader can find a vote missing that the node does not need.
+func TestARefusedExportLeavesTheLogWhole(t *testing.T) {
+	dir, key := filepath.Join(t.TempDir(), "data"), intent.Key{1}
+	check(t, InitVoteLog(dir, key))
+	withVoteLog(t, dir, key, func(l *VoteLog) {
+		for height := range uint64(2) {
+			check(t, l.Append(ledger.Instance{}, voteAt(t, height+1)))
+		}
+
+		check(t, l.bucket.Delete(voteKey(0), storage.Buffered))
+		if data, err := ExportVotes(l.store); err == nil {
+			t.Errorf("got %d bytes of a key that still votes, want an error", len(data))
+		}
+		check(t, l.setOldest(1, storage.Buffered))
+	})
+
+	withVoteLog(t, dir, key, func(l *VoteLog) {
+		if l.Incomplete() {
+			t.Errorf("got an incomplete log (%s), want a whole one", l.IncompleteReason())
+		}
+	})
 }
 
 func FuzzCarriedVotes(f *testing.F) {
