@@ -335,7 +335,13 @@ func (be *Backend) syncCheck(s *consensus.Status) api.Check {
 	if s.Synced {
 		return check(name, api.Healthy, fmt.Sprintf("settled height %d", s.Height), "")
 	}
-	return check(name, api.Degraded, s.Why, "Wait; if it lasts, look at the checks chain and peers.")
+
+	remedy := "Wait; if it lasts, look at the checks chain and peers."
+	if be.Settings.History.Archive {
+		remedy += fmt.Sprintf(" An archive skips no height, so it needs a peer or a gateway that keeps height %d; "+
+			"docs/history.md says what to do if there is none.", s.Height+1)
+	}
+	return check(name, api.Degraded, s.Why, remedy)
 }
 
 // settlerCheck checks the height that waits to be settled, and the fee payer's balance. The caller holds c.mu.
