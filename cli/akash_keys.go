@@ -193,7 +193,8 @@ type akashMoveInCmd struct {
 // Help returns the text that --help adds.
 func (akashMoveInCmd) Help() string {
 	return `The deployment's node must wait for keys (paradox akash sdl --await-keys); it then starts by itself. Give a
-file to one node only. A member is silent until a height has settled that began after its start.`
+file to one node only, and only once. A member is silent until a height has settled that began after its
+start, or the other members need its vote.`
 }
 
 func (c akashMoveInCmd) Run(ctx context.Context, a *app) error {

@@ -53,7 +53,8 @@ type keysRestoreCmd struct {
 // Help returns the text that --help adds.
 func (keysRestoreCmd) Help() string {
 	return `Make sure that no other node runs with these keys, and that none will: two contradict each other, and the committee holds that against
-the member. The key comes without its vote log, so the node is silent until a height has settled that began after its start.`
+the member. The key comes without its vote log, so the node is silent until a height has settled that began after
+its start, or the other members need its vote and prove that safe.`
 }
 
 func (k keysRestoreCmd) Run(ctx context.Context, a *app) error {
