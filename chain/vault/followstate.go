@@ -12,10 +12,15 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// followVersion is the version of followState.
-const followVersion = 5
+// Versions of followState. Version 5 has every open request, and its readers cannot follow the
+// withdrawal of one that is missing. They refuse version 6, and read the chain again.
+const (
+	followVersion       = 6
+	oldestFollowVersion = 5
+)
 
 // followState is a follower as it is kept between runs of a node. It never travels.
 type followState struct {
@@ -49,15 +54,24 @@ type keptRequest struct {
 }
 
 // Encode is the follower's state, for DecodeFollower.
-func (f *Follower) Encode() []byte {
+func (f *Follower) Encode() []byte { return f.EncodeBefore(math.MaxUint64) }
+
+// EncodeBefore is Encode for a caller that keeps the events from number kept on. It leaves out the
+// requests that these made, so they add nothing to its cost. [Follower.Recall] restores them.
+func (f *Follower) EncodeBefore(kept uint64) []byte {
 	s := followState{V: followVersion, Vault: f.v.Encode(), Founded: f.founded, Bringing: keepTxs(f.bringing)}
 	for k, p := range f.purses {
 		s.Purses = append(s.Purses, keptPurse{k.Bytes(), p.mint[:], p.entries})
 	}
 
-	for k, r := range f.requests {
-		s.Requests = append(s.Requests, keptRequest{k.mint[:], k.entry, r.number, r.everything})
+	if kept > f.v.Floor+1 { // else all requests are among the kept events
+		for k, r := range f.requests {
+			if r.number < kept {
+				s.Requests = append(s.Requests, keptRequest{k.mint[:], k.entry, r.number, r.everything})
+			}
+		}
 	}
+
 	slices.SortFunc(s.Purses, func(a, b keptPurse) int { return bytes.Compare(a.Purse, b.Purse) })
 	slices.SortFunc(s.Requests, func(a, b keptRequest) int {
 		return cmp.Or(bytes.Compare(a.Mint, b.Mint), cmp.Compare(a.Entry, b.Entry))
@@ -76,6 +90,14 @@ func (f *Follower) Encode() []byte {
 	return b
 }
 
+// Recall restores the requests that [Follower.EncodeBefore] left out. Call it with each kept event, in
+// order. It changes nothing in a follower that was encoded whole.
+func (f *Follower) Recall(e *ledger.Event) {
+	if f.v.Floor < e.Number && e.Number <= f.v.EventNumber {
+		f.keepRequest(e)
+	}
+}
+
 // DecodeFollower reads what Encode wrote.
 func DecodeFollower(b []byte, a Addresses, founding *Founding) (*Follower, error) {
 	// The decoder checks the length of a list against the bytes that are there, so this needs no bound.
@@ -88,7 +110,7 @@ func DecodeFollower(b []byte, a Addresses, founding *Founding) (*Follower, error
 		return nil, fmt.Errorf("follower state: %w", err)
 	}
 
-	if s.V != followVersion {
+	if s.V < oldestFollowVersion || s.V > followVersion {
 		return nil, fmt.Errorf("follower state: version %d", s.V)
 	}
 

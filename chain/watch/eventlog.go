@@ -192,6 +192,11 @@ func (w *Watcher) loadPoints(upTo uint64, replaying *replay) (read uint64, err e
 			return false
 		}
 
+		w.verified.recall(&e)
+		if replaying != nil {
+			replaying.recall(&e)
+		}
+
 		if read = n; n <= verified {
 			w.addPoints([]point{pointOf(&e, w.cut(n-1).Hash)})
 		} else {
@@ -236,8 +241,17 @@ func (w *Watcher) addPoints(points []point) {
 	}
 }
 
-// encodeReplay encodes a follower's state and its position.
-func encodeReplay(t *replay) []byte {
+// encodeReplay encodes a follower's state and its position, for a log that begins behind a cut. The
+// requests that the log's events made are left out, and recall restores them.
+func encodeReplay(t *replay, began ledger.Cut) []byte {
 	b := append([]byte(nil), t.last[:]...)
-	return append(binary.LittleEndian.AppendUint64(b, t.slot), t.follower.Encode()...)
+	return append(binary.LittleEndian.AppendUint64(b, t.slot), t.follower.EncodeBefore(began.Number+1)...)
+}
+
+// recall shows an event of the log to the followers of a replay that was read from it.
+func (t *replay) recall(e *ledger.Event) {
+	t.follower.Recall(e)
+	if from := t.unread.from; from != nil {
+		from.follower.Recall(e)
+	}
 }

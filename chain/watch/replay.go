@@ -318,15 +318,17 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 	now := &replay{source: noSource, follower: at.follower, last: at.last, slot: at.slot, unread: at.unread}
 	n := now.number()
 
-	changes := append([]ledger.Change{{Key: []byte(stateKey), Value: encodeReplay(now)}}, w.unreadChange(&now.unread)...)
-	if w.replayStored {
-		changes = append(changes, ledger.Change{Key: []byte(replayKey)})
-	}
-
+	var changes []ledger.Change
 	began := w.began
 	if t.base != w.newest() { // the replay started at a state
 		began = w.verified.follower.Cut()
 		changes = append(changes, beginning(began))
+	}
+
+	changes = append(changes, ledger.Change{Key: []byte(stateKey), Value: encodeReplay(now, began)})
+	changes = append(changes, w.unreadChange(&now.unread, began)...)
+	if w.replayStored {
+		changes = append(changes, ledger.Change{Key: []byte(replayKey)})
 	}
 	changes = append(append(changes, logged(t.unsaved, n)...), indexed(n))
 
@@ -345,7 +347,8 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 
 // saveReplay writes the position of an unverified replay, so that a long one continues after a restart.
 func (w *Watcher) saveReplay(t *replay) error {
-	changes := append(logged(t.unsaved, t.number()), ledger.Change{Key: []byte(replayKey), Value: encodeReplay(t)})
+	state := ledger.Change{Key: []byte(replayKey), Value: encodeReplay(t, w.began)}
+	changes := append(logged(t.unsaved, t.number()), state)
 	if err := w.cfg.Store.Write(changes); err != nil {
 		return fmt.Errorf("writing the event log: %w", err)
 	}

@@ -254,7 +254,8 @@ func (w *Watcher) repair(ctx context.Context) error {
 
 // writeUnread writes the verified follower with what is set aside.
 func (w *Watcher) writeUnread() error {
-	changes := append([]ledger.Change{{Key: []byte(stateKey), Value: encodeReplay(w.verified)}}, w.unreadChange(&w.verified.unread)...)
+	state := ledger.Change{Key: []byte(stateKey), Value: encodeReplay(w.verified, w.began)}
+	changes := append([]ledger.Change{state}, w.unreadChange(&w.verified.unread, w.began)...)
 	if err := w.cfg.Store.Write(changes); err != nil {
 		return fmt.Errorf("writing the event log: %w", err)
 	}
@@ -262,10 +263,10 @@ func (w *Watcher) writeUnread() error {
 }
 
 // unreadChange is the change of the log that keeps what is set aside; none where there is nothing and was nothing.
-func (w *Watcher) unreadChange(u *unread) []ledger.Change {
+func (w *Watcher) unreadChange(u *unread, began ledger.Cut) []ledger.Change {
 	if u.count() > 0 {
 		w.unreadStored = true
-		return []ledger.Change{{Key: []byte(unreadKey), Value: encodeUnread(u)}}
+		return []ledger.Change{{Key: []byte(unreadKey), Value: encodeUnread(u, began)}}
 	}
 	if !w.unreadStored {
 		return nil
@@ -288,8 +289,9 @@ type keptTx struct {
 	Reason    string `cbor:"reason"`
 }
 
-func encodeUnread(u *unread) []byte {
-	k := keptUnread{From: encodeReplay(&replay{follower: u.from.follower, last: u.from.last, slot: u.from.slot}), More: u.more}
+func encodeUnread(u *unread, began ledger.Cut) []byte {
+	from := &replay{follower: u.from.follower, last: u.from.last, slot: u.from.slot}
+	k := keptUnread{From: encodeReplay(from, began), More: u.more}
 	for _, x := range u.list {
 		k.List = append(k.List, keptTx{x.Signature[:], x.Slot, x.Since.Unix(), x.Reason})
 	}
