@@ -16,7 +16,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -51,7 +50,10 @@ func (o *triple) nameOf(k intent.Key) string {
 
 // try runs a transaction and follows it if it succeeds.
 func (o *triple) try(what string, ixs ...solana.Instruction) Result {
-	raw := o.raw(ixs...)
+	return o.follow(what, o.raw(ixs...))
+}
+
+func (o *triple) follow(what string, raw []byte) Result {
 	r := o.both(raw)
 	if r.Failed() {
 		return r
@@ -374,49 +376,6 @@ func (o *triple) undo() {
 	o.try("drop", o.Drop())
 	for p := o.vaultNow().Pending; p != nil; p = o.vaultNow().Pending {
 		o.sure("unapply", o.unapply(o.decided, int(p.Chunks)-1))
-	}
-}
-
-// leaveAll takes every item, and all money of the honest mints, out of the vault without the
-// committee. The wallet's own rules choose the steps of money.
-func (o *triple) leaveAll() {
-	for _, mint := range o.mints[:2] {
-		for i, e := range o.entries(mint) {
-			owner, to := solana.PublicKey(e.Owner), o.accounts[fmt.Sprint(o.nameOf(e.Owner), mint)]
-			o.sure("request all", o.Request(owner, mint, e.Number, vault.Everything))
-
-			for steps, done := 0, false; !done; steps++ {
-				e = o.entries(mint)[i]
-
-				switch r := wallet.NextStep(o.vaultNow(), e, vault.Clock{Slot: o.slot, Time: int64(o.time)}); {
-				case r.Step == wallet.StepEmpty:
-					done = true
-				case steps > 5:
-					o.Fatalf("entry %d is at %+v after %d steps, want it paid", e.Number, r, steps)
-				case r.Step == wallet.StepUnlock || r.Step == wallet.StepPending:
-					o.jump(r.Time - o.time)
-				case r.Step == wallet.StepDrop:
-					o.undo()
-				case r.Step == wallet.StepTake:
-					o.sure("left", o.Withdraw(owner, to, mint, e.Number))
-				}
-			}
-		}
-
-		purse, _ := o.Purse(mint)
-		tokens, _ := o.Tokens(purse)
-		equal(o, o.tokens(tokens), 0)
-	}
-
-	o.undo()
-	for _, mint := range o.items {
-		if i := o.inVault(mint); i != nil {
-			owner, to := solana.PublicKey(i.Owner), o.accounts[fmt.Sprint(o.nameOf(i.Owner), mint)]
-			o.sure("item request", o.RequestItem(owner, mint))
-			o.jump(withdrawDelay)
-			o.sure("item left", o.WithdrawItem(owner, to, solana.TokenProgramID, mint))
-			o.holder[mint] = o.nameOf(i.Owner)
-		}
 	}
 }
 
