@@ -22,7 +22,7 @@ import (
 // The test of an upgrade builds an older release from the history, so a shallow clone cannot run it. It has a build tag and a make target of its own.
 
 // lastRelease is the commit that the network is founded with. When a change makes an upgrade from it impossible, docs/upgrade.md has to say so.
-const lastRelease = "65dd524ef8eb3ceb4802c372f80d0ef8f2988767"
+const lastRelease = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
 
 // The releases of the test, by the version that they report.
 const (
