@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// The pause after a failure doubles from firstPause to longestPause. It starts over after a
+	// firstPause follows a failure, and doubles up to longestPause. The pause starts over after a
 	// run that lasted longer than that.
 	firstPause   = time.Second
 	longestPause = time.Minute
