@@ -41,11 +41,14 @@ func (c Chain) String() string {
 	}
 }
 
-// code returns the hash of the vault's code on the running model or VM. A chain that a home has
+// code returns the hash of the vault's code on the model or the VM. A chain that a home has
 // kept runs the revision of the program that it began with.
 func (r *running) code() (intent.Hash, error) {
 	if model, ok := r.chain.(*localnet.Server); ok {
 		return intent.Hash(model.CodeHash()), nil
+	}
+	if r.settings.Chain != SVM { // a model that has not started
+		return intent.Hash(localnet.CodeHash()), nil
 	}
 	_, hash, err := installPrograms(filepath.Join(r.home, chainDir))
 	return hash, err
