@@ -325,13 +325,13 @@ type crowdedGate struct {
 	now, most atomic.Int64
 }
 
-func (g *crowdedGate) SettledHeight() uint64 {
+func (g *crowdedGate) Admit(i *intent.Intent, at int64, asks ledger.AskLookup) error {
 	now := g.now.Add(1)
 	defer g.now.Add(-1)
 	for most := g.most.Load(); now > most && !g.most.CompareAndSwap(most, now); most = g.most.Load() {
 	}
 	runtime.Gosched() // lets the others in
-	return g.stateGate.SettledHeight()
+	return g.stateGate.Admit(i, at, asks)
 }
 
 // TestRequestsShareTheCores hands in many lists at once. They must not occupy more goroutines than there are cores: the messages of a round wait in the
