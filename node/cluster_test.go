@@ -282,7 +282,7 @@ func (c *cluster) agreed(least uint64) *consensus.Status {
 	return first
 }
 
-// settled waits until all running nodes know the intents as settled.
+// settled waits until all running nodes know the intents as settled, and show their heights.
 func (c *cluster) settled(ids []intent.ID) {
 	c.t.Helper()
 	c.wait("all intents are settled on all nodes", func() bool {
@@ -291,7 +291,8 @@ func (c *cluster) settled(ids []intent.ID) {
 				continue
 			}
 			for _, id := range ids {
-				if s, ok, err := n.records.Outcome(id); err != nil || !ok || s.State != outcome.Settled {
+				s, ok, err := n.records.Outcome(id)
+				if err != nil || !ok || s.State != outcome.Settled || n.status.Status().Height < s.Height {
 					return false
 				}
 			}
