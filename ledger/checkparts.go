@@ -42,6 +42,7 @@ func (c *checker) checkInParts(parts int, intents []*intent.Intent, lookups []lo
 func (c *checker) merge(part *checker, lookups []lookup) {
 	c.fail(part.err)
 	maps.Copy(c.items, part.items)
+	maps.Copy(c.inflated, part.inflated)
 	keys := make([]uint32, len(part.keys))
 	for n, k := range part.keys {
 		keys[n] = c.keyNumber(k)
