@@ -309,9 +309,12 @@ func (be *Backend) votingCheck(s *consensus.Status) api.Check {
 // connections. The caller holds c.mu.
 func (be *Backend) roundsCheck(s *consensus.Status, now time.Time) api.Check {
 	const name = "rounds"
-	if stalled := noQuorum(s.Turnout, s.Members(be.File)); stalled != "" && !s.Moved {
-		return check(name, api.Unhealthy, stalled, "The check `voting` of each silent member says what it needs.")
+	if s.Turnout.Silent > 0 && !s.Moved {
+		if stalled := noQuorum(s.Turnout, s.Members(be.File)); stalled != "" {
+			return check(name, api.Unhealthy, stalled, "The check `voting` of each silent member says what it needs.")
+		}
 	}
+
 	if lasts := be.health.tries.last(s, now); lasts >= roundSlow {
 		detail := fmt.Sprintf("nothing is being decided: height %d has not been decided for %s", s.RoundHeight, lasts.Round(time.Second))
 		if s.Member {
