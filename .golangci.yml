@@ -354,6 +354,12 @@ linters:
       # Tests close what they opened at the end of the process, and keep tables and -update flags in variables.
       - path: _test\.go
         linters: [errcheck, gochecknoglobals, noctx, bodyclose]
+      # This test is a program of an older release, so it uses deprecated names.
+      - path: ^cli/deprecated_test\.go$
+        text: SA1019
+      # The hostile peers are the test's own binary, which must become them before any test starts.
+      - path: ^testnet/hostile_test\.go$
+        linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
       - path-except: ^(intent|network|netting|ledger|leader|agreement)/[^/]+\.go$
         linters: [forbidigo]

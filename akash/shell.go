@@ -88,7 +88,7 @@ func sendInput(conn *websocket.Conn, in io.Reader) error {
 	for {
 		n, err := in.Read(frame[1:])
 		if n > 0 && conn.WriteMessage(websocket.BinaryMessage, frame[:1+n]) != nil || errors.Is(err, io.EOF) {
-			return nil
+			return nil //nolint:nilerr // the receiving side reports a broken connection
 		}
 		if err != nil {
 			return errors.Join(fmt.Errorf("reading the command's input: %w", err), conn.Close())

@@ -24,7 +24,7 @@ var (
 	_ = ledger.BatchRoot{Previous: ledger.BatchCID(""), Bundles: []ledger.Taken{}}
 	_ = ledger.Pending{Place: 1}
 	_ = ledger.ChunkEntry{Number: 1}
-	_ = netting.NonceMark(netting.Mark{})
+	_ = []netting.NonceMark{netting.Mark{}}
 
 	_ func(*client.Client, time.Duration) *client.Client                  = (*client.Client).Within
 	_ func(*ledger.Opening) (bool, error)                                 = (*ledger.Opening).OpenRequests

@@ -116,8 +116,7 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 
 func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *r.Item
-	i, err := t.ownItem(ctx, mint)
-	if err != nil {
+	if _, err := t.ownItem(ctx, mint); err != nil {
 		return err
 	}
 	if err := t.canPay(ctx, t.wallet.Fees(ctx)); err != nil {
@@ -131,7 +130,8 @@ func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 		return withTransaction(err)
 	}
 
-	if i, err = t.ownItem(ctx, mint); err != nil {
+	i, err := t.ownItem(ctx, mint)
+	if err != nil {
 		return err
 	}
 	v, now, err := t.wallet.Vault(ctx)

@@ -164,7 +164,7 @@ func (p *pod) runOnce(ctx context.Context) (replaced bool, err error) {
 	}
 
 	end()
-	<-ended
+	<-ended //nolint:errcheck // the process was ended on purpose
 	p.locked(func() { p.alive, p.current = nil, p.wanted })
 
 	return true, nil

@@ -77,7 +77,7 @@ func (s Supervisor) attempt(ctx context.Context) error {
 	case state == nil && ctx.Err() == nil:
 		return fmt.Errorf("starting the process: %w", err)
 	case state == nil, state.Success(), !state.Exited() && ctx.Err() != nil:
-		return nil
+		return nil //nolint:nilerr // it ended by itself, or as it was told to
 	case state.Exited():
 		return fmt.Errorf("exit code %d", state.ExitCode())
 	}
