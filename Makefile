@@ -19,7 +19,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build nightly
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick nightly
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -156,12 +156,17 @@ $(CHROMIUM): # Debian's
 	sudo=; [ "$$(id -u)" = 0 ] || sudo=sudo; \
 	$$sudo apt-get update -qq && $$sudo apt-get install -y -qq --no-install-recommends chromium fonts-dejavu-core
 
-js: build js-packages $(CHROMIUM) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
+js: js-checks $(CHROMIUM) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
+	CHROMIUM=$(CHROMIUM) npm run test:live --prefix clients/js
+
+js-quick: js-checks $(CHROMIUM) ## make js with only the wallet page on a real network
+	cd clients/js && CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec test/wallet-page.test.js
+
+js-checks: build js-packages
 	npm run types --prefix clients/js
 	npm test --prefix clients/js
 	npm run size --prefix clients/js
 	npm run page --prefix clients/js -- --check
-	CHROMIUM=$(CHROMIUM) npm run test:live --prefix clients/js
 
 js-packages: js-build ## dist/js: the JavaScript packages, built and packed
 	npm run packages --prefix clients/js
@@ -205,7 +210,7 @@ compat: tools js-build ## programs and data of every release in internal/compat/
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
 
-nightly: ## the checks that CI runs each night: race, cross, fuzz-api, autotls, netns and hostile
+nightly: ## the checks that CI runs each night: race, js, install-test, cross, fuzz-api, autotls, netns and hostile
 	.ci/run --nightly
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
