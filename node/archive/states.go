@@ -54,11 +54,14 @@ type States struct {
 	proven   *snapshot.Staged // the vault's events begin at it: the node takes it next
 	failures grace.Failures
 
-	height uint64    // of the newest call
-	tries  int       // one more than the attempts at it that failed although a peer that claims it was connected
-	asked  []peer.ID // the connected peers that claimed it at the last call
-	failed bool      // no peer gave a state for it that holds
+	height uint64 // of the newest call
+	tries  int    // one more than the attempts at it that failed although a peer that claims it was connected
+	failed bool   // no peer gave a state for it that holds
 	quiet  time.Time
+
+	// asked has the connected peers that claimed the height at the last call; nil at the first.
+	// It is a pointer because States was released as a comparable type.
+	asked *[]peer.ID
 }
 
 // NewStates returns a States.
@@ -159,10 +162,10 @@ func (s *States) count(peers []Peer) {
 		}
 	}
 
-	if slices.ContainsFunc(claim, func(id peer.ID) bool { return slices.Contains(s.asked, id) }) {
+	if s.asked != nil && slices.ContainsFunc(claim, func(id peer.ID) bool { return slices.Contains(*s.asked, id) }) {
 		s.tries++
 	}
-	s.asked = claim
+	s.asked = &claim
 }
 
 // reachable returns those of Peers that are connected now.
