@@ -28,6 +28,9 @@ const (
 	member     = "net/nodes/member1"
 	wallet     = " --home net/you"
 	passphrase = " --passphrase-file passphrase"
+
+	// waitsForFunds is in the status of an uncovered payment once the node has tried to select it.
+	waitsForFunds = `"next":"funds"`
 )
 
 func TestStoredDataOpenAndContinue(t *testing.T) {
@@ -36,6 +39,7 @@ func TestStoredDataOpenAndContinue(t *testing.T) {
 		f.openFiles(t, current)
 
 		net := startNetwork(t, current, f.dir, "--intents 0")
+		net.await(t, "/api/intents/"+f.pending, waitsForFunds)
 		f.compare(t, current, f.online)
 		for language, want := range f.outboxes {
 			for _, client := range []tree{current, release} {
@@ -76,6 +80,7 @@ func store(t *testing.T, release tree) *fixture {
 		f.paradox(t, release, "intent show "+f.outboxes[language]+" --wait settled"+wallet)
 	}
 	f.pending = f.field(t, release, fmt.Sprintf(pay, 100), "id")
+	net.await(t, "/api/intents/"+f.pending, waitsForFunds)
 
 	f.write(t, "receipt.json", net.await(t, "/api/intents/"+f.settled, `"state":"settled"`))
 	f.paradox(t, release, "batch export --out batch.car "+f.batch+wallet)
