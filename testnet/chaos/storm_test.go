@@ -17,6 +17,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet"
 	"github.com/phantom-paradox/paradox/testnet/tour"
 )
@@ -81,8 +82,12 @@ func TestKilledAtRandomMoments(t *testing.T) {
 	if digest != sum.StateDigests[0] {
 		t.Errorf("restarted, the nodes have the state %s, want %s, as before", digest, sum.StateDigests[0])
 	}
+
 	settled := w.history(t, height, digest)
-	maps.DeleteFunc(settled, func(_ intent.ID, from intent.Key) bool { return ofTour(sum, from) })
+	maps.DeleteFunc(settled, func(_ intent.ID, from intent.Key) bool {
+		// A member signs only heartbeats, which give expired intents their height.
+		return ofTour(sum, from) || network.IndexOf(w.file.Members, from) >= 0
+	})
 	if len(settled) != i.Settled {
 		t.Errorf("%d intents are in settled batches, want %d, as the launcher saw", len(settled), i.Settled)
 	}
