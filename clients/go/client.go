@@ -39,17 +39,25 @@ const maxAnswer = 16 << 20
 // answers.
 const answerWait = 10 * time.Second
 
+// defaultRetryWait is the default bound on waiting for a node's rate limit.
+const defaultRetryWait = 30 * time.Second
+
 // A Client sends requests to a node, and to the next one where it does not answer.
 type Client struct {
 	nodes   []string // base URLs
 	current *atomic.Int32
 	http    *http.Client
 	wait    time.Duration // for a whole answer of a node; callers bound event streams and batches by their context
+
+	// retryWait bounds the total time that one request waits because of Retry-After.
+	retryWait time.Duration
+	joiner    *joiner
 }
 
 // New returns a client for a node's address: a URL, or host:port. Others are asked where it does not answer.
 func New(address string, others ...string) (*Client, error) {
 	c := &Client{current: new(atomic.Int32), http: &http.Client{Transport: transport()}, wait: answerWait}
+	c.retryWait, c.joiner = defaultRetryWait, new(joiner)
 	for _, a := range append([]string{address}, others...) {
 		node, err := parseNode(a)
 		if err != nil {
@@ -63,7 +71,15 @@ func New(address string, others ...string) (*Client, error) {
 // WithTimeout returns a copy of the client with another bound on the time to answer.
 func (c *Client) WithTimeout(wait time.Duration) *Client {
 	other := *c
-	other.wait = wait
+	other.wait, other.joiner = wait, new(joiner)
+	return &other
+}
+
+// WithRetryWait returns a copy of the client that waits at most so long in all for a node that
+// answers 429 with Retry-After. The default is 30 seconds; with 0, the [Problem] is returned at once.
+func (c *Client) WithRetryWait(total time.Duration) *Client {
+	other := *c
+	other.retryWait, other.joiner = total, new(joiner)
 	return &other
 }
 
@@ -99,9 +115,14 @@ func (p *Problem) Error() string {
 	return fmt.Sprintf("%d: %s", p.StatusCode, s)
 }
 
-// Submit submits a list of intents as dag-cbor and returns the results in its order.
+// Submit submits a list of intents as dag-cbor and returns the results in its order. Concurrent
+// calls share requests, and a lone one is sent at once.
+//
+// After an error the intents may have arrived, and a refusal says nothing about an earlier sending.
+// Submit the same ones again, or let an [Outbox] do so.
 func (c *Client) Submit(ctx context.Context, list []*intent.Signed) ([]Result, error) {
-	return c.submit(ctx, "application/cbor", intent.EncodeList(list), len(list))
+	s := c.submitJoined(ctx, list)
+	return s.results, s.err
 }
 
 // SubmitJSON does what Submit does, with each intent as JSON, which is the form of wallets in browsers.
@@ -114,23 +135,29 @@ func (c *Client) SubmitJSON(ctx context.Context, intents []json.RawMessage) ([]R
 }
 
 func (c *Client) submit(ctx context.Context, kind string, body []byte, n int) ([]Result, error) {
+	s := c.submitBody(ctx, kind, body, n)
+	return s.results, s.err
+}
+
+// submitBody posts n encoded intents.
+func (c *Client) submitBody(ctx context.Context, kind string, body []byte, n int) submitted {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.nodes[0]+"/api/intents", bytes.NewReader(body))
 	if err != nil {
-		return nil, fmt.Errorf("client: %w", err)
+		return submitted{err: fmt.Errorf("client: %w", err)}
 	}
 	req.Header.Set("Content-Type", kind)
-	status, b, header, err := c.do(req)
+	a, lost, err := c.exchange(req)
 	if err != nil {
-		return nil, err
+		return submitted{doubt: lost, err: err}
 	}
 
 	var answer struct {
 		Results []Result `json:"results"`
 	}
-	if json.Unmarshal(b, &answer) == nil && answer.Results != nil && len(answer.Results) == n {
-		return answer.Results, nil
+	if json.Unmarshal(a.body, &answer) == nil && answer.Results != nil && len(answer.Results) == n {
+		return submitted{results: answer.Results, doubt: lost}
 	}
-	return nil, problem(status, b, header)
+	return submitted{doubt: lost, err: problem(a.status, a.body, a.header)}
 }
 
 // Intent returns the state of an intent. The error is ErrUnknown if the node has never seen it,

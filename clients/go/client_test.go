@@ -85,7 +85,7 @@ func TestProblems(t *testing.T) {
 		}
 	})
 
-	_, err := c.Submit(t.Context(), nil)
+	_, err := c.WithRetryWait(0).Submit(t.Context(), nil)
 	p, ok := errors.AsType[*Problem](err)
 	if !ok || p.RetryAfter != 3 || p.Code != intent.RateLimited {
 		t.Errorf("got %#v, want a problem with code %s and retry after 3 s", err, intent.RateLimited)

@@ -5,9 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
+	"strconv"
 	"strings"
+	"time"
 )
 
 // parseNode returns the base URL of a node's address: a URL, or host:port.
@@ -31,22 +34,68 @@ type answer struct {
 }
 
 func (c *Client) do(req *http.Request) (int, []byte, http.Header, error) {
-	a, err := try(c, req, func(req *http.Request) (answer, error) {
-		ctx, cancel := context.WithTimeout(req.Context(), c.wait)
-		defer cancel()
-		resp, err := c.http.Do(req.WithContext(ctx))
-		if err != nil {
-			return answer{}, err
-		}
-		defer resp.Body.Close()
-
-		b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
-		if err != nil {
-			return answer{}, fmt.Errorf("reading an answer: %w", err)
-		}
-		return answer{resp.StatusCode, b, resp.Header}, nil
-	})
+	a, _, err := c.exchange(req)
 	return a.status, a.body, a.header, err
+}
+
+// exchange sends a request, and repeats it for as long as the client waits for a rate limit. lost
+// reports whether the request may have reached a node whose answer did not come back.
+func (c *Client) exchange(req *http.Request) (a answer, lost bool, err error) {
+	ask := func(req *http.Request) (answer, error) {
+		a, err := c.roundTrip(req)
+		lost = lost || err != nil && !isDialError(err)
+		return a, err
+	}
+
+	ctx := req.Context()
+	for left := c.retryWait; ; {
+		if a, err = try(c, req, ask); err != nil {
+			return a, lost, err
+		}
+
+		wait := a.retryAfter()
+		deadline, bounded := ctx.Deadline()
+		if left -= wait; wait == 0 || left < 0 || bounded && time.Until(deadline) < wait {
+			return a, lost, nil
+		}
+		select {
+		case <-time.After(wait):
+		case <-ctx.Done():
+			return a, lost, nil
+		}
+	}
+}
+
+// retryAfter returns how long an answer of 429 asks to wait, and 0 for any other answer.
+func (a answer) retryAfter() time.Duration {
+	seconds, err := strconv.ParseUint(a.header.Get("Retry-After"), 10, 16)
+	if a.status != http.StatusTooManyRequests || err != nil {
+		return 0
+	}
+	return time.Duration(max(seconds, 1)) * time.Second //nolint:gosec // it has 16 bits
+}
+
+// isDialError reports whether a request failed before any of it was sent.
+func isDialError(err error) bool {
+	op, ok := errors.AsType[*net.OpError](err)
+	return ok && op.Op == "dial"
+}
+
+// roundTrip sends a request to one node and reads the whole answer.
+func (c *Client) roundTrip(req *http.Request) (answer, error) {
+	ctx, cancel := context.WithTimeout(req.Context(), c.wait)
+	defer cancel()
+	resp, err := c.http.Do(req.WithContext(ctx))
+	if err != nil {
+		return answer{}, err
+	}
+	defer resp.Body.Close()
+
+	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
+	if err != nil {
+		return answer{}, fmt.Errorf("reading an answer: %w", err)
+	}
+	return answer{resp.StatusCode, b, resp.Header}, nil
 }
 
 // try asks one node after the other until one answers, beginning with the one that did last. Every request of this package may arrive twice: an
