@@ -46,11 +46,13 @@ type Admitter struct {
 
 	// peerExpiry is the latest expiry of the gossiped intents that came too late, in unix seconds.
 	peerExpiry *atomic.Int64
+	// arrived wakes the Heartbeat when an intent is pooled or has come too late.
+	arrived notify.Notifier
 }
 
 // New makes an admitter.
 func New(cfg Config) *Admitter {
-	return &Admitter{cfg, make(chan struct{}, runtime.GOMAXPROCS(0)), newInFlight(), new(atomic.Int64)}
+	return &Admitter{cfg, make(chan struct{}, runtime.GOMAXPROCS(0)), newInFlight(), new(atomic.Int64), notify.New()}
 }
 
 // ErrNotReady is returned while the node has no state to check intents against.
@@ -138,6 +140,7 @@ func (a *Admitter) refusal(id intent.ID, err error) outcome.Verdict {
 func (a *Admitter) isKnown(id intent.ID) bool { return a.Pool.Known(id) || a.Outcomes.HasOutcome(id) }
 
 func (a *Admitter) notify() {
+	a.arrived.Notify()
 	for _, n := range a.Added {
 		n.Notify()
 	}

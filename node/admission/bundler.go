@@ -14,7 +14,8 @@ import (
 )
 
 const (
-	// bundleWait is how long an intent waits for others to share its bundle. It is too short for a person to notice.
+	// bundleWait is the pause after a bundle, in which further intents gather for the next. An intent
+	// that comes later is bundled at once.
 	bundleWait = 50 * time.Millisecond
 	// regossipAfter is the age at which a pending intent is bundled and gossiped again. It is longer than the two minutes for
 	// which gossip drops identical messages.
@@ -58,24 +59,28 @@ func (b *Bundler) Run(ctx context.Context) error {
 	defer start.Stop()
 
 	for {
-		b.bundle(ctx, b.Pool.Unbundled())
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-again.C:
-			b.repeat(ctx, b.Clock().Add(-regossipAfter))
-			continue
-		case <-start.C:
-			b.repeat(ctx, old)
-			continue
-		case <-b.Wake:
+		if fresh := b.Pool.Unbundled(); len(fresh) > 0 {
+			b.bundle(ctx, fresh)
+			sleep(ctx, bundleWait)
 		}
 
 		select {
 		case <-ctx.Done():
 			return nil
-		case <-time.After(bundleWait):
+		case <-again.C:
+			b.repeat(ctx, b.Clock().Add(-regossipAfter))
+		case <-start.C:
+			b.repeat(ctx, old)
+		case <-b.Wake:
 		}
+	}
+}
+
+// sleep returns after a duration, or when ctx ends.
+func sleep(ctx context.Context, d time.Duration) {
+	select {
+	case <-ctx.Done():
+	case <-time.After(d):
 	}
 }
 

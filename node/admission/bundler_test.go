@@ -81,3 +81,39 @@ func TestRepeatsLetNewIntentsPassAndStartNoSelection(t *testing.T) {
 		}
 	})
 }
+
+func TestALoneIntentIsBundledAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		pool, _ := mempool.New(&intent.Network{}, nowhere{}, openGate{})
+		pins, _ := admission.NewBundlePins(t.Context(), pool, nowhere{})
+		published, wake := make(lengths), notify.New()
+		bundler := admission.NewBundler(admission.BundlerConfig{
+			Pool: pool, Pins: pins, Publisher: published, Wake: wake, Made: notify.New(),
+			Metrics: metrics.New().Admission, Logger: slog.New(slog.DiscardHandler), Clock: time.Now,
+		})
+		go func() { _ = bundler.Run(t.Context()) }()
+
+		began := time.Now()
+		add := func(wallet byte) {
+			synctest.Wait()
+			s := &intent.Signed{Intent: intent.Intent{Kind: intent.Revoke, From: intent.Key{wallet}, To: &intent.Key{}}}
+			list := []mempool.Candidate{{ID: intent.ID(s.From), Signed: s, Wire: s.Encode()}}
+			if err := pool.Add(t.Context(), list, time.Now().UnixMilli())[0]; err != nil {
+				t.Fatal(err)
+			}
+			wake.Notify()
+		}
+		want := func(length int, after time.Duration) {
+			t.Helper()
+			if got := <-published; got != length || time.Since(began) != after {
+				t.Errorf("got a bundle of %d after %s, want %d after %s", got, time.Since(began), length, after)
+			}
+		}
+
+		add(1)
+		want(1, 0)
+		add(2)
+		add(3)
+		want(2, 50*time.Millisecond)
+	})
+}

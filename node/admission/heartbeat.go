@@ -14,8 +14,6 @@ import (
 )
 
 const (
-	// heartbeatPoll is how often a member looks for expired intents.
-	heartbeatPoll = 250 * time.Millisecond
 	// heartbeatGrace is how far a leader's clock may lag behind this node's. After that time, the next
 	// header's time has reached the expiry.
 	heartbeatGrace = 2 * time.Second
@@ -69,16 +67,7 @@ func NewHeartbeat(cfg HeartbeatConfig) *Heartbeat {
 
 // Run submits heartbeats as they become due, until ctx ends.
 func (h *Heartbeat) Run(ctx context.Context) error {
-	poll := time.NewTicker(heartbeatPoll)
-	defer poll.Stop()
-
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-poll.C:
-		}
-
+	for h.wait(ctx); ctx.Err() == nil; h.wait(ctx) {
 		now := h.cfg.Admitter.Clock()
 		if err := h.step(ctx, now); err != nil && ctx.Err() == nil {
 			if level, news := h.failures.Record(now, "heartbeat"); news {
@@ -87,6 +76,26 @@ func (h *Heartbeat) Run(ctx context.Context) error {
 			}
 		}
 	}
+	return nil
+}
+
+// wait returns when a step may have something to do: at the next attempt, or at the next second in
+// which an intent can expire. While no intent waits, it sleeps until one comes.
+func (h *Heartbeat) wait(ctx context.Context) {
+	a := h.cfg.Admitter
+	if op := h.cfg.Opening(); op != nil && a.Pool.Stats().Intents == 0 && a.peerExpiry.Load() <= op.MinTime() {
+		select {
+		case <-ctx.Done():
+		case <-a.arrived:
+		}
+	}
+
+	now := a.Clock()
+	next := time.Unix(now.Unix()+1, 0)
+	if h.due.After(now) && h.due.Before(next) {
+		next = h.due
+	}
+	sleep(ctx, next.Sub(now))
 }
 
 // step opens the member's entry or submits a heartbeat, if that is due.
@@ -186,4 +195,5 @@ func (a *Admitter) noteExpired(i *intent.Signed) {
 	for old := a.peerExpiry.Load(); old < i.Expires; old = a.peerExpiry.Load() {
 		a.peerExpiry.CompareAndSwap(old, i.Expires)
 	}
+	a.arrived.Notify()
 }
