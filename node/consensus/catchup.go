@@ -24,6 +24,7 @@ type catchUp struct {
 	after        time.Time // the next attempt begins no earlier
 	failures     grace.Failures
 	behind       bool // the vault shows a height settled that this node has not executed
+	unread       bool // the last attempt to read the vault's events has failed
 	confirmed    bool // the vault has shown the height that the node started from settled, as it has it
 	certificates map[uint64]*ledger.Certificate
 	prefetcher   batch.Prefetcher

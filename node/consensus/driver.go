@@ -80,9 +80,11 @@ func (e *Engine) fire(now time.Time) {
 		return
 	}
 
-	if e.idle() {
+	idle := e.idle()
+	if idle || r.resting {
 		r.restartView(now)
 	}
+	r.resting = idle
 
 	var due []timer
 	rest := r.timers[:0]
@@ -97,6 +99,18 @@ func (e *Engine) fire(now time.Time) {
 	for _, t := range due {
 		if t.timer.Kind != agreement.ViewTimer || !e.fireUnlessIdle(t) {
 			e.fired(t.timer)
+		}
+	}
+}
+
+// awaitTimers sets the alarm for the machine's timers.
+func (e *Engine) awaitTimers() {
+	if e.round == nil {
+		return
+	}
+	for _, t := range e.round.timers {
+		if t.timer.Kind != agreement.ViewTimer || !e.round.resting {
+			e.wakeAt(t.at)
 		}
 	}
 }

@@ -25,9 +25,6 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// pulse is how often the engine checks whether a round should start: far below any tick of a network file.
-const pulse = 25 * time.Millisecond
-
 // Config has the parts that an Engine works with. All are required but for Key and Settler.
 type Config struct {
 	File    *network.File
@@ -92,6 +89,7 @@ type Engine struct {
 	sync     catchUp
 	silence  silence
 	tick     tick
+	alarm    time.Time // when the loop wakes by itself; zero: never
 	failures recurringFailures
 
 	// The round, nil while the vote log or the vault does not allow one. round.base is settled, or the round is about to end.
@@ -103,13 +101,20 @@ type Engine struct {
 
 // tick is when the engine last did what it does now and then.
 type tick struct {
-	swept   time.Time
+	swept   int64     // the second of the last chores, in unix seconds
 	changed time.Time // the newest moment at which an intent became, or will become, proposable
 	recheck int64     // when time alone can next change the verdict on a waiting intent, in unix seconds; 0: never
 	marked  int64     // free intents that expired before this time, in unix seconds, are marked as expired
+
+	// ripening has the coming moments at which intents become proposable, ascending and up to changed.
+	ripening []time.Time
+	// ripe is the newest such moment that has passed. A selection from before it is out of date.
+	ripe time.Time
+	// header is when the settled height was decided, as far as this node knows. The tick counts from it.
+	header time.Time
 }
 
-// recurringFailures tracks the operations that can fail again at every pulse. Each is logged once, and again as a warning if it lasts.
+// recurringFailures tracks the operations that can fail again and again. Each is logged once, and again as a warning if it lasts.
 type recurringFailures struct {
 	events, netting, building grace.Failures
 }
@@ -148,7 +153,7 @@ func New(cfg Config) (*Engine, error) {
 	if e.settled, err = ledger.Load(e.File, e.cache); err != nil {
 		return nil, fmt.Errorf("loading the settled state: %w", err)
 	}
-	e.startHeight = e.settled.Height()
+	e.startHeight, e.tick.header = e.settled.Height(), time.Unix(min(e.settled.Time(), e.Clock().Unix()), 0)
 	if err := e.forgetSkipped(); err != nil { // a crash can come between the write of a state and that of the pool
 		return nil, err
 	}
@@ -172,12 +177,14 @@ func (e *Engine) Run(ctx context.Context) error {
 	defer e.leave()
 	defer e.stopCatchUp()
 	defer e.sync.prefetcher.Stop()
-	ticker := time.NewTicker(pulse)
-	defer ticker.Stop()
-	e.follow()
+	alarm := time.NewTimer(0)
+	defer alarm.Stop()
 
-	for e.failed == nil {
+	for e.advance(); e.failed == nil; e.advance() {
 		e.publish()
+		if alarm.Stop(); !e.alarm.IsZero() {
+			alarm.Reset(e.alarm.Sub(e.Clock()))
+		}
 
 		select {
 		case <-ctx.Done():
@@ -194,8 +201,7 @@ func (e *Engine) Run(ctx context.Context) error {
 			done()
 		case <-e.Wake:
 			e.poolChanged()
-		case <-ticker.C:
-			e.onPulse()
+		case <-alarm.C:
 		}
 	}
 	return e.failed
@@ -255,23 +261,6 @@ func (e *Engine) work(ctx context.Context, wg *sync.WaitGroup, fn func(ctx conte
 		case <-ctx.Done():
 		}
 	}()
-}
-
-// onPulse does what is due at every pulse: timers, round start, unanswered builds, expiry, retries.
-func (e *Engine) onPulse() {
-	now := e.Clock()
-	e.recheckIfDue(now)
-	e.fire(now)
-	e.rebuild()
-	e.maybeStart(now)
-	e.pollMembers(now)
-	if now.Sub(e.tick.swept) >= time.Second {
-		e.tick.swept = now
-		e.sweep(now)
-		e.follow()
-		e.deleteUnused()
-		e.retryHeld()
-	}
 }
 
 // sign signs a vote's bytes with the member key.

@@ -20,7 +20,7 @@ func (e *Engine) follow() {
 		since := e.seenSinceStart() // before the look: what is read now is no older
 		events, shown, err := e.readEvents()
 		e.note(&e.failures.events, "the vault's events cannot be read", err)
-		if err != nil {
+		if e.sync.unread = err != nil; e.sync.unread {
 			return
 		}
 		if !e.confirm(events, shown) {

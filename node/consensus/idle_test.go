@@ -25,7 +25,7 @@ func TestAnIdleRoundStaysInItsView(t *testing.T) {
 		m.start()
 		now := time.Now()
 		end := now.Add(4 * (ms(m.File.Params.ViewTimeout) + ms(m.File.Params.BundleAge))) // four times as long as view 0 lasts
-		for ; now.Before(end); now = now.Add(pulse) {
+		for ; now.Before(end); now = now.Add(25 * time.Millisecond) {
 			m.fire(now)
 		}
 		if got := m.round.machine.Status().View; got > 0 {

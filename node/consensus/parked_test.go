@@ -148,7 +148,7 @@ func TestAParkedBuyLosesItsAsk(t *testing.T) {
 	m.wantFate("the unfunded buy", unfunded, outcome.Dropped, intent.AskTaken)
 }
 
-// Neither the pulse nor the timer of a view nets a pool that has not changed.
+// Neither a wake-up nor the timer of a view nets a pool that has not changed.
 func TestAQuietPoolIsNotNetted(t *testing.T) {
 	m := newMember(t, 4)
 	rich, poor := m.wallets()
@@ -160,7 +160,7 @@ func TestAQuietPoolIsNotNetted(t *testing.T) {
 	}
 
 	before := selections()
-	m.do(m.onPulse)
+	m.do(m.advance)
 	m.staysInItsView()
 	if got := selections() - before; got != 0 {
 		t.Errorf("got %d selections, want none", got)

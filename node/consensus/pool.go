@@ -14,16 +14,34 @@ import (
 
 // This file drops intents from the pool, and records why the others wait.
 
+// maxRipening bounds the moments in tick.ripening. Further changes share the last one.
+const maxRipening = 64
+
 // poolChanged notes that the pool has changed, or the state against which it is checked.
 func (e *Engine) poolChanged() {
-	e.tick.changed = e.Clock().Add(time.Duration(e.File.Params.BundleAge) * time.Millisecond)
+	t := &e.tick
+	t.changed = e.Clock().Add(ms(e.File.Params.BundleAge))
+	t.ripening = append(t.ripening[:min(len(t.ripening), maxRipening-1)], t.changed)
+}
+
+// ripen notes the bundles that have become old enough to be proposed.
+func (e *Engine) ripen(now time.Time) {
+	for t := &e.tick; len(t.ripening) > 0 && e.reached(now, t.ripening[0]); t.ripening = t.ripening[1:] {
+		t.ripe = later(t.ripe, t.ripening[0])
+	}
 }
 
 // verdictsChanged notes that the last selection is out of date, although nothing has come that has to age first.
 func (e *Engine) verdictsChanged() {
-	if now := e.Clock(); now.After(e.tick.changed) {
-		e.tick.changed = now
+	e.tick.ripe = e.Clock()
+	e.tick.changed = later(e.tick.changed, e.tick.ripe)
+}
+
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
 	}
+	return b
 }
 
 // recheckIfDue asks for another selection when a waiting intent becomes valid or expires. In a quiet market nothing else would.

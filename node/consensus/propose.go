@@ -19,11 +19,12 @@ func (e *Engine) rebuild() {
 	if r == nil || r.build == nil || r.building {
 		return
 	}
-	if now := e.Clock(); r.dryRun.failed && now.Sub(r.dryRun.at) < rebuildAfter || r.dryRun.empty && now.Before(r.dryRun.restUntil) {
+	now, last := e.Clock(), r.dryRun
+	if last.failed && !e.reached(now, last.at.Add(rebuildAfter)) || last.empty && !e.reached(now, last.restUntil) {
 		return
 	}
 	op := e.proposable()
-	if op == nil || (e.knownEmpty() && !opensRequests(op) && !e.proposesChange()) {
+	if op == nil || last.empty && last.at.After(e.tick.ripe) && !opensRequests(op) && !e.proposesChange() {
 		return
 	}
 

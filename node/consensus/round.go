@@ -48,9 +48,10 @@ type scope struct {
 // A trigger holds the state that decides when the round starts. started is zero until this node starts it, or hears that another did, and does not
 // change after that.
 type trigger struct {
-	since   time.Time // when the node entered the round
 	started time.Time
 	dryRun  dryRun // the newest
+	// paidUntil rations dry runs: each moves it on by a quarter of the tick, from no earlier than its start.
+	paidUntil time.Time
 }
 
 // A driver feeds the machine, one call after the other: an effect can lead to the next call, which waits in calls until the machine has
@@ -60,6 +61,7 @@ type driver struct {
 	calls   []func(*agreement.Machine) []agreement.Effect
 	feeding bool
 	timers  []timer // that the machine has set and that have not fired
+	resting bool    // the round was idle at the last look, so its view's timer stands still
 }
 
 // A turn is the machine's view with its leader. At most one worker builds a proposal; if build is gone or of another view when it is done, its
@@ -132,7 +134,6 @@ func (e *Engine) enter(op *ledger.Opening) {
 	}
 	r := &round{
 		base: e.settled, inst: op.Instance(), seats: seats{members: members, order: e.schedule.Order(op.Instance().Height, e.settled.Seed(), members), place: place},
-		trigger:    trigger{since: e.Clock()},
 		proposals:  proposals{checks: map[intent.Hash]*checking{}, held: map[intent.Hash]bool{}, good: map[intent.Hash]*batch.Proposal{}},
 		attendance: attendance{heard: map[intent.Key]time.Time{}},
 	}

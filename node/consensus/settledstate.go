@@ -112,7 +112,7 @@ func (e *Engine) setProposable(op *ledger.Opening) {
 	}
 	e.Pool.Unpark(op.ChangedWallets(e.cached.number))
 	e.cached = cachedOpening{e.settled, number, op}
-	e.poolChanged()
+	e.verdictsChanged()
 }
 
 // openAt opens the state at a header's cut. batch.ErrBehind: the watcher has not seen it yet.

@@ -124,13 +124,16 @@ func (e *Engine) Standing(ctx context.Context) (inst ledger.Instance, s agreemen
 // pollMembers asks the other members for their standings while this one is silent or the round stalls.
 func (e *Engine) pollMembers(now time.Time) {
 	r := e.round
-	if r == nil || r.place == agreement.Observer || r.decision != nil || r.asking || now.Before(r.askAfter) {
+	if r == nil || r.place == agreement.Observer || r.decision != nil || r.asking {
 		return
 	}
 	rejoins, pause := e.wantsToRejoin(r), askStalled
 	if rejoins {
 		pause = askSilent
 	} else if r.view == 0 || e.VoteLog.Halted() != "" {
+		return
+	}
+	if !e.reached(now, r.askAfter) {
 		return
 	}
 

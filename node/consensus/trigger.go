@@ -8,11 +8,14 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/membership"
-	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
 // When a round starts: a quiet market still settles, a busy one makes bigger batches (docs/spec/round.md). It is local, and no validity
 // rule depends on it.
+
+// dryRunBurst is how many dry runs may follow each other beyond four per tick. A lone payment waits
+// for none, and a stream of intents that no batch can take causes few.
+const dryRunBurst = 8
 
 // A dryRun is a selection on the current pool that shows whether there is anything to propose.
 type dryRun struct {
@@ -30,7 +33,6 @@ func (e *Engine) maybeStart(now time.Time) {
 	if r == nil || !r.started.IsZero() || r.decision != nil || r.dryRun.running || e.Vault.Err() != nil {
 		return
 	}
-	stats := e.Pool.Stats()
 	if e.nothingWaits() {
 		return // the usual case, and the cheap one
 	}
@@ -39,23 +41,21 @@ func (e *Engine) maybeStart(now time.Time) {
 	if op == nil {
 		return
 	}
-	if e.due(r, op, now) {
+	if e.isDue(r.dryRun.selectable, now) || e.changeWaits() || e.requestWaits(op) {
 		e.start()
 		return
 	}
 
-	if !couldBeDue(&e.File.Params, stats, now.Sub(r.since), now) {
-		return
-	}
-	if !r.dryRun.failed && r.dryRun.at.After(e.tick.changed) {
-		return // nothing has changed since
+	if !e.isDue(e.Pool.Stats().Free, now) || !r.dryRun.failed && r.dryRun.at.After(e.tick.ripe) {
+		return // a dry run could start nothing, or nothing has changed since the last
 	}
 
-	if now.Sub(r.dryRun.at) < ms(e.File.Params.Tick)/4 || now.Before(r.dryRun.restUntil) {
+	price := ms(e.File.Params.Tick) / 4
+	if !e.reached(now, later(r.dryRun.restUntil, r.paidUntil.Add(-dryRunBurst*price))) {
 		return
 	}
-	began := e.Clock() // not now: a change that this pulse has noted is later, and would make the dry run stale
-	r.dryRun.running = true
+	began := e.Clock() // not now: proposable may have noted a later change, which would make the dry run stale
+	r.dryRun.running, r.paidUntil = true, later(r.paidUntil, now).Add(price)
 	e.startDryRun(r, op, e.Executor.DryRun, func(run batch.DryRun, err error) { e.dryRunDone(r, began, run, err) })
 }
 
@@ -76,15 +76,20 @@ func (e *Engine) knownEmpty() bool {
 	return e.round != nil && e.round.dryRun.empty && e.round.dryRun.at.After(e.tick.changed)
 }
 
-// couldBeDue reports whether the round would start if all free intents were selectable. Before that, a dry run could start nothing.
-func couldBeDue(p *network.Params, s mempool.Stats, since time.Duration, now time.Time) bool {
+// isDue reports whether a number of selectable intents starts the round.
+func (e *Engine) isDue(selectable int, now time.Time) bool {
+	p := &e.File.Params
 	switch {
-	case s.Free >= p.MaxIntents:
+	case selectable == 0:
+		return false
+	case selectable >= p.MaxIntents:
 		return true
-	case s.Free >= p.MinIntents && since >= ms(p.Tick):
+	case selectable >= p.MinIntents && e.reached(now, e.tick.header.Add(ms(p.Tick))):
 		return true
 	}
-	return s.Oldest > 0 && now.UnixMilli()-s.Oldest >= p.MaxWait
+
+	oldest := e.Pool.Stats().Oldest
+	return oldest > 0 && e.reached(now, time.UnixMilli(oldest+p.MaxWait))
 }
 
 // nothingWaits reports whether there is nothing that a height could hold: no intents, no withdrawal requests, no change of the members.
@@ -102,21 +107,6 @@ func (e *Engine) dryRunDone(r *round, began time.Time, run batch.DryRun, err err
 	}
 	r.dryRun.selectable, r.dryRun.empty = run.Selectable, run.Selectable == 0
 	e.explain(run.Pending, run.Taken)
-}
-
-// due reports whether the round's conditions hold.
-func (e *Engine) due(r *round, op *ledger.Opening, now time.Time) bool {
-	p := e.File.Params
-	n := r.dryRun.selectable
-	switch {
-	case n >= p.MaxIntents:
-		return true
-	case n > 0 && n >= p.MinIntents && now.Sub(r.since) >= ms(p.Tick):
-		return true
-	case n > 0 && now.UnixMilli()-e.Pool.Stats().Oldest >= p.MaxWait:
-		return true
-	}
-	return e.changeWaits() || e.requestWaits(op)
 }
 
 // changeWaits reports whether a quorum's operators want a change of the members: an empty height may carry it.

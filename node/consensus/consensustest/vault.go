@@ -20,6 +20,8 @@ type Vault struct {
 	mint intent.Key // the first
 	time int64      // of new views
 
+	margin uint64 // the cut margin, in slots
+
 	mu         sync.Mutex
 	cut        ledger.Cut
 	events     []ledger.Event
@@ -37,6 +39,7 @@ type Vault struct {
 // New returns the vault of a network with an entry of the fee owner in each mint.
 func New(f *network.File) *Vault {
 	v := &Vault{hash: f.Hash(), mint: f.Mints[0].Mint, slot: 100, members: f.Members, entries: map[intent.Key]uint32{}}
+	v.margin = f.Params.CutMargin
 	for _, m := range f.Mints {
 		v.Open(m.Mint, f.FeeOwner)
 	}
@@ -49,6 +52,11 @@ func (v *Vault) emit(e ledger.Event) {
 	e.Number, e.Slot = v.cut.Number+1, v.slot
 	v.cut = ledger.Cut{Number: e.Number, Hash: e.Next(v.cut.Hash)}
 	v.events = append(v.events, e)
+	v.notify()
+}
+
+// notify wakes the readers of all views; v.mu is held.
+func (v *Vault) notify() {
 	for _, view := range v.views {
 		view.updates.Notify()
 	}
@@ -142,10 +150,18 @@ func (v *Vault) Run(ctx context.Context) {
 	}
 }
 
+// idleSlots is the number of slots between two updates of a quiet vault. With an update at every slot,
+// no test would notice a timer that the engine fails to set.
+const idleSlots = 100
+
 // Pass lets a number of slots pass at once.
 func (v *Vault) Pass(slots uint64) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
+	young := len(v.events) > 0 && v.events[len(v.events)-1].Slot+v.margin > v.slot
+	if young || v.slot%idleSlots+slots >= idleSlots {
+		v.notify()
+	}
 	v.slot += slots
 }
 
@@ -276,6 +292,7 @@ func (w *View) SetTime(unix int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.time = unix
+	w.updates.Notify()
 }
 
 // Events returns the events with after < number <= to.
