@@ -103,6 +103,7 @@ func TestALoneIntentIsBundledAtOnce(t *testing.T) {
 			}
 			wake.Notify()
 		}
+
 		want := func(length int, after time.Duration) {
 			t.Helper()
 			if got := <-published; got != length || time.Since(began) != after {

@@ -114,7 +114,8 @@ type tick struct {
 	header time.Time
 }
 
-// recurringFailures tracks the operations that can fail again and again. Each is logged once, and again as a warning if it lasts.
+// recurringFailures tracks the operations that can fail repeatedly. Each is logged once, and again as
+// a warning if it lasts.
 type recurringFailures struct {
 	events, netting, building grace.Failures
 }
