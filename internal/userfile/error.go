@@ -1,0 +1,89 @@
+package userfile
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+)
+
+// An Error is a fault in the content of a file. It does not name the file.
+type Error struct {
+	Line, Column int    // Both count from 1, and are 0 where they are not known. Columns count characters.
+	Path         string // Path is the place in a JSON value, such as members[0].weight, or empty.
+	Problem      string
+}
+
+// Error returns the place and the problem.
+func (e *Error) Error() string {
+	place := ""
+	switch {
+	case e.Column > 0:
+		place = fmt.Sprintf("line %d, column %d: ", e.Line, e.Column)
+	case e.Line > 0:
+		place = fmt.Sprintf("line %d: ", e.Line)
+	}
+
+	if e.Path != "" {
+		place += e.Path + ": "
+	}
+	return place + e.Problem
+}
+
+// ErrorAt returns an error for the byte at offset in a text.
+func ErrorAt(text []byte, offset int, format string, args ...any) *Error {
+	e := &Error{Line: 1, Column: 1, Problem: fmt.Sprintf(format, args...)}
+	for _, c := range text[:min(max(offset, 0), len(text))] {
+		switch {
+		case c == '\n':
+			e.Line, e.Column = e.Line+1, 1
+		case utf8.RuneStart(c):
+			e.Column++
+		}
+	}
+	return e
+}
+
+const (
+	// maxQuoted is how many characters of a value an error shows. An address has up to 44.
+	maxQuoted = 48
+	// secretWords is the length of the shortest recovery phrase.
+	secretWords = 12
+)
+
+// Quote returns a value in quotes, shortened for an error. Of a value that may be a secret it
+// returns only the length.
+func Quote(value string) string {
+	n := utf8.RuneCountInString(value)
+	switch {
+	case MayBeSecret(value):
+		return "(" + strconv.Itoa(n) + " characters, not shown)"
+	case n > maxQuoted:
+		return fmt.Sprintf("%.*q…", maxQuoted, value)
+	}
+	return strconv.Quote(value)
+}
+
+// MayBeSecret reports whether a text looks like a secret key: it has a word that is longer than an
+// address, or is a list of many numbers or a recovery phrase.
+func MayBeSecret(text string) bool {
+	word, words, plain := 0, 0, true
+	for _, c := range text {
+		if c > 'z' || !isAlphanumeric(byte(c)) {
+			word, plain = 0, plain && strings.ContainsRune(" \t\r\n,[]", c)
+			continue
+		}
+
+		if word++; word == 1 {
+			words++
+		}
+		if word > maxQuoted {
+			return true
+		}
+	}
+	return plain && words >= secretWords
+}
+
+func isDigit(c byte) bool { return '0' <= c && c <= '9' }
+
+func isAlphanumeric(c byte) bool { return isDigit(c) || 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' }

@@ -1,0 +1,371 @@
+package userfile
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+)
+
+// A Column is a column that a [Table] reads.
+type Column struct {
+	// Names are the titles that the column may have, in lower case. Errors use the first, and the
+	// first wins if a header has several.
+	Names []string
+	// Optional means that a file may lack the column. Optional columns come last.
+	Optional bool
+	// ByTitle means that only a file with a header can have this optional column.
+	ByTitle bool
+	// Amount means that the cells are read with [Table.Amount].
+	Amount bool
+}
+
+// A Row is a row of a table.
+type Row struct {
+	Line int
+	// Cells has one trimmed cell per [Column], which is empty if the file lacks it. The slice is
+	// valid until the next row is read.
+	Cells []string
+	// Err is an [*Error] if the row does not fit the columns. Later rows can still be read.
+	Err error
+}
+
+// A Table reads CSV as spreadsheets and people write it, one row at a time.
+//
+// The separator is a comma, a semicolon, a tab or a bar. A header names the columns in any order,
+// among others, and may follow a title. Without a header the columns have their given order, and
+// there are no others. Empty rows are skipped. Lines that are not UTF-8 are read as Windows-1252.
+type Table struct {
+	columns []Column
+	rows    *rowReader
+	cells   []string
+
+	at     []int // at has the index in a row of each column, or -1.
+	header int   // header is the line of the first header, or 0.
+	width  int   // width is the most cells of a row.
+	titled int   // titled counts the cells up to the last one with a title.
+
+	warning string
+
+	mark     byte // mark is the decimal mark of the amounts, once one of them has shown it.
+	markLine int
+}
+
+// maxTitleRows is how many rows may precede the header.
+const maxTitleRows = 50
+
+// NewTable finds the separator and the header at the start of r. The caller bounds the size of r.
+func NewTable(r io.Reader, columns ...Column) (*Table, error) {
+	r = NewReader(r)
+	head := make([]byte, MaxRow)
+	n, err := fill(r, head)
+	if head = head[:n]; err != nil {
+		r = failing{err}
+	}
+	if err != nil && err != io.EOF {
+		return nil, err
+	}
+	if err := checkNotBinary(head); err != nil {
+		return nil, err
+	}
+
+	t, err := layout(head, columns)
+	if err != nil {
+		return nil, err
+	}
+
+	// An amount such as 1,234 is understood by the other amounts, also by those below it.
+	t.learnMark(n < MaxRow, head)
+	t.rows = newRowReader(io.MultiReader(bytes.NewReader(head), r), t.rows.separator)
+	return t, nil
+}
+
+// learnMark looks for the decimal mark in the start of the file, which is all of it if whole is set.
+func (t *Table) learnMark(whole bool, head []byte) {
+	if !whole {
+		head = head[:bytes.LastIndexAny(head, "\r\n")+1]
+	}
+	probe := *t
+	probe.rows, probe.at = newRowReader(bytes.NewReader(head), t.rows.separator), slices.Clone(t.at)
+
+	for row, err := probe.Next(); err == nil && probe.mark == 0; row, err = probe.Next() {
+		for i, c := range t.columns {
+			if c.Amount && row.Err == nil {
+				_, _ = probe.Amount(row, i) // Errors are reported when the row is read.
+			}
+		}
+	}
+	t.mark, t.markLine = probe.mark, probe.markLine
+}
+
+// layout returns a table with the separator and the columns of a file that begins with head.
+func layout(head []byte, columns []Column) (*Table, error) {
+	var best *Table
+	var partial error
+	bestScore := -1
+	for _, separator := range []byte("\t;,|") {
+		t := &Table{columns: columns, rows: newRowReader(bytes.NewReader(head), separator)}
+		t.cells = make([]string, len(columns))
+		first, err := t.findHeader()
+		if t.header > 0 {
+			return t, err
+		}
+		if partial == nil {
+			partial = err
+		}
+
+		t.byPosition()
+		score := min(first, t.required())
+		if score > bestScore || score == bestScore && score < t.required() && separator == ',' {
+			best, bestScore = t, score
+		}
+	}
+	return best, partial
+}
+
+// findHeader looks for the header, and returns the number of cells in the first row. Without a
+// header, the error is about a row that names only some of the columns.
+func (t *Table) findHeader() (first int, partial error) {
+	for range maxTitleRows {
+		cells, err := t.rows.next()
+		if errors.Is(err, io.EOF) {
+			break
+		}
+		if err != nil || t.isEmpty(cells) {
+			continue
+		}
+
+		isHeader, err := t.readHeader(cells)
+		if isHeader {
+			t.header = t.rows.start
+			return len(cells), err
+		}
+		if first == 0 && t.readUnknownHeader(cells) {
+			return len(cells), nil
+		}
+		if first == 0 {
+			first = len(cells)
+		}
+		if partial == nil {
+			partial = t.checkPartialHeader(cells)
+		}
+	}
+	return first, partial
+}
+
+// readUnknownHeader reports whether a row is a header that has the title of the amount in its
+// given place and contradicts no other. It then takes the columns in their given order.
+func (t *Table) readUnknownHeader(cells []string) bool {
+	if len(cells) != t.required() {
+		return false
+	}
+
+	found := false
+	for i, c := range t.columns {
+		at := slices.IndexFunc(cells, func(cell string) bool { return slices.Contains(c.Names, title(cell)) })
+		if at >= 0 && at != i {
+			return false
+		}
+		found = found || at == i && c.Amount
+	}
+
+	if found {
+		t.byPosition()
+		t.header = t.rows.start
+		t.warning = t.rows.errorf("the header's titles are not known, so the columns are read as %s", t.names()).Error()
+	}
+	return found
+}
+
+// Warning returns what the user should be told about how the file is read, or "".
+func (t *Table) Warning() string { return t.warning }
+
+// checkPartialHeader returns an error if a row has titles, but not all that are required.
+func (t *Table) checkPartialHeader(cells []string) error {
+	var missing []string
+	found := 0
+	for _, c := range t.columns {
+		switch {
+		case slices.ContainsFunc(cells, func(cell string) bool { return slices.Contains(c.Names, title(cell)) }):
+			found++
+		case !c.Optional:
+			missing = append(missing, c.Names[0])
+		}
+	}
+
+	hasNumber := slices.ContainsFunc(cells, func(cell string) bool { return cell != "" && isDigit(cell[0]) })
+	if found == 0 || len(cells) < 2 || hasNumber {
+		return nil
+	}
+	return t.rows.errorf("the header has no column %s; name the columns %s", strings.Join(missing, " or "), t.names())
+}
+
+// byPosition takes the columns in their given order.
+func (t *Table) byPosition() {
+	for i, c := range t.columns {
+		if t.at = append(t.at, i); c.ByTitle {
+			t.at[i] = -1
+		} else {
+			t.width, t.titled = i+1, i+1
+		}
+	}
+}
+
+// title returns a header's cell as Column.Names has it, without a unit in brackets.
+func title(cell string) string {
+	if at := strings.IndexAny(cell, "(["); at > 0 {
+		cell = cell[:at]
+	}
+	return strings.ToLower(strings.ReplaceAll(strings.Trim(cell, " #*:"), "_", " "))
+}
+
+// readHeader reports whether a row names all required columns, and takes their places if it does.
+func (t *Table) readHeader(cells []string) (bool, error) {
+	at := make([]int, len(t.columns))
+	var twice error
+	for i, c := range t.columns {
+		var found []int
+		for k, cell := range cells {
+			switch rank := slices.Index(c.Names, title(cell)); {
+			case rank < 0:
+			case len(found) > 0 && rank == 0 && title(cells[found[0]]) != c.Names[0]:
+				found = []int{k}
+			case len(found) == 0 || rank == 0 || title(cells[found[0]]) != c.Names[0]:
+				found = append(found, k)
+			}
+		}
+
+		if len(found) == 0 && !c.Optional {
+			return false, nil
+		}
+		if at[i] = append(found, -1)[0]; len(found) > 1 {
+			twice = t.rows.errorf("columns %d and %d could both be the %s; rename one", found[0]+1, found[1]+1, c.Names[0])
+		}
+	}
+
+	t.at, t.width, t.titled = at, len(cells), len(withoutEmptyEnd(cells))
+	return true, twice
+}
+
+// withoutEmptyEnd returns a row up to its last cell that is not empty.
+func withoutEmptyEnd(cells []string) []string {
+	for len(cells) > 0 && cells[len(cells)-1] == "" {
+		cells = cells[:len(cells)-1]
+	}
+	return cells
+}
+
+// required returns the number of columns that are not optional.
+func (t *Table) required() int {
+	if i := slices.IndexFunc(t.columns, func(c Column) bool { return c.Optional }); i >= 0 {
+		return i
+	}
+	return len(t.columns)
+}
+
+// names returns the names of the required columns as a header.
+func (t *Table) names() string {
+	var names []string
+	for _, c := range t.columns[:t.required()] {
+		names = append(names, c.Names[0])
+	}
+	return strings.Join(names, ",")
+}
+
+// isEmpty reports whether a row has no data: it is blank, a comment, a code fence, a prompt, or
+// the line that tells Excel the separator.
+func (t *Table) isEmpty(cells []string) bool {
+	switch cells = withoutEmptyEnd(cells); len(cells) {
+	case 0:
+		return true
+	case 1:
+		return cells[0][0] == '#' || strings.HasPrefix(cells[0], "sep=") || isCopied([]byte(cells[0]))
+	}
+	return false
+}
+
+// Has reports whether the file has the column with the given index.
+func (t *Table) Has(column int) bool { return t.at[column] >= 0 }
+
+// Next returns the next row, or io.EOF. Any other error ends the table too.
+func (t *Table) Next() (Row, error) {
+	for {
+		cells, err := t.rows.next()
+		if _, inRow := errors.AsType[*Error](err); inRow && t.rows.line < t.header {
+			continue
+		}
+		if err != nil {
+			return Row{}, err
+		}
+		if t.rows.start <= t.header || t.isEmpty(cells) {
+			continue
+		}
+
+		// Files that were joined have a header each.
+		if !t.hasAmount(cells) {
+			if isHeader, err := t.readHeader(cells); err != nil {
+				return Row{}, err
+			} else if isHeader {
+				continue
+			}
+		}
+		return Row{Line: t.rows.start, Cells: t.cells, Err: t.pick(cells)}, nil
+	}
+}
+
+// hasAmount reports whether an amount of a row begins with a digit, so that it is not a header.
+func (t *Table) hasAmount(cells []string) bool {
+	for i, at := range t.at {
+		if t.columns[i].Amount && at >= 0 && at < len(cells) && cells[at] != "" && isDigit(cells[at][0]) {
+			return true
+		}
+	}
+	return false
+}
+
+// pick copies the cells of the columns from a row.
+func (t *Table) pick(cells []string) error {
+	clear(t.cells)
+	short := false
+	for i, at := range t.at {
+		if at >= 0 && at < len(cells) {
+			t.cells[i] = cells[at]
+		}
+		short = short || at >= len(cells) && !t.columns[i].Optional
+	}
+
+	switch filled := len(withoutEmptyEnd(cells)); {
+	case short:
+		return t.rows.errorf("want %s, have %d", t.wanted(), len(cells))
+	case len(cells) > t.width && filled > t.titled:
+		return t.rows.errorf("want %s, have %d; put a value with %q into quotes, or name more columns in a header",
+			t.wanted(), filled, rune(t.rows.separator))
+	}
+
+	for i, cell := range t.cells {
+		if len(cell) > MaxCell {
+			return t.rows.errorf("the %s is longer than %d bytes", t.columns[i].Names[0], MaxCell)
+		}
+		if strings.ContainsFunc(cell, unicode.IsControl) {
+			return t.rows.errorf("the %s has a line break, a tab or another control character", t.columns[i].Names[0])
+		}
+	}
+	return nil
+}
+
+// wanted describes the cells of a row.
+func (t *Table) wanted() string {
+	if t.header > 0 {
+		return fmt.Sprintf("%d fields as in the header", t.titled)
+	}
+
+	count := strconv.Itoa(t.required())
+	if words := []string{"two", "three", "four"}; t.required() >= 2 && t.required()-2 < len(words) {
+		count = words[t.required()-2]
+	}
+	return count + " fields (" + t.names() + ")"
+}
