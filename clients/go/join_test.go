@@ -124,8 +124,10 @@ func TestOneCallerCannotFailTheOthersOfItsList(t *testing.T) {
 						t.Errorf("%s: got %v for another caller, want its result", name, err)
 					}
 				})
+
 				synctest.Wait()
 			}
+
 			callers.Wait()
 		})
 	}

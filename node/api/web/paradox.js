@@ -41,6 +41,7 @@ var PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL = 2012;
 var PARADOX_ERROR__CLIENT__DROPPED = 2013;
 var PARADOX_ERROR__CLIENT__TRANSACTION_FAILED = 2014;
 var PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN = 2015;
+var PARADOX_ERROR__CLIENT__INVALID_REQUEST = 2020;
 var PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE = 2030;
 
 // packages/core/dist/errors.js
@@ -80,12 +81,13 @@ var messages = {
   2007: "the node {node} refused {id}: {code}: {field} {detail}",
   2008: "the intent {id} is signed, and whether a node has it is unknown: {attempts}; call again with reference {reference}",
   2009: "the reference {reference} belongs to another intent, {id}; use a reference of its own for each wish",
-  2010: "the intent {id} of reference {reference} expired at {expires}; if its status is not accepted or settled, use a new reference",
+  2010: "the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle",
   2011: "nodes disagree about {what}: {answers}",
   2012: "all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled",
   2013: "the intent {id} was dropped: {code}: {detail}",
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
   2015: "the transaction {signature} was sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
+  2020: "the payment request is not valid: {detail}",
   2030: "the node {node} lacks heights before {first}: {detail}",
   3e3: "{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>",
   4e3: "gossip configuration: {field}: {detail}",
@@ -4674,6 +4676,7 @@ function settle(config) {
     answerTimeout: milliseconds("answerTimeout", config.answerTimeout, 1e4),
     streamTimeout: milliseconds("streamTimeout", config.streamTimeout, 45e3),
     pollInterval: milliseconds("pollInterval", config.pollInterval, 500),
+    retryWait: milliseconds("retryWait", config.retryWait, 3e5),
     correctClock: config.correctClock ?? false,
     onNotice: config.onNotice ?? (() => void 0)
   };
@@ -5250,43 +5253,56 @@ var Nodes = class {
    * next node is asked. An error that says nothing against the node (a refusal, a 404) is thrown at once.
    */
   async ask(question, read) {
-    const attempts = [];
-    const errors = [];
     const later = (n) => n.address === question.first ? 0 : 1;
-    for (const node of this.usable().sort((a, b) => later(a) - later(b))) {
-      question.signal?.throwIfAborted();
-      try {
-        return await this.askNode(node, question, read);
-      } catch (error) {
+    return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+      for (const node of nodes) {
         question.signal?.throwIfAborted();
-        if (!this.blame(node, error)) {
-          throw error;
+        try {
+          return { value: await this.askNode(node, question, read) };
+        } catch (error) {
+          question.signal?.throwIfAborted();
+          if (!this.blame(node, error)) {
+            throw error;
+          }
+          failed.set(node, error);
         }
-        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
-        errors.push(error);
       }
-    }
-    throw this.failure(attempts, errors);
+      return void 0;
+    });
   }
   /** Asks all usable nodes at once and gives what each answered. */
   async askAll(question, read) {
-    const attempts = [];
-    const errors = [];
-    const answers = await Promise.all(this.usable().map(async (node) => {
-      try {
-        return [{ node: node.address, answer: await this.askNode(node, question, read) }];
-      } catch (error) {
-        question.signal?.throwIfAborted();
-        this.blame(node, error);
-        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
-        errors.push(error);
-        return [];
+    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
+      const answers = await Promise.all(nodes.map(async (node) => {
+        try {
+          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
+        } catch (error) {
+          question.signal?.throwIfAborted();
+          this.blame(node, error);
+          failed.set(node, error);
+          return [];
+        }
+      }));
+      return answers.some((a) => a.length > 0) ? { value: answers.flat() } : void 0;
+    });
+  }
+  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
+  async withinLimits(nodes, question, round) {
+    const failed = /* @__PURE__ */ new Map();
+    for (let left = this.settings.retryWait; ; ) {
+      const result = await round(nodes, failed);
+      if (result !== void 0) {
+        return result.value;
       }
-    }));
-    if (answers.every((a) => a.length === 0)) {
-      throw this.failure(attempts, errors);
+      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
+      if (nodes.length === 0) {
+        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
+        throw this.failure(attempts, [...failed.values()]);
+      }
+      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
+      left -= wait;
+      await this.settings.clock.sleep(wait, question.signal);
     }
-    return answers.flat();
   }
   /** The error where no node answered: the one node's own, or one that names them all. */
   failure(attempts, errors) {
@@ -5398,7 +5414,8 @@ var Nodes = class {
       value = void 0;
     }
     const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
-    if (!good) {
+    const limited = response.status === 429 && value?.results === void 0;
+    if (!good || limited) {
       throw problem(address2, response, value);
     }
     if (value === void 0) {
@@ -5407,6 +5424,10 @@ var Nodes = class {
     return value;
   }
 };
+function retryAfterOf(error) {
+  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
+  return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
+}
 function abortable(promise, signal) {
   if (signal === void 0) {
     return promise;
@@ -5488,7 +5509,7 @@ async function* pages(nodes, path2, query, signal, most = mostPages) {
 
 // packages/client/dist/payments.js
 var mostHistoryPages = 1e5;
-async function* findPayments(settings, nodes, filter, signal) {
+async function* findPayments(settings, nodes, filter, signal, least = 1n) {
   const mint = filter.mint === void 0 ? void 0 : mintOf(settings.network, filter.mint).mint;
   const query = new URLSearchParams({ kind: "pay", direction: "in", ...filter.memo !== void 0 && { memo: filter.memo } });
   if (filter.since !== void 0) {
@@ -5508,12 +5529,15 @@ async function* findPayments(settings, nodes, filter, signal) {
     }
     const named = page.objects("history").filter((h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in");
     for (const h of named.filter((h2) => filter.memo === void 0 || h2.textOr("memo", "") === filter.memo)) {
+      if (h.has("amount") && h.amount("amount") < least) {
+        continue;
+      }
       const status = await fetchStatus(settings, nodes, h.id("id"), signal);
       if (status.state === "unknown" && status.first !== void 0) {
         incomplete = incompleteError(status.node, status, doubt);
       }
       const { intent } = status;
-      if (!("accepted" in status) || intent?.kind !== "pay" || intent.to !== filter.to) {
+      if (!("accepted" in status) || intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
         continue;
       }
       if ((filter.memo ?? intent.memo) === intent.memo && (mint ?? intent.mint) === intent.mint) {
@@ -5523,6 +5547,68 @@ async function* findPayments(settings, nodes, filter, signal) {
   }
   if (incomplete !== void 0) {
     throw incomplete;
+  }
+}
+
+// packages/client/dist/request.js
+var invalid3 = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_REQUEST, { detail });
+function checkRequest(network, input) {
+  const { amount, reference, since } = input;
+  const mint = mintOf(network, input.mint);
+  if (reference !== void 0 && !/^[!-~]([ -~]{0,62}[!-~])?$/.test(reference)) {
+    throw invalid3("the reference must be 1 to 64 ASCII characters, without a space at either end");
+  }
+  if (since !== void 0 && !(since.getTime() >= 1e3)) {
+    throw invalid3("since is not a valid time");
+  }
+  return {
+    to: parseKey(input.to),
+    mint: mint.mint,
+    ...amount !== void 0 && { amount: parseAmount(amount, mint) },
+    ...reference !== void 0 && { reference },
+    ...since !== void 0 && { since }
+  };
+}
+function formatRequestLink(network, page, input) {
+  const { to, mint, amount, reference, since } = checkRequest(network, input);
+  const query = new URLSearchParams({
+    ...amount !== void 0 && { amount: formatDecimal(amount, mintOf(network, mint).decimals) },
+    ...reference !== void 0 && { memo: reference },
+    network: network.hash,
+    ...since !== void 0 && { since: `${Math.floor(since.getTime() / 1e3)}` },
+    "spl-token": mint
+  });
+  return `${page.replace(/#.*/s, "")}#pay:${to}?${query}`;
+}
+async function findPayment(settings, nodes, input, signal) {
+  const { to, mint, amount = 1n, reference, since } = checkRequest(settings.network, input);
+  if (reference === void 0) {
+    throw invalid3("without a reference, its payment cannot be told from any other");
+  }
+  const filter = { to, mint, memo: reference, ...since && { since } };
+  for await (const payment of findPayments(settings, nodes, filter, signal, amount)) {
+    return payment;
+  }
+  return void 0;
+}
+async function waitForPayment(settings, nodes, input, signal) {
+  const request = checkRequest(settings.network, input);
+  for (let warned = false; ; await settings.clock.sleep(settings.pollInterval, signal)) {
+    try {
+      const payment = await findPayment(settings, nodes, request, signal);
+      if (payment !== void 0) {
+        return payment;
+      }
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__INVALID_REQUEST) || nodes.order().length === 0) {
+        throw error;
+      }
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE) && !warned) {
+        warned = true;
+        settings.onNotice({ node: error.context.node, error });
+      }
+    }
   }
 }
 
@@ -5744,232 +5830,154 @@ var Lock = class {
   }
 };
 
-// packages/client/dist/wishes.js
+// packages/client/dist/nonces.js
 var nonceWindow = 1024n;
 var margin = 60n;
-var Wishes = class {
+var Nonces = class {
   settings;
   nodes;
   time;
   lock = new Lock();
-  // Nonces that this client used, by wallet and signing key: a node that is behind would hand them out again.
-  used = /* @__PURE__ */ new Map();
+  windows = /* @__PURE__ */ new Map();
+  // The nonces that this client has sent, with their intents' expiry: a node that is behind would offer them again.
+  sent = /* @__PURE__ */ new Map();
+  calls = 0;
   constructor(settings, nodes, time) {
     this.settings = settings;
     this.nodes = nodes;
     this.time = time;
   }
-  /** Turns a wish into an intent that a node has. */
-  async submit(plan, signal) {
-    return this.lock.run(`reference ${plan.reference ?? plan.wish}`, async () => {
+  /** Calls `keep` with the lowest free nonce. `keep` must store the draft that holds it. */
+  take(from, signer, keep, signal) {
+    const name = `${from} ${signer}`;
+    const call = ++this.calls;
+    return this.lock.run(name, async () => {
       signal?.throwIfAborted();
-      const kept = await this.find(plan);
-      if (kept === void 0) {
-        return this.begin(plan, signal);
+      let window = this.windows.get(name);
+      if (window === void 0 || window.calls < call) {
+        window = await this.read(from, signer, signal);
+        this.windows.set(name, window);
       }
-      if (kept.wish !== plan.wish) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { reference: kept.reference, id: kept.id });
+      while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
+        window.next++;
       }
-      return this.resume(kept, plan, signal);
+      if (window.next === 0n || window.next > window.last) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
+      }
+      const kept = await keep(window.next);
+      window.next++;
+      return kept;
     });
   }
-  /**
-   * The record that a wish goes on with: that of its reference, or without one an equal wish whose fate is unknown, so that a plain
-   * second call after a lost connection does not pay twice.
-   */
-  async find(plan) {
-    if (plan.reference !== void 0) {
-      return this.settings.store.get(plan.reference);
-    }
-    const all = await this.settings.store.list();
-    return all.find((r) => !r.named && !r.known && r.sig !== void 0 && r.wish === plan.wish);
+  /** Notes that a node has an intent. */
+  note(intent) {
+    const name = `${intent.from} ${signingKey(intent)}`;
+    this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent.expires));
   }
-  async begin(plan, signal) {
-    const { store, network } = this.settings;
-    const created = await this.time.now(signal);
-    const key = `${plan.from} ${plan.signer.address}`;
-    const { record, intent } = await this.lock.run(`nonce ${key}`, async () => {
-      const nonce = plan.nonce ?? await this.freeNonce(plan.from, plan.signer.address, signal);
-      const draft = plan.build(nonce, created);
-      const kept = {
-        reference: plan.reference ?? crypto.randomUUID(),
-        wish: plan.wish,
-        named: plan.reference !== void 0,
-        id: intentId(network, draft),
-        text: intentText(network, draft),
-        known: false
-      };
-      await store.set(kept);
-      return { record: kept, intent: draft };
+  async read(from, signer, signal) {
+    const { network, store } = this.settings;
+    const { calls } = this;
+    const now = await this.time.now(signal);
+    const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
+    const { floor, next, taken } = await this.nodes.ask({ path: path2, signal }, (a) => {
+      const [floor2, next2, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
+      const fits = next2 === 0n || next2 > floor2 && next2 <= floor2 + nonceWindow;
+      if (a.key("wallet") !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
+        throw a.wrong(`next ${next2} does not fit floor ${floor2}, or it is of another wallet`);
+      }
+      return { floor: floor2, next: next2, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next2 + BigInt(k)] : [])) };
     });
-    try {
-      return await this.signAndSend(record, intent, plan.signer, false, signal);
-    } catch (error) {
-      const now = await store.get(record.reference);
-      if (now !== void 0 && !now.named && now.sig === void 0) {
+    const sent = this.sent.get(`${from} ${signer}`);
+    sent?.forEach((expires, nonce) => (nonce <= floor || expires + margin < now) && sent.delete(nonce));
+    for (const record of await store.list()) {
+      const intent = parseIntentText(network, record.text);
+      if (intent.expires + margin >= now) {
+        if (intent.from === from && signingKey(intent) === signer) {
+          taken.add(intent.nonce);
+        }
+      } else if (!record.named && record.sig === void 0 && record.earlier === void 0) {
         await store.delete(record.reference);
       }
-      throw error;
     }
+    return { calls, next, taken, last: floor + nonceWindow };
   }
-  async resume(record, plan, signal) {
-    const { store, network } = this.settings;
-    const intent = parseIntentText(network, record.text);
-    const over = intent.expires <= await this.time.now(signal);
-    if (record.sig !== void 0 && (record.known || over)) {
-      const status = await fetchStatus(this.settings, this.nodes, record.id, signal);
-      const taken = status.state === "accepted" || status.state === "settled";
-      if (taken || status.state === "pending" || !over && status.state !== "unknown") {
-        await this.acknowledge({ ...record, known: true });
-        const signed = signedOf(intent, record.sig, record.form);
-        return { id: record.id, signed, reference: record.reference, node: status.node, state: status.state, resumed: true };
-      }
-      if (over && status.state === "unknown" && status.first !== void 0 && !await this.unspent(intent, signal)) {
-        const doubt = `they may have settled ${record.id}: ask an archive, and forget the reference "${record.reference}" only if they have not.`;
-        throw incompleteError(status.node, status, doubt);
-      }
-    }
-    if (!over) {
-      return this.signAndSend(record, intent, plan.signer, true, signal);
-    }
-    const sure = intent.expires + margin <= await this.time.now(signal);
-    if (!sure || record.named && record.sig !== void 0) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference: record.reference, id: record.id, expires: intent.expires });
-    }
-    await store.delete(record.reference);
-    return this.begin(plan, signal);
+};
+
+// packages/client/dist/sender.js
+var lanes = 2;
+var Sender = class {
+  network;
+  nodes;
+  queue = [];
+  busy = 0;
+  constructor(network, nodes) {
+    this.network = network;
+    this.nodes = nodes;
   }
-  /** Reports whether the nonce of an expired intent shows that no height took it. That of a session key cannot: the network forgets it. */
-  async unspent(intent, signal) {
-    const path2 = `/api/user/nonce?wallet=${intent.from}`;
-    return signingKey(intent) === intent.from && await this.nodes.ask({ path: path2, signal }, (a) => a.amount("next")) === intent.nonce;
-  }
-  /** Notes that a node has an intent. A record without the caller's reference is not needed any more. */
-  async acknowledge(record) {
-    await (record.named ? this.settings.store.set(record) : this.settings.store.delete(record.reference));
-  }
-  async signAndSend(record, intent, signer, resumed, signal) {
-    const { network, store } = this.settings;
-    let signed;
-    if (record.sig === void 0) {
-      signed = await signIntent(network, signer, intent, { signal });
-      await store.set({ ...record, ...signatureOf(signed) });
-    } else {
-      signed = signedOf(intent, record.sig, record.form);
-    }
-    try {
-      const sent = await this.send(signed, record.reference, signal);
-      await this.acknowledge({ ...record, ...signatureOf(signed), known: true });
-      return { ...sent, resumed };
-    } catch (error) {
-      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && !record.named) {
-        await this.refused({ ...record, ...signatureOf(signed) }, error.context.unanimous);
-      }
-      throw error;
-    }
-  }
-  /** Forgets an intent that all nodes refused. The next wish gets its nonce, so the network can take at most one of the two. */
-  async refused(record, unanimous) {
-    await (unanimous ? this.settings.store.delete(record.reference) : this.settings.store.set({ ...record, refused: true }));
-  }
-  /** Sends what earlier runs of the program signed and no node is known to have. */
-  async resumeAll(signal) {
-    const sent = [];
-    for (const record of await this.settings.store.list()) {
-      if (record.sig === void 0 || record.known) {
-        continue;
-      }
-      const intent = parseIntentText(this.settings.network, record.text);
-      if (intent.expires > await this.time.now(signal)) {
-        sent.push(await this.lock.run(`reference ${record.reference}`, () => this.signAndSend(record, intent, noSigner(signingKey(intent)), true, signal)));
-      }
-    }
-    return sent;
-  }
-  /**
-   * Hands a signed intent to one node after the other until one has it. A refusal is asked about at the other nodes too: a node that
-   * is behind does not know a deposit or a session yet.
-   */
+  /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
   async send(signed, reference, signal) {
-    const id = verifyIntent(this.settings.network, signed);
-    const body = encodeIntentList([signed]);
+    signal?.throwIfAborted();
+    const id = verifyIntent(this.network, signed);
+    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, signal, resolve, reject }));
+    taken.catch(() => void 0);
+    if (this.busy < lanes) {
+      void this.runLane();
+    }
     try {
-      const { node, state } = await this.nodes.ask({ path: "/api/intents", body, signal, accept: [400, 409, 413, 422, 429] }, (a) => readResult(a, id));
-      this.usedNonces(signed.from, signingKey(signed)).add(signed.nonce);
-      return { id, signed, reference, node, state, resumed: false };
+      return { id, ...await abortable(taken, signal) };
     } catch (error) {
       signal?.throwIfAborted();
       throw sendingError(error, id, reference);
     }
   }
-  /**
-   * Hands in intents that were signed elsewhere: as many as a list holds with each request, in dag-cbor, which a node reads faster than JSON. A
-   * refused one keeps no other back.
-   */
+  /** Sends intents as full lists. A refused one keeps no other back. */
   async sendAll(list2, signal) {
-    const ids = list2.map((signed) => verifyIntent(this.settings.network, signed));
+    const all = list2.map((signed) => ({ signed, id: verifyIntent(this.network, signed) }));
     const out = [];
-    for (let k = 0; k < list2.length; k += maxListLength) {
-      const part = ids.slice(k, k + maxListLength);
-      const body = encodeIntentList(list2.slice(k, k + maxListLength));
-      const results = await this.nodes.ask({ path: "/api/intents", body, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
-        const all = a.objects("results");
-        if (all.length !== part.length) {
-          throw a.wrong("one result for each intent is wanted");
-        }
-        return all.map((result, n) => readListed2(result, part[n]));
-      });
-      out.push(...results);
+    for (let k = 0; k < all.length; k += maxListLength) {
+      out.push(...await this.post(all.slice(k, k + maxListLength), readListed2, signal));
     }
     return out;
   }
-  usedNonces(from, signer) {
-    const name = `${from} ${signer}`;
-    const set = this.used.get(name) ?? /* @__PURE__ */ new Set();
-    this.used.set(name, set);
-    return set;
+  async runLane() {
+    this.busy++;
+    while (this.queue.length > 0) {
+      const group = this.queue.splice(0, maxListLength).filter((w) => !w.signal?.aborted);
+      await this.sendGroup(group).catch((error) => group.forEach((w) => w.reject(error)));
+    }
+    this.busy--;
   }
-  /** The lowest nonce that neither the network nor this client has used or promised. */
-  async freeNonce(from, signer, signal) {
-    const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
-    const { floor, next } = await this.nodes.ask({ path: path2, signal }, (a) => {
-      const nonce = { floor: a.amount("floor"), next: a.amount("next") };
-      if (a.key("wallet") !== from || nonce.next !== 0n && (nonce.next <= nonce.floor || nonce.next > nonce.floor + nonceWindow)) {
-        throw a.wrong(`next ${nonce.next} does not fit floor ${nonce.floor}, or it is of another wallet`);
+  async sendGroup(group) {
+    if (group.length < 2) {
+      for (const w of group) {
+        w.resolve(await this.sendAlone(w));
       }
-      return nonce;
+      return;
+    }
+    const stop = new AbortController();
+    const leave = () => void (group.every((w) => w.signal?.aborted) && stop.abort());
+    group.forEach((w) => w.signal?.addEventListener("abort", leave));
+    try {
+      const read = (a, id) => a.has("state") ? readOne(a, id) : void 0;
+      const taken = await this.post(group, read, stop.signal);
+      group.forEach((w, n) => w.resolve(taken[n] ?? this.sendAlone(w)));
+    } finally {
+      group.forEach((w) => w.signal?.removeEventListener("abort", leave));
+    }
+  }
+  /** Asks the other nodes about a refusal too: a node that is behind does not know a deposit or a session yet. */
+  async sendAlone(w) {
+    return (await this.post([w], readOne, w.signal))[0];
+  }
+  post(list2, read, signal) {
+    const body = encodeIntentList(list2.map((o) => o.signed));
+    return this.nodes.ask({ path: "/api/intents", body, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
+      const results = a.objects("results");
+      if (results.length !== list2.length) {
+        throw a.wrong("one result for each intent is wanted");
+      }
+      return results.map((result, n) => read(result, list2[n].id));
     });
-    const used = this.usedNonces(from, signer);
-    for (const nonce of used) {
-      if (nonce <= floor) {
-        used.delete(nonce);
-      }
-    }
-    const promised = await this.promised(from, signer);
-    for (let nonce = next; nonce > 0n && nonce <= floor + nonceWindow; nonce++) {
-      if (!used.has(nonce) && !promised.has(nonce)) {
-        return nonce;
-      }
-    }
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
-  }
-  async promised(from, signer) {
-    const { network, store } = this.settings;
-    const now = await this.time.now();
-    const nonces = /* @__PURE__ */ new Set();
-    for (const record of await store.list()) {
-      const intent = parseIntentText(network, record.text);
-      if (intent.expires + margin < now) {
-        if (!record.named && (record.sig === void 0 || record.refused === true)) {
-          await store.delete(record.reference);
-        }
-        continue;
-      }
-      if (intent.from === from && signingKey(intent) === signer) {
-        nonces.add(intent.nonce);
-      }
-    }
-    return nonces;
   }
 };
 var states = ["pending", "accepted", "settled", "dropped"];
@@ -5984,13 +5992,6 @@ function readListed2(result, id) {
     const { code, field, detail } = error.context;
     return { id, refused: { code, field, detail } };
   }
-}
-function readResult(a, id) {
-  const [result, ...more] = a.objects("results");
-  if (result === void 0 || more.length > 0) {
-    throw a.wrong("one result is wanted");
-  }
-  return readOne(result, id);
 }
 function readOne(a, id) {
   const lie2 = (detail2) => new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the intent ${id}`, detail: detail2 });
@@ -6029,14 +6030,215 @@ function sendingError(error, id, reference) {
   const attempts = isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED) ? error.context.attempts : [{ node: "", reason: error instanceof Error ? error.message : String(error) }];
   return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause: error });
 }
-function signatureOf({ sig, form }) {
-  return form === void 0 ? { sig } : { sig, form };
+
+// packages/client/dist/wishes.js
+var Wishes = class {
+  settings;
+  nodes;
+  time;
+  sender;
+  nonces;
+  lock = new Lock();
+  // The references that a call is working on. An equal wish is not a retry of those.
+  active = /* @__PURE__ */ new Set();
+  constructor(settings, nodes, time) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.time = time;
+    this.sender = new Sender(settings.network, nodes);
+    this.nonces = new Nonces(settings, nodes, time);
+  }
+  /** Turns a wish into an intent that a node has. */
+  async submit(plan, signal) {
+    signal?.throwIfAborted();
+    const { store } = this.settings;
+    const open = (r) => !r.named && !r.known && maybeSent(r) && !this.active.has(r.reference) && this.isOf(r, plan);
+    const reference = plan.reference ?? (await store.list()).find(open)?.reference ?? encodeHex(crypto.getRandomValues(new Uint8Array(16)));
+    return this.exclusive(reference, async () => {
+      signal?.throwIfAborted();
+      const kept = await store.get(reference);
+      if (kept === void 0) {
+        return this.begin(plan, reference, void 0, signal);
+      }
+      if (!this.isOf(kept, plan)) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { reference, id: kept.id });
+      }
+      return this.resume({ ...kept, named: kept.named || plan.reference !== void 0 }, plan, signal);
+    });
+  }
+  /** Sends what earlier runs of the program signed and no node is known to have. */
+  async resumeAll(signal) {
+    const { network, store } = this.settings;
+    const sent = [];
+    for (const { reference } of await store.list()) {
+      await this.exclusive(reference, async () => {
+        const record = await store.get(reference);
+        if (record?.sig !== void 0 && !record.known && parseIntentText(network, record.text).expires > await this.time.now(signal)) {
+          sent.push(await this.deliver(record, true, signal));
+        }
+      });
+    }
+    return sent;
+  }
+  /** Sends a signed intent until a node has it. */
+  async send(signed, reference, signal) {
+    const taken = await this.sender.send(signed, reference, signal);
+    this.nonces.note(signed);
+    return { ...taken, signed, reference, resumed: false };
+  }
+  exclusive(reference, task) {
+    this.active.add(reference);
+    return this.lock.run(reference, () => {
+      this.active.add(reference);
+      return task().finally(() => this.active.delete(reference));
+    });
+  }
+  /** Reports whether a record is of a wish, however its amount and its mint are spelled. */
+  isOf(record, plan) {
+    const { network } = this.settings;
+    const { nonce, created } = parseIntentText(network, record.text);
+    return record.wish === plan.wish || intentId(network, plan.build(plan.nonce ?? nonce, created)) === record.id;
+  }
+  /** Drafts, signs and sends an intent. With `expired`, it takes the place and the nonce of that one. */
+  async begin(plan, reference, expired, signal) {
+    const { store, network } = this.settings;
+    const keep = async (nonce) => {
+      const draft2 = plan.build(nonce, await this.time.now(signal));
+      const record2 = {
+        reference,
+        wish: plan.wish,
+        named: plan.reference !== void 0,
+        known: false,
+        id: intentId(network, draft2),
+        text: intentText(network, draft2),
+        ...expired && { earlier: attemptsOf(expired) }
+      };
+      await store.set(record2);
+      return record2;
+    };
+    const fixed2 = expired === void 0 ? plan.nonce : parseIntentText(network, expired.text).nonce;
+    const draft = await (fixed2 === void 0 ? this.nonces.take(plan.from, plan.signer.address, keep, signal) : keep(fixed2));
+    const record = await this.sign(draft, plan.signer, signal).catch(async (error) => {
+      if (!draft.named && expired === void 0) {
+        await store.delete(reference);
+      }
+      throw error;
+    });
+    const sent = await this.deliver(record, expired !== void 0, signal);
+    return { ...sent, resumed: sent.id !== record.id };
+  }
+  async resume(record, plan, signal) {
+    const intent = parseIntentText(this.settings.network, record.text);
+    const now = await this.time.now(signal);
+    const over = intent.expires <= now;
+    const statuses = record.known || over || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
+    const found = await this.found(record, statuses, (s) => s.state === "pending" || !over && s.id === record.id);
+    if (found !== void 0) {
+      return found;
+    }
+    if (!over) {
+      return { ...await this.deliver(await this.sign(record, plan.signer, signal), maybeSent(record), signal), resumed: true };
+    }
+    const lacking = statuses.find(lacksHeights);
+    if (lacking !== void 0 && !await this.unspent(intent, signal)) {
+      throw doubtError(lacking, record);
+    }
+    if (intent.expires + margin > now || record.named && maybeSent(record) && !plan.renew) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, { reference: record.reference, id: record.id, expires: intent.expires });
+    }
+    const gone = statuses.every((s) => s.state === "dropped") && record.earlier === void 0;
+    return this.begin(plan, record.reference, gone ? void 0 : record, signal);
+  }
+  /** Asks what became of everything that was signed for a record. */
+  statuses(record, signal) {
+    return Promise.all(attemptsOf(record).map((a) => fetchStatus(this.settings, this.nodes, a.id, signal)));
+  }
+  /** Acknowledges and returns the attempt that a height has taken, or else a known one for which `counts` holds. */
+  async found(record, statuses, counts) {
+    const known = statuses.filter((s) => s.state !== "unknown").reverse();
+    const status = known.find((s) => "accepted" in s) ?? known.find(counts);
+    if (status === void 0) {
+      return void 0;
+    }
+    await this.acknowledge(record);
+    const signed = this.signedOf(attemptsOf(record).find((a) => a.id === status.id));
+    return { id: status.id, signed, reference: record.reference, node: status.node, state: status.state, resumed: true };
+  }
+  /** Reports whether the nonce of an expired intent shows that no height took it. That of a session key cannot: the network forgets it. */
+  async unspent(intent, signal) {
+    const path2 = `/api/user/nonce?wallet=${intent.from}`;
+    return signingKey(intent) === intent.from && await this.nodes.ask({ path: path2, signal }, (a) => a.amount("next")) === intent.nonce;
+  }
+  /** Notes that a node has an intent. A record without the caller's reference is not needed any more. */
+  async acknowledge(record) {
+    await (record.named ? this.settings.store.set({ ...record, known: true }) : this.settings.store.delete(record.reference));
+  }
+  /** Signs a draft and keeps the signature. A record that is signed stays as it is. */
+  async sign(draft, signer, signal) {
+    const { network, store } = this.settings;
+    if (draft.sig !== void 0) {
+      return draft;
+    }
+    const { sig, form } = await signIntent(network, signer, parseIntentText(network, draft.text), { signal });
+    const record = { ...draft, sig, ...form && { form } };
+    await store.set(record);
+    return record;
+  }
+  /** Sends a signed record. `again` tells that something of it may have left before, which no refusal now takes back. */
+  async deliver(record, again, signal) {
+    try {
+      const sent = await this.send(this.signedOf(record), record.reference, signal);
+      await this.acknowledge(record);
+      return { ...sent, resumed: again };
+    } catch (error) {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+        throw error;
+      }
+      if (again) {
+        return this.refusedAgain(record, error, signal);
+      }
+      if (!record.named) {
+        await (error.context.unanimous ? this.settings.store.delete(record.reference) : this.settings.store.set({ ...record, refused: true }));
+      }
+      throw error;
+    }
+  }
+  /** Judges the refusal of a record that may have left before. It is final only if another intent has used the nonce. */
+  async refusedAgain(record, error, signal) {
+    const { code, node, detail, unanimous } = error.context;
+    if (code === "expired") {
+      const attempts = [{ node, reason: `${code}: ${detail}` }];
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id: record.id, reference: record.reference, attempts }, { cause: error });
+    }
+    if (code !== "nonce_used" || !unanimous) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...error.context, unanimous: false }, { cause: error });
+    }
+    const statuses = await this.statuses(record, signal);
+    const found = await this.found(record, statuses, (s) => s.state === "pending");
+    if (found !== void 0) {
+      return found;
+    }
+    const lacking = statuses.find(lacksHeights);
+    if (lacking !== void 0) {
+      throw doubtError(lacking, record);
+    }
+    if (!record.named) {
+      await this.settings.store.delete(record.reference);
+    }
+    throw error;
+  }
+  signedOf({ text: text3, sig, form }) {
+    return { ...parseIntentText(this.settings.network, text3), sig: parseSignature(sig), ...form && { form } };
+  }
+};
+function attemptsOf({ earlier = [], id, text: text3, sig, form }) {
+  return sig === void 0 ? earlier : [...earlier, { id, text: text3, sig, ...form && { form } }];
 }
-function signedOf(intent, sig, form) {
-  return { ...intent, sig: parseSignature(sig), ...form && { form } };
-}
-function noSigner(address2) {
-  return { address: address2, sign: () => Promise.reject(new Error("it is signed already")) };
+var maybeSent = (record) => attemptsOf(record).length > 0;
+var lacksHeights = (s) => s.state === "unknown" && s.first !== void 0;
+function doubtError(status, { reference }) {
+  const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
+  return incompleteError(status.node, status, doubt);
 }
 
 // packages/client/dist/client.js
@@ -6047,10 +6249,10 @@ function createParadoxClient(config) {
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
   const wish = (kind, create) => (w, options) => {
-    const { signer, reference, nonce: fixed2, from: wallet2, ...rest } = w;
+    const { signer, reference, renew = false, nonce: fixed2, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
     const build = (nonce, created) => create(network, { ...rest, from, signer: signer.address, nonce, created });
-    return wishes.submit({ signer, from, reference, nonce: fixed2, build, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
+    return wishes.submit({ signer, from, reference, renew, nonce: fixed2, build, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
   };
   const follower = new Follower(settings, nodes);
   const vault = new Vault(settings, nodes);
@@ -6066,7 +6268,7 @@ function createParadoxClient(config) {
     openSession: wish("session", createSessionIntent),
     revokeSession: wish("revoke", createRevokeIntent),
     send: (signed, options) => wishes.send(signed, "", options?.signal),
-    sendAll: (list2, options) => wishes.sendAll(list2, options?.signal),
+    sendAll: (list2, options) => wishes.sender.sendAll(list2, options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
     outbox: () => store.list(),
     forget: (reference) => store.delete(reference),
@@ -6087,6 +6289,12 @@ function createParadoxClient(config) {
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
+    requestPayment: ({ page = `${settings.nodes[0]}/wallet`, ...input }) => {
+      const request = checkRequest(network, input);
+      return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options?.signal) };
+    },
+    findPayment: (request, options) => findPayment(settings, nodes, request, options?.signal),
+    waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states()
@@ -6475,7 +6683,7 @@ function reasonOf(error) {
   }
   return error instanceof Error ? error.message : String(error);
 }
-function invalid3(detail, cause) {
+function invalid4(detail, cause) {
   return new ParadoxError(PARADOX_ERROR__PROOF__INVALID, { detail: cause === void 0 ? detail : `${detail}: ${reasonOf(cause)}` }, { cause });
 }
 function decided(file, { certificate, epochs }) {
@@ -6493,7 +6701,7 @@ function decided(file, { certificate, epochs }) {
       totalWeight: totalWeight(members)
     };
   } catch (cause) {
-    throw invalid3("the certificate does not hold", cause);
+    throw invalid4("the certificate does not hold", cause);
   }
 }
 var notFinal2 = (height) => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
@@ -6524,10 +6732,10 @@ function provenText(file, id, value) {
     actual = verifyIntent(network, signed);
     text3 = intentText(network, signed);
   } catch (cause) {
-    throw invalid3("the intent beside the receipt", cause);
+    throw invalid4("the intent beside the receipt", cause);
   }
   if (actual !== id) {
-    throw invalid3(`the intent beside the receipt is another one: ${actual}`);
+    throw invalid4(`the intent beside the receipt is another one: ${actual}`);
   }
   return text3;
 }
@@ -6536,7 +6744,7 @@ function verifyReceiptFile(file, data) {
   try {
     verifyReceipt(file, receipt);
   } catch (cause) {
-    throw invalid3("the receipt does not hold", cause);
+    throw invalid4("the receipt does not hold", cause);
   }
   const report = decided(file, receipt);
   const accepted = `the committee accepted this intent in height ${report.height}`;
@@ -6558,7 +6766,7 @@ function* verifyArchive(file, data) {
   try {
     batch = yield* verifyBatch(file, car);
   } catch (cause) {
-    throw invalid3("the batch does not hold", cause);
+    throw invalid4("the batch does not hold", cause);
   }
   const whole2 = `the batch is whole: ${batch.intents} ${batch.intents === 1 ? "intent" : "intents"}, with valid signatures`;
   const decision = yield* findDecision(car);

@@ -3,7 +3,7 @@ import {
   createPayIntent, createRevokeIntent, createSessionIntent, parseIntentId, parseKey,
 } from '@phantom-paradox/core';
 import type {
-  AskInput, AskIntent, BuyInput, CancelInput, Intent, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
+  Amount, AskInput, AskIntent, BuyInput, CancelInput, Intent, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
 } from '@phantom-paradox/core';
 
 import { settle } from './config.js';
@@ -18,6 +18,9 @@ import type { OutboxRecord } from './outbox.js';
 import { pages } from './pages.js';
 import { findPayments } from './payments.js';
 import type { Payment, PaymentFilter } from './payments.js';
+import { checkRequest, findPayment, formatRequestLink, waitForPayment } from './request.js';
+import type { OpenRequest, RequestInput } from './request.js';
+import type { ListedIntent } from './sender.js';
 import { fetchStatus, provenIntent } from './status.js';
 import type { IntentStatus } from './status.js';
 import { NetworkTime } from './time.js';
@@ -25,7 +28,7 @@ import type { ClockReading } from './time.js';
 import { Vault, everything, fetchVaultItems, fetchVaultWallet } from './vault.js';
 import type { EntryWish, VaultAmountWish, VaultItem, VaultItemWish, VaultWallet, VaultWish } from './vault.js';
 import { Wishes } from './wishes.js';
-import type { ListedIntent, SentIntent } from './wishes.js';
+import type { SentIntent } from './wishes.js';
 
 /** Ends a call, or an iteration. */
 export interface Abortable {
@@ -43,8 +46,10 @@ export type Wish<Input extends IntentFrame> = Omit<Input, 'from' | 'nonce' | 'cr
   readonly signer: Signer;
   /** The wallet whose funds or items move; by default the signer's. Another one means that the signer holds a session key of it. */
   readonly from?: string;
-  /** A name for this wish. Called again with it, also after a restart with a lasting store, the client never signs a second intent. */
+  /** A name for this wish. Called again with it, also after a restart with a lasting store, the client never makes a second payment. */
   readonly reference?: string;
+  /** Signs the reference anew if its intent has expired and no node knows it as taken. At most one of the two can settle. */
+  readonly renew?: boolean;
 };
 
 /** An open offer. */
@@ -137,6 +142,12 @@ export interface ParadoxClient {
   readonly wallet: (key: string, options?: WalletOptions) => Promise<WalletState>;
   /** Yields settled payments to a wallet, the newest first, each with its proof: a merchant finds them by the reference of a request. */
   readonly payments: (filter: PaymentFilter, options?: Abortable) => AsyncIterable<Payment>;
+  /** Makes a request: its link, for the payer, and a wait for its payment. `page` is by default the first node's wallet page. */
+  readonly requestPayment: (request: RequestInput & { readonly amount: Amount; readonly reference: string; readonly page?: string }) => OpenRequest;
+  /** The settled payment that has a request's payee, mint and reference, and at least its amount. */
+  readonly findPayment: (request: RequestInput, options?: Abortable) => Promise<Payment | undefined>;
+  /** Waits until `findPayment` finds one. */
+  readonly waitForPayment: (request: RequestInput, options?: Abortable) => Promise<Payment>;
   /** The open asks; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
   readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
   /** How far nodes' clocks are ahead of this machine's. */
@@ -158,11 +169,11 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const wish =
     <Input extends IntentFrame, I extends Intent>(kind: I['kind'], create: Create<Input, I>) =>
     (w: Wish<Input> & { readonly nonce?: bigint }, options?: Abortable): Promise<SentIntent> => {
-      const { signer, reference, nonce: fixed, from: wallet, ...rest } = w;
+      const { signer, reference, renew = false, nonce: fixed, from: wallet, ...rest } = w;
       const from = parseKey(wallet ?? signer.address);
       const build = (nonce: bigint, created: bigint): I => create(network, { ...rest, from, signer: signer.address, nonce, created } as unknown as Input);
       return wishes.submit(
-        { signer, from, reference, nonce: fixed, build, wish: describe(kind, from, signer.address, fixed, rest) },
+        { signer, from, reference, renew, nonce: fixed, build, wish: describe(kind, from, signer.address, fixed, rest) },
         options?.signal,
       );
     };
@@ -181,7 +192,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     openSession: wish('session', createSessionIntent),
     revokeSession: wish('revoke', createRevokeIntent),
     send: (signed, options) => wishes.send(signed, '', options?.signal),
-    sendAll: (list, options) => wishes.sendAll(list, options?.signal),
+    sendAll: (list, options) => wishes.sender.sendAll(list, options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
     outbox: () => store.list(),
     forget: (reference) => store.delete(reference),
@@ -202,6 +213,12 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
+    requestPayment: ({ page = `${settings.nodes[0]}/wallet`, ...input }) => {
+      const request = checkRequest(network, input);
+      return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options?.signal) };
+    },
+    findPayment: (request, options) => findPayment(settings, nodes, request, options?.signal),
+    waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states(),

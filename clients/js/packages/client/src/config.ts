@@ -28,6 +28,8 @@ export interface ParadoxClientConfig {
   readonly streamTimeout?: number;
   /** How often a followed intent is asked for where no event stream tells of it, in milliseconds; 500 by default. */
   readonly pollInterval?: number;
+  /** How long one request waits in all for nodes that answer 429 with Retry-After, in milliseconds; 300,000 by default. */
+  readonly retryWait?: number;
   /** Fills in times by the nodes' clocks where this machine's is wrong. By default a wrong clock is an error. */
   readonly correctClock?: boolean;
   readonly onNotice?: (notice: Notice) => void;
@@ -44,6 +46,7 @@ export interface Settings {
   readonly answerTimeout: number;
   readonly streamTimeout: number;
   readonly pollInterval: number;
+  readonly retryWait: number;
   readonly correctClock: boolean;
   readonly onNotice: (notice: Notice) => void;
 }
@@ -93,6 +96,7 @@ export function settle(config: ParadoxClientConfig): Settings {
     answerTimeout: milliseconds('answerTimeout', config.answerTimeout, 10_000),
     streamTimeout: milliseconds('streamTimeout', config.streamTimeout, 45_000),
     pollInterval: milliseconds('pollInterval', config.pollInterval, 500),
+    retryWait: milliseconds('retryWait', config.retryWait, 300_000),
     correctClock: config.correctClock ?? false,
     onNotice: config.onNotice ?? (() => undefined),
   };

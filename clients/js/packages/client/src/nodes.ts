@@ -69,46 +69,64 @@ export class Nodes {
    * next node is asked. An error that says nothing against the node (a refusal, a 404) is thrown at once.
    */
   async ask<T>(question: Question, read: (answer: Answer) => T | Promise<T>): Promise<T> {
-    const attempts: NodeAttempt[] = [];
-    const errors: unknown[] = [];
     const later = (n: Node): number => (n.address === question.first ? 0 : 1);
-    for (const node of this.usable().sort((a, b) => later(a) - later(b))) {
-      question.signal?.throwIfAborted();
-      try {
-        return await this.askNode(node, question, read);
-      } catch (error) {
+    return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+      for (const node of nodes) {
         question.signal?.throwIfAborted();
-        if (!this.blame(node, error)) {
-          throw error;
+        try {
+          return { value: await this.askNode(node, question, read) };
+        } catch (error) {
+          question.signal?.throwIfAborted();
+          if (!this.blame(node, error)) {
+            throw error;
+          }
+          failed.set(node, error);
         }
-        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
-        errors.push(error);
       }
-    }
-    throw this.failure(attempts, errors);
+      return undefined;
+    });
   }
 
   /** Asks all usable nodes at once and gives what each answered. */
   async askAll<T>(question: Question, read: (answer: Answer) => T | Promise<T>): Promise<{ node: string; answer: T }[]> {
-    const attempts: NodeAttempt[] = [];
-    const errors: unknown[] = [];
-    const answers = await Promise.all(
-      this.usable().map(async (node) => {
-        try {
-          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
-        } catch (error) {
-          question.signal?.throwIfAborted();
-          this.blame(node, error);
-          attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
-          errors.push(error);
-          return [];
-        }
-      }),
-    );
-    if (answers.every((a) => a.length === 0)) {
-      throw this.failure(attempts, errors);
+    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
+      const answers = await Promise.all(
+        nodes.map(async (node) => {
+          try {
+            return [{ node: node.address, answer: await this.askNode(node, question, read) }];
+          } catch (error) {
+            question.signal?.throwIfAborted();
+            this.blame(node, error);
+            failed.set(node, error);
+            return [];
+          }
+        }),
+      );
+      return answers.some((a) => a.length > 0) ? { value: answers.flat() } : undefined;
+    });
+  }
+
+  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
+  private async withinLimits<T>(
+    nodes: readonly Node[], question: Question,
+    round: (nodes: readonly Node[], failed: Map<Node, unknown>) => Promise<{ value: T } | undefined>,
+  ): Promise<T> {
+    const failed = new Map<Node, unknown>();
+    for (let left = this.settings.retryWait; ; ) {
+      const result = await round(nodes, failed);
+      if (result !== undefined) {
+        return result.value;
+      }
+
+      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
+      if (nodes.length === 0) {
+        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
+        throw this.failure(attempts, [...failed.values()]);
+      }
+      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
+      left -= wait;
+      await this.settings.clock.sleep(wait, question.signal);
     }
-    return answers.flat();
   }
 
   /** The error where no node answered: the one node's own, or one that names them all. */
@@ -229,7 +247,8 @@ export class Nodes {
       value = undefined;
     }
     const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
-    if (!good) {
+    const limited = response.status === 429 && (value as { results?: unknown } | null | undefined)?.results === undefined;
+    if (!good || limited) {
       throw problem(address, response, value);
     }
     if (value === undefined) {
@@ -239,8 +258,14 @@ export class Nodes {
   }
 }
 
+/** The milliseconds for which a rate limit asks to wait; Infinity for any other error. */
+function retryAfterOf(error: unknown): number {
+  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
+  return limited ? Math.max(error.context.retryAfter, 1) * 1000 : Infinity;
+}
+
 /** Waits for a promise that others share, and gives up alone. */
-function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
+export function abortable<T>(promise: Promise<T>, signal?: AbortSignal): Promise<T> {
   if (signal === undefined) {
     return promise;
   }

@@ -21,6 +21,16 @@ export interface OutboxRecord {
   readonly known: boolean;
   /** A node refused the intent, and not all of them answered. */
   readonly refused?: boolean;
+  /** What was signed for the wish before, under the same nonce, and has expired. */
+  readonly earlier?: readonly Attempt[];
+}
+
+/** One intent that was signed for a wish. */
+export interface Attempt {
+  readonly id: IntentId;
+  readonly text: string;
+  readonly sig: string;
+  readonly form?: SignatureForm;
 }
 
 /** Keeps outbox records. A lasting store has written a record when `set` resolves. */

@@ -33,8 +33,9 @@ export interface Payment {
 /**
  * Yields the settled payments to a wallet, the newest first. A node names them, and each is checked by its signature and its receipt; that none is left
  * out is not proven. If the node lacks heights that may have one, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE follows the last payment.
+ * Payments of less than `least` base units are left out.
  */
-export async function* findPayments(settings: Settings, nodes: Nodes, filter: PaymentFilter, signal?: AbortSignal): AsyncGenerator<Payment, void, void> {
+export async function* findPayments(settings: Settings, nodes: Nodes, filter: PaymentFilter, signal?: AbortSignal, least = 1n): AsyncGenerator<Payment, void, void> {
   const mint = filter.mint === undefined ? undefined : mintOf(settings.network, filter.mint).mint;
   const query = new URLSearchParams({ kind: 'pay', direction: 'in', ...(filter.memo !== undefined && { memo: filter.memo }) });
   if (filter.since !== undefined) {
@@ -56,12 +57,15 @@ export async function* findPayments(settings: Settings, nodes: Nodes, filter: Pa
 
     const named = page.objects('history').filter((h) => h.textOr('kind', '') === 'pay' && h.textOr('direction', '') === 'in');
     for (const h of named.filter((h) => filter.memo === undefined || h.textOr('memo', '') === filter.memo)) {
+      if (h.has('amount') && h.amount('amount') < least) {
+        continue;
+      }
       const status = await fetchStatus(settings, nodes, h.id('id'), signal);
       if (status.state === 'unknown' && status.first !== undefined) {
         incomplete = incompleteError(status.node, status, doubt); // its height was deleted meanwhile
       }
       const { intent } = status;
-      if (!('accepted' in status) || intent?.kind !== 'pay' || intent.to !== filter.to) {
+      if (!('accepted' in status) || intent?.kind !== 'pay' || intent.to !== filter.to || intent.amount < least) {
         continue;
       }
       if ((filter.memo ?? intent.memo) === intent.memo && (mint ?? intent.mint) === intent.mint) {

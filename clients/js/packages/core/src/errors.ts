@@ -63,6 +63,7 @@ export interface ParadoxErrorContexts {
   [codes.PARADOX_ERROR__CLIENT__UNCERTAIN]: { id: string; reference: string; attempts: readonly NodeAttempt[] };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT]: { reference: string; id: string };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED]: { reference: string; id: string; expires: bigint };
+  [codes.PARADOX_ERROR__CLIENT__INVALID_REQUEST]: { detail: string };
   [codes.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE]: {
     node: string;
     /** The node keeps all heights from this one on. */
@@ -122,12 +123,13 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2007: 'the node {node} refused {id}: {code}: {field} {detail}',
   2008: 'the intent {id} is signed, and whether a node has it is unknown: {attempts}; call again with reference {reference}',
   2009: 'the reference {reference} belongs to another intent, {id}; use a reference of its own for each wish',
-  2010: 'the intent {id} of reference {reference} expired at {expires}; if its status is not accepted or settled, use a new reference',
+  2010: 'the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle',
   2011: 'nodes disagree about {what}: {answers}',
   2012: 'all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled',
   2013: 'the intent {id} was dropped: {code}: {detail}',
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
   2015: 'the transaction {signature} was sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
+  2020: 'the payment request is not valid: {detail}',
   2030: 'the node {node} lacks heights before {first}: {detail}',
   3000: '{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>',
   4000: 'gossip configuration: {field}: {detail}',

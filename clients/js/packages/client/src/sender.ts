@@ -1,0 +1,183 @@
+// Sends signed intents to the nodes, and reads what they answer.
+import {
+  PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__REFUSED,
+  PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeIntentList, isParadoxError, maxListLength, verifyIntent,
+} from '@phantom-paradox/core';
+import type { IntentId, Network, NodeAttempt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
+
+import type { Answer } from './json.js';
+import { abortable } from './nodes.js';
+import type { Nodes } from './nodes.js';
+
+type State = 'pending' | 'accepted' | 'settled' | 'dropped';
+
+/** What a node answered to one intent of a list: its state, or why it is refused. */
+export type ListedIntent = { readonly id: IntentId } & (
+  | { readonly state: State; readonly refused?: undefined }
+  | { readonly state?: undefined; readonly refused: { readonly code: RefusalCode; readonly field: string; readonly detail: string } }
+);
+
+/** A node that has an intent, and the intent's state there. */
+interface Taken {
+  readonly node: string;
+  readonly state: State;
+}
+
+interface Outgoing {
+  readonly id: IntentId;
+  readonly signed: SignedIntent;
+}
+
+interface Waiting extends Outgoing {
+  readonly signal: AbortSignal | undefined;
+  readonly resolve: (taken: Promise<Taken> | Taken) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+// The lists that are on their way at once. With two, a node checks one while it stores the other.
+const lanes = 2;
+
+/** A Sender joins concurrent intents into lists. One waits only while every lane is busy, never for a timer. */
+export class Sender {
+  private readonly queue: Waiting[] = [];
+  private busy = 0;
+
+  constructor(
+    private readonly network: Network,
+    private readonly nodes: Nodes,
+  ) {}
+
+  /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
+  async send(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<Taken & { id: IntentId }> {
+    signal?.throwIfAborted();
+    const id = verifyIntent(this.network, signed);
+    const taken = new Promise<Taken>((resolve, reject) => this.queue.push({ id, signed, signal, resolve, reject }));
+    taken.catch(() => undefined); // the caller may have given up by then
+    if (this.busy < lanes) {
+      void this.runLane();
+    }
+
+    try {
+      return { id, ...(await abortable(taken, signal)) };
+    } catch (error) {
+      signal?.throwIfAborted();
+      throw sendingError(error, id, reference);
+    }
+  }
+
+  /** Sends intents as full lists. A refused one keeps no other back. */
+  async sendAll(list: readonly SignedIntent[], signal?: AbortSignal): Promise<ListedIntent[]> {
+    const all = list.map((signed) => ({ signed, id: verifyIntent(this.network, signed) }));
+    const out: ListedIntent[] = [];
+    for (let k = 0; k < all.length; k += maxListLength) {
+      out.push(...(await this.post(all.slice(k, k + maxListLength), readListed, signal)));
+    }
+    return out;
+  }
+
+  private async runLane(): Promise<void> {
+    this.busy++;
+    while (this.queue.length > 0) {
+      const group = this.queue.splice(0, maxListLength).filter((w) => !w.signal?.aborted);
+      await this.sendGroup(group).catch((error: unknown) => group.forEach((w) => w.reject(error)));
+    }
+    this.busy--;
+  }
+
+  private async sendGroup(group: readonly Waiting[]): Promise<void> {
+    if (group.length < 2) {
+      for (const w of group) {
+        w.resolve(await this.sendAlone(w));
+      }
+      return;
+    }
+
+    // The request lasts as long as any caller waits for it.
+    const stop = new AbortController();
+    const leave = (): void => void (group.every((w) => w.signal?.aborted) && stop.abort());
+    group.forEach((w) => w.signal?.addEventListener('abort', leave));
+    try {
+      const read = (a: Answer, id: IntentId): Taken | undefined => (a.has('state') ? readOne(a, id) : undefined);
+      const taken = await this.post(group, read, stop.signal);
+      group.forEach((w, n) => w.resolve(taken[n] ?? this.sendAlone(w)));
+    } finally {
+      group.forEach((w) => w.signal?.removeEventListener('abort', leave));
+    }
+  }
+
+  /** Asks the other nodes about a refusal too: a node that is behind does not know a deposit or a session yet. */
+  private async sendAlone(w: Waiting): Promise<Taken> {
+    return (await this.post([w], readOne, w.signal))[0]!;
+  }
+
+  private post<T>(list: readonly Outgoing[], read: (a: Answer, id: IntentId) => T, signal?: AbortSignal): Promise<T[]> {
+    const body = encodeIntentList(list.map((o) => o.signed));
+    return this.nodes.ask({ path: '/api/intents', body, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
+      const results = a.objects('results');
+      if (results.length !== list.length) {
+        throw a.wrong('one result for each intent is wanted');
+      }
+      return results.map((result, n) => read(result, list[n]!.id));
+    });
+  }
+}
+
+const states: readonly string[] = ['pending', 'accepted', 'settled', 'dropped'];
+
+// What the bytes and the network file decide was checked here: a node that finds such a fault lies.
+const decidedHere: readonly string[] = ['bad_encoding', 'too_large', 'wrong_network', 'unknown_mint', 'too_long_lived', 'bad_amount', 'bad_fee', 'bad_signature'];
+
+/** Reads a result of a list: a refusal is a part of the answer there, and no error. */
+function readListed(result: Answer, id: IntentId): ListedIntent {
+  try {
+    return { id, state: readOne(result, id).state };
+  } catch (error) {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+      throw error;
+    }
+    const { code, field, detail } = error.context;
+    return { id, refused: { code, field, detail } };
+  }
+}
+
+function readOne(a: Answer, id: IntentId): Taken {
+  const lie = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the intent ${id}`, detail });
+  if (a.has('id') && a.text('id') !== id) {
+    throw lie(`it calls it ${a.text('id').slice(0, 80)}`);
+  }
+  if (a.has('state')) {
+    const state = a.text('state');
+    if (!states.includes(state)) {
+      throw a.wrong(`state is "${state.slice(0, 40)}"`);
+    }
+    return { node: a.node, state: state as State };
+  }
+  const code = a.text('code') as RefusalCode;
+  const [field, detail] = [a.textOr('field', ''), a.textOr('detail', '')];
+  if (decidedHere.includes(code)) {
+    throw lie(`it refuses it as ${code}, and it is not: ${detail}`);
+  }
+  if (code === 'rate_limited' || code === 'pool_full') {
+    throw a.wrong(`${code}: ${detail}`); // the node's own bound: another may have room
+  }
+  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field, detail, closing: a.has('closing') && a.raw('closing') === true, unanimous: true });
+}
+
+/** The error of an intent that no node took: refused, where a node said so, else uncertain. */
+function sendingError(error: unknown, id: IntentId, reference: string): Error {
+  const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
+  const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+  const doubts = refusals.filter((e) => e.context.code === 'pruned').map((e) => ({ node: e.context.node, reason: e.context.detail }));
+  if (doubts.length > 0) {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error }); // it may be settled
+  }
+  const [refusal] = refusals;
+  if (refusal !== undefined) {
+    const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal.context, unanimous }, { cause: error });
+  }
+  const attempts: readonly NodeAttempt[] = isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED)
+    ? error.context.attempts
+    : [{ node: '', reason: error instanceof Error ? error.message : String(error) }];
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause: error });
+}

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createParadoxClient } from '@phantom-paradox/client';
+import * as core from '@phantom-paradox/core';
+
+import { fakeClock, fakeNodes, file, json, mint, network, problem, signerOf } from './fake.js';
+
+const alice = signerOf('alice');
+const payment = { signer: alice, to: signerOf('bob').address, mint: mint.symbol, amount: '1.5' };
+const uncertain = { code: core.PARADOX_ERROR__CLIENT__UNCERTAIN };
+const refusing = (code) => (list) => json({ results: list.map(() => ({ code })) }, 422);
+
+function setup (config) {
+  const clock = fakeClock();
+  const nodes = fakeNodes(['one'], clock);
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock, ...config });
+
+  // lose pays a wish whose answer is lost, and returns the signed intent and its record.
+  const lose = async (wish) => {
+    let signed;
+    nodes.one.submit = (list) => { [signed] = list; throw new TypeError('connection reset'); };
+    await assert.rejects(client.pay(wish), uncertain);
+    delete nodes.one.submit;
+    return { signed, ...(await client.outbox())[0] };
+  };
+  return { clock, node: nodes.one, client, lose };
+}
+
+test('a refusal of an intent that was sent before does not make the retry a second payment', async () => {
+  for (const [code, error] of [['expired', uncertain], ['no_entry', (e) => e.context.unanimous === false]]) {
+    const { client, node, lose } = setup();
+    const { id } = await lose(payment);
+    node.submit = refusing(code);
+    await assert.rejects(client.pay(payment), error);
+    delete node.submit;
+    assert.equal((await client.pay(payment)).id, id, code);
+  }
+});
+
+test('an expired intent that the node does not know is signed anew only under its nonce', async () => {
+  for (const wish of [payment, { ...payment, reference: 'order 7', renew: true }]) {
+    const { client, node, clock, lose } = setup();
+    const first = await lose(wish);
+    clock.time += 3_600_000;
+
+    // The node learns of the height that took the first one just as the second one arrives.
+    node.floor = 1n;
+    node.submit = (list) => {
+      assert.equal(list[0].nonce, first.signed.nonce);
+      node.intents.set(first.id, first.signed);
+      node.settle(first.id, 4);
+      return refusing('nonce_used')(list);
+    };
+    const sent = await client.pay(wish);
+    assert.deepEqual([sent.id, sent.state, sent.resumed], [first.id, 'settled', true]);
+  }
+});
+
+test('the reference that an error names stays one payment', async () => {
+  const { client, lose } = setup();
+  const { id, reference } = await lose(payment);
+  for (const amount of ['1.5', '1.50']) {
+    assert.equal((await client.pay({ ...payment, amount, reference })).id, id);
+  }
+});
+
+test('nonces that are in use above a gap are passed over', async () => {
+  const { client, node } = setup();
+  node.nonce = () => json({ wallet: alice.address, floor: '0', next: '1', taken: '01101' });
+  const sent = await Promise.all([1, 2, 3].map(() => client.pay(payment)));
+  assert.deepEqual(sent.map((s) => s.signed.nonce), [1n, 4n, 6n]);
+});
+
+test('concurrent payments share lists, and each gets its own answer', async () => {
+  const { client, node } = setup();
+  const sizes = [];
+  const { submit } = node;
+  node.submit = async (list) => {
+    sizes.push(list.length);
+    await new Promise(setImmediate);
+    const { results } = await submit.call(node, list).json();
+    return json({ results: results.map((r, n) => (list[n].memo === undefined ? r : { code: 'no_entry' })) }, 202);
+  };
+  await client.pay(payment);
+  assert.deepEqual(sizes, [1]);
+
+  const wishes = Array.from({ length: 20 }, (_, n) => (n === 9 ? { ...payment, memo: 'refused' } : payment));
+  const ends = await Promise.allSettled(wishes.map((w) => client.pay(w)));
+  assert.deepEqual(ends.map((e) => e.reason?.context.code), wishes.map((w) => w.memo && 'no_entry'));
+  assert.equal(new Set(ends.map((e) => e.value?.id)).size, 20);
+  assert.ok(ends.every((e) => !e.value || core.intentId(network, e.value.signed) === e.value.id));
+  assert.deepEqual(sizes, [1, 1, 1, 18, 1], 'one per lane, the rest together, and the refused one again');
+  assert.equal(node.requests.filter((path) => path.includes('nonce')).length, 2);
+});
+
+test('Retry-After is waited for, within a bound', async () => {
+  const { client, node, clock } = setup({ retryWait: 20_000 });
+  const { submit } = node;
+  let refusals = 2;
+  node.submit = (list) => (refusals-- > 0 ? problem(429, 'rate_limited', { 'retry-after': '7' }) : submit.call(node, list));
+  const begun = clock.now();
+  assert.equal((await client.pay(payment)).state, 'pending');
+  assert.equal(clock.now() - begun, 14_000);
+
+  node.wallet = () => problem(429, 'rate_limited', { 'retry-after': '7' });
+  await assert.rejects(client.wallet(alice.address), (e) => e.context.status === 429);
+  assert.equal(clock.now() - begun, 28_000);
+});

@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createParadoxClient, formatRequestLink, parseRequestLink } from '@phantom-paradox/client';
+import * as core from '@phantom-paradox/core';
+
+import { load } from '../../core/test/vectors.js';
+import { fakeClock, fakeNodes, file, json, mint, problem, signerOf } from './fake.js';
+
+test('links are read and written as the vectors have them', () => {
+  const network = core.networkOf(core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file)));
+  const { page, to, mint, valid, invalid } = load('docs/spec/vectors/request.json');
+  for (const { why, link, written, amount, reference, since } of valid) {
+    const want = { to, mint, ...(amount && { amount: BigInt(amount) }), ...(reference && { reference }), ...(since && { since: new Date(since * 1000) }) };
+    assert.deepEqual(parseRequestLink(network, link), want, why);
+    assert.equal(formatRequestLink(network, page, want) === link, written === true, why);
+  }
+  assert.equal(parseRequestLink(network, page), undefined);
+  for (const { why, link } of invalid.filter((v) => v.link !== page)) {
+    assert.throws(() => parseRequestLink(network, link), core.isParadoxError, why);
+  }
+});
+
+test('a request is paid by its amount, mint and reference, whatever the node lists', async () => {
+  const clock = fakeClock();
+  const { one, addresses, fetch } = fakeNodes(['one'], clock);
+  const client = createParadoxClient({ nodes: addresses, network: file, fetch, clock });
+  const to = signerOf('shop').address;
+  const history = [];
+  const pay = async (wish) => {
+    const { id } = await client.pay({ signer: signerOf('alice'), to, mint: mint.symbol, amount: '20', memo: 'order 7', ...wish });
+    one.settle(id, 3);
+    history.push({ id, kind: 'pay', direction: 'in', memo: 'order 7' });
+    return id;
+  };
+  one.wallet = () => json({ history });
+
+  const request = client.requestPayment({ to, mint: mint.symbol, amount: '20', reference: 'order 7' });
+  assert.ok(request.link.startsWith(`http://one.test/wallet#pay:${to}?amount=20&memo=order+7&`), request.link);
+  for (const wrong of [{ amount: '0.000001' }, { amount: '19.999999' }, { mint: file.mints[1].symbol }, { memo: 'order 70' }, { to: signerOf('bob').address }]) {
+    await pay(wrong);
+    assert.equal(await client.findPayment(request), undefined, JSON.stringify(wrong));
+  }
+
+  const id = await pay({});
+  const answers = [problem(503, 'not_ready'), json({ history: [], first: 2 }), json({ history })];
+  one.wallet = () => answers.shift();
+  assert.equal((await request.paid()).id, id);
+  await assert.rejects(client.waitForPayment({ to, mint: mint.symbol }), { code: core.PARADOX_ERROR__CLIENT__INVALID_REQUEST });
+});
