@@ -61,7 +61,7 @@ type Timing struct {
 	PerMiB      time.Duration // more for each MiB of the batch
 	Max         time.Duration // of any view
 	BuildTime   time.Duration // added to view 0: the leader needs a moment to build
-	Rebroadcast time.Duration // own messages of the view are repeated so often
+	Rebroadcast time.Duration // the shortest pause before own messages of the view are repeated
 }
 
 // DefaultTiming returns the timing of docs/spec/round.md, for a real cluster.

@@ -44,6 +44,7 @@ type Machine struct {
 	extended  bool // the view's timer has had its batch's share
 	repeating bool // a repeat timer is under way
 	repeatSeq uint64
+	doublings int                 // of the pause between repetitions, in this view
 	answered  map[intent.Key]bool // laggards who got the decision since the last repeat
 	answers   uint32              // repeats so far
 

@@ -67,6 +67,10 @@ func (m *Machine) answer(msg *Message) {
 	if m.decided == nil || m.cfg.Self == Observer || !lags || m.answered[msg.From] || m.com.place[msg.From] == m.cfg.Self {
 		return
 	}
+	if !m.answersAttempt(msg.Attempt) {
+		return
+	}
+
 	m.answered[msg.From] = true
 	decided := NewDecided(m.cfg.Instance, m.digest, m.decided)
 	decided.Attempt = m.answers // the same for all who ask before the next repeat, so that a gossip carries it once

@@ -50,6 +50,7 @@ func (m *Machine) enter(view uint32) {
 	m.view, m.started = view, true
 	m.proposal, m.building = nil, nil
 	m.timerSet, m.extended = false, false
+	m.restartRepeats()
 	m.emit(EnterView{View: view, Leader: m.leader(view)})
 	if !m.votes() || m.own[voteKey{RoundChange, view}] != nil {
 		return
@@ -158,34 +159,6 @@ func (m *Machine) propose(digest intent.Hash, body []byte, changes []Vote, cert 
 	m.cast(&Message{
 		Vote: Vote{Kind: Propose, View: m.view, Digest: digest}, Body: body, Changes: changes, Prepared: cert,
 	}, nil)
-}
-
-// armRepeat keeps a repeat timer running while there are votes to repeat or a member may lag behind.
-func (m *Machine) armRepeat() {
-	if m.repeating || m.broken(mutation.NoRebroadcast) {
-		return
-	}
-	if m.decided == nil && len(m.ownOfView()) > 0 || len(m.answered) > 0 {
-		m.repeating = true
-		m.repeatSeq++
-		m.emit(SetTimer{Timer{Kind: RepeatTimer, Seq: m.repeatSeq}, m.cfg.Timing.Rebroadcast})
-	}
-}
-
-// repeat sends this member's messages of the view again, and allows new answers to members that lag behind.
-func (m *Machine) repeat() {
-	m.repeating = false
-	clear(m.answered)
-	m.answers++
-	if m.decided != nil || m.silenced {
-		return
-	}
-	for _, msg := range m.ownOfView() {
-		again := *msg
-		again.Attempt++
-		m.own[voteKey{msg.Kind, msg.View}] = &again
-		m.emit(Broadcast{&again})
-	}
 }
 
 // ownOfView returns this member's messages of the current view, in the order in which they were sent.

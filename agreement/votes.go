@@ -157,6 +157,7 @@ func (m *Machine) commits(view uint32, digest intent.Hash) uint64 {
 func (m *Machine) decide(cert *ledger.Certificate, h HeaderView) {
 	m.decided, m.digest = cert, h.Digest
 	m.building, m.timerSet = nil, false
+	m.restartRepeats()
 	m.emit(Decide{Certificate: cert, Header: h})
 }
 
