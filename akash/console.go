@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,10 +16,10 @@ import (
 	"strings"
 	"time"
 
-	"encoding/json"
-
 	"github.com/failsafe-go/failsafe-go"
 	"github.com/failsafe-go/failsafe-go/retrypolicy"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Defaults and bounds of the client.
@@ -40,8 +41,8 @@ const (
 
 // Errors that callers branch on.
 var (
-	ErrUnreachable = errors.New("Akash's Console API does not answer") //nolint:staticcheck // a name begins it
-	ErrKey         = errors.New("Akash's Console API refuses the key") //nolint:staticcheck // a name begins it
+	ErrUnreachable = usererr.Unreachable.Errorf("Akash's Console API does not answer")
+	ErrKey         = usererr.Input.Errorf("Akash's Console API refuses the key")
 	ErrFunds       = errors.New("the Console account cannot pay for this")
 	ErrGone        = errors.New("the Console account has no such deployment")
 	ErrResponse    = errors.New("Akash's Console API sent an invalid response") //nolint:staticcheck // a name begins it

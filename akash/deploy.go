@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Defaults of a Deployer.
@@ -21,16 +23,16 @@ const (
 )
 
 // ErrClosed means that the deployment or its lease has ended.
-var ErrClosed = errors.New("the deployment is closed")
+var ErrClosed = usererr.Check.Errorf("the deployment is closed")
 
 // ErrNoSecret means that a file refers to a secret whose value is not known here.
-var ErrNoSecret = errors.New("a secret has no value")
+var ErrNoSecret = usererr.Input.Errorf("a secret has no value")
 
 // ErrReclaiming means that the provider wants its resources back: the lease ends soon, and the volume with it.
-var ErrReclaiming = errors.New("the provider takes its resources back")
+var ErrReclaiming = usererr.Check.Errorf("the provider takes its resources back")
 
 // ErrNotReady means that the provider has not started the node yet, or that the node does not work.
-var ErrNotReady = errors.New("the provider has not started the node yet")
+var ErrNotReady = usererr.Check.Errorf("the provider has not started the node yet")
 
 // errNoProvider means that a bid's provider does not answer, and that another bid can be taken.
 var errNoProvider = errors.New("the provider does not answer")

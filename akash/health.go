@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Bounds of an inspection.
@@ -239,5 +241,5 @@ func (e *NodeError) Error() string {
 	return b.String()
 }
 
-// Is reports whether target is ErrNotReady.
-func (e *NodeError) Is(target error) bool { return target == ErrNotReady }
+// Is reports whether target is ErrNotReady or its class.
+func (e *NodeError) Is(target error) bool { return target == ErrNotReady || target == usererr.Check }

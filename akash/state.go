@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // StateFile is the name of a home's file about its deployment. It contains no secret.
@@ -31,10 +32,10 @@ const (
 )
 
 // ErrNoDeployment means that the home has no deployment.
-var ErrNoDeployment = errors.New("this home has no deployment on Akash; `paradox akash deploy` makes one")
+var ErrNoDeployment = usererr.Input.Errorf("this home has no deployment on Akash; `paradox akash deploy` makes one")
 
 // ErrBusy means that another process works on the deployment.
-var ErrBusy = errors.New("another process works on this home's deployment")
+var ErrBusy = usererr.InUse.Errorf("another process works on this home's deployment")
 
 // State is a home's record of its deployment.
 type State struct {

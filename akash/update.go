@@ -2,7 +2,6 @@ package akash
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
@@ -11,10 +10,12 @@ import (
 	"strings"
 
 	"gopkg.in/yaml.v3"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ErrFixed means that a file changes what Akash's chain fixes when a deployment is created.
-var ErrFixed = errors.New("a deployment cannot change this")
+var ErrFixed = usererr.Input.Errorf("a deployment cannot change this")
 
 // checkFixed returns ErrFixed if the file next differs from the file first in what providers bid on.
 func checkFixed(first, next string) error {

@@ -275,7 +275,7 @@ func misuse(t *testing.T, p *person, h *hunt, pass string) {
 	must(t, os.WriteFile(wrong, []byte(nodePass+"\n"), 0o600))
 	p.does(2, "does not open it", "wallet", "balance", "--key", alice, "--passphrase-file", wrong)
 	p.does(2, "--passphrase-file", "wallet", "balance", "--key", alice)
-	p.does(2, "is no Solana keypair", "wallet", "balance", "--key", pass) // the passphrase's file in the key's place
+	p.does(2, "is not a Solana keypair", "wallet", "balance", "--key", pass) // the passphrase's file as the key
 	p.does(2, "does not open it", "wallet", "balance", "--key", alice, "--passphrase-file", alice)
 	loose := ed25519.NewKeyFromSeed(bytes.Repeat([]byte("loosened"), 4))
 

@@ -57,7 +57,7 @@ func (r *Result) BalanceChanges() ([]BalanceChange, error) {
 		}
 		opening, ok := netting.FromUint64(e.Balance).Sub(d.Amount).Uint64()
 		if !ok {
-			return nil, fmt.Errorf("ledger: entry %d of %s closes with %d after a change of %s", d.Entry, d.Mint, e.Balance, d.Amount)
+			return nil, fmt.Errorf("entry %d of %s closes with %d after a change of %s", d.Entry, d.Mint, e.Balance, d.Amount)
 		}
 		v := r.opening.vaultFlows[entryRef{d.Mint, d.Entry}]
 		out = append(out, BalanceChange{Mint: d.Mint, Entry: d.Entry, Deposited: v.in, Withdrawn: v.out,
@@ -93,7 +93,7 @@ func writtenEntry(writes map[string][]byte, mint intent.Key, number uint32) (Ent
 	key := entryKey(mint, number)
 	v := writes[string(key)]
 	if v == nil {
-		return Entry{}, fmt.Errorf("ledger: entry %d of %s moved and was not written", number, mint)
+		return Entry{}, fmt.Errorf("entry %d of %s moved and was not written", number, mint)
 	}
 	return parseEntry(key, v)
 }

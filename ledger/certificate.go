@@ -10,7 +10,7 @@ import (
 )
 
 // ErrCertificate means that the commits of a certificate do not decide its header.
-var ErrCertificate = errors.New("ledger: the certificate does not hold")
+var ErrCertificate = errors.New("the certificate does not hold")
 
 // MaxCertificateBytes bounds a certificate: a header body and 21 signatures.
 const MaxCertificateBytes = MaxHeaderBytes + 4<<10

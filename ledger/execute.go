@@ -13,7 +13,7 @@ import (
 )
 
 // ErrBatch means that a batch is one that no honest leader proposes.
-var ErrBatch = errors.New("ledger: the batch is not valid")
+var ErrBatch = errors.New("the batch is not valid")
 
 // A BatchIntent is an intent of a batch. Before executing it, the caller must have checked its bytes (intent.Check), its
 // signature (Verify), and that ID is its id.

@@ -13,14 +13,14 @@ import (
 // Errors that callers branch on.
 var (
 	// ErrBehind means that the vault has settled a height that this state has not merged.
-	ErrBehind = errors.New("ledger: the vault is ahead of this state")
+	ErrBehind = errors.New("the vault is ahead of this state")
 	// ErrNotSettled means that the cut does not show the state's own height settled, so the next height cannot open there.
-	ErrNotSettled = errors.New("ledger: the cut does not show the height before settled")
+	ErrNotSettled = errors.New("the cut does not show the height before settled")
 	// ErrChain means that the events do not continue the state's event chain.
-	ErrChain = errors.New("ledger: the events do not continue the state's event chain")
+	ErrChain = errors.New("the events do not continue the state's event chain")
 	// ErrConflict means that the vault's events contradict the state: another header was settled, or more was paid than a
 	// balance. Only a lying RPC provider, or a fault in the state or the vault, can cause it.
-	ErrConflict = errors.New("ledger: the vault's events contradict the state")
+	ErrConflict = errors.New("the vault's events contradict the state")
 )
 
 // An Opening is a settled state plus the vault's events up to a cut. The next height begins with it. It is immutable and

@@ -25,7 +25,7 @@ const (
 )
 
 // ErrProof means that a proof does not lead to the root.
-var ErrProof = errors.New("ledger: the proof does not hold")
+var ErrProof = errors.New("the proof does not hold")
 
 // A Delta is a change of one account.
 type Delta struct {

@@ -44,7 +44,7 @@ const (
 )
 
 // ErrEncoding means that bytes are not in their only valid form.
-var ErrEncoding = errors.New("ledger: the bytes are not canonical")
+var ErrEncoding = errors.New("the bytes are not canonical")
 
 // A Chunk is one step of a settlement: debits or credits of entries of one purse, new owners of items, or a change of members.
 type Chunk struct {

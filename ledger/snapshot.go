@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -22,7 +23,7 @@ const (
 )
 
 // ErrSnapshot means that bytes are not a snapshot of the state that its certificate signs.
-var ErrSnapshot = errors.New("ledger: the snapshot does not hold")
+var ErrSnapshot = usererr.Check.Errorf("the snapshot does not hold")
 
 // A WritableStore is a Store that an import can fill.
 type WritableStore interface {

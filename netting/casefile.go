@@ -8,13 +8,15 @@ import (
 	"io"
 	"strconv"
 	"unicode/utf8"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // MaxCaseBytes is the largest case file that is read: some two million moves, far above any batch.
 const MaxCaseBytes = 512 << 20
 
 // ErrCase is wrapped by every error about the text of a case file.
-var ErrCase = errors.New("case file")
+var ErrCase = usererr.Input.Errorf("case file")
 
 // ReadCase reads a case file from r, at most MaxCaseBytes of it.
 func ReadCase(r io.Reader) (*Case, error) {

@@ -7,6 +7,8 @@ import (
 	"fmt"
 	"io"
 	"unicode/utf8"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Bounds of a list of obligations: it streams, so only names take memory, and these are for a list that a person made.
@@ -20,7 +22,7 @@ const (
 )
 
 // ErrObligations is wrapped by every error about the text of a list of obligations.
-var ErrObligations = errors.New("obligations")
+var ErrObligations = usererr.Input.Errorf("obligations")
 
 // ReadObligations reads rows of debtor,creditor,amount (CSV: commas, optional quotes, an optional first row of names,
 // amounts in whole base units) and adds them up. Every debtor counts as having enough, so nothing is refused and sums are

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Bounds of the file.
@@ -36,6 +37,9 @@ type Error struct {
 }
 
 func (e *Error) Error() string { return "network file: " + e.Field + " " + e.Problem + "; " + e.Remedy }
+
+// Is reports whether target is the class of the error.
+func (*Error) Is(target error) bool { return target == usererr.Input }
 
 // Validate checks everything that makes the file usable except the founders' signatures, which CheckFounders checks. The error is
 // an *Error.

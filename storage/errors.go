@@ -9,11 +9,13 @@ import (
 	"syscall"
 
 	"github.com/dgraph-io/badger/v4"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Errors of a store that callers branch on.
 var (
-	ErrLocked     = errors.New("the directory is in use by another process")
+	ErrLocked     = usererr.InUse.Errorf("the directory is in use by another process")
 	ErrPermission = errors.New("the directory cannot be used by this user")
 	ErrDiskFull   = errors.New("the disk is full")
 	ErrCorrupted  = errors.New("the database is damaged")

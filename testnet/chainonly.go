@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/localnet"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -84,7 +85,7 @@ func foundedHome(home string) (*settings, error) {
 }
 
 // ErrNotRunning means that the chain of a testnet does not answer.
-var ErrNotRunning = errors.New("the testnet does not run")
+var ErrNotRunning = usererr.Unreachable.Errorf("the testnet does not run")
 
 // Gift has the amounts that Fund has given.
 type Gift struct {

@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // InUseError means that another launcher runs in the home.
@@ -24,6 +26,9 @@ func (e *InUseError) Error() string {
 	}
 	return fmt.Sprintf("--home: %s is in use by %s; stop it, or take another --home", e.Home, who)
 }
+
+// Is reports whether target is the class of the error.
+func (*InUseError) Is(target error) bool { return target == usererr.InUse }
 
 // The range that FreePorts draws from. It lies below the ports that Linux (from 32768), macOS and Windows (from 49152) give to
 // outgoing connections: a port of those may belong to any program when the testnet is continued.

@@ -17,6 +17,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/testnet/supervise"
@@ -87,8 +88,11 @@ type OptionError struct{ Flag, Problem, Remedy string }
 
 func (e *OptionError) Error() string { return e.Flag + ": " + e.Problem + "; " + e.Remedy }
 
+// Is reports whether target is the class of the error.
+func (*OptionError) Is(target error) bool { return target == usererr.Input }
+
 // ErrUnexpected means that a run has ended with unexpected results.
-var ErrUnexpected = errors.New("not all went as it must")
+var ErrUnexpected = usererr.Check.Errorf("not all went as it must")
 
 const delayRemedy = "say whole seconds, such as 90s or 2m"
 

@@ -14,11 +14,12 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
 
 // ErrProgram is returned if the program at the network's address is not the one that the network file pins.
-var ErrProgram = errors.New("the vault program is not the one that the network file pins")
+var ErrProgram = usererr.Check.Errorf("the vault program is not the one that the network file pins")
 
 // Layout of the upgradeable loader's accounts: a program names its data, which begins with a slot and the upgrade authority.
 const (

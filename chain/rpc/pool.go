@@ -17,6 +17,8 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Defaults and bounds of the pool.
@@ -42,10 +44,10 @@ type Config struct {
 }
 
 // ErrWrongCluster is returned if an endpoint belongs to another cluster than the network.
-var ErrWrongCluster = errors.New("the RPC endpoint belongs to another cluster")
+var ErrWrongCluster = usererr.Input.Errorf("the RPC endpoint belongs to another cluster")
 
 // ErrNoEndpoint is returned if no endpoint can be asked now. The errors of all endpoints are joined to it.
-var ErrNoEndpoint = errors.New("no RPC endpoint answers")
+var ErrNoEndpoint = usererr.Unreachable.Errorf("no RPC endpoint answers")
 
 // ErrAnswer is returned for a result that does not decode. The endpoint answered: it stays in use, and no other is asked.
 var ErrAnswer = errors.New("the answer cannot be decoded")

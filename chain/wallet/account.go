@@ -12,10 +12,11 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ErrNoVault means that the network has no vault on the cluster, or no purse for the mint.
-var ErrNoVault = errors.New("the network has no such vault on this cluster")
+var ErrNoVault = usererr.Input.Errorf("the network has no such vault on this cluster")
 
 // An Account has a wallet's balances of one mint, inside and outside the vault.
 type Account struct {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ErrOtherMove is returned for a transaction that does not do what its wallet wants, or does more.
@@ -113,7 +114,7 @@ func equalInstructions(got vault.Instruction, want solana.Instruction, move vaul
 }
 
 // ErrNoWallet is returned for an address that no key and no program can sign for: what is paid to its entry would be lost.
-var ErrNoWallet = errors.New("this address is not a wallet")
+var ErrNoWallet = usererr.Input.Errorf("this address is not a wallet")
 
 // CheckOwner checks that an address can own an entry. It catches what people paste by mistake: a token account, a mint or a program.
 func (c *Client) CheckOwner(ctx context.Context, owner intent.Key) error {

@@ -22,14 +22,15 @@ import (
 	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ErrUnreachable means that no answer came; ErrUnknown that the node does not know what it was asked for; ErrNoNode that what answers is not the
 // API of a node.
 var (
-	ErrUnreachable = errors.New("the node does not answer")
-	ErrUnknown     = errors.New("the node does not know it")
-	ErrNoNode      = errors.New("no Paradox node answers there, or one of another version")
+	ErrUnreachable = usererr.Unreachable.Errorf("the node does not answer")
+	ErrUnknown     = usererr.Unusable.Errorf("the node does not know it")
+	ErrNoNode      = usererr.Unusable.Errorf("no Paradox node answers there, or one of another version")
 )
 
 // maxAnswer bounds an answer in bytes. The largest is a list of 200 rounds.
@@ -113,6 +114,11 @@ func (p *Problem) Error() string {
 		s += "; " + p.Remedy
 	}
 	return fmt.Sprintf("%d: %s", p.StatusCode, s)
+}
+
+// Is reports whether target is the class of a request that the node cannot use.
+func (p *Problem) Is(target error) bool {
+	return target == usererr.Unusable && p.StatusCode == http.StatusBadRequest
 }
 
 // Submit submits a list of intents as dag-cbor and returns the results in its order. Concurrent

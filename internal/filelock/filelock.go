@@ -1,7 +1,7 @@
 // Package filelock locks files against other processes.
 package filelock
 
-import "errors"
+import "github.com/phantom-paradox/paradox/internal/usererr"
 
 // ErrHeld means that another process, or another open file of this one, holds the lock.
-var ErrHeld = errors.New("the file is locked by another process")
+var ErrHeld = usererr.InUse.Errorf("the file is locked by another process")

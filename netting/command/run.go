@@ -13,12 +13,13 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/netting/picture"
 )
 
 // ErrInput marks what is wrong with what a command was given, beside what netting finds wrong with a file's text.
-var ErrInput = errors.New("bad input")
+var ErrInput = usererr.Input.Errorf("bad input")
 
 // Args are the flags of `paradox netting run`.
 type Args struct {

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/archive"
@@ -42,7 +43,7 @@ var (
 	// ErrNoSuchBatch means that no settled height has the batch.
 	ErrNoSuchBatch = errors.New("no settled height has this batch")
 	// ErrNoProgress means that an audit had to give up: no peer and no RPC endpoint helped it to go on.
-	ErrNoProgress = errors.New("no peer helped to go on")
+	ErrNoProgress = usererr.Unreachable.Errorf("no peer helped to go on")
 )
 
 // poll is how often an auditor looks how far re-execution is.

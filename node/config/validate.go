@@ -13,6 +13,7 @@ import (
 	"github.com/multiformats/go-multiaddr"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -34,6 +35,9 @@ func (e *Error) Error() string {
 	}
 	return s + ": " + e.Problem + ". " + e.Remedy
 }
+
+// Is reports whether target is the class of the error.
+func (*Error) Is(target error) bool { return target == usererr.Input }
 
 // Check returns all faults at once, as joined *Errors. It is not called Validate, because kong would call a method of that name before all
 // sources are read.

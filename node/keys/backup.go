@@ -32,7 +32,7 @@ func Backup(dir string, ask Passphrase, passphrase string, work int) ([]byte, er
 
 	b, err := json.Marshal(all)
 	if err != nil {
-		return nil, fmt.Errorf("keys: a backup: %w", err)
+		return nil, fmt.Errorf("a backup: %w", err)
 	}
 
 	return seal(b, passphrase, work)
@@ -45,10 +45,11 @@ func Restore(dir string, backup []byte, ask Passphrase) (*Keys, error) {
 
 func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error) {
 	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
-		return nil, fmt.Errorf("keys: %s: %w; a key that has voted must not be replaced: take another home", dir, ErrExists)
+		return nil, fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", dir, ErrExists)
 	}
 	if len(backup) > maxFile || !sealed(backup) || !bytes.Contains(backup, []byte(armor.Footer)) {
-		return nil, fmt.Errorf("keys: the backup: %w: it is not what `paradox keys backup` printed, from its first line to its last", ErrDamaged)
+		return nil, fmt.Errorf("the backup: %w: it is not what `paradox keys backup` printed, from its first line to its "+
+			"last", ErrDamaged)
 	}
 
 	text, err := unseal("the backup", backup, ask, work)
@@ -58,15 +59,15 @@ func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error)
 
 	all := map[string]string{}
 	if err := json.Unmarshal(text, &all); err != nil || len(all) != len(files()) {
-		return nil, fmt.Errorf("keys: the backup: %w: it holds no node's keys", ErrDamaged)
+		return nil, fmt.Errorf("the backup: %w: it holds no node's keys", ErrDamaged)
 	}
 
 	beside := dir + ".restored"
 	if err := os.RemoveAll(beside); err != nil {
-		return nil, fmt.Errorf("keys: %w", err)
+		return nil, err
 	}
 	if err := os.MkdirAll(beside, 0o700); err != nil {
-		return nil, fmt.Errorf("keys: making the directory: %w", err)
+		return nil, fmt.Errorf("making the directory: %w", err)
 	}
 
 	for _, name := range files() {
@@ -77,12 +78,12 @@ func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error)
 
 	k, err := Load(beside, nil)
 	if err != nil {
-		return nil, errors.Join(fmt.Errorf("keys: the backup: %w", err), os.RemoveAll(beside))
+		return nil, errors.Join(fmt.Errorf("the backup: %w", err), os.RemoveAll(beside))
 	}
 
 	_ = os.Remove(dir) // some systems do not rename over an empty directory; if it is not empty, the next step fails
 	if err := os.Rename(beside, dir); err != nil {
-		return nil, fmt.Errorf("keys: %w", err)
+		return nil, err
 	}
 
 	return k, syncDir(filepath.Dir(dir))

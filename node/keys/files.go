@@ -14,16 +14,17 @@ import (
 func private(path string, want fs.FileMode) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("keys: %s: %w; restore it from your backup, or make a home with new keys: paradox init --home DIR --network FILE", path, ErrMissing)
+		return fmt.Errorf("%s: %w; restore it from your backup, or make a home with new keys: "+
+			"paradox init --home DIR --network FILE", path, ErrMissing)
 	}
 	if err != nil {
-		return fmt.Errorf("keys: %w", err)
+		return err
 	}
 	if info.IsDir() && want&0o100 == 0 {
-		return fmt.Errorf("keys: %w", &fs.PathError{Op: "read", Path: path, Err: syscall.EISDIR})
+		return &fs.PathError{Op: "read", Path: path, Err: syscall.EISDIR}
 	}
 	if mode := info.Mode().Perm(); mode&0o077 != 0 && runtime.GOOS != "windows" {
-		return fmt.Errorf("keys: %s: %w (%#o); run: chmod %#o %s", path, ErrPermissions, mode, want, path)
+		return fmt.Errorf("%s: %w (%#o); run: chmod %#o %s", path, ErrPermissions, mode, want, path)
 	}
 	return nil
 }
@@ -34,12 +35,12 @@ func read(path string) ([]byte, error) {
 	}
 	f, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("keys: %w", err)
+		return nil, err
 	}
 	defer f.Close()
 	b, err := io.ReadAll(io.LimitReader(f, maxFile))
 	if err != nil {
-		return nil, fmt.Errorf("keys: reading %s: %w", path, err)
+		return nil, fmt.Errorf("reading %s: %w", path, err)
 	}
 	return b, nil
 }
@@ -48,14 +49,14 @@ func read(path string) ([]byte, error) {
 func write(path string, b []byte) error {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, fs.ErrExist) {
-		return fmt.Errorf("keys: %s: %w", path, ErrExists)
+		return fmt.Errorf("%s: %w", path, ErrExists)
 	}
 	if err != nil {
-		return fmt.Errorf("keys: %w", err)
+		return err
 	}
 	_, err = f.Write(b)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return fmt.Errorf("keys: writing %s: %w", path, err)
+		return fmt.Errorf("writing %s: %w", path, err)
 	}
 	return nil
 }
@@ -67,10 +68,10 @@ func syncDir(dir string) error {
 	}
 	d, err := os.Open(dir)
 	if err != nil {
-		return fmt.Errorf("keys: %w", err)
+		return err
 	}
 	if err := errors.Join(d.Sync(), d.Close()); err != nil {
-		return fmt.Errorf("keys: syncing %s: %w", dir, err)
+		return fmt.Errorf("syncing %s: %w", dir, err)
 	}
 	return nil
 }

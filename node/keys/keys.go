@@ -25,6 +25,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -40,10 +41,10 @@ const (
 // ErrMissing means that a key does not exist, ErrExists that it does already, ErrPermissions that users other than its owner can read it, and
 // ErrDamaged that the file contains no key.
 var (
-	ErrMissing     = errors.New("no key")
-	ErrExists      = errors.New("a key is there already")
-	ErrPermissions = errors.New("open to others")
-	ErrDamaged     = errors.New("damaged")
+	ErrMissing     = usererr.Unusable.Errorf("no key")
+	ErrExists      = usererr.InUse.Errorf("a key is there already")
+	ErrPermissions = usererr.Unusable.Errorf("open to others")
+	ErrDamaged     = usererr.Unusable.Errorf("damaged")
 )
 
 // maxFile bounds what is read of a key file: a Solana keypair is at most 257 bytes plus spaces, sealed four times that.
@@ -78,11 +79,11 @@ func (k *Keys) Public() (Public, error) {
 func PeerID(member intent.Key) (peer.ID, error) {
 	pub, err := crypto.UnmarshalEd25519PublicKey(member[:])
 	if err != nil {
-		return "", fmt.Errorf("keys: member key: %w", err)
+		return "", fmt.Errorf("member key: %w", err)
 	}
 	id, err := peer.IDFromPublicKey(pub)
 	if err != nil {
-		return "", fmt.Errorf("keys: peer id of the member key: %w", err)
+		return "", fmt.Errorf("peer id of the member key: %w", err)
 	}
 	return id, nil
 }
@@ -90,23 +91,24 @@ func PeerID(member intent.Key) (peer.ID, error) {
 // Create makes the key directory and new keys in it. It returns ErrExists instead of overwriting a key.
 func Create(dir string) (*Keys, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("keys: making the directory: %w", err)
+		return nil, fmt.Errorf("making the directory: %w", err)
 	}
 
 	for _, name := range []string{MemberFile, VRFFile, FeePayerFile} {
 		if _, err := os.Lstat(filepath.Join(dir, name)); !errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("keys: %s: %w; a key that has voted must not be replaced: take another home", filepath.Join(dir, name), ErrExists)
+			return nil, fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home",
+				filepath.Join(dir, name), ErrExists)
 		}
 	}
 
 	_, member, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("keys: making the member key: %w", err)
+		return nil, fmt.Errorf("making the member key: %w", err)
 	}
 
 	_, payer, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {
-		return nil, fmt.Errorf("keys: making the fee payer: %w", err)
+		return nil, fmt.Errorf("making the fee payer: %w", err)
 	}
 
 	secret, vrf, err := newVRF()
@@ -131,13 +133,13 @@ func Create(dir string) (*Keys, error) {
 func newVRF() (secret [32]byte, k *leader.SecretKey, err error) {
 	for range 8 {
 		if _, err = rand.Read(secret[:]); err != nil {
-			return secret, nil, fmt.Errorf("keys: making the VRF key: %w", err)
+			return secret, nil, fmt.Errorf("making the VRF key: %w", err)
 		}
 		if k, err = leader.NewKey(secret); err == nil {
 			return secret, k, nil
 		}
 	}
-	return secret, nil, fmt.Errorf("keys: making the VRF key: %w", err)
+	return secret, nil, fmt.Errorf("making the VRF key: %w", err)
 }
 
 // Load reads the keys. It refuses files that users other than their owner can read, and asks for the passphrase of sealed ones.
@@ -155,7 +157,8 @@ func Load(dir string, ask Passphrase) (*Keys, error) {
 		return nil, err
 	}
 	if k.Member.Equal(k.FeePayer) {
-		return nil, fmt.Errorf("keys: %s and %s are the same key; the key that votes must not pay: make a new fee payer", MemberFile, FeePayerFile)
+		return nil, fmt.Errorf("%s and %s are the same key; the key that votes must not pay: make a new fee payer",
+			MemberFile, FeePayerFile)
 	}
 
 	k.VRF, err = loadVRF(filepath.Join(dir, VRFFile), ask)
@@ -183,11 +186,11 @@ func parseVRF(path string, b []byte) (*leader.SecretKey, error) {
 	var secret [32]byte
 	text := strings.TrimSpace(string(b))
 	if n, err := hex.Decode(secret[:], []byte(text[:min(len(text), 64)])); err != nil || n != 32 || len(text) != 64 {
-		return nil, fmt.Errorf("keys: %s: %w: it is not 64 hex digits; restore it from your backup", path, ErrDamaged)
+		return nil, fmt.Errorf("%s: %w: it is not 64 hex digits; restore it from your backup", path, ErrDamaged)
 	}
 	k, err := leader.NewKey(secret)
 	if err != nil {
-		return nil, fmt.Errorf("keys: %s: %w: %w; restore it from your backup", path, ErrDamaged, err)
+		return nil, fmt.Errorf("%s: %w: %w; restore it from your backup", path, ErrDamaged, err)
 	}
 	return k, nil
 }
@@ -201,11 +204,13 @@ func LoadSolana(path string, ask Passphrase) (ed25519.PrivateKey, error) {
 	}
 	raw, ok := parseKeypair(b)
 	if !ok {
-		return nil, fmt.Errorf("keys: %s: %w: it is no Solana keypair, neither a JSON list of 64 bytes nor their base58 text; restore it from your backup", path, ErrDamaged)
+		return nil, fmt.Errorf("%s: %w: it is not a Solana keypair (a JSON list of 64 bytes, or their base58 text); "+
+			"restore it from your backup", path, ErrDamaged)
 	}
 	key := ed25519.NewKeyFromSeed(raw[:ed25519.SeedSize])
 	if !key.Equal(ed25519.PrivateKey(raw)) {
-		return nil, fmt.Errorf("keys: %s: %w: its public half does not belong to its secret half; restore it from your backup", path, ErrDamaged)
+		return nil, fmt.Errorf("%s: %w: its public half does not belong to its secret half; restore it from your backup",
+			path, ErrDamaged)
 	}
 	return key, nil
 }

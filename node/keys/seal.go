@@ -12,6 +12,8 @@ import (
 
 	"filippo.io/age"
 	"filippo.io/age/armor"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // A key file may be sealed: its text encrypted to a passphrase by age (scrypt), in age's armour. `age -d` opens it and
@@ -19,8 +21,8 @@ import (
 
 // ErrSealed means that a key needs a passphrase and none was given, ErrPassphrase that the given one is wrong.
 var (
-	ErrSealed     = errors.New("the key is sealed with a passphrase")
-	ErrPassphrase = errors.New("the passphrase does not open it")
+	ErrSealed     = usererr.Unusable.Errorf("the key is sealed with a passphrase")
+	ErrPassphrase = usererr.Unusable.Errorf("the passphrase does not open it")
 )
 
 // A Passphrase returns the passphrase of a sealed file, and may ask a person for it. A nil Passphrase means that there is none.
@@ -46,17 +48,18 @@ func unseal(path string, b []byte, ask Passphrase, work int) ([]byte, error) {
 		return b, nil
 	}
 	if ask == nil {
-		return nil, fmt.Errorf("keys: %s: %w; pass --passphrase-file FILE (or /dev/fd/N for an open descriptor), or run it at a terminal, which asks", path, ErrSealed)
+		return nil, fmt.Errorf("%s: %w; pass --passphrase-file FILE (or /dev/fd/N for an open descriptor), or run it at a "+
+			"terminal, which asks", path, ErrSealed)
 	}
 
 	pass, err := ask(path)
 	if err != nil {
-		return nil, fmt.Errorf("keys: the passphrase of %s: %w", path, err)
+		return nil, fmt.Errorf("the passphrase of %s: %w", path, err)
 	}
 
 	id, err := age.NewScryptIdentity(pass)
 	if err != nil {
-		return nil, fmt.Errorf("keys: %s: %w: it is empty", path, ErrPassphrase)
+		return nil, fmt.Errorf("%s: %w: it is empty", path, ErrPassphrase)
 	}
 
 	id.SetMaxWorkFactor(work)
@@ -67,15 +70,15 @@ func unseal(path string, b []byte, ask Passphrase, work int) ([]byte, error) {
 
 	text, err := age.Decrypt(in, id)
 	if none := (*age.NoIdentityMatchError)(nil); errors.As(err, &none) {
-		return nil, fmt.Errorf("keys: %s: %w", path, ErrPassphrase)
+		return nil, fmt.Errorf("%s: %w", path, ErrPassphrase)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("keys: %s: opening it: %w; restore it from your backup", path, err)
+		return nil, fmt.Errorf("%s: opening it: %w; restore it from your backup", path, err)
 	}
 
 	out, err := io.ReadAll(io.LimitReader(text, maxFile))
 	if err != nil {
-		return nil, fmt.Errorf("keys: %s: opening it: %w; restore it from your backup", path, err)
+		return nil, fmt.Errorf("%s: opening it: %w; restore it from your backup", path, err)
 	}
 
 	return out, nil
@@ -85,7 +88,7 @@ func unseal(path string, b []byte, ask Passphrase, work int) ([]byte, error) {
 func seal(text []byte, passphrase string, work int) ([]byte, error) {
 	to, err := age.NewScryptRecipient(passphrase)
 	if err != nil {
-		return nil, fmt.Errorf("keys: a passphrase: %w", err)
+		return nil, fmt.Errorf("a passphrase: %w", err)
 	}
 
 	to.SetWorkFactor(work)
@@ -93,13 +96,13 @@ func seal(text []byte, passphrase string, work int) ([]byte, error) {
 	a := armor.NewWriter(&out)
 	w, err := age.Encrypt(a, to)
 	if err != nil {
-		return nil, fmt.Errorf("keys: sealing: %w", err)
+		return nil, fmt.Errorf("sealing: %w", err)
 	}
 	if _, err = w.Write(text); err == nil {
 		err = errors.Join(w.Close(), a.Close())
 	}
 	if err != nil {
-		return nil, fmt.Errorf("keys: sealing: %w", err)
+		return nil, fmt.Errorf("sealing: %w", err)
 	}
 
 	return out.Bytes(), nil
@@ -113,12 +116,12 @@ func Seal(path, passphrase string, work int) error {
 		return err
 	}
 	if sealed(b) {
-		return fmt.Errorf("keys: %s: %w already", path, ErrSealed)
+		return fmt.Errorf("%s: %w already", path, ErrSealed)
 	}
 
 	if _, ok := parseKeypair(b); !ok {
 		if _, err := parseVRF(path, b); err != nil {
-			return fmt.Errorf("keys: %s: %w: it is neither a Solana keypair nor a VRF key; nothing was changed", path, ErrDamaged)
+			return fmt.Errorf("%s: %w: it is neither a Solana keypair nor a VRF key; nothing was changed", path, ErrDamaged)
 		}
 	}
 
@@ -130,7 +133,7 @@ func Seal(path, passphrase string, work int) error {
 		return err
 	}
 	if err := os.Rename(path+".sealed", path); err != nil {
-		return fmt.Errorf("keys: sealing: %w", err)
+		return fmt.Errorf("sealing: %w", err)
 	}
 
 	return syncDir(filepath.Dir(path))
@@ -140,7 +143,7 @@ func Seal(path, passphrase string, work int) error {
 func PassphraseFile(path string) (string, error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return "", fmt.Errorf("keys: the file with the passphrase: %w", err)
+		return "", fmt.Errorf("the file with the passphrase: %w", err)
 	}
 
 	if info.Mode().IsRegular() {
@@ -151,18 +154,18 @@ func PassphraseFile(path string) (string, error) {
 
 	f, err := os.Open(path)
 	if err != nil {
-		return "", fmt.Errorf("keys: the file with the passphrase: %w", err)
+		return "", fmt.Errorf("the file with the passphrase: %w", err)
 	}
 
 	defer f.Close()
 	line, err := bufio.NewReader(io.LimitReader(f, maxPassphrase+1)).ReadString('\n') // A pipe may stay open.
 	if err != nil && !errors.Is(err, io.EOF) {
-		return "", fmt.Errorf("keys: reading %s: %w", path, err)
+		return "", fmt.Errorf("reading %s: %w", path, err)
 	}
 
 	line = strings.TrimSuffix(strings.TrimSuffix(line, "\n"), "\r")
 	if line == "" || len(line) > maxPassphrase {
-		return "", fmt.Errorf("keys: %s: %w: its first line must have 1 to %d bytes", path, ErrPassphrase, maxPassphrase)
+		return "", fmt.Errorf("%s: %w: its first line must have 1 to %d bytes", path, ErrPassphrase, maxPassphrase)
 	}
 
 	return line, nil

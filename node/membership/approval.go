@@ -61,7 +61,7 @@ func (a *Approval) Encode() []byte {
 // Parse reads what Encode writes. It checks no signature: Verify does.
 func Parse(b []byte) (*Approval, error) {
 	if len(b) > MaxBytes {
-		return nil, fmt.Errorf("membership: %w: %d bytes, an approval has at most %d", ErrMalformed, len(b), MaxBytes)
+		return nil, fmt.Errorf("%w: %d bytes, an approval has at most %d", ErrMalformed, len(b), MaxBytes)
 	}
 	var w wireApproval
 	if err := decode(b, &w); err != nil {
@@ -70,7 +70,7 @@ func Parse(b []byte) (*Approval, error) {
 
 	const latest = 1 << 40 // a time that no clock shows, and no sum overflows
 	if len(w.From) != len(intent.Key{}) || len(w.Sig) != len(intent.Signature{}) || w.Made > w.Expires || w.Expires > latest || w.Expires-w.Made > MaxLife {
-		return nil, fmt.Errorf("membership: %w: a field is out of bounds", ErrMalformed)
+		return nil, fmt.Errorf("%w: a field is out of bounds", ErrMalformed)
 	}
 	c, err := parseChange(w.Change)
 	if err != nil {
@@ -87,7 +87,7 @@ func (a *Approval) Verify(net intent.Hash) error {
 		return err
 	}
 	if !intent.VerifySignature(a.From, a.signed(net), a.Sig) {
-		return fmt.Errorf("membership: %w: %s has not signed it", ErrMalformed, a.From)
+		return fmt.Errorf("%w: %s has not signed it", ErrMalformed, a.From)
 	}
 	return nil
 }

@@ -84,11 +84,11 @@ func keyOf(a *Approval) []byte {
 func (s *Approvals) Add(a *Approval, now Committee, clock int64) error {
 	switch {
 	case a.Epoch != now.Epoch:
-		return fmt.Errorf("membership: %w: %d, this is %d", ErrEpoch, a.Epoch, now.Epoch)
+		return fmt.Errorf("%w: %d, this is %d", ErrEpoch, a.Epoch, now.Epoch)
 	case network.IndexOf(now.Members, a.From) < 0:
-		return fmt.Errorf("membership: %w: %s", ErrStranger, a.From)
+		return fmt.Errorf("%w: %s", ErrStranger, a.From)
 	case a.Made > clock+maxAhead:
-		return fmt.Errorf("membership: %w by %d s", ErrTime, a.Made-clock)
+		return fmt.Errorf("%w by %d s", ErrTime, a.Made-clock)
 	}
 	if _, err := a.Change.Apply(now.Members); err != nil {
 		return err
@@ -100,16 +100,16 @@ func (s *Approvals) Add(a *Approval, now Committee, clock int64) error {
 	old := s.held[string(key)]
 	if old != nil && old.Epoch == a.Epoch && !a.replaces(old) {
 		if old.Made == a.Made && old.Expires == a.Expires {
-			return fmt.Errorf("membership: %w", ErrKnown)
+			return ErrKnown
 		}
-		return fmt.Errorf("membership: %w", ErrStale)
+		return ErrStale
 	}
 
 	if err := a.Verify(s.net); err != nil {
 		return err
 	}
 	if old == nil && s.count(a.From, a.Epoch) >= maxOfMember {
-		return fmt.Errorf("membership: %w: %d in this epoch; the next begins with the next change", ErrTooMany, maxOfMember)
+		return fmt.Errorf("%w: %d in this epoch; the next begins with the next change", ErrTooMany, maxOfMember)
 	}
 	if err := s.disk.Save(key, a.Encode()); err != nil {
 		return fmt.Errorf("keeping an approval: %w", err)

@@ -32,15 +32,16 @@ func (c *Change) ID() intent.Hash { return sha256.Sum256(c.encode()) }
 func (c *Change) Check(net intent.Hash) error {
 	switch {
 	case (c.Admit == nil) == (c.Remove == nil):
-		return fmt.Errorf("membership: %w: a change admits one member or removes one", ErrMalformed)
+		return fmt.Errorf("%w: a change admits one member or removes one", ErrMalformed)
 	case c.Remove != nil:
 		return nil
 	}
 	if err := network.ValidateMembers([]network.Member{*c.Admit}); err != nil {
-		return fmt.Errorf("membership: %w: %w", ErrMalformed, err)
+		return fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	if !intent.VerifySignature(c.Admit.Key, joinBytes(net, c.Admit), c.Join) {
-		return fmt.Errorf("membership: %w: %s has not signed the request to join under that name and with that VRF key", ErrMalformed, c.Admit.Key)
+		return fmt.Errorf("%w: %s has not signed the request to join under that name and with that VRF key",
+			ErrMalformed, c.Admit.Key)
 	}
 	return nil
 }
@@ -51,15 +52,15 @@ func (c *Change) Apply(members []network.Member) ([]network.Member, error) {
 		i := network.IndexOf(members, *c.Remove)
 		switch {
 		case i < 0:
-			return nil, fmt.Errorf("membership: %w: %s is no member", ErrImpossible, *c.Remove)
+			return nil, fmt.Errorf("%w: %s is no member", ErrImpossible, *c.Remove)
 		case len(members) == 1:
-			return nil, fmt.Errorf("membership: %w: %s is the only member", ErrImpossible, members[i].Name)
+			return nil, fmt.Errorf("%w: %s is the only member", ErrImpossible, members[i].Name)
 		}
 		return slices.Delete(slices.Clone(members), i, i+1), nil
 	}
 	out := append(slices.Clone(members), *c.Admit)
 	if err := network.ValidateMembers(out); err != nil {
-		return nil, fmt.Errorf("membership: %w: %w", ErrImpossible, err)
+		return nil, fmt.Errorf("%w: %w", ErrImpossible, err)
 	}
 	return out, nil
 }
@@ -112,7 +113,7 @@ func parseChange(b []byte) (*Change, error) {
 	c := &Change{}
 	if w.Remove != nil {
 		if len(w.Remove) != len(intent.Key{}) {
-			return nil, fmt.Errorf("membership: %w: a key of %d bytes", ErrMalformed, len(w.Remove))
+			return nil, fmt.Errorf("%w: a key of %d bytes", ErrMalformed, len(w.Remove))
 		}
 		key := intent.Key(w.Remove)
 		c.Remove = &key
@@ -120,13 +121,13 @@ func parseChange(b []byte) (*Change, error) {
 
 	if m := w.Admit; m != nil {
 		if len(m.Key) != len(intent.Key{}) || len(m.VRF) != len(network.VRFKey{}) || len(w.Join) != len(c.Join) {
-			return nil, fmt.Errorf("membership: %w: a key or signature has another length", ErrMalformed)
+			return nil, fmt.Errorf("%w: a key or signature has another length", ErrMalformed)
 		}
 		c.Admit = &network.Member{Name: m.Name, Key: intent.Key(m.Key), VRF: network.VRFKey(m.VRF), Weight: m.Weight}
 		copy(c.Join[:], w.Join)
 	}
 	if (c.Admit == nil) == (c.Remove == nil) || c.Admit == nil && w.Join != nil {
-		return nil, fmt.Errorf("membership: %w: a change admits one member or removes one", ErrMalformed)
+		return nil, fmt.Errorf("%w: a change admits one member or removes one", ErrMalformed)
 	}
 	return c, nil
 }
@@ -142,7 +143,7 @@ func mustEncode(v any) []byte {
 // decode reads canonical dag-cbor only.
 func decode(b []byte, v any) error {
 	if err := canonical.Decode(b, v, canonical.Limits{Nested: 4}); err != nil {
-		return fmt.Errorf("membership: %w: %w", ErrMalformed, err)
+		return fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	return nil
 }

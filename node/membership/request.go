@@ -26,7 +26,7 @@ func NewRequest(key ed25519.PrivateKey, vrf network.VRFKey, net intent.Hash, nam
 	m := &network.Member{Name: name, VRF: vrf, Weight: 1}
 	copy(m.Key[:], key.Public().(ed25519.PublicKey))
 	if err := network.ValidateMembers([]network.Member{*m}); err != nil {
-		return nil, fmt.Errorf("membership: %w: %w", ErrMalformed, err)
+		return nil, fmt.Errorf("%w: %w", ErrMalformed, err)
 	}
 	return &Request{Network: net, Name: name, Key: m.Key, VRF: vrf, Sig: SignJoin(key, net, m)}, nil
 }
@@ -34,14 +34,15 @@ func NewRequest(key ed25519.PrivateKey, vrf network.VRFKey, net intent.Hash, nam
 // ParseRequest reads a request.
 func ParseRequest(b []byte) (*Request, error) {
 	if len(b) > maxRequest {
-		return nil, fmt.Errorf("membership: %w: a request has at most %d bytes", ErrMalformed, maxRequest)
+		return nil, fmt.Errorf("%w: a request has at most %d bytes", ErrMalformed, maxRequest)
 	}
 	var r Request
 	if err := json.Unmarshal(b, &r); err != nil {
-		return nil, fmt.Errorf("membership: %w: the request to join: %w", ErrMalformed, err)
+		return nil, fmt.Errorf("%w: the request to join: %w", ErrMalformed, err)
 	}
 	if r.Key == (intent.Key{}) || r.Sig == (intent.Signature{}) {
-		return nil, fmt.Errorf("membership: %w: this is no request to join; paradox network join prints one, at the candidate's home", ErrMalformed)
+		return nil, fmt.Errorf("%w: this is no request to join; paradox network join prints one, at the candidate's home",
+			ErrMalformed)
 	}
 	return &r, nil
 }
@@ -49,7 +50,8 @@ func ParseRequest(b []byte) (*Request, error) {
 // AdmissionChange returns the change that admits the candidate with a weight.
 func (r *Request) AdmissionChange(net intent.Hash, weight uint16) (*Change, error) {
 	if r.Network != net {
-		return nil, fmt.Errorf("membership: %w: the request is to join the network %s, and this is %s; the candidate makes it in a home with this network's file", ErrMalformed, r.Network, net)
+		return nil, fmt.Errorf("%w: the request is to join the network %s, and this is %s; "+
+			"the candidate makes it in a home with this network's file", ErrMalformed, r.Network, net)
 	}
 	c := &Change{Admit: &network.Member{Name: r.Name, Key: r.Key, VRF: r.VRF, Weight: weight}, Join: r.Sig}
 	return c, c.Check(net)

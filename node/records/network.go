@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/storage"
@@ -47,6 +48,9 @@ func (e *NetworkError) Error() string {
 	return fmt.Sprintf("%s belongs to another network%s; the network file has the hash %s: put the original file "+
 		"back, or give this network its own home: paradox init --home DIR --network FILE", e.Dir, stored, e.Given)
 }
+
+// Is reports whether target is the class of the error.
+func (*NetworkError) Is(target error) bool { return target == usererr.Input }
 
 // CheckNetwork returns a *NetworkError if a data directory belongs to another network than f. If f is
 // nil, it refuses only a network of version 1. Call it before storage.Open, which migrates.

@@ -2,7 +2,6 @@ package setup
 
 import (
 	"errors"
-	"fmt"
 	"os"
 
 	"github.com/phantom-paradox/paradox/network"
@@ -17,7 +16,7 @@ func CheckHome(c *config.Config) error {
 	var f *network.File
 	if b, err := os.ReadFile(c.NetworkFile()); err == nil {
 		if f, err = network.Parse(b); errors.Is(err, network.ErrVersion1) {
-			return fmt.Errorf("%w: %s: %w", ErrNetworkFile, c.NetworkFile(), err)
+			return badFile("%s: %w", c.NetworkFile(), err)
 		}
 	}
 	return records.CheckNetwork(c.DataDir(), f)

@@ -19,12 +19,13 @@ import (
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
 // ErrUnreachable means that the address of a network file does not answer.
-var ErrUnreachable = errors.New("the address does not answer")
+var ErrUnreachable = usererr.Unreachable.Errorf("the address does not answer")
 
 const (
 	// servedFile is the path at which a node serves its network file.
@@ -45,7 +46,7 @@ const (
 func Fetch(ctx context.Context, c *config.Config) (*network.File, error) {
 	at, err := url.Parse(c.Network)
 	if err != nil {
-		return nil, fmt.Errorf("%w: network: the address cannot be parsed", ErrNetworkFile)
+		return nil, badFile("network: the address cannot be parsed")
 	}
 
 	// An address with a path is that of the file, or that of a node behind a proxy.
@@ -86,7 +87,7 @@ func fetchFile(ctx context.Context, at *url.URL) (*network.File, error) {
 
 	f, err := founded(b)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNetworkFile, err)
+		return nil, usererr.Mark(ErrNetworkFile, err)
 	}
 	return f, nil
 }
@@ -97,7 +98,7 @@ func download(ctx context.Context, at *url.URL) ([]byte, error) {
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), nil)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNetworkFile, withoutURL(err))
+		return nil, usererr.Mark(ErrNetworkFile, withoutURL(err))
 	}
 	req.Close = true
 
@@ -111,7 +112,7 @@ func download(ctx context.Context, at *url.URL) ([]byte, error) {
 	case code >= http.StatusInternalServerError || code == http.StatusTooManyRequests:
 		return nil, fmt.Errorf("%w: HTTP status %d; try again, or ask another node", ErrUnreachable, code)
 	case code != http.StatusOK:
-		return nil, fmt.Errorf("%w: HTTP status %d; give the address of a node or of the file", ErrNetworkFile, code)
+		return nil, badFile("HTTP status %d; give the address of a node or of the file", code)
 	}
 
 	b, err := io.ReadAll(io.LimitReader(answer.Body, network.MaxFileBytes+1))
@@ -119,7 +120,7 @@ func download(ctx context.Context, at *url.URL) ([]byte, error) {
 		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
 	if len(b) > network.MaxFileBytes {
-		return nil, fmt.Errorf("%w: a network file has at most %d bytes", ErrNetworkFile, network.MaxFileBytes)
+		return nil, badFile("a network file has at most %d bytes", network.MaxFileBytes)
 	}
 	return b, nil
 }

@@ -19,6 +19,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -27,10 +28,14 @@ import (
 )
 
 // ErrInitialised means that a home has keys already.
-var ErrInitialised = errors.New("this home is initialised already")
+var ErrInitialised = usererr.InUse.Errorf("this home is initialised already")
 
 // ErrNetworkFile means that a file is not a valid network file.
-var ErrNetworkFile = errors.New("bad input")
+var ErrNetworkFile = usererr.Input.Errorf("bad input")
+
+func badFile(format string, args ...any) error {
+	return usererr.Mark(ErrNetworkFile, fmt.Errorf(format, args...))
+}
 
 // A Home describes the home that Init has made.
 type Home struct {
@@ -47,7 +52,7 @@ type Home struct {
 func Init(c *config.Config, networkFile []byte, bootstrap []string) (*Home, error) {
 	f, err := founded(networkFile)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrNetworkFile, err)
+		return nil, usererr.Mark(ErrNetworkFile, err)
 	}
 	if err := c.CheckNetwork(f); err != nil {
 		return nil, err
@@ -100,7 +105,7 @@ func Init(c *config.Config, networkFile []byte, bootstrap []string) (*Home, erro
 func Ensure(c *config.Config) (made bool, err error) {
 	entries, err := os.ReadDir(c.KeyDir())
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return false, fmt.Errorf("keys: %w", err)
+		return false, err
 	}
 	if len(entries) > 0 {
 		return false, nil
@@ -210,7 +215,7 @@ func LoadNetwork(c *config.Config) (*network.File, error) {
 	}
 	f, err := founded(b)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s: %w", ErrNetworkFile, c.NetworkFile(), err)
+		return nil, badFile("%s: %w", c.NetworkFile(), err)
 	}
 	if err := refuseOtherNetwork(c, f); err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/api"
@@ -37,7 +38,8 @@ const (
 // The errors of importing and exporting.
 var (
 	// ErrHasState means that the node has a state already, which a snapshot does not replace.
-	ErrHasState = errors.New("this node has a state already; a snapshot begins a new one: take another home, or move the data directory away")
+	ErrHasState = usererr.InUse.Errorf("this node has a state already; a snapshot begins a new one: " +
+		"take another home, or move the data directory away")
 	// ErrHalfImported means that an import was interrupted.
 	ErrHalfImported = errors.New("an import of a snapshot has not ended; run `paradox snapshot import` again")
 	// ErrNothingSettled means that no height is settled yet, so there is nothing to export.

@@ -12,10 +12,11 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ErrUnreachable means that no faucet answers.
-var ErrUnreachable = errors.New("the faucet does not answer")
+var ErrUnreachable = usererr.Unreachable.Errorf("the faucet does not answer")
 
 // maxAnswer bounds an answer in bytes. A gift has about 500.
 const maxAnswer = 64 << 10

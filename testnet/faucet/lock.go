@@ -6,10 +6,11 @@ import (
 	"os"
 
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ErrInUse means that another faucet uses the same state.
-var ErrInUse = errors.New("another faucet uses this state; stop it, or name another --state")
+var ErrInUse = usererr.InUse.Errorf("another faucet uses this state; stop it, or name another --state")
 
 // lock locks a file against other faucets. The lock ends with the process, in whatever way it ends.
 func lock(path string) (unlock func() error, err error) {

@@ -6,7 +6,6 @@
 package draft
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,13 +13,14 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // ErrDraft means that the input does not describe an intent.
-var ErrDraft = errors.New("not an intent")
+var ErrDraft = usererr.Input.Errorf("not an intent")
 
 func invalid(format string, args ...any) error {
-	return fmt.Errorf("%w: %s", ErrDraft, fmt.Sprintf(format, args...))
+	return usererr.Mark(ErrDraft, fmt.Errorf(format, args...))
 }
 
 // Mint finds a mint of the network by its symbol or its key.
@@ -111,7 +111,7 @@ func (f *Builder) finish(n *intent.Network, i intent.Intent) (*intent.Intent, er
 	i.Created = f.Now.Unix()
 	i.Expires = i.Created + int64(usual/time.Second)
 	if err := i.Check(n); err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrDraft, err)
+		return nil, usererr.Mark(ErrDraft, err)
 	}
 	return &i, nil
 }
