@@ -18,7 +18,6 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/testnet/sale"
 )
 
@@ -71,7 +70,7 @@ func TestADepositedItemIsSold(t *testing.T) {
 	})
 }
 
-// In a quiet network, an owner who asks for an item waits for a quarter of the delay: then the nodes settle an empty height that knows the request.
+// In a quiet network, the nodes settle an empty height that knows an owner's request for an item.
 func TestAnItemsRequestIsKnownInAQuietNetwork(t *testing.T) {
 	c := newCluster(t, 4)
 	for i := range 4 {
@@ -80,7 +79,6 @@ func TestAnItemsRequestIsKnownInAQuietNetwork(t *testing.T) {
 
 	c.vault.RequestItem(intent.Key{7}, c.wallet(0, 0).Public)
 	c.seen()
-	c.vault.Pass((c.file.WithdrawDelay/4 + 1) * consensustest.SlotsPerSecond)
 	c.agreed(1)
 }
 

@@ -15,6 +15,7 @@ func (e *Engine) publish() {
 		s.Epoch, s.Generation, s.RoundHeight = r.inst.Epoch, r.inst.Generation, r.inst.Height
 		s.View, s.Leader, s.Phase = r.view, r.leader, st.Phase
 		s.Provisional, s.Started = r.decision != nil, r.started
+		s.Eager = e.isEager(r, now)
 		for _, p := range r.good {
 			s.Proposed = append(s.Proposed, p.Result.Accepted)
 		}

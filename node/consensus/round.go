@@ -52,6 +52,8 @@ type trigger struct {
 	dryRun  dryRun // the newest
 	// paidUntil rations dry runs: each moves it on by a quarter of the tick, from no earlier than its start.
 	paidUntil time.Time
+	// byRequest is set if a withdrawal request has started the round.
+	byRequest bool
 }
 
 // A driver feeds the machine, one call after the other: an effect can lead to the next call, which waits in calls until the machine has

@@ -52,6 +52,9 @@ type Status struct {
 	Phase       agreement.Phase
 	Provisional bool      // Deciding is decided and not yet settled
 	Started     time.Time // when there was something to decide, as far as this node knows; zero before
+	// Eager is set while only a recent withdrawal request waits. Members of earlier releases do not
+	// start a round for one, so such a round is not overdue.
+	Eager bool
 	// Proposed has the intents of each proposal of the round that this node has executed, sorted.
 	Proposed [][]intent.ID
 

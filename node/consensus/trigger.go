@@ -41,7 +41,8 @@ func (e *Engine) maybeStart(now time.Time) {
 	if op == nil {
 		return
 	}
-	if e.isDue(r.dryRun.selectable, now) || e.changeWaits() || e.requestWaits(op) {
+	r.byRequest = e.requestWaits(op, now)
+	if r.byRequest || e.isDue(r.dryRun.selectable, now) || e.changeWaits() {
 		e.start()
 		return
 	}
@@ -126,22 +127,18 @@ func (e *Engine) nextMembers() (next []network.Member, waits bool) {
 	return e.Executor.Approvals.Next(membership.Committee{Epoch: e.round.inst.Epoch, Members: e.round.members}, e.Clock().Unix())
 }
 
-// requestWaits reports whether a request for money or an item has waited a quarter of the withdraw delay: an empty height then lets
-// the owner take it without a change of generation.
-func (e *Engine) requestWaits(op *ledger.Opening) bool {
-	if open, err := op.HasOpenRequests(); err != nil || !open {
+// requestWaits reports whether a request for money or an item starts an empty height, which lets
+// the owner take it. Members pay for each height, so requests start at most one per max_wait_ms.
+func (e *Engine) requestWaits(op *ledger.Opening, now time.Time) bool {
+	pause := ms(min(e.File.Params.MaxWait, int64(e.File.WithdrawDelay)*1000/4))
+	return opensRequests(op) && e.reached(now, e.tick.header.Add(pause))
+}
+
+// isEager reports whether a request has started the round, and members of earlier releases have no
+// reason to start it yet. They wait for a quarter of the withdraw delay.
+func (e *Engine) isEager(r *round, now time.Time) bool {
+	if !r.byRequest || e.Pool.Stats().Free > 0 {
 		return false
 	}
-	events, _, err := e.events()
-	if err != nil {
-		return false
-	}
-	due := e.Vault.Time() - int64(e.File.WithdrawDelay/4)
-	for _, ev := range events {
-		asked := ev.Tag == ledger.EventRequest || ev.Tag == ledger.EventItemRequested
-		if asked && ev.Number > op.Floor() && e.Vault.TimeAt(ev.Slot) <= due {
-			return true
-		}
-	}
-	return false
+	return now.Unix()-r.started.Unix() < int64(e.File.WithdrawDelay/4) || !opensRequests(e.gate)
 }

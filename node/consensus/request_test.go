@@ -1,0 +1,59 @@
+package consensus
+
+import (
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// On a quiet network the first request starts a height at once, and the next one after max_wait_ms.
+func TestRequestsStartHeightsAtABoundedRate(t *testing.T) {
+	t.Parallel()
+	const maxWait = time.Hour
+	m := newMemberOf(t, 1, func(f *network.File) {
+		f.Params.MaxWait, f.WithdrawDelay, f.Time = maxWait.Milliseconds(), 24*3600, f.Time-2*3600
+	})
+	owner, _ := m.wallets()
+	settles := func(height uint64) {
+		t.Helper()
+		m.wait("a height knows the request", func() (ok bool) {
+			m.do(func() { ok = m.Engine.settled.Height() == height })
+			return ok
+		})
+	}
+
+	m.vault.RequestItem(intent.Key{7}, owner.Public)
+	settles(1)
+
+	m.vault.RequestItem(intent.Key{8}, owner.Public)
+	m.wait("the second request can be proposed", func() (ok bool) {
+		m.do(func() { op := m.proposable(); ok = op != nil && opensRequests(op) && opensRequests(m.gate) })
+		return ok
+	})
+	m.do(func() {
+		m.maybeStart(m.tick.header.Add(maxWait - time.Second))
+		if !m.round.started.IsZero() {
+			t.Error("a second request within max_wait_ms has started a round, want it to wait")
+		}
+		m.maybeStart(m.tick.header.Add(maxWait))
+	})
+	settles(2)
+}
+
+// Members of an earlier release let a request wait for a quarter of the delay. Until then, a round
+// that they do not join is no fault.
+func TestARoundForARequestIsOverdueAfterAQuarterOfTheDelay(t *testing.T) {
+	t.Parallel()
+	m := newMemberOf(t, 4, func(f *network.File) { f.WithdrawDelay = 3600 })
+	owner, _ := m.wallets()
+	m.vault.RequestItem(intent.Key{7}, owner.Public)
+	m.wait("the round is eager", func() bool { return m.Status.Status().Eager })
+
+	m.do(func() {
+		if m.isEager(m.round, m.round.started.Add(15*time.Minute)) {
+			t.Error("the round is still eager after a quarter of the delay, want it overdue")
+		}
+	})
+}
