@@ -24,7 +24,6 @@ import (
 const (
 	codeVersion = -32015 // the transaction is of a newer version than was asked for
 	codeParams  = -32602 // the endpoint knows no such version or encoding
-	codeBehind  = -32005 // the endpoint lags
 )
 
 // refusesForm reports whether an error is about the form of a transaction, and not about the endpoint's health: it will be the
@@ -37,16 +36,19 @@ func refusesForm(err error) bool {
 	return errors.Is(err, endpoints.ErrAnswer)
 }
 
-// IsTransient reports whether a request failed without an answer to it, so that the same request may succeed later.
+// IsTransient reports whether the same request may succeed later: it got no answer, met a rate
+// limit, or was answered that the endpoint lags or should be asked again.
 func IsTransient(err error) bool {
 	var said *jsonrpc.RPCError
 	switch {
-	case err == nil, errors.Is(err, context.Canceled), errors.Is(err, rpc.ErrNotFound), errors.Is(err, ErrUnsupportedTransaction), refusesForm(err):
+	case err == nil, errors.Is(err, context.Canceled):
 		return false
-	case errors.As(err, &said):
-		return said.Code == codeBehind
+	case endpoints.IsTemporary(err), errors.Is(err, endpoints.ErrResting):
+		return true
+	case errors.Is(err, rpc.ErrNotFound), errors.Is(err, ErrUnsupportedTransaction), refusesForm(err):
+		return false
 	}
-	return true
+	return !errors.As(err, &said) || errors.Is(err, endpoints.ErrNoEndpoint)
 }
 
 // IsAlreadyProcessed reports whether an endpoint rejected a transaction because the cluster has it already. Solana has no error code for
@@ -94,7 +96,10 @@ func FailureKind(err error) string {
 	if list, ok := err.(interface{ Unwrap() []error }); ok {
 		var kinds []string
 		for _, e := range list.Unwrap() {
-			kinds = append(kinds, FailureKind(e))
+			// An endpoint that rests after a failure has the kind of that failure.
+			if e != endpoints.ErrResting { //nolint:errorlint // the tree itself is walked
+				kinds = append(kinds, FailureKind(e))
+			}
 		}
 
 		return strings.Join(slices.Compact(kinds), "; ")

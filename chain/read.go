@@ -68,6 +68,7 @@ func ReadVault(ctx context.Context, c Client, key solana.PublicKey, commitment r
 }
 
 // MaxPurses is how many purses ReadPurses reads at once: Solana shows 100 accounts, and one is the vault.
+// Small plans show only FewAccounts.
 const MaxPurses = 99
 
 // ReadPurses reads the newest event of a vault and how many entries each of these purses has given out, all of one finalised moment.
@@ -77,13 +78,13 @@ func ReadPurses(ctx context.Context, c Client, a vault.Addresses, mints []intent
 		purse, _ := a.Purse(m)
 		keys = append(keys, purse)
 	}
-	r, err := c.GetMultipleAccountsWithOpts(ctx, keys, &rpc.GetMultipleAccountsOpts{Encoding: solana.EncodingBase64, Commitment: rpc.CommitmentFinalized})
+	accounts, err := readAtOnce(ctx, c, keys, rpc.CommitmentFinalized)
 	if err != nil {
 		return ledger.Cut{}, nil, fmt.Errorf("reading the purses of the vault %s: %w", a.Vault, err)
 	}
 
 	var data [][]byte
-	for _, x := range r.Value {
+	for _, x := range accounts {
 		if x != nil && x.Data != nil {
 			data = append(data, x.Data.GetBinary())
 		}

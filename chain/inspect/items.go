@@ -58,15 +58,12 @@ func (r *ReserveReport) checkItems(ctx context.Context, c chain.Client, a vault.
 		items, keys = append(items, item), append(keys, tokens)
 	}
 
-	got, err := c.GetMultipleAccountsWithOpts(ctx, keys, &rpc.GetMultipleAccountsOpts{Encoding: solana.EncodingBase64, Commitment: rpc.CommitmentFinalized})
+	accounts, err := chain.ReadAccounts(ctx, c, keys, rpc.CommitmentFinalized)
 	if err != nil {
 		return fmt.Errorf("reading the tokens of items: %w", err)
 	}
-	if len(got.Value) != len(keys) {
-		return fmt.Errorf("reading the tokens of items: %d accounts instead of %d", len(got.Value), len(keys))
-	}
 
-	for n, account := range got.Value {
+	for n, account := range accounts {
 		var d []byte
 		if account != nil {
 			d = account.Data.GetBinary()

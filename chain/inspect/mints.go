@@ -20,16 +20,13 @@ func CheckMints(ctx context.Context, c chain.Client, mints []intent.Mint) error 
 	for i := range mints {
 		keys[i] = solana.PublicKey(mints[i].Mint)
 	}
-	r, err := c.GetMultipleAccountsWithOpts(ctx, keys, &rpc.GetMultipleAccountsOpts{Encoding: solana.EncodingBase64, Commitment: rpc.CommitmentConfirmed})
+	accounts, err := chain.ReadAccounts(ctx, c, keys, rpc.CommitmentConfirmed)
 	if err != nil {
 		return fmt.Errorf("reading the mints: %w", err)
 	}
-	if len(r.Value) != len(keys) {
-		return fmt.Errorf("reading the mints: %d accounts instead of %d", len(r.Value), len(keys))
-	}
 
 	var errs []error
-	for i, a := range r.Value {
+	for i, a := range accounts {
 		errs = append(errs, CheckMint(&mints[i], a))
 	}
 	return errors.Join(errs...)

@@ -157,16 +157,12 @@ func readEntries(ctx context.Context, c chain.Client, a vault.Addresses, purse s
 	for len(keys) > 0 {
 		n := min(len(keys), pagesARead)
 
-		r, err := c.GetMultipleAccountsWithOpts(ctx, keys[:n], &rpc.GetMultipleAccountsOpts{Encoding: solana.EncodingBase64, Commitment: rpc.CommitmentFinalized})
+		pages, err := chain.ReadAccounts(ctx, c, keys[:n], rpc.CommitmentFinalized)
 		if err != nil {
 			return nil, fmt.Errorf("reading pages: %w", err)
 		}
 
-		if len(r.Value) != len(keys[:n]) {
-			return nil, fmt.Errorf("reading pages: %d accounts instead of %d", len(r.Value), len(keys[:n]))
-		}
-
-		for i, acc := range r.Value {
+		for i, acc := range pages {
 			if acc == nil {
 				return nil, fmt.Errorf("reading pages: %s is missing", keys[i])
 			}

@@ -25,7 +25,7 @@ import (
 
 // Faults are the failures to inject, from the next request on. Shares are from 0 to 1.
 type Faults struct {
-	Refuse     float64       // share of requests answered 429
+	Refuse     float64       // share of requests answered with Refusal
 	RetryAfter time.Duration // what a 429 asks for, in whole seconds
 	Hang       float64       // share that is never answered
 	Cut        float64       // share whose connection is closed without an answer
@@ -34,6 +34,9 @@ type Faults struct {
 	Double     float64       // share of sends that are passed on twice
 	Answerless float64       // share of sends that are passed on, and cut before the answer
 	Swap       float64       // share of sends that are acknowledged and passed on behind the next one
+
+	Plan    Plan   // Plan limits the requests. Those beyond its rate get Refusal.
+	Refusal Answer // Refusal is status 429 with a plain text if it is zero.
 
 	Stale   bool           // reads are answered as they were when this began
 	Unfinal bool           // the same of reads at finalized, and no transaction is shown finalised
@@ -47,7 +50,7 @@ type Faults struct {
 	Silent   bool                      // WebSockets stay open and say nothing
 	// Rewrite returns what is answered to a method in place of the target's whole answer; nil leaves all as they are.
 	Rewrite func(method string, answer []byte) []byte
-	Methods []string // only these are touched by Refuse, Hang, Cut and Delay; empty: all
+	Methods []string // only these are touched by Refuse, Hang, Cut, Delay and Plan.Calls; empty: all
 	Seed    uint64   // of the choice
 }
 
@@ -68,6 +71,9 @@ type Proxy struct {
 	sockets map[*websocket.Conn]bool
 	held    []byte // a send that waits for the next one
 	forged  forged
+
+	admitted map[string][]time.Time // admitted has the times of the requests in the plan's window, by method.
+	refused  int
 }
 
 // Start listens on a free port of the loopback before target, an http:// address. Close must be called.
@@ -96,6 +102,7 @@ func (p *Proxy) Set(f Faults) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.faults, p.rng, p.frozen = f, rand.New(rand.NewPCG(f.Seed, 1)), map[string]json.RawMessage{}
+	p.admitted = map[string][]time.Time{}
 }
 
 // Calls is how often a method was asked for.
@@ -164,7 +171,7 @@ func (p *Proxy) serve(w http.ResponseWriter, r *http.Request) {
 	p.mu.Unlock()
 
 	f, happens := p.now()
-	if f.touches(c.Method) && p.disturb(w, r, f, happens) {
+	if f.touches(c.Method) && p.disturb(w, r, &c, f, happens) || p.enforce(r.Context(), w, &c, f) {
 		return
 	}
 
@@ -190,13 +197,12 @@ func (f *Faults) touches(method string) bool {
 }
 
 // disturb lets a request fail, and reports whether it did.
-func (p *Proxy) disturb(w http.ResponseWriter, r *http.Request, f Faults, happens func(float64) bool) bool {
+func (p *Proxy) disturb(w http.ResponseWriter, r *http.Request, c *call, f Faults, happens func(float64) bool) bool {
 	switch {
 	case happens(f.Cut):
 		panic(http.ErrAbortHandler)
 	case happens(f.Refuse):
-		w.Header().Set("Retry-After", fmt.Sprint(int(f.RetryAfter/time.Second)))
-		http.Error(w, "Too Many Requests", http.StatusTooManyRequests)
+		p.refuse(w, c, f)
 		return true
 	case happens(f.Hang):
 		<-r.Context().Done()

@@ -234,7 +234,7 @@ func (w *Watcher) countEntries(ctx context.Context, s *ledger.State) ([]entryCou
 
 func countFrom(ctx context.Context, source chain.Source, a vault.Addresses, mints []intent.Key) ([]entryCount, error) {
 	var out []entryCount
-	for page := range slices.Chunk(mints, chain.MaxPurses) {
+	for page := range slices.Chunk(mints, chain.FewAccounts-1) {
 		at, entries, err := chain.ReadPurses(ctx, source.RPC, a, page)
 		if err != nil {
 			return nil, &chain.SourceError{Name: source.Name, Err: err}

@@ -73,7 +73,9 @@ func newWorld(t *testing.T) *world {
 	}
 	w.good(w.chain.CreateMint(t.Context(), seeded('k'), seeded('m'), 6))
 	w.good(w.chain.CreateMint(t.Context(), seeded('z'), seeded('n'), 0)) // of another authority
-	w.pool, err = chainrpc.New(t.Context(), chainrpc.Config{Endpoints: []string{w.proxy.URL()}, Genesis: solana.Hash(w.file.Cluster), Rest: time.Millisecond})
+	w.pool, err = chainrpc.New(t.Context(), chainrpc.Config{Endpoints: []string{w.proxy.URL()},
+		Genesis: solana.Hash(w.file.Cluster),
+		Rest:    time.Millisecond, Patience: time.Millisecond})
 	w.good(err)
 	t.Cleanup(func() { w.good(w.pool.Close()) })
 	w.cfg = Config{Network: w.file, Key: seeded('k'), RPC: w.pool, Airdrops: w.pool.Endpoints()[0], Lamports: solana.LAMPORTS_PER_SOL, Units: 100, Every: 24 * time.Hour,

@@ -1,0 +1,229 @@
+package rpc
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/gagliardetto/solana-go/rpc"
+	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
+)
+
+// An endpoint whose long-term storage did not answer is asked again, up to storageRetries times.
+const (
+	storageRetries = 2
+	storagePause   = 200 * time.Millisecond
+)
+
+// An Endpoint is a client for a single endpoint of a pool, for callers that must know which endpoint
+// gave an answer. It shares the circuit breaker, the budget and the check of the genesis hash with
+// the pool.
+type Endpoint struct {
+	*rpc.Client
+	Name string // its host only: paths and queries of RPC URLs hold keys
+}
+
+// Endpoints returns clients for the pool's endpoints, in their order. The pool closes them.
+func (p *Pool) Endpoints() []Endpoint {
+	out := make([]Endpoint, len(p.c.endpoints))
+	for i, e := range p.c.endpoints {
+		out[i] = Endpoint{Client: rpc.NewWithCustomRPCClient(&caller{p.c, e}), Name: e.name}
+	}
+	return out
+}
+
+// caller is the transport below solana-go's client.
+type caller struct {
+	*cluster
+	only *endpoint // only is the endpoint of an Endpoint, and nil for the Pool.
+}
+
+// A request is something to ask an endpoint.
+type request func(context.Context, *endpoint) error
+
+// CallForInto is part of solana-go's transport. It returns ErrAnswer if the answer cannot be decoded.
+func (c *caller) CallForInto(ctx context.Context, out any, method string, params []any) error {
+	var response *jsonrpc.RPCResponse
+	err := c.do(ctx, method, func(ctx context.Context, e *endpoint) (err error) {
+		response, err = e.call(ctx, method, params)
+		return err
+	})
+	return decode(response, out, err)
+}
+
+// CallWithCallback is part of solana-go's transport.
+func (c *caller) CallWithCallback(
+	ctx context.Context, method string, params []any, callback func(*http.Request, *http.Response) error,
+) error {
+	return c.do(ctx, method, func(ctx context.Context, e *endpoint) error {
+		return e.client.CallWithCallback(ctx, method, params, callback)
+	})
+}
+
+// CallBatch is part of solana-go's transport.
+func (c *caller) CallBatch(ctx context.Context, requests jsonrpc.RPCRequests) (out jsonrpc.RPCResponses, err error) {
+	err = c.do(ctx, "batch", func(ctx context.Context, e *endpoint) (err error) {
+		out, err = e.client.CallBatch(ctx, requests)
+		return err
+	})
+	return out, err
+}
+
+// Close closes the connections of a Pool. An Endpoint leaves them to its pool.
+func (c *caller) Close() error {
+	if c.only != nil {
+		return nil
+	}
+
+	var errs []error
+	for _, e := range c.endpoints {
+		errs = append(errs, e.client.Close())
+	}
+	return errors.Join(errs...)
+}
+
+// do sends a request until an endpoint answers it, or none is left to ask.
+func (c *caller) do(ctx context.Context, method string, send request) error {
+	k := laneKey{method: method}
+	if c.only != nil {
+		k.purpose = forWatching
+		return c.ask(ctx, c.only, k, send)
+	}
+
+	k.purpose, _ = ctx.Value(purposeKey{}).(purpose)
+	c.requests.Add(1)
+	for retries := 0; ; retries++ {
+		err := c.each(ctx, k, send)
+		if retries == storageRetries || !hasCode(err, codeTryAgain) || !sleep(ctx, storagePause) {
+			return err
+		}
+	}
+}
+
+// ask sends a request to one endpoint, and waits for its budget. It repeats a refused request only
+// if the pool has no other endpoint to which the caller could turn.
+func (c *caller) ask(ctx context.Context, e *endpoint, k laneKey, send request) error {
+	patience, alone := c.cfg.Patience, len(c.endpoints) == 1
+	if !alone {
+		patience = min(patience, maxInterval)
+	}
+	waiting, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+
+	for e.budget.take(k, false) || e.budget.wait(waiting, k) {
+		if err := c.attempt(ctx, e, k, send); !alone || !isRefusal(err) {
+			return err
+		}
+	}
+	return cmp.Or(ctx.Err(), Redact(e.budget.exhausted(), e.address))
+}
+
+// each asks the endpoints in order of preference until one answers. If only rate limits are in the
+// way, it waits for the endpoint that is free first, for at most Config.Patience.
+func (c *caller) each(ctx context.Context, k laneKey, send request) error {
+	waiting, cancel := context.WithTimeout(ctx, c.cfg.Patience)
+	defer cancel()
+	order, errs := c.preferred(), map[*endpoint]error{}
+
+	var ready *endpoint // Its budget has been taken.
+	for left := order; len(left) > 0; {
+		var limited []*endpoint
+		for _, e := range left {
+			if e != ready && !e.budget.take(k, false) {
+				limited, errs[e] = append(limited, e), Redact(e.budget.exhausted(), e.address)
+				continue
+			}
+
+			err := c.attempt(ctx, e, k, send)
+			if err == nil || answered(err) {
+				if e != order[0] {
+					c.failovers.Add(1)
+				}
+				return err
+			}
+			if errs[e] = err; isRefusal(err) {
+				limited = append(limited, e)
+			}
+		}
+
+		slices.SortStableFunc(limited, func(a, b *endpoint) int { return cmp.Compare(a.budget.delay(k), b.budget.delay(k)) })
+		if len(limited) == 0 || !limited[0].budget.wait(waiting, k) {
+			break
+		}
+		left, ready = limited, limited[0]
+	}
+
+	return cmp.Or(ctx.Err(), failureOf(order, errs))
+}
+
+// failureOf returns the error of a request that no endpoint fulfilled. If each answered that it
+// lacks what was asked for, that is the answer.
+func failureOf(order []*endpoint, errs map[*endpoint]error) error {
+	if !slices.ContainsFunc(order, func(e *endpoint) bool { return !lacks(errs[e]) || IsTemporary(errs[e]) }) {
+		return errs[order[0]]
+	}
+
+	all := &noAnswerError{}
+	for _, e := range order {
+		all.causes = append(all.causes, fmt.Errorf("%s: %w", e.name, errs[e]))
+	}
+	return all
+}
+
+// isRefusal reports whether an attempt ended in a rate limit.
+func isRefusal(err error) bool {
+	_, ok := errors.AsType[*limitError](err)
+	return ok && !errors.Is(err, ErrResting)
+}
+
+// preferred returns the endpoints in the order in which they are asked: those that lag come last.
+func (c *cluster) preferred() []*endpoint {
+	var current, lagging []*endpoint
+	best := c.bestSlot()
+	for _, e := range c.endpoints {
+		if e.lags(best) {
+			lagging = append(lagging, e)
+		} else {
+			current = append(current, e)
+		}
+	}
+	return append(current, lagging...)
+}
+
+// attempt calls one endpoint through its breaker, and reports the result to its budget.
+func (c *cluster) attempt(ctx context.Context, e *endpoint, k laneKey, send request) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := e.admit(); err != nil {
+		return err
+	}
+
+	began := time.Now()
+	err := c.verify(ctx, e)
+	if err == nil {
+		tctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
+		defer cancel()
+		err = describe(send(tctx, e))
+		e.took(time.Since(began))
+	}
+
+	if refusal, ok := errors.AsType[*limitError](err); ok {
+		e.budget.refuse(k, began, refusal)
+	} else if err == nil || answered(err) || lacks(err) {
+		e.budget.accepted(k, began)
+	}
+
+	if ctx.Err() != nil {
+		e.release() // the caller gave up, which is no fault of the endpoint
+		return ctx.Err()
+	}
+	err = Redact(err, e.address)
+	e.record(err)
+
+	return err
+}

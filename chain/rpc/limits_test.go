@@ -1,0 +1,142 @@
+package rpc_test
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+	sol "github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/rpctest"
+)
+
+// proxied returns a proxy before an endpoint that is at slot 1.
+func proxied(t *testing.T) *rpctest.Proxy {
+	t.Helper()
+	p, err := rpctest.Start(newNode(t, solana.Hash{1}, 1).URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = p.Close() })
+	return p
+}
+
+func rateLimits() map[string]rpctest.Answer {
+	return map[string]rpctest.Answer{
+		"a bare 429": {}, "public": rpctest.PublicLimit(), "Helius": rpctest.HeliusLimit(),
+		"QuickNode by the day":    rpctest.QuickNodeLimit(),
+		"QuickNode by the second": {Status: http.StatusOK, Code: -32007, Message: "15/second request limit reached"},
+	}
+}
+
+func TestRateLimitsFailOver(t *testing.T) {
+	for name, refusal := range rateLimits() {
+		a, b := proxied(t), newNode(t, solana.Hash{1}, 2)
+		p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL}})
+		a.Set(rpctest.Faults{Refuse: 1, Refusal: refusal})
+		if got := slot(t, p); got != 2 || p.Failovers() != 1 {
+			t.Errorf("%s: got slot %d after %d failovers, want the second endpoint's after 1", name, got, p.Failovers())
+		}
+
+		read := func(_ *http.Request, r *http.Response) error {
+			if body, err := io.ReadAll(r.Body); err != nil || !strings.Contains(string(body), "Method not found") {
+				t.Errorf("%s: a callback got %q (%v), want the second endpoint's answer", name, body, err)
+			}
+			return nil
+		}
+		if err := p.RPCCallWithCallback(t.Context(), "getBalance", nil, read); err != nil {
+			t.Errorf("%s: got %v with a callback, want no error", name, err)
+		}
+	}
+}
+
+func TestARefusedRequestIsKnownNotToHaveGoneOut(t *testing.T) {
+	for name, refusal := range rateLimits() {
+		a := proxied(t)
+		p := pool(t, rpc.Config{Endpoints: []string{a.URL()}, Patience: time.Millisecond})
+		a.Set(rpctest.Faults{Refuse: 1, Refusal: refusal})
+
+		for _, c := range []chain.Client{p, p, p.Endpoints()[0], sol.New(a.URL())} {
+			_, err := c.GetSlot(t.Context(), "")
+			if !rpc.IsRateLimit(err) || !rpc.IsUndelivered(err) || !chain.IsTransient(err) {
+				t.Errorf("%s, %T: got %v, want a transient rate limit of an undelivered request", name, c, err)
+			}
+		}
+	}
+}
+
+func TestARequestThatWasCutMayHaveGoneOut(t *testing.T) {
+	a, b := proxied(t), proxied(t)
+	p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL()}, Patience: time.Millisecond})
+	a.Set(rpctest.Faults{Refuse: 1})
+	b.Set(rpctest.Faults{Cut: 1})
+	if _, err := p.GetSlot(t.Context(), ""); !errors.Is(err, rpc.ErrNoEndpoint) || rpc.IsUndelivered(err) {
+		t.Errorf("got %v, undelivered %t; want ErrNoEndpoint, and not undelivered", err, rpc.IsUndelivered(err))
+	}
+}
+
+func TestAgavesMeaningOfSharedCodesIsFinal(t *testing.T) {
+	for code, text := range map[int]string{
+		-32003: "Transaction signature verification failure",
+		-32007: "Slot 5 was skipped, or missing due to ledger jump to recent snapshot",
+	} {
+		a := proxied(t)
+		p := pool(t, rpc.Config{Endpoints: []string{a.URL()}})
+		a.Set(rpctest.Faults{Refuse: 1, Refusal: rpctest.Answer{Status: http.StatusOK, Code: code, Message: text}})
+		if _, err := p.GetSlot(t.Context(), ""); err == nil || rpc.IsUndelivered(err) || chain.IsTransient(err) {
+			t.Errorf("code %d: got %v, want a final answer", code, err)
+		}
+	}
+}
+
+func TestAPoolWaitsOutARateLimit(t *testing.T) {
+	a := proxied(t)
+	a.Set(rpctest.Faults{Plan: rpctest.Plan{Calls: 1, Window: time.Second}, Refusal: rpctest.HeliusLimit()})
+	for range 2 { // The second meets the limit with its first request, that for the genesis hash.
+		slot(t, pool(t, rpc.Config{Endpoints: []string{a.URL()}}))
+	}
+}
+
+func TestWhatOneEndpointLacksComesFromAnother(t *testing.T) {
+	for _, code := range []int{-32011, -32019, -32020, -32615} {
+		a, b := proxied(t), newNode(t, solana.Hash{1}, 2)
+		p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL}})
+		a.Set(rpctest.Faults{Refuse: 1, Refusal: rpctest.Answer{Status: http.StatusOK, Code: code}})
+		for range 5 {
+			if got := slot(t, p); got != 2 {
+				t.Errorf("code %d: got slot %d, want the second endpoint's", code, got)
+			}
+		}
+		if h := p.Health()[0]; h.Paused {
+			t.Errorf("code %d: got %+v, want the first endpoint in use", code, h)
+		}
+	}
+}
+
+func TestANullTransactionIsAskedOfTheNextEndpoint(t *testing.T) {
+	a, b := proxied(t), proxied(t)
+	p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL()}})
+	for _, proxy := range []*rpctest.Proxy{a, b} {
+		proxy.Set(rpctest.Faults{Rewrite: func(string, []byte) []byte { return []byte(`{"result":null}`) }})
+	}
+
+	_, err := p.GetTransaction(t.Context(), solana.Signature{1}, nil)
+	if n := b.Calls("getTransaction"); n != 1 || !errors.Is(err, sol.ErrNotFound) || chain.IsTransient(err) {
+		t.Errorf("got %v after %d calls to the second endpoint, want a final ErrNotFound after 1", err, n)
+	}
+}
+
+func TestUnreachableStorageIsAskedAgain(t *testing.T) {
+	a := proxied(t)
+	p := pool(t, rpc.Config{Endpoints: []string{a.URL()}})
+	a.Set(rpctest.Faults{Refuse: 1, Refusal: rpctest.StorageUnreachable()})
+	if _, err := p.GetSlot(t.Context(), ""); !chain.IsTransient(err) || a.Calls("getSlot") != 3 {
+		t.Errorf("got %v after %d calls, want a transient error after 3", err, a.Calls("getSlot"))
+	}
+}

@@ -1,0 +1,129 @@
+package rpc
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
+)
+
+// Bounds of one answer.
+const (
+	maxAnswer     = 64 << 20 // in bytes; 100 full pages in base64 are 9 MB
+	maxRefusal    = 1 << 10  // in bytes; a longer answer is not examined for a rate limit
+	maxRetryAfter = 2 * time.Minute
+)
+
+// answerError is an error that an endpoint answered. Its text is that of the endpoint, where
+// solana-go prints a structure with its address in memory.
+type answerError struct{ said *jsonrpc.RPCError }
+
+func (e *answerError) Error() string {
+	return fmt.Sprintf("answer %d: %s", e.said.Code, e.said.Message)
+}
+func (e *answerError) Unwrap() error { return e.said }
+
+// limitError is an endpoint's refusal of a request for a rate limit.
+type limitError struct {
+	err        error
+	retryAfter time.Duration // retryAfter is 0 if the endpoint names no time.
+	ofMethod   bool          // ofMethod is set if the endpoint says that the limit is that of one method.
+}
+
+func (e *limitError) Error() string { return e.err.Error() }
+func (e *limitError) Unwrap() error { return e.err }
+
+// transport is an HTTP client that counts requests, bounds answers and turns rate limits into a
+// limitError, whichever status they come with and whoever reads the answer.
+type transport struct {
+	client *http.Client
+	calls  *meter
+}
+
+// Do is part of solana-go's HTTP client.
+func (t *transport) Do(r *http.Request) (*http.Response, error) {
+	t.calls.add()
+	resp, err := t.client.Do(r)
+	if err != nil {
+		return nil, err
+	}
+
+	head, err := io.ReadAll(io.LimitReader(resp.Body, maxRefusal))
+	if err == nil {
+		err = refusalOf(resp.StatusCode, resp.Header.Get("Retry-After"), head)
+	}
+	if err != nil {
+		_ = resp.Body.Close() // The first error is the one to report.
+		return nil, err
+	}
+
+	resp.Body = struct {
+		io.Reader
+		io.Closer
+	}{io.MultiReader(bytes.NewReader(head), io.LimitReader(resp.Body, maxAnswer)), resp.Body}
+	return resp, nil
+}
+
+// CloseIdleConnections is part of solana-go's HTTP client.
+func (t *transport) CloseIdleConnections() { t.client.CloseIdleConnections() }
+
+// refusalOf returns a *limitError if an answer is a rate limit, and otherwise nil.
+func refusalOf(status int, retryHeader string, body []byte) error {
+	var answer struct{ Error *jsonrpc.RPCError }
+	r := &limitError{retryAfter: retryAfter(retryHeader, time.Now())}
+
+	switch {
+	case json.Unmarshal(body, &answer) == nil && answer.Error != nil && limits(answer.Error):
+		r.err, r.ofMethod = &answerError{answer.Error}, strings.Contains(answer.Error.Message, "specific RPC call")
+	case status == http.StatusTooManyRequests:
+		r.err = statusError(status)
+	default:
+		return nil
+	}
+	return r
+}
+
+// retryAfter reads the header, which has seconds or a date. It returns 0 for anything else.
+func retryAfter(text string, now time.Time) time.Duration {
+	var d time.Duration
+	if n, err := strconv.ParseUint(text, 10, 32); err == nil {
+		d = time.Duration(n) * time.Second
+	} else if t, err := http.ParseTime(text); err == nil {
+		d = t.Sub(now)
+	}
+	return min(max(d, 0), maxRetryAfter)
+}
+
+// statusError returns the error for an HTTP status that came without a JSON-RPC answer.
+func statusError(status int) error {
+	meaning := "and not as a Solana endpoint"
+	if status == http.StatusTooManyRequests {
+		meaning = "too many requests"
+	}
+	return jsonrpc.NewHTTPError(status, fmt.Errorf("it answers with status %d, %s", status, meaning))
+}
+
+// describe takes the Go method and the URL, which solana-go puts first, off the error of a request.
+func describe(err error) error {
+	if refusal, ok := errors.AsType[*limitError](err); ok {
+		return refusal
+	}
+	if status, ok := errors.AsType[*jsonrpc.HTTPError](err); ok {
+		return statusError(status.Code)
+	}
+	if failed, ok := errors.AsType[*url.Error](err); ok {
+		return failed
+	}
+	if cause := errors.Unwrap(err); cause != nil && strings.HasPrefix(err.Error(), "rpc call ") {
+		return fmt.Errorf("it does not answer as a Solana endpoint: %w", cause)
+	}
+	return err
+}
