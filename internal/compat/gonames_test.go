@@ -16,10 +16,8 @@ func TestGoProgramsStillCompile(t *testing.T) {
 		old, oldMains := importable(t, release)
 		now, mains := importable(t, current)
 
-		for _, change := range apidiff.ModuleChanges(old, now).Changes {
-			if !change.Compatible {
-				t.Errorf("%s; want it as in release %s", change.Message, release.name)
-			}
+		for _, change := range breaks(old, now) {
+			t.Errorf("%s; want it as in release %s", change, release.name)
 		}
 		for _, main := range oldMains {
 			if !slices.Contains(mains, main) {
