@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/lifecycle"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -50,18 +51,19 @@ type Job struct {
 	Delay       time.Duration // how long to leave it to others: place in the leader order times the takeover delay
 }
 
-// A Stage is how far a job is.
-type Stage string
+// A Stage is how far the settlement of a height has come.
+type Stage = lifecycle.Stage
 
 // The stages of a job.
 const (
-	StageWaiting    Stage = "waiting"    // for its turn, or for the vault to come to its height
-	StageCertifying Stage = "certifying" // the certificate is being sent
-	StageApplying   Stage = "applying"   // the height is pending, chunks are being applied
-	StageUndoing    Stage = "undoing"    // its drop time has passed and a chunk cannot be applied: chunks are taken back
-	StageSettled    Stage = "settled"    // finalised
-	StageDropped    Stage = "dropped"    // the vault's generation or epoch moved on without it
-	StagePassed     Stage = "passed"     // the vault is past the height, and it is not known here by which header
+	StageWaiting    = lifecycle.StageWaiting    // for its turn, or for the vault to come to its height
+	StageCertifying = lifecycle.StageCertifying // the certificate is being sent
+	StageApplying   = lifecycle.StageApplying   // the height is pending, chunks are being applied
+	// its drop time has passed and a chunk cannot be applied: chunks are taken back
+	StageUndoing = lifecycle.StageUndoing
+	StageSettled = lifecycle.StageSettled // finalised
+	StageDropped = lifecycle.StageDropped // the vault's generation or epoch moved on without it
+	StagePassed  = lifecycle.StagePassed  // the vault is past the height, and it is not known here by which header
 )
 
 // A Status is the progress of a job.

@@ -1,8 +1,6 @@
 package client
 
-import (
-	"time"
-)
+import "time"
 
 // These names keep programs compiling that were written against commit f02a454 (docs/upgrade.md).
 
@@ -30,8 +28,3 @@ type Why = Reason
 //
 // Deprecated: Use [Client.WithTimeout].
 func (c *Client) Within(wait time.Duration) *Client { return c.WithTimeout(wait) }
-
-// Whole is another name for [Peer.FullAddress].
-//
-// Deprecated: Use [Peer.FullAddress].
-func (p *Peer) Whole() string { return p.FullAddress() }

@@ -4,13 +4,11 @@ import (
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A Gap is a run of settled heights that a node does not hold. Both ends are part of it.
-type Gap struct {
-	First uint64 `json:"first"`
-	Last  uint64 `json:"last"`
-}
+type Gap = wire.Gap
 
 // An IncompleteError means that a list may lack entries, because the node does not hold some of
 // the heights that it covers. The entries that it has are right.

@@ -4,19 +4,20 @@ import (
 	"context"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // Step is how far an intent has come.
-type Step string
+type Step = wire.Step
 
 // The steps of an intent, in order. A dropped intent can have been at any of them but the last two.
 const (
-	StepHeld     Step = "held"     // in the pool of the node
-	StepProposed Step = "proposed" // in a batch that the committee votes on
-	StepDecided  Step = "decided"  // in a decided height, which the chain may still undo
-	StepOnChain  Step = "on_chain" // applied by the vault, and not finalised yet
-	StepFinal    Step = "final"
-	StepDropped  Step = "dropped"
+	StepHeld     = wire.StepHeld     // in the pool of the node
+	StepProposed = wire.StepProposed // in a batch that the committee votes on
+	StepDecided  = wire.StepDecided  // in a decided height, which the chain may still undo
+	StepOnChain  = wire.StepOnChain  // applied by the vault, and not finalised yet
+	StepFinal    = wire.StepFinal
+	StepDropped  = wire.StepDropped
 )
 
 // Progress is how far an intent has come, as a node tells it.
@@ -41,11 +42,7 @@ type Shortfall struct {
 }
 
 // Holders counts the members that have an intent, those that answered, and all.
-type Holders struct {
-	Held     int `json:"held"`
-	Answered int `json:"answered"`
-	Members  int `json:"members"`
-}
+type Holders = wire.Holders
 
 // IntentAtMembers returns the state of an intent like Intent. While the intent is pending, the node also asks the members whether they have it,
 // which takes up to a second.

@@ -2,44 +2,29 @@ package client
 
 import (
 	"encoding/json"
-	"fmt"
-	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/lifecycle"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // A Result is a node's answer to one submitted intent: a state, or a code with its reason.
-type Result struct {
-	ID     *intent.ID  `json:"id"` // nil if the intent has no text
-	State  State       `json:"state,omitempty"`
-	Code   intent.Code `json:"code,omitempty"`
-	Detail string      `json:"detail,omitempty"`
-	Field  string      `json:"field,omitempty"`
-	Remedy string      `json:"remedy,omitempty"`
-	// Closing is set with no_entry if the wallet has an entry, and is closing it.
-	Closing bool `json:"closing,omitempty"`
-	// Pending is the reason why a known intent waits.
-	Pending *Reason `json:"pending,omitempty"`
-}
+type Result = wire.Result
 
 // State is the state of an intent.
-type State string
+type State = wire.State
 
 // The states of an intent.
 const (
-	Pending  State = "pending"
-	Accepted State = "accepted" // revocable until settled
-	Settled  State = "settled"
-	Dropped  State = "dropped"
+	Pending  = wire.Pending
+	Accepted = wire.Accepted // revocable until settled
+	Settled  = wire.Settled
+	Dropped  = wire.Dropped
 )
 
 // A Reason is a stable code and a readable detail.
-type Reason struct {
-	Code      intent.Code `json:"code"`
-	Detail    string      `json:"detail,omitempty"`
-	BlockedBy *intent.ID  `json:"blocked_by,omitempty"` // the earlier intent of the same wallet that an uncovered one waits behind
-}
+type Reason = wire.Why
 
 // Acceptance is the height that took an intent.
 type Acceptance struct {
@@ -51,11 +36,7 @@ type Acceptance struct {
 }
 
 // Settlement lists the transactions that brought a height on chain.
-type Settlement struct {
-	Transactions []string `json:"transactions"`
-	Slot         uint64   `json:"slot"`
-	Time         int64    `json:"time"` // unix seconds: when the node saw it settled
-}
+type Settlement = wire.Transactions
 
 // IntentStatus is the state of an intent at a node.
 type IntentStatus struct {
@@ -111,13 +92,13 @@ type Session struct {
 }
 
 // Voting is a node's role in the committee's votes.
-type Voting string
+type Voting = wire.Voting
 
 // The values of Voting.
 const (
-	Votes    Voting = "voting"
-	Silent   Voting = "silent" // a member that must not vote now
-	Observer Voting = "observer"
+	Votes    = wire.VotingVotes
+	Silent   = wire.VotingSilent // a member that must not vote now
+	Observer = wire.VotingObserver
 )
 
 // Status is an overview of a node.
@@ -164,11 +145,7 @@ type Successor struct {
 }
 
 // Stated tells which operators have made the same statement on the successor.
-type Stated struct {
-	Members   []string `json:"members"` // names
-	Weight    uint32   `json:"weight"`
-	Threshold uint32   `json:"threshold"` // a quorum weighs more
-}
+type Stated = wire.Stated
 
 // StatusSettling has a member's costs and earnings from landing settlements since a given time.
 type StatusSettling struct {
@@ -251,17 +228,17 @@ type Evidence struct {
 }
 
 // Stage is how far the settlement of a height is.
-type Stage string
+type Stage = lifecycle.Stage
 
 // The stages of a settlement.
 const (
-	StageWaiting    Stage = "waiting"    // for its turn
-	StageCertifying Stage = "certifying" // the certificate is being sent
-	StageApplying   Stage = "applying"   // the vault has the certificate and takes the balance changes
-	StageUndoing    Stage = "undoing"    // it took too long, and the vault takes the balance changes back
-	StageSettled    Stage = "settled"
-	StageDropped    Stage = "dropped" // by the vault; the committee decides the height anew
-	StagePassed     Stage = "passed"  // the vault is past the height, and the node has not read yet by which header
+	StageWaiting    = lifecycle.StageWaiting    // for its turn
+	StageCertifying = lifecycle.StageCertifying // the certificate is being sent
+	StageApplying   = lifecycle.StageApplying   // the vault has the certificate and takes the balance changes
+	StageUndoing    = lifecycle.StageUndoing    // it took too long, and the vault takes the balance changes back
+	StageSettled    = lifecycle.StageSettled
+	StageDropped    = lifecycle.StageDropped // by the vault; the committee decides the height anew
+	StagePassed     = lifecycle.StagePassed  // the vault is past the height, and the node has not read yet by which header
 )
 
 // Round is a height: what was decided, and the progress of its settlement.
@@ -298,28 +275,20 @@ type Round struct {
 }
 
 // HealthState is the state of a node's health, or of a part of it.
-type HealthState string
+type HealthState = wire.HealthState
 
 // The states of health, from good to bad.
 const (
-	Healthy   HealthState = "healthy"
-	Degraded  HealthState = "degraded"
-	Unhealthy HealthState = "unhealthy"
+	Healthy   = wire.Healthy
+	Degraded  = wire.Degraded
+	Unhealthy = wire.Unhealthy
 )
 
 // Health is a node's report on itself.
-type Health struct {
-	Status HealthState `json:"status"`
-	Checks []Check     `json:"checks"`
-}
+type Health = wire.Health
 
 // Check is one check of a node's health.
-type Check struct {
-	Name   string      `json:"name"`
-	Status HealthState `json:"status"`
-	Detail string      `json:"detail,omitempty"`
-	Remedy string      `json:"remedy,omitempty"`
-}
+type Check = wire.Check
 
 // A Problem is an error answer of a node (application/problem+json).
 type Problem struct {
@@ -337,88 +306,22 @@ type Problem struct {
 }
 
 // Peers are a node's connections.
-type Peers struct {
-	ID        string      `json:"id"`
-	Addresses []string    `json:"addresses"` // the node's own, each with /p2p/ID
-	Peers     []Peer      `json:"peers"`
-	Bootstrap []Bootstrap `json:"bootstrap"`
-	Limits    PeerLimits  `json:"limits"`
-	Next      string      `json:"next,omitempty"`
-
-	Versions     Versions           `json:"versions"` // of the node protocol that the node speaks; zero from an older node
-	Incompatible []IncompatiblePeer `json:"incompatible,omitempty"`
-	Reachability Reachability       `json:"reachability"`
-}
+type Peers = wire.Peers
 
 // Versions is a range of versions of the node protocol.
-type Versions struct {
-	Min uint32 `json:"min"`
-	Max uint32 `json:"max"`
-}
-
-// String returns the range for people: "version 1", or "versions 1 to 2".
-func (v Versions) String() string {
-	if v.Min == v.Max {
-		return fmt.Sprintf("version %d", v.Min)
-	}
-	return fmt.Sprintf("versions %d to %d", v.Min, v.Max)
-}
+type Versions = wire.Versions
 
 // IncompatiblePeer is a node that another one refuses, because they share no version of the node protocol.
-type IncompatiblePeer struct {
-	ID       string   `json:"id"`
-	Agent    string   `json:"agent"`
-	Versions Versions `json:"versions"`
-	Since    int64    `json:"since"`            // unix seconds of the first refusal
-	Member   string   `json:"member,omitempty"` // name, of a member
-}
+type IncompatiblePeer = wire.IncompatiblePeer
 
 // Reachability is how others can connect to a node, as they found out.
-type Reachability struct {
-	State     string   `json:"state"`               // local, unknown, direct, relayed or none; "" from an older node
-	Confirmed []string `json:"confirmed,omitempty"` // addresses that peers could dial
-	Refuted   []string `json:"refuted,omitempty"`   // addresses that peers could not dial
-	Untested  []string `json:"untested,omitempty"`  // public addresses that no peer has tried yet
-	Relayed   []string `json:"relayed,omitempty"`   // addresses through relays, whose connections carry no gossip
-	Mapped    []string `json:"mapped,omitempty"`    // addresses whose ports the router forwards to the node
-
-	RelayedPeers []string `json:"relayed_peers,omitempty"` // ids of peers that are connected through relays only
-	Punched      uint64   `json:"hole_punches"`            // relayed connections that became direct since the start
-	Unpunched    uint64   `json:"hole_punches_failed"`     // relayed connections that did not
-}
+type Reachability = wire.Reachability
 
 // PeerLimits are the limits on inbound connections, and how many were refused because of them.
-type PeerLimits struct {
-	Connections     int               `json:"connections"` // above which connections of peers that are not members are trimmed
-	ConnsPerAddress int               `json:"conns_per_address"`
-	Refused         map[string]uint64 `json:"refused"` // since the start, by reason: address, rate, full, banned
-}
+type PeerLimits = wire.PeerLimits
 
 // Peer is a connected peer.
-type Peer struct {
-	ID      string  `json:"id"`
-	Address string  `json:"address"` // of the connection
-	Inbound bool    `json:"inbound"` // the peer dialled
-	Agent   string  `json:"agent"`
-	Latency float64 `json:"latency_ms,omitempty"` // 0: not measured yet
-	Since   int64   `json:"since"`
-	Member  string  `json:"member,omitempty"` // name, of a member
-
-	Versions *Versions `json:"versions,omitempty"` // of the node protocol that the peer speaks; nil if it is no node, and from an older node
-}
-
-// FullAddress returns the address with the peer's id.
-func (p *Peer) FullAddress() string {
-	if strings.Contains(p.Address, "/p2p/") {
-		return p.Address
-	}
-	return p.Address + "/p2p/" + p.ID
-}
+type Peer = wire.Peer
 
 // Bootstrap is the state of one bootstrap address.
-type Bootstrap struct {
-	Address   string `json:"address"`
-	Connected bool   `json:"connected"`
-	Attempts  int    `json:"attempts"`
-	Error     string `json:"error,omitempty"`
-}
+type Bootstrap = wire.Bootstrap

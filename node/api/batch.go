@@ -2,7 +2,6 @@ package api
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"reflect"
 	"time"
@@ -10,6 +9,9 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 	"github.com/ipfs/go-cid"
+
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
 const typeCAR = "application/vnd.ipld.car"
@@ -17,31 +19,28 @@ const typeCAR = "application/vnd.ipld.car"
 // carTime is how long a batch may take to be sent: 32 MiB over a slow line.
 const carTime = 10 * time.Minute
 
-// maxCID is longer than any CID's text.
-const maxCID = 128
-
 type batchIn struct {
-	CID    string `path:"cid" doc:"of the batch's root block" example:"bafyreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy"`
-	Format string `query:"format" enum:"json,car" doc:"car for the blocks themselves, bundles included"`
+	CID    string `path:"cid" example:"bafyreigh2akiscaildcqabsyg3dfr6chu3fgpregiymsck7e7aqa4s52zy"`
+	Format string `query:"format" enum:"json,car"`
 	Paging
 }
 
 // registerBatch registers the one path that answers either JSON or a CAR file.
 func (s *Server) registerBatch(o operations) {
-	op := o.operation(http.MethodGet, "/api/batches/{cid}", "getBatch", "rounds", "A batch: its root and a page of its intents, or its blocks")
+	op := o.operation(http.MethodGet, "/api/batches/{cid}", "getBatch", "rounds")
 	schema := o.api.OpenAPI().Components.Schemas.Schema(reflect.TypeFor[Batch](), true, "Batch")
 	op.Responses["200"] = &huma.Response{Description: "The batch", Content: map[string]*huma.MediaType{
 		typeJSON: {Schema: schema}, typeCAR: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}}
 	huma.Register(o.api, op, func(ctx context.Context, in *batchIn) (*huma.StreamResponse, error) {
-		if _, err := cid.Decode(in.CID); err != nil || len(in.CID) > maxCID {
-			return nil, badParameter("cid", "that is no CID", "Give the CID as /api/rounds has it, for instance bafyrei….")
+		if _, err := cid.Decode(in.CID); err != nil || len(in.CID) > param.MaxCID {
+			return nil, problem.BadParameter("cid", "that is no CID",
+				"Give the CID as /api/rounds has it, for instance bafyrei….")
 		}
-		switch in.Format {
-		case "car":
+		if err := param.OneOf("format", in.Format, "json", "car"); err != nil {
+			return nil, err
+		}
+		if in.Format == "car" {
 			return &huma.StreamResponse{Body: func(hc huma.Context) { s.sendCAR(hc, in.CID) }}, nil
-		case "", "json":
-		default:
-			return nil, badParameter("format", "format is json or car", "Leave it out for JSON.")
 		}
 
 		b, err := paged(in.Paging, func(p Page) (*Batch, error) { return s.backend.Batch(ctx, in.CID, p) })
@@ -95,8 +94,5 @@ func (s *Server) sendCAR(hc huma.Context, cid string) {
 		panic(http.ErrAbortHandler)
 	}
 
-	var p *Problem
-	if errors.As(s.asProblem(err, noBatch), &p) {
-		p.write(w)
-	}
+	problem.Write(w, s.asProblem(err, noBatch))
 }

@@ -1,7 +1,14 @@
-// Package api is a node's HTTP API and its status page: JSON types, limits, errors, and the files for browsers.
+// Package api is the HTTP server of a node: its routes, limits and OpenAPI document.
 //
-// The data comes from a Backend, which the node implements. The package knows intents and JSON; it must not use keys, connections to
-// peers, the disk or the ledger. It changes no package-level state, so many nodes serve from one process.
+// [New] makes a [Server] for a [Backend], which has the data:
 //
-// Of the node's packages it may import only outcome.
+//	server, err := api.New(api.Config{Backend: backend, Network: file.Intents()})
+//	if err != nil {
+//		return err
+//	}
+//	return server.Serve(ctx, listener)
+//
+// The types of requests and answers are those of package wire. The pages, the sign-in and the
+// reference are internal packages, and descriptions.yaml has the words of the OpenAPI document.
+// There is no package-level state, so many nodes can serve from one process.
 package api

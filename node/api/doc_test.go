@@ -11,13 +11,15 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/phantom-paradox/paradox/node/api/internal/reference"
 )
 
 // TestDocs holds docs/api.md against the document that the handlers make.
 func TestDocs(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
 	const file = "../../docs/api.md"
-	got := newReference(s.OpenAPI()).markdown()
+	got := reference.New(s.OpenAPI()).Markdown()
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)

@@ -11,6 +11,8 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
 const (
@@ -31,23 +33,19 @@ const (
 const stillHere = ": still here\n\n"
 
 type eventsIn struct {
-	Wallet string `query:"wallet" doc:"key of a wallet: only what concerns it"`
+	Wallet string `query:"wallet"`
 }
 
 // events is GET /api/events.
 func (s *Server) events(ctx context.Context, in *eventsIn) (*huma.StreamResponse, error) {
-	var wallet *intent.Key
-	if in.Wallet != "" {
-		key, err := parseKey("wallet", in.Wallet)
-		if err != nil {
-			return nil, err
-		}
-		wallet = &key
+	wallet, err := param.OptionalKey("wallet", in.Wallet)
+	if err != nil {
+		return nil, err
 	}
 
-	leave, problem := s.enterStream(ctx)
-	if problem != nil {
-		return nil, problem
+	leave, err := s.enterStream(ctx)
+	if err != nil {
+		return nil, err
 	}
 	return &huma.StreamResponse{Body: func(ctx huma.Context) {
 		defer leave()
@@ -57,10 +55,11 @@ func (s *Server) events(ctx context.Context, in *eventsIn) (*huma.StreamResponse
 }
 
 // enterStream takes a place among the open event streams. The returned function gives it back.
-func (s *Server) enterStream(ctx context.Context) (leave func(), problem error) {
+func (s *Server) enterStream(ctx context.Context) (leave func(), err error) {
 	free, ok := s.streams.enter(requestOf(ctx).RemoteAddr)
 	if !ok {
-		p := newProblem(http.StatusServiceUnavailable, codeBusy, fmt.Sprintf("there is no room for one more event stream: %d of this node, %d of one address", maxStreams, maxClientStreams))
+		p := problem.New(http.StatusServiceUnavailable, problem.CodeBusy, fmt.Sprintf("there is no room for one more "+
+			"event stream: %d of this node, %d of one address", maxStreams, maxClientStreams))
 		p.Remedy, p.RetryAfter = "Wait, or ask another node.", heartbeat
 		return nil, p
 	}

@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
@@ -102,4 +103,28 @@ func (s *Server) nextPage(
 		return nil, err
 	}
 	return s.backend.History(r.Context(), key, filter, Page{Limit: maxPage, After: after})
+}
+
+func (s *Server) movement(x *Happening) spreadsheet.Movement {
+	m := spreadsheet.Movement{Time: x.Time, Height: x.Height, State: string(x.State),
+		Kind: cmp.Or(string(x.Kind), x.Event), Out: x.Direction == Outward,
+		Fee: (*uint64)(x.Fee), Balance: (*uint64)(x.Balance), Item: x.Item, Memo: x.Memo, Transaction: x.Transaction}
+	if !x.RequestsEverything() { // that amount stands for no sum
+		m.Amount = (*uint64)(x.Amount)
+	}
+	if x.Mint != nil {
+		m.Mint, _ = s.net.MintOf(*x.Mint)
+	}
+	if goods, err := intent.ParseKey(x.Item); err == nil && x.Quantity != nil {
+		mint, _ := s.net.MintOf(goods)
+		m.Item = intent.FormatUnits(uint64(*x.Quantity), mint)
+	}
+
+	if x.Counterparty != nil {
+		m.Counterparty = x.Counterparty.String()
+	}
+	if x.ID != nil {
+		m.ID = x.ID.String()
+	}
+	return m
 }

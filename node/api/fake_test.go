@@ -15,6 +15,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/node/api/internal/pages"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 var update = flag.Bool("update", false, "write golden files and docs/api.md anew")
@@ -189,7 +191,8 @@ func (f *fake) Batch(_ context.Context, cid string, p Page) (*Batch, error) {
 	s := pay(f.t, 7)
 	before := "bafyreibefore"
 	return answerOf(f, &Batch{CID: cid, Network: testNet.Hash, Height: 7, Previous: &before, Count: 1,
-		Bundles: []Bundle{{CID: "bafyreibundle", Taken: []int{0}}}, Intents: []BatchIntent{{idOf(f.t, s), IntentJSON(jsonOf(f.t, s))}}, Next: "50"})
+		Bundles: []Bundle{{CID: "bafyreibundle", Taken: []int{0}}},
+		Intents: []BatchIntent{{ID: idOf(f.t, s), Intent: IntentJSON(jsonOf(f.t, s))}}, Next: "50"})
 }
 
 func (f *fake) BatchCAR(_ context.Context, cid string, w io.Writer) error {
@@ -208,9 +211,11 @@ func (f *fake) BatchCAR(_ context.Context, cid string, w io.Writer) error {
 func (f *fake) Wallet(_ context.Context, key intent.Key, p Page) (*Wallet, error) {
 	f.page(p)
 	_, other := testWallet(3)
-	return answerOf(f, &Wallet{Wallet: key, Entries: []Entry{{testMint, "USDC", 3, 1<<64 - 1, 2, 1<<64 - 3}}, Items: []string{key.String() + "/sword"},
-		Sessions: []Session{{other, testMint, "USDC", 100, 10, testTime + 60, []intent.Action{"buy", "pay"}}},
-		Pending:  []intent.ID{idOf(f.t, pay(f.t, 7))}, Height: 7, Next: "sword"})
+	return answerOf(f, &Wallet{Wallet: key, Entries: []Entry{{Mint: testMint, Symbol: "USDC", Number: 3,
+		Balance: 1<<64 - 1, Requested: 2, Spendable: 1<<64 - 3}}, Items: []string{key.String() + "/sword"},
+		Sessions: []Session{{Key: other, Mint: testMint, Symbol: "USDC", MaxVolume: 100, Used: 10, Expires: testTime + 60,
+			Actions: []intent.Action{"buy", "pay"}}},
+		Pending: []intent.ID{idOf(f.t, pay(f.t, 7))}, Height: 7, Next: "sword"})
 }
 
 func (f *fake) History(_ context.Context, _ intent.Key, filter HistoryFilter, p Page) (*History, error) {
@@ -237,7 +242,8 @@ func (f *fake) HeightOf(_ context.Context, signature string) (uint64, error) {
 
 func (f *fake) Activity(context.Context) (*Activity, error) {
 	gross, net := map[string]string{testMint.String(): "900"}, map[string]string{testMint.String(): "300"}
-	return answerOf(f, &Activity{Since: 1, Height: 7, Intents: 40, Legs: 80, Changes: 20, Mints: []Saving{{testMint, "USDC", Sum(netting.FromUint64(9_000_000)), Sum(netting.FromUint64(3_000_000))}},
+	return answerOf(f, &Activity{Since: 1, Height: 7, Intents: 40, Legs: 80, Changes: 20, Mints: []Saving{{Mint: testMint,
+		Symbol: "USDC", Gross: Sum(netting.FromUint64(9_000_000)), Net: Sum(netting.FromUint64(3_000_000))}},
 		Heights: []ActivityPoint{{Height: 6, Time: testTime - 5, Intents: 10, Gross: gross, Net: net, Decided: 300, Final: 900}, {Height: 7, Time: testTime, Intents: 30, Gross: gross, Net: net}}})
 }
 
@@ -263,7 +269,7 @@ func (f *fake) Asks(_ context.Context, a AskFilter, p Page) (*Asks, error) {
 	f.asks = a
 	f.mu.Unlock()
 	s := pay(f.t, 7)
-	return answerOf(f, &Asks{Asks: []OpenAsk{{idOf(f.t, s), IntentJSON(jsonOf(f.t, s))}}, Next: "x"})
+	return answerOf(f, &Asks{Asks: []OpenAsk{{ID: idOf(f.t, s), Intent: IntentJSON(jsonOf(f.t, s))}}, Next: "x"})
 }
 
 func (f *fake) Network(context.Context) (*Network, error) {
@@ -276,8 +282,10 @@ func (f *fake) Network(context.Context) (*Network, error) {
 func (f *fake) Peers(_ context.Context, p Page) (*Peers, error) {
 	f.page(p)
 	return answerOf(f, &Peers{ID: "12D3me", Addresses: []string{"/ip4/192.0.2.1/tcp/4001/p2p/12D3me"},
-		Peers:    []Peer{{ID: "12D3you", Address: "/ip4/192.0.2.2/tcp/4001", Agent: "paradox/1 <script>alert(1)</script>", Version: 1, Latency: 1.5, Score: 2, Since: testTime, Member: "bob", Versions: &Versions{1, 2}}},
-		Versions: Versions{1, 1}, Incompatible: []IncompatiblePeer{{ID: "12D3later", Agent: "paradox/2", Versions: Versions{2, 3}, Since: testTime, Member: "carol"}},
+		Peers: []Peer{{ID: "12D3you", Address: "/ip4/192.0.2.2/tcp/4001", Agent: "paradox/1 <script>alert(1)</script>",
+			Version: 1, Latency: 1.5, Score: 2, Since: testTime, Member: "bob", Versions: &Versions{Min: 1, Max: 2}}},
+		Versions: Versions{Min: 1, Max: 1}, Incompatible: []IncompatiblePeer{{ID: "12D3later", Agent: "paradox/2",
+			Versions: Versions{Min: 2, Max: 3}, Since: testTime, Member: "carol"}},
 		Bootstrap:    []Bootstrap{{Address: "/ip4/192.0.2.3/tcp/4001/p2p/12D3him", Attempts: 3, Last: testTime, Error: "connection refused"}},
 		Limits:       PeerLimits{Connections: 160, ConnsPerAddress: 64, Refused: map[string]uint64{"address": 2}},
 		Reachability: Reachability{State: "relayed", Refuted: []string{"/ip4/192.0.2.1/tcp/4001/p2p/12D3me"}, Relayed: []string{"/ip4/192.0.2.4/tcp/4001/p2p/12D3it/p2p-circuit/p2p/12D3me"}, Punched: 3, Unpunched: 1}})
@@ -286,12 +294,14 @@ func (f *fake) Peers(_ context.Context, p Page) (*Peers, error) {
 func (f *fake) Status(context.Context) (*Status, error) {
 	_, leader := testWallet(4)
 	return answerOf(f, &Status{Version: "1.2.3", Network: testNet.Name, NetworkHash: testNet.Hash, Member: "alice", Voting: "voting", Height: 7, Deciding: 8, View: 1,
-		Leader: leader.String(), LeaderName: "<img src=x onerror=alert(1)>", Phase: "prepare", Pool: 3, Peers: 1, Synced: true, Why: "", Chain: StatusChain{6, 99, testTime, 12},
+		Leader: leader.String(), LeaderName: "<img src=x onerror=alert(1)>", Phase: "prepare", Pool: 3, Peers: 1,
+		Synced: true, Why: "", Chain: StatusChain{Height: 6, Slot: 99, Time: testTime, Events: 12},
 		Successor: sampleSuccessor(), StateDigest: Digest{1}, Started: testTime - 60, Time: testTime})
 }
 
 func (f *fake) Stats(context.Context) (*Stats, error) {
-	return answerOf(f, &Stats{Pool: PoolStats{3, 2, 1, 900, testTime}, Traffic: Traffic{1, 2, 3, 4, 5}, Disk: Disk{6, 7},
+	return answerOf(f, &Stats{Pool: PoolStats{Intents: 3, Free: 2, Asks: 1, Bytes: 900, Oldest: testTime},
+		Traffic: Traffic{BytesIn: 1, BytesOut: 2, BlocksIn: 3, BlocksOut: 4, Duplicates: 5}, Disk: Disk{Used: 6, Free: 7},
 		Totals: map[string]float64{"paradox_heights_decided_total": 7}})
 }
 
@@ -349,7 +359,7 @@ func sampleHeader() Header {
 
 func sampleCertificate() Certificate {
 	_, member := testWallet(4)
-	return Certificate{View: 1, Signatures: []Signature{{member, intent.Signature{1}}}}
+	return Certificate{View: 1, Signatures: []Signature{{Member: member, Sig: intent.Signature{1}}}}
 }
 
 func sampleRound() *Round {
@@ -361,7 +371,7 @@ func sampleRound() *Round {
 func sampleProof(t testing.TB) *Proof {
 	return &Proof{ID: idOf(t, pay(t, 7)), Height: 7, Leaf: Hex{1, 2}, Index: 3, Size: 17, Path: []Digest{{1}, {2}}, OutcomeRoot: Digest{6},
 		Header: sampleHeader(), HeaderBody: Hex{0xa1}, Certificate: sampleCertificate(),
-		Epochs: []Epoch{{[]Member{sampleMember()}, Hex{0xa2}, sampleCertificate()}}}
+		Epochs: []Epoch{{Members: []Member{sampleMember()}, HeaderBody: Hex{0xa2}, Certificate: sampleCertificate()}}}
 }
 
 func signText(priv ed25519.PrivateKey, text string) intent.Signature {
@@ -417,3 +427,8 @@ func (f *fake) Statement(_ context.Context, height uint64, key intent.Key, p Pag
 		Gained: []string{key.String() + "/sword"}, Given: []string{},
 		Intents: []StatementIntent{{ID: idOf(f.t, pay(f.t, 7)), Kind: intent.Pay, Direction: Outward, Mint: &testMint, Symbol: "USDC", Amount: &amount, Fee: &fee, Counterparty: &other}}, Next: "50"})
 }
+
+const (
+	problemType = wire.ProblemType
+	pagePolicy  = pages.Policy
+)

@@ -8,6 +8,9 @@ import (
 	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/phantom-paradox/paradox/node/api/internal/pages"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
 // The middleware of all handlers: recovery, limits, headers, metrics, and problems for requests without a handler.
@@ -29,7 +32,7 @@ func (s *Server) recover(next http.Handler) http.Handler {
 			if rec.status != 0 {
 				panic(http.ErrAbortHandler)
 			}
-			newProblem(http.StatusInternalServerError, codeInternal, "the node could not answer; its log has the reason").write(rec)
+			problem.Write(rec, problem.Internal())
 		}()
 		next.ServeHTTP(rec, r)
 	})
@@ -47,7 +50,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		}
 		h.Set("Cache-Control", "no-store")
 		if wait := s.limits.request(r); wait > 0 && !probe(r.URL.Path) {
-			limited(wait).write(w)
+			problem.Write(w, limited(wait))
 			return
 		}
 
@@ -75,14 +78,14 @@ func (s *Server) route(w http.ResponseWriter, r *http.Request) {
 	rec := &recorder{ResponseWriter: w}
 	handler, pattern := s.mux.Handler(r)
 	switch {
-	case pattern == "" && wantsPage(r):
-		s.writeProblemPage(rec, notFound("there is nothing at this address"))
+	case pattern == "" && pages.Wanted(r):
+		s.site.Problem(rec, problem.NotFound("there is nothing at this address"))
 		pattern = "none"
 	case pattern == "":
 		lost(rec, r, handler)
 		pattern = "none"
-	case r.URL.Path == "/health" && wantsPage(r):
-		s.healthPage(rec, r)
+	case r.URL.Path == "/health" && pages.Wanted(r):
+		s.site.Health(rec, r)
 	default:
 		s.mux.ServeHTTP(rec, r)
 	}
@@ -103,14 +106,14 @@ func lost(w http.ResponseWriter, r *http.Request, handler http.Handler) {
 	handler.ServeHTTP(probe, r)
 	if probe.status == http.StatusMethodNotAllowed {
 		w.Header().Set("Allow", probe.h.Get("Allow"))
-		p := newProblem(http.StatusMethodNotAllowed, codeMethod, r.Method+" is not taken here")
+		p := problem.New(http.StatusMethodNotAllowed, problem.CodeMethod, r.Method+" is not taken here")
 		p.Remedy = "Use " + probe.h.Get("Allow") + "."
-		p.write(w)
+		problem.Write(w, p)
 		return
 	}
-	p := notFound("there is nothing at this path")
+	p := problem.NotFound("there is nothing at this path")
 	p.Remedy = "/openapi.json lists the paths."
-	p.write(w)
+	problem.Write(w, p)
 }
 
 // header is a ResponseWriter that keeps status and headers, and drops the body.

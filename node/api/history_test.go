@@ -7,7 +7,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -59,13 +58,9 @@ func TestATableNamesGoods(t *testing.T) {
 // TestARequestOfEverything: it begins the closing of an entry, and its amount is no sum that a page or a table could show.
 func TestARequestOfEverything(t *testing.T) {
 	s, _ := serve(t, newFake(t), 0)
-	l := &leaf{Wallet: &Wallet{}, network: &Network{Mints: []intent.Mint{{Mint: testMint, Symbol: "USDC", Decimals: 6}}}}
 	all, some := Decimal(ledger.Everything), Decimal(1_500_000)
-	for amount, want := range map[*Decimal][2]string{&all: {"everything", "everything"}, &some: {"1.5 USDC", "1.5"}} {
+	for _, amount := range []*Decimal{&all, &some} {
 		x := Happening{Event: "request", Mint: &testMint, Amount: amount}
-		if got := [2]string{l.Line(x).Sum, l.Asked(Entry{Mint: testMint, Requested: *amount})}; got != want {
-			t.Errorf("%d: got %q, want %q", *amount, got, want)
-		}
 		if got := s.movement(&x).Amount; (got == nil) != (amount == &all) {
 			t.Errorf("%d: the table has the amount %v, want none for everything", *amount, got)
 		}

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
 // Bounds on the work that one client, or all of them together, can cause over HTTP.
@@ -166,7 +167,7 @@ func take(b *rate.Limiter, now time.Time, n int) time.Duration {
 }
 
 func limited(wait time.Duration) *Problem {
-	p := newProblem(http.StatusTooManyRequests, codeRateLimited, "this node takes no more from you for a moment")
+	p := problem.New(http.StatusTooManyRequests, problem.CodeRateLimited, "this node takes no more from you for a moment")
 	p.Remedy, p.RetryAfter = "Wait as long as Retry-After says, or ask another node.", wait
 	return p
 }

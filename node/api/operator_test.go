@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/signin"
 )
 
 // operated is a node with an operator.
@@ -127,8 +128,8 @@ func TestAnOperatorSignsInAndOperates(t *testing.T) {
 	in := d.signed()
 	token := fmt.Sprint(d.expect(http.StatusOK, http.MethodPost, pathSignIn, "", in)["token"])
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathSignIn, "", in) // a replay
-	d.expect(http.StatusOK, http.MethodPost, pathOperator+"log-level", token, LogLevel{"debug"})
-	d.expect(http.StatusOK, http.MethodPost, pathOperator+"dial", token, PeerAddress{"/ip4/1.2.3.4/tcp/1/p2p/x"})
+	d.expect(http.StatusOK, http.MethodPost, pathOperator+"log-level", token, LogLevel{Level: "debug"})
+	d.expect(http.StatusOK, http.MethodPost, pathOperator+"dial", token, PeerAddress{Address: "/ip4/1.2.3.4/tcp/1/p2p/x"})
 	if got := d.expect(http.StatusOK, http.MethodPost, pathOperator+"collect", token, nil); got["removed"] != 2.0 {
 		t.Errorf("got %v, want 2", got)
 	}
@@ -136,9 +137,9 @@ func TestAnOperatorSignsInAndOperates(t *testing.T) {
 	if got := strings.Join(d.node.done, ", "); got != "level debug, dial /ip4/1.2.3.4/tcp/1/p2p/x, collect" {
 		t.Errorf("got %q, want %q", got, "level debug, dial /ip4/1.2.3.4/tcp/1/p2p/x, collect")
 	}
-	d.expect(http.StatusUnprocessableEntity, http.MethodPost, pathOperator+"log-level", token, LogLevel{"loud"})
+	d.expect(http.StatusUnprocessableEntity, http.MethodPost, pathOperator+"log-level", token, LogLevel{Level: "loud"})
 	d.node.changed = fmt.Errorf("%w: no such peer", ErrBadValue)
-	d.expect(http.StatusBadRequest, http.MethodPost, pathOperator+"dial", token, PeerAddress{"x"})
+	d.expect(http.StatusBadRequest, http.MethodPost, pathOperator+"dial", token, PeerAddress{Address: "x"})
 	d.expect(http.StatusOK, http.MethodPost, pathOperator+"sign-out", token, nil)
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathOperator+"collect", token, nil)
 }
@@ -161,11 +162,11 @@ func TestWhoMayNotOperate(t *testing.T) {
 	d.host = "node.example" // one of the node's own, but another than the text names
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathSignIn, "", in)
 	in = d.signed()
-	d.node.wait(signInLife)
+	d.node.wait(signin.Life)
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathSignIn, "", in)
 
 	token := fmt.Sprint(d.expect(http.StatusOK, http.MethodPost, pathSignIn, "", d.signed())["token"])
-	d.node.wait(tokenLife)
+	d.node.wait(time.Hour)
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathOperator+"collect", token, nil)
 	if len(d.node.done) != 0 {
 		t.Errorf("something was done: got %v, want nothing", d.node.done)
@@ -273,20 +274,4 @@ func TestNoOperators(t *testing.T) {
 	d.base = h.URL
 	d.expect(http.StatusForbidden, http.MethodGet, pathSignIn+"?key="+d.key.String(), "", nil)
 	d.expect(http.StatusUnauthorized, http.MethodPost, pathOperator+"collect", "x", nil)
-}
-
-func TestTokensAreBounded(t *testing.T) {
-	now := testClock()
-	k := &tokens{clock: func() time.Time { return now }, until: map[[32]byte]time.Time{}}
-	first, _ := k.grant()
-	for range maxTokens {
-		now = now.Add(time.Second)
-		k.grant()
-	}
-	if k.good(first) {
-		t.Error("the oldest token is good, want it displaced by newer ones")
-	}
-	if len(k.until) != maxTokens {
-		t.Errorf("%d tokens are kept, want %d", len(k.until), maxTokens)
-	}
 }

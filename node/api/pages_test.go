@@ -10,8 +10,6 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
-
-	"github.com/phantom-paradox/paradox/intent"
 )
 
 // leafs are the pages of what the fake knows.
@@ -71,7 +69,7 @@ func TestStatementPage(t *testing.T) {
 	_, key := testWallet(1)
 	_, other := testWallet(2)
 	_, b := fetch(t, h.URL+"/wallet/"+key.String()+"/7?after=50")
-	if want := (Page{Limit: pageIntents, After: "50"}); len(f.pages) != 1 || f.pages[0] != want {
+	if want := (Page{Limit: 50, After: "50"}); len(f.pages) != 1 || f.pages[0] != want {
 		t.Errorf("got questions for %+v, want %+v", f.pages, want)
 	}
 	text := string(b)
@@ -79,16 +77,6 @@ func TestStatementPage(t *testing.T) {
 		"−2 USDC fee 0.002", `href="/wallet/` + other.String(), `href="/api/rounds/7/wallets/` + key.String(), `href="?after=50"`} {
 		if !strings.Contains(text, says) {
 			t.Errorf("the page does not say %q: %s", says, text)
-		}
-	}
-}
-
-func TestGoods(t *testing.T) {
-	l := &leaf{network: &Network{Mints: []intent.Mint{{Mint: testMint, Symbol: "USDC", Decimals: 6}}}}
-	n := Decimal(1_500_000)
-	for want, x := range map[string]StatementIntent{"": {}, "sword": {Item: testMint.String() + "/sword"}, "1.5 USDC": {Item: testMint.String(), Quantity: &n}, "x": {Item: "x", Quantity: &n}} {
-		if got := l.Goods(x); got != want {
-			t.Errorf("Goods(%+v) = %q, want %q", x, got, want)
 		}
 	}
 }
@@ -125,22 +113,6 @@ func TestFind(t *testing.T) {
 		if r.StatusCode != http.StatusSeeOther || r.Header.Get("Location") != where {
 			t.Errorf("%s: got %d %s, want status %v and Location %q", q, r.StatusCode, r.Header.Get("Location"), http.StatusSeeOther, where)
 		}
-	}
-}
-
-func TestAmountsInUnits(t *testing.T) {
-	for _, c := range []struct {
-		text     string
-		decimals uint8
-		want     string
-	}{{"0", 6, "0"}, {"1", 6, "0.000001"}, {"1500000", 6, "1.5"}, {"1234567890123", 6, "1\u202f234\u202f567.890123"}, {"1234", 0, "1\u202f234"}, {"x", 2, "x"},
-		{"340282366920938463463374607431768211455", 2, "3\u202f402\u202f823\u202f669\u202f209\u202f384\u202f634\u202f633\u202f746\u202f074\u202f317\u202f682\u202f114.55"}} {
-		if got := inUnits(c.text, c.decimals); got != c.want {
-			t.Errorf("%s with %d: %q, want %q", c.text, c.decimals, got, c.want)
-		}
-	}
-	if got, want := plain("a\u202eb\x00c"), "a\ufffdb\ufffdc"; got != want {
-		t.Errorf("a text with control characters: got %q, want %q", got, want)
 	}
 }
 

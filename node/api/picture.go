@@ -7,19 +7,20 @@ import (
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
 )
 
 const typeSVG = "image/svg+xml"
 
 type pictureIn struct {
 	HeightIn
-	Mint   string `query:"mint" doc:"key of a mint of the network; the first of the network file if left out"`
-	Narrow bool   `query:"narrow" doc:"for a narrow screen: the two halves below each other"`
+	Mint   string `query:"mint"`
+	Narrow bool   `query:"narrow"`
 }
 
 // registerPicture registers the drawing of a round. It is an image of its own origin's making: no script, no reference.
 func (s *Server) registerPicture(o operations) {
-	op := o.operation(http.MethodGet, "/api/rounds/{height}/netting.svg", "getPicture", "rounds", "A drawing of a height: gross flows beside what netting left to pay")
+	op := o.operation(http.MethodGet, "/api/rounds/{height}/netting.svg", "getPicture", "rounds")
 	op.Responses["200"] = &huma.Response{Description: "The drawing", Content: map[string]*huma.MediaType{
 		typeSVG: {Schema: &huma.Schema{Type: huma.TypeString}}}}
 	huma.Register(o.api, op, func(ctx context.Context, in *pictureIn) (*huma.StreamResponse, error) {
@@ -37,14 +38,14 @@ func (s *Server) registerPicture(o operations) {
 }
 
 func (s *Server) picture(ctx context.Context, in *pictureIn) ([]byte, error) {
-	height, err := parseHeight(in.Height)
+	height, err := param.Height(string(in.Height))
 	if err != nil {
 		return nil, err
 	}
 
 	var mint intent.Key
 	if in.Mint != "" {
-		if mint, err = parseKey("mint", in.Mint); err != nil {
+		if mint, err = param.Key("mint", in.Mint); err != nil {
 			return nil, err
 		}
 	} else {

@@ -5,69 +5,17 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"slices"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
 )
 
 // The way of an intent from the pool to its end: what is done, what comes next, and the numbers that explain a wait. A status has it, and a stream
 // of its own sends each change.
-
-// A Step is the latest stage that an intent has reached.
-type Step string
-
-// The steps of an intent, in order. A dropped intent can have been at any of them but the last two.
-const (
-	StepHeld     Step = "held"     // in the pool of this node
-	StepProposed Step = "proposed" // in a batch that the committee votes on
-	StepDecided  Step = "decided"  // in a decided height, which the chain may still undo
-	StepOnChain  Step = "on_chain" // applied by the vault, and not finalised yet
-	StepFinal    Step = "final"
-	StepDropped  Step = "dropped"
-)
-
-// An Awaited is the condition that an intent waits for.
-type Awaited string
-
-// What an intent waits for.
-const (
-	NextHeight     Awaited = "height"     // the next batch
-	NextFunds      Awaited = "funds"      // a payment to the wallet, or a deposit
-	NextBuyer      Awaited = "buyer"      // an ask: a purchase
-	NextDecision   Awaited = "decision"   // the votes of the committee
-	NextSettlement Awaited = "settlement" // the transactions of its height
-	NextFinality   Awaited = "finality"   // of these transactions
-)
-
-// Progress is how far an intent has come, and what it waits for.
-type Progress struct {
-	Step    Step       `json:"step" enum:"held,proposed,decided,on_chain,final,dropped" doc:"the last one that is done"`
-	Next    Awaited    `json:"next,omitempty" enum:"height,funds,buyer,decision,settlement,finality" doc:"what it waits for; left out at the end"`
-	Height  uint64     `json:"height,omitempty" doc:"that has the intent; of one that is held, the next that can take it"`
-	Expires int64      `json:"expires,omitempty" doc:"when it is dropped if no height has taken it"`
-	Funds   *Shortfall `json:"funds,omitempty" doc:"of an intent that waits for them, or of the one that it waits behind"`
-	Chunks  int        `json:"chunks,omitempty" doc:"chunks of its height's settlement"`
-	Applied int        `json:"applied,omitempty" doc:"of them, as last seen"`
-	Members *Holders   `json:"members,omitempty" doc:"with members=true, while it is pending; left out where the node asks for too many intents already"`
-}
-
-// Shortfall compares the amount that an intent needs with the amount that its wallet can spend.
-type Shortfall struct {
-	Mint  intent.Key `json:"mint"`
-	Needs Decimal    `json:"needs" doc:"the fee included"`
-	Has   Decimal    `json:"has"`
-}
-
-// Holders counts the members that have an intent.
-type Holders struct {
-	Held     int `json:"held" doc:"members that have it"`
-	Answered int `json:"answered" doc:"members that answered, this node included"`
-	Members  int `json:"members" doc:"all"`
-}
 
 // watchEvery is how often a followed intent is polled when no event signals a change. Members are asked as often.
 const watchEvery = time.Second
@@ -76,23 +24,22 @@ const watchEvery = time.Second
 func (s *Server) registerProgress(o operations) {
 	type statusIn struct {
 		IDIn
-		Members string `query:"members" doc:"true: ask the members whether they have the intent while it is pending, which takes up to a second"`
+		Members string `query:"members"`
 	}
 
-	get(o, "/api/intents/{id}", "getIntent", "intents", "What became of an intent", unseen,
+	get(o, "/api/intents/{id}", "getIntent", "intents", unseen,
 		func(ctx context.Context, in *statusIn) (*IntentStatus, error) {
-			id, err := parseID(in.ID)
+			id, err := param.ID(in.ID)
 			if err != nil {
 				return nil, err
 			}
-			if in.Members != "" && in.Members != "true" && in.Members != "false" {
-				return nil, badParameter("members", "members is true or false", "Leave it out for false.")
+			if err := param.OneOf("members", in.Members, "true", "false"); err != nil {
+				return nil, err
 			}
 			return s.intentStatus(ctx, id, in.Members == "true")
 		})
 
-	op := o.operation(http.MethodGet, "/api/intents/{id}/events", "followIntent", "intents", "Follow an intent to its end, as server-sent events")
-	op.Description = "Events: status (IntentStatus, with members), at once and after each change. The stream ends when the intent is settled or dropped. A client that connects again gets the newest status first."
+	op := o.operation(http.MethodGet, "/api/intents/{id}/events", "followIntent", "intents")
 	op.Responses["200"] = &huma.Response{Description: "A stream", Content: map[string]*huma.MediaType{"text/event-stream": {}}}
 	huma.Register(o.api, op, s.follow)
 }
@@ -111,7 +58,7 @@ func (s *Server) intentStatus(ctx context.Context, id intent.ID, members bool) (
 
 // follow is GET /api/intents/{id}/events.
 func (s *Server) follow(ctx context.Context, in *IDIn) (*huma.StreamResponse, error) {
-	id, err := parseID(in.ID)
+	id, err := param.ID(in.ID)
 	if err != nil {
 		return nil, err
 	}
@@ -120,9 +67,9 @@ func (s *Server) follow(ctx context.Context, in *IDIn) (*huma.StreamResponse, er
 		return nil, s.asProblem(err, unseen)
 	}
 
-	leave, problem := s.enterStream(ctx)
-	if problem != nil {
-		return nil, problem
+	leave, err := s.enterStream(ctx)
+	if err != nil {
+		return nil, err
 	}
 	return &huma.StreamResponse{Body: func(ctx huma.Context) {
 		defer leave()
@@ -197,36 +144,4 @@ func (s *Server) awaitChange(ctx context.Context, out *eventWriter, events <-cha
 			}
 		}
 	}
-}
-
-// A step is a part of the progress line of a page; its state is done, now, open or lost.
-type step struct{ Text, State string }
-
-// line returns the progress line: signed, held, in height h, decided, on chain, final. It is empty where there is no progress.
-func (p *Progress) line() []step {
-	if p == nil {
-		return nil
-	}
-
-	names := []Step{StepHeld, StepProposed, StepDecided, StepOnChain, StepFinal}
-	texts := []string{"held", "in a height", "decided", "on chain", "final"}
-	if p.Height > 0 {
-		texts[1] = fmt.Sprintf("in height %d", p.Height)
-	}
-
-	done, next := slices.Index(names, p.Step)+1, "now"
-	if p.Step == StepDropped {
-		done, next = 1, "lost"
-	}
-	out := []step{{"signed", "done"}}
-	for k, text := range texts {
-		state := "open"
-		if k < done {
-			state = "done"
-		} else if k == done {
-			state = next
-		}
-		out = append(out, step{text, state})
-	}
-	return out
 }

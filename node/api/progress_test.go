@@ -35,7 +35,7 @@ func TestAnIntentIsFollowed(t *testing.T) {
 	defer resp.Body.Close()
 	<-b.listening
 	b.gone.Store(true)
-	b.publish(Event{EventSettled, RoundEvent{State: "settled", Height: 7}})
+	b.publish(Event{Kind: EventSettled, Data: RoundEvent{State: "settled", Height: 7}})
 	all, err := io.ReadAll(resp.Body)
 	if err != nil {
 		t.Fatal(err)

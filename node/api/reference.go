@@ -2,187 +2,20 @@ package api
 
 import (
 	"bytes"
+	"embed"
 	"encoding/json"
-	"fmt"
-	"maps"
 	"net/http"
-	"slices"
-	"strings"
 	"sync"
 	"text/template"
 
-	"github.com/danielgtaylor/huma/v2"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/node/api/internal/reference"
 )
 
-// The API described for people and for tools that read text: a page at /api, the same as Markdown at /api.md, and a summary at /llms.txt. All
-// of it comes from the OpenAPI document.
-
-// A reference holds the content of the OpenAPI document in reading order.
-type reference struct {
-	Description string
-	Topics      []topic
-	Shapes      []shape
-}
-
-// A topic is a group of operations; the tags of the document are the topics.
-type topic struct {
-	Name, Description string
-	Operations        []operation
-}
-
-type operation struct {
-	Method, Path, ID     string
-	Summary, Description string
-	Parameters           []parameter
-	Operator             bool // needs the token of a sign-in
-	Body                 string
-	Answers              []responseText
-}
-
-type parameter struct {
-	Name, In, Description string
-	Required              bool
-}
-
-// A responseText describes the response bodies of a status code, by media type.
-type responseText struct {
-	Status  string
-	Content []content
-}
-
-type content struct{ Media, Kind string }
-
-// A shape is a JSON type.
-type shape struct {
-	Name   string
-	Fields []shapeField
-}
-
-type shapeField struct{ Name, Kind, Description string }
-
-// newReference reads an OpenAPI document.
-func newReference(doc *huma.OpenAPI) *reference {
-	out := &reference{Description: doc.Info.Description}
-	for _, tag := range doc.Tags {
-		out.Topics = append(out.Topics, topic{Name: tag.Name, Description: tag.Description, Operations: operationsOf(doc, tag.Name)})
-	}
-
-	schemas := doc.Components.Schemas.Map()
-	for _, name := range slices.Sorted(maps.Keys(schemas)) {
-		out.Shapes = append(out.Shapes, shapeOf(name, schemas[name]))
-	}
-
-	return out
-}
-
-// operationsOf returns the operations of a tag, sorted by path.
-func operationsOf(doc *huma.OpenAPI, tag string) []operation {
-	var out []operation
-	for _, path := range slices.Sorted(maps.Keys(doc.Paths)) {
-		for _, op := range []*huma.Operation{doc.Paths[path].Get, doc.Paths[path].Post} {
-			if op != nil && slices.Contains(op.Tags, tag) {
-				out = append(out, describe(path, op))
-			}
-		}
-	}
-	return out
-}
-
-func describe(path string, op *huma.Operation) operation {
-	out := operation{Method: op.Method, Path: path, ID: op.OperationID, Summary: op.Summary, Description: op.Description, Operator: len(op.Security) > 0}
-	for _, p := range op.Parameters {
-		out.Parameters = append(out.Parameters, parameter{Name: p.Name, In: p.In, Description: p.Description, Required: p.Required})
-	}
-	if op.RequestBody != nil {
-		out.Body = bodyOf(op.RequestBody.Content)
-	}
-
-	for _, status := range slices.Sorted(maps.Keys(op.Responses)) {
-		if status == "default" {
-			continue // a Problem, as the introduction says
-		}
-		a := responseText{Status: status}
-		for _, media := range slices.Sorted(maps.Keys(op.Responses[status].Content)) {
-			kind := "events" // a stream has no schema: OpenAPI 3.1 cannot describe its parts
-			if s := op.Responses[status].Content[media].Schema; s != nil {
-				kind = kindOf(s)
-			}
-			a.Content = append(a.Content, content{media, kind})
-		}
-		out.Answers = append(out.Answers, a)
-	}
-
-	return out
-}
-
-// bodyOf describes what a request carries, by media type.
-func bodyOf(all map[string]*huma.MediaType) string {
-	var out []string
-	for _, media := range slices.Backward(slices.Sorted(maps.Keys(all))) { // JSON before CBOR
-		s := all[media].Schema
-		switch {
-		case len(s.OneOf) > 0:
-			out = append(out, media+", an Intent or `{\"intents\":[…]}` of 1 to 256")
-		case s.Description != "":
-			out = append(out, media+", "+s.Description)
-		default:
-			out = append(out, media+", "+kindOf(s))
-		}
-	}
-	return strings.Join(out, "; or ")
-}
-
-// kindOf names a schema in a word or two.
-func kindOf(s *huma.Schema) string {
-	switch {
-	case s == nil:
-		return "anything"
-	case s.Ref != "":
-		return s.Ref[strings.LastIndexByte(s.Ref, '/')+1:]
-	case s.Type == huma.TypeArray:
-		return "list of " + kindOf(s.Items)
-	case s.Type == huma.TypeObject:
-		if v, ok := s.AdditionalProperties.(*huma.Schema); ok {
-			return "map of " + kindOf(v)
-		}
-	}
-	return s.Type
-}
-
-func shapeOf(name string, s *huma.Schema) shape {
-	out := shape{Name: name}
-	for _, field := range slices.Sorted(maps.Keys(s.Properties)) {
-		p := s.Properties[field]
-		kind := kindOf(p)
-		if !slices.Contains(s.Required, field) {
-			kind += ", optional"
-		}
-
-		words := p.Description
-		if len(p.Enum) > 0 {
-			var values []string
-			for _, v := range p.Enum {
-				values = append(values, fmt.Sprint(v))
-			}
-			words = strings.TrimSpace(words + " (" + strings.Join(values, ", ") + ")")
-		}
-		out.Fields = append(out.Fields, shapeField{field, kind, words})
-	}
-	return out
-}
-
-// A linkedKind is the kind of a value, with the name of the shape in it if it has one.
-type linkedKind struct{ Before, Shape, After string }
-
-// Link finds the shape that a kind names, so that the page can link to it.
-func (r *reference) Link(kind string) linkedKind {
-	words, _, _ := strings.Cut(kind, ",")
-	at := strings.LastIndexByte(words, ' ') + 1
-	if !slices.ContainsFunc(r.Shapes, func(s shape) bool { return s.Name == words[at:] }) {
-		return linkedKind{Before: kind}
-	}
-	return linkedKind{words[:at], words[at:], kind[len(words):]}
-}
+// web has the templates, scripts and styles of the pages.
+//
+//go:embed web
+var web embed.FS
 
 const (
 	typeMarkdown    = "text/markdown; charset=utf-8"
@@ -198,12 +31,10 @@ func (s *Server) registerReference() error {
 	}
 	s.serveText("/llms.txt", typeMarkdown, func() ([]byte, error) { return summary, nil })
 
-	r := sync.OnceValue(func() *reference { return newReference(s.OpenAPI()) })
-	s.serveText("/api.md", typeMarkdown, func() ([]byte, error) { return []byte(r().markdown()), nil })
+	r := sync.OnceValue(func() *reference.Reference { return reference.New(s.OpenAPI()) })
+	s.serveText("/api.md", typeMarkdown, func() ([]byte, error) { return []byte(r().Markdown()), nil })
 	s.mux.HandleFunc("GET /api", func(w http.ResponseWriter, _ *http.Request) {
-		l := s.newLeaf()
-		l.Title, l.Raw, l.Reference = "HTTP API", "/openapi.json", r()
-		s.writePage(w, http.StatusOK, "reference", l)
+		s.site.Reference(w, r())
 	})
 
 	s.serveText("/openapi.json", typeOpenAPIJSON, func() ([]byte, error) { return json.Marshal(s.OpenAPI()) })
@@ -220,7 +51,8 @@ func (s *Server) serveText(path, kind string, text func() ([]byte, error)) {
 		b, err := text()
 		if err != nil {
 			s.log.Error("a description of the API could not be made", "path", path, "err", err)
-			newProblem(http.StatusInternalServerError, codeInternal, "the description could not be made; the node's log has the reason").write(w)
+			problem.Write(w, problem.New(http.StatusInternalServerError, problem.CodeInternal,
+				"the description could not be made; the node's log has the reason"))
 			return
 		}
 		w.Header().Set("Content-Type", kind)

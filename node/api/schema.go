@@ -1,6 +1,7 @@
 package api
 
 import (
+	_ "embed"
 	"maps"
 	"net/http"
 	"reflect"
@@ -8,8 +9,10 @@ import (
 
 	"github.com/danielgtaylor/huma/v2"
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
+	"gopkg.in/yaml.v3"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/reference"
 )
 
 func newSchemas() huma.Registry {
@@ -25,12 +28,23 @@ func (undescribed) Schema(reflect.Type, bool, string) *huma.Schema {
 	return &huma.Schema{Type: huma.TypeString}
 }
 
+// descriptions has the words of the OpenAPI document.
+//
+//go:embed descriptions.yaml
+var descriptions []byte
+
 // describe makes the OpenAPI description, by registering all operations again where no request reaches them.
 func (s *Server) describe() *huma.OpenAPI {
 	api := humago.New(http.NewServeMux(), s.framework(newSchemas()))
 	s.register(operations{s, api, api})
 	doc := api.OpenAPI()
 	finish(doc)
+
+	var words reference.Descriptions
+	if err := yaml.Unmarshal(descriptions, &words); err != nil {
+		s.log.Error("the descriptions of the API could not be read", "err", err)
+	}
+	words.Apply(doc)
 	return doc
 }
 
@@ -61,73 +75,6 @@ func (limitText) Schema(huma.Registry) *huma.Schema {
 func (heightText) Schema(huma.Registry) *huma.Schema {
 	least := 1.0
 	return &huma.Schema{Type: huma.TypeInteger, Format: "int64", Minimum: &least, Examples: []any{7}}
-}
-
-// Schema implements huma.SchemaProvider.
-func (Decimal) Schema(huma.Registry) *huma.Schema {
-	return &huma.Schema{Type: huma.TypeString, Pattern: "^(0|[1-9][0-9]{0,19})$", Examples: []any{"1500000"}}
-}
-
-// Schema implements huma.SchemaProvider.
-func (Digest) Schema(huma.Registry) *huma.Schema {
-	return &huma.Schema{Type: huma.TypeString, Pattern: "^[0-9a-f]{64}$"}
-}
-
-// Schema implements huma.SchemaProvider.
-func (Hex) Schema(huma.Registry) *huma.Schema {
-	return &huma.Schema{Type: huma.TypeString, Pattern: "^([0-9a-f]{2})*$"}
-}
-
-// Schema implements huma.SchemaProvider.
-func (IntentJSON) Schema(r huma.Registry) *huma.Schema {
-	const name = "Intent"
-	if _, ok := r.Map()[name]; !ok {
-		r.Map()[name] = intentSchema()
-	}
-	return &huma.Schema{Ref: "#/components/schemas/" + name}
-}
-
-func text(pattern, description string) *huma.Schema {
-	return &huma.Schema{Type: huma.TypeString, Pattern: pattern, Description: description}
-}
-
-// intentSchema describes the JSON of an intent as in docs/spec/intent.md, without the rules that depend on the kind.
-func intentSchema() *huma.Schema {
-	key := func(description string) *huma.Schema { return text("^[1-9A-HJ-NP-Za-km-z]{32,44}$", description) }
-	number := func(description string) *huma.Schema { return text("^[1-9][0-9]{0,18}$", description) }
-	seconds := func(description string) *huma.Schema {
-		one := 1.0
-		return &huma.Schema{Type: huma.TypeInteger, Format: "int64", Minimum: &one, Description: description}
-	}
-
-	kinds := []any{}
-	for _, k := range []intent.Kind{intent.Pay, intent.Ask, intent.Buy, intent.Cancel, intent.Session, intent.Revoke, intent.Issue} {
-		kinds = append(kinds, string(k))
-	}
-
-	return &huma.Schema{Type: huma.TypeObject, Description: "A signed intent", AdditionalProperties: false,
-		Required: []string{"network", "kind", "from", "nonce", "created", "expires", "sig"},
-		Properties: map[string]*huma.Schema{
-			"v":          {Type: huma.TypeInteger, Enum: []any{1, 3}, Description: "what the signature covers: 1 (or left out) the text, 3 Solana's off-chain message around it"},
-			"network":    text("^[a-z0-9-]{3,32} [1-9A-HJ-NP-Za-km-z]{32,44}$", "name and base58 hash of the network"),
-			"kind":       {Type: huma.TypeString, Enum: kinds},
-			"from":       key("the wallet whose funds or items move"),
-			"signer":     key("the session key that signs; left out where from signs"),
-			"to":         key("payee, only buyer, session key or first owner"),
-			"mint":       key("a mint of the network"),
-			"amount":     number("base units"),
-			"fee":        number("base units; left out where zero"),
-			"item":       text("", "<issuer key>/<name>, or a mint"),
-			"quantity":   number("base units of a fungible ask"),
-			"ask":        text("^bafkrei[a-z2-7]{52}$", "id of the ask that is bought"),
-			"max_volume": number("a session's limit, base units"),
-			"actions":    {Type: huma.TypeArray, Items: &huma.Schema{Type: huma.TypeString, Enum: []any{"buy", "cancel", "pay"}}},
-			"nonce":      number("unique per wallet and signing key"),
-			"created":    seconds("unix seconds"),
-			"expires":    seconds("unix seconds"),
-			"memo":       {Type: huma.TypeString},
-			"sig":        text("", "base58, or standard padded base64, of the Ed25519 signature over what v says"),
-		}}
 }
 
 // cborBody describes the body of what an operator has signed.

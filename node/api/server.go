@@ -16,6 +16,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/pages"
+	"github.com/phantom-paradox/paradox/node/api/internal/signin"
 )
 
 // Bounds of the HTTP server on the resources that a slow client can hold.
@@ -56,15 +58,12 @@ type Config struct {
 type Server struct {
 	backend   Backend
 	net       *intent.Network
-	version   string
 	log       *slog.Logger
 	clock     func() time.Time
-	explorer  func(signature string) string
 	limits    *limits
 	signIns   *SignIns
 	operators *operators
-	page      *page
-	file      []byte
+	site      *pages.Site
 	meter     *meter
 	document  func() *huma.OpenAPI // made when it is first asked for
 	mux       *http.ServeMux
@@ -92,13 +91,15 @@ func New(c Config) (*Server, error) {
 		c.Registry = prometheus.NewRegistry()
 	}
 
-	s := &Server{backend: c.Backend, explorer: c.Explorer, net: c.Network, file: c.File, version: c.Version, log: c.Logger, clock: c.Clock,
-		limits: newLimits(c.Rate, c.Clock), signIns: newSignIns(c.Clock), mux: http.NewServeMux(),
-		operators: &operators{keys: c.Operators, domains: c.Domains, tokens: &tokens{clock: c.Clock, until: map[[32]byte]time.Time{}}},
+	s := &Server{backend: c.Backend, net: c.Network, log: c.Logger, clock: c.Clock,
+		limits: newLimits(c.Rate, c.Clock), signIns: signin.NewTexts(c.Clock), mux: http.NewServeMux(),
+		operators: &operators{keys: c.Operators, domains: c.Domains, tokens: signin.NewTokens(c.Clock)},
 		streams:   newCounter(maxStreams, maxClientStreams), closing: make(chan struct{})}
 	s.operators.node, _ = c.Backend.(AdminBackend)
 	var err error
-	if s.page, err = newPage(); err != nil {
+	s.site, err = pages.New(pages.Config{Source: c.Backend, Files: web, Network: c.Network, File: c.File,
+		Version: c.Version, Logger: c.Logger, Explorer: c.Explorer})
+	if err != nil {
 		return nil, fmt.Errorf("api: the status page: %w", err)
 	}
 	if s.meter, err = newMeter(c.Registry); err != nil {
@@ -106,7 +107,7 @@ func New(c Config) (*Server, error) {
 	}
 
 	s.mux.Handle("GET /metrics", promhttp.HandlerFor(c.Registry, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
-	s.page.register(s)
+	s.site.Register(s.mux)
 	s.register(operations{s, humago.New(s.mux, s.framework(undescribed{newSchemas()})), humago.New(s.mux, s.framework(newSchemas()))})
 	s.document = sync.OnceValue(s.describe)
 	if err := s.registerReference(); err != nil {

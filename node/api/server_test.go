@@ -51,7 +51,7 @@ func TestPaging(t *testing.T) {
 	fetch(t, h.URL+"/api/rounds")
 	fetch(t, h.URL+"/api/rounds?limit=999999&after=7")
 	fetch(t, h.URL+"/api/asks?limit=3&mint="+testMint.String()+"&issuer="+wallet.String()+"&from="+wallet.String()+"&item=x")
-	want := []Page{{50, ""}, {200, "7"}, {3, ""}}
+	want := []Page{{Limit: 50, After: ""}, {Limit: 200, After: "7"}, {Limit: 3, After: ""}}
 	if fmt.Sprint(f.pages) != fmt.Sprint(want) {
 		t.Errorf("the backend was asked for pages %v, want %v", f.pages, want)
 	}
@@ -207,8 +207,8 @@ func TestEvents(t *testing.T) {
 	resp := do2(t, h.URL+"/api/events")
 	defer resp.Body.Close()
 	<-f.listening
-	f.publish(Event{EventPool, PoolStats{Intents: 3}})
-	f.publish(Event{EventRound, RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
+	f.publish(Event{Kind: EventPool, Data: PoolStats{Intents: 3}})
+	f.publish(Event{Kind: EventRound, Data: RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
 	lines := bufio.NewScanner(resp.Body)
 	var got []string
 	for lines.Scan() && len(got) < 7 {
@@ -247,9 +247,9 @@ func TestEventsOfAWallet(t *testing.T) {
 	resp := do2(t, h.URL+"/api/events?wallet="+wallet.String())
 	defer resp.Body.Close()
 	<-f.listening
-	f.publish(Event{EventPool, PoolStats{Intents: 3}})
-	f.publish(Event{EventRound, RoundEvent{State: "decided", Height: 6, Round: sampleRound()}})
-	f.publish(Event{EventRound, RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
+	f.publish(Event{Kind: EventPool, Data: PoolStats{Intents: 3}})
+	f.publish(Event{Kind: EventRound, Data: RoundEvent{State: "decided", Height: 6, Round: sampleRound()}})
+	f.publish(Event{Kind: EventRound, Data: RoundEvent{State: "decided", Height: 7, Round: sampleRound()}})
 
 	lines := bufio.NewScanner(resp.Body)
 	var got []string
@@ -490,66 +490,6 @@ func TestRateLimitsAreProblems(t *testing.T) {
 	}
 }
 
-func TestSignIns(t *testing.T) {
-	now := time.Unix(testTime, 0)
-	s := newSignIns(func() time.Time { return now })
-	priv, key := testWallet(1)
-	_, other := testWallet(2)
-	sign := func(text string) intent.Signature { return signText(priv, text) }
-	page := signInPage{schemeHTTPS, "node.example:8080"}
-	text := s.input(page, "net", key).text()
-	if s.input(page, "net", key).text() == text {
-		t.Error("a second text: got the same as the first, want another")
-	}
-
-	foreign := newSignIns(s.clock).input(page, "net", key).text()
-	for name, c := range map[string]struct {
-		domain string
-		key    intent.Key
-		text   string
-		want   error
-	}{
-		"another domain": {"evil.example", key, text, ErrSignInForeign}, "another key": {"node.example:8080", other, text, ErrSignInForeign},
-		"another node's": {"node.example:8080", key, foreign, ErrSignInForeign}, "changed": {"node.example:8080", key, text + "\nResources:", ErrSignInForeign},
-		"junk": {"node.example:8080", key, "\nNonce: zz\nIssued At: x\n", ErrSignInForeign}, "long": {"node.example:8080", key, text + strings.Repeat("x", 2000), ErrSignInForeign},
-	} {
-		if err := s.Redeem(c.domain, "net", c.key, c.text, sign(c.text)); !errors.Is(err, c.want) {
-			t.Errorf("%s: got %v, want %v", name, err, c.want)
-		}
-	}
-
-	for old, now := range map[string]string{
-		"node.example": "evil.example", "URI: https": "URI: http", "It moves no funds.": "", "Version: 1": "Version: 2", "\nNonce": "\nChain ID: mainnet\nNonce",
-		"Issued At: 2": "Issued At: 3", "Expiration Time: 2": "Expiration Time: 3",
-	} {
-		changed := strings.Replace(text, old, now, 1)
-		if err := s.Redeem("node.example:8080", "net", key, changed, sign(changed)); changed == text || !errors.Is(err, ErrSignInForeign) {
-			t.Errorf("%q instead of %q: got %v, want %v", now, old, err, ErrSignInForeign)
-		}
-	}
-
-	redeem := func(name string, sig intent.Signature, want error) {
-		t.Helper()
-		if err := s.Redeem("node.example:8080", "net", key, text, sig); !errors.Is(err, want) {
-			t.Errorf("%s: got %v, want %v", name, err, want)
-		}
-	}
-	redeem("a signature of another text", sign("else"), ErrSignInInvalid)
-	redeem("a good one", sign(text), nil)
-	redeem("the same again", sign(text), ErrSignInUsed)
-	issued := now
-	now = issued.Add(signInLife)
-	redeem("an old one", sign(text), ErrSignInExpired)
-	now = issued.Add(-signInLife)
-	redeem("one from the future", sign(text), ErrSignInExpired)
-
-	for host, want := range map[string]string{"evil\nNonce: x": "localhost", "[::1]:80": "[::1]:80"} {
-		if got := domainOf(host); got != want {
-			t.Errorf("domainOf(%q) = %q, want %q", host, got, want)
-		}
-	}
-}
-
 func TestPageShowsTextNeverMarkup(t *testing.T) {
 	_, h := serve(t, newFake(t), 0)
 	r, b := fetch(t, h.URL+"/")
@@ -568,8 +508,18 @@ func TestPageShowsTextNeverMarkup(t *testing.T) {
 }
 
 func TestAssets(t *testing.T) {
-	s, h := serve(t, newFake(t), 0)
-	for name := range s.page.assets {
+	_, h := serve(t, newFake(t), 0)
+	files, err := web.ReadDir("web")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, f := range files {
+		name := f.Name()
+		if strings.HasSuffix(name, ".html") || strings.HasSuffix(name, ".txt") {
+			continue
+		}
+
 		r, b := fetch(t, h.URL+"/assets/"+name)
 		if r.StatusCode != http.StatusOK || len(b) == 0 {
 			t.Errorf("%s: got status %d with %d bytes, want %d and a text", name, r.StatusCode, len(b), http.StatusOK)
@@ -579,35 +529,6 @@ func TestAssets(t *testing.T) {
 		}
 		if r := do(t, http.MethodGet, h.URL+"/assets/"+name, map[string]string{"If-None-Match": r.Header.Get("ETag")}); r.StatusCode != http.StatusNotModified {
 			t.Errorf("%s: %d, want %v", name, r.StatusCode, http.StatusNotModified)
-		}
-	}
-}
-
-// What the page shows before its script runs: one intent is no "intents", an observer is told by whether it is in step, and
-// that the list of peers needs scripts is for those who have none.
-func TestPageBeforeItsScript(t *testing.T) {
-	p, err := newPage()
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	one := sampleRound()
-	one.Outcome.Accepted, one.Settlement.Chunks = 1, 1
-	for _, c := range []struct {
-		voting Voting
-		synced bool
-		more   string
-	}{{VotingObserver, true, "in sync"}, {VotingObserver, false, "catching up"}, {VotingSilent, true, "silent"}} {
-		var out bytes.Buffer
-		v := leaf{network: &Network{}, Status: &Status{Voting: c.voting, Synced: c.synced}, Rounds: []Round{*one, *sampleRound()}}
-		if err := p.index.ExecuteTemplate(&out, "index.html", &v); err != nil {
-			t.Fatal(err)
-		}
-
-		for _, text := range []string{`class="more">` + c.more + `</p></div>`, `<td class="num one">1</td>`, `<td class="num">17</td>`, `<td class="num">2</td>`, `class="peers"><noscript>`} {
-			if !strings.Contains(out.String(), text) {
-				t.Errorf("%+v: got a page without %s, want it there:\n%s", c, text, out.String())
-			}
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
 // Bounds on the bodies of submitted intents.
@@ -36,7 +37,7 @@ type parsed struct {
 }
 
 // parts splits a body into its intents, without parsing them.
-func parts(contentType string, body []byte) (list [][]byte, cbor bool, problem *Problem) {
+func parts(contentType string, body []byte) (list [][]byte, cbor bool, bad *Problem) {
 	kind := typeJSON
 	if contentType != "" {
 		var err error
@@ -57,13 +58,14 @@ func parts(contentType string, body []byte) (list [][]byte, cbor bool, problem *
 		return list, false, asBodyProblem(err)
 	}
 
-	p := newProblem(http.StatusBadRequest, codeBadRequest, fmt.Sprintf("%q is no type of body that this path takes", kind))
+	p := problem.New(http.StatusBadRequest, problem.CodeBadRequest,
+		fmt.Sprintf("%q is no type of body that this path takes", kind))
 	p.Field, p.Remedy = "Content-Type", "Send application/json, or application/cbor for the dag-cbor list."
 	return nil, false, p
 }
 
 func tooLarge(detail string) *Problem {
-	p := newProblem(http.StatusRequestEntityTooLarge, codeTooLarge, detail)
+	p := problem.New(http.StatusRequestEntityTooLarge, problem.CodeTooLarge, detail)
 	p.Remedy = fmt.Sprintf("Hand in at most %d intents at a time.", intent.MaxListLen)
 	return p
 }
@@ -77,11 +79,11 @@ func asBodyProblem(err error) *Problem {
 	case errors.As(err, &e) && e.Code == intent.TooLarge:
 		return tooLarge(e.Detail)
 	case errors.As(err, &e):
-		p := newProblem(http.StatusBadRequest, string(e.Code), e.Detail)
+		p := problem.New(http.StatusBadRequest, string(e.Code), e.Detail)
 		p.Field = e.Field
 		return p
 	}
-	p := newProblem(http.StatusBadRequest, string(intent.BadEncoding), err.Error())
+	p := problem.New(http.StatusBadRequest, string(intent.BadEncoding), err.Error())
 	p.Remedy = `Send one intent, {"intents":[…]}, or a canonical dag-cbor list as application/cbor.`
 	return p
 }
@@ -180,9 +182,9 @@ func (s *Server) read(list [][]byte, cbor bool, only intent.Kind) []parsed {
 
 // submit submits the intents of a body and returns the HTTP status and the results.
 func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only intent.Kind) (int, *Results, error) {
-	list, cbor, problem := parts(r.Header.Get("Content-Type"), body)
-	if problem != nil {
-		return 0, nil, problem
+	list, cbor, bad := parts(r.Header.Get("Content-Type"), body)
+	if bad != nil {
+		return 0, nil, bad
 	}
 	if len(list) == 0 {
 		return 0, nil, asBodyProblem(errEmpty)

@@ -17,9 +17,9 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/api"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -48,13 +48,13 @@ var (
 
 // Info describes a snapshot.
 type Info struct {
-	Network string     `json:"network"`
-	Height  uint64     `json:"height"`
-	Epoch   uint32     `json:"epoch"`
-	Header  api.Digest `json:"header_digest"`
-	State   api.Digest `json:"state_digest"`
-	Signers int        `json:"signers"`
-	Bytes   int64      `json:"bytes"`
+	Network string      `json:"network"`
+	Height  uint64      `json:"height"`
+	Epoch   uint32      `json:"epoch"`
+	Header  wire.Digest `json:"header_digest"`
+	State   wire.Digest `json:"state_digest"`
+	Signers int         `json:"signers"`
+	Bytes   int64       `json:"bytes"`
 }
 
 // ExportDir writes the settled state of a stopped node's data directory.
@@ -126,7 +126,8 @@ func Write(w io.Writer, epochs ledger.Epochs, state *ledger.State, cert *ledger.
 }
 
 func newInfo(f *network.File, h *ledger.Header, c *ledger.Certificate, n int64) *Info {
-	return &Info{Network: f.Name, Height: h.Height, Epoch: h.Epoch, Header: api.Digest(h.Digest()), State: api.Digest(h.StateDigest), Signers: len(c.Signatures), Bytes: n}
+	return &Info{Network: f.Name, Height: h.Height, Epoch: h.Epoch, Header: wire.Digest(h.Digest()),
+		State: wire.Digest(h.StateDigest), Signers: len(c.Signatures), Bytes: n}
 }
 
 // OpenState opens the bucket of the settled state, and the records. With ErrHalfImported, for an interrupted import, it returns both as well.

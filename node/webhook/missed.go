@@ -5,16 +5,16 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // missing returns the heights from one on, up to settled, that an error of Config.Movements shows
 // the node not to hold. ok is false for any other error.
-func missing(err error, height, settled uint64) (gap api.Gap, ok bool) {
-	gap = api.Gap{First: height, Last: height}
-	pruned, ok := errors.AsType[*api.PrunedError](err)
+func missing(err error, height, settled uint64) (gap wire.Gap, ok bool) {
+	gap = wire.Gap{First: height, Last: height}
+	pruned, ok := errors.AsType[*wire.PrunedError](err)
 	if !ok {
-		return gap, errors.Is(err, api.ErrNotFound)
+		return gap, errors.Is(err, wire.ErrNotFound)
 	}
 
 	for _, g := range pruned.Missing {

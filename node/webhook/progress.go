@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -44,7 +44,7 @@ type Status struct {
 	Height uint64
 	// Missed are the heights that the node did not hold when their turn came, in ascending order.
 	// They are delivered once a peer or a gateway provides their batches.
-	Missed []api.Gap
+	Missed []wire.Gap
 	// Failing is the time of the first failure since the last delivery, or zero.
 	Failing time.Time
 	// Problem describes the last failure. It contains no address, so it may be shown to anyone.
@@ -83,10 +83,10 @@ func OpenProgress(file string, log *slog.Logger) *Progress {
 }
 
 // parseMissed returns the gaps up to the first line that is not one.
-func parseMissed(text string) (gaps []api.Gap, err error) {
+func parseMissed(text string) (gaps []wire.Gap, err error) {
 	var end uint64
 	for line := range strings.Lines(text) {
-		var g api.Gap
+		var g wire.Gap
 		_, err := fmt.Sscan(line, &g.First, &g.Last)
 		if err != nil || g.First <= end || g.Last < g.First || len(gaps) == maxMissed {
 			return gaps, fmt.Errorf("line %d is not a range of heights above those before it", len(gaps)+1)
@@ -153,12 +153,12 @@ func (p *Progress) failed(now time.Time, problem string) {
 }
 
 // miss adds heights to the missed ones. They must be stored before the last height passes them.
-func (p *Progress) miss(g api.Gap) error {
-	return p.changeMissed(func(list []api.Gap) []api.Gap {
+func (p *Progress) miss(g wire.Gap) error {
+	return p.changeMissed(func(list []wire.Gap) []wire.Gap {
 		n := len(list)
 		for n > 0 && (list[n-1].Last+1 >= g.First || n >= maxMissed) {
 			n--
-			g = api.Gap{First: min(g.First, list[n].First), Last: max(g.Last, list[n].Last)}
+			g = wire.Gap{First: min(g.First, list[n].First), Last: max(g.Last, list[n].Last)}
 		}
 		return append(list[:n], g)
 	})
@@ -166,7 +166,7 @@ func (p *Progress) miss(g api.Gap) error {
 
 // recovered removes a height from the missed ones.
 func (p *Progress) recovered(height uint64) error {
-	return p.changeMissed(func(list []api.Gap) (out []api.Gap) {
+	return p.changeMissed(func(list []wire.Gap) (out []wire.Gap) {
 		for _, g := range list {
 			if height < g.First || height > g.Last {
 				out = append(out, g)
@@ -174,17 +174,17 @@ func (p *Progress) recovered(height uint64) error {
 			}
 
 			if g.First < height {
-				out = append(out, api.Gap{First: g.First, Last: height - 1})
+				out = append(out, wire.Gap{First: g.First, Last: height - 1})
 			}
 			if height < g.Last {
-				out = append(out, api.Gap{First: height + 1, Last: g.Last})
+				out = append(out, wire.Gap{First: height + 1, Last: g.Last})
 			}
 		}
 		return out
 	})
 }
 
-func (p *Progress) changeMissed(change func([]api.Gap) []api.Gap) error {
+func (p *Progress) changeMissed(change func([]wire.Gap) []wire.Gap) error {
 	p.writing.Lock()
 	defer p.writing.Unlock()
 	list := change(p.Status().Missed)

@@ -25,7 +25,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/grace"
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // Config configures a Caller. The fields up to Logger are required.
@@ -35,7 +35,7 @@ type Config struct {
 	Wallets   []intent.Key
 	File      string                 // remembers the last height that the service took
 	Height    func() (uint64, error) // the last settled height; an error while the node does not know it yet
-	Movements func(ctx context.Context, height uint64, wallet intent.Key) ([]api.StatementIntent, error)
+	Movements func(ctx context.Context, height uint64, wallet intent.Key) ([]wire.StatementIntent, error)
 	Logger    *slog.Logger
 
 	Poll  time.Duration // between looks at the height, and before the first repetition; default 1 s
@@ -44,7 +44,7 @@ type Config struct {
 	// Progress takes the place of File if others read it too. By default New opens that of File.
 	Progress *Progress
 	// Fetch is Movements for a height that the node does not hold. The default is Movements.
-	Fetch func(ctx context.Context, height uint64, wallet intent.Key) ([]api.StatementIntent, error)
+	Fetch func(ctx context.Context, height uint64, wallet intent.Key) ([]wire.StatementIntent, error)
 	// Synced reports whether the node has caught up. The heights that a node skips before it first
 	// does are older than its webhook, and are not missed. By default it has caught up.
 	Synced func() bool
@@ -71,9 +71,9 @@ type Caller struct {
 
 // A Message is the body of a call.
 type Message struct {
-	Type      string          `json:"type"` // wallet.settled
-	Timestamp time.Time       `json:"timestamp"`
-	Data      api.WalletEvent `json:"data"`
+	Type      string           `json:"type"` // wallet.settled
+	Timestamp time.Time        `json:"timestamp"`
+	Data      wire.WalletEvent `json:"data"`
 }
 
 // walletSettled is the only type of message.
@@ -210,7 +210,7 @@ func (e statusError) Error() string {
 }
 
 // A reader returns the movements of a wallet at a height.
-type reader = func(ctx context.Context, height uint64, wallet intent.Key) ([]api.StatementIntent, error)
+type reader = func(ctx context.Context, height uint64, wallet intent.Key) ([]wire.StatementIntent, error)
 
 // deliverHeight calls the service for each wallet that a height concerns.
 func (c *Caller) deliverHeight(ctx context.Context, height uint64, read reader) error {
@@ -225,7 +225,7 @@ func (c *Caller) deliverHeight(ctx context.Context, height uint64, read reader) 
 		if len(list) == 0 {
 			continue
 		}
-		event := api.WalletEvent{Wallet: wallet, State: api.RoundSettled, Height: height, Intents: list}
+		event := wire.WalletEvent{Wallet: wallet, State: wire.RoundSettled, Height: height, Intents: list}
 		if err := c.call(ctx, fmt.Sprintf("settled-%d-%s", height, wallet), event); err != nil {
 			return err
 		}
@@ -234,7 +234,7 @@ func (c *Caller) deliverHeight(ctx context.Context, height uint64, read reader) 
 }
 
 // call sends one message and wants a 2xx answer.
-func (c *Caller) call(ctx context.Context, id string, event api.WalletEvent) error {
+func (c *Caller) call(ctx context.Context, id string, event wire.WalletEvent) error {
 	c.calling.Lock()
 	defer c.calling.Unlock()
 

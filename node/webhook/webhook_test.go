@@ -22,7 +22,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -98,9 +98,9 @@ func (s *shop) run(file string, height *atomic.Uint64, wallets ...intent.Key) (s
 func (s *shop) runWith(file string, height func() (uint64, error), wallets ...intent.Key) (stop func()) {
 	c, err := New(Config{
 		URL: s.URL, Secret: secret, Wallets: wallets, File: file, Height: height, Poll: time.Millisecond, Logger: slog.New(slog.DiscardHandler),
-		Movements: func(_ context.Context, h uint64, w intent.Key) ([]api.StatementIntent, error) {
+		Movements: func(_ context.Context, h uint64, w intent.Key) ([]wire.StatementIntent, error) {
 			if w == wallets[0] && h%2 == 1 || w == wallets[1] && h%3 == 0 {
-				return []api.StatementIntent{{Kind: intent.Pay}}, nil
+				return []wire.StatementIntent{{Kind: intent.Pay}}, nil
 			}
 			return nil, nil
 		},
@@ -182,18 +182,18 @@ func TestASecretThatIsNone(t *testing.T) {
 // service only those that it skips later.
 func TestOnlyHeightsAfterTheFirstCatchUpAreMissed(t *testing.T) {
 	s, ann, file := newShop(t, 0), intent.Key{1}, filepath.Join(t.TempDir(), "webhook")
-	gaps := []api.Gap{{First: 1, Last: 1_000_000}, {First: 1_000_002, Last: 1_000_005}}
+	gaps := []wire.Gap{{First: 1, Last: 1_000_000}, {First: 1_000_002, Last: 1_000_005}}
 	var height atomic.Uint64
 	c, err := New(Config{
 		URL: s.URL, Secret: secret, Wallets: []intent.Key{ann}, File: file, Poll: time.Millisecond,
 		Logger: slog.New(slog.DiscardHandler),
 		Height: func() (uint64, error) { return height.Load(), nil },
 		Synced: func() bool { return height.Load() > 0 },
-		Movements: func(_ context.Context, h uint64, _ intent.Key) ([]api.StatementIntent, error) {
+		Movements: func(_ context.Context, h uint64, _ intent.Key) ([]wire.StatementIntent, error) {
 			if h == 1_000_001 || h == 1_000_006 {
-				return []api.StatementIntent{{Kind: intent.Pay}}, nil
+				return []wire.StatementIntent{{Kind: intent.Pay}}, nil
 			}
-			return nil, &api.PrunedError{Height: h, Missing: gaps}
+			return nil, &wire.PrunedError{Height: h, Missing: gaps}
 		},
 	})
 

@@ -1,10 +1,9 @@
-package api
+package pages
 
 import (
 	"bytes"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"html/template"
 	"maps"
@@ -13,14 +12,14 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/node/api/internal/reference"
+	"github.com/phantom-paradox/paradox/wire"
 )
-
-// The pages of a round, a wallet and an intent. The server renders them without scripts, from the API's answers. html/template escapes all
-// values; plain also removes characters that would change the direction of the text around them.
 
 // pageIntents is how many intents or history entries a page lists.
 const pageIntents = 50
@@ -35,37 +34,37 @@ type leaf struct {
 	Link                 string // where else to look
 	Notice               string // Notice names the heights that a list lacks.
 
-	network  *Network
+	network  *wire.Network
 	explorer func(signature string) string
 
 	Hash     string // of the network
-	Status   *Status
-	Health   *Health
-	Activity *Activity
-	Rounds   []Round
+	Status   *wire.Status
+	Health   *wire.Health
+	Activity *wire.Activity
+	Rounds   []wire.Round
 	Asks     []listedAsk
-	Item     *Item
-	Members  []Member
-	Changes  []Change
-	Evidence []Evidence
+	Item     *wire.Item
+	Members  []wire.Member
+	Changes  []wire.Change
+	Evidence []wire.Evidence
 
-	Round     *Round
+	Round     *wire.Round
 	Previous  uint64 // height; 0: none
 	Following uint64 // height; 0: none yet
 	Flows     []flow
 	Intents   []listed
-	Wallet    *Wallet
-	History   []Happening
-	Unsettled []Happening
-	Filter    HistoryFilterIn
-	Statement *Statement
+	Wallet    *wire.Wallet
+	History   []wire.Happening
+	Unsettled []wire.Happening
+	Filter    struct{ Direction, Mint string }
+	Statement *wire.Statement
 	Next      string
-	Intent    *IntentStatus
+	Intent    *wire.IntentStatus
 	Fields    []field
-	Mood      HealthState
+	Mood      wire.HealthState
 	Why       string
 	Steps     []step
-	Reference *reference
+	Reference *reference.Reference
 }
 
 // flow is a round's volume in a mint, with its drawing for wide and for narrow screens.
@@ -142,9 +141,9 @@ func (l *leaf) Amount(key any, n any) string {
 		mint = l.mint(*k)
 	}
 	switch v := n.(type) {
-	case Decimal:
+	case wire.Decimal:
 		return inUnits(strconv.FormatUint(uint64(v), 10), mint.Decimals)
-	case *Decimal:
+	case *wire.Decimal:
 		return inUnits(strconv.FormatUint(uint64(*v), 10), mint.Decimals)
 	default:
 		return inUnits(fmt.Sprint(n), mint.Decimals)
@@ -152,7 +151,7 @@ func (l *leaf) Amount(key any, n any) string {
 }
 
 // Goods returns what an intent delivers or makes: an item by its name, or an amount of a mint.
-func (l *leaf) Goods(x StatementIntent) string {
+func (l *leaf) Goods(x wire.StatementIntent) string {
 	if x.Quantity != nil {
 		if key, err := intent.ParseKey(x.Item); err == nil {
 			return l.Amount(key, *x.Quantity) + " " + l.mint(key).Symbol
@@ -189,34 +188,21 @@ func inUnits(text string, decimals uint8) string {
 	return whole
 }
 
-func (p *page) registerLeaves(s *Server) {
-	s.mux.HandleFunc("GET /round/{height}", s.leaf("round", s.roundPage))
-	s.mux.HandleFunc("GET /wallet/{key}", s.leaf("wallet", s.walletPage))
-	s.mux.HandleFunc("GET /wallet/{key}/{height}", s.leaf("statement", s.statementPage))
-	s.mux.HandleFunc("GET /intent/{id}", s.leaf("intent", s.intentPage))
-	s.mux.HandleFunc("GET /rounds", s.leaf("rounds", s.roundsPage))
-	s.mux.HandleFunc("GET /market", s.leaf("market", s.marketPage))
-	s.mux.HandleFunc("GET /item/{issuer}/{name}", s.leaf("item", s.itemPage))
-	s.mux.HandleFunc("GET /members", s.leaf("members", s.membersPage))
-	s.mux.HandleFunc("GET /receipt", s.leaf("receipt", s.receiptPage))
-	s.mux.HandleFunc("GET /find", s.find)
-}
-
 // leaf returns the handler of one kind of page. What is not there has a page too. The handler serves many requests at once, so it
 // changes nothing that it shares with them.
-func (s *Server) leaf(name string, fill func(ctx context.Context, r *http.Request, l *leaf) error) http.HandlerFunc {
+func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request, l *leaf) error) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		ctx, cancel := context.WithTimeout(r.Context(), pageTime)
 		defer cancel()
 
 		l := s.newLeaf()
-		n, err := s.backend.Network(ctx)
+		n, err := s.Source.Network(ctx)
 		if err == nil {
 			l.network = n
 			err = fill(ctx, r, l)
 		}
 		if err != nil {
-			s.writeProblemPage(w, err)
+			s.Problem(w, err)
 			return
 		}
 
@@ -224,45 +210,43 @@ func (s *Server) leaf(name string, fill func(ctx context.Context, r *http.Reques
 	}
 }
 
-func (s *Server) newLeaf() *leaf {
-	return &leaf{Name: s.net.Name, Version: s.version, Title: "Not here", network: &Network{Mints: s.net.Mints}, explorer: s.explorer}
+func (s *Site) newLeaf() *leaf {
+	return &leaf{Name: s.Network.Name, Version: s.Version, Title: "Not here",
+		network: &wire.Network{Mints: s.Network.Mints}, explorer: s.Explorer}
 }
 
-// writeProblemPage answers with a page that names the problem and what to do.
-func (s *Server) writeProblemPage(w http.ResponseWriter, err error) {
-	var p *Problem
-	if !errors.As(s.asProblem(err, "this node does not know it"), &p) {
-		p = newProblem(http.StatusInternalServerError, codeInternal, "the node could not answer; its log has the reason")
-	}
-
+// Problem answers with a page that names the problem and what to do.
+func (s *Site) Problem(w http.ResponseWriter, err error) {
+	p := problem.From(err, "this node does not know it", s.Logger)
 	l := s.newLeaf()
 	l.Problem, l.Remedy = p.Detail, p.Remedy
 	s.writePage(w, p.Status, "problem", l)
 }
 
 // writePage renders a template completely before it sends the first byte.
-func (s *Server) writePage(w http.ResponseWriter, status int, name string, v any) {
+func (s *Site) writePage(w http.ResponseWriter, status int, name string, v any) {
 	var b bytes.Buffer
-	if err := s.page.index.ExecuteTemplate(&b, name, v); err != nil {
-		s.log.Error("a page could not be made", "page", name, "err", err)
-		newProblem(http.StatusInternalServerError, codeInternal, "the page could not be made; the node's log has the reason").write(w)
+	if err := s.templates.ExecuteTemplate(&b, name, v); err != nil {
+		s.Logger.Error("a page could not be made", "page", name, "err", err)
+		problem.Write(w, problem.New(http.StatusInternalServerError, problem.CodeInternal,
+			"the page could not be made; the node's log has the reason"))
 		return
 	}
 	h := w.Header()
 	h.Del("Access-Control-Allow-Origin") // the page is for people, not for other pages
 	h.Set("Content-Type", "text/html; charset=utf-8")
-	h.Set("Content-Security-Policy", pagePolicy)
+	h.Set("Content-Security-Policy", Policy)
 	h.Set("X-Frame-Options", "DENY")
 	w.WriteHeader(status)
 	_, _ = w.Write(b.Bytes()) // the client has gone if this fails
 }
 
-func (s *Server) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
-	height, err := parseHeight(heightText(r.PathValue("height")))
+func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
+	height, err := param.Height(r.PathValue("height"))
 	if err != nil {
 		return err
 	}
-	if l.Round, err = s.backend.Round(ctx, height); err != nil {
+	if l.Round, err = s.Source.Round(ctx, height); err != nil {
 		return err
 	}
 
@@ -271,11 +255,11 @@ func (s *Server) roundPage(ctx context.Context, r *http.Request, l *leaf) error 
 
 	l.Flows = s.flows(ctx, l, height)
 	l.Previous = height - 1
-	if status, err := s.backend.Status(ctx); err == nil && status.Height > height {
+	if status, err := s.Source.Status(ctx); err == nil && status.Height > height {
 		l.Following = height + 1
 	}
 
-	batch, err := s.backend.Batch(ctx, l.Round.Header.Batch, Page{Limit: pageIntents, After: cursor(r)})
+	batch, err := s.Source.Batch(ctx, l.Round.Header.Batch, wire.Page{Limit: pageIntents, After: cursor(r)})
 	if err != nil {
 		return nil //nolint:nilerr // a node from a snapshot has the round and not its batch; the page says so
 	}
@@ -289,7 +273,7 @@ func (s *Server) roundPage(ctx context.Context, r *http.Request, l *leaf) error 
 }
 
 // flows returns what a round moves of each mint, with its drawings where this node has the batch.
-func (s *Server) flows(ctx context.Context, l *leaf, height uint64) []flow {
+func (s *Site) flows(ctx context.Context, l *leaf, height uint64) []flow {
 	var out []flow
 	for _, text := range slices.Sorted(maps.Keys(l.Round.Outcome.Gross)) {
 		key, err := intent.ParseKey(text)
@@ -302,7 +286,7 @@ func (s *Server) flows(ctx context.Context, l *leaf, height uint64) []flow {
 			to     *template.HTML
 			narrow bool
 		}{{&f.Wide, false}, {&f.Narrow, true}} {
-			svg, err := s.backend.Picture(ctx, height, key, PictureStyle{Narrow: p.narrow, Embedded: true})
+			svg, err := s.Source.Picture(ctx, height, key, wire.PictureStyle{Narrow: p.narrow, Embedded: true})
 			if err != nil {
 				continue // a node from a snapshot has the round and not its batch
 			}
@@ -318,11 +302,11 @@ func (s *Server) flows(ctx context.Context, l *leaf, height uint64) []flow {
 // cursor is the position from which a list continues.
 func cursor(r *http.Request) string {
 	after := r.URL.Query().Get("after")
-	return after[:min(len(after), maxCursor)]
+	return after[:min(len(after), param.MaxCursor)]
 }
 
 // list makes a line of an intent.
-func (l *leaf) list(i BatchIntent) listed {
+func (l *leaf) list(i wire.BatchIntent) listed {
 	out := listed{ID: i.ID}
 	var f struct {
 		Kind         string
@@ -349,45 +333,46 @@ func (l *leaf) list(i BatchIntent) listed {
 	return out
 }
 
-func (s *Server) statementPage(ctx context.Context, r *http.Request, l *leaf) error {
-	key, err := parseKey("key", r.PathValue("key"))
+func (s *Site) statementPage(ctx context.Context, r *http.Request, l *leaf) error {
+	key, err := param.Key("key", r.PathValue("key"))
 	if err != nil {
 		return err
 	}
-	height, err := parseHeight(heightText(r.PathValue("height")))
+	height, err := param.Height(r.PathValue("height"))
 	if err != nil {
 		return err
 	}
-	if l.Statement, err = s.backend.Statement(ctx, height, key, Page{Limit: pageIntents, After: cursor(r)}); err != nil {
+	if l.Statement, err = s.Source.Statement(ctx, height, key,
+		wire.Page{Limit: pageIntents, After: cursor(r)}); err != nil {
 		return err
 	}
 	l.Title, l.Raw, l.Next = fmt.Sprintf("Statement of height %d", height), fmt.Sprintf("/api/rounds/%d/wallets/%s", height, key), l.Statement.Next
 	return nil
 }
 
-func (s *Server) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
-	id, err := parseID(r.PathValue("id"))
+func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
+	id, err := param.ID(r.PathValue("id"))
 	if err != nil {
 		return err
 	}
-	if l.Intent, err = s.backend.Intent(ctx, id); err != nil {
+	if l.Intent, err = s.Source.Intent(ctx, id); err != nil {
 		return err
 	}
 
 	l.Title, l.Raw, l.Fields = "Intent "+short(id), "/api/intents/"+id.String(), l.fields(l.Intent.Intent)
-	l.Again = l.Intent.State == Pending || l.Intent.State == Accepted
-	l.Steps = l.Intent.Progress.line()
+	l.Again = l.Intent.State == wire.Pending || l.Intent.State == wire.Accepted
+	l.Steps = progressLine(l.Intent.Progress)
 	switch i := l.Intent; {
-	case i.State == Settled:
-		l.Mood, l.Why = Healthy, "applied on chain and finalised"
-	case i.State == Accepted:
-		l.Mood, l.Why = Degraded, "decided by the committee; revocable until it is settled"
+	case i.State == wire.Settled:
+		l.Mood, l.Why = wire.Healthy, "applied on chain and finalised"
+	case i.State == wire.Accepted:
+		l.Mood, l.Why = wire.Degraded, "decided by the committee; revocable until it is settled"
 	case i.Pending != nil:
-		l.Mood, l.Why = Degraded, string(i.Pending.Code)+": "+i.Pending.Detail
+		l.Mood, l.Why = wire.Degraded, string(i.Pending.Code)+": "+i.Pending.Detail
 	case i.Dropped != nil:
-		l.Mood, l.Why = Unhealthy, string(i.Dropped.Code)+" "+i.Dropped.Detail
+		l.Mood, l.Why = wire.Unhealthy, string(i.Dropped.Code)+" "+i.Dropped.Detail
 	default:
-		l.Mood, l.Why = Degraded, "waits in the pool"
+		l.Mood, l.Why = wire.Degraded, "waits in the pool"
 	}
 
 	return nil
@@ -417,7 +402,7 @@ func shownFields() []shownField {
 }
 
 // fields are an intent's own, as the page shows them.
-func (l *leaf) fields(raw IntentJSON) []field {
+func (l *leaf) fields(raw wire.IntentJSON) []field {
 	var all map[string]any
 	dec := json.NewDecoder(bytes.NewReader(raw))
 	dec.UseNumber()
@@ -445,11 +430,44 @@ func (l *leaf) fields(raw IntentJSON) []field {
 			f.Value = l.Amount(mint, v) + " " + l.Symbol(mint)
 		case shown.form == asSeconds:
 			if n, err := strconv.ParseInt(f.Value, 10, 64); err == nil {
-				f.Value = time.Unix(n, 0).UTC().Format("2006-01-02 15:04:05 UTC")
+				f.Value = when(n)
 			}
 		}
 		out = append(out, f)
 	}
 
+	return out
+}
+
+// A step is a part of the progress line of a page; its state is done, now, open or lost.
+type step struct{ Text, State string }
+
+// progressLine returns the progress line: signed, held, in height h, decided, on chain, final. It
+// is empty where there is no progress.
+func progressLine(p *wire.Progress) []step {
+	if p == nil {
+		return nil
+	}
+
+	names := []wire.Step{wire.StepHeld, wire.StepProposed, wire.StepDecided, wire.StepOnChain, wire.StepFinal}
+	texts := []string{"held", "in a height", "decided", "on chain", "final"}
+	if p.Height > 0 {
+		texts[1] = fmt.Sprintf("in height %d", p.Height)
+	}
+
+	done, next := slices.Index(names, p.Step)+1, "now"
+	if p.Step == wire.StepDropped {
+		done, next = 1, "lost"
+	}
+	out := []step{{"signed", "done"}}
+	for k, text := range texts {
+		state := "open"
+		if k < done {
+			state = "done"
+		} else if k == done {
+			state = next
+		}
+		out = append(out, step{text, state})
+	}
 	return out
 }

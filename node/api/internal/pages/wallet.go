@@ -1,32 +1,36 @@
-package api
+package pages
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"net/url"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The page of a wallet: what it has, and its history with a filter.
 
-func (s *Server) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
-	key, err := parseKey("key", r.PathValue("key"))
+func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
+	key, err := param.Key("key", r.PathValue("key"))
 	if err != nil {
 		return err
 	}
 	q := r.URL.Query()
-	l.Filter = HistoryFilterIn{Direction: q.Get("direction"), Mint: q.Get("mint")}
-	filter, err := l.Filter.filter()
-	if err != nil {
+	l.Filter.Direction, l.Filter.Mint = q.Get("direction"), q.Get("mint")
+	filter := wire.HistoryFilter{Direction: wire.Direction(l.Filter.Direction)}
+	filter.Mint, err = param.OptionalKey("mint", l.Filter.Mint)
+	if err := cmp.Or(param.OneOf("direction", l.Filter.Direction, "in", "out", "none"), err); err != nil {
 		return err
 	}
 
-	if l.Wallet, err = s.backend.Wallet(ctx, key, Page{Limit: pageIntents}); err != nil {
+	if l.Wallet, err = s.Source.Wallet(ctx, key, wire.Page{Limit: pageIntents}); err != nil {
 		return err
 	}
-	history, err := s.backend.History(ctx, key, filter, Page{Limit: pageIntents, After: cursor(r)})
+	history, err := s.Source.History(ctx, key, filter, wire.Page{Limit: pageIntents, After: cursor(r)})
 	if err != nil {
 		return err
 	}
@@ -42,7 +46,7 @@ func (l *leaf) Mints() []intent.Mint { return l.network.Mints }
 func (l *leaf) FilterMint() string { return l.Filter.Mint }
 
 // Filtered reports whether the history is only a part.
-func (l *leaf) Filtered() bool { return l.Filter != HistoryFilterIn{} }
+func (l *leaf) Filtered() bool { return len(l.filterQuery()) > 0 }
 
 func (l *leaf) filterQuery() url.Values {
 	q := url.Values{}
@@ -74,7 +78,7 @@ func (l *leaf) CSV() string {
 }
 
 // Asked returns what a wallet has asked the vault for.
-func (l *leaf) Asked(e Entry) string {
+func (l *leaf) Asked(e wire.Entry) string {
 	if e.Requested == ledger.Everything {
 		return "everything"
 	}
@@ -83,23 +87,25 @@ func (l *leaf) Asked(e Entry) string {
 
 // A historyLine is a line of a wallet's history, with its amounts in the mint's own unit.
 type historyLine struct {
-	Happening
+	wire.Happening
 	Wallet     intent.Key
 	Sum, After string
 	Goods      string
 }
 
 // Line returns a line of the wallet's history.
-func (l *leaf) Line(x Happening) historyLine {
-	out := historyLine{Happening: x, Wallet: l.Wallet.Wallet, Goods: l.Goods(StatementIntent{Item: x.Item, Quantity: x.Quantity})}
+func (l *leaf) Line(x wire.Happening) historyLine {
+	out := historyLine{Happening: x, Wallet: l.Wallet.Wallet,
+		Goods: l.Goods(wire.StatementIntent{Item: x.Item, Quantity: x.Quantity})}
 	if x.Mint == nil {
 		return out
 	}
 	switch {
-	case x.everything():
+	case x.RequestsEverything():
 		out.Sum = "everything"
+
 	case x.Amount != nil:
-		sign := map[Direction]string{Inward: "+", Outward: "−"}[x.Direction]
+		sign := map[wire.Direction]string{wire.Inward: "+", wire.Outward: "−"}[x.Direction]
 		out.Sum = sign + l.Amount(x.Mint, x.Amount) + " " + l.Symbol(x.Mint)
 	}
 	if x.Balance != nil {

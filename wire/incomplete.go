@@ -1,4 +1,4 @@
-package api
+package wire
 
 import (
 	"fmt"
@@ -7,17 +7,17 @@ import (
 
 // A Gap is a run of settled heights that a node does not hold.
 type Gap struct {
-	First uint64 `json:"first" doc:"the first height that is missing"`
-	Last  uint64 `json:"last" doc:"the last height that is missing"`
+	First uint64 `json:"first"`
+	Last  uint64 `json:"last"`
 }
 
 // Incomplete is the part of a list that names the heights which the list leaves out. It is zero if
 // the list is complete. Every page of a list has it.
 type Incomplete struct {
-	Missing  []Gap    `json:"missing,omitempty" doc:"heights that this node lacks and that may belong to the list"`
-	First    uint64   `json:"first,omitempty" doc:"with missing: the height from which on the list is complete"`
-	Archives []string `json:"archives,omitempty" doc:"with missing: HTTP APIs of peers that claim to keep them"`
-	Notice   string   `json:"notice,omitempty" doc:"with missing: the same for people"`
+	Missing  []Gap    `json:"missing,omitempty"`
+	First    uint64   `json:"first,omitempty"`
+	Archives []string `json:"archives,omitempty"`
+	Notice   string   `json:"notice,omitempty"`
 }
 
 // NewIncomplete describes a list that lacks the heights of some gaps, which are in ascending order.
@@ -26,7 +26,7 @@ func NewIncomplete(missing []Gap, archives []string) Incomplete {
 		return Incomplete{}
 	}
 	notice := fmt.Sprintf("This list may be incomplete: the node does not keep %s. Ask an archive for the rest.%s",
-		DescribeGaps(missing), archivesText(archives))
+		DescribeGaps(missing), ArchivesText(archives))
 	return Incomplete{Missing: missing, First: missing[len(missing)-1].Last + 1, Archives: archives, Notice: notice}
 }
 
@@ -34,7 +34,7 @@ func NewIncomplete(missing []Gap, archives []string) Incomplete {
 func MaybeSettled(missing []Gap, archives []string) string {
 	return fmt.Sprintf("it may be settled already: this node does not keep %s. "+
 		"Look it up at an archive before you sign it again, or you may pay twice.%s",
-		DescribeGaps(missing), archivesText(archives))
+		DescribeGaps(missing), ArchivesText(archives))
 }
 
 // gapsInText bounds the gaps that a text names one by one.
@@ -58,4 +58,24 @@ func DescribeGaps(gaps []Gap) string {
 		words = append(words, fmt.Sprintf("and others up to %d", gaps[len(gaps)-1].Last))
 	}
 	return "heights " + strings.Join(words, ", ")
+}
+
+// archivesInRemedy bounds the addresses in a remedy, which a person reads.
+const archivesInRemedy = 3
+
+// ArchivesText names archives at the end of a remedy. Any peer can name an address, so one with
+// spaces or characters outside printable ASCII is left out: it could pass for the node's own
+// advice.
+func ArchivesText(urls []string) string {
+	var plain []string
+	for _, u := range urls {
+		if len(plain) < archivesInRemedy && !strings.ContainsFunc(u, func(r rune) bool { return r <= ' ' || r > '~' }) {
+			plain = append(plain, u)
+		}
+	}
+
+	if len(plain) == 0 {
+		return ""
+	}
+	return " Peers that claim to be archives (unverified, so sign nothing there): " + strings.Join(plain, " ")
 }

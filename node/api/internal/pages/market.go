@@ -1,4 +1,4 @@
-package api
+package pages
 
 import (
 	"context"
@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The pages that list things: rounds, asks, members; and that of an item.
@@ -21,8 +23,8 @@ type listedAsk struct {
 	Expires int64
 }
 
-func (s *Server) roundsPage(ctx context.Context, r *http.Request, l *leaf) error {
-	list, err := s.backend.Rounds(ctx, Page{Limit: pageIntents, After: cursor(r)})
+func (s *Site) roundsPage(ctx context.Context, r *http.Request, l *leaf) error {
+	list, err := s.Source.Rounds(ctx, wire.Page{Limit: pageIntents, After: cursor(r)})
 	if err != nil {
 		return err
 	}
@@ -31,8 +33,8 @@ func (s *Server) roundsPage(ctx context.Context, r *http.Request, l *leaf) error
 	return nil
 }
 
-func (s *Server) marketPage(ctx context.Context, r *http.Request, l *leaf) error {
-	list, err := s.backend.Asks(ctx, AskFilter{}, Page{Limit: pageIntents, After: cursor(r)})
+func (s *Site) marketPage(ctx context.Context, r *http.Request, l *leaf) error {
+	list, err := s.Source.Asks(ctx, wire.AskFilter{}, wire.Page{Limit: pageIntents, After: cursor(r)})
 	if err != nil {
 		return err
 	}
@@ -43,7 +45,7 @@ func (s *Server) marketPage(ctx context.Context, r *http.Request, l *leaf) error
 	return nil
 }
 
-func (l *leaf) ask(o *OpenAsk) listedAsk {
+func (l *leaf) ask(o *wire.OpenAsk) listedAsk {
 	out := listedAsk{ID: o.ID}
 	var f struct {
 		Item, Amount, Quantity string
@@ -65,13 +67,13 @@ func (l *leaf) ask(o *OpenAsk) listedAsk {
 	return out
 }
 
-func (s *Server) itemPage(ctx context.Context, r *http.Request, l *leaf) error {
+func (s *Site) itemPage(ctx context.Context, r *http.Request, l *leaf) error {
 	item := r.PathValue("issuer") + "/" + r.PathValue("name")
-	if _, _, ok := intent.ItemIssuer(item); !ok {
-		return badParameter("item", "an item is <issuer key>/<name>", "")
+	if err := param.Item(item); err != nil {
+		return err
 	}
 	var err error
-	if l.Item, err = s.backend.Item(ctx, item, Page{Limit: pageIntents, After: cursor(r)}); err != nil {
+	if l.Item, err = s.Source.Item(ctx, item, wire.Page{Limit: pageIntents, After: cursor(r)}); err != nil {
 		return err
 	}
 	l.Title, l.Raw, l.Next = "Item "+r.PathValue("name"), "/api/items/"+item, l.Item.Next
@@ -79,8 +81,8 @@ func (s *Server) itemPage(ctx context.Context, r *http.Request, l *leaf) error {
 	return nil
 }
 
-func (s *Server) membersPage(ctx context.Context, _ *http.Request, l *leaf) error {
-	list, err := s.backend.Evidence(ctx)
+func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error {
+	list, err := s.Source.Evidence(ctx)
 	if err != nil {
 		return err
 	}
@@ -90,7 +92,7 @@ func (s *Server) membersPage(ctx context.Context, _ *http.Request, l *leaf) erro
 }
 
 // receiptPage has no content of the node's: the browser checks what it is given.
-func (s *Server) receiptPage(_ context.Context, _ *http.Request, l *leaf) error {
+func (s *Site) receiptPage(_ context.Context, _ *http.Request, l *leaf) error {
 	l.Title = "Check a receipt"
 	return nil
 }
@@ -106,24 +108,24 @@ func (l *leaf) Total() (sum uint32) {
 // Threshold returns the weight that a quorum exceeds.
 func (l *leaf) Threshold() uint32 { return l.network.Threshold }
 
-// wantsPage reports whether a request comes from a person's browser rather than from a program.
-func wantsPage(r *http.Request) bool {
+// Wanted reports whether a request comes from a person's browser rather than from a program.
+func Wanted(r *http.Request) bool {
 	return r.Method == http.MethodGet && strings.HasPrefix(r.Header.Get("Accept"), "text/html")
 }
 
-// healthPage shows the node's health to a person. The status is the one that programs get.
-func (s *Server) healthPage(w http.ResponseWriter, r *http.Request) {
+// Health shows the node's health to a person. The status is the one that programs get.
+func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
 	defer cancel()
-	h, err := s.backend.Health(ctx)
+	h, err := s.Source.Health(ctx)
 	if err != nil {
-		s.writeProblemPage(w, err)
+		s.Problem(w, err)
 		return
 	}
 	l := s.newLeaf()
-	l.Title, l.Raw, l.Health, l.Again = "Health", "/health", h, h.Status != Healthy
+	l.Title, l.Raw, l.Health, l.Again = "Health", "/health", h, h.Status != wire.Healthy
 	status := http.StatusOK
-	if h.Status == Unhealthy {
+	if h.Status == wire.Unhealthy {
 		status = http.StatusServiceUnavailable
 	}
 	s.writePage(w, status, "health", l)

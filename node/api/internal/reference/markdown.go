@@ -1,4 +1,4 @@
-package api
+package reference
 
 import (
 	"fmt"
@@ -10,8 +10,8 @@ const referenceIntro = "# HTTP API\n\nGenerated from the handlers (`go test ./no
 	"and `/api` is this page. A node serves the API at `api.listen`, http://127.0.0.1:8080 by default; `testnet up` prints its address. Where a path says nothing else, errors are Problem.\n\n%s\n" +
 	"\nA server-sent event stream has `event: round`, `settled` (both RoundEvent), `pool` (PoolStats), `peer` (PeerEvent), `health` (Health).\n"
 
-// markdown renders the reference, which is docs/api.md.
-func (r *reference) markdown() string {
+// Markdown renders the reference, which is docs/api.md.
+func (r *Reference) Markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, referenceIntro, r.Description)
 	for _, t := range r.Topics {

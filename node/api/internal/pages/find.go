@@ -1,4 +1,4 @@
-package api
+package pages
 
 import (
 	"context"
@@ -8,10 +8,12 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // find redirects from a search text to its page: a height, an intent, a wallet, an item, a batch or a transaction.
-func (s *Server) find(w http.ResponseWriter, r *http.Request) {
+func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
 	defer cancel()
 	q := strings.TrimSpace(r.URL.Query().Get("q"))
@@ -33,8 +35,8 @@ func (s *Server) find(w http.ResponseWriter, r *http.Request) {
 }
 
 // pageOf returns the path of the page about q, "" if there is none.
-func (s *Server) pageOf(ctx context.Context, q string) string {
-	if n, err := parseHeight(heightText(strings.TrimPrefix(q, "#"))); err == nil {
+func (s *Site) pageOf(ctx context.Context, q string) string {
+	if n, err := param.Height(strings.TrimPrefix(q, "#")); err == nil {
 		return roundPath(n)
 	}
 	if id, err := intent.ParseID(q); err == nil {
@@ -57,19 +59,19 @@ func (s *Server) pageOf(ctx context.Context, q string) string {
 func roundPath(height uint64) string { return "/round/" + strconv.FormatUint(height, 10) }
 
 // heightOf returns the height of a batch, or of the settlement that a transaction belongs to.
-func (s *Server) heightOf(ctx context.Context, q string) (uint64, error) {
-	if len(q) > maxCID {
-		return 0, ErrNotFound
+func (s *Site) heightOf(ctx context.Context, q string) (uint64, error) {
+	if len(q) > param.MaxCID {
+		return 0, wire.ErrNotFound
 	}
 	if _, err := intent.ParseSignature(q); err == nil {
-		return s.backend.HeightOf(ctx, q)
+		return s.Source.HeightOf(ctx, q)
 	}
 	if !strings.HasPrefix(q, "bafyrei") {
-		return 0, ErrNotFound
+		return 0, wire.ErrNotFound
 	}
-	b, err := s.backend.Batch(ctx, q, Page{Limit: 1})
+	b, err := s.Source.Batch(ctx, q, wire.Page{Limit: 1})
 	if err != nil {
-		return 0, errors.Join(ErrNotFound, err)
+		return 0, errors.Join(wire.ErrNotFound, err)
 	}
 	return b.Height, nil
 }

@@ -1,0 +1,124 @@
+package wire
+
+import "github.com/phantom-paradox/paradox/intent"
+
+// Network has the content of the network file, and the network's current state.
+type Network struct {
+	Name       string        `json:"name"`
+	Hash       intent.Hash   `json:"hash"`
+	Mints      []intent.Mint `json:"mints"`
+	FeeBps     uint64        `json:"fee_bps"`
+	FeeOwner   intent.Key    `json:"fee_owner"`
+	MaxAge     intent.MaxAge `json:"max_age"`
+	Members    []Member      `json:"members"`
+	Threshold  uint32        `json:"threshold"`
+	Epoch      uint32        `json:"epoch"`
+	Changes    []Change      `json:"changes,omitempty"`
+	Successor  *Successor    `json:"successor,omitempty"`
+	Time       int64         `json:"time"`
+	Parameters Parameters    `json:"parameters"`
+	Chain      NetworkChain  `json:"chain"`
+	Bootstrap  []string      `json:"bootstrap"`
+}
+
+// Parameters are the consensus parameters; durations are milliseconds.
+type Parameters struct {
+	MinIntents     int    `json:"min_intents"`
+	MaxIntents     int    `json:"max_intents"`
+	MaxBatchBytes  int    `json:"max_batch_bytes"`
+	Tick           int64  `json:"tick_ms"`
+	MaxWait        int64  `json:"max_wait_ms"`
+	BundleAge      int64  `json:"bundle_age_ms"`
+	ViewTimeout    int64  `json:"view_timeout_ms"`
+	ViewTimeoutMax int64  `json:"view_timeout_max_ms"`
+	TakeoverDelay  int64  `json:"takeover_delay_ms"`
+	CutMargin      uint64 `json:"cut_margin_slots"`
+	MaxWallets     int    `json:"max_wallets"`
+	MaxItems       int    `json:"max_items"`
+}
+
+// NetworkChain identifies a network's vault on Solana.
+type NetworkChain struct {
+	Cluster       intent.Hash `json:"cluster"`
+	ProgramID     intent.Key  `json:"program_id"`
+	CodeHash      intent.Hash `json:"code_hash"`
+	Vault         intent.Key  `json:"vault"`
+	WithdrawDelay uint64      `json:"withdraw_delay"`
+	DropTime      uint64      `json:"drop_time"`
+	Gap           uint64      `json:"gap"`
+}
+
+// Member is a node with a vote.
+type Member struct {
+	Name   string     `json:"name"`
+	Key    intent.Key `json:"key"`
+	VRF    Hex        `json:"vrf"`
+	Weight uint16     `json:"weight"`
+}
+
+// Epoch is a change of the members, with its certificate by the members before the change.
+type Epoch struct {
+	Members     []Member    `json:"members"`
+	HeaderBody  Hex         `json:"header_body"`
+	Certificate Certificate `json:"certificate"`
+}
+
+// Change is a change of the members that the operator of a member has approved. It is decided once
+// a quorum has approved it.
+type Change struct {
+	ID        Digest   `json:"id"`
+	Action    string   `json:"action" enum:"admit,remove"`
+	Member    Member   `json:"member"`
+	Epoch     uint32   `json:"epoch"`
+	Approved  []string `json:"approved"`
+	Weight    uint32   `json:"weight"`
+	Threshold uint32   `json:"threshold"`
+	Own       bool     `json:"own"`
+	Expires   int64    `json:"expires"`
+}
+
+// Approved is the answer to an approval that the node has recorded.
+type Approved struct {
+	Changes []Change `json:"changes"`
+}
+
+// Successor is the network that succeeds this one, as operators with a quorum of the weight have announced it.
+type Successor struct {
+	Name       string      `json:"name"`
+	Hash       intent.Hash `json:"hash"`
+	URL        string      `json:"url"`
+	Since      int64       `json:"since"`
+	Weight     uint32      `json:"weight"`
+	Statements []Hex       `json:"statements"`
+}
+
+// Stated is the answer to a statement on the successor that the node has recorded.
+type Stated struct {
+	Members   []string `json:"members"`
+	Weight    uint32   `json:"weight"`
+	Threshold uint32   `json:"threshold"`
+}
+
+// EvidenceList lists the proofs that members contradicted themselves.
+type EvidenceList struct {
+	Evidence []Evidence `json:"evidence"`
+}
+
+// Evidence is two votes of one member that an honest member never casts both of.
+type Evidence struct {
+	Member     intent.Key `json:"member"`
+	Name       string     `json:"name,omitempty"`
+	Height     uint64     `json:"height"`
+	Epoch      uint32     `json:"epoch"`
+	Generation uint32     `json:"generation"`
+	Votes      []Vote     `json:"votes"`
+	Proof      Hex        `json:"proof"`
+}
+
+// Vote is a member's signed vote.
+type Vote struct {
+	Kind   string           `json:"kind" enum:"propose,prepare,commit,round-change"`
+	View   uint32           `json:"view"`
+	Digest Digest           `json:"digest"`
+	Sig    intent.Signature `json:"sig"`
+}

@@ -1,0 +1,45 @@
+package wire
+
+import "github.com/phantom-paradox/paradox/intent"
+
+// A Page selects a part of a list: at most Limit entries after a cursor, which is the next of the previous page.
+type Page struct {
+	Limit int
+	After string
+}
+
+// An AskFilter selects asks. Zero fields match all.
+type AskFilter struct {
+	Item   string
+	Issuer *intent.Key
+	Mint   *intent.Key
+	From   *intent.Key // the wallet that sells
+
+	ByPrice bool // the lowest price per unit first; Item and Mint are set
+}
+
+// A PictureStyle is the form of a drawing.
+type PictureStyle struct {
+	Narrow   bool // for a phone: the two halves below each other
+	Embedded bool // in one of the node's pages, whose style sheet colours it, and with links to wallets
+}
+
+// A HistoryFilter selects a part of a wallet's history. Zero fields match all.
+type HistoryFilter struct {
+	Direction Direction
+	Kind      string // of an intent or of an event
+	Mint      *intent.Key
+	With      *intent.Key // the counterparty
+	Memo      string
+	Since     int64 // unix seconds
+	Until     int64 // unix seconds, excluded
+}
+
+// Matches reports whether the filter selects x.
+func (f *HistoryFilter) Matches(x *Happening) bool {
+	same := func(want, got *intent.Key) bool { return want == nil || got != nil && *got == *want }
+	return (f.Direction == "" || f.Direction == x.Direction) && (f.Memo == "" || f.Memo == x.Memo) &&
+		(f.Kind == "" || f.Kind == string(x.Kind) || f.Kind == x.Event) &&
+		same(f.Mint, x.Mint) && same(f.With, x.Counterparty) && (f.Since == 0 || x.Time >= f.Since) &&
+		(f.Until == 0 || x.Time != 0 && x.Time < f.Until)
+}

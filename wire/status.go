@@ -1,0 +1,160 @@
+package wire
+
+import "github.com/phantom-paradox/paradox/intent"
+
+// A Voting is the node's role in the committee's votes.
+type Voting string
+
+// What a node does with its vote.
+const (
+	VotingVotes    Voting = "voting"
+	VotingSilent   Voting = "silent"   // a member that does not vote
+	VotingObserver Voting = "observer" // it has no vote
+)
+
+// A Phase is how far the committee is with a height, as the node sees it, by the name that package agreement gives it.
+type Phase string
+
+// Status is a summary of the node.
+type Status struct {
+	Version     string        `json:"version"`
+	Network     string        `json:"network"`
+	NetworkHash intent.Hash   `json:"network_hash"`
+	Member      string        `json:"member,omitempty"`
+	Voting      Voting        `json:"voting" enum:"voting,silent,observer"`
+	Height      uint64        `json:"height"`
+	Deciding    uint64        `json:"deciding"`
+	Epoch       uint32        `json:"epoch"`
+	Generation  uint32        `json:"generation"`
+	View        uint32        `json:"view"`
+	Leader      string        `json:"leader"`
+	LeaderName  string        `json:"leader_name,omitempty"`
+	Phase       Phase         `json:"phase,omitempty"`
+	Pool        int           `json:"pool"`
+	Peers       int           `json:"peers"`
+	Synced      bool          `json:"synced"`
+	Quorum      bool          `json:"quorum"`
+	Why         string        `json:"why,omitempty"`
+	Changes     []Change      `json:"changes,omitempty"`
+	Successor   *Successor    `json:"successor,omitempty"`
+	Chain       StatusChain   `json:"chain"`
+	History     StatusHistory `json:"history"`
+
+	Settling *StatusSettling `json:"settling,omitempty"`
+
+	StateDigest Digest `json:"state_digest"`
+	Started     int64  `json:"started"`
+	Time        int64  `json:"time"`
+}
+
+// StatusHistory has the settled heights that the node keeps, and the disk that they take.
+type StatusHistory struct {
+	First   uint64  `json:"first"`
+	Archive bool    `json:"archive"`
+	Used    Decimal `json:"used"`
+	Bound   Decimal `json:"bound"`
+	Limits  string  `json:"limits"`
+
+	Snapshot       string `json:"snapshot,omitempty"`
+	SnapshotHeight uint64 `json:"snapshot_height,omitempty"`
+}
+
+// StatusSettling has a member's costs and earnings from landing settlements, since the node first
+// read its fee payer's balance.
+type StatusSettling struct {
+	Payer    intent.Key `json:"payer"`
+	Lamports Decimal    `json:"lamports"`
+	Since    int64      `json:"since"`
+	Heights  uint64     `json:"heights"`
+	Spent    Decimal    `json:"spent"`
+	Lasts    int64      `json:"lasts,omitempty"`
+	Earned   []Earning  `json:"earned"`
+}
+
+// An Earning is a member's income in one mint.
+type Earning struct {
+	Mint     intent.Key `json:"mint"`
+	Symbol   string     `json:"symbol"`
+	Decimals uint8      `json:"decimals"`
+	Amount   Sum        `json:"amount"`
+}
+
+// StatusChain is the node's view of the vault.
+type StatusChain struct {
+	Height uint64  `json:"height"`
+	Slot   uint64  `json:"slot"`
+	Time   int64   `json:"time"`
+	Events Decimal `json:"events"`
+}
+
+// Stats has a node's counters since its start, and its sizes.
+type Stats struct {
+	Pool    PoolStats          `json:"pool"`
+	Traffic Traffic            `json:"traffic"`
+	Disk    Disk               `json:"disk"`
+	Totals  map[string]float64 `json:"totals"`
+}
+
+// PoolStats has the numbers of the pool's intents.
+type PoolStats struct {
+	Intents int   `json:"intents"`
+	Free    int   `json:"free"`
+	Asks    int   `json:"asks"`
+	Bytes   int64 `json:"bytes"`
+	Oldest  int64 `json:"oldest,omitempty"`
+}
+
+// Traffic has the bytes that were sent and received over libp2p and bitswap.
+type Traffic struct {
+	BytesIn    Decimal `json:"bytes_in"`
+	BytesOut   Decimal `json:"bytes_out"`
+	BlocksIn   Decimal `json:"blocks_in"`
+	BlocksOut  Decimal `json:"blocks_out"`
+	Duplicates Decimal `json:"blocks_duplicate"`
+}
+
+// Disk has the space that the node uses, and the free space.
+type Disk struct {
+	Used Decimal `json:"used"`
+	Free Decimal `json:"free"`
+}
+
+// A HealthState is the state of a node's health, or of a part of it.
+type HealthState string
+
+// The states of health, from good to bad.
+const (
+	Healthy   HealthState = "healthy"
+	Degraded  HealthState = "degraded"
+	Unhealthy HealthState = "unhealthy"
+)
+
+// Health is the result of a node's checks of itself.
+type Health struct {
+	Status HealthState `json:"status" enum:"healthy,degraded,unhealthy"`
+	Checks []Check     `json:"checks"`
+}
+
+// Check is the result of one check.
+type Check struct {
+	Name   string      `json:"name"`
+	Status HealthState `json:"status" enum:"healthy,degraded,unhealthy"`
+	Detail string      `json:"detail,omitempty"`
+	Remedy string      `json:"remedy,omitempty"`
+}
+
+// NewHealth returns the health with these checks. Its state is that of the worst one.
+func NewHealth(checks ...Check) *Health {
+	h := &Health{Status: Healthy, Checks: checks}
+	for _, c := range checks {
+		if c.Status == Unhealthy || (c.Status == Degraded && h.Status == Healthy) {
+			h.Status = c.Status
+		}
+	}
+	return h
+}
+
+// Live is the answer of a running process.
+type Live struct {
+	Status string `json:"status" enum:"ok"`
+}

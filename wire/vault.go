@@ -1,0 +1,131 @@
+package wire
+
+import (
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// The moves that a wallet makes with the vault.
+const (
+	MoveOpen     = "open" // opens an entry, which a wallet needs to be paid
+	MoveDeposit  = "deposit"
+	MoveRequest  = "request"
+	MoveCancel   = "cancel"
+	MoveWithdraw = "withdraw"
+	MoveClose    = "close" // closes an entry, whose rent goes back to who paid it
+)
+
+// VaultMove is a wallet's request for an operation on the vault.
+type VaultMove struct {
+	Move   string      `json:"move" enum:"open,deposit,request,cancel,withdraw,close"`
+	Wallet intent.Key  `json:"wallet"`
+	Mint   intent.Key  `json:"mint"`
+	Item   bool        `json:"item,omitempty"`
+	Owner  *intent.Key `json:"owner,omitempty"`
+	Amount Decimal     `json:"amount,omitempty"`
+
+	// Extended is the query parameter of that name. It is not in the body, because earlier releases
+	// refuse unknown fields.
+	Extended bool `json:"-"`
+}
+
+// VaultDraft is a transaction for the wallet to sign. The wallet pays its fee and is its only signer.
+type VaultDraft struct {
+	Move        string  `json:"move" enum:"open,deposit,request,cancel,withdraw,close"`
+	Transaction []byte  `json:"transaction"`
+	Entry       *uint32 `json:"entry,omitempty"`
+	Cost        Decimal `json:"cost"`
+}
+
+// VaultSigned is a signed transaction.
+type VaultSigned struct {
+	Transaction []byte `json:"transaction"`
+}
+
+// A MoveState is how far a transaction with the vault has come: unseen, failed, or the cluster's own word.
+type MoveState string
+
+// The states that the cluster has no word for.
+const (
+	MoveUnseen MoveState = "unseen"
+	MoveFailed MoveState = "failed"
+)
+
+// VaultSent is the state of a transaction that was passed on.
+type VaultSent struct {
+	Signature string    `json:"signature"`
+	State     MoveState `json:"state" enum:"unseen,processed,confirmed,finalized,failed"`
+	Detail    string    `json:"detail,omitempty"`
+}
+
+// VaultWallet has a wallet's funds on chain, apart from its balances in the network.
+type VaultWallet struct {
+	Wallet   intent.Key   `json:"wallet"`
+	Lamports Decimal      `json:"lamports"`
+	Mints    []VaultFunds `json:"mints"`
+}
+
+// VaultFunds are a wallet's funds of one mint on chain.
+type VaultFunds struct {
+	Mint       intent.Key  `json:"mint"`
+	Symbol     string      `json:"symbol"`
+	Tokens     Decimal     `json:"tokens"`
+	Entry      *VaultEntry `json:"entry,omitempty"`
+	Withdrawal *Withdrawal `json:"withdrawal,omitempty"`
+}
+
+// VaultEntry is a wallet's entry of one mint as the chain has it.
+type VaultEntry struct {
+	Number  uint32     `json:"number"`
+	Holds   Decimal    `json:"holds"`
+	Payer   intent.Key `json:"payer"`
+	Rent    Decimal    `json:"rent"`
+	Closing bool       `json:"closing,omitempty"`
+	Ready   bool       `json:"ready,omitempty"`
+}
+
+// VaultItems are a wallet's items on chain.
+type VaultItems struct {
+	Wallet intent.Key  `json:"wallet"`
+	Items  []VaultItem `json:"items"`
+}
+
+// VaultItem is a token of supply one that a wallet has.
+type VaultItem struct {
+	Mint       intent.Key  `json:"mint"`
+	Item       string      `json:"item"`
+	Name       string      `json:"name,omitempty"`
+	InVault    bool        `json:"in_vault"`
+	Withdrawal *Withdrawal `json:"withdrawal,omitempty"`
+}
+
+// Withdrawal is how far a requested withdrawal is.
+type Withdrawal struct {
+	Amount Decimal `json:"amount"`
+	Ready  bool    `json:"ready"`
+	Time   uint64  `json:"time,omitempty"`
+	Now    int64   `json:"now"`
+}
+
+// VaultEvents is a page of the vault's events, the oldest first.
+type VaultEvents struct {
+	Events []VaultEvent `json:"events"`
+	Next   string       `json:"next,omitempty"`
+}
+
+// A VaultEvent is one link of the chain of hashes that ends in the vault's account.
+type VaultEvent struct {
+	Number       Decimal  `json:"number"`
+	Kind         string   `json:"kind"`
+	Slot         uint64   `json:"slot"`
+	Event        Hex      `json:"event"`
+	Transactions []string `json:"transactions"`
+}
+
+// TransformSchema implements huma.SchemaTransformer. It lists the kinds of events.
+func (VaultEvent) TransformSchema(_ huma.Registry, s *huma.Schema) *huma.Schema {
+	s.Properties["kind"].Enum = []any{"open", "deposit", "request", "cancel", "withdraw", "settled", "dropped",
+		"delegated", "landed", "item_deposited", "item_requested", "item_cancelled", "item_withdrawn", "closed"}
+	return s
+}
