@@ -2,10 +2,14 @@ package backend
 
 import (
 	"context"
+	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/backend/internal/query"
+	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // pumpEvery is the interval at which the pool and the health are checked for changes.
@@ -22,7 +26,7 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 	defer stop()
 	ticker := time.NewTicker(pumpEvery)
 	defer ticker.Stop()
-	var pool api.PoolStats
+	var pool wire.PoolStats
 	health := ""
 
 	for {
@@ -30,12 +34,12 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case n := <-heights:
-			kind := api.EventRound
+			kind := wire.EventRound
 			if n.Kind == consensus.Settled {
-				kind = api.EventSettled
+				kind = wire.EventSettled
 			}
 
-			be.Events.Publish(api.Event{Kind: kind, Data: be.roundEvent(n)})
+			be.Events.Publish(wire.Event{Kind: kind, Data: query.RoundEvent(be.queries, n)})
 			be.signedOrNot(n)
 		case e, ok := <-peers:
 			if !ok {
@@ -43,22 +47,23 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 				continue
 			}
 
-			be.Events.Publish(api.Event{Kind: api.EventPeer, Data: api.PeerEvent{ID: e.Peer.String(), State: e.Kind.String(), Detail: e.Detail, Peers: len(be.Host.Peers())}})
+			be.Events.Publish(wire.Event{Kind: wire.EventPeer,
+				Data: wire.PeerEvent{ID: e.Peer.String(), State: e.Kind.String(), Detail: e.Detail, Peers: len(be.Host.Peers())}})
 		case <-ticker.C:
-			if now := poolView(be.Engine.Status().Pool); now != pool {
+			if now := view.Pool(be.Engine.Status().Pool); now != pool {
 				pool = now
-				be.Events.Publish(api.Event{Kind: api.EventPool, Data: now})
+				be.Events.Publish(wire.Event{Kind: wire.EventPool, Data: now})
 			}
 			if h, err := be.Health(ctx); err == nil && summary(h) != health {
 				health = summary(h)
-				be.Events.Publish(api.Event{Kind: api.EventHealth, Data: h})
+				be.Events.Publish(wire.Event{Kind: wire.EventHealth, Data: h})
 			}
 		}
 	}
 }
 
 // summary is the part of the health whose change is an event. Numbers in details are left out, since they change all the time.
-func summary(h *api.Health) string {
+func summary(h *wire.Health) string {
 	out := ""
 	for _, c := range h.Checks {
 		out += c.Name + "=" + string(c.Status) + ";"
@@ -66,10 +71,18 @@ func summary(h *api.Health) string {
 	return out
 }
 
-func (be *Backend) roundEvent(r consensus.HeightEvent) api.RoundEvent {
-	e := api.RoundEvent{State: api.RoundStep(r.Kind.String()), Height: r.Height, Generation: r.Generation}
-	if r.Round != nil {
-		e.Round = be.roundView(r.Header, r.Round)
+// signedOrNot counts whether this member's signature is in a settled height's certificate.
+func (be *Backend) signedOrNot(r consensus.HeightEvent) {
+	if r.Kind != consensus.Settled || r.Round == nil || !be.Engine.Status().Member {
+		return
 	}
-	return e
+	if slices.ContainsFunc(r.Round.Certificate.Signatures,
+		func(s ledger.MemberSignature) bool { return s.Member == be.Self }) {
+		be.Metrics.Consensus.Signed.Inc()
+	} else {
+		be.Metrics.Consensus.Unsigned.Inc()
+	}
 }
+
+// Subscribe delivers events in the API's shapes.
+func (be *Backend) Subscribe() (<-chan wire.Event, func()) { return be.Events.Subscribe() }

@@ -1,0 +1,403 @@
+// Package draft builds wallets' transactions with the vault and relays signed ones. It never holds a
+// wallet's key.
+package draft
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/backend/internal/view"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// A Drafter serves wallets that have no connection to the chain of their own.
+type Drafter struct {
+	*view.Node
+	wallets *wallet.Client // nil without RPC endpoints
+	log     *slog.Logger
+}
+
+// New returns a Drafter. With a nil pool, it refuses every request as not ready.
+func New(n *view.Node, pool *rpc.Pool, log *slog.Logger) *Drafter {
+	d := &Drafter{Node: n, log: log}
+	if pool != nil {
+		d.wallets = wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.File)})
+	}
+	return d
+}
+
+// errNoChain is returned by a node without RPC endpoints.
+var errNoChain = fmt.Errorf("%w: it has no connection to the chain for wallets", wire.ErrNotReady)
+
+// chainError keeps the endpoints' errors out of answers: their texts can name an endpoint, which is the operator's.
+func (dr *Drafter) chainError(err error) error {
+	var failed *wallet.FailedError
+	switch {
+	case err == nil:
+		return nil
+	case errors.As(err, &failed):
+		return fmt.Errorf("%w: %w", wire.ErrRefused, err)
+	case errors.Is(err, wallet.ErrForeign), errors.Is(err, wallet.ErrNoWallet), errors.Is(err, wallet.ErrNoMint),
+		errors.Is(err, wallet.ErrNoEntry), errors.Is(err, wallet.ErrHook):
+		return fmt.Errorf("%w: %w", wire.ErrRefused, err)
+	}
+	dr.log.Warn("the chain did not answer a wallet", "err", err)
+	return fmt.Errorf("%w: the chain does not answer", wire.ErrNotReady)
+}
+
+// entryOf returns the number of a wallet's entry. It also finds one that the chain has confirmed and not finalised.
+func (dr *Drafter) entryOf(ctx context.Context, owner, mint intent.Key) (number uint32, found bool, err error) {
+	v, _, err := dr.State()
+	if err != nil {
+		return 0, false, err
+	}
+	e, ok, err := v.Account(owner, mint)
+	if err != nil || ok {
+		return e.Number, ok, err
+	}
+	number, found, err = dr.wallets.FindNewest(ctx, owner, mint)
+	return number, found, dr.chainError(err)
+}
+
+// VaultWallet returns what a wallet has outside the vault, and how far its withdrawals are.
+func (dr *Drafter) VaultWallet(ctx context.Context, owner intent.Key) (*wire.VaultWallet, error) {
+	if dr.wallets == nil {
+		return nil, errNoChain
+	}
+	lamports, err := dr.wallets.Lamports(ctx, solana.PublicKey(owner))
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+
+	out := &wire.VaultWallet{Wallet: owner, Lamports: wire.Decimal(lamports), Mints: []wire.VaultFunds{}}
+	for _, m := range dr.Net.Mints {
+		tokens, err := dr.wallets.TokenBalance(ctx, solana.PublicKey(owner), m.Mint)
+		if err != nil {
+			return nil, dr.chainError(err)
+		}
+
+		f := wire.VaultFunds{Mint: m.Mint, Symbol: m.Symbol, Tokens: wire.Decimal(tokens)}
+		if f.Entry, f.Withdrawal, err = dr.entryOnChain(ctx, owner, m.Mint); err != nil {
+			return nil, err
+		}
+		out.Mints = append(out.Mints, f)
+	}
+
+	return out, nil
+}
+
+// entryOnChain returns a wallet's entry of a mint, and how far its withdrawal is: nil without an entry, or a request.
+func (dr *Drafter) entryOnChain(
+	ctx context.Context, owner, mint intent.Key,
+) (*wire.VaultEntry, *wire.Withdrawal, error) {
+	number, found, err := dr.entryOf(ctx, owner, mint)
+	if err != nil || !found {
+		return nil, nil, err
+	}
+	entry, err := dr.wallets.EntryAt(ctx, mint, number)
+	if errors.Is(err, wallet.ErrNoEntry) {
+		return nil, nil, nil // it has just been closed, and the chain has not finalised that
+	}
+	if err != nil {
+		return nil, nil, dr.chainError(err)
+	}
+
+	out := &wire.VaultEntry{Number: number, Holds: wire.Decimal(entry.Available), Payer: entry.Payer,
+		Rent: wire.Decimal(entry.Rent)}
+	if entry.Requested == 0 {
+		return out, nil, nil
+	}
+	v, now, err := dr.wallets.Vault(ctx)
+	if err != nil {
+		return nil, nil, dr.chainError(err)
+	}
+	out.Closing = entry.Requested == vault.Everything && number != 0
+	out.Ready = out.Closing && entry.Available == 0 && wallet.NextClosingStep(v, *entry, now).Step == wallet.StepTake
+	return out, progressOf(v, *entry, now), nil
+}
+
+func progressOf(v *vault.Vault, e vault.Entry, now vault.Clock) *wire.Withdrawal {
+	r := wallet.NextStep(v, e, now)
+	return &wire.Withdrawal{Amount: wire.Decimal(r.Amount), Ready: r.Step == wallet.StepTake, Time: r.Time, Now: now.Time}
+}
+
+// DraftMove builds the next transaction of a move.
+func (dr *Drafter) DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.VaultDraft, error) {
+	if dr.wallets == nil {
+		return nil, errNoChain
+	}
+	if m.Item {
+		return dr.draftItem(ctx, m)
+	}
+	if _, ok := dr.Net.MintOf(m.Mint); !ok {
+		return nil, fmt.Errorf("%w: %s is no mint of this network; /api/network lists them, and the mint of an item "+
+			"needs \"item\": true", wire.ErrRefused, m.Mint)
+	}
+	if (m.Move == wire.MoveDeposit || m.Move == wire.MoveRequest) && m.Amount == 0 {
+		return nil, fmt.Errorf("%w: %s needs an amount in base units", wire.ErrRefused, m.Move)
+	}
+
+	owner := m.Wallet
+	if m.Owner != nil {
+		owner = *m.Owner
+	}
+	if m.Move != wire.MoveOpen && owner != m.Wallet {
+		return nil, fmt.Errorf("%w: only open takes an owner; each wallet makes the other moves with its own entry",
+			wire.ErrRefused)
+	}
+	number, found, err := dr.entryOf(ctx, owner, m.Mint)
+	if err != nil {
+		return nil, err
+	}
+
+	switch {
+	case m.Move == wire.MoveOpen && found:
+		if e, err := dr.wallets.EntryAt(ctx, m.Mint, number); err == nil && e.Requested == vault.Everything {
+			return nil, fmt.Errorf("%w: %s is closing its entry for this mint; it can be paid if it cancels that, or opens "+
+				"another one afterwards", wire.ErrRefused, owner)
+		}
+		return nil, fmt.Errorf("%w: %s has entry %d for this mint already; it can be paid as soon as the chain has "+
+			"finalised that", wire.ErrRefused, owner, number)
+
+	case m.Move == wire.MoveOpen:
+		return dr.draftOpen(ctx, m, owner)
+	case m.Move == wire.MoveDeposit:
+		return dr.draftDeposit(ctx, m, number, found)
+	case !found:
+		return nil, fmt.Errorf("%w: the wallet has no entry of this mint in the vault; its first deposit opens one",
+			wire.ErrRefused)
+	}
+	if m.Move == wire.MoveClose {
+		return dr.draftClosing(ctx, m, number)
+	}
+	return dr.draftWithdrawal(ctx, m, number)
+}
+
+// draftOpen builds the opening of any wallet's entry, for which the wallet of the move pays.
+func (dr *Drafter) draftOpen(ctx context.Context, m *wire.VaultMove, owner intent.Key) (*wire.VaultDraft, error) {
+	if err := dr.wallets.CheckOwner(ctx, owner); err != nil {
+		return nil, dr.chainError(err)
+	}
+	cost, err := dr.wallets.OpenCost(ctx)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+		return nil, err
+	}
+	return dr.draft(ctx, m, nil, cost, wallet.Move{Tag: vault.TagOpenEntry, Wallet: m.Wallet, Mint: m.Mint, Owner: owner})
+}
+
+// draftDeposit builds a deposit, or the opening of the entry that it needs.
+func (dr *Drafter) draftDeposit(
+	ctx context.Context, m *wire.VaultMove, number uint32, open bool,
+) (*wire.VaultDraft, error) {
+	tokens, err := dr.wallets.TokenBalance(ctx, solana.PublicKey(m.Wallet), m.Mint)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+
+	if tokens < uint64(m.Amount) {
+		mint, _ := dr.Net.MintOf(m.Mint)
+		return nil, fmt.Errorf("%w: the wallet has %s outside the vault, and the deposit needs %s", wire.ErrRefused,
+			intent.FormatUnits(tokens, mint), intent.FormatUnits(uint64(m.Amount), mint))
+	}
+	cost, err := dr.wallets.DepositCost(ctx, open)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+		return nil, err
+	}
+
+	if !open {
+		return dr.draft(ctx, m, nil, cost, wallet.Move{
+			Tag: vault.TagOpenEntry, Wallet: m.Wallet, Mint: m.Mint, Owner: m.Wallet,
+		})
+	}
+	if !m.Extended {
+		if number, err = dr.provenEntry(ctx, m.Wallet, m.Mint); err != nil {
+			return nil, err
+		}
+	}
+	return dr.draft(ctx, m, &number, cost, wallet.Move{
+		Tag: vault.TagDeposit, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount),
+	})
+}
+
+// provenEntry waits until the state has a wallet's entry, and returns its number. A deposit whose
+// owner the chain does not check must not rest on the word of a single endpoint.
+func (dr *Drafter) provenEntry(ctx context.Context, owner, mint intent.Key) (uint32, error) {
+	tick := time.NewTicker(100 * time.Millisecond)
+	defer tick.Stop()
+	for {
+		v, _, err := dr.State()
+		if err != nil {
+			return 0, err
+		}
+		if e, ok, err := v.Account(owner, mint); err != nil || ok {
+			return e.Number, err
+		}
+
+		select {
+		case <-tick.C:
+		case <-ctx.Done(): // the API bounds it
+			return 0, fmt.Errorf("%w: the wallet's entry is not finalised yet; ask again", wire.ErrNotReady)
+		}
+	}
+}
+
+// draftWithdrawal builds one of the three transactions of a withdrawal.
+func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, number uint32) (*wire.VaultDraft, error) {
+	entry, err := dr.wallets.EntryAt(ctx, m.Mint, number)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+
+	cost := dr.wallets.Fees(ctx)
+	switch {
+	case m.Move == wire.MoveRequest && uint64(m.Amount) == vault.Everything:
+	case m.Move == wire.MoveRequest && uint64(m.Amount) > entry.Available:
+		mint, _ := dr.Net.MintOf(m.Mint)
+		return nil, fmt.Errorf("%w: the vault holds %s for the wallet, and %s is requested", wire.ErrRefused,
+			intent.FormatUnits(entry.Available, mint), intent.FormatUnits(uint64(m.Amount), mint))
+	case m.Move != wire.MoveRequest && entry.Requested == 0:
+		return nil, fmt.Errorf("%w: %w", wire.ErrRefused, vault.NoRequest)
+
+	case m.Move == wire.MoveWithdraw:
+		if cost, err = dr.wallets.WithdrawCost(ctx, solana.PublicKey(m.Wallet), m.Mint); err != nil {
+			return nil, dr.chainError(err)
+		}
+	}
+	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+		return nil, err
+	}
+
+	tag, ok := map[string]vault.Tag{wire.MoveRequest: vault.TagRequest, wire.MoveCancel: vault.TagCancel,
+		wire.MoveWithdraw: vault.TagWithdraw}[m.Move]
+	if !ok {
+		return nil, fmt.Errorf("%w: there is no move %q; use open, deposit, request, cancel, withdraw or close",
+			wire.ErrRefused, m.Move)
+	}
+	return dr.draft(ctx, m, &number, cost, wallet.Move{
+		Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount),
+	})
+}
+
+// draftClosing builds the end of an entry, once nothing is in it and no height can move it.
+func (dr *Drafter) draftClosing(ctx context.Context, m *wire.VaultMove, number uint32) (*wire.VaultDraft, error) {
+	entry, err := dr.wallets.EntryAt(ctx, m.Mint, number)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+	v, now, err := dr.wallets.Vault(ctx)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+
+	switch r := wallet.NextClosingStep(v, *entry, now); {
+	case number == 0:
+		return nil, fmt.Errorf("%w: %w", wire.ErrRefused, vault.NotEmpty)
+	case r.Step == wallet.StepRequest:
+		return nil, fmt.Errorf("%w: request %d base units first, which stands for everything", wire.ErrRefused,
+			uint64(vault.Everything))
+	case r.Step != wallet.StepTake:
+		return nil, fmt.Errorf("%w: the entry can be closed as soon as the network has settled a height that knows "+
+			"the request", wire.ErrRefused)
+	case entry.Available > 0:
+		mint, _ := dr.Net.MintOf(m.Mint)
+		return nil, fmt.Errorf("%w: the entry holds %s; withdraw it first, the request stays", wire.ErrRefused,
+			intent.FormatUnits(entry.Available, mint))
+	}
+
+	cost := dr.wallets.Fees(ctx)
+	if m.Extended {
+		topUp, err := dr.wallets.TopUp(ctx, entry)
+		if err != nil {
+			return nil, dr.chainError(err)
+		}
+		cost += topUp
+	}
+	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+		return nil, err
+	}
+	return dr.draft(ctx, m, &number, cost, wallet.Move{
+		Tag: vault.TagCloseEntry, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Payer: entry.Payer,
+	})
+}
+
+// draft builds the transaction of a move that can succeed.
+func (dr *Drafter) draft(
+	ctx context.Context, asked *wire.VaultMove, entry *uint32, cost uint64, m wallet.Move,
+) (*wire.VaultDraft, error) {
+	move := asked.Move
+	if m.Tag == vault.TagOpenEntry {
+		move = wire.MoveOpen // also where a deposit was asked for
+	}
+
+	m.Extended = asked.Extended
+	tx, err := dr.wallets.Unsigned(ctx, m)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+	return &wire.VaultDraft{Move: move, Transaction: tx.Bytes, Entry: entry, Cost: wire.Decimal(cost)}, nil
+}
+
+// affords checks that a wallet can pay for a transaction.
+func (dr *Drafter) affords(ctx context.Context, owner intent.Key, cost uint64) error {
+	has, err := dr.wallets.Lamports(ctx, solana.PublicKey(owner))
+	if err != nil {
+		return dr.chainError(err)
+	}
+	if has < cost {
+		sol := intent.Mint{Symbol: "SOL", Decimals: 9}
+		return fmt.Errorf("%w: the transaction costs up to %s, and the wallet has %s; send it some", wire.ErrRefused,
+			intent.FormatUnits(cost, sol), intent.FormatUnits(has, sol))
+	}
+	return nil
+}
+
+// RelayMove passes a signed transaction on.
+func (dr *Drafter) RelayMove(ctx context.Context, transaction []byte) (*wire.VaultSent, error) {
+	if dr.wallets == nil {
+		return nil, errNoChain
+	}
+	sig, err := dr.wallets.Relay(ctx, transaction)
+	if err != nil {
+		return nil, dr.chainError(err)
+	}
+	return &wire.VaultSent{Signature: sig.String(), State: wire.MoveUnseen}, nil
+}
+
+// MoveState returns how far a transaction has come.
+func (dr *Drafter) MoveState(ctx context.Context, signature string) (*wire.VaultSent, error) {
+	if dr.wallets == nil {
+		return nil, errNoChain
+	}
+	sig, err := solana.SignatureFromBase58(signature)
+	if err != nil {
+		return nil, fmt.Errorf("%w: that is no signature of a transaction", wire.ErrRefused)
+	}
+
+	state, err := dr.wallets.TransactionState(ctx, sig)
+	var failed *wallet.FailedError
+	switch {
+	case errors.As(err, &failed):
+		return &wire.VaultSent{Signature: signature, State: wire.MoveFailed, Detail: err.Error()}, nil
+	case err != nil:
+		return nil, dr.chainError(err)
+	case state == "":
+		return &wire.VaultSent{Signature: signature, State: wire.MoveUnseen}, nil
+	}
+	return &wire.VaultSent{Signature: signature, State: wire.MoveState(state)}, nil
+}

@@ -1,0 +1,61 @@
+package health
+
+import (
+	"context"
+	"time"
+
+	"github.com/phantom-paradox/paradox/node/clock"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// clockEvery is how often time servers are asked: clocks drift by seconds a week.
+const clockEvery = 15 * time.Minute
+
+// WatchClock measures the clock's offset against time servers, every clockEvery, until ctx ends.
+func (hm *Monitor) WatchClock(ctx context.Context) error {
+	servers := hm.Settings.Clock.NTP
+	if len(servers) == 0 {
+		return nil
+	}
+	ticker := time.NewTicker(clockEvery)
+	defer ticker.Stop()
+	for {
+		offset, err := clock.Offset(ctx, servers)
+		if err != nil && ctx.Err() == nil {
+			hm.Logger.Debug("no time server answers", "err", err)
+		}
+
+		hm.mu.Lock()
+		hm.offset, hm.clockKnown = offset, err == nil
+		hm.mu.Unlock()
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-ticker.C:
+		}
+	}
+}
+
+// clockCheck rates the clock's offset. The caller holds hm.mu.
+func (hm *Monitor) clockCheck() wire.Check {
+	const name, remedy = "clock",
+		"Let the machine set its clock by itself: timedatectl set-ntp true, or chrony; see docs/runbooks/clock-drift.md."
+	off := hm.offset.Abs().Round(time.Millisecond)
+	switch {
+	case !hm.clockKnown:
+		return check(name, wire.Healthy, "not compared with a time server", "")
+	case off >= clock.BrokenOffset:
+		return check(name, wire.Unhealthy, "off by "+off.String()+": this node disagrees with others on what has expired",
+			remedy)
+	case off >= clock.MaxOffset:
+		return check(name, wire.Degraded, "off by "+off.String(), remedy)
+	}
+	return check(name, wire.Healthy, "off by "+off.String(), "")
+}
+
+// ClockOffset returns how far the true time is ahead of this machine's, if a time server has answered.
+func (hm *Monitor) ClockOffset() (offset time.Duration, known bool) {
+	hm.mu.Lock()
+	defer hm.mu.Unlock()
+	return hm.offset, hm.clockKnown
+}

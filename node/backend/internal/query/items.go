@@ -1,0 +1,104 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"strconv"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// maxSaleIntents bounds how many of an owner's intents of one height are read to find the one that brought an item.
+const maxSaleIntents = 64
+
+// Item returns an item, its owner, and a page of the owners that this node has seen settle.
+func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Item, error) {
+	below := ^uint64(0)
+	if p.After != "" {
+		var err error
+		if below, err = strconv.ParseUint(p.After, 10, 64); err != nil {
+			return nil, wire.ErrBadCursor
+		}
+	}
+
+	return steady(rd, func(v *ledger.StateReader, _ *consensus.Status) (*wire.Item, error) {
+		owner, ok, err := v.Item(item)
+		if err != nil {
+			return nil, fmt.Errorf("reading item %s: %w", item, err)
+		}
+		if !ok {
+			return nil, wire.ErrNotFound
+		}
+
+		leaving, err := v.ItemRequested(item)
+		if err != nil {
+			return nil, fmt.Errorf("reading item %s: %w", item, err)
+		}
+		issuer, _, _ := intent.ItemIssuer(item)
+		_, onChain := ledger.DepositedMint(item)
+		out := &wire.Item{Item: item, Issuer: issuer, Owner: owner, OnChain: onChain, Leaving: leaving,
+			History: []wire.ItemOwner{}}
+
+		err = rd.Records.ItemOwners(item, func(height uint64, owner intent.Key) bool {
+			if height >= below {
+				return true
+			}
+			if n := len(out.History); n == p.Limit {
+				out.Next = strconv.FormatUint(out.History[n-1].Height, 10)
+				return false
+			}
+
+			out.History = append(out.History, wire.ItemOwner{Height: height, Owner: owner})
+			return true
+		})
+
+		for i := range out.History {
+			rd.describeSale(ctx, item, &out.History[i])
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		gaps, err := rd.Records.Gaps()
+		if n := len(out.History); n > 0 && out.Next == "" && out.History[n-1].ID != nil && out.History[n-1].Price == nil {
+			gaps = gaps.Within(out.History[n-1].Height, math.MaxUint64) // it had no owner before its issue
+		}
+		out.Incomplete = rd.incomplete(gaps)
+		return out, err
+	})
+}
+
+// describeSale adds when and by which intent an item came to an owner, as far as this node still has that.
+func (rd *Reader) describeSale(ctx context.Context, item string, o *wire.ItemOwner) {
+	if cert, err := rd.Records.Certificate(o.Height); err == nil && cert != nil {
+		if h, err := ledger.ParseHeader(cert.Body); err == nil {
+			o.Time = h.Time
+		}
+	}
+
+	read := 0
+	err := rd.Records.WalletIntents(o.Owner, o.Height, ^uint32(0), func(_ uint32, id intent.ID) bool {
+		read++
+		signed := rd.settledIntent(ctx, id)
+
+		switch {
+		case signed == nil:
+		case signed.Kind == intent.Issue && signed.Item == item:
+			o.ID, o.From = &id, &signed.From
+		case signed.Kind == intent.Buy && signed.From == o.Owner:
+			if ask := rd.settledIntent(ctx, *signed.Ask); ask != nil && ask.Item == item {
+				price := wire.Decimal(signed.Amount)
+				o.ID, o.From, o.Mint, o.Price = &id, &ask.From, signed.Mint, &price
+			}
+		}
+
+		return o.ID == nil && read < maxSaleIntents
+	})
+	if err != nil {
+		rd.Logger.Debug("the sale of an item could not be read", "item", item, "height", o.Height, "err", err)
+	}
+}

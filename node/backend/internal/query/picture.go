@@ -1,0 +1,123 @@
+package query
+
+import (
+	"context"
+	"fmt"
+	"sync"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/netting/picture"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// Picture draws what netting saved in a round, for one mint: the gross flows and the net payments.
+func (rd *Reader) Picture(
+	ctx context.Context, height uint64, mint intent.Key, style wire.PictureStyle,
+) ([]byte, error) {
+	m, ok := rd.File.Intents().MintOf(mint)
+	if !ok {
+		return nil, fmt.Errorf("%w: the network has no mint %s", wire.ErrNotFound, mint)
+	}
+	k, err := rd.round(height)
+	if err != nil {
+		return nil, err
+	}
+	list, err := rd.batchIntents(ctx, k.header)
+	if err != nil {
+		return nil, err
+	}
+
+	flows := roundFlows(list, rd.File.FeeOwner, mint)
+	labels := picture.Labels{Title: fmt.Sprintf("Height %d", height), Unit: m.Symbol, Decimals: int(m.Decimals), Narrow: style.Narrow}
+	if style.Embedded {
+		labels.Embedded, labels.Link = true, func(wallet string) string { return "/wallet/" + wallet }
+	}
+	return picture.SVG(flows, labels), nil
+}
+
+// batchCache keeps the intents of the batch that was asked for last: many clients ask about the newest height at once.
+type batchCache struct {
+	mu   sync.Mutex // held while a batch is read, so that it is read once
+	of   ledger.CID
+	list []ledger.BatchIntent
+}
+
+// batchIntents returns a round's intents, from the blocks that this node stores. The caller does not change them.
+func (rd *Reader) batchIntents(ctx context.Context, h *ledger.Header) ([]ledger.BatchIntent, error) {
+	c := &rd.batch
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.of == h.Batch {
+		return c.list, nil
+	}
+	list, err := rd.readBatch(ctx, h)
+	if err != nil {
+		return nil, err
+	}
+	c.of, c.list = h.Batch, list
+	return list, nil
+}
+
+func (rd *Reader) readBatch(ctx context.Context, h *ledger.Header) ([]ledger.BatchIntent, error) {
+	blocks := rd.Blocks
+	data, err := blocks.Get(ctx, h.Batch)
+	if err != nil {
+		return nil, fmt.Errorf("%w: batch %s: %w", wire.ErrNotFound, h.Batch, err)
+	}
+	root, err := ledger.ParseBatchRoot(data)
+	if err != nil {
+		return nil, fmt.Errorf("batch %s: %w", h.Batch, err)
+	}
+
+	read := func(c ledger.CID) ([]ledger.BundleIntent, error) {
+		block, err := blocks.Get(ctx, c)
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", wire.ErrNotFound, err)
+		}
+		return ledger.ReadBundle(block, rd.File.Intents())
+	}
+	p := rd.File.Params
+	list, _, err := root.Intents(read, p.MaxIntents, p.MaxBatchBytes)
+	return list, err
+}
+
+// roundFlows sums what each wallet paid each other in a mint: payments, prices, fungible deliveries and fees.
+func roundFlows(list []ledger.BatchIntent, feeOwner, mint intent.Key) *netting.Flows {
+	flows := netting.NewFlows(mint.String(), true)
+	asks := map[intent.ID]*intent.Intent{}
+	for _, b := range list {
+		if b.Signed.Kind == intent.Ask {
+			asks[b.ID] = &b.Signed.Intent
+		}
+	}
+	pay := func(from, to intent.Key, asset intent.Key, amount uint64) {
+		if asset == mint && amount > 0 {
+			flows.Add(from.String(), to.String(), amount)
+		}
+	}
+
+	for _, b := range list {
+		i := &b.Signed.Intent
+		switch i.Kind {
+		case intent.Pay:
+			pay(i.From, *i.To, *i.Mint, i.Amount)
+		case intent.Buy:
+			ask, ok := asks[*i.Ask]
+			if !ok {
+				continue
+			}
+
+			pay(i.From, ask.From, *i.Mint, i.Amount)
+			if goods, ok := intent.ItemMint(ask.Item); ok {
+				pay(ask.From, i.From, goods, ask.Quantity)
+			}
+		default:
+			continue
+		}
+
+		pay(i.From, feeOwner, *i.Mint, i.Fee)
+	}
+	return flows
+}

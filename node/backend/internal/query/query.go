@@ -1,0 +1,145 @@
+// Package query answers what wallets ask about intents, rounds, balances and history, from the
+// state, the pool and the records. It also explains the verdicts on submitted intents.
+package query
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"time"
+
+	"golang.org/x/time/rate"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/admission"
+	"github.com/phantom-paradox/paradox/node/archive"
+	"github.com/phantom-paradox/paradox/node/backend/internal/view"
+	"github.com/phantom-paradox/paradox/node/blocks"
+	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/node/outcome"
+	"github.com/phantom-paradox/paradox/storage"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// Config has the parts that a Reader needs.
+type Config struct {
+	*view.Node
+	Clock       func() time.Time
+	Logger      *slog.Logger
+	Vault       view.Vault
+	Settler     view.Settler // nil: this node does not submit
+	Pool        *mempool.Pool
+	Admitter    *admission.Admitter
+	IPFS        *storage.IPFS
+	Blocks      *blocks.Store
+	Archives    *archive.Finder
+	PeerHolders func(ctx context.Context, id intent.ID) (held, answered int)
+}
+
+// A Reader answers the queries of wallets. It is safe for concurrent use.
+type Reader struct {
+	Config
+	rounds       roundCache
+	batch        batchCache
+	trail        batchTrail
+	activity     activityCache
+	holdersLimit *rate.Limiter // questions to the members
+
+	storing  sync.Mutex // guards unstored
+	unstored grace.Failures
+}
+
+// New returns a Reader.
+func New(c Config) *Reader {
+	return &Reader{Config: c, holdersLimit: rate.NewLimiter(holdersRate, holdersBurst)}
+}
+
+// steady repeats a read until no height was settled during it, because settling changes the store that the state reads.
+func steady[T any](rd *Reader, read func(*ledger.StateReader, *consensus.Status) (*T, error)) (*T, error) {
+	const tries = 3 // settling a height takes far longer than a read
+	for i := 0; ; i++ {
+		v, s, err := rd.State()
+		if err != nil {
+			return nil, err
+		}
+		out, err := read(v, s)
+		if i+1 == tries || rd.Engine.Status().Height == s.Height {
+			return out, err
+		}
+	}
+}
+
+// Ready returns an error while clients should ask another node: this one has not read the vault yet, or is catching up.
+func (rd *Reader) Ready() error {
+	if s := rd.Engine.Status(); s.Opening == nil || !s.Synced {
+		return view.NotReady(s)
+	}
+	return nil
+}
+
+// noteStored logs once that submitted intents cannot be stored, and again if that lasts: on a full
+// disk none can, and many come each second.
+func (rd *Reader) noteStored(ctx context.Context, err error) {
+	if err != nil && !errors.Is(err, mempool.ErrDisk) {
+		return
+	}
+	rd.storing.Lock()
+	defer rd.storing.Unlock()
+	if err == nil {
+		rd.unstored.Passed()
+		return
+	}
+	if level, news := rd.unstored.Record(time.Now(), "store"); news {
+		rd.Logger.Log(ctx, level, "submitted intents could not be stored", "err", err)
+	}
+}
+
+// Submit passes intents to admission.
+func (rd *Reader) Submit(ctx context.Context, list []*intent.Signed) ([]outcome.Verdict, error) {
+	verdicts, err := rd.Admitter.Submit(ctx, list)
+	rd.noteStored(ctx, err)
+	switch {
+	case errors.Is(err, admission.ErrNotReady):
+		return nil, view.NotReady(rd.Engine.Status())
+	case err != nil && ctx.Err() != nil:
+		return nil, ctx.Err() // the client has disconnected
+	case errors.Is(err, mempool.ErrDisk):
+		return nil, fmt.Errorf("%w: its disk takes no writes", wire.ErrNotReady)
+	case err != nil:
+		return nil, err
+	}
+
+	if err := rd.explainPruned(list, verdicts); err != nil {
+		return nil, err
+	}
+	rd.explainWaiting(list, verdicts)
+	return verdicts, nil
+}
+
+// Nonce returns the lowest nonce that neither the state nor the pool has used.
+func (rd *Reader) Nonce(_ context.Context, wallet, signer intent.Key) (next, floor uint64, err error) {
+	v, _, err := rd.State()
+	if err != nil {
+		return 0, 0, err
+	}
+	w, err := v.NonceWindow(wallet, signer)
+	if err != nil {
+		return 0, 0, fmt.Errorf("reading the nonces of %s: %w", wallet, err)
+	}
+	pending := rd.Pool.WalletNonces(wallet, signer)
+	return w.Next(func(n uint64) bool { return pending[n] }), w.Floor, nil
+}
+
+// RoundEvent returns the event of the API for what happened to a height.
+func RoundEvent(rd *Reader, r consensus.HeightEvent) wire.RoundEvent {
+	e := wire.RoundEvent{State: wire.RoundStep(r.Kind.String()), Height: r.Height, Generation: r.Generation}
+	if r.Round != nil {
+		e.Round = rd.roundView(r.Header, r.Round)
+	}
+	return e
+}

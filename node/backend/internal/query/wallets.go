@@ -1,0 +1,62 @@
+package query
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+const (
+	// maxPendingShown is how many pending intents the answer about a wallet lists; a funded wallet may have 1,024.
+	maxPendingShown = 200
+)
+
+// Wallet returns a wallet's entry in the state and its pending intents.
+func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.Wallet, error) {
+	return steady(rd, func(v *ledger.StateReader, s *consensus.Status) (*wire.Wallet, error) {
+		out := &wire.Wallet{Wallet: key, Entries: []wire.Entry{}, Items: []string{}, Sessions: []wire.Session{},
+			Pending: []intent.ID{}, Height: s.Height}
+		entries, err := v.Accounts(key)
+		if err != nil {
+			return nil, fmt.Errorf("reading the entries of %s: %w", key, err)
+		}
+		for _, e := range entries {
+			m, _ := rd.Net.MintOf(e.Mint)
+			out.Entries = append(out.Entries, wire.Entry{Mint: e.Mint, Symbol: m.Symbol, Number: e.Number,
+				Balance: wire.Decimal(e.Balance), Requested: wire.Decimal(e.Requested), Spendable: wire.Decimal(e.Spendable())})
+		}
+
+		sessions, err := v.Sessions(key)
+		if err != nil {
+			return nil, fmt.Errorf("reading the sessions of %s: %w", key, err)
+		}
+		for _, x := range sessions {
+			m, _ := rd.Net.MintOf(x.Mint)
+			out.Sessions = append(out.Sessions, wire.Session{Key: x.Key, Mint: x.Mint, Symbol: m.Symbol,
+				MaxVolume: wire.Decimal(x.Max), Used: wire.Decimal(x.Used),
+				Expires: x.Expires, Actions: append([]intent.Action{}, x.Actions...)})
+		}
+
+		items, err := v.ItemsOf(key, p.After, p.Limit+1)
+		if err != nil {
+			return nil, fmt.Errorf("reading the items of %s: %w", key, err)
+		}
+		if len(items) > p.Limit {
+			items = items[:p.Limit]
+			out.Next = items[p.Limit-1]
+		}
+
+		out.Items = append(out.Items, items...)
+		for i, e := range rd.Pool.OfWallet(key) {
+			if i == maxPendingShown {
+				break
+			}
+			out.Pending = append(out.Pending, e.ID)
+		}
+		return out, nil
+	})
+}

@@ -1,0 +1,44 @@
+package view
+
+import (
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// Certificate returns the wire form of a certificate.
+func Certificate(c *ledger.Certificate) wire.Certificate {
+	out := wire.Certificate{View: c.View, Signatures: make([]wire.Signature, len(c.Signatures))}
+	for i, s := range c.Signatures {
+		out.Signatures[i] = wire.Signature{Member: s.Member, Sig: s.Sig}
+	}
+	return out
+}
+
+// Members returns the wire form of members.
+func Members(list []network.Member) []wire.Member {
+	if list == nil {
+		return nil
+	}
+	out := make([]wire.Member, len(list))
+	for i, m := range list {
+		out[i] = wire.Member{Name: m.Name, Key: m.Key, VRF: m.VRF[:], Weight: m.Weight}
+	}
+	return out
+}
+
+// Gaps returns the wire form of gaps.
+func Gaps(gaps records.Gaps) []wire.Gap {
+	var out []wire.Gap
+	for _, g := range gaps {
+		out = append(out, wire.Gap(g))
+	}
+	return out
+}
+
+// Pool returns the wire form of the pool's numbers.
+func Pool(s mempool.Stats) wire.PoolStats {
+	return wire.PoolStats{Intents: s.Intents, Free: s.Free, Asks: s.Asks, Bytes: s.Bytes, Oldest: s.Oldest / 1000}
+}
