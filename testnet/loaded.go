@@ -7,7 +7,9 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"time"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet/traffic"
@@ -32,7 +34,11 @@ func GossipPublisher(ctx context.Context, f *network.File) (publish func(context
 	return g.Publish, g.Close, nil
 }
 
-// PrepareLoad gives wallets a balance in the vault of a running testnet. The same testnet has the same wallets each time.
+// balanceWait bounds how long the members may take to see the wallets' deposits after the last.
+const balanceWait = 5 * time.Minute
+
+// PrepareLoad gives wallets a balance in the vault of a running testnet, and waits until all members
+// see it. The same testnet has the same wallets each time.
 func PrepareLoad(ctx context.Context, home string, wallets int) (*LoadTarget, error) {
 	s, f, b, err := openBank(ctx, home)
 	if err != nil {
@@ -40,27 +46,76 @@ func PrepareLoad(ctx context.Context, home string, wallets int) (*LoadTarget, er
 	}
 
 	t := &LoadTarget{Network: f}
-	mint := f.Mints[0].Mint
-	var owners []intent.Key
-	var deposits []traffic.Deposit
-	for n := range wallets {
-		seed := sha256.Sum256(binary.BigEndian.AppendUint64(append([]byte("load"), s.Secret[:]...), uint64(n)))
-		key := ed25519.NewKeyFromSeed(seed[:])
-		owner := intent.Key(key.Public().(ed25519.PublicKey))
-		t.Wallets, owners, b.wallets[owner] = append(t.Wallets, key), append(owners, owner), key
-		deposits = append(deposits, traffic.Deposit{Wallet: owner, Mint: mint, Amount: openingUnits})
-	}
-
-	if b.numbers[mint], err = b.client.OpenEntries(ctx, b.payer, mint, owners); err != nil {
-		return nil, fmt.Errorf("opening entries: %w", err)
-	}
-	if err := b.deposit(ctx, mint, deposits); err != nil {
-		return nil, err
-	}
 	for _, n := range s.Nodes {
 		if n.Member {
 			t.Members = append(t.Members, "http://"+n.API)
 		}
 	}
-	return t, nil
+
+	var owners []intent.Key
+	for n := range wallets {
+		seed := sha256.Sum256(binary.BigEndian.AppendUint64(append([]byte("load"), s.Secret[:]...), uint64(n)))
+		key := ed25519.NewKeyFromSeed(seed[:])
+		t.Wallets, owners, b.wallets[keyOf(key)] = append(t.Wallets, key), append(owners, keyOf(key)), key
+	}
+
+	last, err := b.topUp(ctx, f.Mints[0].Mint, owners)
+	if err != nil || last == nil {
+		return t, err
+	}
+	return t, t.awaitDeposit(ctx, *last)
+}
+
+// topUp opens the owners' entries, and deposits into those that hold less than half of the opening
+// balance. It returns the owner of the last deposit, or nil if there was none.
+func (b *bank) topUp(ctx context.Context, mint intent.Key, owners []intent.Key) (last *intent.Key, err error) {
+	if b.numbers[mint], err = b.client.OpenEntries(ctx, b.payer, mint, owners); err != nil {
+		return nil, fmt.Errorf("opening entries: %w", err)
+	}
+	entries, err := b.client.Entries(ctx, mint)
+	if err != nil {
+		return nil, fmt.Errorf("reading entries: %w", err)
+	}
+
+	var deposits []traffic.Deposit
+	for _, e := range entries {
+		if number, ok := b.numbers[mint][e.Owner]; ok && number == e.Number && e.Available < openingUnits/2 {
+			deposits = append(deposits, traffic.Deposit{Wallet: e.Owner, Mint: mint, Amount: openingUnits})
+		}
+	}
+	if len(deposits) == 0 {
+		return nil, nil
+	}
+
+	// Deposits land in any order. A member that sees one which was sent after all others has seen those.
+	n := len(deposits) - 1
+	if err := b.deposit(ctx, mint, deposits[:n]); err != nil {
+		return nil, err
+	}
+	return &deposits[n].Wallet, b.deposit(ctx, mint, deposits[n:])
+}
+
+// awaitDeposit waits until each member shows the opening balance of a wallet.
+func (t *LoadTarget) awaitDeposit(ctx context.Context, wallet intent.Key) error {
+	ctx, cancel := context.WithTimeout(ctx, balanceWait)
+	defer cancel()
+	for _, address := range t.Members {
+		c, err := client.New(address)
+		if err != nil {
+			return err
+		}
+		defer c.Close()
+
+		for {
+			if w, err := c.Wallet(ctx, wallet); err == nil && len(w.Entries) > 0 && w.Entries[0].Balance >= openingUnits {
+				break
+			}
+			select {
+			case <-time.After(tick):
+			case <-ctx.Done():
+				return fmt.Errorf("%s does not see the deposit of %s: %w", address, wallet, ctx.Err())
+			}
+		}
+	}
+	return nil
 }

@@ -24,6 +24,8 @@ import (
 const (
 	// MaxIntents bounds one run: all of it is signed before it begins, at half a kilobyte an intent.
 	MaxIntents = 1_000_000
+	// MaxWallets bounds the wallets of one run: each has to be funded on chain before it begins.
+	MaxWallets = 100_000
 	// sampleEvery is the shortest time between two lists whose settlement is watched: the watching must not be the load.
 	sampleEvery = 20 * time.Millisecond
 	// pollEvery is the pause between two polls of the watched intents. It lengthens a latency only if the event of its height was missed.
@@ -37,7 +39,9 @@ const (
 // Config has the parameters of a run.
 type Config struct {
 	Network  *network.File
-	Wallets  []ed25519.PrivateKey // they pay in turn, each the next one; each needs a balance
+	Wallets  []ed25519.PrivateKey // payer and payee are drawn from them independently; each needs a balance
+	Zipf     bool                 // draws the n-th wallet with the weight 1/n; otherwise all have the same
+	Join     bool                 // lets the client join concurrent lists; otherwise each is a request
 	Sales    int                  // per cent of the intents that sell an item: an ask and its purchase; the others are payments
 	Nodes    []string             // URLs; lists go to them in turn
 	Rate     float64              // intents a second
@@ -125,6 +129,13 @@ type Report struct {
 	Answered      Quantiles      `json:"answered"`      // of lists, from the moment at which they were due
 	Settled       Quantiles      `json:"settled"`       // of the watched lists' last intents
 	Unsettled     int            `json:"unsettled"`     // watched, and not settled in time
+
+	Decided          Quantiles `json:"decided"` // of the watched lists' last intents
+	Wallets          int       `json:"wallets"`
+	Heights          int       `json:"heights"` // that settled during the run
+	IntentsPerHeight float64   `json:"intents_per_height"`
+	ChangesPerHeight float64   `json:"changes_per_height"` // balances that a settlement changes on chain
+	Pooled           int       `json:"pooled"`             // the most intents that one node had; 0 without metrics
 }
 
 // A list is one request: when it is due, and what became of it.
@@ -150,6 +161,10 @@ type run struct {
 	settled  *hdrhistogram.Histogram
 	waiting  map[intent.ID]time.Duration // watched and not settled, with the moment at which they were due
 	heights  map[uint64]time.Duration    // when each was reported settled
+
+	decided   *hdrhistogram.Histogram
+	decidedAt map[uint64]time.Duration // when each height was reported decided
+	tally     tally
 }
 
 // Run signs everything, hands it in, waits for settlements, and reports.
@@ -159,22 +174,29 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	}
 	r := &run{Config: cfg, answered: newHistogram(), settled: newHistogram(), waiting: map[intent.ID]time.Duration{},
 		heights: map[uint64]time.Duration{}, salt: time.Now().UnixMilli()}
+	r.decided, r.decidedAt = newHistogram(), map[uint64]time.Duration{}
 	r.report = Report{Rate: cfg.Rate, List: cfg.List, Nodes: len(cfg.Nodes), Gossip: cfg.Gossip != nil, Sales: cfg.Sales, Refused: map[string]int{},
-		Verifications: VerifyRate()}
+		Wallets: len(cfg.Wallets), Verifications: VerifyRate()}
 	for _, address := range cfg.Nodes {
 		c, err := client.New(address)
 		if err != nil {
 			return nil, err
 		}
 		defer c.Close()
-		r.clients = append(r.clients, c)
+		r.clients = append(r.clients, c.WithRetryWait(0))
 	}
 
 	lists, err := r.sign(ctx)
 	if err != nil {
 		return nil, err
 	}
+	status, err := r.clients[0].Status(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("asking for the height before the run: %w", err)
+	}
+
 	used := startUsage(ctx, cfg.Nodes)
+	r.tally = tally{last: status.Height, pooled: true}
 	r.began = time.Now()
 	watching, stop := context.WithCancel(ctx)
 	var watch sync.WaitGroup
@@ -192,7 +214,10 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	r.poll(ctx)
 	processor, memory := used.end(ctx)
+	r.report.Pooled = int(used.pooled)
 	return r.finish(processor, memory), ctx.Err()
 }
 
@@ -212,13 +237,18 @@ func (r *run) finish(processor, memory float64) *Report {
 	out := r.report
 	out.Processor, out.Memory = processor*1000/float64(max(1, out.Accepted)), memory
 	out.Answered, out.Settled, out.Unsettled = quantiles(r.answered), quantiles(r.settled), len(r.waiting)
+	if t := r.tally; t.heights > 0 {
+		out.Heights, out.Decided = t.heights, quantiles(r.decided)
+		out.IntentsPerHeight = float64(t.intents) / float64(t.heights)
+		out.ChangesPerHeight = float64(t.changes) / float64(t.heights)
+	}
 
 	// A list stands for the time until the next is due, the last one too. So no rate exceeds the one that was due.
 	planned := float64(out.Intents) / r.Rate
 	if r.done > 0 {
 		out.AcceptedRate = float64(out.Accepted) / max(planned, r.done.Seconds())
 	}
-	if r.end > 0 && len(r.waiting) == 0 {
+	if r.end > 0 && !r.unfinished() {
 		out.SettledRate = float64(out.Accepted) / max(planned, r.end.Seconds())
 	}
 	out.Ratio = out.AcceptedRate / out.Verifications

@@ -11,30 +11,34 @@ import (
 type planned struct {
 	kind   intent.Kind
 	wallet int
+	payee  int // of a payment
+	amount uint64
 	nonce  uint64
 	ask    int // of a purchase: the place of the ask that it takes
 	item   int // of an ask: which of the run's items it sells
 }
 
-// plan returns what the wallets sign, in the order in which it is handed in. They pay each other one unit in turn, so balances last. Sales are spread
-// evenly: a wallet asks one unit for an item that it has issued, and the next wallet buys it. Both are in one list, because nodes refuse a purchase
-// whose ask they do not know yet.
+// plan returns what the wallets sign, in the order in which it is handed in. Sales are spread evenly: a
+// wallet asks a price for an item that it has issued, and another buys it. Both are in one list, because
+// nodes refuse a purchase whose ask they do not know yet.
 func (r *run) plan(nonces []uint64, count int) []planned {
-	out, sold := make([]planned, 0, count), 0
-	add := func(kind intent.Kind, wallet, ask int) {
-		wallet %= len(r.Wallets)
-		out = append(out, planned{kind: kind, wallet: wallet, nonce: nonces[wallet], ask: ask, item: sold / 2})
-		nonces[wallet]++
+	out, sold, d := make([]planned, 0, count), 0, newDraw(len(r.Wallets), r.Zipf)
+	add := func(p planned) {
+		p.nonce, p.item = nonces[p.wallet], sold/2
+		nonces[p.wallet]++
+		out = append(out, p)
 	}
 
-	for turn := 0; len(out) < count; turn++ {
+	for len(out) < count {
+		second := int(float64(len(out)) / max(r.Rate, 1))
+		wallet, amount := d.signer(second, -1), d.amount()
 		if 100*sold < r.Sales*len(out) && len(out)%r.List < r.List-1 {
-			add(intent.Ask, turn, 0)
-			add(intent.Buy, turn+1, len(out)-1)
+			add(planned{kind: intent.Ask, wallet: wallet, amount: amount})
+			add(planned{kind: intent.Buy, wallet: d.signer(second, wallet), amount: amount, ask: len(out) - 1})
 			sold += 2
 			continue
 		}
-		add(intent.Pay, turn, 0)
+		add(planned{kind: intent.Pay, wallet: wallet, payee: d.other(wallet), amount: amount})
 	}
 	return out
 }
@@ -66,20 +70,20 @@ func (r *run) signed(n *intent.Network, plan []planned, i int, now int64) (*inte
 
 func (r *run) intentAt(n *intent.Network, plan []planned, i int, now int64) (intent.Intent, error) {
 	p := plan[i]
-	owner, next := publicOf(r.Wallets[p.wallet]), publicOf(r.Wallets[(p.wallet+1)%len(r.Wallets)])
+	owner, payee := publicOf(r.Wallets[p.wallet]), publicOf(r.Wallets[p.payee])
 	out := intent.Intent{Network: n.Hash, Kind: p.kind, From: owner, Nonce: p.nonce, Created: now, Expires: now + r.life()}
 	if p.kind == intent.Issue {
 		out.To, out.Item = &owner, itemOf(owner, r.salt, i)
 		return out, nil
 	}
 
-	out.Mint, out.Amount = &n.Mints[0].Mint, 1
+	out.Mint, out.Amount = &n.Mints[0].Mint, p.amount
 
 	switch p.kind {
 	case intent.Ask:
 		out.Item = itemOf(owner, r.salt, p.item)
 	case intent.Pay:
-		out.To, out.Fee = &next, intent.Fee(1, r.Network.FeeBps)
+		out.To, out.Fee = &payee, intent.Fee(p.amount, r.Network.FeeBps)
 
 	case intent.Buy:
 		ask, err := r.intentAt(n, plan, p.ask, now)
@@ -90,7 +94,7 @@ func (r *run) intentAt(n *intent.Network, plan []planned, i int, now int64) (int
 		if err != nil {
 			return out, fmt.Errorf("the ask %d: %w", p.ask, err)
 		}
-		out.Ask, out.Fee = &id, intent.Fee(1, r.Network.FeeBps)
+		out.Ask, out.Fee = &id, intent.Fee(p.amount, r.Network.FeeBps)
 	}
 	return out, nil
 }

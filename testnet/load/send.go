@@ -51,17 +51,31 @@ func (r *run) sign(ctx context.Context) ([]list, error) {
 	return lists, g.Wait()
 }
 
+// nonceRequests is how many wallets' nonces are asked for at once.
+const nonceRequests = 8
+
+// firstNonces returns the next nonce of each wallet that signs in the run, and 0 for the others.
 func (r *run) firstNonces(ctx context.Context) ([]uint64, error) {
 	out := make([]uint64, len(r.Wallets))
+	r.plan(out, int(r.intents())) // counts up the nonces of the signers
+
+	g, ctx := errgroup.WithContext(ctx)
+	g.SetLimit(nonceRequests)
 	for k, w := range r.Wallets {
-		key := publicOf(w)
-		n, err := r.clients[0].Nonce(ctx, key, key)
-		if err != nil {
-			return nil, fmt.Errorf("asking for the next nonce of %s: %w", key, err)
+		if out[k] == 0 {
+			continue
 		}
-		out[k] = n.Next
+		g.Go(func() error {
+			key := publicOf(w)
+			n, err := r.clients[0].WithRetryWait(time.Minute).Nonce(ctx, key, key)
+			if err != nil {
+				return fmt.Errorf("asking for the next nonce of %s: %w", key, err)
+			}
+			out[k] = n.Next
+			return nil
+		})
 	}
-	return out, nil
+	return out, g.Wait()
 }
 
 // send hands in each list when it is due, and returns when all are answered.
@@ -151,8 +165,11 @@ func (r *run) submit(ctx context.Context, c *client.Client, l *list) {
 
 // handIn submits a list to a node, or publishes it. A published list has no answers, which stand for intents that were not refused.
 func (r *run) handIn(ctx context.Context, c *client.Client, list []*intent.Signed) ([]client.Result, error) {
-	if r.Gossip == nil {
+	switch {
+	case r.Gossip != nil:
+		return make([]client.Result, len(list)), r.Gossip(ctx, list)
+	case r.Join:
 		return c.Submit(ctx, list)
 	}
-	return make([]client.Result, len(list)), r.Gossip(ctx, list)
+	return c.WithRetryWait(0).Submit(ctx, list) // a copy shares connections with the others, but no list
 }

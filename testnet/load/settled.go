@@ -16,14 +16,16 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// watchHeights notes when the first node reports each height settled. It asks the node nothing, so that no event waits.
+// watchHeights notes when the first node reports each height decided and settled. It asks the node
+// nothing, so that no event waits.
 func (r *run) watchHeights(ctx context.Context) {
 	for ctx.Err() == nil {
 		_ = r.clients[0].Events(ctx, func(kind string, data []byte) bool { // a stream that ends is opened again
 			var event struct{ Height uint64 }
-			if kind == "settled" && json.Unmarshal(data, &event) == nil {
+			times := map[string]map[uint64]time.Duration{"round": r.decidedAt, "settled": r.heights}[kind]
+			if times != nil && json.Unmarshal(data, &event) == nil {
 				r.mu.Lock()
-				r.heights[event.Height] = time.Since(r.began)
+				times[event.Height] = time.Since(r.began)
 				r.mu.Unlock()
 			}
 			return true
@@ -50,6 +52,7 @@ func (r *run) poll(ctx context.Context) {
 			r.noteSettled(id, s.Accepted)
 		}
 	}
+	r.countHeights(ctx)
 }
 
 // noteSettled records an intent's latency up to the event of its own height. If the stream missed that event, it counts up to now.
@@ -65,23 +68,25 @@ func (r *run) noteSettled(id intent.ID, in *client.Acceptance) {
 		delete(r.waiting, id)
 		record(r.settled, at-due)
 		r.end = max(r.end, at)
+		if in != nil && r.decidedAt[in.Height] > 0 {
+			record(r.decided, r.decidedAt[in.Height]-due)
+		}
 	}
 }
 
-// awaitSettled waits until the watched intents have settled, or the time for that is over.
+// awaitSettled waits until the intents have settled, or the time for that is over.
 func (r *run) awaitSettled(ctx context.Context) {
 	until := time.Now().Add(r.Settle)
 
 	for time.Now().Before(until) && ctx.Err() == nil {
 		r.mu.Lock()
-		left := len(r.waiting)
+		left := r.unfinished()
 		r.mu.Unlock()
-		if left == 0 {
+		if !left {
 			return
 		}
 		_ = sleepUntil(ctx, time.Now().Add(pollEvery/10))
 	}
-	r.poll(ctx)
 }
 
 func publicOf(key ed25519.PrivateKey) (k intent.Key) {

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// usageEvery is how often the memory of the nodes is read. Peaks of less may be missed.
+	// usageEvery is how often the memory of up to four nodes is read. Peaks of less may be missed.
 	usageEvery = time.Second
 	// usageTimeout bounds one reading of a node's metrics.
 	usageTimeout = 10 * time.Second
@@ -24,6 +24,7 @@ type usage struct {
 	nodes  []string // URLs
 	began  float64  // processor seconds of all nodes together before the run
 	memory float64  // the most bytes that one node had resident
+	pooled float64  // the most intents that one node had pooled
 	failed bool     // a node does not show its metrics, so the run has no figures of it
 }
 
@@ -37,7 +38,8 @@ func startUsage(ctx context.Context, nodes []string) *usage {
 
 // watch reads the memory until ctx ends.
 func (u *usage) watch(ctx context.Context) {
-	for !u.failed && sleepUntil(ctx, time.Now().Add(usageEvery)) == nil {
+	every := max(usageEvery, time.Duration(len(u.nodes))*usageEvery/4) // the readings must not be the load
+	for !u.failed && sleepUntil(ctx, time.Now().Add(every)) == nil {
 		_, _ = u.read(ctx) // the last reading counts
 	}
 }
@@ -57,46 +59,47 @@ func (u *usage) end(ctx context.Context) (processor, memory float64) {
 
 // read returns the processor seconds of all nodes since their start, and notes their memory.
 func (u *usage) read(ctx context.Context) (processor float64, err error) {
-	seconds, bytes, errs := make([]float64, len(u.nodes)), make([]float64, len(u.nodes)), make([]error, len(u.nodes))
+	metrics, errs := make([]map[string]*dto.MetricFamily, len(u.nodes)), make([]error, len(u.nodes))
 	var all sync.WaitGroup
 	for i, node := range u.nodes {
-		all.Go(func() { seconds[i], bytes[i], errs[i] = processOf(ctx, node) })
+		all.Go(func() { metrics[i], errs[i] = metricsOf(ctx, node) })
 	}
 	all.Wait()
 
-	for i := range u.nodes {
+	for i, m := range metrics {
 		if errs[i] != nil {
 			return 0, errs[i]
 		}
-		processor += seconds[i]
-		u.memory = max(u.memory, bytes[i])
+		processor += valueOf(m["process_cpu_seconds_total"])
+		u.memory = max(u.memory, valueOf(m["process_resident_memory_bytes"]))
+		u.pooled = max(u.pooled, valueOf(m["paradox_pool_intents"]))
 	}
 	return processor, nil
 }
 
-// processOf reads a node's metrics: the processor seconds since its start, and the bytes that it has resident.
-func processOf(ctx context.Context, node string) (seconds, bytes float64, err error) {
+// metricsOf reads a node's metrics.
+func metricsOf(ctx context.Context, node string) (map[string]*dto.MetricFamily, error) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, node+"/metrics", nil)
 	if err != nil {
-		return 0, 0, err
+		return nil, err
 	}
 	answer, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return 0, 0, fmt.Errorf("reading the metrics of %s: %w", node, err)
+		return nil, fmt.Errorf("reading the metrics of %s: %w", node, err)
 	}
 	defer answer.Body.Close()
 
 	if answer.StatusCode != http.StatusOK {
-		return 0, 0, fmt.Errorf("reading the metrics of %s: %s", node, answer.Status)
+		return nil, fmt.Errorf("reading the metrics of %s: %s", node, answer.Status)
 	}
 	parser := expfmt.NewTextParser(model.UTF8Validation)
 	families, err := parser.TextToMetricFamilies(answer.Body)
 	if err != nil {
-		return 0, 0, fmt.Errorf("reading the metrics of %s: %w", node, err)
+		return nil, fmt.Errorf("reading the metrics of %s: %w", node, err)
 	}
-	return valueOf(families["process_cpu_seconds_total"]), valueOf(families["process_resident_memory_bytes"]), nil
+	return families, nil
 }
 
 // valueOf returns the value of a metric without labels, 0 if the node does not have it.
