@@ -18,6 +18,11 @@ func (e *Engine) follow() {
 			return
 		}
 		since := e.seenSinceStart() // before the look: what is read now is no older
+		if e.isCurrent() {
+			e.endSilence(since)
+			return
+		}
+
 		events, shown, err := e.readEvents()
 		e.note(&e.failures.events, "the vault's events cannot be read", err)
 		if e.sync.unread = err != nil; e.sync.unread {
@@ -44,6 +49,12 @@ func (e *Engine) follow() {
 		}
 		e.merge(*shown, d)
 	}
+}
+
+// isCurrent reports whether the round and the gate stand on the vault's newest event.
+func (e *Engine) isCurrent() bool {
+	head, _ := e.Vault.Head()
+	return e.gate != nil && e.round != nil && e.round.base == e.settled && e.gate.Cut().Number == head.Number
 }
 
 // pageEvents is how many events are read at once: a node far behind needs those of the next heights, not all.
@@ -101,11 +112,6 @@ func settledEvent(events []ledger.Event, height uint64) *ledger.Event {
 
 // refresh opens the state at the newest cut: new intents are checked against it, and it has the current instance.
 func (e *Engine) refresh(events []ledger.Event, newer bool) {
-	head := e.settled.Cut().Number + uint64(len(events))
-	if e.gate != nil && e.round != nil && e.round.base == e.settled && e.gate.Cut().Number == head {
-		e.endSilence(newer)
-		return
-	}
 	op, err := e.settled.Open(events)
 	switch {
 	case errors.Is(err, ledger.ErrNotSettled):

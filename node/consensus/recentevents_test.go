@@ -99,3 +99,23 @@ func checkEvents(t *testing.T, r *recentEvents, v Vault, after, to uint64) {
 		t.Fatalf("after %d up to %d: got %d events from %d on, want %d from %d on", after, to, len(list), list[0].Number, to-after, after+1)
 	}
 }
+
+func TestManyEventsAreNotReadAtEveryWakeUp(t *testing.T) {
+	t.Parallel()
+	m := newMember(t, 4)
+	m.do(func() {
+		for range maxRecentEvents + 2*pageEvents {
+			m.vault.Deposit(m.File.Mints[0].Mint, 0, 1)
+		}
+		m.vault.Pass(m.File.Params.CutMargin)
+		m.follow()
+		m.proposable()
+
+		counted := &countedVault{View: m.vault}
+		m.Vault = counted
+		defer func() { m.Vault = m.vault }()
+		if m.follow(); m.proposable() == nil || counted.read > 0 {
+			t.Errorf("got %d events read again, want none, and an opening to propose on", counted.read)
+		}
+	})
+}

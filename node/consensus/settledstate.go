@@ -81,27 +81,35 @@ func (e *Engine) proposable() *ledger.Opening {
 	if e.round == nil || e.Vault.Err() != nil {
 		return nil
 	}
-	events, slot, err := e.events()
-	if err != nil {
+	head, _ := e.Vault.Head()
+	if current := e.cached.base == e.settled && e.cached.number == head.Number; !current && !e.moveCut() {
 		return nil
-	}
-	n := len(events)
-	for n > 0 && events[n-1].Slot+e.File.Params.CutMargin > slot {
-		n--
-	}
-
-	number := e.settled.Cut().Number + uint64(n)
-	if e.cached.opening == nil || e.cached.base != e.settled || e.cached.number != number {
-		op, err := e.settled.Open(events[:n])
-		if err != nil {
-			return nil
-		}
-		e.setProposable(op)
 	}
 	if e.cached.opening.Instance() != e.round.inst {
 		return nil
 	}
 	return e.cached.opening
+}
+
+// moveCut opens the settled state at the newest cut that is old enough, and reports whether it could.
+func (e *Engine) moveCut() bool {
+	events, slot, err := e.events()
+	if err != nil {
+		return false
+	}
+	n := len(events)
+	for n > 0 && events[n-1].Slot+e.File.Params.CutMargin > slot {
+		n--
+	}
+	if e.cached.base == e.settled && e.cached.number == e.settled.Cut().Number+uint64(n) {
+		return true
+	}
+
+	op, err := e.settled.Open(events[:n])
+	if err == nil {
+		e.setProposable(op)
+	}
+	return err == nil
 }
 
 // setProposable replaces the cached opening. Wallets that had no funds a moment ago may have them at its cut.
