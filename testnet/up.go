@@ -378,7 +378,7 @@ func (r *running) startNodes(ctx context.Context) error {
 		r.nodes = append(r.nodes, c.WithTimeout(nodeWait))
 		commands = append(commands, supervise.Command{
 			Name: node.Name, Path: r.o.Executable, Args: []string{"run", "--home", r.nodeHome(node)},
-			Env: environment(os.Environ()), Log: r.logFile(node),
+			Env: append(environment(os.Environ()), unlimitedReads), Log: r.logFile(node),
 		})
 	}
 
@@ -398,6 +398,10 @@ func (r *running) startNodes(ctx context.Context) error {
 	r.screen.say("or by its address: paradox init --network %s --hash %s", r.nodes[0].Address(), r.file.Hash())
 	return nil
 }
+
+// unlimitedReads lifts the pace at which nodes read transactions. It spares public endpoints, and a
+// testnet has its own.
+const unlimitedReads = "PARADOX_CHAIN_READS=10000"
 
 // environment returns the process's environment without the variables of nodes, which have their own config.toml.
 func environment(env []string) []string {
