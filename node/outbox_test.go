@@ -40,10 +40,9 @@ func TestAnOutboxPaysOnce(t *testing.T) {
 	}
 	defer cl.Close()
 
-	dir, signed := t.TempDir(), 0
+	dir := t.TempDir()
 	pay := func(o *client.Outbox, invoice string) (*client.Result, error) {
 		return o.Submit(t.Context(), invoice, a.Public, a.Public, func(nonce uint64) (*intent.Signed, error) {
-			signed++
 			a.Nonce = nonce - 1 // the wallet's helper counts by itself
 			return c.pay(a, b, 1000), nil
 		})
@@ -68,12 +67,12 @@ func TestAnOutboxPaysOnce(t *testing.T) {
 	}
 	defer box.Close()
 	again, err := pay(box, "invoice 7")
-	if err != nil || again.ID == nil || again.Code != "" || signed != 1 {
-		t.Fatalf("after a restart: got %+v, %v, signed %d times, want the first intent, signed once", again, err, signed)
+	if err != nil || again.ID == nil || again.Code != "" {
+		t.Fatalf("after a restart: got %+v, %v, want the first intent", again, err)
 	}
 	second, err := pay(box, "invoice 8")
-	if err != nil || second.Code != "" || *second.ID == *again.ID || signed != 2 {
-		t.Fatalf("another reference: got %+v, %v, signed %d times, want another intent", second, err, signed)
+	if err != nil || second.Code != "" || *second.ID == *again.ID {
+		t.Fatalf("another reference: got %+v, %v, want another intent", second, err)
 	}
 
 	ids := []intent.ID{*again.ID, *second.ID}

@@ -62,7 +62,7 @@ func (c *Client) submitJoined(ctx context.Context, list []*intent.Signed) submit
 	case answer := <-s.done:
 		return answer
 	case <-ctx.Done():
-		return submitted{err: fmt.Errorf("%w: %w", ErrUnreachable, ctx.Err())}
+		return submitted{doubt: true, err: fmt.Errorf("%w: %w", ErrUnreachable, ctx.Err())}
 	}
 }
 

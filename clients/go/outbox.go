@@ -3,117 +3,192 @@ package client
 import (
 	"cmp"
 	"context"
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
-// An Outbox keeps what was signed until it is forgotten, so that a lost answer or a crash never makes two intents of one wish: the same signed bytes
-// go out again, under one nonce. Its methods are safe for concurrent use.
+var (
+	// ErrUncertain means that an intent is signed and may settle, or may have. It is not a failure:
+	// submit the same wish again, under the same reference if it has one.
+	ErrUncertain = errors.New("it may have gone through")
+	// ErrReferenceConflict means that a reference was used for an intent with other content.
+	ErrReferenceConflict = usererr.Input.Errorf("the reference belongs to another intent")
+	// ErrNonceWindowFull means that a key has no free nonce until some of its intents have ended.
+	ErrNonceWindowFull = errors.New("all nonces of the key are in use; wait until one of its intents is settled")
+)
+
+// An Outbox makes one payment of one wish, whatever is lost on the way. It gives each intent a nonce
+// of its own, and writes it to disk before any node sees it. A retry sends the same bytes. If those
+// have expired and the node does not know them, the wish is signed anew under the same nonce, so the
+// network takes at most one of the two.
+//
+// Use one outbox per signing key: two that sign equal payments in the same second make one intent.
+// Its methods are safe for concurrent use.
 type Outbox struct {
 	node *Client
 	dir  string
 	lock *os.File
-	mu   sync.Mutex // an intent takes its nonce while no other does
+
+	// mu guards the fields below, and is held while a wish is drafted or signed.
+	mu sync.Mutex
+	// busy has the names of the records that a call works on. The channel is closed when it returns.
+	busy map[string]chan struct{}
+	// open has, by name, the records without a reference that no node is known to have.
+	open map[string]*record
+	// held has the nonces of the intents that may still settle. It is nil until the files are read.
+	held map[nonceKey]hold
+	// swept is the time at which ended holds were last removed.
+	swept time.Time
 }
 
-// keptSuffix is the ending of the files of an outbox, each of which holds an intent as it travels.
-const keptSuffix = ".intent"
+// A Wish is one intent that the caller wants, apart from its nonce and times.
+type Wish struct {
+	// Reference names the wish, such as by the number of an invoice. All calls with it are one payment.
+	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain].
+	Reference string
+	// Wallet pays, and Signer is the key that signs: the wallet's own or a session key.
+	Wallet, Signer intent.Key
+	// Draft returns the intent for a nonce, created now. It is also called for a known reference, to
+	// compare the content.
+	Draft func(nonce uint64) (*intent.Intent, error)
+	// Sign signs the last draft, if that is needed.
+	Sign func(*intent.Intent) (*intent.Signed, error)
+}
+
+// Sent is what became of a wish. It is paid only once its state is [Settled].
+type Sent struct {
+	// Result is the node's answer, if there was one: a state, or the code of a refusal.
+	Result
+	// Signed is the intent that stands for the wish. It is nil if nothing was signed.
+	Signed *intent.Signed
+	// Resumed reports whether an earlier call has signed the wish.
+	Resumed bool
+	// Renewed reports whether several intents were signed for the wish. If Signed is dropped, another
+	// may have settled in its place: submit the wish again.
+	Renewed bool
+	// Err is the reason why there is no answer to rely on, such as [ErrUncertain].
+	Err error
+}
 
 // OpenOutbox opens the outbox in a directory, which it makes if it is not there. Another process that has it open is an error.
 func (c *Client) OpenOutbox(dir string) (*Outbox, error) {
 	if err := os.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("client: opening an outbox: %w", err)
+		return nil, fmt.Errorf("opening an outbox: %w", err)
 	}
 	lock, err := os.OpenFile(filepath.Join(dir, "lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
-		return nil, fmt.Errorf("client: opening an outbox: %w", err)
+		return nil, fmt.Errorf("opening an outbox: %w", err)
 	}
 	if err := filelock.TryLock(lock); err != nil {
-		return nil, fmt.Errorf("client: opening the outbox %s: %w", dir, errors.Join(err, lock.Close()))
+		return nil, fmt.Errorf("opening the outbox %s: %w", dir, errors.Join(err, lock.Close()))
 	}
-	return &Outbox{node: c, dir: dir, lock: lock}, nil
+	return &Outbox{node: c, dir: dir, lock: lock, busy: map[string]chan struct{}{}}, nil
+}
+
+// lockPoll is the interval at which AwaitOutbox tries the lock.
+const lockPoll = 20 * time.Millisecond
+
+// AwaitOutbox is [Client.OpenOutbox], but waits until ctx ends for another process to close the outbox.
+func (c *Client) AwaitOutbox(ctx context.Context, dir string) (*Outbox, error) {
+	for {
+		o, err := c.OpenOutbox(dir)
+		if !errors.Is(err, filelock.ErrHeld) {
+			return o, err
+		}
+		select {
+		case <-time.After(lockPoll):
+		case <-ctx.Done():
+			return nil, usererr.InUse.Wrap(err)
+		}
+	}
 }
 
 // Close lets other processes open the outbox.
 func (o *Outbox) Close() error { return o.lock.Close() }
 
-// Submit signs an intent and submits it. The reference stands for the wish, such as the number of an invoice: called again with it, also after a
-// restart, Submit sends what was signed the first time and does not call sign. sign gets the nonce; signer is the key that signs for the wallet,
-// which may be the wallet's own. What a node refuses stays too, because another node may have taken it: Forget lets the reference be used anew.
-func (o *Outbox) Submit(ctx context.Context, reference string, wallet, signer intent.Key, sign func(nonce uint64) (*intent.Signed, error)) (*Result, error) {
-	o.mu.Lock()
-	defer o.mu.Unlock()
-	path := o.path(reference)
-	s, err := readKept(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		s, err = o.sign(ctx, path, wallet, signer, sign)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("client: the intent of %q: %w", reference, err)
+// Submit signs an intent and submits it, as [Outbox.SubmitAll] does with a [Wish]. sign gets the nonce.
+// It is also called for a known reference: other content is [ErrReferenceConflict], and of equal
+// content the first intent is sent. With [ErrUncertain], the result has the node's answer, if any.
+func (o *Outbox) Submit(
+	ctx context.Context, reference string, wallet, signer intent.Key, sign func(nonce uint64) (*intent.Signed, error),
+) (*Result, error) {
+	var signed *intent.Signed
+	w := Wish{Reference: reference, Wallet: wallet, Signer: signer}
+	w.Sign = func(*intent.Intent) (*intent.Signed, error) { return signed, nil }
+	w.Draft = func(nonce uint64) (_ *intent.Intent, err error) {
+		if signed, err = sign(nonce); err != nil {
+			return nil, err
+		}
+		return &signed.Intent, nil
 	}
 
-	list, err := o.node.Submit(ctx, []*intent.Signed{s})
-	if err != nil {
-		return nil, err
+	sent := o.SubmitAll(ctx, nil, []Wish{w})[0]
+	if sent.Err != nil && sent.Code == "" {
+		return nil, sent.Err
 	}
-	return &list[0], nil
+	return &sent.Result, sent.Err
 }
 
-// sign signs under a nonce that neither the node nor the outbox has used, and keeps the intent before any node sees it.
-func (o *Outbox) sign(ctx context.Context, path string, wallet, signer intent.Key, sign func(nonce uint64) (*intent.Signed, error)) (*intent.Signed, error) {
-	free, err := o.node.Nonce(ctx, wallet, signer)
-	if err != nil {
-		return nil, err
+// SubmitAll signs wishes, submits them as lists, and returns what became of each, in their order.
+//
+// A reference stays with its intent also if a node refuses or drops that, until [Outbox.Forget]. With
+// the network n, the outbox remembers the references that it has seen settled, and answers for them
+// without a node; n may be nil.
+func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish) []Sent {
+	c := &call{Outbox: o, net: n, done: make(chan struct{})}
+	for _, w := range wishes {
+		c.jobs = append(c.jobs, &job{Wish: w})
 	}
-	kept, err := o.kept()
-	if err != nil {
-		return nil, err
-	}
-	nonce := free.Next
-	for _, s := range kept {
-		if s.From == wallet && s.SigningKey() == signer {
-			nonce = max(nonce, s.Nonce+1)
-		}
-	}
+	c.run(ctx)
 
-	s, err := sign(nonce)
-	if err != nil {
-		return nil, err
+	out := make([]Sent, len(wishes))
+	for k, j := range c.jobs {
+		out[k] = j.Sent
 	}
-	if s.From != wallet || s.SigningKey() != signer || s.Nonce != nonce {
-		return nil, fmt.Errorf("it is of wallet %s, signed by %s under nonce %d, not of %s, signed by %s under nonce %d", s.From, s.SigningKey(), s.Nonce, wallet, signer, nonce)
+	return out
+}
+
+// Lookup returns what was last signed for a reference, or nil, and whether [Outbox.SubmitAll] has seen
+// it settled. With a draft of other content, the error is [ErrReferenceConflict]; draft may be nil.
+func (o *Outbox) Lookup(reference string, draft *intent.Intent) (signed *intent.Signed, settled bool, err error) {
+	r, err := o.read(nameOf(reference))
+	if r == nil {
+		return nil, false, err
 	}
-	return s, atomicfile.Write(path, s.Encode(), 0o600)
+	if draft != nil {
+		err = r.conflict(draft)
+	}
+	return r.last(), r.settled, err
 }
 
 // Resume submits everything that the outbox keeps again, in the order of nonces, and returns the results. Call it at the start of a process.
+// It signs nothing, and a refusal among its results is not final: submit that wish again.
 func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	o.mu.Lock()
-	defer o.mu.Unlock()
-	list, err := o.kept()
+	records, err := o.readAll()
+	o.mu.Unlock()
 	if err != nil {
 		return nil, err
 	}
 
-	slices.SortStableFunc(list, func(a, b *intent.Signed) int { return cmp.Compare(a.Nonce, b.Nonce) })
+	records = slices.DeleteFunc(records, func(r *record) bool { return r.suffix == sentSuffix })
+	slices.SortStableFunc(records, func(a, b *record) int { return cmp.Compare(a.last().Nonce, b.last().Nonce) })
 	var out []Result
-	for some := range slices.Chunk(list, intent.MaxListLen) {
-		results, err := o.node.Submit(ctx, some)
-		if err != nil {
-			return out, err
+	for k, answer := range o.send(ctx, records) {
+		if answer.err != nil {
+			return out, answer.err
 		}
-		out = append(out, results...)
+		result, _ := records[k].best(answer.results)
+		out = append(out, notFinal(result))
 	}
 	return out, nil
 }
@@ -124,41 +199,12 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 func (o *Outbox) Forget(reference string) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if err := os.Remove(o.path(reference)); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return fmt.Errorf("client: forgetting %q: %w", reference, err)
+	name := nameOf(reference)
+	if r, _ := o.read(name); r != nil { // a damaged record is removed all the same
+		o.weaken(r)
+	}
+	if err := o.remove(name); err != nil {
+		return fmt.Errorf("forgetting %q: %w", reference, err)
 	}
 	return nil
-}
-
-// path returns the file of a reference, which may have any characters.
-func (o *Outbox) path(reference string) string {
-	name := sha256.Sum256([]byte(reference))
-	return filepath.Join(o.dir, hex.EncodeToString(name[:])+keptSuffix)
-}
-
-// kept reads all intents of the outbox.
-func (o *Outbox) kept() ([]*intent.Signed, error) {
-	paths, err := filepath.Glob(filepath.Join(o.dir, "*"+keptSuffix))
-	if err != nil {
-		return nil, fmt.Errorf("client: reading an outbox: %w", err)
-	}
-	list := make([]*intent.Signed, len(paths))
-	for i, path := range paths {
-		if list[i], err = readKept(path); err != nil {
-			return nil, fmt.Errorf("client: reading an outbox: %w", err)
-		}
-	}
-	return list, nil
-}
-
-func readKept(path string) (*intent.Signed, error) {
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return nil, err
-	}
-	s, err := intent.Decode(b)
-	if err != nil {
-		return nil, fmt.Errorf("%s is damaged: %w", path, err)
-	}
-	return s, nil
 }

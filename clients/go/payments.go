@@ -34,6 +34,13 @@ func (c *Client) Payments(ctx context.Context, f *network.File, to intent.Key, m
 func (c *Client) PaymentsSince(
 	ctx context.Context, f *network.File, to intent.Key, memo string, since time.Time,
 ) iter.Seq2[*Payment, error] {
+	return c.payments(ctx, f, Request{To: to, Reference: memo, Since: since})
+}
+
+// payments yields the payments that have a request's payee and reference. It does not fetch those that
+// the node lists with too small an amount, because anyone can send many.
+func (c *Client) payments(ctx context.Context, f *network.File, r Request) iter.Seq2[*Payment, error] {
+	to, memo, since := r.To, r.Reference, r.Since
 	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Inward}}
 	if memo != "" {
 		filter.Set("memo", memo)
@@ -51,11 +58,11 @@ func (c *Client) PaymentsSince(
 				return
 			}
 
-			for i := range page.History {
-				if page.History[i].ID == nil {
+			for _, h := range page.History {
+				if h.ID == nil || h.Amount != nil && *h.Amount < r.Amount {
 					continue
 				}
-				p, err := c.payment(ctx, f, *page.History[i].ID, to, memo)
+				p, err := c.payment(ctx, f, *h.ID, to, memo)
 				if !yield(p, err) || err != nil {
 					return
 				}
@@ -67,7 +74,7 @@ func (c *Client) PaymentsSince(
 		}
 
 		if incomplete != nil {
-			yield(nil, fmt.Errorf("client: payments to %s: %w", to, incomplete))
+			yield(nil, fmt.Errorf("payments to %s: %w", to, incomplete))
 		}
 	}
 }
@@ -89,11 +96,11 @@ func (c *Client) payment(ctx context.Context, f *network.File, id intent.ID, to 
 		err = signed.Verify(net)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("client: payment %s: %w: %w", id, ErrUnproven, err)
+		return nil, fmt.Errorf("payment %s: %w: %w", id, ErrUnproven, err)
 	}
 	of, err := signed.ID(net)
 	if err != nil || of != id || status.ID != id || signed.Kind != intent.Pay || *signed.To != to || memo != "" && signed.Memo != memo {
-		return nil, fmt.Errorf("client: payment %s: %w: the node shows another intent", id, ErrUnproven)
+		return nil, fmt.Errorf("payment %s: %w: the node shows another intent", id, ErrUnproven)
 	}
 	return &Payment{ID: id, Intent: signed, Header: header}, nil
 }

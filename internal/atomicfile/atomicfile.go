@@ -25,7 +25,7 @@ func Write(path string, data []byte, mode fs.FileMode) error {
 		}
 		return err
 	}
-	return syncDir(filepath.Dir(path))
+	return SyncDir(filepath.Dir(path))
 }
 
 // Update replaces a file's content by what change makes of it, and nothing if change fails. change gets nil for a file that is not there. While
@@ -60,8 +60,8 @@ func writeSynced(path string, data []byte, mode fs.FileMode) error {
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// syncDir makes a rename in a directory durable. Windows cannot sync directories.
-func syncDir(dir string) error {
+// SyncDir makes a rename in a directory durable. Windows cannot sync directories.
+func SyncDir(dir string) error {
 	if runtime.GOOS == "windows" {
 		return nil
 	}

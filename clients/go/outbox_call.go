@@ -1,0 +1,294 @@
+package client
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+)
+
+// diskWriters is the number of records that are written at once, so that they share flushes of the disk.
+const diskWriters = 32
+
+// A call is one run of [Outbox.SubmitAll]: it claims its records, signs, stores, sends, and judges the answers.
+type call struct {
+	*Outbox
+	net  *intent.Network
+	jobs []*job
+	done chan struct{}
+}
+
+// A job is one wish of a call.
+type job struct {
+	Wish
+	Sent
+	record *record
+	// unwritten reports whether the record's last attempt is in memory only.
+	unwritten bool
+	// renew reports whether an answer has called for a new attempt. A call makes at most one.
+	renew bool
+}
+
+func (c *call) run(ctx context.Context) {
+	defer c.release()
+	if err := c.claim(ctx); err != nil {
+		for _, j := range c.jobs {
+			j.Err = err
+		}
+		return
+	}
+
+	// Known wishes come first, so that they hold their nonces before new ones look for theirs.
+	c.each(c.jobs, c.resume)
+	c.begin(ctx)
+	c.deliver(ctx, where(c.jobs, func(j *job) bool { return j.record != nil && !j.record.settled }))
+
+	expired := where(c.jobs, func(j *job) bool { return j.renew })
+	c.each(expired, c.signAnew)
+	c.deliver(ctx, where(expired, func(j *job) bool { return j.unwritten }))
+}
+
+// where returns the jobs without an error for which keep holds.
+func where(jobs []*job, keep func(*job) bool) []*job {
+	return slices.DeleteFunc(slices.Clone(jobs), func(j *job) bool { return j.Err != nil || !keep(j) })
+}
+
+// each runs a step, under the outbox's lock, for each job that has no error yet.
+func (c *call) each(jobs []*job, step func(*job) error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, j := range jobs {
+		if j.Err == nil {
+			j.Err = step(j)
+		}
+	}
+}
+
+// claim waits until no other call works on any of the references, and takes them all at once.
+func (c *call) claim(ctx context.Context) error {
+	for {
+		other, err := c.tryClaim()
+		if other == nil {
+			return err
+		}
+		select {
+		case <-other:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+}
+
+// tryClaim takes the references, or returns the channel of a call that has one of them.
+func (c *call) tryClaim() (<-chan struct{}, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, j := range c.jobs {
+		if other := c.busy[nameOf(j.Reference)]; other != nil {
+			return other, nil
+		}
+	}
+
+	for _, j := range c.jobs {
+		if name := nameOf(j.Reference); c.busy[name] != nil {
+			j.Err = fmt.Errorf("%w in the same list: %q", ErrReferenceConflict, j.Reference)
+		} else if j.Reference != "" {
+			c.busy[name] = c.done
+		}
+	}
+	return nil, c.refresh()
+}
+
+func (c *call) release() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for name, by := range c.busy {
+		if by == c.done {
+			delete(c.busy, name)
+		}
+	}
+	close(c.done)
+}
+
+// resume continues the record of a job's reference, if there is one. Only an older release can have
+// written one for the empty reference.
+func (c *call) resume(j *job) error {
+	r, err := c.read(nameOf(j.Reference))
+	if r == nil {
+		return err
+	}
+	draft, err := j.Draft(r.last().Nonce)
+	if err != nil {
+		return err
+	}
+	if err := r.conflict(draft); err != nil {
+		return fmt.Errorf("%q: %w", j.Reference, err)
+	}
+
+	j.record, j.Signed, j.Resumed = r, r.last(), true
+	if r.settled = r.settled && c.net != nil; !r.settled {
+		c.hold(r, false)
+		return nil
+	}
+	id, err := j.Signed.ID(c.net)
+	j.ID, j.State = &id, Settled
+	return err
+}
+
+// begin signs the wishes that have no record. It asks for the nonces of each key once.
+func (c *call) begin(ctx context.Context) {
+	byKey := map[nonceKey][]*job{}
+	for _, j := range where(c.jobs, func(j *job) bool { return j.record == nil }) {
+		key := nonceKey{wallet: j.Wallet, signer: j.Signer}
+		byKey[key] = append(byKey[key], j)
+	}
+
+	for key, jobs := range byKey {
+		w, err := c.window(ctx, key.wallet, key.signer)
+		c.each(jobs, func(j *job) error {
+			if err != nil {
+				return err
+			}
+			return c.signFirst(j, w)
+		})
+	}
+}
+
+// signFirst gives a job a new record, or the open one that it repeats.
+func (c *call) signFirst(j *job, w *window) error {
+	nonce, err := c.freeNonce(w)
+	if err != nil {
+		return err
+	}
+	draft, err := j.Draft(nonce)
+	if err != nil {
+		return err
+	}
+
+	r := &record{name: nameOf(j.Reference), suffix: keptSuffix}
+	if j.Reference == "" {
+		for name, open := range c.open {
+			if c.busy[name] == nil && sameWish(open.last().Intent, *draft) {
+				j.record, j.Signed, j.Resumed, c.busy[name] = open, open.last(), true, c.done
+				c.hold(open, false)
+				return nil
+			}
+		}
+		r = &record{name: rand.Text(), suffix: openSuffix}
+	}
+	return c.sign(j, r, draft, nonce)
+}
+
+// signAnew adds an attempt to a record that has expired. That is safe under the same nonce alone.
+func (c *call) signAnew(j *job) error {
+	old := j.record.last()
+	draft, err := j.Draft(old.Nonce)
+	switch {
+	case err != nil:
+		return uncertain(err)
+	case draft.Created < old.Expires || len(j.record.attempts) == intent.MaxListLen:
+		return uncertain(errors.New("the node refuses it as expired; are both clocks right?"))
+	}
+
+	if err := c.sign(j, j.record, draft, old.Nonce); err != nil {
+		return uncertain(err)
+	}
+	return nil
+}
+
+// sign signs a draft, and makes it the last attempt of the job's record r.
+func (c *call) sign(j *job, r *record, draft *intent.Intent, nonce uint64) error {
+	s, err := j.Sign(draft)
+	if err != nil {
+		return err
+	}
+	if s.From != j.Wallet || s.SigningKey() != j.Signer || s.Nonce != nonce {
+		return fmt.Errorf("it is of wallet %s, signed by %s under nonce %d, not of %s, signed by %s under nonce %d",
+			s.From, s.SigningKey(), s.Nonce, j.Wallet, j.Signer, nonce)
+	}
+
+	r.attempts, r.written = append(r.attempts, s), time.Now()
+	j.record, j.Signed, j.Result, j.unwritten, c.busy[r.name] = r, s, Result{}, true, c.done
+	c.hold(r, false)
+	return nil
+}
+
+// deliver stores what was just signed, sends the jobs' records, and notes the answers.
+func (c *call) deliver(ctx context.Context, jobs []*job) {
+	var writers errgroup.Group
+	writers.SetLimit(diskWriters)
+	for _, j := range where(jobs, func(j *job) bool { return j.unwritten }) {
+		writers.Go(func() error {
+			if err := c.write(j.record); err != nil {
+				j.Err = fmt.Errorf("writing to the outbox: %w", err)
+			}
+			return nil
+		})
+	}
+	_ = writers.Wait() // each job has its own error
+	c.unwind(jobs)
+
+	var records []*record
+	jobs = where(jobs, func(*job) bool { return true })
+	for _, j := range jobs {
+		records, j.unwritten = append(records, j.record), false
+	}
+	for k, answer := range c.send(ctx, records) {
+		c.keep(jobs[k], c.judge(ctx, jobs[k], answer))
+	}
+
+	// If a loss of power opened a sent record again, the next equal wish would pass for its retry.
+	if slices.ContainsFunc(jobs, func(j *job) bool { return j.Reference == "" }) {
+		_ = atomicfile.SyncDir(c.dir) // the answers hold all the same
+	}
+}
+
+// unwind takes back the attempts that could not be written, and were therefore not sent.
+func (c *call) unwind(jobs []*job) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, j := range jobs {
+		switch r := j.record; {
+		case j.Err == nil:
+		case j.Resumed:
+			r.attempts = r.attempts[:len(r.attempts)-1]
+			j.Signed, j.Err = r.last(), uncertain(j.Err)
+		default:
+			delete(c.held, keyOf(r))
+			j.Signed = nil
+		}
+	}
+}
+
+// send submits all attempts of the records in lists, and returns one answer per record.
+func (o *Outbox) send(ctx context.Context, records []*record) (answers []submitted) {
+	var lastErr error
+	for len(records) > 0 {
+		var list []*intent.Signed
+		n := 0
+		for ; n < len(records) && (n == 0 || len(list)+len(records[n].attempts) <= intent.MaxListLen); n++ {
+			list = append(list, records[n].attempts...)
+		}
+
+		all := submitted{err: lastErr}
+		if lastErr == nil {
+			all = o.node.submitJoined(ctx, list)
+		}
+		for _, r := range records[:n] {
+			own := all
+			if all.err == nil {
+				own.results, all.results = all.results[:len(r.attempts)], all.results[len(r.attempts):]
+			}
+			answers = append(answers, own)
+		}
+		records, lastErr = records[n:], all.err
+	}
+	return answers
+}

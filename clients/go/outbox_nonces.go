@@ -1,0 +1,123 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// holdMargin is how long a nonce is held after its intent's lifetime, because leaders' clocks differ.
+const holdMargin = time.Minute
+
+// A nonceKey is one nonce of a wallet's signing key.
+type nonceKey struct {
+	wallet, signer intent.Key
+	nonce          uint64
+}
+
+// A hold keeps a nonce for a record, because a node that has not seen the intent would offer it again.
+// An unused nonce stops the key's window, so no hold is forever.
+type hold struct {
+	record *record
+	until  time.Time
+	// weak reports whether the intent is not known to be on its way. Such a hold yields to a wish that
+	// finds no other nonce.
+	weak bool
+}
+
+// A window is a node's view of the nonces of a key.
+type window struct {
+	Nonce
+	// Taken has a 1 for each nonce from Next on that is in use. An older node leaves it out.
+	Taken string `json:"taken"`
+}
+
+// window asks the node for the nonces of a key.
+func (o *Outbox) window(ctx context.Context, wallet, signer intent.Key) (*window, error) {
+	w, err := get[window](ctx, o.node, noncePath(wallet, signer))
+	if err != nil {
+		return nil, fmt.Errorf("asking for the next nonce: %w", err)
+	}
+	w.Wallet, w.Signer = wallet, signer
+	return w, nil
+}
+
+func keyOf(r *record) nonceKey {
+	s := r.last()
+	return nonceKey{s.From, s.SigningKey(), s.Nonce}
+}
+
+// hold holds a record's nonce for its lifetime. The caller holds o.mu.
+func (o *Outbox) hold(r *record, weak bool) {
+	lifetime := time.Duration(r.last().Expires-r.last().Created) * time.Second
+	h := hold{record: r, until: r.written.Add(lifetime + holdMargin), weak: weak}
+	if old, ok := o.held[keyOf(r)]; !ok || !old.until.After(h.until) || old.record.name == r.name {
+		o.held[keyOf(r)] = h
+	}
+}
+
+// weaken lets a record's hold yield. The caller holds o.mu.
+func (o *Outbox) weaken(r *record) {
+	if h, ok := o.held[keyOf(r)]; ok && h.record.name == r.name {
+		h.weak = true
+		o.held[keyOf(r)] = h
+	}
+}
+
+// refresh reads the holds from the files at the first call, and removes those that have ended. The
+// caller holds o.mu.
+func (o *Outbox) refresh() error {
+	if o.held == nil {
+		records, err := o.readAll()
+		if err != nil {
+			return err
+		}
+
+		o.held, o.open = map[nonceKey]hold{}, map[string]*record{}
+		for _, r := range records {
+			if o.hold(r, true); r.suffix == openSuffix {
+				o.open[r.name] = r
+			}
+		}
+	}
+
+	now := time.Now()
+	if now.Sub(o.swept) < holdMargin {
+		return nil
+	}
+	o.swept = now
+	for key, h := range o.held {
+		if now.After(h.until) {
+			delete(o.held, key)
+			if h.record.suffix == sentSuffix {
+				_ = o.remove(h.record.name) // a file that stays holds nothing, and is tried again by the next process
+			}
+		}
+	}
+	return nil
+}
+
+// freeNonce returns the lowest nonce of a window that is neither in use nor held. The caller holds o.mu.
+func (o *Outbox) freeNonce(w *window) (uint64, error) {
+	if w.Next == 0 {
+		return 0, ErrNonceWindowFull
+	}
+
+	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {
+		if _, held := o.held[nonceKey{w.Wallet, w.Signer, n}]; !held && !w.isTaken(n) {
+			return n, nil
+		}
+	}
+	if o.held[nonceKey{w.Wallet, w.Signer, w.Next}].weak {
+		return w.Next, nil
+	}
+	return 0, ErrNonceWindowFull
+}
+
+// isTaken reports whether the node knows a nonce from w.Next on to be in use.
+func (w *window) isTaken(n uint64) bool {
+	return n-w.Next < uint64(len(w.Taken)) && w.Taken[n-w.Next] == '1'
+}

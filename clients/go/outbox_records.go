@@ -1,0 +1,187 @@
+package client
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+)
+
+// These are the endings of an outbox's files, which hold intents as they travel.
+const (
+	keptSuffix    = ".intent"  // of a wish with a reference, named by its hash
+	openSuffix    = ".open"    // of one without, which no node is known to have
+	sentSuffix    = ".sent"    // of one without, which only holds its nonce
+	earlierSuffix = ".earlier" // beside one of the first two: the list of its expired predecessors
+
+	// settledDir has the settled references, so that reading the outbox does not take longer with each.
+	settledDir = "settled"
+)
+
+// A record has everything that was signed for a wish.
+type record struct {
+	name, suffix string
+	// attempts share one nonce, and the newest is last. There is at least one.
+	attempts []*intent.Signed
+	// written is the time of the last attempt's file.
+	written time.Time
+	settled bool
+}
+
+func (r *record) last() *intent.Signed { return r.attempts[len(r.attempts)-1] }
+
+// nameOf returns the name of a reference's files. A reference may have any characters.
+func nameOf(reference string) string {
+	name := sha256.Sum256([]byte(reference))
+	return hex.EncodeToString(name[:])
+}
+
+// sameWish reports whether two intents differ at most in nonce and times.
+func sameWish(a, b intent.Intent) bool {
+	if a.Kind != intent.Cancel {
+		a.Nonce = b.Nonce
+	}
+	if slices.Equal(a.Actions, b.Actions) { // nil and empty
+		a.Actions = b.Actions
+	}
+	a.Created, a.Expires = b.Created, b.Expires
+	return reflect.DeepEqual(a, b)
+}
+
+// conflict returns ErrReferenceConflict if a draft is not of the record's wish.
+func (r *record) conflict(draft *intent.Intent) error {
+	s := r.last()
+	if sameWish(s.Intent, *draft) {
+		return nil
+	}
+	return fmt.Errorf("%w, signed on %s; use one reference per payment", ErrReferenceConflict,
+		time.Unix(s.Created, 0).UTC().Format(time.DateOnly))
+}
+
+// read returns the record of a reference's name, or nil.
+func (o *Outbox) read(name string) (*record, error) {
+	r, err := readRecord(o.dir, name, keptSuffix)
+	if r != nil || err != nil {
+		return r, err
+	}
+	if r, err = readRecord(filepath.Join(o.dir, settledDir), name, keptSuffix); r != nil {
+		r.settled = true
+	}
+	return r, err
+}
+
+// readAll returns the records that are not known to be settled.
+func (o *Outbox) readAll() ([]*record, error) {
+	files, err := os.ReadDir(o.dir)
+	if err != nil {
+		return nil, fmt.Errorf("reading an outbox: %w", err)
+	}
+
+	var all []*record
+	for _, f := range files {
+		suffix := filepath.Ext(f.Name())
+		if suffix != keptSuffix && suffix != openSuffix && suffix != sentSuffix {
+			continue
+		}
+		r, err := readRecord(o.dir, strings.TrimSuffix(f.Name(), suffix), suffix)
+		if err != nil {
+			return nil, fmt.Errorf("reading an outbox: %w", err)
+		}
+		if r != nil {
+			all = append(all, r)
+		}
+	}
+	return all, nil
+}
+
+// readRecord reads a record, or returns nil if there is none.
+func readRecord(dir, name, suffix string) (*record, error) {
+	path := filepath.Join(dir, name+suffix)
+	info, err := os.Stat(path)
+	var wire []byte
+	if err == nil {
+		wire, err = os.ReadFile(path)
+	}
+	if err != nil {
+		return nil, unlessMissing(err)
+	}
+	last, err := intent.Decode(wire)
+	if err != nil {
+		return nil, fmt.Errorf("%s is damaged: %w", path, err)
+	}
+
+	var earlier []*intent.Signed
+	path = filepath.Join(dir, name+earlierSuffix)
+	if wire, err = os.ReadFile(path); err == nil {
+		earlier, err = intent.DecodeList(wire)
+	}
+	if unlessMissing(err) != nil {
+		return nil, fmt.Errorf("%s is damaged: %w", path, err)
+	}
+
+	// A crash can leave the last attempt in the list, and an older release the list of a forgotten wish.
+	earlier = slices.DeleteFunc(earlier, func(s *intent.Signed) bool { return s.Sig == last.Sig || s.Nonce != last.Nonce })
+	return &record{name: name, suffix: suffix, attempts: append(earlier, last), written: info.ModTime()}, nil
+}
+
+// write stores a record durably.
+func (o *Outbox) write(r *record) error {
+	path := filepath.Join(o.dir, r.name)
+	if earlier := r.attempts[:len(r.attempts)-1]; len(earlier) > 0 {
+		if err := atomicfile.Write(path+earlierSuffix, intent.EncodeList(earlier), 0o600); err != nil {
+			return err
+		}
+	}
+	return atomicfile.Write(path+r.suffix, r.last().Encode(), 0o600)
+}
+
+// markSent notes that a record without a reference has ended its call, so that an equal wish is a new one.
+func (o *Outbox) markSent(r *record) error {
+	path := filepath.Join(o.dir, r.name)
+	return os.Rename(path+openSuffix, path+sentSuffix)
+}
+
+// markSettled moves a record among the settled ones. If a crash undoes that, a node is asked again.
+func (o *Outbox) markSettled(r *record, settled *intent.Signed) error {
+	to := filepath.Join(o.dir, settledDir, r.name+keptSuffix)
+	if err := os.MkdirAll(filepath.Dir(to), 0o700); err != nil {
+		return err
+	}
+
+	from := filepath.Join(o.dir, r.name)
+	if len(r.attempts) == 1 {
+		return os.Rename(from+keptSuffix, to)
+	}
+	if err := atomicfile.Write(to, settled.Encode(), 0o600); err != nil {
+		return err
+	}
+	return errors.Join(os.Remove(from+keptSuffix), os.Remove(from+earlierSuffix))
+}
+
+// remove deletes the files of a name.
+func (o *Outbox) remove(name string) error {
+	files := []string{name + keptSuffix, name + openSuffix, name + sentSuffix, name + earlierSuffix}
+	for _, file := range append(files, filepath.Join(settledDir, name+keptSuffix)) {
+		if err := unlessMissing(os.Remove(filepath.Join(o.dir, file))); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func unlessMissing(err error) error {
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	return err
+}

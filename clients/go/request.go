@@ -1,0 +1,166 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// ErrRequest means that a payment request or its link is not valid.
+var ErrRequest = usererr.Input.Errorf("not a valid payment request")
+
+// paymentPoll is the interval at which AwaitPayment asks the node.
+const paymentPoll = 500 * time.Millisecond
+
+// A Request asks for a payment (docs/spec/request.md).
+type Request struct {
+	To, Mint intent.Key
+	// Amount is in base units. With 0, the payer chooses.
+	Amount uint64
+	// Reference is the memo that the payer signs, such as the number of an order. Without it, no
+	// payment can be matched.
+	Reference string
+	// Since, if set, is the time from which heights count. A node that has deleted older heights can
+	// then answer completely.
+	Since time.Time
+}
+
+// NewRequest returns a request for an amount in a mint's own unit, such as "20.5". The mint is a symbol or a key.
+func NewRequest(n *intent.Network, to intent.Key, amount, mint, reference string) (*Request, error) {
+	key, base, err := draft.Price(n, amount, mint)
+	if err != nil {
+		return nil, usererr.Mark(ErrRequest, err)
+	}
+	r := &Request{To: to, Mint: key, Amount: base, Reference: reference}
+	return r, r.checkReference()
+}
+
+// checkReference returns an error unless the reference can be a memo.
+func (r *Request) checkReference() error {
+	if ok, _ := regexp.MatchString(`^[!-~]([ -~]{0,62}[!-~])?$`, r.Reference); !ok { // the pattern is valid
+		return fmt.Errorf("%w: the reference must be 1 to 64 ASCII characters, without a space at either end", ErrRequest)
+	}
+	return nil
+}
+
+// Link returns the link to give to the payer. page is the address of a wallet page, such as
+// https://node.example/wallet.
+func (r *Request) Link(n *intent.Network, page string) string {
+	q := url.Values{"spl-token": {r.Mint.String()}, "network": {n.Hash.String()}}
+	if m, ok := n.MintOf(r.Mint); ok && r.Amount > 0 {
+		q.Set("amount", strings.TrimSuffix(intent.FormatUnits(r.Amount, m), " "+m.Symbol))
+	}
+	if r.Reference != "" {
+		q.Set("memo", r.Reference)
+	}
+	if r.Since.Unix() > 0 {
+		q.Set("since", strconv.FormatInt(r.Since.Unix(), 10))
+	}
+
+	page, _, _ = strings.Cut(page, "#")
+	return page + "#pay:" + r.To.String() + "?" + q.Encode()
+}
+
+// ParseRequest reads the link of a request, or its part from # on.
+func ParseRequest(n *intent.Network, link string) (*Request, error) {
+	_, fragment, _ := strings.Cut(link, "#")
+	fragment, ok := strings.CutPrefix(fragment, "pay:")
+	if !ok {
+		return nil, fmt.Errorf("%w: the link has no #pay: part", ErrRequest)
+	}
+
+	payee, query, _ := strings.Cut(fragment, "?")
+	to, badPayee := intent.ParseKey(payee)
+	q, badQuery := url.ParseQuery(strings.ReplaceAll(query, ";", "%3B"))
+	r := &Request{To: to, Reference: q.Get("memo")}
+	if err := errors.Join(badPayee, badQuery, r.read(n, q)); err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrRequest, err)
+	}
+
+	if r.Reference == "" {
+		return r, nil
+	}
+	return r, r.checkReference()
+}
+
+// read sets mint, amount and time from a link's parameters.
+func (r *Request) read(n *intent.Network, q url.Values) error {
+	for _, name := range []string{"amount", "memo", "network", "since", "spl-token"} {
+		if len(q[name]) > 1 {
+			return fmt.Errorf("the link has %s more than once", name)
+		}
+	}
+	if hash := q.Get("network"); hash != "" && hash != n.Hash.String() {
+		return fmt.Errorf("the link is for another network than %s", n.Name)
+	}
+
+	m, err := draft.Mint(n, q.Get("spl-token"))
+	if err != nil || m.Mint.String() != q.Get("spl-token") {
+		return fmt.Errorf("the link does not name a token of %s", n.Name)
+	}
+	r.Mint = m.Mint
+
+	if text := q.Get("since"); text != "" {
+		since, err := strconv.ParseInt(text, 10, 38)
+		if err != nil || since < 1 {
+			return errors.New("since is not a valid time")
+		}
+		r.Since = time.Unix(since, 0)
+	}
+	if text := q.Get("amount"); text != "" {
+		r.Amount, err = draft.Amount(text, m)
+	}
+	return err
+}
+
+// FindPayment returns the settled payment that has a request's payee, mint and reference, and at least
+// its amount, or nil. If there is none and the node lacks heights, the error is an [*IncompleteError].
+func (c *Client) FindPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
+	if err := r.checkReference(); err != nil {
+		return nil, err
+	}
+
+	for p, err := range c.payments(ctx, f, *r) {
+		if err != nil || *p.Intent.Mint == r.Mint && p.Intent.Amount >= r.Amount {
+			return p, err
+		}
+	}
+	return nil, nil
+}
+
+// AwaitPayment waits until [Client.FindPayment] finds a payment, or ctx ends. It keeps asking a node that
+// does not answer, is busy, or lacks old heights; when ctx ends, the error has the last such cause.
+func (c *Client) AwaitPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
+	for {
+		p, err := c.FindPayment(ctx, f, r)
+		if p != nil || err != nil && !IsTemporary(err) && !errors.As(err, new(*IncompleteError)) {
+			return p, err
+		}
+
+		select {
+		case <-time.After(paymentPoll):
+		case <-ctx.Done():
+			return nil, fmt.Errorf("waiting for the payment of %q: %w", r.Reference, errors.Join(ctx.Err(), err))
+		}
+	}
+}
+
+// IsTemporary reports whether an error may pass by itself: the node does not answer, is not ready, or
+// limits its rate.
+func IsTemporary(err error) bool {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p.StatusCode == http.StatusTooManyRequests || p.StatusCode >= http.StatusInternalServerError
+	}
+	return errors.Is(err, ErrUnreachable)
+}

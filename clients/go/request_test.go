@@ -1,0 +1,86 @@
+package client
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+func readVectors(t testing.TB, name string, v any) {
+	t.Helper()
+	b, err := os.ReadFile("../../docs/spec/vectors/" + name)
+	if err == nil {
+		err = json.Unmarshal(b, v)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func vectorNetwork(t testing.TB) *network.File {
+	t.Helper()
+	var v struct{ File json.RawMessage }
+	readVectors(t, "network.json", &v)
+	f, err := network.Parse(v.File)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return f
+}
+
+type requestVectors struct {
+	Page           string
+	To, Mint       intent.Key
+	Valid, Invalid []struct {
+		Why, Link, Reference string
+		Written              bool
+		Amount               uint64 `json:",string"`
+		Since                int64
+	}
+}
+
+func TestRequestVectors(t *testing.T) {
+	n, v := vectorNetwork(t).Intents(), requestVectors{}
+	readVectors(t, "request.json", &v)
+	for _, c := range v.Valid {
+		want := Request{To: v.To, Mint: v.Mint, Amount: c.Amount, Reference: c.Reference}
+		if c.Since != 0 {
+			want.Since = time.Unix(c.Since, 0)
+		}
+		if got, err := ParseRequest(n, c.Link); err != nil || *got != want {
+			t.Errorf("%s: got %+v, %v, want %+v", c.Why, got, err, want)
+		}
+		if got := want.Link(n, v.Page); c.Written && got != c.Link {
+			t.Errorf("%s: got the link %s, want %s", c.Why, got, c.Link)
+		}
+	}
+
+	for _, c := range v.Invalid {
+		if _, err := ParseRequest(n, c.Link); !errors.Is(err, ErrRequest) {
+			t.Errorf("%s: got %v, want %v", c.Why, err, ErrRequest)
+		}
+	}
+}
+
+func FuzzParseRequest(f *testing.F) {
+	n, v := vectorNetwork(f).Intents(), requestVectors{}
+	readVectors(f, "request.json", &v)
+	for _, c := range append(v.Valid, v.Invalid...) {
+		f.Add(c.Link)
+	}
+
+	f.Fuzz(func(t *testing.T, link string) {
+		want, err := ParseRequest(n, link)
+		if err != nil {
+			return
+		}
+		if got, err := ParseRequest(n, want.Link(n, v.Page)); err != nil || *got != *want {
+			t.Errorf("written and read again: got %+v, %v, want %+v", got, err, want)
+		}
+	})
+}
