@@ -1,13 +1,15 @@
-"""Paradox in Python: sign intents, submit them, and verify receipts."""
+"""Paradox in Python: sign intents, submit them, take payments, and verify receipts."""
 
-from .client import Client, Status
-from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError
+from .client import Balance, Client, Payment, Status
+from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError, ReferenceConflictError, UncertainError
 from .intent import deposited_item
 from .network import NetworkFile, parse_network, read_network
+from .outbox import Outbox
 from .receipt import Header, verify_receipt
+from .request import Request, parse_request
 from .signature import Keypair
 
 __all__ = [
-    "Client", "EncodingError", "Header", "IntentError", "Keypair", "NetworkFile", "NodeError", "ParadoxError", "ProofError", "Status", "deposited_item", "parse_network", "read_network",
-    "verify_receipt",
+    "Balance", "Client", "EncodingError", "Header", "IntentError", "Keypair", "NetworkFile", "NodeError", "Outbox", "ParadoxError", "Payment", "ProofError",
+    "ReferenceConflictError", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
 ]

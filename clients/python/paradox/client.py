@@ -1,22 +1,29 @@
 """A client of a node's HTTP API. It believes the network file: what a node says of a decision is checked by its receipt."""
 
+import http.client
 import json
 import time
 import urllib.error
 import urllib.parse
 import urllib.request
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from typing import Any
 
 from . import intent
-from .errors import EncodingError, NodeError, ProofError
+from .errors import EncodingError, IntentError, NodeError, ProofError, UncertainError
 from .network import NetworkFile
+from .outbox import Nonces, Outbox, Record, shared
 from .receipt import Header, verify_receipt
+from .request import Request, make_request
 from .signature import Keypair
 
 # The longest answer in bytes: a status has a receipt, and a receipt the changes of members before it.
 _LONGEST = 16 << 20
+# What a request raises if its answer is missing or is not a node's.
+_NO_ANSWER = (OSError, http.client.HTTPException, EncodingError)
+# The results that stand for a wish before that of its last attempt, the best first.
+_RANKS = ("settled", "accepted", "pending", "pruned")
 
 
 @dataclass(frozen=True)
@@ -31,6 +38,25 @@ class Status:
     receipt: dict[str, Any] | None = None
 
 
+@dataclass(frozen=True)
+class Balance:
+    """A wallet's funds of one mint, in base units. `requested` is what it has asked to withdraw."""
+
+    mint: str
+    balance: int
+    spendable: int
+    requested: int
+
+
+@dataclass(frozen=True)
+class Payment:
+    """A settled payment: what the payer signed, and the proven header of the height that accepted it."""
+
+    id: str
+    intent: intent.Intent
+    header: Header
+
+
 def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
     """Returns the first height that a node keeps and the archives that it names, as far as a problem has them."""
     first, archives = problem.get("first"), problem.get("archives")
@@ -41,18 +67,74 @@ def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
 class Client:
     """Speaks with one node of a network."""
 
-    def __init__(self, node: str, file: NetworkFile, timeout: float = 10):
-        """Takes the node's address, such as http://127.0.0.1:8080, and the seconds that it may take for an answer."""
+    def __init__(self, node: str, file: NetworkFile, timeout: float = 10, *, outbox: Outbox | None = None, retry_wait: float = 30):
+        """Takes the node's address, such as http://127.0.0.1:8080, and the seconds that it may take for an answer. Without an `outbox` in a file,
+        references last as long as the process. `retry_wait` bounds the seconds that one request waits for a rate limit."""
         self.node, self.file, self.network, self.timeout = node.rstrip("/"), file, file.network, timeout
+        self.outbox, self.retry_wait = outbox or shared(f"{self.node} {file.hash}"), retry_wait
 
-    def pay(self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int = 1800) -> intent.Intent:
+    def pay(
+        self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int = 1800, reference: str | None = None
+    ) -> intent.Intent:
         """Signs a payment and sends nothing. Keep the result until its fate is known, and submit it again after an error: it is one payment, however often
-        it is submitted. `amount` is in the mint's own unit, such as "1.5"; `wallet` is the payer where the key is a session's."""
+        it is submitted. Each call signs another payment, unless it has a known `reference`. `amount` is in the mint's own unit, such as "1.5"; `wallet` is
+        the payer where the key is a session's."""
+        return self.sign(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime, reference=reference)
+
+    def send(
+        self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int = 1800, reference: str | None = None
+    ) -> Status:
+        """Signs a payment as `pay` does, and submits it. It is paid once `wait` finds it settled. After UncertainError, repeat the call: all calls with
+        one reference are one payment, and so is a call without one that repeats an uncertain one."""
+        draft = self._draft(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime)
+        record = (reference is None and self.outbox.claim(draft)) or self._begin(key, draft, reference)
+        id = intent.intent_id(self.network, record.attempts[0])
+        try:
+            result = self._deliver(record, key, draft)
+        except BaseException as error:
+            if reference is None and (record.resumed or not isinstance(error, IntentError)):
+                self.outbox.mark(id, "sent" if isinstance(error, IntentError) and error.code == "nonce_used" else "open")
+            if isinstance(error, (NodeError, ProofError, *_NO_ANSWER)):
+                raise UncertainError(id, str(error)) from error
+            raise
+        if record.resumed:
+            self.outbox.mark(id, "sent")
+        return result
+
+    def _payment(self, payer: str, to: str, mint: str, amount: str, memo: str | None) -> intent.Intent:
         m = self.network.mint(mint)
         base = intent.base_units(amount, m.decimals)
-        payer = wallet or key.address
-        wish = {"kind": "pay", "to": to, "mint": m.mint, "amount": base, "fee": self.network.fee(base) or None, "memo": memo}
-        return self.sign(key, {**wish, "from": payer}, lifetime)
+        return {"kind": "pay", "from": payer, "to": to, "mint": m.mint, "amount": base, "fee": self.network.fee(base) or None, "memo": memo}
+
+    def _deliver(self, record: Record, key: Keypair, draft: intent.Intent) -> Status:
+        """Submits all attempts of a record. An expired one that the node does not know is signed anew under the same nonce, so that at most one settles."""
+        results = self._submit(list(record.attempts))
+        ends = [r.get("state") or r.get("code") for r in results]
+        result = next((results[ends.index(rank)] for rank in _RANKS if rank in ends), results[-1])
+        id, code, last = result["id"], result.get("code"), record.attempts[-1]
+        if not code:
+            why = result.get("pending") or {}
+            return Status(id, "pending", why.get("code", ""), why.get("detail", "")) if result["state"] == "pending" else self.status(id)
+
+        again = result["again"] or len(results) > 1
+        doubt = UncertainError(id, f"the node refuses it as {code}: {result.get('detail', '')}", code)
+        if code == "pruned" or (again and (code == "nonce_used" or (code == "expired" and "signer" in last)) and self._may_hide(id)):
+            raise doubt
+        if code == "expired" and record.resumed and draft["created"] >= last["expires"] and len(results) < intent.MAX_LIST:
+            signed = intent.sign(self.network, key, {**draft, "nonce": last["nonce"]})
+            return self._deliver(self.outbox.renew(self.network, record, signed), key, draft)
+        if code == "expired" and again:
+            raise doubt
+        note = "; it was sent before and may still settle, so repeat only the same call" if again and code != "nonce_used" else ""
+        raise IntentError(code, result.get("field", ""), result.get("detail", "") + note)
+
+    def _may_hide(self, id: str) -> bool:
+        """Reports whether a refused intent may have settled all the same: the node has it by now, or lacks heights."""
+        try:
+            self._ask(f"/api/intents/{id}")
+        except NodeError as error:
+            return error.status != 404 or error.first > 0
+        return True
 
     def ask(self, key: Keypair, item: str, mint: str, amount: str, *, to: str | None = None, memo: str | None = None, lifetime: int = 86_400) -> intent.Intent:
         """Signs an offer of an item for a price, and sends nothing. `items` and `deposited_item` return the names of items; `to` is the only one who may buy."""
@@ -80,32 +162,124 @@ class Client:
             after = following if following and following > after else None
         return names
 
-    def sign(self, key: Keypair, wish: intent.Intent, lifetime: int = 1800) -> intent.Intent:
-        """Fills in network, nonce and times, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out."""
+    def balances(self, wallet: str) -> dict[str, Balance]:
+        """Returns a wallet's funds by the symbols of their mints, as the node tells them."""
+        entries = self._ask(f"/api/wallets/{wallet}?limit=1")["entries"]
+        return {self.network.mint(e["mint"]).symbol: Balance(e["mint"], int(e["balance"]), int(e["spendable"]), int(e["requested"])) for e in entries}
+
+    def payments(self, to: str, *, memo: str | None = None, mint: str | None = None, since: int | None = None, least: int = 1) -> Iterator[Payment]:
+        """Yields the settled payments to a wallet, the newest first, each checked by its signature and its receipt. `since` is in unix seconds, and
+        `least` in base units. If the node lacks heights that may have one, a NodeError with `first` follows the last payment."""
+        query = {k: v for k, v in {"kind": "pay", "direction": "in", "limit": 200, "memo": memo, "since": since}.items() if v}
+        wanted = {"kind": "pay", "to": to} | ({"memo": memo} if memo else {}) | ({"mint": self.network.mint(mint).mint} if mint else {})
+        cursors, lacking = set(), None
+        while query.get("after") not in cursors:
+            cursors.add(query.get("after"))
+            page = self._ask(f"/api/wallets/{to}/history?{urllib.parse.urlencode(query)}")
+            lacking = page if page.get("first") else lacking
+            for listed in page["history"]:
+                if "id" in listed and int(listed.get("amount", least)) >= least:
+                    payment = self._proven(listed["id"])
+                    if wanted.items() <= payment.intent.items() and payment.intent["amount"] >= least:
+                        yield payment
+            if not page.get("next"):
+                break
+            query["after"] = page["next"]
+        else:
+            raise EncodingError(f"{self.node}: the pages of the history do not end")
+        if lacking:
+            raise NodeError(200, "pruned", "it lacks heights that may have further payments; ask an archive, or pass since", 0, *_kept(lacking))
+
+    def _proven(self, id: str) -> Payment:
+        answer = self._ask(f"/api/intents/{id}")
+        status = self._status(id, answer)
+        signed = intent.from_json(self.network, json.dumps(answer.get("intent"), ensure_ascii=False))
+        if status.state != "settled" or status.header is None or intent.verify(self.network, signed) != id:
+            raise ProofError(f"the node {self.node} lists {id} as a settled payment, and does not prove it")
+        return Payment(id, signed, status.header)
+
+    def request(self, to: str, mint: str, amount: str, reference: str, *, since: int | None = None, page: str | None = None) -> Request:
+        """Makes a request for a payment. Give its `link` to the payer; `page` is by default the node's wallet page."""
+        return make_request(self.network, page or f"{self.node}/wallet", to, mint, amount, reference, since)
+
+    def find_payment(self, request: Request) -> Payment | None:
+        """Returns the settled payment that has a request's payee, mint and reference, and at least its amount."""
+        if not request.reference:
+            raise EncodingError("payment request: without a reference, its payment cannot be told from any other")
+        return next(self.payments(request.to, memo=request.reference, mint=request.mint, since=request.since, least=request.amount or 1), None)
+
+    def wait_for_payment(self, request: Request, timeout: float = 1800) -> Payment:
+        """Waits until `find_payment` finds one. It outlasts a node that fails or lacks old heights; TimeoutError names the last such cause."""
+        end = time.monotonic() + timeout
+        while True:
+            cause = ""
+            try:
+                if payment := self.find_payment(request):
+                    return payment
+            except (NodeError, *_NO_ANSWER) as error:
+                if not request.reference:
+                    raise
+                cause = f": {error}"
+            if time.monotonic() > end:
+                raise TimeoutError(f"no payment of {request.reference!r} is found after {timeout} s{cause}")
+            time.sleep(0.5)
+
+    def sign(self, key: Keypair, wish: intent.Intent, lifetime: int = 1800, *, reference: str | None = None) -> intent.Intent:
+        """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.
+        A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it."""
+        record = self._begin(key, self._draft(key, wish, lifetime), reference)
+        return record.attempts[-1]
+
+    def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int) -> intent.Intent:
         now = int(time.time())
         i = {k: v for k, v in wish.items() if v is not None} | {"network": self.network.hash, "created": now, "expires": now + lifetime}
         if i["from"] != key.address:
             i["signer"] = key.address
-        nonce = self._ask(f"/api/user/nonce?wallet={i['from']}&signer={key.address}")
-        i["nonce"] = int(nonce["next"])
-        if i["nonce"] == 0:
-            raise NodeError(200, "nonce_out_of_window", "all nonces of the key are in use; wait until one of its intents is settled")
-        return intent.sign(self.network, key, i)
+        if i["kind"] != "cancel":
+            i.pop("nonce", None)
+        return i
+
+    def _begin(self, key: Keypair, draft: intent.Intent, reference: str | None) -> Record:
+        if reference is not None and (record := self.outbox.find(draft, reference)):
+            return record
+        n = self._ask(f"/api/user/nonce?wallet={draft['from']}&signer={key.address}")
+        nonces = Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
+        return self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
 
     def submit(self, signed: Iterable[intent.Intent]) -> list[str]:
-        """Submits 1 to 256 signed intents and returns their ids. The first refused one is an IntentError; the others may have been taken.
-        With the code `pruned` the intent may be settled already: ask an archive for its status before you sign it again."""
-        signed = list(signed)
-        ids = [intent.verify(self.network, s) for s in signed]
-        body = f'{{"intents":[{",".join(intent.to_json(self.network, s) for s in signed)}]}}'.encode()
-        for result in self._ask("/api/intents", body)["results"]:
+        """Submits signed intents, 256 with each request, and returns their ids. The first refused one is an IntentError; the others may have been taken.
+        A refusal says nothing of an earlier sending: with `expired` or `pruned` the intent may be settled, or may still settle."""
+        results = self._submit(list(signed))
+        for result in results:
+            if result.get("code") == "expired" and result["again"]:
+                raise UncertainError(result["id"], "it was sent before, and the node refuses it as expired by its clock", "expired")
             if result.get("code"):
-                raise intent.IntentError(result["code"], result.get("field", ""), result.get("detail", ""))
-        return ids
+                raise IntentError(result["code"], result.get("field", ""), result.get("detail", ""))
+        return [result["id"] for result in results]
+
+    def _submit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
+        """Returns the node's result for each intent, with its id, and with `again` for whether it may have left before."""
+        ids = [intent.verify(self.network, s) for s in signed]
+        before = self.outbox.sending(ids)
+        results: list[dict[str, Any]] = []
+        for k in range(0, len(signed), intent.MAX_LIST):
+            part = signed[k : k + intent.MAX_LIST]
+            body = f'{{"intents":[{",".join(intent.to_json(self.network, s) for s in part)}]}}'.encode()
+            answer = self._ask("/api/intents", body).get("results")
+            if not isinstance(answer, list) or len(answer) != len(part) or not all(r.get("state") or r.get("code") for r in answer):
+                raise EncodingError(f"{self.node}/api/intents: the answer does not have one result for each intent")
+            results += [{**r, "id": id, "again": id in before} for r, id in zip(answer, ids[k:])]
+
+        for r in results:
+            if r.get("code") not in (None, "", "nonce_used", "equivocation") and not r["again"]:
+                self.outbox.refused(r["id"])
+        return results
 
     def status(self, id: str) -> Status:
         """Returns what became of an intent. An acceptance is checked by its receipt."""
-        answer = self._ask(f"/api/intents/{id}")
+        return self._status(id, self._ask(f"/api/intents/{id}"))
+
+    def _status(self, id: str, answer: dict[str, Any]) -> Status:
         state, why = answer["state"], answer.get("pending") or answer.get("dropped") or {}
         if state not in ("accepted", "settled"):
             return Status(id, state, why.get("code", ""), why.get("detail", ""))
@@ -127,13 +301,26 @@ class Client:
             time.sleep(0.5)
 
     def _ask(self, path: str, body: bytes | None = None) -> Any:
+        """Sends a request, and repeats it for as long as the client waits for a rate limit."""
+        left = self.retry_wait
+        while True:
+            try:
+                return self._ask_once(path, body)
+            except NodeError as error:
+                if error.status != 429 or not 0 < error.retry_after <= left:
+                    raise
+                left -= error.retry_after
+                time.sleep(error.retry_after)
+
+    def _ask_once(self, path: str, body: bytes | None) -> Any:
         request = urllib.request.Request(self.node + path, data=body, headers={"Content-Type": "application/json"} if body else {})
         try:
             with urllib.request.urlopen(request, timeout=self.timeout) as response:
                 return self._read(response.read(_LONGEST + 1), path)
         except urllib.error.HTTPError as error:
             with error:
-                answer = self._read(error.read(_LONGEST + 1), path)
+                data = error.read(_LONGEST + 1)
+            answer = {} if error.code == 429 and not data.startswith(b"{") else self._read(data, path)  # a proxy's limit has a page
             if "results" in answer:
                 return answer  # refused intents have a code each
             wait = error.headers.get("Retry-After", "0")

@@ -31,3 +31,19 @@ class NodeError(ParadoxError):
         super().__init__(f"the node answered {status} {code}: {detail}")
         self.status, self.code, self.detail, self.retry_after = status, code, detail, retry_after
         self.first, self.archives = first, archives
+
+
+class UncertainError(ParadoxError):
+    """An intent is signed and may settle, or may have. It is not a failure: repeat the same call. `code` is that of a node's refusal, if any."""
+
+    def __init__(self, id: str, detail: str, code: str = ""):
+        super().__init__(f"{id} may have gone through: {detail}; repeat the same call, and make no other payment in its place")
+        self.id, self.detail, self.code = id, detail, code
+
+
+class ReferenceConflictError(ParadoxError):
+    """A reference was used for an intent with other content, `id`."""
+
+    def __init__(self, reference: str, id: str):
+        super().__init__(f"the reference {reference!r} belongs to another intent, {id}; use one reference per payment")
+        self.reference, self.id = reference, id

@@ -1,0 +1,185 @@
+"""The outbox: what was signed for each wish, and the nonces that it holds."""
+
+import functools
+import json
+import os
+import sqlite3
+import threading
+import time
+import uuid
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+
+from . import intent
+from .errors import NodeError, ReferenceConflictError
+from .intent import Intent, Network
+
+_WINDOW = 1024  # the nonces of a key above its floor
+_MARGIN = 60  # seconds for which a nonce is held after its intent's expiry, because leaders' clocks differ
+
+# A row is one signed intent. The rows of a wish share its name and one nonce. The state is one of:
+# signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost),
+# claimed (it was open, and a call sends it again).
+_SCHEMA = """
+CREATE TABLE IF NOT EXISTS intents (
+    id TEXT PRIMARY KEY, name TEXT NOT NULL, named INTEGER NOT NULL, wish TEXT NOT NULL, key TEXT NOT NULL,
+    nonce INTEGER NOT NULL, expires INTEGER NOT NULL, signed TEXT NOT NULL, state TEXT NOT NULL);
+CREATE INDEX IF NOT EXISTS by_name ON intents (name);
+CREATE INDEX IF NOT EXISTS by_nonce ON intents (key, nonce);
+CREATE INDEX IF NOT EXISTS by_age ON intents (named, state, expires);
+"""
+
+
+@dataclass(frozen=True)
+class Nonces:
+    """A node's view of the nonces of a key. `taken` has a 1 for each nonce from `next` on that is in use."""
+
+    floor: int
+    next: int
+    taken: str
+
+
+@dataclass(frozen=True)
+class Record:
+    """Everything that was signed for a wish, the newest last. `resumed` tells that an earlier call signed it."""
+
+    name: str
+    attempts: tuple[Intent, ...]
+    resumed: bool
+
+
+def _wish(i: Intent) -> str:
+    """Returns what an intent asks for, without nonce, times and signature."""
+    frame = {"created", "expires", "v", "sig"} | (set() if i["kind"] == "cancel" else {"nonce"})
+    return json.dumps({k: v for k, v in i.items() if k not in frame}, sort_keys=True)
+
+
+def _key(i: Intent) -> str:
+    return f"{i['network']} {i['from']} {i.get('signer', i['from'])}"
+
+
+class Outbox:
+    """Keeps signed intents in an SQLite file, or in memory. Threads and processes can share it.
+
+    Use one outbox per signing key: two that sign equal payments in the same second make one intent.
+    """
+
+    def __init__(self, path: str | os.PathLike[str] = ":memory:"):
+        """Opens the file, and makes it if it is not there."""
+        if path != ":memory:":
+            os.close(os.open(path, os.O_CREAT | os.O_RDWR, 0o600))
+        self._lock = threading.Lock()
+        self._db = sqlite3.connect(path, timeout=60, isolation_level=None, check_same_thread=False)
+        self._db.execute("PRAGMA synchronous = EXTRA")  # a commit survives a loss of power
+        self._db.executescript(_SCHEMA)
+
+    def close(self) -> None:
+        """Closes the file."""
+        self._db.close()
+
+    def forget(self, reference: str) -> None:
+        """Lets a reference make a new payment. Forget only what is settled or dropped."""
+        with self._transaction() as db:
+            query = "UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?"  # it still holds its nonce
+            db.execute(query, (f"reference {reference}",))
+
+    def find(self, draft: Intent, reference: str) -> Record | None:
+        """Returns the record of a reference, or raises ReferenceConflictError if the draft has other content."""
+        with self._transaction():
+            return self._record(f"reference {reference}", draft)
+
+    def begin(
+        self, network: Network, draft: Intent, reference: str | None, nonces: Nonces, sign: Callable[[Intent], Intent]
+    ) -> Record:
+        """Signs a draft under a free nonce and keeps it, unless another call has just done so for the reference."""
+        name = str(uuid.uuid4()) if reference is None else f"reference {reference}"
+        with self._transaction() as db:
+            if record := self._record(name, draft):
+                return record
+
+            ended = int(time.time()) - _MARGIN
+            query = "DELETE FROM intents WHERE named = 0 AND state IN ('signed', 'sent', 'refused') AND expires < ?"
+            db.execute(query, (ended,))
+            signed = sign(draft if "nonce" in draft else {**draft, "nonce": self._free(_key(draft), nonces, ended)})
+            self._insert(network, name, reference is not None, signed)
+            return Record(name, (signed,), False)
+
+    def claim(self, draft: Intent) -> Record | None:
+        """Takes over an equal wish without a reference whose answer was lost."""
+        with self._transaction() as db:
+            query = "SELECT name FROM intents WHERE named = 0 AND state = 'open' AND wish = ?"
+            if (row := db.execute(query, (_wish(draft),)).fetchone()) is None:
+                return None
+            db.execute("UPDATE intents SET state = 'claimed' WHERE name = ?", row)
+            return self._record(row[0], draft)
+
+    def renew(self, network: Network, record: Record, signed: Intent) -> Record:
+        """Adds an attempt to an expired record, unless another call has just done so."""
+        with self._transaction():
+            now = self._record(record.name, signed) or record
+            if len(now.attempts) > len(record.attempts):
+                return now
+            self._insert(network, record.name, record.name.startswith("reference "), signed)
+            return Record(record.name, (*record.attempts, signed), True)
+
+    def sending(self, ids: list[str]) -> set[str]:
+        """Notes that intents are about to leave, and returns those of them that may have left before."""
+        with self._transaction() as db:
+            query = "SELECT 1 FROM intents WHERE id = ? AND state NOT IN ('signed', 'refused')"
+            before = {id for id in ids if db.execute(query, (id,)).fetchone()}
+            db.executemany("UPDATE intents SET state = 'sent' WHERE id = ?", [(id,) for id in set(ids) - before])
+            return before
+
+    def refused(self, id: str) -> None:
+        """Notes that a node refused an intent when it first left."""
+        with self._transaction() as db:
+            db.execute("UPDATE intents SET state = 'refused' WHERE id = ?", (id,))
+
+    def mark(self, id: str, state: str) -> None:
+        """Sets the state of the wish that an intent belongs to."""
+        with self._transaction() as db:
+            db.execute("UPDATE intents SET state = ? WHERE name = (SELECT name FROM intents WHERE id = ?)", (state, id))
+
+    @contextmanager
+    def _transaction(self) -> Iterator[sqlite3.Connection]:
+        with self._lock, self._db:
+            self._db.execute("BEGIN IMMEDIATE")
+            yield self._db
+
+    def _record(self, name: str, draft: Intent) -> Record | None:
+        query = "SELECT id, wish, signed FROM intents WHERE name = ? ORDER BY rowid"
+        rows = self._db.execute(query, (name,)).fetchall()
+        if rows and rows[-1][1] != _wish(draft):
+            raise ReferenceConflictError(name.removeprefix("reference "), rows[-1][0])
+        return Record(name, tuple(json.loads(row[2]) for row in rows), True) if rows else None
+
+    def _insert(self, network: Network, name: str, named: bool, signed: Intent) -> None:
+        row = (intent.intent_id(network, signed), name, named, _wish(signed), _key(signed), signed["nonce"])
+        self._db.execute(
+            "INSERT OR REPLACE INTO intents VALUES (?, ?, ?, ?, ?, ?, ?, ?, 'signed')",
+            (*row, signed["expires"], json.dumps(signed)),
+        )
+
+    def _free(self, key: str, nonces: Nonces, ended: int) -> int:
+        """Returns the lowest nonce that is neither in use nor held. An unused nonce stops the key's window, so a
+        refused intent holds its own only if it has a reference, and only while another is free."""
+        query = (
+            "SELECT nonce, state FROM intents WHERE key = ? AND nonce >= ? AND expires >= ?"
+            " AND (named OR state != 'refused')"
+        )
+        held = self._db.execute(query, (key, nonces.next, ended)).fetchall()
+        used = {nonces.next + k for k, c in enumerate(nonces.taken) if c == "1"}
+        window = range(nonces.next, nonces.floor + _WINDOW + 1) if nonces.next else range(0)
+        for taken in (used | {n for n, _ in held}, used | {n for n, state in held if state != "refused"}):
+            if free := next((n for n in window if n not in taken), 0):
+                return free
+        raise NodeError(
+            200, "nonce_out_of_window", "all nonces of the key are in use; wait until one of its intents is settled"
+        )
+
+
+@functools.cache
+def shared(node: str) -> Outbox:
+    """Returns the outbox in memory that a process's clients of one node share."""
+    return Outbox()
