@@ -77,6 +77,7 @@ type Nonce struct {
 	Signer intent.Key `json:"signer"`
 	Next   Decimal    `json:"next"`
 	Floor  Decimal    `json:"floor"`
+	Taken  string     `json:"taken,omitempty"`
 
 	SignIn string `json:"sign_in,omitempty"`
 }

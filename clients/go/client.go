@@ -262,15 +262,11 @@ func (c *Client) Wallet(ctx context.Context, key intent.Key) (*Wallet, error) {
 
 // Nonce returns the next nonce that a wallet's signing key may use.
 func (c *Client) Nonce(ctx context.Context, wallet, signer intent.Key) (*Nonce, error) {
-	return get[Nonce](ctx, c, noncePath(wallet, signer))
-}
-
-func noncePath(wallet, signer intent.Key) string {
 	q := url.Values{"wallet": {wallet.String()}}
 	if signer != wallet {
 		q.Set("signer", signer.String())
 	}
-	return "/api/user/nonce?" + q.Encode()
+	return get[Nonce](ctx, c, "/api/user/nonce?"+q.Encode())
 }
 
 // Batch fetches a batch as JSON or, with car, as a CAR file. The caller closes the result.

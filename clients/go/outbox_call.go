@@ -151,18 +151,19 @@ func (c *call) begin(ctx context.Context) {
 	}
 
 	for key, jobs := range byKey {
-		w, err := c.window(ctx, key.wallet, key.signer)
+		w, err := c.node.Nonce(ctx, key.wallet, key.signer)
 		c.each(jobs, func(j *job) error {
 			if err != nil {
-				return err
+				return fmt.Errorf("asking for the next nonce: %w", err)
 			}
+			w.Wallet, w.Signer = key.wallet, key.signer
 			return c.signFirst(j, w)
 		})
 	}
 }
 
 // signFirst gives a job a new record, or the open one that it repeats.
-func (c *call) signFirst(j *job, w *window) error {
+func (c *call) signFirst(j *job, w *Nonce) error {
 	nonce, err := c.freeNonce(w)
 	if err != nil {
 		return err

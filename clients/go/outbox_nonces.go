@@ -1,8 +1,6 @@
 package client
 
 import (
-	"context"
-	"fmt"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -26,23 +24,6 @@ type hold struct {
 	// weak reports whether the intent is not known to be on its way. Such a hold yields to a wish that
 	// finds no other nonce.
 	weak bool
-}
-
-// A window is a node's view of the nonces of a key.
-type window struct {
-	Nonce
-	// Taken has a 1 for each nonce from Next on that is in use. An older node leaves it out.
-	Taken string `json:"taken"`
-}
-
-// window asks the node for the nonces of a key.
-func (o *Outbox) window(ctx context.Context, wallet, signer intent.Key) (*window, error) {
-	w, err := get[window](ctx, o.node, noncePath(wallet, signer))
-	if err != nil {
-		return nil, fmt.Errorf("asking for the next nonce: %w", err)
-	}
-	w.Wallet, w.Signer = wallet, signer
-	return w, nil
 }
 
 func keyOf(r *record) nonceKey {
@@ -101,23 +82,29 @@ func (o *Outbox) refresh() error {
 }
 
 // freeNonce returns the lowest nonce of a window that is neither in use nor held. The caller holds o.mu.
-func (o *Outbox) freeNonce(w *window) (uint64, error) {
+func (o *Outbox) freeNonce(w *Nonce) (uint64, error) {
 	if w.Next == 0 {
 		return 0, ErrNonceWindowFull
 	}
 
+	weak := uint64(0)
 	for n := w.Next; n-w.Floor <= ledger.NonceWindow; n++ {
-		if _, held := o.held[nonceKey{w.Wallet, w.Signer, n}]; !held && !w.isTaken(n) {
+		switch h, held := o.held[nonceKey{w.Wallet, w.Signer, n}]; {
+		case isTaken(w, n):
+		case !held:
 			return n, nil
+		case h.weak && weak == 0:
+			weak = n
 		}
 	}
-	if o.held[nonceKey{w.Wallet, w.Signer, w.Next}].weak {
-		return w.Next, nil
+
+	if weak == 0 {
+		return 0, ErrNonceWindowFull
 	}
-	return 0, ErrNonceWindowFull
+	return weak, nil
 }
 
 // isTaken reports whether the node knows a nonce from w.Next on to be in use.
-func (w *window) isTaken(n uint64) bool {
+func isTaken(w *Nonce, n uint64) bool {
 	return n-w.Next < uint64(len(w.Taken)) && w.Taken[n-w.Next] == '1'
 }

@@ -57,7 +57,7 @@ func (p *payer) restart() {
 func (p *payer) serve(w http.ResponseWriter, r *http.Request) {
 	switch r.URL.Path {
 	case "/api/user/nonce":
-		var n window
+		var n Nonce
 		for ; p.nonces[n.Floor+1] == Settled; n.Floor++ {
 		}
 		for n.Next = n.Floor + 1; p.nonces[n.Next] != ""; n.Next++ {

@@ -56,6 +56,8 @@ type Nonce struct {
 	Signer intent.Key `json:"signer"`
 	Next   uint64     `json:"next,string"`
 	Floor  uint64     `json:"floor,string"`
+	// Taken has one digit per nonce from Next on, which is 1 if the nonce is in use. Those beyond it are free.
+	Taken string `json:"taken,omitempty"`
 }
 
 // Account is a wallet's account of one mint.

@@ -312,6 +312,7 @@ schemas:
     floor: all up to it are used
     next: the lowest free one, what is pending on this node counted; 0 where the window is full
     sign_in: the text of GET /api/sign-in for the signer; not for web pages
+    taken: "one digit per nonce from next on: 1 if it is used or pending, else 0; those beyond it are free"
   Outcome:
     accepted: intents
     changes: balances that change

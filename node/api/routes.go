@@ -144,13 +144,26 @@ func (s *Server) nonce(ctx context.Context, wallet, signer string) (*Nonce, erro
 			return nil, err
 		}
 	}
-	next, floor, err := s.backend.Nonce(ctx, w, k)
+	n, err := s.nonces(ctx, w, k)
 	if err != nil {
 		return nil, err
 	}
 
-	signIn := s.signInBesideNonce(requestOf(ctx), k)
-	return &Nonce{Wallet: w, Signer: k, Next: Decimal(next), Floor: Decimal(floor), SignIn: signIn}, nil
+	n.SignIn = s.signInBesideNonce(requestOf(ctx), k)
+	return n, nil
+}
+
+// A NonceBackend also tells which nonces above the lowest free one are in use.
+type NonceBackend interface {
+	Nonces(ctx context.Context, wallet, signer intent.Key) (*Nonce, error)
+}
+
+func (s *Server) nonces(ctx context.Context, wallet, signer intent.Key) (*Nonce, error) {
+	if b, ok := s.backend.(NonceBackend); ok {
+		return b.Nonces(ctx, wallet, signer)
+	}
+	next, floor, err := s.backend.Nonce(ctx, wallet, signer)
+	return &Nonce{Wallet: wallet, Signer: signer, Next: Decimal(next), Floor: Decimal(floor)}, err
 }
 
 type requestKey struct{}

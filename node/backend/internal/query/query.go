@@ -121,20 +121,6 @@ func (rd *Reader) Submit(ctx context.Context, list []*intent.Signed) ([]outcome.
 	return verdicts, nil
 }
 
-// Nonce returns the lowest nonce that neither the state nor the pool has used.
-func (rd *Reader) Nonce(_ context.Context, wallet, signer intent.Key) (next, floor uint64, err error) {
-	v, _, err := rd.State()
-	if err != nil {
-		return 0, 0, err
-	}
-	w, err := v.NonceWindow(wallet, signer)
-	if err != nil {
-		return 0, 0, fmt.Errorf("reading the nonces of %s: %w", wallet, err)
-	}
-	pending := rd.Pool.WalletNonces(wallet, signer)
-	return w.Next(func(n uint64) bool { return pending[n] }), w.Floor, nil
-}
-
 // RoundEvent returns the event of the API for what happened to a height.
 func RoundEvent(rd *Reader, r consensus.HeightEvent) wire.RoundEvent {
 	e := wire.RoundEvent{State: wire.RoundStep(r.Kind.String()), Height: r.Height, Generation: r.Generation}
