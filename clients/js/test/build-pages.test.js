@@ -59,6 +59,10 @@ const followed = {
     const ids = new Set(said.match(/bafkrei[a-z2-7]{52}/g));
     assert.equal(ids.size, 1, `one payment, however often it is run:\n${said}`);
   },
+  'payments.md': (said) => {
+    assert.match(said, /wallet#pay:\w+\?amount=2&memo=order\+7/, said);
+    assert.match(said, /order 7 is paid by \w+/, said);
+  },
   'sessions.md': (said) => {
     assert.match(said, /the game may spend 2 TUSD/, said);
     assert.equal(said.match(/match 1 is paid/g)?.length, 2, said);

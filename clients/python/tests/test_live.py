@@ -73,8 +73,13 @@ class Live(unittest.TestCase):
         self.assertEqual(first, second)
         status = self.client.wait(first, timeout=DEADLINE)
         self.assertEqual((status.state, status.header.height), ("settled", 1))
-        [entry] = self.client._ask(f"/api/wallets/{payee.address}")["entries"]
-        self.assertEqual(entry["balance"], "3500000")
+        self.assertEqual(self.client.balances(payee.address)["TUSD"].balance, 3_500_000)
+
+        self.assertEqual([(p.id, p.intent["from"]) for p in self.client.payments(payee.address)], [(first, payer.address)])
+        self.assertEqual(self.client.wait_for_payment(self.client.request(payee.address, "TUSD", "2.5", "invoice 7"), DEADLINE).id, first)
+        other = self.client.network.mints[1].symbol
+        for wrong in (("TUSD", "2.500001", "invoice 7"), (other, "0.000001", "invoice 7"), ("TUSD", "2.5", "invoice")):
+            self.assertIsNone(self.client.find_payment(self.client.request(payee.address, *wrong)), wrong)
 
         stranger = Keypair(bytes(range(32)))
         with self.assertRaises(IntentError) as caught:
