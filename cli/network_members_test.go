@@ -116,7 +116,7 @@ func TestOperatorsApproveChanges(t *testing.T) {
 	s.expect(2, "is no member's", "network", "remove", "mine", "--home", candidate, "--node", api)
 
 	s.in = "{}"
-	s.expect(2, "this is no request to join", "network", "admit", "-", "--home", home, "--node", api)
+	s.expect(2, "this is not a request to join", "network", "admit", "-", "--home", home, "--node", api)
 	s.in = s.expect(0, "mine", "network", "join", "--home", candidate, "--name", "mine")
 	s.expect(2, "another member is called mine", "network", "admit", "-", "--home", home, "--node", api)
 	s.in = s.expect(0, "again", "network", "join", "--home", home, "--name", "again")

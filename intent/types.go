@@ -97,7 +97,7 @@ type Network struct {
 // A Code is a stable code: the reason why an intent is refused or pending, or its end.
 type Code string
 
-// The codes. docs/spec/intent.md defines when each applies.
+// The codes, generated from node/api/codes.yaml. docs/api.md explains each.
 const (
 	BadEncoding      Code = "bad_encoding"
 	BadSignature     Code = "bad_signature"

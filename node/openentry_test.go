@@ -40,7 +40,7 @@ func TestAnEntryForAnotherWallet(t *testing.T) {
 	}
 	account := intent.Key(w.addr.Associated(solana.PublicKey(w.people[1].Public), w.mint))
 	refused("and the wallet has 0 SOL; send it some", func(*client.VaultMove) {})
-	refused("is no mint of this network", func(m *client.VaultMove) { m.Mint = payee.Public })
+	refused("is not a mint of this network", func(m *client.VaultMove) { m.Mint = payee.Public })
 	refused("already", func(m *client.VaultMove) { m.Owner = &w.people[1].Public })
 	refused("its wallet is "+w.people[1].Public.String(), func(m *client.VaultMove) { m.Owner = &account })
 	refused("only open takes an owner", func(m *client.VaultMove) { m.Move = client.MoveCancel })

@@ -58,11 +58,11 @@ var (
 	// ErrNotReady means that the node cannot check or answer now, but can later.
 	ErrNotReady = errors.New("the node is not ready")
 	// ErrBadCursor means that `after` is not the `next` of any page.
-	ErrBadCursor = errors.New("not the next of a page")
+	ErrBadCursor = errors.New("the cursor is not valid")
 )
 
 // ErrBadValue means that an operator's call names an impossible value; its text has the reason.
-var ErrBadValue = errors.New("cannot be so")
+var ErrBadValue = errors.New("the value is not valid")
 
 // A PrunedError means that a height is settled and this node does not keep it. Archives have it.
 type PrunedError struct {

@@ -33,8 +33,8 @@ func (s *Server) registerBatch(o operations) {
 		typeJSON: {Schema: schema}, typeCAR: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}}}
 	huma.Register(o.api, op, func(ctx context.Context, in *batchIn) (*huma.StreamResponse, error) {
 		if _, err := cid.Decode(in.CID); err != nil || len(in.CID) > param.MaxCID {
-			return nil, problem.BadParameter("cid", "that is no CID",
-				"Give the CID as /api/rounds has it, for instance bafyrei….")
+			return nil, problem.BadParameter("cid", "cid is not a valid CID",
+				"Use a CID from /api/rounds, such as bafyrei….")
 		}
 		if err := param.OneOf("format", in.Format, "json", "car"); err != nil {
 			return nil, err

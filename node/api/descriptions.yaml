@@ -1,551 +1,517 @@
+# The words of the OpenAPI document, and so of docs/api.md. Run `go test ./node/api -update` after a change.
+parameters: # by name, unless an operation describes its own
+  after: The `next` of the previous page.
+  height: The height, counted from 1.
+  id: The intent's id, which is the CID of its signed text.
+  key: The wallet's key.
+  limit: The page size, 50 by default and at most 200.
 operations:
-  getActivity:
-    summary: What netting saved, in total and over the last heights
-  listAsks:
-    summary: Open asks. With several filters a page can be short or empty; the list ends where next is left out
-    parameters:
-      issuer: key of the items' issuer
-      mint: key of the mint of the price
-      from: key of the wallet that sells
-      order: id by default; price puts the lowest price per unit first, and needs item and mint
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
-  getBatch:
-    summary: "A batch: its root and a page of its intents, or its blocks"
-    parameters:
-      cid: of the batch's root block
-      format: car for the blocks themselves, bundles included
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
-  streamEvents:
-    summary: What happens, as server-sent events
-    description: "Events: round and settled (RoundEvent), pool (PoolStats), peer (PeerEvent), health (Health). With wallet, only wallet (WalletEvent): each decided, settled or undone height that has an intent of the wallet's or pays it. A client that is slow loses some."
-    parameters:
-      wallet: "key of a wallet: only what concerns it"
-  getEvidence:
-    summary: Members that contradicted themselves, with proof
-  submitIntents:
+  submitIntents: &submit
     summary: Submit signed intents
-    description: The status is 202 if at least one intent is accepted or known, otherwise that of the first error. The results are in the order of the intents.
+    description: The status is 202 if at least one intent is accepted or known, and otherwise that of the first refusal. The results are in the order of the intents.
+  createSessionKey:
+    <<: *submit
+    summary: Submit signed session intents
   getIntent:
-    summary: What became of an intent
+    summary: Get the status of an intent
     parameters:
-      id: CID of the signed text
-      members: "true: ask the members whether they have the intent while it is pending, which takes up to a second"
+      members: If true, the node asks the members whether they have the pending intent, which takes up to a second.
   followIntent:
-    summary: Follow an intent to its end, as server-sent events
-    description: "Events: status (IntentStatus, with members), at once and after each change. The stream ends when the intent is settled or dropped. A client that connects again gets the newest status first."
+    summary: Follow an intent with server-sent events
+    description: The stream sends a `status` event (IntentStatus, with members) on connecting and after each change. It ends when the intent is settled or dropped.
+  getNonce:
+    summary: Get the next nonce of a signing key
     parameters:
-      id: CID of the signed text
-  getItemOf:
-    summary: An item and its owner, by issuer and name
+      wallet: The wallet's key.
+      signer: The session key that will sign. The default is the wallet itself.
+  getWallet:
+    summary: Get a wallet's entries, items and sessions
+  getHistory:
+    summary: List a wallet's intents and vault events, newest first
     parameters:
-      issuer: the issuer's key
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
+      format: Use `csv` for a spreadsheet. The Link header then has the next page.
+      all: With `csv`, returns all pages in one file.
+      direction: Use `in` for what the wallet received and `out` for what it paid.
+      kind: The kind of intent or event, such as pay, buy, deposit or withdraw.
+      mint: The mint's key.
+      with: The key of the wallet that pays or is paid.
+      memo: The whole memo, such as the reference of a payment request.
+      since: The earliest time, in unix seconds.
+      until: The first time that is excluded, in unix seconds.
+  draftVaultTransaction:
+    summary: Build the next transaction of a deposit or withdrawal, or one that opens an entry, for the paying wallet to sign
+    parameters:
+      extended: If true, the draft includes a deposit's owner check, a transfer hook's accounts, a required memo or a closing's top-up.
+  listVaultEvents:
+    summary: List the vault's finalised events, oldest first
+    parameters:
+      after: The number of the event after which the page begins, such as the `next` of the previous page.
+  sendVaultTransaction:
+    summary: Relay a signed vault transaction to the chain
+  getVaultTransaction:
+    summary: Get the state of a vault transaction
+    parameters:
+      signature: The transaction's signature.
+  getVaultWallet:
+    summary: Get a wallet's funds outside the vault and the progress of its withdrawals
+  getVaultItems:
+    summary: List the items that a wallet can deposit or has in the vault
+  listAsks:
+    summary: List open asks
+    description: With several filters, a page can be short or empty. The list ends when `next` is absent.
+    parameters:
+      item: The item, or the mint of fungible goods.
+      issuer: The key of the items' issuer.
+      mint: The key of the mint that the price is in.
+      from: The seller's key.
+      order: The default is `id`. `price` puts the lowest price per unit first, and requires `item` and `mint`.
   getItem:
-    summary: An item, its owner, and who sold it to whom for how much
+    summary: Get an item, its owner and its sales
     parameters:
-      item: issuer key and name; the slash between them as %2F
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
+      item: The issuer's key and the name, with the slash between them written as %2F.
+  getItemOf:
+    summary: Get an item by its issuer and name
+    parameters:
+      issuer: The issuer's key.
+      name: The item's name.
+  listRounds:
+    summary: List decided heights, newest first
+  getRound:
+    summary: Get a decided height
+  getProof:
+    summary: Get the proof that a height accepted an intent
+  getStatement:
+    summary: Get a wallet's statement of a settled height
+  getPicture:
+    summary: Draw a height's gross flows beside what netting left to pay
+    parameters:
+      mint: The key of one of the network's mints. The default is the first in the network file.
+      narrow: If true, the two halves are stacked for a narrow screen.
+  getBatch:
+    summary: Get a batch's root and a page of its intents, or its blocks
+    parameters:
+      cid: The CID of the batch's root block.
+      format: Use `car` for the blocks themselves, including the bundles.
+  getActivity:
+    summary: Get what netting saved, in total and in recent heights
+  streamEvents:
+    summary: Follow the node with server-sent events
+    description: The events are `round` and `settled` (RoundEvent), `pool` (PoolStats), `peer` (PeerEvent) and `health` (Health). A slow client loses events.
+    parameters:
+      wallet: A wallet's key. The stream then has only `wallet` events (WalletEvent), one for each decided, settled or undone height that has an intent of the wallet or pays it.
+  getEvidence:
+    summary: List the proofs that members contradicted themselves
   approveChange:
-    summary: Hand in a member's operator's approval of a change of the members
-    description: The approval is signed by the member's key, so anyone may hand it in; `paradox network admit` and `remove` make it.
+    summary: Submit an operator's approval of a change of members
+    description: The member's key signs the approval, so anyone can submit it.
+  nameSuccessor:
+    summary: Submit an operator's statement that names the successor network
+    description: The member's key signs the statement, so anyone can submit it.
   getNetwork:
-    summary: The network
-  collect:
-    summary: Free blocks that nothing pins
+    summary: Get the network's parameters and current members
+  listPeers:
+    summary: List the connected peers and the state of each bootstrap address
+  getStats:
+    summary: Get the node's counters and sizes
+  getStatus:
+    summary: Get a summary of the node
+  health:
+    summary: Get the results of the node's health checks, with remedies
+    description: An unhealthy node answers with status 503 and the same body.
+  live:
+    summary: Check that the process is alive
+  ready:
+    summary: Check that the node accepts intents
+  getSignIn:
+    summary: Get a text to sign in with
+    parameters:
+      key: The key of the operator's wallet.
+      scheme: The scheme of the requesting page's address, which wallets compare. The default is `http`.
+  signIn:
+    summary: Exchange a signed text for a token, once
+  signOut:
+    summary: Revoke the token
+  setLogLevel:
+    summary: Change the log level until the next start
+  setHistory:
+    summary: Change how much history is kept until the next start
+    description: Heights beyond the new bounds are deleted soon.
   dial:
     summary: Connect to a peer
-  setHistory:
-    summary: Change how much history is kept, until the next start. What exceeds the bounds is deleted soon
-  setLogLevel:
-    summary: Change what is logged, until the next start
-  signOut:
-    summary: End the token
-  listPeers:
-    summary: Connected peers, and what became of bootstrap addresses
-    parameters:
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
-  listRounds:
-    summary: Heights, the newest first
-    parameters:
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
-  getRound:
-    summary: A decided height
-    parameters:
-      height: from 1
-  getPicture:
-    summary: "A drawing of a height: gross flows beside what netting left to pay"
-    parameters:
-      height: from 1
-      mint: key of a mint of the network; the first of the network file if left out
-      narrow: "for a narrow screen: the two halves below each other"
-  getProof:
-    summary: Proof that a height took an intent
-    parameters:
-      height: from 1
-      id: CID of the signed text
-  getStatement:
-    summary: "A wallet's statement of a settled height: opening, in, out, closing"
-    parameters:
-      height: from 1
-      key: the wallet's key
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
-  createSessionKey:
-    summary: Submit signed session intents
-    description: The status is 202 if at least one intent is accepted or known, otherwise that of the first error. The results are in the order of the intents.
-  getSignIn:
-    summary: A text to sign in with
-    parameters:
-      key: the operator's wallet
-      scheme: of the address of the page that asks, which wallets compare; http by default
-  signIn:
-    summary: "Sign in: a signed text, once, for a token"
-  getStats:
-    summary: The node's numbers
-  getStatus:
-    summary: The node at a glance
-  nameSuccessor:
-    summary: Hand in a member's operator's statement on the network that succeeds this one
-    description: The statement is signed by the member's key, so anyone may hand it in; `paradox network successor` makes it.
-  getNonce:
-    summary: What nonce a signing key may use next
-    parameters:
-      wallet: the wallet's key
-      signer: the session key that will sign; the wallet itself by default
-  draftVaultTransaction:
-    summary: Build the next transaction of a deposit or withdrawal, or one that opens an entry for any wallet, for the wallet that pays to sign
-    parameters:
-      extended: add a deposit's owner check, a hook's accounts, a memo or a closing's top-up
-  listVaultEvents:
-    summary: All finalised events of the vault, the oldest first
-    parameters:
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: "the number of an event: those behind it; the next of the page before is one"
-  sendVaultTransaction:
-    summary: Pass a signed transaction with the vault on to the chain
-  getVaultTransaction:
-    summary: How far a transaction has come
-    parameters:
-      signature: of the transaction
-  getVaultWallet:
-    summary: What a wallet has outside the vault, and how far its withdrawals are
-    parameters:
-      key: the wallet's key
-  getVaultItems:
-    summary: The items that a wallet can deposit, and those that it has in the vault
-    parameters:
-      key: the wallet's key
-  getWallet:
-    summary: Entries, items and sessions of a wallet
-    parameters:
-      key: the wallet's key
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
-  getHistory:
-    summary: Everything that moved a wallet's money or items, and its vault events, the newest first
-    parameters:
-      key: the wallet's key
-      format: csv for a spreadsheet; the header Link has the next page
-      all: "with csv: all pages in one file"
-      direction: "in: what the wallet got; out: what it paid"
-      kind: of an intent or an event, such as pay, buy, deposit, withdraw
-      mint: key of the mint
-      with: key of the wallet that pays or is paid
-      memo: the whole memo, such as the reference of a payment request
-      since: unix seconds
-      until: unix seconds; what happened then is left out
-      limit: how many; 50 by default, and more than 200 counts as 200
-      after: the next of the page before
-  health:
-    summary: What is well, what is not, and what to do
-    description: "503 where it is unhealthy, with the same body."
-  live:
-    summary: The process is alive
-  ready:
-    summary: The node takes intents now
+  collect:
+    summary: Delete the blocks that are not pinned
 schemas:
   Acceptance:
-    batch: CID of the batch's root block
-    time: the header's
-    view: of the certificate
+    batch: &batch The CID of the batch's root block.
+    time: &time The header's time.
+    view: The certificate's view.
   Activity:
-    changes: balance changes that settled them
-    height: the last one
-    heights: the last 60 that were settled, the oldest first
-    legs: transfers that they mean
-    since: the first height that is counted
+    changes: The number of balance changes that settled the intents.
+    height: The last height that is counted.
+    heights: The last 60 settled heights, oldest first.
+    legs: &legs The number of transfers that the intents make.
+    since: The first height that is counted.
   ActivityPoint:
-    decided_ms: how long its intents waited at this node for the decision, on average
-    final_ms: from the decision to the settlement, finalised
-    gross: by mint
-    net: by mint
-    time: the header's
+    decided_ms: How long the height's intents waited at this node for the decision, on average.
+    final_ms: The time from the decision to the finalised settlement.
+    gross: &gross The volume before netting, by mint.
+    net: &net The volume after netting, by mint.
+    time: *time
   Approved:
-    changes: all that wait
+    changes: All pending changes.
   Batch:
-    count: intents
-    intents: a page of them, in batch order
-    previous: CID of the batch before; null for the first
+    count: &count The number of intents.
+    intents: A page of the intents, in batch order.
+    previous: The CID of the previous batch, or null for the first.
   Bundle:
-    taken: places in the bundle
+    taken: The indexes of the accepted intents in the bundle.
   Change:
-    approved: names of the members whose operators have approved it
-    epoch: whose members it changes; it lapses with the epoch
-    expires: when the first of the approvals lapses
-    member: the member that joins or leaves
-    own: this node's operator has approved it
-    threshold: a quorum weighs more
-    weight: of those
+    approved: The names of the members whose operators have approved the change.
+    epoch: The epoch whose members it changes. The change lapses with that epoch.
+    expires: When the first of the approvals lapses.
+    member: The member that joins or leaves.
+    own: Whether this node's operator has approved the change.
+    threshold: &threshold The weight that a quorum must exceed.
+    weight: The total weight of the approving members.
   Check:
-    remedy: what to do
+    remedy: &remedy What to do about it.
   Collected:
-    kept: blocks
-    removed: blocks
+    kept: The number of blocks kept.
+    removed: The number of blocks deleted.
   Entry:
-    requested: asked for on chain
+    requested: The amount that the wallet has asked to withdraw on chain.
   Evidence:
-    proof: "both votes as they travel, dag-cbor: anybody can verify them"
-    votes: the two
+    proof: Both votes in dag-cbor, which anyone can verify.
+    votes: The two conflicting votes.
   Gap:
-    first: the first height that is missing
-    last: the last height that is missing
+    first: The first missing height.
+    last: The last missing height.
   Happening:
-    amount: of the event; of an intent, what the payee gets. A request of 18446744073709551615 is one of everything, which comes before the entry is closed
-    balance: "the wallet's, of that mint: of an intent after its height, all of whose intents take effect at once; of an event when the height that counted it opened"
-    counterparty: "of an intent: the wallet that is paid, or that pays; of delegate: the key that may act"
-    direction: "out: the wallet pays, or withdraws; in: it is paid or deposits, or an item is made for it; none: it moves nothing of the wallet's"
-    due: "of an event that is final on chain and that no settled height has counted: the first height that can. It begins when the network has an intent to settle, and intents can spend a deposit in it"
-    entry: of the event
-    event: "close: the entry is gone, and its rent went back to who paid it; landing: the height paid the wallet for landing the chunks of the one before"
-    fee: of an intent that the wallet pays, on top of the amount
-    height: that took the intent, or counted the event
-    item: "of an intent: the item, or the mint of fungible goods, that is offered, sold or made; of an event: the item that goes into the vault or out of it"
-    leg: "of a sale of fungible goods, which has two entries with one id: money has the price, with the goods as item and quantity; goods has their mint and amount, in the other direction"
-    memo: of an intent
-    mint: of the event, or of the payment
-    number: of the event
-    quantity: of fungible goods
-    state: "accepted: decided, and revocable until it is settled"
-    time: "of an intent: the header's, or when this node had it; of an event: that of the height that counted it, and before that the chain's, estimated from the slot"
-    waits: "of a pending intent that a height has passed over: the reason"
+    amount: The event's amount, or what the intent's payee receives. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
+    balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once. For an event, the balance at the opening of the height that counted it.
+    counterparty: The wallet that pays or is paid. For `delegate`, the key that may act.
+    direction: "`out` if the wallet pays or withdraws; `in` if it is paid, deposits or is issued an item; `none` if nothing of the wallet's moves."
+    due: The first height that can count a final event which no settled height has counted. That height begins when the network has an intent to settle, and its intents can spend a deposit.
+    entry: The number of the event's entry.
+    event: "`close` means that the entry is gone and its rent was returned. `landing` means that the height paid the wallet for landing the previous height's chunks."
+    fee: The fee that the wallet pays on top of the amount.
+    height: The height that accepted the intent or counted the event.
+    item: The item or fungible mint that an intent offers, sells or issues, or the item that an event moves into or out of the vault.
+    leg: A sale of fungible goods has two entries with one id. `money` has the price, with the goods as item and quantity. `goods` has their mint and amount, in the other direction.
+    memo: The intent's memo.
+    mint: The mint of the event or payment.
+    number: The event's number.
+    quantity: &quantity The quantity of fungible goods.
+    state: An `accepted` intent is decided, but revocable until it is settled.
+    time: For an intent, the header's time, or when this node received it. For an event, the time of the height that counted it; until then, an estimate from the slot.
+    waits: Why a height has passed over the pending intent.
   Header:
-    count: intents
-    digest: what commits sign
-    leader: of its first proposal
-    members: where they change
-    view: of its first proposal
+    count: *count
+    digest: The digest that commits sign.
+    leader: The leader that first proposed the header.
+    members: The new members, if they change.
+    view: The view in which the header was first proposed.
+  Rounds: &incomplete
+    archives: &archives The HTTP APIs of peers that claim to keep the missing heights.
+    first: If heights are missing, the height from which the list is complete.
+    missing: The heights that this node lacks and that may belong to the list.
+    notice: A readable warning about the missing heights.
   History:
-    archives: "with missing: HTTP APIs of peers that claim to keep them"
-    first: "with missing: the height from which on the list is complete"
-    missing: heights that this node lacks and that may belong to the list
-    notice: "with missing: the same for people"
-    unsettled: "on the first page: what the wallet signed and no height has settled, at most 200, and what the decided height pays it"
+    <<: *incomplete
+    unsettled: On the first page, up to 200 unsettled intents of the wallet, and what the decided height pays it.
   HistoryLimits:
-    size: of the data directory, such as 2GiB
+    size: The maximum size of the data directory, such as 2GiB.
   Holders:
-    answered: members that answered, this node included
-    held: members that have it
-    members: all
+    answered: The number of members that answered, including this node.
+    held: The number of members that have the intent.
+    members: The total number of members.
   IncompatiblePeer:
-    member: name, of a member
-    since: unix seconds of the first refusal
-    versions: that it speaks
+    member: &member The peer's name, if it is a member.
+    since: When the peer was first refused.
+    versions: The protocol versions that the peer speaks.
   Intent:
-    amount: base units
-    ask: id of the ask that is bought
-    created: unix seconds
-    expires: unix seconds
-    fee: base units; left out where zero
-    from: the wallet whose funds or items move
-    item: "<issuer key>/<name>, or a mint"
-    max_volume: a session's limit, base units
-    mint: a mint of the network
-    network: name and base58 hash of the network
-    nonce: unique per wallet and signing key
-    quantity: base units of a fungible ask
-    sig: base58, or standard padded base64, of the Ed25519 signature over what v says
-    signer: the session key that signs; left out where from signs
-    to: payee, only buyer, session key or first owner
-    v: "what the signature covers: 1 (or left out) the text, 3 Solana's off-chain message around it"
+    amount: The amount in base units.
+    ask: The id of the ask that is bought.
+    created: When the intent becomes valid, in unix seconds.
+    expires: When the intent expires, in unix seconds.
+    fee: The fee in base units, omitted if zero.
+    from: The wallet whose funds or items move.
+    item: An item as `<issuer key>/<name>`, or a mint.
+    max_volume: A session's limit in base units.
+    mint: One of the network's mints.
+    network: The network's name and base58 hash.
+    nonce: A number that is unique per wallet and signing key.
+    quantity: The base units that a fungible ask offers.
+    sig: The Ed25519 signature, in base58 or standard padded base64.
+    signer: The session key that signs, omitted if `from` signs.
+    to: The payee, the only allowed buyer, the session key or the first owner.
+    v: What the signature covers. 1, the default, is the text; 3 is Solana's off-chain message around it.
   IntentStatus:
-    accepted: revocable until settled
-    pending: why it waits
-    progress: how far it has come, and what it waits for
-    received: when this node had it; left out where it came with a batch
+    accepted: The height that accepted the intent, revocable until it is settled.
+    pending: Why the intent waits.
+    progress: How far the intent has come, and what it waits for.
+    received: When this node received the intent, omitted if it came with a batch.
   Item:
-    archives: "with missing: HTTP APIs of peers that claim to keep them"
-    first: "with missing: the height from which on the list is complete"
-    history: a page of the owners, the newest first, as far as this node has seen them
-    leaving: "whether the owner has asked the vault for it: then it is not sold"
-    missing: heights that this node lacks and that may belong to the list
-    next: of the owners
-    notice: "with missing: the same for people"
-    on_chain: "whether its token lies in the vault: then the owner can withdraw it; any other item is gone if the network stops"
+    <<: *incomplete
+    history: A page of the owners that this node has seen, newest first.
+    leaving: Whether the owner has asked to withdraw the item, which stops its sale.
+    next: The cursor of the next page of owners.
+    on_chain: Whether the item's token is in the vault, so that the owner can withdraw it. Any other item is lost if the network stops.
   ItemOwner:
-    from: the seller, or the issuer
-    id: of the purchase or the issue; left out where this node no longer has it
-    mint: of the price
-    price: left out where the item was issued
-    time: the header's
+    from: The seller or the issuer.
+    id: The id of the purchase or issue, omitted if this node has deleted it.
+    mint: The mint that the price is in.
+    price: The price, omitted if the item was issued.
+    time: *time
   LogLevel:
-    level: the least severe that is logged
+    level: The least severe level that is logged.
   Network:
-    bootstrap: multiaddrs of peers to dial first, this node's among them
-    changes: of the members, which operators have approved and the committee has not decided
-    max_age: seconds
-    members: of the next height
-    successor: the network to which wallets should move
-    threshold: a quorum weighs more
-    time: of the founding
+    bootstrap: The multiaddrs of the peers to dial first, including this node's.
+    changes: &changes The changes of members that operators have approved and the committee has not decided.
+    max_age: The longest lifetimes of intents, in seconds.
+    members: The members of the next height.
+    successor: &successor The network to which wallets should move.
+    threshold: *threshold
+    time: When the network was founded.
   NetworkChain:
-    cluster: genesis hash
-    drop_time: seconds
-    gap: slots that the vault stays free after a height
-    withdraw_delay: seconds
+    cluster: The cluster's genesis hash.
+    drop_time: The seconds after which an unfinished settlement can be dropped.
+    gap: The number of slots for which the vault stays free after a height.
+    withdraw_delay: The seconds after which a requested withdrawal can be taken without the network.
   Nonce:
-    floor: all up to it are used
-    next: the lowest free one, what is pending on this node counted; 0 where the window is full
-    sign_in: the text of GET /api/sign-in for the signer; not for web pages
-    taken: "one digit per nonce from next on: 1 if it is used or pending, else 0; those beyond it are free"
+    floor: All nonces up to this one are used.
+    next: The lowest nonce that is neither used nor pending on this node, or 0 if the window is full.
+    sign_in: The text of GET /api/sign-in for the signer. Web pages do not get it.
+    taken: One digit per nonce from `next` on, 1 if it is used or pending and otherwise 0. Later nonces are free.
   Outcome:
-    accepted: intents
-    changes: balances that change
-    gross: "by mint: what would move one by one"
-    items: items that change hands
-    legs: transfers that they mean
-    net: "by mint: what moves"
+    accepted: The number of accepted intents.
+    changes: The number of balances that change.
+    gross: *gross
+    items: The number of items that change hands.
+    legs: *legs
+    net: *net
   Peer:
-    latency_ms: left out until measured
-    member: name, of a member
-    score: below -1000 it is not listened to
-    version: "of the node protocol that both use; 0: no node of this network"
-    versions: of the node protocol that the peer speaks; left out where version is 0
+    latency_ms: The latency, omitted until it is measured.
+    member: *member
+    score: The gossip score. A peer below -1000 is ignored.
+    version: The protocol version in use, or 0 if the peer is not a node of this network.
+    versions: The protocol versions that the peer speaks, omitted if `version` is 0.
   PeerAddress:
-    address: a multiaddr that ends in /p2p/ID
+    address: A multiaddr that ends in /p2p/ID.
   PeerEvent:
-    peers: connected now
+    peers: The number of peers now connected.
   PeerLimits:
-    connections: above which connections of peers that are not members are trimmed
-    conns_per_address: from one IPv4 address or IPv6 /64; members have places of their own beside these
-    refused: "inbound connections refused since the start, by reason: address, rate, full, banned"
+    connections: The number of connections above which those of non-members are trimmed.
+    conns_per_address: The limit for one IPv4 address or IPv6 /64. Members have separate slots.
+    refused: The inbound connections refused since the start, by reason (address, rate, full, banned).
   Peers:
-    addresses: this node's, as told to others
-    id: this node's
-    incompatible: nodes of this network that are refused because they share no version with this one
-    peers: with a direct connection
-    versions: of the node protocol that this node speaks
+    addresses: The addresses that this node announces.
+    id: This node's peer id.
+    incompatible: The nodes of this network that are refused because they share no protocol version with this one.
+    peers: The directly connected peers.
+    versions: The protocol versions that this node speaks.
   PoolStats:
-    asks: of them, resting
-    free: not taken by a height that waits to be settled
-    oldest: when the oldest that waits came
+    asks: The number of open asks in the pool.
+    free: The number of intents that no unsettled height has accepted.
+    oldest: When the oldest waiting intent arrived.
   Problem:
-    archives: "with first: HTTP APIs of peers that claim to keep all heights"
-    code: stable
-    field: the parameter or field at fault
-    first: "with the code pruned, and with not_found for an intent if the node lacks old heights: the first height that it keeps"
-    missing: "with first: the heights that the node lacks"
-    remedy: what to do
-    type: "about:blank: title and code say it all"
+    archives: *archives
+    code: A stable code, listed under Codes in /api.md.
+    field: &field The parameter or field at fault.
+    first: The first height that the node keeps. It is set with `pruned`, and with `not_found` for an intent if the node lacks old heights.
+    missing: The heights that the node lacks, if `first` is set.
+    remedy: *remedy
+    type: Always `about:blank`.
   Progress:
-    applied: of them, as last seen
-    chunks: chunks of its height's settlement
-    expires: when it is dropped if no height has taken it
-    funds: of an intent that waits for them, or of the one that it waits behind
-    height: that has the intent; of one that is held, the next that can take it
-    members: with members=true, while it is pending; left out where the node asks for too many intents already
-    next: what it waits for; left out at the end
-    step: the last one that is done
+    applied: The number of chunks that the node has seen applied.
+    chunks: &chunks The number of chunks in the height's settlement.
+    expires: When the intent is dropped unless a height has accepted it.
+    funds: The funds that this intent lacks, or the one that it waits behind.
+    height: The height that has the intent or, while it is held, the next one that can accept it.
+    members: The members that have the pending intent, if `members=true`. It is omitted if the node is asking about too many intents.
+    next: What the intent waits for, omitted at the end.
+    step: The last completed step.
   Proof:
-    epochs: "after a change of members: the certificates that made the changes, from the first on"
-    header_body: canonical dag-cbor
-    leaf: data of the leaf
-    path: RFC 6962, SHA-256
-    size: leaves of the tree
+    epochs: The certificates of all changes of members, oldest first.
+    header_body: The header in canonical dag-cbor.
+    leaf: The leaf's data.
+    path: The audit path (RFC 6962, SHA-256).
+    size: The number of leaves in the tree.
   Reachability:
-    confirmed: addresses that peers could dial
-    hole_punches: relayed connections that became direct since the start
-    hole_punches_failed: relayed connections that did not become direct
-    mapped: addresses whose ports the router forwards to this node
-    refuted: addresses that peers could not dial
-    relayed: addresses through relays
-    relayed_peers: ids of peers that are connected through relays only; they are not among peers
-    state: "local: not on the internet; relayed: only through other nodes, whose connections carry no gossip; none: not at all"
-    untested: public addresses that no peer has tried yet
+    confirmed: The addresses that peers could dial.
+    hole_punches: The number of relayed connections that became direct since the start.
+    hole_punches_failed: The number of relayed connections that did not become direct.
+    mapped: The addresses whose ports the router forwards to this node.
+    refuted: The addresses that peers could not dial.
+    relayed: The addresses through relays.
+    relayed_peers: The ids of peers that are connected only through relays, and are not in `peers`.
+    state: "`local` means not on the internet, `none` unreachable, and `relayed` reachable only through other nodes, whose connections carry no gossip."
+    untested: The public addresses that no peer has tried yet.
   Result:
-    closing: "with no_entry: the wallet has an entry, and is closing it. It can cancel that, or open another one afterwards"
-    code: why it is refused
-    detail: the same for people, and what would be right
-    field: the field at fault
-    id: CID of the signed text; null where no text can be rendered
-    pending: of an intent that is taken and cannot be settled with what the wallet has now
-    remedy: what to do, where the payer can
-    state: of an intent that is taken or known
+    closing: With `no_entry`, whether the wallet is closing its entry. It can cancel that, or open another entry afterwards.
+    code: Why the intent is refused, listed under Codes in /api.md.
+    detail: A readable explanation of the refusal.
+    field: *field
+    id: The CID of the signed text, or null if no text can be rendered.
+    pending: Why the wallet's present funds cannot settle an admitted intent.
+    remedy: What the payer can do about the refusal.
+    state: The state of an admitted or known intent.
   Round:
-    decided: when this node knew
+    decided: When this node learned of the decision.
   RoundEvent:
-    round: left out where it was undone
-  Rounds:
-    archives: "with missing: HTTP APIs of peers that claim to keep them"
-    first: "with missing: the height from which on the list is complete"
-    missing: heights that this node lacks and that may belong to the list
-    notice: "with missing: the same for people"
+    round: The round, omitted if it was undone.
   Saving:
-    gross: what would have moved one by one
-    net: what moved
+    gross: The volume before netting.
+    net: The volume after netting.
   Settlement:
-    applied: chunks, as last seen
-    error: of this node's last attempt
-    milliseconds: from the decision to the settlement, as this node saw them
-    slot: finalised
-    time: when this node saw it settled
+    applied: The number of chunks that the node has seen applied.
+    chunks: *chunks
+    error: The error of this node's last attempt.
+    milliseconds: The time from the decision to the settlement, as this node saw them.
+    slot: The finalised slot of the settlement.
+    time: &settled When this node saw the height settled.
   Shortfall:
-    needs: the fee included
+    needs: The amount needed, including the fee.
   SignIn:
-    sig: base58 of the Ed25519 signature over the text
-    text: as it was handed out
+    sig: The Ed25519 signature over the text, in base58.
+    text: The text, exactly as the node issued it.
   SignInInput:
-    domain: the host that was asked
-    nonce: for one use
+    domain: The host of the request.
+    nonce: A nonce for a single use.
   SignInText:
-    input: "for a wallet with solana:signIn, which makes the same text of it"
-    text: Sign-In with Solana; for one use, by this key, at this host
+    input: The input from which a wallet with solana:signIn makes the same text.
+    text: A Sign-In with Solana text for a single use, by this key and at this host.
   SignedIn:
-    token: "for Authorization: Bearer"
+    token: The bearer token for the Authorization header.
   Stated:
-    members: names of those whose operators have made the same statement
-    threshold: a quorum weighs more, and announces the successor
-    weight: of those
+    members: The names of the members whose operators have made the same statement.
+    threshold: The weight that must be exceeded to announce the successor.
+    weight: The total weight of those members.
   Statement:
-    balances: one a mint of which the wallet has an entry, in the order of the network file
-    batch: CID of the batch's root block
-    gained: items that the wallet did not have before
-    given: items that the wallet no longer has
-    intents: a page of those that the wallet signed, or that moved anything of its, in batch order
-    next: of the intents
-    time: the header's
+    balances: One line per mint in which the wallet has an entry, in the order of the network file.
+    batch: *batch
+    gained: The items that the wallet gained.
+    given: The items that the wallet gave up.
+    intents: A page of the intents that the wallet signed or that moved its funds or items, in batch order.
+    next: The cursor of the next page of intents.
+    time: *time
   StatementIntent:
-    amount: what the payee gets
-    counterparty: who is paid, or pays
-    direction: "out: the wallet pays; in: it is paid, or an item is made for it; fee: it gets the fee alone; none: it signed what moves nothing by itself"
-    fee: on top, by the payer to the network's fee account
-    item: delivered against the payment, offered, or made; the mint of fungible goods
-    quantity: of fungible goods
+    amount: What the payee receives.
+    counterparty: The wallet that pays or is paid.
+    direction: "`out` if the wallet pays; `in` if it is paid or is issued an item; `fee` if it receives only the fee; `none` if it signed an intent that moves nothing by itself."
+    fee: What the payer also pays to the network's fee account.
+    item: The item that is delivered, offered or issued, or the mint of fungible goods.
+    quantity: *quantity
   StatementLine:
-    before: the closing of the height before
-    delta: "in - out: what netting left, and the chain has moved"
-    deposited: in the vault, since the cut of the height before
-    in: "gross: all that the batch's intents paid to the wallet"
-    landing: "where the network pays for settling: what the wallet earned for landing the height before, which in counts; less than 0 for the owner of the fees, which pays it, and out counts it"
-    out: "gross: all that they paid from it, fees included"
-    withdrawn: from the vault, since the cut of the height before
+    before: The closing balance of the previous height.
+    delta: "`in` minus `out`, which is what the chain moved."
+    deposited: The deposits since the previous height's cut.
+    in: All that the batch's intents paid to the wallet.
+    landing: What the wallet earned for landing the previous height, included in `in`. For the owner of the fees, which pays it, it is negative and included in `out`.
+    out: All that the batch's intents paid from the wallet, including fees.
+    withdrawn: The withdrawals since the previous height's cut.
   Stats:
-    totals: the node's own counters, by their names in /metrics
+    totals: The node's counters, by their names in /metrics.
   Status:
-    changes: of the members, which operators have approved and the committee has not decided
-    deciding: the height that is being decided, or waits to be settled
-    height: the last decided; provisional while the chain's is less
-    leader: key of the view's leader; empty while there is none
-    member: name of the member that this node is
-    pool: intents
-    quorum: this node, if it is a member, and the members that it is connected to are a quorum
-    settling: "of a member that submits settlements: what that costs and earns"
-    state_digest: of the last settled height
-    successor: the network to which wallets should move
-    time: this node's clock
-    why: it is not synced or does not vote
+    changes: *changes
+    deciding: The height that is being decided or waits to be settled.
+    height: The last decided height. It is provisional while the chain's height is lower.
+    leader: The key of the view's leader, empty while there is none.
+    member: This node's name, if it is a member.
+    pool: The number of pooled intents.
+    quorum: Whether the connected members, with this node if it is one, form a quorum.
+    settling: The costs and earnings of a member that submits settlements.
+    state_digest: The digest of the state after the last settled height.
+    successor: *successor
+    time: The time on this node's clock.
+    why: Why the node is not synced or does not vote.
   StatusChain:
-    height: the last settled
-    slot: finalised
-    time: of the slot; 0 before the first look
+    height: The last settled height.
+    slot: The latest finalised slot.
+    time: The slot's time, or 0 before the node has read the chain.
   StatusHistory:
-    archive: it keeps all heights, for others too
-    bound: "bytes above which the oldest heights are deleted; 0: none"
-    first: the height from which on all are kept; older ones are at archives
-    limits: the operator's bounds, for people; all where there is none
-    snapshot: the CID of an archive's newest snapshot on IPFS, for paradox snapshot import
-    snapshot_height: the height of that snapshot
-    used: bytes of the data directory
+    archive: Whether the node keeps all heights and serves them to others.
+    bound: The size in bytes above which the oldest heights are deleted, or 0 for no bound.
+    first: The height from which all are kept. Archives have the older ones.
+    limits: The operator's bounds in readable form, or `all` if there are none.
+    snapshot: The CID of an archive's newest snapshot on IPFS, for `paradox snapshot import`.
+    snapshot_height: The height of that snapshot.
+    used: The size of the data directory in bytes.
   StatusSettling:
-    earned: by mint; empty where the network pays nothing for settling
-    heights: settled since then, by any member
-    lamports: what it has
-    lasts: seconds for which the lamports are enough at that pace; left out until it is known
-    payer: the fee payer, which the network pays for landing settlements
-    since: unix seconds
-    spent: lamports
+    earned: The earnings by mint, empty if the network pays nothing for settling.
+    heights: The number of heights that any member has settled since `since`.
+    lamports: The fee payer's balance.
+    lasts: The seconds for which the balance will last at this pace, omitted until that is known.
+    payer: The fee payer, which the network pays for landing settlements.
+    since: When the node first read the fee payer's balance.
+    spent: The lamports spent since then.
   Successor:
-    hash: of its network file
-    since: unix seconds from which wallets should move
-    statements: "what they have signed, dag-cbor: anybody can verify them"
-    url: where its network file is served; check that it has the hash
-    weight: of the members whose operators have signed it
+    hash: The hash of its network file.
+    since: The time from which wallets should move.
+    statements: The operators' signed statements in dag-cbor, which anyone can verify.
+    url: Where its network file is served. Check the file against `hash`.
+    weight: The total weight of the members whose operators have signed.
   Transactions:
-    slot: of the last one, finalised
-    time: when this node saw it settled
-    transactions: signatures of the transactions that brought the height on chain
+    slot: The finalised slot of the last transaction.
+    time: *settled
+    transactions: The signatures of the transactions that settled the height.
   VaultDraft:
-    cost: "the most that it costs the wallet, in lamports: fee and rent"
-    entry: the wallet's entry in the vault
-    move: "what the transaction does. open, where a deposit was asked for: the wallet has no entry yet; ask again once the transaction is finalised"
-    transaction: base64, with zeros instead of the signature
+    cost: The most that the wallet pays in fees and rent, in lamports.
+    entry: &entry The wallet's entry in the vault.
+    move: What the transaction does. A deposit by a wallet without an entry first gets `open`; ask again once that transaction is finalised.
+    transaction: The transaction in base64, with zeros in place of the signature.
   VaultEntry:
-    closing: "the wallet has requested 18446744073709551615 base units: the entry can neither pay nor be paid until it is closed, or the request is cancelled"
-    holds: base units; what the network has moved counts once it is settled
-    number: "0 gathers the fees, and is never closed"
-    payer: paid the rent of the entry, and gets it back when the entry is closed
-    ready: it can be closed now
-    rent: in lamports
+    closing: Whether the wallet has requested 18446744073709551615 base units. The entry can then neither pay nor be paid, unless the request is cancelled.
+    holds: The balance in base units, as of the last settled height.
+    number: The entry's number. Entry 0 collects the fees and is never closed.
+    payer: The key that paid the entry's rent, and gets it back when the entry is closed.
+    ready: Whether the entry can be closed now.
+    rent: The rent in lamports.
   VaultEvent:
-    event: the bytes that are hashed, as docs/spec/events.md defines them
-    number: from 1, without a gap
-    slot: finalised
-    transactions: signatures of those that made it; the last one completed it
+    event: The bytes that are hashed, as docs/spec/events.md defines them.
+    number: The event's number, counted from 1 without gaps.
+    slot: The finalised slot of the event.
+    transactions: The signatures of the event's transactions. The last one completed it.
   VaultEvents:
-    next: "where there are more: the number of the last event of this page"
+    next: The number of this page's last event, if there are more.
   VaultFunds:
-    entry: the wallet's in the vault
-    tokens: outside the vault
-    withdrawal: where one is requested
+    entry: *entry
+    tokens: The wallet's tokens outside the vault.
+    withdrawal: The requested withdrawal, if any.
   VaultItem:
-    in_vault: "false: it is in the wallet's token account, and can be deposited"
-    item: its name in intents, by which it can be sold once it is in the vault
-    name: from its metadata; anyone can give any name to a token
-    withdrawal: where one is requested; its amount is 1
+    in_vault: Whether the item is in the vault. Otherwise it is in the wallet's token account and can be deposited.
+    item: The name by which intents can sell the item once it is in the vault.
+    name: The name in the token's metadata. Anyone can give any name to a token.
+    withdrawal: The requested withdrawal, if any. Its amount is 1.
   VaultItems:
-    items: at most 100, sorted by mint; of a wallet with thousands of token accounts, only those in the vault
+    items: Up to 100 items, sorted by mint. For a wallet with thousands of token accounts, only those in the vault.
   VaultMove:
-    amount: base units, of deposit and request; a request replaces the one before
-    item: "the mint is that of an item, a token of supply one, which is moved whole: without an amount, and without an entry"
-    mint: a mint of the network, or that of an item
-    move: open opens an entry, without which a wallet cannot be paid; request asks for a withdrawal, cancel takes that back, withdraw takes what can be taken; close closes the empty entry of a wallet that has requested 18446744073709551615 base units, and its rent goes back to who paid it
-    owner: "whose entry open opens: any wallet; without it, the wallet's own"
-    wallet: signs the transaction and pays for it
+    amount: The base units to deposit or request. A request replaces the previous one.
+    item: Whether the mint is that of an item (a token of supply one), which moves whole, without an amount or an entry.
+    mint: One of the network's mints, or the mint of an item.
+    move: "`open` opens the entry that a wallet needs to be paid. `request` asks for a withdrawal, `cancel` revokes the request, and `withdraw` takes what is available. `close` closes an empty entry after a request of 18446744073709551615 base units, and returns the rent."
+    owner: The wallet whose entry `open` opens. The default is `wallet`.
+    wallet: The wallet that signs the transaction and pays for it.
   VaultSent:
-    detail: why it failed
-    state: unseen may still arrive, for about a minute after it was built
+    detail: Why the transaction failed.
+    state: An `unseen` transaction may still arrive for about a minute after it was built.
   VaultSigned:
-    transaction: base64
+    transaction: The signed transaction in base64.
   VaultWallet:
-    lamports: SOL for fees and rent, in lamports
-    mints: in the order of the network file
+    lamports: The wallet's SOL for fees and rent, in lamports.
+    mints: The funds by mint, in the order of the network file.
   Vote:
-    digest: "of the header; of a round change: of its lock, zeros without one"
+    digest: The header's digest. For a round change, that of its lock, or zeros without one.
   Wallet:
-    items: a page of them
-    next: of the items
-    pending: at most 200
+    items: A page of the wallet's items.
+    next: The cursor of the next page of items.
+    pending: The ids of up to 200 pending intents.
   WalletEvent:
-    intents: that the wallet signed, or that moved anything of its; none of an undone height
+    intents: The intents that the wallet signed or that moved its funds or items. An undone height has none.
   Why:
-    blocked_by: "of an intent that is uncovered: the earlier one of the same wallet that it waits behind; a cancel with that one's nonce frees the others"
+    blocked_by: The wallet's earlier intent that an uncovered one waits behind. A cancel with that intent's nonce frees the others.
   Withdrawal:
-    amount: that can be taken
-    now: the cluster's time when the node looked
-    ready: it can be taken now
-    time: from which it can be taken even if the network does nothing
+    amount: The amount that can be taken.
+    now: The cluster's time when the node read it.
+    ready: Whether the amount can be taken now.
+    time: The time from which it can be taken even if the network does nothing.

@@ -11,20 +11,20 @@ import (
 	"testing"
 
 	"github.com/danielgtaylor/huma/v2"
-
-	"github.com/phantom-paradox/paradox/node/api/internal/reference"
 )
 
 // TestDocs holds docs/api.md against the document that the handlers make.
 func TestDocs(t *testing.T) {
-	s, _ := serve(t, newFake(t), 0)
+	_, h := serve(t, newFake(t), 0)
 	const file = "../../docs/api.md"
-	got := reference.New(s.OpenAPI()).Markdown()
+	_, page := fetch(t, h.URL+"/api.md")
+	got := string(page)
 	if *update {
 		if err := os.WriteFile(file, []byte(got), 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	want, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)

@@ -58,8 +58,8 @@ func (s *Server) events(ctx context.Context, in *eventsIn) (*huma.StreamResponse
 func (s *Server) enterStream(ctx context.Context) (leave func(), err error) {
 	free, ok := s.streams.enter(requestOf(ctx).RemoteAddr)
 	if !ok {
-		p := problem.New(http.StatusServiceUnavailable, problem.CodeBusy, fmt.Sprintf("there is no room for one more "+
-			"event stream: %d of this node, %d of one address", maxStreams, maxClientStreams))
+		p := problem.New(http.StatusServiceUnavailable, problem.CodeBusy, fmt.Sprintf("there are too many open "+
+			"event streams; the limits are %d per node and %d per address", maxStreams, maxClientStreams))
 		p.Remedy, p.RetryAfter = "Wait, or ask another node.", heartbeat
 		return nil, p
 	}

@@ -106,7 +106,7 @@ func lost(w http.ResponseWriter, r *http.Request, handler http.Handler) {
 	handler.ServeHTTP(probe, r)
 	if probe.status == http.StatusMethodNotAllowed {
 		w.Header().Set("Allow", probe.h.Get("Allow"))
-		p := problem.New(http.StatusMethodNotAllowed, problem.CodeMethod, r.Method+" is not taken here")
+		p := problem.New(http.StatusMethodNotAllowed, problem.CodeMethod, r.Method+" is not allowed for this path")
 		p.Remedy = "Use " + probe.h.Get("Allow") + "."
 		problem.Write(w, p)
 		return

@@ -74,7 +74,7 @@ func (s *Server) registerHistory(o operations) {
 		}
 		all := in.All == "true"
 		if all && in.Format != "csv" || !all && in.All != "" && in.All != "false" {
-			return nil, problem.BadParameter("all", "all is true or false, and needs format=csv",
+			return nil, problem.BadParameter("all", "all must be true or false, and requires format=csv",
 				"Follow next for all pages of JSON.")
 		}
 

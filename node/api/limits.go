@@ -167,7 +167,7 @@ func take(b *rate.Limiter, now time.Time, n int) time.Duration {
 }
 
 func limited(wait time.Duration) *Problem {
-	p := problem.New(http.StatusTooManyRequests, problem.CodeRateLimited, "this node takes no more from you for a moment")
+	p := problem.New(http.StatusTooManyRequests, problem.CodeRateLimited, "there are too many requests for this node")
 	p.Remedy, p.RetryAfter = "Wait as long as Retry-After says, or ask another node.", wait
 	return p
 }

@@ -127,7 +127,7 @@ func (s *Server) registerOperator(o operations) {
 	})
 
 	o.api.OpenAPI().Components.SecuritySchemes = map[string]*huma.SecurityScheme{bearerScheme: {Type: "http", Scheme: "bearer",
-		Description: "of POST " + pathSignIn}}
+		Description: "The token returned by POST " + pathSignIn}}
 }
 
 // call registers an operator's call.
@@ -174,9 +174,9 @@ func (s *Server) mayOperate(r *http.Request, text string) (intent.Key, error) {
 	case err != nil:
 		return key, err
 	case s.operators.node == nil || !slices.Contains(s.operators.keys, key):
-		return key, forbidden("this key is no operator's", "Add it to admin.operators and start the node again.")
+		return key, forbidden("this key is not an operator's", "Add it to admin.operators and start the node again.")
 	case !s.operators.ownDomain(r.Host):
-		return key, forbidden("operators do not sign in at "+signin.Domain(r.Host),
+		return key, forbidden("operators cannot sign in at "+signin.Domain(r.Host),
 			"Use localhost, or add the host to admin.domains and start the node again.")
 	}
 	return key, nil
@@ -191,7 +191,7 @@ func (s *Server) signInText(r *http.Request, text, scheme string) (*SignInText, 
 	case scheme == "":
 		scheme = signin.SchemeHTTP
 	case scheme != signin.SchemeHTTP && scheme != signin.SchemeHTTPS:
-		return nil, problem.BadParameter("scheme", "scheme is http or https", "Give the one of the page's address.")
+		return nil, problem.BadParameter("scheme", "scheme must be http or https", "Use the scheme of the page's address.")
 	}
 
 	input := s.signIns.Input(signin.Origin{Scheme: scheme, Host: r.Host}, s.net.Name, key)

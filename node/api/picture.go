@@ -26,7 +26,7 @@ func (s *Server) registerPicture(o operations) {
 	huma.Register(o.api, op, func(ctx context.Context, in *pictureIn) (*huma.StreamResponse, error) {
 		svg, err := s.picture(ctx, in)
 		if err != nil {
-			return nil, s.asProblem(err, "this node has no such round, or the network no such mint")
+			return nil, s.asProblem(err, "this node has no such round, or the network has no such mint")
 		}
 		return &huma.StreamResponse{Body: func(hc huma.Context) {
 			hc.SetHeader("Content-Type", typeSVG)

@@ -1,13 +1,16 @@
 package api
 
 import (
+	_ "embed"
 	"fmt"
 	"net/http"
+	"strconv"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/node/api/internal/reference"
 )
 
 // asProblem turns a backend's error into a problem; what is the detail of a "not found".
@@ -23,7 +26,7 @@ func reword(_ huma.Context, _ string, v any) (any, error) {
 	code := problem.CodeBadRequest
 	switch m.Status {
 	case http.StatusRequestEntityTooLarge: // only for submitted intents: other paths return it themselves
-		p := problem.New(m.Status, problem.CodeTooLarge, fmt.Sprintf("a body has at most %d bytes", MaxBody))
+		p := problem.New(m.Status, problem.CodeTooLarge, fmt.Sprintf("the body must not exceed %d bytes", MaxBody))
 		p.Remedy = fmt.Sprintf("Submit fewer at a time: at most %d intents, and as a dag-cbor list at most %d bytes.", intent.MaxListLen, intent.MaxListBytes)
 		return p, nil
 	case http.StatusRequestTimeout:
@@ -41,18 +44,20 @@ func reword(_ huma.Context, _ string, v any) (any, error) {
 	return p, nil
 }
 
-// statusOf returns the HTTP status of a request whose first error is a refused intent with this code.
-func statusOf(c intent.Code) int {
-	switch c {
-	case intent.BadEncoding:
-		return http.StatusBadRequest
-	case intent.TooLarge:
-		return http.StatusRequestEntityTooLarge
-	case intent.RateLimited, intent.PoolFull:
-		return http.StatusTooManyRequests
-	case intent.NonceUsed, intent.Equivocation, intent.SessionExists, intent.ItemExists, intent.AskTaken, intent.Pruned:
-		return http.StatusConflict
-	default:
-		return http.StatusUnprocessableEntity
+// codesYAML is the source of the stable codes.
+//
+//go:embed codes.yaml
+var codesYAML []byte
+
+// codes holds the content of codesYAML.
+type codes struct{ Intents, Problems reference.CodeList }
+
+// statusOf returns the HTTP status of a request whose first refusal has a code.
+func (c *codes) statusOf(code intent.Code) int {
+	for _, row := range c.Intents.Codes {
+		if status, err := strconv.Atoi(row.Status); err == nil && row.Code == string(code) {
+			return status
+		}
 	}
+	return http.StatusUnprocessableEntity
 }

@@ -45,7 +45,7 @@ func (s *Server) registerProgress(o operations) {
 }
 
 // unseen is the not-found message of an intent.
-const unseen = "this node never saw that intent"
+const unseen = "this node has not seen that intent"
 
 // intentStatus returns the status of an intent, with the members that hold it while it is pending, if that is wanted.
 func (s *Server) intentStatus(ctx context.Context, id intent.ID, members bool) (*IntentStatus, error) {

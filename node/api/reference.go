@@ -31,7 +31,10 @@ func (s *Server) registerReference() error {
 	}
 	s.serveText("/llms.txt", typeMarkdown, func() ([]byte, error) { return summary, nil })
 
-	r := sync.OnceValue(func() *reference.Reference { return reference.New(s.OpenAPI()) })
+	r := sync.OnceValue(func() *reference.Reference {
+		return reference.New(s.OpenAPI(), s.codes.Intents,
+			s.codes.Problems)
+	})
 	s.serveText("/api.md", typeMarkdown, func() ([]byte, error) { return []byte(r().Markdown()), nil })
 	s.mux.HandleFunc("GET /api", func(w http.ResponseWriter, _ *http.Request) {
 		s.site.Reference(w, r())

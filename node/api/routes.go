@@ -42,12 +42,12 @@ func (p Paging) page() (Page, error) {
 	if p.Limit != "" {
 		n, err := strconv.ParseUint(string(p.Limit), 10, 32)
 		if err != nil || p.Limit[0] == '0' || len(p.Limit) > maxDigits {
-			return Page{}, problem.BadParameter("limit", "limit is a number from 1 to 200", "Leave it out for 50.")
+			return Page{}, problem.BadParameter("limit", "limit must be a number from 1 to 200", "Leave it out for 50.")
 		}
 		out.Limit = int(min(n, maxPage))
 	}
 	if len(p.After) > param.MaxCursor {
-		return Page{}, problem.BadParameter("after", "after is not the next of a page",
+		return Page{}, problem.BadParameter("after", "after is not a valid cursor",
 			"Leave it out to begin at the first page.")
 	}
 	return out, nil
@@ -202,7 +202,7 @@ func (s *Server) registerSubmit(o operations, path, id string, only intent.Kind)
 	item.RequestBody = submitBody()
 	results := item.Responses["202"]
 	for _, status := range []string{"400", "409", "413", "422", "429"} {
-		item.Responses[status] = &huma.Response{Description: "Nothing was taken: results, or a problem where the body as a whole is at fault",
+		item.Responses[status] = &huma.Response{Description: "Every intent was refused, or the body as a whole is not valid",
 			Content: map[string]*huma.MediaType{typeJSON: results.Content[typeJSON],
 				wire.ProblemType: item.Responses["default"].Content[wire.ProblemType]}}
 	}
@@ -234,7 +234,7 @@ func (s *Server) registerRounds(o operations) {
 	}
 
 	get(o, "/api/rounds/{height}/proof/{id}", "getProof", "rounds",
-		"that height did not take that intent, or this node has not decided it",
+		"that height did not accept that intent, or this node has not decided it",
 		func(ctx context.Context, in *proofIn) (*Proof, error) {
 			h, err := param.Height(string(in.Height))
 			if err != nil {

@@ -100,7 +100,7 @@ func submitBody() *huma.RequestBody {
 // finish corrects the framework's defaults: lists are never null here, its error type is not used, and operations need no credentials
 // unless they name them.
 func finish(doc *huma.OpenAPI) {
-	doc.Servers = []*huma.Server{{URL: "/", Description: "The node that serves this document; api.listen sets its address"}}
+	doc.Servers = []*huma.Server{{URL: "/", Description: "The node that serves this document, at its api.listen address"}}
 	doc.Security = []map[string][]string{{}}
 	doc.Tags = topics()
 	schemas := doc.Components.Schemas.Map()
@@ -124,7 +124,7 @@ func topics() []*huma.Tag {
 		{Name: "items", Description: "Items, their owners, and what is for sale"},
 		{Name: "rounds", Description: "Decided heights, their batches, and proofs"},
 		{Name: "node", Description: "The network, the committee, and this node"},
-		{Name: "probes", Description: "For supervisors and load balancers"},
-		{Name: "operator", Description: "For the node's operator, after a sign-in"},
+		{Name: "probes", Description: "Checks for supervisors and load balancers"},
+		{Name: "operator", Description: "Calls for the node's operator, after signing in"},
 	}
 }

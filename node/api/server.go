@@ -14,6 +14,7 @@ import (
 	"github.com/danielgtaylor/huma/v2/adapters/humago"
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+	"gopkg.in/yaml.v3"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/pages"
@@ -65,6 +66,7 @@ type Server struct {
 	operators *operators
 	site      *pages.Site
 	meter     *meter
+	codes     codes
 	document  func() *huma.OpenAPI // made when it is first asked for
 	mux       *http.ServeMux
 	handler   http.Handler
@@ -76,7 +78,7 @@ type Server struct {
 // New makes a server.
 func New(c Config) (*Server, error) {
 	if c.Backend == nil || c.Network == nil {
-		return nil, errors.New("api: a backend and a network are wanted")
+		return nil, errors.New("api: a backend and a network are required")
 	}
 	if c.Logger == nil {
 		c.Logger = slog.New(slog.DiscardHandler)
@@ -99,8 +101,12 @@ func New(c Config) (*Server, error) {
 	var err error
 	s.site, err = pages.New(pages.Config{Source: c.Backend, Files: web, Network: c.Network, File: c.File,
 		Version: c.Version, Logger: c.Logger, Explorer: c.Explorer})
+
 	if err != nil {
 		return nil, fmt.Errorf("api: the status page: %w", err)
+	}
+	if err := yaml.Unmarshal(codesYAML, &s.codes); err != nil {
+		return nil, fmt.Errorf("api: reading the codes: %w", err)
 	}
 	if s.meter, err = newMeter(c.Registry); err != nil {
 		return nil, fmt.Errorf("api: registering metrics: %w", err)
@@ -132,11 +138,11 @@ func (s *Server) framework(schemas huma.Registry) huma.Config {
 	}
 }
 
-const apiDescription = "Amounts, nonces and event numbers are decimal strings; heights, views, slots and times (unix seconds) " +
-	"numbers; keys base58; ids and CIDs text; digests lower-case hex, the network's base58. Lists page by limit (at most 200) and " +
-	"after (the next of the page before; any height will do for rounds). Errors are application/problem+json. Every origin may ask; an " +
-	"intent signs itself. /network.json is the network file as it was founded: compare its hash with one that you trust. /api/network has " +
-	"the members of the next height instead."
+const apiDescription = "Amounts, nonces and event numbers are decimal strings. Heights, views, slots and times " +
+	"(unix seconds) are numbers. Keys and the network's hash are base58, and other digests are lower-case hex. " +
+	"Lists are paged with limit and after; for rounds, any height is a valid cursor. Errors are " +
+	"application/problem+json. Pages of any origin can call all but the operator's paths. /network.json is the " +
+	"network file as it was founded, so compare its hash with one that you trust; /api/network has the current members."
 
 // OpenAPI returns the description of the API that /openapi.json serves.
 func (s *Server) OpenAPI() *huma.OpenAPI { return s.document() }

@@ -49,7 +49,7 @@ func parts(contentType string, body []byte) (list [][]byte, cbor bool, bad *Prob
 	switch kind {
 	case typeCBOR:
 		if len(body) > intent.MaxListBytes {
-			return nil, true, tooLarge(fmt.Sprintf("a list has at most %d bytes", intent.MaxListBytes))
+			return nil, true, tooLarge(fmt.Sprintf("the list must not exceed %d bytes", intent.MaxListBytes))
 		}
 		list, err := intent.SplitList(body)
 		return list, true, asBodyProblem(err)
@@ -59,14 +59,14 @@ func parts(contentType string, body []byte) (list [][]byte, cbor bool, bad *Prob
 	}
 
 	p := problem.New(http.StatusBadRequest, problem.CodeBadRequest,
-		fmt.Sprintf("%q is no type of body that this path takes", kind))
+		fmt.Sprintf("%q is not a content type that this path accepts", kind))
 	p.Field, p.Remedy = "Content-Type", "Send application/json, or application/cbor for the dag-cbor list."
 	return nil, false, p
 }
 
 func tooLarge(detail string) *Problem {
 	p := problem.New(http.StatusRequestEntityTooLarge, problem.CodeTooLarge, detail)
-	p.Remedy = fmt.Sprintf("Hand in at most %d intents at a time.", intent.MaxListLen)
+	p.Remedy = fmt.Sprintf("Submit at most %d intents at a time.", intent.MaxListLen)
 	return p
 }
 
@@ -90,9 +90,9 @@ func asBodyProblem(err error) *Problem {
 
 var (
 	errEmpty  = errors.New("the body has no intents")
-	errObject = errors.New("the body is no JSON object")
+	errObject = errors.New("the body is not a JSON object")
 	errAfter  = errors.New("something follows the JSON object")
-	errWith   = errors.New(`a body with "intents" has no other member`)
+	errWith   = errors.New(`a body with "intents" must have no other member`)
 )
 
 // splitJSON splits {"intents":[…]} into its intents. Any other object is a single intent.
@@ -142,10 +142,11 @@ func splitJSON(body []byte) ([][]byte, error) {
 func splitArray(b json.RawMessage) ([][]byte, error) {
 	var list []json.RawMessage
 	if err := json.Unmarshal(b, &list); err != nil {
-		return nil, &intent.Error{Code: intent.BadEncoding, Field: "intents", Detail: "intents is no list"}
+		return nil, &intent.Error{Code: intent.BadEncoding, Field: "intents", Detail: "intents is not a list"}
 	}
 	if len(list) > intent.MaxListLen {
-		return nil, &intent.Error{Code: intent.TooLarge, Field: "intents", Detail: fmt.Sprintf("%d intents; the most are %d", len(list), intent.MaxListLen)}
+		return nil, &intent.Error{Code: intent.TooLarge, Field: "intents",
+			Detail: fmt.Sprintf("the list has %d intents; at most %d are allowed", len(list), intent.MaxListLen)}
 	}
 	out := make([][]byte, len(list))
 	for i, b := range list {
@@ -170,7 +171,8 @@ func (s *Server) read(list [][]byte, cbor bool, only intent.Kind) []parsed {
 		case err != nil && !errors.As(err, &p.err):
 			p.err = &intent.Error{Code: intent.BadEncoding, Detail: err.Error()}
 		case err == nil && only != "" && p.signed.Kind != only:
-			p.err = &intent.Error{Code: intent.BadEncoding, Field: "kind", Detail: fmt.Sprintf("only %s intents are taken here; /api/intents takes all", only)}
+			p.err = &intent.Error{Code: intent.BadEncoding, Field: "kind",
+				Detail: fmt.Sprintf("only %s intents are accepted here; /api/intents accepts all kinds", only)}
 			if id, err := p.signed.ID(s.net); err == nil {
 				p.id = &id
 			}
@@ -212,13 +214,13 @@ func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only 
 		}
 	}
 
-	status, results := answer(all, verdicts)
+	status, results := s.answer(all, verdicts)
 	return status, results, nil
 }
 
 // answer returns the refusals of this package and the backend's verdicts in the order of the body. The status is 202 if any intent was
 // accepted or known, otherwise that of the first error.
-func answer(all []parsed, verdicts []Verdict) (int, *Results) {
+func (s *Server) answer(all []parsed, verdicts []Verdict) (int, *Results) {
 	status, taken := 0, false
 	out := make([]Result, len(all))
 	for i, p := range all {
@@ -237,7 +239,7 @@ func answer(all []parsed, verdicts []Verdict) (int, *Results) {
 		}
 		out[i] = Result{ID: v.ID, Code: v.Err.Code, Detail: v.Err.Detail, Field: v.Err.Field, Closing: v.Err.Closing, Remedy: remedyOf(v.Err, p.signed)}
 		if status == 0 {
-			status = statusOf(v.Err.Code)
+			status = s.codes.statusOf(v.Err.Code)
 		}
 	}
 

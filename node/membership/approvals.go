@@ -24,7 +24,7 @@ var (
 	ErrStranger = errors.New("it is of no member")
 	ErrEpoch    = errors.New("it is of another epoch")
 	ErrKnown    = errors.New("it is known")
-	ErrStale    = errors.New("a newer one by the same member stands")
+	ErrStale    = errors.New("the same member has made a newer one")
 	ErrTime     = errors.New("its time is ahead of this node's clock")
 	ErrTooMany  = errors.New("there are too many of this member")
 )

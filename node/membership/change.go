@@ -52,7 +52,7 @@ func (c *Change) Apply(members []network.Member) ([]network.Member, error) {
 		i := network.IndexOf(members, *c.Remove)
 		switch {
 		case i < 0:
-			return nil, fmt.Errorf("%w: %s is no member", ErrImpossible, *c.Remove)
+			return nil, fmt.Errorf("%w: %s is not a member", ErrImpossible, *c.Remove)
 		case len(members) == 1:
 			return nil, fmt.Errorf("%w: %s is the only member", ErrImpossible, members[i].Name)
 		}

@@ -41,7 +41,7 @@ func ParseRequest(b []byte) (*Request, error) {
 		return nil, fmt.Errorf("%w: the request to join: %w", ErrMalformed, err)
 	}
 	if r.Key == (intent.Key{}) || r.Sig == (intent.Signature{}) {
-		return nil, fmt.Errorf("%w: this is no request to join; paradox network join prints one, at the candidate's home",
+		return nil, fmt.Errorf("%w: this is not a request to join; paradox network join prints one, at the candidate's home",
 			ErrMalformed)
 	}
 	return &r, nil

@@ -301,7 +301,7 @@ test('a round shows its picture, its settlement and its intents; a wallet its re
     await fits(page, width)
     await picture(page, 'statement-' + width)
     await page.goto(address + '/find?q=' + encodeURIComponent(markup))
-    assert.match(await page.innerText('h2'), /no height/)
+    assert.match(await page.innerText('h2'), /not a height/)
     assert.deepEqual(errors.filter((text) => !/400 \(Bad Request\)/.test(text)), [])
     assert.deepEqual(requests.filter((url) => new URL(url).origin !== address), [], 'requests to other origins')
   }

@@ -1,6 +1,7 @@
 """Paradox in Python: sign intents, submit them, take payments, and verify receipts."""
 
 from .client import Balance, Client, Payment, Status
+from .codes import RefusalCode
 from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError, ReferenceConflictError, UncertainError
 from .intent import deposited_item
 from .network import NetworkFile, parse_network, read_network
@@ -11,5 +12,5 @@ from .signature import Keypair
 
 __all__ = [
     "Balance", "Client", "EncodingError", "Header", "IntentError", "Keypair", "NetworkFile", "NodeError", "Outbox", "ParadoxError", "Payment", "ProofError",
-    "ReferenceConflictError", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
+    "ReferenceConflictError", "RefusalCode", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
 ]

@@ -10,7 +10,7 @@ class EncodingError(ParadoxError):
 
 
 class IntentError(ParadoxError):
-    """An intent is refused. `code` is stable (docs/spec/intent.md), `field` names the field at fault, if it is one."""
+    """An intent is refused. `code` is a RefusalCode, `field` names the field at fault, if it is one."""
 
     def __init__(self, code: str, field: str, detail: str):
         super().__init__(f"{code}: {field} {detail}" if field else f"{code}: {detail}")

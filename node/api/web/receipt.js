@@ -82,7 +82,7 @@ at("network").onchange = async ({ target }) => {
   try {
     trust(await target.files[0].text(), "which you chose");
     if (last !== undefined) await check(last);
-  } catch (error) { show("unhealthy", "That is no network file", error.message); }
+  } catch (error) { show("unhealthy", "That is not a network file", error.message); }
 };
 
 // A file that is dropped beside the field must not take the place of the page.

@@ -24,7 +24,7 @@ func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 
 	l := s.newLeaf()
 	status := http.StatusBadRequest
-	l.Problem = "that is no height, intent, wallet, item, batch or transaction"
+	l.Problem = "that is not a height, intent, wallet, item, batch or transaction"
 	l.Remedy = "A height is a number; an intent begins with bafkrei, a batch with bafyrei; an item is ISSUER/NAME."
 	if _, err := intent.ParseSignature(q); err == nil {
 		status = http.StatusNotFound

@@ -80,7 +80,7 @@ func From(err error, what string, log *slog.Logger) *wire.Problem {
 	case errors.As(err, &pruned):
 		p = New(http.StatusNotFound, CodePruned, pruned.Error())
 		p.First, p.Archives, p.Missing = pruned.First, pruned.Archives, pruned.Missing
-		p.Remedy = "Ask an archive the same; a receipt that you hold stays valid without any node." +
+		p.Remedy = "Ask an archive. A receipt that you hold stays valid without any node." +
 			wire.ArchivesText(p.Archives)
 	case errors.As(err, &notKept):
 		p = NotFound(what)
@@ -92,22 +92,23 @@ func From(err error, what string, log *slog.Logger) *wire.Problem {
 		p = NotFound(what)
 	case errors.Is(err, wire.ErrBeforeRecords):
 		p = NotFound(err.Error())
-		p.Remedy = "Ask another node: /api/peers names some."
+		p.Remedy = "Ask another node; /api/peers lists some."
 	case errors.Is(err, wire.ErrNotSettled):
 		p = New(http.StatusConflict, CodeNotSettled, err.Error())
 
-		p.Remedy = "Ask again when the round's settlement says settled; until then the chain may undo it."
+		p.Remedy = "Ask again when the round is settled; until then the chain may undo it."
 	case errors.Is(err, wire.ErrBadCursor):
-		p = BadParameter("after", "after is not the next of a page", "Leave it out to begin at the first page.")
+		p = BadParameter("after", "after is not a valid cursor", "Leave it out to begin at the first page.")
 	case errors.Is(err, wire.ErrRefused):
 		p = New(http.StatusUnprocessableEntity, CodeRefused, err.Error())
 	case errors.Is(err, wire.ErrNotReady):
 		p = New(http.StatusServiceUnavailable, CodeNotReady, err.Error())
 
-		p.Remedy, p.RetryAfter = "Wait a moment, or ask another node; /health names what this one waits for.", retryNotReady
+		p.Remedy, p.RetryAfter = "Wait a moment, or ask another node; /health shows what this one is waiting for.",
+			retryNotReady
 	case errors.Is(err, context.Canceled):
 		log.Debug("the client has gone", "err", err)
-		p = New(http.StatusServiceUnavailable, CodeNotReady, "the request was given up")
+		p = New(http.StatusServiceUnavailable, CodeNotReady, "the request was cancelled")
 		p.RetryAfter = retryNotReady
 	default:
 		log.Error("a request failed", "err", err)

@@ -41,3 +41,9 @@ func (d *Descriptions) Apply(doc *huma.OpenAPI) {
 		}
 	}
 }
+
+// A CodeList lists stable codes of one kind, each with its HTTP status if it has one.
+type CodeList struct {
+	About string
+	Codes []struct{ Code, Status, Meaning string }
+}

@@ -1,14 +1,15 @@
 package reference
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
 
 // referenceIntro is how docs/api.md and /api.md begin.
-const referenceIntro = "# HTTP API\n\nGenerated from the handlers (`go test ./node/api -update`); [openapi.json](openapi.json) and `/openapi.json` of any node have the same as OpenAPI 3.1, " +
-	"and `/api` is this page. A node serves the API at `api.listen`, http://127.0.0.1:8080 by default; `testnet up` prints its address. Where a path says nothing else, errors are Problem.\n\n%s\n" +
-	"\nA server-sent event stream has `event: round`, `settled` (both RoundEvent), `pool` (PoolStats), `peer` (PeerEvent), `health` (Health).\n"
+const referenceIntro = "# HTTP API\n\nThis page is generated (`go test ./node/api -update`). Every node serves it " +
+	"at `/api`, and [openapi.json](openapi.json) at `/openapi.json`. The API listens at `api.listen`, " +
+	"http://127.0.0.1:8080 by default. An error is a Problem unless a path says otherwise.\n\n%s\n"
 
 // Markdown renders the reference, which is docs/api.md.
 func (r *Reference) Markdown() string {
@@ -18,6 +19,14 @@ func (r *Reference) Markdown() string {
 		fmt.Fprintf(&b, "\n## %s\n\n%s.\n", strings.ToUpper(t.Name[:1])+t.Name[1:], t.Description)
 		for _, op := range t.Operations {
 			op.markdown(&b)
+		}
+	}
+
+	fmt.Fprint(&b, "\n## Codes\n")
+	for _, list := range r.Codes {
+		fmt.Fprintf(&b, "\n%s\n\n| code | status | meaning |\n|---|---|---|\n", list.About)
+		for _, c := range list.Codes {
+			fmt.Fprintf(&b, "| `%s` | %s | %s |\n", c.Code, cmp.Or(c.Status, "none"), c.Meaning)
 		}
 	}
 
@@ -62,8 +71,8 @@ func (o *operation) markdown(b *strings.Builder) {
 }
 
 func (s *shape) markdown(b *strings.Builder) {
-	fmt.Fprintf(b, "\n### %s\n\n| field | | |\n|---|---|---|\n", s.Name)
+	fmt.Fprintf(b, "\n### %s\n\n", s.Name)
 	for _, f := range s.Fields {
-		fmt.Fprintf(b, "| `%s` | %s | %s |\n", f.Name, f.Kind, strings.ReplaceAll(f.Description, "|", "\\|"))
+		fmt.Fprintln(b, strings.TrimSpace(fmt.Sprintf("- `%s` (%s) %s", f.Name, f.Kind, f.Description)))
 	}
 }

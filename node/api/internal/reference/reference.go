@@ -15,6 +15,7 @@ import (
 type Reference struct {
 	Description string
 	Topics      []topic
+	Codes       []CodeList
 	Shapes      []shape
 }
 
@@ -54,9 +55,9 @@ type shape struct {
 
 type shapeField struct{ Name, Kind, Description string }
 
-// New reads an OpenAPI document.
-func New(doc *huma.OpenAPI) *Reference {
-	out := &Reference{Description: doc.Info.Description}
+// New returns the reference of an OpenAPI document and the lists of codes.
+func New(doc *huma.OpenAPI, codes ...CodeList) *Reference {
+	out := &Reference{Description: doc.Info.Description, Codes: codes}
 	for _, tag := range doc.Tags {
 		out.Topics = append(out.Topics,
 			topic{Name: tag.Name, Description: tag.Description, Operations: operationsOf(doc, tag.Name)})
@@ -99,6 +100,7 @@ func describe(path string, op *huma.Operation) operation {
 			continue // a Problem, as the introduction says
 		}
 		a := responseText{Status: status}
+
 		for _, media := range slices.Sorted(maps.Keys(op.Responses[status].Content)) {
 			kind := "events" // a stream has no schema: OpenAPI 3.1 cannot describe its parts
 			if s := op.Responses[status].Content[media].Schema; s != nil {
@@ -106,7 +108,11 @@ func describe(path string, op *huma.Operation) operation {
 			}
 			a.Content = append(a.Content, content{media, kind})
 		}
-		out.Answers = append(out.Answers, a)
+		if last := len(out.Answers) - 1; last >= 0 && slices.Equal(out.Answers[last].Content, a.Content) {
+			out.Answers[last].Status += ", " + status
+		} else {
+			out.Answers = append(out.Answers, a)
+		}
 	}
 
 	return out
@@ -161,7 +167,7 @@ func shapeOf(name string, s *huma.Schema) shape {
 			for _, v := range p.Enum {
 				values = append(values, fmt.Sprint(v))
 			}
-			words = strings.TrimSpace(words + " (" + strings.Join(values, ", ") + ")")
+			words = strings.TrimSpace(words + " One of: " + strings.Join(values, ", ") + ".")
 		}
 		out.Fields = append(out.Fields, shapeField{field, kind, words})
 	}

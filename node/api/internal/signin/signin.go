@@ -34,11 +34,11 @@ const (
 
 // The reasons for refusing a sign-in.
 var (
-	ErrForeign = errors.New("the text was not handed out by this node for this domain and key")
+	ErrForeign = errors.New("the text was not issued by this node for this domain and key")
 	ErrExpired = errors.New("the text has expired; ask for another one")
 	ErrUsed    = errors.New("the text was used before; ask for another one")
-	ErrBusy    = errors.New("too many sign-ins; try again in some minutes")
-	ErrInvalid = errors.New("the signature does not hold for this text and key")
+	ErrBusy    = errors.New("too many sign-ins; try again in a few minutes")
+	ErrInvalid = errors.New("the signature is not valid for this text and key")
 )
 
 // Texts makes Sign-In-With-Solana texts (docs/decisions/0021-sign-in-with-solana.md) and accepts

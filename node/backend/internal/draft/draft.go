@@ -140,7 +140,7 @@ func (dr *Drafter) DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 		return dr.draftItem(ctx, m)
 	}
 	if _, ok := dr.Net.MintOf(m.Mint); !ok {
-		return nil, fmt.Errorf("%w: %s is no mint of this network; /api/network lists them, and the mint of an item "+
+		return nil, fmt.Errorf("%w: %s is not a mint of this network; /api/network lists them, and the mint of an item "+
 			"needs \"item\": true", wire.ErrRefused, m.Mint)
 	}
 	if (m.Move == wire.MoveDeposit || m.Move == wire.MoveRequest) && m.Amount == 0 {
@@ -386,7 +386,7 @@ func (dr *Drafter) MoveState(ctx context.Context, signature string) (*wire.Vault
 	}
 	sig, err := solana.SignatureFromBase58(signature)
 	if err != nil {
-		return nil, fmt.Errorf("%w: that is no signature of a transaction", wire.ErrRefused)
+		return nil, fmt.Errorf("%w: that is not a valid transaction signature", wire.ErrRefused)
 	}
 
 	state, err := dr.wallets.TransactionState(ctx, sig)

@@ -162,7 +162,7 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 	if still := now.Sub(hm.moved); still >= slotStale {
 		return check(name, wire.Degraded,
 			fmt.Sprintf("the finalised slot has been %d for %s", s.Slot, still.Round(time.Second)),
-			"The RPC endpoint lags or Solana stands; name another endpoint in chain.rpc: "+hm.endpoints())
+			"The RPC endpoint lags or Solana has halted; name another endpoint in chain.rpc: "+hm.endpoints())
 	}
 	return check(name, wire.Healthy, fmt.Sprintf("finalised slot %d, event %d", s.Slot, s.Events)+hm.unread(), "")
 }
@@ -251,7 +251,7 @@ func (hm *Monitor) peersCheck() wire.Check {
 		return check(name, wire.Unhealthy, "no peers; "+hm.DialSummary(),
 			"Check p2p.bootstrap, the network file's addresses and the firewall; outbound TCP and UDP must be allowed.")
 	case others < len(committee) && !network.IsQuorum(weight, committee):
-		return check(name, wire.Unhealthy, "nothing can be decided: "+detail+", and those with this node are no quorum",
+		return check(name, wire.Unhealthy, "nothing can be decided: "+detail+", and those with this node form no quorum",
 			"Wait for the other members, or dial them by p2p.bootstrap; "+hm.DialSummary())
 	case members == 0:
 		return check(name, wire.Degraded, detail,
@@ -300,7 +300,7 @@ func (hm *Monitor) DialSummary() string {
 }
 
 func (hm *Monitor) diskCheck() wire.Check {
-	const name, remedy = "disk", "Make room on the volume of the home directory, or move it to a larger one."
+	const name, remedy = "disk", "Free some space on the volume of the home directory, or move it to a larger one."
 	u, err := hm.Store.Usage()
 	r := hm.Pruner.Report()
 	used := u.Tree + u.Values
@@ -334,7 +334,7 @@ func (hm *Monitor) votingCheck(s *consensus.Status) wire.Check {
 		return check(name, wire.Degraded, "this node votes no more: "+s.Halted, "Stop this node once the other one runs.")
 	case s.Halted != "":
 		return check(name, wire.Unhealthy, "this node stopped voting: "+s.Halted,
-			"Nothing unsafe happens while it is silent. Mend the reason (stop the other process with this key; upgrade), "+
+			"Nothing unsafe happens while it is silent. Fix the cause (stop the other process with this key; upgrade), "+
 				"stop the node, run `paradox resume`, and start it.")
 	case s.Voting == consensus.Silent && s.Why != "":
 		return check(name, wire.Unhealthy, "this member does not vote: "+s.Why,

@@ -26,7 +26,7 @@ func (hm *Monitor) pinningCheck(now time.Time) wire.Check {
 	for _, s := range list {
 		switch late := !s.Waiting.IsZero() && now.Sub(s.Waiting) >= pinLate; {
 		case s.Refused:
-			bad = append(bad, s.Host+" does not take the token: "+s.Problem)
+			bad = append(bad, s.Host+" rejects the token: "+s.Problem)
 			remedy = "Give " + s.Host +
 				" a new token (ipfs.pinning_tokens, PINATA_JWT) that may pin by CID, and restart the node."
 		case late:

@@ -52,7 +52,7 @@ func spreadCheck(committee []network.Member, places map[intent.Key]netip.Prefix)
 				"probably one provider's", len(group), site), remedy)
 		case !decidesWithout(committee, group) && !slices.ContainsFunc(group, func(m network.Member) bool { return !decidesWithout(committee, []network.Member{m}) }):
 			return check(name, wire.Degraded, fmt.Sprintf("%s of %d sit in one network of addresses, %s, which is probably "+
-				"one provider's, and the others are no quorum without them: %s",
+				"one provider's, and the others form no quorum without them: %s",
 				plural.Count(len(group), "member"), len(committee), site, strings.Join(names(group), ", ")), remedy)
 		}
 	}

@@ -71,7 +71,7 @@ func versionsCheck(committee []network.Member, all []speaker, self intent.Key, o
 	switch {
 	case len(apart) > 0 && !decidesWithout(committee, membersOf(committee, apart)):
 		return check(name, wire.Unhealthy,
-			fmt.Sprintf("%s of %d cannot be reached because of their versions, and the others are no quorum: %s; %s",
+			fmt.Sprintf("%s of %d cannot be reached because of their versions, and the others form no quorum: %s; %s",
 				plural.Count(len(apart), "member"), len(committee), list(apart), this), remedyApart(apart, own))
 	case len(apart) > 0:
 		return check(name, wire.Degraded, fmt.Sprintf("%s of %d cannot be reached because of their versions: %s; %s",

@@ -109,7 +109,7 @@ func (rd *Reader) Submit(ctx context.Context, list []*intent.Signed) ([]outcome.
 	case err != nil && ctx.Err() != nil:
 		return nil, ctx.Err() // the client has disconnected
 	case errors.Is(err, mempool.ErrDisk):
-		return nil, fmt.Errorf("%w: its disk takes no writes", wire.ErrNotReady)
+		return nil, fmt.Errorf("%w: it cannot write to its disk", wire.ErrNotReady)
 	case err != nil:
 		return nil, err
 	}

@@ -16,7 +16,7 @@ export type Action = 'buy' | 'cancel' | 'pay';
 /** The kinds of intents. */
 export type IntentKind = 'pay' | 'ask' | 'buy' | 'cancel' | 'session' | 'revoke' | 'issue';
 
-/** The stable codes with which an intent is refused, or which tell what became of it; docs/spec/intent.md has them all. */
+/** The stable codes with which an intent is refused, or which tell what became of it. Generated from node/api/codes.yaml; docs/api.md explains each. */
 export type RefusalCode =
   | 'bad_encoding'
   | 'bad_signature'
