@@ -87,8 +87,8 @@ const (
 	feeWait = 2 * time.Second
 )
 
-// Fees returns the most that a transaction of a wallet costs, in lamports, without rent. It asks the cluster, and
-// takes Solana's usual fee if that does not tell.
+// Fees returns the most that a transaction of a wallet costs, in lamports, without rent and
+// [Client.MaxPriorityFee]. It asks the cluster, and takes Solana's usual fee if that does not tell.
 func (c *Client) Fees(ctx context.Context) uint64 {
 	ctx, cancel := context.WithTimeout(ctx, feeWait)
 	defer cancel()

@@ -2,7 +2,9 @@ package wallet
 
 import (
 	"bytes"
+	"cmp"
 	"context"
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -23,6 +25,7 @@ var ErrOtherMove = errors.New("do not sign this transaction")
 //
 // It accepts what Move.Extended adds, within the bounds of docs/spec/vault.md. Set Extended to
 // require the check of a deposit's owner: without it, the node is trusted for the entry's number.
+// It accepts a priority fee only up to Move.MaxPriorityFee, and wrapping only with Move.Wrap.
 func CheckMove(at vault.Addresses, m Move, raw []byte) error {
 	err := checkMove(at, m, raw)
 	if err != nil && m.ofItem() {
@@ -41,6 +44,10 @@ func checkMove(at vault.Addresses, m Move, raw []byte) error {
 		}
 		got, err := instructionsOf(&tx.Message)
 		if err != nil {
+			return err
+		}
+
+		if got, err = withoutBudget(got, m.MaxPriorityFee); err != nil {
 			return err
 		}
 
@@ -71,11 +78,8 @@ func checkMove(at vault.Addresses, m Move, raw []byte) error {
 	return nil
 }
 
-// instructionsOf returns a message's instructions without those that limit the compute units. The
-// other instructions of that program stay, because they can raise the fee without a bound.
+// instructionsOf returns a message's instructions with their accounts.
 func instructionsOf(m *solana.Message) (out []vault.Instruction, err error) {
-	const setUnitLimit = 2
-
 	for _, compiled := range m.Instructions {
 		ix := vault.Instruction{Data: compiled.Data, Accounts: make([]solana.PublicKey, len(compiled.Accounts))}
 		if ix.Program, err = m.Program(compiled.ProgramIDIndex); err != nil {
@@ -86,12 +90,33 @@ func instructionsOf(m *solana.Message) (out []vault.Instruction, err error) {
 				return nil, errUndecodable
 			}
 		}
-
-		if ix.Program != solana.ComputeBudget || len(ix.Data) != 5 || ix.Data[0] != setUnitLimit {
-			out = append(out, ix)
-		}
+		out = append(out, ix)
 	}
 	return out, nil
+}
+
+// withoutBudget returns the instructions without those that set the compute limit and, if a
+// priority fee is allowed, the price. It fails if that fee is higher than allowed.
+func withoutBudget(ixs []vault.Instruction, most *uint64) (rest []vault.Instruction, err error) {
+	const setUnitLimit, setUnitPrice = 2, 3
+
+	var units uint32
+	var price uint64
+	for _, ix := range ixs {
+		switch budget := ix.Program == solana.ComputeBudget; {
+		case budget && len(ix.Data) == 5 && ix.Data[0] == setUnitLimit:
+			units = max(units, binary.LittleEndian.Uint32(ix.Data[1:]))
+		case budget && len(ix.Data) == 9 && ix.Data[0] == setUnitPrice && most != nil:
+			price = max(price, binary.LittleEndian.Uint64(ix.Data[1:]))
+		default:
+			rest = append(rest, ix)
+		}
+	}
+
+	if fee := priorityFee(cmp.Or(units, hookUnits), price); most != nil && fee > *most {
+		return nil, fmt.Errorf("it pays a priority fee of %d lamports, at most %d are allowed", fee, *most)
+	}
+	return rest, nil
 }
 
 // equalInstructions compares a transaction's instruction with a wanted one. The page of an opening

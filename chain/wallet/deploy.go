@@ -69,7 +69,12 @@ func (c *Client) DeployCost(ctx context.Context, d *Deployment) (uint64, error) 
 		return 0, err
 	}
 
-	sum := c.Fees(ctx) * uint64(len(d.Code)/codePart+3)
+	fee := c.Fees(ctx)
+	if c.bid(ctx, c.MaxPriorityFee(), []solana.Instruction{d.write(0, nil)}).price > 0 {
+		fee += c.MaxPriorityFee()
+	}
+
+	sum := fee * uint64(len(d.Code)/codePart+3)
 	for _, size := range []int{dataHeader + len(d.Code), programLength} {
 		rent, err := c.rent(ctx, size)
 		if err != nil {

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/gagliardetto/solana-go"
-	"github.com/gagliardetto/solana-go/rpc"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -119,17 +119,13 @@ func (c *Client) countedEntries(ctx context.Context, mint intent.Key) ([]vault.E
 const pagesPerRead = 16
 
 func (c *Client) readPages(ctx context.Context, keys []solana.PublicKey) ([]vault.Entry, error) {
-	r, err := c.cfg.RPC.GetMultipleAccountsWithOpts(ctx, keys, &rpc.GetMultipleAccountsOpts{Encoding: solana.EncodingBase64, Commitment: c.cfg.Commitment})
+	pages, err := chain.ReadAccounts(ctx, c.cfg.RPC, keys, c.cfg.Commitment)
 	if err != nil {
 		return nil, fmt.Errorf("reading pages: %w", err)
 	}
 
-	if len(r.Value) != len(keys) {
-		return nil, fmt.Errorf("reading pages: %d accounts instead of %d", len(r.Value), len(keys))
-	}
-
 	var out []vault.Entry
-	for i, a := range r.Value {
+	for i, a := range pages {
 		if a == nil {
 			return nil, errors.New("reading pages: page " + keys[i].String() + " is not there yet")
 		}

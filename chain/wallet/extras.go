@@ -20,6 +20,7 @@ type extras struct {
 	hook  []*solana.AccountMeta // hook has the accounts of a withdrawal for the mint's transfer hook.
 	memo  bool                  // memo is set if the destination of a withdrawal requires memos.
 	topUp uint64                // topUp is what a closing sends to the entry's payer, in lamports.
+	wrap  wrapping              // wrap is what a move of wrapped SOL does to take or pay plain SOL.
 }
 
 // An ownerCheck is a way to have the chain check the owner of an entry.
@@ -112,6 +113,12 @@ func (c *Client) prepare(ctx context.Context, payer solana.PrivateKey, m Move) (
 		return nil, err
 	}
 
+	if m.wraps() {
+		if x.wrap, err = c.wrappingOf(ctx, m); err != nil {
+			return nil, err
+		}
+	}
+
 	pays := solana.PublicKey(m.Wallet)
 	if payer != nil {
 		pays = payer.PublicKey()
@@ -180,13 +187,18 @@ func claimedExtras(at vault.Addresses, m Move, ixs []vault.Instruction) (x extra
 		}
 	}
 
+	x.wrap = claimedWrapping(m, ixs)
 	return x, payer
 }
 
 // isTopUp reports whether an instruction transfers at most maxTopUp lamports.
 func isTopUp(program solana.PublicKey, data []byte) bool {
-	return program == solana.SystemProgramID && len(data) == 12 && string(data[:4]) == "\x02\x00\x00\x00" &&
-		transferred(data) <= maxTopUp
+	return isTransfer(program, data) && transferred(data) <= maxTopUp
+}
+
+// isTransfer reports whether an instruction transfers lamports.
+func isTransfer(program solana.PublicKey, data []byte) bool {
+	return program == solana.SystemProgramID && len(data) == 12 && string(data[:4]) == "\x02\x00\x00\x00"
 }
 
 func transferred(data []byte) uint64 { return binary.LittleEndian.Uint64(data[4:]) }

@@ -65,9 +65,9 @@ func (c *Client) TransactionStatus(ctx context.Context, sig solana.Signature) (T
 	switch {
 	case len(st.Value) != 1 || st.Value[0] == nil:
 		return Unseen, nil
-	case st.Value[0].Err != nil:
+	case hasFailed(st.Value[0]):
 		return Failed, nil
-	case !reached(st.Value[0].ConfirmationStatus, c.cfg.Commitment):
+	case st.Value[0].Err != nil || !reached(st.Value[0].ConfirmationStatus, c.cfg.Commitment):
 		return Unseen, nil
 	}
 	return Landed, nil

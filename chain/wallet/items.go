@@ -16,6 +16,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -163,12 +164,5 @@ func (c *Client) complete(ctx context.Context, owner intent.Key, list []*Item) (
 
 // accounts returns at most 100 accounts; nil for one that does not exist.
 func (c *Client) accounts(ctx context.Context, keys []solana.PublicKey) ([]*rpc.Account, error) {
-	r, err := c.cfg.RPC.GetMultipleAccountsWithOpts(ctx, keys, &rpc.GetMultipleAccountsOpts{Encoding: solana.EncodingBase64, Commitment: c.cfg.Commitment})
-	if err != nil {
-		return nil, err
-	}
-	if len(r.Value) != len(keys) {
-		return nil, fmt.Errorf("%d accounts instead of %d", len(r.Value), len(keys))
-	}
-	return r.Value, nil
+	return chain.ReadAccounts(ctx, c.cfg.RPC, keys, c.cfg.Commitment)
 }

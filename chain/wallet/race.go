@@ -57,6 +57,7 @@ func (c *Client) Racing() *Client {
 
 // race sends copies of a unit, and returns nil if one of them succeeds.
 func (c *Client) race(ctx context.Context, u *unit) error {
+	c.setBudgets(ctx, []*unit{u})
 	hash, err := chain.LatestBlockhash(ctx, c.cfg.RPC)
 	if err != nil {
 		return err

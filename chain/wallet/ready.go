@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // A WithdrawalStep is the next step of a withdrawal.
@@ -24,6 +25,20 @@ type WithdrawalStatus struct {
 	Time         uint64 // unix seconds from which it continues even if the network does nothing; for StepUnlock and StepPending
 	Acknowledged bool   // the network has acknowledged the request, so no header can spend the amount any more
 	Height       uint64 // the pending height; for StepPending and StepDrop
+}
+
+// ExpectedRelease returns the time by which a running network has normally settled a height that
+// knows an entry's request, in unix seconds. It is never after the entry's unlock time.
+//
+// The request has to be finalised, which takes about the gap, and older than the cut margin. The
+// round then starts within max_wait_ms, and is decided and settled within about a view.
+func ExpectedRelease(f *network.File, e vault.Entry) uint64 {
+	const slotMillis = 400 // the longest on Solana's clusters
+
+	p := f.Params
+	millis := (uint64(f.Gap)+p.CutMargin)*slotMillis + uint64(max(p.MaxWait+p.ViewTimeout, 0))
+	requested := e.Unlock - min(e.Unlock, f.WithdrawDelay)
+	return min(requested+(millis+999)/1000, e.Unlock)
 }
 
 // NextClosingStep returns the progress of closing an entry, which goes as a withdrawal of everything does. The entry may be empty.

@@ -14,19 +14,18 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/phantom-paradox/paradox/chain"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 )
 
 // Bounds of sending in bulk.
 const (
-	window      = 256    // transactions under way: what one getSignatureStatuses can ask for
-	senders     = 8      // requests at once; an RPC node takes so many from one client
-	attempts    = 8      // blockhashes that a transaction may outlive
-	uniqueUnits = 10_000 // the compute limit is varied by so much to tell equal transactions apart
+	window      = 256 // transactions under way: what one getSignatureStatuses can ask for
+	senders     = 8   // requests at once; an RPC node takes so many from one client
+	attempts    = 8   // blockhashes that a transaction may outlive
 	firstPause  = 20 * time.Millisecond
-	longPause   = 500 * time.Millisecond
-
-	blockhashAge = 150 // blocks for which a blockhash is good (Solana's MAX_PROCESSING_AGE)
+	longPause   = time.Second // public endpoints allow one call of a method per second
+	resendPolls = 2           // polls from one resending to the next: two seconds
 )
 
 // A unit is a transaction that has not been signed yet.
@@ -34,6 +33,9 @@ type unit struct {
 	instructions []solana.Instruction
 	payer        solana.PrivateKey
 	signers      []solana.PrivateKey
+
+	budget  budget // budget is that of its next signature.
+	expired uint8  // expired counts its signatures that an endpoint accepted and that did not land.
 }
 
 // A FailedError is the error of a transaction that failed, in execution or simulation.
@@ -41,7 +43,14 @@ type FailedError struct {
 	Signature solana.Signature
 	Code      vault.Code // of the vault program; 0 if it was not the vault's
 	Detail    string
+	Expired   bool // Expired is set if the transaction never ran, and never can.
 }
+
+// Is reports whether the target is [ErrExpired] and the transaction has expired.
+func (e *FailedError) Is(target error) bool { return e.Expired && target == ErrExpired }
+
+// ErrNotSent means that no endpoint has accepted a transaction. The same bytes can be sent again.
+var ErrNotSent = errors.New("the transaction was not sent")
 
 func (e *FailedError) Error() string {
 	if e.Code != 0 {
@@ -55,7 +64,26 @@ type underWay struct {
 	unit  *unit
 	sig   solana.Signature
 	valid uint64 // last block height of its blockhash
+
+	raw      []byte   // raw is sent again while there is no status; nil if it is sent only once.
+	delivery delivery // delivery is the furthest that one of its sends has come.
+	refusal  error    // refusal is the error of the last send.
+	seen     bool     // seen is set once it was confirmed, after which it cannot expire.
 }
+
+// A delivery is how far a send has come.
+type delivery uint8
+
+const (
+	// turnedAway means that every endpoint refused the request, for instance by its rate limit.
+	turnedAway delivery = iota
+	// unknownHash means that an endpoint does not know the blockhash: it has expired, or the endpoint lags.
+	unknownHash
+	// unanswered means that the transaction may have arrived.
+	unanswered
+	// accepted means that an endpoint has passed the transaction on.
+	accepted
+)
 
 // SendSigned sends instructions in one transaction, which payer pays for and the signers sign too.
 func (c *Client) SendSigned(ctx context.Context, payer solana.PrivateKey, signers []solana.PrivateKey, ixs ...solana.Instruction) error {
@@ -99,10 +127,11 @@ func (c *Client) sendWindow(ctx context.Context, units []unit) error {
 		}
 	}
 
-	return fmt.Errorf("%d transactions outlived %d blockhashes", len(todo), attempts)
+	return fmt.Errorf("%d transactions outlived %d blockhashes: %w", len(todo), attempts, ErrExpired)
 }
 
 func (c *Client) submit(ctx context.Context, units []*unit) ([]underWay, error) {
+	c.setBudgets(ctx, units)
 	hash, err := chain.LatestBlockhash(ctx, c.cfg.RPC)
 	if err != nil {
 		return nil, err
@@ -116,14 +145,38 @@ func (c *Client) submit(ctx context.Context, units []*unit) ([]underWay, error) 
 			if err != nil {
 				return err
 			}
-			out[i] = underWay{unit: u, sig: sig, valid: hash.LastValidBlockHeight}
+			out[i] = underWay{unit: u, sig: sig, valid: hash.LastValidBlockHeight, raw: raw}
 			c.cfg.Sent(sig)
 
-			return c.sendRaw(gctx, raw, sig)
+			return c.deliver(gctx, &out[i])
 		})
 	}
 
 	return out, g.Wait()
+}
+
+// setBudgets estimates the compute limits and priority fees of units. Many at once are simulated
+// only if they pay for their limits.
+func (c *Client) setBudgets(ctx context.Context, units []*unit) {
+	ctx, cancel := context.WithTimeout(ctx, estimateWait)
+	defer cancel()
+	market := c.bid(ctx, c.MaxPriorityFee(), units[0].instructions)
+
+	g, _ := group(ctx)
+	for _, u := range units {
+		b, most := market.raised(u.expired), min(vault.Units(u.instructions), hookUnits)
+		if slices.ContainsFunc(u.instructions, vault.CallsHook) {
+			most = hookUnits
+		}
+
+		if u.budget = b.at(most); len(units) == 1 || u.budget.fee > 0 {
+			g.Go(func() error {
+				u.budget = c.estimate(ctx, b, most, u.unsigned)
+				return nil
+			})
+		}
+	}
+	_ = g.Wait() // no estimate fails
 }
 
 // group runs requests concurrently, as many as an RPC node accepts from one client.
@@ -133,13 +186,31 @@ func group(ctx context.Context) (*errgroup.Group, context.Context) {
 	return g, ctx
 }
 
+// transaction returns the unit's transaction with a budget.
+func (u *unit) transaction(hash solana.Hash, b budget) (*solana.Transaction, error) {
+	tx, err := vault.NewTransaction(u.payer.PublicKey(), hash, b.fee, u.instructions...)
+	if err != nil {
+		return nil, err
+	}
+	tx.Message.TransactionConfig = tx.Message.TransactionConfig.WithComputeUnitLimit(b.units)
+	return tx, nil
+}
+
+// unsigned encodes the unit for a simulation. An endpoint could send a signed one.
+func (u *unit) unsigned(b budget) ([]byte, error) {
+	tx, err := u.transaction(solana.Hash{}, b)
+	if err != nil {
+		return nil, err
+	}
+	return encodeUnsigned(tx)
+}
+
+// sign signs the unit. Its limit is lowered by i, which tells equal transactions apart.
 func (u *unit) sign(hash solana.Hash, i int) ([]byte, solana.Signature, error) {
-	tx, err := vault.NewTransaction(u.payer.PublicKey(), hash, 0, u.instructions...)
+	tx, err := u.transaction(hash, budget{units: u.budget.units - uint32(i%window), fee: u.budget.fee})
 	if err != nil {
 		return nil, solana.Signature{}, err
 	}
-	limits := tx.Message.TransactionConfig
-	tx.Message.TransactionConfig = limits.WithComputeUnitLimit(*limits.ComputeUnitLimit - uint32(i)%uniqueUnits)
 
 	_, err = tx.Sign(func(k solana.PublicKey) *solana.PrivateKey {
 		for _, s := range append([]solana.PrivateKey{u.payer}, u.signers...) {
@@ -158,22 +229,25 @@ func (u *unit) sign(hash solana.Hash, i int) ([]byte, solana.Signature, error) {
 	return raw, tx.Signatures[0], err
 }
 
-// sendRaw sends a signed transaction. It returns no error if the transaction may have arrived, or may arrive with the next attempt.
-func (c *Client) sendRaw(ctx context.Context, raw []byte, sig solana.Signature) error {
-	_, err := c.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{PreflightCommitment: rpc.CommitmentProcessed})
+// deliver sends a signed transaction and notes how far it came. It returns a *FailedError if the
+// cluster refuses the transaction and no earlier send of it can still land.
+func (c *Client) deliver(ctx context.Context, u *underWay) error {
+	options := rpc.TransactionOpts{PreflightCommitment: rpc.CommitmentProcessed}
+	_, err := c.cfg.RPC.SendRawTransactionWithOpts(ctx, u.raw, options)
+
 	var said *jsonrpc.RPCError
-	switch {
-	case err == nil:
-		return nil
-	case ctx.Err() != nil:
-		return ctx.Err()
-	case !errors.As(err, &said):
-		return nil // the connection failed: await finds out whether it arrived
-	case chain.IsAlreadyProcessed(said),
-		strings.Contains(said.Message, "BlockhashNotFound") || strings.Contains(said.Message, "Blockhash not found"):
-		return nil
+	switch u.refusal = err; {
+	case err == nil, chain.IsAlreadyProcessed(err):
+		u.delivery = accepted
+	case endpoints.IsUndelivered(err):
+	case chain.IsTransient(err) || !errors.As(err, &said):
+		u.delivery = max(u.delivery, unanswered)
+	case strings.Contains(said.Message, "BlockhashNotFound") || strings.Contains(said.Message, "Blockhash not found"):
+		u.delivery = max(u.delivery, unknownHash)
+	case u.delivery < unanswered:
+		return failure(u.sig, said.Message, said.Data)
 	}
-	return failure(sig, said.Message, said.Data)
+	return nil
 }
 
 // failure parses an execution error of the RPC API.
@@ -185,17 +259,12 @@ func failure(sig solana.Signature, text string, data any) error {
 	return &FailedError{Signature: sig, Code: code, Detail: fmt.Sprintf("%s (%v)", text, data)}
 }
 
-// await waits for transactions, and returns the units that did not land before their blockhash expired.
-func (c *Client) await(ctx context.Context, sent []underWay) ([]*unit, error) {
-	var expired []*unit
-	for pause := firstPause; len(sent) > 0; pause = min(2*pause, longPause) {
+// await waits for transactions, and sends those again that have no status. It returns the units
+// that did not land before their blockhash expired.
+func (c *Client) await(ctx context.Context, sent []underWay) (expired []*unit, err error) {
+	for poll, pause := 1, firstPause; len(sent) > 0; poll, pause = poll+1, min(2*pause, longPause) {
 		if err := wait(ctx, pause); err != nil {
-			return nil, err
-		}
-
-		height, expiring, err := c.passedHeight(ctx, sent)
-		if err != nil {
-			continue // a pool is behind RPC: what it cannot get, it will
+			return nil, abandoned(sent, err)
 		}
 
 		sigs := make([]solana.Signature, len(sent))
@@ -203,50 +272,79 @@ func (c *Client) await(ctx context.Context, sent []underWay) ([]*unit, error) {
 			sigs[i] = u.sig
 		}
 
-		st, err := c.cfg.RPC.GetSignatureStatuses(ctx, expiring, sigs...)
-		if err != nil || len(st.Value) != len(sent) {
-			continue
+		var h horizon
+		slow := poll%resendPolls == 0
+		if slow { // they have one blockhash
+			h, _ = c.horizon(ctx, sent[0].valid) // without it, nothing expires in this poll
+		}
+		list, height, err := c.statuses(ctx, h, false, sigs...)
+		if err != nil {
+			continue // a pool is behind RPC: what it cannot get, it will
 		}
 
-		var left []underWay
-		for i, u := range sent {
-			switch s := st.Value[i]; {
-			case s == nil && height > u.valid:
-				expired = append(expired, u.unit)
-			case s != nil && s.Err != nil:
-				return nil, failure(u.sig, "transaction failed", s.Err)
-			case s == nil || !reached(s.ConfirmationStatus, c.cfg.Commitment):
-				left = append(left, u)
-			default:
-				c.cfg.Landed(u.sig)
+		var lost []*unit
+		if sent, lost, err = c.sift(sent, list, height); err != nil {
+			return nil, err
+		}
+		expired = append(expired, lost...)
+
+		if slow && pause > longPause/2 {
+			if err := c.resend(ctx, sent); err != nil {
+				return nil, err
 			}
 		}
-		sent = left
 	}
 
 	return expired, nil
 }
 
-// passedHeight returns the finalised block height, and whether a blockhash of sent has expired by it. A unit whose blockhash has expired
-// is sent again, so a deposit would be paid twice if its transaction landed after all. Therefore a height at which one expires counts only
-// as far as the newest blockhash confirms it, and statuses are then to be searched in the whole history: the machine may have slept.
-func (c *Client) passedHeight(ctx context.Context, sent []underWay) (height uint64, expiring bool, err error) {
-	height, err = c.cfg.RPC.GetBlockHeight(ctx, rpc.CommitmentFinalized)
-	if err != nil {
-		return 0, false, fmt.Errorf("asking for the block height: %w", err)
-	}
+// sift returns the transactions that are still under way by their statuses, and the units of those
+// that have expired by a finalised height.
+func (c *Client) sift(
+	sent []underWay, statuses []*rpc.SignatureStatusesResult, height uint64,
+) (left []underWay, expired []*unit, err error) {
+	for i, u := range sent {
+		switch s := statuses[i]; {
+		case hasFailed(s):
+			return nil, nil, failure(u.sig, "transaction failed", s.Err)
+		case s != nil && s.Err == nil && reached(s.ConfirmationStatus, c.cfg.Commitment):
+			c.cfg.Landed(u.sig)
+		case s != nil:
+			u.delivery, u.seen = accepted, u.seen || reached(s.ConfirmationStatus, rpc.CommitmentConfirmed)
+			left = append(left, u)
+		case u.seen || height <= u.valid:
+			left = append(left, u)
 
-	expired := func(u underWay) bool { return height > u.valid }
-	if !slices.ContainsFunc(sent, expired) {
-		return height, false, nil
+		case height-u.valid > remembered:
+			return nil, nil, fmt.Errorf("transaction %s has no status long after it was sent: %w", u.sig, errForgotten)
+		default:
+			if u.delivery == accepted {
+				u.unit.expired++
+			}
+			expired = append(expired, u.unit)
+		}
 	}
+	return left, expired, nil
+}
 
-	newest, err := chain.LatestBlockhash(ctx, c.cfg.RPC)
-	if err != nil {
-		return 0, false, err
+// resend sends the same bytes again: endpoints and leaders drop transactions under load.
+func (c *Client) resend(ctx context.Context, sent []underWay) error {
+	g, ctx := group(ctx)
+	for i := range sent {
+		if u := &sent[i]; u.raw != nil && !u.seen {
+			g.Go(func() error { return c.deliver(ctx, u) })
+		}
 	}
-	height = min(height, newest.LastValidBlockHeight-min(newest.LastValidBlockHeight, blockhashAge))
-	return height, slices.ContainsFunc(sent, expired), nil
+	return g.Wait()
+}
+
+// abandoned returns the error of a wait that has ended. It wraps ErrNotSent if none of the
+// transactions has gone out.
+func abandoned(sent []underWay, why error) error {
+	if slices.ContainsFunc(sent, func(u underWay) bool { return u.raw == nil || u.delivery > turnedAway }) {
+		return why
+	}
+	return fmt.Errorf("%w: %w: %w", ErrNotSent, sent[0].refusal, why)
 }
 
 func reached(is rpc.ConfirmationStatusType, want rpc.CommitmentType) bool {

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/gagliardetto/solana-go"
-	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
@@ -20,18 +19,46 @@ import (
 type Unsigned struct {
 	Bytes []byte // with zeros instead of the signature
 	Valid uint64 // the last block height at which it can be in a block
+
+	PriorityFee uint64 // PriorityFee is what it pays for its priority, in lamports.
 }
 
+// unsignedBytes encodes a transaction with a limit that it cannot exceed, and without a price.
 func unsignedBytes(hash solana.Hash, owner solana.PublicKey, ixs ...solana.Instruction) ([]byte, error) {
-	limit := vault.ComputeLimit(moveUnits)
+	return legacyBytes(hash, owner, budget{units: mostUnits(ixs)}, ixs)
+}
+
+// mostUnits returns a compute limit that the instructions of a move cannot exceed.
+func mostUnits(ixs []solana.Instruction) uint32 {
 	if slices.ContainsFunc(ixs, vault.CallsHook) {
-		limit = vault.ComputeLimit(hookUnits)
+		return hookUnits
+	}
+	return moveUnits
+}
+
+// price returns the highest price at which the budget's limit costs no more than its fee.
+func (b budget) price() uint64 { return b.fee * microLamports / uint64(max(b.units, 1)) }
+
+// legacyBytes encodes an unsigned transaction with the instructions that set its budget. The zero
+// budget has none.
+func legacyBytes(hash solana.Hash, owner solana.PublicKey, b budget, ixs []solana.Instruction) ([]byte, error) {
+	var head []solana.Instruction
+	if b.units > 0 {
+		head = append(head, vault.ComputeLimit(b.units))
+	}
+	if b.fee > 0 {
+		head = append(head, vault.ComputePrice(b.price()))
 	}
 
-	tx, err := solana.NewTransaction(append([]solana.Instruction{limit}, ixs...), hash, solana.TransactionPayer(owner))
+	tx, err := solana.NewTransaction(append(head, ixs...), hash, solana.TransactionPayer(owner))
 	if err != nil {
 		return nil, fmt.Errorf("building a transaction: %w", err)
 	}
+	return encodeUnsigned(tx)
+}
+
+// encodeUnsigned encodes a transaction with zeros instead of its signatures.
+func encodeUnsigned(tx *solana.Transaction) ([]byte, error) {
 	tx.Signatures = make([]solana.Signature, tx.Message.Header.NumRequiredSignatures)
 	raw, err := tx.MarshalBinary()
 	if err != nil {
@@ -56,6 +83,18 @@ type Move struct {
 	// a deposit's owner, a transfer hook's accounts, a memo, or the top-up of a closing. It makes
 	// CheckMove refuse a deposit without the check of its owner.
 	Extended bool
+
+	// MaxPriorityFee makes Unsigned estimate the compute limit and a priority fee of at most so many
+	// lamports, and CheckMove accept such a fee. With 0, Unsigned sets neither, so that a wallet such
+	// as Phantom adds its own. With nil, the limit is fixed and there is no fee.
+	MaxPriorityFee *uint64
+	// Expired is the number of drafts of this move that were sent and have expired. Each doubles the
+	// price.
+	Expired uint8
+
+	// Wrap makes a deposit of wrapped SOL wrap what the wallet's token account lacks, and a withdrawal
+	// close that account, which unwraps all that it holds. It implies Extended for Unsigned.
+	Wrap bool
 }
 
 // addresses returns the addresses with the token program of an item, which is in no network file.
@@ -81,14 +120,15 @@ func (m Move) build(at vault.Addresses, pays solana.PublicKey, x extras) ([]sola
 	case vault.TagOpenEntry:
 		return []solana.Instruction{at.OpenEntry(k, m.Mint, m.Owner, m.Entry)}, nil
 	case vault.TagDeposit:
-		return deposit(at, m, x.owner), nil
+		return x.wrap.around(at, pays, m, deposit(at, m, x.owner)), nil
 	case vault.TagRequest:
 		return []solana.Instruction{at.Request(k, m.Mint, m.Entry, m.Amount)}, nil
 	case vault.TagCancel:
 		return []solana.Instruction{at.Cancel(k, m.Mint, m.Entry)}, nil
 
 	case vault.TagWithdraw:
-		return payOut(at, pays, m, x.memo, at.Withdraw(k, own, m.Mint, m.Entry, x.hook...)), nil
+		ixs := payOut(at, pays, m, x.memo, at.Withdraw(k, own, m.Mint, m.Entry, x.hook...))
+		return x.wrap.around(at, pays, m, ixs), nil
 	case vault.TagCloseEntry:
 		end := at.Close(k, solana.PublicKey(m.Payer), m.Mint, m.Entry)
 		if x.topUp > 0 {
@@ -126,22 +166,43 @@ func (c *Client) Unsigned(ctx context.Context, m Move) (*Unsigned, error) {
 	}
 
 	ixs, err := m.instructions(c.cfg.Addresses)
-	if m.Extended {
+	if m.Extended || m.wraps() {
 		ixs, err = c.prepare(ctx, nil, m)
 	}
 	if err != nil {
 		return nil, err
 	}
 
+	b := c.draftBudget(ctx, m, ixs)
 	hash, err := chain.LatestBlockhash(ctx, c.cfg.RPC)
 	if err != nil {
 		return nil, err
 	}
-	raw, err := unsignedBytes(hash.Blockhash, solana.PublicKey(m.Wallet), ixs...)
+	raw, err := legacyBytes(hash.Blockhash, solana.PublicKey(m.Wallet), b, ixs)
 	if err != nil {
 		return nil, err
 	}
-	return &Unsigned{Bytes: raw, Valid: hash.LastValidBlockHeight}, nil
+
+	c.drafted.Add(hash.Blockhash, hash.LastValidBlockHeight)
+	return &Unsigned{Bytes: raw, Valid: hash.LastValidBlockHeight, PriorityFee: priorityFee(b.units, b.price())}, nil
+}
+
+// draftBudget returns the budget of a move's transaction.
+func (c *Client) draftBudget(ctx context.Context, m Move, ixs []solana.Instruction) budget {
+	most := mostUnits(ixs)
+	switch {
+	case m.MaxPriorityFee == nil:
+		return budget{units: most}
+	case *m.MaxPriorityFee == 0 && most != hookUnits: // Solana's default limit is enough
+		return budget{}
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, estimateWait)
+	defer cancel()
+	offer := c.bid(ctx, *m.MaxPriorityFee, ixs).raised(m.Expired)
+	return c.estimate(ctx, offer, most, func(b budget) ([]byte, error) {
+		return legacyBytes(solana.Hash{}, solana.PublicKey(m.Wallet), b, ixs)
+	})
 }
 
 func (c *Client) purse(ctx context.Context, mint intent.Key) (*vault.Purse, error) {
@@ -204,7 +265,8 @@ var ErrForeign = errors.New("only signed transactions of wallets with this netwo
 var errUndecodable = errors.New("it does not decode")
 
 const (
-	// moveUnits is the compute limit of a wallet's transaction, several times what it needs. It is of the old format: not every wallet signs version 1.
+	// moveUnits is the compute limit of a draft without an estimate, several times what it needs.
+	// It is of the old format: not every wallet signs version 1.
 	moveUnits = 600_000
 	// hookUnits is the limit where a transfer hook runs: the highest that Solana allows.
 	hookUnits = 1_400_000
@@ -218,14 +280,38 @@ const (
 )
 
 // Relay sends a signed transaction of a wallet with the vault, and returns its signature. The error is ErrForeign for any other transaction, and a
-// *FailedError if the cluster refuses it. Nil does not mean that it has arrived: TransactionState tells.
+// *FailedError if the cluster refuses it or it has expired. After [ErrNotSent], send the same bytes
+// again. Nil does not mean that it has arrived: TransactionState tells.
 func (c *Client) Relay(ctx context.Context, raw []byte) (solana.Signature, error) {
 	tx, err := c.parseMove(raw)
 	if err != nil {
 		return solana.Signature{}, err
 	}
-	return tx.Signatures[0], c.sendRaw(ctx, raw, tx.Signatures[0])
+
+	u := underWay{sig: tx.Signatures[0], raw: raw}
+	if valid, ok := c.drafted.Get(tx.Message.RecentBlockhash); ok {
+		c.relayed.Add(u.sig, valid)
+	}
+
+	switch err := c.deliver(ctx, &u); {
+	case err != nil, u.delivery == accepted:
+		return u.sig, err
+	case u.delivery == unanswered:
+		return u.sig, ctx.Err()
+	case u.delivery == turnedAway:
+		return u.sig, fmt.Errorf("%w: %w", ErrNotSent, u.refusal)
+	}
+
+	// The blockhash is unknown: an earlier send has landed, it has expired, or the endpoint lags.
+	var failed *FailedError
+	if state, err := c.TransactionState(ctx, u.sig); state != "" || errors.As(err, &failed) {
+		return u.sig, err
+	}
+	return u.sig, fmt.Errorf("%w: %w", ErrNotSent, ErrUnknownBlockhash)
 }
+
+// ErrUnknownBlockhash is wrapped beside [ErrNotSent] while it is not certain that a transaction has expired.
+var ErrUnknownBlockhash = errors.New("the endpoint does not know its blockhash: it has expired, or the endpoint lags")
 
 // parseMove parses a transaction and checks that it is a signed one of a wallet with the vault.
 func (c *Client) parseMove(raw []byte) (*solana.Transaction, error) {
@@ -282,6 +368,7 @@ func (c *Client) checkPrograms(m *solana.Message) error {
 		switch {
 		case program == c.cfg.Addresses.Program && c.isMove(m, &ix):
 		case first >= 0 && isExtra(c.cfg.Addresses.Program, vault.Tag(m.Instructions[first].Data[0]), program, ix.Data):
+		case isWrapping(c.cfg.Addresses, m, program, &ix):
 		case program == solana.ComputeBudget, program == solana.SPLAssociatedTokenAccountProgramID, program.String() == assertions:
 		default:
 			return fmt.Errorf("it calls %s", program)
@@ -309,20 +396,4 @@ func (c *Client) isMove(m *solana.Message, ix *solana.CompiledInstruction) bool 
 		at, err := m.Account(index)
 		return err == nil && at == c.cfg.Addresses.Vault
 	})
-}
-
-// TransactionState returns how far a transaction has come: "" while the cluster does not show it, else processed, confirmed or finalized. The error is
-// a *FailedError if it failed.
-func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rpc.ConfirmationStatusType, error) {
-	st, err := c.cfg.RPC.GetSignatureStatuses(ctx, true, sig)
-	if err != nil {
-		return "", fmt.Errorf("asking for transaction %s: %w", sig, err)
-	}
-	if len(st.Value) != 1 || st.Value[0] == nil {
-		return "", nil
-	}
-	if st.Value[0].Err != nil {
-		return "", failure(sig, "the transaction failed", st.Value[0].Err)
-	}
-	return st.Value[0].ConfirmationStatus, nil
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
+	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
@@ -27,14 +28,28 @@ type Config struct {
 
 	Sent   func(solana.Signature) // of each transaction before it is sent, of an airdrop when the cluster names it; from several goroutines; may be nil
 	Landed func(solana.Signature) // of each that reached the commitment without error; may be nil
+
+	// MaxPriorityFee caps what one transaction pays for its priority, in lamports. The fee follows the
+	// prices of recent blocks, so it is 0 on a quiet cluster. Nil means [DefaultMaxPriorityFee].
+	MaxPriorityFee *uint64
 }
 
 // A Client sends transactions for wallets. Each call returns when all of its transactions have reached the commitment, or returns an error that
 // names the first failed one.
 type Client struct {
-	cfg    Config
-	racing bool // see Racing
+	cfg      Config
+	racing   bool // see Racing
+	wrapping bool // see Wrapping
+
+	// drafted has the last valid heights of the blockhashes of recent drafts, and relayed those of
+	// the signed drafts. Solana does not tell that height for a given blockhash.
+	drafted *lru.Cache[solana.Hash, uint64]
+	relayed *lru.Cache[solana.Signature, uint64]
 }
+
+// recentDrafts bounds the drafts whose expiry a client can report. A node relays that many in seven
+// minutes at most.
+const recentDrafts = 4096
 
 // New makes a client.
 func New(cfg Config) *Client {
@@ -47,7 +62,14 @@ func New(cfg Config) *Client {
 	if cfg.Landed == nil {
 		cfg.Landed = func(solana.Signature) {}
 	}
-	return &Client{cfg: cfg}
+	if cfg.MaxPriorityFee == nil {
+		cfg.MaxPriorityFee = new(uint64(DefaultMaxPriorityFee))
+	}
+
+	c := &Client{cfg: cfg}
+	c.drafted, _ = lru.New[solana.Hash, uint64](recentDrafts) // it fails only for a size of 0
+	c.relayed, _ = lru.New[solana.Signature, uint64](recentDrafts)
+	return c
 }
 
 // Airdrop asks a local cluster for lamports.
@@ -181,6 +203,17 @@ type EntryAmount struct {
 // owner does. The chain checks that each entry is its owner's (vault.NotOwner), so an endpoint that
 // lies about entries cannot redirect a deposit.
 func (c *Client) Deposit(ctx context.Context, payer solana.PrivateKey, mint intent.Key, deposits []EntryAmount) error {
+	if c.wrapping && IsWrappedSOL(mint) {
+		for _, e := range deposits {
+			owner := intent.Key(e.Owner.PublicKey())
+			m := Move{Tag: vault.TagDeposit, Wallet: owner, Mint: mint, Entry: e.Entry, Amount: e.Amount}
+			if err := c.sendMoves(ctx, payer, e.Owner, m); err != nil {
+				return fmt.Errorf("depositing: %w", err)
+			}
+		}
+		return nil
+	}
+
 	err := c.forEntries(ctx, payer, deposits, func(e EntryAmount) []solana.Instruction {
 		m := Move{Wallet: intent.Key(e.Owner.PublicKey()), Mint: mint, Entry: e.Entry, Amount: e.Amount}
 		return deposit(c.cfg.Addresses, m, ownerCheckOf(c.cfg.Addresses))
@@ -264,6 +297,7 @@ func (c *Client) sendMoves(ctx context.Context, payer, owner solana.PrivateKey, 
 
 	u := unit{payer: payer, signers: []solana.PrivateKey{owner}}
 	for _, m := range moves {
+		m.Wrap = c.wrapping
 		ixs, err := c.prepare(ctx, payer, m)
 		if err != nil {
 			return err
