@@ -28,14 +28,20 @@ type VaultMove struct {
 	// Extended is the query parameter of that name. It is not in the body, because earlier releases
 	// refuse unknown fields.
 	Extended bool `json:"-"`
+	// MaxPriorityFee, Expired and Wrap are query parameters too. MaxPriorityFee is nil without one.
+	MaxPriorityFee *uint64 `json:"-"`
+	Expired        uint8   `json:"-"`
+	Wrap           bool    `json:"-"`
 }
 
 // VaultDraft is a transaction for the wallet to sign. The wallet pays its fee and is its only signer.
 type VaultDraft struct {
-	Move        string  `json:"move" enum:"open,deposit,request,cancel,withdraw,close"`
-	Transaction []byte  `json:"transaction"`
-	Entry       *uint32 `json:"entry,omitempty"`
-	Cost        Decimal `json:"cost"`
+	Move            string  `json:"move" enum:"open,deposit,request,cancel,withdraw,close"`
+	Transaction     []byte  `json:"transaction"`
+	Entry           *uint32 `json:"entry,omitempty"`
+	Cost            Decimal `json:"cost"`
+	PriorityFee     Decimal `json:"priority_fee,omitempty"`
+	LastValidHeight uint64  `json:"last_valid_height,omitempty"`
 }
 
 // VaultSigned is a signed transaction.
@@ -57,6 +63,7 @@ type VaultSent struct {
 	Signature string    `json:"signature"`
 	State     MoveState `json:"state" enum:"unseen,processed,confirmed,finalized,failed"`
 	Detail    string    `json:"detail,omitempty"`
+	Expired   bool      `json:"expired,omitempty"`
 }
 
 // VaultWallet has a wallet's funds on chain, apart from its balances in the network.
@@ -102,10 +109,11 @@ type VaultItem struct {
 
 // Withdrawal is how far a requested withdrawal is.
 type Withdrawal struct {
-	Amount Decimal `json:"amount"`
-	Ready  bool    `json:"ready"`
-	Time   uint64  `json:"time,omitempty"`
-	Now    int64   `json:"now"`
+	Amount   Decimal `json:"amount"`
+	Ready    bool    `json:"ready"`
+	Time     uint64  `json:"time,omitempty"`
+	Now      int64   `json:"now"`
+	Expected uint64  `json:"expected,omitempty"`
 }
 
 // VaultEvents is a page of the vault's events, the oldest first.

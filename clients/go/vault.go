@@ -37,6 +37,11 @@ type VaultDraft struct {
 	Transaction []byte  `json:"transaction"` // with zeros instead of the signature
 	Entry       *uint32 `json:"entry,omitempty"`
 	Cost        uint64  `json:"cost,string"` // the most that it costs the wallet, in lamports
+
+	// PriorityFee is the part of Cost that pays for priority.
+	PriorityFee uint64 `json:"priority_fee,string,omitempty"`
+	// LastValidHeight is the last block height at which the transaction can land.
+	LastValidHeight uint64 `json:"last_valid_height,omitempty"`
 }
 
 // VaultSent is how far a transaction with the vault has come: unseen, processed, confirmed, finalized or failed.
@@ -44,6 +49,9 @@ type VaultSent struct {
 	Signature string `json:"signature"`
 	State     string `json:"state"`
 	Detail    string `json:"detail,omitempty"`
+
+	// Expired is set if the transaction failed because it never ran, so a new draft is safe to sign.
+	Expired bool `json:"expired,omitempty"`
 }
 
 // A VaultItem is a token of supply one that a wallet has.
@@ -61,6 +69,9 @@ type Withdrawal struct {
 	Ready  bool   `json:"ready"`         // it can be taken now
 	Time   uint64 `json:"time,omitempty"`
 	Now    int64  `json:"now"` // the cluster's time when the node looked
+
+	// Expected is the time by which it can normally be taken while the network runs.
+	Expected uint64 `json:"expected,omitempty"`
 }
 
 // VaultItems returns the items that a wallet can deposit, and those that it has in the vault, at most 100.
@@ -81,7 +92,27 @@ func (c *Client) DraftMove(ctx context.Context, m VaultMove) (*VaultDraft, error
 	return post[VaultDraft](ctx, c, "/api/vault/drafts?extended=true", m)
 }
 
-// SendMove has the node pass a signed transaction on to the chain.
+// DraftOptions are what a draft may have besides that of DraftMove. Give CheckMove the same in the
+// fields of its Move.
+type DraftOptions struct {
+	// MaxPriorityFee caps the estimated priority fee, in lamports. With 0 the draft has no compute
+	// budget, so that a wallet can add its own.
+	MaxPriorityFee uint64
+	// Expired is the number of drafts of this move that were sent and have expired. Each doubles the price.
+	Expired uint8
+	// Wrap makes a move of wrapped SOL take or pay plain SOL.
+	Wrap bool
+}
+
+// DraftMoveWith is like DraftMove, for a transaction that lands under load. Nodes of earlier releases
+// ignore the options.
+func (c *Client) DraftMoveWith(ctx context.Context, m VaultMove, o DraftOptions) (*VaultDraft, error) {
+	query := fmt.Sprintf("extended=true&max_priority_fee=%d&expired=%d&wrap=%t", o.MaxPriorityFee, o.Expired, o.Wrap)
+	return post[VaultDraft](ctx, c, "/api/vault/drafts?"+query, m)
+}
+
+// SendMove has the node pass a signed transaction on to the chain. Repeat it with the same bytes
+// while MoveState is unseen. A deposit that is signed anew before it has failed can be paid twice.
 func (c *Client) SendMove(ctx context.Context, signed []byte) (*VaultSent, error) {
 	return post[VaultSent](ctx, c, "/api/vault/transactions", map[string][]byte{"transaction": signed})
 }

@@ -42,6 +42,9 @@ operations:
     summary: Build the next transaction of a deposit or withdrawal, or one that opens an entry, for the paying wallet to sign
     parameters:
       extended: If true, the draft includes a deposit's owner check, a transfer hook's accounts, a required memo or a closing's top-up.
+      max_priority_fee: Estimate the compute limit, and a priority fee of at most this many lamports. With 0, both are left to the wallet.
+      expired: How many drafts of this move were sent and have expired. Each doubles the price.
+      wrap: If true, a move of wrapped SOL takes or pays plain SOL.
   listVaultEvents:
     summary: List the vault's finalised events, oldest first
     parameters:
@@ -456,6 +459,8 @@ schemas:
     time: *settled
     transactions: The signatures of the transactions that settled the height.
   VaultDraft:
+    last_valid_height: The last block height at which the transaction can land, 30 to 60 seconds from now.
+    priority_fee: The part of the cost that pays for priority.
     cost: The most that the wallet pays in fees and rent, in lamports.
     entry: &entry The wallet's entry in the vault.
     move: What the transaction does. A deposit by a wallet without an entry first gets `open`; ask again once that transaction is finalised.
@@ -493,8 +498,9 @@ schemas:
     owner: The wallet whose entry `open` opens. The default is `wallet`.
     wallet: The wallet that signs the transaction and pays for it.
   VaultSent:
+    expired: The transaction never ran and never can, so a new draft is safe to sign. Only the node that built it can tell.
     detail: Why the transaction failed.
-    state: An `unseen` transaction may still arrive for about a minute after it was built.
+    state: An `unseen` transaction may still arrive. Send the same bytes again, and do not sign anew.
   VaultSigned:
     transaction: The signed transaction in base64.
   VaultWallet:
@@ -511,6 +517,7 @@ schemas:
   Why:
     blocked_by: The wallet's earlier intent that an uncovered one waits behind. A cancel with that intent's nonce frees the others.
   Withdrawal:
+    expected: The time by which it can normally be taken while the network runs.
     amount: The amount that can be taken.
     now: The cluster's time when the node read it.
     ready: Whether the amount can be taken now.

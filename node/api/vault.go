@@ -3,12 +3,14 @@ package api
 import (
 	"context"
 	"net/http"
+	"strconv"
 	"time"
 
 	"github.com/danielgtaylor/huma/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
 // Deposits and withdrawals for wallets that have no connection to Solana of their own, such as one in a browser: the node builds the transaction, the
@@ -74,7 +76,14 @@ func (s *Server) registerVault(o operations) {
 	registerVaultEvents(o, b)
 	postVault(o, "/api/vault/drafts", "draftVaultTransaction",
 		func(ctx context.Context, in *draftIn) (*VaultDraft, error) {
-			in.Body.Extended = in.Extended
+			if in.MaxPriorityFee != "" {
+				most, err := strconv.ParseUint(in.MaxPriorityFee, 10, 64)
+				if err != nil {
+					return nil, problem.BadParameter("max_priority_fee", "it is not a whole number", "Give it in lamports.")
+				}
+				in.Body.MaxPriorityFee = &most
+			}
+			in.Body.Extended, in.Body.Expired, in.Body.Wrap = in.Extended, in.Expired, in.Wrap
 			return b.DraftMove(ctx, &in.Body)
 		})
 	postVault(o, "/api/vault/transactions", "sendVaultTransaction",
@@ -85,8 +94,11 @@ func (s *Server) registerVault(o operations) {
 
 // draftIn is a request for a draft.
 type draftIn struct {
-	Extended bool `query:"extended"`
-	Body     VaultMove
+	Extended       bool   `query:"extended"`
+	MaxPriorityFee string `query:"max_priority_fee"`
+	Expired        uint8  `query:"expired"`
+	Wrap           bool   `query:"wrap"`
+	Body           VaultMove
 }
 
 // postVault registers a path of the vault that takes a JSON body.

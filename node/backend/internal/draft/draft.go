@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -50,8 +51,15 @@ func (dr *Drafter) chainError(err error) error {
 	case errors.Is(err, wallet.ErrForeign), errors.Is(err, wallet.ErrNoWallet), errors.Is(err, wallet.ErrNoMint),
 		errors.Is(err, wallet.ErrNoEntry), errors.Is(err, wallet.ErrHook):
 		return fmt.Errorf("%w: %w", wire.ErrRefused, err)
+	case errors.Is(err, wallet.ErrUnknownBlockhash):
+		return fmt.Errorf("%w: %w; send the same bytes again", wire.ErrNotReady, err)
 	}
+
 	dr.log.Warn("the chain did not answer a wallet", "err", err)
+	if errors.Is(err, wallet.ErrNotSent) {
+		return fmt.Errorf("%w: the transaction was not sent, since no endpoint accepts it now; send it again",
+			wire.ErrNotReady)
+	}
 	return fmt.Errorf("%w: the chain does not answer", wire.ErrNotReady)
 }
 
@@ -123,12 +131,17 @@ func (dr *Drafter) entryOnChain(
 	}
 	out.Closing = entry.Requested == vault.Everything && number != 0
 	out.Ready = out.Closing && entry.Available == 0 && wallet.NextClosingStep(v, *entry, now).Step == wallet.StepTake
-	return out, progressOf(v, *entry, now), nil
+	return out, dr.progressOf(v, *entry, now), nil
 }
 
-func progressOf(v *vault.Vault, e vault.Entry, now vault.Clock) *wire.Withdrawal {
+// progressOf returns how far the withdrawal from an entry is.
+func (dr *Drafter) progressOf(v *vault.Vault, e vault.Entry, now vault.Clock) *wire.Withdrawal {
 	r := wallet.NextStep(v, e, now)
-	return &wire.Withdrawal{Amount: wire.Decimal(r.Amount), Ready: r.Step == wallet.StepTake, Time: r.Time, Now: now.Time}
+	w := &wire.Withdrawal{Amount: wire.Decimal(r.Amount), Ready: r.Step == wallet.StepTake, Time: r.Time, Now: now.Time}
+	if r.Step == wallet.StepUnlock || r.Step == wallet.StepPending {
+		w.Expected = wallet.ExpectedRelease(dr.File, e)
+	}
+	return w
 }
 
 // DraftMove builds the next transaction of a move.
@@ -207,7 +220,12 @@ func (dr *Drafter) draftDeposit(
 		return nil, dr.chainError(err)
 	}
 
-	if tokens < uint64(m.Amount) {
+	var wrapped, rent uint64
+	if m.Wrap && wallet.IsWrappedSOL(m.Mint) {
+		if wrapped, rent, err = dr.wallets.WrapCost(ctx, m.Wallet, uint64(m.Amount)); err != nil {
+			return nil, dr.chainError(err)
+		}
+	} else if tokens < uint64(m.Amount) {
 		mint, _ := dr.Net.MintOf(m.Mint)
 		return nil, fmt.Errorf("%w: the wallet has %s outside the vault, and the deposit needs %s", wire.ErrRefused,
 			intent.FormatUnits(tokens, mint), intent.FormatUnits(uint64(m.Amount), mint))
@@ -216,7 +234,7 @@ func (dr *Drafter) draftDeposit(
 	if err != nil {
 		return nil, dr.chainError(err)
 	}
-	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+	if err := dr.affords(ctx, m.Wallet, min(wrapped, math.MaxInt64)+rent+cost); err != nil {
 		return nil, err
 	}
 
@@ -345,12 +363,14 @@ func (dr *Drafter) draft(
 		move = wire.MoveOpen // also where a deposit was asked for
 	}
 
-	m.Extended = asked.Extended
+	m.Extended, m.Wrap = asked.Extended, asked.Wrap
+	m.MaxPriorityFee, m.Expired = asked.MaxPriorityFee, asked.Expired
 	tx, err := dr.wallets.Unsigned(ctx, m)
 	if err != nil {
 		return nil, dr.chainError(err)
 	}
-	return &wire.VaultDraft{Move: move, Transaction: tx.Bytes, Entry: entry, Cost: wire.Decimal(cost)}, nil
+	return &wire.VaultDraft{Move: move, Transaction: tx.Bytes, Entry: entry, LastValidHeight: tx.Valid,
+		Cost: wire.Decimal(cost + tx.PriorityFee), PriorityFee: wire.Decimal(tx.PriorityFee)}, nil
 }
 
 // affords checks that a wallet can pay for a transaction.
@@ -393,7 +413,8 @@ func (dr *Drafter) MoveState(ctx context.Context, signature string) (*wire.Vault
 	var failed *wallet.FailedError
 	switch {
 	case errors.As(err, &failed):
-		return &wire.VaultSent{Signature: signature, State: wire.MoveFailed, Detail: err.Error()}, nil
+		return &wire.VaultSent{Signature: signature, State: wire.MoveFailed, Detail: err.Error(),
+			Expired: failed.Expired}, nil
 	case err != nil:
 		return nil, dr.chainError(err)
 	case state == "":

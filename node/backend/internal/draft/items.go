@@ -39,7 +39,7 @@ func (dr *Drafter) VaultItems(ctx context.Context, owner intent.Key) (*wire.Vaul
 	for _, i := range list {
 		x := wire.VaultItem{Mint: i.Mint, Item: ledger.DepositedItem(i.Mint), Name: i.Name(), InVault: i.Vault != nil}
 		if x.InVault && i.Vault.Requested() {
-			x.Withdrawal = progressOf(v, i.Entry(), now)
+			x.Withdrawal = dr.progressOf(v, i.Entry(), now)
 		}
 		out.Items = append(out.Items, x)
 	}

@@ -100,6 +100,10 @@ type tries struct {
 // last returns the time since the height's first leader failed. An observer follows no views: there
 // it is the time since the height could begin.
 func (t *tries) last(s *consensus.Status, now time.Time) time.Duration {
+	if s.Eager {
+		*t = tries{}
+		return 0
+	}
 	if !s.Member && !s.Provisional && !s.Started.IsZero() {
 		return now.Sub(s.Started)
 	}
