@@ -43,6 +43,7 @@ var PARADOX_ERROR__CLIENT__TRANSACTION_FAILED = 2014;
 var PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN = 2015;
 var PARADOX_ERROR__CLIENT__INVALID_REQUEST = 2020;
 var PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE = 2030;
+var PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED = 2040;
 
 // packages/core/dist/errors.js
 var messages = {
@@ -86,9 +87,10 @@ var messages = {
   2012: "all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled",
   2013: "the intent {id} was dropped: {code}: {detail}",
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
-  2015: "the transaction {signature} was sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
+  2015: "the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
   2020: "the payment request is not valid: {detail}",
   2030: "the node {node} lacks heights before {first}: {detail}",
+  2040: "the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds",
   3e3: "{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>",
   4e3: "gossip configuration: {field}: {detail}",
   4001: "no node takes gossip: {attempts}; name other addresses, or send over HTTP",
@@ -4056,18 +4058,18 @@ async function signIntent(network, signer, intent, options = {}) {
   if (signer.address !== expected) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected, actual: signer.address });
   }
-  const { form } = signer;
-  const message = messageToSign(expected, intentTextBytes(network, intent), form);
+  const request = (form2) => ({ message: messageToSign(expected, intentTextBytes(network, intent), form2), text: intentText(network, intent), signal: options.signal });
   options.signal?.throwIfAborted();
+  let { form } = signer;
   let signature;
   try {
-    signature = await signer.sign({ message: message.slice(), text: intentText(network, intent), signal: options.signal });
+    ({ signature, form } = await signer.signInAnyForm?.(request) ?? { signature: await signer.sign(request(form)), form });
   } catch (cause) {
     options.signal?.throwIfAborted();
     throw cause instanceof ParadoxError ? cause : new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: signer.address }, { cause });
   }
   options.signal?.throwIfAborted();
-  if (!(signature instanceof Uint8Array) || !verifySignature(expected, message, signature)) {
+  if (!(signature instanceof Uint8Array) || !verifySignature(expected, request(form).message, signature)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: expected });
   }
   return { ...intent, sig: signatureFromBytes(signature), ...form && { form } };
@@ -4444,10 +4446,13 @@ function parseReceipt(value) {
 }
 
 // packages/core/dist/vault.js
+var wrappedSol = "So11111111111111111111111111111111111111112";
 var tags = { open: 2, deposit: 3, request: 4, cancel: 5, withdraw: 6, close: 17 };
 var itemTags = { deposit: 13, request: 14, cancel: 15, withdraw: 16 };
 var computeBudget = "ComputeBudget111111111111111111111111111111";
 var setUnitLimit = 2;
+var setUnitPrice = 3;
+var maxUnits = 1400000n;
 var tokenProgram = "TokenkegQfeZyiNwAJbNbGKPFXCWuBvf9Ss623VQ5DA";
 var token2022Program = "TokenzQdBNbLqP5VEhdkAS6EPFLC1PHnBqCXEpPxuEb";
 var associatedProgram = "ATokenGPvbdGVxr1b2hvZbsiqW5xWH25efTNsLJA8knL";
@@ -4494,15 +4499,35 @@ function parseTransaction(bytes) {
     return keys[index];
   };
   take(32);
+  const begin = at;
   const instructions = Array.from({ length: count() }, () => {
-    const program = key(take(1)[0]);
-    const accounts = Array.from(take(count()), key);
-    return { program, accounts, data: take(count()) };
+    const places2 = [take(1)[0], ...take(count())];
+    return { program: key(places2[0]), accounts: places2.slice(1).map(key), data: take(count()), places: places2 };
   });
+  const span = [begin, at];
   if (versioned && count() !== 0 || at !== bytes.length) {
     throw new Error("something follows its instructions");
   }
-  return { signers, payer: key(0), instructions };
+  return { signers, payer: key(0), instructions, span };
+}
+var sets = (tag, size) => (i) => i.program === computeBudget && i.data[0] === tag && i.data.length === 1 + size;
+function priorityFeeOf(transaction) {
+  const { instructions } = parseTransaction(transaction);
+  const highest = (tag, size) => instructions.filter(sets(tag, size)).map((i) => readLittleEndian(i.data, 1, size)).reduce((a, b) => a > b ? a : b, 0n);
+  return ((highest(setUnitLimit, 4) || maxUnits) * highest(setUnitPrice, 8) + 999999n) / 1000000n;
+}
+var requestAndCancel = (deposit) => [
+  Uint8Array.of(tags.request, ...deposit.data.subarray(1, 5), 1, 0, 0, 0, 0, 0, 0, 0),
+  Uint8Array.of(tags.cancel, ...deposit.data.subarray(1, 5))
+];
+function addOwnerCheck(transaction) {
+  const { instructions, span: [begin, end] } = parseTransaction(transaction);
+  const deposit = instructions.filter((i) => i.program !== computeBudget)[0];
+  const [program, ...accounts] = deposit.places;
+  const added = requestAndCancel(deposit).map((data) => Uint8Array.of(program, 4, ...accounts.slice(0, 4), data.length, ...data));
+  const completed = concatBytes(transaction.subarray(0, end), ...added, transaction.subarray(end));
+  completed[begin] = instructions.length + added.length;
+  return completed;
 }
 function vaultTransactionFault(file, transaction, expected, signed = false) {
   let parsed2;
@@ -4514,9 +4539,13 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   if (parsed2.signers !== 1 || parsed2.payer !== expected.wallet) {
     return "the wallet is not its only signer";
   }
-  const harmless = ({ program, data }) => program === computeBudget && (signed || data[0] === setUnitLimit) || signed && program === assertions;
+  const cap = signed ? void 0 : expected.maxPriorityFee;
+  if (cap !== void 0 && priorityFeeOf(transaction) > cap) {
+    return `its priority fee is above ${cap} lamports`;
+  }
+  const harmless = (i) => signed ? i.program === computeBudget || i.program === assertions : sets(setUnitLimit, 4)(i) || cap !== void 0 && sets(setUnitPrice, 8)(i);
   const others = parsed2.instructions.filter((i) => !harmless(i));
-  const at = others.map((i) => i.program).lastIndexOf(file.programId);
+  const at = others.map((i) => i.program).lastIndexOf(file.programId) - (expected.checkedByRequest ? 2 : 0);
   const call = others[at];
   if (call === void 0) {
     return "it does not call the vault program";
@@ -4525,7 +4554,8 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet2, mint, token2022));
   const [before, after] = [others.slice(0, at), others.slice(at + 1)];
-  if (!surroundings(call, expected, own).some(([first, last]) => matches(before, first) && matches(after, last))) {
+  const fits = ([first, last]) => wrappings(expected).some(([wraps, unwraps]) => matches(before, [...wraps, ...first]) && matches(after, [...last, ...unwraps]));
+  if (!surroundings(call, expected, own).some(fits)) {
     return "it does more than was asked for";
   }
   const vault = programAddress(file.programId, utf8Bytes("vault"), hashBytes(networkHash(file)));
@@ -4534,29 +4564,43 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   if (fault !== void 0 || tokens !== void 0 && !own.includes(tokens)) {
     return fault ?? "the tokens are not those of the wallet's own account";
   }
-  const unchecked = expected.move === "deposit" && !item && before.length === 0 && call.data.length === depositSize;
+  const alone = others.filter((i) => i.program === file.programId).length === 1;
+  const unchecked = expected.move === "deposit" && !item && alone && call.data.length === depositSize;
   return expected.extended && unchecked ? "it does not have the chain check the entry's owner" : void 0;
 }
 var matches = (list2, pattern) => list2.length === pattern.length && pattern.every((fits, k) => fits(list2[k]));
 var instruction = (program, data, ...accounts) => (i) => i.program === program && compareBytes(i.data, Uint8Array.from(data)) === 0 && accounts.every((a, k) => a !== void 0 && i.accounts[k] === a);
-function surroundings(call, { move, wallet: wallet2, item }, own) {
+function surroundings(call, { move, wallet: wallet2, item, checkedByRequest }, own) {
   const nothing = [[], []];
+  if (checkedByRequest) {
+    return [[[], requestAndCancel(call).map((data) => instruction(call.program, data, wallet2, ...call.accounts.slice(1, 4)))]];
+  }
   if (move === "deposit" && !item) {
     const data = concatBytes(Uint8Array.of(12), call.data.subarray(1, 5), keyBytes(wallet2), new Uint8Array(17));
     return [nothing, [[instruction(call.program, data, wallet2, ...call.accounts.slice(1, 4))], []]];
   }
   if (move === "withdraw") {
     const destination = call.accounts[item ? 4 : 5];
-    const creates = (i) => instruction(associatedProgram, [1])(i) && own.includes(i.accounts[1]);
+    const creates = createsOneOf(own);
     const [requires, waives] = [0, 1].map((k) => instruction(token2022Program, [30, k], destination, wallet2));
     const memo = instruction(memoProgram, utf8Bytes("Paradox withdrawal"));
     return [nothing, [[creates], []], [[creates, waives, memo], [requires]]];
   }
   if (move === "close") {
-    const topsUp = (i) => i.data.length === 12 && readLittleEndian(i.data, 4, 8) <= maxTopUp && instruction(systemProgram, [2, 0, 0, 0, ...i.data.subarray(4)], wallet2, call.accounts[4])(i);
-    return [nothing, [[topsUp], []]];
+    return [nothing, [[transfers(maxTopUp, wallet2, call.accounts[4])], []]];
   }
   return [nothing];
+}
+var createsOneOf = (accounts) => (i) => instruction(associatedProgram, [1])(i) && accounts.includes(i.accounts[1]);
+var transfers = (most, from, to) => (i) => i.data.length === 12 && readLittleEndian(i.data, 4, 8) <= most && instruction(systemProgram, [2, 0, 0, 0, ...i.data.subarray(4)], from, to)(i);
+function wrappings({ move, wallet: wallet2, mint, item, amount = 0n, wrap }) {
+  if (!wrap || item || mint !== wrappedSol || move !== "deposit" && move !== "withdraw") {
+    return [[[], []]];
+  }
+  const own = associatedTokenAccount(wallet2, mint);
+  const wraps = move === "deposit" ? [createsOneOf([own]), transfers(amount, wallet2, own), instruction(tokenProgram, [17], own)] : [];
+  const closes = [instruction(tokenProgram, [9], own, wallet2, wallet2)];
+  return [[[], []], [wraps, []], [wraps, closes]];
 }
 function itemFault(file, vault, { accounts, data }, { move, wallet: wallet2, mint }) {
   if (data[0] !== itemTags[move]) {
@@ -5661,12 +5705,95 @@ var NetworkTime = class {
   }
 };
 
-// packages/client/dist/vault.js
+// packages/client/dist/relay.js
 var patience2 = 9e4;
+var resendEvery = 2e3;
+var readProgress2 = (a) => ({ state: a.text("state"), detail: a.textOr("detail", ""), expired: a.raw("expired") === true });
+function turnedAway(error) {
+  const cause = error instanceof Error ? error.cause : void 0;
+  const errors = cause instanceof AggregateError ? cause.errors : [error];
+  return errors.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== "");
+}
+var Relay = class {
+  settings;
+  nodes;
+  transaction;
+  builder;
+  signal;
+  /** Whether the transaction may have gone out. From then on, only the chain can say that it failed. */
+  out = false;
+  signature;
+  refusal;
+  /** `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires. */
+  constructor(settings, nodes, transaction, builder, signal) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.transaction = transaction;
+    this.builder = builder;
+    this.signal = signal;
+    this.signature = signatureFromBytes(transaction.slice(1, 65));
+  }
+  /** Gives the signature once the chain has confirmed the transaction. */
+  async confirm() {
+    const { clock, pollInterval } = this.settings;
+    let sendAt = 0;
+    for (const end = clock.now() + patience2; clock.now() < end; await clock.sleep(pollInterval, this.signal)) {
+      let refused2 = false;
+      if (clock.now() >= sendAt) {
+        refused2 = await this.send();
+        sendAt = clock.now() + resendEvery;
+      }
+      const { state, detail, expired } = await this.progress();
+      const { signature } = this;
+      if (state === "confirmed" || state === "finalized") {
+        return signature;
+      }
+      if (state === "failed") {
+        throw expired ? new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, { signature }) : new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, { signature, detail });
+      }
+      this.out ||= state !== "unseen";
+      if (refused2 && !this.out) {
+        break;
+      }
+    }
+    throw this.out ? new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature: this.signature }) : this.refusal;
+  }
+  /** Sends the transaction, and reports whether it was refused for good. */
+  async send() {
+    const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...this.transaction)) }));
+    const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, signal: this.signal };
+    try {
+      this.signature = await this.nodes.ask(question, (a) => a.text("signature"));
+      this.out = true;
+      return false;
+    } catch (error) {
+      this.signal?.throwIfAborted();
+      const problem2 = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) ? error.context : void 0;
+      this.out ||= !turnedAway(error) || problem2 !== void 0 && problem2.node !== this.builder;
+      this.refusal = error;
+      return problem2 !== void 0 && problem2.status < 500 && problem2.status !== 408 && problem2.status !== 429;
+    }
+  }
+  /** Asks how far the transaction has come. An expiry, after which people sign again, holds only if no node shows the transaction. */
+  async progress() {
+    const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
+    try {
+      const told = await this.nodes.ask(question, readProgress2);
+      const all = told.expired ? await this.nodes.askAll(question, readProgress2) : [];
+      return all.find(({ answer }) => !answer.expired && answer.state !== "unseen")?.answer ?? told;
+    } catch {
+      this.signal?.throwIfAborted();
+      return { state: "unseen", detail: "", expired: false };
+    }
+  }
+};
+
+// packages/client/dist/vault.js
+var defaultMaxPriorityFee = 100000n;
+var patience3 = 9e4;
 var everything = 2n ** 64n - 1n;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
-var asText = (bytes) => btoa(String.fromCharCode(...bytes));
 var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
 async function fetchVaultWallet(nodes, key, signal) {
   return nodes.ask({ path: `/api/vault/wallets/${key}`, signal }, (a) => ({
@@ -5690,11 +5817,25 @@ function readWithdrawal(of) {
     return void 0;
   }
   const a = of.object("withdrawal");
-  return { amount: a.amount("amount"), ready: a.raw("ready") === true, time: a.has("time") ? a.number("time") : 0, now: a.number("now") };
+  const time = (name) => a.has(name) ? a.number(name) : 0;
+  return { amount: a.amount("amount"), ready: a.raw("ready") === true, expected: time("expected"), time: time("time"), now: a.number("now") };
+}
+var chains = {
+  "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d": "solana:mainnet",
+  EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: "solana:devnet",
+  "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY": "solana:testnet"
+};
+function allowance({ maxPriorityFee = defaultMaxPriorityFee, wrap }) {
+  if (typeof maxPriorityFee !== "bigint" || maxPriorityFee < 0n || maxPriorityFee > everything) {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "maxPriorityFee", detail: "give lamports as a bigint, such as 100000n" });
+  }
+  return { maxPriorityFee, wrap };
 }
 var Vault = class {
   settings;
   nodes;
+  /** The number of transactions in a row that went out and expired. A node doubles its price for each. */
+  expired = 0;
   constructor(settings, nodes) {
     this.settings = settings;
     this.nodes = nodes;
@@ -5704,7 +5845,7 @@ var Vault = class {
     const expected = this.expected(move, wish);
     for (; ; ) {
       const made = await this.draft(expected, signal);
-      const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
+      const signature = await this.signAndSend(wish, made, signal);
       if (made.move !== "open") {
         return signature;
       }
@@ -5714,17 +5855,17 @@ var Vault = class {
   expected(move, wish) {
     const wallet2 = wish.signer.address;
     if ("item" in wish) {
-      return { move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
+      return { ...allowance(wish), move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
     }
     const mint = mintOf(this.settings.network, wish.mint);
     const { amount } = wish;
-    return { move, wallet: wallet2, mint: mint.mint, amount: amount === void 0 || amount === everything ? amount : parseAmount(amount, mint) };
+    return { ...allowance(wish), move, wallet: wallet2, mint: mint.mint, amount: amount === void 0 || amount === everything ? amount : parseAmount(amount, mint) };
   }
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
   async open(wish, signal) {
     const expected = this.opening(wish);
     const made = await this.draft(expected, signal);
-    const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
+    const signature = await this.signAndSend(wish, made, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal);
     return signature;
   }
@@ -5738,15 +5879,18 @@ var Vault = class {
   async openingCost(wish, signal) {
     return (await this.draft(this.opening(wish), signal)).cost;
   }
-  opening({ signer, mint, owner }) {
-    return { move: "open", wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
+  opening(wish) {
+    const { signer, mint, owner } = wish;
+    return { ...allowance(wish), move: "open", wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
   }
   /** Has a node build the next transaction and checks that it does what is expected. */
   async draft(expected, signal) {
-    const { move, wallet: wallet2, mint, item, owner, amount } = expected;
+    const { move, wallet: wallet2, mint, item, owner, amount, maxPriorityFee, wrap } = expected;
     const body = bodyOf({ move, wallet: wallet2, mint, ...item && { item }, ...owner !== void 0 && { owner }, ...amount !== void 0 && { amount: `${amount}` } });
-    const path2 = "/api/vault/drafts?extended=true";
-    return this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
+    const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ""}${wrap && mint === wrappedSol ? "&wrap=true" : ""}`;
+    const path2 = `/api/vault/drafts?extended=true&${query}`;
+    let plain;
+    const asked = this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
       const opens = move === "open" || move === "deposit" && a.text("move") === "open";
       const next = item ? expected : opens ? { ...expected, move: "open", amount: void 0 } : { ...expected, entry: a.number("entry") };
       const transaction = asBytes(a.text("transaction"));
@@ -5754,16 +5898,34 @@ var Vault = class {
       if (fault !== void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
-      const lack = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
-      if (lack !== void 0) {
-        const detail = `the node is too old to build a safe deposit: ${lack}`;
+      const made2 = { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node };
+      if (vaultTransactionFault(this.settings.file, transaction, made2) !== void 0) {
+        plain ??= made2;
+        const detail = "the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first";
         throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path: path2, detail });
       }
-      if (next.entry !== void 0) {
-        await this.agreeOnEntry(next, signal);
-      }
-      return { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node };
+      return made2;
     });
+    const made = await asked.catch(async (error) => {
+      const unbuilt = isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER) || isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED);
+      const completed = plain !== void 0 && unbuilt ? await this.complete(plain, signal) : void 0;
+      if (completed === void 0) {
+        throw error;
+      }
+      return completed;
+    });
+    if (made.entry !== void 0) {
+      await this.agreeOnEntry(made, signal);
+    }
+    return made;
+  }
+  /** Adds the check of the owner to a plain deposit. It gives nothing unless the nodes show that no request would be ended by that. */
+  async complete(plain, signal) {
+    const told = await this.nodes.askAll({ path: `/api/vault/wallets/${plain.wallet}`, signal }, (a) => a.objects("mints").find((m) => m.text("mint") === plain.mint)?.has("withdrawal")).catch(() => []);
+    signal?.throwIfAborted();
+    const made = { ...plain, checkedByRequest: true, transaction: addOwnerCheck(plain.transaction) };
+    const safe = told.length > 0 && told.every((t) => t.answer === false) && vaultTransactionFault(this.settings.file, made.transaction, made) === void 0;
+    return safe ? made : void 0;
   }
   /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. */
   async agreeOnEntry({ wallet: wallet2, mint, entry }, signal) {
@@ -5777,32 +5939,32 @@ var Vault = class {
     if (signer.signTransaction === void 0) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__FEATURE_MISSING, { wallet: signer.address, feature: "solana:signTransaction" });
     }
-    const signed = await signer.signTransaction(transaction.slice());
+    const signed = await signer.signTransaction(transaction.slice(), { chain: chains[this.settings.file.cluster] ?? "solana:localnet" });
     signal?.throwIfAborted();
     if (vaultTransactionFault(this.settings.file, signed, expected, true) !== void 0) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: signer.address });
     }
     return signed;
   }
-  /** Sends a signed transaction and waits until it is confirmed. It is sent again as it is, never signed anew: so it moves funds once at most. */
-  async send(transaction, builder, signal) {
-    const question = { path: "/api/vault/transactions", body: bodyOf({ transaction: asText(transaction) }), contentType: json, signal };
-    const signature = await this.nodes.ask({ ...question, first: builder }, (a) => a.text("signature"));
-    for (let waited = 0; waited < patience2; waited += this.settings.pollInterval) {
-      const { state, detail } = await this.nodes.ask({ path: `/api/vault/transactions/${signature}`, signal }, (a) => ({ state: a.text("state"), detail: a.textOr("detail", "") }));
-      if (state === "failed") {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, { signature, detail });
+  /** Has a draft signed, and waits until it is confirmed. It is never signed anew here, so a call moves funds once at most. */
+  async signAndSend(wish, made, signal) {
+    const { move, cost, maxPriorityFee = 0n } = made;
+    await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee });
+    const relay = new Relay(this.settings, this.nodes, await this.sign(wish.signer, made, signal), made.node, signal);
+    try {
+      const signature = await relay.confirm();
+      this.expired = 0;
+      return signature;
+    } catch (error) {
+      if (relay.out && isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED)) {
+        this.expired = Math.min(this.expired + 1, 8);
       }
-      if (state === "confirmed" || state === "finalized") {
-        return signature;
-      }
-      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+      throw error;
     }
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature });
   }
   /** Waits until the nodes know the wallet's new entry, which is when the chain has finalised it. */
   async untilOpen(wallet2, mint, signal) {
-    for (let waited = 0; waited < patience2; waited += this.settings.pollInterval) {
+    for (let waited = 0; waited < patience3; waited += this.settings.pollInterval) {
       const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("entries").some((e) => e.text("mint") === mint));
       if (told.every((t) => t.answer)) {
         return;
@@ -6276,7 +6438,7 @@ function createParadoxClient(config) {
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
     cancelWithdrawal: (w, options) => vault.make("cancel", w, options?.signal),
     withdraw: (w, options) => vault.make("withdraw", w, options?.signal),
-    requestClosing: ({ signer, mint }, options) => vault.make("request", { signer, mint, amount: everything }, options?.signal),
+    requestClosing: (w, options) => vault.make("request", { ...w, amount: everything }, options?.signal),
     close: (w, options) => vault.make("close", w, options?.signal),
     hasEntry: (key, mint, options) => vault.hasEntry(parseKey(key), mint, options?.signal),
     openEntry: (w, options) => vault.open(w, options?.signal),
@@ -6426,7 +6588,7 @@ function createWalletSigner(wallet2, account) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT, { wallet: wallet2.name, account: account.address });
   }
   const offchain = signsOffchain(wallet2) && (!(signMessage in wallet2.features) || !account.features.includes(signMessage));
-  const signer = offchain ? offchainSigner(wallet2, account) : textSigner(wallet2, account);
+  const signer = offchain ? offchainSigner(wallet2, account) : (signsOffchain(wallet2) ? eitherSigner : textSigner)(wallet2, account);
   return Object.freeze(signTransaction in wallet2.features ? { ...signer, signTransaction: transactionSigner(wallet2, account) } : signer);
 }
 function canSignIn(wallet2) {
@@ -6452,8 +6614,9 @@ async function signInWith(wallet2, ask) {
 }
 function transactionSigner(wallet2, account) {
   const wanted = feature(wallet2, signTransaction);
-  return async (transaction) => {
-    const [output] = await wanted.signTransaction({ account, transaction });
+  return async (transaction, { chain } = {}) => {
+    const known = chain !== void 0 && (chain !== "solana:localnet" || !account.chains?.length || account.chains.includes(chain));
+    const [output] = await wanted.signTransaction({ account, transaction, ...known && { chain } });
     if (output?.signedTransaction === void 0) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: wallet2.name });
     }
@@ -6481,6 +6644,36 @@ function offchainSigner(wallet2, account) {
       return checked(wallet2, message, output?.signedOffchainMessage, output?.signature);
     }
   };
+}
+function eitherSigner(wallet2, account) {
+  const envelope = offchainSigner(wallet2, account);
+  let offchain = false;
+  return {
+    ...textSigner(wallet2, account),
+    async signInAnyForm(request) {
+      const ask = async (form) => {
+        const wanted = request(form);
+        wanted.signal?.throwIfAborted();
+        const signature = await (form === void 0 ? this : envelope).sign(wanted);
+        offchain = form !== void 0;
+        return { signature, form };
+      };
+      const [first, second] = offchain ? [envelope.form, void 0] : [void 0, envelope.form];
+      try {
+        return await ask(first);
+      } catch (error) {
+        if (!declined(error) && !isParadoxError(error, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE)) {
+          return ask(second);
+        }
+        offchain = account.features.includes(signOffchainMessage) || offchain;
+        throw error;
+      }
+    }
+  };
+}
+function declined(error) {
+  const { code, message = error } = Object(error);
+  return code === 4001 || /user|denied|declin|cancel|rejected the request|0x6985/i.test(String(message));
 }
 function checked(wallet2, message, signed, signature) {
   if (signed === void 0 || signature === void 0) {

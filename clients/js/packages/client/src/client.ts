@@ -200,7 +200,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     requestWithdrawal: (w, options) => vault.make('request', w, options?.signal),
     cancelWithdrawal: (w, options) => vault.make('cancel', w, options?.signal),
     withdraw: (w, options) => vault.make('withdraw', w, options?.signal),
-    requestClosing: ({ signer, mint }, options) => vault.make('request', { signer, mint, amount: everything }, options?.signal),
+    requestClosing: (w, options) => vault.make('request', { ...w, amount: everything }, options?.signal),
     close: (w, options) => vault.make('close', w, options?.signal),
     hasEntry: (key, mint, options) => vault.hasEntry(parseKey(key), mint, options?.signal),
     openEntry: (w, options) => vault.open(w, options?.signal),

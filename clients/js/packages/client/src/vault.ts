@@ -1,16 +1,41 @@
 import {
-  PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN,
-  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER,
-  PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING, ParadoxError, mintOf, parseAmount, parseKey, vaultTransactionFault,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
+  ParadoxError, addOwnerCheck, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf, vaultTransactionFault, wrappedSol,
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
+import { Relay } from './relay.js';
+
+/** The most that a transaction with the vault pays for its priority unless the wish says otherwise, in lamports. */
+export const defaultMaxPriorityFee = 100_000n;
+
+/** What a transaction costs its wallet, in lamports. */
+export interface VaultCost {
+  /** What the transaction does: `open` comes before a wallet's first deposit. */
+  readonly move: VaultMove;
+  /** The most that the node expects, with fees and rent. */
+  readonly cost: bigint;
+  /** The part that pays for priority, as the transaction itself has it, and its cap. */
+  readonly priorityFee: bigint;
+  readonly maxPriorityFee: bigint;
+}
+
+/** What any transaction with the vault may be told. */
+export interface VaultOptions {
+  /** Caps the priority fee, in lamports. With 0n the draft has no compute budget, so a wallet such as Phantom adds its own. */
+  readonly maxPriorityFee?: bigint | undefined;
+  /** Makes a deposit of wrapped SOL take plain SOL for what the token account lacks, and a withdrawal unwrap all of that account. */
+  readonly wrap?: boolean | undefined;
+  /** Is awaited before the wallet is asked to sign. What it throws ends the call. A draft expires after about 30 seconds. */
+  readonly onDraft?: ((cost: VaultCost) => void | Promise<void>) | undefined;
+}
 
 /** A deposit into the vault, or a step of a withdrawal. */
-export interface VaultWish {
+export interface VaultWish extends VaultOptions {
   /** The wallet's own key: sessions have no power over the vault. */
   readonly signer: Signer;
   readonly mint: string;
@@ -22,7 +47,7 @@ export interface VaultAmountWish extends VaultWish {
 }
 
 /** A deposit of an item into the vault, or a step of its withdrawal. */
-export interface VaultItemWish {
+export interface VaultItemWish extends VaultOptions {
   readonly signer: Signer;
   /** The mint of its token, or its name in intents. */
   readonly item: string;
@@ -41,8 +66,11 @@ export interface VaultFunds {
   /** Base units in the wallet's token account. */
   readonly tokens: bigint;
   readonly entry: VaultEntry | undefined;
-  /** A requested withdrawal. It can be taken once `ready`, and from `time` on (unix seconds, as `now`) whatever the nodes do. */
-  readonly withdrawal: { readonly amount: bigint; readonly ready: boolean; readonly time: number; readonly now: number } | undefined;
+  /**
+   * A requested withdrawal. It can be taken once `ready`: by `expected` while the network runs, and from `time` on whatever the nodes do.
+   * Times are unix seconds, and 0 where the node names none.
+   */
+  readonly withdrawal: { readonly amount: bigint; readonly ready: boolean; readonly expected?: number; readonly time: number; readonly now: number } | undefined;
 }
 
 /** A wallet's entry in the vault. */
@@ -77,7 +105,7 @@ export interface VaultWallet {
   readonly mints: readonly VaultFunds[];
 }
 
-// How often a sent transaction is asked for before its fate counts as unknown, at the client's poll interval at least: a blockhash lives for about a minute.
+// How long a new entry is waited for, in milliseconds.
 const patience = 90_000;
 
 /** The amount of a request by which a wallet begins to close its entry (docs/spec/vault.md). */
@@ -85,7 +113,6 @@ export const everything = 2n ** 64n - 1n;
 
 const json = 'application/json';
 const asBytes = (text: string): Uint8Array => Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
-const asText = (bytes: Uint8Array): string => btoa(String.fromCharCode(...bytes));
 const bodyOf = (value: object): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
 
 /** Reads what a wallet has outside the vault, and how far its withdrawals are. */
@@ -117,13 +144,32 @@ function readWithdrawal(of: Answer): VaultFunds['withdrawal'] {
     return undefined;
   }
   const a = of.object('withdrawal');
-  return { amount: a.amount('amount'), ready: a.raw('ready') === true, time: a.has('time') ? a.number('time') : 0, now: a.number('now') };
+  const time = (name: string): number => (a.has(name) ? a.number(name) : 0);
+  return { amount: a.amount('amount'), ready: a.raw('ready') === true, expected: time('expected'), time: time('time'), now: a.number('now') };
+}
+
+// The Wallet Standard's names of the public clusters, by their genesis hashes.
+const chains: Readonly<Record<string, string>> = {
+  '5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d': 'solana:mainnet',
+  EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: 'solana:devnet',
+  '4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY': 'solana:testnet',
+};
+
+/** Returns what a wish allows a node to add. */
+function allowance({ maxPriorityFee = defaultMaxPriorityFee, wrap }: VaultOptions): Pick<ExpectedMove, 'maxPriorityFee' | 'wrap'> {
+  if (typeof maxPriorityFee !== 'bigint' || maxPriorityFee < 0n || maxPriorityFee > everything) {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: 'maxPriorityFee', detail: 'give lamports as a bigint, such as 100000n' });
+  }
+  return { maxPriorityFee, wrap };
 }
 
 type Draft = ExpectedMove & { readonly transaction: Uint8Array; readonly cost: bigint; readonly node: string };
 
 /** Makes deposits and withdrawals, and opens entries: a node builds each transaction, it is checked here, the wallet signs it, and a node passes it on. */
 export class Vault {
+  /** The number of transactions in a row that went out and expired. A node doubles its price for each. */
+  private expired = 0;
+
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
@@ -134,7 +180,7 @@ export class Vault {
     const expected = this.expected(move, wish);
     for (;;) {
       const made = await this.draft(expected, signal);
-      const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
+      const signature = await this.signAndSend(wish, made, signal);
       if (made.move !== 'open') {
         return signature;
       }
@@ -145,18 +191,18 @@ export class Vault {
   private expected(move: VaultMove, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount })): ExpectedMove {
     const wallet = wish.signer.address;
     if ('item' in wish) {
-      return { move, wallet, mint: parseKey(wish.item.replace(/^1{32}\//, '')), item: true };
+      return { ...allowance(wish), move, wallet, mint: parseKey(wish.item.replace(/^1{32}\//, '')), item: true };
     }
     const mint = mintOf(this.settings.network, wish.mint);
     const { amount } = wish;
-    return { move, wallet, mint: mint.mint, amount: amount === undefined || amount === everything ? amount : parseAmount(amount, mint) };
+    return { ...allowance(wish), move, wallet, mint: mint.mint, amount: amount === undefined || amount === everything ? amount : parseAmount(amount, mint) };
   }
 
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
   async open(wish: EntryWish, signal?: AbortSignal): Promise<string> {
     const expected = this.opening(wish);
     const made = await this.draft(expected, signal);
-    const signature = await this.send(await this.sign(wish.signer, made, signal), made.node, signal);
+    const signature = await this.signAndSend(wish, made, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal);
     return signature;
   }
@@ -173,16 +219,19 @@ export class Vault {
     return (await this.draft(this.opening(wish), signal)).cost;
   }
 
-  private opening({ signer, mint, owner }: EntryWish): ExpectedMove {
-    return { move: 'open', wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
+  private opening(wish: EntryWish): ExpectedMove {
+    const { signer, mint, owner } = wish;
+    return { ...allowance(wish), move: 'open', wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
   }
 
   /** Has a node build the next transaction and checks that it does what is expected. */
   private async draft(expected: ExpectedMove, signal?: AbortSignal): Promise<Draft> {
-    const { move, wallet, mint, item, owner, amount } = expected;
+    const { move, wallet, mint, item, owner, amount, maxPriorityFee, wrap } = expected;
     const body = bodyOf({ move, wallet, mint, ...(item && { item }), ...(owner !== undefined && { owner }), ...(amount !== undefined && { amount: `${amount}` }) });
-    const path = '/api/vault/drafts?extended=true';
-    return this.nodes.ask({ path, body, contentType: json, signal }, async (a) => {
+    const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ''}${wrap && mint === wrappedSol ? '&wrap=true' : ''}`;
+    const path = `/api/vault/drafts?extended=true&${query}`;
+    let plain: Draft | undefined;
+    const asked = this.nodes.ask({ path, body, contentType: json, signal }, async (a) => {
       const opens = move === 'open' || (move === 'deposit' && a.text('move') === 'open');
       const next: ExpectedMove = item ? expected : opens ? { ...expected, move: 'open', amount: undefined } : { ...expected, entry: a.number('entry') };
       const transaction = asBytes(a.text('transaction'));
@@ -190,17 +239,39 @@ export class Vault {
       if (fault !== undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
-      // A node of an earlier release ignores the parameter. That is no lie, so it stays in use for everything else.
-      const lack = vaultTransactionFault(this.settings.file, transaction, { ...next, extended: true });
-      if (lack !== undefined) {
-        const detail = `the node is too old to build a safe deposit: ${lack}`;
+      // A node of an earlier release ignores the parameters. That is no lie, so it stays in use for everything else.
+      const made = { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node };
+      if (vaultTransactionFault(this.settings.file, transaction, made) !== undefined) {
+        plain ??= made;
+        const detail = 'the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first';
         throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path, detail });
       }
-      if (next.entry !== undefined) {
-        await this.agreeOnEntry(next, signal);
-      }
-      return { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node };
+      return made;
     });
+
+    const made = await asked.catch(async (error: unknown) => {
+      const unbuilt = isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER) || isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED);
+      const completed = plain !== undefined && unbuilt ? await this.complete(plain, signal) : undefined;
+      if (completed === undefined) {
+        throw error;
+      }
+      return completed;
+    });
+    if (made.entry !== undefined) {
+      await this.agreeOnEntry(made, signal);
+    }
+    return made;
+  }
+
+  /** Adds the check of the owner to a plain deposit. It gives nothing unless the nodes show that no request would be ended by that. */
+  private async complete(plain: Draft, signal?: AbortSignal): Promise<Draft | undefined> {
+    const told = await this.nodes
+      .askAll({ path: `/api/vault/wallets/${plain.wallet}`, signal }, (a) => a.objects('mints').find((m) => m.text('mint') === plain.mint)?.has('withdrawal'))
+      .catch(() => []);
+    signal?.throwIfAborted();
+    const made = { ...plain, checkedByRequest: true, transaction: addOwnerCheck(plain.transaction) };
+    const safe = told.length > 0 && told.every((t) => t.answer === false) && vaultTransactionFault(this.settings.file, made.transaction, made) === undefined;
+    return safe ? made : undefined;
   }
 
   /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. */
@@ -216,7 +287,7 @@ export class Vault {
     if (signer.signTransaction === undefined) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__FEATURE_MISSING, { wallet: signer.address, feature: 'solana:signTransaction' });
     }
-    const signed = await signer.signTransaction(transaction.slice());
+    const signed = await signer.signTransaction(transaction.slice(), { chain: chains[this.settings.file.cluster] ?? 'solana:localnet' });
     signal?.throwIfAborted();
     if (vaultTransactionFault(this.settings.file, signed, expected, true) !== undefined) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: signer.address });
@@ -224,22 +295,21 @@ export class Vault {
     return signed;
   }
 
-  /** Sends a signed transaction and waits until it is confirmed. It is sent again as it is, never signed anew: so it moves funds once at most. */
-  private async send(transaction: Uint8Array, builder: string, signal?: AbortSignal): Promise<string> {
-    const question = { path: '/api/vault/transactions', body: bodyOf({ transaction: asText(transaction) }), contentType: json, signal };
-    // A node of an earlier release does not pass an extended transaction on.
-    const signature = await this.nodes.ask({ ...question, first: builder }, (a) => a.text('signature'));
-    for (let waited = 0; waited < patience; waited += this.settings.pollInterval) {
-      const { state, detail } = await this.nodes.ask({ path: `/api/vault/transactions/${signature}`, signal }, (a) => ({ state: a.text('state'), detail: a.textOr('detail', '') }));
-      if (state === 'failed') {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, { signature, detail });
+  /** Has a draft signed, and waits until it is confirmed. It is never signed anew here, so a call moves funds once at most. */
+  private async signAndSend(wish: VaultOptions & { readonly signer: Signer }, made: Draft, signal?: AbortSignal): Promise<string> {
+    const { move, cost, maxPriorityFee = 0n } = made;
+    await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee });
+    const relay = new Relay(this.settings, this.nodes, await this.sign(wish.signer, made, signal), made.node, signal);
+    try {
+      const signature = await relay.confirm();
+      this.expired = 0;
+      return signature;
+    } catch (error) {
+      if (relay.out && isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED)) {
+        this.expired = Math.min(this.expired + 1, 8);
       }
-      if (state === 'confirmed' || state === 'finalized') {
-        return signature;
-      }
-      await this.settings.clock.sleep(this.settings.pollInterval, signal);
+      throw error;
     }
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature });
   }
 
   /** Waits until the nodes know the wallet's new entry, which is when the chain has finalised it. */

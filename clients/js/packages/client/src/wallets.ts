@@ -1,6 +1,6 @@
 import {
   PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING, PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT, PARADOX_ERROR__SIGNER__REFUSED,
-  PARADOX_ERROR__SIGNER__WRONG_KEY, ParadoxError, isOnCurve, keyBytes, parseKey, signatureFromBytes,
+  PARADOX_ERROR__SIGNER__WRONG_KEY, ParadoxError, isOnCurve, isParadoxError, keyBytes, parseKey, signatureFromBytes,
 } from '@phantom-paradox/core';
 import type { Key, Signature, Signer } from '@phantom-paradox/core';
 
@@ -8,6 +8,7 @@ import type { Key, Signature, Signer } from '@phantom-paradox/core';
 export interface WalletAccount {
   readonly address: string;
   readonly features: readonly string[];
+  readonly chains?: readonly string[];
 }
 
 /** A Wallet Standard wallet, as far as it is needed here. */
@@ -34,7 +35,7 @@ interface SignOffchainMessage {
 }
 
 interface SignTransaction {
-  signTransaction(...inputs: readonly { account: WalletAccount; transaction: Uint8Array }[]): Promise<readonly { signedTransaction: Uint8Array }[]>;
+  signTransaction(...inputs: readonly { account: WalletAccount; transaction: Uint8Array; chain?: string }[]): Promise<readonly { signedTransaction: Uint8Array }[]>;
 }
 
 interface SignInFeature {
@@ -108,7 +109,7 @@ export async function connectWallet(wallet: StandardWallet): Promise<Signer> {
 
 /**
  * A signer of an account of a connected wallet. It signs the text as it is where the account can, and Solana's off-chain message
- * around it where the account, such as a hardware key's, has only that. An address of a program has no key, whatever its wallet
+ * around it where the account, such as a hardware key's, has only that or refuses the text. An address of a program has no key, whatever its wallet
  * offers, and throws PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT.
  */
 export function createWalletSigner(wallet: StandardWallet, account: WalletAccount): Signer {
@@ -116,7 +117,7 @@ export function createWalletSigner(wallet: StandardWallet, account: WalletAccoun
     throw new ParadoxError(PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT, { wallet: wallet.name, account: account.address });
   }
   const offchain = signsOffchain(wallet) && (!(signMessage in wallet.features) || !account.features.includes(signMessage));
-  const signer = offchain ? offchainSigner(wallet, account) : textSigner(wallet, account);
+  const signer = offchain ? offchainSigner(wallet, account) : (signsOffchain(wallet) ? eitherSigner : textSigner)(wallet, account);
   return Object.freeze(signTransaction in wallet.features ? { ...signer, signTransaction: transactionSigner(wallet, account) } : signer);
 }
 
@@ -150,10 +151,12 @@ export async function signInWith(wallet: StandardWallet, ask: (key: Key) => Prom
 }
 
 /** Signs transactions and does not send them: the wallet's own endpoint may be of another cluster than the network's. */
-function transactionSigner(wallet: StandardWallet, account: WalletAccount): (transaction: Uint8Array) => Promise<Uint8Array> {
+function transactionSigner(wallet: StandardWallet, account: WalletAccount): NonNullable<Signer['signTransaction']> {
   const wanted = feature<SignTransaction>(wallet, signTransaction);
-  return async (transaction) => {
-    const [output] = await wanted.signTransaction({ account, transaction });
+  return async (transaction, { chain } = {}) => {
+    // A wallet refuses a chain that it does not know, and few know a local one.
+    const known = chain !== undefined && (chain !== 'solana:localnet' || !account.chains?.length || account.chains.includes(chain));
+    const [output] = await wanted.signTransaction({ account, transaction, ...(known && { chain }) });
     if (output?.signedTransaction === undefined) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: wallet.name });
     }
@@ -183,6 +186,46 @@ function offchainSigner(wallet: StandardWallet, account: WalletAccount): Signer 
       return checked(wallet, message, output?.signedOffchainMessage, output?.signature);
     },
   };
+}
+
+/**
+ * A signer of an account that claims both forms, as that of a Ledger does although it signs only the off-chain message.
+ * If the wallet refuses one form, it is asked for the other. If the person declined, the off-chain message waits until
+ * the next intent, so nobody is asked twice for one. The form that was signed is kept.
+ */
+function eitherSigner(wallet: StandardWallet, account: WalletAccount): Signer {
+  const envelope = offchainSigner(wallet, account);
+  let offchain = false;
+  return {
+    ...textSigner(wallet, account),
+    async signInAnyForm(request) {
+      const ask = async (form: Signer['form']) => {
+        const wanted = request(form);
+        wanted.signal?.throwIfAborted();
+        const signature = await (form === undefined ? this : envelope).sign(wanted);
+        offchain = form !== undefined;
+        return { signature, form };
+      };
+      const [first, second] = offchain ? [envelope.form, undefined] : [undefined, envelope.form];
+      try {
+        return await ask(first);
+      } catch (error) {
+        // A wallet that altered the text has asked the person already.
+        if (!declined(error) && !isParadoxError(error, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE)) {
+          return ask(second);
+        }
+        // Some wallets show a Ledger's owner a notice, and report its closing as the owner's refusal.
+        offchain = account.features.includes(signOffchainMessage) || offchain;
+        throw error;
+      }
+    },
+  };
+}
+
+/** Reports whether an error is a person's refusal: by code 4001 of EIP-1193, a Ledger's status 0x6985, or its words. */
+function declined(error: unknown): boolean {
+  const { code, message = error } = Object(error) as { code?: unknown; message?: unknown };
+  return code === 4001 || /user|denied|declin|cancel|rejected the request|0x6985/i.test(String(message));
 }
 
 /** Gives the signature of a wallet that signed the very message. */

@@ -77,6 +77,7 @@ export interface ParadoxErrorContexts {
   [codes.PARADOX_ERROR__CLIENT__DROPPED]: { id: string; code: RefusalCode; detail: string };
   [codes.PARADOX_ERROR__CLIENT__TRANSACTION_FAILED]: { signature: string; detail: string };
   [codes.PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN]: { signature: string };
+  [codes.PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED]: { signature: string };
   [codes.PARADOX_ERROR__REACT__NO_PROVIDER]: { hook: string };
   [codes.PARADOX_ERROR__GOSSIP__INVALID_CONFIG]: { field: string; detail: string };
   [codes.PARADOX_ERROR__GOSSIP__NO_NODE]: { attempts: readonly NodeAttempt[] };
@@ -128,9 +129,10 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2012: 'all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled',
   2013: 'the intent {id} was dropped: {code}: {detail}',
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
-  2015: 'the transaction {signature} was sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
+  2015: 'the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
   2020: 'the payment request is not valid: {detail}',
   2030: 'the node {node} lacks heights before {first}: {detail}',
+  2040: 'the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds',
   3000: '{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>',
   4000: 'gossip configuration: {field}: {detail}',
   4001: 'no node takes gossip: {attempts}; name other addresses, or send over HTTP',

@@ -26,5 +26,5 @@ export { decodeCertificate, encodeCertificate, maxCertificateBytes, verifyCertif
 export type { Certificate, Committee, MemberSignature } from './certificate.js';
 export { acceptedLeaf, parseReceipt, verifyReceipt } from './receipt.js';
 export type { Proof, Receipt } from './receipt.js';
-export { associatedTokenAccount, vaultTransactionFault } from './vault.js';
+export { addOwnerCheck, associatedTokenAccount, priorityFeeOf, vaultTransactionFault, wrappedSol } from './vault.js';
 export type { ExpectedMove, VaultMove } from './vault.js';

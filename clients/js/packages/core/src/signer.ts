@@ -27,8 +27,13 @@ export interface Signer {
   /** What the signer signs, where that is not the text as it is. */
   readonly form?: SignatureForm;
   sign(request: SignRequest): Promise<Uint8Array>;
-  /** Signs a transaction of Solana, whose only signer is the address, and gives the signed transaction; left out where the signer cannot. */
-  signTransaction?(transaction: Uint8Array): Promise<Uint8Array>;
+  /** Signs an intent in a form that the signer chooses as it goes. Where it exists, `signIntent` calls it instead of `sign`. */
+  signInAnyForm?(request: (form: SignatureForm | undefined) => SignRequest): Promise<{ signature: Uint8Array; form: SignatureForm | undefined }>;
+  /**
+   * Signs a transaction of Solana, whose only signer is the address, and gives the signed transaction; left out where the signer cannot.
+   * `chain` names the cluster as the Wallet Standard does: `solana:mainnet`.
+   */
+  signTransaction?(transaction: Uint8Array, options?: { readonly chain?: string }): Promise<Uint8Array>;
 }
 
 /**
@@ -42,19 +47,20 @@ export async function signIntent<I extends Intent>(network: Network, signer: Sig
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected, actual: signer.address });
   }
 
-  const { form } = signer;
-  const message = messageToSign(expected, intentTextBytes(network, intent), form);
+  const request = (form: SignatureForm | undefined): SignRequest =>
+    ({ message: messageToSign(expected, intentTextBytes(network, intent), form), text: intentText(network, intent), signal: options.signal });
   options.signal?.throwIfAborted();
+  let { form } = signer;
   let signature: Uint8Array;
   try {
-    signature = await signer.sign({ message: message.slice(), text: intentText(network, intent), signal: options.signal });
+    ({ signature, form } = await signer.signInAnyForm?.(request) ?? { signature: await signer.sign(request(form)), form });
   } catch (cause) {
     options.signal?.throwIfAborted();
     throw cause instanceof ParadoxError ? cause : new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: signer.address }, { cause });
   }
   options.signal?.throwIfAborted();
 
-  if (!(signature instanceof Uint8Array) || !verifySignature(expected, message, signature)) {
+  if (!(signature instanceof Uint8Array) || !verifySignature(expected, request(form).message, signature)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: expected });
   }
   return { ...intent, sig: signatureFromBytes(signature), ...(form && { form }) };

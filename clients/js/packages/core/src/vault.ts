@@ -27,7 +27,16 @@ export interface ExpectedMove {
   readonly entry?: number | undefined;
   /** Whether a deposit must have the chain check that the entry is the wallet's, as an extended draft does. */
   readonly extended?: boolean | undefined;
+  /** Whether that check may be the one that `addOwnerCheck` adds, which ends any request of a withdrawal. */
+  readonly checkedByRequest?: boolean | undefined;
+  /** The highest priority fee that a draft may set, in lamports. By default it may set none. */
+  readonly maxPriorityFee?: bigint | undefined;
+  /** Whether a deposit of wrapped SOL may wrap up to its amount, and a withdrawal may unwrap. */
+  readonly wrap?: boolean | undefined;
 }
+
+/** The mint whose tokens are SOL in a token account. */
+export const wrappedSol = 'So11111111111111111111111111111111111111112' as Key;
 
 const tags: Readonly<Record<VaultMove, number>> = { open: 2, deposit: 3, request: 4, cancel: 5, withdraw: 6, close: 17 };
 
@@ -35,6 +44,9 @@ const itemTags: Readonly<Partial<Record<VaultMove, number>>> = { deposit: 13, re
 
 const computeBudget = 'ComputeBudget111111111111111111111111111111';
 const setUnitLimit = 2;
+const setUnitPrice = 3;
+// The highest compute limit of a transaction.
+const maxUnits = 1_400_000n;
 const tokenProgram = 'TokenkegQfeZyiNwAJbNbGKPFXCWuBvf9Ss623VQ5DA';
 const token2022Program = 'TokenzQdBNbLqP5VEhdkAS6EPFLC1PHnBqCXEpPxuEb';
 const associatedProgram = 'ATokenGPvbdGVxr1b2hvZbsiqW5xWH25efTNsLJA8knL';
@@ -67,12 +79,16 @@ interface Instruction {
   readonly program: Key;
   readonly accounts: readonly Key[];
   readonly data: Uint8Array;
+  /** The places of its program and its accounts among the transaction's keys. */
+  readonly places: readonly number[];
 }
 
 interface Transaction {
   readonly signers: number;
   readonly payer: Key;
   readonly instructions: readonly Instruction[];
+  /** Where the count of the instructions stands in the bytes, and where they end. */
+  readonly span: readonly [number, number];
 }
 
 /** Takes a transaction apart: a legacy message, or one of version 0 that names all its accounts itself. Throws where it is neither. */
@@ -103,15 +119,47 @@ function parseTransaction(bytes: Uint8Array): Transaction {
     return keys[index];
   };
   take(32);
+  const begin = at;
   const instructions = Array.from({ length: count() }, () => {
-    const program = key(take(1)[0]!);
-    const accounts = Array.from(take(count()), key);
-    return { program, accounts, data: take(count()) };
+    const places = [take(1)[0]!, ...take(count())];
+    return { program: key(places[0]!), accounts: places.slice(1).map(key), data: take(count()), places };
   });
+  const span = [begin, at] as const;
   if ((versioned && count() !== 0) || at !== bytes.length) {
     throw new Error('something follows its instructions');
   }
-  return { signers, payer: key(0), instructions };
+  return { signers, payer: key(0), instructions, span };
+}
+
+const sets = (tag: number, size: number) => (i: Instruction): boolean =>
+  i.program === computeBudget && i.data[0] === tag && i.data.length === 1 + size;
+
+/** Returns the most that a transaction pays for its priority, in lamports. Throws where the bytes are not a transaction. */
+export function priorityFeeOf(transaction: Uint8Array): bigint {
+  const { instructions } = parseTransaction(transaction);
+  const highest = (tag: number, size: number): bigint =>
+    instructions.filter(sets(tag, size)).map((i) => readLittleEndian(i.data, 1, size)).reduce((a, b) => (a > b ? a : b), 0n);
+  return ((highest(setUnitLimit, 4) || maxUnits) * highest(setUnitPrice, 8) + 999_999n) / 1_000_000n;
+}
+
+/** Returns the data of a request of one base unit from a deposit's entry, and of its cancellation. */
+const requestAndCancel = (deposit: Instruction): Uint8Array[] => [
+  Uint8Array.of(tags.request, ...deposit.data.subarray(1, 5), 1, 0, 0, 0, 0, 0, 0, 0),
+  Uint8Array.of(tags.cancel, ...deposit.data.subarray(1, 5)),
+];
+
+/**
+ * Completes a plain draft of a deposit with a request and its cancellation. Both fail for the entry of another wallet,
+ * and nodes of every release pass them on. They end a request that the wallet has made before.
+ */
+export function addOwnerCheck(transaction: Uint8Array): Uint8Array {
+  const { instructions, span: [begin, end] } = parseTransaction(transaction);
+  const deposit = instructions.filter((i) => i.program !== computeBudget)[0]!;
+  const [program, ...accounts] = deposit.places;
+  const added = requestAndCancel(deposit).map((data) => Uint8Array.of(program!, 4, ...accounts.slice(0, 4), data.length, ...data));
+  const completed = concatBytes(transaction.subarray(0, end), ...added, transaction.subarray(end));
+  completed[begin] = instructions.length + added.length;
+  return completed;
 }
 
 /**
@@ -128,10 +176,15 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   if (parsed.signers !== 1 || parsed.payer !== expected.wallet) {
     return 'the wallet is not its only signer';
   }
-  // A wallet sets the fee that it pays; a node may only limit the units, or it could have the wallet spend all its SOL on a fee.
-  const harmless = ({ program, data }: Instruction): boolean => (program === computeBudget && (signed || data[0] === setUnitLimit)) || (signed && program === assertions);
+  // A wallet sets any fee. A node keeps to the cap, or it could have the wallet spend all its SOL on a fee.
+  const cap = signed ? undefined : expected.maxPriorityFee;
+  if (cap !== undefined && priorityFeeOf(transaction) > cap) {
+    return `its priority fee is above ${cap} lamports`;
+  }
+  const harmless = (i: Instruction): boolean =>
+    signed ? i.program === computeBudget || i.program === assertions : sets(setUnitLimit, 4)(i) || (cap !== undefined && sets(setUnitPrice, 8)(i));
   const others = parsed.instructions.filter((i) => !harmless(i));
-  const at = others.map((i) => i.program).lastIndexOf(file.programId);
+  const at = others.map((i) => i.program).lastIndexOf(file.programId) - (expected.checkedByRequest ? 2 : 0);
   const call = others[at];
   if (call === undefined) {
     return 'it does not call the vault program';
@@ -141,7 +194,9 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet, mint, token2022));
   const [before, after] = [others.slice(0, at), others.slice(at + 1)];
-  if (!surroundings(call, expected, own).some(([first, last]) => matches(before, first) && matches(after, last))) {
+  const fits = ([first, last]: Around): boolean =>
+    wrappings(expected).some(([wraps, unwraps]) => matches(before, [...wraps, ...first]) && matches(after, [...last, ...unwraps]));
+  if (!surroundings(call, expected, own).some(fits)) {
     return 'it does more than was asked for';
   }
   const vault = programAddress(file.programId, utf8Bytes('vault'), hashBytes(networkHash(file)));
@@ -151,11 +206,15 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   if (fault !== undefined || (tokens !== undefined && !own.includes(tokens))) {
     return fault ?? 'the tokens are not those of the wallet\'s own account';
   }
-  const unchecked = expected.move === 'deposit' && !item && before.length === 0 && call.data.length === depositSize;
+  const alone = others.filter((i) => i.program === file.programId).length === 1;
+  const unchecked = expected.move === 'deposit' && !item && alone && call.data.length === depositSize;
   return expected.extended && unchecked ? 'it does not have the chain check the entry\'s owner' : undefined;
 }
 
 type Pattern = readonly ((instruction: Instruction) => boolean)[];
+
+/** What stands before and after something. */
+type Around = readonly [Pattern, Pattern];
 
 const matches = (list: readonly Instruction[], pattern: Pattern): boolean =>
   list.length === pattern.length && pattern.every((fits, k) => fits(list[k]!));
@@ -167,8 +226,11 @@ const instruction = (program: string, data: ArrayLike<number>, ...accounts: read
     accounts.every((a, k) => a !== undefined && i.accounts[k] === a);
 
 /** Lists what may stand before and after a move's call of the vault (docs/spec/vault.md, "What clients add"). */
-function surroundings(call: Instruction, { move, wallet, item }: ExpectedMove, own: Key[]): [Pattern, Pattern][] {
-  const nothing: [Pattern, Pattern] = [[], []];
+function surroundings(call: Instruction, { move, wallet, item, checkedByRequest }: ExpectedMove, own: Key[]): Around[] {
+  const nothing: Around = [[], []];
+  if (checkedByRequest) {
+    return [[[], requestAndCancel(call).map((data) => instruction(call.program, data, wallet, ...call.accounts.slice(1, 4)))]];
+  }
   if (move === 'deposit' && !item) {
     // A delegation to the wallet's own key permits nothing, and fails for the entry of another wallet.
     const data = concatBytes(Uint8Array.of(12), call.data.subarray(1, 5), keyBytes(wallet), new Uint8Array(17));
@@ -176,18 +238,32 @@ function surroundings(call: Instruction, { move, wallet, item }: ExpectedMove, o
   }
   if (move === 'withdraw') {
     const destination = call.accounts[item ? 4 : 5];
-    const creates = (i: Instruction): boolean => instruction(associatedProgram, [1])(i) && own.includes(i.accounts[1]!);
+    const creates = createsOneOf(own);
     const [requires, waives] = [0, 1].map((k) => instruction(token2022Program, [30, k], destination, wallet));
     const memo = instruction(memoProgram, utf8Bytes('Paradox withdrawal'));
     return [nothing, [[creates], []], [[creates, waives!, memo], [requires!]]];
   }
   if (move === 'close') {
-    const topsUp = (i: Instruction): boolean =>
-      i.data.length === 12 && readLittleEndian(i.data, 4, 8) <= maxTopUp &&
-      instruction(systemProgram, [2, 0, 0, 0, ...i.data.subarray(4)], wallet, call.accounts[4])(i);
-    return [nothing, [[topsUp], []]];
+    return [nothing, [[transfers(maxTopUp, wallet, call.accounts[4])], []]];
   }
   return [nothing];
+}
+
+const createsOneOf = (accounts: readonly Key[]) => (i: Instruction): boolean =>
+  instruction(associatedProgram, [1])(i) && accounts.includes(i.accounts[1]!);
+
+const transfers = (most: bigint, from: Key, to: Key | undefined) => (i: Instruction): boolean =>
+  i.data.length === 12 && readLittleEndian(i.data, 4, 8) <= most && instruction(systemProgram, [2, 0, 0, 0, ...i.data.subarray(4)], from, to)(i);
+
+/** Lists how a move may wrap SOL in the wallet's token account before all else, and close that account after all else. */
+function wrappings({ move, wallet, mint, item, amount = 0n, wrap }: ExpectedMove): Around[] {
+  if (!wrap || item || mint !== wrappedSol || (move !== 'deposit' && move !== 'withdraw')) {
+    return [[[], []]];
+  }
+  const own = associatedTokenAccount(wallet, mint);
+  const wraps = move === 'deposit' ? [createsOneOf([own]), transfers(amount, wallet, own), instruction(tokenProgram, [17], own)] : [];
+  const closes = [instruction(tokenProgram, [9], own, wallet, wallet)];
+  return [[[], []], [wraps, []], [wraps, closes]];
 }
 
 function itemFault(file: NetworkFile, vault: Key, { accounts, data }: Instruction, { move, wallet, mint }: ExpectedMove): string | undefined {

@@ -1,0 +1,161 @@
+// Deposits through nodes that lose, refuse and outlive transactions, signed by wallets as they are.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createParadoxClient, createWalletSigner } from '@phantom-paradox/client';
+import * as core from '@phantom-paradox/core';
+
+import { load, unhex } from '../../core/test/vectors.js';
+import { fakeClock, fakeNodes, file as committeeFile, json, mint, problem, signerOf } from './fake.js';
+
+const file = core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file));
+const [checked, , unchecked] = load('docs/spec/vectors/moves-extended.json');
+const keypair = core.createKeypairSigner(Uint8Array.from({ length: 32 }, (_, k) => (k === 0 ? 7 : 0)));
+const unseen = () => json({ state: 'unseen' });
+const expired = () => json({ state: 'failed', expired: true });
+
+/** Makes a client of nodes that answer sends and questions for the state as told. `seen` has what they and the wallet were asked. */
+function setup ({ nodes = ['one'], draft = checked, withdrawal, send = () => json({ signature: 'sent' }), state = () => json({ state: 'confirmed' }) }) {
+  const clock = fakeClock();
+  const seen = { queries: [], sends: [], signed: 0, began: clock.time };
+  const fetch = async (input, init) => {
+    const url = new URL(String(input));
+    if (url.pathname === '/api/network') {
+      return json({ name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });
+    }
+    if (url.pathname === '/api/vault/drafts') {
+      seen.queries.push(url.search);
+      return json({ move: 'deposit', entry: draft.entry, cost: '1', transaction: Buffer.from(unhex(draft.transaction)).toString('base64') });
+    }
+    if (url.pathname === '/api/vault/transactions') {
+      seen.sends.push(JSON.parse(Buffer.from(init.body)).transaction);
+      return send(seen, url.hostname);
+    }
+    if (url.pathname.startsWith('/api/vault/transactions/')) {
+      return state(seen, url.hostname);
+    }
+    return json({ entries: [{ mint: draft.mint, number: draft.entry }], mints: [{ mint: draft.mint, withdrawal }] });
+  };
+  const client = createParadoxClient({ nodes: nodes.map((n) => `http://${n}`), network: file, fetch, clock });
+  const signer = { ...keypair, signTransaction: (bytes) => { seen.signed++; return keypair.signTransaction(bytes); } };
+  return { clock, seen, deposit: (more) => client.deposit({ signer, mint: draft.mint, amount: BigInt(draft.amount), ...more }) };
+}
+
+test('a lost transaction is sent again as it is', async () => {
+  const { seen, deposit } = setup({ state: ({ sends }) => (sends.length < 3 ? unseen() : json({ state: 'confirmed' })) });
+  await deposit();
+  assert.deepEqual([seen.signed, seen.sends.length, new Set(seen.sends).size], [1, 3, 1]);
+});
+
+test('a slow signer reads at once that the draft expired', async () => {
+  const { clock, seen, deposit } = setup({ send: () => problem(422, 'refused'), state: expired });
+  await assert.rejects(deposit(), { code: core.PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED });
+  assert.deepEqual([seen.signed, clock.time], [1, seen.began]);
+});
+
+test('after a transaction expired on its way, the next draft is asked to pay more', async () => {
+  const { seen, deposit } = setup({ state: expired });
+  await assert.rejects(deposit(), { code: core.PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED });
+  await assert.rejects(deposit({ maxPriorityFee: 5n }));
+  assert.deepEqual(seen.queries, ['?extended=true&max_priority_fee=100000', '?extended=true&max_priority_fee=5&expired=1']);
+});
+
+test('a transaction that any node shows has not expired', async () => {
+  const { deposit } = setup({ nodes: ['one', 'two'], state: (_, node) => (node === 'one' ? expired() : json({ state: 'confirmed' })) });
+  assert.equal(await deposit(), 'sent');
+});
+
+test('the outcome says whether the transaction can still land', async (t) => {
+  const { PARADOX_ERROR__CLIENT__NODE_PROBLEM: notSent, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN: uncertain } = core;
+  const cut = () => { throw new TypeError('fetch failed'); };
+  const cases = {
+    'never passed on': [notSent, { send: () => problem(503, 'not_ready') }],
+    'refused by the cluster': [notSent, { send: () => problem(422, 'refused') }],
+    'the answer is lost': [uncertain, { send: cut }],
+    'the node goes away after it': [uncertain, { state: cut }],
+    'refused after it went out': [uncertain, { send: ({ sends }) => (sends.length === 1 ? cut() : problem(422, 'refused')) }],
+    'refused by the second node': [uncertain, { nodes: ['one', 'two'], send: (_, node) => (node === 'one' ? cut() : problem(422, 'refused')) }],
+  };
+  for (const [name, [code, nodes]] of Object.entries(cases)) {
+    await t.test(name, async () => {
+      const { seen, deposit } = setup({ state: unseen, ...nodes });
+      await assert.rejects(deposit(), { code });
+      assert.equal(seen.signed, 1);
+    });
+  }
+});
+
+test('the fee is shown before the wallet is asked, and one above the cap is never signed', async () => {
+  const [draft] = load('docs/spec/vectors/moves-priced.json');
+  const shown = [];
+  // The vectors' network has no wrapped SOL, so the draft is of another mint. Its fee is checked first.
+  const { seen, deposit } = setup({ draft: { ...draft, mint: checked.mint } });
+  await assert.rejects(deposit({ maxPriorityFee: 999n }), /priority fee is above 999 lamports/);
+  await assert.rejects(deposit({ maxPriorityFee: 999 }), { code: core.PARADOX_ERROR__CLIENT__INVALID_CONFIG });
+  assert.equal(seen.signed, 0);
+
+  const honest = setup({});
+  await honest.deposit({ onDraft: (cost) => { shown.push([cost, honest.seen.signed]); } });
+  assert.deepEqual(shown, [[{ move: 'deposit', cost: 1n, priorityFee: 0n, maxPriorityFee: 100_000n }, 0]]);
+});
+
+test('a deposit through an old node gets its check here, unless that would end a request', async () => {
+  const { seen, deposit } = setup({ draft: unchecked });
+  await deposit();
+  const sent = Buffer.from(seen.sends[0], 'base64');
+  assert.deepEqual(new Uint8Array(sent.subarray(65)), core.addOwnerCheck(unhex(unchecked.transaction)).slice(65));
+
+  const requested = setup({ draft: unchecked, withdrawal: { amount: '1' } });
+  await assert.rejects(requested.deposit(), /take or cancel that first/);
+  assert.equal(requested.seen.signed, 0);
+});
+
+test('a wallet is told the chain of a transaction, if it can know it', async () => {
+  const chainOf = async (chains, sign) => {
+    let told;
+    const signTransaction = async ({ transaction, chain }) => { told = chain; return [{ signedTransaction: await keypair.signTransaction(transaction) }]; };
+    const features = { 'solana:signMessage': {}, 'solana:signTransaction': { signTransaction } };
+    await sign(createWalletSigner({ name: 'Ghost', accounts: [], features }, { address: keypair.address, features: Object.keys(features), chains }));
+    return told;
+  };
+  const deposit = (signer) => setup({}).deposit({ signer });
+  assert.equal(await chainOf(['solana:localnet'], deposit), 'solana:localnet');
+  assert.equal(await chainOf(['solana:mainnet'], deposit), undefined);
+  assert.equal(await chainOf(['solana:mainnet'], (s) => s.signTransaction(new Uint8Array(99), { chain: 'solana:devnet' })), 'solana:devnet');
+});
+
+/** Makes a payer whose account claims both forms, and whose wallet refuses the text with an error. `asked` lists the forms. */
+function ledger (error) {
+  const alice = signerOf('alice');
+  const asked = [];
+  const signOffchainMessage = async ({ message }) => {
+    asked.push('offchain');
+    const signedOffchainMessage = core.messageToSign(alice.address, new TextEncoder().encode(message), 'offchain');
+    return [{ signedOffchainMessage, signature: await alice.sign({ message: signedOffchainMessage, text: '' }) }];
+  };
+  const features = {
+    'solana:signMessage': { signMessage: () => { asked.push('text'); return Promise.reject(error); } },
+    'solana:signOffchainMessage': { supportedMessageVersions: [1], signOffchainMessage },
+  };
+  const signer = createWalletSigner({ name: 'Hardware', accounts: [], features }, { address: alice.address, features: Object.keys(features) });
+  const clock = fakeClock();
+  const nodes = fakeNodes(['one'], clock);
+  const client = createParadoxClient({ nodes: nodes.addresses, network: committeeFile, fetch: nodes.fetch, clock });
+  return { asked, node: nodes.one, pay: (amount) => client.pay({ signer, to: signerOf('bob').address, mint: mint.symbol, amount }) };
+}
+
+test('a Ledger that cannot sign the text signs the off-chain message, and is not asked for a text again', async () => {
+  const { asked, node, pay } = ledger(new Error('Ledger does not support signing messages (0x6a81)'));
+  assert.equal((await pay('1')).signed.form, 'offchain');
+  await pay('2');
+  assert.deepEqual([asked, node.intents.size], [['text', 'offchain', 'offchain'], 2]);
+});
+
+test('a person who declines is not asked again for that payment', async () => {
+  for (const error of [Object.assign(new Error('no'), { code: 4001 }), new Error('User rejected the request.')]) {
+    const { asked, node, pay } = ledger(error);
+    await assert.rejects(pay('1'), { code: core.PARADOX_ERROR__SIGNER__REFUSED });
+    assert.deepEqual([asked, node.intents.size], [['text'], 0]);
+    assert.equal((await pay('2')).signed.form, 'offchain');
+  }
+});
