@@ -13,7 +13,7 @@ import (
 // lane's requests, and each answer shortens the interval again.
 const (
 	firstInterval = 100 * time.Millisecond
-	maxInterval   = 2 * time.Second
+	maxInterval   = 4 * time.Second
 	// recovery is the part of the interval that an answer takes off: 16 answers undo one refusal.
 	recovery = 24
 	// leastInterval is the interval below which a lane is unlimited again.

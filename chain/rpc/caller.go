@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 	"time"
@@ -139,6 +140,10 @@ func (c *caller) each(ctx context.Context, k laneKey, send request) error {
 			}
 
 			err := c.attempt(ctx, e, k, send)
+			if answered(err) && k.method == "sendTransaction" && mayHaveArrived(errs) {
+				errs[e] = err // The transaction can still land, so this answer is not final.
+				return failureOf(order, errs)
+			}
 			if err == nil || answered(err) {
 				if e != order[0] {
 					c.failovers.Add(1)
@@ -160,6 +165,11 @@ func (c *caller) each(ctx context.Context, k laneKey, send request) error {
 	return cmp.Or(ctx.Err(), failureOf(order, errs))
 }
 
+// mayHaveArrived reports whether one of the endpoints that failed may have processed the request.
+func mayHaveArrived(errs map[*endpoint]error) bool {
+	return slices.ContainsFunc(slices.Collect(maps.Values(errs)), func(err error) bool { return !IsUndelivered(err) })
+}
+
 // failureOf returns the error of a request that no endpoint fulfilled. If each answered that it
 // lacks what was asked for, that is the answer.
 func failureOf(order []*endpoint, errs map[*endpoint]error) error {
@@ -169,7 +179,9 @@ func failureOf(order []*endpoint, errs map[*endpoint]error) error {
 
 	all := &noAnswerError{}
 	for _, e := range order {
-		all.causes = append(all.causes, fmt.Errorf("%s: %w", e.name, errs[e]))
+		if errs[e] != nil {
+			all.causes = append(all.causes, fmt.Errorf("%s: %w", e.name, errs[e]))
+		}
 	}
 	return all
 }

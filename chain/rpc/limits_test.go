@@ -81,6 +81,20 @@ func TestARequestThatWasCutMayHaveGoneOut(t *testing.T) {
 	}
 }
 
+func TestARejectionIsNotFinalAfterASendThatMayHaveGoneOut(t *testing.T) {
+	a, b := proxied(t), proxied(t)
+	sends := []string{"sendTransaction"}
+	b.Set(rpctest.Faults{Refuse: 1, Refusal: rpctest.Answer{Status: http.StatusOK, Code: -32002}, Methods: sends})
+	for want, first := range map[bool]rpctest.Faults{true: {Cut: 1, Methods: sends}, false: {Refuse: 1, Methods: sends}} {
+		a.Set(first)
+		p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL()}})
+		_, err := p.SendRawTransaction(t.Context(), []byte{1})
+		if got := errors.Is(err, rpc.ErrNoEndpoint); err == nil || got != want || rpc.IsUndelivered(err) {
+			t.Errorf("cut at the first endpoint %t: got %v, want ErrNoEndpoint %t", want, err, want)
+		}
+	}
+}
+
 func TestAgavesMeaningOfSharedCodesIsFinal(t *testing.T) {
 	for code, text := range map[int]string{
 		-32003: "Transaction signature verification failure",

@@ -48,12 +48,12 @@ func IsTooManyAccounts(err error) bool { return hasCode(err, codeAccountLimit) }
 // paused, could not be connected to, or refused it for a rate limit or because it lags. After any
 // other failure, a transaction may have gone out.
 func IsUndelivered(err error) bool {
-	mayHaveArrived := func(cause error) bool {
+	isOpen := func(cause error) bool {
 		dial, ok := errors.AsType[*net.OpError](cause)
 		return !limits(cause) && !hasCode(cause, codeBehind) && (!ok || dial.Op != "dial") &&
 			!errors.Is(cause, ErrResting) && !errors.Is(cause, errUnverified)
 	}
-	return err != nil && !slices.ContainsFunc(causes(err), mayHaveArrived)
+	return err != nil && !slices.ContainsFunc(causes(err), isOpen)
 }
 
 // causes returns the error of each endpoint that a pool asked, or else err itself.
