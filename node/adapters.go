@@ -90,23 +90,26 @@ func explorerOf(cfg Config) explorer.Site {
 	return explorer.New(cfg.File.Cluster, endpoint)
 }
 
-// chainPoll is how often the vault is read without a wake-up: more often where heights are faster.
+// chainPoll is how often the vault is read while something is expected: more often where heights are faster.
 func chainPoll(f *network.File) time.Duration {
 	return min(max(time.Duration(f.Params.Tick)*time.Millisecond/4, 50*time.Millisecond), time.Second)
 }
 
-// websocketsOf are the addresses at which an RPC endpoint may serve subscriptions: providers do at the endpoint's own, and Solana's validator at the next port.
-func websocketsOf(endpoint string) []string {
-	u, err := url.Parse(endpoint)
-	if err != nil || u.Host == "" {
-		return nil
-	}
+// websocketsOf returns the addresses at which RPC endpoints may serve subscriptions: providers do at
+// the endpoint's own, and Solana's validator at the next port.
+func websocketsOf(endpoints ...string) (list []string) {
+	for _, endpoint := range endpoints {
+		u, err := url.Parse(endpoint)
+		if err != nil || u.Host == "" {
+			continue
+		}
 
-	u.Scheme = map[string]string{"https": "wss", "http": "ws"}[u.Scheme]
-	list := []string{u.String()}
-	if port, err := strconv.ParseUint(u.Port(), 10, 16); err == nil {
-		u.Host = net.JoinHostPort(u.Hostname(), strconv.FormatUint(port+1, 10))
-		list = append([]string{u.String()}, list...)
+		u.Scheme = map[string]string{"https": "wss", "http": "ws"}[u.Scheme]
+		list = append(list, u.String())
+		if port, err := strconv.ParseUint(u.Port(), 10, 16); err == nil {
+			u.Host = net.JoinHostPort(u.Hostname(), strconv.FormatUint(port+1, 10))
+			list = append(list, u.String())
+		}
 	}
 	return list
 }

@@ -362,6 +362,9 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 	if states != nil {
 		cfg.States = states
 	}
+	if urls := websocketsOf(endpointsOf(i.cfg)...); urls != nil {
+		cfg.Subscription = &watch.AccountSubscription{URLs: urls, Account: chain.Addresses(i.cfg.File).Vault, Logger: log}
+	}
 
 	settled, err := snapshot.Settled(i.store, i.cfg.File)
 	if err != nil {
@@ -380,9 +383,8 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 	}
 
 	i.life.task(watcher.Run, settler.Run)
-	if urls := websocketsOf(endpointsOf(i.cfg)[0]); urls != nil {
-		subscription := &watch.AccountSubscription{URLs: urls, Account: chain.Addresses(i.cfg.File).Vault, Logger: log}
-		i.life.task(func(ctx context.Context) error { return subscription.Run(ctx, wakeWatcher, wakeSettler) })
+	if cfg.Subscription != nil {
+		i.life.task(func(ctx context.Context) error { return cfg.Subscription.Run(ctx, wakeWatcher, wakeSettler) })
 	}
 	return watcher, settler, nil
 }

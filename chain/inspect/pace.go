@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"github.com/gagliardetto/solana-go/rpc"
@@ -14,8 +15,8 @@ import (
 )
 
 const (
-	// paceEvery is how often MeasurePace asks: more often than slots end, and within what a public endpoint answers.
-	paceEvery = 250 * time.Millisecond
+	// paceEvery is how often MeasurePace asks twice. Founding must fit a limit of 10 calls in 10 s.
+	paceEvery = time.Second
 	// cutAge is how old an event should be when a leader proposes it, so that the other members have seen it: two polls of a watcher.
 	cutAge = 2 * time.Second
 )
@@ -28,40 +29,63 @@ type Pace struct {
 
 // MeasurePace watches a cluster for a time.
 func MeasurePace(ctx context.Context, c chain.Client, over time.Duration) (Pace, error) {
-	var p Pace
-	var first uint64
-	var began time.Time
-
-	tick := time.NewTicker(paceEvery)
+	began := time.Now()
+	tick := time.NewTicker(max(min(paceEvery, over), time.Millisecond))
 	defer tick.Stop()
+
+	var samples []paceSample
 	for {
-		newest, err := c.GetSlot(ctx, rpc.CommitmentProcessed)
+		last := len(samples) > 0 && time.Since(began) >= over
+		s, err := samplePace(ctx, c)
 		if err != nil {
-			return p, fmt.Errorf("asking for the newest slot: %w", err)
+			return Pace{}, err
 		}
-
-		final, err := c.GetSlot(ctx, rpc.CommitmentFinalized)
-		if err != nil {
-			return p, fmt.Errorf("asking for the finalised slot: %w", err)
-		}
-		p.Finality = max(p.Finality, newest-min(final, newest))
-
-		switch took := time.Since(began); {
-		case first == 0:
-			first, began = newest, time.Now()
-		case took >= over && newest <= first:
-			return p, errors.New("the cluster's newest slot does not move")
-		case took >= over:
-			p.Slot = took / time.Duration(newest-first)
-			return p, nil
+		if samples = append(samples, s); last {
+			return paceOf(samples)
 		}
 
 		select {
 		case <-ctx.Done():
-			return p, ctx.Err()
+			return Pace{}, ctx.Err()
 		case <-tick.C:
 		}
 	}
+}
+
+// A paceSample has the newest and the finalised slot, and when each was answered.
+type paceSample struct {
+	newest, final     uint64
+	newestAt, finalAt time.Time
+}
+
+// samplePace asks for both slots.
+func samplePace(ctx context.Context, c chain.Client) (s paceSample, err error) {
+	if s.newest, err = c.GetSlot(ctx, rpc.CommitmentProcessed); err != nil {
+		return s, fmt.Errorf("asking for the newest slot: %w", err)
+	}
+	s.newestAt = time.Now()
+
+	if s.final, err = c.GetSlot(ctx, rpc.CommitmentFinalized); err != nil {
+		return s, fmt.Errorf("asking for the finalised slot: %w", err)
+	}
+	s.finalAt = time.Now()
+	return s, nil
+}
+
+// paceOf returns the pace of at least two samples. It allows for the slots that passed between the
+// two answers of a sample, which a rate limit can hold apart for seconds.
+func paceOf(samples []paceSample) (Pace, error) {
+	first, last := samples[0], samples[len(samples)-1]
+	if last.newest <= first.newest {
+		return Pace{}, errors.New("the cluster's newest slot does not move")
+	}
+
+	p := Pace{Slot: last.newestAt.Sub(first.newestAt) / time.Duration(min(last.newest-first.newest, math.MaxInt32))}
+	for _, s := range samples {
+		newest := s.newest + uint64(s.finalAt.Sub(s.newestAt)/max(p.Slot, 1))
+		p.Finality = max(p.Finality, newest-min(s.final, newest))
+	}
+	return p, nil
 }
 
 // Gap is the gap that a network on this cluster needs: what is settled is final before the next height is certified.

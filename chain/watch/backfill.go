@@ -35,8 +35,8 @@ func (w *Watcher) askOthers(ctx context.Context, good []observation) *backfillRu
 	}
 	w.historyAsked = time.Now()
 	h := &backfillRun{w: w, good: good, base: w.verified.follower.Cut(), generation: w.verified.follower.Generation(), target: w.agreed(eventNumbers(good))}
-	if err := w.cfg.History.Events(ctx, h.base.Number, h.target, h.addPage); err != nil {
-		w.cfg.Logger.Info("watcher: other nodes do not have the missing events either", "after", h.base.Number, "err", err)
+	err := w.cfg.History.Events(ctx, h.base.Number, h.target, h.addPage)
+	if w.noHistory.Record(ctx, err); err != nil {
 		return nil
 	}
 	return h

@@ -60,7 +60,7 @@ func (w *Watcher) beginAtState(ctx context.Context, good []observation) bool {
 		w.cfg.States = nil
 		return false
 	case err != nil:
-		w.cfg.Logger.Info("watcher: no settled state to begin at yet", "waits", waits, "err", err)
+		w.noState.Record(ctx, err)
 		return waits
 	}
 	w.cfg.Logger.Info("watcher: the log begins at a settled state", "event", w.began.Number, "newest", w.newest())

@@ -1,6 +1,6 @@
 // Package watch follows the vault: the Watcher turns finalised transactions into the vault's event chain, checks its hashes against
 // the account that enough RPC endpoints show, and reports a gap or a contradiction as an error, in which state a member does not
-// vote. An AccountSubscription wakes it early.
+// vote. An AccountSubscription wakes it early, and lets it poll rarely while the vault is idle (pace.go).
 //
 // One poll is an observation of the account by each endpoint (poll.go); what led to it is replayed from transactions (replay.go,
 // fetch.go), set aside where a transaction cannot be read (unread.go), or backfilled from other nodes (backfill.go); verified events

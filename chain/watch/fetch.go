@@ -11,6 +11,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/phantom-paradox/paradox/chain"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 )
 
@@ -22,7 +23,13 @@ const (
 	readRate = 50
 	// readBurst is how many are read at once before the rate binds: one page of a long replay.
 	readBurst = replayPage
+	// pageWait is how long a page is read before other nodes are asked for the events instead. A free
+	// plan can allow as little as one transaction a second.
+	pageWait = 15 * time.Second
 )
+
+// errSlow ends the reading of a page after pageWait. What has been read is kept.
+var errSlow = errors.New("reading the transactions takes long")
 
 // A listed transaction names the vault, by an endpoint's list.
 type listed struct {
@@ -106,9 +113,7 @@ func (w *Watcher) place(ctx context.Context, source int) (int, error) {
 // fails, no page of hundreds would ever be read in one go, and a stranger fills pages for a few thousand lamports each.
 func (w *Watcher) readPage(ctx context.Context, source int, page []listed) ([]reading, error) {
 	out := make([]reading, len(page))
-	if w.readFrom != source {
-		w.readings, w.readFrom = nil, source
-	}
+	began := time.Now()
 
 	var failed atomic.Bool // the page ends here; requests under way are answered, and not wasted
 	var g errgroup.Group
@@ -116,13 +121,16 @@ func (w *Watcher) readPage(ctx context.Context, source int, page []listed) ([]re
 
 	for i, l := range page {
 		g.Go(func() error {
-			if kept, ok := w.readings[l.sig]; ok {
+			if kept, ok := w.readings[source][l.sig]; ok {
 				out[i] = kept
 				w.backlog.Add(-1)
 				return nil
 			}
 			if failed.Load() {
 				return nil
+			}
+			if w.cfg.History != nil && time.Since(began) > pageWait {
+				return errSlow
 			}
 			out[i] = w.readAnywhere(ctx, source, l)
 			w.backlog.Add(-1)
@@ -137,38 +145,54 @@ func (w *Watcher) readPage(ctx context.Context, source int, page []listed) ([]re
 	}
 
 	err := g.Wait()
-	w.readings = nil
 	if err == nil {
+		clear(w.readings)
 		clear(w.failures)
 		return out, nil
 	}
 
-	w.readings = make(map[solana.Signature]reading, len(page))
+	w.readings[source] = make(map[solana.Signature]reading, len(page))
 	for _, r := range out {
 		if r.tx != nil {
-			w.readings[r.sig] = r
+			w.readings[source][r.sig] = r
 		}
 	}
 	return out, err
 }
 
-// countFailure counts the polls in which a transaction could not be read. One that fails again and again, while its source shows the
-// transaction before it, will be set aside.
+// countFailure counts the polls in which a transaction could not be read. One that fails again and
+// again, while its source shows others, will be set aside. A rate limit says nothing about it.
 func (w *Watcher) countFailure(ctx context.Context, t *replay, err error) {
 	var failure *readError
-	if ctx.Err() != nil || !errors.As(err, &failure) {
+	if ctx.Err() != nil || !errors.As(err, &failure) || endpoints.IsRateLimit(err) {
 		return
 	}
 	if len(w.failures) >= maxUnread {
 		clear(w.failures)
 	}
 	w.failures[failure.sig]++
-	if w.failures[failure.sig] < readPolls || t.last.IsZero() {
-		return
-	}
-	if _, err := chain.FetchTransaction(ctx, w.cfg.Sources[t.source].RPC, t.last); err == nil {
+	if w.failures[failure.sig] >= readPolls && w.showsOthers(ctx, t) {
 		w.unreadable[failure.sig] = true
 	}
+}
+
+// showsOthers reports whether a replay's source shows the transaction that was replayed last. A new
+// node has none, and the source may have pruned it; then another one of the page counts.
+func (w *Watcher) showsOthers(ctx context.Context, t *replay) bool {
+	shows := func(sig solana.Signature) bool {
+		_, err := chain.FetchTransaction(ctx, w.cfg.Sources[t.source].RPC, sig)
+		return err == nil
+	}
+	if !t.last.IsZero() && shows(t.last) {
+		return true
+	}
+
+	for sig, r := range w.readings[t.source] {
+		if !r.borrowed {
+			return shows(sig)
+		}
+	}
+	return false
 }
 
 // applyPage replays transactions as far as event highest. What cannot be read is set aside.

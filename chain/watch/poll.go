@@ -36,6 +36,7 @@ func (w *Watcher) poll(ctx context.Context) error {
 	}
 
 	good, conflict := w.consistent(observations)
+	defer w.noteOpen(observations, good)
 	if len(good) < w.need {
 		return w.publishError(ErrMismatch, conflict)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -104,7 +105,7 @@ func (w *Watcher) catchUp(ctx context.Context, good []observation, conflict stri
 	if w.beginAtState(ctx, good) || ctx.Err() != nil {
 		return ctx.Err()
 	}
-	var gap, wrong, countFailure error
+	var gap, wrong, failure error
 
 	liars := map[int]error{}
 	for _, source := range w.replayOrder(good) {
@@ -121,22 +122,21 @@ func (w *Watcher) catchUp(ctx context.Context, good []observation, conflict stri
 			return nil
 		case ctx.Err() != nil:
 			return ctx.Err()
+		case errors.Is(err, errSlow): // The replay goes on with the next poll, unless a peer is faster.
+			_, err := w.backfill(ctx, good)
+			return err
 		case errors.Is(err, ErrGap):
 			gap = err
 		case errors.Is(err, ErrMismatch):
 			wrong = err
 			liars[source] = err
 		default:
-			countFailure = err
+			failure = err
 		}
 	}
 
-	switch {
-	case countFailure != nil:
-		return countFailure
-	case gap != nil && w.gapsInRow+1 < gapPolls:
-		w.gapsInRow++
-		return nil
+	if (failure != nil || gap != nil) && w.mayPass() {
+		return failure
 	}
 
 	if w.retryUnread(ctx, historyPause) {
@@ -147,6 +147,9 @@ func (w *Watcher) catchUp(ctx context.Context, good []observation, conflict stri
 		return err
 	}
 
+	if failure != nil {
+		return failure
+	}
 	w.beginAgain()
 
 	err := gap
@@ -160,6 +163,15 @@ func (w *Watcher) catchUp(ctx context.Context, good []observation, conflict stri
 	w.publish(nil, vault.Clock{}, err)
 
 	return err
+}
+
+// mayPass counts a poll that ended before what the accounts show, and reports whether it is too
+// early to turn to other nodes: the parts of an endpoint need not move together.
+func (w *Watcher) mayPass() bool {
+	if w.gapsInRow++; w.gapsInRow == 1 {
+		w.gapSince = time.Now()
+	}
+	return w.gapsInRow < gapPolls && time.Since(w.gapSince) < historyPause
 }
 
 // beginAgain lets the replay that ended in a gap start again at the verified event, after a pause that grows: the endpoint may have left
@@ -365,6 +377,10 @@ func (w *Watcher) listTransactions(ctx context.Context, t *replay) ([]listed, er
 	var out []listed
 	for range maxSignaturePages {
 		page, more, err := chain.ListSignatures(ctx, w.cfg.Sources[t.source].RPC, w.addr.Vault, opts)
+		if endpoints.IsUnknownBound(err) && !opts.Until.IsZero() { // The slot ends the list as well.
+			opts.Until = solana.Signature{}
+			continue
+		}
 		if err != nil {
 			return nil, err
 		}

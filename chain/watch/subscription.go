@@ -3,6 +3,7 @@ package watch
 import (
 	"context"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -19,6 +20,18 @@ type AccountSubscription struct {
 	Account    solana.PublicKey
 	Commitment rpc.CommitmentType // default finalized
 	Logger     *slog.Logger
+
+	since atomic.Pointer[time.Time] // since is when the subscription was requested, and nil without one.
+	heard atomic.Uint64             // heard is the slot of the last notification.
+}
+
+// liveAfter is how long an endpoint may take to register or refuse a subscription.
+const liveAfter = 500 * time.Millisecond
+
+// isLive reports whether the endpoint has the subscription.
+func (k *AccountSubscription) isLive() bool {
+	since := k.since.Load()
+	return since != nil && time.Since(*since) >= liveAfter
 }
 
 // Pauses between attempts to subscribe.
@@ -32,14 +45,20 @@ func (k *AccountSubscription) Run(ctx context.Context, wake ...notify.Notifier) 
 	pause := reconnectPause
 	for attempt := 0; ; attempt++ {
 		url := k.URLs[attempt%len(k.URLs)]
+		began := time.Now()
 		heard, err := k.listen(ctx, url, wake)
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
 
-		if heard {
+		if heard || k.isLive() && time.Since(began) > maxReconnectPause {
 			pause = reconnectPause
 			attempt-- // this is the address
+		}
+
+		wasLive := k.isLive()
+		if k.since.Store(nil); wasLive { // An idle watcher must change its pace.
+			notifyAll(wake)
 		}
 
 		if k.Logger != nil {
@@ -74,15 +93,24 @@ func (k *AccountSubscription) listen(ctx context.Context, url string, wake []not
 		return false, err
 	}
 	defer sub.Unsubscribe()
+	now := time.Now()
+	k.since.Store(&now)
 
 	for {
-		if _, err := sub.Recv(ctx); err != nil {
+		change, err := sub.Recv(ctx)
+		if err != nil {
 			return heard, err
 		}
-		heard = true
 
-		for _, w := range wake {
-			w.Notify()
-		}
+		heard = true
+		k.heard.Store(change.Context.Slot)
+		notifyAll(wake)
+	}
+}
+
+// notifyAll wakes each notifier.
+func notifyAll(wake []notify.Notifier) {
+	for _, w := range wake {
+		w.Notify()
 	}
 }

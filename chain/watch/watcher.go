@@ -64,6 +64,10 @@ type Config struct {
 	Poll       time.Duration   // between polls without a wake-up; default 1 s
 	Logger     *slog.Logger
 
+	// Subscription is optional, and must notify Wake. With it, the watcher polls every Poll only while
+	// something is expected (see Watcher.Expect), and every 20 s while the vault is idle.
+	Subscription *AccountSubscription
+
 	ReplayPage int           // transactions of a long replay between two writes; default 512
 	StateWait  time.Duration // for a state to begin at, before an empty log is read from the first event; default 30 s
 	RetryPause time.Duration // between attempts to read what was set aside or left out; default 30 s
@@ -84,6 +88,8 @@ type Watcher struct {
 	addr    vault.Addresses
 	network intent.Hash
 	updates notify.Notifier
+	hurry   notify.Notifier // hurry is notified when something comes to be expected.
+	pace    pace
 
 	need int // sources that must agree
 
@@ -92,6 +98,7 @@ type Watcher struct {
 	replaying    *replay     // a replay behind it that no account has met yet; nil: none
 	replayStored bool        // the log has a replay
 	gapsInRow    int         // polls in a row that ended before what the accounts show
+	gapSince     time.Time   // gapSince is when the first of them ended.
 	dissentPolls map[int]int // polls in a row in which a source was contradicted
 	lowerPolls   int         // polls in a row whose slot was below the known one
 	lowerFrom    uint64      // the slot of the first of them
@@ -100,12 +107,15 @@ type Watcher struct {
 	restartPause time.Duration
 	spoiled      time.Time // when a replay that had transactions from several sources came to nothing
 
-	limits     []*rate.Limiter              // of transactions read, by source
-	observed   map[uint64]bool              // the events at which some account stands
-	failures   map[solana.Signature]int     // polls in which a transaction could not be read
-	unreadable map[solana.Signature]bool    // transactions that will be set aside if they fail once more
-	readings   map[solana.Signature]reading // of a page that could not be read to its end
-	readFrom   int                          // the source that was asked for them
+	limits     []*rate.Limiter           // of transactions read, by source
+	observed   map[uint64]bool           // the events at which some account stands
+	failures   map[solana.Signature]int  // polls in which a transaction could not be read
+	unreadable map[solana.Signature]bool // transactions that will be set aside if they fail once more
+	// readings has, by the source that was asked, those of a page that could not be read to its end.
+	readings map[int]map[solana.Signature]reading
+
+	// noHistory and noState log that peers have nothing to give.
+	noHistory, noState chain.FailureLog
 
 	sought, asked time.Time    // when a state to begin at was asked for first, and last
 	earlier       chan []point // the events before the log's beginning, once another node has given them
@@ -173,7 +183,11 @@ func newWatcher(cfg Config) *Watcher {
 		cfg: cfg, addr: chain.Addresses(cfg.File), network: cfg.File.Hash(), updates: notify.New(), settled: map[uint64]uint64{},
 		need: min(chain.AgreeingSources, len(cfg.Sources)), dissentPolls: map[int]int{}, dissent: map[int]Dissent{}, err: chain.ErrNotReady,
 		failures: map[solana.Signature]int{}, unreadable: map[solana.Signature]bool{}, earlier: make(chan []point, 1),
+		hurry: notify.New(), readings: map[int]map[solana.Signature]reading{},
 	}
+	w.noHistory = chain.FailureLog{Logger: cfg.Logger,
+		Message: "watcher: other nodes do not have the missing events either"}
+	w.noState = chain.FailureLog{Logger: cfg.Logger, Message: "watcher: no settled state to begin at yet"}
 	for range cfg.Sources {
 		w.limits = append(w.limits, rate.NewLimiter(rate.Limit(cfg.ReadRate), cfg.ReadBurst))
 	}
@@ -188,21 +202,30 @@ func (w *Watcher) Run(ctx context.Context) error {
 	defer t.Stop()
 	failures := chain.FailureLog{Logger: w.cfg.Logger, Message: "watcher: polling the vault failed"}
 
+	var polled time.Time
 	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-w.cfg.Wake:
+		case <-w.hurry:
+			w.pace.hurried = time.Time{}
+			t.Reset(time.Until(polled.Add(w.pause())))
+			continue
 		case <-t.C:
 		}
 
+		before := w.progress()
 		err := w.poll(ctx)
 		if err == nil {
 			err = w.join()
 		}
 		failures.Record(ctx, err)
 		w.fill(ctx, &filler)
-		t.Reset(w.cfg.Poll)
+
+		polled = time.Now()
+		w.notePoll(before, err != nil)
+		t.Reset(w.pause())
 	}
 }
 

@@ -183,6 +183,7 @@ func (e *Engine) Run(ctx context.Context) error {
 
 	for e.advance(); e.failed == nil; e.advance() {
 		e.publish()
+		e.expect()
 		if alarm.Stop(); !e.alarm.IsZero() {
 			alarm.Reset(e.alarm.Sub(e.Clock()))
 		}

@@ -168,7 +168,12 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 			fmt.Sprintf("the finalised slot has been %d for %s", s.Slot, still.Round(time.Second)),
 			"The RPC endpoint lags or Solana has halted; name another endpoint in chain.rpc: "+hm.endpoints())
 	}
-	return check(name, wire.Healthy, fmt.Sprintf("finalised slot %d, event %d", s.Slot, s.Events)+hm.unread(), "")
+
+	detail := fmt.Sprintf("finalised slot %d, event %d", s.Slot, s.Events) + hm.unread()
+	if hm.RPC != nil {
+		detail += "; " + hm.endpoints()
+	}
+	return check(name, wire.Healthy, detail, "")
 }
 
 // unread describes the transactions that mention the vault and have not been read: the unreadable
@@ -220,7 +225,7 @@ func (hm *Monitor) endpoints() string {
 		case h.Error != "":
 			state = "fails"
 		}
-		words = append(words, fmt.Sprintf("endpoint %d %s", i+1, state))
+		words = append(words, fmt.Sprintf("endpoint %d %s (%d calls a day)", i+1, state, h.CallsPerDay))
 	}
 	return strings.Join(words, ", ")
 }

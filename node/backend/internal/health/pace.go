@@ -13,7 +13,7 @@ import (
 
 const (
 	// paceEvery is how often the cluster's pace is measured, and paceOver for how long.
-	paceEvery = time.Minute
+	paceEvery = 5 * time.Minute
 	paceOver  = time.Second
 	// paceLooks is how many measurements in a row must agree: endpoints lag now and then.
 	paceLooks = 5
