@@ -24,12 +24,13 @@ type job struct {
 	heads  []intent.Hash // before each chunk, zeros last
 	accs   []intent.Hash // accumulator after 0, 1, … chunks
 
-	delay  time.Duration
-	from   time.Time // not before: others may do it
-	seen   mark      // how far the chain was when last looked at, whichever node moved it
-	status Status
-	sent   []sent // under way
-	price  uint64 // micro-lamports a unit, risen with each expiry; 0 before the first transaction
+	delay     time.Duration
+	from      time.Time // not before: others may do it
+	seen      mark      // how far the chain was when last looked at, whichever node moved it
+	readAfter time.Time // readAfter is when the vault is read again at the earliest.
+	status    Status
+	sent      []sent // under way
+	price     uint64 // micro-lamports a unit, risen with each expiry; 0 before the first transaction
 
 	// alone is set once the cluster has refused a transaction of the job for a reason that others'
 	// work does not explain. From then on each call has a transaction of its own.

@@ -11,6 +11,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
@@ -147,6 +148,7 @@ func (s *Settler) Submit(j Job) error {
 
 // Run works on the jobs until ctx ends.
 func (s *Settler) Run(ctx context.Context) error {
+	ctx = endpoints.Settling(ctx)
 	t := time.NewTimer(0)
 	defer t.Stop()
 
@@ -171,9 +173,12 @@ func (s *Settler) Run(ctx context.Context) error {
 		}
 		failures.Record(ctx, err)
 
-		if again && err == nil {
+		switch {
+		case s.next() == nil: // Submit wakes it.
+			t.Stop()
+		case again && err == nil:
 			t.Reset(s.cfg.Poll / underWayShare)
-		} else {
+		default:
 			t.Reset(s.cfg.Poll)
 		}
 	}
@@ -181,6 +186,9 @@ func (s *Settler) Run(ctx context.Context) error {
 
 // underWayShare: while transactions are under way the settler looks so much more often.
 const underWayShare = 4
+
+// restingPolls is how many polls can pass between two reads of the vault while nothing is to be sent.
+const restingPolls = 8
 
 // Status returns the progress of the newest job of a height.
 func (s *Settler) Status(height uint64) (Status, bool) {

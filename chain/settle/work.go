@@ -1,6 +1,7 @@
 package settle
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/json"
@@ -15,6 +16,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -58,6 +60,10 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 		return true, err
 	}
 
+	if time.Now().Before(j.readAfter) {
+		return len(j.sent) > 0, nil
+	}
+
 	v, now, err := chain.ReadVault(ctx, s.cfg.RPC, s.addr.Vault, rpc.CommitmentProcessed)
 	if err != nil || v == nil {
 		return false, err
@@ -66,6 +72,8 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 	if now.Slot < finalAt.Slot {
 		v, now = final, finalAt
 	}
+
+	j.readAfter = time.Now().Add(s.readPause(j, v))
 
 	calls, err := s.plan(j, v, now)
 	if err != nil {
@@ -84,6 +92,16 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 	return true, s.sendAll(ctx, j, plan)
 }
 
+// readPause returns how long the vault need not be read for a job. A node that only looks on reads
+// it four times in its delay, and a height that has landed is read only in case a fork loses it.
+func (s *Settler) readPause(j *job, v *vault.Vault) time.Duration {
+	longest := restingPolls * s.cfg.Poll
+	if s.cfg.Disabled || v.Height >= j.header.Height {
+		return longest
+	}
+	return min(longest, j.delay/4, time.Until(j.from)/2)
+}
+
 // sendAll sends what can go at once, on one blockhash.
 func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft) error {
 	var asking sync.WaitGroup
@@ -93,6 +111,10 @@ func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft) error {
 	hash, err := chain.LatestBlockhash(ctx, s.cfg.RPC)
 	asking.Wait()
 	if err != nil {
+		return err
+	}
+
+	if err := setFees(s.cfg.payerKey(), drafts, j.price); err != nil {
 		return err
 	}
 
@@ -174,7 +196,8 @@ type draft struct {
 	what   step // of its first instruction
 	ixs    []solana.Instruction
 	behind bool   // another that is sent with it must come first
-	first  uint64 // how many come behind it
+	units  uint32 // units is its compute limit.
+	fee    uint64 // fee is its priority fee, in lamports.
 }
 
 // pack puts calls, in order, into as few transactions as possible. It returns only one while a sent transaction has not landed.
@@ -203,7 +226,7 @@ func (s *Settler) pack(j *job, calls []call) []draft {
 	var out []draft
 	at := 0
 	for i, g := range groups {
-		out = append(out, draft{what: calls[at].what, ixs: g, behind: i > 0, first: uint64(len(groups) - 1 - i)})
+		out = append(out, draft{what: calls[at].what, ixs: g, behind: i > 0})
 		at += len(g)
 	}
 
@@ -432,8 +455,7 @@ func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.Signatur
 
 // send builds, journals and sends a transaction.
 func (s *Settler) send(ctx context.Context, j *job, b draft, hash *rpc.LatestBlockhashResult) error {
-	// A leader takes the dearest first: a hundredth more keeps what is sent together in order.
-	t, err := s.sign(b, hash.Blockhash, j.price+j.price*b.first/100)
+	t, err := s.sign(b, hash.Blockhash)
 	if err != nil {
 		return err
 	}
@@ -446,13 +468,17 @@ func (s *Settler) send(ctx context.Context, j *job, b draft, hash *rpc.LatestBlo
 	}
 
 	err = s.deliver(ctx, t.Raw, t.Behind)
-	if refused := refusal(err); refused != nil { // preflight rejected it: the next pass plans again from the vault
-		j.sent = j.sent[:len(j.sent)-1]
-		j.alone = j.alone || !errors.Is(refused, errOthers)
-		if _, ok := errors.AsType[vault.Code](refused); ok && !errors.Is(refused, errOthers) {
+	refused := refusal(err)
+	if refused != nil && !errors.Is(refused, errOthers) {
+		j.alone = true
+		if _, ok := errors.AsType[vault.Code](refused); ok {
 			j.refused++
 		}
-		err = errors.Join(refused, s.write(j, ledger.Change{Key: j.sentKey(), Value: j.encodeSent()}))
+	}
+
+	if refused != nil || endpoints.IsUndelivered(err) { // It is not under way: the next pass plans again.
+		j.sent = j.sent[:len(j.sent)-1]
+		err = errors.Join(cmp.Or(refused, err), s.write(j, ledger.Change{Key: j.sentKey(), Value: j.encodeSent()}))
 
 		return fmt.Errorf("sending %s of height %d: %w", b.what, j.header.Height, err)
 	}
@@ -469,10 +495,9 @@ func (s *Settler) send(ctx context.Context, j *job, b draft, hash *rpc.LatestBlo
 	return nil
 }
 
-// sign builds a transaction that pays a price in micro-lamports for each unit of its compute limit.
-func (s *Settler) sign(b draft, hash solana.Hash, price uint64) (*sent, error) {
-	fee := price * uint64(vault.Units(b.ixs)) / 1_000_000
-	tx, err := vault.NewTransaction(s.cfg.payerKey(), hash, fee, b.ixs...)
+// sign builds and signs the transaction of a draft.
+func (s *Settler) sign(b draft, hash solana.Hash) (*sent, error) {
+	tx, err := b.transaction(s.cfg.payerKey(), hash)
 	if err != nil {
 		return nil, fmt.Errorf("building %s: %w", b.what, err)
 	}
