@@ -4,201 +4,157 @@ import (
 	"bytes"
 	"encoding/hex"
 	"encoding/json"
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // The fields of a case file, one function an object.
 
+// run reads the case and the end of the text.
 func (p *caseParser) run() error {
-	known := map[string]func() error{
-		"seed": p.seed,
-		"fee_account": func() error {
-			return p.text(&p.c.FeeAccount)
-		},
-		"limits":   func() error { return p.list(p.limit) },
-		"balances": func() error { return p.list(p.balance) },
-		"items":    func() error { return p.list(p.item) },
-		"floors":   func() error { return p.list(p.mark(&p.c.Floors)) },
-		"used":     func() error { return p.list(p.mark(&p.c.Used)) },
-		"moves":    func() error { return p.list(p.move) },
-	}
-
-	var seen fields
-	if err := p.object("a case", seen.of(known)); err != nil {
+	c := p.c
+	whole := caseObject{what: "a case", fields: []caseField{
+		{name: "moves", read: p.list(p.move()), required: true},
+		{name: "seed", read: p.seed},
+		{name: "fee_account", read: p.text(&c.FeeAccount)},
+		{name: "limits", read: p.list(p.limit())},
+		{name: "balances", read: p.list(p.balance())},
+		{name: "items", read: p.list(p.item())},
+		{name: "floors", read: p.list(p.mark(&c.Floors))},
+		{name: "used", read: p.list(p.mark(&c.Used))},
+	}}
+	if err := p.object(&whole); err != nil {
 		return err
 	}
-	if _, err := p.dec.Token(); err == nil || p.dec.More() {
-		return p.fail("something follows the case")
+	if p.in.Peek() != userfile.End {
+		return p.in.Errorf("something follows the case")
 	}
-	p.at = ""
-	if !seen.has("moves") {
-		return p.fail("a case needs \"moves\"")
-	}
+
+	c.Moves = p.moves.unpack()
 	return p.check()
 }
 
-// fields remembers which names an object had.
-type fields struct{ names []string }
-
-func (f *fields) of(known map[string]func() error) func(string) (bool, error) {
-	return func(name string) (bool, error) {
-		read, ok := known[name]
-		if !ok {
-			return false, nil
-		}
-		f.names = append(f.names, name)
-		return true, read()
-	}
-}
-
-func (f *fields) has(name string) bool {
-	for _, n := range f.names {
-		if n == name {
-			return true
-		}
-	}
-	return false
-}
-
-func (f *fields) need(p *caseParser, what string, names ...string) error {
-	for _, n := range names {
-		if !f.has(n) {
-			return p.fail("%s needs %q", what, n)
-		}
-	}
-	return nil
-}
-
-// seed is text that counts as its bytes; 64 hex digits are the 32 bytes they spell, as a VRF output is written.
+// seed reads text that counts as its bytes; 64 hex digits are the 32 bytes they spell, as a VRF
+// output is written.
 func (p *caseParser) seed() error {
-	var s string
-	if err := p.text(&s); err != nil {
-		return err
+	text, err := p.in.String()
+	if len(text) > 0 {
+		p.c.Seed = bytes.Clone(text)
 	}
-	p.c.Seed = []byte(s)
-	if b, err := hex.DecodeString(s); err == nil && len(b) == seedBytes {
+	if b, err := hex.DecodeString(string(text)); err == nil && len(b) == seedBytes {
 		p.c.Seed = b
 	}
-	if s == "" {
-		p.c.Seed = nil
-	}
-	return nil
+	return err
 }
 
 const seedBytes = 32 // of a VRF output as the network uses it
 
-func (p *caseParser) limit(int) error {
+// element returns a reader of an object whose fields fill v. It appends v to list.
+func element[T any](p *caseParser, list *[]T, v *T, s caseObject) func() error {
+	return func() error {
+		*v = *new(T)
+		err := p.object(&s)
+		*list = append(*list, *v)
+		return err
+	}
+}
+
+// limit returns the reader of a limit.
+func (p *caseParser) limit() func() error {
 	var l Limit
-	var seen fields
-	err := p.object("a limit", seen.of(map[string]func() error{
-		"wallet": func() error { return p.text(&l.Wallet) },
-		"signer": func() error { return p.text(&l.Signer) },
-		"asset":  func() error { return p.text(&l.Asset) },
-		"max":    func() error { return p.units(&l.Max, nil) },
-	}))
-	if err != nil {
-		return err
-	}
-	p.c.Limits = append(p.c.Limits, l)
-	return seen.need(p, "a limit", "wallet", "asset", "max")
+	return element(p, &p.c.Limits, &l, caseObject{what: "a limit", fields: []caseField{
+		{name: "wallet", read: p.text(&l.Wallet), required: true},
+		{name: "signer", read: p.text(&l.Signer)},
+		{name: "asset", read: p.text(&l.Asset), required: true},
+		{name: "max", read: p.units(&l.Max, nil), required: true},
+	}})
 }
 
-func (p *caseParser) balance(int) error {
+// balance returns the reader of a balance.
+func (p *caseParser) balance() func() error {
 	var b Balance
-	var seen fields
-	err := p.object("a balance", seen.of(map[string]func() error{
-		"wallet": func() error { return p.text(&b.Wallet) },
-		"asset":  func() error { return p.text(&b.Asset) },
-		"amount": func() error { return p.units(&b.Amount, nil) },
-	}))
-	if err != nil {
-		return err
-	}
-	p.c.Balances = append(p.c.Balances, b)
-	return seen.need(p, "a balance", "wallet", "asset", "amount")
+	return element(p, &p.c.Balances, &b, caseObject{what: "a balance", fields: []caseField{
+		{name: "wallet", read: p.text(&b.Wallet), required: true},
+		{name: "asset", read: p.text(&b.Asset), required: true},
+		{name: "amount", read: p.units(&b.Amount, nil), required: true},
+	}})
 }
 
-func (p *caseParser) item(int) error {
+// item returns the reader of an item.
+func (p *caseParser) item() func() error {
 	var h Holding
-	var seen fields
-	err := p.object("an item", seen.of(map[string]func() error{
-		"item":  func() error { return p.text(&h.Item) },
-		"owner": func() error { return p.text(&h.Owner) },
-	}))
-	if err != nil {
-		return err
-	}
-	p.c.Items = append(p.c.Items, h)
-	return seen.need(p, "an item", "item", "owner")
+	return element(p, &p.c.Items, &h, caseObject{what: "an item", fields: []caseField{
+		{name: "item", read: p.text(&h.Item), required: true},
+		{name: "owner", read: p.text(&h.Owner), required: true},
+	}})
 }
 
-func (p *caseParser) mark(into *[]NonceMark) func(int) error {
-	return func(int) error {
-		var m NonceMark
-		var seen fields
-		err := p.object("a nonce", seen.of(map[string]func() error{
-			"wallet": func() error { return p.text(&m.Wallet) },
-			"signer": func() error { return p.text(&m.Signer) },
-			"nonce":  func() error { return p.units(&m.Nonce, nil) },
-		}))
-		if err != nil {
+// mark returns the reader of a floor or a used nonce.
+func (p *caseParser) mark(into *[]NonceMark) func() error {
+	var m NonceMark
+	return element(p, into, &m, caseObject{what: "a nonce", fields: []caseField{
+		{name: "wallet", read: p.text(&m.Wallet), required: true},
+		{name: "signer", read: p.text(&m.Signer)},
+		{name: "nonce", read: p.units(&m.Nonce, nil), required: true},
+	}})
+}
+
+// move returns the reader of a move.
+func (p *caseParser) move() func() error {
+	var m packedMove
+	var kind []byte
+	s := caseObject{what: "a move", fields: []caseField{
+		{name: "id", read: p.bytes(&m.id), required: true},
+		{name: "kind", read: p.bytes(&kind), required: true},
+		{name: "from", read: p.bytes(&m.names[0]), required: true},
+		{name: "to", read: p.bytes(&m.names[1]), required: true},
+		{name: "asset", read: p.bytes(&m.names[2]), required: true},
+		{name: "amount", read: p.units(&m.numbers[0], &m.negative), required: true},
+		{name: "nonce", read: p.units(&m.numbers[1], nil), required: true},
+
+		{name: "fee", read: p.units(&m.numbers[2], &m.negative)},
+		{name: "signer", read: p.bytes(&m.names[3])},
+		{name: "item", read: p.bytes(&m.names[4])},
+		{name: "quantity", read: p.units(&m.numbers[3], &m.negative)},
+		{name: "seller_nonce", read: p.units(&m.numbers[4], nil)},
+		{name: "ask", read: p.bytes(&m.names[5])},
+	}}
+
+	return func() (err error) {
+		m.reset()
+		if err := p.object(&s); err != nil {
 			return err
 		}
-		*into = append(*into, m)
-		return seen.need(p, "a nonce", "wallet", "nonce")
+		m.kind, err = p.kind(kind, &s)
+		p.moves.add(&m)
+		return err
 	}
 }
 
-func (p *caseParser) move(int) error {
-	var m Move
-	var kind string
-	var seen fields
-
-	err := p.object("a move", seen.of(map[string]func() error{
-		"id":           func() error { return p.text(&m.ID) },
-		"kind":         func() error { return p.text(&kind) },
-		"from":         func() error { return p.text(&m.From) },
-		"signer":       func() error { return p.text(&m.Signer) },
-		"to":           func() error { return p.text(&m.To) },
-		"asset":        func() error { return p.text(&m.Asset) },
-		"amount":       func() error { return p.units(&m.Amount, &m.Negative) },
-		"fee":          func() error { return p.units(&m.Fee, &m.Negative) },
-		"nonce":        func() error { return p.units(&m.Nonce, nil) },
-		"item":         func() error { return p.text(&m.Item) },
-		"quantity":     func() error { return p.units(&m.Quantity, &m.Negative) },
-		"seller_nonce": func() error { return p.units(&m.SellerNonce, nil) },
-		"ask":          func() error { return p.text(&m.Ask) },
-	}))
-
-	if err != nil {
-		return err
-	}
-
-	if err := seen.need(p, "a move", "id", "kind", "from", "to", "asset", "amount", "nonce"); err != nil {
-		return err
-	}
-
-	switch kind {
+// kind returns the kind of a move, and checks that the move has the fields of that kind.
+func (p *caseParser) kind(name []byte, s *caseObject) (Kind, error) {
+	switch string(name) {
 	case "pay":
-		for _, f := range []string{"item", "quantity", "seller_nonce", "ask"} {
-			if seen.has(f) {
-				return p.fail("a pay has no %q", f)
+		for _, f := range [...]string{"item", "quantity", "seller_nonce", "ask"} {
+			if s.has(f) {
+				return Pay, p.in.Errorf("a pay has no %q", f)
 			}
 		}
+		return Pay, nil
+
 	case "sale":
-		m.Kind = Sale
-		if err := seen.need(p, "a sale", "item", "seller_nonce"); err != nil {
-			return err
+		for _, f := range [...]string{"item", "seller_nonce"} {
+			if !s.has(f) {
+				return Sale, p.in.Errorf("a sale needs %q", f)
+			}
 		}
-
-		if !seen.has("quantity") {
-			p.unquantified = append(p.unquantified, len(p.c.Moves))
+		if !s.has("quantity") {
+			p.unquantified = append(p.unquantified, p.moves.count)
 		}
-	default:
-		return p.fail("kind is %.40q; want \"pay\" or \"sale\"", kind)
+		return Sale, nil
 	}
-
-	p.c.Moves = append(p.c.Moves, m)
-	return nil
+	return Pay, p.in.Errorf("kind is %s; want \"pay\" or \"sale\"", userfile.Quote(string(name)))
 }
 
 // check refuses what a file must not leave open: an account, item or limit that is listed twice, money of an item,
@@ -208,7 +164,7 @@ func (p *caseParser) check() error {
 	items := make(map[string]bool, len(c.Items))
 	for _, h := range c.Items {
 		if items[h.Item] {
-			return p.fail("items: %.80q is listed twice", h.Item)
+			return fmt.Errorf("items: %.80q is listed twice", h.Item)
 		}
 		items[h.Item] = true
 	}
@@ -216,10 +172,10 @@ func (p *caseParser) check() error {
 	balances := make(map[[2]string]bool, len(c.Balances))
 	for _, b := range c.Balances {
 		if items[b.Asset] {
-			return p.fail("balances: %.80q is a unique item; its owner stands in items", b.Asset)
+			return fmt.Errorf("balances: %.80q is a unique item; its owner stands in items", b.Asset)
 		}
 		if balances[[2]string{b.Wallet, b.Asset}] {
-			return p.fail("balances: %.80q of %.80q is listed twice", b.Asset, b.Wallet)
+			return fmt.Errorf("balances: %.80q of %.80q is listed twice", b.Asset, b.Wallet)
 		}
 		balances[[2]string{b.Wallet, b.Asset}] = true
 	}
@@ -231,20 +187,20 @@ func (p *caseParser) check() error {
 			key[1] = l.Wallet
 		}
 		if limits[key] {
-			return p.fail("limits: %.80q of %.80q and %.80q is listed twice", key[2], key[0], key[1])
+			return fmt.Errorf("limits: %.80q of %.80q and %.80q is listed twice", key[2], key[0], key[1])
 		}
 		limits[key] = true
 	}
 
 	for _, i := range p.unquantified {
 		if !items[c.Moves[i].Item] {
-			return p.fail("moves[%d]: %.80q is not listed in items, so its sale needs \"quantity\"", i, c.Moves[i].Item)
+			return fmt.Errorf("moves[%d]: %.80q is not listed in items, so its sale needs \"quantity\"", i, c.Moves[i].Item)
 		}
 		c.Moves[i].Quantity = 1
 	}
 	for i := range c.Moves {
 		if c.Moves[i].Fee > 0 && c.FeeAccount == "" {
-			return p.fail("fee_account: move %.80q has a fee; say who gets it", c.Moves[i].ID)
+			return fmt.Errorf("fee_account: move %.80q has a fee; say who gets it", c.Moves[i].ID)
 		}
 	}
 	return nil

@@ -2,199 +2,192 @@ package netting
 
 import (
 	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 	"strconv"
-	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // MaxCaseBytes is the largest case file that is read: some two million moves, far above any batch.
 const MaxCaseBytes = 512 << 20
 
+const (
+	// maxCaseValues bounds the fields and list elements of a case: four million payments have fewer.
+	maxCaseValues = 40_000_000
+	// maxCaseString is far longer than any key or id.
+	maxCaseString = 64 << 10
+)
+
 // ErrCase is wrapped by every error about the text of a case file.
 var ErrCase = usererr.Input.Errorf("case file")
 
-// ReadCase reads a case file from r, at most MaxCaseBytes of it.
+// ReadCase reads a case file from r as ParseCase does, at most MaxCaseBytes of it. It does not hold
+// the text in memory.
 func ReadCase(r io.Reader) (*Case, error) {
-	b, err := io.ReadAll(io.LimitReader(r, MaxCaseBytes+1))
-	if err != nil {
-		return nil, fmt.Errorf("read case file: %w", err)
-	}
-	if len(b) > MaxCaseBytes {
-		return nil, fmt.Errorf("%w: more than %d MiB; split it", ErrCase, MaxCaseBytes>>20)
-	}
-	return ParseCase(b)
-}
+	in := &watchedReader{r: r}
+	limits := userfile.Limits{Depth: 3, Values: maxCaseValues, String: maxCaseString}
+	p := &caseParser{in: userfile.NewScanner(userfile.Limit(in, MaxCaseBytes), limits), c: &Case{}}
 
-// ParseCase reads the JSON of a case. It is strict: unknown and doubled fields, numbers that are not decimal strings,
-// accounts listed twice and bytes that are not UTF-8 are refused, and the error names the place.
-func ParseCase(b []byte) (*Case, error) {
-	if !utf8.Valid(b) {
-		return nil, fmt.Errorf("%w: not UTF-8 text", ErrCase)
-	}
-	p := &caseParser{dec: json.NewDecoder(bytes.NewReader(b)), c: &Case{}}
-	if err := p.run(); err != nil {
+	err := p.run()
+	switch {
+	case in.err != nil:
+		return nil, fmt.Errorf("read case file: %w", in.err)
+	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrCase, err)
 	}
 	return p.c, nil
 }
 
-// caseParser walks the tokens itself: encoding/json matches names in any letter case, lets doubled names pass, and
-// cannot say which move it was.
+// A watchedReader remembers that reading failed, which is not a fault of the text.
+type watchedReader struct {
+	r   io.Reader
+	err error
+}
+
+// Read implements io.Reader.
+func (w *watchedReader) Read(b []byte) (int, error) {
+	n, err := w.r.Read(b)
+	if err != nil && err != io.EOF {
+		w.err = err
+	}
+	return n, err
+}
+
+// ParseCase reads the JSON of a case, in UTF-8 or UTF-16. Unknown and doubled fields, numbers that
+// are not decimal strings and accounts listed twice are refused, and the error names the place.
+func ParseCase(b []byte) (*Case, error) { return ReadCase(bytes.NewReader(b)) }
+
+// A caseParser reads a case. Its methods return readers that are made once and used for every
+// element of a list, so that reading a move allocates nothing.
 type caseParser struct {
-	dec *json.Decoder
-	c   *Case
-	at  string // path of what is being read
+	in    *userfile.Scanner
+	c     *Case
+	moves moveLog
 
 	unquantified []int // sales that leave out the quantity, as they may of a unique item
 }
 
-func (p *caseParser) fail(format string, args ...any) error {
-	where := p.at
-	if where == "" {
-		where = "byte " + strconv.FormatInt(p.dec.InputOffset(), 10)
-	}
-	return fmt.Errorf("%s: %w", where, fmt.Errorf(format, args...))
+// A caseObject has the fields of one kind of object.
+type caseObject struct {
+	what   string
+	fields []caseField
 }
 
-func (p *caseParser) token() (json.Token, error) {
-	t, err := p.dec.Token()
-	if errors.Is(err, io.EOF) {
-		return nil, p.fail("the text ends too early")
-	}
-	if err != nil {
-		return nil, p.fail("not JSON: %w", err)
-	}
-	return t, nil
+// A caseField is a field of an object.
+type caseField struct {
+	name     string
+	read     func() error
+	required bool
+	seen     bool // seen reports whether the latest object had the field.
 }
 
-// object reads one object; field reads the value of the name it is given, and reports whether it knows the name.
-func (p *caseParser) object(what string, field func(name string) (bool, error)) error {
-	t, err := p.token()
-	if err != nil {
-		return err
-	}
-	if t != json.Delim('{') {
-		return p.fail("want %s as an object, have %v", what, describe(t))
-	}
-
-	at, seen := p.at, make(map[string]bool, 16)
-	for p.dec.More() {
-		t, err = p.token()
-		if err != nil {
-			return err
-		}
-		name, ok := t.(string)
-		if !ok {
-			return p.fail("want a field name, have %v", describe(t))
-		}
-
-		p.at = join(at, name)
-		if seen[name] {
-			return p.fail("the field is there twice")
-		}
-		seen[name] = true
-		known, err := field(name)
-		if err != nil {
-			return err
-		}
-
-		if !known {
-			return p.fail("unknown field of %s", what)
+// has reports whether the latest object had a field.
+func (s *caseObject) has(name string) bool {
+	for i := range s.fields {
+		if f := &s.fields[i]; f.seen && f.name == name {
+			return true
 		}
 	}
-	p.at = at
-	_, err = p.token() // the closing brace
+	return false
+}
+
+// object reads one object.
+func (p *caseParser) object(s *caseObject) error {
+	if p.in.Peek() != userfile.Object {
+		return p.in.Want(s.what + " as an object")
+	}
+	for i := range s.fields {
+		s.fields[i].seen = false
+	}
+
+	err := p.in.Object(func(name []byte) error {
+		for i := range s.fields {
+			if f := &s.fields[i]; f.name == string(name) {
+				f.seen = true
+				return f.read()
+			}
+		}
+		return p.in.Errorf("unknown field of %s", s.what)
+	})
+
+	for i := range s.fields {
+		if f := &s.fields[i]; err == nil && f.required && !f.seen {
+			return p.in.Errorf("%s needs %q", s.what, f.name)
+		}
+	}
 	return err
 }
 
-func (p *caseParser) list(one func(i int) error) error {
-	t, err := p.token()
-	if err != nil {
-		return err
-	}
-	if t != json.Delim('[') {
-		return p.fail("want a list, have %v", describe(t))
+// list returns the reader of a list.
+func (p *caseParser) list(element func() error) func() error {
+	return func() error { return p.in.List(element) }
+}
+
+// string reads a string. The result is valid until the next value is read.
+func (p *caseParser) string() ([]byte, error) {
+	if p.in.Peek() != userfile.Number {
+		return p.in.String()
 	}
 
-	at := p.at
-	for i := 0; p.dec.More(); i++ {
-		p.at = at + "[" + strconv.Itoa(i) + "]"
-		if err := one(i); err != nil {
+	number, err := p.in.Word()
+	if err != nil {
+		return nil, err
+	}
+	return nil, p.in.Errorf("want a string, have %s without quotes", number)
+}
+
+// text returns the reader of a string.
+func (p *caseParser) text(into *string) func() error {
+	return func() error {
+		text, err := p.string()
+		*into = string(text)
+		return err
+	}
+}
+
+// bytes returns the reader of a string into a buffer.
+func (p *caseParser) bytes(into *[]byte) func() error {
+	return func() error {
+		text, err := p.string()
+		*into = append((*into)[:0], text...)
+		return err
+	}
+}
+
+// units returns the reader of a decimal string. Where negative is given, a number below zero sets
+// it and reads as 0.
+func (p *caseParser) units(into *uint64, negative *bool) func() error {
+	return func() error {
+		text, err := p.string()
+		if err != nil {
 			return err
 		}
+		digits := text
+		if negative != nil && len(text) > 1 && text[0] == '-' && string(text) != "-0" {
+			digits = text[1:]
+		}
+
+		if *into, err = parseUnits(digits); err != nil {
+			return p.in.Errorf("%s %v", userfile.Quote(string(digits)), err)
+		}
+		if len(digits) < len(text) {
+			*negative, *into = true, 0
+		}
+		return nil
 	}
-	p.at = at
-	_, err = p.token()
-	return err
 }
 
-func (p *caseParser) text(into *string) error {
-	t, err := p.token()
-	if err != nil {
-		return err
-	}
-	s, ok := t.(string)
-	if !ok {
-		return p.fail("want a string, have %v", describe(t))
-	}
-	*into = s
-	return nil
-}
-
-// units reads a decimal string. Where negative is given, a number below zero sets it and reads as 0.
-func (p *caseParser) units(into *uint64, negative *bool) error {
-	var s string
-	if err := p.text(&s); err != nil {
-		return err
-	}
-	digits := s
-	if negative != nil && len(s) > 1 && s[0] == '-' && s != "-0" {
-		digits = s[1:]
-	}
-
-	u, err := parseUnits(digits)
-	if err != nil {
-		return p.fail("%w", err)
-	}
-	if len(digits) < len(s) {
-		*negative, u = true, 0
-	}
-	*into = u
-	return nil
-}
-
-func parseUnits(s string) (uint64, error) {
-	u, err := strconv.ParseUint(s, 10, 64)
+// parseUnits reads a whole number without a sign or leading zeros.
+func parseUnits(digits []byte) (uint64, error) {
+	u, err := strconv.ParseUint(string(digits), 10, 64)
 	if errors.Is(err, strconv.ErrRange) {
-		return 0, fmt.Errorf("%.40q is more than 18446744073709551615", s)
+		return 0, errors.New("is more than 18446744073709551615")
 	}
-	if err != nil || len(s) > 1 && s[0] == '0' {
-		return 0, fmt.Errorf("%.40q is not a whole number in decimal digits, such as \"60\"", s)
+	if err != nil || len(digits) > 1 && digits[0] == '0' {
+		return 0, errors.New(`is not a whole number in decimal digits, such as "60"`)
 	}
 	return u, nil
-}
-
-func describe(t json.Token) string {
-	switch v := t.(type) {
-	case json.Delim:
-		return fmt.Sprintf("%q", string(v))
-	case string:
-		return fmt.Sprintf("the string %.40q", v)
-	case nil:
-		return "null"
-	}
-	return fmt.Sprintf("%v without quotes", t)
-}
-
-func join(at, name string) string {
-	name = fmt.Sprintf("%.40s", name)
-	if at == "" {
-		return name
-	}
-	return at + "." + name
 }

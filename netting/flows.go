@@ -31,11 +31,11 @@ func NewFlows(asset string, pairs bool) *Flows {
 	return f
 }
 
-func (f *Flows) wallet(name []byte) uint32 {
-	if n, ok := f.number[string(name)]; ok { // this look-up copies nothing
+func (f *Flows) wallet(name string) uint32 {
+	if n, ok := f.number[name]; ok {
 		return n
 	}
-	s := string(name)
+	s := strings.Clone(name) // The name may be a part of a long line.
 	n := uint32(len(f.names))
 	f.number[s] = n
 	f.names = append(f.names, s)
@@ -44,20 +44,21 @@ func (f *Flows) wallet(name []byte) uint32 {
 }
 
 // Add adds one payment. One that a wallet makes to itself is submitted volume and moves nothing.
-func (f *Flows) Add(from, to string, amount uint64) { f.add([]byte(from), []byte(to), amount) }
+func (f *Flows) Add(from, to string, amount uint64) { f.add(from, to, FromUint64(amount)) }
 
-func (f *Flows) add(from, to []byte, amount uint64) {
+// add is Add for any amount.
+func (f *Flows) add(from, to string, amount Int128) {
 	a, b := f.wallet(from), f.wallet(to)
-	f.Gross = f.Gross.AddUint64(amount)
-	f.out[a] = f.out[a].AddUint64(amount)
-	f.in[b] = f.in[b].AddUint64(amount)
+	f.Gross = f.Gross.Add(amount)
+	f.out[a] = f.out[a].Add(amount)
+	f.in[b] = f.in[b].Add(amount)
 	if a != b {
 		f.Payments++
 	}
 	if f.pairs != nil {
 		pair := pairOf(a, b)
 		if sum, ok := f.pairs[pair]; ok || len(f.pairs) < MaxPairs {
-			f.pairs[pair] = sum.AddUint64(amount)
+			f.pairs[pair] = sum.Add(amount)
 		}
 	}
 }
@@ -135,4 +136,49 @@ func (f *Flows) Saving() string {
 		return "1." + text[1:]
 	}
 	return "0." + text[1:]
+}
+
+// A Transfer is a payment that settles a part of two net positions.
+type Transfer struct {
+	From, To string
+	Amount   Int128
+}
+
+// Transfers returns payments that settle all net positions. They add up to Net, and there are
+// fewer of them than wallets. The largest debtor pays the largest creditor first.
+func (f *Flows) Transfers() []Transfer {
+	type position struct {
+		name string
+		open Int128
+	}
+	var payers, payees []position
+	for i, name := range f.names {
+		if net := f.in[i].Sub(f.out[i]); net.Sign() > 0 {
+			payees = append(payees, position{name, net})
+		} else if net.Sign() < 0 {
+			payers = append(payers, position{name, net.Neg()})
+		}
+	}
+
+	largestFirst := func(a, b position) int { return cmp.Or(b.open.Cmp(a.open), strings.Compare(a.name, b.name)) }
+	slices.SortFunc(payers, largestFirst)
+	slices.SortFunc(payees, largestFirst)
+
+	var out []Transfer
+	for len(payers) > 0 && len(payees) > 0 {
+		from, to := &payers[0], &payees[0]
+		amount := from.open
+		if to.open.Cmp(amount) < 0 {
+			amount = to.open
+		}
+		out = append(out, Transfer{from.name, to.name, amount})
+
+		if from.open = from.open.Sub(amount); from.open.Sign() == 0 {
+			payers = payers[1:]
+		}
+		if to.open = to.open.Sub(amount); to.open.Sign() == 0 {
+			payees = payees[1:]
+		}
+	}
+	return out
 }

@@ -1,175 +1,251 @@
 package netting
 
 import (
-	"bufio"
-	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"unicode/utf8"
+	"math/bits"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // Bounds of a list of obligations: it streams, so only names take memory, and these are for a list that a person made.
 const (
-	MaxObligationBytes   = 1 << 30  // some forty million rows
-	MaxObligationLine    = 1 << 10  // two names, an amount, quotes
-	MaxObligationName    = 256      // longer than any key or legal name
-	MaxObligationWallets = 1 << 20  // about 200 MB of names and sums at the most
-	progressEvery        = 10_000   // rows between two calls of progress
-	readAhead            = 64 << 10 // bytes; at least a line
+	MaxObligationBytes   = 1 << 30 // some forty million rows
+	MaxObligationLine    = 1 << 10 // of a name or an amount; with further columns a row has up to 64 KiB
+	MaxObligationName    = 256     // longer than any key or legal name
+	MaxObligationWallets = 1 << 20 // about 200 MB of names and sums at the most
+	progressEvery        = 10_000  // rows between two calls of progress
+	maxWarnings          = 10      // about names that look alike
 )
 
 // ErrObligations is wrapped by every error about the text of a list of obligations.
 var ErrObligations = usererr.Input.Errorf("obligations")
 
-// ReadObligations reads rows of debtor,creditor,amount (CSV: commas, optional quotes, an optional first row of names,
-// amounts in whole base units) and adds them up. Every debtor counts as having enough, so nothing is refused and sums are
-// all there is to netting. progress, if not nil, hears of rows and bytes read now and then. It holds one line in memory,
-// and the names.
+// Debts are the sums of a list of obligations.
+type Debts struct {
+	// Flows counts in units of the last decimal place.
+	Flows *Flows
+	// Decimals is the most decimal places that an amount of the list has.
+	Decimals int
+	// Rows is the number of obligations.
+	Rows int64
+	// Warnings name what may have been meant otherwise, such as two spellings of a name.
+	Warnings []string
+}
+
+// Format returns an amount of Flows as a decimal number.
+func (d *Debts) Format(amount Int128) string {
+	digits := amount.String()
+	if d.Decimals == 0 {
+		return digits
+	}
+	digits = strings.Repeat("0", max(d.Decimals+1-len(digits), 0)) + digits
+	return digits[:len(digits)-d.Decimals] + "." + digits[len(digits)-d.Decimals:]
+}
+
+// ReadDebts adds up a CSV of debtor, creditor and amount, as spreadsheets save it; see
+// docs/spec/netting.md. Every debtor counts as having enough, so sums are all there is to netting.
+// With pairs, the flows can be drawn. progress, if not nil, is called with the rows and bytes read
+// now and then. Memory grows with the names, not with the rows.
+func ReadDebts(r io.Reader, pairs bool, progress func(rows, bytes int64)) (*Debts, error) {
+	o := newObligations(r, pairs)
+	o.fractions = true
+	if _, err := o.read(progress); err != nil {
+		return nil, err
+	}
+
+	o.warnOfAlikeNames()
+	return &o.Debts, nil
+}
+
+// ReadObligations is ReadDebts for amounts in whole base units. It refuses fractions.
 func ReadObligations(r io.Reader, pairs bool, progress func(rows, bytes int64)) (*Flows, error) {
 	return newObligations(r, pairs).read(progress)
 }
 
-func newObligations(r io.Reader, pairs bool) *obligations {
-	return &obligations{flows: NewFlows("", pairs), in: bufio.NewReaderSize(r, readAhead)}
-}
+// The columns of a list of obligations.
+const (
+	debtorColumn = iota
+	creditorColumn
+	amountColumn
+	currencyColumn
+)
 
-func (o *obligations) read(progress func(rows, bytes int64)) (*Flows, error) {
-	for {
-		line, err := o.line()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-
-		if err == nil {
-			err = o.row(line)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%w: line %d: %w", ErrObligations, o.lines, err)
-		}
-		if progress != nil && o.lines%progressEvery == 0 {
-			progress(o.rows, o.bytes)
-		}
-	}
-
-	if o.rows == 0 {
-		return nil, fmt.Errorf("%w: no rows; want debtor,creditor,amount on each line", ErrObligations)
-	}
-	if progress != nil {
-		progress(o.rows, o.bytes)
-	}
-	return o.flows, nil
-}
-
+// An obligations reads one list.
 type obligations struct {
-	flows              *Flows
-	in                 *bufio.Reader
-	lines, rows, bytes int64
-	fields             [3][]byte
-	unquoted           []byte
+	Debts
+	in        io.Reader
+	bytes     int64
+	fractions bool
+	table     *userfile.Table
+
+	// units are the first currencies beside an amount and in the currency's column.
+	units [2]string
 }
 
-// line reads one line, without its end. It fails before it would hold more than MaxObligationLine of it.
-func (o *obligations) line() ([]byte, error) {
-	line, err := o.in.ReadSlice('\n')
-	o.lines++
-	o.bytes += int64(len(line))
+// newObligations returns the reader of a list of whole amounts.
+func newObligations(r io.Reader, pairs bool) *obligations {
+	return &obligations{Debts: Debts{Flows: NewFlows("", pairs)}, in: r}
+}
+
+// Read counts and bounds the bytes of the list.
+func (o *obligations) Read(b []byte) (int, error) {
+	n, err := o.in.Read(b)
+	if o.bytes += int64(n); o.bytes > MaxObligationBytes {
+		return 0, fmt.Errorf("more than %d MiB; split the list", MaxObligationBytes>>20)
+	}
+	return n, err
+}
+
+// read reads the whole list.
+func (o *obligations) read(progress func(rows, bytes int64)) (_ *Flows, err error) {
+	if progress == nil {
+		progress = func(int64, int64) {}
+	}
+	o.table, err = userfile.NewTable(o,
+		userfile.Column{Names: []string{"debtor", "from", "payer", "borrower", "sender"}},
+		userfile.Column{Names: []string{"creditor", "to", "payee", "lender", "receiver", "recipient"}},
+		userfile.Column{Names: []string{"amount", "sum", "value", "debt"}, Amount: true},
+		userfile.Column{Names: []string{"currency", "mint", "asset", "token"}, Optional: true, ByTitle: true})
+
+	for err == nil {
+		if err = o.row(); err == nil && o.Rows%progressEvery == 0 {
+			progress(o.Rows, o.bytes)
+		}
+	}
+
 	switch {
-	case o.bytes > MaxObligationBytes:
-		return nil, fmt.Errorf("more than %d MiB; split the list", MaxObligationBytes>>20)
-	case errors.Is(err, bufio.ErrBufferFull) || len(line) > MaxObligationLine:
-		return nil, fmt.Errorf("longer than %d bytes; is this a CSV file?", MaxObligationLine)
-	case errors.Is(err, io.EOF) && len(line) > 0:
-		err = nil
-	case err != nil && !errors.Is(err, io.EOF):
-		return nil, fmt.Errorf("read: %w", err)
+	case !errors.Is(err, io.EOF):
+		return nil, fmt.Errorf("%w: %w", ErrObligations, err)
+	case o.Rows == 0:
+		return nil, fmt.Errorf("%w: no rows; want debtor,creditor,amount on each line", ErrObligations)
+	case o.table.Warning() != "":
+		o.Warnings = append(o.Warnings, o.table.Warning())
 	}
-
-	if o.lines == 1 {
-		line = bytes.TrimPrefix(line, []byte("\xef\xbb\xbf")) // what spreadsheets put in front
-	}
-	return bytes.TrimRight(line, "\r\n"), err
+	progress(o.Rows, o.bytes)
+	return o.Flows, nil
 }
 
-func (o *obligations) row(line []byte) error {
-	if len(line) == 0 {
-		return nil
-	}
-	if !utf8.Valid(line) {
-		return errors.New("not UTF-8 text; is this a CSV file?")
-	}
-	if err := o.split(line); err != nil {
+// row reads and adds the next row.
+func (o *obligations) row() error {
+	row, err := o.table.Next()
+	if err = cmp.Or(err, row.Err); err != nil {
 		return err
 	}
-	debtor, creditor := o.fields[0], o.fields[1]
-	if o.lines == 1 && bytes.EqualFold(o.fields[2], []byte("amount")) {
-		return nil
-	}
 
-	for i, name := range [][]byte{debtor, creditor} {
-		if len(name) == 0 || len(name) > MaxObligationName {
-			return fmt.Errorf("%s has %d bytes; want 1 to %d", [...]string{"debtor", "creditor"}[i], len(name), MaxObligationName)
+	for i, column := range [...]string{debtorColumn: "debtor", creditorColumn: "creditor"} {
+		if n := len(row.Cells[i]); n == 0 || n > MaxObligationName {
+			problem := fmt.Sprintf("%s has %d bytes; want 1 to %d", column, n, MaxObligationName)
+			if n == 0 {
+				problem += ", or remove the row if it is a total or a note"
+			}
+			return &userfile.Error{Line: row.Line, Problem: problem}
 		}
 	}
-	amount, err := parseUnits(string(o.fields[2]))
-	if err != nil {
-		return fmt.Errorf("amount %w", err)
+
+	amount, err := o.table.Amount(row, amountColumn)
+	if !o.fractions && (err != nil && strings.HasPrefix(row.Cells[amountColumn], "-") || amount.Places > 0) {
+		problem := "amount " + userfile.Quote(row.Cells[amountColumn]) + " is not a whole number from 0 up"
+		return &userfile.Error{Line: row.Line, Problem: problem}
 	}
-	o.rows++
-	o.flows.add(debtor, creditor, amount)
-	if o.flows.Wallets() > MaxObligationWallets {
+	if err != nil {
+		return err
+	}
+
+	if err := o.add(row.Cells, amount); err != nil {
+		return &userfile.Error{Line: row.Line, Problem: err.Error()}
+	}
+	return nil
+}
+
+// add adds an obligation.
+func (o *obligations) add(cells []string, amount userfile.Amount) error {
+	for i, unit := range [...]string{amount.Unit, cells[currencyColumn]} {
+		if o.units[i] = cmp.Or(o.units[i], unit); unit != "" && !strings.EqualFold(unit, o.units[i]) {
+			return fmt.Errorf("the amount is in %s, and earlier ones are in %s; net each currency by itself",
+				userfile.Quote(unit), userfile.Quote(o.units[i]))
+		}
+	}
+
+	// Sums stay below 2^122, so that neither ten times one of them nor one more amount overflows.
+	tooLarge := func() bool { return o.Flows.Gross.Hi >= 1<<58 }
+	for ; o.Decimals < amount.Places && !tooLarge(); o.Decimals++ {
+		o.Flows.timesTen()
+	}
+	units := FromUint64(amount.Digits)
+	for range o.Decimals - amount.Places {
+		units = units.timesTen()
+	}
+
+	o.Rows++
+	o.Flows.add(plainName(cells[debtorColumn]), plainName(cells[creditorColumn]), units)
+	switch {
+	case tooLarge():
+		return errors.New("the sum has more than 36 digits; round the amounts")
+	case o.Flows.Wallets() > MaxObligationWallets:
 		return fmt.Errorf("more than %d different names", MaxObligationWallets)
 	}
 	return nil
 }
 
-// split cuts a line into its three fields. The fields hold until the next line.
-func (o *obligations) split(line []byte) error {
-	o.unquoted = o.unquoted[:0]
-	rest := line
-	for i := range o.fields {
-		if len(rest) > 0 && rest[0] == '"' {
-			field, after, ok := o.unquote(rest[1:])
-			if !ok {
-				return errors.New("a quote is not closed on its line")
-			}
-
-			o.fields[i], rest = field, after
-		} else {
-			end := bytes.IndexByte(rest, ',')
-			if end < 0 {
-				end = len(rest)
-			}
-			o.fields[i], rest = bytes.TrimSpace(rest[:end]), rest[end:]
-		}
-
-		last := i == len(o.fields)-1
-		if last != (len(rest) == 0) || !last && rest[0] != ',' {
-			return fmt.Errorf("want three fields, debtor,creditor,amount, have %.60q", line)
-		}
-		if !last {
-			rest = rest[1:]
-		}
-	}
-	return nil
+// timesTen returns ten times an amount that is not negative.
+func (a Int128) timesTen() Int128 {
+	carry, lo := bits.Mul64(a.Lo, 10)
+	return Int128{Hi: a.Hi*10 + int64(carry), Lo: lo} //nolint:gosec // The carry is less than ten.
 }
 
-// unquote reads up to the closing quote; two quotes within are one.
-func (o *obligations) unquote(rest []byte) (field, after []byte, ok bool) {
-	from := len(o.unquoted)
-	for i := 0; i < len(rest); i++ {
-		if rest[i] != '"' {
-			o.unquoted = append(o.unquoted, rest[i])
-			continue
-		}
-		if i+1 < len(rest) && rest[i+1] == '"' {
-			o.unquoted = append(o.unquoted, '"')
-			i++
-			continue
-		}
-		return o.unquoted[from:], rest[i+1:], true
+// timesTen adds a decimal place to all sums.
+func (f *Flows) timesTen() {
+	f.Gross = f.Gross.timesTen()
+	for i := range f.names {
+		f.out[i], f.in[i] = f.out[i].timesTen(), f.in[i].timesTen()
 	}
-	return nil, nil, false
+	for pair, sum := range f.pairs {
+		f.pairs[pair] = sum.timesTen()
+	}
+}
+
+// plainName returns one spelling for names that look the same: accents are composed, and words
+// have one space between them.
+func plainName(name string) string {
+	for i := range len(name) {
+		if name[i] > unicode.MaxASCII || i > 0 && name[i] == ' ' && name[i-1] == ' ' {
+			return strings.Join(strings.Fields(norm.NFC.String(name)), " ")
+		}
+	}
+	return name
+}
+
+// warnOfAlikeNames warns of names that differ only in case, accents or invisible characters. They
+// are not merged, because addresses that differ in case are different wallets.
+func (o *obligations) warnOfAlikeNames() {
+	fold := func(r rune) rune {
+		if r > unicode.MaxASCII && unicode.In(r, unicode.Mn, unicode.Cf) {
+			return -1
+		}
+		return unicode.ToLower(unicode.ToUpper(r))
+	}
+
+	first, found := make(map[string]string, len(o.Flows.names)), 0
+	for _, name := range o.Flows.names {
+		folded := strings.Map(fold, norm.NFKD.String(name))
+		other, ok := first[folded]
+		if !ok {
+			first[folded] = name
+		} else if found++; found <= maxWarnings {
+			o.Warnings = append(o.Warnings, fmt.Sprintf("%q and %q count as two wallets; if they are one, use one spelling",
+				other, name))
+		}
+	}
+
+	if found > maxWarnings {
+		o.Warnings = append(o.Warnings, fmt.Sprintf("%d more names look like others", found-maxWarnings))
+	}
 }

@@ -67,6 +67,9 @@ func Append(w io.Writer, list []Movement) error {
 	return out.Error()
 }
 
+// Cell returns a text as a cell that no spreadsheet takes for a formula.
+func Cell(s string) string { return text(s) }
+
 // text returns a cell that no spreadsheet takes for a formula. In much of Europe, spreadsheets split
 // lines at semicolons, whatever the quotes say, so each part behind one must be safe too.
 func text(s string) string {

@@ -54,6 +54,7 @@ func ReadAll(r io.Reader, limit int64) ([]byte, error) {
 		part := make([]byte, min(size, limit+1-total))
 		n, err := fill(r, part)
 		parts, total = append(parts, part[:n]), total+int64(n)
+
 		switch {
 		case total > limit:
 			return nil, TooLarge(limit)

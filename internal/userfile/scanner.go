@@ -122,6 +122,7 @@ func (s *Scanner) next() byte {
 			if c == '\n' || !bytes.HasPrefix(s.ahead(2), []byte("\r\n")) {
 				s.line++
 			}
+
 			s.pos++
 			s.origin = s.pos
 		case (c >= utf8.RuneSelf || c == 0x1b) && s.skipInvisible():
@@ -138,6 +139,7 @@ func (s *Scanner) skipInvisible() bool {
 	const longest = 40 // of a colour code
 	b := s.ahead(longest)
 	r, size := utf8.DecodeRune(b)
+
 	switch {
 	case r == 0x1b:
 		at := colourCode.FindIndex(b[:min(len(b), longest)])
@@ -214,6 +216,7 @@ func (s *Scanner) unexpected(want string) error {
 		return s.Errorf("the text ends too early; was all of it copied?")
 	case r == 0, r == utf8.RuneError && size == 1:
 		return s.Errorf("this is not UTF-8 or UTF-16 text; is this the right file?")
+
 	case bytes.HasPrefix(b, []byte(`\rtf`)):
 		return s.Errorf("this is rich text (RTF); save it as plain text")
 	case r == '/' || r == '#':
@@ -374,6 +377,7 @@ func (s *Scanner) Value(b []byte) ([]byte, error) {
 			return err
 		})
 		return append(b, '}'), err
+
 	case List:
 		b = append(b, '[')
 		err := s.List(func() (err error) {
@@ -382,6 +386,7 @@ func (s *Scanner) Value(b []byte) ([]byte, error) {
 			return err
 		})
 		return append(b, ']'), err
+
 	case String:
 		text, err := s.String()
 		return appendString(slices.Grow(b, len(text)+2), text), err

@@ -2,6 +2,7 @@ package userfile
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -120,7 +121,7 @@ func layout(head []byte, columns []Column) (*Table, error) {
 
 		t.byPosition()
 		score := min(first, t.required())
-		if score > bestScore || score == bestScore && score < t.required() && separator == ',' {
+		if score > bestScore || score == bestScore && separator == ',' && score < t.required() {
 			best, bestScore = t, score
 		}
 	}
@@ -135,6 +136,9 @@ func (t *Table) findHeader() (first int, partial error) {
 		if errors.Is(err, io.EOF) {
 			break
 		}
+		if err != nil {
+			first = cmp.Or(first, len(t.rows.cells)+1) // The cells before the fault hint at the separator.
+		}
 		if err != nil || t.isEmpty(cells) {
 			continue
 		}
@@ -144,6 +148,7 @@ func (t *Table) findHeader() (first int, partial error) {
 			t.header = t.rows.start
 			return len(cells), err
 		}
+
 		if first == 0 && t.readUnknownHeader(cells) {
 			return len(cells), nil
 		}

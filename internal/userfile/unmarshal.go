@@ -85,6 +85,7 @@ func (d *decoder) value(v reflect.Value, quoted bool) error {
 		return d.structure(v)
 	case reflect.Map:
 		return d.mapping(v)
+
 	case reflect.Slice:
 		v.Set(reflect.MakeSlice(v.Type(), 0, 0))
 		return d.List(func() error {

@@ -91,7 +91,7 @@ func TestRunErrors(t *testing.T) {
 		"is a directory":                      {File: dir},
 		"give --svg FILE":                     {Asset: "U"},
 		"10240 MiB, at most 1024":             {Obligations: big},
-		"standard input: case file: byte 0":   {},
+		"standard input: case file: line 1":   {},
 		"standard input: obligations: line 1": {Obligations: "-"},
 	} {
 		if _, _, err := run(t, a, "garbage"); err == nil || !strings.Contains(err.Error(), want) {

@@ -4,7 +4,6 @@ package command
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -30,6 +29,8 @@ type Args struct {
 	SVG         string // draw gross against net into this file
 	Asset       string // the mint to draw; default: the one with the largest gross volume
 	JSON        bool   // of obligations: print one JSON line
+	Payments    bool   // Payments adds who pays whom to the result of obligations.
+	CSV         bool   // CSV prints only who pays whom, as CSV.
 }
 
 // Validate refuses flags that contradict each other.
@@ -39,6 +40,8 @@ func (a *Args) Validate() error {
 		return errors.New("--obligations FILE takes the place of the case file; give one of the two")
 	case a.Obligations != "" && (a.Explain || a.Wallet != "" || a.Asset != ""):
 		return errors.New("--explain, --wallet and --asset are about a case; --obligations has nothing to refuse and one mint")
+	case a.CSV && (a.Obligations == "" || a.JSON):
+		return errors.New("--csv prints the payments of --obligations FILE, and excludes --json")
 	case a.Asset != "" && a.SVG == "":
 		return errors.New("--asset selects what --svg draws: give --svg FILE as well")
 	}
@@ -66,10 +69,11 @@ func runCase(ctx context.Context, a Args, stdin io.Reader, stdout, stderr io.Wri
 	if err != nil {
 		return fmt.Errorf("%s: %w", name(a.File), err)
 	}
-	o := netting.Net(c)
-	out := o.JSON()
+
+	engine := netting.Engine{NoExplanations: !a.Explain}
+	o := engine.Net(c)
+	out := o.ExplainedJSON()
 	if a.Explain {
-		out = o.ExplainedJSON()
 		explain(stderr, c, o)
 	}
 
@@ -90,7 +94,7 @@ func runCase(ctx context.Context, a Args, stdin io.Reader, stdout, stderr io.Wri
 	case !slices.ContainsFunc(o.Gross, func(v netting.Volume) bool { return v.Asset == asset }):
 		return fmt.Errorf("%w: --asset: no move of the case pays in %q", ErrInput, asset)
 	}
-	return draw(a.SVG, netting.FlowsOf(c, o, asset), name(a.File))
+	return draw(a.SVG, netting.FlowsOf(c, o, asset), picture.Labels{Title: name(a.File)})
 }
 
 // largest is the mint with the largest gross volume.
@@ -102,52 +106,6 @@ func largest(o *netting.Outcome) string {
 		}
 	}
 	return best.Asset
-}
-
-func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr io.Writer) error {
-	in, size, err := open(ctx, a.Obligations, stdin, netting.MaxObligationBytes)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = in.Close() }() // read only
-	var rows int64
-	bar := newProgress(stderr, size)
-	f, err := netting.ReadObligations(in, a.SVG != "", func(r, bytes int64) {
-		rows = r
-		bar.show(r, bytes)
-	})
-
-	bar.done(err == nil)
-	if err != nil {
-		return fmt.Errorf("%s: %w", name(a.Obligations), err)
-	}
-	if err := printObligations(stdout, f, rows, a.JSON); err != nil {
-		return fmt.Errorf("print the result: %w", err)
-	}
-	if a.SVG == "" {
-		return nil
-	}
-	return draw(a.SVG, f, name(a.Obligations))
-}
-
-func printObligations(w io.Writer, f *netting.Flows, rows int64, asJSON bool) error {
-	if asJSON {
-		line, err := json.Marshal(struct {
-			Rows    int64  `json:"rows"`
-			Wallets int    `json:"wallets"`
-			Gross   string `json:"gross"`
-			Net     string `json:"net"`
-			Saving  string `json:"saving"`
-		}{rows, f.Wallets(), f.Gross.String(), f.Net().String(), f.Saving()})
-
-		if err != nil {
-			return err
-		}
-		_, err = w.Write(append(line, '\n'))
-		return err
-	}
-	_, err := fmt.Fprintf(w, "rows     %d\nwallets  %d\ngross    %s\nnet      %s\nsaving   %s\n", rows, f.Wallets(), f.Gross, f.Net(), f.Saving())
-	return err
 }
 
 func explain(w io.Writer, c *netting.Case, o *netting.Outcome) {
@@ -186,8 +144,8 @@ func printable(s string) string {
 	return q
 }
 
-func draw(file string, f *netting.Flows, title string) error {
-	if err := os.WriteFile(file, picture.SVG(f, picture.Labels{Title: title}), 0o644); err != nil {
+func draw(file string, f *netting.Flows, labels picture.Labels) error {
+	if err := os.WriteFile(file, picture.SVG(f, labels), 0o644); err != nil {
 		return fmt.Errorf("--svg: %w", err)
 	}
 	return nil
