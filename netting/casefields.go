@@ -24,6 +24,7 @@ func (p *caseParser) run() error {
 		{name: "floors", read: p.list(p.mark(&c.Floors))},
 		{name: "used", read: p.list(p.mark(&c.Used))},
 	}}
+
 	if err := p.object(&whole); err != nil {
 		return err
 	}

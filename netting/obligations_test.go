@@ -79,7 +79,7 @@ func TestObligationErrors(t *testing.T) {
 		"A,B,99999999999999999999":             "is more than",
 		",B,1":                                 "debtor has 0 bytes",
 		"A,\"B,1":                              "a quote is not closed",
-		"A,\"B\"x,1":                           "want three fields",
+		"A,\"B\"x,1":                           "text follows a closing quote",
 		"\x00\xff\xfe,,":                       "not UTF-8",
 		"A," + strings.Repeat("x", 300) + ",1": "creditor has 300 bytes",
 	} {

@@ -10,12 +10,19 @@ import (
 	"runtime"
 
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
+// maxUpdate bounds a file that Update reads.
+const maxUpdate = 16 << 20
+
 // Write replaces a file's content durably. Writers of the same file must not overlap; Update keeps them apart.
-func Write(path string, data []byte, mode fs.FileMode) error {
+func Write(path string, data []byte, mode fs.FileMode) error { return write(path, data, mode, nil) }
+
+// write is Write. If like is not nil, the file gets its owner, and mode whatever the umask is.
+func write(path string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
 	beside := path + ".new"
-	err := writeSynced(beside, data, mode)
+	err := writeSynced(beside, data, mode, like)
 	if err == nil {
 		err = os.Rename(beside, path)
 	}
@@ -28,10 +35,22 @@ func Write(path string, data []byte, mode fs.FileMode) error {
 	return SyncDir(filepath.Dir(path))
 }
 
-// Update replaces a file's content by what change makes of it, and nothing if change fails. change gets nil for a file that is not there. While
-// another process updates the file, the error is filelock.ErrHeld.
+// Update replaces a file's content by what change makes of it, and nothing if change fails. change
+// gets nil for a file that is not there. While another process updates the file, the error is
+// filelock.ErrHeld.
+//
+// A symbolic link stays, and its target changes. The file keeps its mode and, where the process
+// can arrange that, its owner. A new file gets mode and the owner of its directory.
 func Update(path string, mode fs.FileMode, change func(old []byte) ([]byte, error)) error {
-	lock, err := os.OpenFile(path+".lock", os.O_CREATE|os.O_RDWR, 0o600)
+	path, like, err := target(path)
+	if err != nil {
+		return err
+	}
+	if !like.IsDir() {
+		mode = like.Mode().Perm()
+	}
+
+	lock, err := openLock(path+".lock", like)
 	if err != nil {
 		return err
 	}
@@ -40,7 +59,7 @@ func Update(path string, mode fs.FileMode, change func(old []byte) ([]byte, erro
 		return fmt.Errorf("%s: %w; try again", path, err)
 	}
 
-	old, err := os.ReadFile(path)
+	old, err := userfile.ReadFile(path, maxUpdate)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
@@ -48,13 +67,49 @@ func Update(path string, mode fs.FileMode, change func(old []byte) ([]byte, erro
 	if err != nil {
 		return err
 	}
-	return Write(path, data, mode)
+	return write(path, data, mode, like)
 }
 
-func writeSynced(path string, data []byte, mode fs.FileMode) error {
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_TRUNC|os.O_WRONLY, mode)
+// target returns the file behind any symbolic link, and what describes it, or its directory if it
+// is not there yet.
+func target(path string) (string, fs.FileInfo, error) {
+	info, err := os.Lstat(path)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		info, err = os.Stat(filepath.Dir(path))
+	case err == nil && info.Mode()&fs.ModeSymlink != 0:
+		if path, err = filepath.EvalSymlinks(path); err == nil {
+			info, err = os.Stat(path)
+		}
+	}
+	return path, info, err
+}
+
+// openLock opens a lock file. A new one gets the owner of like.
+func openLock(path string, like fs.FileInfo) (*os.File, error) {
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_RDWR, 0o600)
+	if errors.Is(err, fs.ErrExist) {
+		return os.OpenFile(path, os.O_RDWR, 0)
+	}
+	if err == nil {
+		giveTo(f, like)
+	}
+	return f, err
+}
+
+// writeSynced makes a new file. It never writes through a link that someone left in its place.
+func writeSynced(path string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
+	if info, err := os.Lstat(path); err == nil && !info.IsDir() {
+		_ = os.Remove(path) // If it stays, the next step fails.
+	}
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode)
 	if err != nil {
 		return err
+	}
+
+	if like != nil {
+		giveTo(f, like)
+		_ = f.Chmod(mode) // Some file systems have no modes.
 	}
 	_, err = f.Write(data)
 	return errors.Join(err, f.Sync(), f.Close())

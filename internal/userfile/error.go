@@ -65,23 +65,21 @@ func Quote(value string) string {
 }
 
 // MayBeSecret reports whether a text looks like a secret key: it has a word that is longer than an
-// address, or is a list of many numbers or a recovery phrase.
+// address and is not a peer id or a CID, or it is a list of many numbers or a recovery phrase.
 func MayBeSecret(text string) bool {
-	word, words, plain := 0, 0, true
-	for _, c := range text {
-		if c > 'z' || !isAlphanumeric(byte(c)) {
-			word, plain = 0, plain && strings.ContainsRune(" \t\r\n,[]", c)
-			continue
-		}
-
-		if word++; word == 1 {
-			words++
-		}
-		if word > maxQuoted {
+	words := 0
+	isSeparator := func(r rune) bool { return r > 'z' || !isAlphanumeric(byte(r)) }
+	for word := range strings.FieldsFuncSeq(text, isSeparator) {
+		const longestID = 62
+		public := len(word) <= longestID && (strings.HasPrefix(word, "12D3Koo") || strings.HasPrefix(word, "baf"))
+		if words++; len(word) > maxQuoted && !public {
 			return true
 		}
 	}
-	return plain && words >= secretWords
+
+	return words >= secretWords && !strings.ContainsFunc(text, func(r rune) bool {
+		return isSeparator(r) && !strings.ContainsRune(" \t\r\n,[]", r)
+	})
 }
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }

@@ -14,10 +14,11 @@ func TestObligationsAsPeopleSaveThem(t *testing.T) {
 		header + "Anna,Ben,12.50\nBen,Anna,10.00\n":              "gross    22.50\nnet      2.50\n",
 		header + "Anna,Ben,3\nBen,Anna,0.5\nAnna,Ben,0.025\n":    "Anna pays Ben 2.525\n",
 		"May\r\n\r\ndebtor;creditor;amount\r\nAnna;Ben;0,05\r\n": "Anna pays Ben 0.05\n",
-		header + "Anna,Ben,100\n,,\n":                            "gross    100\nnet      100\n",
-		"debtor,creditor,amount,note\nAnna,Ben,100,rent\n":       "gross    100\nnet      100\n",
-		header + "Zo\xeb,Ben,100\n":                              "Zoë pays Ben 100\n",
-		header + "A,B,18446744073709551615\nB,A,0.000000001\n":   "A pays B 18446744073709551614.999999999\n",
+
+		header + "Anna,Ben,100\n,,\n":                          "gross    100\nnet      100\n",
+		"debtor,creditor,amount,note\nAnna,Ben,100,rent\n":     "gross    100\nnet      100\n",
+		header + "Zo\xeb,Ben,100\n":                            "Zoë pays Ben 100\n",
+		header + "A,B,18446744073709551615\nB,A,0.000000001\n": "A pays B 18446744073709551614.999999999\n",
 	} {
 		out, warnings, err := run(t, Args{Obligations: "-", Payments: true}, text)
 		if err != nil || !strings.Contains(out, want) || warnings != "" {

@@ -6,12 +6,12 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
-	"strconv"
 	"strings"
 
-	"github.com/knadh/koanf/parsers/toml/v2"
+	"github.com/pelletier/go-toml/v2"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -42,12 +42,12 @@ func Set(s Sources, key string, values []string) (*Loaded, error) {
 
 	var after *Loaded
 	err = atomicfile.Update(path, 0o600, func(old []byte) ([]byte, error) {
-		text, err := edit(string(old), key, value)
+		text, err := editFile(old, key, value)
 		if err != nil {
-			return nil, &Error{Field: path, Problem: "cannot be read: " + err.Error(), Remedy: "Mend the file first."}
+			return nil, unreadableFile(path, err)
 		}
-		after, err = load(s, []byte(text))
-		return []byte(text), err
+		after, err = load(s, text)
+		return text, err
 	})
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (f *Field) path(value string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("config: %s: %w", f.Key, err)
 	}
-	text, err := os.ReadFile(path)
+	text, err := userfile.ReadFile(path, maxFile)
 	if err != nil {
 		return nil, &Error{Field: f.Key, Value: value, Problem: "cannot be read: " + err.Error(), Remedy: "Say the path of a file that is there."}
 	}
@@ -94,136 +94,95 @@ func (f *Field) toml(values []string) (string, error) {
 		v = values[0]
 	}
 
-	var err error
-	switch f.typ.Kind() {
-	case reflect.Bool:
-		v, err = strconv.ParseBool(values[0])
-	case reflect.Int:
-		v, err = strconv.Atoi(values[0])
-	default:
-	}
-	if err != nil {
-		return "", &Error{Field: f.Key, Value: values[0], Problem: "is no " + f.typ.String(), Remedy: f.Help}
+	v, e := f.convert(v)
+	if e != nil {
+		return "", e
 	}
 
-	line, err := toml.Parser().Marshal(map[string]any{"v": v})
+	line, err := toml.Marshal(map[string]any{"v": v})
 	if err != nil {
 		return "", fmt.Errorf("config: encoding %s: %w", f.Key, err)
 	}
 	return strings.TrimPrefix(string(bytes.TrimSpace(line)), "v = "), nil
 }
 
+// editFile is edit for the bytes of a file. The result is UTF-8, with the line ends of the file.
+func editFile(old []byte, key, value string) ([]byte, error) {
+	b, err := userfile.Text(old)
+	if err != nil {
+		return nil, err
+	}
+
+	text, err := edit(string(b), key, value)
+	if bytes.Contains(userfile.Decode(old), []byte("\r\n")) {
+		text = strings.ReplaceAll(text, "\n", "\r\n")
+	}
+	return []byte(text), err
+}
+
 // edit sets a key in a TOML text, or removes it where the value is empty.
 func edit(text, key, value string) (string, error) {
-	if _, err := toml.Parser().Unmarshal([]byte(text)); err != nil {
-		return "", err
-	}
-	var lines []string
 	if text = strings.TrimRight(text, "\n"); text != "" {
-		lines = strings.Split(text, "\n")
+		text += "\n"
 	}
-	list, err := expressions(lines)
+	d, err := parseDocument(text)
 	if err != nil {
 		return "", err
 	}
 
-	at, end, added := place(list, lines, key, value)
-	out := append(append(append([]string{}, lines[:at]...), added...), lines[end:]...)
-	return strings.Join(out, "\n") + "\n", nil
-}
-
-// place returns which lines give way to which others.
-func place(list []expression, lines []string, key, value string) (at, end int, added []string) {
 	section := key[:strings.LastIndex(key, ".")+1]
-	after := -1 // the last expression of the key's own section
-	for i, x := range list {
+	var last *statement // of the key's own section
+	for i, s := range d.statements {
 		switch {
-		case !x.header && x.key == key && value == "":
-			return x.from, x.to, nil
-		case !x.header && x.key == key:
-			return x.from, x.to, []string{strings.TrimPrefix(key, x.table) + " = " + value}
-		case x.header && x.key+"." == section, !x.header && section != "" && strings.HasPrefix(x.key, section):
-			after = i
+		case !s.header && s.key == key:
+			return d.replace(s, value), nil
+		case s.header && s.key+"." == section, !s.header && section != "" && strings.HasPrefix(s.key, section):
+			last = &d.statements[i]
 		}
 	}
+	if value == "" {
+		return d.text, nil
+	}
+	return d.add(last, section, key, value), nil
+}
 
-	switch {
+// replace returns the text with another value in a statement, or without the statement if the
+// value is empty. Comments inside the old value move above it.
+func (d *document) replace(s statement, value string) string {
+	lineStart := strings.LastIndexByte(d.text[:s.from], '\n') + 1
+	indent, rest := d.text[lineStart:s.from], d.text[s.to:]
+	var b strings.Builder
+	b.WriteString(d.text[:lineStart])
+	for _, comment := range s.comments {
+		b.WriteString(indent + comment + "\n")
+	}
+
+	switch behind := strings.TrimLeft(rest, " \t"); {
+	case value == "" && strings.HasPrefix(behind, "#"):
+		return b.String() + indent + behind
 	case value == "":
-		return 0, 0, nil
-	case after >= 0 && list[after].header:
-		return list[after].to, list[after].to, []string{strings.TrimPrefix(key, section) + " = " + value}
-	case after >= 0:
-		return list[after].to, list[after].to, []string{strings.TrimPrefix(key, list[after].table) + " = " + value}
-	case section == "": // settings without a section come before the first one
-		return 0, 0, []string{key + " = " + value}
-	case len(lines) > 0:
-		added = []string{""}
+		_, next, _ := strings.Cut(rest, "\n")
+		return b.String() + next
+	case d.text[s.value] == '{': // an inline table with this one setting
+		return b.String() + indent + strings.TrimPrefix(s.key, s.table) + " = " + value + rest
 	}
-	return len(lines), len(lines), append(added, "["+strings.TrimSuffix(section, ".")+"]", strings.TrimPrefix(key, section)+" = "+value)
+	return b.String() + d.text[lineStart:s.value] + value + rest
 }
 
-// An expression is a table's header or a setting, with the lines from and up to which it stands.
-type expression struct {
-	from, to int
-	header   bool
-	key      string // whole, with that of its table
-	table    string // empty, or with a dot at its end
-}
-
-// expressions splits a valid TOML text.
-func expressions(lines []string) ([]expression, error) {
-	var list []expression
-	table := ""
-	for i := 0; i < len(lines); {
-		trimmed := strings.TrimSpace(lines[i])
-		if trimmed == "" || trimmed[0] == '#' {
-			i++
-			continue
-		}
-
-		x, err := expressionAt(lines, i)
-		if err != nil {
-			return nil, err
-		}
-
-		if strings.HasPrefix(trimmed, "[[") {
-			x.key += "[]" // a list of tables, which no setting is in
-		}
-		if x.header = trimmed[0] == '['; x.header {
-			table = x.key + "."
-		} else {
-			x.key, x.table = table+x.key, table
-		}
-
-		list = append(list, x)
-		i = x.to
+// add returns the text with a new setting behind last, the last statement of its section, if any.
+func (d *document) add(last *statement, section, key, value string) string {
+	line := func(table string) string { return strings.TrimPrefix(key, table) + " = " + value + "\n" }
+	switch {
+	case last != nil:
+		at := last.to + strings.IndexByte(d.text[last.to:], '\n') + 1
+		return d.text[:at] + line(last.table) + d.text[at:]
+	case section == "": // Settings without a section come before the first one.
+		return line("") + d.text
 	}
-	return list, nil
-}
 
-// expressionAt takes lines until they are valid by themselves: a list or a text can go over several.
-func expressionAt(lines []string, from int) (expression, error) {
-	var first error
-	for to := from + 1; to <= len(lines); to++ {
-		m, err := toml.Parser().Unmarshal([]byte(strings.Join(lines[from:to], "\n")))
-		if err == nil {
-			return expression{from: from, to: to, key: keyOf(m)}, nil
-		}
-		if first == nil {
-			first = err
-		}
+	table := "[" + strings.TrimSuffix(section, ".") + "]\n" + line(section)
+	if d.text == "" {
+		return table
 	}
-	return expression{}, first
-}
-
-// keyOf returns the dotted key of a table that has one setting.
-func keyOf(m map[string]any) string {
-	var parts []string
-	for len(m) == 1 {
-		for k, v := range m {
-			parts = append(parts, k)
-			m, _ = v.(map[string]any)
-		}
-	}
-	return strings.Join(parts, ".")
+	return d.text + "\n" + table
 }

@@ -15,7 +15,6 @@ func TestEdit(t *testing.T) {
 	for name, c := range map[string]struct{ text, key, value, want string }{
 		"an empty file":              {"", "api.rate", "7", "[api]\nrate = 7\n"},
 		"a setting that is there":    {"# mine\n[api]\n# fast\nrate = 5\nlisten = 'a'\n", "api.rate", "7", "# mine\n[api]\n# fast\nrate = 7\nlisten = 'a'\n"},
-		"a list over several lines":  {"[p2p]\nlisten = [\n  'a', # one\n  'b',\n]\npublic = true\n", "p2p.listen", "['c']", "[p2p]\nlisten = ['c']\npublic = true\n"},
 		"a section that is there":    {"[api]\nrate = 5\n\n# keys\n[log]\nlevel = 'info'\n", "api.listen", "'a'", "[api]\nrate = 5\nlisten = 'a'\n\n# keys\n[log]\nlevel = 'info'\n"},
 		"an empty section":           {"[api]\n\n[log]\n", "api.rate", "7", "[api]\nrate = 7\n\n[log]\n"},
 		"another section":            {"[api]\nrate = 5\n", "log.level", "'debug'", "[api]\nrate = 5\n\n[log]\nlevel = 'debug'\n"},

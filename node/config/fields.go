@@ -75,14 +75,23 @@ func details(key string) string {
 			" By default network.json in the home."
 	case "hash":
 		return " It is checked at every start. Without it, a fetched file needs confirmation at a terminal."
+	case "history.size":
+		return " At least 200 MiB, and less than 16 EiB."
 	case "p2p.autotls":
 		return " Without p2p.tls_cert, the node asks for one after an hour in which others have confirmed that they" +
 			" reach it, and listens for secure WebSockets at the TCP ports too. The services are libp2p.direct," +
 			" which learns the node's addresses, and Let's Encrypt, which publishes its peer id." +
 			" Only where p2p.public is on."
 	}
+
+	if r, ok := rangeOf(key); ok {
+		return fmt.Sprintf(" From %d to %d.", r.least, r.most) + r.note
+	}
 	return ""
 }
+
+// offIfEmpty reports whether the field's description says that an empty value turns something off.
+func (f *Field) offIfEmpty() bool { return strings.Contains(strings.ToLower(f.Help), "empty:") }
 
 // Value returns the field's value in c as `paradox config` shows it, without the parts that may contain a secret.
 func (f *Field) Value(c *Config) any {

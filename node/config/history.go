@@ -1,9 +1,11 @@
 package config
 
 import (
+	"cmp"
 	"errors"
 	"net/url"
-	"strconv"
+	"regexp"
+	"strings"
 
 	"github.com/dustin/go-humanize"
 )
@@ -22,28 +24,49 @@ type History struct {
 
 // Bytes returns the bound in bytes, 0 if there is none. Check has found the setting good.
 func (h *History) Bytes() uint64 {
-	if h.Size == "" {
-		return 0
-	}
-	n, err := humanize.ParseBytes(h.Size)
-	if err != nil {
-		return 0
-	}
+	n, _ := parseSize(h.Size)
 	return n
 }
+
+// parseSize reads a size such as 6GiB or 1,5 GB. It returns 0 with an error that continues a
+// sentence about the size.
+func parseSize(text string) (uint64, error) {
+	text = strings.Join(strings.Fields(text), " ")
+	if whole, rest, ok := strings.Cut(text, ","); ok && !strings.ContainsAny(whole+rest, ",.") {
+		// Three digits behind a comma are thousands only if a fraction would be too small a size.
+		decimal := whole + "." + rest
+		digits := len(rest) - len(strings.TrimLeft(rest, "0123456789"))
+		if n, err := humanize.ParseBytes(decimal); digits != 3 || whole == "0" {
+			text = decimal
+		} else if err == nil && n >= leastHistory {
+			return 0, errors.New("has a comma that can mean two things; write a decimal point, or no mark for thousands")
+		}
+	}
+	if strings.Contains(text, ",") && !groupedSize.MatchString(text) {
+		return 0, errors.New("has a comma that is neither a decimal mark nor between thousands")
+	}
+
+	n, err := humanize.ParseBytes(text)
+	if err != nil {
+		return 0, errNoSize
+	}
+	return n, nil
+}
+
+// errNoSize continues a sentence about a size that cannot be the bound of the history.
+var errNoSize = errors.New("is no size of at least 200 MiB")
+
+// groupedSize matches a size whose commas stand between thousands.
+var groupedSize = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?[^\d,.]*$`) //nolint:gochecknoglobals // It is constant.
 
 // Check returns the faults of the settings.
 func (h *History) Check() error { return errors.Join(h.check()...) }
 
 func (h *History) check() []error {
-	var errs []error
-	if n, err := humanize.ParseBytes(h.Size); h.Size != "" && (err != nil || n < leastHistory) {
-		errs = append(errs, &Error{"history.size", h.Size, "is no size of at least 200 MiB", "Say for instance 6GiB, or nothing for no such bound."})
-	}
-	for field, n := range map[string]int{"history.heights": h.Heights, "history.days": h.Days} {
-		if n < 0 {
-			errs = append(errs, &Error{field, strconv.Itoa(n), "is less than 0", "Say how many to keep, or 0 for no such bound."})
-		}
+	errs := []error{checkRange("history.heights", h.Heights), checkRange("history.days", h.Days)}
+	if n, err := parseSize(h.Size); h.Size != "" && n < leastHistory {
+		errs = append(errs, &Error{"history.size", h.Size, cmp.Or(err, errNoSize).Error(),
+			"Say for instance 6GiB, or nothing for no such bound."})
 	}
 	if u, err := url.Parse(h.URL); h.URL != "" && (err != nil || u.Host == "" || !oneOf(u.Scheme, "http", "https")) {
 		errs = append(errs, &Error{"history.url", h.URL, "is no http or https address", "Say the whole URL at which wallets reach this node, for instance https://archive.example.org."})

@@ -4,16 +4,16 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
 	"path/filepath"
+	"reflect"
 	"slices"
 	"sort"
 	"strings"
 
-	"github.com/knadh/koanf/parsers/toml/v2"
-	"github.com/knadh/koanf/v2"
-
 	"github.com/phantom-paradox/paradox/internal/container"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // Sources are the places that Load reads besides the home directory.
@@ -44,7 +44,7 @@ const fileName = "config.toml"
 
 // Load reads defaults, config.toml, the environment and flags, each of which overrides the one before, and validates the result.
 func Load(s Sources) (*Loaded, error) {
-	text, err := os.ReadFile(s.file())
+	text, err := userfile.ReadFile(s.file(), maxFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, unreadableFile(s.file(), err)
 	}
@@ -76,7 +76,7 @@ func LoadWithoutFile(s Sources, withheld []string) (*Loaded, error) {
 		section, _, _ := strings.Cut(e.Field, ".")
 		return slices.Contains(unknown, section)
 	})
-	return c, errors.Join(faults...)
+	return c.Loaded, errors.Join(faults...)
 }
 
 // load is Load with the text of config.toml.
@@ -85,40 +85,60 @@ func load(s Sources, text []byte) (*Loaded, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err := c.Check(); err != nil {
+
+	faults := c.faults()
+	for _, err := range faults {
+		if e, ok := errors.AsType[*Error](err); ok && c.Origin[e.Field] == FromFile {
+			e.Problem += " (" + c.source(e.Field) + ")"
+		}
+	}
+	if err := errors.Join(faults...); err != nil {
 		return nil, err
 	}
-	return c, nil
+	return c.Loaded, nil
 }
 
 // read merges the sources without validating the result.
-func read(s Sources, text []byte) (*Loaded, error) {
-	l := &loader{Loaded: &Loaded{Origin: map[string]Origin{}}, k: koanf.New("."), fields: Fields()}
+func read(s Sources, text []byte) (*loader, error) {
+	l := &loader{Loaded: &Loaded{Origin: map[string]Origin{}}, values: map[string]any{}, fields: Fields()}
 	env := environ(s.Environ)
-	layers := []func() error{
-		func() error { return l.defaults(s.home(env)) },
-		func() error { return l.file(s.file(), text) },
-		func() error { return l.environment(env) },
-		func() error { return l.flags(s.Flags) },
+	l.defaults(s.home(env))
+	if err := l.file(text); err != nil {
+		return nil, unreadableFile(s.file(), err)
 	}
+	l.environment(env)
+	l.flags(s.Flags)
 
-	for _, layer := range layers {
-		if err := layer(); err != nil {
-			return nil, err
+	for _, f := range l.fields {
+		v, ok := l.values[f.Key]
+		if !ok {
+			continue
 		}
-	}
 
-	if err := l.k.Unmarshal("", &l.Config); err != nil {
-		return nil, l.unreadable(err)
+		converted, e := f.convert(v)
+		if e != nil {
+			e.Problem += " (from " + l.source(f.Key) + ")"
+			return nil, e
+		}
+		reflect.ValueOf(&l.Config).Elem().FieldByIndex(f.index).Set(reflect.ValueOf(converted))
 	}
-
-	return l.Loaded, nil
+	return l, nil
 }
 
+// A loader merges the sources.
 type loader struct {
 	*Loaded
-	k      *koanf.Koanf
-	fields []Field
+	fields   []Field
+	values   map[string]any // values has each setting as its last source has it.
+	document *document
+}
+
+// source returns the origin of a setting, with its line if it is in the file.
+func (l *loader) source(key string) string {
+	if l.Origin[key] == FromFile {
+		return fmt.Sprintf("%s, line %d", fileName, l.document.errorAt(key, "").Line)
+	}
+	return string(l.Origin[key])
 }
 
 func environ(list []string) map[string]string {
@@ -145,71 +165,73 @@ func (s Sources) home(env map[string]string) string {
 	return filepath.Join(s.UserDir, ".paradox")
 }
 
-func (l *loader) defaults(home string) error {
-	m := map[string]any{}
+// defaults sets the values that apply where no source has one.
+func (l *loader) defaults(home string) {
 	for _, f := range l.fields {
 		if f.Default != "" {
-			m[f.Key] = f.parse(f.Default)
+			l.values[f.Key] = f.parse(f.Default)
 		}
 		l.Origin[f.Key] = FromDefault
 	}
-	m["home"] = home
-	return l.put(m)
+	l.values["home"] = home
 }
 
-func (l *loader) file(path string, text []byte) error {
-	k := koanf.New(".")
-	if err := k.Load(rawText(text), toml.Parser()); err != nil {
-		return unreadableFile(path, err)
+// file reads the bytes of config.toml.
+func (l *loader) file(b []byte) error {
+	text, err := userfile.Text(b)
+	if err != nil {
+		return err
 	}
-
-	known, sections := map[string]bool{}, map[string]bool{}
-	for _, f := range l.fields {
-		known[f.Key] = true
-		if section, _, ok := strings.Cut(f.Key, "."); ok {
-			sections[section] = true
-		}
+	if l.document, err = parseDocument(string(text)); err != nil {
+		return err
 	}
+	return l.table("", l.document.values)
+}
 
-	for _, key := range k.Keys() {
-		if m, ok := k.Get(key).(map[string]any); ok && len(m) == 0 && sections[key] {
-			continue // a header without settings
-		}
+// table takes the settings of a table whose keys begin with prefix.
+func (l *loader) table(prefix string, table map[string]any) error {
+	for _, name := range slices.Sorted(maps.Keys(table)) {
+		key := prefix + name
+		section, isTable := table[name].(map[string]any)
+		isSection := slices.ContainsFunc(l.fields, func(f Field) bool { return strings.HasPrefix(f.Key, key+".") })
 
-		switch {
+		switch _, known := l.Origin[key]; {
 		case key == "home":
-			return &Error{Field: path, Problem: "sets home, which is where the file itself lies", Remedy: "remove the line; use --home or PARADOX_HOME"}
-		case !known[key]:
-			return &Error{Field: path, Problem: fmt.Sprintf("has the unknown key %q", key), Remedy: "`paradox config` prints every key"}
+			return l.document.errorAt(key, "it sets home, which is where the file itself lies; use --home or PARADOX_HOME")
+		case l.Origin[key] == FromFile:
+			return l.document.errorAt(key, key+" is set twice")
+		case known:
+			l.values[key], l.Origin[key] = table[name], FromFile
+		case isTable && (isSection || len(section) > 0):
+			if err := l.table(key+".", section); err != nil {
+				return err
+			}
+		default:
+			return l.document.errorAt(key, "it has the unknown key "+userfile.Quote(key))
 		}
-		l.Origin[key] = FromFile
 	}
-
-	return l.k.Merge(k)
+	return nil
 }
 
+// unreadableFile returns the error for a config.toml that cannot be opened or parsed.
 func unreadableFile(path string, err error) error {
-	return &Error{Field: path, Problem: "cannot be read: " + err.Error(), Remedy: "mend the file; `paradox config` prints every key"}
+	if e, ok := errors.AsType[*userfile.Error](err); ok {
+		err = e // It does not name the file again.
+	}
+	return &Error{Field: path, Problem: "cannot be read: " + strings.TrimSuffix(err.Error(), "; is this the right file?"),
+		Remedy: "Fix the file; `paradox config` prints every key."}
 }
 
-// rawText is a koanf.Provider of bytes that were read already.
-type rawText []byte
-
-// ReadBytes returns the text.
-func (t rawText) ReadBytes() ([]byte, error) { return t, nil }
-
-// Read is not called for a provider with a parser.
-func (rawText) Read() (map[string]any, error) { return nil, errors.ErrUnsupported }
-
-// environment reads legacy names first, so that PARADOX_ names win over them.
-func (l *loader) environment(env map[string]string) error {
-	m, known := map[string]any{}, map[string]bool{container.UserEnv: true, container.StayUpEnv: true}
+// environment reads legacy names first, so that PARADOX_ names win over them. An empty variable
+// counts only where an empty setting turns something off.
+func (l *loader) environment(env map[string]string) {
+	known := map[string]bool{container.UserEnv: true, container.StayUpEnv: true}
 	for _, f := range l.fields {
 		known[f.Env] = true
 		for _, name := range []string{f.Legacy, f.Env} {
-			if v, ok := env[name]; ok && name != "" && v != "" {
-				m[f.Key] = f.parse(v)
-				l.Origin[f.Key] = Origin(name)
+			v, ok := env[name]
+			if v = strings.TrimRight(v, "\r\n"); ok && name != "" && (v != "" || f.offIfEmpty()) {
+				l.values[f.Key], l.Origin[f.Key] = f.parse(v), Origin(name)
 			}
 		}
 	}
@@ -219,44 +241,16 @@ func (l *loader) environment(env map[string]string) error {
 			l.Unknown = append(l.Unknown, name)
 		}
 	}
-
 	sort.Strings(l.Unknown)
-	return l.put(m)
 }
 
-func (l *loader) flags(set map[string]any) error {
-	m := map[string]any{}
+// flags reads the settings of the command line.
+func (l *loader) flags(set map[string]any) {
 	for _, f := range l.fields {
 		if v, ok := set[f.Key]; ok {
-			m[f.Key] = v
-			l.Origin[f.Key] = Origin(f.Flag)
+			l.values[f.Key], l.Origin[f.Key] = v, Origin(f.Flag)
 		}
 	}
-	return l.put(m)
-}
-
-func (l *loader) put(flat map[string]any) error {
-	for key, v := range flat {
-		if err := l.k.Set(key, v); err != nil {
-			return fmt.Errorf("config: setting %s: %w", key, err)
-		}
-	}
-	return nil
-}
-
-// unreadable returns the error for a text that is not a number or boolean, with the field and the text's origin.
-func (l *loader) unreadable(err error) error {
-	for _, f := range l.fields {
-		one := koanf.New(".")
-		var c Config
-		if one.Set(f.Key, l.k.Get(f.Key)) == nil && one.Unmarshal("", &c) != nil {
-			return &Error{
-				Field: f.Key, Value: fmt.Sprint(l.k.Get(f.Key)), Problem: "is no " + f.typ.String() + " (from " + string(l.Origin[f.Key]) + ")",
-				Remedy: f.Help,
-			}
-		}
-	}
-	return fmt.Errorf("config: %w", err)
 }
 
 // UserDir returns the directory that contains the default home.

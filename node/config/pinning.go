@@ -1,15 +1,15 @@
 package config
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"net"
 	"net/url"
 	"os"
 	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 const (
@@ -67,11 +67,11 @@ func secret(field, value string) (string, error) {
 	}
 
 	defer f.Close()
-	line, err := bufio.NewReader(io.LimitReader(f, maxSecret)).ReadString('\n')
-	if err != nil && !errors.Is(err, io.EOF) {
+	line, err := userfile.FirstLine(f, maxSecret)
+	if err != nil {
 		return "", &Error{field, value, "cannot be read: " + err.Error(), "Write the token into the file, alone on its first line."}
 	}
-	if line = strings.TrimSpace(line); line == "" {
+	if line == "" {
 		return "", &Error{field, value, "is empty", "Write the token into the file, alone on its first line."}
 	}
 

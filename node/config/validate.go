@@ -14,6 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -28,10 +29,16 @@ const maxConnsPerAddress = 384
 // maxReads is more than any endpoint grants.
 const maxReads = 10_000
 
+// maxShown is how many characters of a value an error shows.
+const maxShown = 500
+
 func (e *Error) Error() string {
 	s := e.Field
-	if e.Value != "" {
-		s += " = " + strconv.Quote(e.Value)
+	switch {
+	case userfile.MayBeSecret(e.Value) && !strings.ContainsAny(e.Value, `/\`): // A path may have a long name in it.
+		s += " = " + userfile.Quote(e.Value)
+	case e.Value != "":
+		s += " = " + fmt.Sprintf("%.*q", maxShown, e.Value)
 	}
 	return s + ": " + e.Problem + ". " + e.Remedy
 }
@@ -68,10 +75,8 @@ func (c *Config) faults() []error {
 		}
 	}
 
-	if c.API.Rate < 1 {
-		bad("api.rate", strconv.Itoa(c.API.Rate), "is less than 1", "Say how many intents a second this node may take in.")
-	}
-
+	errs = append(errs, checkRange("api.rate", c.API.Rate), checkRange("expect.batch_window", c.Expect.BatchWindow),
+		checkRange("expect.min_intents", c.Expect.MinIntents), checkRange("expect.max_intents", c.Expect.MaxIntents))
 	errs = append(errs, c.checkSource()...)
 	errs = append(errs, c.P2P.check()...)
 	errs = append(errs, c.Chain.check()...)
@@ -103,10 +108,7 @@ func (c *Chain) check() []error {
 		}
 	}
 
-	if c.Reads < 1 || c.Reads > maxReads {
-		errs = append(errs, &Error{"chain.reads", strconv.Itoa(c.Reads), fmt.Sprintf("is not 1 to %d", maxReads), "Say 50, or what your endpoints allow."})
-	}
-	return errs
+	return append(errs, checkRange("chain.reads", c.Reads))
 }
 
 func (p *P2P) check() []error {
@@ -120,11 +122,7 @@ func (p *P2P) check() []error {
 			"Say both files, such as those that certbot writes, or listen without /wss."})
 	}
 
-	if p.ConnsPerAddress < 0 || p.ConnsPerAddress > maxConnsPerAddress {
-		errs = append(errs, &Error{"p2p.conns_per_address", strconv.Itoa(p.ConnsPerAddress), fmt.Sprintf("is not 1 to %d", maxConnsPerAddress),
-			"Say 64, or more where many nodes share an address."})
-	}
-
+	errs = append(errs, checkRange("p2p.conns_per_address", p.ConnsPerAddress))
 	if len(p.Listen) == 0 {
 		errs = append(errs, &Error{"p2p.listen", "", "is empty", "Say at least one multiaddr, for instance /ip4/0.0.0.0/tcp/4001."})
 	}
