@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"filippo.io/age/armor"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 const (
@@ -100,7 +102,7 @@ func (c *Container) Restore(ctx context.Context, passphrase string, backup io.Re
 	if err != nil {
 		return fmt.Errorf("reading the backup: %w", err)
 	}
-	if text = sealedKeys(bytes.ReplaceAll(append(bytes.TrimSpace(text), '\n'), []byte("\r"), nil)); text == nil {
+	if text, _ = userfile.AgeArmour(text); text == nil {
 		return fmt.Errorf("reading the backup: %w", ErrNoKeys)
 	}
 

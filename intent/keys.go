@@ -8,6 +8,8 @@ import (
 	"fmt"
 
 	"github.com/gagliardetto/solana-go/base58"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // Errors of this file's parsers, wrapped with the text that was given.
@@ -21,7 +23,11 @@ var (
 // maxShown bounds how many bytes of a wrong text an error repeats, because the text comes from outside.
 const maxShown = 100
 
+// parseError returns the error for a wrong text. It does not repeat what may be a secret key.
 func parseError(err error, s string) error {
+	if userfile.MayBeSecret(s) {
+		return fmt.Errorf("%s is %w", userfile.Quote(s), err)
+	}
 	if len(s) > maxShown {
 		s = s[:maxShown] + "…"
 	}

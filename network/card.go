@@ -39,7 +39,7 @@ func NewCard(key ed25519.PrivateKey, m Member, addresses []string) (*Card, error
 
 // ParseCard reads a card and checks that the key in it has signed it.
 func ParseCard(b []byte) (*Card, error) {
-	if len(b) > maxCardBytes {
+	if tooLong(b, maxCardBytes) {
 		return nil, fmt.Errorf("member card: is %d bytes; the longest has %d: is this the right file?", len(b), maxCardBytes)
 	}
 	c := new(Card)

@@ -5,10 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // MaxFileBytes is the largest network file in bytes: far more than 21 members, 64 mints and all addresses need.
@@ -16,6 +18,9 @@ const MaxFileBytes = 256 << 10
 
 // maxFileDepth bounds the nesting; no field of the file is nested as deep.
 const maxFileDepth = 4
+
+// maxFileValues bounds the fields and list elements; the largest network has fewer than 2,000.
+const maxFileValues = 20_000
 
 // Parse reads and validates a network file. The error is an *Error if a field is at fault.
 func Parse(b []byte) (*File, error) { return refuseDraft(ParseDraft(b)) }
@@ -76,103 +81,37 @@ func read(b []byte) (*File, draftMarkers, error) {
 	return &t.File, t.draftMarkers, err
 }
 
-// decode reads one JSON object strictly, so that two readers cannot understand it differently.
+// decode reads one JSON object so that two readers cannot understand it differently: it refuses a
+// repeated or unknown name, a name in another letter case, null, and anything after the object.
 func decode(what string, b []byte, into any) error {
-	if err := checkStrictJSON(what, b); err != nil {
-		return err
-	}
-	dec := json.NewDecoder(bytes.NewReader(b))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(into); err != nil {
-		return decodeError(what, err)
-	}
-	return nil
-}
-
-// decodeError turns a decoding error into one that names the field.
-func decodeError(what string, err error) error {
-	if e, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		return &Error{strings.TrimPrefix(e.Field, "File."), "is a JSON " + e.Value, "it must be a " + e.Type.String()}
-	}
-	return fmt.Errorf("%s: %w; compare it with docs/spec/network.md", what, err)
-}
-
-// checkStrictJSON refuses what encoding/json accepts: a repeated name, a name in another letter case, bytes after the object.
-// Otherwise two readers of one file could disagree on the network that it founds.
-func checkStrictJSON(what string, b []byte) error {
-	dec := json.NewDecoder(bytes.NewReader(b))
-	dec.UseNumber()
-	t, err := dec.Token()
-	if err == nil && t != json.Delim('{') {
-		err = errors.New("it is not a JSON object")
-	}
-	if err == nil {
-		err = checkObject(dec, maxFileDepth)
+	limits := userfile.Limits{Depth: maxFileDepth + 1, Values: maxFileValues, String: MaxFileBytes}
+	var value json.RawMessage
+	if err := userfile.Unmarshal(b, &value, userfile.Options{Limits: limits}); err != nil {
+		return fmt.Errorf("%s: %w", what, err)
 	}
 
-	if err == nil {
-		if _, end := dec.Token(); end != io.EOF {
-			err = errors.New("something follows the JSON object")
-		}
-	}
-	if err != nil {
-		return fmt.Errorf("%s: %w; is this the right file?", what, err)
-	}
-	return nil
-}
-
-// checkObject checks an object whose opening brace has been read.
-func checkObject(dec *json.Decoder, depth int) error {
-	seen := map[string]bool{}
-	for dec.More() {
-		t, err := dec.Token()
-		if err != nil {
-			return err
-		}
-		name, ok := t.(string)
-		if !ok || !matches(name, 1, maxAddress, isFieldNameChar) {
-			return fmt.Errorf("%q is not a field", truncate(fmt.Sprint(t)))
-		}
-
-		if seen[name] {
-			return fmt.Errorf("%q stands twice in one object", name)
-		}
-		seen[name] = true
-		if err := checkValue(dec, depth); err != nil {
-			return err
-		}
-	}
-	_, err := dec.Token()
-	return err
-}
-
-func checkValue(dec *json.Decoder, depth int) error {
-	t, err := dec.Token()
-	if err != nil {
-		return err
-	}
-	d, nested := t.(json.Delim)
+	err := userfile.Unmarshal(b, into, userfile.Options{Limits: limits})
+	e, ok := errors.AsType[*userfile.Error](err)
 	switch {
-	case t == nil:
-		return errors.New("a field is null; leave it out or give it a value")
-	case !nested:
-		return nil
-	case depth == 0:
-		return errors.New("it is nested too deep")
-	case d == '{':
-		return checkObject(dec, depth-1)
+	case !ok:
+		return err
+	case e.Path == "":
+		return usererr.Input.Errorf("%s: it is not a JSON object; is this the right file?", what)
+	case what != "network file":
+		return fmt.Errorf("%s: %w", what, err)
 	}
 
-	for dec.More() {
-		if err := checkValue(dec, depth-1); err != nil {
-			return err
-		}
+	problem := "cannot be read"
+	if kind, ok := strings.CutPrefix(string(e.Have), "a "); ok {
+		problem = "is a JSON " + kind
 	}
-	_, err = dec.Token()
-	return err
+	return &Error{e.Path, fmt.Sprintf("%s (line %d, column %d)", problem, e.Line, e.Column), e.Problem}
 }
 
-func isFieldNameChar(c byte) bool { return 'a' <= c && c <= 'z' || '0' <= c && c <= '9' || c == '_' }
+// tooLong reports whether a text has more than most bytes in UTF-8.
+func tooLong(b []byte, most int) bool {
+	return len(b) > most && (len(b) > utf8.UTFMax*most || len(userfile.Decode(b)) > most)
+}
 
 // JSON returns the file's stable form: fields in the order of File, indented by two spaces, with a final newline.
 func (f *File) JSON() []byte { return indentedJSON(f) }

@@ -112,7 +112,7 @@ func (f *File) Sign(key ed25519.PrivateKey) *Signature {
 
 // ParseSignature reads a founder's signature without checking it; see File.CheckSignature.
 func ParseSignature(b []byte) (*Signature, error) {
-	if len(b) > maxSignatureBytes {
+	if tooLong(b, maxSignatureBytes) {
 		return nil, fmt.Errorf("founder's signature: is %d bytes; the longest has %d: is this the right file?", len(b), maxSignatureBytes)
 	}
 	s := new(Signature)

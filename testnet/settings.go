@@ -11,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet/traffic"
 )
@@ -76,10 +77,13 @@ func (r *nodeRecord) addr() string { return fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/p
 
 func (s *settings) wallets() *traffic.Wallets { return traffic.NewWallets(s.Secret, s.Traders) }
 
+// maxSettings bounds the file of the settings, which has 150 bytes for each node.
+const maxSettings = 1 << 20
+
 // loadSettings reads the settings. It returns nil if the home is new.
 func loadSettings(home string) (*settings, error) {
 	path := filepath.Join(home, settingsFile)
-	b, err := os.ReadFile(path)
+	b, err := userfile.ReadFile(path, maxSettings)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -88,7 +92,8 @@ func loadSettings(home string) (*settings, error) {
 	}
 
 	s := new(settings)
-	if err := json.Unmarshal(b, s); err != nil {
+	limits := userfile.Limits{Depth: 8, Values: 100_000, String: 1 << 10}
+	if err := userfile.Unmarshal(b, s, userfile.Options{Limits: limits, Lenient: true}); err != nil {
 		return nil, fmt.Errorf("%s: %w; take another --home, or delete this one to found anew", path, err)
 	}
 	switch {
@@ -116,7 +121,7 @@ func (s *settings) save(home string) error {
 }
 
 func loadNetwork(home string) (*network.File, error) {
-	b, err := os.ReadFile(filepath.Join(home, networkFile))
+	b, err := userfile.ReadFile(filepath.Join(home, networkFile), network.MaxFileBytes)
 	if err != nil {
 		return nil, fmt.Errorf("reading the network file: %w", err)
 	}

@@ -313,9 +313,13 @@ func (r *running) load() (err error) {
 	if r.file, err = loadNetwork(r.home); err != nil {
 		return err
 	}
+	if err := rehome(r.home); err != nil {
+		return err
+	}
 	if err := r.checkCode(); err != nil {
 		return err
 	}
+
 	wallets, err := loadWallets(r.home)
 	if err != nil {
 		return err

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // An Error is a fault in the content of a file. It does not name the file.
@@ -12,7 +14,11 @@ type Error struct {
 	Line, Column int    // Both count from 1, and are 0 where they are not known. Columns count characters.
 	Path         string // Path is the place in a JSON value, such as members[0].weight, or empty.
 	Problem      string
+	Have         Kind // Have is the kind of a JSON value that is of the wrong kind, or empty.
 }
+
+// Is reports whether target is the class of the error.
+func (*Error) Is(target error) bool { return target == usererr.Input }
 
 // Error returns the place and the problem.
 func (e *Error) Error() string {

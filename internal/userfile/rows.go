@@ -63,7 +63,7 @@ func (r *rowReader) nextLine() (string, error) {
 	case !more:
 		return "", io.EOF
 	}
-	return string(withoutColours(fromWindows(r.lines.Bytes()))), nil
+	return string(withoutColours(FromWindows(r.lines.Bytes()))), nil
 }
 
 // next returns the cells of the next row, trimmed, or io.EOF. They are valid until the next call.

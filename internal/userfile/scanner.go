@@ -2,6 +2,7 @@ package userfile
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -104,7 +105,8 @@ func (s *Scanner) Errorf(format string, args ...any) error {
 			path.WriteString("." + name)
 		}
 	}
-	return &Error{s.startLine, s.startColumn, strings.TrimPrefix(path.String(), "."), fmt.Sprintf(format, args...)}
+	return &Error{Line: s.startLine, Column: s.startColumn, Path: strings.TrimPrefix(path.String(), "."),
+		Problem: fmt.Sprintf(format, args...)}
 }
 
 // next skips blanks, marks the place and returns the next byte, or 0 at the end.
@@ -202,7 +204,12 @@ func (s *Scanner) Want(what string) error {
 	if kind == End || kind == Invalid {
 		return s.unexpected(what)
 	}
-	return s.Errorf("want %s, have %s", what, kind)
+
+	err := s.Errorf("want %s, have %s", what, kind)
+	if e, ok := errors.AsType[*Error](err); ok {
+		e.Have = kind
+	}
+	return err
 }
 
 // unexpected returns the error for the character at the mark. It shows at most that character.
@@ -211,7 +218,7 @@ func (s *Scanner) unexpected(want string) error {
 	r, size := utf8.DecodeRune(b)
 	switch {
 	case len(b) == 0 && s.values == 0 && len(s.path) == 0:
-		return s.Errorf("the text ends too early: it is empty")
+		return s.Errorf("the text ends too early: it is empty; is this the right file?")
 	case len(b) == 0:
 		return s.Errorf("the text ends too early; was all of it copied?")
 	case r == 0, r == utf8.RuneError && size == 1:

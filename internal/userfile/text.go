@@ -65,9 +65,9 @@ func Decode(b []byte) []byte {
 	return bytes.TrimLeft(b, byteOrderMark)
 }
 
-// fromWindows returns a line that is not UTF-8 as Windows-1252 means it. It returns other lines
+// FromWindows returns a line that is not UTF-8 as Windows-1252 means it. It returns other lines
 // as they are.
-func fromWindows(line []byte) []byte {
+func FromWindows(line []byte) []byte {
 	if !utf8.Valid(line) {
 		line, _ = charmap.Windows1252.NewDecoder().Bytes(line) // Every byte has a character.
 	}
@@ -90,7 +90,7 @@ func Text(b []byte) ([]byte, error) {
 
 	out := make([]byte, 0, len(b))
 	for line := range bytes.Lines(b) {
-		line = withoutColours(fromWindows(line))
+		line = withoutColours(FromWindows(line))
 		if isCopied(line) {
 			line = line[len(bytes.TrimSuffix(line, []byte("\n"))):]
 		}

@@ -138,7 +138,7 @@ func (d *decoder) structure(v reflect.Value) error {
 
 		lower := strings.ToLower(string(name))
 		if _, ok := fields[lower]; ok {
-			return d.Errorf("unknown field; write %s", lower)
+			return d.Errorf("this is not a field; write %s", lower)
 		}
 		if !d.lenient {
 			return d.Errorf("unknown field")

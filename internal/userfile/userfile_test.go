@@ -161,7 +161,7 @@ func TestUnmarshalNamesPlaceAndCause(t *testing.T) {
 		`{"open":1}`:                                "open: want true or false",
 		`{"open":True}`:                             "want true or false, have 'T'",
 		`{"open":null}`:                             "open: it is null",
-		`{"Open":true}`:                             "line 1, column 2: Open: unknown field; write open",
+		`{"Open":true}`:                             "line 1, column 2: Open: this is not a field; write open",
 		`{"ages":{"bob":1,"b\u006fb":2}}`:           "ages.bob: the field is there twice",
 		`{"ages":{` + many.String() + `"n19":1}}`:   "ages.n19: the field is there twice",
 		"// note\n{}":                               "JSON has no comments",

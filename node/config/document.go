@@ -102,6 +102,7 @@ func split(text string) (*document, error) {
 		case r == '#' && p.open && p.depth > 0:
 			s := &p.statements[len(p.statements)-1]
 			s.comments = append(s.comments, token)
+
 		case r >= utf8.RuneSelf && userfile.IsBlank(r):
 			token = " "
 		case r != '#' && !userfile.IsBlank(r):

@@ -36,6 +36,7 @@ func TestSettingsAsPeopleWriteThem(t *testing.T) {
 			t.Errorf("%q: got %v, want no error", c.text, err)
 			continue
 		}
+
 		if f, _ := settable(c.key); !reflect.DeepEqual(f.Value(&loaded.Config), c.want) {
 			t.Errorf("%q: got %#v, want %#v", c.text, f.Value(&loaded.Config), c.want)
 		}

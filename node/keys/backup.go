@@ -1,14 +1,13 @@
 package keys
 
 import (
-	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
-	"filippo.io/age/armor"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // files are a node's key files, in the order in which they are written.
@@ -17,19 +16,18 @@ func files() []string { return []string{MemberFile, VRFFile, FeePayerFile} }
 // Backup returns a node's keys as one text that age decrypts with the passphrase. The text can be shown on a screen and copied. It does not
 // contain the vote log, because an old log is useless; a member without its log does not vote for a height.
 func Backup(dir string, ask Passphrase, passphrase string, work int) ([]byte, error) {
-	if _, err := Load(dir, ask); err != nil {
+	k, err := Load(dir, ask)
+	if err != nil {
+		return nil, err
+	}
+	vrf, err := open(filepath.Join(dir, VRFFile), ask)
+	if err != nil {
 		return nil, err
 	}
 
-	all := map[string]string{}
-	for _, name := range files() {
-		b, err := open(filepath.Join(dir, name), ask)
-		if err != nil {
-			return nil, err
-		}
-		all[name] = string(b)
+	all := map[string]string{
+		MemberFile: string(solanaText(k.Member)), FeePayerFile: string(solanaText(k.FeePayer)), VRFFile: keyText(vrf) + "\n",
 	}
-
 	b, err := json.Marshal(all)
 	if err != nil {
 		return nil, fmt.Errorf("a backup: %w", err)
@@ -47,9 +45,9 @@ func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error)
 	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
 		return nil, fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", dir, ErrExists)
 	}
-	if len(backup) > maxFile || !sealed(backup) || !bytes.Contains(backup, []byte(armor.Footer)) {
-		return nil, fmt.Errorf("the backup: %w: it is not what `paradox keys backup` printed, from its first line to its "+
-			"last", ErrDamaged)
+	if len(backup) > maxFile || !sealed(backup) {
+		return nil, usererr.Mark(ErrDamaged,
+			errors.New("the backup is not what `paradox keys backup` printed, from its first line to its last"))
 	}
 
 	text, err := unseal("the backup", backup, ask, work)
@@ -57,6 +55,9 @@ func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error)
 		return nil, err
 	}
 
+	if _, err := parseKeypair(text); err == nil {
+		return nil, fmt.Errorf("the backup: %w: it is one sealed key, which --key takes, and not a node's keys", ErrForm)
+	}
 	all := map[string]string{}
 	if err := json.Unmarshal(text, &all); err != nil || len(all) != len(files()) {
 		return nil, fmt.Errorf("the backup: %w: it holds no node's keys", ErrDamaged)

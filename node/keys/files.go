@@ -3,11 +3,12 @@ package keys
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"runtime"
 	"syscall"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // private returns an error if users other than the owner can access a path. Windows has no permission bits; there the profile's ACL applies.
@@ -33,16 +34,7 @@ func read(path string) ([]byte, error) {
 	if err := private(path, 0o600); err != nil {
 		return nil, err
 	}
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	b, err := io.ReadAll(io.LimitReader(f, maxFile))
-	if err != nil {
-		return nil, fmt.Errorf("reading %s: %w", path, err)
-	}
-	return b, nil
+	return userfile.ReadFile(path, maxFile)
 }
 
 // write makes the file and syncs it: a key that is used before it is on disk is lost with the power.

@@ -11,16 +11,13 @@ import (
 	"crypto/ed25519"
 	"crypto/rand"
 	"encoding/hex"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 
-	"github.com/gagliardetto/solana-go/base58"
 	"github.com/libp2p/go-libp2p/core/crypto"
 	"github.com/libp2p/go-libp2p/core/peer"
 
@@ -47,8 +44,11 @@ var (
 	ErrDamaged     = usererr.Unusable.Errorf("damaged")
 )
 
-// maxFile bounds what is read of a key file: a Solana keypair is at most 257 bytes plus spaces, sealed four times that.
-const maxFile = 4 << 10
+// ErrForm means that a file has a key, but not in a form that can be read.
+var ErrForm = usererr.Unusable.Errorf("a key in another form")
+
+// maxFile bounds a key file or a backup, which has about a kilobyte.
+const maxFile = 64 << 10
 
 // Keys are a node's keys.
 type Keys struct {
@@ -184,7 +184,10 @@ func open(path string, ask Passphrase) ([]byte, error) {
 
 func parseVRF(path string, b []byte) (*leader.SecretKey, error) {
 	var secret [32]byte
-	text := strings.TrimSpace(string(b))
+	text := keyText(b)
+	if _, err := parseKeypair(b); err == nil {
+		return nil, fmt.Errorf("%s: %w: it is a Solana keypair, and a VRF key has 64 hex digits", path, ErrForm)
+	}
 	if n, err := hex.Decode(secret[:], []byte(text[:min(len(text), 64)])); err != nil || n != 32 || len(text) != 64 {
 		return nil, fmt.Errorf("%s: %w: it is not 64 hex digits; restore it from your backup", path, ErrDamaged)
 	}
@@ -196,48 +199,18 @@ func parseVRF(path string, b []byte) (*leader.SecretKey, error) {
 }
 
 // LoadSolana reads a Solana keypair file, which must be private to its owner, and may be sealed. It takes the JSON list of
-// solana-keygen and the base58 text that browser wallets such as Phantom export.
+// solana-keygen, the base58 text that browser wallets export, and the same bytes in hex or base64.
 func LoadSolana(path string, ask Passphrase) (ed25519.PrivateKey, error) {
 	b, err := open(path, ask)
 	if err != nil {
 		return nil, err
 	}
-	raw, ok := parseKeypair(b)
-	if !ok {
-		return nil, fmt.Errorf("%s: %w: it is not a Solana keypair (a JSON list of 64 bytes, or their base58 text); "+
-			"restore it from your backup", path, ErrDamaged)
-	}
-	key := ed25519.NewKeyFromSeed(raw[:ed25519.SeedSize])
-	if !key.Equal(ed25519.PrivateKey(raw)) {
-		return nil, fmt.Errorf("%s: %w: its public half does not belong to its secret half; restore it from your backup",
-			path, ErrDamaged)
+
+	key, err := parseKeypair(b)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	return key, nil
-}
-
-// parseKeypair reads the 64 bytes of seed and public key as solana-keygen writes them, a JSON list, or as browser wallets export
-// them, base58.
-func parseKeypair(b []byte) ([]byte, bool) {
-	text := strings.Trim(strings.TrimSpace(string(b)), `"`)
-	if raw, err := base58.Decode(text); err == nil && len(raw) == ed25519.PrivateKeySize {
-		return raw, true
-	}
-	return parseList(b)
-}
-
-func parseList(b []byte) ([]byte, bool) {
-	var list []uint16 // of []uint8 encoding/json would make base64
-	if err := json.Unmarshal(b, &list); err != nil || len(list) != ed25519.PrivateKeySize {
-		return nil, false
-	}
-	raw := make([]byte, len(list))
-	for i, n := range list {
-		if n > 0xff {
-			return nil, false
-		}
-		raw[i] = byte(n)
-	}
-	return raw, true
 }
 
 // WriteSolana writes a Solana keypair file, 0600, and overwrites nothing.

@@ -1,19 +1,18 @@
 package keys
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"strings"
 
 	"filippo.io/age"
 	"filippo.io/age/armor"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // A key file may be sealed: its text encrypted to a passphrase by age (scrypt), in age's armour. `age -d` opens it and
@@ -37,15 +36,43 @@ const (
 	maxPassphrase = 1 << 10
 )
 
+// binaryHeader begins a file of age without armour.
+const binaryHeader = "age-encryption.org/"
+
 // sealed reports whether a text is encrypted by age, with or without armour.
 func sealed(b []byte) bool {
-	return bytes.HasPrefix(bytes.TrimSpace(b), []byte(armor.Header)) || bytes.HasPrefix(b, []byte("age-encryption.org/"))
+	_, found := userfile.AgeArmour(b)
+	return found || bytes.HasPrefix(b, []byte(binaryHeader))
+}
+
+// unarmour returns the file of age in a sealed text.
+func unarmour(b []byte) ([]byte, error) {
+	if !bytes.HasPrefix(b, []byte(binaryHeader)) {
+		text, _ := userfile.AgeArmour(b)
+		if text == nil {
+			return nil, fmt.Errorf("%w: its last line, %s, is missing; copy all of it", ErrDamaged, armor.Footer)
+		}
+
+		var err error
+		if b, err = io.ReadAll(armor.NewReader(bytes.NewReader(text))); err != nil {
+			return nil, fmt.Errorf("%w: characters are missing or changed; copy it again", ErrDamaged)
+		}
+	}
+
+	if bytes.Contains(b, []byte("\n-> X25519 ")) || bytes.Contains(b, []byte("\n-> ssh-")) {
+		return nil, fmt.Errorf("%w: it is encrypted to a recipient, not a passphrase; open it with age -d -i", ErrForm)
+	}
+	return b, nil
 }
 
 // unseal returns the text of a file, decrypted if it is sealed. It refuses work factors above work.
 func unseal(path string, b []byte, ask Passphrase, work int) ([]byte, error) {
 	if !sealed(b) {
 		return b, nil
+	}
+	b, err := unarmour(b)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
 	}
 	if ask == nil {
 		return nil, fmt.Errorf("%s: %w; pass --passphrase-file FILE (or /dev/fd/N for an open descriptor), or run it at a "+
@@ -57,18 +84,17 @@ func unseal(path string, b []byte, ask Passphrase, work int) ([]byte, error) {
 		return nil, fmt.Errorf("the passphrase of %s: %w", path, err)
 	}
 
-	id, err := age.NewScryptIdentity(pass)
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w: it is empty", path, ErrPassphrase)
+	var identities []age.Identity
+	for _, spelling := range spellings(pass) {
+		id, err := age.NewScryptIdentity(spelling)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w: it is empty", path, ErrPassphrase)
+		}
+		id.SetMaxWorkFactor(work)
+		identities = append(identities, id)
 	}
 
-	id.SetMaxWorkFactor(work)
-	var in io.Reader = bytes.NewReader(b)
-	if bytes.HasPrefix(bytes.TrimSpace(b), []byte(armor.Header)) {
-		in = armor.NewReader(bytes.NewReader(bytes.TrimSpace(b)))
-	}
-
-	text, err := age.Decrypt(in, id)
+	text, err := age.Decrypt(bytes.NewReader(b), identities...)
 	if none := (*age.NoIdentityMatchError)(nil); errors.As(err, &none) {
 		return nil, fmt.Errorf("%s: %w", path, ErrPassphrase)
 	}
@@ -86,7 +112,7 @@ func unseal(path string, b []byte, ask Passphrase, work int) ([]byte, error) {
 
 // seal encrypts the text of a key file.
 func seal(text []byte, passphrase string, work int) ([]byte, error) {
-	to, err := age.NewScryptRecipient(passphrase)
+	to, err := age.NewScryptRecipient(CleanPassphrase(passphrase))
 	if err != nil {
 		return nil, fmt.Errorf("a passphrase: %w", err)
 	}
@@ -119,10 +145,12 @@ func Seal(path, passphrase string, work int) error {
 		return fmt.Errorf("%s: %w already", path, ErrSealed)
 	}
 
-	if _, ok := parseKeypair(b); !ok {
-		if _, err := parseVRF(path, b); err != nil {
-			return fmt.Errorf("%s: %w: it is neither a Solana keypair nor a VRF key; nothing was changed", path, ErrDamaged)
-		}
+	if key, err := parseKeypair(b); err == nil {
+		b = solanaText(key)
+	} else if _, notVRF := parseVRF(path, b); notVRF == nil {
+		b = []byte(keyText(b) + "\n")
+	} else {
+		return fmt.Errorf("%s: %w; nothing was changed", path, err)
 	}
 
 	b, err = seal(b, passphrase, work)
@@ -137,36 +165,4 @@ func Seal(path, passphrase string, work int) error {
 	}
 
 	return syncDir(filepath.Dir(path))
-}
-
-// PassphraseFile returns the passphrase in the first line of a file. A file on disk must be private. A pipe, such as /dev/fd/3, is not checked.
-func PassphraseFile(path string) (string, error) {
-	info, err := os.Stat(path)
-	if err != nil {
-		return "", fmt.Errorf("the file with the passphrase: %w", err)
-	}
-
-	if info.Mode().IsRegular() {
-		if err := private(path, 0o600); err != nil {
-			return "", err
-		}
-	}
-
-	f, err := os.Open(path)
-	if err != nil {
-		return "", fmt.Errorf("the file with the passphrase: %w", err)
-	}
-
-	defer f.Close()
-	line, err := bufio.NewReader(io.LimitReader(f, maxPassphrase+1)).ReadString('\n') // A pipe may stay open.
-	if err != nil && !errors.Is(err, io.EOF) {
-		return "", fmt.Errorf("reading %s: %w", path, err)
-	}
-
-	line = strings.TrimSuffix(strings.TrimSuffix(line, "\n"), "\r")
-	if line == "" || len(line) > maxPassphrase {
-		return "", fmt.Errorf("%s: %w: its first line must have 1 to %d bytes", path, ErrPassphrase, maxPassphrase)
-	}
-
-	return line, nil
 }
