@@ -19,17 +19,23 @@ def base58(data: bytes) -> str:
     return "1" * (len(data) - len(data.lstrip(b"\0"))) + digits
 
 
+def _shown(text: object) -> str:
+    """Returns a wrong text for an error, unless it is so long that it may be a secret key."""
+    text = str(text)
+    return repr(text) if len(text) <= 48 else f"({len(text)} characters, not shown)"
+
+
 def unbase58(text: str, size: int) -> bytes:
     """Reads base58 of exactly `size` bytes."""
     if not isinstance(text, str) or len(text) > 2 * size or not re.fullmatch(f"[{_BASE58}]+", text):
-        raise EncodingError(f"{str(text)[:100]!r} is not base58 of {size} bytes")
+        raise EncodingError(f"{_shown(text)} is not base58 of {size} bytes")
     value = 0
     for char in text:
         value = value * 58 + _BASE58.index(char)
     zeros = len(text) - len(text.lstrip("1"))
     data = b"\0" * zeros + value.to_bytes((value.bit_length() + 7) // 8)
     if len(data) != size:
-        raise EncodingError(f"{text[:100]!r} is base58 of {len(data)} bytes, {size} are wanted")
+        raise EncodingError(f"{_shown(text)} is base58 of {len(data)} bytes, {size} are wanted")
     return data
 
 

@@ -1,13 +1,15 @@
 """The network file: whom to believe (docs/spec/network.md)."""
 
 import hashlib
-import json
 from dataclasses import dataclass
 from typing import Any
 
 from . import encoding as enc
+from ._files import parse_json
 from .errors import EncodingError
 from .intent import Mint, Network
+
+_MAX_BYTES = 256 << 10
 
 
 @dataclass(frozen=True)
@@ -61,10 +63,12 @@ def rest(f: dict[str, Any]) -> bytes:
     })
 
 
-def parse_network(source: str) -> NetworkFile:
+def parse_network(source: str | bytes) -> NetworkFile:
     """Reads a network file. It checks the form and that the hash can be computed; the caller must trust the source of the file."""
+    if len(source) > _MAX_BYTES:
+        raise EncodingError(f"network file: it is too large: the limit is {_MAX_BYTES >> 10} KiB")
+    f = parse_json("network file", source)
     try:
-        f = json.loads(source)
         if f["version"] != 2:
             raise EncodingError(f"network file: version {f['version']} is unknown; use a newer release")
         members = tuple(Member(m["name"], m["key"], m["vrf"], m["weight"]) for m in f["members"])
@@ -74,12 +78,14 @@ def parse_network(source: str) -> NetworkFile:
         parts += [f["gap"].to_bytes(4, "little"), enc.unbase58(f["fee_owner"], 32), hashlib.sha256(rest(f)).digest()]
         mints = tuple(Mint(m["mint"], m["symbol"], m["decimals"]) for m in f["mints"])
         network = Network(f["name"], enc.base58(hashlib.sha256(b"".join(parts)).digest()), mints, f["fee_bps"], f["max_age"])
-    except (KeyError, TypeError, ValueError, AttributeError, OverflowError) as error:
-        raise EncodingError(f"network file: {error!r}; compare it with docs/spec/network.md") from error
+    except KeyError as error:
+        raise EncodingError(f"network file: the field {error} is missing; see docs/spec/network.md") from error
+    except (TypeError, ValueError, AttributeError, OverflowError) as error:
+        raise EncodingError("network file: a field has the wrong type or range; `paradox network show` names it") from error
     return NetworkFile(members, network, f)
 
 
 def read_network(path: str) -> NetworkFile:
     """Reads a network file from disk."""
-    with open(path, encoding="utf-8") as file:
-        return parse_network(file.read())
+    with open(path, "rb") as file:
+        return parse_network(file.read(_MAX_BYTES + 1))

@@ -1,6 +1,5 @@
 """Ed25519 by the network's rule (docs/spec/intent.md), which is Solana's."""
 
-import json
 import os
 import stat
 
@@ -8,6 +7,7 @@ from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey, Ed25519PublicKey
 from cryptography.hazmat.primitives.serialization import Encoding, PublicFormat
 
+from . import _keyfile
 from .encoding import base58
 from .errors import ParadoxError
 
@@ -48,18 +48,18 @@ class Keypair:
         self.address = base58(self.public)
 
     @classmethod
-    def read(cls, path: str) -> "Keypair":
-        """Reads a Solana keypair file, a JSON list of 64 bytes. A file that other users can read is refused."""
-        with open(path, encoding="utf-8") as file:
+    def read(cls, path: str, *, passphrase: str | None = None) -> "Keypair":
+        """Reads a key file in any form that the command line reads; a sealed one needs its passphrase.
+
+        A file that other users can read is refused."""
+        with open(path, "rb") as file:
             if os.name == "posix" and os.fstat(file.fileno()).st_mode & (stat.S_IRWXG | stat.S_IRWXO):
                 raise ParadoxError(f"{path} can be read by other users; run: chmod 600 {path}")
-            secret = json.load(file)
-        if not isinstance(secret, list) or len(secret) != 64 or not all(isinstance(b, int) and 0 <= b < 256 for b in secret):
-            raise ParadoxError(f"{path} is no Solana keypair file: a JSON list of 64 bytes is wanted")
-        pair = cls(bytes(secret[:32]))
-        if pair.public != bytes(secret[32:]):
-            raise ParadoxError(f"{path}: the public half does not belong to the secret half")
-        return pair
+            data = file.read(_keyfile.MAX_BYTES + 1)
+        try:
+            return cls(_keyfile.parse_seed(data, passphrase))
+        except ParadoxError as error:
+            raise ParadoxError(f"{path}: {error}") from None
 
     def sign(self, message: bytes) -> bytes:
         """Returns the 64 bytes of the signature."""

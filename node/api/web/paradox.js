@@ -261,7 +261,7 @@ function parseKey(text3) {
 function keyBytes(key) {
   const bytes = decodeBase58(key, 32);
   if (bytes === void 0) {
-    throw new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_KEY, { text: String(key) });
+    throw new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_KEY, { text: String(key).replace(/^[^]{49,}/, "(not shown: it may be a secret)") });
   }
   return bytes;
 }
@@ -322,6 +322,21 @@ function idDigest(id) {
     throw new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_ID, { text: String(id) });
   }
   return bytes.slice(4);
+}
+
+// packages/core/dist/filetext.js
+var copiedLine = /^[ \t]*(?:```|~~~|[$%❯](?: |$)|(?:PS |[A-Z]:\\)[^>"\n]*>|\[?[\w.-]+@[\w.-]+[: ][^$#%",;\n]*[$#%](?: |$)).*/gm;
+var colourCode = /\x1b\[[0-9;]*[mK]/g;
+function fileText(source) {
+  let text3 = source;
+  if (typeof text3 !== "string") {
+    const [a, b] = text3;
+    text3 = new TextDecoder(a === 255 || b === 0 ? "utf-16le" : a === 254 || a === 0 ? "utf-16be" : "utf-8").decode(text3);
+  }
+  return text3.replace(/^\ufeff+/, "").replace(/\r\n?/g, "\n").replace(colourCode, "").replace(copiedLine, "");
+}
+function jsonText(source) {
+  return fileText(source).replace(/"(?:[^"\\\n]+|\\.)*"?|[“”„]([^"“”„\n]*)["“”„]|[\p{Cf}\p{Zs}]/gu, (token, inner) => token[0] === '"' ? token : inner === void 0 ? " " : `"${inner}"`);
 }
 
 // node_modules/@noble/hashes/_u64.js
@@ -2776,6 +2791,7 @@ var JsonObject = class {
   }
 };
 var deepest2 = 32;
+var mostValues = 2e5;
 var JsonFault = class extends Error {
 };
 function readJson(text3) {
@@ -2787,12 +2803,16 @@ function readJson(text3) {
 var JsonReader = class {
   text;
   at = 0;
+  values = 0;
   constructor(text3) {
     this.text = text3;
   }
   value(depth) {
     if (depth === 0) {
-      throw new JsonFault("it is nested too deep");
+      throw this.fault("it is nested too deep");
+    }
+    if (++this.values > mostValues) {
+      throw this.fault("there are too many values");
     }
     this.space();
     switch (this.text[this.at]) {
@@ -2809,8 +2829,12 @@ var JsonReader = class {
   end() {
     this.space();
     if (this.at < this.text.length) {
-      throw new JsonFault("something follows the JSON value");
+      throw this.fault("something follows the JSON value");
     }
+  }
+  fault(problem2) {
+    const lines = this.text.slice(0, this.at).split("\n");
+    return new JsonFault(`line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${problem2}`);
   }
   space() {
     while (" 	\n\r".includes(this.text[this.at] ?? "x")) {
@@ -2822,7 +2846,7 @@ var JsonReader = class {
     this.space();
     const c = this.text[this.at] ?? "";
     if (c === "" || !of.includes(c)) {
-      throw new JsonFault(`one of ${of} is wanted at character ${this.at}`);
+      throw this.fault(`one of ${of} is wanted`);
     }
     this.at++;
     return c;
@@ -2838,7 +2862,7 @@ var JsonReader = class {
     do {
       this.space();
       if (this.text[this.at] !== '"') {
-        throw new JsonFault(`a name is wanted at character ${this.at}`);
+        throw this.fault("a name is wanted");
       }
       const name = this.string();
       this.mark(":");
@@ -2862,7 +2886,7 @@ var JsonReader = class {
   string() {
     const match = sticky(/"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y, this.text, this.at);
     if (match === void 0) {
-      throw new JsonFault(`a string that is not JSON at character ${this.at}`);
+      throw this.fault("a string that is not JSON");
     }
     this.at += match.length;
     return JSON.parse(match);
@@ -2870,7 +2894,7 @@ var JsonReader = class {
   word() {
     const match = sticky(/true|false|null|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?/y, this.text, this.at);
     if (match === void 0) {
-      throw new JsonFault(`a value is wanted at character ${this.at}`);
+      throw this.fault("a value is wanted");
     }
     this.at += match.length;
     return match === "true" ? true : match === "false" ? false : match === "null" ? null : new JsonNumber(match);
@@ -2965,13 +2989,12 @@ var Section = class {
   }
 };
 function parseNetworkFile(source) {
-  const text3 = typeof source === "string" ? source : new TextDecoder("utf-8", { ignoreBOM: true }).decode(source);
-  if (utf8Bytes(text3).length > maxNetworkFileBytes) {
+  if (source.length > maxNetworkFileBytes) {
     throw invalid("file", "is too long", "is this the right file?");
   }
   let value;
   try {
-    value = readJson(text3);
+    value = readJson(jsonText(source));
   } catch (error) {
     throw error instanceof JsonFault ? new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_JSON, { what: "network file", detail: error.message }) : error;
   }
@@ -6867,6 +6890,7 @@ function* readCar(bytes) {
 
 // packages/core/dist/proof/verify.js
 var maxProofBytes = 64 << 20;
+var maxReceiptBytes = 16 << 20;
 function unreadable2(detail) {
   return new ParadoxError(PARADOX_ERROR__PROOF__UNREADABLE, { detail });
 }
@@ -6899,9 +6923,14 @@ function decided(file, { certificate, epochs }) {
 }
 var notFinal2 = (height) => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
 function readReceipt(data) {
+  if (data.length > maxReceiptBytes) {
+    throw unreadable2(`it is larger than ${maxReceiptBytes >> 20} MiB, which no receipt is`);
+  }
   let value;
   try {
-    value = JSON.parse(new TextDecoder().decode(data));
+    const text3 = jsonText(data);
+    readJson(text3);
+    value = JSON.parse(text3);
   } catch (cause) {
     throw unreadable2(`it is no receipt: ${reasonOf(cause)}`);
   }
@@ -6979,8 +7008,7 @@ function* proofSteps(file, data) {
   if (data.length > maxProofBytes) {
     throw unreadable2(`it is larger than ${maxProofBytes >> 20} MiB, which no receipt or batch is`);
   }
-  const first = data.find((byte) => byte !== 32 && (byte < 9 || byte > 13));
-  return first === 123 ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
+  return /^\s*\{/.test(jsonText(data.subarray(0, 4096))) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
 }
 
 // node_modules/uqr/dist/index.mjs

@@ -1,24 +1,34 @@
+import { createReadStream } from 'node:fs';
 import { mkdir, open, readFile, readdir, rename, unlink } from 'node:fs/promises';
 import { createHash, randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 
-import { PARADOX_ERROR__SIGNER__INVALID_SECRET, ParadoxError, createKeypairSigner, parseNetworkFile } from '@phantom-paradox/core';
+import { maxNetworkFileBytes, parseNetworkFile } from '@phantom-paradox/core';
 import type { NetworkFile, Signer } from '@phantom-paradox/core';
 
+import { maxKeyFileBytes, parseKeyFile } from './keyfile.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
+
+/** Reads a file up to one byte beyond a limit. */
+async function readAtMost(path: string, limit: number): Promise<Buffer> {
+  const parts: Buffer[] = [];
+  for await (const part of createReadStream(path, { end: limit })) {
+    parts.push(part as Buffer);
+  }
+  return Buffer.concat(parts);
+}
 
 /** Reads a network file. */
 export async function readNetworkFile(path: string): Promise<NetworkFile> {
-  return parseNetworkFile(await readFile(path, 'utf8'));
+  return parseNetworkFile(await readAtMost(path, maxNetworkFileBytes));
 }
 
-/** Reads a Solana keypair file: a JSON list of 64 bytes. */
-export async function readKeypairFile(path: string): Promise<Signer> {
-  const value: unknown = JSON.parse(await readFile(path, 'utf8'));
-  if (!Array.isArray(value) || !value.every((b) => Number.isInteger(b) && (b as number) >= 0 && (b as number) <= 255)) {
-    throw new ParadoxError(PARADOX_ERROR__SIGNER__INVALID_SECRET, { detail: `${path} is no list of 64 bytes; a Solana keypair file is wanted` });
-  }
-  return createKeypairSigner(value as number[]);
+/** Reads a key file in any form that the command line reads: a JSON list of 64 bytes, their base58 text, or sealed. */
+export async function readKeypairFile(path: string, options: { readonly passphrase?: string | undefined }): Promise<Signer>;
+/** Reads a key file that is not sealed. */
+export async function readKeypairFile(path: string): Promise<Signer>;
+export async function readKeypairFile(path: string, options?: { readonly passphrase?: string | undefined }): Promise<Signer> {
+  return parseKeyFile(path, await readAtMost(path, maxKeyFileBytes), options?.passphrase);
 }
 
 /**

@@ -171,7 +171,7 @@ export function parseKey(text: string): Key {
 export function keyBytes(key: string): Uint8Array {
   const bytes = decodeBase58(key, 32);
   if (bytes === undefined) {
-    throw new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_KEY, { text: String(key) });
+    throw new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_KEY, { text: String(key).replace(/^[^]{49,}/, '(not shown: it may be a secret)') });
   }
   return bytes;
 }

@@ -13,6 +13,8 @@ export type JsonValue = string | boolean | null | JsonNumber | JsonObject | read
 
 // Deeper than any format of Paradox; it bounds the recursion.
 const deepest = 32;
+// A receipt has this many after a thousand changes of the largest committee.
+const mostValues = 200_000;
 
 /** What is wrong with a JSON text; callers turn it into an error of their own. */
 export class JsonFault extends Error {}
@@ -30,12 +32,16 @@ export function readJson(text: string): JsonValue {
 
 class JsonReader {
   private at = 0;
+  private values = 0;
 
   constructor(private readonly text: string) {}
 
   value(depth: number): JsonValue {
     if (depth === 0) {
-      throw new JsonFault('it is nested too deep');
+      throw this.fault('it is nested too deep');
+    }
+    if (++this.values > mostValues) {
+      throw this.fault('there are too many values');
     }
     this.space();
     switch (this.text[this.at]) {
@@ -53,8 +59,13 @@ class JsonReader {
   end(): void {
     this.space();
     if (this.at < this.text.length) {
-      throw new JsonFault('something follows the JSON value');
+      throw this.fault('something follows the JSON value');
     }
+  }
+
+  private fault(problem: string): JsonFault {
+    const lines = this.text.slice(0, this.at).split('\n');
+    return new JsonFault(`line ${lines.length}, column ${(lines.at(-1)?.length ?? 0) + 1}: ${problem}`);
   }
 
   private space(): void {
@@ -68,7 +79,7 @@ class JsonReader {
     this.space();
     const c = this.text[this.at] ?? '';
     if (c === '' || !of.includes(c)) {
-      throw new JsonFault(`one of ${of} is wanted at character ${this.at}`);
+      throw this.fault(`one of ${of} is wanted`);
     }
     this.at++;
     return c;
@@ -85,7 +96,7 @@ class JsonReader {
     do {
       this.space();
       if (this.text[this.at] !== '"') {
-        throw new JsonFault(`a name is wanted at character ${this.at}`);
+        throw this.fault('a name is wanted');
       }
       const name = this.string();
       this.mark(':');
@@ -111,7 +122,7 @@ class JsonReader {
   private string(): string {
     const match = sticky(/"(?:[^"\\\u0000-\u001f]|\\(?:["\\/bfnrt]|u[0-9a-fA-F]{4}))*"/y, this.text, this.at);
     if (match === undefined) {
-      throw new JsonFault(`a string that is not JSON at character ${this.at}`);
+      throw this.fault('a string that is not JSON');
     }
     this.at += match.length;
     return JSON.parse(match) as string;
@@ -120,7 +131,7 @@ class JsonReader {
   private word(): JsonValue {
     const match = sticky(/true|false|null|-?(?:0|[1-9][0-9]*)(?:\.[0-9]+)?(?:[eE][+-]?[0-9]+)?/y, this.text, this.at);
     if (match === undefined) {
-      throw new JsonFault(`a value is wanted at character ${this.at}`);
+      throw this.fault('a value is wanted');
     }
     this.at += match.length;
     return match === 'true' ? true : match === 'false' ? false : match === 'null' ? null : new JsonNumber(match);

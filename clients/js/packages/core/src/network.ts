@@ -7,6 +7,7 @@ import { PARADOX_ERROR__ENCODING__INVALID_JSON, PARADOX_ERROR__NETWORK__INVALID_
 import { ParadoxError } from './errors.js';
 import { foundingFault } from './founding.js';
 import type { FoundingSignature } from './founding.js';
+import { jsonText } from './filetext.js';
 import { JsonFault, JsonNumber, JsonObject, readJson } from './json.js';
 import type { JsonValue } from './json.js';
 import { isOnCurve, isSmallOrder } from './signature.js';
@@ -144,13 +145,12 @@ class Section {
 
 /** Reads and validates a network file. Throws PARADOX_ERROR__NETWORK__INVALID_FILE with the field at fault. */
 export function parseNetworkFile(source: string | Uint8Array): NetworkFile {
-  const text = typeof source === 'string' ? source : new TextDecoder('utf-8', { ignoreBOM: true }).decode(source);
-  if (utf8Bytes(text).length > maxNetworkFileBytes) {
+  if (source.length > maxNetworkFileBytes) {
     throw invalid('file', 'is too long', 'is this the right file?');
   }
   let value: JsonValue;
   try {
-    value = readJson(text);
+    value = readJson(jsonText(source));
   } catch (error) {
     throw error instanceof JsonFault ? new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_JSON, { what: 'network file', detail: error.message }) : error;
   }

@@ -2,6 +2,8 @@ import { encodeHex } from '../bytes.js';
 import { verifyDecision } from '../certificate.js';
 import { PARADOX_ERROR__PROOF__INVALID, PARADOX_ERROR__PROOF__UNREADABLE } from '../codes.js';
 import { ParadoxError, getErrorMessage, isParadoxError } from '../errors.js';
+import { jsonText } from '../filetext.js';
+import { readJson } from '../json.js';
 import { headerDigest } from '../header.js';
 import { intentFromJson } from '../intent/json.js';
 import { intentText } from '../intent/text.js';
@@ -19,6 +21,7 @@ export type { ProofProgress } from './archive.js';
 
 /** The longest file that is read, in bytes: a batch of 32 MiB with its certificates fits. */
 export const maxProofBytes = 64 << 20;
+const maxReceiptBytes = 16 << 20;
 
 /** What a file proves. The command `paradox receipt verify` tells the same in the same words. */
 export interface ProofReport {
@@ -85,9 +88,14 @@ const notFinal = (height: bigint): string => `that height ${height} is final on 
 
 /** Reads a receipt, or a node's answer about an intent, which has the receipt and the intent. */
 function readReceipt(data: Uint8Array): { receipt: Receipt; intent: unknown } {
+  if (data.length > maxReceiptBytes) {
+    throw unreadable(`it is larger than ${maxReceiptBytes >> 20} MiB, which no receipt is`);
+  }
   let value: unknown;
   try {
-    value = JSON.parse(new TextDecoder().decode(data));
+    const text = jsonText(data);
+    readJson(text); // It has bounds, and its errors have a place.
+    value = JSON.parse(text);
   } catch (cause) {
     throw unreadable(`it is no receipt: ${reasonOf(cause)}`);
   }
@@ -177,8 +185,7 @@ export function* proofSteps(file: NetworkFile, data: Uint8Array): Generator<Proo
   if (data.length > maxProofBytes) {
     throw unreadable(`it is larger than ${maxProofBytes >> 20} MiB, which no receipt or batch is`);
   }
-  const first = data.find((byte) => byte !== 0x20 && (byte < 0x09 || byte > 0x0d));
-  return first === 0x7b ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
+  return /^\s*\{/.test(jsonText(data.subarray(0, 4096))) ? verifyReceiptFile(file, data) : yield* verifyArchive(file, data);
 }
 
 /** Checks a file as {@link proofSteps} does, without a pause. */
