@@ -5,16 +5,12 @@
 package akash
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
-	"io"
 	"math"
 	"path"
 	"regexp"
 	"strings"
-
-	"gopkg.in/yaml.v3"
 )
 
 // SDL is a deployment description, version 2.0 or 2.1, as far as a node needs it. Other fields are rejected.
@@ -119,51 +115,6 @@ type Deployment struct {
 	Count   int    `yaml:"count"`
 }
 
-// Parse parses one SDL and rejects unknown fields.
-func Parse(b []byte) (*SDL, error) {
-	dec := yaml.NewDecoder(bytes.NewReader(b))
-	dec.KnownFields(true)
-	s := new(SDL)
-	if err := dec.Decode(s); err != nil {
-		return nil, fmt.Errorf("this is no deployment file: %s; `paradox akash sdl` prints one", explainYAML(err))
-	}
-	if err := dec.Decode(new(any)); !errors.Is(err, io.EOF) {
-		return nil, errors.New("SDL: holds more than one document; write one file for each")
-	}
-	return s, nil
-}
-
-// maxFaults is how many faults of a file are named at once: a file of another kind has one in each line.
-const maxFaults = 3
-
-// What the YAML library tells about Go types that the reader does not know.
-var (
-	unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
-	wrongKind    = regexp.MustCompile(`cannot unmarshal !!\S+( ` + "`" + `[^` + "`" + `]*` + "`" + `)? into \S+`)
-)
-
-// explainYAML returns the faults that a decoder found, without the names of types.
-func explainYAML(err error) string {
-	if errors.Is(err, io.EOF) {
-		return "it is empty"
-	}
-	typed, ok := errors.AsType[*yaml.TypeError](err)
-	if !ok {
-		return strings.TrimPrefix(err.Error(), "yaml: ")
-	}
-
-	var faults []string
-	for i, fault := range typed.Errors {
-		if i == maxFaults {
-			faults = append(faults, "…")
-			break
-		}
-		fault = unknownField.ReplaceAllString(fault, "$1 does not belong there")
-		faults = append(faults, wrongKind.ReplaceAllString(fault, "something else belongs there"))
-	}
-	return strings.Join(faults, ", ")
-}
-
 // What an SDL for a node is checked against.
 var (
 	size   = regexp.MustCompile(`^[1-9][0-9]*(Mi|Gi|Ti)$`)
@@ -222,6 +173,11 @@ func (p *problems) add(field, format string, args ...any) {
 	p.list = append(p.list, fmt.Errorf("SDL: %s: %s", field, fmt.Sprintf(format, args...)))
 }
 
+// namesFile reports whether a variable of a node holds the path of a secret, and not the secret.
+func namesFile(key, value string) bool {
+	return key == "PARADOX_P2P_TLS_KEY" && !strings.Contains(value, "PRIVATE KEY") || strings.HasPrefix(value, "file:/")
+}
+
 func (s *SDL) service(p *problems, at, name string, svc Service) {
 	if _, tag, ok := strings.Cut(path.Base(svc.Image), ":"); !ok || tag == "latest" {
 		p.add(at+".image", "%q has no tag of its own; an image that moves cannot be audited", svc.Image)
@@ -234,7 +190,7 @@ func (s *SDL) service(p *problems, at, name string, svc Service) {
 		case refers:
 		case strings.HasPrefix(value, reservedValue):
 			p.add(at+".env", "%s begins with %q, which Akash's Console keeps for references; say %s%s", key, reservedValue, secretScheme, key)
-		case secret.MatchString(key) && value != "":
+		case secret.MatchString(key) && value != "" && !namesFile(key, value):
 			p.add(at+".env", "%s looks like a secret, and stands in the clear; say %s=%s%s, or keep it on the volume", key, key, secretScheme, key)
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // StateFile is the name of a home's file about its deployment. It contains no secret.
@@ -102,7 +103,8 @@ func parseState(b []byte) (*State, error) {
 	}
 
 	s := new(State)
-	if err := json.Unmarshal(b, s); err != nil {
+	limits := userfile.Limits{Depth: maxDepth, Values: maxState, String: maxState}
+	if err := userfile.Unmarshal(b, s, userfile.Options{Limits: limits, Lenient: true}); err != nil {
 		return nil, err
 	}
 

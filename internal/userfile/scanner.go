@@ -64,10 +64,12 @@ type step struct {
 	from, to int // names[from:to] is the name of an object's member.
 }
 
+// bufferSize is how much of a stream a scanner holds. It exceeds what the scanner looks ahead.
+const bufferSize = 32 << 10
+
 // NewScanner returns a scanner for a text in UTF-8, UTF-16 or UTF-32. The caller bounds the size of r.
 func NewScanner(r io.Reader, limits Limits) *Scanner {
-	const size = 32 << 10
-	return &Scanner{r: NewReader(r), limits: limits, buf: make([]byte, 0, size), line: 1}
+	return &Scanner{r: NewReader(r), limits: limits, buf: make([]byte, 0, bufferSize), line: 1}
 }
 
 // ahead returns the buffered bytes, which are at least n unless the stream ends before.

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"math"
 	"reflect"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -19,30 +20,30 @@ type Options struct {
 	// Lenient skips unknown fields and nulls, as the answer of a newer node may have them.
 	// Otherwise both are refused.
 	Lenient bool
+	// Typed skips nulls and reads names in any letter case, as a file that is typed may have them.
+	Typed bool
 }
 
 // Unmarshal reads a text with one JSON value into the value that v points to. It differs from
 // json.Unmarshal in what a [Scanner] accepts and refuses, and in that names must match exactly.
 // Every error is an [*Error] that has the place, and no name of a Go type.
 func Unmarshal(b []byte, v any, o Options) error {
-	s := NewScanner(bytes.NewReader(b), o.Limits)
-	if err := s.Decode(v, o.Lenient); err != nil {
+	const slack = 64 // With it a small text fits into the buffer together with its end.
+	b = Decode(b)
+	s := &Scanner{r: bytes.NewReader(b), limits: o.Limits, buf: make([]byte, 0, min(len(b)+slack, bufferSize)), line: 1}
+
+	d := decoder{Scanner: s, Options: o, fields: map[reflect.Type]map[string]field{}}
+	if err := d.value(reflect.ValueOf(v).Elem(), false); err != nil {
 		return err
 	}
 	return s.End()
 }
 
-// Decode reads the next value as [Unmarshal] does.
-func (s *Scanner) Decode(v any, lenient bool) error {
-	d := decoder{Scanner: s, lenient: lenient, fields: map[reflect.Type]map[string]field{}}
-	return d.value(reflect.ValueOf(v).Elem(), false)
-}
-
 // A decoder fills Go values from a scanner.
 type decoder struct {
 	*Scanner
-	lenient bool
-	fields  map[reflect.Type]map[string]field
+	Options
+	fields map[reflect.Type]map[string]field
 }
 
 // A field is a field of a struct. It is quoted if its tag has the option "string".
@@ -54,7 +55,7 @@ type field struct {
 // value reads the next value into v.
 func (d *decoder) value(v reflect.Value, quoted bool) error {
 	if d.Peek() == Null {
-		if !d.lenient {
+		if !d.Lenient && !d.Typed {
 			return d.Errorf("it is null; leave it out or give it a value")
 		}
 		_, err := d.Word()
@@ -131,18 +132,25 @@ func (d *decoder) structure(v reflect.Value) error {
 		d.fields[v.Type()] = fields
 	}
 
-	return d.Object(func(name []byte) error {
-		if f, ok := fields[string(name)]; ok {
-			return d.value(v.FieldByIndex(f.index), f.quoted)
+	var seen []string
+	return d.Object(func(text []byte) error {
+		name := string(text)
+		if _, ok := fields[name]; !ok {
+			name = strings.ToLower(name)
 		}
 
-		lower := strings.ToLower(string(name))
-		if _, ok := fields[lower]; ok {
-			return d.Errorf("this is not a field; write %s", lower)
+		switch f, ok := fields[name]; {
+		case ok && name != string(text) && !d.Typed:
+			return d.Errorf("this is not a field; write %s", name)
+		case ok && slices.Contains(seen, name):
+			return d.Errorf("the field is there twice")
+		case ok:
+			seen = append(seen, name)
+			return d.value(v.FieldByIndex(f.index), f.quoted)
+		case !d.Lenient:
+			return d.Errorf("unknown field %s", Quote(string(text)))
 		}
-		if !d.lenient {
-			return d.Errorf("unknown field")
-		}
+
 		_, err := d.Value(nil)
 		return err
 	})

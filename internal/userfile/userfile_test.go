@@ -178,7 +178,7 @@ func TestUnmarshalNamesPlaceAndCause(t *testing.T) {
 	}
 
 	deep := `{"more":` + strings.Repeat("[", 1<<20)
-	wantError(t, deep, Unmarshal([]byte(deep), new(club), Options{small, true}), "the limit is 3 levels")
+	wantError(t, deep, Unmarshal([]byte(deep), new(club), Options{Limits: small, Lenient: true}), "the limit is 3 levels")
 }
 
 // FuzzScanner checks that the scanner reads JSON as encoding/json does, and writes only valid JSON.
@@ -188,7 +188,7 @@ func FuzzScanner(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
 		limits := Limits{Depth: 20, Values: 1000, String: 1000}
-		_ = Unmarshal(b, new(club), Options{limits, true})
+		_ = Unmarshal(b, new(club), Options{Limits: limits, Lenient: true})
 		s := NewScanner(iotest.OneByteReader(bytes.NewReader(b)), limits)
 		out, err := s.Value(nil)
 		if err == nil {

@@ -1,16 +1,17 @@
 package traffic
 
 import (
-	"bufio"
 	"bytes"
-	"encoding/json"
+	"errors"
 	"fmt"
-	"os"
+	"iter"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // A line of an intents file: one intent, as JSON. Wallets are names (trader1, poor1, stuck1, clumsy1,
@@ -38,6 +39,9 @@ type line struct {
 // maxFileLine bounds a line in bytes. It is far longer than any intent.
 const maxFileLine = 16 << 10
 
+// maxFile and maxFileIntents bound an intents file, whose steps are all held in memory.
+const maxFile, maxFileIntents = 16 << 20, 100_000
+
 // File is an intents file as a source of steps.
 type File struct{ steps []Step }
 
@@ -59,7 +63,7 @@ func (f *File) Unfinished() bool { return len(f.steps) > 0 }
 
 // OpenFile reads an intents file. Errors name the line and the field.
 func OpenFile(path string, cfg Config) (*File, error) {
-	b, err := os.ReadFile(path)
+	b, err := userfile.ReadFile(path, maxFile)
 	if err != nil {
 		return nil, err
 	}
@@ -78,22 +82,37 @@ func ParseFile(b []byte, cfg Config) (*File, error) {
 	}
 
 	p.name(cfg.Wallets)
-	sc := bufio.NewScanner(bytes.NewReader(b))
-	sc.Buffer(nil, maxFileLine)
-	for n := 1; sc.Scan(); n++ {
-		text := bytes.TrimSpace(sc.Bytes())
-		if len(text) == 0 || text[0] == '#' {
-			continue
-		}
+	b, err := userfile.Text(b)
+	if err != nil {
+		return nil, err
+	}
 
-		if err := p.line(n, text); err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
+	count := 0
+	for range intentLines(b) {
+		if count++; count > maxFileIntents {
+			return nil, usererr.Input.Errorf("it has more than %d intents; split it", maxFileIntents)
 		}
 	}
-	if err := sc.Err(); err != nil {
-		return nil, fmt.Errorf("a line is longer than %d bytes: %w", maxFileLine, err)
+	for n, text := range intentLines(b) {
+		if err := p.line(n, text); err != nil {
+			return nil, usererr.Input.Errorf("line %d: %w", n, err)
+		}
 	}
 	return &File{steps: p.g.queue}, nil
+}
+
+// intentLines returns the lines that are neither blank nor comments, with their numbers.
+func intentLines(b []byte) iter.Seq2[int, []byte] {
+	return func(yield func(int, []byte) bool) {
+		n := 0
+		for text := range bytes.Lines(b) {
+			n++
+			if rest := bytes.TrimLeftFunc(text, userfile.IsBlank); len(rest) > 0 && rest[0] != '#' &&
+				!yield(n, bytes.TrimSuffix(text, []byte("\n"))) {
+				return
+			}
+		}
+	}
 }
 
 type fileReader struct {
@@ -113,14 +132,20 @@ func (p *fileReader) name(c *Wallets) {
 }
 
 func (p *fileReader) line(n int, text []byte) error {
-	var l line
-	dec := json.NewDecoder(bytes.NewReader(text))
-	dec.DisallowUnknownFields()
-	if err := dec.Decode(&l); err != nil {
-		return fmt.Errorf("is no intent: %w", err)
+	if len(text) > maxFileLine {
+		return fmt.Errorf("is longer than %d bytes", maxFileLine)
 	}
-	if dec.More() {
-		return fmt.Errorf("has more than one intent; put each on a line of its own")
+
+	var l line
+	limits := userfile.Limits{Depth: 2, Values: 100, String: maxFileLine}
+	err := userfile.Unmarshal(text, &l, userfile.Options{Limits: limits, Typed: true})
+	if e, ok := errors.AsType[*userfile.Error](err); ok {
+		column := e.Column
+		e.Line, e.Column = 0, 0
+		if e.Path == "" {
+			err = usererr.Remedy(e, "put each intent on a line of its own")
+		}
+		return fmt.Errorf("is no intent at column %d: %w", column, err)
 	}
 
 	if _, ok := p.labels[l.Label]; ok {
@@ -169,7 +194,7 @@ func (p *fileReader) step(l *line) (*Step, error) {
 const roles = "a wallet: trader1, poor1, stuck1, clumsy1 and so on, or stranger"
 
 func unknown(field, value, want string) error {
-	return fmt.Errorf("%s: %q is unknown; say %s", field, value, want)
+	return fmt.Errorf("%s: %s is unknown; say %s", field, userfile.Quote(value), want)
 }
 
 func (p *fileReader) kind(_ *Step, l *line) error {

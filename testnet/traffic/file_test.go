@@ -107,3 +107,21 @@ func FuzzFile(f *testing.F) {
 		}
 	})
 }
+
+func TestAnIntentsFileIsReadAsPeopleSaveIt(t *testing.T) {
+	const pay = `{"Kind":"pay","from":"trader1","to":"trader2","memo":null,"amount":250}`
+	cfg := generator(t, 1, 10, 12).cfg
+	f, err := ParseFile([]byte("\ufeff"+pay+"\r\n\u00a0\r\n\ufeff"+pay), cfg)
+	if err != nil || f.Len() != 2 {
+		t.Fatalf("got %v, want two payments", err)
+	}
+
+	for text, want := range map[string]string{
+		`{"amount":1,"Amount":2}`:                "line 1: is no intent at column 13: Amount: the field is there twice",
+		strings.Repeat("{}\n", maxFileIntents+1): "more than 100000 intents",
+	} {
+		if _, err := ParseFile([]byte(text), cfg); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40q: got %v, want %q", text, err, want)
+		}
+	}
+}

@@ -1,0 +1,183 @@
+package akash
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"sort"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// The bounds of a deployment file. That of a node has about 3 KiB, 100 values and 8 levels.
+const (
+	maxSDL    = 256 << 10
+	maxValues = 5_000 // with aliases expanded
+	maxDepth  = 16
+)
+
+// ReadFile returns the text of a deployment file in UTF-8, as Parse reads it and the Console takes it.
+func ReadFile(path string) ([]byte, error) {
+	b, err := userfile.ReadFile(path, maxSDL)
+	if err != nil {
+		return nil, err
+	}
+	if b, err = plainText(b); err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return b, nil
+}
+
+// plainText returns a file in UTF-8, with plain spaces for the no-break spaces of copied text.
+func plainText(b []byte) ([]byte, error) {
+	if len(b) > maxSDL {
+		return nil, userfile.TooLarge(maxSDL)
+	}
+	b, err := userfile.Text(b)
+	return bytes.ReplaceAll(b, []byte("\u00a0"), []byte(" ")), err
+}
+
+// Parse parses one SDL and rejects unknown fields.
+func Parse(b []byte) (*SDL, error) {
+	b, err := plainText(b)
+	if err == nil {
+		err = checkYAML(b)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("SDL: %w", err)
+	}
+
+	dec := yaml.NewDecoder(bytes.NewReader(b))
+	dec.KnownFields(true)
+	s := new(SDL)
+	if err := dec.Decode(s); err != nil {
+		return nil, fmt.Errorf("this is no deployment file: %s; `paradox akash sdl` prints one", explainYAML(err))
+	}
+	if err := dec.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
+		return nil, errors.New("SDL: holds more than one document; write one file for each")
+	}
+	return s, nil
+}
+
+// checkYAML returns a *userfile.Error for a syntax error, an exceeded bound, a key that is there
+// twice, or a number that the library would round or read as octal.
+func checkYAML(b []byte) error {
+	var root yaml.Node
+	err := yaml.Unmarshal(b, &root)
+	if err == nil {
+		left := maxValues
+		return checkNode(&root, maxDepth, &left)
+	}
+
+	// The library has no column, and its line is often where the enclosing block begins. The fault
+	// is where a prefix of the text begins to fail in the same way.
+	at := sort.Search(len(b), func(n int) bool {
+		other := yaml.Unmarshal(b[:n+1], new(yaml.Node))
+		return other != nil && other.Error() == err.Error()
+	})
+	problem := yamlPrefix.ReplaceAllString(err.Error(), "")
+	switch {
+	case at < len(b) && b[at] == '\t':
+		problem = "YAML is indented with spaces, not tabs"
+	case userfile.MayBeSecret(problem):
+		problem = "this is not valid YAML"
+	}
+	return userfile.ErrorAt(b, at, "%s", problem)
+}
+
+//nolint:gochecknoglobals // Compiled patterns never change.
+var (
+	// yamlPrefix matches what the library puts before a syntax error.
+	yamlPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)
+	// wholeNumber matches a number that all readers of YAML understand alike.
+	wholeNumber = regexp.MustCompile(`^-?(0|[1-9]\d*)(\.0*)?$`)
+	// unclearNumber matches an octal number, infinity and NaN.
+	unclearNumber = regexp.MustCompile(`(?i)^[-+]?(0\d+|\.inf|\.nan)$`)
+)
+
+// checkNode checks a node that may have depth levels below it, and counts it off from left.
+func checkNode(n *yaml.Node, depth int, left *int) error {
+	if *left--; *left < 0 || depth < 0 {
+		return errorIn(n, "it has more than %d values, or is nested deeper than %d levels", maxValues, maxDepth)
+	}
+	if n.Alias != nil {
+		return checkNode(n.Alias, depth-1, left)
+	}
+
+	seen := map[string]bool{}
+	for i, child := range n.Content {
+		if n.Kind == yaml.MappingNode && i%2 == 0 {
+			if err := checkEntry(child, n.Content[i+1], seen); err != nil {
+				return err
+			}
+		}
+		if err := checkNode(child, depth-1, left); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkEntry checks an entry of a mapping whose earlier keys are in seen.
+func checkEntry(key, value *yaml.Node, seen map[string]bool) error {
+	if seen[key.Value] {
+		return errorIn(key, "the key %s is there twice", userfile.Quote(key.Value))
+	}
+	seen[key.Value] = true
+	if value.Alias != nil {
+		value = value.Alias
+	}
+
+	whole := key.Value == "port" || key.Value == "as" || key.Value == "count"
+	if tag := value.ShortTag(); tag != "!!int" && tag != "!!float" {
+		return nil
+	}
+	if whole && !wholeNumber.MatchString(value.Value) {
+		return errorIn(value, "%s is not a whole number without leading zeros", key.Value)
+	}
+	if unclearNumber.MatchString(value.Value) {
+		return errorIn(value, "%s is not a decimal number without leading zeros", userfile.Quote(key.Value))
+	}
+	return nil
+}
+
+// errorIn returns an error at a node.
+func errorIn(n *yaml.Node, format string, args ...any) error {
+	return &userfile.Error{Line: n.Line, Column: n.Column, Problem: fmt.Sprintf(format, args...)}
+}
+
+// maxFaults is how many faults of a file are named at once: a file of another kind has one in each line.
+const maxFaults = 3
+
+// What the YAML library tells about Go types that the reader does not know.
+var (
+	unknownField = regexp.MustCompile(`field (\S+) not found in type \S+`)
+	wrongKind    = regexp.MustCompile(`cannot unmarshal !!\S+( ` + "`" + `[^` + "`" + `]*` + "`" + `)? into \S+`)
+)
+
+// explainYAML returns the faults that a decoder found, without the names of types.
+func explainYAML(err error) string {
+	if errors.Is(err, io.EOF) {
+		return "it is empty"
+	}
+	typed, ok := errors.AsType[*yaml.TypeError](err)
+	if !ok {
+		return strings.TrimPrefix(err.Error(), "yaml: ")
+	}
+
+	var faults []string
+	for i, fault := range typed.Errors {
+		if i == maxFaults {
+			faults = append(faults, "…")
+			break
+		}
+		fault = unknownField.ReplaceAllString(fault, "$1 does not belong there")
+		faults = append(faults, wrongKind.ReplaceAllString(fault, "something else belongs there"))
+	}
+	return strings.Join(faults, ", ")
+}
