@@ -5728,6 +5728,24 @@ var NetworkTime = class {
   }
 };
 
+// packages/client/dist/lock.js
+var Lock = class {
+  tails = /* @__PURE__ */ new Map();
+  async run(name, task) {
+    const before = this.tails.get(name) ?? Promise.resolve();
+    const mine = before.then(task, task);
+    const tail = mine.catch(() => void 0);
+    this.tails.set(name, tail);
+    try {
+      return await mine;
+    } finally {
+      if (this.tails.get(name) === tail) {
+        this.tails.delete(name);
+      }
+    }
+  }
+};
+
 // packages/client/dist/relay.js
 var patience2 = 9e4;
 var resendEvery = 2e3;
@@ -5814,6 +5832,7 @@ var Relay = class {
 // packages/client/dist/vault.js
 var defaultMaxPriorityFee = 100000n;
 var patience3 = 9e4;
+var openLanes = 4;
 var everything = 2n ** 64n - 1n;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
@@ -5859,6 +5878,8 @@ var Vault = class {
   nodes;
   /** The number of transactions in a row that went out and expired. A node doubles its price for each. */
   expired = 0;
+  lanes = new Lock();
+  openings = 0;
   constructor(settings, nodes) {
     this.settings = settings;
     this.nodes = nodes;
@@ -5887,9 +5908,10 @@ var Vault = class {
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
   async open(wish, signal) {
     const expected = this.opening(wish);
-    const made = await this.draft(expected, signal);
-    const signature = await this.signAndSend(wish, made, signal);
-    await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal);
+    signal?.throwIfAborted();
+    const run = this.lanes.run(`${this.openings++ % openLanes}`, async () => this.signAndSend(wish, await this.draft(expected, signal), signal));
+    const signature = await abortable(run, signal);
+    await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => signal?.throwIfAborted());
     return signature;
   }
   /** Tells whether a wallet can be paid in a mint: it has an entry, and is not closing it. */
@@ -5993,24 +6015,6 @@ var Vault = class {
         return;
       }
       await this.settings.clock.sleep(this.settings.pollInterval, signal);
-    }
-  }
-};
-
-// packages/client/dist/lock.js
-var Lock = class {
-  tails = /* @__PURE__ */ new Map();
-  async run(name, task) {
-    const before = this.tails.get(name) ?? Promise.resolve();
-    const mine = before.then(task, task);
-    const tail = mine.catch(() => void 0);
-    this.tails.set(name, tail);
-    try {
-      return await mine;
-    } finally {
-      if (this.tails.get(name) === tail) {
-        this.tails.delete(name);
-      }
     }
   }
 };

@@ -7,6 +7,8 @@ import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-para
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
+import { Lock } from './lock.js';
+import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { Relay } from './relay.js';
 
@@ -108,6 +110,9 @@ export interface VaultWallet {
 // How long a new entry is waited for, in milliseconds.
 const patience = 90_000;
 
+// The entries that are opened at once. With more, drafts would use up a node's rate limit, and expire before they are sent.
+const openLanes = 4;
+
 /** The amount of a request by which a wallet begins to close its entry (docs/spec/vault.md). */
 export const everything = 2n ** 64n - 1n;
 
@@ -169,6 +174,8 @@ type Draft = ExpectedMove & { readonly transaction: Uint8Array; readonly cost: b
 export class Vault {
   /** The number of transactions in a row that went out and expired. A node doubles its price for each. */
   private expired = 0;
+  private readonly lanes = new Lock();
+  private openings = 0;
 
   constructor(
     private readonly settings: Settings,
@@ -201,9 +208,11 @@ export class Vault {
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
   async open(wish: EntryWish, signal?: AbortSignal): Promise<string> {
     const expected = this.opening(wish);
-    const made = await this.draft(expected, signal);
-    const signature = await this.signAndSend(wish, made, signal);
-    await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal);
+    signal?.throwIfAborted();
+    const run = this.lanes.run(`${this.openings++ % openLanes}`, async () => this.signAndSend(wish, await this.draft(expected, signal), signal));
+    const signature = await abortable(run, signal);
+    // The chain has confirmed the entry, so nodes that do not answer now are no failure.
+    await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => signal?.throwIfAborted());
     return signature;
   }
 

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { createParadoxClient } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
+import { load } from '../../core/test/vectors.js';
 import { fakeClock, fakeNodes, file, json, mint, network, problem, signerOf } from './fake.js';
 
 const alice = signerOf('alice');
@@ -106,4 +107,32 @@ test('Retry-After is waited for, within a bound', async () => {
   node.wallet = () => problem(429, 'rate_limited', { 'retry-after': '7' });
   await assert.rejects(client.wallet(alice.address), (e) => e.context.status === 429);
   assert.equal(clock.now() - begun, 28_000);
+});
+
+test('many entries are opened at once under a rate limit, and none is reported as failed', async () => {
+  const opening = load('docs/spec/vectors/moves.json').find((v) => v.move === 'open');
+  const file = core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file));
+  let [calls, unsent, mostUnsent] = [0, 0, 0];
+  const fetch = async (input) => {
+    const { pathname } = new URL(input);
+    if (pathname === '/api/network') {
+      return json({ name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });
+    }
+    if (!pathname.startsWith('/api/vault/')) {
+      return problem(503, 'not_ready');
+    }
+    if (calls++ % 3 === 0) {
+      return problem(429, 'rate_limited', { 'retry-after': '1' });
+    }
+    unsent += { '/api/vault/drafts': 1, '/api/vault/transactions': -1 }[pathname] ?? 0;
+    mostUnsent = Math.max(mostUnsent, unsent);
+    const transaction = Buffer.from(opening.transaction, 'hex').toString('base64');
+    return json({ move: 'open', cost: '1', transaction, signature: 'sent', state: 'confirmed' });
+  };
+
+  const client = createParadoxClient({ nodes: ['http://one.test'], network: file, fetch, clock: fakeClock() });
+  const signer = core.createKeypairSigner(Uint8Array.from({ length: 32 }, (_, k) => (k === 0 ? 7 : 0)));
+  const all = Array.from({ length: 20 }, () => client.openEntry({ signer, mint: opening.mint, owner: opening.owner }));
+  assert.deepEqual(await Promise.all(all), all.map(() => 'sent'));
+  assert.ok(mostUnsent <= 4, `got ${mostUnsent} drafts that wait to be sent, want at most 4`);
 });
