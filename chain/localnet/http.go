@@ -57,6 +57,7 @@ const (
 	codeNotAvailable = -32004
 	codeVersion      = -32015
 	codeMinContext   = -32016
+	codeUnknownBound = -32020
 )
 
 func (s *Server) handler(ctx context.Context) http.Handler {

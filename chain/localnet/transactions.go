@@ -1,10 +1,12 @@
 package localnet
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/base58"
@@ -102,29 +104,26 @@ func getSignaturesForAddress(q *query) (any, error) {
 		limit = *o.Limit
 	}
 
-	var until solana.Signature
-	if o.Until != "" {
-		if until, err = parseSignature(o.Until); err != nil {
-			return nil, err
-		}
+	if err := o.atLeastConfirmed(); err != nil {
+		return nil, err
 	}
-	rs := q.ledger.byKey[k]
 
+	top := q.view(o.Commitment)
+	before, err := q.bound(o.Before, top)
+	if err != nil {
+		return nil, err
+	}
+	until, err := q.bound(o.Until, top)
+	if err != nil {
+		return nil, err
+	}
+
+	rs, out := q.ledger.byKey[k], []any{}
 	end := len(rs)
-	if o.Before != "" {
-		before, err := parseSignature(o.Before)
-		if err != nil {
-			return nil, err
-		}
-
-		for end > 0 && rs[end-1].sig != before {
-			end--
-		}
-		end = max(end-1, 0)
+	if before != nil {
+		end, _ = slices.BinarySearchFunc(rs, before, compareRecords)
 	}
-
-	top, out := q.view(o.Commitment), []any{}
-	for i := end - 1; i >= 0 && len(out) < limit && rs[i].sig != until; i-- {
+	for i := end - 1; i >= 0 && len(out) < limit && (until == nil || compareRecords(rs[i], until) > 0); i-- {
 		if r := rs[i]; r.slot <= top {
 			out = append(out, map[string]any{
 				"signature": r.sig, "slot": r.slot, "err": r.err(), "memo": nil, "blockTime": r.time, "confirmationStatus": q.commitmentOf(r.slot),
@@ -133,6 +132,37 @@ func getSignaturesForAddress(q *query) (any, error) {
 	}
 
 	return out, nil
+}
+
+// bound returns the transaction that "before" or "until" names, and nil if text is empty. It need not
+// name the address, but must be known at slot top (Agave 4.2, rpc.rs, get_signatures_for_address).
+func (q *query) bound(text string, top uint64) (*record, error) {
+	if text == "" {
+		return nil, nil
+	}
+	sig, err := parseSignature(text)
+	if err != nil {
+		return nil, err
+	}
+
+	r, ok := q.ledger.records[sig]
+	if !ok || r.slot > top {
+		return nil, &rpcError{Code: codeUnknownBound, Message: "Transaction " + text + " not found"}
+	}
+	return r, nil
+}
+
+// compareRecords orders transactions as the chain does.
+func compareRecords(a, b *record) int {
+	return cmp.Or(cmp.Compare(a.slot, b.slot), cmp.Compare(a.index, b.index))
+}
+
+// atLeastConfirmed refuses the commitment at which Agave has no history.
+func (o options) atLeastConfirmed() error {
+	if o.Commitment == "processed" {
+		return badParams("Method does not support commitment below `confirmed`")
+	}
+	return nil
 }
 
 func getTransaction(q *query) (any, error) {
@@ -148,6 +178,10 @@ func getTransaction(q *query) (any, error) {
 
 	o, err := q.opts(1)
 	if err != nil {
+		return nil, err
+	}
+
+	if err := o.atLeastConfirmed(); err != nil {
 		return nil, err
 	}
 
@@ -366,12 +400,13 @@ func simulateTransaction(q *query) (any, error) {
 		return nil, badParams("invalid transaction: " + e.Name)
 	}
 
-	if o.SigVerify && !bank.VerifySignatures(tx) {
-		return nil, &rpcError{Code: codeSignature, Message: "Transaction signature verification failure"}
-	}
 	slot := q.ledger.slot
 
 	value := map[string]any{"err": nil, "logs": []string{}, "accounts": nil, "unitsConsumed": 0, "returnData": nil, "innerInstructions": nil}
+	if o.SigVerify && !bank.VerifySignatures(tx) {
+		value["err"] = "SignatureFailure"
+		return inContext(slot, value), nil
+	}
 	if _, ok := q.ledger.hashes[tx.Message.RecentBlockhash]; !ok && !o.ReplaceRecentBlockhash {
 		value["err"] = "BlockhashNotFound"
 		return inContext(slot, value), nil

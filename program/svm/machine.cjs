@@ -250,6 +250,7 @@ class Machine extends EventEmitter {
       after,
       inner: inner(meta),
     };
+    record.order = this.records.size;
     this.records.set(record.signature, record);
     this.count++;
     for (const key of keys) {

@@ -13,17 +13,29 @@ const { MINT, TOKENS, TOKEN, accountParsed, amountJSON, isOf } = require('./pars
 const { blockJSON, transactionJSON } = require('./transactions.cjs');
 
 const MAX_SIGNATURES = 1000; // of one getSignaturesForAddress
+const MAX_STATUSES = 256; // of one getSignatureStatuses
 const MAX_ACCOUNTS = 100; // of one getMultipleAccounts
 const MAX_PRICED = 128; // accounts of one getRecentPrioritizationFees
 const VERSION = '2.3.0';
 
 const PREFLIGHT_FAILED = -32002;
 const SIGNATURE_FAILED = -32003;
+const MIN_CONTEXT_SLOT = -32016;
+const UNKNOWN_BOUND = -32020;
 
 function key(text) {
   const bytes = typeof text === 'string' ? base58.decode(text) : null;
   if (bytes === null || bytes.length !== 32) throw invalid('not a key');
   return bytes;
+}
+
+function signatureOf(text) {
+  if (typeof text !== 'string' || base58.decode(text)?.length !== 64) throw invalid('not a signature');
+  return text;
+}
+
+function atLeastConfirmed(config) {
+  if (config.commitment === 'processed') throw invalid('Method does not support commitment below `confirmed`');
 }
 
 function natural(n) {
@@ -73,7 +85,13 @@ function matches(filters, data) {
 }
 
 function methods(machine) {
-  const shown = (config) => machine.shown(config?.commitment);
+  const shown = (config) => {
+    const contextSlot = machine.shown(config?.commitment);
+    if (config?.minContextSlot > contextSlot) {
+      throw new RpcError(MIN_CONTEXT_SLOT, 'Minimum context slot has not been reached', { contextSlot });
+    }
+    return contextSlot;
+  };
   const context = (value, config) => ({ context: { apiVersion: VERSION, slot: shown(config) }, value });
   const account = (k, config) => machine.accountAt(key(k), config?.commitment);
 
@@ -125,20 +143,31 @@ function methods(machine) {
   const status = (r) => (machine.shows(r, 'finalized') ? 'finalized' : 'confirmed');
 
   function statusOf(signature) {
-    const r = machine.records.get(signature);
+    const r = machine.records.get(signatureOf(signature));
     if (r === undefined) return null;
     const confirmations = machine.shows(r, 'finalized') ? null : machine.shown('confirmed') - r.slot;
     return { slot: r.slot, confirmations, err: r.err, status: r.err === null ? { Ok: null } : { Err: r.err }, confirmationStatus: status(r) };
   }
 
+  // bound returns the position of the transaction that `before` or `until` names. It need not name the
+  // address, but must be known (Agave 4.2, rpc.rs, get_signatures_for_address).
+  function bound(signature, config) {
+    if (signature === undefined || signature === null) return undefined;
+    const r = machine.records.get(signatureOf(signature));
+    if (r !== undefined && machine.shows(r, config.commitment)) return r.order;
+    throw new RpcError(UNKNOWN_BOUND, `Transaction ${signature} not found`);
+  }
+
   function signaturesFor(address, config = {}) {
     key(address);
-    let list = [...(machine.byAccount.get(address) ?? [])].reverse().filter((s) => machine.shows(machine.records.get(s), config.commitment));
-    // Everything after `before` and ahead of `until`; an unknown one cuts nothing.
-    const from = config.before === undefined ? 0 : list.indexOf(config.before) + 1;
-    const to = config.until === undefined ? -1 : list.indexOf(config.until);
-    list = list.slice(from, to < 0 ? undefined : to);
-    return list.slice(0, natural(config.limit ?? MAX_SIGNATURES)).map((s) => {
+    atLeastConfirmed(config);
+    const limit = natural(config.limit ?? MAX_SIGNATURES);
+    if (limit === 0 || limit > MAX_SIGNATURES) throw invalid(`Invalid limit; max ${MAX_SIGNATURES}`);
+    const before = bound(config.before, config) ?? Infinity;
+    const until = bound(config.until, config) ?? -1;
+    const listed = (r) => machine.shows(r, config.commitment) && r.order < before && r.order > until;
+    const list = (machine.byAccount.get(address) ?? []).filter((s) => listed(machine.records.get(s))).reverse();
+    return list.slice(0, limit).map((s) => {
       const r = machine.records.get(s);
       return { signature: s, slot: r.slot, err: r.err, memo: null, blockTime: machine.blockTimes.get(r.slot), confirmationStatus: status(r) };
     });
@@ -198,10 +227,14 @@ function methods(machine) {
     requestAirdrop: (k, lamports) => machine.airdrop(base58.encode(key(k)), BigInt(natural(lamports))),
     sendTransaction: send,
     simulateTransaction: simulate,
-    getSignatureStatuses: (list) => context(list.map(statusOf)),
+    getSignatureStatuses: (list) => {
+      if (!Array.isArray(list) || list.length > MAX_STATUSES) throw invalid(`at most ${MAX_STATUSES} signatures`);
+      return context(list.map(statusOf));
+    },
     getSignaturesForAddress: signaturesFor,
     getTransaction: (signature, config = {}) => {
-      const r = machine.records.get(signature);
+      atLeastConfirmed(config);
+      const r = machine.records.get(signatureOf(signature));
       if (r === undefined || r.t.airdrop || !machine.shows(r, config.commitment)) return null;
       return { slot: r.slot, blockTime: machine.blockTimes.get(r.slot), ...transactionJSON(r, config) };
     },
