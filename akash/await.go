@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 const (
@@ -69,7 +71,7 @@ func (d *Deployer) await(ctx context.Context, r *Result, deploying bool) (err er
 			return d.Console.Explain(ctx, r.Deployment, h)
 		}
 
-		if err := d.pause(ctx, min(d.Poll, max(firstPoll, d.Now().Sub(begin)/2))); err != nil {
+		if err := backoff.Sleep(ctx, min(d.Poll, max(firstPoll, d.Now().Sub(begin)/2))); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -255,20 +256,9 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 			return nil
 		}
 
-		if err := d.pause(ctx, d.Poll); err != nil {
+		if err := backoff.Sleep(ctx, d.Poll); err != nil {
 			return err
 		}
-	}
-}
-
-func (d *Deployer) pause(ctx context.Context, length time.Duration) error {
-	t := time.NewTimer(length)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-t.C:
-		return nil
 	}
 }
 
@@ -466,7 +456,7 @@ func (d *Deployer) chooseBid(ctx context.Context, s *State, silent []string) (*O
 			return nil, errors.Join(err, d.Operator.Lease(ctx, offers, nil))
 		}
 
-		if err := d.pause(ctx, d.Poll); err != nil {
+		if err := backoff.Sleep(ctx, d.Poll); err != nil {
 			return nil, err
 		}
 	}

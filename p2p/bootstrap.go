@@ -14,6 +14,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/net/swarm"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/grace"
 )
 
@@ -109,7 +110,7 @@ func (b *bootstrapPeer) complete() bool {
 func (h *Host) keepBootstrapped(b bootstrapper) {
 	changes, cancel := h.Events(16)
 	defer cancel()
-	wait := bootRetryFirst
+	retry := backoff.Pause{First: bootRetryFirst, Longest: bootRetryMax}
 	for {
 		pause := bootRecheck
 		if !b.complete() {
@@ -117,10 +118,10 @@ func (h *Host) keepBootstrapped(b bootstrapper) {
 		}
 
 		if b.complete() {
-			wait = bootRetryFirst
+			retry.Reset()
 		} else {
-			pause = wait + rand.N(wait/2) // jitter, so that many nodes do not dial in step
-			wait = min(2*wait, bootRetryMax)
+			pause = retry.Next()
+			pause += rand.N(pause / 2) // jitter, so that many nodes do not dial in step
 		}
 
 		if !h.pauseBootstrap(b, changes, pause) {

@@ -17,6 +17,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/host/eventbus"
 	msmux "github.com/multiformats/go-multistream"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/canonical"
 )
 
@@ -141,15 +142,7 @@ func (h *Host) handshakeWithRetry(c network.Conn) {
 		return
 	}
 
-	pause := time.NewTimer(0)
-	defer pause.Stop()
-	for wait := handshakeRetryFirst; ; wait = min(2*wait, handshakeRetryMax) {
-		select {
-		case <-h.ctx.Done():
-			return
-		case <-pause.C:
-		}
-
+	for pause := (backoff.Pause{First: handshakeRetryFirst, Longest: handshakeRetryMax}); h.ctx.Err() == nil; {
 		err := h.initiateHandshake(c)
 		if err == nil || h.ctx.Err() != nil || c.IsClosed() {
 			return
@@ -162,7 +155,7 @@ func (h *Host) handshakeWithRetry(c network.Conn) {
 			return
 		}
 
-		pause.Reset(wait)
+		_ = pause.Wait(h.ctx) // the loop checks the context
 	}
 }
 

@@ -7,6 +7,8 @@ import (
 	blocks "github.com/ipfs/go-block-format"
 	"github.com/ipfs/go-cid"
 	format "github.com/ipfs/go-ipld-format"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 const (
@@ -76,9 +78,6 @@ func (f *IPFS) refetch() {
 		}
 
 		f.blocks.fetchAgain(id)
-		select {
-		case <-f.ctx.Done():
-		case <-time.After(refetchPause):
-		}
+		_ = backoff.Sleep(f.ctx, refetchPause) // the loop checks the context
 	}
 }

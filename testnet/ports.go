@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -156,10 +157,8 @@ func (s *settings) leaveTakenPorts(ctx context.Context, home string, say func(fo
 // becomesTrue reports whether a condition holds now or before ctx ends.
 func becomesTrue(ctx context.Context, condition func() bool) bool {
 	for !condition() {
-		select {
-		case <-ctx.Done():
+		if backoff.Sleep(ctx, endingLook) != nil {
 			return false
-		case <-time.After(endingLook):
 		}
 	}
 	return true

@@ -8,6 +8,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/svm"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/testnet/supervise"
 )
 
@@ -48,8 +49,8 @@ func startSVMProcess(ctx context.Context, cfg svm.Config, say func(string, ...an
 
 // supervise starts the process again whenever it has ended, until the supervision ends.
 func (k *svmProcess) supervise(keeping, life context.Context, t supervise.Timing) {
-	wait, began := t.Backoff, time.Now()
-	for {
+	pause, began := backoff.Pause{First: t.Backoff, Longest: t.BackoffMax}, time.Now()
+	for keeping.Err() == nil {
 		select {
 		case <-keeping.Done():
 			return
@@ -57,38 +58,25 @@ func (k *svmProcess) supervise(keeping, life context.Context, t supervise.Timing
 		}
 
 		if time.Since(began) > t.Healthy {
-			wait = t.Backoff
+			pause.Reset()
 		}
 		why := k.server.Load().Complaint()
 		if why == "" {
 			why = "it said nothing"
 		}
-		k.say("the Solana VM died (%s); starting it again in %s", why, wait)
-		began = k.restart(keeping, life, &wait, t)
-	}
-}
+		k.say("the Solana VM died (%s); starting it again in %s", why, pause.Peek())
 
-// restart waits and starts the process, until it has succeeded or keeping ends.
-func (k *svmProcess) restart(keeping, life context.Context, wait *time.Duration, t supervise.Timing) (began time.Time) {
-	for {
-		timer := time.NewTimer(*wait)
-		select {
-		case <-keeping.Done():
-			timer.Stop()
-			return time.Time{}
-		case <-timer.C:
+		for pause.Wait(keeping) == nil {
+			server, err := svm.Start(life, k.cfg)
+			if err == nil {
+				k.server.Store(server)
+				break
+			}
+			if keeping.Err() == nil {
+				k.say("the Solana VM cannot be started (%v); trying again in %s", err, pause.Peek())
+			}
 		}
-
-		*wait = min(2**wait, t.BackoffMax)
-		server, err := svm.Start(life, k.cfg)
-		if err == nil {
-			k.server.Store(server)
-			return time.Now()
-		}
-		if keeping.Err() != nil {
-			return time.Time{}
-		}
-		k.say("the Solana VM cannot be started (%v); trying again in %s", err, *wait)
+		began = time.Now()
 	}
 }
 

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 const (
@@ -96,10 +98,10 @@ func (p *pod) apply(c container) {
 }
 
 func (p *pod) run(ctx context.Context) {
-	for backoff := firstBackoff; ctx.Err() == nil; {
+	for pause := (backoff.Pause{First: firstBackoff, Longest: lastBackoff}); ctx.Err() == nil; {
 		replaced, err := p.runOnce(ctx)
 		if replaced || ctx.Err() != nil {
-			backoff = firstBackoff
+			pause.Reset()
 			continue
 		}
 
@@ -107,13 +109,8 @@ func (p *pod) run(ctx context.Context) {
 			err = errors.New("exit status 0")
 		}
 
-		p.note("the container has ended (%v), and starts again in %s.", err, backoff)
-		select {
-		case <-ctx.Done():
-		case <-time.After(backoff):
-		}
-
-		backoff = min(2*backoff, lastBackoff)
+		p.note("the container has ended (%v), and starts again in %s.", err, pause.Peek())
+		_ = pause.Wait(ctx) // the loop checks ctx
 	}
 
 	if err := os.RemoveAll(p.box.root); err != nil {

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/gorilla/websocket"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 // The first byte of a shell's frame names its stream (provider: gateway/rest/constants.go).
@@ -104,13 +106,8 @@ func copyInput(conn *websocket.Conn, to io.Writer) {
 }
 
 func ping(ctx context.Context, conn *websocket.Conn) {
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(pingPeriod):
-			_ = conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(stopTime)) // The client may be gone.
-		}
+	for backoff.Sleep(ctx, pingPeriod) == nil {
+		_ = conn.WriteControl(websocket.PingMessage, nil, time.Now().Add(stopTime)) // The client may be gone.
 	}
 }
 

@@ -11,6 +11,8 @@ import (
 	"runtime"
 	"syscall"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 const (
@@ -43,23 +45,20 @@ func (s Supervisor) Run(ctx context.Context) error {
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
 
-	for pause := firstPause; ctx.Err() == nil; pause = min(2*pause, longestPause) {
+	for pause := (backoff.Pause{First: firstPause, Longest: longestPause}); ctx.Err() == nil; {
 		began := time.Now()
 		err := s.attempt(ctx)
 		if err == nil || ctx.Err() != nil {
 			return err
 		}
 		if time.Since(began) > longestPause {
-			pause = firstPause
+			pause.Reset()
 		}
 
 		stop := s.report(ctx, err)
 		s.Logger.Error("the node has failed; this process stays up, so that its keys can be reached and it can be updated",
-			"error", err.Error(), "next_attempt_in", pause.String())
-		select {
-		case <-ctx.Done():
-		case <-time.After(pause):
-		}
+			"error", err.Error(), "next_attempt_in", pause.Peek().String())
+		_ = pause.Wait(ctx) // the loop checks ctx
 		stop()
 	}
 	return nil

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -61,7 +62,7 @@ func (b *Bundler) Run(ctx context.Context) error {
 	for {
 		if fresh := b.Pool.Unbundled(); len(fresh) > 0 {
 			b.bundle(ctx, fresh)
-			sleep(ctx, bundleWait)
+			_ = backoff.Sleep(ctx, bundleWait) // the loop checks ctx
 		}
 
 		select {
@@ -73,14 +74,6 @@ func (b *Bundler) Run(ctx context.Context) error {
 			b.repeat(ctx, old)
 		case <-b.Wake:
 		}
-	}
-}
-
-// sleep returns after a duration, or when ctx ends.
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
 	}
 }
 

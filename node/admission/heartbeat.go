@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -95,7 +96,7 @@ func (h *Heartbeat) wait(ctx context.Context) {
 	if h.due.After(now) && h.due.Before(next) {
 		next = h.due
 	}
-	sleep(ctx, next.Sub(now))
+	_ = backoff.Sleep(ctx, next.Sub(now)) // the caller checks ctx
 }
 
 // step opens the member's entry or submits a heartbeat, if that is due.

@@ -13,6 +13,7 @@ import (
 	"github.com/ipfs/go-cid"
 	"github.com/libp2p/go-libp2p/core/peer"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
@@ -137,7 +138,7 @@ func (d *Finder) Run(ctx context.Context) error {
 	}
 
 	var announced time.Time
-	for pause := firstPause; ; {
+	for pause := (backoff.Pause{First: firstPause, Longest: searchEvery}); ; {
 		select {
 		case <-ctx.Done():
 			return nil
@@ -150,7 +151,8 @@ func (d *Finder) Run(ctx context.Context) error {
 			if hadPeer {
 				continue
 			}
-			hadPeer, pause = true, firstPause
+			hadPeer = true
+			pause.Reset()
 		case <-next.C:
 		}
 
@@ -158,8 +160,7 @@ func (d *Finder) Run(ctx context.Context) error {
 		if time.Since(announced) >= announceEvery && d.announce(ctx) {
 			announced = time.Now()
 		}
-		next.Reset(pause)
-		pause = min(2*pause, searchEvery)
+		next.Reset(pause.Next())
 	}
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/ipfs/go-cid"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/snapshot"
@@ -97,7 +98,8 @@ func (p *Publisher) Run(ctx context.Context) error {
 		return nil
 	}
 
-	poll, announce, pause := time.NewTicker(publishPoll), time.NewTimer(firstPause), firstPause
+	pause := backoff.Pause{First: 2 * firstPause, Longest: publishEvery}
+	poll, announce := time.NewTicker(publishPoll), time.NewTimer(firstPause)
 	defer poll.Stop()
 	defer announce.Stop()
 	for {
@@ -108,8 +110,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 			if id, err := cid.Decode(p.Newest().CID); err == nil {
 				p.cfg.IPFS.Provide(id)
 			}
-			pause = min(2*pause, publishEvery)
-			announce.Reset(pause)
+			announce.Reset(pause.Next())
 
 		case now := <-poll.C:
 			before := p.Newest()
@@ -118,7 +119,7 @@ func (p *Publisher) Run(ctx context.Context) error {
 			}
 			if s := p.Newest(); s != before {
 				p.cfg.Logger.Info("published a snapshot on IPFS", "height", s.Height, "cid", s.CID)
-				pause = firstPause
+				pause.Reset()
 				announce.Reset(0)
 			}
 		}

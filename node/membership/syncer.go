@@ -5,17 +5,18 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/internal/exchange"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
@@ -24,16 +25,10 @@ import (
 const (
 	// maxApprovals bounds one side of an exchange: eight of each of 21 members.
 	maxApprovals = maxOfMember * network.MaxMembers
-	// exchangeEvery is how often a random peer is asked for approvals that this node has missed, in polls of the committee.
-	exchangeEvery = 5
+	// exchangeEvery is how often a random peer is asked for approvals that this node has missed.
+	exchangeEvery = 5 * time.Second
 	// pollEvery is how often a node compares its committee with that of its last poll.
 	pollEvery = time.Second
-	// exchangesAtOnce bounds the members with which the node exchanges approvals at the same time.
-	exchangesAtOnce = 8
-	// streamTime bounds one exchange.
-	streamTime = 5 * time.Second
-	// eventBuffer bounds the peer events that wait for the loop.
-	eventBuffer = 16
 )
 
 // ErrNotReady is in the error of an Exchange that does not know the committee yet.
@@ -41,7 +36,7 @@ var ErrNotReady = errors.New("the node has not read the vault yet")
 
 func protocolMembers() p2p.Protocol {
 	const most = maxApprovals * (MaxBytes + 8)
-	return p2p.Protocol{Name: "members/1", MaxRequest: most, MaxResponse: most, Timeout: streamTime}
+	return p2p.Protocol{Name: "members/1", MaxRequest: most, MaxResponse: most, Timeout: exchange.Timeout}
 }
 
 // wireApprovals is the message that both sides of an exchange send.
@@ -68,15 +63,18 @@ type SyncerConfig struct {
 // A Syncer synchronises approvals with the other members, and keeps the host connected to the members of the epoch.
 type Syncer struct {
 	SyncerConfig
-	fresh notify.Notifier // an approval is new: the members are told
+	exchange exchange.Exchange
 
 	known Committee // of the loop: the committee to which the host stays connected
 }
 
 // NewSyncer makes a syncer and serves its protocol. Run runs it.
 func NewSyncer(cfg SyncerConfig) *Syncer {
-	x := &Syncer{SyncerConfig: cfg, fresh: notify.New()}
-	cfg.Host.Handle(protocolMembers(), x.serve)
+	x := &Syncer{SyncerConfig: cfg}
+	x.exchange = exchange.Exchange{Host: cfg.Host, Protocol: protocolMembers(), Logger: cfg.Logger,
+		Own: x.encodeOwn, Receive: x.receive, Malformed: p2p.ErrUndecodable,
+		Fresh: notify.New(), Push: x.isMember, Every: exchangeEvery}
+	cfg.Host.Handle(protocolMembers(), x.exchange.Serve)
 	return x
 }
 
@@ -103,7 +101,7 @@ func (x *Syncer) Add(a *Approval) error {
 		what = "an operator took back the approval of a change of the members"
 	}
 	x.Logger.Info(what, "of", a.From, "epoch", a.Epoch, "change", a.Change.ID().Hex()[:16], "expires", a.Expires)
-	x.fresh.Notify()
+	x.exchange.Fresh.Notify()
 	x.Changed.Notify()
 	return nil
 }
@@ -141,81 +139,24 @@ func (x *Syncer) receive(data []byte) error {
 	return nil
 }
 
-func (x *Syncer) serve(_ context.Context, _ peer.ID, request []byte) ([]byte, error) {
-	if err := x.receive(request); err != nil {
-		return nil, p2p.ErrUndecodable
-	}
-	return x.encodeOwn()
-}
-
-// exchange sends this node's approvals to a peer, and adds those of the peer.
-func (x *Syncer) exchange(ctx context.Context, to peer.ID) {
-	request, err := x.encodeOwn()
-	if err == nil {
-		var answer []byte
-		if answer, err = x.Host.Request(ctx, to, protocolMembers(), request); err == nil {
-			err = x.receive(answer)
-		}
-	}
-	if err != nil {
-		x.Logger.Debug("a peer does not exchange approvals", "peer", to, "err", err)
-	}
-}
-
-// peers returns the connected nodes of this network.
-func (x *Syncer) peers() []peer.ID {
-	var out []peer.ID
-	for _, p := range x.Host.Peers() {
-		if p.Version != 0 {
-			out = append(out, p.ID)
-		}
-	}
-	return out
-}
-
-// exchangeAll exchanges approvals with all connected members.
-func (x *Syncer) exchangeAll(ctx context.Context) {
-	now, _ := x.Committee()
-	var g errgroup.Group
-	g.SetLimit(exchangesAtOnce)
-	for _, p := range x.peers() {
-		if network.IndexOf(now.Members, PeerKey(p)) >= 0 {
-			g.Go(func() error { x.exchange(ctx, p); return nil })
-		}
-	}
-	_ = g.Wait() // the tasks return no errors
-}
-
 // Run exchanges approvals until ctx ends: with the members when one is new, with a peer when it connects, and with a random
 // peer now and then.
 func (x *Syncer) Run(ctx context.Context) error {
-	events, cancel := x.Host.Events(eventBuffer)
-	defer cancel()
-	ticker := time.NewTicker(pollEvery)
-	defer ticker.Stop()
+	var exchanging sync.WaitGroup
+	defer exchanging.Wait()
+	x.follow()
+	exchanging.Go(func() { x.exchange.Run(ctx) })
 
-	for polls := 1; ; {
+	for backoff.Sleep(ctx, pollEvery) == nil {
 		x.follow()
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-x.fresh:
-			x.exchangeAll(ctx)
-		case ev, ok := <-events:
-			if !ok {
-				return nil
-			}
-
-			if ev.Kind == p2p.PeerReady {
-				x.exchange(ctx, ev.Peer)
-			}
-		case <-ticker.C:
-			polls++
-			if p := x.peers(); len(p) > 0 && polls%exchangeEvery == 0 {
-				x.exchange(ctx, p[rand.IntN(len(p))])
-			}
-		}
 	}
+	return nil
+}
+
+// isMember reports whether a peer is a member of the epoch.
+func (x *Syncer) isMember(id peer.ID) bool {
+	now, _ := x.Committee()
+	return network.IndexOf(now.Members, PeerKey(id)) >= 0
 }
 
 // follow keeps the host connected to the members of the epoch, and deletes the approvals of earlier epochs.

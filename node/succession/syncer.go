@@ -3,39 +3,29 @@ package succession
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
-	"math/rand/v2"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
-	"golang.org/x/sync/errgroup"
 
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/internal/exchange"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
 // The protocol successor/1, by which statements travel to all nodes (docs/spec/successor.md).
 
-const (
-	// askEvery is how often a random peer is asked for statements that this node has missed. Wallets have weeks to move.
-	askEvery = time.Minute
-	// exchangesAtOnce bounds the peers with which the node exchanges statements at the same time.
-	exchangesAtOnce = 8
-	// streamTime bounds one exchange.
-	streamTime = 5 * time.Second
-	// eventBuffer bounds the peer events that wait for the loop.
-	eventBuffer = 16
-)
+// askEvery is how often a random peer is asked for statements that this node has missed. Wallets have weeks to move.
+const askEvery = time.Minute
 
 // ErrNotReady is in the error of a Syncer that does not know the committee yet.
 var ErrNotReady = errors.New("the node has not read the vault yet")
 
 func protocol() p2p.Protocol {
 	const most = network.MaxMembers * (MaxBytes + 8)
-	return p2p.Protocol{Name: "successor/1", MaxRequest: most, MaxResponse: most, Timeout: streamTime}
+	return p2p.Protocol{Name: "successor/1", MaxRequest: most, MaxResponse: most, Timeout: exchange.Timeout}
 }
 
 // wireStatements is the message that both sides of an exchange send.
@@ -56,13 +46,16 @@ type SyncerConfig struct {
 // A Syncer exchanges statements with other nodes.
 type Syncer struct {
 	SyncerConfig
-	fresh notify.Notifier // a statement is new: the peers are told
+	exchange exchange.Exchange
 }
 
 // NewSyncer makes a syncer and serves its protocol. Run runs it.
 func NewSyncer(cfg SyncerConfig) *Syncer {
-	x := &Syncer{SyncerConfig: cfg, fresh: notify.New()}
-	cfg.Host.Handle(protocol(), x.serve)
+	x := &Syncer{SyncerConfig: cfg}
+	x.exchange = exchange.Exchange{Host: cfg.Host, Protocol: protocol(), Logger: cfg.Logger,
+		Own: x.encodeOwn, Receive: x.receive, Malformed: &p2p.Refusal{Text: "the request does not decode"},
+		Fresh: notify.New(), Push: func(peer.ID) bool { return true }, Every: askEvery}
+	cfg.Host.Handle(protocol(), x.exchange.Serve)
 	return x
 }
 
@@ -85,7 +78,7 @@ func (x *Syncer) Add(s *Statement) error {
 		return err
 	}
 	x.Logger.Info("an operator made a statement on the network's successor", "of", s.From, "successor", s.Successor.Name, "hash", s.Successor.Hash)
-	x.fresh.Notify()
+	x.exchange.Fresh.Notify()
 	return nil
 }
 
@@ -117,73 +110,8 @@ func (x *Syncer) receive(data []byte) error {
 	return nil
 }
 
-func (x *Syncer) serve(_ context.Context, _ peer.ID, request []byte) ([]byte, error) {
-	if err := x.receive(request); err != nil {
-		return nil, &p2p.Refusal{Text: "the request does not decode"}
-	}
-	return x.encodeOwn()
-}
-
-// exchange sends this node's statements to a peer, and adds those of the peer.
-func (x *Syncer) exchange(ctx context.Context, to peer.ID) {
-	request, err := x.encodeOwn()
-	if err == nil {
-		var answer []byte
-		if answer, err = x.Host.Request(ctx, to, protocol(), request); err == nil {
-			err = x.receive(answer)
-		}
-	}
-	if err != nil {
-		x.Logger.Debug("a peer does not exchange statements on the successor", "peer", to, "err", fmt.Sprint(err))
-	}
-}
-
-// peers returns the connected nodes of this network.
-func (x *Syncer) peers() []peer.ID {
-	var out []peer.ID
-	for _, p := range x.Host.Peers() {
-		if p.Version != 0 {
-			out = append(out, p.ID)
-		}
-	}
-	return out
-}
-
-// exchangeAll exchanges statements with all connected nodes.
-func (x *Syncer) exchangeAll(ctx context.Context) {
-	var g errgroup.Group
-	g.SetLimit(exchangesAtOnce)
-	for _, p := range x.peers() {
-		g.Go(func() error { x.exchange(ctx, p); return nil })
-	}
-	_ = g.Wait() // the tasks return no errors
-}
-
 // Run exchanges statements until ctx ends: with all peers when one is new, with a peer when it connects, and with a random peer now and then.
 func (x *Syncer) Run(ctx context.Context) error {
-	events, cancel := x.Host.Events(eventBuffer)
-	defer cancel()
-	ticker := time.NewTicker(askEvery)
-	defer ticker.Stop()
-
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-x.fresh:
-			x.exchangeAll(ctx)
-
-		case ev, ok := <-events:
-			if !ok {
-				return nil
-			}
-			if ev.Kind == p2p.PeerReady {
-				x.exchange(ctx, ev.Peer)
-			}
-		case <-ticker.C:
-			if p := x.peers(); len(p) > 0 {
-				x.exchange(ctx, p[rand.IntN(len(p))])
-			}
-		}
-	}
+	x.exchange.Run(ctx)
+	return nil
 }

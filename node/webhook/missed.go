@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -28,7 +29,8 @@ func missing(err error, height, settled uint64) (gap wire.Gap, ok bool) {
 // recoverMissed delivers missed heights until ctx ends. It goes through each gap from its newest
 // height down, because a batch names the one before it and peers delete the oldest first.
 func (c *Caller) recoverMissed(ctx context.Context) {
-	for pause := c.cfg.Poll; wait(ctx, pause); {
+	pause := backoff.Pause{First: c.cfg.Poll, Longest: longestPause}
+	for backoff.Sleep(ctx, pause.Peek()) == nil {
 		stuck := false
 		for _, gap := range slices.Backward(c.cfg.Progress.Status().Missed) {
 			for height := gap.Last; height >= gap.First; height-- {
@@ -42,12 +44,12 @@ func (c *Caller) recoverMissed(ctx context.Context) {
 					stuck = true
 					break
 				}
-				pause = c.cfg.Poll
+				pause.Reset()
 			}
 		}
 
 		if stuck {
-			pause = min(2*pause, longestPause)
+			pause.Next()
 		}
 	}
 }

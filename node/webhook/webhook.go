@@ -24,6 +24,7 @@ import (
 	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -118,7 +119,7 @@ func (c *Caller) Run(ctx context.Context) error {
 	synced := c.cfg.Synced() // before the height, which is then that of a node that has caught up
 	settled, err := c.cfg.Height()
 	for ; err != nil; settled, err = c.cfg.Height() {
-		if !wait(ctx, c.cfg.Poll) {
+		if backoff.Sleep(ctx, c.cfg.Poll) != nil {
 			return nil
 		}
 		synced = c.cfg.Synced()
@@ -126,7 +127,7 @@ func (c *Caller) Run(ctx context.Context) error {
 
 	last, fresh := c.cfg.Progress.begin(settled)
 	var older uint64 // heights up to this one are older than the webhook
-	for pause := c.cfg.Poll; ; {
+	for pause := (backoff.Pause{First: c.cfg.Poll, Longest: longestPause}); ; {
 		if fresh {
 			older, fresh = settled, !synced
 		}
@@ -137,16 +138,17 @@ func (c *Caller) Run(ctx context.Context) error {
 				c.report(ctx, last+1, err)
 				break
 			}
-			last, pause = done, c.cfg.Poll
+			last = done
+			pause.Reset()
 			c.cfg.Progress.advance(last)
 			c.failed.Passed()
 		}
 
-		if !wait(ctx, pause) {
+		if backoff.Sleep(ctx, pause.Peek()) != nil {
 			return nil
 		}
 		if last < settled {
-			pause = min(2*pause, longestPause)
+			pause.Next()
 		}
 		synced = c.cfg.Synced()
 		if height, err := c.cfg.Height(); err == nil {
@@ -170,16 +172,6 @@ func (c *Caller) step(ctx context.Context, height, settled, older uint64) (uint6
 	c.cfg.Logger.Warn("the webhook misses heights that this node does not keep; it asks peers for them",
 		"from", gap.First, "to", gap.Last)
 	return gap.Last, c.cfg.Progress.miss(gap)
-}
-
-// wait lets time pass. It returns false when ctx has ended.
-func wait(ctx context.Context, pause time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(pause):
-		return true
-	}
 }
 
 func (c *Caller) report(ctx context.Context, height uint64, err error) {

@@ -12,6 +12,8 @@ import (
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 // A Command is a process to keep alive.
@@ -89,7 +91,7 @@ func (s *Supervisor) keep(ctx context.Context, n int, c Command) {
 	// killed. So the thread must stay.
 	runtime.LockOSThread()
 	defer runtime.UnlockOSThread()
-	wait := s.timing.Backoff
+	pause := backoff.Pause{First: s.timing.Backoff, Longest: s.timing.BackoffMax}
 	for ctx.Err() == nil {
 		began := time.Now()
 		event, err := s.run(ctx, n, c)
@@ -98,15 +100,10 @@ func (s *Supervisor) keep(ctx context.Context, n int, c Command) {
 		}
 
 		if time.Since(began) >= s.timing.Healthy {
-			wait = s.timing.Backoff
+			pause.Reset()
 		}
-		s.notify(Notice{Name: c.Name, Event: event, Err: err, Wait: wait})
-		select {
-		case <-ctx.Done():
-			return
-		case <-time.After(wait):
-		}
-		wait = min(2*wait, s.timing.BackoffMax)
+		s.notify(Notice{Name: c.Name, Event: event, Err: err, Wait: pause.Peek()})
+		_ = pause.Wait(ctx) // the loop checks ctx
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -17,8 +18,6 @@ func (hm *Monitor) WatchClock(ctx context.Context) error {
 	if len(servers) == 0 {
 		return nil
 	}
-	ticker := time.NewTicker(clockEvery)
-	defer ticker.Stop()
 	for {
 		offset, err := clock.Offset(ctx, servers)
 		if err != nil && ctx.Err() == nil {
@@ -28,10 +27,8 @@ func (hm *Monitor) WatchClock(ctx context.Context) error {
 		hm.mu.Lock()
 		hm.offset, hm.clockKnown = offset, err == nil
 		hm.mu.Unlock()
-		select {
-		case <-ctx.Done():
+		if backoff.Sleep(ctx, clockEvery) != nil {
 			return nil
-		case <-ticker.C:
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/inspect"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -27,21 +28,14 @@ func (hm *Monitor) WatchPace(ctx context.Context) error {
 		return nil
 	}
 
-	ticker := time.NewTicker(paceEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
-
+	for backoff.Sleep(ctx, paceEvery) == nil {
 		if p, err := inspect.MeasurePace(ctx, hm.RPC, paceOver); err == nil {
 			hm.mu.Lock()
 			hm.pace.add(p)
 			hm.mu.Unlock()
 		}
 	}
+	return nil
 }
 
 // pace has the last measurements of the cluster, at most paceLooks.

@@ -12,6 +12,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/netting"
@@ -161,16 +162,12 @@ func (hm *Monitor) WatchFees(ctx context.Context) error {
 	}
 
 	payer := solana.PublicKey(hm.feePayer())
-	ticker := time.NewTicker(feeEvery)
-	defer ticker.Stop()
 	for {
 		if network.IndexOf(hm.Members(), hm.Self) >= 0 { // only members submit
 			hm.readFees(ctx, payer)
 		}
-		select {
-		case <-ctx.Done():
+		if backoff.Sleep(ctx, feeEvery) != nil {
 			return nil
-		case <-ticker.C:
 		}
 	}
 }
