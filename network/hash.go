@@ -90,6 +90,7 @@ type (
 		MaxItems       int    `cbor:"max_items"`
 
 		SettlerBps int64 `cbor:"settler_bps,omitempty"`
+		Slice      int64 `cbor:"slice_ms,omitempty"`
 	}
 )
 

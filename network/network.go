@@ -58,4 +58,8 @@ type Params struct {
 	MaxItems       int    `json:"max_items"`        // items per issuer
 
 	SettlerBps int64 `json:"settler_bps,omitempty"` // part of the fees that goes to those who land the settlements
+
+	// Slice is the least time between two slices of a height. If it is not 0, the network has a window:
+	// it confirms intents at once, and settles them after at most MaxWait (docs/spec/slices.md).
+	Slice int64 `json:"slice_ms,omitempty"`
 }

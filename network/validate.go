@@ -92,6 +92,9 @@ func (f *File) ValidateDraft() error {
 	if err := f.Params.Validate(); err != nil {
 		return err
 	}
+	if err := f.validateWindow(); err != nil {
+		return err
+	}
 	if err := f.validateAddresses(); err != nil {
 		return err
 	}

@@ -80,6 +80,9 @@ func (f *File) validateVersion1(draft bool) error {
 	if f.Params.SettlerBps != 0 {
 		return later("params.settler_bps")
 	}
+	if f.Params.Slice != 0 {
+		return later("params.slice_ms")
+	}
 	for i, m := range f.Mints {
 		if m.Token2022 {
 			return later(fmt.Sprintf("mints[%d].token_2022", i))
