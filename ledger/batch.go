@@ -1,10 +1,10 @@
 package ledger
 
 import (
+	"errors"
 	"fmt"
 	"math"
 	"math/bits"
-	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -70,15 +70,34 @@ type wireBundleRef struct {
 
 // Encode returns the root block: canonical dag-cbor.
 func (r *BatchRoot) Encode() []byte {
-	w := wireRoot{V: 1, Network: r.Network[:], Height: r.Height, Bundles: make([]wireBundleRef, len(r.Bundles))}
+	w := wireRoot{V: 1, Network: r.Network[:], Height: r.Height, Bundles: toWireRefs(r.Bundles)}
 	if r.Previous != "" {
 		l := link(r.Previous)
 		w.Previous = &l
 	}
-	for k := range r.Bundles {
-		w.Bundles[k] = wireBundleRef{Bundle: link(r.Bundles[k].Bundle), Taken: r.Bundles[k].Bitmap}
-	}
 	return encode(&w)
+}
+
+func toWireRefs(refs []BundleRef) []wireBundleRef {
+	out := make([]wireBundleRef, len(refs))
+	for k := range refs {
+		out[k] = wireBundleRef{Bundle: link(refs[k].Bundle), Taken: refs[k].Bitmap}
+	}
+	return out
+}
+
+func fromWireRefs(wire []wireBundleRef) (refs []BundleRef, err error) {
+	for _, t := range wire {
+		last := len(t.Taken) - 1
+		if last < 0 || last >= maxBitmap || t.Taken[last] == 0 {
+			return nil, errors.New("a bitmap takes nothing, or is longer than it must be")
+		}
+		if n := len(refs); n > 0 && refs[n-1].Bundle >= CID(t.Bundle) {
+			return nil, errors.New("bundles do not ascend")
+		}
+		refs = append(refs, BundleRef{Bundle: CID(t.Bundle), Bitmap: t.Taken})
+	}
+	return refs, nil
 }
 
 // CID returns the CID of the root block, which is the batch's.
@@ -98,15 +117,9 @@ func ParseBatchRoot(b []byte) (*BatchRoot, error) {
 		r.Previous = CID(*w.Previous)
 	}
 
-	for _, t := range w.Bundles {
-		last := len(t.Taken) - 1
-		if last < 0 || last >= maxBitmap || t.Taken[last] == 0 {
-			return nil, fmt.Errorf("%w: batch root: a bitmap takes nothing, or is longer than it must be", ErrEncoding)
-		}
-		if n := len(r.Bundles); n > 0 && strings.Compare(string(r.Bundles[n-1].Bundle), string(t.Bundle)) >= 0 {
-			return nil, fmt.Errorf("%w: batch root: bundles do not ascend", ErrEncoding)
-		}
-		r.Bundles = append(r.Bundles, BundleRef{Bundle: CID(t.Bundle), Bitmap: t.Taken})
+	var err error
+	if r.Bundles, err = fromWireRefs(w.Bundles); err != nil {
+		return nil, fmt.Errorf("%w: batch root: %w", ErrEncoding, err)
 	}
 	return r, nil
 }

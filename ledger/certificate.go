@@ -38,6 +38,13 @@ func (c *Certificate) Encode() []byte {
 
 // ParseCertificate reads what Encode writes and checks that its header decodes. It checks no signature.
 func ParseCertificate(b []byte) (*Certificate, error) {
+	return parseCertificate(b, func(body []byte) error {
+		_, err := ParseHeader(body)
+		return err
+	})
+}
+
+func parseCertificate(b []byte, checkBody func([]byte) error) (*Certificate, error) {
 	var w wireCertificate
 	if err := decode(b, MaxCertificateBytes, &w); err != nil {
 		return nil, fmt.Errorf("certificate: %w", err)
@@ -46,7 +53,7 @@ func ParseCertificate(b []byte) (*Certificate, error) {
 		return nil, fmt.Errorf("%w: certificate: version %d with %d signatures", ErrEncoding, w.V, len(w.Signatures))
 	}
 
-	if _, err := ParseHeader(w.Body); err != nil {
+	if err := checkBody(w.Body); err != nil {
 		return nil, fmt.Errorf("certificate: %w", err)
 	}
 	c := &Certificate{Body: w.Body, View: w.View}
@@ -70,30 +77,40 @@ func (c *Certificate) Verify(net intent.Hash, members []network.Member) (*Header
 	if h.Network != net {
 		return nil, fmt.Errorf("%w: it is of network %s", ErrCertificate, h.Network)
 	}
-	if c.View < h.View {
-		return nil, fmt.Errorf("%w: committed at view %d, first proposed at %d", ErrCertificate, c.View, h.View)
+
+	commit := CommitMessage(net, h.Instance, c.View, h.digestOf(sha256.Sum256(c.Body)))
+	if err := c.verifyCommits(commit, h.View, members); err != nil {
+		return nil, err
+	}
+	return h, nil
+}
+
+// verifyCommits checks that a quorum has signed a commit, of a body that was first proposed in a view.
+func (c *Certificate) verifyCommits(msg []byte, proposed uint32, members []network.Member) error {
+	if c.View < proposed {
+		return fmt.Errorf("%w: committed at view %d, first proposed at %d", ErrCertificate, c.View, proposed)
 	}
 
-	msg := CommitMessage(net, h.Instance, c.View, h.digestOf(sha256.Sum256(c.Body)))
 	var weight uint32
 	last := -1
 	for k := range c.Signatures {
 		s := &c.Signatures[k]
 		at := network.IndexOf(members, s.Member)
 		if at <= last {
-			return nil, fmt.Errorf("%w: %s is not a member, is out of the members' order, or signed twice", ErrCertificate, s.Member)
+			return fmt.Errorf("%w: %s is not a member, is out of the members' order, or signed twice",
+				ErrCertificate, s.Member)
 		}
 
 		if !intent.VerifySignature(s.Member, msg, s.Sig) {
-			return nil, fmt.Errorf("%w: the signature of %s is wrong", ErrCertificate, s.Member)
+			return fmt.Errorf("%w: the signature of %s is wrong", ErrCertificate, s.Member)
 		}
 		last = at
 		weight += uint32(members[at].Weight)
 	}
 	if !network.IsQuorum(weight, members) {
-		return nil, fmt.Errorf("%w: weight %d of %d is no quorum", ErrCertificate, weight, network.Total(members))
+		return fmt.Errorf("%w: weight %d of %d is no quorum", ErrCertificate, weight, network.Total(members))
 	}
-	return h, nil
+	return nil
 }
 
 // Digest returns the digest of the certificate's header.

@@ -54,6 +54,8 @@ type account struct {
 	wallet uint32
 	mint   intent.Key // also of an account that there is not
 	ok     bool
+	// counted is true if a union under the opening changes the account.
+	counted bool
 }
 
 type windowKey struct{ wallet, signer uint32 }
@@ -129,7 +131,12 @@ func (c *checker) account(wallet uint32, mint intent.Key) int32 {
 		n = int32(len(c.accounts))
 		c.accountIndex[k] = n
 		movable := found && !e.Closing() && !c.isInflated(mint)
-		c.accounts = append(c.accounts, account{Entry: e, wallet: wallet, mint: mint, ok: movable})
+
+		_, counted := c.o.under.deltas[keyPair{e.Owner, mint}]
+		if counted {
+			e.Balance, e.Requested = c.o.under.spendable(e), 0
+		}
+		c.accounts = append(c.accounts, account{Entry: e, wallet: wallet, mint: mint, ok: movable, counted: counted})
 	}
 	return n
 }
@@ -169,6 +176,7 @@ func (c *checker) session(wallet, signer uint32, mint intent.Key) int32 {
 			slot.Session, err = parseSession(key, v)
 			c.fail(err)
 			slot.ok = err == nil
+			slot.Used += c.o.under.spent[walletSession{c.keys[wallet], sessionID{c.keys[signer], mint}}]
 		}
 
 		n = int32(len(c.sessions))
@@ -185,6 +193,9 @@ func (c *checker) item(item string) *itemState {
 		var err error
 		state, err = readItem(c.o.table, item)
 		c.fail(err)
+		if owner, sold := c.o.under.owners[item]; sold && state != nil {
+			state.owner = owner
+		}
 		c.items[item] = state
 	}
 	return state

@@ -31,6 +31,9 @@ type batchEvaluation struct {
 	wantedOnce  []uint64 // per window, the nonces that a candidate wants: bit i is floor+1+i
 	wantedTwice []uint64 // those that more than one candidate wants
 
+	// nextHeight has the candidates that the union under the opening keeps out of this height.
+	nextHeight map[int32]bool
+
 	engine      netting.Engine
 	numbered    netting.Numbered
 	itemNumbers map[string]uint32 // unique items by name: their numbers in numbered
@@ -337,6 +340,7 @@ func (ev *batchEvaluation) evaluateIssues(set []int32) {
 		if !ok {
 			var err error
 			have, err = ev.o.IssuedBy(i.From)
+			have += ev.o.under.issues[i.From]
 			ev.fail(err)
 		}
 		if ev.refused[n] = ev.checkIssueLimit(have); ev.refused[n] == nil {

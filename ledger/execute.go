@@ -51,8 +51,17 @@ type Result struct {
 // Execute computes what a batch does. The error is ErrBatch if any of its intents does not stand; other errors are the
 // Store's. The result does not depend on the order of the intents.
 func (o *Opening) Execute(in *Input) (*Result, error) {
-	if err := o.checkInput(in); err != nil {
+	ev, set, err := o.evaluateBatch(in)
+	if err != nil {
 		return nil, err
+	}
+	return ev.finish(in, set)
+}
+
+// evaluateBatch evaluates all intents of an input, which are its set, and requires that all stand.
+func (o *Opening) evaluateBatch(in *Input) (*batchEvaluation, []int32, error) {
+	if err := o.checkInput(in); err != nil {
+		return nil, nil, err
 	}
 	ids, intents := make([]intent.ID, len(in.Intents)), make([]*intent.Intent, len(in.Intents))
 	set := make([]int32, len(in.Intents))
@@ -62,41 +71,56 @@ func (o *Opening) Execute(in *Input) (*Result, error) {
 
 	ev, fixed := newBatchEvaluation(o, in.Time, nil, ids, intents)
 	if ev.err != nil {
-		return nil, ev.err
+		return nil, nil, ev.err
 	}
 	for k, e := range fixed {
 		if e != nil {
-			return nil, fmt.Errorf("%w: %s: %w", ErrBatch, ids[k], e)
+			return nil, nil, fmt.Errorf("%w: %s: %w", ErrBatch, ids[k], e)
 		}
 	}
 
 	if err := ev.evaluate(set); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	for _, n := range set {
 		if e := ev.refused[n]; e != nil {
-			return nil, fmt.Errorf("%w: %s: %w", ErrBatch, ids[n], e)
+			return nil, nil, fmt.Errorf("%w: %s: %w", ErrBatch, ids[n], e)
 		}
 	}
 	for _, n := range set {
 		if !ev.stands(n) {
-			return nil, fmt.Errorf("%w: the ask %s has no buyer in the batch", ErrBatch, ids[n])
+			return nil, nil, fmt.Errorf("%w: the ask %s has no buyer in the batch", ErrBatch, ids[n])
 		}
 	}
-	return ev.finish(in, set)
+	return ev, set, nil
 }
 
 // finish writes an evaluated set of which everything stands.
 func (ev *batchEvaluation) finish(in *Input, set []int32) (*Result, error) {
-	if limit := ev.o.file.Params.MaxWallets; ev.changes() > limit {
-		return nil, fmt.Errorf("%w: it changes %d entries and items of the vault, at most %d", ErrBatch, ev.changes(), limit)
+	if err := ev.checkChanges(); err != nil {
+		return nil, err
 	}
 	return ev.write(in, set)
 }
 
+// checkChanges checks that the outcome fits into one settlement.
+func (ev *batchEvaluation) checkChanges() error {
+	if n, limit := ev.changes(), ev.o.file.Params.MaxWallets; n > limit {
+		return fmt.Errorf("%w: it changes %d entries and items of the vault, at most %d", ErrBatch, n, limit)
+	}
+	return nil
+}
+
 // changes returns how many entries and items of the vault the outcome changes: what the settlement's chunks hold.
+// On top of a union, the entries that it changes are counted there.
 func (ev *batchEvaluation) changes() int {
-	n := len(ev.outcome.Deltas)
+	n := 0
+	for k := range ev.outcome.Deltas {
+		if !ev.accounts[ev.outcome.Deltas[k].Account].counted {
+			n++
+		}
+	}
+
 	for k := range ev.outcome.Owners {
 		h := &ev.outcome.Owners[k]
 		if _, deposited := DepositedMint(ev.itemNames[h.Item]); deposited && h.Owner != h.Before {
@@ -107,6 +131,9 @@ func (ev *batchEvaluation) changes() int {
 }
 
 func (o *Opening) checkInput(in *Input) error {
+	if o.plain != nil {
+		return errTop
+	}
 	if in.Time < o.head.time {
 		return fmt.Errorf("%w: its time %d is before %d, that of the height before", ErrBatch, in.Time, o.head.time)
 	}

@@ -154,6 +154,7 @@ func PrepareMessage(net intent.Hash, i Instance, view uint32, digest intent.Hash
 }
 
 func voteMessage(domain string, net intent.Hash, i Instance, view uint32, digest intent.Hash) []byte {
+	net = i.Domain(net)
 	b := append(make([]byte, 0, 128), domain...)
 	b = append(b, net[:]...)
 	b = binary.LittleEndian.AppendUint32(b, i.Epoch)

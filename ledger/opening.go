@@ -42,6 +42,10 @@ type Opening struct {
 	// before the vault has, so until that is settled a deposit can fit there and not here.
 	carries map[entryRef]uint64
 
+	// plain is nil unless the opening is on top of a union, whose effects are in under.
+	plain *Opening
+	under effects
+
 	checkers sync.Pool            // idle checkers, of Admit and AdmitCheap
 	requests atomic.Pointer[bool] // what HasOpenRequests has found; nil before it was asked
 }

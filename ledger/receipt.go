@@ -106,14 +106,14 @@ func (c *Certificate) toJSON() jsonCertificate {
 	return out
 }
 
-func (j *jsonCertificate) certificate(body string) (Certificate, error) {
+func (j *jsonCertificate) certificate(field, body string) (Certificate, error) {
 	c := Certificate{View: j.View}
 	for _, s := range j.Signatures {
 		c.Signatures = append(c.Signatures, MemberSignature(s))
 	}
 	var err error
 	if c.Body, err = hex.DecodeString(body); err != nil {
-		return c, fmt.Errorf("%w: header_body: %w", ErrEncoding, err)
+		return c, fmt.Errorf("%w: %s: %w", ErrEncoding, field, err)
 	}
 	return c, nil
 }
@@ -128,22 +128,16 @@ func (r *Receipt) MarshalJSON() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encoding a header: %w", err)
 	}
-	out := jsonReceipt{
-		ID: r.ID, Height: h.Height, Leaf: hex.EncodeToString(r.Proof.Leaf), Index: r.Proof.Index, Size: r.Proof.Size, Path: []string{},
-		OutcomeRoot: h.OutcomeRoot.Hex(), Header: header, HeaderBody: hex.EncodeToString(r.Certificate.Body), Certificate: r.Certificate.toJSON(),
+	epochs, err := r.Epochs.toJSON()
+	if err != nil {
+		return nil, err
 	}
 
-	for _, p := range r.Proof.Path {
-		out.Path = append(out.Path, p.Hex())
-	}
-	for k := range r.Epochs {
-		e, err := ParseHeader(r.Epochs[k].Body)
-		if err != nil {
-			return nil, err
-		}
-		out.Epochs = append(out.Epochs, jsonEpoch{Members: e.Members, HeaderBody: hex.EncodeToString(r.Epochs[k].Body), Certificate: r.Epochs[k].toJSON()})
-	}
-	return json.Marshal(out)
+	return json.Marshal(jsonReceipt{
+		ID: r.ID, Height: h.Height, Leaf: hex.EncodeToString(r.Proof.Leaf), Index: r.Proof.Index, Size: r.Proof.Size,
+		Path: pathToJSON(r.Proof.Path), OutcomeRoot: h.OutcomeRoot.Hex(), Header: header,
+		HeaderBody: hex.EncodeToString(r.Certificate.Body), Certificate: r.Certificate.toJSON(), Epochs: epochs,
+	})
 }
 
 // UnmarshalJSON reads the Proof object of the API. It ignores the copies of what the header body contains (height, header,
@@ -159,23 +153,53 @@ func (r *Receipt) UnmarshalJSON(b []byte) error {
 	}
 
 	*r = Receipt{ID: in.ID, Proof: Proof{Leaf: leaf, Index: in.Index, Size: in.Size}}
-	for _, p := range in.Path {
-		h, err := intent.ParseHex(p)
-		if err != nil {
-			return fmt.Errorf("%w: path: %w", ErrEncoding, err)
-		}
-		r.Proof.Path = append(r.Proof.Path, h)
-	}
-
-	if r.Certificate, err = in.Certificate.certificate(in.HeaderBody); err != nil {
+	if r.Proof.Path, err = pathFromJSON(in.Path); err != nil {
 		return err
 	}
-	for k := range in.Epochs {
-		c, err := in.Epochs[k].Certificate.certificate(in.Epochs[k].HeaderBody)
-		if err != nil {
-			return err
-		}
-		r.Epochs = append(r.Epochs, c)
+	if r.Certificate, err = in.Certificate.certificate("header_body", in.HeaderBody); err != nil {
+		return err
 	}
-	return nil
+	r.Epochs, err = epochsFromJSON(in.Epochs)
+	return err
+}
+
+func pathToJSON(path []intent.Hash) []string {
+	out := make([]string, len(path))
+	for k := range path {
+		out[k] = path[k].Hex()
+	}
+	return out
+}
+
+func pathFromJSON(in []string) (path []intent.Hash, err error) {
+	for _, text := range in {
+		h, err := intent.ParseHex(text)
+		if err != nil {
+			return nil, fmt.Errorf("%w: path: %w", ErrEncoding, err)
+		}
+		path = append(path, h)
+	}
+	return path, nil
+}
+
+func (e Epochs) toJSON() (out []jsonEpoch, err error) {
+	for k := range e {
+		h, err := ParseHeader(e[k].Body)
+		if err != nil {
+			return nil, err
+		}
+		out = append(out, jsonEpoch{h.Members, hex.EncodeToString(e[k].Body), e[k].toJSON()})
+	}
+	return out, nil
+}
+
+func epochsFromJSON(in []jsonEpoch) (epochs Epochs, err error) {
+	for k := range in {
+		c, err := in[k].Certificate.certificate("header_body", in[k].HeaderBody)
+		if err != nil {
+			return nil, err
+		}
+		epochs = append(epochs, c)
+	}
+	return epochs, nil
 }

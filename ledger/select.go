@@ -79,6 +79,7 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 		}
 	}
 
+	set = ev.withoutConflicts(set)
 	if err := ev.evaluate(set); err != nil {
 		return nil, err
 	}
@@ -156,6 +157,19 @@ func (o *Opening) clampLimits(sp *SelectParams) {
 	limit(&sp.MaxIntents, o.file.Params.MaxIntents)
 	limit(&sp.MaxBatchBytes, o.file.Params.MaxBatchBytes)
 	limit(&sp.MaxDeltas, o.file.Params.MaxWallets)
+
+	sp.MaxIntents -= o.under.intents
+	sp.MaxBatchBytes -= o.under.bytes
+	sp.MaxDeltas -= o.under.changes
+}
+
+// rootLimit returns the largest estimate of a selection's root, in bytes. A slice has fewer bundles
+// than a batch.
+func (o *Opening) rootLimit() int {
+	if o.plain == nil {
+		return MaxRootBytes
+	}
+	return min(MaxRootBytes-o.under.rootBytes, rootBase+maxSliceBundles*rootBundle)
 }
 
 // A selector fits the standing candidates into the limits.
@@ -194,7 +208,7 @@ func (s *selector) exceedsLimits(standing []int32) bool {
 	}
 	root := rootBase + rootBundle*len(bundles)
 	return len(standing) > s.params.MaxIntents || size+rootBundle*len(bundles) > s.params.MaxBatchBytes ||
-		root > MaxRootBytes || s.changes() > s.params.MaxDeltas
+		root > s.o.rootLimit() || s.changes() > s.params.MaxDeltas
 }
 
 // shrinkSteps is how many budgets of changing accounts are tried before the safe count. Each attempt nets once more.
@@ -270,7 +284,7 @@ func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []in
 		}
 		bytes += links * rootBundle
 		if len(set)+len(unit) > s.params.MaxIntents || size+bytes > s.params.MaxBatchBytes ||
-			root+links*rootBundle > MaxRootBytes || len(touched)+items+fresh > budget {
+			root+links*rootBundle > s.o.rootLimit() || len(touched)+items+fresh > budget {
 			continue // a smaller one may still fit
 		}
 
@@ -296,7 +310,7 @@ func (s *selector) deliveries(n int32) int {
 	return 0
 }
 
-// touchedAccounts returns the accounts whose balances a move may change.
+// touchedAccounts returns the accounts whose balances a move may change, except those that a union counts.
 func (s *selector) touchedAccounts(n int32) []int32 {
 	if k := s.intents[n].Kind; k != intent.Pay && k != intent.Buy {
 		return nil
@@ -316,7 +330,7 @@ func (s *selector) touchedAccounts(n int32) []int32 {
 			out = append(out, ask.goods)
 		}
 	}
-	return out
+	return slices.DeleteFunc(out, func(a int32) bool { return s.accounts[a].counted })
 }
 
 // selection builds the batch root of the standing candidates and the reasons of the others.

@@ -11,11 +11,13 @@ type Skipped struct {
 	Permanent bool  // no header of this time or later can take it
 	Unfunded  bool  // it waits for nothing but its own wallet's balance or session volume
 	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never, or it is an ask
+	// NextHeight is true for a change of sessions that no slice of this height can take.
+	NextHeight bool
 }
 
 // pending returns the reason why one candidate was not taken.
 func (s *selector) pending(n int) Skipped {
-	p := Skipped{Place: n, ID: s.ids[n], RecheckAt: s.recheckAt(n)}
+	p := Skipped{Place: n, ID: s.ids[n], RecheckAt: s.recheckAt(n), NextHeight: s.nextHeight[int32(n)]}
 	e := s.ownRefusals[n]
 	p.Permanent = e != nil && isFinal(e.Code)
 	if e == nil {

@@ -19,6 +19,8 @@ type Instance struct {
 	Epoch      uint32
 	Height     uint64
 	Generation uint32
+	// Slice is the number of a [Slice] of the height, from 1. It is 0 for the header, which follows them.
+	Slice uint32
 }
 
 // EventTag is the kind of a vault event (docs/spec/events.md).
