@@ -45,6 +45,7 @@ type wireMessage struct {
 	Prepared   *wirePrepared   `cbor:"prepared,omitempty"`
 	Sig        []byte          `cbor:"sig,omitempty"`
 	Signatures []wireSignature `cbor:"signatures,omitempty"`
+	Slice      uint32          `cbor:"slice,omitempty"`
 	View       uint32          `cbor:"view"`
 }
 
@@ -64,6 +65,7 @@ func (m *Message) Encode() []byte {
 	w := wireMessage{
 		Attempt: m.Attempt, Body: m.Body, Epoch: m.Instance.Epoch, Generation: m.Instance.Generation,
 		Height: m.Instance.Height, Kind: uint8(m.Kind), View: m.View, Prepared: toWirePrepared(m.Prepared),
+		Slice: m.Instance.Slice,
 	}
 	if m.Kind != RoundChange || m.Locked {
 		w.Digest = m.Digest[:]
@@ -107,7 +109,7 @@ func DecodeMessage(b []byte) (*Message, error) {
 func (w *wireMessage) message() (*Message, error) {
 	m := &Message{Attempt: w.Attempt, Body: w.Body}
 	m.Kind, m.View = Kind(w.Kind), w.View
-	m.Instance = ledger.Instance{Epoch: w.Epoch, Height: w.Height, Generation: w.Generation}
+	m.Instance = ledger.Instance{Epoch: w.Epoch, Height: w.Height, Generation: w.Generation, Slice: w.Slice}
 	if m.Kind < Propose || m.Kind > Decided {
 		return nil, fmt.Errorf("kind %d", w.Kind)
 	}

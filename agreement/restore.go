@@ -55,7 +55,8 @@ func RecordedVote(b []byte) (Vote, error) {
 	return rec.message.Vote, nil
 }
 
-// CompareInstances orders instances: by height, then generation, then epoch. A network goes through them in this order.
+// CompareInstances orders instances: by height, then generation, then epoch, and then the slices by
+// number before the header. A network goes through them in this order.
 func CompareInstances(a, b ledger.Instance) int {
 	switch {
 	case a.Height != b.Height:
@@ -64,6 +65,8 @@ func CompareInstances(a, b ledger.Instance) int {
 		return sign(a.Generation < b.Generation)
 	case a.Epoch != b.Epoch:
 		return sign(a.Epoch < b.Epoch)
+	case a.Slice != b.Slice:
+		return sign(b.Slice == 0 || a.Slice != 0 && a.Slice < b.Slice)
 	}
 	return 0
 }

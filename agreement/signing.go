@@ -41,6 +41,7 @@ func (v *Vote) SigningBytes(net intent.Hash) []byte {
 }
 
 func appendPlace(b []byte, net intent.Hash, inst ledger.Instance, view uint32) []byte {
+	net = inst.Domain(net)
 	b = append(b, net[:]...)
 	b = binary.LittleEndian.AppendUint32(b, inst.Epoch)
 	b = binary.LittleEndian.AppendUint64(b, inst.Height)
