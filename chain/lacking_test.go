@@ -61,6 +61,7 @@ func TestPeersGiveWhatNoEndpointDelivers(t *testing.T) {
 		},
 	} {
 		t.Log(name)
+
 		ranBefore := &memStore{}
 		x := w.watcher(ranBefore)
 		stop := w.run(x.Run)

@@ -67,6 +67,7 @@ func spoiltConfirmations(t testing.TB) map[string]*Confirmation {
 		},
 		"another network": func(s Slice, c *Confirmation) {
 			s.Network[0]++
+
 			c.Certificate = *certifySlice(&s, 2, 1, 10, 0, 1, 3)
 		},
 	} {

@@ -239,6 +239,7 @@ func TestASliceMustContinueItsUnion(t *testing.T) {
 		"an older cut":       func(_ *growth, s *Slice, old *Opening) *Opening { s.Cut = old.Cut(); return old },
 		"nothing added": func(g *growth, s *Slice, _ *Opening) *Opening {
 			*s = *g.forced(g.opening())
+
 			return nil
 		},
 		"a confirmed intent again": func(g *growth, s *Slice, _ *Opening) *Opening {
@@ -251,6 +252,7 @@ func TestASliceMustContinueItsUnion(t *testing.T) {
 		},
 		"a cut of the next generation": func(g *growth, s *Slice, _ *Opening) *Opening {
 			g.request(g.file.Mints[0].Mint, 1, 1)
+
 			g.withdraw(g.file.Mints[0].Mint, 1)
 			s.Cut = g.cut
 			return nil
@@ -262,6 +264,7 @@ func TestASliceMustContinueItsUnion(t *testing.T) {
 			g.union, err = g.extend(g.opening(), last)
 			g.must(err)
 			s.Slice, s.Previous = 3, last.Digest()
+
 			return nil
 		},
 	} {

@@ -80,6 +80,7 @@ func (f *File) validateVersion1(draft bool) error {
 	if f.Params.SettlerBps != 0 {
 		return later("params.settler_bps")
 	}
+
 	if f.Params.Slice != 0 {
 		return later("params.slice_ms")
 	}

@@ -35,6 +35,7 @@ func TestTheBoundsOfAWindow(t *testing.T) {
 		"short-lived intents":    {func(f *File) { f.MaxAge.Default = 149 }, "params.max_wait_ms"},
 	} {
 		f := example()
+
 		f.WithdrawDelay, f.DropTime = 150, 150
 		f.Params.SetWindow(30*time.Second, len(f.Members))
 		c.change(f)

@@ -480,6 +480,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log}).Pin,
 		Status:      v.status, HeightEvents: v.heights, Wake: v.wake, Standings: v.peers.Standings,
+		Slices: v.peers.Slices,
 	}
 
 	if v.states != nil {

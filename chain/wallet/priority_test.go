@@ -39,6 +39,7 @@ func TestThePriorityFeeFollowsThePriceUpToTheCap(t *testing.T) {
 		{name: "a payer without SOL to spare", price: 10_000, payer: poor, want: func(uint64) uint64 { return 0 }},
 	} {
 		m.charge(c.price)
+
 		client := wallet.New(wallet.Config{RPC: m.through, Addresses: m.at, MaxPriorityFee: c.most})
 		must(t, client.Deposit(t.Context(), c.payer, m.mint, m.ten()))
 
@@ -114,6 +115,7 @@ func pricedMoves(t *testing.T) (vault.Addresses, []pricedMove) {
 		must(t, err)
 		out = append(out, pricedMove{name, valid, shown[i], m, slices.Concat(before, ixs, after)})
 	}
+
 	list := func(ixs ...solana.Instruction) []solana.Instruction { return ixs }
 	token := func(tag byte, accounts ...*solana.AccountMeta) solana.Instruction {
 		return solana.NewInstruction(solana.TokenProgramID, append(solana.AccountMetaSlice{solana.Meta(own).WRITE()},

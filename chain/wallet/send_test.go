@@ -52,6 +52,7 @@ func TestADepositThatLandedIsNotSignedAnew(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			m := newMoody(t)
+
 			before, polls := m.cluster.Slot()-1, 0
 			m.set(c.stride, func(method string, pass func()) string {
 				switch {

@@ -64,6 +64,7 @@ func TestThePaceFollowsWhatIsExpected(t *testing.T) {
 		"an event is young for a while": {func(w *Watcher) {
 			hear(w, 1005)
 			w.happen(t, 1005)
+
 			w.pace.slotLength = usualSlot
 		}, 2400 * time.Millisecond},
 		"an event is old enough":    {func(w *Watcher) { hear(w, 1005); w.happen(t, 1005); w.at(1013) }, idlePoll},
@@ -72,6 +73,7 @@ func TestThePaceFollowsWhatIsExpected(t *testing.T) {
 			w.cfg.File.WithdrawDelay = 4
 			hear(w, 1005)
 			w.happen(t, 1005)
+
 			w.at(1050)
 		}, calm},
 	} {

@@ -75,6 +75,7 @@ func TestTextDescribesTheStandardLibrarysErrors(t *testing.T) {
 		{errors.New("memo: open /a: no such file or directory"), "memo: open /a: no such file or directory"},
 	} {
 		err := errors.Join(errors.New("first"), usererr.Input.Errorf("--flag: %w; try again", c.err))
+
 		if got, want := usererr.Text(err), "first\n--flag: "+c.want+"; try again"; got != want {
 			t.Errorf("%v: got %q, want %q", c.err, got, want)
 		}

@@ -169,7 +169,7 @@ func AsIntentError(err error) *intent.Error {
 // stateOf returns the state of a known intent.
 func (a *Admitter) stateOf(id intent.ID) outcome.State {
 	if e, ok := a.Pool.Get(id); ok {
-		if e.ReservedBy != 0 {
+		if e.Accepted() {
 			return outcome.Accepted
 		}
 		return outcome.Pending

@@ -86,6 +86,7 @@ func (s *Server) registerVault(o operations) {
 			in.Body.Extended, in.Body.Expired, in.Body.Wrap = in.Extended, in.Expired, in.Wrap
 			return b.DraftMove(ctx, &in.Body)
 		})
+
 	postVault(o, "/api/vault/transactions", "sendVaultTransaction",
 		func(ctx context.Context, in *struct{ Body VaultSigned }) (*VaultSent, error) {
 			return b.RelayMove(ctx, in.Body.Transaction)

@@ -34,6 +34,10 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case n := <-heights:
+			if n.Union != nil {
+				continue
+			}
+
 			kind := wire.EventRound
 			if n.Kind == consensus.Settled {
 				kind = wire.EventSettled

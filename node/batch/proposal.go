@@ -10,7 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/node/mempool"
 )
 
-// A Proposal is a header whose batch this node has executed, or is about to propose.
+// A Proposal is a header whose batch this node has executed, or is about to propose. That of a slice
+// has only Body, Digest, Intents and Union.
 type Proposal struct {
 	Header  *ledger.Header
 	Body    []byte
@@ -18,12 +19,29 @@ type Proposal struct {
 	Result  *ledger.Result
 	Root    *ledger.BatchRoot
 	Intents []ledger.BatchIntent // in batch order
+
+	// Union ends with the proposed slice. It is nil for a header.
+	Union *ledger.Union
 }
 
-// Blocks returns the CIDs of the batch: its root, then its bundles.
+// IDs returns the ids of the proposal's intents, sorted.
+func (p *Proposal) IDs() []intent.ID {
+	if p.Union != nil {
+		return p.Union.AddedIDs()
+	}
+	return p.Result.Accepted
+}
+
+// Blocks returns the CIDs of the batch: its root, then its bundles. A slice has only bundles.
 func (p *Proposal) Blocks() []ledger.CID {
-	out := []ledger.CID{p.Header.Batch}
-	for _, b := range p.Root.Bundles {
+	if p.Union != nil {
+		return appendBundles(nil, p.Union.Newest().Bundles)
+	}
+	return appendBundles([]ledger.CID{p.Header.Batch}, p.Root.Bundles)
+}
+
+func appendBundles(out []ledger.CID, refs []ledger.BundleRef) []ledger.CID {
+	for _, b := range refs {
 		out = append(out, b.Bundle)
 	}
 	return out

@@ -23,6 +23,10 @@ type VerificationRequest struct {
 	Fresh    bool   // a first proposal: the clock counts, and the approvals of this node's operator
 	Arrived  int64  // when it came, unix milliseconds
 	Quota    *Quota // bounds what is fetched for it; nil: no bound
+
+	// Union has the confirmed intents of the height if the header fits them, and is nil otherwise. Their
+	// slices have set the time and the batch, so the clock does not count and nothing is fetched.
+	Union *ledger.Union
 }
 
 // Check re-executes a header's batch and compares every digest. ErrInvalid: the header is wrong.
@@ -55,12 +59,30 @@ func (x *Executor) checkLeader(q *VerificationRequest) error {
 	if q.Fresh && h.Members != nil && !x.Approvals.Approves(membership.Committee{Epoch: h.Epoch, Members: q.Members}, h.Members, x.Clock().Unix()) {
 		return errors.New("it changes the members in a way that the operator of this node has not approved")
 	}
-	if q.Fresh {
-		if d := time.UnixMilli(q.Arrived).Sub(time.Unix(h.Time, 0)); d > clockSkew+time.Second || d < -clockSkew {
-			return fmt.Errorf("its time was %s away from this node's clock when it came", d.Round(time.Millisecond))
-		}
+	if q.Fresh && q.Union == nil {
+		return x.checkTime(h.Time, time.UnixMilli(q.Arrived), q.Opening)
 	}
 	return nil
+}
+
+// checkTime compares the time of a fresh proposal with what this node's clock leads it to expect. A
+// height that closes before its window ends leaves a time in the future, which the next may repeat.
+func (x *Executor) checkTime(proposed int64, expected time.Time, op *ledger.Opening) error {
+	repeats := x.File.Params.Slice != 0 && proposed == op.MinTime()
+	if d := expected.Sub(time.Unix(proposed, 0)); d > clockSkew+time.Second || d < -clockSkew && !repeats {
+		return fmt.Errorf("its time was %s away from this node's clock when it came", d.Round(time.Millisecond))
+	}
+	return nil
+}
+
+// batchOf returns the batch of a header with its size in bytes.
+func (x *Executor) batchOf(
+	ctx context.Context, q *VerificationRequest,
+) (*ledger.BatchRoot, []ledger.BatchIntent, uint64, error) {
+	if q.Union != nil {
+		return x.storeBatch(ctx, q.Union)
+	}
+	return x.fetch(ctx, q.Header, q.Previous, q.Quota)
 }
 
 // blame returns err as a fault of the proposal, unless the check was cancelled.
@@ -74,7 +96,7 @@ func blame(ctx context.Context, err error) error {
 // execute fetches and re-executes the batch of a header and rebuilds the header from the result.
 func (x *Executor) execute(ctx context.Context, q *VerificationRequest) (*Proposal, error) {
 	h := q.Header
-	root, intents, size, err := x.fetch(ctx, h, q.Previous, q.Quota)
+	root, intents, size, err := x.batchOf(ctx, q)
 	if err != nil {
 		return nil, err
 	}

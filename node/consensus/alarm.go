@@ -20,10 +20,12 @@ func (e *Engine) advance() {
 	}
 
 	e.ripen(now)
+	e.maybeApprove(now)
 	e.fire(now)
 	e.rebuild()
 	e.maybeStart(now)
 	e.pollMembers(now)
+	e.fetchSlices(now)
 
 	e.awaitTimers()
 	if e.hasChores() {

@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -23,8 +24,8 @@ type checking struct {
 func (e *Engine) validate(v agreement.Validate) {
 	r := e.round
 	digest := v.Header.Digest
-	if _, ok := r.good[digest]; ok {
-		e.answer(v.View, digest, nil)
+	if p, ok := r.good[digest]; ok {
+		e.approve(r, v, p)
 		return
 	}
 
@@ -54,23 +55,42 @@ func (e *Engine) runCheck(r *round, digest intent.Hash) {
 
 // examine parses, opens and checks a header body.
 func (e *Engine) examine(ctx context.Context, r *round, body []byte, previous ledger.CID, fresh bool, arrived int64) (*batch.Proposal, error) {
+	if r.isSlice() {
+		return e.examineSlice(ctx, r, body, fresh)
+	}
 	h, err := ledger.ParseHeader(body)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", batch.ErrInvalid, err)
+	}
+	q := &batch.VerificationRequest{
+		Header: h, Body: body, Members: r.members, Order: r.order, Previous: previous, Fresh: fresh, Arrived: arrived,
+	}
+
+	if u := r.union; u != nil && len(u.Intents()) > 0 {
+		if u.Fits(h) {
+			q.Union, q.Opening = u, u.Opening()
+			return e.Executor.Check(ctx, q)
+		}
+		if fresh {
+			return nil, fmt.Errorf("%w: it lacks the batch, cut or time of the confirmed slices", batch.ErrInvalid)
+		}
 	}
 	if why := e.Vault.Err(); fresh && why != nil {
 		return nil, fmt.Errorf("%w: the vault cannot be followed: %w", batch.ErrBehind, why)
 	}
 
-	op, err := e.openAt(r.base, h.Cut)
-	if err != nil {
+	if q.Opening, err = e.openAt(r.base, h.Cut); err != nil {
 		return nil, err
 	}
-	q := &batch.VerificationRequest{Header: h, Body: body, Opening: op, Members: r.members, Order: r.order, Previous: previous, Fresh: fresh, Arrived: arrived}
 	if fresh {
-		q.Quota = r.quotas.For(h.Leader, batch.QuotaFactor*e.File.Params.MaxBatchBytes)
+		q.Quota = e.quota(r, h.Leader)
 	}
 	return e.Executor.Check(ctx, q)
+}
+
+// quota returns what is left to fetch for a leader's fresh proposals of the round's height.
+func (e *Engine) quota(r *round, leader intent.Key) *batch.Quota {
+	return cmp.Or(r.shared, &r.quotas).For(leader, batch.QuotaFactor*e.File.Params.MaxBatchBytes)
 }
 
 func (e *Engine) checked(r *round, digest intent.Hash, p *batch.Proposal, err error) {
@@ -82,8 +102,8 @@ func (e *Engine) checked(r *round, digest intent.Hash, p *batch.Proposal, err er
 	delete(r.checks, digest)
 	if err == nil {
 		// To prepare is to promise the blocks until the height is settled, however long a lock lasts.
-		if err := e.Blocks.Pin(batch.PinOwner(r.inst.Height), p.Blocks()...); err != nil {
-			e.fail(fmt.Errorf("pinning batch %s: %w", p.Header.Batch, err))
+		if err := e.pin(r.inst.Height, p); err != nil {
+			e.fail(err)
 			return
 		}
 
@@ -100,11 +120,19 @@ func (e *Engine) checked(r *round, digest intent.Hash, p *batch.Proposal, err er
 		}
 	}
 
+	if e.round != r {
+		return
+	}
 	if err == nil {
 		c.views, c.again = append(c.views, c.again...), nil
 	}
+
 	for _, view := range c.views {
-		e.answer(view, digest, err)
+		if err == nil && view == c.validate.View {
+			e.approve(r, c.validate, p)
+		} else {
+			e.answer(view, digest, err)
+		}
 	}
 	if len(c.again) > 0 && e.round == r && r.checks[digest] == nil {
 		next := c.validate

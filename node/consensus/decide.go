@@ -19,7 +19,7 @@ import (
 // A decision is a certificate, and the executed proposal once this node has it.
 type decision struct {
 	cert   *ledger.Certificate
-	header *ledger.Header
+	header *ledger.Header // nil for a slice
 	digest intent.Hash
 	at     time.Time
 	prop   *batch.Proposal
@@ -29,14 +29,17 @@ type decision struct {
 // decide takes the machine's decision.
 func (e *Engine) decide(d agreement.Decide) {
 	r := e.round
-	h, err := ledger.ParseHeader(d.Certificate.Body)
-	if err != nil {
-		e.fail(fmt.Errorf("a certified header of height %d does not parse: %w", r.inst.Height, err))
-		return
+	var h *ledger.Header
+	if !r.isSlice() {
+		var err error
+		if h, err = ledger.ParseHeader(d.Certificate.Body); err != nil {
+			e.fail(fmt.Errorf("a certified header of height %d does not parse: %w", r.inst.Height, err))
+			return
+		}
 	}
 
 	r.decision = &decision{cert: d.Certificate, header: h, digest: d.Header.Digest, at: e.Clock()}
-	r.build = nil
+	r.build, r.approval = nil, nil
 	if c := r.checks[d.Header.Digest]; c != nil && r.held[d.Header.Digest] {
 		c.validate.Fresh = false // it is decided, whatever this node's clock and view of the vault say of a first proposal
 		delete(r.held, d.Header.Digest)
@@ -59,18 +62,23 @@ func (e *Engine) cannotAdopt(r *round, err error) {
 		r.stuck = err
 	}
 	d := r.decision
-	r.checks[d.digest] = &checking{validate: agreement.Validate{View: d.header.View, Body: d.cert.Body}}
+	r.checks[d.digest] = &checking{validate: agreement.Validate{View: d.cert.View, Body: d.cert.Body}}
 	r.held[d.digest] = true // asked again with the next sweep
 }
 
 // adopt lays a decided outcome over the state and hands it to the settler.
 func (e *Engine) adopt(r *round, p *batch.Proposal) {
+	if r.isSlice() {
+		e.adoptSlice(r, p)
+		return
+	}
+
 	d := r.decision
 	d.prop, r.stuck = p, nil
 	height := r.inst.Height
 	rec := newRound(d)
-	if err := e.Blocks.Pin(batch.PinOwner(height), p.Blocks()...); err != nil {
-		e.fail(fmt.Errorf("pinning batch %s: %w", d.header.Batch, err))
+	if err := e.pin(height, p); err != nil {
+		e.fail(err)
 		return
 	}
 

@@ -67,6 +67,7 @@ func (e *Engine) receive(a Arrival) {
 // receiveOther keeps messages of later instances until the own watcher shows them.
 func (e *Engine) receiveOther(a Arrival) {
 	e.hearPrevious(a)
+	e.hearLater(a.Message.Instance)
 	err := e.future.Add(e.round.members, e.round.inst, a.Message, a.At)
 	if err != nil && !errors.Is(err, agreement.ErrOtherInstance) && !errors.Is(err, agreement.ErrKnown) {
 		e.Logger.Debug("message of another instance", "from", a.Message.From, "err", err)
@@ -97,7 +98,7 @@ func (e *Engine) fire(now time.Time) {
 	}
 	r.timers = rest
 	for _, t := range due {
-		if t.timer.Kind != agreement.ViewTimer || !e.fireUnlessIdle(t) {
+		if e.round == r && (t.timer.Kind != agreement.ViewTimer || !e.fireUnlessIdle(t)) {
 			e.fired(t.timer)
 		}
 	}

@@ -63,6 +63,8 @@ type Config struct {
 	NewerState func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error)
 	// Standings asks the other members for their part in an instance. nil: none answers.
 	Standings func(context.Context, ledger.Instance, []network.Member) map[intent.Key]agreement.Standing
+	// Slices asks peers for the certificates of slices from one on, until take accepts an answer. nil: none answers.
+	Slices func(ctx context.Context, from ledger.Instance, take func([]*ledger.Certificate) bool) error
 
 	// What others see, and what wakes the engine: something that a round can take is new.
 	Status       *LatestStatus
@@ -97,6 +99,11 @@ type Engine struct {
 	previous *agreement.Machine // of the height before, which hears what comes late
 	future   *agreement.FutureMessages
 	unused   []ledger.CID // fetched for proposals of heights that are over
+
+	// window is the height that is being decided in slices; nil on a network without a window.
+	window *window
+	// slicesFrom is the lowest height whose slices can be on disk.
+	slicesFrom uint64
 }
 
 // tick is when the engine last did what it does now and then.

@@ -17,7 +17,7 @@ func (e *Engine) expect() {
 // clock: a height is to be settled, a proposal counts events that this node lacks, a withdrawal
 // request becomes due, or a silent member needs a block from after its start.
 func (e *Engine) waitsForChain() bool {
-	if r := e.round; r != nil && (r.decision != nil || len(r.held) > 0) {
+	if r := e.round; r != nil && (r.decision != nil && !r.isSlice() || len(r.held) > 0) {
 		return true
 	}
 	if e.Key != nil && e.VoteLog.Incomplete() && e.silence.log.Loss().Through.Height == 0 {

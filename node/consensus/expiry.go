@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -26,10 +27,14 @@ func (e *Engine) sweep(now time.Time) {
 		e.forget(nil) // the records and bundles of evicted intents
 	}
 
+	next, detail := now.Unix(), "no new batch can take it, but one that is under way may hold it"
+	if w := e.window; w != nil {
+		next, detail = cmp.Or(w.union.Time(), e.Executor.DueTime())+1, "it expires before the network's window ends"
+	}
+
 	why := map[intent.ID]*intent.Error{}
-	for _, p := range e.Pool.Expiring(e.tick.marked, now.Unix()) {
-		why[p.ID] = &intent.Error{Code: intent.Expired,
-			Detail: "no new batch can take it, but one that is under way may hold it; wait until it is dropped"}
+	for _, p := range e.Pool.Expiring(e.tick.marked, max(next, e.tick.marked)) {
+		why[p.ID] = &intent.Error{Code: intent.Expired, Detail: detail + "; wait until it is dropped"}
 	}
 	e.Pool.SetReasons(why)
 	e.tick.marked = now.Unix()

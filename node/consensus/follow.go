@@ -123,10 +123,10 @@ func (e *Engine) refresh(events []ledger.Event, newer bool) {
 
 	e.gate = op
 	e.endSilence(newer)
-	e.Pool.SetGate(gate{op})
+	e.Pool.SetGate(windowGate{gate{op}, e.Status})
 	e.poolChanged()
 	e.stopCatchUp()
-	if e.round == nil || e.round.inst != op.Instance() || e.round.base != e.settled {
+	if e.round == nil || e.round.inst.OfHeader() != op.Instance() || e.round.base != e.settled {
 		e.enter(op)
 	}
 	e.retryHeld()

@@ -10,7 +10,7 @@ import (
 // idle reports whether a round that has begun has nothing to decide: what it began for has expired, and no member is known to be locked
 // on anything.
 func (e *Engine) idle() bool {
-	return e.awaitsProposal(e.round.machine.Status().View) && e.nothingWaits()
+	return e.awaitsProposal(e.round.machine.Status().View) && e.nothingWaits() && !e.closes(e.Clock())
 }
 
 // awaitsProposal reports whether the machine is in this view, which has no proposal yet, and has no lock.
@@ -22,8 +22,9 @@ func (e *Engine) awaitsProposal(view uint32) bool {
 // fireUnlessIdle makes sure that something can be selected before a view without a proposal ends. If nothing can (asks that no wallet buys, payments
 // without funds), the leader had nothing to propose, and the view lasts its full time anew. It returns false if the timer has to fire now.
 func (e *Engine) fireUnlessIdle(t timer) bool {
-	r, op, began := e.round, e.proposable(), e.Clock()
-	if op == nil || !e.awaitsProposal(t.timer.View) || opensRequests(op) || e.changeWaits() {
+	r, op, began := e.round, e.selectable(), e.Clock()
+	if op == nil || !e.awaitsProposal(t.timer.View) || e.closes(began) ||
+		!r.isSlice() && (opensRequests(op) || e.changeWaits()) {
 		return false
 	}
 

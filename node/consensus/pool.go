@@ -55,6 +55,7 @@ func (e *Engine) recheckIfDue(now time.Time) {
 // explain notes why intents wait and drops those that can never run. Selected intents lose their reason.
 func (e *Engine) explain(pending []ledger.Skipped, taken []ledger.BatchIntent) {
 	e.Pool.MarkSelected(taken)
+	pending = e.withoutConfirmed(pending)
 	why := make(map[intent.ID]*intent.Error, len(pending))
 	drops := map[intent.ID]intent.Code{}
 

@@ -23,22 +23,45 @@ func (e *Engine) rebuild() {
 	if last.failed && !e.reached(now, last.at.Add(rebuildAfter)) || last.empty && !e.reached(now, last.restUntil) {
 		return
 	}
-	op := e.proposable()
-	if op == nil || last.empty && last.at.After(e.tick.ripe) && !opensRequests(op) && !e.proposesChange() {
+	build := e.builder(r, now)
+	if build == nil {
 		return
 	}
 
-	view, previous, version := r.build.View, e.lastBatch, e.Pool.Version()
-	pinned := func(root ledger.CID) { r.ownRoots = append(r.ownRoots, root) }
+	view, version := r.build.View, e.Pool.Version()
 	r.building = true
 	e.work(r.ctx, &r.workers, func(ctx context.Context) func() {
 		began := e.Clock()
-		p, pending, err := e.Executor.Build(ctx, batch.BuildRequest{Opening: op, Prover: e.Prover, Self: e.Self, View: view, Previous: previous, Pinned: pinned})
+		p, pending, err := build(ctx)
 		return func() {
 			e.built(r, view, began, p, pending, err)
 			e.Pool.Park(pending, version)
 		}
 	})
+}
+
+// A builder makes a proposal beside the loop, and returns the reasons why other intents wait.
+type builder func(ctx context.Context) (*batch.Proposal, []ledger.Skipped, error)
+
+// builder returns the function that builds the round's proposal, or nil if there can be none now.
+func (e *Engine) builder(r *round, now time.Time) builder {
+	if r.isSlice() {
+		return e.sliceBuilder(r, now)
+	}
+	q := batch.BuildRequest{Prover: e.Prover, Self: e.Self, View: r.build.View, Previous: e.lastBatch}
+	if union := e.sealed(); union != nil {
+		return func(ctx context.Context) (*batch.Proposal, []ledger.Skipped, error) {
+			p, err := e.Executor.Seal(ctx, q, union)
+			return p, nil, err
+		}
+	}
+
+	op := e.proposable()
+	if op == nil || r.dryRun.empty && r.dryRun.at.After(e.tick.ripe) && !opensRequests(op) && !e.proposesChange() {
+		return nil
+	}
+	q.Opening, q.Pinned = op, func(root ledger.CID) { r.ownRoots = append(r.ownRoots, root) }
+	return func(ctx context.Context) (*batch.Proposal, []ledger.Skipped, error) { return e.Executor.Build(ctx, q) }
 }
 
 // opensRequests reports whether an empty height is allowed. If the store fails, the build meets the error again.
@@ -68,6 +91,11 @@ func (e *Engine) built(r *round, view uint32, began time.Time, p *batch.Proposal
 
 	r.build = nil
 	r.good[p.Digest] = p
+	if r.isSlice() {
+		e.window.proposed = began
+	} else if e.window != nil {
+		e.window.pinned[p.Header.Batch] = true // by the build
+	}
 	e.feed(func(m *agreement.Machine) []agreement.Effect {
 		effects, err := m.Built(view, p.Body)
 		if err != nil {

@@ -10,20 +10,23 @@ func (e *Engine) publish() {
 		Pool: e.Pool.Stats(), Opening: e.gate, State: e.settled, At: now, Halted: halt.Reason, Moved: halt.Moved, Why: halt.Reason,
 	}
 
+	if w := e.window; w != nil && w.base == e.settled {
+		s.Union = w.union
+	}
 	if r := e.round; r != nil {
 		st := r.machine.Status()
 		s.Epoch, s.Generation, s.RoundHeight = r.inst.Epoch, r.inst.Generation, r.inst.Height
 		s.View, s.Leader, s.Phase = r.view, r.leader, st.Phase
-		s.Provisional, s.Started = r.decision != nil, r.started
+		s.Provisional, s.Started = r.decision != nil && !r.isSlice(), r.started
 		s.Eager = e.isEager(r, now)
 		for _, p := range r.good {
-			s.Proposed = append(s.Proposed, p.Result.Accepted)
+			s.Proposed = append(s.Proposed, p.IDs())
 		}
 
 		s.Member = r.place >= 0
 		if s.Member {
 			s.Voting = Voter
-			if st.Silent || halt.Reason != "" {
+			if st.Silent && !r.replays || halt.Reason != "" || r.replays && e.VoteLog.Incomplete() {
 				s.Voting = Silent
 			}
 			if e.VoteLog.Incomplete() && s.Voting == Silent {

@@ -20,6 +20,7 @@ type round struct {
 	base *ledger.State // the settled state it stands on
 	inst ledger.Instance
 	seats
+	slicing
 
 	scope
 	trigger
@@ -29,6 +30,20 @@ type round struct {
 	attendance
 	roll
 	decisionState
+}
+
+// slicing is what a round has on a network with a window.
+type slicing struct {
+	// union has the slices before the round. Workers read it.
+	union *ledger.Union
+	// shared are the quotas of the height, which replace the round's own.
+	shared *batch.Quotas
+	// replays is set if the node has stored the certificate of the round's slice, and follows if its vote
+	// log is ahead of that slice. In both cases it casts no vote, because its earlier ones are pruned.
+	replays, follows bool
+	// fetches is set while a worker asks peers for slices.
+	fetches  bool
+	approval *approval
 }
 
 // seats are the members of the instance. order has each place in members once, in the order in which they lead.
@@ -118,65 +133,104 @@ func (r *round) taken() map[intent.ID]bool {
 		return out
 	}
 	for _, p := range r.good {
-		for _, id := range p.Result.Accepted {
+		for _, id := range p.IDs() {
 			out[id] = true
 		}
 	}
 	return out
 }
 
-// enter makes the opening's instance the current round. What an older generation decided is undone.
+// enter makes the opening's height the current one. What an older generation decided is undone.
 func (e *Engine) enter(op *ledger.Opening) {
 	e.undo(op.Instance())
 	e.tick.marked = 0 // undone intents are free again
 	e.leave()
-	members, place := op.Members(), agreement.Observer
-	if i := network.IndexOf(members, e.Self); i >= 0 && e.Key != nil {
-		place = i
-	}
-	r := &round{
-		base: e.settled, inst: op.Instance(), seats: seats{members: members, order: e.schedule.Order(op.Instance().Height, e.settled.Seed(), members), place: place},
-		proposals:  proposals{checks: map[intent.Hash]*checking{}, held: map[intent.Hash]bool{}, good: map[intent.Hash]*batch.Proposal{}},
-		attendance: attendance{heard: map[intent.Key]time.Time{}},
-	}
+	e.openWindow(op)
+	e.enterRound(op)
+}
 
-	r.ctx, r.cancel = context.WithCancel(e.ctx)
-	restored, err := e.VoteLog.Restore(r.inst)
-	if err != nil {
-		r.cancel()
-		if errors.Is(err, agreement.ErrLogAhead) {
-			e.Logger.Warn("the vote log is ahead of the chain as this node sees it; it waits", "instance", r.inst)
-			return
-		}
-		e.fail(err)
+// enterRound begins the next round of the opening's height: that of its header, or of a slice.
+func (e *Engine) enterRound(op *ledger.Opening) {
+	e.leave()
+	r := e.nextRound(op)
+	restored, cert, err := e.restore(r)
+	if errors.Is(err, agreement.ErrLogAhead) {
+		e.Logger.Warn("the vote log is ahead of the chain as this node sees it; it waits", "instance", r.inst)
 		return
 	}
-
-	machine, err := agreement.New(e.machineConfig(r), restored)
+	if err == nil {
+		r.machine, err = agreement.New(e.machineConfig(r), restored)
+	}
 	if err != nil {
-		r.cancel()
 		e.fail(fmt.Errorf("height %d: %w", r.inst.Height, err))
 		return
 	}
 
-	r.machine = machine
-	r.leader = members[leader.At(r.order, 0)].Key
+	r.ctx, r.cancel = context.WithCancel(e.ctx)
 	e.round = r
-	e.Logger.Debug("round", "height", r.inst.Height, "generation", r.inst.Generation, "epoch", r.inst.Epoch, "leader", r.leader)
-	if machine.Voted() {
+	e.Logger.Debug("round", "instance", r.inst, "leader", r.leader)
+	if r.machine.Voted() {
 		e.start()
 	}
-	e.resume()
+
+	if r.isSlice() {
+		e.nextAsk(r)
+	} else {
+		e.resume()
+	}
+	if cert != nil {
+		e.resumeSlice(r, cert)
+	}
 	for _, a := range e.future.Take(r.inst) {
 		e.receive(Arrival{Message: a.Message, At: a.Arrived})
 	}
 }
 
+// nextRound returns the next round of the opening's height, without its machine and scope.
+func (e *Engine) nextRound(op *ledger.Opening) *round {
+	members, place := op.Members(), agreement.Observer
+	if i := network.IndexOf(members, e.Self); i >= 0 && e.Key != nil {
+		place = i
+	}
+	r := &round{
+		base: e.settled, inst: op.Instance(),
+		seats: seats{members, e.schedule.Order(op.Instance().Height, e.settled.Seed(), members), place},
+		proposals: proposals{
+			checks: map[intent.Hash]*checking{}, held: map[intent.Hash]bool{}, good: map[intent.Hash]*batch.Proposal{},
+		},
+		attendance: attendance{heard: map[intent.Key]time.Time{}},
+	}
+
+	if w := e.window; w != nil {
+		r.union, r.inst, r.order, r.shared = w.union, w.union.Next(), w.leaders(r.order, members), &w.quotas
+	}
+	r.leader = members[leader.At(r.order, 0)].Key
+	return r
+}
+
+// restore returns this key's votes of a round, and the certificate of its slice if the node has one.
+func (e *Engine) restore(r *round) (*agreement.Restored, *ledger.Certificate, error) {
+	if !r.isSlice() {
+		votes, err := e.VoteLog.Restore(r.inst)
+		return votes, nil, err
+	}
+	cert, err := e.Records.Slice(r.inst)
+	if r.replays = cert != nil; r.replays || err != nil {
+		return nil, cert, err
+	}
+
+	votes, err := e.VoteLog.Restore(r.inst)
+	if r.follows = errors.Is(err, agreement.ErrLogAhead); r.follows {
+		err = nil
+	}
+	return votes, e.window.ahead[r.inst.Slice], err
+}
+
 func (e *Engine) machineConfig(r *round) agreement.Config {
 	return agreement.Config{
 		Network: e.Network, Instance: r.inst, Members: r.members, Order: r.order, Self: r.place,
-		Silent: e.VoteLog.Halted() != "" || e.VoteLog.Incomplete(),
-		Sign:   e.sign, Verify: intent.VerifySignature, Parse: ParseHeader,
+		Silent: e.VoteLog.Halted() != "" || e.VoteLog.Incomplete() || r.replays || r.follows,
+		Sign:   e.sign, Verify: intent.VerifySignature, Parse: ParserOf(r.inst),
 		Timing: e.timing, MaxBatchBytes: uint64(e.File.Params.MaxBatchBytes),
 	}
 }

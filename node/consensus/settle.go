@@ -45,10 +45,12 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 		e.fail(fmt.Errorf("the state on disk is not that of height %d: digest %s, not %s", height, settled.Digest().Hex(), d.header.StateDigest.Hex()))
 		return
 	}
+
 	e.settled, e.lastBatch, e.tick.header = settled, d.header.Batch, d.at
 	e.Pool.Unpark(d.prop.Result.ChangedWallets())
 	e.recent.forget(settled.Cut().Number)
 	e.releaseHeight(height, d.prop, ended.spare(d.prop))
+	e.closeWindow(d.prop)
 	e.PinRemotely(height, e.lastBatch)
 	delete(e.sync.certificates, height)
 	e.sync.prefetcher.Done(height)

@@ -3,6 +3,7 @@ package consensus
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -59,7 +60,20 @@ func (g gate) Spendable(wallet, mint intent.Key) uint64 {
 	return e.Spendable()
 }
 
-var _ mempool.Gate = gate{}
+// A windowGate is a gate that also counts confirmed payments as funds.
+type windowGate struct {
+	gate
+	status *LatestStatus
+}
+
+// Funded reports whether the wallet has a balance in any mint, or will have one after the union.
+func (g windowGate) Funded(w intent.Key) bool {
+	union := g.status.Status().Union
+	paid := func(m intent.Mint) bool { return union.Change(w, m.Mint).Sign() > 0 }
+	return g.gate.Funded(w) || union != nil && slices.ContainsFunc(g.File().Mints, paid)
+}
+
+var _ mempool.Gate = windowGate{}
 
 // events are the vault's events after the settled state's cut, and the finalised slot.
 func (e *Engine) events() ([]ledger.Event, uint64, error) {
@@ -85,7 +99,7 @@ func (e *Engine) proposable() *ledger.Opening {
 	if current := e.cached.base == e.settled && e.cached.number == head.Number; !current && !e.moveCut() {
 		return nil
 	}
-	if e.cached.opening.Instance() != e.round.inst {
+	if e.cached.opening.Instance() != e.round.inst.OfHeader() {
 		return nil
 	}
 	return e.cached.opening
@@ -97,8 +111,11 @@ func (e *Engine) moveCut() bool {
 	if err != nil {
 		return false
 	}
-	n := len(events)
-	for n > 0 && events[n-1].Slot+e.File.Params.CutMargin > slot {
+	n, known := len(events), uint64(0)
+	if e.window != nil {
+		known = e.gate.Floor() // a member that has not seen this event is not in the height yet
+	}
+	for n > 0 && events[n-1].Number > known && events[n-1].Slot+e.File.Params.CutMargin > slot {
 		n--
 	}
 	if e.cached.base == e.settled && e.cached.number == e.settled.Cut().Number+uint64(n) {

@@ -154,8 +154,8 @@ func (e *Engine) pollMembers(now time.Time) {
 
 // wantsToRejoin reports whether only lost votes keep this member from voting in the round.
 func (e *Engine) wantsToRejoin(r *round) bool {
-	return e.VoteLog.Incomplete() && e.VoteLog.Halted() == "" && e.silence.log.Loss().Through == r.inst &&
-		r.machine.Status().Silent
+	return e.VoteLog.Incomplete() && e.VoteLog.Halted() == "" &&
+		e.silence.log.Loss().Through == r.inst.OfHeader() && r.machine.Status().Silent && !r.follows
 }
 
 func count(members []network.Member, standings map[intent.Key]agreement.Standing) (t Turnout) {

@@ -57,6 +57,8 @@ type Status struct {
 	Eager bool
 	// Proposed has the intents of each proposal of the round that this node has executed, sorted.
 	Proposed [][]intent.ID
+	// Union has the confirmed slices of the height after State. It is nil on a network without a window.
+	Union *ledger.Union
 
 	// This node.
 	Member bool
@@ -111,6 +113,10 @@ const (
 	Decided HeightEventKind = iota
 	Settled
 	Undone // by the vault, which moved to another generation
+	// Confirmed reports the intents of the union's newest slice.
+	Confirmed
+	// Voided reports that the vault has left the generation in which the union was confirmed.
+	Voided
 )
 
 // String returns the name that the API shows.
@@ -120,6 +126,10 @@ func (s HeightEventKind) String() string {
 		return "settled"
 	case Undone:
 		return "undone"
+	case Confirmed:
+		return "confirmed"
+	case Voided:
+		return "voided"
 	default:
 		return "decided"
 	}
@@ -132,4 +142,6 @@ type HeightEvent struct {
 	Kind       HeightEventKind
 	Round      *records.Round // nil when undone
 	Header     *ledger.Header // nil when undone
+	// Union is set when intents are confirmed or voided. Round and Header are nil then.
+	Union *ledger.Union
 }

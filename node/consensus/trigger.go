@@ -30,11 +30,17 @@ type dryRun struct {
 // maybeStart starts the round when its conditions hold, after a dry run where one is due.
 func (e *Engine) maybeStart(now time.Time) {
 	r := e.round
-	if r == nil || !r.started.IsZero() || r.decision != nil || r.dryRun.running || e.Vault.Err() != nil {
+	switch {
+	case r == nil || !r.started.IsZero() || r.decision != nil:
 		return
-	}
-	if e.nothingWaits() {
-		return // the usual case, and the cheap one
+	case e.closes(now):
+		e.start()
+		return
+	case r.dryRun.running || e.Vault.Err() != nil || e.nothingWaits():
+		return // the last is the usual case, and the cheap one
+	case r.isSlice():
+		e.maybeStartSlice(r, now)
+		return
 	}
 
 	op := e.proposable()

@@ -50,6 +50,7 @@ type RoundFilter struct {
 	current  *agreement.Checker // of inst
 	inst     ledger.Instance
 	members  []network.Member
+	window   bool               // the network has slices
 	previous *agreement.Checker // of old: the instance before, whose last words are still of use
 	old      ledger.Instance
 	senders  map[intent.Key]*sender
@@ -118,7 +119,7 @@ func (f *RoundFilter) follow() bool {
 	if f.current != nil {
 		f.previous, f.old = f.current, f.inst
 	}
-	f.inst, f.members = s.Opening.Instance(), s.Opening.Members()
+	f.inst, f.members, f.window = s.Opening.Instance(), s.Opening.Members(), s.Opening.File().Params.Slice != 0
 	f.current = f.checker(f.inst, leader.Draw{}.Order(f.inst.Height, s.Opening.Seed(), f.members))
 	for key := range f.senders {
 		if network.IndexOf(f.members, key) < 0 {
@@ -130,7 +131,8 @@ func (f *RoundFilter) follow() bool {
 
 func (f *RoundFilter) checker(inst ledger.Instance, order []int) *agreement.Checker {
 	return agreement.NewChecker(agreement.Config{
-		Network: f.Network, Instance: inst, Members: f.members, Order: order, Parse: consensus.ParseHeader, Verify: f.holds, MaxBatchBytes: f.MaxBatchBytes,
+		Network: f.Network, Instance: inst, Members: f.members, Order: order,
+		Parse: consensus.ParserOf(inst), Verify: f.holds, MaxBatchBytes: f.MaxBatchBytes,
 	})
 }
 
@@ -139,6 +141,10 @@ func (f *RoundFilter) checker(inst ledger.Instance, order []int) *agreement.Chec
 func (f *RoundFilter) valid(m *agreement.Message) p2p.ValidationResult {
 	check := f.current
 	switch order := agreement.CompareInstances(m.Instance, f.inst); {
+	case m.Instance.Slice != 0 && !f.window:
+		return p2p.Ignore // as a release without slices does
+	case m.Instance.Slice != 0 && m.Instance.OfHeader() == f.inst:
+		check = f.checker(m.Instance, nil) // the leaders of a slice depend on the one before
 	case f.previous != nil && m.Instance == f.old:
 		check = f.previous
 	case order < 0, order > 0 && m.Kind == agreement.Decided:

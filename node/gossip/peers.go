@@ -138,6 +138,12 @@ func askAround(ctx context.Context, peers []peer.ID, ask func(context.Context, p
 }
 
 func parseCertificates(answer []byte) ([]*ledger.Certificate, error) {
+	return parseCertificatesBy(ledger.ParseCertificate, answer)
+}
+
+func parseCertificatesBy(
+	parse func([]byte) (*ledger.Certificate, error), answer []byte,
+) ([]*ledger.Certificate, error) {
 	var out SyncResponse
 	if err := canonical.Decode(answer, &out, streamLimits()); err != nil {
 		return nil, fmt.Errorf("decoding the answer: %w", err)
@@ -148,7 +154,7 @@ func parseCertificates(answer []byte) ([]*ledger.Certificate, error) {
 
 	list := make([]*ledger.Certificate, len(out.Certificates))
 	for i, b := range out.Certificates {
-		c, err := ledger.ParseCertificate(b)
+		c, err := parse(b)
 		if err != nil {
 			return nil, fmt.Errorf("certificate %d: %w", i, err)
 		}

@@ -26,6 +26,7 @@ type standingResponse struct {
 	Epoch      uint32 `cbor:"epoch"`
 	Height     uint64 `cbor:"height"`
 	Generation uint32 `cbor:"generation"`
+	Slice      uint32 `cbor:"slice,omitempty"`
 	Voting     bool   `cbor:"voting"`
 	Witness    bool   `cbor:"witness"`
 	Decided    bool   `cbor:"decided"`
@@ -47,7 +48,7 @@ func (s *Peers) ServeStanding(read func(context.Context) (ledger.Instance, agree
 
 func encodeStanding(i ledger.Instance, s agreement.Standing) ([]byte, error) {
 	return canonical.Encode(standingResponse{
-		Epoch: i.Epoch, Height: i.Height, Generation: i.Generation,
+		Epoch: i.Epoch, Height: i.Height, Generation: i.Generation, Slice: i.Slice,
 		Voting: s.Voting, Witness: s.Witness, Decided: s.Decided, View: s.View, Prepared: s.Prepared, Locked: s.Locked,
 	})
 }
@@ -55,7 +56,8 @@ func encodeStanding(i ledger.Instance, s agreement.Standing) ([]byte, error) {
 func parseStanding(b []byte) (ledger.Instance, agreement.Standing, error) {
 	var r standingResponse
 	err := canonical.Decode(b, &r, streamLimits())
-	return ledger.Instance{Epoch: r.Epoch, Height: r.Height, Generation: r.Generation}, agreement.Standing{
+	inst := ledger.Instance{Epoch: r.Epoch, Height: r.Height, Generation: r.Generation, Slice: r.Slice}
+	return inst, agreement.Standing{
 		Voting: r.Voting, Witness: r.Witness, Decided: r.Decided, View: r.View, Prepared: r.Prepared, Locked: r.Locked,
 	}, err
 }

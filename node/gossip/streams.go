@@ -67,6 +67,7 @@ func (g *Gossip) serve() {
 	g.Host.Handle(SyncProtocol(), g.serveSync)
 	g.Host.Handle(poolProtocol(), g.servePool)
 	g.Host.Handle(hasProtocol(), g.serveHas)
+	g.Host.Handle(slicesProtocol(), g.serveSlices)
 }
 
 func (g *Gossip) serveSync(_ context.Context, _ peer.ID, request []byte) ([]byte, error) {

@@ -66,6 +66,8 @@ type Entry struct {
 	Code       intent.Code // why it waits; "" when nothing is known yet
 	Detail     string
 	ReservedBy uint64 // the height whose provisional outcome holds it, 0 when it is free
+	// Confirmed is true while only a slice of that height holds it, and no decided header.
+	Confirmed bool
 
 	// AdmittedAt is a settled height by which the intent had not settled. It is 0 after a restart.
 	AdmittedAt uint64
@@ -229,7 +231,16 @@ func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 
 // Reserve marks intents as accepted by the provisional outcome of a height. now, in unix milliseconds, is when their wallets start to wait for
 // their next turn.
-func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {
+func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) { p.hold(ids, height, now, false) }
+
+// Confirm reserves intents for a slice of a height.
+func (p *Pool) Confirm(ids []intent.ID, height uint64, now int64) { p.hold(ids, height, now, true) }
+
+// Accepted reports whether the decided header of a height holds the intent.
+func (e *Entry) Accepted() bool { return e.ReservedBy != 0 && !e.Confirmed }
+
+// hold reserves intents for a header or, if confirmed is set, for a slice.
+func (p *Pool) hold(ids []intent.ID, height uint64, now int64, confirmed bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	list := make([]*Entry, 0, len(ids))
@@ -244,7 +255,7 @@ func (p *Pool) Reserve(ids []intent.ID, height uint64, now int64) {
 		p.touch(e.wallet)
 		p.indexes.remove(e)
 		p.setStuck(e, false)
-		e.ReservedBy, e.Code, e.Detail = height, "", ""
+		e.ReservedBy, e.Confirmed, e.Code, e.Detail = height, confirmed, "", ""
 		p.indexes.add(e)
 		p.indexes.lines.serve(e.wallet, now)
 	}
@@ -259,6 +270,7 @@ func (p *Pool) Release(height uint64) int {
 	for e := range held {
 		p.touch(e.wallet)
 		p.indexes.remove(e)
+		e.Confirmed = false
 		e.ReservedBy, e.Code, e.Detail = 0, intent.Undone, fmt.Sprintf("height %d was decided but not settled; it is decided again", height)
 		p.indexes.add(e)
 		p.indexes.lines.serve(e.wallet, 0)

@@ -42,6 +42,9 @@ type Consensus struct {
 	ToSettled    prometheus.Histogram
 	Signed       prometheus.Counter
 	Unsigned     prometheus.Counter
+	Slices       prometheus.Counter
+	Voided       prometheus.Counter
+	ToConfirmed  prometheus.Histogram
 }
 
 // Gossip has the metrics of package gossip.
@@ -77,6 +80,9 @@ func New() *Metrics {
 			Undone:       r.counter("heights_undone_total", "Decided heights that the chain undid."),
 			Evidence:     r.counter("evidence_total", "Members found to contradict themselves."),
 			Height:       r.gauge("height", "The last settled height."),
+			Slices:       r.counter("slices_decided_total", "Slices decided, on a network with a window."),
+			Voided:       r.counter("confirmations_voided_total", "Confirmed intents whose height the chain undid."),
+			ToConfirmed:  r.histogram("intent_confirmed_seconds", "From admission at this node to the confirmation."),
 			ToDecided:    r.histogram("intent_decided_seconds", "From admission at this node to the decision."),
 			ToSettled:    r.histogram("intent_settled_seconds", "From admission at this node to the settlement, finalised."),
 			Signed:       r.counter("heights_signed_total", "Settled heights whose certificate has this member's signature."),

@@ -31,6 +31,7 @@ const (
 	totalsPrefix      = 't' // -> Totals
 	keptPrefix        = 'k' // -> the first height that was not pruned
 	gapsPrefix        = 'g' // -> Gaps, as of the last snapshot that the node took
+	slicePrefix       = 'x' // height, generation, number -> the certificate of a slice
 )
 
 // errDecode is in errors about a record that this node wrote and cannot read.

@@ -25,6 +25,7 @@ type VoteLog struct {
 	marked uint64 // votes that the mark counts
 	oldest uint64 // number of the oldest vote that the log must hold; it holds all from there on, or it is not whole
 	next   uint64 // number of the next vote; never below marked while the log is whole
+	pruned uint64 // number below which this process has deleted all votes; a scan begins there
 	loss   atomic.Pointer[Loss]
 	halt   atomic.Pointer[Halt]
 }
@@ -235,20 +236,20 @@ func (l *VoteLog) Append(_ ledger.Instance, record []byte) error {
 	return nil
 }
 
-// Restore returns the log's records of an instance. It deletes the records of earlier heights up to the first of this height or a later one,
-// except for the newest, which marks the end of the log.
+// Restore returns the log's records of an instance. It deletes the records that isOver reports, up to
+// the first other one, except for the newest, which marks the end of the log.
 func (l *VoteLog) Restore(inst ledger.Instance) (*agreement.Restored, error) {
 	var records [][]byte
 	var old []uint64
 	var bad error
-	err := l.bucket.Iterate([]byte(votesPrefix), func(k, v []byte) bool {
+	err := l.bucket.Scan(storage.Range{Prefix: []byte(votesPrefix), From: voteKey(l.pruned)}, func(k, v []byte) bool {
 		vote, err := agreement.RecordedVote(v)
 		if err != nil {
 			bad = fmt.Errorf("the vote log is damaged, and without it this key could contradict itself: %w; move the data directory away and start the node: it votes again once that is safe", err)
 			return false
 		}
 
-		if n := voteNumber(k); len(records) == 0 && vote.Instance.Height < inst.Height && n+1 != l.next {
+		if n := voteNumber(k); len(records) == 0 && isOver(vote.Instance, inst) && n+1 != l.next {
 			old = append(old, n)
 			return true
 		}
@@ -265,22 +266,30 @@ func (l *VoteLog) Restore(inst ledger.Instance) (*agreement.Restored, error) {
 	return agreement.Restore(records, inst)
 }
 
-// prune deletes the oldest votes. The log stops counting on them first: it is whole wherever a crash interrupts.
+// isOver reports whether the node never returns to an instance once it is in another: one of an earlier
+// height, or an earlier slice of the same height and generation, whose certificate it has stored.
+func isOver(old, now ledger.Instance) bool {
+	earlierSlice := old.OfHeader() == now.OfHeader() && agreement.CompareInstances(old, now) < 0
+	return old.Height < now.Height || earlierSlice
+}
+
+// prune deletes the oldest votes, and stops counting on them in the same write.
 func (l *VoteLog) prune(old []uint64) error {
 	if len(old) == 0 {
 		return nil
 	}
-	if end := old[len(old)-1] + 1; end > l.oldest {
-		if err := l.setOldest(end, storage.Buffered); err != nil {
-			return err
-		}
+	end := old[len(old)-1] + 1
+
+	batch := l.store.FreeingBatch()
+	batch.Set(l.bucket, []byte(votesOldest), binary.BigEndian.AppendUint64(nil, max(l.oldest, end)))
+	for _, n := range old {
+		batch.Delete(l.bucket, voteKey(n))
+	}
+	if err := batch.Commit(storage.Buffered); err != nil {
+		return err
 	}
 
-	for _, n := range old {
-		if err := l.bucket.Delete(voteKey(n), storage.Buffered); err != nil {
-			return err
-		}
-	}
+	l.oldest, l.pruned = max(l.oldest, end), end
 	return nil
 }
 

@@ -71,6 +71,7 @@ func newWorld(t *testing.T) *world {
 	for _, k := range []byte{'k', 'z'} {
 		w.good(w.chain.Airdrop(t.Context(), 10*solana.LAMPORTS_PER_SOL, seeded(k).PublicKey()))
 	}
+
 	w.good(w.chain.CreateMint(t.Context(), seeded('k'), seeded('m'), 6))
 	w.good(w.chain.CreateMint(t.Context(), seeded('z'), seeded('n'), 0)) // of another authority
 	w.pool, err = chainrpc.New(t.Context(), chainrpc.Config{Endpoints: []string{w.proxy.URL()},

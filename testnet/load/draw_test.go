@@ -38,6 +38,7 @@ func TestPayersAndPayeesAreDrawnByTheirWeights(t *testing.T) {
 				t.Errorf("zipf %t: wallet %d pays %.0f times and is paid %.0f times, want about %.0f", zipf, rank, paid, got, want)
 			}
 		}
+
 		if len(pairs) < wallets*wallets/2 {
 			t.Errorf("zipf %t: got %d pairs of payer and payee, want most of %d", zipf, len(pairs), wallets*wallets)
 		}

@@ -177,6 +177,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	r.decided, r.decidedAt = newHistogram(), map[uint64]time.Duration{}
 	r.report = Report{Rate: cfg.Rate, List: cfg.List, Nodes: len(cfg.Nodes), Gossip: cfg.Gossip != nil, Sales: cfg.Sales, Refused: map[string]int{},
 		Wallets: len(cfg.Wallets), Verifications: VerifyRate()}
+
 	for _, address := range cfg.Nodes {
 		c, err := client.New(address)
 		if err != nil {

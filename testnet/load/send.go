@@ -65,6 +65,7 @@ func (r *run) firstNonces(ctx context.Context) ([]uint64, error) {
 		if out[k] == 0 {
 			continue
 		}
+
 		g.Go(func() error {
 			key := publicOf(w)
 			n, err := r.clients[0].WithRetryWait(time.Minute).Nonce(ctx, key, key)

@@ -230,6 +230,7 @@ func (dr *Drafter) draftDeposit(
 		return nil, fmt.Errorf("%w: the wallet has %s outside the vault, and the deposit needs %s", wire.ErrRefused,
 			intent.FormatUnits(tokens, mint), intent.FormatUnits(uint64(m.Amount), mint))
 	}
+
 	cost, err := dr.wallets.DepositCost(ctx, open)
 	if err != nil {
 		return nil, dr.chainError(err)

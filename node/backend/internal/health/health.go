@@ -107,6 +107,7 @@ func (t *tries) last(s *consensus.Status, now time.Time) time.Duration {
 	if !s.Member && !s.Provisional && !s.Started.IsZero() {
 		return now.Sub(s.Started)
 	}
+
 	if s.Provisional || s.View == 0 || s.RoundHeight != t.height || s.Generation != t.generation {
 		*t = tries{height: s.RoundHeight, generation: s.Generation}
 	}

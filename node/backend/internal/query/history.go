@@ -479,7 +479,7 @@ func (h *history) addUnsettled(ctx context.Context) error {
 
 	for _, e := range h.rd.Pool.OfWallet(h.key) {
 		x := wire.Happening{Type: "intent", State: wire.Pending, ID: &e.ID, Time: e.Received / 1000}
-		if e.ReservedBy != 0 {
+		if e.Accepted() {
 			x.State, x.Height = wire.Accepted, e.ReservedBy
 		} else if e.Code != "" {
 			x.Waits = &wire.Why{Code: e.Code, Detail: e.Detail}

@@ -57,7 +57,7 @@ func (rd *Reader) pooled(e mempool.Entry) (*wire.IntentStatus, error) {
 	out := &wire.IntentStatus{ID: e.ID, State: wire.Pending, Intent: text, Received: e.Received / 1000,
 		Pending: rd.whyPending(&e)}
 
-	if e.ReservedBy == 0 {
+	if !e.Accepted() {
 		out.Progress = rd.pooledProgress(e, out.Pending)
 		return out, nil
 	}
