@@ -93,7 +93,7 @@ func (r *Refusal) Error() string {
 // Is reports whether the refusal is of the kind of a sentinel error.
 func (r *Refusal) Is(target error) bool {
 	switch target {
-	case ErrKey:
+	case ErrKey, usererr.Input:
 		return r.Status == http.StatusUnauthorized || r.Code == codeNoMember
 	case ErrFunds:
 		said := strings.ToLower(r.Message)
@@ -101,7 +101,7 @@ func (r *Refusal) Is(target error) bool {
 			r.Status == http.StatusBadRequest && (strings.Contains(said, "insufficient") || strings.Contains(said, "deposit too low"))
 	case ErrGone:
 		return r.Status == http.StatusNotFound
-	case ErrUnreachable:
+	case ErrUnreachable, usererr.Unreachable:
 		return r.temporary()
 	}
 	return false

@@ -9,14 +9,14 @@ import (
 // Prices are US dollars a month. The defaults are those of the price script in Akash's own helm chart. Most providers charge about
 // that, and each is free to charge anything.
 type Prices struct {
-	CPU       float64 `default:"1.60" name:"cpu" help:"A CPU."`
-	Memory    float64 `default:"0.80" help:"A GiB of memory."`
-	Ephemeral float64 `default:"0.02" help:"A GiB of the container's own disk."`
-	HDD       float64 `default:"0.01" name:"hdd" help:"A GiB of a volume on hard disks, beta1."`
-	SSD       float64 `default:"0.03" name:"ssd" help:"A GiB of a volume on SSD, beta2."`
-	NVMe      float64 `default:"0.04" name:"nvme" help:"A GiB of a volume on NVMe, beta3, or of a class that the provider chooses."`
-	Endpoint  float64 `default:"0.05" help:"An open port."`
-	IP        float64 `default:"5" help:"An address of the lease's own." name:"ip"`
+	CPU       float64 `default:"1.60" name:"cpu" help:"US dollars per month for a CPU."`
+	Memory    float64 `default:"0.80" help:"US dollars per month for a GiB of memory."`
+	Ephemeral float64 `default:"0.02" help:"US dollars per month for a GiB of container disk."`
+	HDD       float64 `default:"0.01" name:"hdd" help:"US dollars per month for a GiB of beta1 (hard disk)."`
+	SSD       float64 `default:"0.03" name:"ssd" help:"US dollars per month for a GiB of beta2 (SSD)."`
+	NVMe      float64 `default:"0.04" name:"nvme" help:"US dollars per month for a GiB of beta3 (NVMe) or default."`
+	Endpoint  float64 `default:"0.05" help:"US dollars per month for an open port."`
+	IP        float64 `default:"5" help:"US dollars per month for a leased IP address." name:"ip"`
 }
 
 // daysPerMonth is the average; Akash's price script uses the same.

@@ -15,23 +15,23 @@ import (
 )
 
 type akashCmd struct {
-	Practice akashPracticeCmd `cmd:"" help:"A Console API on this machine, to try these commands without an account: nothing is rented."`
-	SDL      akashSDLCmd      `cmd:"" name:"sdl" help:"Print a deployment file for a node configured as this one."`
-	Validate akashValidateCmd `cmd:"" help:"Check a deployment file: references, and what a node cannot live with."`
-	Cost     akashCostCmd     `cmd:"" help:"What a deployment costs, with its arithmetic."`
-	Deploy   akashDeployCmd   `cmd:"" help:"Make the deployment, take a bid, start the node; or go on where an earlier run ended, or give it a new file."`
-	Status   akashStatusCmd   `cmd:"" help:"What the deployment does, what it costs, and the addresses to hand to others."`
-	Logs     akashLogsCmd     `cmd:"" help:"What the node says, from its provider."`
-	Backup   akashBackupCmd   `cmd:"" help:"Write the keys of the deployment's node to a file, sealed with a passphrase."`
-	Restore  akashRestoreCmd  `cmd:"" help:"Give a backup to the deployment's node, which waits for keys."`
-	Move     akashMoveCmd     `cmd:"" help:"Take a node's keys and state from one deployment to another."`
-	Close    akashCloseCmd    `cmd:"" help:"End the deployment, and its volume with it."`
+	Practice akashPracticeCmd `cmd:"" help:"Run a local Console API, to try these commands without an account."`
+	SDL      akashSDLCmd      `cmd:"" name:"sdl" help:"Print a deployment file for a node configured like this one."`
+	Validate akashValidateCmd `cmd:"" help:"Check a deployment file, and that its node can start."`
+	Cost     akashCostCmd     `cmd:"" help:"Calculate what a deployment costs."`
+	Deploy   akashDeployCmd   `cmd:"" help:"Create, continue or update the deployment, and start its node."`
+	Status   akashStatusCmd   `cmd:"" help:"Show the deployment's state, cost and addresses."`
+	Logs     akashLogsCmd     `cmd:"" help:"Show the node's log, read from its provider."`
+	Backup   akashBackupCmd   `cmd:"" help:"Write the deployed node's keys to a file, sealed with a passphrase."`
+	Restore  akashRestoreCmd  `cmd:"" help:"Send a backup to a deployed node that waits for keys."`
+	Move     akashMoveCmd     `cmd:"" help:"Move a node's keys and state from one deployment to another."`
+	Close    akashCloseCmd    `cmd:"" help:"Close the deployment and delete its volume."`
 }
 
 // akashFlags are the flags of all commands that call Akash about a home's deployment.
 type akashFlags struct {
 	Home    string        `help:"The home that remembers the deployment." placeholder:"DIR"`
-	Timeout time.Duration `default:"90s" help:"Give up when the Console API has not answered a request for so long."`
+	Timeout time.Duration `default:"90s" help:"Time limit for each request to the Console API."`
 }
 
 // open reads the configuration and makes a client of Akash's API.
@@ -47,17 +47,19 @@ func (f akashFlags) openWith(a *app, chain string) (*config.Config, *akash.Conso
 	key := c.Akash.Key
 	if key == "" && c.Akash.KeyFile != "" {
 		if key, err = firstLine(c.Akash.KeyFile); err != nil {
-			return nil, nil, fmt.Errorf("%w: akash.key_file: %w", errInput, err)
+			return nil, nil, badInput("akash.key_file: %w", err)
 		}
 	}
 
 	if key == "" {
-		return nil, nil, fmt.Errorf("%w: no API key: make one at https://console.akash.network under Settings, API Keys, and say it in PARADOX_AKASH_KEY or in a file that PARADOX_AKASH_KEY_FILE names; `paradox akash practice` needs no account", errInput)
+		return nil, nil, badInput("no API key: make one at https://console.akash.network under Settings, API Keys, and " +
+			"put it in PARADOX_AKASH_KEY or in a file that PARADOX_AKASH_KEY_FILE names; " +
+			"`paradox akash practice` needs no account")
 	}
 
 	console, err := akash.NewConsole(akash.ConsoleConfig{API: c.Akash.API, Key: key, Timeout: f.Timeout, Chain: chain})
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", errInput, err)
+		return nil, nil, errInput.Wrap(err)
 	}
 
 	return &c.Config, console, nil
@@ -90,10 +92,10 @@ func usdPerUnit(akt float64) map[string]float64 {
 func readSDL(path string) (*akash.SDL, error) {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w: %w; `paradox akash sdl > %s` writes one", errInput, err, path)
+		return nil, badInput("%w; `paradox akash sdl > %s` writes one", err, path)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errInput, err)
+		return nil, errInput.Wrap(err)
 	}
 
 	s, err := akash.Parse(b)
@@ -101,7 +103,7 @@ func readSDL(path string) (*akash.SDL, error) {
 		err = s.Validate()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s: %w", errInput, path, err)
+		return nil, badInput("%s: %w", path, err)
 	}
 	return s, nil
 }

@@ -21,22 +21,21 @@ type akashDeployCmd struct {
 	File       string        `arg:"" default:"deploy.sdl.yaml" help:"The deployment file."`
 	Deposit    float64       `default:"5" help:"Ignored: Akash pays from the account's credits." placeholder:"USD"`
 	Provider   string        `help:"Take this provider's bid; default: the cheapest that has what the file requires." placeholder:"ADDRESS"`
-	DSeq       string        `name:"dseq" help:"The account's deployment that is this home's, where an answer was lost and it cannot tell." placeholder:"NUMBER"`
-	Window     time.Duration `default:"30s" help:"How long bids are gathered before the cheapest is taken." placeholder:"TIME"`
+	DSeq       string        `name:"dseq" help:"This home's deployment, if Akash's answer was lost." placeholder:"NUMBER"`
+	Window     time.Duration `default:"30s" help:"How long to collect bids before choosing one." placeholder:"TIME"`
 	Wait       time.Duration `default:"5m" help:"How long to wait for a bid, and for a healthy node." placeholder:"TIME"`
 	AKT        float64       `name:"akt-usd" help:"Price of an AKT in US dollars, for a file that pays in AKT." placeholder:"USD"`
-	Yes        bool          `short:"y" help:"Do not ask."`
+	Yes        bool          `short:"y" help:"Do not ask for confirmation."`
 	DryRun     bool          `help:"Check the file, the key and the account, print what would be done and what it costs, and change nothing."`
 
 	Prices akash.Prices `embed:"" prefix:"usd-"`
 }
 
-// Help returns the text that --help adds.
 func (akashDeployCmd) Help() string {
 	return `Speaks to Akash's Console API, whose wallet pays, with the key in PARADOX_AKASH_KEY, akash.key or akash.key_file. The home remembers
 the deployment, in akash.json: run it again after it was interrupted, after the provider has changed its ports, or with a new
 file, for instance with another image. Price, resources and min_window cannot change. The exit code is 4 if the node
-does not become healthy; the lease then goes on costing money.`
+does not become healthy; the lease then keeps costing money.`
 }
 
 func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
@@ -47,7 +46,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
 
 	text, err := os.ReadFile(c.File)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	cfg, console, err := c.open(a)
@@ -110,22 +109,23 @@ func (a *app) printDeployed(ctx context.Context, r *akash.Result, usd map[string
 // checkFlags refuses flags that the command would pass over: it goes on with the home's deployment, and that costs money.
 func (c akashDeployCmd) checkFlags(home string) error {
 	if c.Deposit <= 0 {
-		return fmt.Errorf("%w: --deposit %g: leave it out, or say how many US dollars, such as 5", errInput, c.Deposit)
+		return badInput("--deposit %g: leave it out, or give the amount in US dollars, such as 5", c.Deposit)
 	}
 
 	s, err := akash.LoadState(home)
 	switch {
 	case errors.Is(err, akash.ErrNoDeployment) && c.DSeq != "":
-		return fmt.Errorf("%w: --dseq %s: this home has asked for no deployment yet; leave --dseq out to have one made", errInput, c.DSeq)
+		return badInput("--dseq %s: this home has asked for no deployment yet; leave --dseq out to have one made", c.DSeq)
 	case errors.Is(err, akash.ErrNoDeployment):
 		return nil
 	case err != nil:
 		return err
 	case c.DSeq != "" && s.DSeq != "" && s.DSeq != c.DSeq:
-		return fmt.Errorf("%w: --dseq %s: this home's deployment is %s; leave --dseq out to go on with it", errInput, c.DSeq, s.DSeq)
+		return badInput("--dseq %s: this home's deployment is %s; leave --dseq out to go on with it", c.DSeq, s.DSeq)
 	case c.Provider != "" && s.Lease != nil && s.Lease.Provider != c.Provider:
-		return fmt.Errorf("%w: --provider %s: deployment %s is leased from %s; leave --provider out to go on with it, or end it with `paradox akash close` first",
-			errInput, c.Provider, s.DSeq, s.Lease.Provider)
+		return badInput("--provider %s: deployment %s is leased from %s; "+
+			"leave --provider out to go on with it, or end it with `paradox akash close` first",
+			c.Provider, s.DSeq, s.Lease.Provider)
 	}
 	return nil
 }
@@ -149,7 +149,7 @@ func (c akashDeployCmd) plan(ctx context.Context, q *akashPrompter, d *akash.Dep
 
 	cost, err := akash.CostOf(sdl, c.Prices)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	view := struct {
@@ -204,7 +204,7 @@ func (q *akashPrompter) Note(text string) { q.a.note("%s\n", text) }
 func (q *akashPrompter) Create(ctx context.Context, s *akash.SDL, _ float64) error {
 	cost, err := akash.CostOf(s, q.prices)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 	return q.a.confirm(ctx, q.yes, func(w io.Writer) { q.describeCreation(w, cost) })
 }
@@ -251,7 +251,8 @@ func (q *akashPrompter) Update(ctx context.Context, dseq string) error {
 }
 
 func (q *akashPrompter) describeUpdate(w io.Writer, dseq string) {
-	fmt.Fprintf(w, "Gives deployment %s the file as it is now, and starts the node anew on its volume; the price stays.\n", dseq)
+	fmt.Fprintf(w, "Gives deployment %s the file as it is now, and restarts the node on its volume; the price stays.\n",
+		dseq)
 }
 
 // coin is a price as people read it.

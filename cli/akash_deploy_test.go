@@ -30,12 +30,13 @@ func deployArgs(more ...string) []string {
 func TestAkashFromDeployToClose(t *testing.T) {
 	s, server := tenant(t)
 	s.expect(2, "paradox akash deploy", "akash", "status")
-	s.expect(2, "nothing was signed or sent; look at what it would do, and say --yes", deployArgs()...) // there is no terminal to ask on
+	s.expect(2, "nothing was signed or sent; review what it would do, and pass --yes",
+		deployArgs()...) // there is no terminal to ask on
 	if server.Calls("POST") != 0 {
 		t.Fatal("it did not ask")
 	}
 
-	s.expect(2, "say how many US dollars", deployArgs("--yes", "--deposit", "0")...)
+	s.expect(2, "give the amount in US dollars", deployArgs("--yes", "--deposit", "0")...)
 	s.expect(2, "leave --dseq out to have one made", deployArgs("--yes", "--dseq", "7")...)
 	s.expect(0, "Deployment 1001 runs.", deployArgs("--yes")...)
 	s.expect(2, "this home's deployment is 1001", deployArgs("--yes", "--dseq", "7")...)
@@ -70,8 +71,8 @@ func TestAkashFromDeployToClose(t *testing.T) {
 	server.Saying(`{"name":"node-0","message":"a line \u001b[2Jof the node"}`)
 	s.expect(0, "a line [2Jof the node", "akash", "logs")
 	s.expect(0, `{"line":"a line [2Jof the node","service":"node-0"}`, "--json", "akash", "logs", "--tail", "1")
-	s.expect(2, "say how many lines", "akash", "logs", "--tail=-1")
-	s.expect(2, "say --yes", "akash", "close")
+	s.expect(2, "give a number of lines", "akash", "logs", "--tail=-1")
+	s.expect(2, "pass --yes", "akash", "close")
 	s.expect(0, "is closed", "akash", "close", "--yes")
 	s.expect(2, "paradox akash deploy", "akash", "logs")
 	if all := server.Deployments(); len(all) != 1 || all[0].State != "closed" {

@@ -17,7 +17,7 @@ type akashShellFlags struct {
 
 	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
 
-	Wait time.Duration `default:"30m" help:"Give up when the transfer has taken so long." placeholder:"TIME"`
+	Wait time.Duration `default:"30m" help:"Time limit for the transfer." placeholder:"TIME"`
 }
 
 // withContainer calls do with the node of the home's deployment.
@@ -70,13 +70,13 @@ type keyTaker func(c *akash.Container, ctx context.Context, passphrase string, f
 func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile string, take keyTaker) error {
 	file, err := os.Open(path)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 	defer file.Close()
 
 	ask := a.passphrase(ctx, passphraseFile)
 	if ask == nil {
-		return fmt.Errorf("%w: %w for the passphrase; pass --passphrase-file FILE", errInput, errTerminal)
+		return badInput("%w for the passphrase; pass --passphrase-file FILE", errTerminal)
 	}
 
 	return f.withContainer(a, func(d *akash.Deployer, node *akash.Container) error {
@@ -88,7 +88,7 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 		transfer, cancel := context.WithTimeout(ctx, f.Wait)
 		defer cancel()
 		if err := take(node, transfer, pass, file); errors.Is(err, akash.ErrNoKeys) {
-			return fmt.Errorf("%w: %s: %w", errInput, path, err)
+			return badInput("%s: %w", path, err)
 		} else if err != nil {
 			return err
 		}
@@ -106,13 +106,12 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 type akashBackupCmd struct {
 	akashShellFlags `embed:""`
 
-	File string `arg:"" help:"The file to write; it must not be there yet."`
-	Seal string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
+	File string `arg:"" help:"The file to write; it must not exist."`
+	Seal string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
 }
 
-// Help returns the text that --help adds.
 func (akashBackupCmd) Help() string {
-	return `Runs paradox keys backup in the node's container, through its provider. The node goes on running. The provider
+	return `Runs paradox keys backup in the node's container, through its provider. The node keeps running. The provider
 sees the passphrase, as it can see the keys: use one that opens nothing else.`
 }
 
@@ -131,11 +130,10 @@ func (c akashBackupCmd) Run(ctx context.Context, a *app) error {
 type akashRestoreCmd struct {
 	akashShellFlags `embed:""`
 
-	File           string `arg:"" help:"What akash backup or keys backup has written."`
-	PassphraseFile string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
+	File           string `arg:"" help:"A file written by akash backup or keys backup."`
+	PassphraseFile string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
 }
 
-// Help returns the text that --help adds.
 func (akashRestoreCmd) Help() string {
 	return `The deployment's node must wait for keys (paradox akash sdl --await-keys). Make sure that no other node runs
 with these keys. The node gets its state from peers.`
@@ -146,19 +144,18 @@ func (c akashRestoreCmd) Run(ctx context.Context, a *app) error {
 }
 
 type akashMoveCmd struct {
-	Out akashMoveOutCmd `cmd:"" help:"End the votes of the deployment's node, and write its keys and its state to a file."`
-	In  akashMoveInCmd  `cmd:"" help:"Give such a file to the deployment's node, which waits for keys."`
+	Out akashMoveOutCmd `cmd:"" help:"Stop the deployed node's voting, and write its keys and state to a file."`
+	In  akashMoveInCmd  `cmd:"" help:"Send such a file to a deployed node that waits for keys."`
 }
 
 type akashMoveOutCmd struct {
 	akashShellFlags `embed:""`
 
-	File string `arg:"" help:"The file to write; it must not be there yet."`
-	Seal string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
-	Yes  bool   `short:"y" help:"Do not ask."`
+	File string `arg:"" help:"The file to write; it must not exist."`
+	Seal string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
+	Yes  bool   `short:"y" help:"Do not ask for confirmation."`
 }
 
-// Help returns the text that --help adds.
 func (akashMoveOutCmd) Help() string {
 	return `Runs paradox move out in the node's container, through its provider. That node never votes again. If the
 command fails, run it again. The lease costs money until paradox akash close.`
@@ -186,11 +183,10 @@ func (c akashMoveOutCmd) Run(ctx context.Context, a *app) error {
 type akashMoveInCmd struct {
 	akashShellFlags `embed:""`
 
-	File           string `arg:"" help:"What akash move out or move out has written."`
-	PassphraseFile string `help:"File with the passphrase; a terminal is asked otherwise." placeholder:"FILE"`
+	File           string `arg:"" help:"A file written by akash move out or move out."`
+	PassphraseFile string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
 }
 
-// Help returns the text that --help adds.
 func (akashMoveInCmd) Help() string {
 	return `The deployment's node must wait for keys (paradox akash sdl --await-keys); it then starts by itself. Give a
 file to one node only, and only once. A member is silent until a height has settled that began after its

@@ -19,7 +19,6 @@ type akashPracticeCmd struct {
 	Listen string `default:"127.0.0.1:8098" help:"Address of the API, on this machine." placeholder:"HOST:PORT"`
 }
 
-// Help returns the text that --help adds.
 func (akashPracticeCmd) Help() string {
 	return `Answers as Akash's Console API, with an account that has credits and two providers that bid. Nothing is rented
 and nothing is paid. A leased node really runs: this program, with the file's arguments and variables, on loopback.
@@ -33,7 +32,7 @@ func (p akashPracticeCmd) Run(ctx context.Context, a *app) error {
 		return fmt.Errorf("--listen: %w", err)
 	}
 	if at, ok := ln.Addr().(*net.TCPAddr); !ok || !at.IP.IsLoopback() {
-		err := fmt.Errorf("%w: --listen %s: practice is for this machine alone: say 127.0.0.1:PORT", errInput, p.Listen)
+		err := badInput("--listen %s: practice is for this machine alone: use 127.0.0.1:PORT", p.Listen)
 		return errors.Join(err, ln.Close())
 	}
 

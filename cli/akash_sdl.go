@@ -1,42 +1,39 @@
 package cli
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"math"
 	"strings"
+	"text/tabwriter"
 
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
 type akashSDLCmd struct {
-	Image  string  `help:"The image, with its tag, in a registry that the provider reaches: none is published yet. Left out, the name that deploy.sdl.yaml has." placeholder:"IMAGE"`
+	Image  string  `help:"Image and tag in a registry that the provider reaches; none is published." placeholder:"IMAGE"`
 	IP     bool    `name:"ip" default:"true" negatable:"" help:"Lease an address of its own for peers; without it the provider picks the ports, and deploy makes p2p.announce follow them."`
-	Await  bool    `name:"await-keys" help:"Make no keys: wait until paradox keys restore brings them, for a node that moves."`
-	CPU    float64 `default:"1" help:"CPUs."`
-	Memory string  `default:"1Gi" help:"Memory."`
-	Disk   string  `default:"10Gi" help:"The volume, which keys and data live on."`
-	Class  string  `default:"beta3" help:"The volume's class: beta1 hard disk, beta2 SSD, beta3 NVMe, default what the provider has."`
+	Await  bool    `name:"await-keys" help:"Do not create keys, but wait for paradox keys restore."`
+	CPU    float64 `default:"1" help:"Number of CPUs."`
+	Memory string  `default:"1Gi" help:"Amount of memory."`
+	Disk   string  `default:"10Gi" help:"Size of the volume that holds keys and data."`
+	Class  string  `default:"beta3" help:"The volume's class: beta1 (hard disk), beta2 (SSD), beta3 (NVMe) or default."`
 	Window string  `name:"min-window" help:"The notice that a provider must give before it takes its resources back, such as 168h for a member's node. Only providers that grant it bid." placeholder:"TIME"`
 	TEE    string  `name:"tee" help:"cpu: run where the provider cannot read the memory. Only providers with such hardware bid, and the image needs a base system." placeholder:"KIND"`
 	Secret bool    `name:"secrets" help:"Refer to the configuration's secrets (ac-secret://NAME) instead of leaving them out; paradox akash deploy seals their values for Akash's Console."`
-	Denom  string  `default:"uact" help:"What is paid in: uact, as the Console API pays, or uakt."`
-	Price  float64 `help:"The most to pay for a block, of which there is one in six seconds; default: twice what providers ask for this." placeholder:"AMOUNT"`
+	Denom  string  `default:"uact" help:"The currency: uact, which the Console API uses, or uakt."`
+	Price  float64 `help:"Price limit per block (six seconds); default: twice the usual price." placeholder:"AMOUNT"`
 	AKT    float64 `name:"akt-usd" help:"Price of an AKT in US dollars: with --denom uakt the default price needs it." placeholder:"USD"`
 
 	Prices       akash.Prices `embed:"" prefix:"usd-"`
 	settingFlags `embed:""`
 }
 
-func (c akashSDLCmd) Run(a *app) error {
-	loaded, err := a.load()
-	if err != nil {
-		return err
-	}
-
+func (c akashSDLCmd) Run(a *app, loaded *config.Loaded) error {
 	if config.IsURL(loaded.Network) && loaded.Hash == "" {
-		return fmt.Errorf("%w: --network is an address, so the file needs --hash too", errInput)
+		return badInput("--network is an address, so the file needs --hash too")
 	}
 
 	image := c.Image
@@ -48,13 +45,14 @@ func (c akashSDLCmd) Run(a *app) error {
 	node := akash.Node{Image: image, Env: env, AwaitKeys: c.Await, IP: c.IP, CPU: c.CPU, Memory: c.Memory, Disk: c.Disk, Class: c.Class,
 		MinWindow: c.Window, TEE: c.TEE, Denom: c.Denom, Amount: c.Price}
 	if c.Price == 0 {
+		var err error
 		if node.Amount, err = priceLimit(node, c.Prices, usdPerUnit(c.AKT)[c.Denom]); err != nil {
 			return err
 		}
 	}
 	sdl := node.SDL()
 	if err := sdl.Validate(); err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	text, err := sdl.YAML()
@@ -95,12 +93,12 @@ func (c akashSDLCmd) warn(a *app, settings *config.Config, left []string) {
 // on what a mistake can cost.
 func priceLimit(n akash.Node, p akash.Prices, usd float64) (amount float64, err error) {
 	if n.Denom == "uakt" && usd == 0 {
-		return 0, fmt.Errorf("%w: --denom uakt: say --akt-usd, of which the price limit is made, or --price", errInput)
+		return 0, badInput("--denom uakt: pass --price, or --akt-usd to compute the price limit")
 	}
 	n.Amount = 1 // any, to be valid
 	cost, err := akash.CostOf(n.SDL(), p)
 	if err != nil {
-		return 0, fmt.Errorf("%w: %w", errInput, err)
+		return 0, errInput.Wrap(err)
 	}
 	if usd == 0 {
 		return n.Amount, nil // of an unknown money, which the check of the file names
@@ -159,4 +157,100 @@ func (a *app) secretValues(c *config.Config) map[string]string {
 		}
 	}
 	return out
+}
+
+type akashValidateCmd struct {
+	File string `arg:"" default:"deploy.sdl.yaml" help:"The deployment file."`
+}
+
+func (akashValidateCmd) Help() string {
+	return `The file's arguments and variables go through the node's own parser. If they name a network by its address, its
+file is fetched and compared with the hash, and the Solana endpoints are asked for their cluster.`
+}
+
+func (v akashValidateCmd) Run(ctx context.Context, a *app) error {
+	s, err := readSDL(v.File)
+	if err != nil {
+		return err
+	}
+	warnings, err := a.checkStart(ctx, s, false)
+	if err != nil {
+		return err
+	}
+
+	advice := s.Advice()
+	answer := map[string]any{
+		"valid": true, "services": len(s.Services), "advice": advice, "warnings": append([]string{}, warnings...),
+	}
+	return a.print(answer, func(w io.Writer) {
+		but := ""
+		for _, text := range warnings {
+			fmt.Fprintf(w, "Warning: %s.\n", text)
+			but = "Apart from that, "
+		}
+
+		fmt.Fprintf(w, "%s%s holds what a node needs. Akash's own tools have the last word on the rest.\n", but, v.File)
+		for _, text := range advice {
+			fmt.Fprintf(w, "- %s.\n", text)
+		}
+	})
+}
+
+type akashCostCmd struct {
+	File string  `arg:"" default:"deploy.sdl.yaml" help:"The deployment file."`
+	AKT  float64 `name:"akt-usd" help:"Price of an AKT in US dollars, for a file that pays in AKT." placeholder:"USD"`
+
+	Prices akash.Prices `embed:"" prefix:"usd-"`
+}
+
+func (c akashCostCmd) Run(a *app) error {
+	s, err := readSDL(c.File)
+	if err != nil {
+		return err
+	}
+
+	cost, err := akash.CostOf(s, c.Prices)
+	if err != nil {
+		return badInput("%s: %w", c.File, err)
+	}
+
+	then, planned := akash.ReplacedServiceCost(c.Prices)
+	view := struct {
+		*akash.Cost
+		Most     float64     `json:"most_usd_a_month,omitempty"` // that the file lets a provider ask
+		Replaced *akash.Cost `json:"replaced_service"`
+		Planned  float64     `json:"replaced_service_planned_usd_a_day"`
+	}{cost, mostOf(s, usdPerUnit(c.AKT)), then, planned}
+
+	return a.print(view, func(w io.Writer) {
+		t := tabwriter.NewWriter(w, 0, 0, 2, ' ', tabwriter.AlignRight)
+		for _, l := range cost.Lines {
+			fmt.Fprintf(t, "%s\t%g %s\tx $%.2f\t= $%.2f\t\n", l.Resource, l.Amount, l.Unit, l.Price, l.Month)
+		}
+
+		t.Flush()
+		fmt.Fprintf(w, "\n$%.2f a month, $%.2f a day, at the prices given (--usd-…); each provider asks what they like.\n",
+			cost.Month, cost.Day)
+		if view.Most > 0 {
+			fmt.Fprintf(w, "The file pays at most $%.2f a month.\n", view.Most)
+		}
+
+		fmt.Fprintf(w, "The service that this replaces planned 0.5 CPU, 1 GiB and 10 GiB for $%.2f a day; "+
+			"at these prices they are $%.2f.\n", planned, then.Day)
+	})
+}
+
+// mostOf is the file's own ceiling; 0 where its money has no price here.
+func mostOf(s *akash.SDL, usd map[string]float64) float64 {
+	sum := 0.0
+	for _, places := range s.Deployment {
+		for place, d := range places {
+			p := s.Profiles.Placement[place].Pricing[d.Profile]
+			if usd[p.Denom] == 0 {
+				return 0
+			}
+			sum += p.Amount * usd[p.Denom] * akash.BlocksPerMonth * float64(d.Count)
+		}
+	}
+	return sum
 }

@@ -24,21 +24,21 @@ const imageEnv = "PARADOX_HOME=/data/paradox PARADOX_NETWORK=/etc/paradox/networ
 // a real provider, which does not reach this machine's loopback addresses.
 func (a *app) checkStart(ctx context.Context, s *akash.SDL, rented bool) (warnings []string, err error) {
 	if len(s.Services) == 0 {
-		return nil, fmt.Errorf("%w: SDL: services: there is none", errInput)
+		return nil, badInput("SDL: services: there is none")
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(s.Services)) {
 		c, secrets, err := settingsOf(s.Services[name])
 		if err != nil {
-			return nil, fmt.Errorf("%w: SDL: services.%s: %w", errInput, name, err)
+			return nil, badInput("SDL: services.%s: %w", name, err)
 		}
 		if err := s.CheckProcess(name, c.Home, c.API.Listen); err != nil {
-			return nil, fmt.Errorf("%w: %w", errInput, err)
+			return nil, errInput.Wrap(err)
 		}
 
 		warning, err := checkNetworkOf(ctx, &c.Config, secrets, rented)
 		if err != nil {
-			return nil, fmt.Errorf("%w: SDL: services.%s: %w", errInput, name, err)
+			return nil, badInput("SDL: services.%s: %w", name, err)
 		}
 		if warning != "" {
 			warnings = append(warnings, warning)

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/akash"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 type akashStatusCmd struct {
@@ -21,7 +23,6 @@ type akashStatusCmd struct {
 	AKT        float64 `name:"akt-usd" help:"Price of an AKT in US dollars, for a lease that is paid in AKT." placeholder:"USD"`
 }
 
-// Help returns the text that --help adds.
 func (akashStatusCmd) Help() string {
 	return `Asks Akash for the deployment that the home remembers, and the node itself through the provider's ingress. The bootstrap lines
 are what others put into p2p.bootstrap. The exit code is 4 if it is closed, if the node is unhealthy or does not
@@ -41,16 +42,12 @@ type akashNode struct {
 	Error     string             `json:"error,omitempty"`
 }
 
-func (c akashStatusCmd) Run(ctx context.Context, a *app) error {
-	cfg, console, err := c.open(a)
+func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
+	console, s, err := c.deployment(a, cfg)
 	if err != nil {
 		return err
 	}
 	defer console.Close()
-	s, err := akash.LoadState(cfg.Home)
-	if err != nil {
-		return err
-	}
 	if s.DSeq == "" {
 		return fmt.Errorf("%w: a run of deploy was interrupted before it knew whether there is one; run it again", akash.ErrNotReady)
 	}
@@ -146,7 +143,7 @@ func (n *akashNode) query(ctx context.Context, v *akashView) error {
 	}
 	id, err := peer.Decode(peers.ID)
 	if err != nil {
-		return errors.New("the node's peer id makes no sense")
+		return errors.New("the node's peer id is not valid")
 	}
 
 	for _, m := range v.Announce {
@@ -154,4 +151,83 @@ func (n *akashNode) query(ctx context.Context, v *akashView) error {
 	}
 
 	return nil
+}
+
+type akashLogsCmd struct {
+	akashFlags `embed:""`
+	Follow     bool `short:"f" help:"Keep printing until interrupted, for an hour at most."`
+	Tail       int  `default:"100" help:"Number of earlier lines to show." placeholder:"N"`
+}
+
+func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
+	if c.Tail < 0 {
+		return badInput("--tail %d: give a number of lines, or 0 for none", c.Tail)
+	}
+
+	console, s, err := c.deployment(a, cfg)
+	if err != nil {
+		return err
+	}
+	defer console.Close()
+	if s.Lease == nil {
+		return fmt.Errorf("%w: there is no lease yet; `paradox akash deploy` continues", akash.ErrNotReady)
+	}
+
+	err = console.Logs(ctx, *s.Lease, akash.LogOptions{Follow: c.Follow, Tail: c.Tail}, func(service, line string) error {
+		return a.print(map[string]string{"service": service, "line": line}, func(w io.Writer) { fmt.Fprintln(w, line) })
+	})
+	if c.Follow && errors.Is(err, context.Canceled) {
+		return nil // it was interrupted, as it says it goes on until
+	}
+
+	return err
+}
+
+type akashCloseCmd struct {
+	akashFlags `embed:""`
+	Yes        bool `short:"y" help:"Do not ask for confirmation."`
+}
+
+func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
+	console, s, err := c.deployment(a, cfg)
+	if err != nil {
+		return err
+	}
+	defer console.Close()
+
+	if err := a.confirm(ctx, c.Yes, func(w io.Writer) {
+		if s.Lease == nil {
+			fmt.Fprintf(w, "Ends deployment %s, which no provider runs yet.\n", cmp.Or(s.DSeq, "that was asked for"))
+			return
+		}
+		fmt.Fprintf(w, "Ends deployment %s. The provider deletes its volume: "+
+			"keys and vote log of the node are lost, unless you have them (docs/akash.md).\n",
+			cmp.Or(s.DSeq, "that was asked for"))
+	}); err != nil {
+		return err
+	}
+
+	dseq, err := (&akash.Deployer{Console: console, Home: cfg.Home, Operator: &akashPrompter{a: a}}).Close(ctx)
+	if err != nil {
+		return err
+	}
+
+	return a.print(map[string]any{"closed": dseq}, func(w io.Writer) {
+		if dseq == "" {
+			fmt.Fprintln(w, "There was none, and it is forgotten.")
+			return
+		}
+
+		fmt.Fprintf(w, "Deployment %s is closed; what was set aside and not spent goes back to the account.\n", dseq)
+	})
+}
+
+// deployment returns a client of Akash's API, and what the home remembers of its deployment.
+func (f akashFlags) deployment(a *app, c *config.Loaded) (*akash.Console, *akash.State, error) {
+	_, console, err := f.open(a)
+	if err != nil {
+		return nil, nil, err
+	}
+	s, err := akash.LoadState(c.Home)
+	return console, s, err
 }

@@ -3,12 +3,10 @@ package cli
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"os"
 	"reflect"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,58 +21,62 @@ import (
 	"github.com/phantom-paradox/paradox/node/keys"
 )
 
-const description = `Paradox is a decentralised netting network on Solana: wallets sign intents, nodes gossip them, agree on one batch a
-round, net it, and settle the net on chain.
+const description = `Paradox is a decentralised netting network on Solana: wallets sign intents, nodes gossip them,
+agree on one batch per round, net it, and settle the net on chain.
 
-  paradox testnet up                      a whole network on this machine
-  paradox init --network URL --hash HASH  a home for a node of a network
-  paradox run                             the node
-  paradox status                          what it does
-  paradox doctor                          what is wrong, and what to do
+  paradox testnet up                      run a whole network on this machine
+  paradox init --network URL --hash HASH  create the home of a node
+  paradox run                             run the node
+  paradox status                          show what it is doing
+  paradox doctor                          find what is wrong, and what to do
 
-  paradox wallet new                      a key of your own; deposit and withdraw move its money
-  paradox intent pay 1.5 TUSD KEY         sign a payment and hand it to a node
+  paradox wallet new                      create a wallet
+  paradox intent pay 1.5 TUSD KEY         sign a payment and submit it to a node
 
-Exit codes: 0 done; 1 tried and failed; 2 bad input: a flag, a file or a setting that you can mend, whichever command finds
-it; 3 the node, or every RPC endpoint, does not answer; 4 unhealthy, or a check found a difference; 5 a home, key or port is
-in use. With --json an error is one line on standard error: {"error":{"exit":2,"message":"…"}}.`
+Exit codes: 0 done; 1 the operation failed; 2 bad input: a flag, a file or a setting that you can fix; 3 the node, or
+every RPC endpoint, does not answer; 4 unhealthy, or a check found a difference; 5 a home, key or port is in use.
+With --json an error is one line on standard error: {"error":{"exit":2,"message":"…"}}.`
 
 // cli is the command line.
 type cli struct {
-	JSON        bool        `name:"json" help:"Answer as JSON, for programs."`
+	JSON        bool        `name:"json" help:"Print the answer as JSON."`
 	ShowVersion versionFlag `name:"version" help:"Print the version and exit."`
 
-	Testnet   testnetCmd   `cmd:"" help:"A whole network on this machine."`
-	Init      initCmd      `cmd:"" help:"Create a home for a node: keys, network file, configuration."`
-	Run       runCmd       `cmd:"" help:"Run a node."`
-	Resume    resumeCmd    `cmd:"" help:"Let a node vote again after it stopped voting for a reason that needs a human decision."`
-	Status    statusCmd    `cmd:"" help:"A node's state; the exit code tells whether it is in step."`
-	Health    healthCmd    `cmd:"" help:"A node's health; also as exit code."`
-	Peers     peersCmd     `cmd:"" help:"Connected peers, and the addresses to give to others."`
-	Doctor    doctorCmd    `cmd:"" help:"Find problems and their remedies."`
-	Network   networkCmd   `cmd:"" help:"Network files, and the members: list, admit, remove."`
-	Wallet    walletCmd    `cmd:"" help:"Your money: keys, deposits, withdrawals. It asks the chain, never a node."`
-	Vault     vaultCmd     `cmd:"" help:"The network's vault on chain: create it, inspect it."`
-	Intent    intentCmd    `cmd:"" help:"Sign intents and submit them to a node."`
-	Statement statementCmd `cmd:"" help:"A wallet's statement of one height: opening, in, out, closing."`
-	History   historyCmd   `cmd:"" help:"Everything that moved a wallet's money or items, as a node kept it."`
-	Asks      asksCmd      `cmd:"" help:"What is offered, and for how much."`
-	Items     itemsCmd     `cmd:"" help:"The items of a wallet, or the history of one item."`
-	Receipt   receiptCmd   `cmd:"" help:"Receipts: what they prove."`
-	Contacts  contactsCmd  `cmd:"" help:"Names for wallets that you deal with."`
-	Session   sessionCmd   `cmd:"" help:"Keys that may spend for a wallet, within limits."`
-	Keys      keysCmd      `cmd:"" help:"Key files: show the public halves, seal with a passphrase."`
-	Evidence  evidenceCmd  `cmd:"" help:"Members that signed contradictory votes, with proof."`
-	Batch     batchCmd     `cmd:"" help:"Decided batches."`
-	Snapshot  snapshotCmd  `cmd:"" help:"Start new nodes from the state of another."`
-	Move      moveCmd      `cmd:"" help:"Take a node to another home, for instance before its provider takes the machine back."`
-	Netting   nettingCmd   `cmd:"" help:"Netting itself, without a network."`
-	Bench     benchCmd     `cmd:"" help:"Measure this machine."`
-	Akash     akashCmd     `cmd:"" help:"Run a node on Akash: the deployment file, its check, its cost."`
-	Config    configCmd    `cmd:"" help:"The settings: all with their values and origins, or one to change."`
-	Version   versionCmd   `cmd:"" help:"The version of this binary."`
+	Wallet   walletCmd   `cmd:"" group:"Money:" help:"Manage keys, deposits and withdrawals."`
+	Intent   intentCmd   `cmd:"" group:"Money:" help:"Sign intents and submit them to a node."`
+	Session  sessionCmd  `cmd:"" group:"Money:" help:"Let other keys spend for a wallet, within limits."`
+	Contacts contactsCmd `cmd:"" group:"Money:" help:"Give names to wallets."`
 
-	Completion kongcompletion.Completion `cmd:"" help:"Completion for bash, zsh and fish: prints what to add to the shell's start-up file."`
+	Statement statementCmd `cmd:"" group:"Records:" help:"Show what one height did to a wallet."`
+	History   historyCmd   `cmd:"" group:"Records:" help:"List what moved a wallet's money and items."`
+	Asks      asksCmd      `cmd:"" group:"Records:" help:"List what is offered, with prices."`
+	Items     itemsCmd     `cmd:"" group:"Records:" help:"List a wallet's items, or one item's owners."`
+	Receipt   receiptCmd   `cmd:"" group:"Records:" help:"Verify receipts."`
+	Batch     batchCmd     `cmd:"" group:"Records:" help:"Show, export and verify decided batches."`
+	Evidence  evidenceCmd  `cmd:"" group:"Records:" help:"List members that signed contradictory votes."`
+
+	Init     initCmd     `cmd:"" group:"Nodes:" help:"Create a node's home: keys, network file, settings."`
+	Run      runCmd      `cmd:"" group:"Nodes:" help:"Run a node."`
+	Status   statusCmd   `cmd:"" group:"Nodes:" help:"Show a node's state; exit 4 if it is out of step."`
+	Health   healthCmd   `cmd:"" group:"Nodes:" help:"Show a node's health; exit 4 if it is unhealthy."`
+	Peers    peersCmd    `cmd:"" group:"Nodes:" help:"List connected peers and the node's addresses."`
+	Doctor   doctorCmd   `cmd:"" group:"Nodes:" help:"Find problems and their remedies."`
+	Config   configCmd   `cmd:"" group:"Nodes:" help:"Show or change settings."`
+	Keys     keysCmd     `cmd:"" group:"Nodes:" help:"Create, show, seal, back up and restore keys."`
+	Resume   resumeCmd   `cmd:"" group:"Nodes:" help:"Let a node that has stopped voting vote again."`
+	Snapshot snapshotCmd `cmd:"" group:"Nodes:" help:"Start new nodes from the state of another."`
+	Move     moveCmd     `cmd:"" group:"Nodes:" help:"Move a node to another home."`
+	Akash    akashCmd    `cmd:"" group:"Nodes:" help:"Run a node on Akash."`
+
+	Testnet testnetCmd `cmd:"" group:"Networks:" help:"Run a whole network on this machine."`
+	Network networkCmd `cmd:"" group:"Networks:" help:"Found a network, and manage its members."`
+	Vault   vaultCmd   `cmd:"" group:"Networks:" help:"Create and inspect a network's vault."`
+
+	Netting nettingCmd `cmd:"" group:"Tools:" help:"Run netting without a network."`
+	Bench   benchCmd   `cmd:"" group:"Tools:" help:"Measure this machine."`
+	Version versionCmd `cmd:"" group:"Tools:" help:"Print the version of this binary."`
+
+	Completion kongcompletion.Completion `cmd:"" group:"Tools:" help:"Set up completion for bash, zsh or fish."`
 }
 
 // app is the environment of commands.
@@ -126,8 +128,8 @@ type exited int
 
 // newParser returns kong's parser of the command line.
 func newParser(c *cli, options ...kong.Option) (*kong.Kong, error) {
-	return kong.New(c, append([]kong.Option{kong.Name("paradox"), kong.Description(description),
-		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true})}, options...)...)
+	return kong.New(c, append(options, kong.Name("paradox"), kong.Description(description), kong.OptionFunc(explainValues),
+		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true}))...)
 }
 
 // onlyNamed keeps the parser from building other commands than the one that the first argument names: all of them together take longer to
@@ -165,11 +167,16 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 		}
 	}()
 
+	if len(args) == 0 {
+		args = []string{"--help"}
+	}
 	a.in = interruptibleReader{ctx, a.in}
 	a.json = asksForJSON(args) // also for errors of the command line itself
 	a.quiet = a.json
+
 	var c cli
-	parser, err := newParser(&c, append(onlyNamed(args), kong.Writers(a.out, a.err), kong.BindTo(ctx, (*context.Context)(nil)), kong.Bind(a),
+	parser, err := newParser(&c, append(onlyNamed(args), kong.Writers(a.out, a.err), kong.Bind(a),
+		kong.BindTo(ctx, (*context.Context)(nil)), kong.BindToProvider(a.load),
 		kong.Exit(func(n int) { panic(exited(n)) }))...)
 	if err != nil {
 		return a.fail(err)
@@ -178,7 +185,7 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	kongcompletion.Register(parser) // answers a shell's request for completions, and exits
 	parsed, err := parser.Parse(args)
 	if err != nil {
-		return a.usage(explainNegative(err, args))
+		return a.usage(err, args)
 	}
 
 	a.json = c.JSON
@@ -192,7 +199,8 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	return exitOK
 }
 
-// load reads the configuration from the command line, the environment and config.toml.
+// load reads the configuration from the flags, the environment and config.toml. A
+// command gets it by declaring a *config.Loaded parameter.
 func (a *app) load() (*config.Loaded, error) {
 	return config.Load(config.Sources{Flags: a.set, Environ: a.environ, UserDir: a.userDir})
 }
@@ -219,59 +227,4 @@ func asksForJSON(args []string) bool {
 		args = args[:end]
 	}
 	return slices.Contains(args, "--json")
-}
-
-// explainNegative replaces the parser's error about a negative number, which it takes for a flag: no command takes one.
-func explainNegative(err error, args []string) error {
-	negative := regexp.MustCompile(`^-[0-9.]+[a-z]*$`) // -5s is a length of time
-	for i, arg := range args {
-		if arg == "--" {
-			return err
-		}
-		if !negative.MatchString(arg) {
-			continue
-		}
-
-		if i > 0 && strings.HasPrefix(args[i-1], "--") {
-			arg = args[i-1] + " " + arg
-		}
-		return fmt.Errorf("%w: %s: no command takes negative numbers; amounts are positive, such as 1.5", errInput, arg)
-	}
-	return err
-}
-
-func (a *app) usage(err error) int {
-	a.printError(exitUsage, err.Error())
-	var p *kong.ParseError
-	if errors.As(err, &p) && !a.json {
-		command, _, _ := strings.Cut(p.Context.Command(), "<") // without arguments
-		fmt.Fprintf(a.err, "See: %s --help\n", strings.TrimSpace("paradox "+command))
-	}
-	return exitUsage
-}
-
-// fail prints an error and returns its exit code.
-func (a *app) fail(err error) int {
-	if errors.Is(err, errInterrupted) {
-		err = errInterrupted // what was being read when it came is no fault
-	}
-	code := codeOf(err)
-	a.printError(code, err.Error())
-	return code
-}
-
-func (a *app) printError(code int, text string) {
-	for _, url := range a.hidden {
-		text = strings.ReplaceAll(text, url, config.RedactURL(url))
-	}
-	text = errorText(text)
-	if !a.json {
-		fmt.Fprintln(a.err, "paradox:", sanitize.Text(text))
-		return
-	}
-	b, err := json.Marshal(map[string]any{"error": map[string]any{"exit": code, "message": text}})
-	if err != nil {
-		b = []byte(text)
-	}
-	fmt.Fprintf(a.err, "%s\n", b)
 }

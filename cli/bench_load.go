@@ -14,21 +14,21 @@ import (
 )
 
 type benchLoadCmd struct {
-	Home     string        `required:"" help:"Where the testnet lives; it must run." placeholder:"DIR"`
-	Rate     float64       `default:"500" help:"Intents a second."`
-	Duration time.Duration `default:"20s" help:"How long intents are handed in."`
-	List     int           `default:"50" help:"Intents a request, 1 to 256; 1 is what wallets do."`
+	Home     string        `required:"" help:"Directory of the running testnet." placeholder:"DIR"`
+	Rate     float64       `default:"500" help:"Intents per second."`
+	Duration time.Duration `default:"20s" help:"How long to submit intents."`
+	List     int           `default:"50" help:"Intents per request, 1 to 256; wallets send 1."`
 	Wallets  int           `default:"20" help:"Wallets that pay each other; a wallet has at most 1,024 payments pending."`
 	Sales    int           `default:"0" help:"Per cent of the intents that sell an item, an ask and its purchase; the others are payments."`
 	Gossip   bool          `help:"Publish the lists by gossip, as a wallet without a node of its own does, instead of over HTTP."`
-	InFlight int           `default:"256" help:"Requests at once; a list that finds no place waits, and the wait counts."`
-	Settle   time.Duration `default:"1m" help:"How long settlements are waited for after the last list."`
+	InFlight int           `default:"256" help:"Concurrent requests; waiting for a free one counts as latency."`
+	Settle   time.Duration `default:"1m" help:"How long to wait for settlements after the last list."`
 }
 
-// Help returns the text that --help adds.
 func (benchLoadCmd) Help() string {
-	return `Payments are handed to the members of a running testnet in turn, each list at its own moment, whatever the nodes answered before. Latencies
-count from that moment, so a node that stalls hides nothing. Beside the rates stands how many signatures a second this machine verifies.`
+	return `Submits payments to the members of a running testnet in turn, on a fixed schedule. Latency counts from the
+scheduled moment, so a stalled node hides nothing. It also reports how many signatures per second this machine
+verifies.`
 }
 
 // balanceWait bounds how long the nodes may take to see the wallets' deposits.
@@ -37,12 +37,12 @@ const balanceWait = time.Minute
 func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 	const mostWallets = 1000
 	if b.Wallets < 2 || b.Wallets > mostWallets {
-		return fmt.Errorf("%w: --wallets %d: say 2 to %d", errInput, b.Wallets, mostWallets)
+		return badInput("--wallets %d: it must be 2 to %d", b.Wallets, mostWallets)
 	}
 
 	cfg := load.Config{Rate: b.Rate, Duration: b.Duration, List: b.List, Sales: b.Sales, InFlight: b.InFlight, Settle: b.Settle}
 	if err := cfg.ValidateLoad(); err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	progress := a.err
@@ -71,7 +71,7 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 
 	fmt.Fprintln(progress, "signing the intents")
 	cfg.Progress = func(p load.Progress) {
-		fmt.Fprintf(progress, "%s: %d due, %d handed in, %d refused; %d watched lists are not settled yet\n",
+		fmt.Fprintf(progress, "%s: %d due, %d submitted, %d refused; %d watched lists are not settled yet\n",
 			p.Elapsed.Round(time.Second), p.Due, p.Accepted, p.Refused, p.Unsettled)
 	}
 	r, err := load.Run(ctx, cfg)

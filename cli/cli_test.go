@@ -331,11 +331,11 @@ func TestAskingANode(t *testing.T) {
 	s.expect(3, "is a node running there", "status", "--node", node.URL)
 }
 
-// A --home that is no node's home is bad input; a node that does not answer has another exit code.
+// A --home that is not a node's home is bad input; a node that does not answer has another exit code.
 func TestAHomeThatIsNone(t *testing.T) {
 	s := newShell(t)
 	s.expect(2, "paradox init", "status", "--home", filepath.Join(s.home, "nothing"))
-	s.expect(2, "is no node's home", "peers", "--home", s.home)
+	s.expect(2, "is not a node's home", "peers", "--home", s.home)
 	home := filepath.Join(s.home, "node")
 	s.expect(0, "", "init", "--home", home, "--network", s.networkFile())
 	if err := os.WriteFile(filepath.Join(home, "config.toml"), []byte("[api]\nlisten = \"127.0.0.1:1\"\n"), 0o600); err != nil {

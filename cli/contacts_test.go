@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/addressbook"
 )
 
 func TestContacts(t *testing.T) {
@@ -16,24 +17,24 @@ func TestContacts(t *testing.T) {
 	s.expect(0, "alice is "+alice, "contacts", "add", "alice", alice)
 	s.expect(0, "", "contacts", "add", "alice", alice)
 	s.expect(2, "contacts remove alice", "contacts", "add", "alice", bob)
-	s.expect(2, "no name", "contacts", "add", "a b", bob)
-	s.expect(2, "no name", "contacts", "add", bob, bob)
+	s.expect(2, "not a valid name", "contacts", "add", "a b", bob)
+	s.expect(2, "not a valid name", "contacts", "add", bob, bob)
 	s.expect(2, "key", "contacts", "add", "bob", "robert")
 	s.expect(2, "testnet up --home DIR founds one", "testnet", "fund", "alice", "--home", s.home)
 	s.expect(2, "nor a contact", "testnet", "fund", "bob", "--home", s.home)
 	s.expect(0, `[{"name":"alice","key":"`+alice+`"}]`, "contacts", "--json")
 	s.expect(2, `"bob"`, "contacts", "remove", "bob")
-	s.expect(0, "no contact any more", "contacts", "remove", "alice")
+	s.expect(0, "removed from the contacts", "contacts", "remove", "alice")
 	s.expect(0, "[]", "contacts", "--json")
 
-	path := filepath.Join(s.home, ".paradox", contactsFile)
+	path := filepath.Join(s.home, ".paradox", addressbook.File)
 	if info, err := os.Stat(path); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("contacts.json: got %v, %v; want a file that only its owner reads", info, err)
 	}
 	if err := os.WriteFile(path, []byte(`{"alice":3}`), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	s.expect(2, "mend it", "contacts")
+	s.expect(2, "fix it", "contacts")
 }
 
 func TestAnOffersSellerIsNamed(t *testing.T) {
@@ -45,15 +46,6 @@ func TestAnOffersSellerIsNamed(t *testing.T) {
 	}
 
 	newShell(t).expect(2, "nor a contact", "asks", "--issuer", "carol", "--node", "http://127.0.0.1:1")
-}
-
-func TestAnIssuerCanBeAContact(t *testing.T) {
-	bob := intent.Key{8}
-	for text, want := range map[string]string{"bob/sword": bob.String() + "/sword", "carol/sword": "carol/sword", "bob": "bob"} {
-		if got := (contacts{"bob": bob}).item(text); got != want {
-			t.Errorf("%s: got %s, want %s", text, got, want)
-		}
-	}
 }
 
 // TestPayingAContact: a name stands for its key, and a key that only looks like a contact's gets nothing.

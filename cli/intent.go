@@ -18,6 +18,8 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/addressbook"
+	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -26,35 +28,35 @@ type intentCmd struct {
 	Ask    intentAskCmd    `cmd:"" help:"Offer an item, or goods of a mint, for a price."`
 	Buy    intentBuyCmd    `cmd:"" help:"Buy what an ask offers."`
 	Cancel intentCancelCmd `cmd:"" help:"Withdraw an intent that has not settled."`
-	Issue  intentIssueCmd  `cmd:"" help:"Make an item of your own."`
-	Send   intentSendCmd   `cmd:"" help:"Hand in intents that were signed offline."`
-	Show   intentShowCmd   `cmd:"" help:"What became of an intent."`
-	List   intentListCmd   `cmd:"" help:"The pending intents of a wallet, and why they wait."`
+	Issue  intentIssueCmd  `cmd:"" help:"Issue an item of your own."`
+	Send   intentSendCmd   `cmd:"" help:"Submit intents that were signed offline."`
+	Show   intentShowCmd   `cmd:"" help:"Show the state of an intent."`
+	List   intentListCmd   `cmd:"" help:"List the pending intents of a wallet, and why they wait."`
 }
 
 type sessionCmd struct {
 	Open   sessionOpenCmd   `cmd:"" help:"Let another key spend for the wallet, up to a volume."`
 	Revoke sessionRevokeCmd `cmd:"" aliases:"close" help:"End all sessions of a key."`
-	List   sessionListCmd   `cmd:"" help:"The live sessions of a wallet."`
+	List   sessionListCmd   `cmd:"" help:"List the active sessions of a wallet."`
 }
 
 // submitFlags are the flags of commands that submit intents to a node.
 type submitFlags struct {
 	nodeAddress `embed:""`
 	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
-	Yes         bool          `short:"y" help:"Do not ask."`
+	Yes         bool          `short:"y" help:"Do not ask for confirmation."`
 	Wait        string        `enum:",accepted,settled" default:"" help:"Wait until it is accepted, which the chain may still undo, or settled." placeholder:"STATE"`
-	Timeout     time.Duration `default:"2m" help:"Give up waiting after so long."`
+	Timeout     time.Duration `default:"2m" help:"Time limit for submitting and waiting."`
 }
 
 // signFlags are the flags of commands that sign an intent.
 type signFlags struct {
 	submitFlags `embed:""`
 	keyFlags    `embed:""`
-	From        string        `help:"The wallet, where the key is a session's." placeholder:"KEY"`
-	Nonce       uint64        `help:"Of the intent; default: the next one, as the node knows it." placeholder:"N"`
-	Life        time.Duration `help:"How long the network may take; default: 30m, a day for asks, a week for sessions." placeholder:"DURATION"`
-	Offline     bool          `help:"Ask no node: print the signed intent, for paradox intent send. It needs --nonce."`
+	From        string        `help:"The wallet to sign for, if the key is a session key." placeholder:"KEY"`
+	Nonce       uint64        `help:"The intent's nonce; default: the next one that the node knows." placeholder:"N"`
+	Life        time.Duration `help:"Lifetime; default: 30m, a day for asks, a week for sessions." placeholder:"DURATION"`
+	Offline     bool          `help:"Print the signed intent for paradox intent send instead. Requires --nonce."`
 }
 
 // intentSubmitter signs a wallet's intents and submits them to a node.
@@ -75,15 +77,15 @@ func (k *intentSubmitter) payee(text string) (string, error) {
 	if text == "" {
 		return "", nil
 	}
-	book, err := readContacts(k.config.Home)
+	book, err := addressbook.Read(k.config.Home)
 	if err != nil {
 		return "", err
 	}
-	key, err := book.payee(text)
+	key, err := book.Payee(text)
 	if err != nil {
 		return "", err
 	}
-	if name := book.name(key); name != "" {
+	if name := book.Name(key); name != "" {
 		k.a.note("%s is your contact %s.\n\n", key, name)
 	}
 	return key.String(), nil
@@ -91,11 +93,11 @@ func (k *intentSubmitter) payee(text string) (string, error) {
 
 // named returns a key, which can be given as a contact's name.
 func (k *intentSubmitter) named(text string) (intent.Key, error) {
-	book, err := readContacts(k.config.Home)
+	book, err := addressbook.Read(k.config.Home)
 	if err != nil {
 		return intent.Key{}, err
 	}
-	return book.key(text)
+	return book.Key(text)
 }
 
 // errRefused means that the node refused an intent.
@@ -136,7 +138,7 @@ func (k *intentSubmitter) close() {
 // signAndSubmit signs the intent that draw returns, and submits it.
 func (s signFlags) signAndSubmit(ctx context.Context, a *app, memo string, draw func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error)) error {
 	if s.Offline && (s.Nonce == 0 || s.Wait != "") {
-		return fmt.Errorf("%w: --offline asks no node: it needs --nonce, and cannot --wait", errInput)
+		return badInput("--offline asks no node: it needs --nonce, and cannot --wait")
 	}
 
 	k, err := s.open(a, s.Offline)
@@ -155,7 +157,7 @@ func (s signFlags) signAndSubmit(ctx context.Context, a *app, memo string, draw 
 
 	text, err := i.Text(k.net)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	if err := a.confirm(ctx, s.Yes, func(w io.Writer) { showText(w, text, i) }); err != nil {
@@ -293,54 +295,18 @@ func (k *intentSubmitter) explainLostAnswer(err error, list []*intent.Signed) er
 	return fmt.Errorf("%w; the intent may have arrived all the same: paradox intent show %s tells. Sign no other before that, or both may count", err, id)
 }
 
-// submitEvery is the interval at which intents are resubmitted that the node refuses because of what it has not seen yet.
-const submitEvery = time.Second
-
-// submit submits intents. With --wait it repeats as long as every refused intent may be accepted soon.
+// submit submits intents. With --wait it retries while the node may accept the refused ones soon.
 func (h submitFlags) submit(ctx context.Context, k *intentSubmitter, list []*intent.Signed) ([]client.Result, error) {
-	tick := time.NewTicker(submitEvery)
-	defer tick.Stop()
-	var before []client.Result
-	for told := false; ; told = true {
-		results, err := k.node.Submit(ctx, list)
-		if err != nil && ctx.Err() != nil && before != nil {
-			return before, nil // the time ended during a repetition: the node's previous response has the reason
-		}
-
-		before = results
-		if err != nil || h.Wait == "" || !allRetryable(results) {
-			return results, err
-		}
-
-		if !told {
-			for _, r := range results {
-				if r.Code != "" {
-					k.a.note("%s: %s; submitting it again for up to %s\n", r.Code, k.inSymbols(r.Detail), h.Timeout)
-				}
+	if h.Wait == "" {
+		return k.node.Submit(ctx, list)
+	}
+	return k.node.SubmitRetrying(ctx, list, func(results []client.Result) {
+		for _, r := range results {
+			if r.Code != "" {
+				k.a.note("%s: %s; submitting it again for up to %s\n", r.Code, k.inSymbols(r.Detail), timetext.Duration(h.Timeout))
 			}
 		}
-
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return results, nil
-		}
-	}
-}
-
-// allRetryable reports whether there are refused intents, all of them for reasons that may soon disappear: a deposit that is not
-// finalised, a session or an ask that has not yet reached the node.
-func allRetryable(results []client.Result) (retryable bool) {
-	for _, r := range results {
-		switch r.Code {
-		case "":
-		case intent.NoEntry, intent.UnknownSession, intent.UnknownAsk, intent.UnknownItem, intent.NotYetValid, intent.RateLimited, intent.PoolFull:
-			retryable = true
-		default:
-			return false
-		}
-	}
-	return retryable
+	})
 }
 
 // await waits until an intent reaches a state.
@@ -362,7 +328,7 @@ func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state clie
 
 	switch {
 	case err != nil && ctx.Err() != nil:
-		next := "it goes on by itself: paradox intent show " + h.ID.String()
+		next := "it continues by itself: paradox intent show " + h.ID.String()
 		if h.Code == intent.Uncovered {
 			next = h.remedy()
 		}
@@ -513,9 +479,9 @@ func remedyFor(c intent.Code) string {
 		intent.UnknownItem:      "paradox intent issue NAME makes an item of your own, from the next height on",
 
 		intent.NotYetValid:    "is this machine's clock right?",
-		intent.Expired:        "sign it anew",
+		intent.Expired:        "sign it again",
 		intent.UnknownSession: "open it first: paradox session open; it holds from the next height on",
-		intent.SessionVolume:  "open the session anew with a larger volume",
+		intent.SessionVolume:  "open the session again with a larger volume",
 		intent.UnknownAsk:     "it may be sold, withdrawn or expired, or not have come to this node yet",
 		intent.RateLimited:    "wait a moment",
 		intent.PoolFull:       "wait a moment, or try another --node",
@@ -530,7 +496,7 @@ func (k *intentSubmitter) parseSigned(raw json.RawMessage) (*intent.Signed, erro
 		err = s.Verify(k.net)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errInput, err)
+		return nil, errInput.Wrap(err)
 	}
 	return s, nil
 }

@@ -18,7 +18,6 @@ type intentSendCmd struct {
 	submitFlags `embed:""`
 }
 
-// Help returns the text that --help adds.
 func (intentSendCmd) Help() string {
 	return `Takes what the other commands printed with --offline. Every signature is checked before anything is submitted; nothing is signed.`
 }
@@ -54,7 +53,7 @@ func (s intentSendCmd) read(k *intentSubmitter) ([]*intent.Signed, error) {
 	if s.File != "-" {
 		f, err := os.Open(s.File)
 		if err != nil {
-			return nil, fmt.Errorf("%w: %w", errInput, err)
+			return nil, errInput.Wrap(err)
 		}
 		defer f.Close()
 		in = f
@@ -69,10 +68,10 @@ func (s intentSendCmd) read(k *intentSubmitter) ([]*intent.Signed, error) {
 			break
 		}
 		if is[*fs.PathError](err) {
-			return nil, fmt.Errorf("%w: %w", errInput, err)
+			return nil, errInput.Wrap(err)
 		}
 		if err != nil {
-			return nil, fmt.Errorf("%w: %s: intent %d is not JSON: %w", errInput, s.File, len(list)+1, err)
+			return nil, badInput("%s: intent %d is not JSON: %w", s.File, len(list)+1, err)
 		}
 
 		i, err := k.parseSigned(raw)
@@ -85,25 +84,25 @@ func (s intentSendCmd) read(k *intentSubmitter) ([]*intent.Signed, error) {
 
 	switch {
 	case len(list) == 0 && s.File == "-":
-		return nil, fmt.Errorf("%w: standard input has no intents; the other commands print one with --offline", errInput)
+		return nil, badInput("standard input has no intents; the other commands print one with --offline")
 	case len(list) == 0:
-		return nil, fmt.Errorf("%w: %s has no intents; the other commands print one with --offline", errInput, s.File)
+		return nil, badInput("%s has no intents; the other commands print one with --offline", s.File)
 	case len(list) > intent.MaxListLen:
-		return nil, fmt.Errorf("%w: %s has %d intents; at most %d can be submitted at once", errInput, s.File, len(list), intent.MaxListLen)
+		return nil, badInput("%s has %d intents; at most %d can be submitted at once", s.File, len(list), intent.MaxListLen)
 	}
 
 	return list, nil
 }
 
 type intentShowCmd struct {
-	ID          string `arg:"" help:"Of the intent: bafkrei…"`
+	ID          string `arg:"" help:"The intent's id: bafkrei…"`
 	submitFlags `embed:""`
 }
 
 func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 	id, err := intent.ParseID(s.ID)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	k, err := s.open(a, false)

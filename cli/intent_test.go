@@ -131,7 +131,7 @@ func TestEveryKindIsShownAndHandedIn(t *testing.T) {
 func TestNothingIsSignedWithoutAYes(t *testing.T) {
 	d := newScriptedNode(t)
 	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String()}
-	d.says(2, "say --yes", pay...)
+	d.says(2, "pass --yes", pay...)
 	d.secret = func(string) (string, error) { return "", nil }
 	d.in = "no\n"
 	d.says(1, "nothing was signed", pay...)
@@ -248,8 +248,8 @@ func TestWhatIsWrongWithAnIntent(t *testing.T) {
 		{"not an intent id", []string{"intent", "buy", "bafy"}},
 		{"--offline", []string{"intent", "buy", id, "--price", "1", "--mint", "USD"}},
 		{"does not know", []string{"intent", "buy", id}},
-		{"and not both", []string{"intent", "cancel", id, "--nonce", "3"}},
-		{"and not both", []string{"intent", "cancel"}},
+		{"id or --nonce", []string{"intent", "cancel", id, "--nonce", "3"}},
+		{"id or --nonce", []string{"intent", "cancel"}},
 		{"not an intent id", []string{"intent", "cancel", "x"}},
 		{"item", []string{"intent", "issue", "a/b/c"}},
 		{"does not know", []string{"intent", "show", id}},
@@ -344,7 +344,7 @@ func TestCancellingWhatIsDecided(t *testing.T) {
 		d.status = fmt.Sprintf(`{"id":"ID","state":%q,"intent":%s}`, c.state, pay)
 		d.says(c.code, c.says, "intent", "cancel", id.String(), "-y")
 		if n := d.taken.Load(); n != c.handedIn {
-			t.Errorf("%s: %d handed in, want %v", c.state, n, c.handedIn)
+			t.Errorf("%s: %d submitted, want %v", c.state, n, c.handedIn)
 		}
 	}
 }

@@ -1,15 +1,25 @@
-// Package cli is the command line of paradox: it runs a node of a Paradox network, asks one, and founds networks. `paradox --help` lists the
-// commands.
+// Package cli is the command line of paradox. A command parses its flags, calls a library package,
+// and prints the answer. Only the program's main package imports this one.
 //
-// One short file a command, and no logic: what a command does stands in the package it calls. Only the program's main package imports this one.
+// app.go lists the commands, and the app_ files hold what they share. Every other file is named for
+// its command family: wallet, intent, records, node, akash, network, vault, testnet or bench.
+// The parser calls the Run method of a command, and its Help method for the text that --help adds.
 package cli
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"log/slog"
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"strconv"
 	"syscall"
+
+	"github.com/phantom-paradox/paradox/internal/container"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/setup"
 )
 
 // Main executes the process's command line as the given version of the program, and exits.
@@ -25,4 +35,43 @@ func run(a *app) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	return executeProcess(ctx, a, os.Args[1:])
+}
+
+// executeProcess executes the command line of the process, after what a container's environment
+// asks for.
+func executeProcess(ctx context.Context, a *app, args []string) int {
+	if err := container.DropRoot(os.Getenv(container.UserEnv), os.Getenv(config.Prefix+"HOME")); err != nil {
+		return a.fail(errInput.Wrap(err))
+	}
+	if len(args) == 0 || args[0] != "run" || !staysUp() {
+		return execute(ctx, a, args)
+	}
+
+	// The settings may be what makes the node fail, so the environment alone has to be enough.
+	listen := cmp.Or(os.Getenv(config.Prefix+"API_LISTEN"), "127.0.0.1:8080")
+	log := config.Log{Format: os.Getenv(config.Prefix + "LOG_FORMAT")}
+	if _, set, err := parseRun(args); err == nil {
+		a.set = set
+		if c, err := a.load(); err == nil {
+			listen, log = c.API.Listen, c.Log
+		}
+	}
+
+	supervisor := container.Supervisor{
+		Program: a.self, Args: args, Env: a.environ, In: os.Stdin, Out: a.out, Err: a.err,
+		Listen: listen, Logger: setup.Logger(log, a.err, new(slog.LevelVar)),
+	}
+	if err := supervisor.Run(ctx); err != nil {
+		return a.fail(fmt.Errorf("stopping the node: %w", err))
+	}
+	return exitOK
+}
+
+// staysUp reports whether the process must outlive its node. That is the default on Akash, whose
+// providers set the variable below in every container.
+func staysUp() bool {
+	if on, err := strconv.ParseBool(os.Getenv(container.StayUpEnv)); err == nil {
+		return on
+	}
+	return os.Getenv("AKASH_DEPLOYMENT_SEQUENCE") != ""
 }

@@ -17,6 +17,8 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/ceremony"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -24,21 +26,20 @@ type networkCmd struct {
 	Show   networkShowCmd   `cmd:"" help:"Show the contents of a network file."`
 	Verify networkVerifyCmd `cmd:"" help:"Check a network file: its hash, which founders have signed it, the program on chain."`
 
-	Create       networkCreateCmd       `cmd:"" help:"Founding, 1: make a draft of a network file, or the file of a network of your own."`
+	Create       networkCreateCmd       `cmd:"" help:"Founding, 1: create a draft, or the file of your own network."`
 	Card         networkCardCmd         `cmd:"" help:"Founding, 2: print a founder's card, signed by this home's key."`
-	AddMember    networkAddMemberCmd    `cmd:"" help:"Founding, 3: take founders' cards into the draft."`
-	Sign         networkSignCmd         `cmd:"" help:"Founding, 4: look at the draft and sign what it founds."`
-	AddSignature networkAddSignatureCmd `cmd:"" help:"Founding, 5: take founders' signatures into the draft; with the last it is a network file."`
+	AddMember    networkAddMemberCmd    `cmd:"" help:"Founding, 3: add founders' cards to the draft."`
+	Sign         networkSignCmd         `cmd:"" help:"Founding, 4: review the draft and sign it."`
+	AddSignature networkAddSignatureCmd `cmd:"" help:"Founding, 5: add founders' signatures, which complete the file."`
 
-	Members networkMembersCmd `cmd:"" help:"The members now, and changes that wait for approvals."`
+	Members networkMembersCmd `cmd:"" help:"List the members, and changes that wait for approvals."`
 	Join    networkJoinCmd    `cmd:"" help:"Print a request to be admitted as a member, signed by this home's key."`
-	Admit   networkAdmitCmd   `cmd:"" help:"Approve that a candidate becomes a member; it does when a quorum's operators approve."`
-	Remove  networkRemoveCmd  `cmd:"" help:"Approve that a member goes; it does when a quorum's operators approve."`
+	Admit   networkAdmitCmd   `cmd:"" help:"Approve a new member; it joins once a quorum approves."`
+	Remove  networkRemoveCmd  `cmd:"" help:"Approve a member's removal; it leaves once a quorum approves."`
 
-	Successor networkSuccessorCmd `cmd:"" help:"Name the network that succeeds this one; wallets are told when a quorum's operators name it."`
+	Successor networkSuccessorCmd `cmd:"" help:"Name the successor network; wallets learn of it once a quorum has."`
 }
 
-// Help returns the text that --help adds.
 func (networkCmd) Help() string {
 	return `A network is founded by its members, and no private key leaves its home (docs/founding.md):
 
@@ -58,37 +59,26 @@ func readNetwork(path string) (*network.File, error) { return readFounded(path, 
 func readFounded(path string, parse func([]byte) (*network.File, error)) (*network.File, error) {
 	b, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, fmt.Errorf("%w: there is no network file at %s; --network FILE names one, --home DIR a home that has one. To try it all without one: paradox testnet up", errInput, path)
+		return nil, badInput("there is no network file at %s; --network FILE names one, --home DIR a home that has one. "+
+			"To try it all without one: paradox testnet up", path)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errInput, err)
+		return nil, errInput.Wrap(err)
 	}
 
 	f, err := parse(b)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s: %w; --network names another file", errInput, path, err)
+		return nil, usererr.Remedy(badInput("%s: %w", path, err), "--network names another file")
 	}
 	if err := f.CheckFounders(); err != nil {
-		return nil, fmt.Errorf("%w: %s: %w", errInput, path, err)
+		return nil, badInput("%s: %w", path, err)
 	}
 	return f, nil
 }
 
-// readDraft reads a network file, or a draft of one that may have no members yet.
-func readDraft(path string) (f *network.File, draft bool, err error) {
-	return readDraftWith(path, network.ParseDraft)
-}
-
-func readDraftWith(path string, parse func([]byte) (*network.File, string, error)) (*network.File, bool, error) {
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return nil, false, fmt.Errorf("%w: %w", errInput, err)
-	}
-	f, says, err := parse(b)
-	if err != nil {
-		return nil, false, fmt.Errorf("%w: %s: %w", errInput, path, err)
-	}
-	return f, says != "", nil
+// readDraft reads a network file or a draft, and reports whether it is a draft.
+func readDraft(path string) (*network.File, bool, error) {
+	return ceremony.Read(path, network.ParseDraft)
 }
 
 type networkShowCmd struct {
@@ -96,7 +86,7 @@ type networkShowCmd struct {
 }
 
 func (n networkShowCmd) Run(a *app) error {
-	f, _, err := readDraftWith(n.File, network.ParseAnyDraft)
+	f, _, err := ceremony.Read(n.File, network.ParseAnyDraft)
 	if err != nil {
 		return err
 	}
@@ -160,13 +150,12 @@ func printDelays(w io.Writer, f *network.File) {
 
 type networkVerifyCmd struct {
 	File    string        `arg:"" help:"The network file, or a draft."`
-	Hash    string        `help:"The hash that the file must have, as others told you." placeholder:"HASH"`
-	Signed  bool          `help:"All founders must have signed it; otherwise all of them or none."`
+	Hash    string        `help:"The hash that the file must have, from a trusted source." placeholder:"HASH"`
+	Signed  bool          `help:"Require all founders' signatures; by default, all or none."`
 	RPC     []string      `name:"rpc" help:"Solana RPC endpoints: also check the cluster, the program's code, that it cannot be replaced, and the mints." placeholder:"URL"`
-	Timeout time.Duration `default:"1m" help:"Give up after so long."`
+	Timeout time.Duration `default:"1m" help:"Time limit for the command."`
 }
 
-// Help returns the text that --help adds.
 func (networkVerifyCmd) Help() string {
 	return `Lists which founders have signed the file. Exit code 4: the hash differs, a signature is wrong, some founders have signed but not all,
 the file is still a draft, the program on chain is not the pinned one, or a mint has an extension of Token-2022 that the file does not accept.
@@ -185,7 +174,7 @@ type verified struct {
 }
 
 func (n networkVerifyCmd) Run(ctx context.Context, a *app) error {
-	f, draft, err := readDraftWith(n.File, network.ParseAnyDraft)
+	f, draft, err := ceremony.Read(n.File, network.ParseAnyDraft)
 	if err != nil {
 		return err
 	}
@@ -194,7 +183,7 @@ func (n networkVerifyCmd) Run(ctx context.Context, a *app) error {
 	out.Lacks = vault.RevisionOf(f.CodeHash).Lacks(f.Gap)
 	if n.Hash != "" {
 		if _, err := intent.ParseHash(n.Hash); err != nil {
-			return fmt.Errorf("%w: --hash: %w", errInput, err)
+			return badInput("--hash: %w", err)
 		}
 	}
 
@@ -233,7 +222,7 @@ func (n networkVerifyCmd) text(w io.Writer, f *network.File, out *verified) {
 		fmt.Fprintf(w, "%s is well formed and has that hash: %s %s\n", n.File, f.Name, out.Hash)
 	} else {
 		fmt.Fprintf(w, "%s is well formed: %s %s\n", n.File, f.Name, out.Hash)
-		fmt.Fprintln(w, "Compare the hash with what others told you, or say it with --hash.")
+		fmt.Fprintln(w, "Compare the hash with what others told you, or pass it with --hash.")
 	}
 
 	if f.Version == 1 {
@@ -252,7 +241,7 @@ func (n networkVerifyCmd) text(w io.Writer, f *network.File, out *verified) {
 		fmt.Fprintf(w, "The program %s has the pinned code of %d bytes and is immutable.\n", p.ID, p.Bytes)
 		fmt.Fprintln(w, "The mints are as the file has them.")
 	} else {
-		fmt.Fprintln(w, "Of the program on chain nothing was checked; --rpc URL does that.")
+		fmt.Fprintln(w, "The program on chain was not checked; --rpc URL does that.")
 	}
 
 	if len(out.Lacks) > 0 {

@@ -4,41 +4,22 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/ceremony"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
 
 type networkAddMemberCmd struct {
-	Draft string   `arg:"" help:"The draft, as paradox network create makes it."`
+	Draft string   `arg:"" help:"The draft written by paradox network create."`
 	Cards []string `arg:"" name:"card" help:"Founders' cards, as paradox network card prints them."`
 }
 
 func (n networkAddMemberCmd) Run(a *app) error {
-	f, _, err := readDraft(n.Draft)
+	f, err := ceremony.AddCards(n.Draft, n.Cards)
 	if err != nil {
-		return err
-	}
-
-	for _, path := range n.Cards {
-		b, err := readBounded(path)
-		if err != nil {
-			return err
-		}
-
-		card, err := network.ParseCard(b)
-		if err == nil {
-			err = f.Add(card)
-		}
-		if err != nil {
-			return fmt.Errorf("%w: %s: %w; %s is as it was", errInput, path, err, n.Draft)
-		}
-	}
-
-	if err := writeDraft(n.Draft, f.DraftJSON(draftNotice)); err != nil {
 		return err
 	}
 
@@ -48,26 +29,26 @@ func (n networkAddMemberCmd) Run(a *app) error {
 			fmt.Fprintf(w, "  %-16s %s  weight %d\n", m.Name, m.Key, m.Weight)
 		}
 
-		fmt.Fprintln(w, "When all are in, hand it to every founder. Next: paradox network sign FILE, at each founder's.")
+		fmt.Fprintln(w, "When all are in, send it to every founder. Next: paradox network sign FILE, at each founder's.")
 	})
 }
 
 type networkSignCmd struct {
 	Draft          string `arg:"" help:"The draft, with all founders in it."`
 	Home           string `help:"The founder's home." placeholder:"DIR"`
-	PassphraseFile string `help:"File whose first line opens sealed keys; a terminal is asked otherwise." placeholder:"FILE"`
-	Hash           string `help:"The hash that the draft must have, as the others read it out." placeholder:"HASH"`
-	Yes            bool   `short:"y" help:"Do not ask."`
+	PassphraseFile string `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
+	Hash           string `help:"The hash that the draft must have, as the other founders see it." placeholder:"HASH"`
+	Yes            bool   `short:"y" help:"Do not ask for confirmation."`
 }
 
-// Help returns the text that --help adds.
 func (networkSignCmd) Help() string {
-	return `It shows all that the network's hash covers, and asks. Compare the hash with the other founders by another way than the one by which the
-draft came. The signature goes to standard output, JSON and no secret, to be handed to the coordinator: paradox network sign network.json > alice.sig`
+	return `It shows all that the network's hash covers, and asks. Compare the hash with the other founders by another
+way than the one by which the draft came. The signature goes to standard output, JSON and no secret, for the
+coordinator: paradox network sign network.json > alice.sig`
 }
 
 // Run prints a signature; it is JSON either way, to be handed on as it is.
-func (n networkSignCmd) Run(ctx context.Context, a *app) error {
+func (n networkSignCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	f, _, err := readDraft(n.Draft)
 	if err != nil {
 		return err
@@ -76,19 +57,14 @@ func (n networkSignCmd) Run(ctx context.Context, a *app) error {
 		return fmt.Errorf("%w: %s has the hash %s, not %s: it founds another network than the others see; nothing was signed", errMismatch, n.Draft, f.Hash(), n.Hash)
 	}
 
-	c, err := a.load()
-	if err != nil {
-		return err
-	}
-
 	k, err := keys.Load(c.KeyDir(), a.passphrase(ctx, c.PassphraseFile))
 	if err != nil {
 		return err
 	}
 
-	me, err := founderOf(f, k)
+	me, err := ceremony.Founder(f, k)
 	if err != nil {
-		return fmt.Errorf("%w: %s: %w", errInput, n.Draft, err)
+		return badInput("%s: %w", n.Draft, err)
 	}
 
 	if err := a.confirm(ctx, n.Yes, func(w io.Writer) {
@@ -103,60 +79,14 @@ func (n networkSignCmd) Run(ctx context.Context, a *app) error {
 	return err
 }
 
-// founderOf returns the member that the keys belong to. With another VRF key in the file the member could never lead.
-func founderOf(f *network.File, k *keys.Keys) (*network.Member, error) {
-	pub, err := k.Public()
-	if err != nil {
-		return nil, err
-	}
-	i := network.IndexOf(f.Members, pub.Member)
-	if i < 0 {
-		return nil, fmt.Errorf("the key of this home, %s, is no member's; hand your card to the coordinator, or name the founder's --home", pub.Member)
-	}
-	if m := &f.Members[i]; m.VRF != pub.VRF {
-		return nil, fmt.Errorf("members[%d].vrf of %s is %s, and this home's is %s; hand in your card again", i, m.Name, m.VRF, pub.VRF)
-	}
-	return &f.Members[i], nil
-}
-
 type networkAddSignatureCmd struct {
 	Draft      string   `arg:"" help:"The draft that the founders have signed."`
 	Signatures []string `arg:"" name:"signature" help:"Founders' signatures, as paradox network sign prints them."`
 }
 
 func (n networkAddSignatureCmd) Run(a *app) error {
-	f, _, err := readDraft(n.Draft)
+	f, signed, missing, err := ceremony.AddSignatures(n.Draft, n.Signatures)
 	if err != nil {
-		return err
-	}
-
-	for _, path := range n.Signatures {
-		b, err := readBounded(path)
-		if err != nil {
-			return err
-		}
-
-		s, err := network.ParseSignature(b)
-		if err != nil {
-			return fmt.Errorf("%w: %s: %w; %s is as it was", errInput, path, err, n.Draft)
-		}
-
-		if err := f.AddSignature(s); err != nil {
-			return fmt.Errorf("%w: %s: %s; %s is as it was", errMismatch, path, err.Error(), n.Draft) // not as a fault of the input
-		}
-	}
-
-	signed, missing, err := f.Founders()
-	if err != nil {
-		return fmt.Errorf("%w: %s: %s", errMismatch, n.Draft, err.Error())
-	}
-
-	text := f.DraftJSON(draftNotice)
-	if len(missing) == 0 {
-		text = f.JSON()
-	}
-
-	if err := writeDraft(n.Draft, text); err != nil {
 		return err
 	}
 
@@ -170,24 +100,32 @@ func (n networkAddSignatureCmd) Run(a *app) error {
 	})
 }
 
-// readBounded reads a card or a signature. Their parsers enforce the exact bound.
-func readBounded(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errInput, err)
-	}
-	defer f.Close()
-	const enough = 16 << 10
-	b, err := io.ReadAll(io.LimitReader(f, enough))
-	if err != nil {
-		return nil, fmt.Errorf("reading %s: %w", path, err)
-	}
-	return b, nil
+type networkCardCmd struct {
+	Home           string   `help:"The founder's home, in which paradox keys new has made keys." placeholder:"DIR"`
+	PassphraseFile string   `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
+	Name           string   `arg:"" help:"The member's name: 1 to 32 of a-z A-Z 0-9 - _ ."`
+	Weight         uint16   `default:"1" help:"The weight of the vote, as the founders have agreed."`
+	Address        []string `help:"The node's multiaddrs, such as /ip4/203.0.113.7/tcp/4001." placeholder:"MULTIADDR"`
 }
 
-func writeDraft(path string, text []byte) error {
-	if err := atomicfile.Write(path, text, 0o644); err != nil {
-		return fmt.Errorf("writing the draft: %w", err)
+func (networkCardCmd) Help() string {
+	return `A card has the public halves of the home's keys and is no secret. The voting key signs it, so that no one can
+submit another founder's key or change a name, a weight or an address in transit. It is JSON: paradox network card
+alice > alice.card`
+}
+
+// Run prints a card; it is JSON either way, to be handed on as it is.
+func (n networkCardCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	k, err := keys.Load(c.KeyDir(), a.passphrase(ctx, c.PassphraseFile))
+	if err != nil {
+		return err
 	}
-	return nil
+
+	card, err := ceremony.NewCard(k, n.Name, n.Weight, n.Address)
+	if err != nil {
+		return err
+	}
+
+	_, err = a.out.Write(card.JSON())
+	return err
 }

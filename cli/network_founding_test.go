@@ -75,7 +75,7 @@ func TestAFoundingCeremony(t *testing.T) {
 	f.expect(2, "another peer's id", "network", "card", "a", "--home", f.home("a"), "--address", "/ip4/1.2.3.4/tcp/1/p2p/12D3KooWGRUacfLoHEFyWjzyK6ohjXa6WwGZBGyZ9nqWFKK4yxcY")
 	f.expect(2, "name is", "network", "card", "a b", "--home", f.home("a"))
 	hash := f.hash()
-	f.expect(2, "say --yes", "network", "sign", f.draft, "--home", f.home("a"))
+	f.expect(2, "pass --yes", "network", "sign", f.draft, "--home", f.home("a"))
 
 	f.expect(4, "nothing was signed", "network", "sign", f.draft, "--home", f.home("a"), "--hash", intent.Hash{1}.String(), "--yes")
 	f.in, f.secret = "n\n", func(string) (string, error) { return "", errors.New("asked for a passphrase") }
@@ -109,7 +109,7 @@ func TestAFoundingCeremony(t *testing.T) {
 	changed := f.keep("changed.json", f.edit(f.draft, `"fee_bps": 7`, `"fee_bps": 8`))
 	f.expect(4, "changed since it was signed: fee_bps", "network", "verify", changed)
 	f.expect(2, "changed since it was signed: fee_bps", "init", "--home", f.home("fooled"), "--network", changed)
-	f.expect(2, "is no member's", "network", "sign", f.draft, "--home", f.home("stranger"), "--yes")
+	f.expect(2, "is not a member's", "network", "sign", f.draft, "--home", f.home("stranger"), "--yes")
 }
 
 // bendMarks turns the first digit of a signature's marks into another.

@@ -12,6 +12,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/membership"
 )
@@ -62,17 +63,12 @@ func printChanges(w io.Writer, list []client.MemberChange, votes bool) {
 
 type networkJoinCmd struct {
 	Home           string `help:"The candidate's home." placeholder:"DIR"`
-	PassphraseFile string `help:"File whose first line opens sealed keys; a terminal is asked otherwise." placeholder:"FILE"`
-	Name           string `required:"" help:"The name to have among the members: 1 to 32 of a-z A-Z 0-9 - _ ."`
+	PassphraseFile string `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
+	Name           string `required:"" help:"The member's name: 1 to 32 of a-z A-Z 0-9 - _ ."`
 }
 
 // Run prints a request; it is JSON either way, to be handed on as it is.
-func (n networkJoinCmd) Run(ctx context.Context, a *app) error {
-	c, err := a.load()
-	if err != nil {
-		return err
-	}
-
+func (n networkJoinCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	f, err := readNetwork(c.NetworkFile())
 	if err != nil {
 		return err
@@ -85,10 +81,10 @@ func (n networkJoinCmd) Run(ctx context.Context, a *app) error {
 
 	r, err := membership.NewRequest(k.Member, k.VRF.Public(), f.Hash(), n.Name)
 	if e, ok := errors.AsType[*network.Error](err); ok {
-		return fmt.Errorf("%w: --name %s; %s", errInput, e.Problem, e.Remedy)
+		return badInput("--name %s; %s", e.Problem, e.Remedy)
 	}
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	a.json = true
@@ -98,9 +94,9 @@ func (n networkJoinCmd) Run(ctx context.Context, a *app) error {
 // approvalFlags are the flags of admit and remove.
 type approvalFlags struct {
 	nodeFlags      `embed:""`
-	PassphraseFile string        `help:"File whose first line opens sealed keys; a terminal is asked otherwise." placeholder:"FILE"`
+	PassphraseFile string        `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
 	For            time.Duration `default:"168h" help:"How long the approval holds; at most 720h. It lapses with the epoch too."`
-	Undo           bool          `help:"Take the approval back."`
+	Undo           bool          `help:"Revoke the approval."`
 }
 
 type networkAdmitCmd struct {
@@ -111,7 +107,7 @@ type networkAdmitCmd struct {
 
 func (n networkAdmitCmd) Run(ctx context.Context, a *app) error {
 	if n.Weight == 0 {
-		return fmt.Errorf("%w: --weight 0: a member's vote has a weight of 1 to 65535", errInput)
+		return badInput("--weight 0: a member's vote has a weight of 1 to 65535")
 	}
 
 	same := fmt.Sprintf("admit REQUEST --weight %d", n.Weight)
@@ -164,7 +160,7 @@ func (n networkRemoveCmd) Run(ctx context.Context, a *app) error {
 				return &membership.Change{Remove: &m.Key}, nil
 			}
 		}
-		return nil, fmt.Errorf("%q is no member; paradox network members lists them", n.Member)
+		return nil, fmt.Errorf("%q is not a member; paradox network members lists them", n.Member)
 	})
 }
 
@@ -175,7 +171,7 @@ func (q approvalFlags) approve(ctx context.Context, a *app, same string, change 
 		return err
 	}
 	if q.For < time.Minute || q.For > membership.MaxLife*time.Second {
-		return fmt.Errorf("%w: --for %s: an approval holds for a minute at least and 720h at most", errInput, q.For)
+		return badInput("--for %s: an approval holds for a minute at least and 720h at most", q.For)
 	}
 
 	k, err := keys.Load(home.KeyDir(), a.passphrase(ctx, home.PassphraseFile))
@@ -195,7 +191,7 @@ func (q approvalFlags) approve(ctx context.Context, a *app, same string, change 
 
 	approval, err := q.draft(net, k, a.now().Unix(), change)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 
 	waits, err := c.Approve(ctx, membership.Sign(k.Member, net.Hash, *approval).Encode())
@@ -228,7 +224,8 @@ func (q approvalFlags) draft(net *client.Network, k *keys.Keys, now int64, chang
 	}
 	own := network.IndexOf(members, pub.Member)
 	if own < 0 {
-		return nil, fmt.Errorf("the key of this home, %s, is no member's: only members' operators approve; name the member's --home", pub.Member)
+		return nil, fmt.Errorf("the key of this home, %s, is not a member's, and only members approve; "+
+			"name the member's --home", pub.Member)
 	}
 
 	wish, err := change(net)

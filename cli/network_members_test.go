@@ -105,7 +105,7 @@ func TestOperatorsApproveChanges(t *testing.T) {
 	}
 
 	s.expect(0, "epoch 3: 2 members", "network", "members", "--node", api)
-	s.expect(2, "is no member", "network", "remove", "stranger", "--home", home, "--node", api)
+	s.expect(2, "is not a member", "network", "remove", "stranger", "--home", home, "--node", api)
 	s.expect(2, "at most", "network", "remove", "mine", "--home", home, "--node", api, "--for", "9999h")
 	s.in = strings.Replace(request, "m9", "m8", 1)
 	s.expect(2, "has not signed", "network", "admit", "-", "--home", home, "--node", api)
@@ -113,7 +113,7 @@ func TestOperatorsApproveChanges(t *testing.T) {
 	s.expect(2, `--name is "a b"; use 1-32 of`, "network", "join", "--home", candidate, "--name", "a b")
 	s.expect(2, "--weight 0", "network", "admit", "-", "--home", home, "--node", api, "--weight", "0")
 	s.expect(2, "paradox network join", "network", "admit", filepath.Join(s.home, "none.json"), "--home", home, "--node", api)
-	s.expect(2, "is no member's", "network", "remove", "mine", "--home", candidate, "--node", api)
+	s.expect(2, "is not a member's", "network", "remove", "mine", "--home", candidate, "--node", api)
 
 	s.in = "{}"
 	s.expect(2, "this is not a request to join", "network", "admit", "-", "--home", home, "--node", api)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/svm/settlementbench"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/ceremony"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -47,7 +48,7 @@ func TestTheReadmesFigures(t *testing.T) {
 	must(t, json.Unmarshal([]byte(newShell(t).expect(0, "", "bench", "settlement", "--json")), &c))
 
 	p := network.DefaultParams()
-	hour := map[time.Duration]string{time.Hour: "an hour"}[time.Duration(defaultMaxAge().Default)*time.Second]
+	hour := map[time.Duration]string{time.Hour: "an hour"}[time.Duration(ceremony.DefaultMaxAge().Default)*time.Second]
 	for _, want := range []string{
 		fmt.Sprintf("up to %s intents that change the balances of up to %s wallets", thousands(p.MaxIntents), thousands(p.MaxWallets)),
 		fmt.Sprintf("at most 2^%d − 1 base units, a memo of %d characters, and %s to be decided", bits.Len64(intent.MaxInt), intent.MaxMemo, hour),

@@ -129,7 +129,7 @@ func TestAReceiptIsVerifiedWithTheNetworkFileAlone(t *testing.T) {
 	flipped := bytes.Clone(d.car)
 	flipped[len(flipped)-1] ^= 1
 	verify(2, "neither a receipt (JSON) nor the CAR", file("flipped.car", flipped))
-	verify(2, "it is no receipt", file("empty.json", []byte("{")))
+	verify(2, "it is not a receipt", file("empty.json", []byte("{")))
 	verify(2, "it has no header", file("intent.json", []byte(`{"kind":"pay"}`)))
 	verify(2, "there is no file nothing.json", "nothing.json")
 

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"crypto/ed25519"
+	"crypto/rand"
 	"fmt"
 	"io"
 	"maps"
@@ -9,10 +11,17 @@ import (
 	"slices"
 	"time"
 
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain/explorer"
+	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/addressbook"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/testnet"
+	"github.com/phantom-paradox/paradox/testnet/faucet"
 )
 
 type testnetCmd struct {
@@ -20,28 +29,28 @@ type testnetCmd struct {
 	Chain testnetChainCmd `cmd:"" help:"Run the chain of a testnet and none of its nodes."`
 	Fund  testnetFundCmd  `cmd:"" help:"Send test money of a running testnet to a wallet."`
 
-	Mint   testnetMintCmd   `cmd:"" help:"Make a mint of test tokens, on any cluster but mainnet."`
+	Mint   testnetMintCmd   `cmd:"" help:"Create a mint of test tokens, on any cluster but mainnet."`
 	Faucet testnetFaucetCmd `cmd:"" help:"Give out a network's test funds: to wallets now, or on request over HTTP."`
 }
 
 type testnetUpCmd struct {
-	Home        string  `help:"Where it lives; a second up continues it. Default: a temporary directory." placeholder:"DIR"`
+	Home        string  `help:"Its directory, to continue it later; default: a temporary one." placeholder:"DIR"`
 	Chain       string  `enum:",localnet,svm,validator" default:"" help:"What it settles on: localnet, a model of Solana in this process and the default; svm, a real Solana virtual machine (needs Node; run it in the repository); or validator, a real validator (needs solana-test-validator)." placeholder:"CHAIN"`
 	Pace        string  `enum:",quick,alpenglow,towerbft" default:"" help:"Slots and finality of the chain: quick (40 ms, 2 slots; the default), or those of Solana: alpenglow (300 ms, 1 slot) since October 2026, towerbft (400 ms, 32 slots) before." placeholder:"PACE"`
-	SVMDir      string  `name:"svm-dir" type:"path" help:"Where the SVM server lies, for --chain svm; default: program/svm here, beside this program, or above either." placeholder:"DIR"`
+	SVMDir      string  `type:"path" help:"The SVM server; default: the nearest program/svm." placeholder:"DIR"`
 	Validator   string  `type:"path" help:"The program solana-test-validator, for --chain validator; default: that of make validator, or the one in the PATH." placeholder:"FILE"`
-	Members     *int    `help:"Nodes with a vote; default: 4." placeholder:"N"`
-	Observers   int     `default:"-1" help:"Nodes without a vote; default: 1." placeholder:"N"`
-	Intents     int     `default:"-1" help:"How many intents; default: without end, or 200 with --once." placeholder:"N"`
-	Rate        float64 `default:"100" help:"Intents a second; 0 is as fast as it goes."`
-	Seed        uint64  `default:"1" help:"Of the traffic: the same seed, the same intents."`
+	Members     *int    `help:"Number of voting nodes; default: 4." placeholder:"N"`
+	Observers   int     `default:"-1" help:"Number of non-voting nodes; default: 1." placeholder:"N"`
+	Intents     int     `default:"-1" help:"Number of intents; default: unlimited, or 200 with --once." placeholder:"N"`
+	Rate        float64 `default:"100" help:"Intents per second; 0 is unlimited."`
+	Seed        uint64  `default:"1" help:"Seed from which the traffic is generated."`
 	IntentsFile string  `type:"path" help:"Intents of your own, one JSON object per line, instead of generated ones; docs/testnet.md has the format." placeholder:"FILE"`
 
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
 	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 1m." placeholder:"TIME"`
 
-	Once bool          `help:"End when all intents have ended."`
-	Wait time.Duration `default:"10m" help:"With --once: give up after so long, with intents pending."`
+	Once bool          `help:"Exit when all intents are settled or dropped."`
+	Wait time.Duration `default:"10m" help:"With --once: time limit for pending intents."`
 }
 
 func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
@@ -80,19 +89,19 @@ func (t testnetUpCmd) members() (int, error) {
 		return 0, nil
 	}
 	if *t.Members == 0 {
-		return 0, fmt.Errorf("%w: --members 0: a network needs at least one member; give 1 or more, or omit the flag for the default", errInput)
+		return 0, badInput("--members 0: a network needs at least one member; " +
+			"give 1 or more, or omit the flag for the default")
 	}
 	return *t.Members, nil
 }
 
 type testnetChainCmd struct {
-	Home      string `required:"" help:"Where the testnet lives." placeholder:"DIR"`
-	SVMDir    string `name:"svm-dir" type:"path" help:"Where the SVM server lies, as of testnet up." placeholder:"DIR"`
-	Validator string `type:"path" help:"The program solana-test-validator, as of testnet up." placeholder:"FILE"`
-	Listen    string `help:"Run a model of Solana with nothing on it yet at this address instead, to found a network of your own on it." placeholder:"HOST:PORT"`
+	Home      string `required:"" help:"Directory of the testnet." placeholder:"DIR"`
+	SVMDir    string `name:"svm-dir" type:"path" help:"The SVM server's directory, as for testnet up." placeholder:"DIR"`
+	Validator string `type:"path" help:"Path of solana-test-validator, as for testnet up." placeholder:"FILE"`
+	Listen    string `help:"Instead run an empty model of Solana at this address." placeholder:"HOST:PORT"`
 }
 
-// Help returns the text that --help adds.
 func (testnetChainCmd) Help() string {
 	return `For the day on which every node is gone: the chain is all that a withdrawal needs. Ctrl-C ends it.
 
@@ -109,10 +118,10 @@ func (t testnetChainCmd) Run(ctx context.Context, a *app) error {
 }
 
 type testnetFundCmd struct {
-	Address string        `arg:"" help:"The wallet's, or a contact of the home that PARADOX_HOME names."`
-	Home    string        `required:"" help:"Where the testnet lives." placeholder:"DIR"`
-	Item    bool          `help:"Make an item for the wallet too: a token of supply one, which it can deposit and sell."`
-	Timeout time.Duration `default:"1m" help:"Give up after so long."`
+	Address string        `arg:"" help:"A wallet's address, or a contact of the home in PARADOX_HOME."`
+	Home    string        `required:"" help:"Directory of the testnet." placeholder:"DIR"`
+	Item    bool          `help:"Also give it an item: a token of supply one to deposit and sell."`
+	Timeout time.Duration `default:"1m" help:"Time limit for the command."`
 }
 
 // wallet returns the wallet that gets the money. Its name can be a contact's: --home is the testnet's here, so the contacts are those of the home that
@@ -126,11 +135,11 @@ func (t testnetFundCmd) wallet(a *app) (intent.Key, error) {
 	if err != nil {
 		return intent.Key{}, err
 	}
-	book, err := readContacts(c.Home)
+	book, err := addressbook.Read(c.Home)
 	if err != nil {
 		return intent.Key{}, err
 	}
-	to, err := book.key(t.Address)
+	to, err := book.Key(t.Address)
 	if err != nil {
 		return to, fmt.Errorf("the address: %w", err)
 	}
@@ -167,5 +176,52 @@ func (t testnetFundCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		fmt.Fprintln(w)
+	})
+}
+
+type testnetMintCmd struct {
+	clusterFlags `embed:""`
+	Decimals     uint8 `default:"6" help:"The mint's decimals, 0 to 18."`
+}
+
+func (testnetMintCmd) Help() string {
+	return `The key pays and is the mint's authority: with it, paradox testnet faucet gives the tokens away. A key
+without SOL is given some by the cluster, where that has an airdrop. It prints the mint's address, and nothing else.`
+}
+
+// mintCost is more than fee and rent of a mint: 0.00146 SOL.
+const mintCost = 3_000_000
+
+func (m testnetMintCmd) Run(ctx context.Context, a *app) error {
+	const most = 18
+	if m.Decimals > most {
+		return badInput("--decimals %d: a network file takes 0 to %d", m.Decimals, most)
+	}
+
+	return m.withCluster(ctx, a, func(ctx context.Context, pool *chainrpc.Pool, payer solana.PrivateKey) error {
+		if explorer.Mainnet(intent.Hash(pool.Genesis())) {
+			return badInput("--rpc: %w", faucet.ErrMainnet)
+		}
+
+		c := wallet.New(wallet.Config{RPC: pool})
+		if has, err := c.Lamports(ctx, payer.PublicKey()); err != nil {
+			return err
+		} else if has < mintCost {
+			if err := c.Airdrop(ctx, solana.LAMPORTS_PER_SOL, payer.PublicKey()); err != nil {
+				return fmt.Errorf("%w: %s has %s, and the cluster gives none: send it some: %w",
+					errNoSOL, payer.PublicKey(), formatSOL(has), err)
+			}
+		}
+
+		_, mint, err := ed25519.GenerateKey(rand.Reader) // not needed again: the authority mints
+		if err != nil {
+			return fmt.Errorf("making the mint's key: %w", err)
+		}
+		if err := c.CreateMint(ctx, payer, solana.PrivateKey(mint), m.Decimals); err != nil {
+			return withTransaction(err)
+		}
+
+		view := map[string]any{"mint": publicOf(mint), "authority": intent.Key(payer.PublicKey()), "decimals": m.Decimals}
+		return a.print(view, func(w io.Writer) { fmt.Fprintln(w, publicOf(mint)) })
 	})
 }

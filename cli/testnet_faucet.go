@@ -18,25 +18,27 @@ import (
 	"github.com/phantom-paradox/paradox/chain/explorer"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/addressbook"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
 )
 
 type testnetFaucetCmd struct {
-	Wallets    []string `arg:"" optional:"" name:"wallet" help:"Give to these now, and end: wallets' keys, or contacts. Without any it serves --listen."`
+	Wallets    []string `arg:"" optional:"" name:"wallet" help:"Keys or contacts to fund now; default: serve --listen."`
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
 	Listen     string        `default:"127.0.0.1:8099" help:"Address of the HTTP endpoint." placeholder:"HOST:PORT"`
-	SOL        string        `name:"sol" default:"1" help:"SOL a gift; 0: none." placeholder:"N"`
-	Units      uint64        `default:"1000" help:"Tokens a gift, of each mint whose authority the key is; 0: none." placeholder:"N"`
-	FromKey    bool          `help:"Take the SOL from the key; otherwise it is the cluster's airdrop."`
-	Every      time.Duration `default:"24h" help:"A wallet gets one gift in it."`
-	PerIP      int           `name:"per-ip" default:"5" help:"Gifts that one address asks for in it; 0: no limit, for behind a proxy that has one." placeholder:"N"`
-	State      string        `help:"The file that remembers who had gifts; default: faucet.json in the home." placeholder:"FILE"`
+	SOL        string        `name:"sol" default:"1" help:"SOL per gift; 0 for none." placeholder:"N"`
+	Units      uint64        `default:"1000" help:"Tokens per gift, of each mint that the key controls." placeholder:"N"`
+	FromKey    bool          `help:"Pay the SOL from the key, instead of by the cluster's airdrop."`
+	Every      time.Duration `default:"24h" help:"The period in which a wallet gets one gift."`
+	PerIP      int           `name:"per-ip" default:"5" help:"Gifts per IP and period; 0 for no limit." placeholder:"N"`
+	State      string        `help:"File that records the gifts; default: faucet.json in the home." placeholder:"FILE"`
 }
 
-// Help returns the text that --help adds.
 func (testnetFaucetCmd) Help() string {
-	return `It refuses a network on mainnet. The key is a wallet's (0600); it pays fees and the rent of token accounts, so it needs some SOL. Who asks:
+	return `It refuses a network on mainnet. The key is a wallet's (0600); it pays fees and the rent of token accounts,
+so it needs some SOL. To ask it:
 
   paradox wallet fund http://HOST:PORT
   curl http://HOST:PORT/ -d '{"wallet":"ADDRESS"}'
@@ -63,7 +65,7 @@ func (t testnetFaucetCmd) Run(ctx context.Context, a *app) error {
 	defer at.pool.Close()
 	f, err := t.faucet(limit, a, at)
 	if errors.Is(err, faucet.ErrNothing) {
-		return fmt.Errorf("%w: %w", errInput, err)
+		return errInput.Wrap(err)
 	}
 	if err != nil {
 		return err
@@ -83,14 +85,14 @@ func (t testnetFaucetCmd) refuseMainnet(a *app) error {
 	}
 	f, err := readNetwork(c.NetworkFile())
 	if err == nil && explorer.Mainnet(f.Cluster) {
-		err = fmt.Errorf("%w: %s: cluster: %w", errInput, c.NetworkFile(), faucet.ErrMainnet)
+		err = badInput("%s: cluster: %w", c.NetworkFile(), faucet.ErrMainnet)
 	}
 	return err
 }
 
 func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (*faucet.Faucet, error) {
 	if t.Every < time.Second {
-		return nil, fmt.Errorf("%w: --every %s: say a second at least", errInput, t.Every)
+		return nil, badInput("--every %s: it must be at least 1s", t.Every)
 	}
 
 	key, err := t.load(ctx, a, at.config)
@@ -101,7 +103,7 @@ func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (
 	lamports := uint64(0)
 	if t.SOL != "0" {
 		if lamports, err = draft.Amount(t.SOL, intent.Mint{Symbol: "SOL", Decimals: 9}); err != nil {
-			return nil, fmt.Errorf("%w: --sol: %w", errInput, err)
+			return nil, badInput("--sol: %w", err)
 		}
 	}
 
@@ -119,13 +121,13 @@ func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (
 }
 
 func (t testnetFaucetCmd) give(ctx context.Context, a *app, home string, f *faucet.Faucet) error {
-	book, err := readContacts(home)
+	book, err := addressbook.Read(home)
 	if err != nil {
 		return err
 	}
 
 	for _, text := range t.Wallets {
-		to, err := book.key(text)
+		to, err := book.Key(text)
 		if err != nil {
 			return fmt.Errorf("the address: %w", err)
 		}
@@ -186,23 +188,18 @@ type walletFundCmd struct {
 	Faucet   string `arg:"" help:"The faucet's address: http://HOST:PORT"`
 	Home     string `help:"Directory of the key; default: ~/.paradox." placeholder:"DIR"`
 	keyFlags `embed:""`
-	Timeout  time.Duration `default:"5m" help:"Give up after so long."`
+	Timeout  time.Duration `default:"5m" help:"Time limit for the command."`
 }
 
-// Help returns the text that --help adds.
 func (walletFundCmd) Help() string {
-	return `Test funds only; the operators of a test network publish its faucet's address. Only your wallet's address is sent, and nothing is signed.`
+	return `Test funds only; the operators of a test network publish its faucet's address. Only your wallet's address is
+sent, and nothing is signed.`
 }
 
-func (w walletFundCmd) Run(ctx context.Context, a *app) error {
+func (w walletFundCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	if !isHTTP(w.Faucet) {
-		return fmt.Errorf("%w: %q is not the address of a faucet, which looks like http://HOST:PORT", errInput, w.Faucet)
+		return badInput("%q is not the address of a faucet, which looks like http://HOST:PORT", w.Faucet)
 	}
-	c, err := a.load()
-	if err != nil {
-		return err
-	}
-
 	to, err := w.address(ctx, a, c, "")
 	if err != nil {
 		return err

@@ -15,7 +15,6 @@ type vaultStatusCmd struct {
 	vaultFlags `embed:""`
 }
 
-// Help returns the text that --help adds.
 func (vaultStatusCmd) Help() string {
 	return `It reads the vault's accounts at finalized, and no node. Exit code 4: the token accounts hold less than the entries and what is in flight,
 an item has no token, or the program is not the one that the network file pins.`
@@ -25,7 +24,8 @@ func (v vaultStatusCmd) Run(ctx context.Context, a *app) error {
 	return v.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
 		s, err := inspect.ReadStatus(ctx, t.file, t.pool)
 		if errors.Is(err, chain.ErrNotReady) {
-			return fmt.Errorf("%w: %s has no vault on this cluster yet; `paradox vault init` founds it, and --network names another network", errInput, t.file.Name)
+			return badInput("%s has no vault on this cluster yet; "+
+				"`paradox vault init` founds it, and --network names another network", t.file.Name)
 		}
 		if err != nil {
 			return err

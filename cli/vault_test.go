@@ -61,7 +61,7 @@ func TestVaultCommands(t *testing.T) {
 func TestNetworkVerifyOnChain(t *testing.T) {
 	c := newCounter(t)
 	file := filepath.Join(c.home, "network.json")
-	c.expect(0, "nothing was checked", "network", "verify", file)
+	c.expect(0, "was not checked", "network", "verify", file)
 	c.expect(0, "is immutable", "network", "verify", file, "--rpc", c.net.URL())
 	c.file.CodeHash = intent.Hash{7}
 	other := c.write("other.json", string(c.file.JSON()), 0o600)

@@ -85,7 +85,7 @@ func TestDelaysAreTimesOrSlots(t *testing.T) {
 
 	s.expect(exitUsage, "64 to 10000000 slots; for seconds, write 3s", "testnet", "up", "--withdraw-delay", "3")
 	s.expect(exitUsage, "64 to 10000000 slots", "testnet", "up", "--drop-time", "10000001")
-	s.expect(exitUsage, "no length of time", "testnet", "up", "--drop-time", "soon")
+	s.expect(exitUsage, "not a valid duration", "testnet", "up", "--drop-time", "soon")
 	// The invalid number of members ends the command before it founds anything.
 	s.expect(exitUsage, "150 slots of 40ms are "+(6*time.Second).String(),
 		"testnet", "up", "--withdraw-delay", "150", "--members", "99")

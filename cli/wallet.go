@@ -15,27 +15,30 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/explorer"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
+	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
 type walletCmd struct {
-	New      walletNewCmd      `cmd:"" help:"Make a wallet: a key of your own."`
-	Address  walletAddressCmd  `cmd:"" help:"A key's address, and nothing else."`
+	New      walletNewCmd      `cmd:"" help:"Create a wallet's key."`
+	Address  walletAddressCmd  `cmd:"" help:"Print a key's address."`
 	Fund     walletFundCmd     `cmd:"" help:"Ask a test network's faucet for SOL and tokens."`
-	Balance  walletBalanceCmd  `cmd:"" help:"What a wallet has, in the vault and outside."`
+	Balance  walletBalanceCmd  `cmd:"" help:"Show a wallet's balances, in the vault and outside."`
 	Deposit  walletDepositCmd  `cmd:"" help:"Move tokens into the vault."`
 	Open     walletOpenCmd     `cmd:"" help:"Open an entry in the vault for any wallet, so that it can be paid."`
-	Request  walletRequestCmd  `cmd:"" help:"Request money back; withdraw then takes it."`
-	Cancel   walletCancelCmd   `cmd:"" help:"Take a request back."`
-	Withdraw walletWithdrawCmd `cmd:"" help:"Take what was requested. It needs no node and no permission."`
-	Close    walletCloseCmd    `cmd:"" help:"Close an entry; its rent goes back to who paid it."`
-	Move     walletMoveCmd     `cmd:"" help:"Take everything to the network that succeeds this one."`
-	Delegate walletDelegateCmd `cmd:"" help:"Let another key pay for the wallet, by a transaction: also for multisigs and other programs."`
-	History  walletHistoryCmd  `cmd:"" help:"Deposits, withdrawals and settlements of a wallet."`
+	Request  walletRequestCmd  `cmd:"" help:"Request a withdrawal."`
+	Cancel   walletCancelCmd   `cmd:"" help:"Cancel a withdrawal request."`
+	Withdraw walletWithdrawCmd `cmd:"" help:"Withdraw what was requested. This needs no node and no permission."`
+	Close    walletCloseCmd    `cmd:"" help:"Close an entry, and return its rent to the payer."`
+	Move     walletMoveCmd     `cmd:"" help:"Move everything to the network that succeeds this one."`
+	Delegate walletDelegateCmd `cmd:"" help:"Let another key pay for a wallet or a multisig, by a transaction."`
+	History  walletHistoryCmd  `cmd:"" help:"List the deposits, withdrawals and settlements of a wallet."`
 }
 
 // vaultFlags are the flags of commands that use the vault: a network file and an RPC endpoint, never a node.
@@ -43,7 +46,7 @@ type vaultFlags struct {
 	Home    string        `help:"Directory of the key, the network file and the configuration; default: ~/.paradox." placeholder:"DIR"`
 	Network string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	RPC     []string      `name:"rpc" help:"Solana RPC endpoints instead of those of the configuration or the network file." placeholder:"URL"`
-	Timeout time.Duration `default:"2m" help:"Give up after so long."`
+	Timeout time.Duration `default:"2m" help:"Time limit for the command."`
 }
 
 // transactionFlags are the flags of commands that sign a transaction.
@@ -51,7 +54,7 @@ type transactionFlags struct {
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
 	Payer      string `help:"Key that pays the fees and rents instead of the wallet." placeholder:"FILE"`
-	Yes        bool   `short:"y" help:"Do not ask."`
+	Yes        bool   `short:"y" help:"Do not ask for confirmation."`
 }
 
 // vaultClient is the environment of commands that use the vault.
@@ -86,9 +89,6 @@ func (a *app) transaction(site explorer.Site, sig solana.Signature) transactionV
 // errNoSOL means that the payer cannot pay fees and rent.
 var errNoSOL = errors.New("not enough SOL for fees and rent")
 
-// errInsufficient means that a balance is too small.
-var errInsufficient = errors.New("not enough")
-
 // open reads the network file and connects to RPC endpoints. The caller closes the pool.
 func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 	c, err := a.load()
@@ -110,7 +110,7 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 		endpoints = v.RPC
 	}
 	if len(endpoints) == 0 {
-		return nil, fmt.Errorf("%w: %s names no RPC endpoint; pass --rpc URL", errInput, c.NetworkFile())
+		return nil, badInput("%s names no RPC endpoint; pass --rpc URL", c.NetworkFile())
 	}
 
 	if err := checkEndpoints(v.RPC); err != nil {
@@ -145,7 +145,8 @@ func (t *vaultClient) client(f *network.File) *wallet.Client {
 func checkEndpoints(list []string) error {
 	for _, text := range list {
 		if !isHTTP(text) {
-			return fmt.Errorf("%w: --rpc: an address does not begin with http:// or https://; say the whole URL, such as https://api.devnet.solana.com", errInput)
+			return badInput("--rpc: an address does not begin with http:// or https://; " +
+				"give the whole URL, such as https://api.devnet.solana.com")
 		}
 	}
 	return nil
@@ -176,7 +177,7 @@ func (m transactionFlags) withKeys(ctx context.Context, a *app, fn func(ctx cont
 
 func (v vaultFlags) withVault(ctx context.Context, a *app, fn func(ctx context.Context, t *vaultClient) error) error {
 	if v.Timeout <= 0 {
-		return fmt.Errorf("%w: --timeout %s: say a positive duration", errInput, v.Timeout)
+		return badInput("--timeout %s: it must be positive", v.Timeout)
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, v.Timeout)
@@ -195,7 +196,7 @@ func (v vaultFlags) withVault(ctx context.Context, a *app, fn func(ctx context.C
 		return fmt.Errorf("%w; --network names another network file, and paradox vault init founds the vault of this one", err)
 	}
 	if errors.Is(err, context.DeadlineExceeded) {
-		return fmt.Errorf("gave up after %s (--timeout): %w", v.Timeout, err)
+		return fmt.Errorf("gave up after %s (--timeout): %w", timetext.Duration(v.Timeout), err)
 	}
 
 	return err
@@ -212,6 +213,22 @@ func (t *vaultClient) has(sig solana.Signature) bool {
 
 // address returns the wallet's address.
 func (t *vaultClient) address() intent.Key { return publicOf(t.key) }
+
+// holder returns the wallet as the holder of what it has in the vault.
+func (t *vaultClient) holder() *holder.Holder {
+	key, payer := solana.PrivateKey(t.key), solana.PrivateKey(t.payer)
+	return &holder.Holder{Vault: t.wallet, Network: t.file, Key: key, Payer: payer}
+}
+
+// entry returns the wallet's entry of a mint with the given number, or its first if number is nil.
+func (t *vaultClient) entry(ctx context.Context, mint string, number *uint32) (intent.Mint, *vault.Entry, error) {
+	m, err := draft.Mint(t.net, mint)
+	if err != nil {
+		return m, nil, err
+	}
+	e, err := t.holder().Entry(ctx, m, number)
+	return m, e, err
+}
 
 // account looks up the wallet's account of a mint.
 func (t *vaultClient) account(ctx context.Context, mint string) (intent.Mint, *wallet.Account, error) {
@@ -234,6 +251,14 @@ func (t *vaultClient) canPay(ctx context.Context, cost uint64) error {
 		return fmt.Errorf("%w: %s has %s and needs about %s; send it some%s", errNoSOL, payer, formatSOL(has), formatSOL(cost), t.faucetHint(payer))
 	}
 	return nil
+}
+
+// approve checks that the payer has cost lamports, then shows what is about to be signed and asks.
+func (t *vaultClient) approve(ctx context.Context, yes bool, cost uint64, show func(io.Writer)) error {
+	if err := t.canPay(ctx, cost); err != nil {
+		return err
+	}
+	return t.a.confirm(ctx, yes, show)
 }
 
 // faucetHint tells where test money can be had.

@@ -14,10 +14,11 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
 )
 
 type walletBalanceCmd struct {
-	Address    string `arg:"" optional:"" help:"Whose; default: your own."`
+	Address    string `arg:"" optional:"" help:"The wallet's address; default: your own."`
 	Node       string `help:"A node to ask whether a successor of the network is announced; default: that of the home." placeholder:"URL"`
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
@@ -48,7 +49,7 @@ type mintBalance struct {
 
 	mint    intent.Mint
 	account *wallet.Account
-	ready   wallet.WithdrawalStatus
+	ready   holder.Status
 }
 
 type balances struct {
@@ -60,7 +61,6 @@ type balances struct {
 	Height   uint64        `json:"height"` // of the vault
 
 	lamports uint64
-	now      vault.Clock
 }
 
 func (b walletBalanceCmd) Run(ctx context.Context, a *app) error {
@@ -98,11 +98,7 @@ func (b walletBalanceCmd) mentionSuccessor(ctx context.Context, w io.Writer, t *
 		return
 	}
 
-	members, err := t.members(ctx)
-	if err != nil {
-		return
-	}
-	if s, err := announced(is.Successor.Statements, t.file.Hash(), members); err == nil {
+	if s, err := t.holder().Announced(ctx, is.Successor.Statements); err == nil {
 		fmt.Fprintln(w)
 		printSuccessor(w, &client.Successor{Name: s.Name, Hash: s.Hash, Since: s.Since})
 	}
@@ -114,7 +110,7 @@ func (t *vaultClient) balances(ctx context.Context, who intent.Key) (*balances, 
 		return nil, err
 	}
 
-	out := &balances{Wallet: who, Slot: now.Slot, Time: now.Time, Height: v.Height, now: now}
+	out := &balances{Wallet: who, Slot: now.Slot, Time: now.Time, Height: v.Height}
 	if out.lamports, err = t.wallet.Lamports(ctx, solana.PublicKey(who)); err != nil {
 		return nil, err
 	}
@@ -141,7 +137,7 @@ func (t *vaultClient) mintBalance(ctx context.Context, who intent.Key, m intent.
 	dec := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	h := &mintBalance{
 		Mint: m.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Outside: dec(acc.Tokens), Balance: dec(acc.Entry.Available), Requested: dec(acc.Entry.Requested),
-		mint: m, account: acc, ready: wallet.NextStep(v, acc.Entry, now),
+		mint: m, account: acc, ready: holder.Status{WithdrawalStatus: wallet.NextStep(v, acc.Entry, now), Now: now},
 	}
 	if acc.Open {
 		h.Entry = &acc.Number
@@ -172,7 +168,8 @@ func (b *balances) text(w io.Writer, t *vaultClient) {
 			inside = "no entry"
 		}
 
-		fmt.Fprintf(tw, "%s\t%s\t%s\t%s\n", h.Symbol, inside, formatRequest(h.account.Entry.Requested, h.mint), formatAmount(h.account.Tokens, h.mint))
+		fmt.Fprintf(tw, "%s\t%s\t%s\t%s\n", h.Symbol, inside, holder.FormatRequest(h.account.Entry.Requested, h.mint),
+			formatAmount(h.account.Tokens, h.mint))
 	}
 
 	fmt.Fprintf(tw, "SOL\t\t\t%s\n", formatSOL(b.lamports))
@@ -182,7 +179,7 @@ func (b *balances) text(w io.Writer, t *vaultClient) {
 		case readyWithdrawal:
 			fmt.Fprintf(w, "\n%s can be taken now: paradox wallet withdraw %s\n", formatAmount(h.ready.Amount, h.mint), h.Symbol)
 		case waitingWithdrawal:
-			fmt.Fprintf(w, "\n%s can be taken later: %s\n", formatAmount(h.ready.Amount, h.mint), waitText(h.ready, b.now))
+			fmt.Fprintf(w, "\n%s can be taken later: %s\n", formatAmount(h.ready.Amount, h.mint), h.ready.When())
 		}
 
 		for _, o := range h.account.Others {

@@ -12,20 +12,20 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
 type walletDelegateCmd struct {
-	Whose            string          `arg:"" name:"session-key" help:"The key that may spend: its address. paradox wallet new --key FILE makes one."`
-	Volume           string          `arg:"" help:"How much in all, fees included, in the mint's own unit; 0 ends what the key may do."`
-	Mint             string          `arg:"" help:"Its symbol, or its key."`
+	Whose            string          `arg:"" name:"session-key" help:"The address of the key that may spend."`
+	Volume           string          `arg:"" help:"The spending limit in the mint's unit, fees included; 0 revokes."`
+	Mint             string          `arg:"" help:"The mint's symbol or key."`
 	Action           []intent.Action `enum:"pay,buy,cancel" default:"pay" help:"What it may do: pay, buy, cancel; once for each." placeholder:"ACTION"`
-	Life             time.Duration   `default:"720h" help:"How long it may."`
+	Life             time.Duration   `default:"720h" help:"How long the permission lasts."`
 	For              string          `help:"An address of a program, such as a multisig: print the instruction for that program's own tools, and send nothing." placeholder:"ADDRESS"`
 	transactionFlags `embed:""`
 }
 
-// Help returns the text that --help adds.
 func (walletDelegateCmd) Help() string {
 	return `It does what paradox session open does, by a transaction with the vault instead of a signed text. So a wallet that is an address of a program
 and cannot sign a text (a multisig, a passkey wallet, a treasury) can let a key pay for it. The key signs for the wallet as with a session:
@@ -47,11 +47,7 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		cost := t.wallet.Fees(ctx)
-		if err := t.canPay(ctx, cost); err != nil {
-			return err
-		}
-
-		err = a.confirm(ctx, d.Yes, func(w io.Writer) {
+		err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
 			fmt.Fprintf(w, "%s\ncosts  at most %s, paid by %s\n", describeDelegation(x, m), formatSOL(cost), publicOf(t.payer))
 		})
 		if err != nil {
@@ -72,14 +68,15 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 func (d walletDelegateCmd) delegation(ctx context.Context, t *vaultClient, owner intent.Key, m intent.Mint) (ledger.Delegation, error) {
 	key, err := d.address(ctx, t.a, t.config, d.Whose)
 	if err == nil && key == owner { // the network would ignore it
-		err = fmt.Errorf("%w: %s is the wallet's own key; a session needs another: paradox wallet new --key FILE makes one", errInput, key)
+		err = badInput("%s is the wallet's own key; a session needs another: paradox wallet new --key FILE makes one", key)
 	}
 	if err != nil || d.Volume == "0" {
 		return ledger.Delegation{Key: key}, err
 	}
 
 	if d.Life <= 0 {
-		return ledger.Delegation{}, fmt.Errorf("%w: --life is %s; give the time for which the key may act, such as 24h, or the volume 0 to end it", errInput, d.Life)
+		return ledger.Delegation{}, badInput("--life is %s; give the time for which the key may act, such as 24h, or the "+
+			"volume 0 to end it", d.Life)
 	}
 
 	volume, err := draft.Amount(d.Volume, m)
@@ -125,7 +122,8 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 		return err
 	}
 	if !acc.Open {
-		return fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet open %s %s opens one", errInsufficient, owner, m.Symbol, t.net.Name, owner, m.Symbol)
+		return fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet open %s %s opens one",
+			holder.ErrInsufficient, owner, m.Symbol, t.net.Name, owner, m.Symbol)
 	}
 	x, err := d.delegation(ctx, t, owner, m)
 	if err != nil {

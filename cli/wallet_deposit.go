@@ -7,26 +7,28 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
 )
 
 type walletDepositCmd struct {
-	Amount           string `arg:"" optional:"" help:"How much, in the mint's own unit: 1.5."`
-	Mint             string `arg:"" optional:"" help:"Its symbol, or its key."`
+	Amount           string `arg:"" optional:"" help:"The amount in the mint's own unit, such as 1.5."`
+	Mint             string `arg:"" optional:"" help:"The mint's symbol or key."`
 	itemFlag         `embed:""`
 	transactionFlags `embed:""`
 }
 
-// Help returns the text that --help adds.
 func (walletDepositCmd) Help() string {
-	return `The tokens come from the wallet's associated token account. A wallet's first deposit of a mint opens its entry in the vault, whose
-rent stays there. The network counts a deposit some seconds after the cluster has finalised it.
+	return `The tokens come from the wallet's associated token account. A wallet's first deposit of a mint opens its
+entry in the vault, whose rent stays there. The network counts a deposit some seconds after the cluster has finalised
+it.
 
-An item is a Metaplex NFT, or another token of supply one without decimals of which no key can make another or
-freeze it. Programmable, Core and compressed NFTs are refused. Its owner sells it by ask and buy, and can take it out
-as money. An item that was issued in the network exists there only.`
+An item is a Metaplex NFT, or another token of supply one without decimals of which no key can make another or freeze
+it. Programmable, Core and compressed NFTs are refused. Its owner sells it by ask and buy, and can take it out as
+money. An item that was issued in the network exists there only.`
 }
 
 func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
@@ -50,7 +52,9 @@ func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
 
 		ata := t.wallet.Associated(solana.PublicKey(t.address()), m.Mint)
 		if acc.Tokens < base {
-			return fmt.Errorf("%w: %s has %s outside the vault, not %s; send %s to %s (token account %s)%s", errInsufficient, t.address(), formatAmount(acc.Tokens, m), formatAmount(base, m), m.Symbol, t.address(), ata, t.faucetHint(t.address()))
+			return fmt.Errorf("%w: %s has %s outside the vault, not %s; send %s to %s (token account %s)%s",
+				holder.ErrInsufficient, t.address(), formatAmount(acc.Tokens, m), formatAmount(base, m),
+				m.Symbol, t.address(), ata, t.faucetHint(t.address()))
 		}
 
 		cost, err := t.wallet.DepositCost(ctx, acc.Open)
@@ -58,11 +62,7 @@ func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		if err := t.canPay(ctx, cost); err != nil {
-			return err
-		}
-
-		if err := a.confirm(ctx, d.Yes, func(w io.Writer) { t.showDeposit(w, m, base, acc, cost) }); err != nil {
+		if err := t.approve(ctx, d.Yes, cost, func(w io.Writer) { t.showDeposit(w, m, base, acc, cost) }); err != nil {
 			return err
 		}
 
@@ -98,4 +98,76 @@ func (t *vaultClient) deposit(ctx context.Context, m intent.Mint, base uint64, a
 		entry = of[t.address()]
 	}
 	return entry, t.wallet.Deposit(ctx, solana.PrivateKey(t.payer), m.Mint, []wallet.EntryAmount{{Owner: solana.PrivateKey(t.key), Entry: entry, Amount: base}})
+}
+
+type walletOpenCmd struct {
+	Address          string `arg:"" help:"The entry's owner: an address or a contact."`
+	Mint             string `arg:"" help:"The mint's symbol or key."`
+	transactionFlags `embed:""`
+}
+
+func (walletOpenCmd) Help() string {
+	return `A wallet can be paid in a mint once it has an entry for it in the vault. Its first deposit opens one; this
+command opens one for any wallet, and your key pays its rent. The entry belongs to the other wallet alone, and costs
+it nothing.`
+}
+
+func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
+	return o.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
+		owner, err := o.address(ctx, a, t.config, o.Address)
+		if err != nil {
+			return err
+		}
+		m, err := draft.Mint(t.net, o.Mint)
+		if err != nil {
+			return err
+		}
+		acc, err := t.wallet.Account(ctx, owner, m.Mint)
+		if err != nil {
+			return err
+		}
+
+		entry := acc.Number
+		if !acc.Open {
+			if entry, err = o.open(ctx, t, owner, m); err != nil {
+				return err
+			}
+		}
+
+		view := t.transferView(m, 0, entry)
+		view.Wallet = owner
+		return a.print(view, func(w io.Writer) {
+			if acc.Entry.Requested == vault.Everything && entry != 0 {
+				fmt.Fprintf(w, "%s is closing entry %d for %s; until it cancels that, it cannot be paid\n", owner, entry, m.Symbol)
+				return
+			}
+			if acc.Open {
+				fmt.Fprintf(w, "%s has entry %d for %s already; it can be paid\n", owner, entry, m.Symbol)
+				return
+			}
+			fmt.Fprintf(w, "opened entry %d for %s; it can be paid in %s in a few seconds\n", entry, owner, m.Symbol)
+			t.printTransactions(w)
+		})
+	})
+}
+
+// open asks, and opens the entry.
+func (o walletOpenCmd) open(ctx context.Context, t *vaultClient, owner intent.Key, m intent.Mint) (uint32, error) {
+	if err := t.wallet.CheckOwner(ctx, owner); err != nil {
+		return 0, err
+	}
+	cost, err := t.wallet.OpenCost(ctx)
+	if err != nil {
+		return 0, err
+	}
+
+	err = t.approve(ctx, o.Yes, cost, func(w io.Writer) {
+		fmt.Fprintf(w, "open   an entry for %s in the vault of %s\nfor    %s\ncosts  at most %s, paid by %s\n",
+			m.Symbol, t.net.Name, owner, formatSOL(cost), publicOf(t.payer))
+	})
+	if err != nil {
+		return 0, err
+	}
+	of, err := t.wallet.OpenEntries(ctx, solana.PrivateKey(t.payer), m.Mint, []intent.Key{owner})
+	return of[owner], withTransaction(err)
 }

@@ -17,12 +17,11 @@ import (
 )
 
 type walletHistoryCmd struct {
-	Address    string `arg:"" optional:"" help:"Whose; default: your own."`
+	Address    string `arg:"" optional:"" help:"The wallet's address; default: your own."`
 	vaultFlags `embed:""`
 	keyFlags   `embed:""`
 }
 
-// Help returns the text that --help adds.
 func (walletHistoryCmd) Help() string {
 	return `Everything that happened to the wallet in the vault, the oldest first. It is read from the cluster alone: the vault's transactions are
 followed from the first on and checked against the vault's account, so that nothing can be missing or invented. It reads every
@@ -75,7 +74,7 @@ const finality = 20 * time.Second
 
 // history reads it, again while the cluster finalises what is newest.
 func (t *vaultClient) history(ctx context.Context, who intent.Key) ([]wallet.HistoryEvent, error) {
-	tick := time.NewTicker(withdrawEvery)
+	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	late := t.a.now().Add(finality)
 	for {

@@ -2,16 +2,15 @@ package cli
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"time"
 
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -31,7 +30,7 @@ func (f itemFlag) check(usage string, arguments ...string) error {
 	if f.Item != nil && given == 0 || f.Item == nil && given == len(arguments) {
 		return nil
 	}
-	return fmt.Errorf("%w: say either %s or --item MINT", errInput, usage)
+	return badInput("give either %s or --item MINT", usage)
 }
 
 // itemView is the answer of a command that moved an item.
@@ -58,20 +57,6 @@ func itemLabel(i *wallet.Item) string {
 	return fmt.Sprintf("%s (%q)", i.Mint, i.Name())
 }
 
-// ownItem returns an item that the wallet has in the vault.
-func (t *vaultClient) ownItem(ctx context.Context, mint intent.Key) (*wallet.Item, error) {
-	i, err := t.wallet.Item(ctx, t.address(), mint)
-	switch {
-	case err != nil:
-		return nil, err
-	case i.Vault == nil:
-		return nil, fmt.Errorf("%w: item %s is not in the vault of %s; paradox wallet deposit --item %s puts it there", errInsufficient, mint, t.net.Name, mint)
-	case i.Vault.Owner != t.address():
-		return nil, fmt.Errorf("item %s is %s's: %w", mint, i.Vault.Owner, vault.NotOwner)
-	}
-	return i, nil
-}
-
 func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *d.Item
 	i, err := t.wallet.Item(ctx, t.address(), mint)
@@ -85,7 +70,8 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 		return fmt.Errorf("%s cannot be deposited as an item: %w", mint, err)
 	}
 	if i.Tokens == 0 {
-		return fmt.Errorf("%w: %s does not have item %s; send it to its token account %s", errInsufficient, t.address(), mint, i.Source)
+		return fmt.Errorf("%w: %s does not have item %s; send it to its token account %s",
+			holder.ErrInsufficient, t.address(), mint, i.Source)
 	}
 
 	rent, err := t.wallet.ItemRent(ctx)
@@ -93,14 +79,11 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 		return err
 	}
 	cost := rent + t.wallet.Fees(ctx)
-	if err := t.canPay(ctx, cost); err != nil {
-		return err
-	}
-
-	err = t.a.confirm(ctx, d.Yes, func(w io.Writer) {
+	err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
 		fmt.Fprintf(w, "deposit  item %s\nfrom     %s\ninto     the vault of %s\n", itemLabel(i), t.address(), t.net.Name)
 		fmt.Fprintf(w, "costs    at most %s, paid by %s; %s of it come back to the owner who withdraws it\n", formatSOL(cost), publicOf(t.payer), formatSOL(rent))
 	})
+
 	if err != nil {
 		return err
 	}
@@ -116,25 +99,22 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 
 func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *r.Item
-	if _, err := t.ownItem(ctx, mint); err != nil {
+	if _, err := t.holder().Item(ctx, mint); err != nil {
 		return err
 	}
-	if err := t.canPay(ctx, t.wallet.Fees(ctx)); err != nil {
-		return err
-	}
-
-	if err := t.a.confirm(ctx, r.Yes, func(w io.Writer) { fmt.Fprintf(w, "request  item %s of the vault of %s\n", mint, t.net.Name) }); err != nil {
+	if err := t.approve(ctx, r.Yes, t.wallet.Fees(ctx),
+		func(w io.Writer) { fmt.Fprintf(w, "request  item %s of the vault of %s\n", mint, t.net.Name) }); err != nil {
 		return err
 	}
 	if err := t.wallet.RequestItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), mint); err != nil {
 		return withTransaction(err)
 	}
 
-	i, err := t.ownItem(ctx, mint)
+	i, err := t.holder().Item(ctx, mint)
 	if err != nil {
 		return err
 	}
-	v, now, err := t.wallet.Vault(ctx)
+	s, err := t.holder().Status(ctx, i.Entry())
 	if err != nil {
 		return err
 	}
@@ -143,24 +123,22 @@ func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 	return t.a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "requested item %s\n", itemLabel(i))
 		t.printTransactions(w)
-		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw --item %s --wait\n", waitText(wallet.NextStep(v, i.Entry(), now), now), mint)
+		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw --item %s --wait\n", s.When(), mint)
 	})
 }
 
 func (c walletCancelCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *c.Item
-	i, err := t.ownItem(ctx, mint)
+	i, err := t.holder().Item(ctx, mint)
 	if err != nil {
 		return err
 	}
 	if !i.Vault.Requested() {
 		return fmt.Errorf("item %s: %w, so there is nothing to cancel", mint, vault.NoRequest)
 	}
-	if err := t.canPay(ctx, t.wallet.Fees(ctx)); err != nil {
-		return err
-	}
 
-	if err := t.a.confirm(ctx, c.Yes, func(w io.Writer) { fmt.Fprintf(w, "cancel   the request of item %s\n", mint) }); err != nil {
+	if err := t.approve(ctx, c.Yes, t.wallet.Fees(ctx),
+		func(w io.Writer) { fmt.Fprintf(w, "cancel   the request of item %s\n", mint) }); err != nil {
 		return err
 	}
 	if err := t.wallet.CancelItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), mint); err != nil {
@@ -174,7 +152,7 @@ func (c walletCancelCmd) item(ctx context.Context, t *vaultClient) error {
 
 func (c walletWithdrawCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *c.Item
-	i, err := t.ownItem(ctx, mint)
+	i, err := t.holder().Item(ctx, mint)
 	if err != nil {
 		return err
 	}
@@ -182,63 +160,18 @@ func (c walletWithdrawCmd) item(ctx context.Context, t *vaultClient) error {
 	if err != nil {
 		return err
 	}
-	if err := t.canPay(ctx, cost+t.wallet.Fees(ctx)); err != nil {
-		return err
-	}
 
 	show := func(w io.Writer) {
 		fmt.Fprintf(w, "withdraw item %s from the vault of %s to %s\n", itemLabel(i), t.net.Name, t.address())
 	}
-	if err := t.a.confirm(ctx, c.Yes, show); err != nil {
+	if err := t.approve(ctx, c.Yes, cost+t.wallet.Fees(ctx), show); err != nil {
 		return err
 	}
-	if err := t.withdrawItem(ctx, mint, c.Wait); err != nil {
-		return err
+	if err := t.holder().WithdrawItem(ctx, mint, c.Wait); err != nil {
+		return withTransaction(err)
 	}
 	return t.a.print(t.itemView(i), func(w io.Writer) {
 		fmt.Fprintf(w, "withdrew item %s\n", itemLabel(i))
 		t.printTransactions(w)
 	})
-}
-
-// withdrawItem continues until the item is out, as withdraw does with money.
-func (t *vaultClient) withdrawItem(ctx context.Context, mint intent.Key, wait bool) error {
-	tick := time.NewTicker(withdrawEvery)
-	defer tick.Stop()
-	var race wallet.Race
-	for {
-		i, err := t.ownItem(ctx, mint)
-		if err != nil {
-			return err
-		}
-		r, now, err := t.ready(ctx, i.Entry())
-		if err != nil {
-			return err
-		}
-
-		switch step, client := race.Next(t.wallet, r); step {
-		case wallet.StepRequest:
-			return fmt.Errorf("%w: nothing is requested; paradox wallet request --item %s does", errNotYet, mint)
-		case wallet.StepDrop:
-			if err := t.wallet.DropPending(ctx, solana.PrivateKey(t.payer)); err != nil {
-				return err
-			}
-			continue
-		case wallet.StepTake:
-			err := client.WithdrawItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), i)
-			if !mustWaitAgain(err) {
-				return withTransaction(err)
-			}
-			race.Lost()
-		}
-
-		if !wait {
-			return fmt.Errorf("%w, but %s; --wait waits for it", errNotYet, waitText(r, now))
-		}
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return errors.Join(fmt.Errorf("%w, but %s", errNotYet, waitText(r, now)), ctx.Err())
-		}
-	}
 }

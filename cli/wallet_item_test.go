@@ -17,8 +17,8 @@ func TestAnItemInAndOutOfTheVault(t *testing.T) {
 	c.lamports()
 	mint := intent.Key(seeded('i').PublicKey())
 	item := []string{"--item", mint.String(), "--yes"}
-	c.wallet(2, "say either AMOUNT MINT or --item MINT", "deposit", "--yes")
-	c.wallet(2, "say either AMOUNT MINT or --item MINT", append([]string{"deposit", "5", "TUSD"}, item...)...)
+	c.wallet(2, "give either AMOUNT MINT or --item MINT", "deposit", "--yes")
+	c.wallet(2, "give either AMOUNT MINT or --item MINT", append([]string{"deposit", "5", "TUSD"}, item...)...)
 	c.wallet(1, "there is no mint", append([]string{"deposit"}, item...)...)
 	c.wallet(1, "the item's mint has decimals", "deposit", "--item", c.file.Mints[0].Mint.String(), "--yes")
 	derived := vault.Edition(mint) // without an account, as the ID of a compressed NFT

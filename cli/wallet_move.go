@@ -1,41 +1,44 @@
 package cli
 
 import (
+	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
-	"os"
-	"strings"
 	"time"
 
-	"github.com/gagliardetto/solana-go"
-
-	"github.com/phantom-paradox/paradox/chain/inspect"
-	"github.com/phantom-paradox/paradox/chain/wallet"
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
 	"github.com/phantom-paradox/paradox/network"
 )
 
 type walletMoveCmd struct {
 	To               string   `help:"The successor's network file, or an address that serves it; default: the one that the committee has announced." placeholder:"FILE-OR-URL"`
-	Hash             string   `help:"The hash that the successor must have, as others told you." placeholder:"HASH"`
-	Session          []string `help:"A key, or a contact, that may go on to spend what is left of its session; once for each." placeholder:"KEY"`
+	Hash             string   `help:"The successor's hash, from a trusted source." placeholder:"HASH"`
+	Session          []string `help:"A key or contact whose session continues; repeat for several." placeholder:"KEY"`
 	Node             string   `help:"A node of the network that you leave, which lists sessions; default: that of the home." placeholder:"URL"`
 	transactionFlags `embed:""`
 }
 
-// Help returns the text that --help adds.
 func (walletMoveCmd) Help() string {
-	return `A vault cannot be changed, so another network follows it. This command shows what it takes there and what stays, and asks once. It then requests
-everything in the old vault, and takes each mint and item over as soon as the vault gives it: once the old network has settled a height that knows the request,
-and after its withdraw delay at the latest. One transaction withdraws and deposits, so that money is always in one of the two vaults. The command can be stopped
-and repeated at any time.
+	return `A vault cannot be changed, so another network succeeds it. This command shows what moves and what stays, and
+asks once. It then requests everything in the old vault, and moves each mint and item once the old network has settled
+a height that knows the request, or after the withdraw delay at the latest. One transaction withdraws and deposits, so
+the money is always in one of the two vaults. The command can be stopped and repeated at any time.
 
-With --to it needs an RPC endpoint and the two network files, and no node. Only sessions are known to nodes alone. Since a node could name a stranger's key,
-none goes on without --session.`
+With --to it needs an RPC endpoint and the two network files, but no node. Only nodes know sessions. Because a node
+could name a stranger's key, no session continues without --session.`
 }
+
+// moveView is the answer of wallet move.
+type moveView struct {
+	holder.MoveReport
+	Transactions []transactionView `json:"transactions"`
+}
+
+// nodeTimeout bounds the answer of a node, which a move can do without.
+const nodeTimeout = 10 * time.Second
 
 func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 	return c.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
@@ -43,117 +46,75 @@ func (c walletMoveCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
-		m := &mover{from: t, to: to, entries: map[intent.Key]uint32{}}
-		if err := m.plan(ctx); err != nil {
-			return err
-		}
-		if err := c.planSessions(ctx, m); err != nil {
-			return err
-		}
-		if len(m.parts) == 0 {
-			return m.answer()
-		}
-
-		cost, err := m.cost(ctx)
+		m, err := holder.PlanMove(ctx, t.holder(), to)
 		if err != nil {
 			return err
 		}
-		if err := t.canPay(ctx, cost); err != nil {
+		if err := c.planSessions(ctx, t, m); err != nil {
 			return err
 		}
-		if err := a.confirm(ctx, c.Yes, func(w io.Writer) { m.show(w, cost) }); err != nil {
+		if len(m.Parts) == 0 {
+			return t.printMove(m)
+		}
+
+		cost, err := m.Cost(ctx)
+		if err != nil {
 			return err
 		}
-		if err := m.run(ctx); err != nil {
+		if err := t.approve(ctx, c.Yes, cost, func(w io.Writer) { t.showMove(w, m, cost) }); err != nil {
+			return err
+		}
+		if err := m.Run(ctx, a.note); err != nil {
 			return withTransaction(err)
 		}
-		return m.answer()
+		return t.printMove(m)
 	})
 }
 
-// successor returns a client of the successor's vault, after checks of its file and program.
-func (c *walletMoveCmd) successor(ctx context.Context, t *vaultClient) (*vaultClient, error) {
+// successor returns the wallet in the successor's vault, after checking its file and program.
+func (c *walletMoveCmd) successor(ctx context.Context, t *vaultClient) (*holder.Holder, error) {
 	if c.To == "" {
 		if err := c.findSuccessor(ctx, t); err != nil {
 			return nil, err
 		}
 	}
 	f, err := c.readSuccessor(ctx)
-	if err != nil {
-		return nil, err
-	}
-
-	hash := f.Hash()
 	switch {
-	case c.Hash != "" && c.Hash != hash.String():
-		return nil, fmt.Errorf("%w: %s has the hash %s, not %s: it founds another network", errMismatch, c.To, hash, c.Hash)
+	case err != nil:
+		return nil, err
+	case c.Hash != "" && c.Hash != f.Hash().String():
+		return nil, fmt.Errorf("%w: %s has the hash %s, not %s: it founds another network",
+			errMismatch, c.To, f.Hash(), c.Hash)
 	case c.Hash == "" && c.Yes && isHTTP(c.To):
-		return nil, fmt.Errorf("%w: with --yes no person compares what %s serves: say --hash too, or give a file", errInput, c.To)
-	case hash == t.file.Hash():
-		return nil, fmt.Errorf("%w: --to: this is the file of %s itself, and a move needs that of its successor", errInput, f.Name)
-	case f.Cluster != t.file.Cluster:
-		return nil, fmt.Errorf("%w: --to: %s is on another cluster of Solana than %s: withdraw, and bring the tokens there yourself", errInput, f.Name, t.file.Name)
+		return nil, badInput("with --yes nobody compares what %s serves; pass --hash too, or give a file", c.To)
 	}
 
-	p, err := inspect.ReadProgram(ctx, t.pool, solana.PublicKey(f.ProgramID), f.CodeHash)
-	if err == nil {
-		err = p.Check(f)
-	}
-	if err != nil {
-		return nil, fmt.Errorf("%s: %w", f.Name, err)
-	}
-	to := &vaultClient{a: t.a, file: f, net: f.Intents(), wallet: t.client(f)}
-	if _, _, err := to.wallet.Vault(ctx); errors.Is(err, wallet.ErrNoVault) {
-		return nil, fmt.Errorf("%w: --to: %s has no vault yet; anyone founds it: paradox vault init --network %s", errInput, f.Name, c.To)
-	} else if err != nil {
-		return nil, err
-	}
-	return to, nil
+	to := t.holder()
+	to.Vault, to.Network = t.client(f), f
+	return to, t.holder().CheckSuccessor(ctx, t.pool, to)
 }
 
-// findSuccessor takes --to and --hash from the committee's announcement. Members and weights come from the vault, since the node may lie.
+// findSuccessor takes --to and --hash from the committee's announcement.
 func (c *walletMoveCmd) findSuccessor(ctx context.Context, t *vaultClient) error {
-	node, err := nodeAddress{Home: c.Home, Node: c.Node}.connect(t.a)
+	node, err := nodeFlags{nodeAddress{c.Home, c.Node}, nodeTimeout}.connect(t.a)
 	if err != nil {
 		return err
 	}
 	defer node.Close()
-	is, err := node.WithTimeout(sessionWait).Network(ctx)
+	is, err := node.Network(ctx)
 	if err != nil {
 		return fmt.Errorf("asking for the successor: %w; --to names its network file, --node another node", err)
 	}
 	if is.Successor == nil {
-		return fmt.Errorf("%w: %w; --to names a network file", errInput, errNotAnnounced)
+		return badInput("%w; --to names a network file", holder.ErrNotAnnounced)
 	}
 
-	members, err := t.members(ctx)
+	s, err := t.holder().Announced(ctx, is.Successor.Statements)
 	if err != nil {
-		return err
+		return fmt.Errorf("the successor that %s names: %w", node.Address(), err)
 	}
-
-	s, err := announced(is.Successor.Statements, t.file.Hash(), members)
-	if err != nil {
-		return fmt.Errorf("%w: the successor that %s names: %w", errMismatch, node.Address(), err)
-	}
-	if c.Hash == "" {
-		c.Hash = s.Hash.String()
-	}
-	c.To = s.URL
+	c.To, c.Hash = s.URL, cmp.Or(c.Hash, s.Hash.String())
 	return nil
-}
-
-// members returns the keys and weights that the vault has.
-func (t *vaultClient) members(ctx context.Context) ([]network.Member, error) {
-	v, _, err := t.wallet.Vault(ctx)
-	if err != nil {
-		return nil, err
-	}
-	members := make([]network.Member, len(v.Members))
-	for i, m := range v.Members {
-		members[i] = network.Member{Key: m.Key, Weight: m.Weight}
-	}
-
-	return members, nil
 }
 
 // readSuccessor reads the network file that --to names.
@@ -167,51 +128,84 @@ func (c walletMoveCmd) readSuccessor(ctx context.Context) (*network.File, error)
 		err = f.CheckFounders()
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: --to %s: %w", errInput, c.To, err)
+		return nil, badInput("--to %s: %w", c.To, err)
 	}
 	return f, nil
 }
 
-// fetchTime bounds how long a file from an address may take.
-const fetchTime = 20 * time.Second
-
-// readFileOrURL reads a file of at most so many bytes, from the disk or by HTTP.
-func readFileOrURL(ctx context.Context, name string, most int64) ([]byte, error) {
-	if !isHTTP(name) {
-		file, err := os.Open(name)
+// planSessions asks a node for the wallet's sessions. Only --session makes its answer necessary.
+func (c walletMoveCmd) planSessions(ctx context.Context, t *vaultClient, m *holder.Move) error {
+	var named []intent.Key
+	for _, text := range c.Session {
+		key, err := c.address(ctx, t.a, t.config, text)
 		if err != nil {
-			return nil, fmt.Errorf("%w: %w", errInput, err)
+			return fmt.Errorf("--session: %w", err)
 		}
-		defer file.Close()
-		return readAtMost(file, name, most)
+		named = append(named, key)
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, fetchTime)
-	defer cancel()
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, name, nil)
-	if err != nil {
-		return nil, fmt.Errorf("%w: %w", errInput, err)
+	has, err := c.askNode(ctx, t)
+	switch {
+	case err == nil:
+		return m.PlanSessions(has, named)
+	case len(named) > 0:
+		return fmt.Errorf("--session: %w; without it the money moves, and paradox wallet delegate permits the key again", err)
 	}
-	request.Close = true // there is one request, and no connection to keep
+	m.Leave("sessions, and items that exist without a token",
+		"no node lists them (%s); --node URL names one, and paradox wallet delegate permits a key again", errorText(err))
+	return nil
+}
 
-	answer, err := http.DefaultClient.Do(request)
+// askNode returns what a node of the old network knows of the wallet.
+func (c walletMoveCmd) askNode(ctx context.Context, t *vaultClient) (*client.Wallet, error) {
+	node, err := nodeFlags{nodeAddress{c.Home, c.Node}, nodeTimeout}.connect(t.a)
 	if err != nil {
 		return nil, err
 	}
-	defer answer.Body.Close()
-	if answer.StatusCode != http.StatusOK {
-		return nil, fmt.Errorf("%s answers %s, and no file", name, strings.ToLower(answer.Status))
+	defer node.Close()
+
+	is, err := node.Network(ctx)
+	if err != nil {
+		return nil, err
 	}
-	return readAtMost(answer.Body, name, most)
+	if is.Hash != t.file.Hash() {
+		return nil, fmt.Errorf("the node at %s belongs to %s, not to %s", node.Address(), is.Name, t.net.Name)
+	}
+	return node.Wallet(ctx, t.address())
 }
 
-func readAtMost(r io.Reader, name string, most int64) ([]byte, error) {
-	b, err := io.ReadAll(io.LimitReader(r, most+1))
-	if err != nil {
-		return nil, fmt.Errorf("reading %s: %w", name, err)
+// showMove describes what the wallet is about to sign.
+func (t *vaultClient) showMove(w io.Writer, m *holder.Move, cost uint64) {
+	fmt.Fprintf(w, "move     from %s to %s, %s\n", m.Report.From.Name, m.Report.To.Name, m.Report.To.Hash)
+	for _, p := range m.Parts {
+		fmt.Fprintf(w, "takes    %s\n", p)
 	}
-	if int64(len(b)) > most {
-		return nil, fmt.Errorf("%w: %s has more than %d bytes: is this the right file?", errInput, name, most)
+	for _, s := range m.Sessions {
+		fmt.Fprintf(w, "session  %s may continue to spend up to %s until %s\n",
+			s.Key, formatAmount(s.Volume, s.Mint), formatMoment(int64(s.End)))
 	}
-	return b, nil
+
+	showStays(w, m)
+	fmt.Fprintf(w, "costs    at most %s, paid by %s; the rent of the old entries, %s, goes back to its payer\n",
+		formatSOL(cost), publicOf(t.payer), formatSOL(m.Rent))
+}
+
+func showStays(w io.Writer, m *holder.Move) {
+	for _, s := range m.Report.Stays {
+		fmt.Fprintf(w, "stays    %s: %s\n", s.What, s.Why)
+	}
+}
+
+// printMove prints what has moved and what stays.
+func (t *vaultClient) printMove(m *holder.Move) error {
+	r := m.Report
+	return t.a.print(moveView{r, append([]transactionView{}, t.landed...)}, func(w io.Writer) {
+		if len(t.landed) == 0 {
+			fmt.Fprintf(w, "%s has nothing in the vault of %s that can move to %s\n", r.Wallet, r.From.Name, r.To.Name)
+		} else {
+			fmt.Fprintf(w, "%s has moved from %s to %s\n", r.Wallet, r.From.Name, r.To.Name)
+		}
+		showStays(w, m)
+		t.printTransactions(w)
+	})
 }

@@ -220,7 +220,7 @@ func TestAMoveToSomethingElse(t *testing.T) {
 	c.wallet(2, "there is no", "move", "--to", c.home+"/nothing.json", "-y")
 	c.wallet(1, "404", "move", "--to", serve.URL+"/nothing.json", "-y")
 	c.wallet(4, "it founds another network", "move", "--to", c.path, "--hash", c.file.Hash().String(), "-y")
-	c.wallet(2, "say --hash too", "move", "--to", serve.URL+"/next.json", "-y")
+	c.wallet(2, "pass --hash too", "move", "--to", serve.URL+"/next.json", "-y")
 
 	other := *c.next
 	other.Cluster[0]++

@@ -8,20 +8,19 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
 )
 
 type walletRequestCmd struct {
-	Amount           string  `arg:"" optional:"" help:"How much in all, in the mint's own unit, or all. It replaces an earlier request."`
-	Mint             string  `arg:"" optional:"" help:"Its symbol, or its key."`
-	Entry            *uint32 `help:"Another entry than the wallet's first." placeholder:"N"`
+	Amount           string  `arg:"" optional:"" help:"The amount, or all. It replaces an earlier request."`
+	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
+	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
 	itemFlag         `embed:""`
 	transactionFlags `embed:""`
 }
 
-// Help returns the text that --help adds.
 func (walletRequestCmd) Help() string {
 	return `What is requested can no longer be spent once the network knows it. It can be taken as soon as the network has settled a height
 that knows the request, which takes seconds while it runs; and after the network's withdraw delay at the latest, whatever the
@@ -50,20 +49,16 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		if base == 0 || base > e.Available {
-			return fmt.Errorf("%w: entry %d holds %s; request at most that, or all", errInsufficient, e.Number, formatAmount(e.Available, m))
+			return fmt.Errorf("%w: entry %d holds %s; request at most that, or all",
+				holder.ErrInsufficient, e.Number, formatAmount(e.Available, m))
 		}
 
 		cost := t.wallet.Fees(ctx)
-		if err := t.canPay(ctx, cost); err != nil {
+		if err := t.approve(ctx, r.Yes, cost, func(w io.Writer) { t.showRequest(w, m, base, e, cost) }); err != nil {
 			return err
 		}
 
-		if err := a.confirm(ctx, r.Yes, func(w io.Writer) { t.showRequest(w, m, base, e, cost) }); err != nil {
-			return err
-		}
-
-		err = t.wallet.Request(ctx, solana.PrivateKey(t.payer), m.Mint, []wallet.EntryAmount{{Owner: solana.PrivateKey(t.key), Entry: e.Number, Amount: base}})
-		if err != nil {
+		if err := t.holder().Request(ctx, m.Mint, e.Number, base); err != nil {
 			return withTransaction(err)
 		}
 
@@ -74,7 +69,7 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 func (t *vaultClient) showRequest(w io.Writer, m intent.Mint, base uint64, e *vault.Entry, cost uint64) {
 	fmt.Fprintf(w, "request  %s of the %s in entry %d of the vault of %s\n", formatAmount(base, m), formatAmount(e.Available, m), e.Number, t.net.Name)
 	if e.Requested > 0 {
-		fmt.Fprintf(w, "instead  of %s requested before; the delay begins anew\n", formatRequest(e.Requested, m))
+		fmt.Fprintf(w, "instead  of %s requested before; the delay starts again\n", holder.FormatRequest(e.Requested, m))
 	}
 	fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), publicOf(t.payer))
 }
@@ -86,7 +81,7 @@ func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.M
 		return err
 	}
 
-	v, now, err := t.wallet.Vault(ctx)
+	s, err := t.holder().Status(ctx, *e)
 	if err != nil {
 		return err
 	}
@@ -94,55 +89,15 @@ func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.M
 	view := t.transferView(m, e.Requested, entry)
 	view.Time = e.Unlock
 	return t.a.print(view, func(w io.Writer) {
-		fmt.Fprintf(w, "requested %s\n", formatRequest(e.Requested, m))
+		fmt.Fprintf(w, "requested %s\n", holder.FormatRequest(e.Requested, m))
 		t.printTransactions(w)
-		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw %s --wait\n", waitText(wallet.NextStep(v, *e, now), now), m.Symbol)
+		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw %s --wait\n", s.When(), m.Symbol)
 	})
 }
 
-// entry returns one of the wallet's entries of a mint: the first, or the given number.
-func (t *vaultClient) entry(ctx context.Context, mint string, number *uint32) (intent.Mint, *vault.Entry, error) {
-	m, acc, err := t.account(ctx, mint)
-	switch {
-	case err != nil:
-		return m, nil, err
-	case !acc.Open:
-		return m, nil, fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet deposit opens one", errInsufficient, t.address(), m.Symbol, t.net.Name)
-	case number == nil || *number == acc.Number:
-		return m, &acc.Entry, nil
-	}
-
-	for i := range acc.Others {
-		if acc.Others[i].Number == *number {
-			return m, &acc.Others[i], nil
-		}
-	}
-
-	return m, nil, fmt.Errorf("%w: --entry: entry %d of %s is not %s's", errInput, *number, m.Symbol, t.address())
-}
-
-// waitText describes until when, and for what, a withdrawal waits.
-func waitText(r wallet.WithdrawalStatus, now vault.Clock) string {
-	when := formatMoment(int64(r.Time))
-	if left := int64(r.Time) - now.Time; left > 0 {
-		when += " (in " + formatDelay(uint64(left)) + ")"
-	}
-
-	switch r.Step {
-	case wallet.StepUnlock:
-		return fmt.Sprintf("from %s whatever the nodes do, and before that as soon as the network settles a height that knows the request", when)
-	case wallet.StepPending:
-		return fmt.Sprintf("once height %d is settled; if it is not completed, it can be dropped from %s", r.Height, when)
-	case wallet.StepDrop:
-		return fmt.Sprintf("now, once height %d, which was not completed, is dropped", r.Height)
-	default:
-		return "now"
-	}
-}
-
 type walletCancelCmd struct {
-	Mint             string  `arg:"" optional:"" help:"Its symbol, or its key."`
-	Entry            *uint32 `help:"Another entry than the wallet's first." placeholder:"N"`
+	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
+	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
 	itemFlag         `embed:""`
 	transactionFlags `embed:""`
 }
@@ -164,12 +119,10 @@ func (c walletCancelCmd) Run(ctx context.Context, a *app) error {
 			return fmt.Errorf("entry %d of %s: %w, so there is nothing to cancel", e.Number, m.Symbol, vault.NoRequest)
 		}
 
-		if err := t.canPay(ctx, t.wallet.Fees(ctx)); err != nil {
-			return err
+		show := func(w io.Writer) {
+			fmt.Fprintf(w, "cancel   the request of %s\n", holder.FormatRequest(e.Requested, m))
 		}
-
-		show := func(w io.Writer) { fmt.Fprintf(w, "cancel   the request of %s\n", formatRequest(e.Requested, m)) }
-		if err := a.confirm(ctx, c.Yes, show); err != nil {
+		if err := t.approve(ctx, c.Yes, t.wallet.Fees(ctx), show); err != nil {
 			return err
 		}
 
@@ -178,7 +131,7 @@ func (c walletCancelCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		return a.print(t.transferView(m, e.Requested, e.Number), func(w io.Writer) {
-			fmt.Fprintf(w, "cancelled the request of %s\n", formatRequest(e.Requested, m))
+			fmt.Fprintf(w, "cancelled the request of %s\n", holder.FormatRequest(e.Requested, m))
 			t.printTransactions(w)
 		})
 	})

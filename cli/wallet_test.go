@@ -128,7 +128,7 @@ func TestAWalletAtTheCounter(t *testing.T) {
 
 	c.wallet(1, "not enough SOL", "deposit", "1", "TUSD", "-y")
 	c.lamports()
-	c.wallet(2, "say --yes", "deposit", "1", "TUSD")
+	c.wallet(2, "pass --yes", "deposit", "1", "TUSD")
 	c.types("n")
 	c.wallet(1, "nothing was signed", "deposit", "1", "TUSD")
 	c.types("")
@@ -210,7 +210,7 @@ func TestWhatIsWrongWithWhatWasTyped(t *testing.T) {
 	c.wallet(2, "it has TUSD", "deposit", "1", "EUR")
 	c.wallet(2, "such as 1.5", "deposit", "--", "-1", "TUSD")
 	c.wallet(2, "decimals", "deposit", "0.0000001", "TUSD")
-	c.wallet(2, "say either AMOUNT MINT or --item MINT", "deposit", "1")
+	c.wallet(2, "give either AMOUNT MINT or --item MINT", "deposit", "1")
 	c.wallet(2, "the address", "balance", "bob")
 	c.wallet(2, "the address", "history", "bob")
 	c.wallet(2, "unknown flag", "withdraw", "TUSD", "--now")

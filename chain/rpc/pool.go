@@ -128,7 +128,7 @@ func (c *cluster) open(ctx context.Context) error {
 	case len(failure.causes) < len(c.endpoints):
 		return nil
 	case errors.Is(ctx.Err(), context.Canceled): // it was not waited for
-		return fmt.Errorf("rpc: asking for the genesis hash: %w", context.Canceled)
+		return fmt.Errorf("asking for the genesis hash: %w", context.Canceled)
 	case IsRateLimit(failure):
 		return (&caller{cluster: c}).each(ctx, k, nothing)
 	}

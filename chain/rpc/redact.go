@@ -3,6 +3,8 @@ package rpc
 import (
 	"net/url"
 	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // Providers put keys into the paths, queries and user parts of RPC URLs, and libraries put the URL into every error. Everything
@@ -14,7 +16,7 @@ func Redact(err error, address string) error {
 		return nil
 	}
 
-	text := err.Error()
+	text := usererr.Text(err)
 	for _, secret := range secrets(address) {
 		shown := "…"
 		if secret[0] == '/' {

@@ -67,7 +67,10 @@ func causes(err error) []error {
 // noAnswerError is ErrNoEndpoint with the error of each endpoint.
 type noAnswerError struct{ causes []error }
 
-func (e *noAnswerError) Error() string   { return errors.Join(e.Unwrap()...).Error() }
+func (e *noAnswerError) Error() string {
+	return strings.ReplaceAll(strings.Replace(errors.Join(e.Unwrap()...).Error(), "\n", ": ", 1), "\n", "; ")
+}
+
 func (e *noAnswerError) Unwrap() []error { return append([]error{ErrNoEndpoint}, e.causes...) }
 
 // hasCode reports whether an endpoint answered with one of these codes.

@@ -20,7 +20,7 @@ var ErrDisagree = errors.New("the nodes disagree")
 // seen a deposit a moment before the others.
 func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int) (*Wallet, error) {
 	if nodes < 1 || nodes > len(c.nodes) {
-		return nil, fmt.Errorf("client: %d nodes cannot agree: the client has %d", nodes, len(c.nodes))
+		return nil, fmt.Errorf("%d nodes cannot agree: the client has %d", nodes, len(c.nodes))
 	}
 	again := time.NewTicker(awaitEvery)
 	defer again.Stop()
@@ -50,7 +50,8 @@ func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int)
 		}
 		select {
 		case <-ctx.Done():
-			return nil, fmt.Errorf("client: wallet %s: fewer than %d nodes tell the same: %w", wallet, nodes, errors.Join(append(errs, disagree, ctx.Err())...))
+			return nil, fmt.Errorf("wallet %s: fewer than %d nodes tell the same: %w",
+				wallet, nodes, errors.Join(append(errs, disagree, ctx.Err())...))
 		case <-again.C:
 		}
 	}

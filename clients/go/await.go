@@ -39,7 +39,7 @@ func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen 
 		}
 		select {
 		case <-ctx.Done():
-			return last, fmt.Errorf("client: waiting until %s is %s: %w", id, state, errors.Join(ctx.Err(), err))
+			return last, fmt.Errorf("waiting until %s is %s: %w", id, state, errors.Join(ctx.Err(), err))
 		case <-t.C:
 		}
 	}

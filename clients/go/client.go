@@ -135,7 +135,7 @@ func (c *Client) Submit(ctx context.Context, list []*intent.Signed) ([]Result, e
 func (c *Client) SubmitJSON(ctx context.Context, intents []json.RawMessage) ([]Result, error) {
 	body, err := json.Marshal(map[string]any{"intents": intents})
 	if err != nil {
-		return nil, fmt.Errorf("client: encoding intents: %w", err)
+		return nil, fmt.Errorf("encoding intents: %w", err)
 	}
 	return c.submit(ctx, "application/json", body, len(intents))
 }
@@ -149,7 +149,7 @@ func (c *Client) submit(ctx context.Context, kind string, body []byte, n int) ([
 func (c *Client) submitBody(ctx context.Context, kind string, body []byte, n int) submitted {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.nodes[0]+"/api/intents", bytes.NewReader(body))
 	if err != nil {
-		return submitted{err: fmt.Errorf("client: %w", err)}
+		return submitted{err: err}
 	}
 	req.Header.Set("Content-Type", kind)
 	a, lost, err := c.exchange(req)
@@ -235,7 +235,7 @@ func (c *Client) NameSuccessor(ctx context.Context, statement []byte) (*Stated, 
 func handIn[T any](ctx context.Context, c *Client, path string, signed []byte) (*T, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.nodes[0]+path, bytes.NewReader(signed))
 	if err != nil {
-		return nil, fmt.Errorf("client: %w", err)
+		return nil, err
 	}
 	req.Header.Set("Content-Type", "application/cbor")
 	status, b, header, err := c.do(req)
@@ -277,7 +277,7 @@ func (c *Client) Batch(ctx context.Context, cid string, car bool) (io.ReadCloser
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.nodes[0]+path, nil)
 	if err != nil {
-		return nil, fmt.Errorf("client: %w", err)
+		return nil, err
 	}
 
 	resp, err := try(c, req, c.http.Do)
@@ -290,7 +290,7 @@ func (c *Client) Batch(ctx context.Context, cid string, car bool) (io.ReadCloser
 	defer resp.Body.Close()
 	b, err := io.ReadAll(io.LimitReader(resp.Body, maxAnswer))
 	if err != nil {
-		return nil, fmt.Errorf("client: reading an answer: %w", err)
+		return nil, fmt.Errorf("reading an answer: %w", err)
 	}
 	return nil, problem(resp.StatusCode, b, resp.Header)
 }
@@ -299,7 +299,7 @@ func (c *Client) Batch(ctx context.Context, cid string, car bool) (io.ReadCloser
 func (c *Client) Health(ctx context.Context) (*Health, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.nodes[0]+"/health", nil)
 	if err != nil {
-		return nil, fmt.Errorf("client: %w", err)
+		return nil, err
 	}
 	status, b, header, err := c.do(req)
 	if err != nil {
@@ -309,7 +309,7 @@ func (c *Client) Health(ctx context.Context) (*Health, error) {
 	h := new(Health)
 	if json.Unmarshal(b, h) != nil || h.Status == "" {
 		if status == http.StatusOK {
-			return nil, fmt.Errorf("client: %s: %w", c.Address(), ErrNoNode)
+			return nil, fmt.Errorf("%s: %w", c.Address(), ErrNoNode)
 		}
 		return nil, problem(status, b, header)
 	}
@@ -320,7 +320,7 @@ func (c *Client) Health(ctx context.Context) (*Health, error) {
 func (c *Client) Ready(ctx context.Context) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.nodes[0]+"/readyz", nil)
 	if err != nil {
-		return fmt.Errorf("client: %w", err)
+		return err
 	}
 	status, b, header, err := c.do(req)
 	if err != nil {
@@ -341,7 +341,7 @@ func (c *Client) Events(ctx context.Context, take func(name string, data []byte)
 func (c *Client) stream(ctx context.Context, path string, take func(name string, data []byte) bool) error {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.nodes[0]+path, nil)
 	if err != nil {
-		return fmt.Errorf("client: %w", err)
+		return err
 	}
 	req.Header.Set("Accept", "text/event-stream")
 	resp, err := try(c, req, c.http.Do)
@@ -356,9 +356,9 @@ func (c *Client) stream(ctx context.Context, path string, take func(name string,
 
 	switch err := readEvents(resp.Body, take); {
 	case errors.Is(err, bufio.ErrTooLong):
-		return fmt.Errorf("client: %s: %w: %w", c.Address(), ErrNoNode, err)
+		return fmt.Errorf("%s: %w: %w", c.Address(), ErrNoNode, err)
 	case err != nil:
-		return fmt.Errorf("client: %w: reading events: %w", ErrUnreachable, err)
+		return fmt.Errorf("%w: reading events: %w", ErrUnreachable, err)
 	}
 	return nil
 }
@@ -399,7 +399,7 @@ func readEvents(r io.Reader, take func(name string, data []byte) bool) error {
 func get[T any](ctx context.Context, c *Client, path string) (*T, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, c.nodes[0]+path, nil)
 	if err != nil {
-		return nil, fmt.Errorf("client: %w", err)
+		return nil, err
 	}
 	return answerOf[T](c, req)
 }
@@ -416,7 +416,7 @@ func answerOf[T any](c *Client, req *http.Request) (*T, error) {
 	}
 	v := new(T)
 	if err := json.Unmarshal(b, v); err != nil {
-		return nil, fmt.Errorf("client: %s%s: %w: %w", c.Address(), strings.TrimPrefix(req.URL.String(), c.nodes[0]), ErrNoNode, err)
+		return nil, fmt.Errorf("%s%s: %w: %w", c.Address(), strings.TrimPrefix(req.URL.String(), c.nodes[0]), ErrNoNode, err)
 	}
 	return v, nil
 }
@@ -429,7 +429,7 @@ func problem(status int, b []byte, h http.Header) error {
 	p.StatusCode = status
 	p.RetryAfter, _ = strconv.Atoi(h.Get("Retry-After"))
 	if status == http.StatusNotFound {
-		return fmt.Errorf("client: %w: %w", ErrUnknown, p)
+		return fmt.Errorf("%w: %w", ErrUnknown, p)
 	}
-	return fmt.Errorf("client: %w", p)
+	return p
 }

@@ -34,7 +34,7 @@ func (c *Client) Follow(ctx context.Context, id intent.ID) iter.Seq2[*IntentStat
 
 			select {
 			case <-ctx.Done():
-				yield(nil, fmt.Errorf("client: following %s: %w", id, errors.Join(ctx.Err(), err)))
+				yield(nil, fmt.Errorf("following %s: %w", id, errors.Join(ctx.Err(), err)))
 				return
 			case <-again.C:
 			}
@@ -48,7 +48,7 @@ func (c *Client) followOnce(ctx context.Context, id intent.ID, yield func(*Inten
 	err = c.stream(ctx, "/api/intents/"+id.String()+"/events", func(_ string, data []byte) bool {
 		s := new(IntentStatus)
 		if err := json.Unmarshal(data, s); err != nil || s.ID != id {
-			bad = fmt.Errorf("client: %s: %w: the stream of %s has another event", c.Address(), ErrNoNode, id)
+			bad = fmt.Errorf("%s: %w: the stream of %s has another event", c.Address(), ErrNoNode, id)
 			return false
 		}
 

@@ -21,7 +21,7 @@ func parseNode(address string) (string, error) {
 	}
 	u, err := url.Parse(text)
 	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
-		return "", fmt.Errorf("client: %q is not the address of a node; an example is http://127.0.0.1:8080", address)
+		return "", fmt.Errorf("%q is not the address of a node; an example is http://127.0.0.1:8080", address)
 	}
 	return strings.TrimRight(u.String(), "/"), nil
 }
@@ -121,20 +121,20 @@ func try[T any](c *Client, req *http.Request, ask func(*http.Request) (T, error)
 			break
 		}
 	}
-	return none, fmt.Errorf("client: %w: %w", ErrUnreachable, errors.Join(errs...))
+	return none, fmt.Errorf("%w: %w", ErrUnreachable, errors.Join(errs...))
 }
 
 // addressed returns a request to the first node as one to another.
 func (c *Client) addressed(req *http.Request, n int) (*http.Request, error) {
 	u, err := url.Parse(c.nodes[n] + strings.TrimPrefix(req.URL.String(), c.nodes[0]))
 	if err != nil {
-		return nil, fmt.Errorf("client: %w", err)
+		return nil, err
 	}
 	to := req.Clone(req.Context())
 	to.URL, to.Host = u, u.Host
 	if req.GetBody != nil {
 		if to.Body, err = req.GetBody(); err != nil {
-			return nil, fmt.Errorf("client: %w", err)
+			return nil, err
 		}
 	}
 	return to, nil

@@ -58,7 +58,7 @@ type StatementIntent struct {
 const statementPage = 200
 
 // errPages means that the node's pages contradict each other.
-var errPages = errors.New("client: the node's pages do not form one statement")
+var errPages = errors.New("the node's pages do not form one statement")
 
 // Statement returns a wallet's statement of a settled height with all its intents. The error is ErrUnknown if the node has not
 // decided the height or no longer has its batch.

@@ -126,11 +126,11 @@ func (c *Client) MoveState(ctx context.Context, signature string) (*VaultSent, e
 func post[T any](ctx context.Context, c *Client, path string, body any) (*T, error) {
 	b, err := json.Marshal(body)
 	if err != nil {
-		return nil, fmt.Errorf("client: encoding a request: %w", err)
+		return nil, fmt.Errorf("encoding a request: %w", err)
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, c.nodes[0]+path, bytes.NewReader(b))
 	if err != nil {
-		return nil, fmt.Errorf("client: %w", err)
+		return nil, err
 	}
 	req.Header.Set("Content-Type", "application/json")
 	return answerOf[T](c, req)

@@ -16,21 +16,22 @@ var ErrUnproven = errors.New("the node does not prove it")
 // one that you asked for. Only the vault on Solana shows that the height is final.
 func (s *IntentStatus) Verify(f *network.File) (*ledger.Header, error) {
 	if s.Accepted == nil || len(s.Accepted.Proof) == 0 {
-		return nil, fmt.Errorf("client: %s is %s: %w: the answer has no receipt", s.ID, s.State, ErrUnproven)
+		return nil, fmt.Errorf("%s is %s: %w: the answer has no receipt", s.ID, s.State, ErrUnproven)
 	}
 
 	var r ledger.Receipt
 	if err := json.Unmarshal(s.Accepted.Proof, &r); err != nil {
-		return nil, fmt.Errorf("client: %s: %w: %w", s.ID, ErrUnproven, err)
+		return nil, fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, err)
 	}
 	h, err := r.Verify(f)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("client: %s: %w: %w", s.ID, ErrUnproven, err)
+		return nil, fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, err)
 	case r.ID != s.ID:
-		return nil, fmt.Errorf("client: %s: %w: the receipt is of %s", s.ID, ErrUnproven, r.ID)
+		return nil, fmt.Errorf("%s: %w: the receipt is of %s", s.ID, ErrUnproven, r.ID)
 	case h.Height != s.Accepted.Height:
-		return nil, fmt.Errorf("client: %s: %w: the receipt is of height %d, the answer tells %d", s.ID, ErrUnproven, h.Height, s.Accepted.Height)
+		return nil, fmt.Errorf("%s: %w: the receipt is of height %d, the answer tells %d",
+			s.ID, ErrUnproven, h.Height, s.Accepted.Height)
 	}
 	return h, nil
 }

@@ -20,3 +20,6 @@ func Duration(d time.Duration) string {
 
 // Moment returns Unix seconds as a date and time of day in UTC.
 func Moment(unix int64) string { return time.Unix(unix, 0).UTC().Format("2006-01-02 15:04:05 UTC") }
+
+// Seconds is [Duration] for a number of seconds.
+func Seconds(n uint64) string { return Duration(time.Duration(n) * time.Second) }

@@ -11,6 +11,7 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -73,7 +74,7 @@ func (f *Field) path(value string) ([]string, error) {
 	}
 	text, err := userfile.ReadFile(path, maxFile)
 	if err != nil {
-		return nil, &Error{Field: f.Key, Value: value, Problem: "cannot be read: " + err.Error(), Remedy: "Say the path of a file that is there."}
+		return nil, &Error{Field: f.Key, Value: value, Problem: usererr.Text(err), Remedy: "Name a file that exists."}
 	}
 
 	if f.Key == "network" {

@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/container"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -218,8 +219,8 @@ func unreadableFile(path string, err error) error {
 	if e, ok := errors.AsType[*userfile.Error](err); ok {
 		err = e // It does not name the file again.
 	}
-	return &Error{Field: path, Problem: "cannot be read: " + strings.TrimSuffix(err.Error(), "; is this the right file?"),
-		Remedy: "Fix the file; `paradox config` prints every key."}
+	problem := "cannot be read: " + strings.TrimSuffix(usererr.Text(err), "; is this the right file?")
+	return &Error{Field: path, Problem: problem, Remedy: "Fix the file; `paradox config` prints every key."}
 }
 
 // environment reads legacy names first, so that PARADOX_ names win over them. An empty variable

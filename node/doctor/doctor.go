@@ -16,6 +16,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/plural"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -45,11 +46,11 @@ func ok(name, format string, args ...any) Finding {
 }
 
 func warn(name, remedy, format string, args ...any) Finding {
-	return Finding{name, Warn, fmt.Sprintf(format, args...), remedy}
+	return Finding{name, Warn, detail(format, args...), remedy}
 }
 
 func fail(name, remedy, format string, args ...any) Finding {
-	return Finding{name, Fail, fmt.Sprintf(format, args...), remedy}
+	return Finding{name, Fail, detail(format, args...), remedy}
 }
 
 // The bounds on how long the doctor waits.
@@ -112,7 +113,7 @@ func (v *visit) home() Finding {
 	info, err := os.Stat(v.c.Home)
 	switch {
 	case err != nil:
-		return fail(name, "Make one: paradox init --home "+v.c.Home+" --network FILE.", "%v", err)
+		return fail(name, "Make one: paradox init --home "+v.c.Home+" --network FILE.", "%w", err)
 	case !info.IsDir():
 		return fail(name, "Say --home DIR.", "%s is no directory", v.c.Home)
 	case info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows":
@@ -125,7 +126,8 @@ func (v *visit) network() Finding {
 	const name = "network"
 	f, err := setup.LoadNetwork(v.c)
 	if err != nil {
-		return fail(name, "Get the network file from those who founded the network, and compare its hash: paradox network verify FILE --hash HASH.", "%v", err)
+		return fail(name, "Get the network file from those who founded the network, and compare its hash: "+
+			"paradox network verify FILE --hash HASH.", "%w", err)
 	}
 	v.file = f
 	return ok(name, "%s, %s, %s", f.Name, f.Hash(), plural.Count(len(f.Members), "member"))
@@ -135,16 +137,16 @@ func (v *visit) keyFiles() Finding {
 	const name = "keys"
 	k, err := keys.Load(v.c.KeyDir(), v.ask)
 	if errors.Is(err, keys.ErrSealed) {
-		return warn(name, "Name a file with the passphrase in passphrase_file, or run the doctor in a terminal.", "%v", err)
+		return warn(name, "Name a file with the passphrase in passphrase_file, or run the doctor in a terminal.", "%w", err)
 	}
 	if err != nil {
-		return fail(name, "", "%v", err)
+		return fail(name, "", "%w", err)
 	}
 
 	v.keys = k
 	p, err := k.Public()
 	if err != nil {
-		return fail(name, "", "%v", err)
+		return fail(name, "", "%w", err)
 	}
 	if v.file == nil {
 		return ok(name, "%s", p.Member)
@@ -168,7 +170,7 @@ func (v *visit) node(ctx context.Context) []Finding {
 	mine := ok("version", "paradox %s", v.version)
 	c, err := client.New(v.c.API.Listen)
 	if err != nil {
-		return []Finding{mine, fail(name, "Mend api.listen.", "%v", err)}
+		return []Finding{mine, fail(name, "Fix api.listen.", "%w", err)}
 	}
 
 	defer c.Close()
@@ -190,7 +192,7 @@ func (v *visit) node(ctx context.Context) []Finding {
 
 	h, err := c.WithTimeout(nodeWait).Health(ctx)
 	if err != nil {
-		return []Finding{mine, warn(name, "Look at its log.", "it does not say how it is: %v", err)}
+		return []Finding{mine, warn(name, "Look at its log.", "it does not say how it is: %w", err)}
 	}
 
 	out := []Finding{mine, ok(name, "runs at %s, %s", c.Address(), h.Status)}
@@ -225,3 +227,6 @@ func (v *visit) another(ctx context.Context, c *client.Client) string {
 	}
 	return p.ID
 }
+
+// detail formats a finding. It words the errors that format wraps with %w for people.
+func detail(format string, args ...any) string { return usererr.Text(fmt.Errorf(format, args...)) }

@@ -29,7 +29,7 @@ func (v *visit) clock(ctx context.Context) []Finding {
 	off := offset.Abs().Round(time.Millisecond)
 	switch {
 	case err != nil:
-		return []Finding{warn(name, "Allow UDP port 123, or name reachable servers in clock.ntp.", "%v", err)}
+		return []Finding{warn(name, "Allow UDP port 123, or name reachable servers in clock.ntp.", "%w", err)}
 	case off >= clock.BrokenOffset:
 		return []Finding{fail(name, remedy, "off by %s: this node disagrees with others on what has expired", off)}
 	case off >= clock.MaxOffset:
@@ -55,7 +55,7 @@ func (v *visit) disk(context.Context) []Finding {
 	free, err := storage.FreeBytes(dir)
 	switch {
 	case err != nil:
-		return []Finding{warn(name, "", "%v", err)}
+		return []Finding{warn(name, "", "%w", err)}
 	case free < reserve:
 		return []Finding{fail(name, remedy, "%d MB free; below %d MB nothing is written", free>>20, reserve>>20)}
 	case v.status != nil && v.status.History.Bound > 0:
@@ -65,7 +65,7 @@ func (v *visit) disk(context.Context) []Finding {
 	}
 
 	if err := writable(v.c.Home); err != nil {
-		return []Finding{fail(name, "Give the directory to the user who runs the node.", "%v", err)}
+		return []Finding{fail(name, "Give the directory to the user who runs the node.", "%w", err)}
 	}
 
 	return []Finding{ok(name, "%d MB free", free>>20)}
@@ -125,7 +125,7 @@ func (v *visit) ports(ctx context.Context) []Finding {
 		case errors.Is(err, syscall.EACCES):
 			out = append(out, fail(name, "Choose a port above 1023 for "+field+".", "%s %s is not allowed", field, where))
 		case err != nil:
-			out = append(out, warn(name, "Choose an address of this machine for "+field+".", "%s %s: %v", field, where, err))
+			out = append(out, warn(name, "Choose an address of this machine for "+field+".", "%s %s: %w", field, where, err))
 		}
 	}
 

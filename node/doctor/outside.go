@@ -48,13 +48,15 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 
 		switch {
 		case err != nil:
-			out = append(out, fail(name, "Check chain.rpc, the provider's key, and that outbound HTTPS is allowed.", "%s: %v", hostOf(text), endpoints.Redact(err, text)))
+			out = append(out, fail(name, "Check chain.rpc, the provider's key, and that outbound HTTPS is allowed.",
+				"%s: %w", hostOf(text), endpoints.Redact(err, text)))
 		case v.file != nil && intent.Hash(genesis) != v.file.Cluster:
 			out = append(out, fail(name, "Name an endpoint of the network's own cluster in chain.rpc.", "%s belongs to the cluster %s, the network to %s", hostOf(text), genesis, v.file.Cluster))
 		default:
 			slot, err := c.GetSlot(short, rpc.CommitmentFinalized)
 			if err != nil {
-				out = append(out, warn(name, "Name another endpoint besides it in chain.rpc.", "%s: %v", hostOf(text), endpoints.Redact(err, text)))
+				out = append(out, warn(name, "Name another endpoint besides it in chain.rpc.",
+					"%s: %w", hostOf(text), endpoints.Redact(err, text)))
 				break
 			}
 			out = append(out, ok(name, "%s answers in %s, finalised slot %d", hostOf(text), took, slot))
@@ -155,7 +157,8 @@ func (v *visit) mints(ctx context.Context, c *rpc.Client) []Finding {
 		}
 
 		if err := inspect.CheckMint(&m, got.Value); err != nil {
-			out = append(out, fail(name, "Tell the members and the wallets: the mint is not what the founders accepted. Withdrawals go on as far as its issuer lets them.", "%v", err))
+			out = append(out, fail(name, "Tell the members and the wallets: the mint is not what the founders accepted. "+
+				"Withdrawals go on as far as its issuer lets them.", "%w", err))
 		}
 		for _, e := range m.Accepts {
 			out = append(out, warn(name, trust, "%s has the extension %s: %s", m.Symbol, e, network.Meaning(e)))
@@ -188,7 +191,8 @@ func (v *visit) peers(ctx context.Context) []Finding {
 
 	out := v.twins(ctx, own)
 	for _, err := range failed {
-		out = append(out, warn("bootstrap domain", "Check the domain and this machine's DNS, or name an address with an IP in p2p.bootstrap.", "%v", err))
+		out = append(out, warn("bootstrap domain", "Check the domain and this machine's DNS, or name an address with an "+
+			"IP in p2p.bootstrap.", "%w", err))
 	}
 	if len(list) == 0 && len(failed) == 0 {
 		return append(out, warn(name, "Ask another operator of the network for an address (paradox peers prints them) and set p2p.bootstrap.", "no bootstrap address is named"))
@@ -196,7 +200,7 @@ func (v *visit) peers(ctx context.Context) []Finding {
 
 	all, err := p2p.Probe(ctx, v.file.Prefix(), "paradox/"+v.version+" doctor", list)
 	if err != nil {
-		return append(out, fail(name, "Mend p2p.bootstrap.", "%v", err))
+		return append(out, fail(name, "Fix p2p.bootstrap.", "%w", err))
 	}
 
 	answered := 0

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -94,7 +95,8 @@ func (f *Builder) finish(n *intent.Network, i intent.Intent) (*intent.Intent, er
 		usual = f.Lifetime
 	}
 	if usual < time.Second || usual > longest {
-		return nil, invalid("it would live %s; a %s of %s lives 1s to %s", usual, i.Kind, n.Name, longest)
+		return nil, invalid("it would live %s; a %s of %s lives 1s to %s",
+			timetext.Duration(usual), i.Kind, n.Name, timetext.Duration(longest))
 	}
 	if f.Nonce == 0 && i.Nonce == 0 {
 		return nil, invalid("no nonce; 1 is a key's first")

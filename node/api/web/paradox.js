@@ -6936,7 +6936,7 @@ function readReceipt(data) {
     readJson(text3);
     value = JSON.parse(text3);
   } catch (cause) {
-    throw unreadable2(`it is no receipt: ${reasonOf(cause)}`);
+    throw unreadable2(`it is not a receipt: ${reasonOf(cause)}`);
   }
   const status = value;
   const answer = typeof status.accepted === "object" && status.accepted !== null ? status.accepted : void 0;
@@ -6946,7 +6946,7 @@ function readReceipt(data) {
   try {
     return { receipt: parseReceipt(answer === void 0 ? value : answer.proof), intent: status.intent };
   } catch (cause) {
-    throw unreadable2(`it is no receipt: ${reasonOf(cause)}`);
+    throw unreadable2(`it is not a receipt: ${reasonOf(cause)}`);
   }
 }
 function provenText(file, id, value) {

@@ -97,7 +97,7 @@ function readReceipt(data: Uint8Array): { receipt: Receipt; intent: unknown } {
     readJson(text); // It has bounds, and its errors have a place.
     value = JSON.parse(text);
   } catch (cause) {
-    throw unreadable(`it is no receipt: ${reasonOf(cause)}`);
+    throw unreadable(`it is not a receipt: ${reasonOf(cause)}`);
   }
   const status = value as { readonly intent?: unknown; readonly accepted?: { readonly proof?: unknown } | null };
   const answer = typeof status.accepted === 'object' && status.accepted !== null ? status.accepted : undefined;
@@ -107,7 +107,7 @@ function readReceipt(data: Uint8Array): { receipt: Receipt; intent: unknown } {
   try {
     return { receipt: parseReceipt(answer === undefined ? value : answer.proof), intent: status.intent };
   } catch (cause) {
-    throw unreadable(`it is no receipt: ${reasonOf(cause)}`);
+    throw unreadable(`it is not a receipt: ${reasonOf(cause)}`);
   }
 }
 

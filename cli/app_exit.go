@@ -1,0 +1,103 @@
+package cli
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"net"
+	"net/http"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/node/config"
+)
+
+// The exit codes. Scripts branch on them, so they never change their meaning. docs/cli.md documents them.
+const (
+	exitOK          = 0
+	exitFailed      = 1 // the operation failed
+	exitUsage       = 2 // bad input: a flag, a file, a setting
+	exitUnreachable = 3 // the node, or every RPC endpoint, does not answer
+	exitUnhealthy   = 4 // the answer reports a problem, or a check found a difference
+	exitInUse       = 5 // a home, key or port is taken
+)
+
+// errInput marks invalid input to a command, and errMismatch a check that found a difference.
+const errInput, errMismatch = usererr.Input, usererr.Check
+
+// errUnhealthy marks an answer that reports a problem.
+var errUnhealthy = usererr.Check.Errorf("not healthy")
+
+// badInput returns an error about a flag, file or setting that the user can correct.
+func badInput(format string, args ...any) error { return errInput.Errorf(format, args...) }
+
+// codeOf returns the exit code of an error's class. The standard library's errors have no class, so
+// they are named here.
+func codeOf(err error) int {
+	has := func(list ...error) bool {
+		return slices.ContainsFunc(list, func(target error) bool { return errors.Is(err, target) })
+	}
+
+	switch {
+	case has(errInterrupted):
+		return exitFailed
+	case has(usererr.Input):
+		return exitUsage
+	case has(usererr.Unreachable):
+		return exitUnreachable
+	case has(usererr.Check):
+		return exitUnhealthy
+	case has(usererr.InUse, syscall.EADDRINUSE):
+		return exitInUse
+	case has(usererr.Unusable, fs.ErrNotExist, fs.ErrPermission, syscall.ENOTDIR, syscall.EISDIR), is[*net.AddrError](err):
+		return exitUsage
+	}
+	return exitFailed
+}
+
+func is[T error](err error) bool {
+	_, ok := errors.AsType[T](err)
+	return ok
+}
+
+// fail prints an error and returns its exit code.
+func (a *app) fail(err error) int {
+	if errors.Is(err, errInterrupted) {
+		err = errInterrupted // What was being read at the time is not at fault.
+	}
+	code := codeOf(err)
+	a.printError(code, errorText(err))
+	return code
+}
+
+// errorText returns an error's message for people, without the codes that only programs need.
+func errorText(err error) string {
+	text := usererr.Text(err)
+	if p, ok := errors.AsType[*client.Problem](err); ok && p.StatusCode < http.StatusInternalServerError {
+		text = strings.Replace(text, p.Error(), strings.TrimPrefix(p.Error(), strconv.Itoa(p.StatusCode)+": "), 1)
+	}
+	if e, ok := errors.AsType[*intent.Error](err); ok && e.Code == intent.BadEncoding {
+		text = strings.Replace(text, string(e.Code)+": ", "", 1)
+	}
+	return text
+}
+
+// printError prints a message on standard error, as JSON if --json is set.
+func (a *app) printError(code int, text string) {
+	for _, url := range a.hidden {
+		text = strings.ReplaceAll(text, url, config.RedactURL(url))
+	}
+	if !a.json {
+		fmt.Fprintln(a.err, "paradox:", sanitize.Text(text))
+		return
+	}
+	b, _ := json.Marshal(map[string]any{"error": map[string]any{"exit": code, "message": text}}) // It cannot fail.
+	fmt.Fprintf(a.err, "%s\n", b)
+}

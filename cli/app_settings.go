@@ -1,0 +1,122 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/alecthomas/kong"
+
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+)
+
+// settingFlags are the flags of all settings. A flag with the tag setting is a second name of one.
+type settingFlags struct {
+	Settings config.Config `embed:""`
+
+	Bootstrap []string `setting:"p2p.bootstrap" help:"Short for --p2p-bootstrap." placeholder:"MULTIADDR"`
+
+	AutoTLS bool `setting:"p2p.autotls" name:"p2p-auto-tls" negatable:"" help:"Another spelling of --p2p-autotls."`
+}
+
+// flagValues returns the settings on the command line, by their keys.
+func flagValues(k *kong.Context) (map[string]any, error) {
+	keys := map[string]string{}
+	for _, f := range config.Fields() {
+		keys[f.Flag] = f.Key
+	}
+
+	// The other commands read a network file from the disk, and their --hash is not this home's.
+	joins := slices.ContainsFunc(k.Flags(), func(f *kong.Flag) bool { return f.PlaceHolder == "FILE|URL" })
+	if !joins {
+		delete(keys, "--hash")
+	}
+
+	set, by := map[string]any{}, map[string]string{}
+	for _, p := range k.Path {
+		if p.Flag == nil || p.Resolved {
+			continue
+		}
+		key := cmp.Or(p.Flag.Tag.Get("setting"), keys["--"+p.Flag.Name])
+		if key == "" {
+			continue
+		}
+		if first := cmp.Or(by[key], p.Flag.Name); first != p.Flag.Name {
+			return nil, badInput("--%s and --%s are the same setting; use one", first, p.Flag.Name)
+		}
+		set[key], by[key] = p.Flag.Target.Interface(), p.Flag.Name
+	}
+
+	if value, _ := set["network"].(string); config.IsURL(value) && !joins {
+		return nil, badInput("--network: this command reads a file; " +
+			"`paradox init --network URL --hash HASH` fetches one into a home")
+	}
+	return set, nil
+}
+
+// parseRun parses the command line of a node without running it. It returns the flags of run, and
+// the settings among them.
+func parseRun(args []string) (*runCmd, map[string]any, error) {
+	var c cli
+	exits := false
+	parser, err := newParser(&c, append(onlyNamed(args),
+		kong.Writers(io.Discard, io.Discard), kong.Bind(&app{out: io.Discard}), kong.Exit(func(int) { exits = true }))...)
+	if err != nil {
+		return nil, nil, err
+	}
+
+	parsed, err := parser.Parse(args)
+	if err != nil {
+		return nil, nil, err
+	}
+	if exits || parsed.Command() != "run" {
+		return nil, nil, errors.New("this does not run a node; write run --init")
+	}
+
+	set, err := flagValues(parsed)
+	return &c.Run, set, err
+}
+
+// testnetSlot is the slot in which the flags of a testnet count.
+const testnetSlot = 40 * time.Millisecond
+
+// A delayFlag is a length of time with its unit, or a bare number of slots.
+type delayFlag struct {
+	time  time.Duration
+	slots uint64
+}
+
+// UnmarshalText implements encoding.TextUnmarshaler.
+func (d *delayFlag) UnmarshalText(text []byte) error {
+	if length, err := time.ParseDuration(string(text)); err == nil {
+		*d = delayFlag{time: length}
+		return nil
+	}
+
+	slots, err := strconv.ParseUint(string(text), 10, 64)
+	switch {
+	case err != nil:
+		return fmt.Errorf(notADuration, text)
+	case slots < network.MinSlots || slots > network.MaxSlots:
+		return fmt.Errorf("a number without a unit is %d to %d slots; for seconds, write %ds",
+			network.MinSlots, network.MaxSlots, slots)
+	}
+	*d = delayFlag{slots: slots}
+	return nil
+}
+
+// duration returns the delay for slots of that length. It prints what a number of slots comes to,
+// because its author may have meant seconds.
+func (d delayFlag) duration(a *app, flag string, slot time.Duration) time.Duration {
+	if d.slots == 0 {
+		return d.time
+	}
+	seconds := network.SlotSeconds(d.slots, slot)
+	a.note("%s: %d slots of %s are %s\n", flag, d.slots, slot, formatDelay(seconds))
+	return time.Duration(seconds) * time.Second
+}

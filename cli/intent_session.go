@@ -1,0 +1,111 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+type sessionOpenCmd struct {
+	Whose     string   `arg:"" name:"session-key" help:"The address of the key that may spend."`
+	Volume    string   `arg:"" help:"The spending limit, fees included, in the mint's own unit."`
+	Mint      string   `arg:"" help:"The mint's symbol or key."`
+	Action    []string `required:"" help:"Allow pay, buy or cancel; repeat for several." placeholder:"ACTION"`
+	signFlags `embed:""`
+}
+
+func (sessionOpenCmd) Help() string {
+	return `From the next height on the key signs for the wallet: paradox intent pay … --from WALLET --key FILE. It can never withdraw, offer,
+issue or open sessions, and spends no more than the volume until the session expires (--life) or is revoked.`
+}
+
+func (s sessionOpenCmd) Run(ctx context.Context, a *app) error {
+	return s.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
+		key, err := k.payee(s.Whose)
+		if err != nil {
+			return nil, fmt.Errorf("the session key: %w", err)
+		}
+		f, err := k.frameWithNonce(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return f.Session(k.net, key, s.Volume, s.Mint, s.Action)
+	})
+}
+
+type sessionRevokeCmd struct {
+	Whose     string `arg:"" name:"session-key" help:"The session key's address."`
+	signFlags `embed:""`
+}
+
+func (s sessionRevokeCmd) Run(ctx context.Context, a *app) error {
+	return s.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
+		key, err := k.named(s.Whose)
+		if err != nil {
+			return nil, fmt.Errorf("the session key: %w", err)
+		}
+		f, err := k.frameWithNonce(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return f.Revoke(k.net, key.String())
+	})
+}
+
+type sessionListCmd struct {
+	Address   string `arg:"" optional:"" help:"The wallet's address; default: your own."`
+	nodeFlags `embed:""`
+	keyFlags  `embed:""`
+	Network   string `help:"The network file; default: network.json in the home." placeholder:"FILE"`
+}
+
+func (s sessionListCmd) Run(ctx context.Context, a *app) error {
+	k, err := submitFlags{nodeAddress: s.nodeAddress}.open(a, false)
+	if err != nil {
+		return err
+	}
+	defer k.close()
+	who, err := s.address(ctx, a, k.config, s.Address)
+	if err != nil {
+		return err
+	}
+
+	w, err := k.node.Wallet(ctx, who)
+	if err != nil {
+		return k.explainUnreachable(err)
+	}
+
+	list := append([]client.Session{}, w.Sessions...)
+	return a.print(map[string]any{"wallet": who, "sessions": list, "height": w.Height}, func(out io.Writer) {
+		if len(list) == 0 {
+			fmt.Fprintf(out, "%s has no sessions\n", who)
+			return
+		}
+
+		tw := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+		fmt.Fprintln(tw, "key\tused\tof\tmay\tuntil")
+		for _, x := range list {
+			m, err := draft.Mint(k.net, x.Mint.String())
+			if err != nil {
+				m = intent.Mint{Symbol: x.Symbol}
+			}
+
+			var may []string
+			for _, action := range x.Actions {
+				may = append(may, string(action))
+			}
+
+			until := time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04:05")
+			fmt.Fprintf(tw, "%s\t%s\t%s\t%s\t%s\n", x.Key, formatAmount(x.Used, m), formatAmount(x.MaxVolume, m), strings.Join(may, " "), until)
+		}
+
+		tw.Flush()
+	})
+}

@@ -1,0 +1,250 @@
+package cli
+
+import (
+	"context"
+	"fmt"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/addressbook"
+)
+
+type intentPayCmd struct {
+	Amount    string `arg:"" help:"The amount in the mint's own unit, such as 1.5."`
+	Mint      string `arg:"" help:"The mint's symbol or key."`
+	To        string `arg:"" help:"The recipient: a wallet's key, or a contact."`
+	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
+	signFlags `embed:""`
+}
+
+func (intentPayCmd) Help() string {
+	return `The text that is shown is what is signed, byte by byte. The network's fee comes on top. A payment that is not
+covered waits until it is, or until it expires.`
+}
+
+func (p intentPayCmd) Run(ctx context.Context, a *app) error {
+	return p.signAndSubmit(ctx, a, p.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
+		f, err := k.frameWithNonce(ctx)
+		if err != nil {
+			return nil, err
+		}
+		to, err := k.payee(p.To)
+		if err != nil {
+			return nil, err
+		}
+		return f.Pay(k.net, p.Amount, p.Mint, to)
+	})
+}
+
+type intentAskCmd struct {
+	Item      string `arg:"" help:"What is offered: a name of your own, ISSUER/NAME of another's, or a mint's symbol with --quantity."`
+	Price     string `arg:"" help:"The total price, in the mint's own unit."`
+	Mint      string `arg:"" help:"The symbol or key of the price's mint."`
+	Quantity  string `help:"How much of a mint is offered." placeholder:"AMOUNT"`
+	To        string `help:"The only wallet that may buy." placeholder:"KEY|CONTACT"`
+	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
+	signFlags `embed:""`
+}
+
+func (intentAskCmd) Help() string {
+	return `An ask stays open until it is bought, expires, or is withdrawn with paradox intent cancel. A buyer needs its
+id.`
+}
+
+func (s intentAskCmd) Run(ctx context.Context, a *app) error {
+	if s.Wait != "" {
+		return badInput("an ask settles only when it is bought; paradox intent show ID shows its state")
+	}
+	return s.signAndSubmit(ctx, a, s.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
+		f, err := k.frameWithNonce(ctx)
+		if err != nil {
+			return nil, err
+		}
+		to, err := k.payee(s.To)
+		if err != nil {
+			return nil, err
+		}
+
+		book, err := addressbook.Read(k.config.Home)
+		if err != nil {
+			return nil, err
+		}
+		return f.Ask(k.net, book.Item(s.Item), s.Quantity, s.Price, s.Mint, to)
+	})
+}
+
+type intentBuyCmd struct {
+	Ask       string `arg:"" help:"The ask's id: bafkrei…"`
+	Price     string `help:"The ask's price, with --offline." placeholder:"AMOUNT"`
+	Mint      string `help:"The mint of that price, with --offline." placeholder:"SYMBOL"`
+	signFlags `embed:""`
+}
+
+func (intentBuyCmd) Help() string {
+	return `The ask's price is read from the ask itself, which the node shows and this command checks against its id and
+signature.`
+}
+
+func (b intentBuyCmd) Run(ctx context.Context, a *app) error {
+	id, err := intent.ParseID(b.Ask)
+	if err != nil {
+		return errInput.Wrap(err)
+	}
+	if b.Offline != (b.Price != "" && b.Mint != "") {
+		return badInput("--price and --mint go with --offline; otherwise they are read from the ask")
+	}
+
+	return b.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
+		f, err := k.frameWithNonce(ctx)
+		if err != nil {
+			return nil, err
+		}
+
+		if b.Offline {
+			mint, price, err := draft.Price(k.net, b.Price, b.Mint)
+			if err != nil {
+				return nil, err
+			}
+
+			return f.Buy(k.net, id, mint, price)
+		}
+
+		ask, err := k.fetchIntent(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+
+		if err := checkBuyable(ask, id, f.From); err != nil {
+			return nil, err
+		}
+
+		return f.Buy(k.net, id, *ask.Mint, ask.Amount)
+	})
+}
+
+// checkBuyable rejects, before anything is signed, what every node would refuse.
+func checkBuyable(ask *intent.Signed, id intent.ID, buyer intent.Key) error {
+	switch {
+	case ask.Kind != intent.Ask:
+		return badInput("%s is a %s, and only an ask can be bought", id, ask.Kind)
+	case ask.From == buyer:
+		return badInput("%s is %s's own ask; paradox intent cancel withdraws it", id, buyer)
+	case ask.To != nil && *ask.To != buyer:
+		return badInput("%s is for %s alone", id, *ask.To)
+	}
+	return nil
+}
+
+// fetchIntent asks the node for an intent and verifies its id and signature.
+func (k *intentSubmitter) fetchIntent(ctx context.Context, id intent.ID) (*intent.Signed, error) {
+	s, err := k.node.Intent(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	return k.verifyIntent(s, id)
+}
+
+// verifyIntent returns the intent of a status after checking that it is the requested one.
+func (k *intentSubmitter) verifyIntent(s *client.IntentStatus, id intent.ID) (*intent.Signed, error) {
+	i, err := k.parseSigned(s.Intent)
+	if err != nil {
+		return nil, fmt.Errorf("intent %[2]s from %[1]s: %[3]w", k.node.Address(), id, err)
+	}
+	if got, err := i.ID(k.net); err != nil || got != id {
+		return nil, fmt.Errorf("%w: %s answered with another intent than %s", errMismatch, k.node.Address(), id)
+	}
+	return i, nil
+}
+
+type intentCancelCmd struct {
+	ID        string `arg:"" optional:"" help:"The intent's id, unless --nonce is given."`
+	signFlags `embed:""`
+}
+
+func (intentCancelCmd) Help() string {
+	return `A cancel uses the nonce of the intent that it withdraws, and so replaces it until it is in a batch. It is
+signed by the same key.`
+}
+
+func (c intentCancelCmd) Run(ctx context.Context, a *app) error {
+	if (c.ID == "") == (c.Nonce == 0) {
+		return badInput("give either the intent's id or --nonce")
+	}
+
+	return c.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
+		nonce := c.Nonce
+		if c.ID != "" {
+			id, err := intent.ParseID(c.ID)
+			if err != nil {
+				return nil, errInput.Wrap(err)
+			}
+
+			s, err := k.node.Intent(ctx, id)
+			if err != nil {
+				return nil, err
+			}
+
+			old, err := k.verifyIntent(s, id)
+			if err != nil {
+				return nil, err
+			}
+
+			if err := k.checkCancellable(s, id); err != nil {
+				return nil, err
+			}
+			if old.From != k.frame.From || old.SigningKey() != k.frame.Signer {
+				return nil, wrongCanceller(id, old)
+			}
+
+			nonce = old.Nonce
+		}
+
+		return k.frame.Cancel(k.net, nonce)
+	})
+}
+
+// wrongCanceller returns the error for a cancel by another key than the one that signed the intent.
+func wrongCanceller(id intent.ID, old *intent.Signed) error {
+	remedy := "cancel it with that key (--key, --from)"
+	if old.Signer != nil {
+		remedy += ", or end its session with the wallet's key: paradox session revoke " + old.Signer.String()
+	}
+	return badInput("%s was signed by %s for %s; %s", id, old.SigningKey(), old.From, remedy)
+}
+
+// checkCancellable rejects the cancellation of an intent that has ended. It warns if the intent is decided: only if the chain
+// undoes that height does the intent become pending again, and only then does the cancel take effect.
+func (k *intentSubmitter) checkCancellable(s *client.IntentStatus, id intent.ID) error {
+	switch s.State {
+	case client.Settled, client.Dropped:
+		return fmt.Errorf("%w: %s is %s: there is nothing left to withdraw; see paradox intent show %s", errRefused, id, s.State, id)
+	case client.Accepted:
+		k.a.note("%s is accepted: the committee has decided it, and this cancel counts only if the chain undoes that height.\n\n", id)
+	}
+	return nil
+}
+
+type intentIssueCmd struct {
+	Name      string `arg:"" help:"A name that none of your items has: 1 to 64 of a-z A-Z 0-9 - _ ."`
+	To        string `help:"The first owner; default: you." placeholder:"KEY|CONTACT"`
+	signFlags `embed:""`
+}
+
+func (intentIssueCmd) Help() string {
+	return `An item lives in the network, not on chain. It can be offered (paradox intent ask) from the next height on.`
+}
+
+func (i intentIssueCmd) Run(ctx context.Context, a *app) error {
+	return i.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
+		f, err := k.frameWithNonce(ctx)
+		if err != nil {
+			return nil, err
+		}
+		to, err := k.payee(i.To)
+		if err != nil {
+			return nil, err
+		}
+		return f.Issue(k.net, i.Name, to)
+	})
+}

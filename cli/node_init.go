@@ -1,0 +1,177 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+
+	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/clusters"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/setup"
+)
+
+type initCmd struct {
+	Home    string `help:"Directory to create; default: ~/.paradox." placeholder:"DIR"`
+	Network string `help:"The network to join: a node's address, or its file's address or path." placeholder:"FILE|URL"`
+	Hash    string `help:"The hash that the network file must have, from a source that you trust." placeholder:"HASH"`
+	Yes     bool   `short:"y" help:"Accept a fetched file without --hash and without asking."`
+
+	Bootstrap []string `setting:"p2p.bootstrap" help:"Peers to dial besides the file's." placeholder:"MULTIADDR"`
+
+	RPC []string `name:"rpc" aliases:"chain-rpc" setting:"chain.rpc" help:"Solana RPC endpoints." placeholder:"URL"`
+}
+
+func (initCmd) Help() string {
+	return `Without --hash, a fetched file is shown with its hash and needs your confirmation. The hash does not cover
+the file's RPC endpoints; --rpc replaces them. A --bootstrap address ends in /p2p/ID, or is /dnsaddr/DOMAIN.`
+}
+
+// initAnswer is what init prints.
+type initAnswer struct {
+	*setup.Home
+
+	// NeedsRPC says why the node cannot start before chain.rpc is set. It is empty if it can.
+	NeedsRPC string `json:"needs_rpc,omitempty"`
+}
+
+func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	f, err := i.file(ctx, a, &c.Config)
+	if err != nil {
+		return err
+	}
+
+	// A local file's own endpoints are not asked, so that a home can be made offline.
+	fetched := config.IsURL(c.Network)
+	_, needs := c.Endpoints(f)
+	if fetched || len(i.RPC) > 0 {
+		needs = setup.CheckEndpoints(ctx, &c.Config, f)
+	}
+	if ctx.Err() != nil {
+		return errInterrupted
+	}
+	if len(i.RPC) > 0 && errors.Is(needs, chainrpc.ErrWrongCluster) {
+		return fmt.Errorf("--rpc: %w; give an endpoint of %s", needs, clusters.Describe(f.Cluster))
+	}
+
+	settings := map[string][]string{"chain.rpc": i.RPC}
+	if fetched {
+		settings["network"], settings["hash"] = []string{c.Network}, []string{f.Hash().String()}
+	}
+	c.Network = "" // it named the source, and the node reads the copy
+	home, err := setup.Init(&c.Config, f.JSON(), i.Bootstrap)
+	if err != nil {
+		return err
+	}
+	if err := setup.Remember(c.Home, settings); err != nil {
+		return err
+	}
+
+	answer := initAnswer{Home: home}
+	if needs != nil {
+		answer.NeedsRPC = needs.Error()
+	}
+	return a.print(answer, func(w io.Writer) {
+		printHome(w, home, c.Hash != "")
+		if fetched && needs == nil && len(c.Chain.RPC) == 0 {
+			printFetchedEndpoints(w, f)
+		}
+		printNextSteps(w, &c.Config, f, needs)
+	})
+}
+
+// file returns the network file that the settings name.
+func (i initCmd) file(ctx context.Context, a *app, c *config.Config) (*network.File, error) {
+	if c.Network == "" {
+		return nil, badInput("--network is missing: give the address of a node, or a network file")
+	}
+
+	if config.IsURL(c.Network) {
+		f, err := setup.Fetch(ctx, c)
+		if err != nil || c.Hash != "" || i.Yes {
+			return f, err
+		}
+		return f, a.acceptNetwork(ctx, f)
+	}
+
+	b, err := os.ReadFile(c.Network)
+	if err != nil {
+		return nil, badInput("--network: %w; an address begins with http:// or https://", err)
+	}
+	f, err := network.Parse(b)
+	if err != nil {
+		return nil, errInput.Wrap(err)
+	}
+	return f, nil
+}
+
+// acceptNetwork shows the hash of a fetched network file and asks whether it is the right one.
+func (a *app) acceptNetwork(ctx context.Context, f *network.File) error {
+	if a.readSecret == nil {
+		return badInput("the address serves the network %s with the hash %s, and there is %w; "+
+			"compare the hash with one from a source that you trust, and pass it as --hash (PARADOX_HASH)",
+			f.Name, f.Hash(), errTerminal)
+	}
+
+	return a.confirm(ctx, false, func(w io.Writer) {
+		fmt.Fprintf(w, "network  %s, founded by %s\nhash     %s\n", f.Name, count(len(f.Members), "member"), f.Hash())
+		fmt.Fprintln(w, "Anyone can found a network of that name. Compare the hash with one from a source that you trust.")
+	})
+}
+
+func printHome(w io.Writer, home *setup.Home, hashChecked bool) {
+	fmt.Fprintf(w, "%s is a home for %s (%s)\n", home.Dir, home.Network, home.Hash)
+	switch {
+	case hashChecked && home.Signed > 0:
+		fmt.Fprintf(w, "%s signed the network file, and it has the hash that you gave.\n", signedBy(home.Members))
+	case hashChecked:
+		fmt.Fprintln(w, "The network file has the hash that you gave.")
+	case home.Signed > 0:
+		fmt.Fprintf(w, "%s signed the network file. Compare the hash with what others told you all the same: "+
+			"anyone can found a network.\n", signedBy(home.Members))
+	default:
+		fmt.Fprintln(w, "No founder has signed the network file: the hash is all that tells it from another. "+
+			"Compare it with what others told you.")
+	}
+
+	fmt.Fprintf(w, "\nmember key  %s\nVRF key     %s\npeer        %s\nfee payer   %s\n\n",
+		home.Public.Member, home.VRF, home.Peer, home.FeePayer)
+}
+
+func printFetchedEndpoints(w io.Writer, f *network.File) {
+	var shown []string
+	for _, endpoint := range f.RPC {
+		shown = append(shown, config.RedactURL(endpoint))
+	}
+	fmt.Fprintf(w, "The node reads Solana at %s. The hash does not cover that choice: set chain.rpc to make your own.\n",
+		strings.Join(shown, ", "))
+}
+
+// printNextSteps says what the node of a new home lacks, and how to start it.
+func printNextSteps(w io.Writer, c *config.Config, f *network.File, needsRPC error) {
+	if len(f.Bootstrap)+len(c.P2P.Bootstrap) == 0 {
+		fmt.Fprintf(w, "The node knows no peer. Ask an operator for an address (`paradox peers` prints them):\n"+
+			"  paradox config set --home %s p2p.bootstrap MULTIADDR\n", c.Home)
+	}
+
+	if needsRPC != nil {
+		if !is[*config.Error](needsRPC) {
+			fmt.Fprintf(w, "%s.\n", errorText(needsRPC))
+		}
+		fmt.Fprintf(w, "Before it can start, the node needs an RPC endpoint of %s:\n"+
+			"  paradox config set --home %s chain.rpc URL\n", clusters.Describe(f.Cluster), c.Home)
+	}
+
+	fmt.Fprintf(w, "Back up %s. Next: paradox run --home %s\n", c.KeyDir(), c.Home)
+}
+
+func signedBy(founders int) string {
+	if founders == 1 {
+		return "The only founder has"
+	}
+	return "All " + count(founders, "founder") + " have"
+}

@@ -1,0 +1,174 @@
+package cli
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/keys"
+	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/node/setup"
+)
+
+type moveCmd struct {
+	Out moveOutCmd `cmd:"" help:"Stop a node's voting, and write its keys and state to a file."`
+	In  moveInCmd  `cmd:"" help:"Import the keys and state of such a file into a new home."`
+}
+
+type moveOutCmd struct {
+	Home           string        `help:"The node's home; the node may run if admin.listen is set." placeholder:"DIR"`
+	File           string        `arg:"" help:"The file to write, which must not exist; - for standard output."`
+	PassphraseFile string        `help:"File with the keys' passphrase; default: ask at the terminal." placeholder:"FILE"`
+	Seal           string        `help:"File with the output's passphrase; default: ask." placeholder:"FILE"`
+	Yes            bool          `short:"y" help:"Do not ask for confirmation."`
+	Timeout        time.Duration `default:"30m" help:"Time limit for the command."`
+}
+
+func (moveOutCmd) Help() string {
+	return `The node of this home never votes again, also after a restart: the key cannot contradict itself in the new home, whatever becomes of the
+old one. It continues to follow and to serve until it is stopped. If the command fails, run it again.`
+}
+
+func (m moveOutCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	f, err := setup.LoadNetwork(&c.Config)
+	if err != nil {
+		return err
+	}
+	if entries, err := os.ReadDir(c.KeyDir()); err != nil || len(entries) == 0 {
+		return fmt.Errorf("%s: %w; --home names another home", c.KeyDir(), keys.ErrMissing)
+	}
+
+	pass, err := a.newPassphrase(ctx, "--seal", m.Seal)
+	if err != nil {
+		return err
+	}
+	if err := a.confirm(ctx, m.Yes, func(w io.Writer) {
+		fmt.Fprintf(w, "The node of %s never votes again. Its keys vote from the home that takes in the file.\n", c.Home)
+	}); err != nil {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, m.Timeout)
+	defer cancel()
+	sealing := move.Sealing{Ask: a.passphrase(ctx, c.PassphraseFile), Passphrase: pass, Work: a.sealWork}
+	if m.File == "-" {
+		return move.Out(ctx, &c.Config, f, sealing, a.out)
+	}
+	out, err := newFile(m.File, 0o600)
+	if err != nil {
+		return err
+	}
+	if err := finishFile(out, errors.Join(move.Out(ctx, &c.Config, f, sealing, out), out.Sync())); err != nil {
+		return err
+	}
+
+	return a.print(map[string]string{"file": m.File}, func(w io.Writer) {
+		fmt.Fprintf(w, "%s has the keys and the state. Stop this node, and run `paradox move in` in the new home.\n", m.File)
+	})
+}
+
+type moveInCmd struct {
+	Home           string `help:"The new home, which must have no keys." placeholder:"DIR"`
+	File           string `arg:"" help:"The output of move out; - for standard input, optionally after the passphrase."`
+	PassphraseFile string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
+}
+
+func (moveInCmd) Help() string {
+	return `Take a file into one home only, and only once: its vote log lacks what the key signs later. The node
+is silent until a height has settled that began after its start, or the other members need its vote.
+A node that waits for its keys (paradox run --await-keys) starts by itself.`
+}
+
+func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	f, err := setup.LoadNetwork(&c.Config)
+	if err != nil {
+		return err
+	}
+
+	var in io.Reader
+	pass := a.passphrase(ctx, m.PassphraseFile)
+	if m.File == "-" {
+		if in, pass, err = withPassphrase(&stallingReader{ctx: ctx, in: a.in}, pass); err != nil {
+			return errInput.Wrap(err)
+		}
+	} else {
+		file, err := os.Open(m.File)
+		if err != nil {
+			return errInput.Wrap(err)
+		}
+		defer file.Close()
+		in = file
+	}
+
+	k, info, err := move.In(&c.Config, f, in, pass)
+	if err != nil {
+		return err
+	}
+	p, err := k.Public()
+	if err != nil {
+		return err
+	}
+
+	return a.print(map[string]any{"keys": p, "state": info}, func(w io.Writer) {
+		fmt.Fprintf(w, "The keys of %s are in %s", p.Member, c.Home)
+		if info != nil {
+			fmt.Fprintf(w, ", with the state of height %d", info.Height)
+		}
+		fmt.Fprintln(w, ".\nThe node is silent until a height has settled, or the other members need its vote.")
+	})
+}
+
+// withPassphrase takes the first line of standard input for the passphrase unless the file begins with it: a shell into a container has one
+// stream for both.
+func withPassphrase(in io.Reader, pass keys.Passphrase) (io.Reader, keys.Passphrase, error) {
+	const header = "-----BEGIN "
+	buffered := bufio.NewReader(in)
+	if begin, err := buffered.Peek(len(header)); err != nil || string(begin) == header {
+		return buffered, pass, err
+	}
+	line, err := buffered.ReadString('\n')
+	if err != nil {
+		return nil, nil, fmt.Errorf("reading the passphrase: %w", err)
+	}
+	return buffered, func(string) (string, error) { return strings.TrimRight(line, "\r\n"), nil }, nil
+}
+
+// maxStall is how long a stream that has begun may stay silent. A provider's shell never closes
+// standard input, so a transfer that broke off would otherwise keep the database locked forever.
+const maxStall = 2 * time.Minute
+
+// errStalled means that a stream stopped before its end.
+var errStalled = errors.New("standard input stopped in the middle of the file; send it again")
+
+// A stallingReader fails when its input has begun and then delivers nothing for maxStall.
+type stallingReader struct {
+	ctx     context.Context
+	in      io.Reader
+	begun   bool
+	stalled bool // The abandoned read still owns the input, so no further read may start.
+}
+
+func (r *stallingReader) Read(p []byte) (int, error) {
+	if r.stalled {
+		return 0, errStalled
+	}
+	if !r.begun {
+		r.begun = true
+		return r.in.Read(p)
+	}
+
+	ctx, cancel := context.WithTimeout(r.ctx, maxStall)
+	defer cancel()
+	n, err := interruptibleReader{ctx, r.in}.Read(p)
+	if r.stalled = errors.Is(err, errInterrupted) && r.ctx.Err() == nil; r.stalled {
+		return n, errStalled
+	}
+
+	return n, err
+}

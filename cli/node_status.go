@@ -1,0 +1,230 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/dustin/go-humanize"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+type statusCmd struct {
+	nodeFlags `embed:""`
+	With      string        `help:"Another node's address: also compare the two nodes' states." placeholder:"URL"`
+	Wait      time.Duration `default:"30s" help:"With --with: how long to wait for both to settle the same height."`
+}
+
+func (s statusCmd) Run(ctx context.Context, a *app) error {
+	c, err := s.connect(a)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	st, err := c.Status(ctx)
+	if err != nil {
+		return s.explainUnreachable(err)
+	}
+
+	alone, err := isIsolated(ctx, c, st)
+	if err != nil {
+		return s.explainUnreachable(err)
+	}
+
+	view := struct {
+		*client.Status
+		Agreement *stateComparison `json:"agreement,omitempty"`
+	}{Status: st}
+
+	var differs error
+	if s.With != "" {
+		view.Agreement, differs = s.compare(ctx, c)
+	}
+
+	a.links.Add(c.Address(), c.Address())
+	synced, problem := verdict(c.Address(), st, alone, stuckRound(ctx, c))
+	err = a.print(view, func(w io.Writer) {
+		fmt.Fprintf(w, "paradox %s on %s, %s\n", st.Version, st.Network, synced)
+		fmt.Fprintf(w, "height        %d (view %d, leader %s)\n", st.Height, st.View, cmp.Or(st.LeaderName, st.Leader, "none yet"))
+		fmt.Fprintf(w, "settled       %d, %s, seen %s\n", st.Chain.Height, count(st.Chain.Events, "vault event"), formatMoment(st.Chain.Time))
+		printKept(w, st.History)
+
+		if st.Settling != nil {
+			fmt.Fprintf(w, "settling      %s\n", settlingText(st.Settling))
+		}
+		fmt.Fprintf(w, "pool          %s\n", count(st.Pool, "intent"))
+		fmt.Fprintf(w, "peers         %d\n", st.Peers)
+		fmt.Fprintf(w, "this node     %s\n", role(st))
+		printChanges(w, st.Changes, st.Member != "")
+		printSuccessor(w, st.Successor)
+
+		fmt.Fprintf(w, "state digest  %s\n", st.StateDigest)
+		fmt.Fprintf(w, "status page   %s\n", c.Address())
+		if v := view.Agreement; v != nil {
+			fmt.Fprintf(w, "agrees with   %s on the state at height %d: %s\n", v.With, v.Height, v.Digest)
+		}
+	})
+
+	switch {
+	case err != nil:
+		return err
+	case differs != nil:
+		return differs
+	}
+	return problem
+}
+
+// printSuccessor tells of the network to which wallets should move, if one is announced.
+func printSuccessor(w io.Writer, s *client.Successor) {
+	if s != nil {
+		fmt.Fprintf(w, "successor     %s, %s: wallets should move from %s on; paradox wallet move takes one there\n", sanitize.Line(s.Name), s.Hash, formatMoment(s.Since))
+	}
+}
+
+// verdict returns what the first line says of a node at an address, and the error with which the command ends, if something is wrong.
+func verdict(at string, st *client.Status, alone bool, stuck *client.Check) (synced string, problem error) {
+	switch {
+	case alone:
+		synced = "alone: in step with the vault, but without peers"
+		if !st.Synced {
+			synced = "catching up"
+		}
+
+		return synced, fmt.Errorf("%w: %s has no peers; paradox doctor dials each bootstrap address and names the problem", errUnhealthy, at)
+	case !st.Synced:
+		return "catching up", fmt.Errorf("%w: %s is not in step with the network; paradox health has the reason", errUnhealthy, at)
+	case st.Member != "" && st.Quorum != nil && !*st.Quorum:
+		return "in step with the vault, but without a quorum in sight: nothing can be decided",
+			fmt.Errorf("%w: %s is connected to too few members to decide anything; paradox health names the addresses that do not answer", errUnhealthy, at)
+	case stuck != nil:
+		return "in step with the vault, but nothing is being decided", fmt.Errorf("%w: %s. %s", errUnhealthy, stuck.Detail, stuck.Remedy)
+	}
+	return "in step with the network", nil
+}
+
+// stuckRound returns the health check that reports that nothing is being decided, or nil. Connections do not show it, since members that hang
+// keep them.
+func stuckRound(ctx context.Context, c *client.Client) *client.Check {
+	h, err := c.Health(ctx)
+	if err != nil {
+		return nil // the node has answered for its status, which counts
+	}
+	if i := slices.IndexFunc(h.Checks, func(k client.Check) bool { return k.Name == "rounds" && k.Status == client.Unhealthy }); i >= 0 {
+		return &h.Checks[i]
+	}
+	return nil
+}
+
+// isIsolated reports whether a node lacks peers although its network has others: a network of one member needs none.
+func isIsolated(ctx context.Context, c *client.Client, st *client.Status) (bool, error) {
+	if st.Peers > 0 {
+		return false, nil
+	}
+	n, err := c.Network(ctx)
+	if err != nil {
+		return false, err
+	}
+	return len(n.Members) > 1 || st.Member == "", nil
+}
+
+// role describes the node's part in the committee.
+func role(st *client.Status) string {
+	text := string(st.Voting)
+	if st.Member != "" {
+		text = st.Member + ", " + text
+	}
+	if st.Why != "" {
+		text += ": " + st.Why
+	}
+	return text
+}
+
+// settlingText tells what landing settlements costs a member and earns it.
+func settlingText(s *client.StatusSettling) string {
+	text := formatSOL(s.Lamports) + " left"
+	if s.Lasts > 0 {
+		text += ", enough for " + formatDelay(uint64(s.Lasts)/3600*3600)
+	}
+	text += fmt.Sprintf("; since %s spent %s", formatMoment(s.Since), formatSOL(s.Spent))
+
+	for i, e := range s.Earned {
+		word := " and"
+		if i == 0 {
+			word = ", earned"
+		}
+		amount := sanitize.Line(e.Amount)
+		if n, err := strconv.ParseUint(e.Amount, 10, 64); err == nil {
+			amount = formatAmount(n, intent.Mint{Symbol: sanitize.Line(e.Symbol), Decimals: e.Decimals})
+		}
+		text += word + " " + amount
+	}
+	return text
+}
+
+// printKept prints the heights that a node keeps, and its newest snapshot on IPFS.
+func printKept(w io.Writer, h client.StatusHistory) {
+	if h.First > 0 {
+		fmt.Fprintf(w, "history       from height %d on, %s used, bound: %s\n", h.First, humanize.IBytes(h.Used), h.Limits)
+	}
+	if id, err := ledger.ParseCID(h.Snapshot); err == nil {
+		fmt.Fprintf(w, "snapshot      of height %d: %s\n", h.SnapshotHeight, id)
+	}
+}
+
+// compareEvery is how often two nodes are asked until they have settled the same height.
+const compareEvery = 250 * time.Millisecond
+
+// stateComparison is the result of comparing two nodes at the same height.
+type stateComparison struct {
+	With   string `json:"with"`
+	Height uint64 `json:"height"` // settled by both
+	Digest string `json:"state_digest"`
+}
+
+// compare asks two nodes until both report the same state at the same height. A difference may be
+// temporary, since a node learns of a settlement before it has merged it; only a lasting one
+// counts.
+func (s statusCmd) compare(ctx context.Context, mine *client.Client) (*stateComparison, error) {
+	other, err := client.New(s.With)
+	if err != nil {
+		return nil, badInput("--with: %w", err)
+	}
+	defer other.Close()
+	ctx, cancel := context.WithTimeout(ctx, s.Wait)
+	defer cancel()
+	tick := time.NewTicker(compareEvery)
+	defer tick.Stop()
+	for {
+		x, err := mine.Status(ctx)
+		if err != nil {
+			return nil, s.explainUnreachable(err)
+		}
+
+		y, err := other.Status(ctx)
+		if err != nil {
+			return nil, fmt.Errorf("--with: %w", err)
+		}
+		if x.Network != y.Network {
+			return nil, badInput("--with: %s is on %s, not on %s", other.Address(), y.Network, x.Network)
+		}
+		if x.Synced && y.Synced && x.Chain.Height == y.Chain.Height && x.StateDigest == y.StateDigest {
+			return &stateComparison{other.Address(), x.Chain.Height, x.StateDigest}, nil
+		}
+
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return nil, fmt.Errorf("%w: after %s this node is at height %d with the state %s, and %s at height %d with %s; "+
+				"paradox health of both has the reason", errMismatch, s.Wait,
+				x.Chain.Height, x.StateDigest, other.Address(), y.Chain.Height, y.StateDigest)
+		}
+	}
+}

@@ -1,0 +1,200 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/audit"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/setup"
+)
+
+type batchCmd struct {
+	Show   batchShowCmd   `cmd:"" help:"Print a batch as JSON."`
+	Export batchExportCmd `cmd:"" help:"Write a batch with its bundles as a CAR file."`
+	Verify batchVerifyCmd `cmd:"" help:"Re-execute the network's history up to a batch, without trusting any node, and compare."`
+}
+
+// batchCID checks the argument before a node is asked.
+func batchCID(text string) (ledger.CID, error) {
+	c, err := ledger.ParseCID(text)
+	if err != nil {
+		return "", badInput("%q is not the CID of a batch, which begins with bafyrei; "+
+			"the node's page of a round has it, and so has /api/rounds/HEIGHT", text)
+	}
+	return c, nil
+}
+
+type batchShowCmd struct {
+	nodeFlags `embed:""`
+	CID       string `arg:"" help:"The batch's CID."`
+}
+
+func (b batchShowCmd) Run(ctx context.Context, a *app) error {
+	if _, err := batchCID(b.CID); err != nil {
+		return err
+	}
+	c, err := b.connect(a)
+	if err != nil {
+		return err
+	}
+
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(ctx, b.Timeout) // the client bounds requests, and not what it streams
+	defer cancel()
+	r, err := c.Batch(ctx, b.CID, false)
+	if err != nil {
+		return b.explainUnreachable(err)
+	}
+	_, err = io.Copy(a.out, r)
+	return errors.Join(err, r.Close())
+}
+
+type batchExportCmd struct {
+	nodeFlags `embed:""`
+	CID       string `arg:"" help:"The batch's CID."`
+	Out       string `required:"" short:"o" help:"The CAR file to write; it must not exist." placeholder:"FILE"`
+}
+
+func (b batchExportCmd) Run(ctx context.Context, a *app) error {
+	if _, err := batchCID(b.CID); err != nil {
+		return err
+	}
+
+	c, err := b.connect(a)
+	if err != nil {
+		return err
+	}
+
+	defer c.Close()
+	ctx, cancel := context.WithTimeout(ctx, b.Timeout) // the client bounds requests, and not what it streams
+	defer cancel()
+	r, err := c.Batch(ctx, b.CID, true)
+	if err != nil {
+		return b.explainUnreachable(err)
+	}
+	defer r.Close()
+	f, err := newFile(b.Out, 0o644)
+	if err != nil {
+		return fmt.Errorf("--out: %w", err)
+	}
+
+	n, err := io.Copy(f, r)
+	if err := finishFile(f, err); err != nil {
+		return err
+	}
+
+	return a.print(map[string]any{"cid": b.CID, "file": b.Out, "bytes": n}, func(w io.Writer) {
+		fmt.Fprintf(w, "%s: %s\n", b.Out, count(n, "byte"))
+	})
+}
+
+type batchVerifyCmd struct {
+	CID       string   `arg:"" help:"The batch's CID."`
+	Network   string   `required:"" help:"The network file." placeholder:"FILE"`
+	Bootstrap []string `help:"Peers to ask, besides those of the network file." placeholder:"MULTIADDR"`
+	RPC       []string `name:"rpc" help:"Solana endpoints to read the vault from, instead of those of the network file." placeholder:"URL"`
+	Gateway   []string `help:"Trustless IPFS gateways to ask for batches that no peer has, such as that of a pinning service." placeholder:"URL"`
+
+	Timeout time.Duration `default:"2m" help:"Time limit for re-executing the next height."`
+}
+
+func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
+	batch, err := batchCID(b.CID)
+	if err != nil {
+		return err
+	}
+
+	if b.Timeout <= 0 {
+		return badInput("--timeout %s: it must be positive", b.Timeout)
+	}
+
+	if err := errors.Join(checkEndpoints(b.RPC), checkGateways(b.Gateway), config.CheckPeers("--bootstrap", b.Bootstrap)); err != nil {
+		return err
+	}
+	file, err := os.ReadFile(b.Network)
+	if err != nil {
+		return fmt.Errorf("--network: %w", err)
+	}
+
+	log := a.err
+	if a.quiet {
+		log = io.Discard
+	}
+	reexecution := setup.Audit{Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch, Version: a.version, Log: log, Progress: a.printProgress(), Patience: b.Timeout}
+	r, err := reexecution.Run(ctx)
+	switch {
+	case errors.Is(err, audit.ErrNoSuchBatch):
+		return fmt.Errorf("%w: %w", errMismatch, err)
+	case err != nil:
+		return err
+	}
+
+	return a.print(r, func(w io.Writer) {
+		fmt.Fprintf(w, "batch         %s\nheight        %d, re-executed from 1\nheader        %s\n", r.Batch, r.Height, r.HeaderDigest.Hex())
+		fmt.Fprintf(w, "outcome root  %s\nstate digest  %s\n", r.OutcomeRoot.Hex(), r.StateDigest.Hex())
+		fmt.Fprintf(w, "%s, %s, certified by %s: all as computed here\n", count(r.Intents, "intent"), count(r.Changes, "balance change"), count(len(r.Signers), "member"))
+	})
+}
+
+func checkGateways(list []string) error {
+	for _, text := range list {
+		if !isHTTP(text) {
+			return badInput("--gateway: an address does not begin with http:// or https://; give the whole URL")
+		}
+	}
+	return nil
+}
+
+// printProgress returns a function that shows the progress of a re-execution on a terminal, and does nothing elsewhere.
+func (a *app) printProgress() func(uint64) {
+	if !a.tty {
+		return func(uint64) {}
+	}
+	return func(h uint64) { fmt.Fprintf(a.err, "\rheight %d re-executed", h) }
+}
+
+type evidenceCmd struct {
+	nodeFlags `embed:""`
+}
+
+// Run lists what the node keeps; that there is some is an answer, and no failure of the command.
+func (e evidenceCmd) Run(ctx context.Context, a *app) error {
+	c, err := e.connect(a)
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	list, err := c.Evidence(ctx)
+	if err != nil {
+		return e.explainUnreachable(err)
+	}
+	if list == nil {
+		list = []client.Evidence{}
+	}
+
+	return a.print(map[string]any{"evidence": list}, func(w io.Writer) {
+		if len(list) == 0 {
+			fmt.Fprintln(w, "no member contradicted itself, as far as this node knows")
+			return
+		}
+
+		for _, v := range list {
+			fmt.Fprintf(w, "%s at height %d, epoch %d, generation %d:\n",
+				cmp.Or(v.Name, v.Member.String()), v.Height, v.Epoch, v.Generation)
+			for _, x := range v.Votes {
+				fmt.Fprintf(w, "  %-12s view %d  %s\n", x.Kind, x.View, x.Digest)
+			}
+		}
+
+		fmt.Fprintln(w, "Two signed votes that no honest node casts: a key that runs twice, or a traitor. "+
+			"--json has the proofs; paradox network remove votes it out.")
+	})
+}

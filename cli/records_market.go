@@ -1,0 +1,245 @@
+package cli
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/addressbook"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/config"
+)
+
+type asksCmd struct {
+	Item      string `help:"Only this item: ISSUER/NAME." placeholder:"ITEM"`
+	Issuer    string `help:"Only items of this issuer." placeholder:"KEY"`
+	Mint      string `help:"Only prices in this mint: its symbol or key." placeholder:"MINT"`
+	nodeFlags `embed:""`
+}
+
+// maxAsks bounds how many asks one command lists.
+const maxAsks = 1000
+
+// An openAsk is an ask as the command lists it.
+type openAsk struct {
+	ID       intent.ID `json:"id"`
+	Item     string    `json:"item"`
+	Quantity string    `json:"quantity,omitempty"`
+	Price    string    `json:"price"` // base units
+	Mint     string    `json:"mint"`
+	Seller   string    `json:"seller"`
+	Expires  int64     `json:"expires"`
+}
+
+func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
+	book, err := addressbook.Read(loaded.Home)
+	if err != nil {
+		return err
+	}
+
+	if c.Issuer != "" {
+		issuer, err := book.Key(c.Issuer)
+		if err != nil {
+			return fmt.Errorf("--issuer: %w", err)
+		}
+		c.Issuer = issuer.String()
+	}
+	c.Item = book.Item(c.Item)
+
+	node, err := c.connect(a)
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+
+	n, err := node.Network(ctx)
+	if err != nil {
+		return c.explainUnreachable(err)
+	}
+
+	filter := url.Values{"item": {c.Item}, "issuer": {c.Issuer}, "limit": {strconv.Itoa(historyPage)}}
+	if c.Mint != "" {
+		m, err := draft.Mint(&intent.Network{Name: n.Name, Mints: n.Mints}, c.Mint)
+		if err != nil {
+			return fmt.Errorf("--mint: %w", err)
+		}
+		filter.Set("mint", m.Mint.String())
+	}
+
+	list := []openAsk{}
+	for after, more := "", true; more && len(list) < maxAsks; {
+		page, err := node.Asks(ctx, filter, after)
+		if err != nil {
+			return c.explainUnreachable(err)
+		}
+		for i := range page.Asks {
+			list = append(list, newOpenAsk(&page.Asks[i]))
+		}
+		more, after = page.Next != "" && page.Next != after, page.Next
+	}
+	return a.print(list, func(w io.Writer) { asksTable(w, list, n.Mints, book) })
+}
+
+func newOpenAsk(o *client.OpenAsk) openAsk {
+	out := openAsk{ID: o.ID}
+	var f struct {
+		Item, Quantity, Amount, Mint, From string
+		Expires                            int64
+	}
+	if json.Unmarshal(o.Intent, &f) == nil { // without its fields, an ask still has its id
+		out.Item, out.Quantity, out.Price, out.Mint, out.Seller, out.Expires = f.Item, f.Quantity, f.Amount, f.Mint, f.From, f.Expires
+	}
+	return out
+}
+
+func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) {
+	if len(list) == 0 {
+		fmt.Fprintln(w, "Nothing is offered. `paradox intent ask` offers an item.")
+		return
+	}
+
+	units := inUnitsOf(mints)
+
+	rows := make([]row, len(list))
+	for i := range list {
+		x := &list[i]
+		item, price := x.Item, x.Price
+
+		if goods, err := intent.ParseKey(x.Item); err == nil {
+			item = units(&goods, x.Quantity)
+		}
+		if mint, err := intent.ParseKey(x.Mint); err == nil {
+			price = units(&mint, x.Price)
+		}
+
+		seller := sanitize.Line(x.Seller)
+		if key, err := intent.ParseKey(x.Seller); err == nil {
+			seller = book.Label(&key)
+		}
+		rows[i] = row{[]string{sanitize.Line(item), sanitize.Line(price), time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04")}, [][2]string{{"seller", seller}, {"ask", x.ID.String()}}}
+	}
+	printRows(w, []string{"item", "price", "until (UTC)"}, rows)
+	fmt.Fprintln(w, "\nparadox intent buy ASK buys one.")
+}
+
+type itemsCmd struct {
+	Of        string `arg:"" optional:"" help:"A wallet (default: your own), or an item as ISSUER/NAME."`
+	nodeFlags `embed:""`
+	keyFlags  `embed:""`
+}
+
+func (c itemsCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
+	node, err := c.connect(a)
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+	if strings.Contains(c.Of, "/") {
+		return c.explainUnreachable(c.showItem(ctx, a, node, loaded.Home))
+	}
+
+	who, err := c.address(ctx, a, loaded, c.Of)
+	if err != nil {
+		return err
+	}
+
+	items, err := node.Items(ctx, who)
+	if err != nil {
+		return c.explainUnreachable(err)
+	}
+
+	names := tokenNames(ctx, node, who, items)
+	return a.print(map[string]any{"wallet": who, "items": items, "names": names}, func(w io.Writer) {
+		if len(items) == 0 {
+			fmt.Fprintf(w, "%s has no items\n", who)
+		}
+		for _, item := range items {
+			fmt.Fprintf(w, "%s  %s", item, placeOf(item))
+			if names[item] != "" {
+				fmt.Fprintf(w, "  %q", names[item])
+			}
+			fmt.Fprintln(w)
+		}
+	})
+}
+
+// tokenNames returns the names that a wallet's items in the vault have in their metadata. The list
+// of items is complete without them, so a node that cannot reach the chain is not an error.
+func tokenNames(ctx context.Context, node *client.Client, owner intent.Key, items []string) map[string]string {
+	names := map[string]string{}
+	if !slices.ContainsFunc(items, func(item string) bool { _, ok := ledger.DepositedMint(item); return ok }) {
+		return names
+	}
+
+	tokens, _ := node.VaultItems(ctx, owner)
+	for _, t := range tokens {
+		if t.InVault && t.Name != "" {
+			names[t.Item] = t.Name
+		}
+	}
+	return names
+}
+
+// placeOf tells what remains of an item if the network stops.
+func placeOf(item string) string {
+	if _, deposited := ledger.DepositedMint(item); deposited {
+		return "in the vault"
+	}
+	return "in the network only"
+}
+
+func (c itemsCmd) showItem(ctx context.Context, a *app, node *client.Client, home string) error {
+	book, err := addressbook.Read(home)
+	if err != nil {
+		return err
+	}
+
+	item, err := node.Item(ctx, book.Item(c.Of), "")
+	if err != nil {
+		return err
+	}
+	n, err := node.Network(ctx)
+	if err != nil {
+		return err
+	}
+
+	return a.print(item, func(w io.Writer) {
+		fmt.Fprintf(w, "item   %s\nexists %s\nowner  %s\n\n",
+			sanitize.Line(item.Item), placeOf(item.Item), book.Label(&item.Owner))
+
+		rows := make([]row, len(item.History))
+		for i := range item.History {
+			o := &item.History[i]
+			when, price := "-", "-"
+			if o.Time > 0 {
+				when = time.Unix(o.Time, 0).UTC().Format("2006-01-02 15:04:05")
+			}
+			switch {
+			case o.Price != nil:
+				price = formatAmount(*o.Price, mintOf(n.Mints, o.Mint))
+			case o.ID != nil:
+				price = "issued"
+			}
+
+			rows[i] = row{[]string{when, strconv.FormatUint(o.Height, 10), price},
+				[][2]string{{"owner", book.Label(&o.Owner)}, {"from", book.Label(o.From)}}}
+		}
+		printRows(w, []string{"time (UTC)", "height", "price"}, rows)
+		if item.Next != "" {
+			fmt.Fprintln(w, "\nThere is more: the item's page at the node has it.")
+		}
+		if item.Notice != "" {
+			fmt.Fprintf(w, "\n%s\n", sanitize.Line(item.Notice))
+		}
+	})
+}

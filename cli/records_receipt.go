@@ -1,0 +1,161 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/proof"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+)
+
+type receiptCmd struct {
+	Verify receiptVerifyCmd `cmd:"" help:"Check a receipt, or an exported batch, with nothing but the network file."`
+}
+
+type receiptVerifyCmd struct {
+	Receipt   string `arg:"" help:"A file with a receipt or a batch, or an intent's id or a batch's CID to fetch."`
+	nodeFlags `embed:""`
+	Network   string   `help:"The network file; default: network.json in the home." placeholder:"FILE"`
+	RPC       []string `name:"rpc" help:"Solana endpoints, to check that the height is final." placeholder:"URL"`
+}
+
+func (receiptVerifyCmd) Help() string {
+	return `The file is a receipt, an answer of GET /api/intents/ID, or a CAR of paradox batch export. Given an id or a
+CID, it fetches the proof from a node without trusting it. It checks the members' signatures against the network file,
+and the path from the intent to what they signed, and reports what is proved and what is not. Only the chain shows
+that a height is final: --rpc URL asks an endpoint.
+
+Exit code 0: everything that was checked holds. 4: the proof does not hold, or --rpc shows that the height is not
+final.`
+}
+
+func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	f, err := readFounded(c.NetworkFile(), network.ParseAny)
+	if err != nil {
+		return err
+	}
+	data, asked, err := r.read(ctx, a)
+	if err != nil {
+		return err
+	}
+
+	report, err := proof.Verify(f, data)
+	if err != nil {
+		return fmt.Errorf("%s: %w", r.Receipt, err)
+	}
+	if asked && r.Receipt != report.Batch && (report.ID == nil || r.Receipt != report.ID.String()) {
+		return fmt.Errorf("%w: the node answered with the proof of something else; ask another with --node", errMismatch)
+	}
+	if err := r.checkFinality(ctx, a, f, report); err != nil {
+		return err
+	}
+	if err := a.print(report, func(w io.Writer) { printProof(w, report, f) }); err != nil {
+		return err
+	}
+
+	switch {
+	case len(report.Signers) == 0:
+		return fmt.Errorf("%w: %s has no certificate of the committee, so it proves only that its intents are signed",
+			errMismatch, r.Receipt)
+	case report.Final != nil && !*report.Final:
+		return fmt.Errorf("%w: height %d is not final on chain yet; ask again in a minute", errMismatch, report.Height)
+	}
+	return nil
+}
+
+// read returns the content of the file, or else what a node answers to the id; asked tells which.
+func (r receiptVerifyCmd) read(ctx context.Context, a *app) (data []byte, asked bool, err error) {
+	file, err := os.Open(r.Receipt)
+	if err == nil {
+		defer file.Close()
+		data, err = proof.Read(file)
+		return data, false, err
+	}
+
+	id, notID := intent.ParseID(r.Receipt)
+	_, notBatch := ledger.ParseCID(r.Receipt)
+	if notID != nil && notBatch != nil {
+		if errors.Is(err, fs.ErrNotExist) {
+			err = fmt.Errorf("there is no file %s, and it is neither the id of an intent (bafkrei…) nor the CID of a batch "+
+				"(bafyrei…)", r.Receipt)
+		}
+		return nil, false, errInput.Wrap(err)
+	}
+
+	node, err := r.connect(a)
+	if err != nil {
+		return nil, true, err
+	}
+	defer node.Close()
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout) // the client bounds requests, and not what it streams
+	defer cancel()
+	if notBatch == nil {
+		data, err = proof.FetchBatch(ctx, node, r.Receipt)
+	} else {
+		data, err = proof.FetchReceipt(ctx, node, id)
+	}
+	return data, true, r.explainUnreachable(err)
+}
+
+// checkFinality asks an RPC endpoint, if one is named, whether this header settled the height.
+func (r receiptVerifyCmd) checkFinality(ctx context.Context, a *app, f *network.File, p *proof.Report) error {
+	if len(p.Signers) == 0 {
+		return nil
+	}
+	if f.Version == 1 {
+		const why = "only commit " + network.Version1Commit + " of Paradox reads a vault of version 1"
+		if len(r.RPC) > 0 {
+			return badInput("--rpc: %s; leave the flag out", why)
+		}
+		p.LeaveOpen("that height %d is final on chain: %s", p.Height, why)
+		return nil
+	}
+	if len(r.RPC) == 0 {
+		p.LeaveOpen("that height %d is final on chain: --rpc URL asks a Solana endpoint", p.Height)
+		return nil
+	}
+
+	v := vaultFlags{RPC: r.RPC, Timeout: r.Timeout}
+	return v.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error { return p.CheckFinal(ctx, t.wallet, f) })
+}
+
+func printProof(w io.Writer, p *proof.Report, f *network.File) {
+	if p.ID != nil {
+		fmt.Fprintf(w, "intent   %s\n", p.ID)
+	}
+	fmt.Fprintf(w, "batch    %s\nnetwork  %s, %s\n", p.Batch, f.Name, p.Network)
+	if len(p.Signers) > 0 {
+		names := make([]string, len(p.Signers))
+		for i, m := range p.Signers {
+			names[i] = m.Name
+		}
+		fmt.Fprintf(w, "height   %d, decided %s\nsigned   by %s: weight %d of %d\n",
+			p.Height, formatMoment(p.Time), strings.Join(names, ", "), p.Weight, p.TotalWeight)
+	}
+
+	if p.Intent != "" {
+		fmt.Fprintf(w, "\n  %s\n", strings.ReplaceAll(strings.TrimSpace(p.Intent), "\n", "\n  "))
+		fmt.Fprintf(w, "\n%s\n", validity(&p.Signed.Intent))
+	}
+
+	for _, list := range []struct {
+		title string
+		lines []string
+	}{{"Proved:", p.Proved}, {"Not proved:", p.NotProved}} {
+		if len(list.lines) == 0 {
+			continue
+		}
+		fmt.Fprintf(w, "\n%s\n", list.title)
+		for _, line := range list.lines {
+			fmt.Fprintf(w, "  %s\n", line)
+		}
+	}
+}

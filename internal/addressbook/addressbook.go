@@ -1,0 +1,170 @@
+// Package addressbook stores the names that the owner of a home gives to wallets.
+package addressbook
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// File is the name of the book within a home.
+const File = "contacts.json"
+
+const (
+	maxContacts = 10_000
+	// alikeEnds is how many characters at both ends of a key people compare. Two keys do not agree in
+	// that many by chance.
+	alikeEnds = 4
+)
+
+// validName keeps names apart from keys, which are longer, and from flags.
+var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,30}$`)
+
+// A Book maps the names of contacts to their keys.
+type Book map[string]intent.Key
+
+// Read returns the book of a home, which is empty if the home has no file.
+func Read(home string) (Book, error) {
+	b, err := os.ReadFile(filepath.Join(home, File))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, usererr.Input.Errorf("the contacts: %w", err)
+	}
+	return parse(b)
+}
+
+// parse decodes the file; nil stands for a file that does not exist.
+func parse(b []byte) (Book, error) {
+	book := Book{}
+	if b == nil {
+		return book, nil
+	}
+	if err := json.Unmarshal(b, &book); err != nil {
+		return nil, usererr.Input.Errorf("%s in the home cannot be read: %w; "+
+			"fix it, or move it away and add the contacts again", File, err)
+	}
+	return book, nil
+}
+
+// update applies change to the book of a home, and stores the result unless change fails.
+func update(home string, change func(Book) error) error {
+	if err := os.MkdirAll(home, 0o700); err != nil {
+		return usererr.Input.Errorf("--home: %w", err)
+	}
+	return atomicfile.Update(filepath.Join(home, File), 0o600, func(old []byte) ([]byte, error) {
+		book, err := parse(old)
+		if err != nil {
+			return nil, err
+		}
+		if err := change(book); err != nil {
+			return nil, usererr.Input.Wrap(err)
+		}
+		return json.MarshalIndent(book, "", "  ")
+	})
+}
+
+// Add stores a contact. It refuses a name that stands for another key.
+func Add(home, name string, key intent.Key) error {
+	if !validName.MatchString(name) {
+		return usererr.Input.Errorf("%q is not a valid name; use 1 to 31 of a-z A-Z 0-9 . _ -, "+
+			"beginning with a letter or a digit", name)
+	}
+
+	return update(home, func(book Book) error {
+		if old, ok := book[name]; ok && old != key {
+			return fmt.Errorf("%s is %s already; `paradox contacts remove %[1]s` first, or use another name", name, old)
+		}
+		if len(book) >= maxContacts {
+			return fmt.Errorf("there are %d contacts, which is the limit", maxContacts)
+		}
+		book[name] = key
+		return nil
+	})
+}
+
+// Remove deletes a contact and returns its key.
+func Remove(home, name string) (key intent.Key, err error) {
+	err = update(home, func(book Book) error {
+		var ok bool
+		if key, ok = book[name]; !ok {
+			return fmt.Errorf("no contact is called %q; `paradox contacts` lists them", name)
+		}
+		delete(book, name)
+		return nil
+	})
+	return key, err
+}
+
+// Names returns the names of all contacts in alphabetical order.
+func (b Book) Names() []string { return slices.Sorted(maps.Keys(b)) }
+
+// Key returns the key of the contact with that name, or else parses text as a key.
+func (b Book) Key(text string) (intent.Key, error) {
+	if key, ok := b[text]; ok {
+		return key, nil
+	}
+	key, err := intent.ParseKey(text)
+	if err != nil && validName.MatchString(text) {
+		err = fmt.Errorf("%s is neither a wallet's key nor a contact; `paradox contacts add NAME KEY` adds one", text)
+	}
+	return key, usererr.Input.Wrap(err)
+}
+
+// Payee is [Book.Key] for a recipient. It refuses a key that only looks like a contact's: a thief
+// sends a small payment from such a key, and hopes that the victim copies it from the history.
+func (b Book) Payee(text string) (intent.Key, error) {
+	key, err := b.Key(text)
+	if err != nil || b.Name(key) != "" {
+		return key, err
+	}
+
+	for _, name := range b.Names() {
+		if alike(key.String(), b[name].String()) {
+			return key, usererr.Input.Errorf("%s looks like %s, whose key is %s; "+
+				"if both are right, add this one too with `paradox contacts add`", key, name, b[name])
+		}
+	}
+	return key, nil
+}
+
+// alike reports whether the texts of two keys begin and end with the same characters.
+func alike(a, b string) bool {
+	return a[:alikeEnds] == b[:alikeEnds] && a[len(a)-alikeEnds:] == b[len(b)-alikeEnds:]
+}
+
+// Item replaces a contact's name in ISSUER/NAME by its key. Any other text stays as it is.
+func (b Book) Item(text string) string {
+	issuer, name, found := strings.Cut(text, "/")
+	if key, ok := b[issuer]; ok && found {
+		return key.String() + "/" + name
+	}
+	return text
+}
+
+// Name returns the alphabetically first name of a key, or "" if it has none.
+func (b Book) Name(key intent.Key) string {
+	for _, name := range b.Names() {
+		if b[name] == key {
+			return name
+		}
+	}
+	return ""
+}
+
+// Label returns a key after its contact's name, or "" if key is nil.
+func (b Book) Label(key *intent.Key) string {
+	if key == nil {
+		return ""
+	}
+	return strings.TrimSpace(b.Name(*key) + " " + key.String())
+}

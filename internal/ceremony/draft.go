@@ -1,0 +1,200 @@
+// Package ceremony builds a network file: the draft, the founders' cards, and their signatures.
+// docs/founding.md describes the procedure.
+package ceremony
+
+import (
+	"cmp"
+	"context"
+	"encoding"
+	"fmt"
+	"os"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain/inspect"
+	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/clusters"
+	"github.com/phantom-paradox/paradox/internal/timetext"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/program"
+)
+
+// Options are the fields of a new network file. A zero field keeps the value of the template, or the
+// default. Keys, hashes, members and mints are texts as the command line has them.
+type Options struct {
+	// Template is the path of a network file to start from. It may be empty.
+	Template string
+
+	Name, ProgramID, CodeHash, Cluster, FeeOwner string
+	Members, Mints, Bootstrap, RPC               []string
+
+	FeeBps     *uint64
+	SettlerBps *int64
+
+	WithdrawDelay, DropTime time.Duration
+	Gap, CutMargin          uint64
+	MinIntents, MaxIntents  int
+	TickSeconds             int64
+
+	// Now is the time of the founding, and Note receives remarks for people.
+	Now  time.Time
+	Note func(format string, args ...any)
+}
+
+// DefaultMaxAge returns how long the intents of a new network are valid at most.
+func DefaultMaxAge() intent.MaxAge {
+	return intent.MaxAge{Default: 3600, Ask: 7 * 86400, Session: 30 * 86400}
+}
+
+// Draft returns the unsigned network file that the options describe.
+func (o *Options) Draft() (*network.File, error) {
+	f, err := o.base()
+	if err != nil {
+		return nil, fmt.Errorf("--from: %w", err)
+	}
+	f.Version, f.Time, f.Members, f.Signatures = network.Version, o.Now.Unix(), []network.Member{}, nil
+
+	if err := cmp.Or(o.applyKeys(f), o.applyLists(f)); err != nil {
+		return nil, err
+	}
+	o.applyNumbers(f)
+	return f, f.ValidateDraft()
+}
+
+// base returns the defaults or the template. It converts a template of version 1.
+func (o *Options) base() (*network.File, error) {
+	if o.Template == "" {
+		return &network.File{
+			WithdrawDelay: network.DefaultWithdrawDelay, DropTime: network.DefaultDropTime, Gap: network.DefaultGap,
+			Params: network.DefaultParams(), MaxAge: DefaultMaxAge(), CodeHash: program.Hash(),
+		}, nil
+	}
+	text, err := os.ReadFile(o.Template)
+	if err != nil {
+		return nil, err
+	}
+
+	f, err := network.ParseTemplate(text)
+	switch {
+	case err != nil:
+		return nil, err
+	case f.Version > network.Version:
+		return nil, f.ValidateDraft()
+	case f.Version != 1:
+		return f, nil
+	case o.ProgramID == "":
+		return nil, fmt.Errorf("%s is of version 1, whose vault program only commit %s of Paradox can use; "+
+			"name a deployment of this release's program with --program-id", o.Template, network.Version1Commit)
+	}
+
+	f.ConvertVersion1()
+	f.CodeHash = program.Hash()
+	o.Note("%s is of version 1: its program is not taken over, and its delays in slots come to %s and %s\n",
+		o.Template, timetext.Seconds(f.WithdrawDelay), timetext.Seconds(f.DropTime))
+	return f, nil
+}
+
+func (o *Options) applyKeys(f *network.File) error {
+	cluster := o.Cluster
+	if cluster == "devnet" {
+		cluster = clusters.Devnet
+	}
+
+	for _, p := range []struct {
+		flag, text string
+		into       encoding.TextUnmarshaler
+	}{
+		{"--program-id", o.ProgramID, &f.ProgramID}, {"--code-hash", o.CodeHash, &f.CodeHash},
+		{"--cluster", cluster, &f.Cluster}, {"--fee-owner", o.FeeOwner, &f.FeeOwner},
+	} {
+		if p.text == "" {
+			continue
+		}
+		if err := p.into.UnmarshalText([]byte(p.text)); err != nil {
+			return fmt.Errorf("%s: %w", p.flag, err)
+		}
+	}
+	return nil
+}
+
+// applyLists sets members, mints and addresses. A given list replaces the template's.
+func (o *Options) applyLists(f *network.File) error {
+	for _, text := range o.Members {
+		m, err := network.ParseMember(text)
+		if err != nil {
+			return fmt.Errorf("--member: %w", err)
+		}
+		f.Members = append(f.Members, m)
+	}
+
+	if len(o.Mints) > 0 || f.Mints == nil {
+		f.Mints = []intent.Mint{}
+	}
+	for _, text := range o.Mints {
+		m, err := network.ParseMint(text)
+		if err != nil {
+			return fmt.Errorf("--mint: %w", err)
+		}
+		f.Mints = append(f.Mints, m)
+	}
+
+	if len(o.RPC) > 0 {
+		f.RPC = o.RPC
+	}
+	f.Bootstrap = o.Bootstrap // The template's peers belong to another network.
+	return nil
+}
+
+func (o *Options) applyNumbers(f *network.File) {
+	p := &f.Params
+	f.Name = cmp.Or(o.Name, f.Name)
+	f.FeeBps, p.SettlerBps = *cmp.Or(o.FeeBps, &f.FeeBps), *cmp.Or(o.SettlerBps, &p.SettlerBps)
+	f.Gap, p.CutMargin = cmp.Or(o.Gap, f.Gap), cmp.Or(o.CutMargin, p.CutMargin)
+	p.MinIntents, p.MaxIntents = cmp.Or(max(o.MinIntents, 0), p.MinIntents), cmp.Or(max(o.MaxIntents, 0), p.MaxIntents)
+
+	if o.WithdrawDelay > 0 {
+		f.WithdrawDelay = uint64(o.WithdrawDelay / time.Second)
+	}
+	if o.DropTime > 0 {
+		f.DropTime = uint64(o.DropTime / time.Second)
+	}
+	if o.TickSeconds > 0 {
+		p.Tick = o.TickSeconds * 1000
+		p.MaxWait = max(p.MaxWait, p.Tick)
+	}
+}
+
+// measureFor is how long the cluster is watched. It covers some slots and some finalisations.
+const measureFor = 3 * time.Second
+
+// Measure sets gap, cut margin and tick to what the cluster of RPC needs, unless the options have
+// them, and checks the mints there. It returns nil if there is nothing to measure.
+func (o *Options) Measure(ctx context.Context, f *network.File) (*inspect.Pace, error) {
+	if len(o.RPC) == 0 || o.Gap > 0 && o.CutMargin > 0 {
+		return nil, nil
+	}
+
+	const failed = "measuring the cluster for gap, cut margin and tick: %w; name them with --gap, --cut-margin and --tick"
+	pool, err := chainrpc.New(ctx, chainrpc.Config{Endpoints: o.RPC, Genesis: solana.Hash(f.Cluster)})
+	if err != nil {
+		return nil, fmt.Errorf(failed+", or leave out --rpc", err)
+	}
+	defer pool.Close()
+
+	p, err := inspect.MeasurePace(ctx, pool, measureFor)
+	if err != nil {
+		return nil, fmt.Errorf(failed, err)
+	}
+	if err := inspect.CheckMints(ctx, pool, f.Mints); err != nil {
+		return nil, usererr.Input.Wrap(err)
+	}
+
+	f.Gap, f.Params.CutMargin = cmp.Or(o.Gap, p.Gap()), cmp.Or(o.CutMargin, p.CutMargin())
+	if o.TickSeconds == 0 {
+		f.Params.Tick = min(p.Tick().Milliseconds(), f.Params.MaxWait)
+	}
+	return &p, nil
+}

@@ -1,0 +1,149 @@
+// Package holder takes a wallet's money and items out of a vault: into its token accounts, or into
+// the vault of the network's successor.
+//
+// It stores nothing. Each step follows from the accounts on chain, so an operation can be
+// interrupted and repeated at any time. It needs an RPC endpoint, and no node.
+package holder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/timetext"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// ErrNotYet means that a withdrawal must wait.
+var ErrNotYet = errors.New("it cannot be taken yet")
+
+// ErrInsufficient means that a balance is too small.
+var ErrInsufficient = errors.New("not enough")
+
+// pollInterval is the time between two reads of the vault while a withdrawal waits.
+const pollInterval = time.Second
+
+// A Holder is a wallet in the vault of one network. Methods that only read need no keys.
+type Holder struct {
+	Vault   *wallet.Client
+	Network *network.File
+
+	// Key owns the money, and Payer pays fees and rent.
+	Key, Payer solana.PrivateKey
+}
+
+// Address returns the wallet's address.
+func (h *Holder) Address() intent.Key { return intent.Key(h.Key.PublicKey()) }
+
+// Entry returns the wallet's entry of a mint with the given number, or its first if number is nil.
+func (h *Holder) Entry(ctx context.Context, m intent.Mint, number *uint32) (*vault.Entry, error) {
+	acc, err := h.Vault.Account(ctx, h.Address(), m.Mint)
+	switch {
+	case err != nil:
+		return nil, err
+	case !acc.Open:
+		return nil, fmt.Errorf("%w: %s has no entry of %s in the vault of %s; paradox wallet deposit opens one",
+			ErrInsufficient, h.Address(), m.Symbol, h.Network.Name)
+	case number == nil || *number == acc.Number:
+		return &acc.Entry, nil
+	}
+
+	if i := slices.IndexFunc(acc.Others, func(e vault.Entry) bool { return e.Number == *number }); i >= 0 {
+		return &acc.Others[i], nil
+	}
+	return nil, usererr.Input.Errorf("--entry: entry %d of %s is not %s's", *number, m.Symbol, h.Address())
+}
+
+// Item returns an item that the wallet has in the vault.
+func (h *Holder) Item(ctx context.Context, mint intent.Key) (*wallet.Item, error) {
+	i, err := h.Vault.Item(ctx, h.Address(), mint)
+	switch {
+	case err != nil:
+		return nil, err
+	case i.Vault == nil:
+		return nil, fmt.Errorf("%w: item %s is not in the vault of %s; paradox wallet deposit --item %s puts it there",
+			ErrInsufficient, mint, h.Network.Name, mint)
+	case i.Vault.Owner != h.Address():
+		return nil, fmt.Errorf("item %s is %s's: %w", mint, i.Vault.Owner, vault.NotOwner)
+	}
+	return i, nil
+}
+
+// A Status is the progress of a withdrawal at the moment Now of the cluster.
+type Status struct {
+	wallet.WithdrawalStatus
+	Now vault.Clock
+}
+
+// Status returns the progress of a withdrawal from an entry.
+func (h *Holder) Status(ctx context.Context, e vault.Entry) (Status, error) {
+	v, now, err := h.Vault.Vault(ctx)
+	if err != nil {
+		return Status{}, err
+	}
+	return Status{wallet.NextStep(v, e, now), now}, nil
+}
+
+// closingStatus reads an entry again, and returns it with the progress of closing it.
+func (h *Holder) closingStatus(ctx context.Context, mint intent.Key, number uint32) (*vault.Entry, Status, error) {
+	e, err := h.Vault.EntryAt(ctx, mint, number)
+	if err != nil {
+		return nil, Status{}, err
+	}
+	v, now, err := h.Vault.Vault(ctx)
+	switch {
+	case err != nil:
+		return nil, Status{}, err
+	case number == feeEntry:
+		return e, Status{wallet.NextStep(v, *e, now), now}, nil
+	}
+	return e, Status{wallet.NextClosingStep(v, *e, now), now}, nil
+}
+
+// When completes the sentence "It can be taken".
+func (s Status) When() string {
+	from := timetext.Moment(int64(s.Time))
+	if left := int64(s.Time) - s.Now.Time; left > 0 {
+		from += " (in " + timetext.Seconds(uint64(left)) + ")"
+	}
+
+	switch s.Step {
+	case wallet.StepUnlock:
+		return "from " + from + " whatever the nodes do, " +
+			"and before that as soon as the network settles a height that knows the request"
+	case wallet.StepPending:
+		return fmt.Sprintf("once height %d is settled; if it is not completed, it can be dropped from %s", s.Height, from)
+	case wallet.StepDrop:
+		return fmt.Sprintf("now, once height %d, which was not completed, is dropped", s.Height)
+	}
+	return "now"
+}
+
+// checkWait returns ErrNotYet if the withdrawal has to wait and the caller does not want to.
+func (s Status) checkWait(wait bool) error {
+	if wait || s.Step == wallet.StepTake || s.Step == wallet.StepDrop {
+		return nil
+	}
+	return fmt.Errorf("%w, but %s; --wait waits for it", ErrNotYet, s.When())
+}
+
+// FormatRequest returns what an owner has asked the vault for.
+func FormatRequest(base uint64, m intent.Mint) string {
+	if base == vault.Everything {
+		return "everything"
+	}
+	return intent.FormatUnits(base, m)
+}
+
+// FormatSOL returns an amount of lamports in SOL.
+func FormatSOL(lamports uint64) string {
+	return intent.FormatUnits(lamports, intent.Mint{Symbol: "SOL", Decimals: 9})
+}

@@ -1,0 +1,80 @@
+package holder
+
+import (
+	"context"
+	"encoding/hex"
+	"errors"
+	"fmt"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/inspect"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/succession"
+)
+
+// ErrNotAnnounced means that the committee has not announced a successor.
+var ErrNotAnnounced = errors.New("no successor is announced")
+
+// Announced returns the successor that a node's hex-encoded statements name, if a quorum has signed
+// them. Members and weights come from the vault, because the node may lie.
+func (h *Holder) Announced(ctx context.Context, statements []string) (*succession.Successor, error) {
+	v, _, err := h.Vault.Vault(ctx)
+	if err != nil {
+		return nil, err
+	}
+	members := make([]network.Member, len(v.Members))
+	for i, m := range v.Members {
+		members[i] = network.Member{Key: m.Key, Weight: m.Weight}
+	}
+
+	list := make([]*succession.Statement, len(statements))
+	for i, text := range statements {
+		b, err := hex.DecodeString(text)
+		if err == nil {
+			list[i], err = succession.Parse(b)
+		}
+		if err == nil {
+			err = list[i].Verify(h.Network.Hash())
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%w: %w", usererr.Check, err)
+		}
+	}
+
+	a := succession.Announced(list, members)
+	if a == nil {
+		return nil, fmt.Errorf("%w: %w by a quorum of the members", usererr.Check, ErrNotAnnounced)
+	}
+	return &a.Successor, nil
+}
+
+// CheckSuccessor returns an error unless money can move to another network: one on the same cluster,
+// whose program is the pinned one and whose vault exists.
+func (h *Holder) CheckSuccessor(ctx context.Context, rpc chain.Client, to *Holder) error {
+	old, f := h.Network, to.Network
+	switch {
+	case f.Hash() == old.Hash():
+		return usererr.Input.Errorf("--to: this is the file of %s itself, and a move needs that of its successor", f.Name)
+	case f.Cluster != old.Cluster:
+		return usererr.Input.Errorf("--to: %s is on another cluster of Solana than %s; "+
+			"withdraw, and bring the tokens there yourself", f.Name, old.Name)
+	}
+
+	p, err := inspect.ReadProgram(ctx, rpc, solana.PublicKey(f.ProgramID), f.CodeHash)
+	if err == nil {
+		err = p.Check(f)
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", f.Name, err)
+	}
+
+	if _, _, err = to.Vault.Vault(ctx); errors.Is(err, wallet.ErrNoVault) {
+		return usererr.Input.Errorf("--to: %s has no vault yet; anyone can create it: paradox vault init --network FILE",
+			f.Name)
+	}
+	return err
+}

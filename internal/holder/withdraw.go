@@ -1,0 +1,151 @@
+package holder
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// Withdrawable returns the status of an entry, and an error if a withdrawal first needs a request or
+// money. Unless wait is set, it is also an error that the withdrawal needs time.
+func (h *Holder) Withdrawable(ctx context.Context, m intent.Mint, e *vault.Entry, wait bool) (Status, error) {
+	s, err := h.Status(ctx, *e)
+	switch {
+	case err != nil:
+		return s, err
+	case s.Step == wallet.StepRequest:
+		return s, fmt.Errorf("%w: nothing is requested; paradox wallet request AMOUNT %s does, and %s is there",
+			ErrNotYet, m.Symbol, intent.FormatUnits(e.Available, m))
+	case s.Step == wallet.StepEmpty:
+		return s, fmt.Errorf("%w: %s is requested, and nothing is there: it was spent before the network knew the request",
+			ErrInsufficient, FormatRequest(e.Requested, m))
+	}
+	return s, s.checkWait(wait)
+}
+
+// Withdraw takes what is requested of an entry. It returns the amount that arrived, which is less
+// than the request if a settlement has reduced the entry meanwhile.
+func (h *Holder) Withdraw(ctx context.Context, m intent.Mint, entry uint32, wait bool) (paid uint64, err error) {
+	err = h.persist(ctx, new(wallet.Race), func() (Status, error) {
+		e, err := h.Entry(ctx, m, &entry)
+		if err != nil {
+			return Status{}, err
+		}
+		return h.Withdrawable(ctx, m, e, wait)
+	}, func(c *wallet.Client) error {
+		before, err := c.TokenBalance(ctx, h.Key.PublicKey(), m.Mint)
+		if err != nil {
+			return err
+		}
+		if err := c.Withdraw(ctx, h.Payer, m.Mint, h.Key, entry); err != nil {
+			return err
+		}
+
+		after, err := c.TokenBalance(ctx, h.Key.PublicKey(), m.Mint)
+		paid = after - before
+		return err
+	})
+	return paid, err
+}
+
+// WithdrawItem takes a requested item.
+func (h *Holder) WithdrawItem(ctx context.Context, mint intent.Key, wait bool) error {
+	var item *wallet.Item
+	return h.persist(ctx, new(wallet.Race), func() (s Status, err error) {
+		if item, err = h.Item(ctx, mint); err != nil {
+			return s, err
+		}
+		if s, err = h.Status(ctx, item.Entry()); err != nil {
+			return s, err
+		}
+
+		if s.Step == wallet.StepRequest {
+			return s, fmt.Errorf("%w: nothing is requested; paradox wallet request --item %s does", ErrNotYet, mint)
+		}
+		return s, s.checkWait(wait)
+	}, func(c *wallet.Client) error { return c.WithdrawItem(ctx, h.Payer, h.Key, item) })
+}
+
+// Close requests everything in an entry and closes it, and returns the last status and whether the
+// entry is closed. Unless wait is set, an entry that cannot be closed yet is not an error.
+func (h *Holder) Close(ctx context.Context, mint intent.Key, e *vault.Entry, wait bool) (Status, bool, error) {
+	var s Status
+	if e.Requested != vault.Everything {
+		if err := h.Request(ctx, mint, e.Number, vault.Everything); err != nil {
+			return s, false, err
+		}
+	}
+
+	err := h.persist(ctx, nil, func() (_ Status, err error) {
+		if _, s, err = h.closingStatus(ctx, mint, e.Number); err != nil {
+			return s, err
+		}
+		return s, s.checkWait(wait)
+	}, func(c *wallet.Client) error { return c.Close(ctx, h.Payer, mint, h.Key, e.Number) })
+	if errors.Is(err, ErrNotYet) && ctx.Err() == nil {
+		return s, false, nil
+	}
+	return s, err == nil, err
+}
+
+// Request asks the vault for an amount of an entry.
+func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amount uint64) error {
+	return h.Vault.Request(ctx, h.Payer, mint, []wallet.EntryAmount{{Owner: h.Key, Entry: entry, Amount: amount}})
+}
+
+// persist polls a withdrawal until take succeeds or either function fails, and drops incomplete
+// heights that are in the way. With a race it may also try while a height is pending.
+func (h *Holder) persist(
+	ctx context.Context, race *wallet.Race, poll func() (Status, error), take func(*wallet.Client) error,
+) error {
+	for {
+		s, err := poll()
+		if err != nil {
+			return err
+		}
+		step, c := s.Step, h.Vault
+		if race != nil {
+			step, c = race.Next(c, s.WithdrawalStatus)
+		}
+
+		switch step {
+		case wallet.StepDrop:
+			if err := h.Vault.DropPending(ctx, h.Payer); err != nil {
+				return err
+			}
+			continue
+		case wallet.StepTake:
+			if err := take(c); !mustWaitAgain(err) {
+				return err
+			}
+			if race != nil {
+				race.Lost()
+			}
+		}
+
+		if err := pause(ctx); err != nil {
+			return fmt.Errorf("%w, but %s: %w", ErrNotYet, s.When(), err)
+		}
+	}
+}
+
+// pause waits until the next poll, or until ctx ends.
+func pause(ctx context.Context) error {
+	select {
+	case <-time.After(pollInterval):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// mustWaitAgain reports whether the vault changed before the withdrawal arrived.
+func mustWaitAgain(err error) bool {
+	f, ok := errors.AsType[*wallet.FailedError](err)
+	return ok && (f.Code == vault.Locked || f.Code == vault.HeightPending)
+}

@@ -1,0 +1,194 @@
+// Package proof checks a receipt or an exported batch with nothing but the network file, and reports
+// what it proves and what it does not. docs/spec/receipt.md specifies the formats.
+package proof
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+
+	ipfs "github.com/ipfs/go-block-format"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/plural"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+// A Report lists the facts that a receipt or a batch proves.
+type Report struct {
+	ID           *intent.ID       `json:"id,omitempty"` // of a receipt
+	Intent       string           `json:"intent,omitempty"`
+	Batch        string           `json:"batch"`
+	Intents      int              `json:"intents,omitempty"` // of an exported batch
+	Network      intent.Hash      `json:"network"`
+	Height       uint64           `json:"height"`
+	Time         int64            `json:"time,omitempty"` // unix seconds, of the header
+	HeaderDigest string           `json:"header_digest,omitempty"`
+	Signers      []network.Member `json:"signers"`
+	Weight       uint32           `json:"weight"`
+	TotalWeight  uint32           `json:"total_weight"`
+	Final        *bool            `json:"final,omitempty"` // nil: no endpoint was asked
+	Proved       []string         `json:"proved"`
+	NotProved    []string         `json:"not_proved"`
+
+	// Signed is the intent beside the receipt, if the file has it.
+	Signed *intent.Signed `json:"-"`
+	digest intent.Hash
+}
+
+func (p *Report) prove(format string, args ...any) {
+	p.Proved = append(p.Proved, fmt.Sprintf(format, args...))
+}
+
+// LeaveOpen adds a fact that is not proved.
+func (p *Report) LeaveOpen(format string, args ...any) {
+	p.NotProved = append(p.NotProved, fmt.Sprintf(format, args...))
+}
+
+func invalid(what string, err error) error {
+	return fmt.Errorf("%w: the %s does not hold: %w; is --network the right network file?", usererr.Check, what, err)
+}
+
+// Verify checks a receipt, an intent's status with its receipt, or the CAR of a batch.
+func Verify(f *network.File, data []byte) (*Report, error) {
+	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
+		return verifyCAR(f, data)
+	}
+	var status struct {
+		Intent   json.RawMessage `json:"intent"`
+		Accepted *struct {
+			Proof json.RawMessage `json:"proof"`
+		} `json:"accepted"`
+	}
+	if json.Unmarshal(data, &status) == nil && status.Accepted != nil {
+		if data = status.Accepted.Proof; len(data) == 0 {
+			return nil, usererr.Input.Errorf("it names a height and has no proof; " +
+				"`paradox receipt verify ID` asks a node for it")
+		}
+	}
+
+	var r ledger.Receipt
+	if err := json.Unmarshal(data, &r); err != nil {
+		return nil, usererr.Input.Errorf("it is not a receipt: %w", err)
+	}
+	if len(r.Certificate.Body) == 0 {
+		return nil, usererr.Input.Errorf("it is not a receipt: it has no header; paradox intent show ID --json prints one")
+	}
+	if _, err := r.Verify(f); err != nil {
+		return nil, invalid("receipt", err)
+	}
+
+	report := &Report{ID: &r.ID}
+	if err := report.decided(f, &ledger.Decision{Certificate: r.Certificate, Epochs: r.Epochs}); err != nil {
+		return nil, err
+	}
+	report.prove("the committee accepted this intent in height %d", report.Height)
+	return report, report.addIntent(f.Intents(), status.Intent)
+}
+
+// addIntent adds what the intent says, if the file has it. A receipt alone contains only the hash of it.
+func (p *Report) addIntent(n *intent.Network, raw json.RawMessage) error {
+	if len(raw) == 0 {
+		p.LeaveOpen("what the intent says: a receipt has only its hash; `paradox intent show` prints its text")
+		return nil
+	}
+	s, err := intent.ParseJSON(raw, n)
+	if err == nil {
+		err = s.Verify(n)
+	}
+	if err != nil {
+		return fmt.Errorf("%w: the intent beside the receipt: %w", usererr.Check, err)
+	}
+	if id, err := s.ID(n); err != nil || id != *p.ID {
+		return fmt.Errorf("%w: the intent beside the receipt is another one: %s", usererr.Check, id)
+	}
+
+	p.Signed = s
+	p.Intent, err = s.Text(n)
+	p.prove("the intent is signed by its wallet, or by a key that the wallet let sign")
+	return err
+}
+
+func verifyCAR(f *network.File, data []byte) (*Report, error) {
+	archive := ledger.BatchExport{Blocks: map[ledger.CID][]byte{}}
+	roots, err := storage.ReadCAR(bytes.NewReader(data), func(b ipfs.Block) error {
+		archive.Blocks[ledger.CID(b.Cid().KeyString())] = b.RawData()
+		return nil
+	})
+	if err == nil && len(roots) == 0 {
+		err = errors.New("it names no batch")
+	}
+	if err != nil {
+		return nil, usererr.Input.Errorf("it is neither a receipt (JSON) nor the CAR of a batch: %w; "+
+			"paradox intent show ID --json prints the first, and paradox batch export CID writes the second", err)
+	}
+
+	archive.Root = ledger.CID(roots[0].KeyString())
+	height, intents, err := archive.Intents(f)
+	if err != nil {
+		return nil, invalid("batch", err)
+	}
+	report := &Report{Batch: archive.Root.String(), Intents: len(intents), Height: height, Network: f.Hash()}
+	report.Signers = []network.Member{}
+	report.prove("the batch is whole: %s, with valid signatures", plural.Count(len(intents), "intent"))
+
+	d := archive.Decision()
+	if d == nil && f.Version == 1 {
+		report.LeaveOpen("that the committee decided this batch: an export of version 1 has no certificate; " +
+			"a receipt has one")
+		return report, nil
+	}
+	if d == nil {
+		report.LeaveOpen("that the committee decided this batch: the file has no certificate; " +
+			"export it again from a node that took part")
+		return report, nil
+	}
+
+	if err := report.decided(f, d); err != nil {
+		return nil, err
+	}
+	report.prove("the committee accepted all of them in height %d", report.Height)
+	report.LeaveOpen("that the balances after it are right: `paradox batch verify` computes them from the first height on")
+	return report, nil
+}
+
+// decided checks a certificate and adds its header and signers.
+func (p *Report) decided(f *network.File, d *ledger.Decision) error {
+	h, members, err := d.Epochs.VerifyLast(f, &d.Certificate)
+	if err != nil {
+		return invalid("certificate", err)
+	}
+	p.Network, p.Height, p.Time, p.Batch = h.Network, h.Height, h.Time, h.Batch.String()
+	p.digest, p.HeaderDigest = h.Digest(), h.Digest().Hex()
+	p.Signers, p.TotalWeight = d.Certificate.Signers(members), network.Total(members)
+	for _, m := range p.Signers {
+		p.Weight += uint32(m.Weight)
+	}
+	return nil
+}
+
+// CheckFinal asks the vault whether the report's header is the one that settled its height.
+func (p *Report) CheckFinal(ctx context.Context, vault *wallet.Client, f *network.File) error {
+	digest, settled, err := vault.SettledDigest(ctx, chain.Founding(f), p.Height)
+	switch {
+	case err != nil:
+		return fmt.Errorf("asking whether height %d is final: %w", p.Height, err)
+	case settled && digest != p.digest:
+		return fmt.Errorf("%w: the committee decided height %d again, and the chain has the other decision: "+
+			"this one moved no money", usererr.Check, p.Height)
+	case settled:
+		p.prove("height %d is final on chain, as the endpoint shows it", p.Height)
+	default:
+		p.LeaveOpen("that height %d is final: the vault has not settled it yet", p.Height)
+	}
+
+	p.Final = &settled
+	return nil
+}
