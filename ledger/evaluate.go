@@ -3,7 +3,6 @@ package ledger
 import (
 	"bytes"
 	"crypto/sha256"
-	"runtime"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -50,8 +49,10 @@ func newBatchEvaluation(o *Opening, now int64, seed *intent.Hash, ids []intent.I
 	}
 
 	fixed = make([]*intent.Error, len(ids))
-	ev.checkInParts(max(1, min(runtime.GOMAXPROCS(0), len(ids)/minCheckPart)), intents, ev.lookups, fixed)
 	for n, i := range intents {
+		if fixed[n] = ev.checkAccess(i, &ev.lookups[n]); fixed[n] == nil {
+			fixed[n] = ev.checkState(i, &ev.lookups[n], 0)
+		}
 		if i.Kind == intent.Ask {
 			ev.asks[ids[n]] = int32(n)
 		}

@@ -271,7 +271,6 @@ func (p *play) height() {
 		p.t.Fatalf("%d entries and items of the vault change, want at most %d and %d (0: no limit)", changes, p.file.Params.MaxWallets, sp.MaxDeltas)
 	}
 
-	p.checkedInParts(o, sp.Time, pool)
 	p.shuffled(o, in, res)
 	p.executeSelection(sel, in, res)
 	p.modelled(o, in, res)
