@@ -7,7 +7,6 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 	"github.com/oasisprotocol/curve25519-voi/curve"
 	"github.com/oasisprotocol/curve25519-voi/curve/scalar"
-	voi "github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 )
 
 const (
@@ -18,24 +17,20 @@ const (
 	maxTables = 256
 )
 
-// A KeyCache verifies signatures by the rule of VerifySignature. It remembers what can be computed from a key alone: for the keys that it saw last
-// a seventh of the work, and for those that sign most nearly half. It is safe for concurrent use.
+// A KeyCache verifies signatures by the rule of VerifySignature. For the keys that sign most, it keeps
+// tables that save nearly half of the work. It is safe for concurrent use.
 type KeyCache struct {
-	keys   *lru.Cache[Key, *cachedKey]
+	keys   *lru.Cache[Key, *atomic.Uint32]               // valid signatures since a key came in or got a table
 	tables *lru.Cache[Key, *curve.EdwardsBasepointTable] // of the negated keys
 }
 
-type cachedKey struct {
-	expanded *voi.ExpandedPublicKey
-	valid    atomic.Uint32 // signatures since the key came into the cache or got a table
-}
-
-// NewKeyCache returns a cache for a number of keys, at least one, of 1.5 kB each. The tables take up to 10 MB.
+// NewKeyCache returns a cache that counts the signatures of a number of keys, at least one. The tables
+// take up to 10 MB.
 func NewKeyCache(keys int) *KeyCache { return newKeyCache(keys, maxTables) }
 
 func newKeyCache(keys, tables int) *KeyCache {
 	c := &KeyCache{}
-	c.keys, _ = lru.New[Key, *cachedKey](max(1, keys)) // it fails for sizes below one only
+	c.keys, _ = lru.New[Key, *atomic.Uint32](max(1, keys)) // it fails for sizes below one only
 	c.tables, _ = lru.New[Key, *curve.EdwardsBasepointTable](max(1, tables))
 	return c
 }
@@ -49,22 +44,18 @@ func (c *KeyCache) VerifySignature(key Key, msg []byte, sig Signature) bool {
 		return verifyByTable(table, key, msg, sig)
 	}
 
-	k, ok := c.keys.Get(key)
-	if !ok {
-		expanded, err := voi.NewExpandedPublicKey(key[:])
-		if err != nil {
-			return false
-		}
-		k = &cachedKey{expanded: expanded}
-		c.keys.Add(key, k)
-	}
-
-	if !voi.VerifyExpandedWithOptions(k.expanded, msg, sig[:], strict()) {
+	if !VerifySignature(key, msg, sig) {
 		return false
 	}
-	if k.valid.Add(1) == tableAfter {
+	valid, ok := c.keys.Get(key)
+	if !ok {
+		valid = new(atomic.Uint32)
+		c.keys.Add(key, valid)
+	}
+
+	if valid.Add(1) == tableAfter {
 		c.addTable(key)
-		k.valid.Store(0)
+		valid.Store(0)
 	}
 	return true
 }

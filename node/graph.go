@@ -252,7 +252,7 @@ func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 
 // Bounds of what a node remembers to verify signatures faster.
 const (
-	verifierKeys    = 4_096  // signing keys, which take 6 MB, and the tables of busy ones 10 MB
+	verifierKeys    = 4_096  // signing keys that are counted; the tables of busy ones take 10 MB
 	verifierIntents = 16_384 // valid ones, which take about 8 MB beside the pool: some seconds of them
 )
 
