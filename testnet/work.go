@@ -69,6 +69,9 @@ func (r *running) sayNetted(rounds *rounds) {
 // errTooLong means that the run was aborted while intents were pending.
 var errTooLong = fmt.Errorf("%w: intents are still pending", ErrUnexpected)
 
+// idleTick is how often the nodes are asked for new heights once the launcher's own traffic has ended.
+const idleTick = time.Second
+
 func (r *running) runLoad(ctx context.Context, d *driver, rounds *rounds, guided *guide, closeGossip func()) error {
 	t := time.NewTicker(tick)
 	defer t.Stop()
@@ -100,6 +103,7 @@ func (r *running) runLoad(ctx context.Context, d *driver, rounds *rounds, guided
 		}
 		if !more && !r.o.Once && !idle {
 			idle = true
+			t.Reset(idleTick)
 			closeGossip() // the members would go on sending it every bundle
 			r.rest(ctx, d)
 		}
