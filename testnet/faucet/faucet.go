@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"math"
 	"net/http"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -37,6 +38,9 @@ type Config struct {
 	PerIP    int               // gifts an address asks for in Every; 0: no limit
 	State    string            // the file that remembers
 	Now      func() time.Time
+
+	// Proxies are the reverse proxies and nodes whose X-Forwarded-For header names the client.
+	Proxies []netip.Prefix
 }
 
 // queue bounds how many requests wait for the current gift. A gift takes seconds, and clients that wait for minutes ask again.

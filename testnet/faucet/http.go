@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/forwarded"
 )
 
 // Bounds of the HTTP side.
@@ -96,7 +97,8 @@ func (f *Faucet) post(ctx context.Context, w http.ResponseWriter, r *http.Reques
 
 	ctx, cancel := context.WithTimeout(ctx, giveTime)
 	defer cancel()
-	g, err := f.Give(ctx, a.Wallet, clientOf(r.RemoteAddr), a.Request)
+	addr, _ := forwarded.Proxies(f.cfg.Proxies).Client(r)
+	g, err := f.Give(ctx, a.Wallet, clientOf(netip.AddrPortFrom(addr, 0).String()), a.Request)
 	var no *Refusal
 	switch {
 	case err == nil:
@@ -108,21 +110,14 @@ func (f *Faucet) post(ctx context.Context, w http.ResponseWriter, r *http.Reques
 	}
 }
 
-// clientOf returns the client that the limit by address counts: an IPv4 address, or the IPv6 network of one household.
+// clientOf returns the client that the limit by address counts: an IPv4 address, or the IPv6
+// network of one household.
 func clientOf(remote string) string {
 	a, err := netip.ParseAddrPort(remote)
 	if err != nil {
 		return "unknown"
 	}
-	addr, bits := a.Addr().Unmap().WithZone(""), 32
-	if addr.Is6() {
-		bits = 64
-	}
-	p, err := addr.Prefix(bits)
-	if err != nil {
-		return "unknown"
-	}
-	return p.String()
+	return forwarded.Household(a.Addr().Unmap()).String()
 }
 
 func answer(w http.ResponseWriter, status int, kind string, v any) {
