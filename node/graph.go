@@ -16,12 +16,14 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/explorer"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/clusters"
+	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -31,6 +33,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/backend"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/blocks"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/errorreport"
 	"github.com/phantom-paradox/paradox/node/events"
@@ -106,6 +109,11 @@ type core struct {
 }
 
 func newCore(cfg Config) (*core, error) {
+	if cfg.Settings.API.Faucet != "" && explorer.Mainnet(cfg.File.Cluster) {
+		return nil, &config.Error{Field: "api.faucet", Problem: "is for test networks, and this one is on Solana's mainnet",
+			Remedy: "Remove the setting."}
+	}
+
 	log, life := cfg.Logger, &lifecycle{}
 	if dsn := cfg.Settings.Sentry.DSN; dsn != "" {
 		reporter, err := errorreport.New(errorreport.Config{DSN: dsn, Release: cfg.Version, Network: cfg.File.Name})
@@ -557,10 +565,15 @@ func serve(r rounds) (*backend.Backend, error) {
 		return nil, err
 	}
 
+	proxies, err := forwarded.Parse(r.cfg.Settings.Proxy.Trusted)
+	if err != nil {
+		return nil, fmt.Errorf("proxy.trusted: %w", err)
+	}
+
 	file := *r.cfg.File
 	file.RPC = clusters.Keyless(file.RPC)
 	server, err := api.New(api.Config{Backend: b, Explorer: explorerOf(r.cfg).Link, Network: r.cfg.File.Intents(), File: file.JSON(),
-		Version: r.cfg.Version, Rate: r.cfg.Settings.API.Rate,
+		Version: r.cfg.Version, Rate: r.cfg.Settings.API.Rate, Proxies: proxies, Faucet: r.cfg.Settings.API.Faucet,
 		Registry: r.metrics.Registry, Logger: r.log.With("part", "api"), Operators: operators, Domains: r.cfg.Settings.Admin.Domains})
 	if err != nil {
 		return nil, err

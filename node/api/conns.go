@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/phantom-paradox/paradox/internal/descriptors"
+	"github.com/phantom-paradox/paradox/internal/forwarded"
 )
 
 const (
@@ -47,9 +48,10 @@ type boundedListener struct {
 	exhausted bool // the last Accept found no descriptor left; Accept alone uses it
 }
 
-// counter counts what clients hold: all together, and each address that clientOf knows.
+// counter counts what clients hold: all together, and each single client.
 type counter struct {
 	most, mostEach int
+	proxies        forwarded.Proxies
 
 	mu   sync.Mutex
 	all  int
@@ -62,8 +64,12 @@ func newCounter(most, mostEach int) counter {
 
 // enter takes a place for an address; leave gives it back. ok is false where there is none.
 func (c *counter) enter(addr string) (leave func(), ok bool) {
-	who, known := clientOf(addr)
-	known = known && !who.Addr().IsPrivate() // a proxy holds the connections of all its clients
+	return c.enterAs(peerAt(addr, c.proxies))
+}
+
+// enterAs is enter for a client.
+func (c *counter) enterAs(from client) (leave func(), ok bool) {
+	who, known := from.who, from.alone() // a proxy holds the connections of all its clients
 
 	c.mu.Lock()
 	defer c.mu.Unlock()

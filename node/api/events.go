@@ -56,7 +56,7 @@ func (s *Server) events(ctx context.Context, in *eventsIn) (*huma.StreamResponse
 
 // enterStream takes a place among the open event streams. The returned function gives it back.
 func (s *Server) enterStream(ctx context.Context) (leave func(), err error) {
-	free, ok := s.streams.enter(requestOf(ctx).RemoteAddr)
+	free, ok := s.streams.enterAs(s.limits.clientOf(requestOf(ctx)))
 	if !ok {
 		p := problem.New(http.StatusServiceUnavailable, problem.CodeBusy, fmt.Sprintf("there are too many open "+
 			"event streams; the limits are %d per node and %d per address", maxStreams, maxClientStreams))

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
 	"slices"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
+	"github.com/phantom-paradox/paradox/node/api/internal/pages"
 )
 
 // A wallet's history as CSV: one page of it, or all pages in one download.
@@ -42,8 +42,8 @@ func (s *Server) writeHistoryCSV(hc huma.Context, key intent.Key, h *History) {
 		next := hc.URL()
 		q := next.Query()
 		q.Set("after", h.Next)
-		link := url.URL{Path: next.Path, RawQuery: q.Encode()}
-		hc.SetHeader("Link", "<"+link.String()+`>; rel="next"`)
+		r, _ := humago.Unwrap(hc)
+		hc.SetHeader("Link", "<"+pages.Root(r)+next.EscapedPath()[1:]+"?"+q.Encode()+`>; rel="next"`)
 	}
 	hc.SetStatus(http.StatusOK)
 	_ = spreadsheet.Write(hc.BodyWriter(), s.rows(h)) // the client has gone if this fails

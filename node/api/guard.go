@@ -46,7 +46,7 @@ func (s *Server) guard(next http.Handler) http.Handler {
 		h.Set("Referrer-Policy", "no-referrer")
 		if !private(r.URL.Path) {
 			h.Set("Access-Control-Allow-Origin", "*")
-			h.Set("Access-Control-Expose-Headers", "Retry-After")
+			h.Set("Access-Control-Expose-Headers", "Retry-After, Link")
 		}
 		h.Set("Cache-Control", "no-store")
 		if wait := s.limits.request(r); wait > 0 && !probe(r.URL.Path) {
@@ -79,7 +79,7 @@ func (s *Server) route(w http.ResponseWriter, r *http.Request) {
 	handler, pattern := s.mux.Handler(r)
 	switch {
 	case pattern == "" && pages.Wanted(r):
-		s.site.Problem(rec, problem.NotFound("there is nothing at this address"))
+		s.site.Problem(rec, r, problem.NotFound("there is nothing at this address"))
 		pattern = "none"
 	case pattern == "":
 		lost(rec, r, handler)

@@ -2,7 +2,6 @@ package api
 
 import (
 	"container/list"
-	"net"
 	"net/http"
 	"net/netip"
 	"sync"
@@ -11,6 +10,7 @@ import (
 	"golang.org/x/time/rate"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 )
 
@@ -45,6 +45,8 @@ type limits struct {
 	client rate.Limit
 	burst  int
 
+	proxies forwarded.Proxies // proxies are those that may name their clients.
+
 	mu      sync.Mutex
 	buckets map[netip.Prefix]*list.Element // of *bucket
 	order   *list.List                     // the newest used first
@@ -66,34 +68,38 @@ func newLimits(perSecond int, clock func() time.Time) *limits {
 		buckets: map[netip.Prefix]*list.Element{}, order: list.New()}
 }
 
-// clientOf returns the client that a remote address belongs to: the IPv4 address, or the /64 of an IPv6 address, since one household has a
-// whole /64. Addresses of this machine belong to the operator and have no limits.
-func clientOf(address string) (netip.Prefix, bool) {
-	host, _, err := net.SplitHostPort(address)
-	if err != nil {
-		return netip.Prefix{}, false
-	}
-
-	addr, err := netip.ParseAddr(host)
-	if err != nil {
-		return netip.Prefix{}, false
-	}
-
-	addr = addr.Unmap().WithZone("")
-	if addr.IsLoopback() {
-		return netip.Prefix{}, false
-	}
-
-	bits := 32
-	if addr.Is6() {
-		bits = 64
-	}
-
-	p, err := addr.Prefix(bits)
-	return p, err == nil
+// A client is who a request or a connection counts against. The zero value is the operator, on
+// this machine, who has no limits.
+type client struct {
+	who netip.Prefix
+	// shared is set for an address that can be a proxy whose clients cannot be told apart.
+	shared bool
 }
 
-func (l *limits) of(who netip.Prefix) *bucket {
+// alone reports whether the limits of a single client apply.
+func (c client) alone() bool { return c.who.IsValid() && !c.shared }
+
+// peerAt returns the client at the other end of a connection.
+func peerAt(address string, proxies forwarded.Proxies) client {
+	peer, err := netip.ParseAddrPort(address)
+	addr := peer.Addr().Unmap()
+	if err != nil || addr.IsLoopback() {
+		return client{}
+	}
+	return client{forwarded.Household(addr), addr.IsPrivate() || proxies.Has(addr)}
+}
+
+// clientOf returns the client of a request. One that a trusted proxy names has a single client's
+// limits, whatever its address is.
+func (l *limits) clientOf(r *http.Request) client {
+	if addr, proxied := l.proxies.Client(r); proxied {
+		return client{who: forwarded.Household(addr)}
+	}
+	return peerAt(r.RemoteAddr, l.proxies)
+}
+
+func (l *limits) of(c client) *bucket {
+	who := c.who
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if e, ok := l.buckets[who]; ok {
@@ -108,7 +114,7 @@ func (l *limits) of(who netip.Prefix) *bucket {
 
 	b := &bucket{who: who, intents: rate.NewLimiter(l.client, l.burst), requests: rate.NewLimiter(clientRequests, clientRequestBurst),
 		chain: rate.NewLimiter(chainCalls/2, chainCallBurst/2)}
-	if who.Addr().IsPrivate() {
+	if c.shared {
 		b.requests = rate.NewLimiter(neighbourRequests, neighbourRequestBurst)
 	}
 
@@ -118,21 +124,21 @@ func (l *limits) of(who netip.Prefix) *bucket {
 
 // request takes a token for one request. It returns 0, or how long the client has to wait for a token.
 func (l *limits) request(r *http.Request) (wait time.Duration) {
-	who, ok := clientOf(r.RemoteAddr)
-	if !ok {
+	c := l.clientOf(r)
+	if !c.who.IsValid() {
 		return 0
 	}
-	return take(l.of(who).requests, l.clock(), 1)
+	return take(l.of(c).requests, l.clock(), 1)
 }
 
 // intents takes tokens for n intents, or none.
 func (l *limits) intents(r *http.Request, n int) (wait time.Duration) {
 	now := l.clock()
-	who, ok := clientOf(r.RemoteAddr)
-	if !ok || who.Addr().IsPrivate() { // a proxy's clients have the node's whole rate
+	c := l.clientOf(r)
+	if !c.alone() { // a proxy's clients have the node's whole rate
 		return take(l.all, now, n)
 	}
-	b := l.of(who).intents
+	b := l.of(c).intents
 	if wait = take(b, now, n); wait > 0 {
 		return wait
 	}
@@ -145,8 +151,8 @@ func (l *limits) intents(r *http.Request, n int) (wait time.Duration) {
 // chainCall takes a token for a request that the node passes on to the chain.
 func (l *limits) chainCall(r *http.Request) (wait time.Duration) {
 	now := l.clock()
-	if who, ok := clientOf(r.RemoteAddr); ok && !who.Addr().IsPrivate() { // a proxy's clients have the node's whole rate
-		if wait = take(l.of(who).chain, now, 1); wait > 0 {
+	if c := l.clientOf(r); c.alone() { // a proxy's clients have the node's whole rate
+		if wait = take(l.of(c).chain, now, 1); wait > 0 {
 			return wait
 		}
 	}

@@ -8,13 +8,14 @@ import (
 	"sync"
 	"text/template"
 
+	"github.com/phantom-paradox/paradox/node/api/internal/pages"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 	"github.com/phantom-paradox/paradox/node/api/internal/reference"
 )
 
 // web has the templates, scripts and styles of the pages.
 //
-//go:embed web
+//go:embed web/*.html web/*.css web/*.js web/*.svg web/*.txt
 var web embed.FS
 
 const (
@@ -29,15 +30,18 @@ func (s *Server) registerReference() error {
 	if err != nil {
 		return err
 	}
-	s.serveText("/llms.txt", typeMarkdown, func() ([]byte, error) { return summary, nil })
+	s.mux.HandleFunc("GET /llms.txt", func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", typeMarkdown)
+		_, _ = w.Write(bytes.ReplaceAll(summary, []byte("](/"), []byte("]("+pages.Root(r)))) // the client may have gone
+	})
 
 	r := sync.OnceValue(func() *reference.Reference {
 		return reference.New(s.OpenAPI(), s.codes.Intents,
 			s.codes.Problems)
 	})
 	s.serveText("/api.md", typeMarkdown, func() ([]byte, error) { return []byte(r().Markdown()), nil })
-	s.mux.HandleFunc("GET /api", func(w http.ResponseWriter, _ *http.Request) {
-		s.site.Reference(w, r())
+	s.mux.HandleFunc("GET /api", func(w http.ResponseWriter, request *http.Request) {
+		s.site.Reference(w, request, r())
 	})
 
 	s.serveText("/openapi.json", typeOpenAPIJSON, func() ([]byte, error) { return json.Marshal(s.OpenAPI()) })

@@ -100,7 +100,7 @@ func submitBody() *huma.RequestBody {
 // finish corrects the framework's defaults: lists are never null here, its error type is not used, and operations need no credentials
 // unless they name them.
 func finish(doc *huma.OpenAPI) {
-	doc.Servers = []*huma.Server{{URL: "/", Description: "The node that serves this document, at its api.listen address"}}
+	doc.Servers = []*huma.Server{{URL: ".", Description: "The node that serves this document, at its api.listen address"}}
 	doc.Security = []map[string][]string{{}}
 	doc.Tags = topics()
 	schemas := doc.Components.Schemas.Map()

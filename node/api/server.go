@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/netip"
 	"sync"
 	"time"
 
@@ -53,6 +54,12 @@ type Config struct {
 
 	Operators []intent.Key // keys that may sign in; with none, no operator calls are served
 	Domains   []string     // hosts at which they may, besides this machine's own
+
+	// Proxies are the reverse proxies whose X-Forwarded-For header names the client.
+	Proxies []netip.Prefix
+	// Faucet is the address of a test network's faucet. With one, the wallet page offers a practice
+	// wallet and test money.
+	Faucet string
 }
 
 // A Server serves one node. It is an http.Handler; Serve runs it on a listener.
@@ -97,6 +104,7 @@ func New(c Config) (*Server, error) {
 		limits: newLimits(c.Rate, c.Clock), signIns: signin.NewTexts(c.Clock), mux: http.NewServeMux(),
 		operators: &operators{keys: c.Operators, domains: c.Domains, tokens: signin.NewTokens(c.Clock)},
 		streams:   newCounter(maxStreams, maxClientStreams), closing: make(chan struct{})}
+	s.limits.proxies = c.Proxies
 	s.operators.node, _ = c.Backend.(AdminBackend)
 	var err error
 	s.site, err = pages.New(pages.Config{Source: c.Backend, Files: web, Network: c.Network, File: c.File,
@@ -114,6 +122,10 @@ func New(c Config) (*Server, error) {
 
 	s.mux.Handle("GET /metrics", promhttp.HandlerFor(c.Registry, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
 	s.site.Register(s.mux)
+	if c.Faucet != "" {
+		s.registerFaucet(c.Faucet)
+	}
+
 	s.register(operations{s, humago.New(s.mux, s.framework(undescribed{newSchemas()})), humago.New(s.mux, s.framework(newSchemas()))})
 	s.document = sync.OnceValue(s.describe)
 	if err := s.registerReference(); err != nil {
@@ -155,7 +167,14 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	h := newHTTPServer(s, writeTime, s.log)
 	h.RegisterOnShutdown(s.CloseStreams)
 	defer s.CloseStreams()
-	return runServer(ctx, h, bounded(l, apiConns(), maxClientConns, s.log))
+	return runServer(ctx, h, s.bound(l))
+}
+
+// bound applies the limits on connections to a listener.
+func (s *Server) bound(l net.Listener) *boundedListener {
+	b := bounded(l, apiConns(), maxClientConns, s.log)
+	b.count.proxies = s.limits.proxies
+	return b
 }
 
 // CloseStreams ends event streams, which would otherwise hold a server that shuts down.

@@ -83,6 +83,8 @@ func (c *Config) faults() []error {
 	errs = append(errs, c.IPFS.check()...)
 	errs = append(errs, c.History.check()...)
 	errs = append(errs, c.Webhook.check()...)
+	errs = append(errs, c.Proxy.check()...)
+	errs = append(errs, c.API.checkFaucet()...)
 	for _, k := range c.Admin.Operators {
 		if _, err := intent.ParseKey(k); err != nil {
 			bad("admin.operators", k, "is no key: "+err.Error(), "Say the key as Solana wallets show it.")

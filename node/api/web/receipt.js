@@ -94,7 +94,7 @@ document.addEventListener("drop", (event) => {
 });
 
 try {
-  const answer = await fetch("/network.json", { cache: "no-store" });
+  const answer = await fetch("network.json", { cache: "no-store" });
   if (!answer.ok) throw new Error("This node gives no network file. Choose yours.");
   if (network === undefined) trust(await answer.text(), "which this node gives: compare its hash with one from another source, or choose your own file");
 } catch (error) {

@@ -18,7 +18,8 @@ func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	q := strings.TrimSpace(r.URL.Query().Get("q"))
 	if to := s.pageOf(ctx, q); to != "" {
-		http.Redirect(w, r, to, http.StatusSeeOther)
+		w.Header().Set("Location", Root(r)+to[1:]) // http.Redirect would make it absolute
+		w.WriteHeader(http.StatusSeeOther)
 		return
 	}
 
@@ -31,7 +32,7 @@ func (s *Site) find(w http.ResponseWriter, r *http.Request) {
 		l.Problem, l.Remedy = "this node knows no settlement with that transaction", "It may be older than what the node searches, or not be final yet."
 		l.Link = l.Explorer(q)
 	}
-	s.writePage(w, status, "problem", l)
+	s.writePage(w, r, status, "problem", l)
 }
 
 // pageOf returns the path of the page about q, "" if there is none.

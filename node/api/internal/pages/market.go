@@ -119,7 +119,7 @@ func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 	h, err := s.Source.Health(ctx)
 	if err != nil {
-		s.Problem(w, err)
+		s.Problem(w, r, err)
 		return
 	}
 	l := s.newLeaf()
@@ -128,5 +128,5 @@ func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	if h.Status == wire.Unhealthy {
 		status = http.StatusServiceUnavailable
 	}
-	s.writePage(w, status, "health", l)
+	s.writePage(w, r, status, "health", l)
 }

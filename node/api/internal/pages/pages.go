@@ -202,11 +202,11 @@ func (s *Site) leaf(name string, fill func(ctx context.Context, r *http.Request,
 			err = fill(ctx, r, l)
 		}
 		if err != nil {
-			s.Problem(w, err)
+			s.Problem(w, r, err)
 			return
 		}
 
-		s.writePage(w, http.StatusOK, name, l)
+		s.writePage(w, r, http.StatusOK, name, l)
 	}
 }
 
@@ -216,15 +216,15 @@ func (s *Site) newLeaf() *leaf {
 }
 
 // Problem answers with a page that names the problem and what to do.
-func (s *Site) Problem(w http.ResponseWriter, err error) {
+func (s *Site) Problem(w http.ResponseWriter, r *http.Request, err error) {
 	p := problem.From(err, "this node does not know it", s.Logger)
 	l := s.newLeaf()
 	l.Problem, l.Remedy = p.Detail, p.Remedy
-	s.writePage(w, p.Status, "problem", l)
+	s.writePage(w, r, p.Status, "problem", l)
 }
 
 // writePage renders a template completely before it sends the first byte.
-func (s *Site) writePage(w http.ResponseWriter, status int, name string, v any) {
+func (s *Site) writePage(w http.ResponseWriter, r *http.Request, status int, name string, v any) {
 	var b bytes.Buffer
 	if err := s.templates.ExecuteTemplate(&b, name, v); err != nil {
 		s.Logger.Error("a page could not be made", "page", name, "err", err)
@@ -238,7 +238,7 @@ func (s *Site) writePage(w http.ResponseWriter, status int, name string, v any) 
 	h.Set("Content-Security-Policy", Policy)
 	h.Set("X-Frame-Options", "DENY")
 	w.WriteHeader(status)
-	_, _ = w.Write(b.Bytes()) // the client has gone if this fails
+	_, _ = w.Write(rebase(b.Bytes(), Root(r))) // the client has gone if this fails
 }
 
 func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {

@@ -114,14 +114,14 @@ func (s *Site) Register(mux *http.ServeMux) {
 
 // fixed returns the handler of a page that needs nothing from the source.
 func (s *Site) fixed(name string) http.HandlerFunc {
-	return func(w http.ResponseWriter, _ *http.Request) { s.writePage(w, http.StatusOK, name, s.newLeaf()) }
+	return func(w http.ResponseWriter, r *http.Request) { s.writePage(w, r, http.StatusOK, name, s.newLeaf()) }
 }
 
 // Reference answers with the reference of the API.
-func (s *Site) Reference(w http.ResponseWriter, r *reference.Reference) {
+func (s *Site) Reference(w http.ResponseWriter, r *http.Request, ref *reference.Reference) {
 	l := s.newLeaf()
-	l.Title, l.Raw, l.Reference = "HTTP API", "/openapi.json", r
-	s.writePage(w, http.StatusOK, "reference", l)
+	l.Title, l.Raw, l.Reference = "HTTP API", "/openapi.json", ref
+	s.writePage(w, r, http.StatusOK, "reference", l)
 }
 
 type asset struct {
@@ -206,5 +206,5 @@ func (s *Site) showPage(w http.ResponseWriter, r *http.Request) {
 	if n, err := s.Source.Network(ctx); err == nil {
 		l.network = n
 	}
-	s.writePage(w, http.StatusOK, "index.html", l)
+	s.writePage(w, r, http.StatusOK, "index.html", l)
 }

@@ -1,0 +1,107 @@
+package api
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/forwarded"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+)
+
+const (
+	// pathFaucet exists only on a node that has a faucet. The wallet page may connect to nothing but
+	// its node, so the node passes its requests on.
+	pathFaucet = "/api/faucet"
+	// maxFaucetMessage bounds a request to the faucet and its answer, which has about 500 bytes.
+	maxFaucetMessage = 16 << 10
+	// faucetTime is how long the node waits for the faucet. It is shorter than writeTime.
+	faucetTime = 50 * time.Second
+)
+
+var errFaucetAnswer = errors.New("its answer is not JSON")
+
+// registerFaucet serves the faucet at an address under pathFaucet.
+func (s *Server) registerFaucet(address string) {
+	relay := func(w http.ResponseWriter, r *http.Request) { s.relayToFaucet(w, r, address) }
+	s.mux.HandleFunc("GET "+pathFaucet, relay)
+	s.mux.HandleFunc("POST "+pathFaucet, relay)
+}
+
+// relayToFaucet passes a request on to the faucet, and its answer back.
+func (s *Server) relayToFaucet(w http.ResponseWriter, r *http.Request, address string) {
+	if r.Method == http.MethodPost {
+		if wait := s.limits.chainCall(r); wait > 0 {
+			problem.Write(w, limited(wait))
+			return
+		}
+	}
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxFaucetMessage))
+	if err != nil {
+		problem.Write(w, problem.New(http.StatusBadRequest, problem.CodeBadRequest, "the request is too long or incomplete"))
+		return
+	}
+
+	// The request's read deadline would end its context. Where it cannot be lifted, the client asks again.
+	_ = http.NewResponseController(w).SetReadDeadline(time.Time{})
+	answer, err := s.askFaucet(r, address, body)
+	if err != nil {
+		s.log.Debug("the faucet does not answer", "err", err)
+		problem.Write(w, problem.New(http.StatusServiceUnavailable, problem.CodeNotReady, "the faucet does not answer"))
+		return
+	}
+
+	w.Header().Set("Content-Type", typeJSON)
+	if answer.status != http.StatusOK {
+		w.Header().Set("Content-Type", "application/problem+json")
+	}
+	if answer.retryAfter != "" {
+		w.Header().Set("Retry-After", answer.retryAfter)
+	}
+	w.WriteHeader(answer.status)
+	_, _ = w.Write(answer.body) // the client has gone if this fails
+}
+
+// A faucetAnswer has the parts of the faucet's answer that the node passes on.
+type faucetAnswer struct {
+	status     int
+	retryAfter string
+	body       []byte
+}
+
+// askFaucet sends a client's request to the faucet. Of its headers it sends none, and names the
+// client, so that a faucet that trusts the node can apply its limit per address.
+func (s *Server) askFaucet(r *http.Request, address string, body []byte) (*faucetAnswer, error) {
+	ctx, cancel := context.WithTimeout(r.Context(), faucetTime)
+	defer cancel()
+	method := http.MethodGet
+	if r.Method == http.MethodPost {
+		method = http.MethodPost
+	}
+	request, err := http.NewRequestWithContext(ctx, method, address, bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+
+	client, _ := s.limits.proxies.Client(r)
+	request.Header.Set(forwarded.Header, client.String())
+	request.Close = true
+	answer, err := http.DefaultTransport.RoundTrip(request) // it follows no redirect
+	if err != nil {
+		return nil, err
+	}
+	defer answer.Body.Close()
+
+	text, err := io.ReadAll(io.LimitReader(answer.Body, maxFaucetMessage))
+	if err != nil {
+		return nil, err
+	}
+	if !json.Valid(text) {
+		return nil, errFaucetAnswer
+	}
+	return &faucetAnswer{answer.StatusCode, answer.Header.Get("Retry-After"), text}, nil
+}
