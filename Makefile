@@ -7,6 +7,7 @@ FUZZTIME ?= 20s
 SEEDS   ?= 1000
 LDFLAGS := -s -w
 CHROMIUM ?= /usr/bin/chromium
+CADDY   ?= /usr/bin/caddy
 NIGHTLY ?= nightly-2026-05-20
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
@@ -155,12 +156,15 @@ web/solana/node_modules/.package-lock.json: web/solana/package-lock.json
 $(CHROMIUM): # Debian's
 	sudo=; [ "$$(id -u)" = 0 ] || sudo=sudo; \
 	$$sudo apt-get update -qq && $$sudo apt-get install -y -qq --no-install-recommends chromium fonts-dejavu-core
+$(CADDY): # Debian's
+	sudo=; [ "$$(id -u)" = 0 ] || sudo=sudo; \
+	$$sudo apt-get update -qq && $$sudo apt-get install -y -qq --no-install-recommends caddy
 
-js: js-checks $(CHROMIUM) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
-	CHROMIUM=$(CHROMIUM) npm run test:live --prefix clients/js
+js: js-checks $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
+	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) npm run test:live --prefix clients/js
 
-js-quick: js-checks $(CHROMIUM) ## make js with only the wallet page on a real network
-	cd clients/js && CHROMIUM=$(CHROMIUM) node --test --test-reporter=spec test/wallet-page.test.js
+js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page on a real network
+	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec test/wallet-page.test.js
 
 js-checks: build js-packages
 	npm run types --prefix clients/js

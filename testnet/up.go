@@ -154,6 +154,7 @@ type running struct {
 	screen     *screen
 	chain      cluster
 	bank       *bank
+	faucet     *testMoney
 	nodes      []*client.Client
 	supervisor *supervise.Supervisor
 	deaths     []atomic.Int32 // of each node, so far
@@ -263,6 +264,9 @@ func (r *running) open(ctx context.Context) (err error) {
 			return err
 		}
 	} else if err := r.found(ctx); err != nil {
+		return err
+	}
+	if r.faucet, err = r.startFaucet(ctx); err != nil {
 		return err
 	}
 	return r.startNodes(ctx)
@@ -382,7 +386,8 @@ func (r *running) startNodes(ctx context.Context) error {
 		r.nodes = append(r.nodes, c.WithTimeout(nodeWait))
 		commands = append(commands, supervise.Command{
 			Name: node.Name, Path: r.o.Executable, Args: []string{"run", "--home", r.nodeHome(node)},
-			Env: append(environment(os.Environ()), unlimitedReads), Log: r.logFile(node),
+			Env: append(environment(os.Environ()), unlimitedReads, "PARADOX_API_FAUCET="+r.faucet.address),
+			Log: r.logFile(node),
 		})
 	}
 
@@ -395,9 +400,13 @@ func (r *running) startNodes(ctx context.Context) error {
 			return err
 		}
 	}
+
+	page := r.nodes[0].Address() + "/wallet"
+	r.screen.links.Add(page, page) // first, since the other link is a prefix of it
 	r.screen.links.Add(r.nodes[0].Address(), r.nodes[0].Address())
 	members := r.settings.members()
 	r.screen.say("all nodes are ready: %s, %s; status page: %s", plural.Count(members, "member"), plural.Count(len(r.nodes)-members, "observer"), r.nodes[0].Address())
+	r.screen.say("try it in a browser, with a practice wallet and test money: %s", page)
 	r.screen.say("home: %s; a node of yours joins with its %s", r.home, networkFile)
 	r.screen.say("or by its address: paradox init --network %s --hash %s", r.nodes[0].Address(), r.file.Hash())
 	return nil
@@ -476,7 +485,7 @@ func (r *running) notice(n supervise.Notice) {
 	}
 }
 
-// stop stops the nodes, then the chain.
+// stop stops the nodes, then the faucet and the chain.
 func (r *running) stop() error {
 	if r.supervisor != nil {
 		r.supervisor.Stop()
@@ -487,13 +496,18 @@ func (r *running) stop() error {
 	}
 
 	r.nodes = nil
+	var faucetErr error
+	if r.faucet != nil {
+		faucetErr, r.faucet = r.faucet.stop(), nil
+	}
+
 	if r.chain == nil {
-		return nil
+		return faucetErr
 	}
 	err := r.chain.Close()
 	r.chain = nil
 	if err != nil {
-		return fmt.Errorf("stopping the chain: %w", err)
+		return errors.Join(faucetErr, fmt.Errorf("stopping the chain: %w", err))
 	}
-	return nil
+	return faucetErr
 }

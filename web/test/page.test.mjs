@@ -185,10 +185,12 @@ async function lie (page) {
     await route.fulfill({ response, headers })
   })
   let loaded
+  let lists = 0
   const asked = new Promise((resolve) => { loaded = resolve })
   for (const path of ['/api/network', '/api/status', '/health', '/api/rounds?**', '/api/peers?**', '/api/stats', '/api/activity']) {
     await page.route(address + path, async (route) => {
       if (path === '/api/rounds?**') loaded()
+      if (path === '/api/rounds?**' && ++lists > 2) return // the stream has ended, and a poll would correct its round
       const response = await route.fetch()
       const answer = await response.json()
       if (path === '/api/status') answer.why = 'x'
@@ -229,7 +231,7 @@ test('what the network says is text, never markup', bounded, async (t) => {
       handlers: [...document.querySelectorAll('*')].filter((e) => e.getAttributeNames().some((n) => n.startsWith('on'))).length,
       classes: [...document.querySelectorAll('[class]')].filter((e) => /[<>"]/.test(e.className)).length
     }))
-    assert.deepEqual(made, { hostile: undefined, images: ['/assets/icon.svg'], scripts: ['/assets/app.js'], handlers: 0, classes: 0 })
+    assert.deepEqual(made, { hostile: undefined, images: ['./assets/icon.svg'], scripts: ['./assets/app.js'], handlers: 0, classes: 0 })
     assert.deepEqual(requests.filter((url) => url.includes('hostile')), [])
     assert.ok(await page.evaluate(() => document.documentElement.scrollWidth) <= width, `scrolls sideways at ${width}`)
     await picture(page, 'hostile-' + width)
@@ -269,13 +271,13 @@ test('a round shows its picture, its settlement and its intents; a wallet its re
     assert.match(await page.innerText('#signers'), new RegExp(round.certificate.signatures.map((s) => names.get(s.member)).join(', ')))
     const body = await page.innerText('main')
     for (const tx of round.settlement.transactions) assert.ok(body.includes(tx), tx)
-    assert.ok(await page.locator('.drawing a[href^="/wallet/"] >> visible=true').count() > 0, 'the drawing links no wallet')
+    assert.ok(await page.locator('.drawing a[href*="/wallet/"] >> visible=true').count() > 0, 'the drawing links no wallet')
     const smallest = await page.$$eval('.drawing text', (all) => Math.min(...all.filter((e) => e.getClientRects().length).map((e) => e.getBoundingClientRect().height)))
     assert.ok(smallest > 9, `a text of the drawing is ${smallest} pixels high`)
     await fits(page, width)
     await picture(page, 'round-' + width)
 
-    await page.click('#intents a[href^="/intent/"]')
+    await page.click('#intents a[href*="/intent/"]')
     await page.waitForURL('**/intent/*')
     assert.equal((await page.innerText('#verdict')).toLowerCase(), 'settled')
     const id = page.url().split('/').at(-1)
@@ -284,14 +286,14 @@ test('a round shows its picture, its settlement and its intents; a wallet its re
     await fits(page, width)
     await picture(page, 'intent-' + width)
 
-    await page.click('dl a[href^="/wallet/"]')
+    await page.click('dl a[href*="/wallet/"]')
     await page.waitForURL('**/wallet/*')
     const wallet = await api('/api/wallets/' + page.url().split('/').at(-1))
     assert.equal(await page.locator('#entries li:not(.empty)').count(), wallet.entries.length)
     assert.ok(await page.locator('#history a[download]').count() > 0, 'no receipt')
     await fits(page, width)
     await picture(page, 'wallet-' + width)
-    assert.ok(await page.locator(`#history a[href^="/wallet/${wallet.wallet}/"]`).count() > 0, 'no statement')
+    assert.ok(await page.locator(`#history a[href*="/wallet/${wallet.wallet}/"]`).count() > 0, 'no statement')
     await page.goto(`${address}/wallet/${wallet.wallet}/${round.header.height}`)
     const statement = await api(`/api/rounds/${round.header.height}/wallets/${wallet.wallet}`)
     assert.equal(await page.locator('#statement dl').count(), statement.balances.length)
@@ -314,12 +316,16 @@ test('pages are accessible', bounded, async (t) => {
   const batch = await api('/api/batches/' + round.header.batch)
   const { id, intent } = batch.intents.find((i) => i.intent.kind === 'pay') ?? batch.intents[0]
   const { height } = round.header
-  const paths = ['/', '/rounds', `/round/${height}`, `/wallet/${intent.from}`, `/wallet/${intent.from}/${height}`, `/intent/${id}`, '/market', '/members', '/health', '/receipt', '/nothing']
+  const [{ mint }] = (await api('/api/network')).mints
+  const checkout = `/wallet?#pay:${intent.from}?amount=1&memo=order&spl-token=${mint}`
+  const paths = ['/', '/rounds', `/round/${height}`, `/wallet/${intent.from}`, `/wallet/${intent.from}/${height}`, `/intent/${id}`, '/market', '/members', '/health', '/receipt', '/nothing', '/wallet', checkout]
   for (const [width, colorScheme] of [[1280, 'light'], [390, 'dark']]) {
     const { page } = await look(t, { viewport: { width, height: 844 }, colorScheme })
     for (const path of paths) {
       await page.goto(address + path)
       if (path === '/') await page.waitForSelector('#charts .tile')
+      if (path === '/wallet') await page.getByRole('button', { name: 'Practice wallet' }).click()
+      if (path === checkout) await page.waitForSelector('#checkout .warning')
       await page.evaluate(axe)
       const wrong = await page.evaluate(async () => {
         const { violations } = await window.axe.run({ runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa'] })
@@ -327,7 +333,7 @@ test('pages are accessible', bounded, async (t) => {
       })
       assert.deepEqual(wrong, [], `${path}, ${colorScheme}`)
       await fits(page, width)
-      await picture(page, `page-${path.split('/')[1] || 'status'}-${width}`)
+      await picture(page, `page-${path.split(/[/#]/)[1].replace('?', '-checkout') || 'status'}-${width}`)
     }
   }
 })
@@ -411,7 +417,7 @@ test('people get pages where programs get JSON', bounded, async (t) => {
   const lost = await page.goto(address + '/nothing')
   assert.equal(lost.status(), 404)
   assert.match(await page.innerText('h2'), /nothing at this address/)
-  await page.click('nav a[href="/health"]')
+  await page.click('nav a[href$="/health"]')
   await page.waitForURL('**/health')
   assert.equal(await page.locator('.checks li').count(), (await api('/health')).checks.length)
   const [round] = (await api('/api/rounds?limit=1')).rounds

@@ -4,13 +4,27 @@ import { readFileSync, writeFileSync } from 'node:fs';
 
 import { build } from 'esbuild';
 
-const file = new URL('../../../node/api/web/paradox.js', import.meta.url);
+const web = new URL('../../../node/api/web/', import.meta.url);
 const contents = `
-export { canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry, describeStatus, progressLine, signInWith, watchWallets } from '@phantom-paradox/client';
-export { findMint, formatDecimal, networkHash, parseAmount, parseNetworkFile } from '@phantom-paradox/core';
-export { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE } from '@phantom-paradox/core';
+export {
+  canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
+  describeStatus, formatRequestLink, parseRequestLink, progressLine, signInWith, watchWallets,
+} from '@phantom-paradox/client';
+export {
+  PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN,
+  PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
+  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isParadoxError, itemOf, mintOf, networkHash,
+  parseAmount, parseKey, parseNetworkFile, splitItem, wrappedSol,
+} from '@phantom-paradox/core';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
+`;
+const types = `export type {
+  Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, SentIntent, StandardWallet, VaultEntry, VaultFunds,
+  VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
+} from '@phantom-paradox/client';
+export type { Intent, Mint, PayIntent, Signer } from '@phantom-paradox/core';
 `;
 // The licences ask that their texts go along with the code.
 const bundled = ['@noble/curves', '@noble/hashes', 'uqr'];
@@ -24,10 +38,16 @@ const { outputFiles } = await build({
   banner: { js: '// Made by clients/js/scripts/page.mjs of @phantom-paradox/core and client, @noble/curves, @noble/hashes and uqr (their licences: at the end). Do not edit.' },
   footer: { js: licences.join('') },
 });
-const made = outputFiles[0].text;
-if (!process.argv.includes('--check')) {
-  writeFileSync(file, made);
-} else if (readFileSync(file, 'utf8') !== made) {
-  console.error('node/api/web/paradox.js is not what the packages make: run `npm run page` in clients/js and commit it');
-  process.exit(1);
+// The page's scripts are checked against the packages' own types.
+const declarations = `// Made by clients/js/scripts/page.mjs. Do not edit.${contents}${types}`
+  .replace(/'@phantom-paradox\/(\w+)(.*)'/g, "'../../../clients/js/packages/$1/dist$2/index.js'")
+  .replace("'uqr'", "'../../../clients/js/node_modules/uqr/dist/index.mjs'");
+
+for (const [name, made] of [['paradox.js', outputFiles[0].text], ['paradox.d.ts', declarations]]) {
+  if (!process.argv.includes('--check')) {
+    writeFileSync(new URL(name, web), made);
+  } else if (readFileSync(new URL(name, web), 'utf8') !== made) {
+    console.error(`node/api/web/${name} is not what the packages make: run \`npm run page\` in clients/js and commit it`);
+    process.exit(1);
+  }
 }

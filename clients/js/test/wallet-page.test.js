@@ -2,19 +2,21 @@
 //   SHOTS=DIR   keeps pictures of it
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { readFile } from 'node:fs/promises';
-import { createServer as createPageServer } from 'node:http';
+import { readFile, readdir } from 'node:fs/promises';
+import { createServer as createPageServer, get } from 'node:http';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { createParadoxClient, describeMissingEntry } from '@phantom-paradox/client';
+import { createParadoxClient, describeMissingEntry, formatRequestLink } from '@phantom-paradox/client';
 import { createKeypairSigner, signatureFromBytes } from '@phantom-paradox/core';
 import { chromium } from 'playwright-core';
 
 import { binary, deadline, launch, startNetwork } from './network.js';
+import { caddyfile, startProxy } from './proxy.js';
 
 const bounded = { timeout: 4 * deadline };
+const phone = { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true }; // what Safari leaves of an iPhone 14
 const until = () => AbortSignal.timeout(deadline);
 
 let net, client, browser, payer, other, payee, saver;
@@ -27,7 +29,7 @@ before(async () => {
     while ((await client.wallet(signer.address, { signal: until() })).entries.length === 0);
   }
   saver = await net.fundedWallet('saver'); // without a deposit
-  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', timeout: deadline, args: ['--disable-gpu', '--no-first-run', '--disable-background-networking'] });
+  browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium', timeout: deadline, args: ['--disable-gpu', '--no-first-run', '--disable-background-networking', '--no-proxy-server', '--host-resolver-rules=MAP lan.test 127.0.0.1'] });
 }, bounded);
 after(async () => { await browser?.close(); await net?.stop(); }, bounded);
 
@@ -121,8 +123,8 @@ async function open (t, { offchain = false, hash = '', wallet = payer, refusals 
 }
 
 /** Opens a page of any node with the test's wallet. */
-async function visit (t, address, { signsIn = false, account = payer.signer.address }) {
-  const context = await browser.newContext({ viewport: { width: 1100, height: 900 } });
+async function visit (t, address, { signsIn = false, account = payer.signer.address, ...options }) {
+  const context = await browser.newContext({ viewport: { width: 1100, height: 900 }, ...options });
   t.after(() => context.close(), bounded);
   context.setDefaultTimeout(deadline);
   const page = await context.newPage();
@@ -132,13 +134,39 @@ async function visit (t, address, { signsIn = false, account = payer.signer.addr
   return page;
 }
 
+/** Opens a page on a phone that has no wallet. */
+async function onPhone (t, address, options = {}) {
+  const context = await browser.newContext({ ...phone, ...options });
+  t.after(() => context.close(), bounded);
+  context.setDefaultTimeout(deadline);
+  const page = await context.newPage();
+  const errors = [];
+  page.on('pageerror', (error) => errors.push(String(error)));
+  t.after(() => assert.deepEqual(errors, []));
+  await page.goto(address);
+  return page;
+}
+
+/** Starts a further node of the network, and gives its host and ways to stop it and to start it again. */
+async function startNode (t, name, ...flags) {
+  const home = join(net.directory, name);
+  await net.paradox('init', '--network', join(net.home, 'network.json'), '--home', home);
+  const host = `127.0.0.1:${await freePort()}`;
+  const args = ['run', '--home', home, '--api-listen', host, '--p2p-listen', '/ip4/127.0.0.1/tcp/0', '--no-p2p-public', '--clock-ntp=', ...flags];
+  let running;
+  const node = { host, start: async () => { running = await launch(binary, 'the HTTP API and the status page', {}, ...args); }, stop: () => running.stop() };
+  await node.start();
+  t.after(node.stop, bounded);
+  return node;
+}
+
 /** A port of this machine that nothing listens at. */
 const freePort = () => new Promise((resolve, reject) => {
   const server = createServer().once('error', reject);
   server.listen(0, '127.0.0.1', () => { const { port } = server.address(); server.close(() => resolve(port)); });
 });
 
-const picture = async (page, name) => { if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `${name}.png`), fullPage: true }); };
+const picture = async (page, name) => { if (process.env.SHOTS) await page.screenshot({ path: join(process.env.SHOTS, `${name}.png`), fullPage: page.viewportSize().width > 400 }); };
 const balance = async (wallet) => (await client.wallet(wallet.signer.address, { signal: until() })).entries.find((e) => e.symbol === 'TUSD').balance;
 const pending = async (wallet) => (await client.wallet(wallet.signer.address, { signal: until() })).pending.length;
 const pay = async (page, amount) => {
@@ -148,6 +176,17 @@ const pay = async (page, amount) => {
   await page.getByRole('button', { name: 'Pay', exact: true }).click();
 };
 const settled = (page) => page.locator('#intents li', { hasText: 'It is settled' }).first().waitFor();
+const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+const linkTo = (wallet, request) => formatRequestLink(client.network, `${net.nodes[0]}/wallet`, { to: wallet.signer.address, mint: 'TUSD', ...request });
+
+/** Waits for a text, and checks that it is on the screen without scrolling in any direction. */
+async function sees (page, selector, hasText) {
+  const element = page.locator(selector, { hasText });
+  await element.waitFor();
+  const [{ y, height }, screen] = [await element.boundingBox(), page.viewportSize()];
+  assert.ok(y >= -1 && y + height <= screen.height + 1, `${hasText} is at ${y} to ${y + height}, want it within 0 to ${screen.height}`);
+  assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), screen.width, 'the width of the page');
+}
 
 test('a payment is signed, followed to final, and its receipt checked; a wallet that misbehaves sends nothing', bounded, async (t) => {
   const page = await open(t);
@@ -231,24 +270,157 @@ test('a multisig is told how it can take part, since it cannot sign', bounded, a
   assert.equal(await switched.locator('#funds').isHidden(), true, 'the account before is not connected any more');
 });
 
-test('a phone with a hardware key pays what a link asks for', bounded, async (t) => {
-  const asking = await open(t);
+test('a request link opens a checkout, a hardware key pays it, and both sides see it paid', bounded, async (t) => {
+  const asking = await open(t, { wallet: payee, ...phone, permissions: ['clipboard-read', 'clipboard-write'] });
+  const before = await balance(payee);
   await asking.getByRole('tab', { name: 'Request' }).click();
-  await asking.locator('#request [name=mint]').selectOption('TUSD');
-  await asking.locator('#request [name=amount]').fill('0.25');
+  await asking.locator('#request [name=amount]').fill(',25');
   await asking.locator('#request [name=memo]').fill('order 7');
-  await asking.getByRole('button', { name: 'Make a request' }).click();
-  const link = await asking.locator('#link').getAttribute('href');
+  await press(asking, 'Make a request');
+  await sees(asking, '#code');
+  await press(asking, 'Copy link');
+  await asking.getByRole('button', { name: 'Copied' }).waitFor();
+  const link = await asking.evaluate(() => navigator.clipboard.readText());
   await picture(asking, 'request');
 
-  const hash = new URL(link).hash.replace(payer.signer.address, payee.signer.address);
-  const page = await open(t, { offchain: true, hash, viewport: { width: 390, height: 844 }, colorScheme: 'dark' });
-  assert.equal(await page.locator('#pay [name=memo]').inputValue(), 'order 7');
-  await page.getByRole('button', { name: 'Pay', exact: true }).click();
-  await settled(page);
-  await picture(page, 'phone');
-  const wide = await page.evaluate(() => document.documentElement.scrollWidth);
-  assert.ok(wide <= 390, `the page is ${wide} px wide on a phone of 390`);
+  const onlooker = await onPhone(t, link);
+  await sees(onlooker, '#checkout-amount', '0.25 TUSD');
+  await sees(onlooker, '#checkout-to', payee.signer.address);
+  await sees(onlooker, '#checkout-reference', 'order 7');
+  await sees(onlooker, '#checkout-quote', /fee0.00025 TUSDTotal0.25025 TUSD/);
+  await picture(onlooker, 'checkout-without-wallet');
+
+  const page = await open(t, { offchain: true, hash: new URL(link).hash, ...phone, colorScheme: 'dark' });
+  await sees(page, '#checkout-quote', 'Your balance');
+  await picture(page, 'checkout');
+  await page.evaluate(() => { window.ghost = { refuses: true }; });
+  await press(page, 'Pay');
+  await sees(page, '#notice-text', 'did not sign');
+  await picture(page, 'checkout-refused');
+  await page.evaluate(() => { window.ghost = {}; });
+  await press(page, 'Pay');
+  await sees(page, '#checkout-title', /^Paid$/);
+  await picture(page, 'checkout-paid');
+
+  await sees(onlooker, '#checkout-title', /^Paid$/);
+  await sees(asking, '#result', /Received 0.25 TUSD .*order 7/);
+  await asking.locator('#request-state', { hasText: 'Paid' }).waitFor();
+  await asking.locator('#received li', { hasText: 'order 7' }).waitFor();
+  await picture(asking, 'request-paid');
+  for (const again of [page, onlooker]) {
+    await again.reload();
+    await sees(again, '#checkout-title', 'Already paid');
+    assert.equal(await again.getByRole('button', { name: /^Pay/ }).count(), 0, 'buttons that pay');
+  }
+  await picture(page, 'checkout-already');
+  assert.equal(await balance(payee) - before, 250_000n);
+});
+
+test('a checkout is not paid by too little, and signs nothing once another wallet has paid it', bounded, async (t) => {
+  const send = async (amount) => {
+    const { id } = await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount, memo: 'order 9' });
+    await client.waitFor(id, 'settled', { signal: until() });
+  };
+  await send('0.000001');
+  const page = await open(t, { hash: new URL(linkTo(payee, { amount: '0.2', reference: 'order 9' })).hash, ...phone });
+  await sees(page, '#checkout-pay');
+
+  // A hidden tab does not poll, so only the check before signing can find the payment.
+  await page.evaluate(() => Object.defineProperty(document, 'hidden', { value: true }));
+  await send('0.2');
+  const before = await balance(payer);
+  await page.locator('#checkout-pay').dispatchEvent('click');
+  await sees(page, '#checkout-title', /paid/i);
+  assert.deepEqual([await balance(payer), await pending(payer)], [before, 0]);
+
+  await page.evaluate(() => { location.hash = location.hash.replace('0.2', '-1'); });
+  await sees(page, '#checkout-title', 'This link cannot be paid');
+  await picture(page, 'checkout-invalid');
+});
+
+test('a link without amount and reference is paid once, unless the person asks to pay again', bounded, async (t) => {
+  const page = await open(t, { hash: new URL(linkTo(payee, {})).hash, ...phone });
+  await page.locator('#checkout [name=amount]').fill('0,1');
+  await press(page, 'Pay');
+  await sees(page, '#checkout-state', 'paid 0.1 TUSD');
+  await page.reload();
+  await sees(page, '#checkout-title', 'Already paid');
+  await press(page, 'Pay again');
+  await sees(page, '#checkout-pay');
+});
+
+test('a newcomer pays with the practice wallet and test money, and stays connected', bounded, async (t) => {
+  const page = await onPhone(t, `${net.nodes[0]}/wallet`);
+  await sees(page, '#wallets button', 'Practice wallet');
+  await picture(page, 'practice');
+  await page.getByRole('button', { name: 'Practice wallet' }).click();
+  await press(page, 'Get test money');
+  await sees(page, '#balances .big', /^1000$/);
+  await picture(page, 'practice-funded');
+
+  await press(page, 'Try a checkout');
+  await press(page, 'Pay');
+  await sees(page, '#checkout-title', /^Paid$/);
+  await page.getByRole('link', { name: 'Go to my wallet' }).click();
+  await page.reload();
+  await sees(page, '#balances .big', /^994.995$/);
+  await page.getByRole('link', { name: 'History' }).click();
+  await page.locator('#history tr', { hasText: '−5 TUSD' }).waitFor();
+
+  await page.goBack();
+  await press(page, 'Disconnect');
+  await page.reload();
+  await page.locator('#wallets:not([aria-busy])').waitFor();
+  assert.equal(await page.innerText('#who'), 'not connected');
+});
+
+test('a newcomer who follows a link gets the test money in the checkout', bounded, async (t) => {
+  const page = await onPhone(t, linkTo(payee, { amount: '3', reference: 'order 10' }));
+  await page.getByRole('button', { name: 'Practice wallet' }).click();
+  await sees(page, '#checkout .warning', '3.003 TUSD short');
+  await picture(page, 'checkout-short');
+  await press(page, 'Get test money');
+  await press(page, 'Pay');
+  await sees(page, '#checkout-title', /^Paid$/);
+});
+
+test('mistakes are explained at their field before anything is signed', bounded, async (t) => {
+  const page = await open(t, phone);
+  await page.evaluate(() => { window.ghost = { late: true }; });
+  const stranger = createKeypairSigner(new Uint8Array(32).fill(9)).address; // paying it would first cost rent
+  const fill = async (values) => {
+    for (const [name, value] of Object.entries({ to: stranger, amount: '1', memo: '', ...values })) await page.locator(`#pay [name=${name}]`).fill(value);
+  };
+  for (const [values, says] of [
+    [{ to: 'bob' }, 'not a valid Solana address'],
+    [{ to: payer.signer.address }, 'your own address'],
+    [{ amount: '' }, 'Enter an amount'],
+    [{ amount: '0,0' }, 'above zero'],
+    [{ amount: '1,250' }, 'Write 1250 or 1.25'],
+    [{ amount: '1.250,50' }, 'separators between thousands'],
+    [{ amount: '-1' }, 'without signs'],
+    [{ amount: '1e3' }, 'in digits'],
+    [{ amount: '0.0000001' }, 'at most 6 decimal places'],
+    [{ amount: '9'.repeat(20) }, 'too large'],
+    [{ memo: 'x'.repeat(65) }, 'this one has 65'],
+    [{ memo: 'thanks 🙂' }, 'cannot contain “🙂”'],
+    [{ memo: 'Bob’s' }, /curly apostrophe.*Use “Bob's”/],
+    [{ memo: 'Café' }, /cannot contain “é”.*Use “Cafe”/],
+  ]) {
+    await fill(values);
+    await press(page, 'Pay');
+    await sees(page, '.mistake', says);
+    assert.equal(await page.locator('[aria-invalid]:focus').getAttribute('name'), Object.keys(values)[0]);
+  }
+  await picture(page, 'mistake');
+  await press(page, 'Use “Cafe”');
+  assert.equal(await page.locator('#pay [name=memo]').inputValue(), 'Cafe');
+  assert.deepEqual([await page.evaluate(() => window.answer), await page.locator('#entry').isHidden()], [undefined, true]);
+
+  for (const [amount, total] of [['12,50', '12.5125'], ['.5', '0.5005'], [' 2. ', '2.002'], ['0,125', '0.125125']]) {
+    await fill({ amount });
+    assert.equal(await page.innerText('#pay dd.total'), `${total} TUSD`, amount);
+  }
 });
 
 test('a wallet deposits, is paid by reference, and takes money out again', bounded, async (t) => {
@@ -263,8 +435,13 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   await page.evaluate(() => { window.ghost = { refuses: true }; });
   await move('3', 'Deposit');
   await page.locator('#notice-text', { hasText: 'the user said no' }).waitFor();
+  assert.match(await page.textContent('#signing-fee'), /costs at most 0\.00\d+ SOL/);
   await page.evaluate(() => { window.ghost = {}; });
+  await page.route('**/api/vault/transactions{,/*}', (route) => route.fulfill({ json: { signature: 'late', state: 'failed', expired: true } }));
   await move('3', 'Deposit');
+  await page.locator('#notice-text', { hasText: 'expired' }).waitFor();
+  await page.unrouteAll();
+  await press(page, 'Sign again');
   await page.locator('#balances .tile', { hasText: 'TUSD' }).locator('.big', { hasText: /^3$/ }).waitFor();
 
   const sent = await client.pay({ signer: payer.signer, to: saver.signer.address, mint: 'TUSD', amount: '0.5', memo: 'order 8' });
@@ -311,15 +488,15 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   const { item } = JSON.parse(await net.paradox('testnet', 'fund', payee.signer.address, '--home', net.home, '--item', '--json'));
   const seller = await open(t, { wallet: payee });
   const row = (page) => page.locator('#own li').filter({ has: page.locator(`[title$="/${item}"]`) });
-  const press = (page, name) => row(page).getByRole('button', { name, exact: true }).click();
+  const pressItem = (page, name) => row(page).getByRole('button', { name, exact: true }).click();
   await row(seller).getByText('in your wallet, outside the vault').waitFor();
   await seller.evaluate(() => { window.ghost = { refuses: true }; });
-  await press(seller, 'Deposit');
+  await pressItem(seller, 'Deposit');
   await seller.locator('#notice-text', { hasText: 'the user said no' }).waitFor();
   await seller.evaluate(() => { window.ghost = {}; });
-  await press(seller, 'Deposit');
+  await pressItem(seller, 'Deposit');
 
-  await press(seller, 'Sell');
+  await pressItem(seller, 'Sell');
   await seller.locator('#sell [name=amount]').fill('0.4');
   await seller.locator('#sell [name=mint]').selectOption('TUSD');
   await seller.getByRole('button', { name: 'Offer', exact: true }).click();
@@ -332,8 +509,8 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   await buyer.locator('#asks li', { hasText: 'its token is in the vault' }).getByRole('button', { name: 'Buy for 0.4 TUSD' }).click();
   await settled(buyer);
   await row(seller).waitFor({ state: 'detached' });
-  await press(buyer, 'Withdraw');
-  await press(buyer, 'Take it');
+  await pressItem(buyer, 'Withdraw');
+  await pressItem(buyer, 'Take it');
   await row(buyer).getByText('in your wallet, outside the vault').waitFor();
   await picture(buyer, 'item-taken');
   await buyer.unrouteAll({ behavior: 'ignoreErrors' });
@@ -372,17 +549,37 @@ test('the page also works as files on another server, and an address that become
   assert.equal(await page.getByRole('button', { name: 'Ghost' }).count(), 0, 'no wallet is offered');
 });
 
-test('a payment that waits tells who has it and what is missing', bounded, async (t) => {
-  const page = await open(t, { wallet: other, viewport: { width: 390, height: 844 } });
-  await pay(page, '1000');
-  const row = page.locator('#intents li', { hasText: 'Pay 1000' });
-  await row.getByText('held by 4 of 4 members').waitFor();
-  await row.getByText(/it needs 1001 TUSD, and the wallet can spend \d/).waitFor();
+test('a payment beyond the balance is warned of, waits, and can be cancelled like an offer from elsewhere', bounded, async (t) => {
+  const page = await open(t, { wallet: other, ...phone });
+  const before = await balance(payee);
+  await pay(page, '1250');
+  await sees(page, '#entry-text', 'Check the amount');
+  await sees(page, '#pay-quote', /Network fee1.25 TUSDTotal1251.25 TUSDYour balance\d.* TUSD short/);
+  await picture(page, 'short');
+  assert.equal(await pending(other), 0);
+
+  await press(page, 'Sign anyway');
+  await sees(page, '#notice-text', 'The funds are not there yet');
+  const row = page.locator('#intents li', { hasText: 'Pay 1250' });
+  await row.getByText(/it needs 1251.25 TUSD, and the wallet can spend \d/).waitFor();
+  await row.getByText(/held by \d of 4 members/).waitFor();
+  await page.locator('#pay [name=amount]').fill('0.1');
+  await page.locator('#pay .warning', { hasText: 'Earlier payments that are still waiting need 1251.25 TUSD' }).waitFor();
+  await row.scrollIntoViewIfNeeded();
   await picture(page, 'waits');
-  await pay(page, '0.1'); // of a payee that has an entry
-  await page.getByLabel('To', { exact: true }).fill(net.file.members[0].key);
-  await page.getByRole('button', { name: 'Pay', exact: true }).click();
-  await page.locator('#entry-text', { hasText: 'cannot be paid in TUSD yet' }).waitFor();
+  await row.getByRole('button', { name: 'Cancel' }).click();
+  await sees(page, '#result', 'Cancelled: Pay 1250');
+  await press(page, 'Pay');
+  await sees(page, '#result', 'Paid 0.1 TUSD');
+  await picture(page, 'paid');
+  assert.equal(await balance(payee) - before, 100_000n);
+
+  await client.waitFor((await client.issue({ signer: other.signer, item: 'lamp' })).id, 'settled', { signal: until() });
+  await client.ask({ signer: other.signer, item: 'lamp', mint: 'TUSD', amount: '9' });
+  await page.locator('#own li', { hasText: 'for sale for 9 TUSD' }).getByRole('button', { name: 'Cancel' }).waitFor();
+  await page.locator('#intents li', { hasText: 'Offer lamp' }).getByRole('button', { name: 'Cancel' }).click();
+  await sees(page, '#result', 'Cancelled: Offer lamp');
+  assert.deepEqual(await client.asks({ from: other.signer.address }), []);
 });
 
 test('a payee without an entry gets one from the payer, who sees the price first, and is then paid', bounded, async (t) => {
@@ -394,7 +591,7 @@ test('a payee without an entry gets one from the payer, who sees the price first
     await page.getByRole('button', { name: 'Pay', exact: true }).click();
   };
   await payTo('bob');
-  await page.locator('#notice-text', { hasText: '"bob" is not a key' }).waitFor();
+  await page.locator('.mistake', { hasText: 'not a valid Solana address' }).waitFor();
   await payTo(net.file.mints[0].mint); // a mistake that would lose the money
   await page.locator('#notice-text', { hasText: 'this address is not a wallet' }).waitFor();
 
@@ -410,6 +607,14 @@ test('a payee without an entry gets one from the payer, who sees the price first
   await page.getByRole('button', { name: 'Open it and pay' }).click();
   await settled(page);
   assert.equal(await balance(stranger), 700_000n);
+
+  const paid = await open(t, { wallet: stranger, ...phone });
+  await paid.getByText('Deposit or withdraw').click();
+  await paid.locator('#no-sol', { hasText: 'no SOL' }).waitFor();
+  await paid.locator('#move [name=amount]').fill('0.7');
+  await press(paid, 'Withdraw');
+  await sees(paid, '#notice-text', /no SOL.*withdraw, first send about 0.005 SOL to your address/);
+  await picture(paid, 'no-sol');
 });
 
 test('an owner closes an entry that has become empty, and its rent goes back to who paid it', bounded, async (t) => {
@@ -422,8 +627,8 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   const page = await open(t, { wallet: owner });
   await page.locator('#vault').evaluate((vault) => { vault.open = true; });
   const row = page.locator('#entries li', { hasText: 'TUSD' });
-  const press = (name) => row.getByRole('button', { name, exact: true }).click();
-  const refused = async (why) => { await press('Close'); await page.locator('#notice-text', { hasText: why }).waitFor(); };
+  const pressEntry = (name) => row.getByRole('button', { name, exact: true }).click();
+  const refused = async (why) => { await pressEntry('Close'); await page.locator('#notice-text', { hasText: why }).waitFor(); };
   const payerEnds = payer.signer.address.slice(-4);
   await row.getByText(new RegExp(`0.00075168 SOL of rent would go back to .*${payerEnds}`)).waitFor();
   await refused('You have an item, and this is your last entry');
@@ -439,25 +644,127 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   await page.getByRole('button', { name: 'Take it' }).click();
   await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
 
-  await press('Close');
+  await pressEntry('Close');
   await row.getByText('is being closed').waitFor();
   await picture(page, 'closing');
   const signal = until();
   while (await client.hasEntry(address, 'TUSD', { signal }));
   await assert.rejects(client.pay({ signer: payer.signer, to: address, mint: 'TUSD', amount: '0.1' }), (error) => /closing its entry.*Ask the payee to keep/.test(describeMissingEntry(error)));
   const { lamports } = await client.vaultWallet(payer.signer.address);
-  await press('Close it now');
+  await pressEntry('Close it now');
   await row.waitFor({ state: 'detached' });
   assert.equal((await client.vaultWallet(payer.signer.address)).lamports - lamports, 751_680n);
 });
 
-test('an operator signs in by solana:signIn or by a text, and what another site has signed opens nothing', bounded, async (t) => {
-  const home = join(net.directory, 'operated');
-  await net.paradox('init', '--network', join(net.home, 'network.json'), '--home', home);
+test('other networks have no practice wallet and no test money', bounded, async (t) => {
+  const node = `http://${(await startNode(t, 'without-faucet')).host}`;
+  const gift = await fetch(`${node}/api/faucet`, { method: 'POST', body: JSON.stringify({ wallet: payer.signer.address }), signal: until() });
+  assert.equal(gift.status, 404);
+
+  // On mainnet the page does not even believe a node that claims a faucet for it.
+  const file = JSON.parse(await readFile(join(net.home, 'network.json'), 'utf8'));
+  const mainnet = JSON.stringify({ ...file, cluster: '5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d' });
+  for (const [address, network] of [[`${node}/wallet`], [await serveFiles(t, () => mainnet), mainnet]]) {
+    const page = await onPhone(t, 'about:blank');
+    const { hash } = network ? createParadoxClient({ nodes: net.nodes, network }).network : client.network;
+    if (network) await page.route('**/api/faucet', (route) => route.fulfill({ json: { network_hash: hash } }));
+    await page.addInitScript((name) => localStorage.setItem(name, 'Practice wallet'), `paradox:wallet:${hash}`);
+    await page.goto(address);
+    await page.locator('#wallets:not([aria-busy])').waitFor({ state: 'attached' });
+    assert.doesNotMatch(await page.content(), /practice|test money/i, address);
+    assert.equal(await page.innerText('#who'), 'not connected');
+  }
+});
+
+test('many tabs leave the browser its connections to the node', bounded, async (t) => {
+  const { id, signed } = await client.pay({ signer: payer.signer, to: payee.signer.address, mint: 'TUSD', amount: '999' });
+  t.after(async () => { await client.waitFor((await client.cancel({ signer: payer.signer, intent: signed })).id, 'settled', { signal: until() }); }, bounded);
+  const first = await visit(t, `${net.nodes[0]}/wallet`, {});
+  await press(first, 'Ghost');
+  await first.locator('#funds').waitFor();
+
+  // A browser has six connections to a host. Each wallet follows the pending payment.
+  let tab;
+  for (let k = 0; k < 6; k++) {
+    const wallet = await first.context().newPage();
+    await wallet.addInitScript(ghost, { addresses: [payer.signer.address] });
+    await wallet.goto(`${net.nodes[0]}/wallet`);
+    await wallet.locator(`#intents li:has(a[href$="${id}"]) button`).waitFor();
+    tab = await first.context().newPage();
+    await tab.goto(net.nodes[0]);
+    await tab.locator('#live.on').waitFor();
+  }
+  const height = Number(await tab.innerText('#height'));
+  await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount: '0.01' });
+  await tab.waitForFunction((h) => Number(document.getElementById('height').textContent) > h, height);
+  assert.equal(await tab.evaluate(async () => (await fetch('livez')).status), 200);
+});
+
+test('behind the Caddyfile of the docs', bounded, async (t) => {
+  const node = await startNode(t, 'proxied', '--proxy-trusted', '127.0.0.1');
   const port = await freePort();
-  const node = `http://127.0.0.1:${port}`;
-  const running = await launch(binary, 'the HTTP API and the status page', {}, 'run', '--home', home, '--api-listen', `127.0.0.1:${port}`, '--p2p-listen', '/ip4/127.0.0.1/tcp/0', '--admin-operators', payer.signer.address);
-  t.after(() => running.stop(), bounded);
+  const proxy = await startProxy(net.directory, port, node.host);
+  t.after(() => proxy.stop(), bounded);
+  const base = `http://127.0.0.1:${port}/paradox`;
+  const proxied = createParadoxClient({ nodes: [base], network: net.file });
+  const ready = async () => { for (const signal = until(); !(await fetch(`${base}/readyz`, { signal })).ok;); };
+  await ready();
+
+  await t.test('the docs show this file', async () => {
+    const docs = new URL('../../../docs/', import.meta.url);
+    const pages = await Promise.all((await readdir(docs)).filter((name) => name.endsWith('.md')).map((name) => readFile(new URL(name, docs), 'utf8')));
+    const text = await readFile(caddyfile, 'utf8');
+    assert.ok(pages.some((page) => page.includes(text)), `no page has\n${text}`);
+  });
+
+  await t.test('each client has its own limit, and cannot forge its address', async (t) => {
+    const stream = (localAddress, forged) => new Promise((resolve, reject) => {
+      const headers = { 'x-forwarded-for': forged, 'x-real-ip': forged, forwarded: `for=${forged}` };
+      const request = get(`${base}/api/events`, { localAddress, headers, agent: false }, (answer) => resolve(answer.on('error', () => {}).statusCode)).on('error', reject);
+      t.after(() => request.destroy());
+    });
+    for (let k = 0; k < 16; k++) assert.equal(await stream('127.0.0.2', `192.0.2.${k}`), 200);
+    for (const forged of ['192.0.2.99', '127.0.0.1', '10.0.0.1']) assert.equal(await stream('127.0.0.2', forged), 503, forged);
+    assert.equal(await stream('127.0.0.3', '127.0.0.2'), 200);
+  });
+
+  await t.test('the pages work under the prefix, by plain HTTP, and across a restart', async (t) => {
+    const status = await onPhone(t, base);
+    const wallet = await visit(t, `http://lan.test:${port}/paradox/wallet`, phone);
+    const outside = [];
+    for (const page of [status, wallet]) page.on('request', (r) => { if (!new URL(r.url()).pathname.startsWith('/paradox/')) outside.push(r.url()); });
+    await press(wallet, 'Ghost');
+    await press(wallet, 'Copy address');
+    await wallet.getByRole('button', { name: 'Copied' }).waitFor();
+    await status.locator('#live.on').waitFor();
+
+    // The proxy's 502 makes a browser give up an event stream.
+    const refused = status.waitForResponse((r) => r.url().endsWith('/api/events') && r.status() === 502);
+    await node.stop();
+    await Promise.all([refused, status.locator('#live.off').waitFor(), sees(wallet, '#offline')]);
+    await picture(wallet, 'offline');
+    const reopened = status.waitForResponse((r) => r.url().endsWith('/api/events') && r.ok());
+    await node.start();
+    await Promise.all([reopened, ready(), status.locator('#live.on').waitFor(), wallet.locator('#offline').waitFor({ state: 'hidden' })]);
+    await pay(wallet, '0.1');
+    await settled(wallet);
+
+    await wallet.locator('#intents a').first().click();
+    await wallet.locator('dl a[href*="/round/"]').click();
+    await wallet.locator('.drawing a >> visible=true').first().click();
+    await Promise.all([wallet.waitForEvent('download'), wallet.getByRole('link', { name: /CSV/ }).click()]);
+    await status.locator('#rounds a').first().click();
+    await status.fill('.find input', payer.signer.address);
+    await status.click('.find button');
+    await status.getByRole('link', { name: 'receipts prove it' }).click();
+    await status.locator('#file:enabled').waitFor();
+    assert.deepEqual(outside, []);
+    assert.ok((await proxied.wallet(payer.signer.address)).entries.length > 0);
+  });
+});
+
+test('an operator signs in by solana:signIn or by a text, and what another site has signed opens nothing', bounded, async (t) => {
+  const node = `http://${(await startNode(t, 'operated', '--admin-operators', payer.signer.address)).host}`;
 
   for (const signsIn of [true, false]) {
     const page = await visit(t, `${node}/operator`, { signsIn });

@@ -1,5 +1,7 @@
-"use strict";
 // The status page: everything that the network says becomes a text node, never markup.
+import { poll } from "./poll.js";
+import { shareStream } from "./stream.js";
+
 (() => {
   const shown = 12; // rounds
   const rounds = new Map(); // by height
@@ -65,9 +67,9 @@
   };
 
   async function ask(path) {
-    const r = await fetch(path, { cache: "no-store" });
+    const r = await fetch("." + path, { cache: "no-store", signal: AbortSignal.timeout(10_000) });
     const answer = await r.json();
-    live(events.readyState === EventSource.OPEN); // the node answers again, if it did not
+    live(true); // the node answers again, if it did not
     return answer;
   }
 
@@ -124,7 +126,7 @@
     const when = make("td", "num", ago(r.decided));
     when.dataset.time = r.decided;
     const link = make("a", "", r.header.height);
-    link.href = "/round/" + Number(r.header.height);
+    link.href = "round/" + Number(r.header.height);
     tr.append(make("td", "", link), leader, counted(r.outcome.accepted), make("td", "", netted(r.outcome)),
       counted(s.chunks), make("td", "", state), make("td", "num", s.milliseconds ? seconds(s.milliseconds) : ""), when);
     return keyed(r.header.height, tr);
@@ -272,17 +274,20 @@
     say("live", on ? "live" : "not live");
   }
 
-  const events = new EventSource("/api/events");
-  events.onopen = () => { live(true); all(); };
-  events.onerror = () => live(false);
-  const on = (kind, fn) => events.addEventListener(kind, (e) => { try { fn(JSON.parse(e.data)); } catch (err) { console.error(kind, err); } });
-  on("round", onRound);
-  on("settled", (e) => { onRound(e); later(); });
-  on("pool", (p) => { showPool(p); soon(); });
-  on("peer", async () => { try { showPeers(await ask("/api/peers?limit=200")); } catch (e) { live(false); } });
-  on("health", showHealth);
+  const streaming = shareStream("api/events", (events) => {
+    events.onopen = () => { live(true); all(); };
+    events.onerror = () => live(false);
+    const on = (kind, fn) => events.addEventListener(kind, (e) => { try { fn(JSON.parse(e.data)); } catch (err) { console.error(kind, err); } });
+    on("round", onRound);
+    on("settled", (e) => { onRound(e); later(); });
+    on("pool", (p) => { showPool(p); soon(); });
+    on("peer", async () => { try { showPeers(await ask("/api/peers?limit=200")); } catch (e) { live(false); } });
+    on("health", showHealth);
+  });
+  poll(async () => {
+    await (streaming() ? look() : all());
+    return streaming() ? 5000 : 3000;
+  })();
 
   setInterval(() => { for (const e of document.querySelectorAll("[data-time]")) e.textContent = ago(Number(e.dataset.time)); }, 1000);
-  setInterval(() => { if (!document.hidden) look(); }, 5000);
-  if (document.readyState !== "complete") addEventListener("load", all); else all();
 })();

@@ -1,10 +1,12 @@
 // What the pages with scripts share. All that others say becomes a text node, never markup.
 
-export const at = (id) => document.getElementById(id);
+/** @param {string} id */
+export const at = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
 
 // What turns the direction of the text around it, or is no text at all, is shown as a mark. Lines stay lines.
 export const plain = (text) => String(text).replace(/[\u0000-\u0009\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, "\ufffd");
 
+/** @type {(tag: string, cls?: string, ...kids: (Node | string | number)[]) => HTMLElement} */
 export const make = (tag, cls, ...kids) => {
   const e = document.createElement(tag);
   if (cls) e.className = cls;

@@ -21,6 +21,7 @@ var PARADOX_ERROR__PROOF__UNREADABLE = 1302;
 var PARADOX_ERROR__PROOF__INVALID = 1303;
 var PARADOX_ERROR__SIGNER__WRONG_KEY = 1400;
 var PARADOX_ERROR__SIGNER__WRONG_SIGNATURE = 1401;
+var PARADOX_ERROR__SIGNER__INVALID_SECRET = 1402;
 var PARADOX_ERROR__SIGNER__FEATURE_MISSING = 1403;
 var PARADOX_ERROR__SIGNER__ALTERED_MESSAGE = 1404;
 var PARADOX_ERROR__SIGNER__REFUSED = 1405;
@@ -4097,6 +4098,23 @@ async function signIntent(network, signer, intent, options = {}) {
   }
   return { ...intent, sig: signatureFromBytes(signature), ...form && { form } };
 }
+function createKeypairSigner(secret) {
+  const bytes = Uint8Array.from(secret);
+  if (bytes.length !== 32 && bytes.length !== 64) {
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__INVALID_SECRET, { detail: `it has ${bytes.length} bytes; 32 or 64 are wanted` });
+  }
+  const seed = bytes.slice(0, 32);
+  const address2 = keyFromBytes(ed25519.getPublicKey(seed));
+  if (bytes.length === 64 && keyFromBytes(bytes.slice(32)) !== address2) {
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__INVALID_SECRET, { detail: "its public half does not belong to its secret half" });
+  }
+  return Object.freeze({
+    address: address2,
+    sign: async ({ message }) => ed25519.sign(message, seed),
+    // One signature stands between its count, a byte, and the message.
+    signTransaction: async (transaction) => concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65))
+  });
+}
 
 // packages/core/dist/cid.js
 var prefix = Uint8Array.of(1, 113, 18, 32);
@@ -5646,6 +5664,29 @@ function formatRequestLink(network, page, input) {
     "spl-token": mint
   });
   return `${page.replace(/#.*/s, "")}#pay:${to}?${query}`;
+}
+function parseRequestLink(network, link) {
+  const [, to, text3] = /^[^#]*#pay:([^?]*)\??(.*)$/s.exec(link) ?? [];
+  if (to === void 0) {
+    return void 0;
+  }
+  const query = new URLSearchParams(text3);
+  const get = (name) => {
+    const [value, ...more] = query.getAll(name);
+    if (more.length > 0) {
+      throw invalid3(`the link has ${name} more than once`);
+    }
+    return value || void 0;
+  };
+  if ((get("network") ?? network.hash) !== network.hash) {
+    throw invalid3(`the link is for another network than ${network.name}`);
+  }
+  const [mint, since] = [get("spl-token"), get("since")];
+  if (mint === void 0 || !network.mints.some((m) => m.mint === mint)) {
+    throw invalid3(`the link does not name a token of ${network.name}`);
+  }
+  const time = since === void 0 ? void 0 : new Date(/^\d{1,11}$/.test(since) ? Number(since) * 1e3 : NaN);
+  return checkRequest(network, { to, mint, amount: get("amount"), reference: get("memo"), since: time });
 }
 async function findPayment(settings, nodes, input, signal) {
   const { to, mint, amount = 1n, reference, since } = checkRequest(settings.network, input);
@@ -7673,25 +7714,45 @@ function addBorder(input, border = 1) {
 }
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
+  PARADOX_ERROR__CLIENT__INVALID_REQUEST,
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED,
+  PARADOX_ERROR__CLIENT__REFUSED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
+  PARADOX_ERROR__CLIENT__UNCERTAIN,
+  PARADOX_ERROR__SIGNER__REFUSED,
   canSignIn,
   canSignIntents,
   connectWallet,
+  createKeypairSigner,
   createParadoxClient,
   createWalletSigner,
   createWebStore,
+  decodeHex,
   describeMissingEntry,
   describeStatus,
   encode,
+  encodeHex,
+  feeOf,
   findMint,
   formatDecimal,
+  formatRequestLink,
+  isParadoxError,
+  itemOf,
   maxProofBytes,
+  mintOf,
   networkHash,
   parseAmount,
+  parseKey,
   parseNetworkFile,
+  parseRequestLink,
   progressLine,
   proofSteps,
   signInWith,
-  watchWallets
+  splitItem,
+  watchWallets,
+  wrappedSol
 };
 /*! @noble/curves
 

@@ -1,0 +1,158 @@
+// The connected account: its signer, what the network says about it, and the wait for its signatures.
+import { copies, short } from "./controls.js";
+import { at } from "./dom.js";
+import { client, node, sol } from "./network.js";
+import { showConnection } from "./notice.js";
+import { poll } from "./poll.js";
+
+/** @import { Signer, VaultCost, WalletState } from "./paradox.js" */
+
+/** The pause between two polls of the account, in milliseconds. */
+const pause = 2000;
+
+/** The signer of the connected account. @type {Signer | undefined} */
+export let signer;
+
+/** What the node last said about the connected account. @type {WalletState | undefined} */
+export let state;
+
+/** Whether the signer asks the person for each signature. */
+let prompts = true;
+
+/** Ends the current wait for the wallet. @type {AbortController | undefined} */
+let signing;
+
+/** @type {(() => void)[]} */
+const accountListeners = [];
+
+/** @type {((before: WalletState | undefined) => void)[]} */
+const stateListeners = [];
+
+/**
+ * Calls a function whenever another account, or none, is connected.
+ * @param {() => void} listener
+ */
+export const onAccount = (listener) => accountListeners.push(listener);
+
+/**
+ * Calls a function whenever `state` has been read.
+ * @param {(before: WalletState | undefined) => void} listener
+ */
+export const onState = (listener) => stateListeners.push(listener);
+
+/** Returns the signer of the connected account, and throws if there is none. */
+export function connected() {
+  if (signer === undefined) throw new Error("Connect a wallet first.");
+  return signer;
+}
+
+/** Reads the state of the connected account now. */
+export async function readState() {
+  const { address } = connected();
+  const read = await client.wallet(address);
+  if (signer?.address !== address) throw new Error("Another account is connected now. Check it, and try again.");
+
+  const before = state;
+  state = read;
+  for (const listener of stateListeners) listener(before);
+  return read;
+}
+
+/** Polls the account as soon as possible. */
+export const refresh = poll(
+  async () => {
+    if (signer === undefined) return undefined;
+    await readState();
+    showConnection(true);
+    return pause;
+  },
+  () => showConnection(signer === undefined),
+);
+
+/**
+ * Connects another account, or none. That ends the wait for the one before.
+ * @param {Signer | undefined} next
+ */
+export function setAccount(next, { asks = true } = {}) {
+  if (next?.address === signer?.address) return;
+  signing?.abort();
+  [signer, state, prompts] = [next, undefined, asks];
+
+  at("who").textContent = next ? short(next.address) : "not connected";
+  at("who").title = at("address").textContent = next?.address ?? "";
+  at("who").className = next ? "pill on" : "pill off";
+  at("history").setAttribute("href", `${node}/wallet/${next?.address ?? ""}`);
+  for (const id of ["funds", "wishes", "activity"]) at(id).hidden = !next;
+  at("connect").hidden = Boolean(next);
+
+  for (const listener of accountListeners) listener();
+  refresh();
+}
+
+/**
+ * Runs a task that needs a signature, and lets the person stop waiting for it. What the wallet signs after
+ * that is never sent.
+ * @template T
+ * @param {(options: { signal: AbortSignal }) => Promise<T>} task
+ * @param {() => Promise<string>} stopped returns what the person must know after stopping.
+ * @param {string} [doing] names a task that takes a while.
+ * @returns {Promise<T>}
+ */
+async function withWallet(task, stopped, doing) {
+  if (signing) throw new Error("Your wallet still has something to sign. Sign it, or stop waiting for it.");
+  const { signal } = (signing = new AbortController());
+  at("signing-text").textContent = prompts
+    ? `${doing ?? ""} Check what your wallet shows, and sign it.`
+    : (doing ?? "Sending…");
+  at("signing-fee").textContent = "";
+  at("signing").hidden = false;
+
+  try {
+    const ended = new Promise((_, reject) => signal.addEventListener("abort", () => reject(signal.reason)));
+    return await Promise.race([task({ signal }), ended]);
+  } catch (error) {
+    throw signal.aborted ? new Error(await stopped()) : error;
+  } finally {
+    signing = undefined;
+    at("signing").hidden = true;
+  }
+}
+
+/**
+ * Has an intent signed and sent.
+ * @template T
+ * @param {(options: { signal: AbortSignal }) => Promise<T>} task
+ */
+export const signIntent = (task) =>
+  withWallet(task, async () => {
+    const unsent = (await client.outbox()).some((record) => record.sig !== undefined && !record.known);
+    return unsent
+      ? "Stopped, but what you had already signed may still go through. Reload to see it under Activity."
+      : "Stopped. Nothing was sent, and nothing will be if you still sign it.";
+  });
+
+/**
+ * Has a Solana transaction signed and sent.
+ * @template T
+ * @param {string} doing
+ * @param {(options: { signal: AbortSignal }) => Promise<T>} task
+ */
+export const signTransaction = (doing, task) =>
+  withWallet(task, async () => "Stopped. If you had already signed the transaction, it may still go through.", doing);
+
+/**
+ * Shows what a transaction costs, before the wallet is asked to sign it.
+ * @param {VaultCost} draft
+ */
+export function showFee({ cost, priorityFee, maxPriorityFee }) {
+  const priority =
+    priorityFee > 0n ? `, including ${sol(priorityFee)} for priority (limit: ${sol(maxPriorityFee)})` : "";
+  at("signing-fee").textContent =
+    `It costs at most ${sol(cost)}${priority}.${prompts ? " Sign within 30 seconds." : ""}`;
+}
+
+/** Wires the controls of the account. */
+export function startAccount() {
+  at("stop").onclick = () => signing?.abort();
+  copies(at("copy-address"), () => connected().address);
+}

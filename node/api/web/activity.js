@@ -1,0 +1,261 @@
+// The account's intents: those that this browser sent, and those that are pending from anywhere else.
+// Each is followed to its end, and can be cancelled until the committee has decided it.
+import { connected, onAccount, onState, refresh, signIntent, signer, state } from "./account.js";
+import { button, link, short, showRows } from "./controls.js";
+import { at, make } from "./dom.js";
+import { itemName } from "./names.js";
+import { client, money, node, storageKey } from "./network.js";
+import { attempt, report, warn } from "./notice.js";
+import { describeStatus, progressLine } from "./paradox.js";
+import { poll } from "./poll.js";
+
+/** @import { Intent, IntentStatus, SentIntent } from "./paradox.js" */
+
+/**
+ * @typedef {object} Row
+ * @property {string} id
+ * @property {string} [what] describes the intent to the person.
+ * @property {Intent} [intent]
+ * @property {IntentStatus} [status]
+ * @property {number} due is the time of the next poll.
+ * @property {number} [pause] is the last pause between two polls. It grows while nothing happens.
+ * @property {boolean} [announce] is set if the person waits for the result.
+ */
+
+/** How many intents the browser remembers per account. */
+const remembered = 20;
+/** How many intents one poll asks about, so that a wallet with hundreds stays within the node's limits. */
+const perPoll = 8;
+/** The pause for an intent that is under way, and the longest for one that waits for funds or a buyer, in ms. */
+const [movingPause, restingPause] = [500, 10_000];
+
+/** The rows of the connected account, the newest first. @type {Row[]} */
+let rows = [];
+
+/** @type {(() => void)[]} */
+const listeners = [];
+
+/**
+ * Calls a function whenever something new is known about the intents.
+ * @param {() => void} listener
+ */
+export const onActivity = (listener) => listeners.push(listener);
+
+/** @param {string} wallet */
+const keyOf = (wallet) => `${storageKey("activity")}:${wallet}`;
+
+/** @param {string} wallet @returns {{ id: string, what: string }[]} */
+const stored = (wallet) => JSON.parse(localStorage.getItem(keyOf(wallet)) ?? "[]");
+
+/** @param {Row} row */
+const ended = ({ status }) => status?.state === "settled" || status?.state === "dropped";
+
+/** @param {IntentStatus} status */
+const resting = (status) =>
+  status.state === "unknown" ||
+  (status.state === "pending" && (status.why !== undefined || status.intent?.kind === "ask"));
+
+/** @param {Intent} intent */
+const sessionKeyOf = (intent) => ("signer" in intent ? intent.signer : undefined);
+
+/** Returns the account's intents that no height has settled yet. */
+export const unsettled = () =>
+  rows.flatMap(({ id, intent }) =>
+    intent && state?.pending.some((pending) => pending === id) ? [{ id, intent }] : [],
+  );
+
+/** @param {Intent} intent */
+function describe(intent) {
+  switch (intent.kind) {
+    case "pay":
+      return `Pay ${money(intent.amount, intent.mint)} to ${short(intent.to)}`;
+    case "ask": {
+      const goods = intent.quantity === undefined ? itemName(intent.item) : money(intent.quantity, intent.item);
+      return `Offer ${goods} for ${money(intent.amount, intent.mint)}`;
+    }
+    case "buy":
+      return `Buy for ${money(intent.amount, intent.mint)}`;
+    case "session":
+      return `Session of ${money(intent.maxVolume, intent.mint)} for ${short(intent.to)}`;
+    case "revoke":
+      return `End the sessions of ${short(intent.to)}`;
+    case "issue":
+      return `Create ${itemName(intent.item)}`;
+    case "cancel":
+      return "Cancel";
+  }
+}
+
+/**
+ * Returns what a status means for the person.
+ * @param {IntentStatus} status
+ */
+export function explainStatus(status) {
+  if (status.state === "dropped" && status.why.code === "cancelled") return "It is cancelled. No money moved.";
+  if (status.state === "pending" && status.why?.blockedBy !== undefined) {
+    return "It waits behind an earlier payment that your balance does not cover. Cancel that one, or deposit more.";
+  }
+  const checked = "accepted" in status ? " The receipt was checked in this browser." : "";
+  return describeStatus(status, client.network) + checked;
+}
+
+/**
+ * Adds an intent that a node has to the activity of its wallet.
+ * @param {SentIntent} sent
+ */
+export function track({ id, signed: intent }, { what = describe(intent), announce = false } = {}) {
+  if (intent.kind !== "cancel") {
+    const others = stored(intent.from).filter((entry) => entry.id !== id);
+    localStorage.setItem(keyOf(intent.from), JSON.stringify([{ id, what }, ...others].slice(0, remembered)));
+  }
+  if (signer?.address !== intent.from) return;
+
+  rows = [{ id, what, intent, announce, due: 0 }, ...rows.filter((row) => row.id !== id)];
+  draw();
+  follow();
+  refresh();
+}
+
+/**
+ * Has an intent signed and sent, and announces its result when there is one.
+ * @param {(options: { signal: AbortSignal }) => Promise<SentIntent>} send
+ * @param {string} [what]
+ */
+export async function submit(send, what) {
+  const sent = await signIntent(send);
+  track(sent, { what, announce: true });
+  const next =
+    sent.signed.kind === "ask" ? "It stays open until it is bought, cancelled or expired." : "Waiting for the network…";
+  report(`Sent: ${what ?? describe(sent.signed)}. ${next}`);
+}
+
+/**
+ * Reports whether a cancel of an intent is under way.
+ * @param {Intent} intent
+ */
+const cancelling = (intent) =>
+  rows.some(
+    (row) =>
+      row.intent?.kind === "cancel" &&
+      !ended(row) &&
+      row.intent.nonce === intent.nonce &&
+      sessionKeyOf(row.intent) === sessionKeyOf(intent),
+  );
+
+/**
+ * Returns the button that cancels a pending intent of the account.
+ * @param {string} id
+ * @param {Intent} intent
+ */
+export function cancelButton(id, intent) {
+  const busy = cancelling(intent);
+  return button(
+    busy ? "Cancelling…" : "Cancel",
+    (pressed) =>
+      attempt(pressed, async () => {
+        const sent = await signIntent((options) => client.cancel({ signer: connected(), intent }, options));
+        for (const row of rows) if (row.id === id) Object.assign(row, { announce: true, due: 0 });
+        track(sent);
+      }),
+    busy,
+  );
+}
+
+/** @param {Row} row */
+function drawRow({ id, what, intent, status }) {
+  const head = make("div", "head", make("b", "", what ?? "…"), link(short(id), `${node}/intent/${id}`, "mono"));
+  const row = make("li", "", head);
+  if (intent?.kind === "pay" && intent.memo) row.append(make("p", "soft", `“${intent.memo}”`));
+  if (status?.state !== "settled" && status?.state !== "dropped") {
+    const steps = status ? progressLine(status) : [];
+    row.append(make("ol", "steps", ...steps.map((step) => make("li", step.state, step.text))));
+  }
+  row.append(make("p", status?.state === "settled" ? "good" : "soft", status ? explainStatus(status) : "Checking…"));
+
+  if (status?.state !== "pending" || intent === undefined) return row;
+  const key = sessionKeyOf(intent);
+  if (key === undefined) head.append(cancelButton(id, intent));
+  else row.append(make("p", "soft", `The session key ${key} signed it. To stop it, end that key's sessions.`));
+  return row;
+}
+
+function draw() {
+  const shown = rows.filter((row) => row.intent?.kind !== "cancel" && row.what !== undefined);
+  const waiting = shown.filter((row) => row.status?.state === "pending");
+  const list = [...waiting, ...shown.filter((row) => !waiting.includes(row))];
+  showRows(at("intents"), list.map(drawRow), "Your payments and offers will appear here.");
+  for (const listener of listeners) listener();
+}
+
+/**
+ * Tells the person the result of an intent, or why there is none yet.
+ * @param {Row} row
+ * @param {IntentStatus} status
+ */
+function announce({ what, intent }, status) {
+  if (status.state === "settled") {
+    report(
+      intent?.kind === "pay" ? `Paid ${money(intent.amount, intent.mint)} to ${short(intent.to)}.` : `Done: ${what}.`,
+    );
+  } else if (status.state === "dropped" && status.why.code === "cancelled") {
+    report(`Cancelled: ${what}.`);
+  } else if (status.state === "dropped" || (status.state === "pending" && status.why?.code === "uncovered")) {
+    warn(`${what}: ${explainStatus(status)}`);
+  }
+}
+
+/** @param {IntentStatus | undefined} status */
+const gist = (status) => `${status?.state} ${status && "why" in status ? status.why?.code : ""}`;
+
+/** @param {Row} row */
+async function update(row) {
+  const status = await client.status(row.id, { members: true });
+  const changed = gist(status) !== gist(row.status);
+  row.status = status;
+  row.intent ??= status.intent;
+  row.what ??= row.intent && describe(row.intent);
+
+  const rests = !changed && resting(status) && !(row.intent && cancelling(row.intent));
+  row.pause = rests ? Math.min(2 * (row.pause || movingPause), restingPause) : 0;
+  row.due = Date.now() + row.pause;
+  if (!changed || !rows.includes(row)) return;
+
+  if (row.announce) announce(row, status);
+  if (ended(row)) refresh();
+}
+
+const follow = poll(async () => {
+  const open = rows.filter((row) => !ended(row));
+  const due = open.filter((row) => row.due <= Date.now()).sort((a, b) => a.due - b.due);
+  await Promise.all(due.slice(0, perPoll).map(update));
+  if (due.length > 0) draw();
+  return open.length > 0 ? movingPause : undefined;
+});
+
+/** Follows the intents of each account that is connected. */
+export function startActivity() {
+  onAccount(() => {
+    rows = signer ? stored(signer.address).map(({ id, what }) => ({ id, what, due: 0 })) : [];
+    draw();
+    follow();
+  });
+
+  onState((before) => {
+    const pending = new Set(/** @type {readonly string[]} */ (state?.pending));
+    const left = new Set(before?.pending.filter((id) => !pending.has(id)).map(String));
+    for (const row of rows) {
+      if (left.has(row.id)) row.due = 0;
+      pending.delete(row.id);
+    }
+
+    const old = rows.filter(ended).slice(remembered);
+    rows = [...[...pending].map((id) => ({ id, due: 0 })), ...rows.filter((row) => !old.includes(row))];
+    follow();
+  });
+
+  // These were signed during an earlier visit and could not be sent. The next payment tries again too.
+  client.resume().then(
+    (all) => all.forEach((sent) => track(sent, { announce: true })),
+    () => {},
+  );
+}

@@ -1,0 +1,280 @@
+// The checkout that a request link opens (docs/spec/request.md). It needs no wallet until the person pays.
+import { connected, onAccount, onState, readState, signIntent, signer } from "./account.js";
+import { explainStatus, onActivity, track, unsettled } from "./activity.js";
+import { buttonAt, copies, drawCode, formAt, short } from "./controls.js";
+import { at, plain } from "./dom.js";
+import { readAmount } from "./input.js";
+import { client, mintNamed, money, node, storageKey } from "./network.js";
+import { attempt, explain, onSubmit, quiet, showConnection, warn } from "./notice.js";
+import {
+  PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
+  PARADOX_ERROR__CLIENT__INVALID_REQUEST,
+  isParadoxError,
+  parseRequestLink,
+} from "./paradox.js";
+import { dismiss, whenPayable } from "./pay.js";
+import { poll } from "./poll.js";
+import { quote, showQuote } from "./quote.js";
+
+/** @import { IntentStatus, PayIntent, PaymentRequest } from "./paradox.js" */
+
+/**
+ * @typedef {object} Checkout
+ * @property {PaymentRequest} request
+ * @property {string} name begins the references under which this browser pays the request.
+ * @property {"checking" | "open" | "paying" | "paid" | "already"} stage
+ * @property {string} says is shown below the amount.
+ * @property {Date} [searched] is when the last search for a payment began.
+ * @property {boolean} [doubt] is set if the node has deleted heights that may hold a payment.
+ * @property {{ id: string, intent: PayIntent }} [payment] is the payment that settled it.
+ */
+
+/** The pauses between polls while the request is open and while it is being paid, in milliseconds. */
+const [openPause, payingPause] = [2000, 500];
+/** How far a repeated search goes back before the last one, in milliseconds: a height settles after its time. */
+const overlap = 3_600_000;
+
+const titles = {
+  checking: "Payment request",
+  open: "Payment request",
+  paying: "Paying…",
+  paid: "Paid",
+  already: "Already paid",
+};
+
+const form = formAt("checkout-form");
+
+/** The checkout that is shown. @type {Checkout | undefined} */
+let current;
+
+/** Returns the mint that the open checkout asks for, if there is one. */
+export const requestedMint = () => current?.request.mint;
+
+/**
+ * Returns the signed payments of a request that this browser keeps.
+ * @param {Checkout} checkout
+ */
+const ownRecords = async ({ name }) =>
+  (await client.outbox()).filter((record) => record.sig !== undefined && record.reference.startsWith(name));
+
+/**
+ * Returns the status of a payment of the request that this browser or this account has made, unless it was dropped.
+ * @param {Checkout} checkout
+ * @returns {Promise<IntentStatus | undefined>}
+ */
+async function ownPayment(checkout) {
+  for (const { id, reference } of await ownRecords(checkout)) {
+    const status = await client.status(id);
+    if (status.state === "dropped") {
+      await client.forget(reference);
+      if (checkout.stage === "paying") warn(`The payment did not go through. ${explainStatus(status)}`);
+    } else if (status.state !== "unknown") {
+      return status;
+    }
+  }
+
+  const { to, mint, amount = 0n, reference } = checkout.request;
+  const pending = unsettled().find(
+    ({ intent }) =>
+      reference !== undefined &&
+      intent.kind === "pay" &&
+      intent.to === to &&
+      intent.mint === mint &&
+      intent.memo === reference &&
+      intent.amount >= amount,
+  );
+  const status = pending && (await client.status(pending.id));
+  return status?.state === "dropped" || status?.state === "unknown" ? undefined : status;
+}
+
+/**
+ * Returns the settled payment of a request, whoever made it.
+ * @param {Checkout} checkout
+ */
+async function anyPayment(checkout) {
+  const { request, searched } = checkout;
+  if (request.reference === undefined) return undefined;
+
+  const begun = new Date();
+  const since = searched ? new Date(Math.max(+searched - overlap, +(request.since ?? 0))) : request.since;
+  const payment = await client.findPayment({ ...request, since }).catch((error) => {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
+    checkout.doubt = true;
+    return undefined;
+  });
+  checkout.searched = begun;
+  return payment;
+}
+
+/**
+ * Finds out how far a request is paid.
+ * @param {Checkout} checkout
+ * @param {"paid" | "already"} news is the stage if it is.
+ */
+async function check(checkout, news) {
+  const own = await ownPayment(checkout);
+  const payment =
+    own?.state === "settled" && own.intent?.kind === "pay"
+      ? { id: own.id, intent: own.intent }
+      : await anyPayment(checkout);
+  if (checkout.payment) return; // another check was faster
+
+  if (payment) {
+    const paid = `${short(payment.intent.from)} paid ${money(payment.intent.amount, payment.intent.mint)}`;
+    checkout.says = `${paid}. ${news === "paid" ? "The payment is final." : "You do not need to pay again."}`;
+    Object.assign(checkout, { payment, stage: news });
+  } else if (own) {
+    const waits = own.state === "pending" && own.why !== undefined;
+    Object.assign(checkout, {
+      stage: "paying",
+      says: waits ? explainStatus(own) : "The network is settling your payment.",
+    });
+  } else {
+    checkout.stage = "open";
+    checkout.says = checkout.doubt
+      ? "This node has deleted older payments, so it cannot tell whether this request was paid long ago."
+      : "";
+  }
+  draw();
+}
+
+const look = poll(
+  async () => {
+    const checkout = current;
+    if (checkout === undefined || checkout.payment) return undefined;
+    await check(checkout, checkout.stage === "checking" ? "already" : "paid");
+    showConnection(true);
+    return checkout.stage === "paying" ? payingPause : openPause;
+  },
+  () => showConnection(false),
+);
+
+/** @param {PaymentRequest} request */
+const amountOf = ({ amount, mint }) => amount ?? readAmount(form, mintNamed(mint));
+
+/**
+ * Shows the cost of an open request, and reports whether the account lacks funds for it.
+ * @param {PaymentRequest} request
+ */
+function drawCost(request) {
+  let amount = 0n;
+  try {
+    amount = amountOf(request);
+  } catch {
+    // The person may still be typing. Pressing Pay reports the mistake.
+  }
+  const quoted = quote(amount, request.mint);
+  showQuote(at("checkout-quote"), quoted);
+  return quoted.warning !== "" || quoted.balance === 0n;
+}
+
+function draw() {
+  if (current === undefined) return;
+  const { request, stage, says, payment } = current;
+  const own = signer?.address === request.to;
+  const lacks = stage === "open" && drawCost(request) && !own;
+  document.body.dataset.checkout = payment ? "done" : lacks ? "short" : stage;
+
+  at("checkout-title").textContent = titles[stage];
+  const text = stage === "open" && own ? "This is your own request. Send its link to the payer." : plain(says);
+  if (at("checkout-state").textContent !== text) at("checkout-state").textContent = text;
+  form.hidden = stage !== "open";
+  at("checkout-pay").hidden = signer === undefined || own;
+  at("checkout-leave").hidden = !payment && (signer === undefined || lacks);
+  at("checkout-receipt").hidden = !payment;
+  at("checkout-receipt").setAttribute("href", `${node}/intent/${payment?.id}`);
+  at("checkout-again").hidden = !payment || request.reference !== undefined;
+}
+
+/**
+ * Signs and sends the payment, unless it has been made meanwhile.
+ * @param {Checkout} checkout
+ * @param {import("./pay.js").Payment} payment
+ */
+async function send(checkout, payment) {
+  await check(checkout, "already");
+  if (checkout.stage !== "open" || checkout !== current) return;
+
+  // The reference makes two presses, also in two tabs, one payment.
+  const reference = `${checkout.name} ${payment.signer.address} ${payment.amount}`;
+  track(await signIntent((options) => client.pay({ ...payment, reference, renew: true }, options)));
+  Object.assign(checkout, { stage: "paying", says: "The network is settling your payment." });
+  draw();
+  look();
+}
+
+async function pay() {
+  const checkout = current;
+  if (checkout === undefined) return;
+  const { to, mint, reference: memo } = checkout.request;
+  const payment = { signer: connected(), to, mint, amount: amountOf(checkout.request), memo };
+
+  await readState();
+  const { warning } = quote(payment.amount, mint);
+  if (warning) throw new Error(`${warning} Add money below, and then pay.`);
+  await whenPayable(form, payment, () => send(checkout, payment));
+}
+
+/** Lets a request without a reference, such as one for tips, be paid once more. */
+async function payAgain() {
+  if (current === undefined) return;
+  for (const { reference } of await ownRecords(current)) await client.forget(reference);
+  open();
+}
+
+/** @param {PaymentRequest} request */
+function show(request) {
+  const { to, mint, amount, reference, since } = request;
+  const name = `${storageKey("request")} ${JSON.stringify([to, mint, `${amount}`, reference, since])}`;
+  current = { request, name, stage: "checking", says: "Checking whether it is paid…" };
+
+  const { symbol } = mintNamed(mint);
+  at("checkout-amount").textContent = amount === undefined ? `Any amount of ${symbol}` : money(amount, mint);
+  at("checkout-choice").hidden = amount !== undefined;
+  at("checkout-to").textContent = to;
+  at("checkout-reference").textContent = reference ?? "none";
+  drawCode(at("checkout-code"), location.href);
+  draw();
+  look();
+}
+
+/** Shows the checkout of the page's address, or the wallet if the address has no request. */
+function open() {
+  current = undefined;
+  dismiss();
+  delete document.body.dataset.checkout;
+  try {
+    const request = parseRequestLink(client.network, location.hash);
+    if (request) show(request);
+  } catch (error) {
+    document.body.dataset.checkout = "invalid";
+    at("checkout-leave").hidden = false;
+    at("checkout-title").textContent = "This link cannot be paid";
+    const reason = isParadoxError(error, PARADOX_ERROR__CLIENT__INVALID_REQUEST)
+      ? explain(new Error(error.context.detail))
+      : "Its address or its amount is not valid.";
+    at("checkout-state").textContent = plain(`${reason} Ask the payee for a new link.`);
+  }
+  at("checkout").hidden = document.body.dataset.checkout === undefined;
+}
+
+/** Opens the checkout now and whenever the page's address gets a request. */
+export function startCheckout() {
+  onSubmit(form, pay);
+  form.addEventListener("input", () => {
+    dismiss();
+    draw();
+  });
+  at("checkout-again").onclick = () => attempt(buttonAt("checkout-again"), payAgain);
+  copies(at("checkout-copy"), () => current?.request.to ?? "");
+  onAccount(draw);
+  onState(draw);
+  onActivity(draw);
+
+  window.addEventListener("hashchange", () => {
+    quiet();
+    open();
+    window.scrollTo(0, 0);
+  });
+  open();
+}

@@ -1,0 +1,117 @@
+// The elements that the parts of the wallet page share.
+import { at, make } from "./dom.js";
+import { encode } from "./paradox.js";
+
+/** How long a copy button shows its result, in milliseconds. */
+const copiedTime = 2000;
+
+/**
+ * Returns the two ends of a long name.
+ * @param {string} name
+ */
+export const short = (name) => (name.length <= 12 ? name : `${name.slice(0, 6)}…${name.slice(-4)}`);
+
+/** @param {string} id */
+export const formAt = (id) => /** @type {HTMLFormElement} */ (at(id));
+
+/** @param {string} id */
+export const buttonAt = (id) => /** @type {HTMLButtonElement} */ (at(id));
+
+/** @param {HTMLFormElement} form @param {string} name */
+export const field = (form, name) => /** @type {HTMLInputElement} */ (form.elements.namedItem(name));
+
+/** @param {string} text @param {(button: HTMLButtonElement) => unknown} press */
+export function button(text, press, disabled = false) {
+  const made = /** @type {HTMLButtonElement} */ (make("button", "", text));
+  made.type = "button";
+  made.disabled = disabled;
+  made.onclick = () => press(made);
+  return made;
+}
+
+/** @param {string} text @param {string} href */
+export const link = (text, href, className = "") => Object.assign(make("a", className, text), { href });
+
+/**
+ * Makes a button copy a text.
+ * @param {HTMLElement} copy
+ * @param {() => string} text
+ */
+export function copies(copy, text) {
+  const label = copy.textContent;
+  copy.onclick = async () => {
+    copy.textContent = (await toClipboard(text())) ? "Copied" : "Could not copy";
+    setTimeout(() => {
+      copy.textContent = label;
+    }, copiedTime);
+  };
+}
+
+/**
+ * Reports whether it could copy the text.
+ * @param {string} text
+ */
+async function toClipboard(text) {
+  try {
+    await navigator.clipboard.writeText(text);
+    return true;
+  } catch {
+    // A page that is served by plain HTTP has no navigator.clipboard.
+    document.addEventListener(
+      "copy",
+      (event) => {
+        event.clipboardData?.setData("text/plain", text);
+        event.preventDefault();
+      },
+      { once: true },
+    );
+    return document.execCommand("copy");
+  }
+}
+
+/** The markup that each row had when it was made. @type {WeakMap<Element, string>} */
+const markup = new WeakMap();
+
+/**
+ * Shows the rows of a list. An unchanged row stays in place, so it keeps its focus and its pressed buttons.
+ * The markup of a row must therefore identify what its buttons act on.
+ * @param {HTMLElement} list
+ * @param {HTMLElement[]} rows
+ * @param {string} [empty] is shown if there are no rows.
+ */
+export function showRows(list, rows, empty) {
+  const wanted = rows.length === 0 && empty ? [make("li", "empty", empty)] : rows;
+  const old = new Map([...list.children].map((row) => [markup.get(row), row]));
+  const next = wanted.map((row) => {
+    const text = row.outerHTML;
+    const kept = old.get(text);
+    old.delete(text);
+    markup.set(row, text);
+    return kept ?? row;
+  });
+
+  for (const row of [...list.children]) if (!next.includes(row)) row.remove();
+  next.forEach((row, i) => {
+    if (list.children[i] !== row) list.insertBefore(row, list.children[i] ?? null);
+  });
+}
+
+/**
+ * Draws a square of black and white cells.
+ * @param {Element} svg
+ * @param {(boolean | number)[][]} cells
+ */
+export function drawCells(svg, cells) {
+  const path = document.createElementNS("http://www.w3.org/2000/svg", "path");
+  path.setAttribute("d", cells.flatMap((row, y) => row.map((dark, x) => (dark ? `M${x} ${y}h1v1h-1z` : ""))).join(""));
+  svg.setAttribute("viewBox", `0 0 ${cells.length} ${cells.length}`);
+  svg.setAttribute("shape-rendering", "crispEdges");
+  svg.replaceChildren(path);
+}
+
+/**
+ * Draws a text as a QR code.
+ * @param {Element} svg
+ * @param {string} text
+ */
+export const drawCode = (svg, text) => drawCells(svg, encode(text, { border: 2 }).data);

@@ -1,0 +1,155 @@
+// Balances, deposits, withdrawals, and the account's entries in the vault.
+import { onAccount, onState, readState, signer, state } from "./account.js";
+import { button, field, formAt, short, showRows } from "./controls.js";
+import { at, make } from "./dom.js";
+import { FieldError, readAmount } from "./input.js";
+import { mintNamed, money, sol } from "./network.js";
+import { attempt, onSubmit } from "./notice.js";
+import { formatDecimal } from "./paradox.js";
+import {
+  describeWithdrawal,
+  funds,
+  move,
+  moveButton,
+  onVault,
+  readVault,
+  refreshVault,
+  tokens,
+  withoutSol,
+} from "./vault.js";
+
+/** @import { Entry, VaultEntry, VaultFunds } from "./paradox.js" */
+
+const form = formAt("move");
+const panel = /** @type {HTMLDetailsElement} */ (at("vault"));
+
+/** @param {Entry} entry */
+function drawBalance({ mint, symbol, balance, spendable }) {
+  const amount = make("p", "big", formatDecimal(balance, mintNamed(mint).decimals));
+  const more = spendable === balance ? "" : `${money(spendable, mint)} can be spent now`;
+  return make("div", "tile", make("h3", "", symbol), amount, make("p", "more", more));
+}
+
+function drawBalances() {
+  showRows(at("balances"), state?.entries.map(drawBalance) ?? []);
+  at("funds-more").textContent =
+    signer && !signer.signTransaction
+      ? "This wallet cannot sign transactions here. Deposit and withdraw on the command line: paradox wallet."
+      : state?.entries.length === 0
+        ? "You have no balance here yet. Deposit to start paying."
+        : "";
+}
+
+/** @param {VaultFunds} held */
+function drawWithdrawal({ mint, entry, withdrawal }) {
+  if (!withdrawal || (entry?.closing && entry.holds === 0n)) return [];
+  const what = make(
+    "div",
+    "",
+    make("b", "", money(withdrawal.amount, mint)),
+    make("span", "soft", describeWithdrawal(withdrawal)),
+  );
+  const take = moveButton("Take it", "withdraw", { mint }, !withdrawal.ready);
+  return [make("li", "", what, take, moveButton("Keep it in", "cancelWithdrawal", { mint }))];
+}
+
+/** @param {VaultEntry} entry */
+function describeEntry({ payer, rent, closing, ready, holds }) {
+  const stage = !closing
+    ? "open"
+    : ready
+      ? "can be closed now"
+      : holds > 0n
+        ? "is being closed: take out what it holds"
+        : "is being closed: waits for the network";
+  const who = payer === signer?.address ? "you" : short(payer);
+  return `${stage}; ${sol(rent)} of rent ${closing ? "goes" : "would go"} back to ${who}`;
+}
+
+/**
+ * Closing an entry takes two transactions: the network must know the first before the second.
+ * @param {VaultFunds} held
+ */
+function drawEntry({ symbol, mint, entry }) {
+  if (!entry || entry.number === 0) return []; // entry 0 gathers the fees, and is never closed
+  const what = make("div", "", make("b", "", `${symbol} entry`), make("span", "soft", describeEntry(entry)));
+  what.title = entry.payer;
+  const buttons = entry.closing
+    ? [
+        moveButton("Close it now", "close", { mint }, !entry.ready),
+        moveButton("Keep it open", "cancelWithdrawal", { mint }),
+      ]
+    : [button("Close", (pressed) => attempt(pressed, () => requestClosing(mint)))];
+  return [make("li", "", what, ...buttons)];
+}
+
+/**
+ * Asks to close an entry, unless the wallet would be worse off without it.
+ * @param {string} mint
+ */
+async function requestClosing(mint) {
+  const [{ entries, items }, { mints }] = await Promise.all([readState(), readVault()]);
+  const { entry, withdrawal } = mints.find((held) => held.mint === mint) ?? {};
+  const balance = entries.find((e) => e.mint === mint)?.balance ?? 0n;
+  const held = entry && entry.holds > balance ? entry.holds : balance;
+  const owned = new Set([...items, ...tokens.filter((token) => token.inVault).map((token) => token.item)]).size;
+
+  if (withdrawal)
+    throw new Error("A withdrawal is requested from this entry. Take it or keep it in, and then close the entry.");
+  if (held > 0n) throw new Error(`The entry holds ${money(held, mint)}. Withdraw that first.`);
+  if (owned > 0 && entries.length < 2) {
+    throw new Error(
+      `You have ${owned === 1 ? "an item" : `${owned} items`}, and this is your last entry. You cannot ` +
+        "sell without one, so first sell what you have, or take it out of the vault.",
+    );
+  }
+  await move("requestClosing", { mint });
+}
+
+function drawVault() {
+  const mints = funds?.mints ?? [];
+  const outside = mints.map((held) => money(held.tokens, held.mint)).join(", ");
+  at("outside").textContent = funds
+    ? `Outside the vault: ${outside}, and ${sol(funds.lamports)} for Solana's fees.`
+    : "";
+  at("no-sol").textContent = funds?.lamports === 0n ? withoutSol : "";
+  showRows(at("entries"), mints.flatMap(drawEntry));
+  showRows(at("withdrawals"), mints.flatMap(drawWithdrawal));
+}
+
+/** @param {HTMLButtonElement} pressed */
+async function depositOrWithdraw(pressed) {
+  const mint = mintNamed(field(form, "mint").value);
+  const amount = readAmount(form, mint);
+  const name = pressed.value === "deposit" ? "deposit" : "requestWithdrawal";
+  if (name === "requestWithdrawal") {
+    const balance = (await readState()).entries.find((entry) => entry.mint === mint.mint)?.balance ?? 0n;
+    if (amount > balance)
+      throw new FieldError(field(form, "amount"), `Your balance is only ${money(balance, mint.mint)}.`);
+  }
+
+  await move(name, { mint: mint.mint, amount });
+  field(form, "amount").value = "";
+}
+
+/** Wires the balances and the vault's form. */
+export function startFunds() {
+  onSubmit(form, depositOrWithdraw);
+  panel.querySelector("summary")?.addEventListener("click", () => {
+    if (!panel.open) refreshVault();
+  });
+  onAccount(() => {
+    panel.hidden = !signer?.signTransaction;
+    drawBalances();
+  });
+  onState(drawBalances);
+
+  // The form opens by itself for an account that connects before its first deposit.
+  let known = false;
+  onVault(() => {
+    drawVault();
+    if (!known && funds?.mints.every((held) => !held.entry) && funds.mints.some((held) => held.tokens > 0n))
+      panel.open = true;
+    known = funds !== undefined;
+  });
+}

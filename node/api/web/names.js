@@ -1,0 +1,23 @@
+// The names of items. Anyone can give any name to a token, so pages show its mint beside the name.
+import { short } from "./controls.js";
+
+/** The names from the tokens' metadata, by item; empty where a token has none. @type {Map<string, string>} */
+export const tokenNames = new Map();
+
+/**
+ * Returns the mint of an item that has a token on chain. All of those have an issuer that cannot sign.
+ * @param {string} item
+ */
+export const tokenOf = (item) => /^1{32}\/(.*)/.exec(item)?.[1];
+
+/** @param {string} item */
+export function itemName(item) {
+  const token = tokenOf(item);
+  return tokenNames.get(item) || (token ? short(token) : (item.split("/")[1] ?? item));
+}
+
+/**
+ * Returns the short mint of a token that has a name of its own, with a comma; otherwise nothing.
+ * @param {string} item
+ */
+export const mintBesideName = (item) => (tokenNames.get(item) ? `${short(tokenOf(item) ?? item)}, ` : "");

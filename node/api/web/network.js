@@ -1,0 +1,93 @@
+// The network of the wallet page: its file, its client, and what this browser stores about it.
+import { at, make, plain } from "./dom.js";
+import {
+  createParadoxClient,
+  createWebStore,
+  formatDecimal,
+  mintOf,
+  networkHash,
+  parseNetworkFile,
+} from "./paradox.js";
+
+const named = document.querySelector("meta[name=nodes]")?.getAttribute("content")?.match(/\S+/g);
+const directory = new URL(".", location.href);
+const nodes = (named ?? [directory.href]).map((node) => node.replace(/\/$/, ""));
+
+/** The address of the node that links lead to. */
+export const node = nodes[0];
+
+/** The client of the nodes. It is set by openNetwork. @type {import("./paradox.js").ParadoxClient} */
+export let client;
+
+/** Reads the network file and makes the client. */
+export async function openNetwork() {
+  const answer = await fetch("network.json", { cache: "no-store" });
+  if (!answer.ok)
+    throw new Error("This node did not send its network file. Reload the page later, or use another node.");
+  const file = parseNetworkFile(await answer.text());
+  const hash = networkHash(file);
+  pin(hash);
+
+  // Several networks can share a host under different paths, and with it the browser's storage.
+  const shared = createWebStore(localStorage);
+  const list = async () => (await shared.list()).filter((record) => record.text.includes(hash));
+  client = createParadoxClient({ nodes, network: file, store: { ...shared, list } });
+
+  at("network").textContent = plain(file.name);
+  at("hash").textContent = hash;
+  for (const select of document.querySelectorAll("select[name=mint]")) {
+    select.append(...file.mints.map((mint) => make("option", "", mint.symbol)));
+  }
+}
+
+/**
+ * Refuses a network other than the one that this address served before.
+ * @param {string} hash
+ */
+function pin(hash) {
+  const name = directory.pathname === "/" ? "paradox:network" : `paradox:network:${directory.pathname}`;
+  const seen = localStorage.getItem(name) ?? hash;
+  if (seen !== hash) {
+    throw new Error(
+      `This address served the network ${seen} before, and now serves ${hash}. Do not sign anything; ` +
+        "ask the operator. To accept the new network, clear this site's data.",
+    );
+  }
+  localStorage.setItem(name, hash);
+}
+
+/** Shows the network that the committee has announced as this one's successor. It moves nothing. */
+export async function showSuccessor() {
+  const { successor } = await (await fetch(`${node}/api/network`)).json();
+  if (!successor) return;
+
+  const since = new Date(successor.since * 1000).toLocaleString();
+  at("successor-name").textContent = `This node names a successor: ${plain(successor.name)}`;
+  at("successor-text").textContent =
+    `Move there from ${since} on: the command paradox wallet move takes everything ` +
+    "in one step. Or withdraw here, and deposit at a node of the other network. " +
+    `Compare its hash with one from another source: ${plain(successor.hash)}`;
+  at("successor").hidden = false;
+}
+
+/**
+ * Returns the name under which the browser stores something of this network.
+ * @param {string} what
+ */
+export const storageKey = (what) => `paradox:${what}:${client.network.hash}`;
+
+/** @param {string} name is the symbol or the key of a mint. */
+export const mintNamed = (name) => mintOf(client.network, name);
+
+/**
+ * Formats base units, such as "1.5 TUSD".
+ * @param {bigint} amount
+ * @param {string} name
+ */
+export function money(amount, name) {
+  const mint = mintNamed(name);
+  return `${formatDecimal(amount, mint.decimals)} ${mint.symbol}`;
+}
+
+/** @param {bigint} lamports */
+export const sol = (lamports) => `${formatDecimal(lamports, 9)} SOL`;

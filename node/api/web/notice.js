@@ -1,0 +1,142 @@
+// Results, errors and waits. They appear at the bottom edge of the screen, wherever the page is scrolled to.
+import { at, plain } from "./dom.js";
+import { FieldError, clearMistake } from "./input.js";
+import {
+  PARADOX_ERROR__CLIENT__NODE_PROBLEM,
+  PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED,
+  PARADOX_ERROR__CLIENT__REFUSED,
+  PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
+  PARADOX_ERROR__CLIENT__UNCERTAIN,
+  PARADOX_ERROR__SIGNER__REFUSED,
+  describeMissingEntry,
+  isParadoxError,
+} from "./paradox.js";
+
+/** How long good news stays on the screen, in milliseconds. */
+const resultTime = 10_000;
+
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let resultTimer;
+
+/**
+ * Shows good news for a while.
+ * @param {string} text
+ */
+export function report(text) {
+  at("result").textContent = plain(text);
+  clearTimeout(resultTimer);
+  resultTimer = setTimeout(() => {
+    at("result").textContent = "";
+  }, resultTime);
+}
+
+/**
+ * Shows a problem until the person closes it or starts something else.
+ * @param {string} text
+ */
+export function warn(text) {
+  at("result").textContent = "";
+  at("notice-text").textContent = plain(text);
+  at("notice-again").hidden = true;
+  at("notice").hidden = false;
+}
+
+/** Removes what was shown about earlier actions. */
+export function quiet() {
+  at("result").textContent = "";
+  at("notice").hidden = true;
+  clearMistake();
+}
+
+/**
+ * Shows whether the node answers the page's polls.
+ * @param {boolean} answers
+ */
+export function showConnection(answers) {
+  at("offline").hidden = answers;
+}
+
+/** @param {string} text */
+const sentence = (text) =>
+  text.replace(/^[a-z]+\b/, (word) => word[0].toUpperCase() + word.slice(1)).replace(/(?<![.?])$/, ".");
+
+/**
+ * Returns an error in words for a person.
+ * @param {unknown} error
+ * @returns {string}
+ */
+export function explain(error) {
+  const missing = describeMissingEntry(error);
+  if (missing !== undefined) return missing;
+
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
+    return (
+      "You signed it, but the connection failed, so the node may not have it. Press the button again and " +
+      "change nothing: the page then sends what you already signed, and you do not pay twice."
+    );
+  }
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED)) {
+    return "Your earlier attempt has only just expired. Try again in two minutes.";
+  }
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED)) {
+    return "The transaction expired before Solana took it. No money moved.";
+  }
+  if (isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) return "Your wallet did not sign. Nothing was sent.";
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED)) {
+    return "The node did not answer. Check your connection, and try again.";
+  }
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+    const { code, field, detail } = error.context;
+    return sentence(`The network refused it: ${`${field} ${detail}`.trim() || code}`);
+  }
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+    const { status, detail, remedy } = error.context;
+    return detail ? `${sentence(detail)} ${remedy}`.trim() : `The node is not available (HTTP ${status}). Try again.`;
+  }
+  return sentence(error instanceof Error ? error.message.replace(/ \(Paradox error \d+\)$/, "") : String(error));
+}
+
+/**
+ * Shows an error: at its field if it has one.
+ * @param {unknown} error
+ */
+export function failed(error) {
+  if (error instanceof FieldError) error.show();
+  else warn(explain(error));
+}
+
+/**
+ * Runs what a button starts, and shows its error.
+ * @param {HTMLButtonElement} button
+ * @param {() => Promise<unknown>} task
+ */
+export async function attempt(button, task) {
+  quiet();
+  button.disabled = true;
+  try {
+    await task();
+  } catch (error) {
+    failed(error);
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED)) {
+      at("notice-again").onclick = () => attempt(button, task);
+      at("notice-again").hidden = false;
+    }
+    if (!(error instanceof FieldError)) button.scrollIntoView({ block: "nearest" }); // out from under the notice
+  } finally {
+    button.disabled = false;
+  }
+}
+
+/**
+ * Runs a task when a form is submitted.
+ * @param {HTMLFormElement} form
+ * @param {(button: HTMLButtonElement) => Promise<unknown>} task
+ */
+export function onSubmit(form, task) {
+  form.onsubmit = (event) => {
+    event.preventDefault();
+    const button = /** @type {HTMLButtonElement} */ (event.submitter ?? form.querySelector("button:not([type])"));
+    attempt(button, () => task(button));
+  };
+}

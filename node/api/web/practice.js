@@ -1,0 +1,117 @@
+// A practice wallet and test money. They exist only where the node has a faucet and the network file, which
+// the page trusts over the node, does not name Solana's mainnet.
+import { connected, onAccount, onState, setAccount, signer, state } from "./account.js";
+import { requestedMint } from "./checkout.js";
+import { choose, chosen } from "./connect.js";
+import { button } from "./controls.js";
+import { at, make } from "./dom.js";
+import { client, mintNamed, money, node, storageKey } from "./network.js";
+import { attempt, report } from "./notice.js";
+import { createKeypairSigner, decodeHex, encodeHex, formatRequestLink, parseAmount } from "./paradox.js";
+import { newReference } from "./request.js";
+import { move, readVault } from "./vault.js";
+
+/** The genesis hash of Solana's mainnet. */
+const mainnet = "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d";
+/** How long the page waits for a gift, in milliseconds. The node gives up sooner. */
+const giftTime = 60_000;
+
+const name = "Practice wallet";
+
+/**
+ * Returns random text that the browser keeps under a key, drawn on first use.
+ * @param {string} key
+ */
+function kept(key) {
+  const text = localStorage.getItem(key) ?? encodeHex(crypto.getRandomValues(new Uint8Array(32)));
+  localStorage.setItem(key, text);
+  return text;
+}
+
+function usePracticeWallet() {
+  choose(name);
+  setAccount(createKeypairSigner(decodeHex(kept(storageKey("practice")), 32)), { asks: false });
+}
+
+/**
+ * Asks the faucet for its gift.
+ * @param {string} wallet
+ * @param {string} request
+ * @returns {Promise<Record<string, string>>}
+ */
+async function askFaucet(wallet, request) {
+  const init = {
+    method: "POST",
+    headers: { "content-type": "application/json" },
+    signal: AbortSignal.timeout(giftTime),
+  };
+  const answer = await fetch(`${node}/api/faucet`, { ...init, body: JSON.stringify({ wallet, request }) }).catch(
+    () => undefined,
+  );
+  const gift = await answer?.json().catch(() => undefined);
+  if (!answer?.ok || !gift) throw new Error(`No test money: ${gift?.detail ?? "the node did not answer. Try again"}`);
+  return gift.tokens ?? {};
+}
+
+/** Gets a gift and deposits one of its tokens. A press after an interruption continues with the same gift. */
+async function getTestMoney() {
+  const { address } = connected();
+  const key = `${storageKey("gift")}:${address}`;
+  report("Asking for test money…");
+  const given = await askFaucet(address, kept(key));
+
+  const { mints } = await readVault();
+  const usable = mints.filter((held) => held.symbol in given && held.tokens > 0n);
+  const held = usable.find(({ mint }) => mint === requestedMint()) ?? usable[0];
+  if (held === undefined) {
+    localStorage.removeItem(key);
+    throw new Error("The faucet has answered, but your wallet has no test tokens to deposit.");
+  }
+
+  const gift = parseAmount(given[held.symbol], mintNamed(held.mint));
+  const amount = gift < held.tokens ? gift : held.tokens;
+  report(`You got ${money(amount, held.mint)} of test money.`);
+  await move("deposit", { mint: held.mint, amount });
+  localStorage.removeItem(key);
+}
+
+/** Opens a checkout that pays the network's fee account, so that a person alone has someone to pay. */
+function trySample() {
+  const { mint } = state?.entries[0] ?? client.network.mints[0];
+  const request = { to: client.file.feeOwner, mint, amount: "5", reference: newReference() };
+  location.assign(formatRequestLink(client.network, location.origin + location.pathname, request));
+}
+
+/** Adds the practice wallet and the test money to the page, if this is a test network. */
+export async function startPractice() {
+  if (client.file.cluster === mainnet) return;
+  const answer = await fetch(`${node}/api/faucet`);
+  if (!answer.ok || (await answer.json()).network_hash !== client.network.hash) return;
+
+  const practice = button(name, (pressed) => attempt(pressed, async () => usePracticeWallet()));
+  practice.append(
+    make("span", "", "Needs no extension. Its key stays in this browser, so never send real money to it."),
+  );
+  at("wallets").append(practice);
+  at("no-wallet").hidden = true;
+
+  const gift = button("Get test money", (pressed) => attempt(pressed, getTestMoney));
+  const sample = button("Try a checkout", trySample);
+  sample.className = "second outside-checkout";
+  const panel = make(
+    "div",
+    "practice",
+    make("p", "soft", "This is a test network. Its money has no value."),
+    make("div", "pair", gift, sample),
+  );
+  at("balances").before(panel);
+
+  const draw = () => {
+    gift.hidden = !signer?.signTransaction;
+    sample.hidden = !state?.entries.length;
+  };
+  onAccount(draw);
+  onState(draw);
+  draw();
+  if (chosen() === name) usePracticeWallet();
+}

@@ -1,0 +1,54 @@
+// What a payment costs, and whether the account can cover it.
+import { state } from "./account.js";
+import { unsettled } from "./activity.js";
+import { showRows } from "./controls.js";
+import { make } from "./dom.js";
+import { client, mintNamed, money } from "./network.js";
+import { feeOf } from "./paradox.js";
+
+/**
+ * Returns the fee and the total of a payment, and a warning if the connected account cannot cover it.
+ * @param {bigint} amount
+ * @param {string} name is the symbol or the key of the mint.
+ */
+export function quote(amount, name) {
+  const { mint } = mintNamed(name);
+  const fee = feeOf(client.network, amount);
+  const total = amount + fee;
+  const balance = state && (state.entries.find((entry) => entry.mint === mint)?.spendable ?? 0n);
+
+  // The payments of one account and mint are one queue, so earlier ones are covered first.
+  let promised = 0n;
+  for (const { intent } of unsettled()) {
+    if ((intent.kind === "pay" || intent.kind === "buy") && intent.mint === mint)
+      promised += intent.amount + (intent.fee ?? 0n);
+  }
+
+  let warning = "";
+  if (balance !== undefined && amount > 0n && total > balance) {
+    warning = `Your balance is ${money(total - balance, mint)} short.`;
+  } else if (balance !== undefined && amount > 0n && total + promised > balance) {
+    warning =
+      `Earlier payments that are still waiting need ${money(promised, mint)}, so your balance does not ` +
+      "cover this one. You can cancel them under Activity.";
+  }
+  return { mint, amount, fee, total, balance, warning };
+}
+
+/**
+ * Shows a quote in an element.
+ * @param {HTMLElement} place
+ * @param {ReturnType<typeof quote>} quoted
+ */
+export function showQuote(place, { mint, amount, fee, total, balance, warning }) {
+  /** @param {string} term @param {bigint} value */
+  const line = (term, value, className = "") => [
+    make("dt", className, term),
+    make("dd", className, money(value, mint)),
+  ];
+  const sums = make("dl", "sums");
+  if (amount > 0n) sums.append(...line("Network fee", fee), ...line("Total", total, "total"));
+  if (balance !== undefined) sums.append(...line("Your balance", balance));
+
+  showRows(place, warning ? [sums, make("p", "warning", warning)] : [sums]);
+}

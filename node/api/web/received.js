@@ -1,0 +1,104 @@
+// Payments to the account: each is announced when it arrives, and listed with a way to refund it.
+import { onAccount, onState, signer, state } from "./account.js";
+import { button, link, short, showRows } from "./controls.js";
+import { at, make } from "./dom.js";
+import { client, mintNamed, money, node } from "./network.js";
+import { explain, report } from "./notice.js";
+import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, formatDecimal, isParadoxError } from "./paradox.js";
+import { fillPayment } from "./pay.js";
+import { poll } from "./poll.js";
+
+/** @import { Payment } from "./paradox.js" */
+
+/** How many payments the list shows. */
+const listed = 20;
+/** How far back the search for new payments goes, in milliseconds. It covers a slow settlement and a wrong clock. */
+const recent = 3_600_000;
+
+const search = /** @type {HTMLInputElement} */ (at("reference"));
+
+/** The height up to which payments are known. @type {number | undefined} */
+let known;
+
+/** @param {Payment} payment */
+function drawPayment({ id, from, intent: { amount, mint, memo } }) {
+  const { symbol, decimals } = mintNamed(mint);
+  const note = `refund ${memo ?? ""}`.slice(0, 64).trim();
+  const refund = button("Refund", () =>
+    fillPayment({ to: from, mint: symbol, amount: formatDecimal(amount, decimals), memo: note }),
+  );
+  const what = make("div", "", make("b", "", money(amount, mint)), make("span", "soft", memo ?? "no reference"));
+  return make("li", "", what, link(short(from), `${node}/intent/${id}`, "mono"), refund);
+}
+
+/** @param {{ first: number, archives: readonly string[] }} missing */
+function drawMissing({ first, archives }) {
+  const where =
+    archives.length === 0
+      ? ""
+      : ` These peers claim to be archives (unverified, so sign nothing there): ${archives.slice(0, 3).join(" ")}`;
+  return make(
+    "li",
+    "empty",
+    `Payments before height ${first} may be missing: this node does not keep them. Ask an archive.${where}`,
+  );
+}
+
+const list = poll(
+  async () => {
+    if (signer === undefined || at("receive").hidden) return undefined;
+    const [to, memo] = [signer.address, search.value.trim()];
+    const rows = [];
+    try {
+      for await (const payment of client.payments({ to, ...(memo && { memo }) })) {
+        if (rows.push(drawPayment(payment)) === listed) break;
+      }
+    } catch (error) {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
+      rows.push(drawMissing(error.context));
+    }
+
+    if (signer?.address === to)
+      showRows(at("received"), rows, memo ? "No settled payment has this reference." : "Nothing yet.");
+    return undefined;
+  },
+  (error) => showRows(at("received"), [], explain(error)),
+);
+
+const announce = poll(async () => {
+  if (state === undefined || known === undefined || state.height <= known) return undefined;
+  const [{ wallet: to, height }, before] = [state, known];
+  const fresh = [];
+  try {
+    for await (const payment of client.payments({ to, since: new Date(Date.now() - recent) })) {
+      if (payment.accepted.height <= before || fresh.push(payment) === listed) break;
+    }
+  } catch (error) {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
+  }
+  if (signer?.address !== to) return undefined;
+
+  known = Math.max(height, fresh[0]?.accepted.height ?? 0);
+  if (fresh.length === 0) return undefined;
+  const [{ from, intent }] = fresh;
+  const more = fresh.length > 1 ? ", and more: see Request" : "";
+  const note = intent.memo ? ` for “${intent.memo}”` : "";
+  report(`Received ${money(intent.amount, intent.mint)} from ${short(from)}${note}${more}.`);
+  list();
+  return undefined;
+});
+
+/** Follows the payments to each account that is connected. */
+export function startReceived() {
+  search.oninput = list;
+  at("tab-request").addEventListener("click", list);
+  onAccount(() => {
+    known = undefined;
+    showRows(at("received"), []);
+    list();
+  });
+  onState(() => {
+    known ??= state?.height;
+    announce();
+  });
+}

@@ -1,0 +1,142 @@
+// What the account has on chain, and the transactions that change it. A node has few calls to the chain to
+// spare, so the page asks only when something has changed or is about to.
+import { connected, onAccount, onState, refresh, showFee, signTransaction, signer, state } from "./account.js";
+import { button } from "./controls.js";
+import { at, plain } from "./dom.js";
+import { tokenNames } from "./names.js";
+import { client } from "./network.js";
+import { attempt, explain, report } from "./notice.js";
+import { wrappedSol } from "./paradox.js";
+import { poll } from "./poll.js";
+
+/** @import { VaultFunds, VaultItem, VaultWallet } from "./paradox.js" */
+
+/** The pause between two polls while a withdrawal or a closing waits, in milliseconds. */
+const pause = 3000;
+
+/** What each move shows while it is under way, and when it is done. */
+const moves = {
+  deposit: [
+    "Depositing. A first deposit takes two transactions.",
+    "Deposited. It counts as soon as Solana has finalised it.",
+  ],
+  requestWithdrawal: ["Requesting the withdrawal.", "Withdrawal requested. Press “Take it” when it is ready."],
+  withdraw: ["Withdrawing.", "Withdrawn. It is in your Solana wallet."],
+  cancelWithdrawal: ["Cancelling the request.", "The request is cancelled."],
+  requestClosing: ["Requesting to close the entry.", "Closing requested. Press “Close it now” when it is ready."],
+  close: ["Closing the entry.", "The entry is closed."],
+};
+
+/** @typedef {keyof typeof moves} Move */
+/** @typedef {{ mint: string, amount?: bigint } | { item: string }} Subject */
+
+/** What a wallet without SOL must know to get its money out. */
+export const withoutSol =
+  "This wallet has no SOL for Solana's fees. To deposit or withdraw, first send about " +
+  "0.005 SOL to your address. Or pay your balance to another wallet of yours, which needs no SOL, and withdraw there.";
+
+/** The account's SOL and tokens on chain. @type {VaultWallet | undefined} */
+export let funds;
+
+/** The account's items that have a token, inside the vault or outside it. @type {readonly VaultItem[]} */
+export let tokens = [];
+
+/** @type {(() => void)[]} */
+const listeners = [];
+
+/**
+ * Calls a function whenever `funds` or `tokens` have been read.
+ * @param {() => void} listener
+ */
+export const onVault = (listener) => listeners.push(listener);
+
+/** Reads what the connected account has on chain now. */
+export async function readVault() {
+  const { address } = connected();
+  const [wallet, items] = await Promise.all([
+    client.vaultWallet(address),
+    client.vaultItems(address).catch(() => tokens), // some endpoints refuse to list tokens, and money must still move
+  ]);
+  if (signer?.address !== address) throw new Error("Another account is connected now. Check it, and try again.");
+
+  [funds, tokens] = [wallet, items];
+  for (const { item, name } of items) tokenNames.set(item, name);
+  for (const listener of listeners) listener();
+  return wallet;
+}
+
+/** Polls the chain as soon as possible. */
+export const refreshVault = poll(
+  async () => {
+    if (signer === undefined) return undefined;
+    const { mints } = await readVault();
+    const waits =
+      [...mints, ...tokens].some(({ withdrawal }) => withdrawal && !withdrawal.ready) ||
+      mints.some(({ entry }) => entry?.closing && !entry.ready);
+    return waits ? pause : undefined;
+  },
+  (error) => {
+    at("outside").textContent = plain(explain(error));
+  },
+);
+
+/**
+ * Has a transaction with the vault signed and sent.
+ * @param {Move} name
+ * @param {Subject} subject
+ */
+export async function move(name, subject) {
+  const wrap = "mint" in subject && subject.mint === wrappedSol && (name === "deposit" || name === "withdraw");
+  const wish = { signer: connected(), ...subject, wrap, onDraft: showFee };
+  if (!funds?.lamports && (await readVault()).lamports === 0n) throw new Error(withoutSol);
+
+  const [doing, done] = moves[name];
+  const send = /** @type {(wish: Subject, options: { signal: AbortSignal }) => Promise<string>} */ (client[name]);
+  try {
+    await signTransaction(doing, (options) => send(wish, options));
+  } finally {
+    refreshVault();
+    refresh();
+  }
+  report(done);
+}
+
+/**
+ * Returns a button that makes a move.
+ * @param {string} text
+ * @param {Move} name
+ * @param {Subject} subject
+ */
+export const moveButton = (text, name, subject, disabled = false) =>
+  button(text, (pressed) => attempt(pressed, () => move(name, subject)), disabled || !signer?.signTransaction);
+
+/**
+ * Returns how long a requested withdrawal still waits.
+ * @param {NonNullable<VaultFunds["withdrawal"]>} withdrawal
+ */
+export function describeWithdrawal({ ready, expected = 0, time, now }) {
+  if (ready) return "can be taken now";
+  if (expected > now) return `ready in about ${duration(expected - now)}`;
+  return time > now ? `waits for the network; ready in ${duration(time - now)} at the latest` : "waits for the network";
+}
+
+/** @param {number} seconds */
+function duration(seconds) {
+  if (seconds < 120) return `${seconds} s`;
+  return seconds < 7200 ? `${Math.ceil(seconds / 60)} minutes` : `${Math.ceil(seconds / 3600)} hours`;
+}
+
+/** Follows the chain for each account that is connected. */
+export function startVault() {
+  onAccount(() => {
+    [funds, tokens] = [undefined, []];
+    for (const listener of listeners) listener();
+    refreshVault();
+  });
+
+  /** @param {typeof state} known */
+  const gist = (known) => `${known?.entries.map((entry) => `${entry.mint} ${entry.requested}`)} ${known?.items}`;
+  onState((before) => {
+    if (before && gist(before) !== gist(state)) refreshVault();
+  });
+}
