@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/addressbook"
+	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
 )
@@ -33,6 +34,7 @@ type testnetFaucetCmd struct {
 	FromKey    bool          `help:"Pay the SOL from the key, instead of by the cluster's airdrop."`
 	Every      time.Duration `default:"24h" help:"The period in which a wallet gets one gift."`
 	PerIP      int           `name:"per-ip" default:"5" help:"Gifts per IP and period; 0 for no limit." placeholder:"N"`
+	Proxies    []string      `name:"proxy-trusted" help:"Nodes and proxies that name their clients." placeholder:"IP"`
 	State      string        `help:"File that records the gifts; default: faucet.json in the home." placeholder:"FILE"`
 }
 
@@ -113,6 +115,9 @@ func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (
 	}
 
 	c := faucet.Config{Network: at.file, Key: solana.PrivateKey(key), RPC: at.pool, Lamports: lamports, Units: t.Units, Every: t.Every, PerIP: t.PerIP, State: state, Now: a.now}
+	if c.Proxies, err = forwarded.Parse(t.Proxies); err != nil {
+		return nil, badInput("--proxy-trusted: %w", err)
+	}
 	if !t.FromKey {
 		c.Airdrops = at.pool.Endpoints()[0]
 	}
