@@ -8,7 +8,6 @@ import (
 	"slices"
 	"time"
 
-	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/testnet"
 	"github.com/phantom-paradox/paradox/testnet/load"
 )
@@ -18,7 +17,9 @@ type benchLoadCmd struct {
 	Rate     float64       `default:"500" help:"Intents per second."`
 	Duration time.Duration `default:"20s" help:"How long to submit intents."`
 	List     int           `default:"50" help:"Intents per request, 1 to 256; wallets send 1."`
-	Wallets  int           `default:"20" help:"Wallets that pay each other; a wallet has at most 1,024 payments pending."`
+	Wallets  int           `default:"20" help:"Wallets that pay each other, up to 100,000."`
+	Weights  string        `default:"uniform" enum:"uniform,zipf" help:"How payers and payees are drawn: ${enum}."`
+	Join     bool          `help:"Join concurrent submissions into lists, as the clients do."`
 	Sales    int           `default:"0" help:"Per cent of the intents that sell an item, an ask and its purchase; the others are payments."`
 	Gossip   bool          `help:"Publish the lists by gossip, as a wallet without a node of its own does, instead of over HTTP."`
 	InFlight int           `default:"256" help:"Concurrent requests; waiting for a free one counts as latency."`
@@ -31,16 +32,13 @@ scheduled moment, so a stalled node hides nothing. It also reports how many sign
 verifies.`
 }
 
-// balanceWait bounds how long the nodes may take to see the wallets' deposits.
-const balanceWait = time.Minute
-
 func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
-	const mostWallets = 1000
-	if b.Wallets < 2 || b.Wallets > mostWallets {
-		return badInput("--wallets %d: it must be 2 to %d", b.Wallets, mostWallets)
+	if b.Wallets < 2 || b.Wallets > load.MaxWallets {
+		return badInput("--wallets %d: it must be 2 to %d", b.Wallets, load.MaxWallets)
 	}
 
 	cfg := load.Config{Rate: b.Rate, Duration: b.Duration, List: b.List, Sales: b.Sales, InFlight: b.InFlight, Settle: b.Settle}
+	cfg.Zipf, cfg.Join = b.Weights == "zipf", b.Join
 	if err := cfg.ValidateLoad(); err != nil {
 		return errInput.Wrap(err)
 	}
@@ -56,10 +54,6 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	cfg.Network, cfg.Wallets, cfg.Nodes = target.Network, target.Wallets, target.Members
-	if err := awaitBalances(ctx, target); err != nil {
-		return err
-	}
-
 	if b.Gossip {
 		publish, stop, err := testnet.GossipPublisher(ctx, target.Network)
 		if err != nil {
@@ -81,34 +75,6 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 	return a.print(r, func(w io.Writer) { loadText(w, r) })
 }
 
-// awaitBalances waits until each member has seen the last wallet's deposit.
-func awaitBalances(ctx context.Context, t *testnet.LoadTarget) error {
-	ctx, cancel := context.WithTimeout(ctx, balanceWait)
-	defer cancel()
-	last := publicOf(t.Wallets[len(t.Wallets)-1])
-	for _, address := range t.Members {
-		c, err := client.New(address)
-		if err != nil {
-			return err
-		}
-		defer c.Close()
-
-		for {
-			w, err := c.Wallet(ctx, last)
-			if err == nil && len(w.Entries) > 0 {
-				break
-			}
-
-			select {
-			case <-time.After(time.Second / 4):
-			case <-ctx.Done():
-				return fmt.Errorf("%s does not see the deposit of %s: %w", address, last, ctx.Err())
-			}
-		}
-	}
-	return nil
-}
-
 func loadText(w io.Writer, r *load.Report) {
 	latencies := func(name string, q load.Quantiles) {
 		fmt.Fprintf(w, "%-10s p50 %.1f ms, p90 %.1f, p99 %.1f, p99.9 %.1f, max %.1f (%d lists)\n", name, q.P50, q.P90, q.P99, q.P999, q.Max, q.Count)
@@ -126,10 +92,15 @@ func loadText(w io.Writer, r *load.Report) {
 		fmt.Fprintf(w, "refused    %d %s\n", r.Refused[code], code)
 	}
 
+	latencies("decided", r.Decided)
 	latencies("settled", r.Settled)
 	if r.SettledRate > 0 {
 		fmt.Fprintf(w, "           %.0f/s from the first list to the last settlement: %.1f %% of a member's share of the verifications\n",
 			r.SettledRate, 100*r.SettledRate*float64(r.Nodes)/r.Verifications)
+	}
+	if r.Heights > 0 {
+		fmt.Fprintf(w, "heights    %d, each with %.0f intents and %.0f balance changes on average, of %d wallets\n",
+			r.Heights, r.IntentsPerHeight, r.ChangesPerHeight, r.Wallets)
 	}
 	if r.Memory > 0 {
 		fmt.Fprintf(w, "members    %.2f ms of processor time per intent together, fixed costs included; at most %.0f MiB each\n", r.Processor, r.Memory/(1<<20))
