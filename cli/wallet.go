@@ -55,6 +55,8 @@ type transactionFlags struct {
 	keyFlags   `embed:""`
 	Payer      string `help:"Key that pays the fees and rents instead of the wallet." placeholder:"FILE"`
 	Yes        bool   `short:"y" help:"Do not ask for confirmation."`
+
+	MaxPriorityFee string `default:"0.0001" help:"Cap on each transaction's priority fee." placeholder:"SOL"`
 }
 
 // vaultClient is the environment of commands that use the vault.
@@ -67,9 +69,10 @@ type vaultClient struct {
 	wallet *wallet.Client
 	site   explorer.Site
 
-	key, payer ed25519.PrivateKey // of commands that sign
-	landed     []transactionView
-	last       solana.Signature // that was sent
+	key, payer     ed25519.PrivateKey // of commands that sign
+	maxPriorityFee *uint64            // maxPriorityFee is nil for commands that do not sign.
+	landed         []transactionView
+	last           solana.Signature // that was sent
 }
 
 // A transactionView is a transaction and where a person can look at it.
@@ -134,7 +137,8 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 // client returns a client of the vault of a network on this cluster.
 func (t *vaultClient) client(f *network.File) *wallet.Client {
 	return wallet.New(wallet.Config{
-		RPC: t.pool, Addresses: chain.Addresses(f), Sent: func(s solana.Signature) { t.last = s }, // one at a time: no command sends two
+		RPC: t.pool, Addresses: chain.Addresses(f), MaxPriorityFee: t.maxPriorityFee,
+		Sent: func(s solana.Signature) { t.last = s }, // one at a time: no command sends two
 		Landed: func(s solana.Signature) {
 			t.landed = append(t.landed, t.a.transaction(t.site, s))
 		},
@@ -159,7 +163,15 @@ func isHTTP(text string) bool {
 
 // withKeys calls fn with a vault client that has the wallet's keys. After the timeout the error tells what may still happen.
 func (m transactionFlags) withKeys(ctx context.Context, a *app, fn func(ctx context.Context, t *vaultClient) error) error {
+	most, err := parsePriorityFee(m.MaxPriorityFee)
+	if err != nil {
+		return err
+	}
+
 	return m.vaultFlags.withVault(ctx, a, func(ctx context.Context, t *vaultClient) error {
+		t.maxPriorityFee = &most
+		t.wallet = t.client(t.file)
+
 		ask := a.passphrase(ctx, t.config.PassphraseFile)
 		var err error
 		if t.key, err = loadWallet(m.path(t.config), ask); err != nil {
@@ -189,8 +201,10 @@ func (v vaultFlags) withVault(ctx context.Context, a *app, fn func(ctx context.C
 	defer t.pool.Close()
 
 	err = fn(ctx, t)
-	if err != nil && ctx.Err() != nil && t.last != (solana.Signature{}) && !t.has(t.last) {
-		return fmt.Errorf("%w; a transaction was sent and may still arrive: look at %s before you try again", err, t.site.Transaction(t.last))
+	underWay := t.last != (solana.Signature{}) && !t.has(t.last) && !errors.Is(err, wallet.ErrNotSent)
+	if err != nil && ctx.Err() != nil && underWay {
+		return fmt.Errorf("%w; a transaction may have gone out and may still arrive: look at %s before you try again",
+			err, t.site.Transaction(t.last))
 	}
 	if errors.Is(err, wallet.ErrNoVault) {
 		return fmt.Errorf("%w; --network names another network file, and paradox vault init founds the vault of this one", err)
@@ -258,7 +272,10 @@ func (t *vaultClient) approve(ctx context.Context, yes bool, cost uint64, show f
 	if err := t.canPay(ctx, cost); err != nil {
 		return err
 	}
-	return t.a.confirm(ctx, yes, show)
+	return t.a.confirm(ctx, yes, func(w io.Writer) {
+		show(w)
+		t.showPriorityFee(w)
+	})
 }
 
 // faucetHint tells where test money can be had.
@@ -297,6 +314,9 @@ type transferView struct {
 	Entry        uint32            `json:"entry"`
 	Time         uint64            `json:"time,omitempty"` // unix seconds from which it can be taken at the latest
 	Transactions []transactionView `json:"transactions"`
+
+	// Expected is the time by which it can normally be taken while the network runs, in unix seconds.
+	Expected uint64 `json:"expected,omitempty"`
 }
 
 func (t *vaultClient) transferView(m intent.Mint, base uint64, entry uint32) transferView {

@@ -137,7 +137,7 @@ func (t *vaultClient) mintBalance(ctx context.Context, who intent.Key, m intent.
 	dec := func(n uint64) string { return strconv.FormatUint(n, 10) }
 	h := &mintBalance{
 		Mint: m.Mint, Symbol: m.Symbol, Decimals: m.Decimals, Outside: dec(acc.Tokens), Balance: dec(acc.Entry.Available), Requested: dec(acc.Entry.Requested),
-		mint: m, account: acc, ready: holder.Status{WithdrawalStatus: wallet.NextStep(v, acc.Entry, now), Now: now},
+		mint: m, account: acc, ready: holder.NewStatus(t.file, acc.Entry, wallet.NextStep(v, acc.Entry, now), now),
 	}
 	if acc.Open {
 		h.Entry = &acc.Number

@@ -24,7 +24,7 @@ type walletDepositCmd struct {
 func (walletDepositCmd) Help() string {
 	return `The tokens come from the wallet's associated token account. A wallet's first deposit of a mint opens its
 entry in the vault, whose rent stays there. The network counts a deposit some seconds after the cluster has finalised
-it.
+it. A deposit of wrapped SOL wraps what the token account lacks.
 
 An item is a Metaplex NFT, or another token of supply one without decimals of which no key can make another or freeze
 it. Programmable, Core and compressed NFTs are refused. Its owner sells it by ask and buy, and can take it out as
@@ -51,7 +51,7 @@ func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		ata := t.wallet.Associated(solana.PublicKey(t.address()), m.Mint)
-		if acc.Tokens < base {
+		if acc.Tokens < base && !wallet.IsWrappedSOL(m.Mint) {
 			return fmt.Errorf("%w: %s has %s outside the vault, not %s; send %s to %s (token account %s)%s",
 				holder.ErrInsufficient, t.address(), formatAmount(acc.Tokens, m), formatAmount(base, m),
 				m.Symbol, t.address(), ata, t.faucetHint(t.address()))
@@ -62,7 +62,16 @@ func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		if err := t.approve(ctx, d.Yes, cost, func(w io.Writer) { t.showDeposit(w, m, base, acc, cost) }); err != nil {
+		var wrapped, rent uint64
+		if wallet.IsWrappedSOL(m.Mint) {
+			if wrapped, rent, err = t.wrapCost(ctx, base, cost); err != nil {
+				return err
+			}
+		}
+
+		cost += rent
+		err = t.approve(ctx, d.Yes, cost, func(w io.Writer) { t.showDeposit(w, m, base, wrapped, acc, cost) })
+		if err != nil {
 			return err
 		}
 
@@ -78,8 +87,11 @@ func (d walletDepositCmd) Run(ctx context.Context, a *app) error {
 	})
 }
 
-func (t *vaultClient) showDeposit(w io.Writer, m intent.Mint, base uint64, acc *wallet.Account, cost uint64) {
+func (t *vaultClient) showDeposit(w io.Writer, m intent.Mint, base, wrapped uint64, acc *wallet.Account, cost uint64) {
 	fmt.Fprintf(w, "deposit  %s\nfrom     %s, which has %s\n", formatAmount(base, m), t.address(), formatAmount(acc.Tokens, m))
+	if wrapped > 0 {
+		fmt.Fprintf(w, "wraps    %s of the wallet\n", formatSOL(wrapped))
+	}
 	if acc.Open {
 		fmt.Fprintf(w, "into     entry %d of the vault of %s, which holds %s\n", acc.Number, t.net.Name, formatAmount(acc.Entry.Available, m))
 	} else {
@@ -97,7 +109,9 @@ func (t *vaultClient) deposit(ctx context.Context, m intent.Mint, base uint64, a
 		}
 		entry = of[t.address()]
 	}
-	return entry, t.wallet.Deposit(ctx, solana.PrivateKey(t.payer), m.Mint, []wallet.EntryAmount{{Owner: solana.PrivateKey(t.key), Entry: entry, Amount: base}})
+
+	amounts := []wallet.EntryAmount{{Owner: solana.PrivateKey(t.key), Entry: entry, Amount: base}}
+	return entry, t.wallet.Wrapping().Deposit(ctx, solana.PrivateKey(t.payer), m.Mint, amounts)
 }
 
 type walletOpenCmd struct {

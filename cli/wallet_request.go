@@ -87,7 +87,7 @@ func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.M
 	}
 
 	view := t.transferView(m, e.Requested, entry)
-	view.Time = e.Unlock
+	view.Time, view.Expected = e.Unlock, s.Expected
 	return t.a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "requested %s\n", holder.FormatRequest(e.Requested, m))
 		t.printTransactions(w)

@@ -18,6 +18,7 @@ type walletWithdrawCmd struct {
 	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
 	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
 	Wait             bool    `help:"Wait until it can be taken, for up to --timeout."`
+	unwrapFlag       `embed:""`
 	itemFlag         `embed:""`
 	transactionFlags `embed:""`
 }
@@ -25,7 +26,7 @@ type walletWithdrawCmd struct {
 func (walletWithdrawCmd) Help() string {
 	return `Pays what was requested, or what is there of it, to the wallet's associated token account. It needs an RPC
 endpoint and the network file, and no node. An incomplete settlement that is in the way is taken back and dropped once
-its drop time has passed.`
+its drop time has passed. For wrapped SOL it then closes the token account, which unwraps all that it holds.`
 }
 
 func (c walletWithdrawCmd) Run(ctx context.Context, a *app) error {
@@ -42,7 +43,8 @@ func (c walletWithdrawCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		r, err := t.holder().Withdrawable(ctx, m, e, c.Wait)
+		h := c.holder(t, m)
+		r, err := h.Withdrawable(ctx, m, e, c.Wait)
 		if err != nil {
 			return err
 		}
@@ -52,25 +54,28 @@ func (c walletWithdrawCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		if err := t.approve(ctx, c.Yes, cost, func(w io.Writer) { t.showWithdraw(w, m, e, r, cost) }); err != nil {
+		to := destination(h, m)
+		if err := t.approve(ctx, c.Yes, cost, func(w io.Writer) { t.showWithdraw(w, m, e, to, r, cost) }); err != nil {
 			return err
 		}
 
-		paid, err := t.holder().Withdraw(ctx, m, e.Number, c.Wait)
+		paid, err := h.Withdraw(ctx, m, e.Number, c.Wait)
 		if err != nil {
 			return withTransaction(err)
 		}
 
 		return a.print(t.transferView(m, paid, e.Number), func(w io.Writer) {
-			fmt.Fprintf(w, "withdrew %s to token account %s\n", formatAmount(paid, m), t.wallet.Associated(solana.PublicKey(t.address()), m.Mint))
+			fmt.Fprintf(w, "withdrew %s to %s\n", formatAmount(paid, m), to)
 			t.printTransactions(w)
 		})
 	})
 }
 
-func (t *vaultClient) showWithdraw(w io.Writer, m intent.Mint, e *vault.Entry, r holder.Status, cost uint64) {
+func (t *vaultClient) showWithdraw(
+	w io.Writer, m intent.Mint, e *vault.Entry, to string, r holder.Status, cost uint64,
+) {
 	fmt.Fprintf(w, "withdraw %s from entry %d of the vault of %s\n", formatAmount(r.Amount, m), e.Number, t.net.Name)
-	fmt.Fprintf(w, "to       %s, token account %s\n", t.address(), t.wallet.Associated(solana.PublicKey(t.address()), m.Mint))
+	fmt.Fprintf(w, "to       %s, %s\n", t.address(), to)
 	if r.Step != wallet.StepTake {
 		fmt.Fprintf(w, "when     %s\n", r.When())
 	}
@@ -81,6 +86,7 @@ type walletCloseCmd struct {
 	Mint             string  `arg:"" help:"The mint's symbol or key."`
 	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
 	Wait             bool    `help:"Wait until it can be closed, for up to --timeout."`
+	unwrapFlag       `embed:""`
 	transactionFlags `embed:""`
 }
 
@@ -121,6 +127,7 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 		err = t.approve(ctx, c.Yes, cost, func(w io.Writer) {
 			fmt.Fprintf(w, "close    entry %d of the vault of %s, which holds %s\n",
 				e.Number, t.net.Name, formatAmount(e.Available, m))
+			fmt.Fprintf(w, "to       %s\n", destination(c.holder(t, m), m))
 			fmt.Fprintf(w, "rent     %s, back to %s\ncosts    at most %s, paid by %s\n",
 				formatSOL(e.Rent), e.Payer, formatSOL(cost), publicOf(t.payer))
 		})
@@ -128,7 +135,7 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		r, closed, err := t.holder().Close(ctx, m.Mint, e, c.Wait)
+		r, closed, err := c.holder(t, m).Close(ctx, m.Mint, e, c.Wait)
 		if err != nil {
 			return withTransaction(err)
 		}
@@ -139,7 +146,7 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 func (c walletCloseCmd) answer(t *vaultClient, m intent.Mint, e *vault.Entry, closed bool, r holder.Status) error {
 	view := closeView{t.transferView(m, r.Amount, e.Number), closed, e.Payer, strconv.FormatUint(e.Rent, 10)}
 	if !closed {
-		view.Time = r.Time
+		view.Time, view.Expected = r.Time, r.Expected
 	}
 	return t.a.print(view, func(w io.Writer) {
 		if closed {

@@ -38,6 +38,9 @@ type Holder struct {
 
 	// Key owns the money, and Payer pays fees and rent.
 	Key, Payer solana.PrivateKey
+
+	// Unwrap makes Withdraw and Close pay plain SOL. It is for entries of wrapped SOL only.
+	Unwrap bool
 }
 
 // Address returns the wallet's address.
@@ -81,6 +84,19 @@ func (h *Holder) Item(ctx context.Context, mint intent.Key) (*wallet.Item, error
 type Status struct {
 	wallet.WithdrawalStatus
 	Now vault.Clock
+
+	// Expected is the time by which a running network normally ends the wait, in unix seconds. It is 0
+	// unless the withdrawal waits for the network.
+	Expected uint64
+}
+
+// NewStatus returns the status of a step of a withdrawal from an entry.
+func NewStatus(f *network.File, e vault.Entry, step wallet.WithdrawalStatus, now vault.Clock) Status {
+	s := Status{WithdrawalStatus: step, Now: now}
+	if step.Step == wallet.StepUnlock || step.Step == wallet.StepPending {
+		s.Expected = wallet.ExpectedRelease(f, e)
+	}
+	return s
 }
 
 // Status returns the progress of a withdrawal from an entry.
@@ -89,7 +105,7 @@ func (h *Holder) Status(ctx context.Context, e vault.Entry) (Status, error) {
 	if err != nil {
 		return Status{}, err
 	}
-	return Status{wallet.NextStep(v, e, now), now}, nil
+	return NewStatus(h.Network, e, wallet.NextStep(v, e, now), now), nil
 }
 
 // closingStatus reads an entry again, and returns it with the progress of closing it.
@@ -103,9 +119,9 @@ func (h *Holder) closingStatus(ctx context.Context, mint intent.Key, number uint
 	case err != nil:
 		return nil, Status{}, err
 	case number == feeEntry:
-		return e, Status{wallet.NextStep(v, *e, now), now}, nil
+		return e, NewStatus(h.Network, *e, wallet.NextStep(v, *e, now), now), nil
 	}
-	return e, Status{wallet.NextClosingStep(v, *e, now), now}, nil
+	return e, NewStatus(h.Network, *e, wallet.NextClosingStep(v, *e, now), now), nil
 }
 
 // When completes the sentence "It can be taken".
@@ -117,6 +133,10 @@ func (s Status) When() string {
 
 	switch s.Step {
 	case wallet.StepUnlock:
+		if left := int64(s.Expected) - s.Now.Time; left > 0 && s.Expected < s.Time {
+			return "within about " + timetext.Seconds(uint64(left)) + " while the network runs, " +
+				"and from " + from + " whatever the nodes do"
+		}
 		return "from " + from + " whatever the nodes do, " +
 			"and before that as soon as the network settles a height that knows the request"
 	case wallet.StepPending:

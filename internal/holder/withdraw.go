@@ -31,13 +31,20 @@ func (h *Holder) Withdrawable(ctx context.Context, m intent.Mint, e *vault.Entry
 // Withdraw takes what is requested of an entry. It returns the amount that arrived, which is less
 // than the request if a settlement has reduced the entry meanwhile.
 func (h *Holder) Withdraw(ctx context.Context, m intent.Mint, entry uint32, wait bool) (paid uint64, err error) {
+	var last Status
 	err = h.persist(ctx, new(wallet.Race), func() (Status, error) {
 		e, err := h.Entry(ctx, m, &entry)
 		if err != nil {
 			return Status{}, err
 		}
-		return h.Withdrawable(ctx, m, e, wait)
+		last, err = h.Withdrawable(ctx, m, e, wait)
+		return last, err
 	}, func(c *wallet.Client) error {
+		if h.Unwrap { // no token account is left to show what arrived
+			paid = last.Amount
+			return c.Wrapping().Withdraw(ctx, h.Payer, m.Mint, h.Key, entry)
+		}
+
 		before, err := c.TokenBalance(ctx, h.Key.PublicKey(), m.Mint)
 		if err != nil {
 			return err
@@ -86,7 +93,12 @@ func (h *Holder) Close(ctx context.Context, mint intent.Key, e *vault.Entry, wai
 			return s, err
 		}
 		return s, s.checkWait(wait)
-	}, func(c *wallet.Client) error { return c.Close(ctx, h.Payer, mint, h.Key, e.Number) })
+	}, func(c *wallet.Client) error {
+		if h.Unwrap {
+			c = c.Wrapping()
+		}
+		return c.Close(ctx, h.Payer, mint, h.Key, e.Number)
+	})
 	if errors.Is(err, ErrNotYet) && ctx.Err() == nil {
 		return s, false, nil
 	}
