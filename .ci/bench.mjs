@@ -1,88 +1,176 @@
-// Measures the goals of docs/performance.md and prints its tables. Each figure is the median of several turns, and stands beside the signatures that the
-// same machine verifies, so that machines can be compared.
-//   [TURNS=3] [COMETBFT=path/to/cometbft] node .ci/bench.mjs
-import { spawn, spawnSync } from 'node:child_process'
-import { mkdtempSync, rmSync } from 'node:fs'
+// Measures the figures of docs/performance.md and prints its table.
+//   [ROWS=lists,idle] [TURNS=1] [PARADOX=another/binary] [COMETBFT=path/to/cometbft] node .ci/bench.mjs
+// PARADOX runs the nodes and their chain; the load always comes from bin/paradox.
+import { execFile, spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { cpus, tmpdir } from 'node:os'
-import { dirname, join } from 'node:path'
+import { dirname, join, resolve } from 'node:path'
+import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
 import { decidedRate } from './bench-cometbft.mjs'
 
-const root = join(dirname(fileURLToPath(import.meta.url)), '..')
-const paradox = join(root, 'bin', 'paradox')
-const home = mkdtempSync(join(tmpdir(), 'paradox-bench-'))
+const generator = join(dirname(fileURLToPath(import.meta.url)), '..', 'bin', 'paradox')
+const paradox = resolve(process.env.PARADOX || generator)
+const cometbft = process.env.COMETBFT
 const minutes = 60_000
-const members = 4
+const wallets = 10_000
 const payments = 20_000
+const backlog = 130_000 // about 100,000 of them are pooled at once
+const idleSeconds = 20
 
-function run (command, args) {
-  const r = spawnSync(command, args, { cwd: root, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'], maxBuffer: 1 << 26, timeout: 10 * minutes })
-  if (r.status !== 0) throw new Error(`${command} ${args.join(' ')}: exit ${r.status ?? r.signal}\n${r.stdout}`)
-  return r.stdout
-}
+const run = (command, args) => promisify(execFile)(command, args.map(String), { timeout: 10 * minutes })
+const nodesOf = (home) => JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8')).nodes
+const number = (x, digits = 0) => x.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits })
 
-// network starts a testnet, waits until it takes intents, and returns what stops it.
-async function network () {
-  const args = ['testnet', 'up', '--home', home, '--members', String(members), '--observers', '0', '--intents', '1']
+// whileUp runs a testnet during use.
+async function whileUp (home, flags, use) {
+  const args = ['testnet', 'up', '--home', home, '--intents', '0', ...flags.map(String)]
   const testnet = spawn(paradox, args, { stdio: ['ignore', 'ignore', 'pipe'] })
-  const ended = new Promise((resolve) => testnet.on('exit', resolve))
-  const stop = () => { testnet.kill('SIGINT'); return ended }
-
+  const ended = once(testnet, 'exit')
   let text = ''
-  const ready = new Promise((resolve) => testnet.stderr.on('data', (d) => { text += d; if (text.includes('settler: ')) resolve(true) }))
-  const late = new Promise((resolve) => setTimeout(resolve, 2 * minutes).unref())
-  if (await Promise.race([ready, ended, late]) === true) return stop
-  await stop()
-  throw new Error(`the network did not get ready within two minutes:\n${text}`)
-}
+  const ready = new Promise((resolve) => testnet.stderr.on('data', (d) => {
+    if ((text += d).includes('nodes are ready')) resolve(true)
+  }))
 
-// load hands all payments at once to a new network, and then as many transactions to CometBFT. It returns the report, with the peer's rate.
-async function load (list, clients) {
-  const stop = await network()
-  let r
   try {
-    r = JSON.parse(run(paradox, ['bench', 'load', '--home', home, '--rate', String(10 * payments), '--duration', '100ms', '--list', String(list), '--in-flight', String(clients), '--json']))
+    if (await Promise.race([ready, ended, setTimeout(2 * minutes, false, { ref: false })]) !== true) {
+      throw new Error(`the network did not get ready within two minutes:\n${text}`)
+    }
+    return await use()
   } finally {
-    await stop()
-    rmSync(home, { recursive: true, force: true })
+    testnet.kill('SIGINT')
+    await ended
   }
-  if (r.accepted !== payments || r.unsettled > 0) throw new Error(`not all of ${payments} payments were settled: ${JSON.stringify(r)}`)
-  return { ...r, peer: process.env.COMETBFT ? await decidedRate(process.env.COMETBFT, payments, list, clients) : NaN }
 }
 
-// benchmark runs one Go benchmark and returns its figures by unit.
-function benchmark (name, times) {
-  const text = run('go', ['test', './node', '-vet=off', '-run', '^$', '-bench', name, '-benchtime', `${times}x`, '-timeout', '10m'])
-  const line = text.split('\n').find((l) => l.includes(' ns/op'))
-  return Object.fromEntries([...line.matchAll(/\s([\d.]+) (\S+)/g)].map(([, value, unit]) => [unit, Number(value)]))
+// load runs `paradox bench load` and returns its report.
+async function load (home, flags) {
+  const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`)
+  return JSON.parse((await run(generator, ['bench', 'load', '--home', home, '--weights=zipf', '--json', ...args])).stdout)
 }
 
-const turns = []
-while (turns.length < Number(process.env.TURNS ?? 3)) {
-  console.error(`turn ${turns.length + 1}, about a minute`)
-  turns.push({ lists: await load(250, 256), singles: await load(1, 64), admission: benchmark('AdmissionLimit', 40_960), batch: benchmark('Batch/intents=100000', 1) })
+// flood submits payments that are all due at once.
+async function flood (home, count, flags) {
+  const r = await load(home, { wallets, rate: 10 * count, duration: '100ms', settle: '2m', ...flags })
+  if (r.accepted !== count || !r.settled_rate) throw new Error(`not all of ${count} payments were settled: ${JSON.stringify(r)}`)
+  return r
 }
 
-// row prints the median of a figure, and its range.
-function row (what, goal, digits, figure) {
-  const all = turns.map(figure).sort((a, b) => a - b).map((x) => x.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits }))
-  const measured = all[0] === 'NaN' ? 'not measured |' : `${all[all.length >> 1]} | ${all[0]} to ${all.at(-1)}`
-  console.log(`| ${what} | ${measured} | ${goal} |`)
+// processorSeconds returns the processor time of a testnet's nodes, on average.
+async function processorSeconds (home) {
+  const nodes = nodesOf(home)
+  let sum = 0
+  for (const node of nodes) {
+    const metrics = await (await fetch(`http://${node.api}/metrics`)).text()
+    sum += Number(metrics.match(/^process_cpu_seconds_total (\S+)/m)[1])
+  }
+  return sum / nodes.length
 }
 
-console.log(`${cpus().length} processors, ${cpus()[0].model}\n\n| what | median | range | goal |\n|---|---|---|---|`)
-row('signatures that the machine verifies per second', '', 0, (t) => t.lists.verifications)
-for (const [name, title, times, share, processor] of [['lists', 'lists of 250', '2', '', '0.3'], ['singles', 'single intents of 64 clients', '4', '60', '']]) {
-  row(`**${title}:** accepted per second`, '', 0, (t) => t[name].accepted_rate)
-  row('settled per second', '', 0, (t) => t[name].settled_rate)
-  row('in % of the verifications divided by the members', share, 0, (t) => 100 * t[name].settled_rate * members / t[name].verifications)
-  row('CometBFT decides per second', '', 0, (t) => t[name].peer)
-  row('Paradox settles so many times that', times, 1, (t) => t[name].settled_rate / t[name].peer)
-  row('processor time per intent, all members together, ms', processor, 2, (t) => t[name].processor_ms)
-  row('peak memory of a member, MiB', '', 0, (t) => t[name].memory_bytes / 2 ** 20)
+async function idle (home) {
+  await setTimeout(5000) // for what follows the last height
+  const before = await processorSeconds(home)
+  await setTimeout(1000 * idleSeconds)
+  return { share: (await processorSeconds(home) - before) / idleSeconds }
 }
-row('**one node, lists of 256:** admitted per second', '', 0, (t) => t.admission['intents/s'])
-row('in % of the verifications', '85', 0, (t) => 100 * t.admission['intents/s'] / t.admission['verifications/s'])
-row('**100,000 pooled intents:** decided after, s', '4', 1, (t) => t.batch['s/decided'])
-row('settled after, s', '', 1, (t) => t.batch['s/settled'])
-row('peak memory per member, MiB', '250', 0, (t) => t.batch['MiB-peak'] / members)
+
+// fund founds four members, funds the wallets, and settles a height with them. Commit 5306189 needs both
+// precautions: its launcher leaves chain.reads at 50, and it stalls on too many events in one height.
+async function fund (home) {
+  await whileUp(home, ['--observers', 0], () => {})
+  for (const node of nodesOf(home)) appendFileSync(join(home, 'nodes', node.name, 'config.toml'), '\n[chain]\nreads = 10000\n')
+  await whileUp(home, [], async () => {
+    for (const part of [wallets / 2, wallets]) await load(home, { wallets: part, rate: 1, duration: '1s', list: 1 })
+  })
+}
+
+// committee runs 21 members at the pace of Solana, with ten payments a second.
+const committee = (home, observers) => whileUp(home, ['--members', 21, '--observers', observers, '--pace', 'alpenglow'],
+  () => load(home, { wallets: 100, rate: 10, duration: '15s', list: 1, settle: '20s' }))
+
+// rate measures a flood, and then CometBFT with as many transactions, callers and lists of that length.
+async function rate (home, list, callers, join = false) {
+  const r = await whileUp(home, [], () => flood(home, payments, { list, 'in-flight': callers, join }))
+  return { ...r, peer: cometbft ? await decidedRate(cometbft, payments, list, callers) : NaN }
+}
+
+const rateText = (m) => [
+  `${number(m((r) => r.settled_rate))} settled a second`,
+  cometbft && `${number(m((r) => r.settled_rate / r.peer), 1)} times CometBFT's ${number(m((r) => r.peer))}`,
+  `${number(m((r) => r.processor_ms), 2)} ms of processor time each`,
+  `a height has ${number(m((r) => r.intents_per_height))} payments and ${number(m((r) => r.changes_per_height))} balance changes`
+]
+
+const committeeText = (m) => [
+  m((r) => r.unsettled) > 0
+    ? `does not keep up: ${m((r) => r.unsettled)} of ${m((r) => r.accepted)} payments unsettled 20 s after the last`
+    : `settled after ${number(m((r) => r.settled.p50_ms) / 1000, 1)} s (median)`,
+  `${m((r) => r.heights)} heights`,
+  `${number(m((r) => r.processor_ms) / 1000, 2)} s of the members' processor time per payment`
+]
+
+// Each row has its title, its measurement, and its text, which gets the median of a figure over the turns.
+// Rows that are not fresh share the four funded members, and start them anew.
+const rows = {
+  latency: {
+    title: 'one payment, submitted to decided',
+    measure: (home) => whileUp(home, [], () => load(home, { wallets, rate: 1.5, duration: '10s', list: 1 })),
+    text: (m) => [`${number(m((r) => r.decided.p50_ms))} ms (median)`, `settled after ${number(m((r) => r.settled.p50_ms))} ms`]
+  },
+  idle: {
+    title: 'an idle member of four',
+    measure: (home) => whileUp(home, [], () => idle(home)),
+    text: (m) => [`${number(100 * m((r) => r.share), 1)} % of a core`]
+  },
+  lists: { title: 'payments in lists of 250', measure: (home) => rate(home, 250, 256), text: rateText },
+  singles: { title: 'single payments of 64 callers, plain HTTP', measure: (home) => rate(home, 1, 64), text: rateText },
+  joined: { title: 'single payments of 64 callers, Go client', measure: (home) => rate(home, 1, 64, true), text: rateText },
+  memory: {
+    title: 'peak memory of a member with a backlog',
+    measure: (home) => whileUp(home, [], () => flood(home, backlog, { list: 250, 'in-flight': 16 })),
+    text: (m) => [`${number(m((r) => r.memory_bytes) / 2 ** 20)} MiB with ${number(m((r) => r.pooled))} intents pooled`]
+  },
+  members: { title: '21 members, 10 payments a second', fresh: true, measure: (home) => committee(home, 0), text: committeeText },
+  observers: { title: '21 members and 20 observers, the same load', fresh: true, measure: (home) => committee(home, 20), text: committeeText }
+}
+
+// measure returns the text of a row. A row that fails does not cost the others their figures.
+async function measure (name, dir) {
+  const turns = []
+  try {
+    while (turns.length < Number(process.env.TURNS || 1)) {
+      console.error(`${name}, turn ${turns.length + 1}, after ${number(process.uptime())} s`)
+      turns.push(await rows[name].measure(join(dir, rows[name].fresh ? `${name}-${turns.length}` : 'funded')))
+    }
+  } catch (error) {
+    console.error(error.message)
+    process.exitCode = 1
+    return 'failed'
+  }
+  const median = (figure) => turns.map(figure).sort((a, b) => a - b)[turns.length >> 1]
+  return rows[name].text(median).filter(Boolean).join('; ')
+}
+
+const chosen = process.env.ROWS ? process.env.ROWS.split(',') : Object.keys(rows)
+const unknown = chosen.filter((name) => !Object.hasOwn(rows, name))
+if (unknown.length > 0) {
+  console.error(`ROWS: there is no row ${unknown.join(', ')}; choose from ${Object.keys(rows).join(', ')}`)
+  process.exit(2)
+}
+
+const dir = mkdtempSync(join(tmpdir(), 'paradox-bench-'))
+try {
+  if (chosen.some((name) => !rows[name].fresh)) {
+    console.error(`funding ${number(wallets)} wallets`)
+    await fund(join(dir, 'funded'))
+  }
+
+  const lines = []
+  for (const name of chosen) lines.push(`| \`${name}\` | ${rows[name].title} | ${await measure(name, dir)} |`)
+  console.log(`${(await run(paradox, ['--version'])).stdout.trim()}, on ${cpus().length} cores of ${cpus()[0].model}:\n`)
+  console.log(['| row | what | measured |', '|---|---|---|', ...lines].join('\n'))
+} finally {
+  rmSync(dir, { recursive: true, force: true })
+}

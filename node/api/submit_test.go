@@ -298,7 +298,7 @@ type teeWriter struct {
 
 func (t teeWriter) Write(b []byte) (int, error) { return t.b.Write(b) }
 
-// BenchmarkAnswer measures the encoding of the common answer, per intent of a full list. docs/performance.md compares it with the work.
+// BenchmarkAnswer measures the encoding of the common answer, per intent of a full list.
 func BenchmarkAnswer(b *testing.B) {
 	results := &Results{Results: slices.Repeat([]Result{{ID: &intent.ID{1}, State: Pending}}, intent.MaxListLen)}
 	for b.Loop() {
