@@ -10,7 +10,7 @@ import (
 
 // Providers do not publish their limits in the protocol, so a budget learns them. Requests are
 // unlimited until one is refused. A refusal pauses its lane and doubles the interval between the
-// lane's requests, and each answer shortens the interval again.
+// lane's requests, though not beyond what the lane has just achieved. Each answer shortens it again.
 const (
 	firstInterval = 100 * time.Millisecond
 	maxInterval   = 4 * time.Second
@@ -22,6 +22,9 @@ const (
 	// firstPause doubles with each refusal in a row, up to maxPause. Most limits count over 1 s or 10 s.
 	firstPause = time.Second
 	maxPause   = 8 * time.Second
+
+	// maxPatiences is how many times its patience a request waits in a queue that moves.
+	maxPatiences = 4
 
 	// Other requests are held from yieldBefore before the retry of a refused settling request until
 	// yieldAfter after it, so that it finds the limit unused.
@@ -62,6 +65,11 @@ type lane struct {
 	last     time.Time     // last is when the last request began.
 	refused  time.Time     // refused is when the lane last slowed down.
 	until    time.Time     // until is when its pause ends.
+	answered time.Time     // answered is when the endpoint last answered it.
+
+	// answers counts those since a time, which is the first answer after a pause.
+	answers int
+	since   time.Time
 }
 
 // A budget decides when a request may be sent to one endpoint. Its zero value is unlimited.
@@ -119,21 +127,34 @@ func (b *budget) take(k laneKey, hasTurn bool) bool {
 	return true
 }
 
-// wait is like take, but waits. It gives up as soon as it is clear that ctx ends first.
-func (b *budget) wait(ctx context.Context, k laneKey) bool {
+// patienceLeft returns how much longer a request that began at a time may wait. Its patience begins
+// again with each answer to a request ahead of it.
+func (b *budget) patienceLeft(k laneKey, began time.Time, patience time.Duration) time.Duration {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	left := max(time.Until(began.Add(patience)), time.Until(b.lane(k).answered.Add(patience)))
+	return min(left, time.Until(began.Add(maxPatiences*patience)))
+}
+
+// wait is like take, but waits. It gives up as soon as it is clear that ctx or the patience of a
+// request that began at a time ends first.
+func (b *budget) wait(ctx context.Context, k laneKey, began time.Time, patience time.Duration) bool {
 	b.mu.Lock()
 	turn := b.lane(k).turn
 	b.mu.Unlock()
 
+	// Those ahead give up by themselves once nothing is answered, so only the outer bound applies here.
+	queueing, cancel := context.WithDeadline(ctx, began.Add(maxPatiences*patience))
+	defer cancel()
 	select {
 	case turn <- struct{}{}:
 		defer func() { <-turn }()
-	case <-ctx.Done():
+	case <-queueing.Done():
 		return false
 	}
 
 	for !b.take(k, true) {
-		if !sleep(ctx, b.delay(k)) {
+		if d := b.delay(k); d > b.patienceLeft(k, began, patience) || !sleep(ctx, d) {
 			return false
 		}
 	}
@@ -165,7 +186,15 @@ func (b *budget) accepted(k laneKey, began time.Time) {
 		return
 	}
 
-	l.pause, l.interval = 0, l.interval-l.interval/recovery
+	if l.pause > 0 && l.answers > 0 {
+		l.interval = min(l.interval, time.Since(l.since)/time.Duration(l.answers))
+	}
+	if l.pause > 0 || l.answers == 0 {
+		l.answers, l.since = 0, time.Now()
+	}
+
+	l.answers++
+	l.answered, l.pause, l.interval = time.Now(), 0, l.interval-l.interval/recovery
 	if l.interval < leastInterval {
 		l.interval = 0
 	}

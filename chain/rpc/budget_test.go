@@ -84,6 +84,27 @@ func TestTheBudgetFindsTheLimit(t *testing.T) {
 	}
 }
 
+func TestADeploymentsSendsAllGoOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, p := loneCaller(), &provider{calls: 10, window: 10 * time.Second}
+		began := time.Now()
+		for range 10 {
+			var senders sync.WaitGroup
+			for range 16 {
+				senders.Go(func() {
+					if err := c.do(t.Context(), "sendTransaction", p.serve); err != nil {
+						t.Errorf("got %v, want every send to wait for its turn", err)
+					}
+				})
+			}
+			senders.Wait()
+		}
+		if took := time.Since(began); took > 4*time.Minute {
+			t.Errorf("160 sends at one a second: got %s on the simulated clock, want at most 4m", took)
+		}
+	})
+}
+
 func TestSettlingGoesBeforeReading(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, p := loneCaller(), &provider{calls: 10, window: time.Second}

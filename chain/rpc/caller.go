@@ -112,10 +112,8 @@ func (c *caller) ask(ctx context.Context, e *endpoint, k laneKey, send request) 
 	if !alone {
 		patience = min(patience, maxInterval)
 	}
-	waiting, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
 
-	for e.budget.take(k, false) || e.budget.wait(waiting, k) {
+	for began := time.Now(); e.budget.take(k, false) || e.budget.wait(ctx, k, began, patience); {
 		if err := c.attempt(ctx, e, k, send); !alone || !isRefusal(err) {
 			return err
 		}
@@ -124,11 +122,9 @@ func (c *caller) ask(ctx context.Context, e *endpoint, k laneKey, send request) 
 }
 
 // each asks the endpoints in order of preference until one answers. If only rate limits are in the
-// way, it waits for the endpoint that is free first, for at most Config.Patience.
+// way, it waits for the endpoint that is free first, within Config.Patience.
 func (c *caller) each(ctx context.Context, k laneKey, send request) error {
-	waiting, cancel := context.WithTimeout(ctx, c.cfg.Patience)
-	defer cancel()
-	order, errs := c.preferred(), map[*endpoint]error{}
+	began, order, errs := time.Now(), c.preferred(), map[*endpoint]error{}
 
 	var ready *endpoint // Its budget has been taken.
 	for left := order; len(left) > 0; {
@@ -156,7 +152,7 @@ func (c *caller) each(ctx context.Context, k laneKey, send request) error {
 		}
 
 		slices.SortStableFunc(limited, func(a, b *endpoint) int { return cmp.Compare(a.budget.delay(k), b.budget.delay(k)) })
-		if len(limited) == 0 || !limited[0].budget.wait(waiting, k) {
+		if len(limited) == 0 || !limited[0].budget.wait(ctx, k, began, c.cfg.Patience) {
 			break
 		}
 		left, ready = limited, limited[0]

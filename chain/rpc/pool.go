@@ -47,6 +47,7 @@ type Config struct {
 	Logger    *slog.Logger
 
 	// Patience is how long a request may wait for the rate limits of all endpoints; default 30 s.
+	// While the requests ahead of it are answered, it waits up to four times as long.
 	Patience time.Duration
 }
 
