@@ -149,7 +149,7 @@ type clusterFlags struct {
 	Home     string `help:"Directory of the key; default: ~/.paradox." placeholder:"DIR"`
 	keyFlags `embed:""`
 	RPC      []string      `name:"rpc" required:"" help:"Solana RPC endpoints." placeholder:"URL"`
-	Timeout  time.Duration `default:"2m" help:"Time limit for the command."`
+	Timeout  time.Duration `default:"10m" help:"Time limit for the command."`
 }
 
 // withCluster calls fn with a connection to the cluster, and with the key that pays.
