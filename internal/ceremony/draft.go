@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"encoding"
+	"errors"
 	"fmt"
 	"os"
 	"time"
@@ -171,25 +172,36 @@ func (o *Options) applyNumbers(f *network.File) {
 const measureFor = 3 * time.Second
 
 // Measure sets gap, cut margin and tick to what the cluster of RPC needs, unless the options have
-// them, and checks the mints there. It returns nil if there is nothing to measure.
+// them, and checks the mints there. It returns nil if nothing was measured. With a gap and a cut
+// margin, a file can be made offline: that no endpoint answers is then only noted.
 func (o *Options) Measure(ctx context.Context, f *network.File) (*inspect.Pace, error) {
-	if len(o.RPC) == 0 || o.Gap > 0 && o.CutMargin > 0 {
+	if len(o.RPC) == 0 {
 		return nil, nil
 	}
 
 	const failed = "measuring the cluster for gap, cut margin and tick: %w; name them with --gap, --cut-margin and --tick"
 	pool, err := chainrpc.New(ctx, chainrpc.Config{Endpoints: o.RPC, Genesis: solana.Hash(f.Cluster)})
+	named := o.Gap > 0 && o.CutMargin > 0
+	if named && errors.Is(err, chainrpc.ErrNoEndpoint) {
+		o.Note("no endpoint of --rpc answers: the mints are not checked, and the tick of %s is not measured\n",
+			timetext.Duration(time.Duration(f.Params.Tick)*time.Millisecond))
+		return nil, nil
+	}
 	if err != nil {
 		return nil, fmt.Errorf(failed+", or leave out --rpc", err)
 	}
 	defer pool.Close()
 
+	if err := inspect.CheckMints(ctx, pool, f.Mints); err != nil {
+		return nil, usererr.Input.Wrap(err)
+	}
+	if named && o.TickSeconds > 0 {
+		return nil, nil
+	}
+
 	p, err := inspect.MeasurePace(ctx, pool, measureFor)
 	if err != nil {
 		return nil, fmt.Errorf(failed, err)
-	}
-	if err := inspect.CheckMints(ctx, pool, f.Mints); err != nil {
-		return nil, usererr.Input.Wrap(err)
 	}
 
 	f.Gap, f.Params.CutMargin = cmp.Or(o.Gap, p.Gap()), cmp.Or(o.CutMargin, p.CutMargin())
