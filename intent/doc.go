@@ -2,6 +2,9 @@
 // the canonical dag-cbor that travels, the JSON of the API, ids, and the network's only signature rule. The specification is
 // docs/spec/intent.md.
 //
+// To make an intent, fill in an [Intent] and call [Sign]. To check one, call [Decode] or
+// [ParseJSON], and then [Signed.Verify].
+//
 // It is also the home of the base types that all packages share: a Key is any 32-byte address (a wallet, a mint, a member), a Hash any
 // SHA-256, a Signature 64 bytes.
 //

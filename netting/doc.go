@@ -1,5 +1,7 @@
 // Package netting is the function every node computes: (opening, moves) -> outcome.
 //
+// Call [Net] with a [Case] to select the moves that settle together, or [Verify] to check a batch.
+//
 // It is pure: a function of sets. No clock, no arrival order, no map iteration that reaches the output, no floating
 // point in an outcome, no network, no disk, no global state; budgets count operations, never milliseconds. Any order of
 // the same input, on any machine, gives the same bytes. What an intent is, whether it is signed, and what an outcome

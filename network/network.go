@@ -2,6 +2,8 @@
 // names the hash. It also has the arithmetic of committees, which holds in every epoch: weights, quorums, the rules for members. The
 // members of an epoch are state, and belong to package ledger.
 //
+// Read a file with [Parse]. [File.Intents] returns what signing an intent needs.
+//
 // The package is pure. The specification is docs/spec/network.md and docs/spec/founding.md.
 package network
 

@@ -1,6 +1,14 @@
-// Package node assembles and runs a Paradox node. graph.go has its parts in order.
+// Package node assembles and runs a Paradox node.
 //
-// What is replicated is decided in package ledger, what is agreed in package agreement; sockets are package p2p's, disk and
-// blocks package storage's, Solana package chain's. The other jobs of a node are the packages below this one, which import what
-// docs/architecture.md names, and never this one. A node has no package-level state: many run in one process.
+// Package setup reads a [Config] from an operator's home, and its example runs one:
+//
+//	n, err := node.New(ctx, cfg)
+//	if err != nil {
+//		return err
+//	}
+//	return errors.Join(n.Run(ctx), n.Close())
+//
+// graph.go builds the parts in order. They are the packages below this one, except setup and doctor,
+// which stand above it, and the tools move and roundbench (docs/architecture.md). A node has no
+// package-level state, so many can run in one process.
 package node

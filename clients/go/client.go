@@ -1,5 +1,9 @@
 // Package client is a Go client of a node's HTTP API (docs/api.md).
 //
+// Start with [New]. Pay through an [Outbox], which makes each payment once, with intents from
+// package draft, and wait with [Client.Await]. To be paid, use [NewRequest] and
+// [Client.AwaitPayment].
+//
 // It holds no keys, and believes nodes what they answer, except that IntentStatus.Verify checks the receipt of an intent (docs/spec/receipt.md) with
 // the network file. A test compares its types with the OpenAPI document.
 package client

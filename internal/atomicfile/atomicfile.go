@@ -1,4 +1,6 @@
 // Package atomicfile replaces small files in one step, so that a crash or a loss of power leaves the old content or the new one, whole.
+//
+// Unlike natefinch/atomic, it also syncs the directory, so that a loss of power cannot undo a write.
 package atomicfile
 
 import (

@@ -1,4 +1,7 @@
 // Package filelock locks files against other processes.
+//
+// gofrs/flock does not serve here: on Windows it locks the first byte, which then cannot be read,
+// and would not exclude a released version, which locks the last.
 package filelock
 
 import "github.com/phantom-paradox/paradox/internal/usererr"

@@ -4,6 +4,6 @@
 //
 // A member's [Heartbeat] submits an intent of its own when expired intents wait for a height.
 //
-// Code belongs here if it runs between the arrival of an intent and its place in the mempool. The package imports intent,
-// ledger, mempool, metrics, outcome and records, and of the node nothing else: it knows no peer, no round and no HTTP.
+// Code belongs here if it runs between the arrival of an intent and its place in the mempool.
+// The package knows no peer, no round and no HTTP.
 package admission

@@ -4,6 +4,4 @@
 // The protocols history/1 and snapshot/1 belong here, the search for archives, and the choice between a newer state and re-execution. Nothing
 // that a peer says is believed: a state proves itself by its certificate, and what the caller gets of an archive is checked like anything else.
 // An archive's snapshots on IPFS are published and fetched here too. The package does not decide which heights are kept.
-//
-// Of the node's packages it may import only consensus, membership, records and snapshot.
 package archive

@@ -1,6 +1,4 @@
 // Package clock asks time servers how far this machine's clock is off. It sets no clock and starts nothing.
-//
-// It may import no other package of the node.
 package clock
 
 import (

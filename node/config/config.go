@@ -2,8 +2,6 @@
 // environment, config.toml and the output of `paradox config` are made.
 //
 // Parameters that all nodes of a network must agree on are in the network file, never here. The package opens no socket and reads no key.
-//
-// It may import no other package of the node.
 package config
 
 import (

@@ -1,7 +1,5 @@
 // Package doctor checks that a machine has what a node needs, before and while the node runs. Each check gives a finding, with a remedy if
 // something is wrong. The package changes nothing, and sends only requests that a node would send too.
-//
-// Of the node's packages it may import only clock, config, keys and setup.
 package doctor
 
 import (

@@ -2,8 +2,6 @@
 // signatures, addresses and the secret parts of URLs.
 //
 // It wraps a slog handler, which logs everything as before. Without a DSN it does nothing.
-//
-// It may import no other package of the node.
 package errorreport
 
 import (

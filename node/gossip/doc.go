@@ -2,6 +2,4 @@
 // heard and passed on, and the request protocols by which nodes get certificates, events of the vault and pooled bundles from each other.
 //
 // It hands round messages to the inbox of the engine and bundles to admission, and knows the engine by its published status only.
-//
-// Of the node's packages it may import only admission, blocks, consensus, membership, mempool, metrics and records.
 package gossip

@@ -3,8 +3,6 @@
 // and never votes.
 //
 // The package signs nothing.
-//
-// It may import no other package of the node.
 package keys
 
 import (

@@ -5,6 +5,6 @@
 // An approval is not a vote. The committee votes on headers, and a member prepares a header that changes the members only if its own operator has
 // approved exactly that change. The approvals of others only tell a leader when the change can succeed. docs/spec/members.md specifies the formats.
 //
-// Formats, the approvals and their exchange belong here. The package imports intent, network, p2p and storage, and no other
-// part of the node. Only syncer.go knows peers: a command that signs an approval needs none.
+// Formats, the approvals and their exchange belong here.
+// Only syncer.go knows peers: a command that signs an approval needs none.
 package membership

@@ -3,8 +3,6 @@
 //
 // The old home votes no more before the keys leave it. The new one is silent for a height if the other
 // members can decide without it, since the file may have been taken in before; otherwise it relies on the log.
-//
-// Of the node's packages it may import only config, keys, records and snapshot.
 package move
 
 import (

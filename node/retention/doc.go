@@ -3,6 +3,4 @@
 //
 // What decides that a height may go, and the order in which its parts go, belongs here. The package reads and deletes through the records, the
 // blocks and the store. It never touches the state, the certificates, the vault's events or the vote log.
-//
-// Of the node's packages it may import only batch, config, consensus and records.
 package retention

@@ -3,8 +3,6 @@
 //
 // It also has the jobs that an operator runs beside a node: a whole audit of a network, and the export of a snapshot. Only these two start
 // something, and end it before they return.
-//
-// Of the node's packages it may import only node itself, archive, audit, config, keys, move, records and snapshot.
 package setup
 
 import (

@@ -4,6 +4,5 @@
 // same one. An announcement moves nothing: a wallet that follows it verifies the signatures, and shows the successor's hash before it signs.
 // docs/spec/successor.md specifies the formats.
 //
-// The package imports intent, network, p2p and storage, and no other part of the node. Only syncer.go knows peers: a wallet that verifies an announcement
-// needs none.
+// Only syncer.go knows peers: a wallet that verifies an announcement needs none.
 package succession
