@@ -97,23 +97,24 @@ func (h *Host) startHandshakes() error {
 		return fmt.Errorf("watch for peers: %w", err)
 	}
 
-	h.tasks.Go(func() {
-		defer sub.Close()
-		for {
-			select {
-			case <-h.ctx.Done():
-				return
-			case e, ok := <-sub.Out():
-				if !ok {
-					return
-				}
-
-				h.onIdentified(e)
-			}
-		}
-	})
-
+	h.tasks.Go(func() { h.consume(sub, h.onIdentified) })
 	return nil
+}
+
+// consume passes the events of a subscription to handle until the host closes, and then ends it.
+func (h *Host) consume(sub event.Subscription, handle func(e any)) {
+	defer sub.Close()
+	for {
+		select {
+		case <-h.ctx.Done():
+			return
+		case e, ok := <-sub.Out():
+			if !ok {
+				return
+			}
+			handle(e)
+		}
+	}
 }
 
 // onIdentified starts the handshake on the connections that an identification event is about.

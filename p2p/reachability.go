@@ -124,21 +124,11 @@ func (h *Host) startReachability() error {
 	}
 
 	h.tasks.Go(func() {
-		defer sub.Close()
-		for {
-			select {
-			case <-h.ctx.Done():
-				return
-			case e, ok := <-sub.Out():
-				if !ok {
-					return
-				}
-
-				if before, after := h.reach.record(e); before != after {
-					h.log.Info("how others can connect to this node has changed", "before", string(before), "now", string(after))
-				}
+		h.consume(sub, func(e any) {
+			if before, after := h.reach.record(e); before != after {
+				h.log.Info("how others can connect to this node has changed", "before", string(before), "now", string(after))
 			}
-		}
+		})
 	})
 	return nil
 }

@@ -350,14 +350,8 @@ func yes(w http.ResponseWriter, status int, data any) {
 // create ignores the request's deposit (console*: create in deployment/services/deployment-writer/
 // deployment-writer.service.ts, and CreateDeploymentRequestSchema in deployment/http-schemas).
 func (c *Console) create(w http.ResponseWriter, r *http.Request) {
-	var in struct {
-		Data struct {
-			SDL    string `json:"sdl"`
-			Sealed string `json:"sealedSecrets"`
-		} `json:"data"`
-	}
-	if json.NewDecoder(r.Body).Decode(&in) != nil || in.Data.SDL == "" {
-		no(w, http.StatusBadRequest, "BadRequestError", "Validation error")
+	in, ok := readSDLRequest(w, r)
+	if !ok {
 		return
 	}
 

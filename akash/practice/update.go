@@ -23,14 +23,8 @@ func (d *Deployment) version() string {
 // update is the deprecated PUT. It takes secrets from the request alone, and refuses other resources
 // (console*: updateByUserIdAndDseq in deployment/services/deployment-writer/deployment-writer.service.ts).
 func (c *Console) update(w http.ResponseWriter, r *http.Request) {
-	var in struct {
-		Data struct {
-			SDL    string `json:"sdl"`
-			Sealed string `json:"sealedSecrets"`
-		} `json:"data"`
-	}
-	if json.NewDecoder(r.Body).Decode(&in) != nil || in.Data.SDL == "" {
-		no(w, http.StatusBadRequest, "BadRequestError", "Validation error")
+	in, ok := readSDLRequest(w, r)
+	if !ok {
 		return
 	}
 
@@ -172,4 +166,20 @@ func (c *Console) replace(w http.ResponseWriter, d *Deployment, sdl string, secr
 	}
 
 	return true
+}
+
+// An sdlRequest is the body of a request that creates or updates a deployment.
+type sdlRequest struct {
+	Data struct {
+		SDL    string `json:"sdl"`
+		Sealed string `json:"sealedSecrets"`
+	} `json:"data"`
+}
+
+// readSDLRequest reads a request's body, or answers that it is not valid.
+func readSDLRequest(w http.ResponseWriter, r *http.Request) (in sdlRequest, ok bool) {
+	if ok = json.NewDecoder(r.Body).Decode(&in) == nil && in.Data.SDL != ""; !ok {
+		no(w, http.StatusBadRequest, "BadRequestError", "Validation error")
+	}
+	return in, ok
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 // Instructions and accounts of the upgradeable loader (Agave, solana-loader-v3-interface 6: instruction.rs, state.rs).
@@ -120,11 +121,11 @@ func (c *Client) Deploy(ctx context.Context, d *Deployment, written func(bytes i
 
 // untilFinal waits until an account that exists is final: nodes and founders look at nothing else.
 func (c *Client) untilFinal(ctx context.Context, account solana.PublicKey) error {
-	for pause := firstPause; ; pause = min(2*pause, longPause) {
+	for pause := (backoff.Pause{First: firstPause, Longest: longPause}); ; {
 		if data, _, err := chain.ReadAccount(ctx, c.cfg.RPC, account, rpc.CommitmentFinalized); err == nil && data != nil {
 			return nil
 		}
-		if err := wait(ctx, pause); err != nil {
+		if err := pause.Wait(ctx); err != nil {
 			return fmt.Errorf("waiting until %s is final: %w", account, err)
 		}
 	}

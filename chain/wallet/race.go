@@ -10,6 +10,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 // Bounds of a race.
@@ -73,7 +74,7 @@ func (c *Client) race(ctx context.Context, u *unit) error {
 		sent = append(sent, underWay{unit: u, sig: sig, valid: hash.LastValidBlockHeight})
 		// A copy whose answer is an error may have arrived too: its status decides.
 		_, _ = c.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{SkipPreflight: true})
-		if err := wait(ctx, racePause); err != nil {
+		if err := backoff.Sleep(ctx, racePause); err != nil {
 			return err
 		}
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 // Bounds of sending in bulk.
@@ -262,8 +263,10 @@ func failure(sig solana.Signature, text string, data any) error {
 // await waits for transactions, and sends those again that have no status. It returns the units
 // that did not land before their blockhash expired.
 func (c *Client) await(ctx context.Context, sent []underWay) (expired []*unit, err error) {
-	for poll, pause := 1, firstPause; len(sent) > 0; poll, pause = poll+1, min(2*pause, longPause) {
-		if err := wait(ctx, pause); err != nil {
+	pauses := backoff.Pause{First: firstPause, Longest: longPause}
+	for poll := 1; len(sent) > 0; poll++ {
+		pause := pauses.Next()
+		if err := backoff.Sleep(ctx, pause); err != nil {
 			return nil, abandoned(sent, err)
 		}
 
@@ -350,15 +353,4 @@ func abandoned(sent []underWay, why error) error {
 func reached(is rpc.ConfirmationStatusType, want rpc.CommitmentType) bool {
 	rank := map[string]int{"processed": 1, "confirmed": 2, "finalized": 3}
 	return rank[string(is)] >= rank[string(want)]
-}
-
-func wait(ctx context.Context, d time.Duration) error {
-	t := time.NewTimer(d)
-	defer t.Stop()
-	select {
-	case <-ctx.Done():
-		return ctx.Err()
-	case <-t.C:
-		return nil
-	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/ws"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/notify"
 )
 
@@ -42,7 +43,7 @@ const (
 
 // Run subscribes, and again after failures, until ctx ends; a change of the account wakes each notifier.
 func (k *AccountSubscription) Run(ctx context.Context, wake ...notify.Notifier) error {
-	pause := reconnectPause
+	pause := backoff.Pause{First: reconnectPause, Longest: maxReconnectPause}
 	for attempt := 0; ; attempt++ {
 		url := k.URLs[attempt%len(k.URLs)]
 		began := time.Now()
@@ -52,7 +53,7 @@ func (k *AccountSubscription) Run(ctx context.Context, wake ...notify.Notifier) 
 		}
 
 		if heard || k.isLive() && time.Since(began) > maxReconnectPause {
-			pause = reconnectPause
+			pause.Reset()
 			attempt-- // this is the address
 		}
 
@@ -62,17 +63,12 @@ func (k *AccountSubscription) Run(ctx context.Context, wake ...notify.Notifier) 
 		}
 
 		if k.Logger != nil {
-			k.Logger.Debug("account subscription ended", "err", endpoints.Redact(err, url), "again_in", pause)
+			k.Logger.Debug("account subscription ended", "err", endpoints.Redact(err, url), "again_in", pause.Peek())
 		}
 
-		t := time.NewTimer(pause)
-		select {
-		case <-ctx.Done():
-			t.Stop()
-			return ctx.Err()
-		case <-t.C:
+		if err := pause.Wait(ctx); err != nil {
+			return err
 		}
-		pause = min(2*pause, maxReconnectPause)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -22,15 +23,7 @@ type Collector struct {
 
 // Run collects every collectEvery, until ctx ends.
 func (c *Collector) Run(ctx context.Context) error {
-	ticker := time.NewTicker(collectEvery)
-	defer ticker.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case <-ticker.C:
-		}
-
+	for backoff.Sleep(ctx, collectEvery) == nil {
 		if _, err := c.Records.PruneDropped(records.MaxDropped); err != nil {
 			c.Logger.Warn("the oldest dropped intents could not be forgotten", "err", err)
 		}
@@ -40,4 +33,5 @@ func (c *Collector) Run(ctx context.Context) error {
 		}
 		c.Logger.Debug("collected", "kept", got.Kept, "removed", got.Removed)
 	}
+	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"sync"
 	"time"
 
+	lru "github.com/hashicorp/golang-lru/v2"
 	"golang.org/x/time/rate"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -44,7 +45,9 @@ type Config struct {
 // A Reader answers the queries of wallets. It is safe for concurrent use.
 type Reader struct {
 	Config
-	rounds       roundCache
+	rounds *lru.Cache[uint64, *kept]       // a decided round changes only with its generation
+	briefs *lru.Cache[uint64, *wire.Round] // of settled rounds
+
 	batch        batchCache
 	trail        batchTrail
 	activity     activityCache
@@ -56,7 +59,9 @@ type Reader struct {
 
 // New returns a Reader.
 func New(c Config) *Reader {
-	return &Reader{Config: c, holdersLimit: rate.NewLimiter(holdersRate, holdersBurst)}
+	rounds, _ := lru.New[uint64, *kept](maxKept) // only a size below 1 is an error
+	briefs, _ := lru.New[uint64, *wire.Round](maxBriefs)
+	return &Reader{Config: c, rounds: rounds, briefs: briefs, holdersLimit: rate.NewLimiter(holdersRate, holdersBurst)}
 }
 
 // steady repeats a read until no height was settled during it, because settling changes the store that the state reads.

@@ -45,59 +45,6 @@ const (
 	maxBriefs = 512
 )
 
-// roundCache keeps rounds, which rarely change: a settled round never does, a decided one only with its generation.
-type roundCache struct {
-	mu     sync.Mutex
-	whole  []*kept // the latest used first
-	briefs map[uint64]*wire.Round
-}
-
-func (c *roundCache) find(height uint64, good func(*kept) bool) *kept {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	for i, k := range c.whole {
-		if k.height == height && good(k) {
-			copy(c.whole[1:i+1], c.whole[:i])
-			c.whole[0] = k
-			return k
-		}
-	}
-	return nil
-}
-
-func (c *roundCache) keep(k *kept) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.whole = slices.DeleteFunc(c.whole, func(o *kept) bool { return o.height == k.height })
-	c.whole = slices.Insert(c.whole, 0, k)
-	if len(c.whole) > maxKept {
-		c.whole = c.whole[:maxKept:maxKept]
-	}
-}
-
-func (c *roundCache) brief(height uint64) *wire.Round {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.briefs[height]
-}
-
-// keepBrief caches the answer about a settled round. When the cache is full, the lowest heights are evicted.
-func (c *roundCache) keepBrief(r *wire.Round) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.briefs == nil {
-		c.briefs = map[uint64]*wire.Round{}
-	}
-	c.briefs[r.Header.Height] = r
-	if len(c.briefs) > maxBriefs {
-		lowest := r.Header.Height
-		for h := range c.briefs {
-			lowest = min(lowest, h)
-		}
-		delete(c.briefs, lowest)
-	}
-}
-
 // round returns a decided height, wire.ErrNotFound if this node has not decided it.
 func (rd *Reader) round(height uint64) (*kept, error) {
 	if err := rd.pruned(height); err != nil {
@@ -105,10 +52,8 @@ func (rd *Reader) round(height uint64) (*kept, error) {
 	}
 
 	s := rd.Engine.Status()
-	k := rd.rounds.find(height, func(k *kept) bool {
-		return k.rec.Settlement.Settled || s.Height < height && k.header.Generation == s.Generation
-	})
-	if k != nil {
+	k, ok := rd.rounds.Get(height)
+	if ok && (k.rec.Settlement.Settled || s.Height < height && k.header.Generation == s.Generation) {
 		return k, nil
 	}
 
@@ -125,7 +70,7 @@ func (rd *Reader) round(height uint64) (*kept, error) {
 		return nil, fmt.Errorf("the record of height %d: %w", height, err)
 	}
 	k = &kept{height: height, header: h, rec: rec}
-	rd.rounds.keep(k)
+	rd.rounds.Add(height, k)
 	return k, nil
 }
 
@@ -134,7 +79,7 @@ func (rd *Reader) Round(_ context.Context, height uint64) (*wire.Round, error) {
 	if err := rd.pruned(height); err != nil {
 		return nil, err
 	}
-	if r := rd.rounds.brief(height); r != nil {
+	if r, ok := rd.briefs.Get(height); ok {
 		return r, nil
 	}
 	k, err := rd.round(height)
@@ -143,7 +88,7 @@ func (rd *Reader) Round(_ context.Context, height uint64) (*wire.Round, error) {
 	}
 	r := rd.roundView(k.header, k.rec)
 	if k.rec.Settlement.Settled {
-		rd.rounds.keepBrief(r)
+		rd.briefs.Add(height, r)
 	}
 	return r, nil
 }
