@@ -57,7 +57,7 @@ func invalid(err error) error {
 // sender checks that a vote is of a member, of a kind that members cast, in a view that can be reached.
 func (c *Checker) sender(msg *Message) error {
 	if _, member := c.com.place[msg.From]; !member {
-		return errors.New("sender is no member")
+		return errors.New("sender is not a member")
 	}
 	if msg.View > maxView || msg.Kind < Propose || msg.Kind > RoundChange {
 		return fmt.Errorf("%v of view %d", msg.Kind, msg.View)
@@ -195,7 +195,7 @@ func (c *Checker) changes(msg *Message) (*Vote, error) {
 		}
 	}
 	if !c.com.quorum(w) {
-		return nil, fmt.Errorf("round changes of weight %d are no quorum", w)
+		return nil, fmt.Errorf("round changes of weight %d are not a quorum", w)
 	}
 	return highest, nil
 }
@@ -266,7 +266,7 @@ func (c *Checker) signatures(kind Kind, view uint32, digest intent.Hash, sigs []
 	}
 
 	if !c.com.quorum(w) {
-		return fmt.Errorf("signatures of weight %d are no quorum", w)
+		return fmt.Errorf("signatures of weight %d are not a quorum", w)
 	}
 	return nil
 }

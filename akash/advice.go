@@ -60,7 +60,8 @@ func (s *SDL) Advice() []string {
 func (s *SDL) windowAdvice() []string {
 	const at = "reclamation.min_window"
 	if s.Reclamation == nil {
-		return []string{fmt.Sprintf("%s is not set: a provider may end the lease at any moment, and the volume ends with it. For a member's node say %.0fh; only providers that grant it bid", at, MemberWindow.Hours())}
+		return []string{fmt.Sprintf("%s is not set: a provider may end the lease at any moment, and the volume ends with "+
+			"it. For a member's node use %.0fh; only providers that grant it bid", at, MemberWindow.Hours())}
 	}
 
 	d, err := time.ParseDuration(s.Reclamation.MinWindow)

@@ -146,7 +146,7 @@ func NewConsole(c ConsoleConfig) (*Console, error) {
 	}
 
 	if !isSafeBase(c.API) {
-		return nil, errors.New("akash.api: is no address that a key can be sent to; say for instance " + DefaultAPI)
+		return nil, errors.New("akash.api: is not an address that a key can be sent to; use for example " + DefaultAPI)
 	}
 	if c.Chain != "" && !isSafeBase(c.Chain) {
 		return nil, errors.New("the chain's endpoint must be an HTTPS address, such as " + DefaultChain)

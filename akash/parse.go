@@ -56,7 +56,7 @@ func Parse(b []byte) (*SDL, error) {
 	dec.KnownFields(true)
 	s := new(SDL)
 	if err := dec.Decode(s); err != nil {
-		return nil, fmt.Errorf("this is no deployment file: %s; `paradox akash sdl` prints one", explainYAML(err))
+		return nil, fmt.Errorf("this is not a deployment file: %s; `paradox akash sdl` prints one", explainYAML(err))
 	}
 	if err := dec.Decode(new(yaml.Node)); !errors.Is(err, io.EOF) {
 		return nil, errors.New("SDL: holds more than one document; write one file for each")

@@ -123,7 +123,7 @@ func parseGiB(s string) (float64, error) {
 			return float64(n) * factor, nil
 		}
 	}
-	return 0, fmt.Errorf("SDL: size %q; say for instance 10Gi", s)
+	return 0, fmt.Errorf("SDL: size %q; use for example 10Gi", s)
 }
 
 // ReplacedServiceCost returns the cost of what the service that Paradox replaces had planned: half a CPU, 1 GiB of memory and 10 GiB of disk,

@@ -134,15 +134,15 @@ const (
 func (s *SDL) Validate() error {
 	p := &problems{}
 	if s.Version != "2.0" && s.Version != "2.1" {
-		p.add("version", "is %q; say \"2.0\"", s.Version)
+		p.add("version", "is %q; use \"2.0\"", s.Version)
 	}
 	if r := s.Reclamation; r != nil && !window.MatchString(r.MinWindow) {
-		p.add("reclamation.min_window", "is %q; say a whole number of hours, minutes or seconds, such as 168h", r.MinWindow)
+		p.add("reclamation.min_window", "is %q; use a whole number of hours, minutes or seconds, such as 168h", r.MinWindow)
 	}
 
 	for name, e := range s.Endpoints {
 		if e.Kind != "ip" {
-			p.add("endpoints."+name, "is of kind %q; say ip", e.Kind)
+			p.add("endpoints."+name, "is of kind %q; use ip", e.Kind)
 		}
 	}
 
@@ -153,7 +153,8 @@ func (s *SDL) Validate() error {
 	for name, placement := range s.Profiles.Placement {
 		for service, price := range placement.Pricing {
 			if !denom.MatchString(price.Denom) || price.Amount <= 0 || math.IsNaN(price.Amount) || math.IsInf(price.Amount, 0) {
-				p.add("profiles.placement."+name+".pricing."+service, "is %v %q; say an amount of uakt or uact", price.Amount, price.Denom)
+				p.add("profiles.placement."+name+".pricing."+service, "is %v %q; use an amount of uakt or uact",
+					price.Amount, price.Denom)
 			}
 		}
 	}
@@ -189,14 +190,16 @@ func (s *SDL) service(p *problems, at, name string, svc Service) {
 		switch {
 		case refers:
 		case strings.HasPrefix(value, reservedValue):
-			p.add(at+".env", "%s begins with %q, which Akash's Console keeps for references; say %s%s", key, reservedValue, secretScheme, key)
+			p.add(at+".env", "%s begins with %q, which Akash's Console keeps for references; use %s%s",
+				key, reservedValue, secretScheme, key)
 		case secret.MatchString(key) && value != "" && !namesFile(key, value):
-			p.add(at+".env", "%s looks like a secret, and stands in the clear; say %s=%s%s, or keep it on the volume", key, key, secretScheme, key)
+			p.add(at+".env", "%s looks like a secret, and stands in the clear; use %s=%s%s, or keep it on the volume",
+				key, key, secretScheme, key)
 		}
 	}
 
 	if tee := svc.Params.TEE; tee != "" && tee != cpuTEE {
-		p.add(at+".params.tee", "is %q; say cpu: a node has no GPU", tee)
+		p.add(at+".params.tee", "is %q; use cpu: a node has no GPU", tee)
 	}
 
 	for n, e := range svc.Expose {
@@ -220,7 +223,7 @@ func (s *SDL) service(p *problems, at, name string, svc Service) {
 func (s *SDL) placed(p *problems, name, place string, d Deployment, svc Service) {
 	at := "deployment." + name + "." + place
 	if d.Count != 1 {
-		p.add(at+".count", "is %d; two nodes with one key stop each other: say 1, and a deployment for each node", d.Count)
+		p.add(at+".count", "is %d; two nodes with one key stop each other: use 1, and a deployment for each node", d.Count)
 	}
 
 	if _, ok := s.Profiles.Placement[place].Pricing[d.Profile]; !ok {
@@ -235,7 +238,8 @@ func (s *SDL) placed(p *problems, name, place string, d Deployment, svc Service)
 
 	r := c.Resources
 	if r.CPU.Units <= 0 || !size.MatchString(r.Memory.Size) {
-		p.add("profiles.compute."+d.Profile, "has %v CPU and %q memory; say for instance 1 and 1Gi", r.CPU.Units, r.Memory.Size)
+		p.add("profiles.compute."+d.Profile, "has %v CPU and %q memory; use for example 1 and 1Gi",
+			r.CPU.Units, r.Memory.Size)
 	}
 
 	persistent := false
@@ -243,17 +247,17 @@ func (s *SDL) placed(p *problems, name, place string, d Deployment, svc Service)
 	for _, v := range r.Storage {
 		named[v.Name] = true
 		if !size.MatchString(v.Size) {
-			p.add("profiles.compute."+d.Profile+".storage", "size %q; say for instance 10Gi", v.Size)
+			p.add("profiles.compute."+d.Profile+".storage", "size %q; use for example 10Gi", v.Size)
 		}
 		if !v.Attributes.Persistent {
 			if c := v.Attributes.Class; c != "" && c != ramClass {
-				p.add("profiles.compute."+d.Profile+".storage."+v.Name, "class %q is for what lasts; say persistent: true", c)
+				p.add("profiles.compute."+d.Profile+".storage."+v.Name, "class %q is for what lasts; use persistent: true", c)
 			}
 			continue
 		}
 
 		if !class.MatchString(v.Attributes.Class) {
-			p.add("profiles.compute."+d.Profile+".storage."+v.Name, "class %q; say beta3", v.Attributes.Class)
+			p.add("profiles.compute."+d.Profile+".storage."+v.Name, "class %q; use beta3", v.Attributes.Class)
 		}
 
 		if _, ok := svc.Params.Storage[v.Name]; ok {

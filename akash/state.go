@@ -91,7 +91,8 @@ func LoadState(home string) (*State, error) {
 
 	s, err := parseState(b)
 	if err != nil {
-		return nil, fmt.Errorf("%s: %w; it names what runs and is paid for: mend it, or close the deployment at https://console.akash.network and remove the file", path, err)
+		return nil, fmt.Errorf("%s: %w; it names what runs and is paid for: "+
+			"fix it, or close the deployment at https://console.akash.network and remove the file", path, err)
 	}
 
 	return s, nil

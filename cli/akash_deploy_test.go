@@ -158,7 +158,7 @@ func TestAkashHasBadMoments(t *testing.T) {
 func TestAkashExitCodes(t *testing.T) {
 	s, server := tenant(t)
 	s.expect(2, "`paradox akash sdl > no-such` writes one", "akash", "deploy", "no-such")
-	s.expect(2, "this is no deployment file: line 3: name does not belong there", "akash", "deploy", s.networkFile())
+	s.expect(2, "this is not a deployment file: line 3: name does not belong there", "akash", "deploy", s.networkFile())
 	server.On(http.MethodPost, "/v1/deployments", akashtest.Says(http.StatusPaymentRequired, `{"error":"PaymentRequiredError","message":"Insufficient balance"}`))
 	s.expect(1, "Insufficient balance", deployArgs("--yes")...)
 	server.Bidding()

@@ -105,8 +105,8 @@ func readFileOrURL(ctx context.Context, name string, limit int64) ([]byte, error
 	defer s.Close()
 
 	b, err := userfile.ReadAll(s, limit)
-	if is[*userfile.Error](err) {
-		return nil, badInput("%s: %w", name, err)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
 	}
-	return b, err
+	return b, nil
 }

@@ -390,7 +390,7 @@ func TestConfigSet(t *testing.T) {
 	s.expect(2, "is not a whole number", "config", "set", "--home", home, "api.rate", "many")
 	s.expect(2, "every key", "config", "set", "--home", home, "api.speed", "7")
 	s.expect(2, "there is no /nowhere", "config", "set", "--home", home, "network", "/nowhere")
-	s.expect(2, "is no network file", "config", "set", "--home", home, "network", filepath.Join(home, "config.toml"))
+	s.expect(2, "is not a network file", "config", "set", "--home", home, "network", filepath.Join(home, "config.toml"))
 	s.expect(0, "# config.toml", "config", "set", "--home", home, "network", s.networkFile())
 
 	s.env = []string{"PARADOX_API_RATE=9"}

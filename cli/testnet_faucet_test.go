@@ -86,7 +86,7 @@ func TestTheFaucetServes(t *testing.T) {
 	url := <-out.heard
 	c.wallet(0, "1000 TUSD", "fund", url)
 	c.wallet(1, "too_soon", "fund", url)
-	c.wallet(1, "perhaps no faucet", "fund", c.net.URL())
+	c.wallet(1, "not a faucet", "fund", c.net.URL())
 	c.expect(5, "another faucet uses this state", "testnet", "faucet", c.me.String(), "--home", c.home, "--key", key)
 	stop()
 	if code := <-ended; code != 0 {

@@ -130,7 +130,7 @@ func (r *reader) intent() (*Signed, error) {
 
 		f, ok := fieldNamed(name)
 		if !ok {
-			return nil, badEncoding(strconv.Quote(string(name)) + " is no field of an intent")
+			return nil, badEncoding(strconv.Quote(string(name)) + " is not a field of an intent")
 		}
 		if f < next {
 			return nil, malformed(f, "stands twice or out of order; shorter names first, then as bytes")

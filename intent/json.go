@@ -134,7 +134,7 @@ func (p *jsonReader) intent() (*Signed, error) {
 		}
 		f, ok := fieldNamed([]byte(name))
 		if !ok {
-			return nil, badEncoding(strconv.QuoteToASCII(truncate(name)) + " is no field of an intent")
+			return nil, badEncoding(strconv.QuoteToASCII(truncate(name)) + " is not a field of an intent")
 		}
 
 		if d.have.has(f) {

@@ -34,7 +34,7 @@ func checkFields(kind Kind, have fieldSet, item string) error {
 		return malformed(missing.first(), "is missing; a "+string(kind)+" must have it")
 	}
 	if foreign := have &^ (must | may); foreign != 0 {
-		return malformed(foreign.first(), "is no field of a "+string(kind)+"; leave it out")
+		return malformed(foreign.first(), "is not a field of a "+string(kind)+"; leave it out")
 	}
 
 	if kind == Ask {
@@ -42,7 +42,7 @@ func checkFields(kind Kind, have fieldSet, item string) error {
 		case isFungible(item) && !have.has(fieldQuantity):
 			return malformed(fieldQuantity, "is missing; an ask for a mint must have it")
 		case !isFungible(item) && have.has(fieldQuantity):
-			return malformed(fieldQuantity, "is no field of an ask for an item; leave it out")
+			return malformed(fieldQuantity, "is not a field of an ask for an item; leave it out")
 		}
 	}
 	return nil

@@ -108,7 +108,7 @@ func (c *Certificate) verifyCommits(msg []byte, proposed uint32, members []netwo
 		weight += uint32(members[at].Weight)
 	}
 	if !network.IsQuorum(weight, members) {
-		return fmt.Errorf("%w: weight %d of %d is no quorum", ErrCertificate, weight, network.Total(members))
+		return fmt.Errorf("%w: weight %d of %d is not a quorum", ErrCertificate, weight, network.Total(members))
 	}
 	return nil
 }

@@ -39,7 +39,7 @@ const (
 const maxElement = 4096
 
 // errCorrupt means that a Store returned bytes that this package does not write.
-var errCorrupt = errors.New("the store holds bytes that are no state")
+var errCorrupt = errors.New("the store holds bytes that are not a valid state")
 
 func corruptError(what string, v []byte) error {
 	return fmt.Errorf("%w: %s of %d bytes", errCorrupt, what, len(v))

@@ -201,7 +201,7 @@ func (p *caseParser) check() error {
 	}
 	for i := range c.Moves {
 		if c.Moves[i].Fee > 0 && c.FeeAccount == "" {
-			return fmt.Errorf("fee_account: move %.80q has a fee; say who gets it", c.Moves[i].ID)
+			return fmt.Errorf("fee_account: move %.80q has a fee; name who gets it", c.Moves[i].ID)
 		}
 	}
 	return nil

@@ -39,7 +39,8 @@ const (
 
 // String is the cause in words.
 func (c Cause) String() string {
-	words := [...]string{"", "nothing moves", "payer and payee are the same", "a number is negative", "a unique item is no money",
+	words := [...]string{"", "nothing moves", "payer and payee are the same", "a number is negative",
+		"a unique item is not money",
 		"a unique item moves as one", "the nonce is at or below the floor", "the nonce is used"}
 	if int(c) < len(words) {
 		return words[c]

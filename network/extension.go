@@ -132,7 +132,7 @@ const (
 )
 
 // errNoMint is returned for bytes that no mint has.
-var errNoMint = errors.New("is no mint")
+var errNoMint = errors.New("is not a mint")
 
 // MintExtensions returns the extensions in the account of a mint, in their order. A classic mint has none.
 func MintExtensions(data []byte) ([]Extension, error) {

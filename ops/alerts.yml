@@ -88,7 +88,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }}: cannot reach the committee because of protocol versions'
-          description: 'So many members share no protocol version with this node that the others are no quorum.'
+          description: 'So many members share no protocol version with this node that the others are not a quorum.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/versions.md
       - alert: ParadoxSettlementLag
         expr: 'paradox_settlement_waiting_seconds > 120'

@@ -56,6 +56,6 @@ func (t *Topic) checkPeer(ctx context.Context, p peer.ID) {
 		return
 	}
 
-	t.host.log.Debug("gossip has lost a connected peer, which has to connect anew", "peer", p, "topic", t.name)
+	t.host.log.Debug("gossip has lost a connected peer, which has to reconnect", "peer", p, "topic", t.name)
 	t.host.disconnectAsync(p)
 }

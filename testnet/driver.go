@@ -84,7 +84,8 @@ const shownPending = 8
 func (d *driver) unfinished(ctx context.Context) []string {
 	var out []string
 	for _, j := range d.waiting {
-		out = append(out, fmt.Sprintf("intent %d (%s) was not handed in: what it follows has not come so far", j.step.Index, j.step.Scenario))
+		out = append(out, fmt.Sprintf("intent %d (%s) was not submitted: what it follows has not come so far",
+			j.step.Index, j.step.Scenario))
 	}
 
 	for _, j := range d.inFlight {

@@ -189,7 +189,7 @@ func TestUpRefuses(t *testing.T) {
 		"other members":      {Options{Home: founded, Members: 7, Observers: -1}, "founded with 1"},
 		"other observers":    {Options{Home: founded, Observers: 3}, "founded with 0"},
 		"home in use":        {Options{Home: used, Observers: -1}, "in use by another launcher (process"},
-		"damaged settings":   {Options{Home: damaged, Observers: -1}, "found anew"},
+		"damaged settings":   {Options{Home: damaged, Observers: -1}, "start over"},
 	} {
 		c.o.Out, c.o.Now = new(bytes.Buffer), time.Now
 

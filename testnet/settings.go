@@ -94,7 +94,7 @@ func loadSettings(home string) (*settings, error) {
 	s := new(settings)
 	limits := userfile.Limits{Depth: 8, Values: 100_000, String: 1 << 10}
 	if err := userfile.Unmarshal(b, s, userfile.Options{Limits: limits, Lenient: true}); err != nil {
-		return nil, fmt.Errorf("%s: %w; take another --home, or delete this one to found anew", path, err)
+		return nil, fmt.Errorf("%s: %w; take another --home, or delete this one to start over", path, err)
 	}
 	switch {
 	case s.Version == 1:

@@ -94,7 +94,7 @@ func (*OptionError) Is(target error) bool { return target == usererr.Input }
 // ErrUnexpected means that a run has ended with unexpected results.
 var ErrUnexpected = usererr.Check.Errorf("not all went as it must")
 
-const delayRemedy = "say whole seconds, such as 90s or 2m"
+const delayRemedy = "use whole seconds, such as 90s or 2m"
 
 // isDelay reports whether a network file can have this delay.
 func isDelay(d time.Duration) bool {
@@ -113,13 +113,16 @@ func (o *Options) Validate() error {
 	case o.DropTime != 0 && !isDelay(o.DropTime):
 		return &OptionError{"--drop-time", o.DropTime.String() + " is not 1s to 720h", delayRemedy}
 	case o.Chain != "" && o.Chain != Model && o.Chain != SVM && o.Chain != Validator:
-		return &OptionError{"--chain", fmt.Sprintf("%q is no chain", string(o.Chain)), "localnet is the model of Solana, svm a Solana VM with the vault program, validator a real validator"}
+		return &OptionError{"--chain", fmt.Sprintf("%q is not a valid chain", string(o.Chain)),
+			"localnet is the model of Solana, svm a Solana VM with the vault program, validator a real validator"}
 	case o.Pace != "" && o.Pace != Quick && o.Pace != Alpenglow && o.Pace != TowerBFT:
-		return &OptionError{"--pace", fmt.Sprintf("%q is no pace", string(o.Pace)), "say quick, alpenglow or towerbft"}
+		return &OptionError{"--pace", fmt.Sprintf("%q is not a valid pace", string(o.Pace)),
+			"use quick, alpenglow or towerbft"}
 	case o.Pace == Quick && o.Chain == Validator:
-		return &OptionError{"--pace", "quick is not for a validator, which has Solana's own", "say alpenglow or towerbft"}
+		return &OptionError{"--pace", "quick is not for a validator, which has Solana's own", "use alpenglow or towerbft"}
 	case o.Rate != 0 && !(o.Rate >= minRate && o.Rate <= maxRate): // written this way, it also rejects NaN
-		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)), "say how many intents a second; 0 is as fast as it goes"}
+		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)),
+			"give the number of intents per second; 0 is as fast as it goes"}
 	}
 	return o.checkIntents()
 }

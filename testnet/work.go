@@ -248,7 +248,8 @@ func (t *tally) String() string {
 		s += "; refusals and drops were as planned"
 	}
 	if len(t.latency) > 0 {
-		s += fmt.Sprintf("; settled %.1f s after they were handed in (p50), %.1f s (p99)", t.percentile(0.5).Seconds(), t.percentile(0.99).Seconds())
+		s += fmt.Sprintf("; settled %.1f s after they were submitted (p50), %.1f s (p99)",
+			t.percentile(0.5).Seconds(), t.percentile(0.99).Seconds())
 	}
 	return s
 }

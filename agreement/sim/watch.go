@@ -151,7 +151,7 @@ func (c *watch) decides(n *node, d agreement.Decide) {
 	c.w.note('d', n.place, d.Header.Digest)
 	h, err := at.ParseHeader(d.Certificate.Body)
 	if err != nil || !c.certifies(d.Certificate, h) {
-		c.w.fail("honest member %d decides on what is no certificate", n.place)
+		c.w.fail("honest member %d decides on what is not a certificate", n.place)
 		return
 	}
 	if other, ok := c.decided[h.Instance]; ok && other != h.Digest() {

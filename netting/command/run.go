@@ -92,7 +92,7 @@ func runCase(ctx context.Context, a Args, stdin io.Reader, stdout, stderr io.Wri
 	case asset == "":
 		asset = largest(o)
 	case !slices.ContainsFunc(o.Gross, func(v netting.Volume) bool { return v.Asset == asset }):
-		return fmt.Errorf("%w: --asset: no move of the case pays in %q", ErrInput, asset)
+		return usererr.Mark(ErrInput, fmt.Errorf("--asset: no move of the case pays in %q", asset))
 	}
 	return draw(a.SVG, netting.FlowsOf(c, o, asset), picture.Labels{Title: name(a.File)})
 }
@@ -173,9 +173,10 @@ func open(ctx context.Context, file string, stdin io.Reader, most int64) (in io.
 	case err != nil:
 		err = fmt.Errorf("open: %w", err)
 	case info.IsDir():
-		err = fmt.Errorf("%w: %s is a directory; give a file", ErrInput, file)
+		err = usererr.Mark(ErrInput, fmt.Errorf("%s is a directory; give a file", file))
 	case info.Size() > most:
-		err = fmt.Errorf("%w: %s has %d MiB, at most %d are read; split it", ErrInput, file, info.Size()>>20, most>>20)
+		err = usererr.Mark(ErrInput, fmt.Errorf("%s has %d MiB, at most %d are read; split it",
+			file, info.Size()>>20, most>>20))
 	}
 
 	if err != nil {

@@ -51,7 +51,7 @@ func ParseInfo(b []byte) (*Info, error) {
 	}
 	u, err := url.Parse(i.URL)
 	if err != nil || len(i.URL) > maxURL || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
-		return nil, fmt.Errorf("a peer's address is no http or https address of at most %d bytes", maxURL)
+		return nil, fmt.Errorf("a peer's address is not an http or https address of at most %d bytes", maxURL)
 	}
 	return i, nil
 }

@@ -63,7 +63,7 @@ func settable(key string) (*Field, error) {
 			return &f, nil
 		}
 	}
-	return nil, &Error{Field: key, Problem: "is no setting of " + fileName, Remedy: "`paradox config` prints every key."}
+	return nil, &Error{Field: key, Problem: "is not a setting of " + fileName, Remedy: "`paradox config` lists every key."}
 }
 
 // path returns a file's absolute path, because a node may start in another directory. The file must be there, and a network file be valid.
@@ -79,7 +79,8 @@ func (f *Field) path(value string) ([]string, error) {
 
 	if f.Key == "network" {
 		if _, err := network.Parse(text); err != nil {
-			return nil, &Error{Field: f.Key, Value: value, Problem: "is no network file: " + err.Error(), Remedy: "Ask the network's founders for theirs."}
+			return nil, &Error{Field: f.Key, Value: value, Problem: "is not a network file: " + err.Error(),
+				Remedy: "Ask the network's founders for theirs."}
 		}
 	}
 	return []string{path}, nil

@@ -54,7 +54,7 @@ func parseSize(text string) (uint64, error) {
 }
 
 // errNoSize continues a sentence about a size that cannot be the bound of the history.
-var errNoSize = errors.New("is no size of at least 200 MiB")
+var errNoSize = errors.New("is not a valid size of at least 200 MiB")
 
 // groupedSize matches a size whose commas stand between thousands.
 var groupedSize = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?[^\d,.]*$`) //nolint:gochecknoglobals // It is constant.
@@ -66,10 +66,11 @@ func (h *History) check() []error {
 	errs := []error{checkRange("history.heights", h.Heights), checkRange("history.days", h.Days)}
 	if n, err := parseSize(h.Size); h.Size != "" && n < leastHistory {
 		errs = append(errs, &Error{"history.size", h.Size, cmp.Or(err, errNoSize).Error(),
-			"Say for instance 6GiB, or nothing for no such bound."})
+			"Use for example 6GiB, or nothing for no such bound."})
 	}
 	if u, err := url.Parse(h.URL); h.URL != "" && (err != nil || u.Host == "" || !oneOf(u.Scheme, "http", "https")) {
-		errs = append(errs, &Error{"history.url", h.URL, "is no http or https address", "Say the whole URL at which wallets reach this node, for instance https://archive.example.org."})
+		errs = append(errs, &Error{"history.url", h.URL, "is not an http or https address",
+			"Give the whole URL at which wallets reach this node, for instance https://archive.example.org."})
 	}
 	return errs
 }

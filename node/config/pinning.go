@@ -86,14 +86,18 @@ func (c *IPFS) check() []error {
 		u, err := url.Parse(s)
 		switch {
 		case err != nil || u.Host == "" || !oneOf(u.Scheme, "https", "http") || u.RawQuery != "" || u.Fragment != "" || u.User != nil:
-			errs = append(errs, &Error{"ipfs.pinning", RedactURL(s), "is no https address of a host and a path", "Set the service's endpoint without /pins, for instance https://api.filebase.io/v1/ipfs; tokens go into ipfs.pinning_tokens."})
+			errs = append(errs, &Error{"ipfs.pinning", RedactURL(s), "is not an https address of a host and a path",
+				"Set the service's endpoint without /pins, for instance https://api.filebase.io/v1/ipfs; " +
+					"tokens go into ipfs.pinning_tokens."})
 			continue
 		case u.Scheme == "http" && u.Hostname() != "localhost" && !net.ParseIP(u.Hostname()).IsLoopback():
-			errs = append(errs, &Error{"ipfs.pinning", RedactURL(s), "would show the token to everybody on the way", "Say https."})
+			errs = append(errs, &Error{"ipfs.pinning", RedactURL(s), "would show the token to everybody on the way",
+				"Use https."})
 		}
 
 		if hosts[u.Host] || (c.PinataJWT != "" && u.Host == "api.pinata.cloud") {
-			errs = append(errs, &Error{"ipfs.pinning", RedactURL(s), "is named twice", "Say each host once; ipfs.pinata_jwt (PINATA_JWT) names Pinata by itself."})
+			errs = append(errs, &Error{"ipfs.pinning", RedactURL(s), "is named twice",
+				"Give each host once; ipfs.pinata_jwt (PINATA_JWT) names Pinata by itself."})
 		}
 		hosts[u.Host] = true
 	}

@@ -57,13 +57,13 @@ func (c *Config) faults() []error {
 	}
 
 	if c.Home == "" {
-		bad("home", "", "is empty", "Say --home DIR.")
+		bad("home", "", "is empty", "Use --home DIR.")
 	}
 	if !oneOf(c.Log.Level, "debug", "info", "warn", "error") {
-		bad("log.level", c.Log.Level, "is no level", "Say debug, info, warn or error.")
+		bad("log.level", c.Log.Level, "is not a valid level", "Use debug, info, warn or error.")
 	}
 	if !oneOf(c.Log.Format, "text", "json") {
-		bad("log.format", c.Log.Format, "is no format", "Say text or json.")
+		bad("log.format", c.Log.Format, "is not a valid format", "Use text or json.")
 	}
 
 	for field, addr := range map[string]string{"api.listen": c.API.Listen, "admin.listen": c.Admin.Listen} {
@@ -71,7 +71,8 @@ func (c *Config) faults() []error {
 			continue
 		}
 		if err := listenAddr(addr); err != nil {
-			bad(field, addr, "is no address to listen on: "+err.Error(), "Say HOST:PORT, for instance 127.0.0.1:8080; port 0 takes a free one.")
+			bad(field, addr, "is not an address to listen on: "+err.Error(),
+				"Use HOST:PORT, for instance 127.0.0.1:8080; port 0 takes a free one.")
 		}
 	}
 
@@ -87,14 +88,14 @@ func (c *Config) faults() []error {
 	errs = append(errs, c.API.checkFaucet()...)
 	for _, k := range c.Admin.Operators {
 		if _, err := intent.ParseKey(k); err != nil {
-			bad("admin.operators", k, "is no key: "+err.Error(), "Say the key as Solana wallets show it.")
+			bad("admin.operators", k, "is not a valid key: "+err.Error(), "Give the key as Solana wallets show it.")
 		}
 	}
 
 	for field, list := range map[string][]string{"ipfs.gateways": c.IPFS.Gateways, "sentry.dsn": {c.Sentry.DSN}} {
 		for _, s := range list {
 			if u, err := url.Parse(s); s != "" && (err != nil || u.Host == "" || !oneOf(u.Scheme, "http", "https")) {
-				bad(field, RedactURL(s), "is no http or https address", "Say the whole URL, for instance https://example.org.")
+				bad(field, RedactURL(s), "is not an http or https address", "Give the whole URL, for instance https://example.org.")
 			}
 		}
 	}
@@ -106,7 +107,8 @@ func (c *Chain) check() []error {
 	var errs []error
 	for _, s := range c.RPC {
 		if u, err := url.Parse(s); err != nil || u.Host == "" || !oneOf(u.Scheme, "http", "https") {
-			errs = append(errs, &Error{"chain.rpc", RedactURL(s), "is no http or https address", "Say the endpoint's whole URL, for instance https://api.devnet.solana.com."})
+			errs = append(errs, &Error{"chain.rpc", RedactURL(s), "is not an http or https address",
+				"Give the endpoint's whole URL, for instance https://api.devnet.solana.com."})
 		}
 	}
 
@@ -121,18 +123,20 @@ func (p *P2P) check() []error {
 
 	if secure && (p.TLSCert == "" || p.TLSKey == "") {
 		errs = append(errs, &Error{"p2p.tls_cert", p.TLSCert, "and p2p.tls_key go together: a /wss address in p2p.listen needs both",
-			"Say both files, such as those that certbot writes, or listen without /wss."})
+			"Give both files, such as those that certbot writes, or listen without /wss."})
 	}
 
 	errs = append(errs, checkRange("p2p.conns_per_address", p.ConnsPerAddress))
 	if len(p.Listen) == 0 {
-		errs = append(errs, &Error{"p2p.listen", "", "is empty", "Say at least one multiaddr, for instance /ip4/0.0.0.0/tcp/4001."})
+		errs = append(errs, &Error{"p2p.listen", "", "is empty",
+			"Give at least one multiaddr, for instance /ip4/0.0.0.0/tcp/4001."})
 	}
 
 	for field, list := range map[string][]string{"p2p.listen": p.Listen, "p2p.announce": p.Announce} {
 		for _, s := range list {
 			if _, err := multiaddr.NewMultiaddr(s); err != nil {
-				errs = append(errs, &Error{field, s, "is no multiaddr: " + err.Error(), "Say for instance /ip4/203.0.113.7/tcp/4001."})
+				errs = append(errs, &Error{field, s, "is not a valid multiaddr: " + err.Error(),
+					"Use for example /ip4/203.0.113.7/tcp/4001."})
 			}
 		}
 	}
@@ -146,9 +150,11 @@ func CheckPeers(field string, list []string) error {
 	for _, s := range list {
 		m, err := multiaddr.NewMultiaddr(s)
 		if err != nil {
-			errs = append(errs, &Error{field, s, "is no multiaddr: " + err.Error(), "Say for instance /ip4/203.0.113.7/tcp/4001/p2p/ID, with the whole peer id."})
+			errs = append(errs, &Error{field, s, "is not a valid multiaddr: " + err.Error(),
+				"Use for example /ip4/203.0.113.7/tcp/4001/p2p/ID, with the whole peer id."})
 			continue
 		}
+
 		if len(m) == 1 && m[0].Protocol().Code == multiaddr.P_DNSADDR {
 			continue // a domain, which names peers
 		}

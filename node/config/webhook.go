@@ -21,7 +21,7 @@ func (w *Webhook) WalletKeys() ([]intent.Key, error) {
 	for _, text := range w.Wallets {
 		k, err := intent.ParseKey(text)
 		if err != nil {
-			return nil, &Error{"webhook.wallets", text, "is no key: " + err.Error(), "Give the wallet's address."}
+			return nil, &Error{"webhook.wallets", text, "is not a valid key: " + err.Error(), "Give the wallet's address."}
 		}
 		keys = append(keys, k)
 	}
@@ -38,7 +38,8 @@ func (w *Webhook) check() []error {
 	}
 	var errs []error
 	if u, err := url.Parse(w.URL); err != nil || u.Host == "" || !oneOf(u.Scheme, "http", "https") {
-		errs = append(errs, &Error{"webhook.url", RedactURL(w.URL), "is no http or https address", "Give the whole URL, for instance https://shop.example/paradox."})
+		errs = append(errs, &Error{"webhook.url", RedactURL(w.URL), "is not an http or https address",
+			"Give the whole URL, for instance https://shop.example/paradox."})
 	}
 	if len(w.Wallets) == 0 {
 		errs = append(errs, &Error{"webhook.wallets", "", "is empty", "Name the wallets whose movements are told."})

@@ -98,7 +98,8 @@ func (e *Engine) confirm(events []ledger.Event, shown *ledger.Event) bool {
 }
 
 // ErrForeignState means that the state in the data directory is not what the vault settled.
-var ErrForeignState = errors.New("the state in the data directory is not the vault's; move the directory away and start anew, or from another snapshot")
+var ErrForeignState = errors.New("the state in the data directory is not the vault's; " +
+	"move the directory away and start again, or from another snapshot")
 
 // settledEvent finds the event that settles a height.
 func settledEvent(events []ledger.Event, height uint64) *ledger.Event {

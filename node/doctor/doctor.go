@@ -113,7 +113,7 @@ func (v *visit) home() Finding {
 	case err != nil:
 		return fail(name, "Make one: paradox init --home "+v.c.Home+" --network FILE.", "%w", err)
 	case !info.IsDir():
-		return fail(name, "Say --home DIR.", "%s is no directory", v.c.Home)
+		return fail(name, "Use --home DIR.", "%s is not a directory", v.c.Home)
 	case info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows":
 		return warn(name, "Run: chmod 0700 "+v.c.Home, "%s is open to others (%#o)", v.c.Home, info.Mode().Perm())
 	}

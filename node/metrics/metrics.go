@@ -86,7 +86,9 @@ func New() *Metrics {
 			ToDecided:    r.histogram("intent_decided_seconds", "From admission at this node to the decision."),
 			ToSettled:    r.histogram("intent_settled_seconds", "From admission at this node to the settlement, finalised."),
 			Signed:       r.counter("heights_signed_total", "Settled heights whose certificate has this member's signature."),
-			Unsigned:     r.counter("heights_unsigned_total", "Settled heights of this member's epoch whose certificate lacks its signature. A quorum needs not all, so some are no fault."),
+			Unsigned: r.counter("heights_unsigned_total",
+				"Settled heights of this member's epoch whose certificate lacks its signature. "+
+					"A quorum does not need every member, so a few are normal."),
 		},
 		Gossip: Gossip{
 			BundleBytes:     r.counter("bundles_received_bytes_total", "Bytes of bundles taken from peers."),

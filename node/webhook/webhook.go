@@ -242,7 +242,7 @@ func (c *Caller) call(ctx context.Context, id string, event wire.WalletEvent) er
 
 	r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.cfg.URL, bytes.NewReader(body))
 	if err != nil {
-		return errors.New("webhook.url is no address") // the error has the address in it, which can hold a secret
+		return errors.New("webhook.url is not an address") // the error has the address in it, which can hold a secret
 	}
 	r.Header.Set("Content-Type", "application/json")
 	r.Header.Set(standardwebhooks.HeaderWebhookID, id)

@@ -77,7 +77,7 @@ func parseAnswer(status int, retry string, b []byte) (*Gift, error) {
 	}
 	g := new(Gift)
 	if err := json.Unmarshal(b, g); err != nil || g.Wallet == (intent.Key{}) {
-		return nil, &Refusal{Status: status, Code: "unknown", Detail: "what it answers is no gift: it is perhaps no faucet"}
+		return nil, &Refusal{Status: status, Code: "unknown", Detail: "its answer is not a gift; perhaps it is not a faucet"}
 	}
 	return g, nil
 }

@@ -413,8 +413,9 @@ func TestAskingSomethingElse(t *testing.T) {
 	}
 	for _, path := range []string{"/", "/bad", "/node"} {
 		var no *Refusal
-		if _, err := Ask(t.Context(), s.URL+path, walletOf('a'), "x"); !errors.As(err, &no) || !strings.Contains(no.Detail, "no faucet") {
-			t.Errorf("%s: got %v, want a refusal that says that it is no faucet", path, err)
+		if _, err := Ask(t.Context(), s.URL+path, walletOf('a'), "x"); !errors.As(err, &no) || !strings.Contains(no.Detail,
+			"not a faucet") {
+			t.Errorf("%s: got %v, want a refusal that says that it is not a faucet", path, err)
 		}
 	}
 }

@@ -127,7 +127,7 @@ func parseGiftLog(text []byte, net intent.Hash) ([]*record, error) {
 		seen[r.Wallet] = true
 		for _, p := range []part{r.SOL, r.Tokens} {
 			if p.State != begun && p.State != none && p.State != sent && p.State != done {
-				return nil, fmt.Errorf("%q is no state", p.State)
+				return nil, fmt.Errorf("%q is not a valid state", p.State)
 			}
 		}
 	}

@@ -72,7 +72,7 @@ type Peer struct {
 func New(ctx context.Context, kind Kind, cfg Config, number int) (*Peer, error) {
 	prepare := attacks()[kind]
 	if prepare == nil {
-		return nil, fmt.Errorf("%q is no kind of attack", string(kind))
+		return nil, fmt.Errorf("%q is not a known attack", string(kind))
 	}
 	_, key, err := ed25519.GenerateKey(rand.Reader)
 	if err != nil {

@@ -145,7 +145,7 @@ func (p *fileReader) line(n int, text []byte) error {
 		if e.Path == "" {
 			err = usererr.Remedy(e, "put each intent on a line of its own")
 		}
-		return fmt.Errorf("is no intent at column %d: %w", column, err)
+		return fmt.Errorf("is not an intent at column %d: %w", column, err)
 	}
 
 	if _, ok := p.labels[l.Label]; ok {
@@ -194,7 +194,7 @@ func (p *fileReader) step(l *line) (*Step, error) {
 const roles = "a wallet: trader1, poor1, stuck1, clumsy1 and so on, or stranger"
 
 func unknown(field, value, want string) error {
-	return fmt.Errorf("%s: %s is unknown; say %s", field, userfile.Quote(value), want)
+	return fmt.Errorf("%s: %s is unknown; use %s", field, userfile.Quote(value), want)
 }
 
 func (p *fileReader) kind(_ *Step, l *line) error {

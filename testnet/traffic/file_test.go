@@ -62,7 +62,7 @@ func TestFile(t *testing.T) {
 func TestFileRefuses(t *testing.T) {
 	cfg := generator(t, 1, 10, 12).cfg
 	for name, c := range map[string]struct{ text, says string }{
-		"no JSON":         {"pay", "line 1: is no intent"},
+		"no JSON":         {"pay", "line 1: is not an intent"},
 		"unknown field":   {`{"kind":"pay","form":"trader1"}`, `"form"`},
 		"unknown wallet":  {"\n" + `{"kind":"pay","from":"trader99"}`, `line 2: from: "trader99"`},
 		"unknown kind":    {`{"kind":"gift","from":"trader1"}`, "kind"},
@@ -117,7 +117,7 @@ func TestAnIntentsFileIsReadAsPeopleSaveIt(t *testing.T) {
 	}
 
 	for text, want := range map[string]string{
-		`{"amount":1,"Amount":2}`:                "line 1: is no intent at column 13: Amount: the field is there twice",
+		`{"amount":1,"Amount":2}`:                "line 1: is not an intent at column 13: Amount: the field is there twice",
 		strings.Repeat("{}\n", maxFileIntents+1): "more than 100000 intents",
 	} {
 		if _, err := ParseFile([]byte(text), cfg); err == nil || !strings.Contains(err.Error(), want) {

@@ -126,7 +126,7 @@ test('a node of another network is none', bounded, async () => {
   await assert.rejects(connectGossip({ network: JSON.stringify(other), ...patient }), (error) => {
     assert.ok(core.isParadoxError(error, core.PARADOX_ERROR__GOSSIP__NO_NODE), error.stack);
     assert.equal(error.context.attempts.length, 4);
-    for (const { reason } of error.context.attempts) assert.match(reason, /^it is no node of the network \/paradox\/another\//);
+    for (const { reason } of error.context.attempts) assert.match(reason, /^it is not a node of the network \/paradox\/another\//);
     return true;
   });
 });

@@ -101,11 +101,11 @@ def _check_fields(kind: str, have: set[str], item: str | None) -> None:
             raise _malformed(f, f"is missing; a {kind} must have it")
     for f in _WIRE:
         if f in have and f not in must | may | _COMMON:
-            raise _malformed(f, f"is no field of a {kind}; leave it out")
+            raise _malformed(f, f"is not a field of a {kind}; leave it out")
     if kind == "ask" and _fungible(item) and "quantity" not in have:
         raise _malformed("quantity", "is missing; an ask for a mint must have it")
     if kind == "ask" and not _fungible(item) and "quantity" in have:
-        raise _malformed("quantity", "is no field of an ask for an item; leave it out")
+        raise _malformed("quantity", "is not a field of an ask for an item; leave it out")
 
 
 def _is_key(text: Any) -> bool:
@@ -329,7 +329,7 @@ def _read(reader: enc.CborReader) -> Intent:
             field = ""
             name = reader.string(enc.TEXT, "a field's name", 10).decode("latin-1")
             if name not in _WIRE:
-                raise EncodingError(f"{name!r} is no field of an intent")
+                raise EncodingError(f"{name!r} is not a field of an intent")
             field = name
             if _WIRE.index(field) <= last:
                 raise EncodingError("stands twice or out of order; shorter names first, then as bytes")
@@ -434,7 +434,7 @@ def from_json_value(network: Network, value: Any) -> Intent:
     late, name = None, ""
     for field, v in value:
         if field not in _WIRE:
-            raise _malformed("", f"{field[:100]!r} is no field of an intent")
+            raise _malformed("", f"{field[:100]!r} is not a field of an intent")
         if field in i:
             raise _malformed(field, "stands twice")
         try:

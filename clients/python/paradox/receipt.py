@@ -90,12 +90,12 @@ def verify_certificate(network: str, members: tuple[Member, ...], body: bytes, c
     for s in certificate["signatures"]:
         at = places.get(s["member"], -1)
         if at <= last:
-            raise ProofError(f"{s['member']} is no member, or not in the members' order, or signed twice")
+            raise ProofError(f"{s['member']} is not a member, or not in the members' order, or signed twice")
         if not verify_signature(enc.unbase58(s["member"], 32), vote, enc.unbase58(s["sig"], 64)):
             raise ProofError(f"the signature of {s['member']} is wrong")
         last, weight = at, weight + members[at].weight
     if weight <= threshold(members):
-        raise ProofError(f"weight {weight} of {sum(m.weight for m in members)} is no quorum")
+        raise ProofError(f"weight {weight} of {sum(m.weight for m in members)} is not a quorum")
     return header
 
 

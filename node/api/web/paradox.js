@@ -2767,7 +2767,7 @@ function foundingFault(file, hash, signatures) {
   for (const s of signatures) {
     const name = file.members.find((m) => m.key === s.key)?.name;
     if (name === void 0 || signed.has(name)) {
-      return `has one of ${s.key}, who is no member, or signed twice`;
+      return `has one of ${s.key}, who is not a member, or signed twice`;
     }
     if (s.network !== hash || s.marks !== encodeHex(marks) || !verifySignature(s.key, message, signatureBytes(s.sig))) {
       return `has one of ${name} that is not of this file`;
@@ -2954,7 +2954,7 @@ var Section = class {
     const value = this.take(member);
     const n = value instanceof JsonNumber && /^(0|-?[1-9][0-9]{0,15})$/.test(value.text) ? Number(value.text) : NaN;
     if (!(n >= least && n <= most)) {
-      throw invalid(this.name(member), value instanceof JsonNumber ? `is ${value.text}` : "is no number", `set it to ${least} to ${most}`);
+      throw invalid(this.name(member), value instanceof JsonNumber ? `is ${value.text}` : "is not a number", `set it to ${least} to ${most}`);
     }
     return n;
   }
@@ -2978,7 +2978,7 @@ var Section = class {
     const value = this.take(member);
     const items = Array.isArray(value) ? value : void 0;
     if (items === void 0 || items.length < least || items.length > most) {
-      throw invalid(this.name(member), items === void 0 ? "is no list" : `has ${items.length}`, `name ${least} to ${most}`);
+      throw invalid(this.name(member), items === void 0 ? "is not a list" : `has ${items.length}`, `name ${least} to ${most}`);
     }
     return items;
   }
@@ -3047,7 +3047,7 @@ function readSignatures(list2) {
     };
     s.end();
     if (decodeBase58(signature.sig, 64) === void 0) {
-      throw invalid(s.name("sig"), "is no signature", "use the base58 of 64 bytes");
+      throw invalid(s.name("sig"), "is not a signature", "use the base58 of 64 bytes");
     }
     return signature;
   });
@@ -3102,7 +3102,7 @@ function readProgram(s) {
   }
   const accepts = s.has("accepts") ? s.list("accepts", 0, 32) : [];
   if (!accepts.every((name) => typeof name === "string") || accepts.length > 0 && !token2022) {
-    throw invalid(s.name("accepts"), "is no list of extensions of a mint of Token-2022", "compare it with docs/spec/network.md");
+    throw invalid(s.name("accepts"), "is not a list of extensions of a mint of Token-2022", "compare it with docs/spec/network.md");
   }
   return { ...token2022 && { token2022 }, ...accepts.length > 0 && { accepts } };
 }
@@ -3145,7 +3145,7 @@ function readAddresses(s, member, pattern) {
   }
   return s.list(member, 0, 64).map((value, k) => {
     if (typeof value !== "string" || value.length > 512 || !pattern.test(value)) {
-      throw invalid(`${member}[${k}]`, "is no address", "compare it with docs/spec/network.md");
+      throw invalid(`${member}[${k}]`, "is not an address", "compare it with docs/spec/network.md");
     }
     return value;
   });
@@ -3287,7 +3287,7 @@ function checkFields(kind, have, item) {
   }
   const foreign = wireFields.find((f) => have.has(f) && !must.has(f) && !of.may.includes(f));
   if (foreign !== void 0) {
-    throw malformed(foreign, `is no field of a ${kind}; leave it out`);
+    throw malformed(foreign, `is not a field of a ${kind}; leave it out`);
   }
   if (kind !== "ask") {
     return;
@@ -3296,7 +3296,7 @@ function checkFields(kind, have, item) {
     throw malformed("quantity", "is missing; an ask for a mint must have it");
   }
   if (!isFungible(item) && have.has("quantity")) {
-    throw malformed("quantity", "is no field of an ask for an item; leave it out");
+    throw malformed("quantity", "is not a field of an ask for an item; leave it out");
   }
 }
 
@@ -3839,7 +3839,7 @@ function readIntent(reader) {
     const at = wireFields.indexOf(String.fromCharCode(...bytes));
     const field = wireFields[at];
     if (field === void 0) {
-      throw malformed("", `0x${encodeHex(bytes)} is no field of an intent`);
+      throw malformed("", `0x${encodeHex(bytes)} is not a field of an intent`);
     }
     if (at < next) {
       throw malformed(field, "stands twice or out of order; shorter names first, then as bytes");
@@ -3949,7 +3949,7 @@ function intentFromJsonValue(network, value) {
   for (const [member, v] of value.members) {
     const field = wireFields.find((f) => f === member);
     if (field === void 0) {
-      throw malformed("", `${JSON.stringify(member.slice(0, 100))} is no field of an intent`);
+      throw malformed("", `${JSON.stringify(member.slice(0, 100))} is not a field of an intent`);
     }
     if (draft.have.has(field)) {
       throw malformed(field, "stands twice");
@@ -4342,7 +4342,7 @@ function verifyCertificate(network, members, certificate) {
   for (const s of certificate.signatures) {
     const at = members.findIndex((m) => m.key === s.member);
     if (at <= last) {
-      throw invalid2(`${s.member} is no member, or not in the members' order, or signed twice`);
+      throw invalid2(`${s.member} is not a member, or not in the members' order, or signed twice`);
     }
     if (!verifySignature(s.member, message, signatureBytes(s.sig))) {
       throw invalid2(`the signature of ${s.member} is wrong`);
@@ -4351,7 +4351,7 @@ function verifyCertificate(network, members, certificate) {
     weight += members[at].weight;
   }
   if (weight <= quorumThreshold(members)) {
-    throw invalid2(`weight ${weight} of ${totalWeight(members)} is no quorum`);
+    throw invalid2(`weight ${weight} of ${totalWeight(members)} is not a quorum`);
   }
   return header;
 }
@@ -4575,7 +4575,7 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   try {
     parsed2 = parseTransaction(transaction);
   } catch (error) {
-    return `it is no transaction: ${error.message}`;
+    return `it is not a transaction: ${error.message}`;
   }
   if (parsed2.signers !== 1 || parsed2.payer !== expected.wallet) {
     return "the wallet is not its only signer";
@@ -4645,7 +4645,7 @@ function wrappings({ move, wallet: wallet2, mint, item, amount = 0n, wrap }) {
 }
 function itemFault(file, vault, { accounts, data }, { move, wallet: wallet2, mint }) {
   if (data[0] !== itemTags[move]) {
-    return `it is no ${move} of an item`;
+    return `it is not the requested ${move} of an item`;
   }
   const item = programAddress(file.programId, utf8Bytes("item"), keyBytes(vault), keyBytes(mint));
   if (accounts[1] !== vault || accounts[move === "deposit" ? 3 : 2] !== item) {
@@ -4657,7 +4657,7 @@ function moveFault(file, vault, { accounts, data }, { move, wallet: wallet2, min
   const purse = programAddress(file.programId, utf8Bytes("purse"), keyBytes(vault), keyBytes(mint));
   const arguments_ = data.subarray(1);
   if (data[0] !== tags[move]) {
-    return `it is no ${move}`;
+    return `it is not the requested ${move}`;
   }
   if (accounts[1] !== vault || accounts[2] !== purse) {
     return "it is with another vault, or of another mint";
@@ -4731,7 +4731,7 @@ function address(text3, place) {
   try {
     url = new URL(text3);
   } catch {
-    throw wrong2(`nodes[${place}]`, `"${text3}" is no address of a node; use a URL such as http://127.0.0.1:8080`);
+    throw wrong2(`nodes[${place}]`, `"${text3}" is not an address of a node; use a URL such as http://127.0.0.1:8080`);
   }
   if (url.protocol !== "http:" && url.protocol !== "https:" || url.username !== "" || url.search !== "" || url.hash !== "") {
     throw wrong2(`nodes[${place}]`, `"${text3}" must be http or https, without user, query and fragment`);
@@ -6544,7 +6544,7 @@ function readWallet(settings, a, key) {
     entries: a.objects("entries").map((e) => {
       const mint = settings.network.mints.find((m) => m.mint === e.text("mint"));
       if (mint === void 0) {
-        throw a.wrong(`${e.text("mint")} is no mint of the network`);
+        throw a.wrong(`${e.text("mint")} is not a mint of the network`);
       }
       return { mint: mint.mint, symbol: mint.symbol, balance: e.amount("balance"), spendable: e.amount("spendable"), requested: e.amount("requested") };
     }),
@@ -6590,7 +6590,7 @@ async function asks(settings, nodes, filter, signal) {
       const id = a.id("id");
       const intent = provenIntent(settings, a, JSON.stringify(a.raw("intent")), id);
       if (intent.kind !== "ask") {
-        throw a.wrong(`${id} is no ask`);
+        throw a.wrong(`${id} is not an ask`);
       }
       list2.push({ id, ask: intent });
     }

@@ -243,7 +243,7 @@ function readWallet(settings: Settings, a: Answer, key: Key): WalletState {
     entries: a.objects('entries').map((e) => {
       const mint = settings.network.mints.find((m) => m.mint === e.text('mint'));
       if (mint === undefined) {
-        throw a.wrong(`${e.text('mint')} is no mint of the network`);
+        throw a.wrong(`${e.text('mint')} is not a mint of the network`);
       }
       return { mint: mint.mint, symbol: mint.symbol, balance: e.amount('balance'), spendable: e.amount('spendable'), requested: e.amount('requested') };
     }),
@@ -298,7 +298,7 @@ async function asks(settings: Settings, nodes: Nodes, filter: Readonly<Record<st
       const id = a.id('id');
       const intent = provenIntent(settings, a, JSON.stringify(a.raw('intent')), id);
       if (intent.kind !== 'ask') {
-        throw a.wrong(`${id} is no ask`);
+        throw a.wrong(`${id} is not an ask`);
       }
       list.push({ id, ask: intent });
     }

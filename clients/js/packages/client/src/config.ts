@@ -63,7 +63,7 @@ function address(text: string, place: number): string {
   try {
     url = new URL(text);
   } catch {
-    throw wrong(`nodes[${place}]`, `"${text}" is no address of a node; use a URL such as http://127.0.0.1:8080`);
+    throw wrong(`nodes[${place}]`, `"${text}" is not an address of a node; use a URL such as http://127.0.0.1:8080`);
   }
   if ((url.protocol !== 'http:' && url.protocol !== 'https:') || url.username !== '' || url.search !== '' || url.hash !== '') {
     throw wrong(`nodes[${place}]`, `"${text}" must be http or https, without user, query and fragment`);

@@ -76,7 +76,7 @@ export function verifyCertificate(network: Hash, members: readonly Member[], cer
   for (const s of certificate.signatures) {
     const at = members.findIndex((m) => m.key === s.member);
     if (at <= last) {
-      throw invalid(`${s.member} is no member, or not in the members' order, or signed twice`);
+      throw invalid(`${s.member} is not a member, or not in the members' order, or signed twice`);
     }
     if (!verifySignature(s.member, message, signatureBytes(s.sig))) {
       throw invalid(`the signature of ${s.member} is wrong`);
@@ -85,7 +85,7 @@ export function verifyCertificate(network: Hash, members: readonly Member[], cer
     weight += members[at]!.weight;
   }
   if (weight <= quorumThreshold(members)) {
-    throw invalid(`weight ${weight} of ${totalWeight(members)} is no quorum`);
+    throw invalid(`weight ${weight} of ${totalWeight(members)} is not a quorum`);
   }
   return header;
 }

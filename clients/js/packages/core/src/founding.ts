@@ -37,7 +37,7 @@ export function foundingFault(file: NetworkFile, hash: Hash, signatures: readonl
   for (const s of signatures) {
     const name = file.members.find((m) => m.key === s.key)?.name;
     if (name === undefined || signed.has(name)) {
-      return `has one of ${s.key}, who is no member, or signed twice`;
+      return `has one of ${s.key}, who is not a member, or signed twice`;
     }
     if (s.network !== hash || s.marks !== encodeHex(marks) || !verifySignature(s.key, message, signatureBytes(s.sig))) {
       return `has one of ${name} that is not of this file`;

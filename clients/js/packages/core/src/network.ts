@@ -103,7 +103,7 @@ class Section {
     const value = this.take(member);
     const n = value instanceof JsonNumber && /^(0|-?[1-9][0-9]{0,15})$/.test(value.text) ? Number(value.text) : NaN;
     if (!(n >= least && n <= most)) {
-      throw invalid(this.name(member), value instanceof JsonNumber ? `is ${value.text}` : 'is no number', `set it to ${least} to ${most}`);
+      throw invalid(this.name(member), value instanceof JsonNumber ? `is ${value.text}` : 'is not a number', `set it to ${least} to ${most}`);
     }
     return n;
   }
@@ -130,7 +130,7 @@ class Section {
     const value = this.take(member);
     const items = Array.isArray(value) ? (value as readonly JsonValue[]) : undefined;
     if (items === undefined || items.length < least || items.length > most) {
-      throw invalid(this.name(member), items === undefined ? 'is no list' : `has ${items.length}`, `name ${least} to ${most}`);
+      throw invalid(this.name(member), items === undefined ? 'is not a list' : `has ${items.length}`, `name ${least} to ${most}`);
     }
     return items;
   }
@@ -204,7 +204,7 @@ function readSignatures(list: readonly JsonValue[]): FoundingSignature[] {
     };
     s.end();
     if (decodeBase58(signature.sig, 64) === undefined) {
-      throw invalid(s.name('sig'), 'is no signature', 'use the base58 of 64 bytes');
+      throw invalid(s.name('sig'), 'is not a signature', 'use the base58 of 64 bytes');
     }
     return signature;
   });
@@ -266,7 +266,7 @@ function readProgram(s: Section): Pick<Mint, 'token2022' | 'accepts'> {
   }
   const accepts = s.has('accepts') ? s.list('accepts', 0, 32) : [];
   if (!accepts.every((name) => typeof name === 'string') || (accepts.length > 0 && !token2022)) {
-    throw invalid(s.name('accepts'), 'is no list of extensions of a mint of Token-2022', 'compare it with docs/spec/network.md');
+    throw invalid(s.name('accepts'), 'is not a list of extensions of a mint of Token-2022', 'compare it with docs/spec/network.md');
   }
   return { ...(token2022 && { token2022 }), ...(accepts.length > 0 && { accepts }) };
 }
@@ -312,7 +312,7 @@ function readAddresses(s: Section, member: string, pattern: RegExp): string[] {
   }
   return s.list(member, 0, 64).map((value, k) => {
     if (typeof value !== 'string' || value.length > 512 || !pattern.test(value)) {
-      throw invalid(`${member}[${k}]`, 'is no address', 'compare it with docs/spec/network.md');
+      throw invalid(`${member}[${k}]`, 'is not an address', 'compare it with docs/spec/network.md');
     }
     return value;
   });

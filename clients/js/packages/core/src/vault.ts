@@ -171,7 +171,7 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   try {
     parsed = parseTransaction(transaction);
   } catch (error) {
-    return `it is no transaction: ${(error as Error).message}`;
+    return `it is not a transaction: ${(error as Error).message}`;
   }
   if (parsed.signers !== 1 || parsed.payer !== expected.wallet) {
     return 'the wallet is not its only signer';
@@ -268,7 +268,7 @@ function wrappings({ move, wallet, mint, item, amount = 0n, wrap }: ExpectedMove
 
 function itemFault(file: NetworkFile, vault: Key, { accounts, data }: Instruction, { move, wallet, mint }: ExpectedMove): string | undefined {
   if (data[0] !== itemTags[move]) {
-    return `it is no ${move} of an item`;
+    return `it is not the requested ${move} of an item`;
   }
   const item = programAddress(file.programId, utf8Bytes('item'), keyBytes(vault), keyBytes(mint));
   if (accounts[1] !== vault || accounts[move === 'deposit' ? 3 : 2] !== item) {
@@ -281,7 +281,7 @@ function moveFault(file: NetworkFile, vault: Key, { accounts, data }: Instructio
   const purse = programAddress(file.programId, utf8Bytes('purse'), keyBytes(vault), keyBytes(mint));
   const arguments_ = data.subarray(1);
   if (data[0] !== tags[move]) {
-    return `it is no ${move}`;
+    return `it is not the requested ${move}`;
   }
   if (accounts[1] !== vault || accounts[2] !== purse) {
     return 'it is with another vault, or of another mint';

@@ -85,7 +85,7 @@ test('founding.json: a file is taken with the signatures of all founders, or wit
     'one is there twice': [[...all.slice(1), all[1]], /signed twice/],
     'one is of other marks': [[...all.slice(1), { ...all[0], marks: '0'.repeat(240) }], /alice that is not of this file/],
     'one is forged': [[...all.slice(1), { ...all[0], sig: all[1].sig }], /alice that is not of this file/],
-    'one is no signature': [[{ ...all[0], sig: '1'.repeat(88) }], /is no signature/],
+    'one is not a signature': [[{ ...all[0], sig: '1'.repeat(88) }], /is not a signature/],
   };
   for (const [name, [signatures, says]] of Object.entries(faults)) {
     assert.throws(() => read(signatures), (e) => isParadoxError(e, PARADOX_ERROR__NETWORK__INVALID_FILE) && says.test(e.message), name);

@@ -56,7 +56,7 @@ function parseAddress(text: string, field: string): { peer: string; address: Mul
   try {
     address = multiaddr(text);
   } catch (error) {
-    throw wrong(field, `"${text}" is no multiaddr: ${(error as Error).message}; it looks like /dns4/node.example/tcp/443/tls/ws/p2p/12D3Koo…`);
+    throw wrong(field, `"${text}" is not a valid multiaddr: ${(error as Error).message}; it looks like /dns4/node.example/tcp/443/tls/ws/p2p/12D3Koo…`);
   }
   const last = address.getComponents().at(-1);
   if (last?.name !== 'p2p' || last.value === undefined) {

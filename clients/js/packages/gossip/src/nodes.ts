@@ -139,7 +139,7 @@ export class Nodes {
     const { protocols } = await this.host.services.identify.identify(connection, { signal });
     if (!protocols.includes(hasProtocol(this.settings.prefix))) {
       await connection.close({ signal });
-      throw new Error(`it is no node of the network ${this.settings.prefix}`);
+      throw new Error(`it is not a node of the network ${this.settings.prefix}`);
     }
 
     while (!this.takesGossip(peer)) {

@@ -117,7 +117,7 @@ export function checkFields(kind: string, have: ReadonlySet<Field>, item: string
   }
   const foreign = wireFields.find((f) => have.has(f) && !must.has(f) && !of.may.includes(f));
   if (foreign !== undefined) {
-    throw malformed(foreign, `is no field of a ${kind}; leave it out`);
+    throw malformed(foreign, `is not a field of a ${kind}; leave it out`);
   }
   if (kind !== 'ask') {
     return;
@@ -126,6 +126,6 @@ export function checkFields(kind: string, have: ReadonlySet<Field>, item: string
     throw malformed('quantity', 'is missing; an ask for a mint must have it');
   }
   if (!isFungible(item) && have.has('quantity')) {
-    throw malformed('quantity', 'is no field of an ask for an item; leave it out');
+    throw malformed('quantity', 'is not a field of an ask for an item; leave it out');
   }
 }

@@ -78,7 +78,7 @@ export function intentFromJsonValue(network: Network, value: JsonValue): SignedI
   for (const [member, v] of value.members) {
     const field = wireFields.find((f) => f === member);
     if (field === undefined) {
-      throw malformed('', `${JSON.stringify(member.slice(0, 100))} is no field of an intent`);
+      throw malformed('', `${JSON.stringify(member.slice(0, 100))} is not a field of an intent`);
     }
     if (draft.have.has(field)) {
       throw malformed(field, 'stands twice');

@@ -129,7 +129,7 @@ function readIntent(reader: CborReader): SignedIntent {
     const at = (wireFields as readonly string[]).indexOf(String.fromCharCode(...bytes));
     const field = wireFields[at];
     if (field === undefined) {
-      throw malformed('', `0x${encodeHex(bytes)} is no field of an intent`);
+      throw malformed('', `0x${encodeHex(bytes)} is not a field of an intent`);
     }
     if (at < next) {
       throw malformed(field, 'stands twice or out of order; shorter names first, then as bytes');
