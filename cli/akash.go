@@ -34,35 +34,23 @@ type akashFlags struct {
 	Timeout time.Duration `default:"90s" help:"Time limit for each request to the Console API."`
 }
 
-// open reads the configuration and makes a client of Akash's API.
-func (f akashFlags) open(a *app) (*config.Config, *akash.Console, error) { return f.openWith(a, "") }
-
-// openWith is open with an endpoint of Akash's chain; "" is the default.
-func (f akashFlags) openWith(a *app, chain string) (*config.Config, *akash.Console, error) {
-	c, err := a.load()
-	if err != nil {
-		return nil, nil, err
-	}
-
+// console returns a client of Akash's API. chain is an endpoint of Akash's chain; "" is the default.
+func (f akashFlags) console(c *config.Loaded, chain string) (_ *akash.Console, err error) {
 	key := c.Akash.Key
 	if key == "" && c.Akash.KeyFile != "" {
 		if key, err = firstLine(c.Akash.KeyFile); err != nil {
-			return nil, nil, badInput("akash.key_file: %w", err)
+			return nil, badInput("akash.key_file: %w", err)
 		}
 	}
 
 	if key == "" {
-		return nil, nil, badInput("no API key: make one at https://console.akash.network under Settings, API Keys, and " +
+		return nil, badInput("no API key: make one at https://console.akash.network under Settings, API Keys, and " +
 			"put it in PARADOX_AKASH_KEY or in a file that PARADOX_AKASH_KEY_FILE names; " +
 			"`paradox akash practice` needs no account")
 	}
 
 	console, err := akash.NewConsole(akash.ConsoleConfig{API: c.Akash.API, Key: key, Timeout: f.Timeout, Chain: chain})
-	if err != nil {
-		return nil, nil, errInput.Wrap(err)
-	}
-
-	return &c.Config, console, nil
+	return console, errInput.Wrap(err)
 }
 
 const maxKeyFile = 4 << 10 // bytes; a key has some sixty

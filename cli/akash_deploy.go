@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 // defaultDeposit is the default of --deposit, in US dollars.
@@ -38,7 +39,7 @@ file, for instance with another image. Price, resources and min_window cannot ch
 does not become healthy; the lease then keeps costing money.`
 }
 
-func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
+func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
 	sdl, err := readSDL(c.File)
 	if err != nil {
 		return err
@@ -49,7 +50,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app) error {
 		return errInput.Wrap(err)
 	}
 
-	cfg, console, err := c.open(a)
+	console, err := c.console(cfg, "")
 	if err != nil {
 		return err
 	}

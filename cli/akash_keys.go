@@ -22,7 +22,11 @@ type akashShellFlags struct {
 
 // withContainer calls do with the node of the home's deployment.
 func (f akashShellFlags) withContainer(a *app, do func(*akash.Deployer, *akash.Container) error) error {
-	cfg, console, err := f.openWith(a, f.Chain)
+	cfg, err := a.load()
+	if err != nil {
+		return err
+	}
+	console, err := f.console(cfg, f.Chain)
 	if err != nil {
 		return err
 	}

@@ -145,14 +145,14 @@ func deployed(c *config.Loaded, refer bool) (env, left []string) {
 }
 
 // secretValues returns what the names of secrets in a deployment file may stand for: the environment, and the settings by their variables.
-func (a *app) secretValues(c *config.Config) map[string]string {
+func (a *app) secretValues(c *config.Loaded) map[string]string {
 	out := map[string]string{}
 	for _, e := range a.environ {
 		name, value, _ := strings.Cut(e, "=")
 		out[name] = value
 	}
 	for _, f := range config.Fields() {
-		if text, secret := f.Text(c); secret && text != "" {
+		if text, secret := f.Text(&c.Config); secret && text != "" {
 			out[f.Env] = text
 		}
 	}

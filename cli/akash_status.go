@@ -43,7 +43,7 @@ type akashNode struct {
 }
 
 func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
-	console, s, err := c.deployment(a, cfg)
+	console, s, err := c.deployment(cfg)
 	if err != nil {
 		return err
 	}
@@ -164,7 +164,7 @@ func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error
 		return badInput("--tail %d: give a number of lines, or 0 for none", c.Tail)
 	}
 
-	console, s, err := c.deployment(a, cfg)
+	console, s, err := c.deployment(cfg)
 	if err != nil {
 		return err
 	}
@@ -189,7 +189,7 @@ type akashCloseCmd struct {
 }
 
 func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
-	console, s, err := c.deployment(a, cfg)
+	console, s, err := c.deployment(cfg)
 	if err != nil {
 		return err
 	}
@@ -223,8 +223,8 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 }
 
 // deployment returns a client of Akash's API, and what the home remembers of its deployment.
-func (f akashFlags) deployment(a *app, c *config.Loaded) (*akash.Console, *akash.State, error) {
-	_, console, err := f.open(a)
+func (f akashFlags) deployment(c *config.Loaded) (*akash.Console, *akash.State, error) {
+	console, err := f.console(c, "")
 	if err != nil {
 		return nil, nil, err
 	}

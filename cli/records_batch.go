@@ -37,24 +37,31 @@ type batchShowCmd struct {
 	CID       string `arg:"" help:"The batch's CID."`
 }
 
-func (b batchShowCmd) Run(ctx context.Context, a *app) error {
-	if _, err := batchCID(b.CID); err != nil {
+// withBatch calls read with a batch that the node streams, as JSON or as a CAR file.
+func (q nodeFlags) withBatch(ctx context.Context, a *app, cid string, car bool, read func(io.Reader) error) error {
+	if _, err := batchCID(cid); err != nil {
 		return err
 	}
-	c, err := b.connect(a)
+	c, err := q.connect(a)
 	if err != nil {
 		return err
 	}
-
 	defer c.Close()
-	ctx, cancel := context.WithTimeout(ctx, b.Timeout) // the client bounds requests, and not what it streams
+
+	ctx, cancel := context.WithTimeout(ctx, q.Timeout) // The client does not bound what it streams.
 	defer cancel()
-	r, err := c.Batch(ctx, b.CID, false)
+	r, err := c.Batch(ctx, cid, car)
 	if err != nil {
-		return b.explainUnreachable(err)
+		return q.explainUnreachable(err)
 	}
-	_, err = io.Copy(a.out, r)
-	return errors.Join(err, r.Close())
+	return errors.Join(read(r), r.Close())
+}
+
+func (b batchShowCmd) Run(ctx context.Context, a *app) error {
+	return b.withBatch(ctx, a, b.CID, false, func(r io.Reader) error {
+		_, err := io.Copy(a.out, r)
+		return err
+	})
 }
 
 type batchExportCmd struct {
@@ -64,35 +71,20 @@ type batchExportCmd struct {
 }
 
 func (b batchExportCmd) Run(ctx context.Context, a *app) error {
-	if _, err := batchCID(b.CID); err != nil {
-		return err
-	}
+	return b.withBatch(ctx, a, b.CID, true, func(r io.Reader) error {
+		f, err := newFile(b.Out, 0o644)
+		if err != nil {
+			return fmt.Errorf("--out: %w", err)
+		}
 
-	c, err := b.connect(a)
-	if err != nil {
-		return err
-	}
+		n, err := io.Copy(f, r)
+		if err := finishFile(f, err); err != nil {
+			return err
+		}
 
-	defer c.Close()
-	ctx, cancel := context.WithTimeout(ctx, b.Timeout) // the client bounds requests, and not what it streams
-	defer cancel()
-	r, err := c.Batch(ctx, b.CID, true)
-	if err != nil {
-		return b.explainUnreachable(err)
-	}
-	defer r.Close()
-	f, err := newFile(b.Out, 0o644)
-	if err != nil {
-		return fmt.Errorf("--out: %w", err)
-	}
-
-	n, err := io.Copy(f, r)
-	if err := finishFile(f, err); err != nil {
-		return err
-	}
-
-	return a.print(map[string]any{"cid": b.CID, "file": b.Out, "bytes": n}, func(w io.Writer) {
-		fmt.Fprintf(w, "%s: %s\n", b.Out, count(n, "byte"))
+		return a.print(map[string]any{"cid": b.CID, "file": b.Out, "bytes": n}, func(w io.Writer) {
+			fmt.Fprintf(w, "%s: %s\n", b.Out, count(n, "byte"))
+		})
 	})
 }
 

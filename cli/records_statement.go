@@ -158,10 +158,8 @@ func inUnitsOf(mints []intent.Mint) func(mint *intent.Key, base string) string {
 			return "-"
 		}
 		n, err := strconv.ParseUint(base, 10, 64)
-		for _, m := range mints {
-			if m.Mint == *mint && err == nil {
-				return formatAmount(n, m)
-			}
+		if m, known := (&intent.Network{Mints: mints}).MintOf(*mint); known && err == nil {
+			return formatAmount(n, m)
 		}
 		return sanitize.Line(base)
 	}

@@ -1,14 +1,13 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"crypto/rand"
 	"fmt"
 	"io"
-	"maps"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -17,7 +16,6 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/addressbook"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/testnet"
@@ -54,9 +52,9 @@ type testnetUpCmd struct {
 }
 
 func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
-	members, err := t.members()
-	if err != nil {
-		return err
+	members := *cmp.Or(t.Members, new(int)) // For the launcher, 0 is the default.
+	if t.Members != nil && members == 0 {
+		return badInput("--members 0: a network needs at least one member; give 1 or more, or omit the flag for the default")
 	}
 
 	var wide func() int // a log that no terminal shows keeps its lines whole
@@ -81,18 +79,6 @@ func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	return err
-}
-
-// members returns the number of members; 0 if the flag is absent, for the launcher's default.
-func (t testnetUpCmd) members() (int, error) {
-	if t.Members == nil {
-		return 0, nil
-	}
-	if *t.Members == 0 {
-		return 0, badInput("--members 0: a network needs at least one member; " +
-			"give 1 or more, or omit the flag for the default")
-	}
-	return *t.Members, nil
 }
 
 type testnetChainCmd struct {
@@ -135,15 +121,7 @@ func (t testnetFundCmd) wallet(a *app) (intent.Key, error) {
 	if err != nil {
 		return intent.Key{}, err
 	}
-	book, err := addressbook.Read(c.Home)
-	if err != nil {
-		return intent.Key{}, err
-	}
-	to, err := book.Key(t.Address)
-	if err != nil {
-		return to, fmt.Errorf("the address: %w", err)
-	}
-	return to, nil
+	return lookUpAddress(c.Home, t.Address)
 }
 
 func (t testnetFundCmd) Run(ctx context.Context, a *app) error {
@@ -167,10 +145,7 @@ func (t testnetFundCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	return a.print(g, func(w io.Writer) {
-		fmt.Fprintf(w, "%s has %s more", g.Wallet, formatSOL(g.Lamports))
-		for _, symbol := range slices.Sorted(maps.Keys(g.Tokens)) {
-			fmt.Fprintf(w, ", %s %s", g.Tokens[symbol], symbol)
-		}
+		fmt.Fprintf(w, "%s has %s more%s", g.Wallet, formatSOL(g.Lamports), tokensText(g.Tokens))
 		if g.Item != nil {
 			fmt.Fprintf(w, ", and item %s\nNext: paradox wallet deposit --item %s", g.Item, g.Item)
 		}

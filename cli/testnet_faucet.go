@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"encoding/hex"
@@ -18,7 +19,6 @@ import (
 	"github.com/phantom-paradox/paradox/chain/explorer"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/addressbook"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
@@ -48,9 +48,10 @@ so it needs some SOL. To ask it:
 What was given is on disk before it is sent: a restart gives nothing twice. docs/testnet.md says more.`
 }
 
-func (t testnetFaucetCmd) Run(ctx context.Context, a *app) error {
-	if err := t.refuseMainnet(a); err != nil {
-		return err
+func (t testnetFaucetCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	// Mainnet is refused before any request. Opening the vault reports a bad file.
+	if f, err := readNetwork(c.NetworkFile()); err == nil && explorer.Mainnet(f.Cluster) {
+		return badInput("%s: cluster: %w", c.NetworkFile(), faucet.ErrMainnet)
 	}
 
 	limit := ctx
@@ -79,19 +80,6 @@ func (t testnetFaucetCmd) Run(ctx context.Context, a *app) error {
 	return errors.Join(t.serve(ctx, a, f), f.Close())
 }
 
-// refuseMainnet rejects mainnet before any request.
-func (t testnetFaucetCmd) refuseMainnet(a *app) error {
-	c, err := a.load()
-	if err != nil {
-		return err
-	}
-	f, err := readNetwork(c.NetworkFile())
-	if err == nil && explorer.Mainnet(f.Cluster) {
-		err = badInput("%s: cluster: %w", c.NetworkFile(), faucet.ErrMainnet)
-	}
-	return err
-}
-
 func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (*faucet.Faucet, error) {
 	if t.Every < time.Second {
 		return nil, badInput("--every %s: it must be at least 1s", t.Every)
@@ -109,11 +97,7 @@ func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (
 		}
 	}
 
-	state := t.State
-	if state == "" {
-		state = filepath.Join(at.config.Home, "faucet.json")
-	}
-
+	state := cmp.Or(t.State, filepath.Join(at.config.Home, "faucet.json"))
 	c := faucet.Config{Network: at.file, Key: solana.PrivateKey(key), RPC: at.pool, Lamports: lamports, Units: t.Units, Every: t.Every, PerIP: t.PerIP, State: state, Now: a.now}
 	if c.Proxies, err = forwarded.Parse(t.Proxies); err != nil {
 		return nil, badInput("--proxy-trusted: %w", err)
@@ -126,15 +110,10 @@ func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (
 }
 
 func (t testnetFaucetCmd) give(ctx context.Context, a *app, home string, f *faucet.Faucet) error {
-	book, err := addressbook.Read(home)
-	if err != nil {
-		return err
-	}
-
 	for _, text := range t.Wallets {
-		to, err := book.Key(text)
+		to, err := lookUpAddress(home, text)
 		if err != nil {
-			return fmt.Errorf("the address: %w", err)
+			return err
 		}
 		g, err := f.Give(ctx, to, "", "")
 		if err != nil {
@@ -152,11 +131,15 @@ func printGift(w io.Writer, g *faucet.Gift) {
 	if g.Again {
 		had = "had"
 	}
-	fmt.Fprintf(w, "%s %s %s more", g.Wallet, had, formatSOL(g.Lamports))
-	for _, symbol := range slices.Sorted(maps.Keys(g.Tokens)) {
-		fmt.Fprintf(w, ", %s %s", g.Tokens[symbol], symbol)
+	fmt.Fprintf(w, "%s %s %s more%s\n", g.Wallet, had, formatSOL(g.Lamports), tokensText(g.Tokens))
+}
+
+// tokensText returns amounts by symbol as the continuation of a list.
+func tokensText(tokens map[string]string) (text string) {
+	for _, symbol := range slices.Sorted(maps.Keys(tokens)) {
+		text += ", " + tokens[symbol] + " " + symbol
 	}
-	fmt.Fprintln(w)
+	return text
 }
 
 func (t testnetFaucetCmd) serve(ctx context.Context, a *app, f *faucet.Faucet) error {
@@ -173,11 +156,7 @@ func (t testnetFaucetCmd) serve(ctx context.Context, a *app, f *faucet.Faucet) e
 
 	err = a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "the faucet of %s gives at %s: %s", o.Network, view.Faucet, formatSOL(o.Lamports))
-		for _, symbol := range slices.Sorted(maps.Keys(o.Tokens)) {
-			fmt.Fprintf(w, ", %s %s", o.Tokens[symbol], symbol)
-		}
-
-		fmt.Fprintf(w, "; once in %s to a wallet\n", t.Every)
+		fmt.Fprintf(w, "%s; once in %s to a wallet\n", tokensText(o.Tokens), t.Every)
 		for _, s := range o.Skipped {
 			fmt.Fprintf(w, "not given: %s\n", s)
 		}

@@ -94,3 +94,16 @@ func (r contactsRemoveCmd) Run(a *app, c *config.Loaded) error {
 			r.Name)
 	})
 }
+
+// lookUpAddress returns the key that text is, or the key of the home's contact with that name.
+func lookUpAddress(home, text string) (intent.Key, error) {
+	book, err := addressbook.Read(home)
+	if err != nil {
+		return intent.Key{}, err
+	}
+	key, err := book.Key(text)
+	if err != nil {
+		return key, fmt.Errorf("the address: %w", err)
+	}
+	return key, nil
+}

@@ -14,7 +14,6 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/addressbook"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
@@ -51,15 +50,7 @@ func loadWallet(path string, ask keys.Passphrase) (ed25519.PrivateKey, error) {
 // address returns the named address, which can be a contact's, or that of the wallet's key.
 func (k keyFlags) address(ctx context.Context, a *app, c *config.Loaded, named string) (intent.Key, error) {
 	if named != "" {
-		book, err := addressbook.Read(c.Home)
-		if err != nil {
-			return intent.Key{}, err
-		}
-		key, err := book.Key(named)
-		if err != nil {
-			return key, fmt.Errorf("the address: %w", err)
-		}
-		return key, nil
+		return lookUpAddress(c.Home, named)
 	}
 
 	key, err := k.load(ctx, a, c)
