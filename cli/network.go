@@ -111,6 +111,10 @@ func printNetworkFile(w io.Writer, f *network.File) {
 		formatDelay(uint64(f.MaxAge.Session)))
 	p := f.Params
 	fmt.Fprintf(w, "batches    %d to %d intents, at most %d bytes, %d entries; %d items an issuer\n", p.MinIntents, p.MaxIntents, p.MaxBatchBytes, p.MaxWallets, p.MaxItems)
+	if p.Slice > 0 {
+		fmt.Fprintf(w, "window     %s; intents are confirmed in slices, at most one per %d ms\n",
+			time.Duration(p.MaxWait)*time.Millisecond, p.Slice)
+	}
 	fmt.Fprintf(w, "rounds     tick %d ms, longest wait %d ms, bundles held %d ms, view timeout %d to %d ms, takeover after %d ms, cut %d slots back\n\n",
 		p.Tick, p.MaxWait, p.BundleAge, p.ViewTimeout, p.ViewTimeoutMax, p.TakeoverDelay, p.CutMargin)
 

@@ -25,6 +25,8 @@ type networkCreateCmd struct {
 	Bootstrap []string `help:"Multiaddrs of first peers, each with /p2p/ID, or /dnsaddr/DOMAIN; founders' cards bring their own." placeholder:"MULTIADDR"`
 	RPC       []string `name:"rpc" help:"Solana RPC endpoints." placeholder:"URL"`
 
+	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 30s." placeholder:"TIME"`
+
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
 	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 30m." placeholder:"TIME"`
 
@@ -48,7 +50,7 @@ func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
 		WithdrawDelay: n.WithdrawDelay.duration(a, "--withdraw-delay", network.Version1Slot),
 		DropTime:      n.DropTime.duration(a, "--drop-time", network.Version1Slot),
 		Gap:           n.Gap, CutMargin: n.CutMargin, MinIntents: n.MinIntents, MaxIntents: n.MaxIntents, TickSeconds: n.Tick,
-		Now: a.now(), Note: a.note,
+		Window: n.Window, Now: a.now(), Note: a.note,
 	}
 	f, err := o.Draft()
 	if err != nil {

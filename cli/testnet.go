@@ -44,6 +44,8 @@ type testnetUpCmd struct {
 	Seed        uint64  `default:"1" help:"Seed from which the traffic is generated."`
 	IntentsFile string  `type:"path" help:"Intents of your own, one JSON object per line, instead of generated ones; docs/testnet.md has the format." placeholder:"FILE"`
 
+	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 5s." placeholder:"TIME"`
+
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
 	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 1m." placeholder:"TIME"`
 
@@ -64,7 +66,7 @@ func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
 
 	sum, err := testnet.Up(ctx, testnet.Options{
 		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator, Members: members, Observers: t.Observers, Intents: t.Intents, Rate: t.Rate, Seed: t.Seed,
-		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait,
+		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window,
 		WithdrawDelay: t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
 		DropTime:      t.DropTime.duration(a, "--drop-time", testnetSlot),
 

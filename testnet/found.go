@@ -155,6 +155,7 @@ func makeNetwork(home string, s *settings, members []network.Member, wallets map
 		}
 	}
 
+	setWindow(f, s.window)
 	if s.delay > 0 {
 		f.WithdrawDelay = s.delay
 	}

@@ -7,6 +7,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"time"
 
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/intent"
@@ -41,6 +42,9 @@ type settings struct {
 	Nodes   []nodeRecord `json:"nodes"`
 
 	delay, drop uint64 // of a network that is being founded; 0: the usual
+
+	// window is that of a network that is being founded, or 0.
+	window time.Duration
 }
 
 // gap is the gap that the network needs at the chain's pace.

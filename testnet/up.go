@@ -45,6 +45,10 @@ type Options struct {
 	WithdrawDelay time.Duration // whole seconds, of a new network; 0: network.LocalWithdrawDelay
 	DropTime      time.Duration // whole seconds, of a new network; 0: network.LocalDropTime
 
+	// Window makes a new network confirm intents at once, and settle their net after this time. The
+	// default delays grow to five windows. With 0, a new network has no window.
+	Window time.Duration
+
 	Once bool // end when all intents have
 	Wait time.Duration
 
@@ -124,7 +128,7 @@ func (o *Options) Validate() error {
 		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)),
 			"give the number of intents per second; 0 is as fast as it goes"}
 	}
-	return o.checkIntents()
+	return cmp.Or(o.checkWindow(), o.checkIntents())
 }
 
 // checkIntents reads the intents file as a run would, so that mistakes are reported before a network is founded.
@@ -285,6 +289,9 @@ func (r *running) plan(ctx context.Context) (err error) {
 		if p := r.o.Pace; p != "" && p != s.Pace {
 			return &OptionError{"--pace", fmt.Sprintf("%s, but this testnet was founded for %s", p, s.Pace), "leave the flag out, or take another --home"}
 		}
+		if err := r.checkFoundedWindow(); err != nil {
+			return err
+		}
 		if members != 0 && members != s.members() {
 			return &OptionError{"--members", fmt.Sprintf("%d, but this testnet was founded with %d", members, s.members()), "leave the flag out, or take another --home"}
 		}
@@ -313,6 +320,7 @@ func (r *running) plan(ctx context.Context) (err error) {
 	}
 	r.settings.Pace = cmp.Or(r.o.Pace, chain.pace())
 	r.settings.delay, r.settings.drop = uint64(r.o.WithdrawDelay/time.Second), uint64(r.o.DropTime/time.Second)
+	r.settings.window = r.o.Window
 	return nil
 }
 

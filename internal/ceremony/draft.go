@@ -40,6 +40,10 @@ type Options struct {
 	MinIntents, MaxIntents  int
 	TickSeconds             int64
 
+	// Window is how long a height collects confirmed intents before it is settled. It sets the tick
+	// too, unless TickSeconds does.
+	Window time.Duration
+
 	// Now is the time of the founding, and Note receives remarks for people.
 	Now  time.Time
 	Note func(format string, args ...any)
@@ -61,6 +65,10 @@ func (o *Options) Draft() (*network.File, error) {
 	if err := cmp.Or(o.applyKeys(f), o.applyLists(f)); err != nil {
 		return nil, err
 	}
+	if o.Window != 0 && o.Window < max(network.MinWindow*time.Millisecond, time.Duration(o.TickSeconds)*time.Second) {
+		return nil, fmt.Errorf("--window is %s; it must be at least 1s, and at least --tick", o.Window)
+	}
+
 	o.applyNumbers(f)
 	return f, f.ValidateDraft()
 }
@@ -162,10 +170,28 @@ func (o *Options) applyNumbers(f *network.File) {
 	if o.DropTime > 0 {
 		f.DropTime = uint64(o.DropTime / time.Second)
 	}
+	if o.Window != 0 {
+		p.SetWindow(o.Window, len(f.Members))
+	}
+	fitSlice(f)
+
 	if o.TickSeconds > 0 {
 		p.Tick = o.TickSeconds * 1000
+	}
+	if o.TickSeconds > 0 && p.Slice == 0 {
 		p.MaxWait = max(p.MaxWait, p.Tick)
 	}
+}
+
+// fitSlice slows the slices of a network with a window to the pace that its members can verify.
+func fitSlice(f *network.File) {
+	if f.Params.Slice == 0 {
+		return
+	}
+
+	var proposed network.Params
+	proposed.SetWindow(0, len(f.Members))
+	f.Params.Slice = max(f.Params.Slice, proposed.Slice)
 }
 
 // measureFor is how long the cluster is watched. It covers some slots and some finalisations.
@@ -195,7 +221,8 @@ func (o *Options) Measure(ctx context.Context, f *network.File) (*inspect.Pace, 
 	if err := inspect.CheckMints(ctx, pool, f.Mints); err != nil {
 		return nil, usererr.Input.Wrap(err)
 	}
-	if named && o.TickSeconds > 0 {
+	hasTick := o.TickSeconds > 0 || f.Params.Slice > 0 // A window's tick does not depend on the cluster.
+	if named && hasTick {
 		return nil, nil
 	}
 
@@ -205,7 +232,7 @@ func (o *Options) Measure(ctx context.Context, f *network.File) (*inspect.Pace, 
 	}
 
 	f.Gap, f.Params.CutMargin = cmp.Or(o.Gap, p.Gap()), cmp.Or(o.CutMargin, p.CutMargin())
-	if o.TickSeconds == 0 {
+	if !hasTick {
 		f.Params.Tick = min(p.Tick().Milliseconds(), f.Params.MaxWait)
 	}
 	return &p, nil

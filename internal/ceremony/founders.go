@@ -83,6 +83,8 @@ func AddCards(path string, cards []string) (*network.File, error) {
 	if err != nil {
 		return nil, err
 	}
+
+	fitSlice(f)
 	return f, write(path, f.DraftJSON(DraftNotice))
 }
 

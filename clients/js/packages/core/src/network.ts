@@ -37,6 +37,8 @@ const paramBounds = {
 export type NetworkParams = { readonly [P in keyof typeof paramBounds]: number } & {
   /** The part of the fees that goes to those who land settlements, in hundredths of a percent. Absent where it is 0. */
   readonly settler_bps?: number;
+  /** The least time between two slices. With it, intents are confirmed at once and `max_wait_ms` is the window. Absent where it is 0. */
+  readonly slice_ms?: number;
 };
 
 /** A network file: whom to believe. Integers that fit are numbers. */
@@ -183,6 +185,7 @@ function readFile(s: Section): NetworkFile {
     bootstrap: readAddresses(s, 'bootstrap', /^\/[\x21-\x7e]*\/p2p\/[\x21-\x7e]*$/),
     rpc: readAddresses(s, 'rpc', /^https?:\/\/[\x21-\x7e]*$/),
   };
+  checkWindow(file);
   if (s.has('signatures')) {
     const fault = foundingFault(file, networkHash(file), readSignatures(s.list('signatures', 0, maxMembers)));
     if (fault !== undefined) {
@@ -296,6 +299,7 @@ function readMints(list: readonly JsonValue[]): Mint[] {
 function readParams(s: Section): NetworkParams {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)])) as NetworkParams;
   const settlers = s.has('settler_bps') ? s.integer('settler_bps', 0, 10_000) : 0;
+  const slice = s.has('slice_ms') ? s.integer('slice_ms', 0, params.max_wait_ms) : 0;
   s.end();
   const atLeast = [['max_intents', 'min_intents'], ['max_wait_ms', 'tick_ms'], ['view_timeout_max_ms', 'view_timeout_ms']] as const;
   for (const [larger, smaller] of atLeast) {
@@ -303,7 +307,21 @@ function readParams(s: Section): NetworkParams {
       throw invalid(s.name(larger), `is ${params[larger]}`, `set it to at least ${smaller}, ${params[smaller]}`);
     }
   }
-  return settlers > 0 ? { ...params, settler_bps: settlers } : params;
+  return { ...params, ...(settlers > 0 && { settler_bps: settlers }), ...(slice > 0 && { slice_ms: slice }) };
+}
+
+/** Checks the bounds of a window. A confirmation counts for two windows, and the vault's delays must outlast it. */
+function checkWindow({ params, withdrawDelay, dropTime, maxAge }: NetworkFile): void {
+  if (params.slice_ms === undefined) {
+    return;
+  }
+  const longest = 200 * Math.min(withdrawDelay, dropTime, ...Object.values(maxAge));
+  if (params.max_wait_ms < 1000 || params.max_wait_ms > longest) {
+    throw invalid('params.max_wait_ms', `is ${params.max_wait_ms}`, `set the window to 1000 to ${longest}`);
+  }
+  if (params.slice_ms < 100) {
+    throw invalid('params.slice_ms', `is ${params.slice_ms}`, 'set it to at least 100');
+  }
 }
 
 function readAddresses(s: Section, member: string, pattern: RegExp): string[] {
