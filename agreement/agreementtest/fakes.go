@@ -54,9 +54,16 @@ type Header struct {
 	Empty    bool   // without intents
 	Withheld bool   // its blocks cannot be fetched
 	Change   bool   // it changes the members
+
+	// Previous is the digest of the slice before, and Last is set in a height's last slice.
+	Previous intent.Hash
+	Last     bool
 }
 
 const headerSize = 4 + 8 + 4 + 4 + 32 + 8 + 8 + 8 + 8 + 1
+
+// sliceSize is what follows in the body of a slice, or of a header after slices.
+const sliceSize = 4 + 32
 
 // Body is the header's only encoding.
 func (h *Header) Body() []byte {
@@ -71,17 +78,20 @@ func (h *Header) Body() []byte {
 	}
 
 	flags := byte(0)
-	for i, f := range []bool{h.Wrong, h.Empty, h.Withheld, h.Change} {
+	for i, f := range []bool{h.Wrong, h.Empty, h.Withheld, h.Change, h.Last} {
 		if f {
 			flags |= 1 << i
 		}
 	}
-	return append(b, flags)
+	if b = append(b, flags); h.Instance.Slice == 0 && h.Previous == (intent.Hash{}) {
+		return b
+	}
+	return append(binary.LittleEndian.AppendUint32(b, h.Instance.Slice), h.Previous[:]...)
 }
 
 // ParseHeader reads a body.
 func ParseHeader(b []byte) (*Header, error) {
-	if len(b) != headerSize || b[headerSize-1] > 15 {
+	if len(b) != headerSize && len(b) != headerSize+sliceSize || b[headerSize-1] > 31 {
 		return nil, errors.New("not a header of the tests")
 	}
 	h := &Header{}
@@ -97,6 +107,10 @@ func ParseHeader(b []byte) (*Header, error) {
 	h.Cut = binary.LittleEndian.Uint64(b[76:])
 	flags := b[84]
 	h.Wrong, h.Empty, h.Withheld, h.Change = flags&1 != 0, flags&2 != 0, flags&4 != 0, flags&8 != 0
+
+	if h.Last = flags&16 != 0; len(b) > headerSize {
+		h.Instance.Slice, h.Previous = binary.LittleEndian.Uint32(b[headerSize:]), intent.Hash(b[headerSize+4:])
+	}
 	return h, nil
 }
 

@@ -76,6 +76,7 @@ type Scenario struct {
 	Withdraws   time.Duration   // a withdrawal that moves the generation so often; zero: none
 	Changes     float64         // chance that a header changes the members, before the network heals
 	Requests    float64         // chance that a height opens with a withdrawal request
+	Window      bool            // heights are decided in slices
 
 	Mutation mutation.Set
 }

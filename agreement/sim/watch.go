@@ -139,10 +139,12 @@ func (c *watch) commit(n *node, m *agreement.Message) {
 	if !c.possible(m.Instance, c.commits[k]) {
 		return
 	}
+
 	if other, ok := c.certain[m.Instance]; ok && other != m.Digest {
 		c.w.fail("two headers of %+v can form certificates", m.Instance)
 	}
 	c.certain[m.Instance] = m.Digest
+	c.keepsConfirmed(m.Instance)
 }
 
 // decides is called when an honest member decides.

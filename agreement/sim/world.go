@@ -24,6 +24,7 @@ type Result struct {
 	Evidence  int // contradictions that honest members saw
 	Decisions int
 	Discarded int // headers that a member decided, then void because the generation moved
+	Slices    int // confirmed, summed over the members
 	Restarts  int
 	Epochs    uint32        // changes of the members
 	Recovery  time.Duration // virtual, from the heal to the goal

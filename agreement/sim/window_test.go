@@ -1,0 +1,63 @@
+package sim_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/agreement/internal/mutation"
+	"github.com/phantom-paradox/paradox/agreement/sim"
+)
+
+// windowScenarios returns every trick by as many members as possible, in calm and in foul weather, and
+// seeds with random faults.
+func windowScenarios(n int) (out []sim.Scenario) {
+	for trick := sim.Mute; trick <= sim.Select; trick <<= 1 {
+		out = append(out, sim.TrickScenario(0, n, trick), sim.TrickScenario(1, n, trick))
+	}
+	for i := range uint64(share(n) / 2) {
+		out = append(out, sim.Generate(i, n), sim.TrickScenario(i, n, sim.AllButMute()))
+	}
+
+	for i := range out {
+		out[i].Window = true
+	}
+	return out
+}
+
+func TestEveryHeaderTakesTheConfirmedSlices(t *testing.T) {
+	for _, n := range []int{4, 7} {
+		t.Run(fmt.Sprint("n=", n), func(t *testing.T) {
+			t.Parallel()
+			slices := 0
+			for _, s := range windowScenarios(n) {
+				r := sim.Run(s)
+				if r.Err != nil {
+					t.Errorf("seed %d, %v: %v", s.Seed, s.Tricks, r.Err)
+				}
+				slices += r.Slices
+			}
+
+			if slices == 0 {
+				t.Error("got no confirmed slice, want some")
+			}
+		})
+	}
+}
+
+func TestTheSimulatorFindsBrokenRulesOfSlices(t *testing.T) {
+	for name, rule := range map[string]mutation.Bug{
+		"HeaderWithoutSlices": mutation.HeaderWithoutSlices, "NoSliceFetch": mutation.NoSliceFetch,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			for _, s := range windowScenarios(4) {
+				s.Mutation = mutation.Break(rule)
+				if r := sim.Run(s); r.Err != nil {
+					t.Logf("found with seed %d: %v", s.Seed, r.Err)
+					return
+				}
+			}
+			t.Error("got no broken promise, want one")
+		})
+	}
+}
