@@ -174,7 +174,7 @@ func reported() []shape {
 		{"a block that was lost (solana-labs/solana 22840)", readTransactions, fails(-32009, "Slot 7 was skipped, or missing in long-term storage")},
 		{"a block that is not there yet (solana-labs/solana 11963)", readTransactions, fails(-32004, "Block not available for slot 7")},
 		{"a slot that is not reached (jet-lab/jet-v2 814)", readAccounts, fails(-32016, "Minimum context slot has not been reached")},
-		{"a limit within an answer", "", fails(429, "Too many requests for a specific RPC call")},
+		{rateLimited, "", fails(429, "Too many requests for a specific RPC call")},
 		{"a method that is not sold", readTransactions, fails(-32601, "Method not found")},
 
 		{"no called instructions", readTransactions, change(func(r object) any {
@@ -276,6 +276,17 @@ func (s *shape) faults() rpctest.Faults {
 	}}
 }
 
+// rateLimited is the name of the shape that makes a pool pause, for twice as long each time.
+const rateLimited = "a limit within an answer"
+
+// meetings returns how many polls are to meet the shape: the usual number, or one of a rate limit.
+func (s *shape) meetings(usual int) int {
+	if s.name == rateLimited {
+		return 1
+	}
+	return usual
+}
+
 // pooled are sources as a node has them: the endpoints of one pool.
 func (w *world) pooled(ps ...*rpctest.Proxy) (out []chain.Source) {
 	w.t.Helper()
@@ -327,7 +338,7 @@ func answersAreNotBelieved(t *testing.T, list []shape) {
 				w.seen(full, number)
 			}
 
-			polls := p.Calls(readAccounts) + 7
+			polls := p.Calls(readAccounts) + s.meetings(7)
 			w.poll(s.name+" is met again and again", func() bool { return p.Calls(readAccounts) >= polls })
 			w.believesNoLie(s.name, x, full)
 			p.Set(rpctest.Faults{})
@@ -390,7 +401,7 @@ func TestOneOfTwoAnswersAnything(t *testing.T) {
 		w.more(number)
 		number++
 		w.seen(full, number)
-		polls := bad.Calls(readAccounts) + 3
+		polls := bad.Calls(readAccounts) + s.meetings(3)
 		w.poll(s.name+" is met again and again", func() bool { return bad.Calls(readAccounts) >= polls })
 		w.believesNoLie(s.name, x, full)
 

@@ -41,11 +41,13 @@ func questionsOfHistory() []question {
 		list, get = "getSignaturesForAddress", "getTransaction"
 		bytes1    = `{"encoding":"base64","maxSupportedTransactionVersion":1}`
 	)
+
 	return []question{
 		{"list", list, `[$payee]`, "*.signature *.err *.confirmationStatus ~*.slot ~*.blockTime *.memo"},
 		{"list one", list, `[$payee,{"limit":1}]`, "*.signature"},
 		{"list none", list, `[$payee,{"limit":0}]`, "*.signature"},
 		{"list too many", list, `[$payee,{"limit":1001}]`, "*.signature"},
+
 		{"list before", list, `[$payee,{"before":$failed}]`, "*.signature"},
 		{"list until", list, `[$payee,{"until":$legacy}]`, "*.signature"},
 		{"list between", list, `[$payee,{"before":$failed,"until":$legacy}]`, "*.signature"},
@@ -57,6 +59,7 @@ func questionsOfHistory() []question {
 		{"list until no signature", list, `[$payee,{"until":"x"}]`, "*.signature"},
 		{"list at processed", list, `[$payee,{"commitment":"processed"}]`, "*.signature"},
 		{"list of nobody", list, `[$nobody]`, "*.signature"},
+
 		{"get", get, `[$legacy,` + bytes1 + `]`, "version meta.err meta.fee ~slot ~blockTime transaction.1"},
 		{"get version 1", get, `[$version1,` + bytes1 + `]`, "version meta.err meta.fee"},
 		{"get version 1 without asking for it", get, `[$version1,{"encoding":"base64"}]`, "version"},
@@ -66,6 +69,7 @@ func questionsOfHistory() []question {
 		{"get an unknown one", get, `[$unknown,` + bytes1 + `]`, "~"},
 		{"get no signature", get, `["x"]`, "~"},
 		{"get at processed", get, `[$legacy,{"commitment":"processed"}]`, "~"},
+
 		{"statuses", "getSignatureStatuses", `[[$legacy,$failed,$unknown],{"searchTransactionHistory":true}]`,
 			"~value.* value.*.err value.*.confirmationStatus value.*.confirmations"},
 		{"too many statuses", "getSignatureStatuses", `[[` + strings.Repeat("$legacy,", 256) + `$legacy]]`, "~"},
@@ -79,6 +83,7 @@ func questionsOfState() []question {
 		send, simulate, b64 = "sendTransaction", "simulateTransaction", `{"encoding":"base64"}`
 		future              = `{"encoding":"base64","minContextSlot":1000000000}`
 	)
+
 	return []question{
 		{"no such method", "getNothing", `[]`, "~"},
 		{"account", "getAccountInfo", `[$payee,` + b64 + `]`, "value.lamports value.owner value.data value.space"},
@@ -88,6 +93,7 @@ func questionsOfState() []question {
 		{"accounts", "getMultipleAccounts", `[[$payee,$nobody],` + b64 + `]`, "~value.* value.0.lamports"},
 		{"accounts of the future", "getMultipleAccounts", `[[$payee],` + future + `]`, "~"},
 		{"too many accounts", "getMultipleAccounts", `[[` + strings.Repeat("$payee,", 100) + `$payee]]`, "~"},
+
 		{"balance", "getBalance", `[$payee]`, "value"},
 		{"no balance", "getBalance", `[$nobody]`, "value"},
 		{"tokens of no account", "getTokenAccountBalance", `[$nobody]`, "~"},
@@ -97,6 +103,7 @@ func questionsOfState() []question {
 		{"fee", "getFeeForMessage", `[$message,{"commitment":"confirmed"}]`, "value"},
 		{"prices", "getRecentPrioritizationFees", `[[$payee]]`, "~"},
 		{"too many prices", "getRecentPrioritizationFees", `[[` + strings.Repeat("$payee,", 128) + `$payee]]`, "~"},
+
 		{"send no transaction", send, `["AAAA",` + b64 + `]`, "~"},
 		{"send with a wrong signature", send, `[$forged,` + b64 + `]`, "~"},
 		{"send with an unknown blockhash", send, `[$stale,` + b64 + `]`, "~"},
@@ -104,6 +111,7 @@ func questionsOfState() []question {
 		{"send what fails", send, `[$overdrawn,{"encoding":"base64","preflightCommitment":"processed"}]`, "~"},
 		{"send without funds for the fee", send, `[$unfunded,{"encoding":"base64","preflightCommitment":"processed"}]`, "~"},
 		{"send again", send, `[$landed,{"encoding":"base64","preflightCommitment":"processed"}]`, "~"},
+
 		{"simulate what fails", simulate, `[$overdrawn,{"encoding":"base64","commitment":"processed"}]`, "value.err"},
 		{"simulate with an unknown blockhash", simulate, `[$stale,` + b64 + `]`, "value.err"},
 		{"simulate with a new blockhash", simulate, `[$stale,{"encoding":"base64","replaceRecentBlockhash":true}]`,

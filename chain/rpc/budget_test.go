@@ -88,6 +88,7 @@ func TestADeploymentsSendsAllGoOut(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c, p := loneCaller(), &provider{calls: 10, window: 10 * time.Second}
 		began := time.Now()
+
 		for range 10 {
 			var senders sync.WaitGroup
 			for range 16 {
@@ -99,6 +100,7 @@ func TestADeploymentsSendsAllGoOut(t *testing.T) {
 			}
 			senders.Wait()
 		}
+
 		if took := time.Since(began); took > 4*time.Minute {
 			t.Errorf("160 sends at one a second: got %s on the simulated clock, want at most 4m", took)
 		}
