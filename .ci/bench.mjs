@@ -76,14 +76,12 @@ async function idle (home) {
   return { share: (await processorSeconds(home) - before) / idleSeconds }
 }
 
-// fund founds four members, funds the wallets, and settles a height with them. Commit 5306189 needs both
-// precautions: its launcher leaves chain.reads at 50, and it stalls on too many events in one height.
+// fund founds four members and funds the wallets. It raises chain.reads itself, which the launcher of
+// commit 5306189 does not.
 async function fund (home) {
   await whileUp(home, ['--observers', 0], () => {})
   for (const node of nodesOf(home)) appendFileSync(join(home, 'nodes', node.name, 'config.toml'), '\n[chain]\nreads = 10000\n')
-  await whileUp(home, [], async () => {
-    for (const part of [wallets / 2, wallets]) await load(home, { wallets: part, rate: 1, duration: '1s', list: 1 })
-  })
+  await whileUp(home, [], () => load(home, { wallets, rate: 1, duration: '1s', list: 1 }))
 }
 
 // committee runs 21 members at the pace of Solana, with ten payments a second.

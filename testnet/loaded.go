@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -34,8 +35,13 @@ func GossipPublisher(ctx context.Context, f *network.File) (publish func(context
 	return g.Publish, g.Close, nil
 }
 
-// balanceWait bounds how long the members may take to see the wallets' deposits after the last.
-const balanceWait = 5 * time.Minute
+const (
+	// balanceWait bounds how long the members may take to see a deposit, or to settle a height after it.
+	balanceWait = 5 * time.Minute
+	// stageWallets is how many wallets are funded between two heights. A height has to apply all events
+	// since the last one within a view, and the measured ones should not have that work.
+	stageWallets = 5_000
+)
 
 // PrepareLoad gives wallets a balance in the vault of a running testnet, and waits until all members
 // see it. The same testnet has the same wallets each time.
@@ -59,11 +65,54 @@ func PrepareLoad(ctx context.Context, home string, wallets int) (*LoadTarget, er
 		t.Wallets, owners, b.wallets[keyOf(key)] = append(t.Wallets, key), append(owners, keyOf(key)), key
 	}
 
-	last, err := b.topUp(ctx, f.Mints[0].Mint, owners)
-	if err != nil || last == nil {
-		return t, err
+	for stage := range slices.Chunk(owners, stageWallets) {
+		last, err := b.topUp(ctx, f.Mints[0].Mint, stage)
+		if err == nil && last != nil {
+			err = t.awaitDeposit(ctx, *last)
+		}
+		if err == nil && last != nil {
+			err = t.settleHeight(ctx, b.wallets[*last])
+		}
+		if err != nil {
+			return nil, err
+		}
 	}
-	return t, t.awaitDeposit(ctx, *last)
+	return t, nil
+}
+
+// settleHeight causes a height with a wallet's cancel of nothing, and waits until it has settled.
+func (t *LoadTarget) settleHeight(ctx context.Context, key ed25519.PrivateKey) error {
+	ctx, cancel := context.WithTimeout(ctx, balanceWait)
+	defer cancel()
+	c, err := client.New(t.Members[0])
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+
+	owner, now := keyOf(key), time.Now().Unix()
+	nonce, err := c.Nonce(ctx, owner, owner)
+	if err != nil {
+		return fmt.Errorf("asking for the nonce of %s: %w", owner, err)
+	}
+	signed, err := intent.Sign(key, t.Network.Intents(), intent.Intent{
+		Kind: intent.Cancel, From: owner, Nonce: nonce.Next, Created: now, Expires: now + t.Network.MaxAge.Default,
+	})
+	if err != nil {
+		return err
+	}
+
+	id, err := signed.ID(t.Network.Intents())
+	if err == nil {
+		_, err = c.Submit(ctx, []*intent.Signed{signed})
+	}
+	if err == nil {
+		_, err = c.Await(ctx, id, client.Settled)
+	}
+	if err != nil {
+		return fmt.Errorf("settling a height with the deposits: %w", err)
+	}
+	return nil
 }
 
 // topUp opens the owners' entries, and deposits into those that hold less than half of the opening
