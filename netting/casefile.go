@@ -128,8 +128,12 @@ func (p *caseParser) list(element func() error) func() error {
 
 // string reads a string. The result is valid until the next value is read.
 func (p *caseParser) string() ([]byte, error) {
-	if p.in.Peek() != userfile.Number {
-		return p.in.String()
+	text, err := p.in.String()
+	if err == nil {
+		return text, nil
+	}
+	if e, ok := errors.AsType[*userfile.Error](err); !ok || e.Have != userfile.Number {
+		return nil, err
 	}
 
 	number, err := p.in.Word()

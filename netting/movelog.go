@@ -10,6 +10,7 @@ type moveLog struct {
 	chunk   []byte
 	numbers map[string]uint64 // numbers has the index of each shared name.
 	names   []string
+	latest  [6]uint64 // latest has the index of the latest shared name in each field, which often repeats.
 }
 
 const (
@@ -48,8 +49,8 @@ func (l *moveLog) add(m *packedMove) {
 	}
 
 	l.addInline(m.id)
-	for _, name := range m.names {
-		l.addName(name)
+	for i, name := range m.names {
+		l.addName(name, &l.latest[i])
 	}
 	if l.count++; len(l.chunk) >= logChunk {
 		l.full, l.chunk = append(l.full, string(l.chunk)), l.chunk[:0]
@@ -62,13 +63,16 @@ func (l *moveLog) addInline(text []byte) {
 }
 
 // addName appends a name as an odd number if it is shared, and inline otherwise.
-func (l *moveLog) addName(name []byte) {
+func (l *moveLog) addName(name []byte, latest *uint64) {
 	if len(name) == 0 {
 		l.addInline(nil)
 		return
 	}
 
-	n, ok := l.numbers[string(name)]
+	n, ok := *latest, len(l.names) > 0 && l.names[*latest] == string(name)
+	if !ok {
+		n, ok = l.numbers[string(name)]
+	}
 	if !ok && len(l.names) == maxSharedNames {
 		l.addInline(name)
 		return
@@ -81,7 +85,7 @@ func (l *moveLog) addName(name []byte) {
 		n, l.names = uint64(len(l.names)), append(l.names, string(name))
 		l.numbers[l.names[n]] = n
 	}
-	l.chunk = binary.AppendUvarint(l.chunk, n<<1|1)
+	l.chunk, *latest = binary.AppendUvarint(l.chunk, n<<1|1), n
 }
 
 // unpack returns the moves, or nil if there are none.
@@ -92,10 +96,15 @@ func (l *moveLog) unpack() []Move {
 
 	var rest string
 	number := func() uint64 {
+		if first := rest[0]; first < 0x80 {
+			rest = rest[1:]
+			return uint64(first)
+		}
 		n, size := binary.Uvarint([]byte(rest[:min(len(rest), binary.MaxVarintLen64)]))
 		rest = rest[size:]
 		return n
 	}
+
 	text := func() (s string) {
 		n := number()
 		if n&1 == 1 {

@@ -1,25 +1,44 @@
 package netting
 
 import (
+	"bufio"
 	"encoding/json"
+	"io"
 	"unicode/utf8"
 )
 
 // JSON is the outcome as `paradox netting run` prints it: one line, without explanations.
-func (o *Outcome) JSON() []byte { return o.appendJSON(nil, false) }
+func (o *Outcome) JSON() []byte { return o.appendJSON(nil, false, nil) }
 
 // ExplainedJSON is the outcome with a "why" in every rejection that has one.
-func (o *Outcome) ExplainedJSON() []byte { return o.appendJSON(nil, true) }
+func (o *Outcome) ExplainedJSON() []byte { return o.appendJSON(nil, true, nil) }
 
-func (o *Outcome) appendJSON(b []byte, explain bool) []byte {
+// WriteJSON writes ExplainedJSON and a newline, without holding all of the text in memory.
+func (o *Outcome) WriteJSON(w io.Writer) error {
+	out := bufio.NewWriterSize(w, 64<<10)
+	rest := o.appendJSON(nil, true, out)
+	_, _ = out.Write(append(rest, '\n')) // out keeps the first error.
+	return out.Flush()
+}
+
+// appendJSON appends the outcome. If out is not nil, all but the end of the text goes there instead.
+func (o *Outcome) appendJSON(b []byte, explain bool, out *bufio.Writer) []byte {
+	next := func(b []byte, i int) []byte {
+		if out != nil {
+			_, _ = out.Write(b) // out keeps the first error.
+			b = b[:0]
+		}
+		return comma(b, i)
+	}
+
 	b = append(b, `{"accepted":[`...)
 	for i, id := range o.Accepted {
-		b = appendString(comma(b, i), id)
+		b = appendString(next(b, i), id)
 	}
 	b = append(b, `],"rejected":[`...)
 	for i := range o.Rejected {
 		r := &o.Rejected[i]
-		b = appendString(append(comma(b, i), `{"id":`...), r.ID)
+		b = appendString(append(next(b, i), `{"id":`...), r.ID)
 		b = appendString(append(b, `,"reason":`...), r.Reason.String())
 		if explain && r.Explanation != nil {
 			b = appendString(append(b, `,"why":`...), r.Explanation.Text(r.Reason))
@@ -30,13 +49,13 @@ func (o *Outcome) appendJSON(b []byte, explain bool) []byte {
 	b = append(b, `],"deltas":[`...)
 	for i := range o.Deltas {
 		d := &o.Deltas[i]
-		b = appendString(append(comma(b, i), `{"wallet":`...), d.Wallet)
+		b = appendString(append(next(b, i), `{"wallet":`...), d.Wallet)
 		b = appendString(append(b, `,"asset":`...), d.Asset)
 		b = append(d.Amount.Append(append(b, `,"delta":"`...)), `"}`...)
 	}
 	b = append(b, `],"owners":[`...)
 	for i, w := range o.Owners {
-		b = appendString(append(comma(b, i), `{"item":`...), w.Item)
+		b = appendString(append(next(b, i), `{"item":`...), w.Item)
 		b = append(appendString(append(b, `,"owner":`...), w.Owner), '}')
 	}
 	b = appendVolumes(append(b, `],"gross":[`...), o.Gross)

@@ -66,8 +66,10 @@ var errNotAmount = errors.New("is not a number such as 1200 or 12.50")
 
 // amount reads the amount in a line of the table.
 func (t *Table) amount(cell string, line int) (Amount, error) {
-	if n, err := strconv.ParseUint(cell, 10, 64); err == nil {
-		return Amount{Digits: n}, nil
+	if !strings.ContainsAny(cell, ".,") { // A failed attempt allocates.
+		if n, err := strconv.ParseUint(cell, 10, 64); err == nil {
+			return Amount{Digits: n}, nil
+		}
 	}
 	number, unit, err := cutUnit(cell)
 	if err != nil {
@@ -100,6 +102,10 @@ func (t *Table) amount(cell string, line int) (Amount, error) {
 
 // cutUnit separates a number from the currency before or behind it.
 func cutUnit(cell string) (number, unit string, err error) {
+	if cell != "" && isDigit(cell[0]) && isDigit(cell[len(cell)-1]) {
+		return cell, "", nil
+	}
+
 	cell = strings.TrimPrefix(width.Fold.String(cell), "+")
 	isNumber := func(r rune) bool { return '0' <= r && r <= '9' }
 	from, to := strings.IndexFunc(cell, isNumber), strings.LastIndexFunc(cell, isNumber)+1

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 )
 
@@ -31,7 +32,7 @@ func newRowReader(r io.Reader, separator byte) *rowReader {
 	lines := bufio.NewScanner(r)
 	lines.Buffer(make([]byte, MaxRow), MaxRow)
 	lines.Split(func(b []byte, atEOF bool) (int, []byte, error) {
-		end := bytes.IndexAny(b, "\r\n")
+		end := slices.IndexFunc(b, func(c byte) bool { return c == '\n' || c == '\r' })
 		switch {
 		case end < 0 && atEOF && len(b) > 0:
 			return len(b), b, nil
@@ -77,7 +78,9 @@ func (r *rowReader) next() ([]string, error) {
 	isPadding := func(c rune) bool { return c != rune(r.separator) && IsBlank(c) }
 	for size, more := len(rest), true; more; {
 		var cell string
-		rest = strings.TrimLeftFunc(rest, isPadding)
+		if rest != "" && !isAlphanumeric(rest[0]) {
+			rest = strings.TrimLeftFunc(rest, isPadding)
+		}
 		if !strings.HasPrefix(rest, `"`) && !strings.HasPrefix(rest, `="`) { // The second keeps text a text in Excel.
 			cell, rest, more = strings.Cut(rest, string(r.separator))
 			r.cells = append(r.cells, Trim(cell))

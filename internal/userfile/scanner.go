@@ -113,6 +113,17 @@ func (s *Scanner) Errorf(format string, args ...any) error {
 
 // next skips blanks, marks the place and returns the next byte, or 0 at the end.
 func (s *Scanner) next() byte {
+	if s.pos < len(s.buf) && len(s.path) > 0 {
+		if c := s.buf[s.pos]; c > ' ' && c < utf8.RuneSelf {
+			s.mark()
+			return c
+		}
+	}
+	return s.skipBlanks()
+}
+
+// skipBlanks is the general case of next.
+func (s *Scanner) skipBlanks() byte {
 	for {
 		if s.pos == len(s.buf) && len(s.ahead(1)) == 0 {
 			s.mark()
@@ -267,7 +278,7 @@ func (s *Scanner) Object(member func(name []byte) error) error {
 	base, first := len(s.names), len(s.ends)
 	var many map[string]bool
 	err := s.sequence('}', func(int) error {
-		if s.Peek() != String {
+		if s.next() != '"' && s.Peek() != String {
 			return s.unexpected("a name in double quotes")
 		}
 		name, err := s.String()

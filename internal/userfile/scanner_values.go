@@ -21,6 +21,14 @@ func (s *Scanner) atTypographicQuote() bool {
 
 // String reads a string. The result is valid until the next call of the scanner.
 func (s *Scanner) String() ([]byte, error) {
+	if s.next() == '"' {
+		b := s.buf[s.pos+1:]
+		if n := plainPrefix(b); n < len(b) && b[n] == '"' && n <= s.limits.String {
+			s.pos += n + 2
+			return b[:n], nil
+		}
+	}
+
 	if s.Peek() != String {
 		return nil, s.Want(string(String))
 	}
@@ -28,10 +36,8 @@ func (s *Scanner) String() ([]byte, error) {
 	s.pos, s.origin, s.text = s.pos+size, s.origin+size-1, s.text[:0]
 
 	for {
-		b, plain := s.ahead(1), 0
-		for plain < len(b) && b[plain] >= ' ' && b[plain] < utf8.RuneSelf && b[plain] != '"' && b[plain] != '\\' {
-			plain++
-		}
+		b := s.ahead(1)
+		plain := plainPrefix(b)
 		s.text, s.pos = append(s.text, b[:plain]...), s.pos+plain
 
 		switch {
@@ -49,6 +55,16 @@ func (s *Scanner) String() ([]byte, error) {
 			}
 		}
 	}
+}
+
+// plainPrefix returns how many bytes at the start of b stand for themselves in a string.
+func plainPrefix(b []byte) int {
+	for i, c := range b {
+		if c-' ' >= utf8.RuneSelf-' ' || c == '"' || c == '\\' {
+			return i
+		}
+	}
+	return len(b)
 }
 
 // character adds the next character of a string, which is not plain ASCII, to the text.

@@ -142,7 +142,12 @@ func IsBlank(r rune) bool {
 }
 
 // Trim removes blanks from both ends of a text.
-func Trim(s string) string { return strings.TrimFunc(s, IsBlank) }
+func Trim(s string) string {
+	if s != "" && isAlphanumeric(s[0]) && isAlphanumeric(s[len(s)-1]) {
+		return s
+	}
+	return strings.TrimFunc(s, IsBlank)
+}
 
 // FirstLine returns the first line of an input that is not blank, trimmed. It reads at most limit
 // bytes, and does not wait for a pipe to be closed.

@@ -72,12 +72,11 @@ func runCase(ctx context.Context, a Args, stdin io.Reader, stdout, stderr io.Wri
 
 	engine := netting.Engine{NoExplanations: !a.Explain}
 	o := engine.Net(c)
-	out := o.ExplainedJSON()
 	if a.Explain {
 		explain(stderr, c, o)
 	}
 
-	if _, err := stdout.Write(append(out, '\n')); err != nil {
+	if err := o.WriteJSON(stdout); err != nil {
 		return fmt.Errorf("print the outcome: %w", err)
 	}
 	if a.Wallet != "" {
