@@ -3,14 +3,13 @@ package cli
 import (
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"runtime"
-	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -64,12 +63,7 @@ func firstLine(path string) (string, error) {
 	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() && info.Mode().Perm()&0o077 != 0 && runtime.GOOS != "windows" {
 		return "", fmt.Errorf("%s can be read by others (%v): chmod 600 %s", path, info.Mode().Perm(), path)
 	}
-	b, err := io.ReadAll(io.LimitReader(f, maxKeyFile))
-	if err != nil {
-		return "", err
-	}
-	line, _, _ := strings.Cut(string(b), "\n")
-	return strings.TrimSpace(line), nil
+	return userfile.FirstLine(f, maxKeyFile)
 }
 
 // usdPerUnit returns the price in US dollars of a millionth of each Akash currency: an ACT is a dollar of compute.
@@ -78,7 +72,7 @@ func usdPerUnit(akt float64) map[string]float64 {
 }
 
 func readSDL(path string) (*akash.SDL, error) {
-	b, err := os.ReadFile(path)
+	b, err := akash.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, badInput("%w; `paradox akash sdl > %s` writes one", err, path)
 	}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -45,7 +44,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	text, err := os.ReadFile(c.File)
+	text, err := akash.ReadFile(c.File)
 	if err != nil {
 		return errInput.Wrap(err)
 	}

@@ -129,8 +129,10 @@ func deployed(c *config.Loaded, refer bool) (env, left []string) {
 
 		text, secret := f.Text(&c.Config)
 		switch {
-		case text == "" && strings.Contains(f.Default, ","): // an empty variable would mean the default list
+		case text == "" && strings.Contains(f.Default, ","): // Older images ignore an empty variable.
 			env = append(env, f.Env+"=,")
+		case text == "" && f.Default != "":
+			env = append(env, f.Env+"=")
 		case text == "" || strings.HasPrefix(f.Key, "expect."):
 		case secret && refer:
 			env = append(env, f.Env+"="+akash.SecretReference(f.Env))

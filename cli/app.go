@@ -189,6 +189,9 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	}
 
 	a.json = c.JSON
+	if err := checkRanges(parsed); err != nil {
+		return a.fail(err)
+	}
 	if a.set, err = flagValues(parsed); err != nil {
 		return a.fail(err)
 	}

@@ -110,15 +110,18 @@ const notADuration = "%q is not a valid duration; write a number with its unit, 
 
 // explainValues wraps the parser's decoders, whose errors are written for programmers.
 func explainValues(k *kong.Kong) error {
-	const notAnInteger = "%q is not a whole number"
 	defaults := kong.NewRegistry().RegisterDefaults()
 	for value, problem := range map[any]string{
-		0: notAnInteger, int64(0): notAnInteger, uint8(0): notAnInteger, uint16(0): notAnInteger,
-		uint32(0): notAnInteger, uint64(0): notAnInteger, 0.0: "%q is not a number", time.Duration(0): notADuration,
+		0: "", int64(0): "", uint8(0): "", uint16(0): "", uint32(0): "", uint64(0): "",
+		0.0: "%q is not a number", time.Duration(0): notADuration,
 	} {
 		t := reflect.TypeOf(value)
 		explain := kong.MapperFunc(func(ctx *kong.DecodeContext, target reflect.Value) error {
 			token := ctx.Scan.Peek()
+			if problem == "" && token.IsValue() {
+				return decodeInteger(ctx.Scan.Pop().String(), target)
+			}
+
 			err := defaults.ForType(t).Decode(ctx, target)
 			if err != nil && token.IsValue() {
 				return fmt.Errorf(problem, token.String())

@@ -83,7 +83,7 @@ func (a *app) newPassphrase(ctx context.Context, flag, file string) (string, err
 }
 
 func checkPassphrase(text string) error {
-	if n := utf8.RuneCountInString(text); n < minPassphrase {
+	if n := utf8.RuneCountInString(keys.CleanPassphrase(text)); n < minPassphrase {
 		return badInput("the passphrase has %s; use at least %d characters", count(n, "character"), minPassphrase)
 	}
 	return nil

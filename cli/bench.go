@@ -28,6 +28,7 @@ type nettingCmd struct {
 type nettingRunCmd struct {
 	File        string `arg:"" optional:"" help:"A case file as in docs/spec/netting.md; default: standard input."`
 	Obligations string `help:"A CSV of debtor,creditor,amount instead of a case; - for standard input." placeholder:"FILE"`
+	CSV         bool   `name:"csv" help:"With --obligations: print only who pays whom, as CSV."`
 	Explain     bool   `help:"Explain why each move was not taken."`
 	Wallet      string `help:"Also print the statement of this wallet." placeholder:"WALLET"`
 	SVG         string `name:"svg" help:"Draw gross against net into this file." placeholder:"FILE"`
@@ -37,7 +38,7 @@ type nettingRunCmd struct {
 func (n nettingRunCmd) Run(ctx context.Context, a *app) error {
 	args := command.Args{
 		File: n.File, Obligations: n.Obligations, Explain: n.Explain, Wallet: n.Wallet, SVG: n.SVG,
-		Asset: n.Asset, JSON: a.json,
+		Asset: n.Asset, JSON: a.json, Payments: true, CSV: n.CSV,
 	}
 	if err := args.Validate(); err != nil {
 		return errInput.Wrap(err)

@@ -2,19 +2,18 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 type intentSendCmd struct {
-	File        string `arg:"" help:"File with signed intents as JSON, one after the other; - for standard input."`
+	File        string `arg:"" help:"File with signed intents as JSON, in a row or a list; - for standard input."`
 	submitFlags `embed:""`
 }
 
@@ -59,38 +58,32 @@ func (s intentSendCmd) read(k *intentSubmitter) ([]*intent.Signed, error) {
 		in = f
 	}
 
-	d := json.NewDecoder(io.LimitReader(in, intent.MaxListLen*intent.MaxJSONBytes))
-	var list []*intent.Signed
-	for {
-		var raw json.RawMessage
-		err := d.Decode(&raw)
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if is[*fs.PathError](err) {
-			return nil, errInput.Wrap(err)
-		}
-		if err != nil {
-			return nil, badInput("%s: intent %d is not JSON: %w", s.File, len(list)+1, err)
-		}
-
-		i, err := k.parseSigned(raw)
-		if err != nil {
-			return nil, fmt.Errorf("%s: intent %d: %w", s.File, len(list)+1, err)
-		}
-
-		list = append(list, i)
+	// An indented list in UTF-16 is far larger than the strict JSON of its intents.
+	limits := userfile.Limits{Depth: 3, Values: 100 * intent.MaxListLen, String: intent.MaxJSONBytes}
+	values, err := userfile.Values(userfile.Limit(in, 8<<20), limits)
+	if is[*userfile.Error](err) {
+		return nil, badInput("%s: intent %d is not JSON that can be read: %w", s.File, len(values)+1, err)
+	}
+	if err != nil {
+		return nil, errInput.Wrap(err)
 	}
 
 	switch {
-	case len(list) == 0 && s.File == "-":
+	case len(values) == 0 && s.File == "-":
 		return nil, badInput("standard input has no intents; the other commands print one with --offline")
-	case len(list) == 0:
+	case len(values) == 0:
 		return nil, badInput("%s has no intents; the other commands print one with --offline", s.File)
-	case len(list) > intent.MaxListLen:
-		return nil, badInput("%s has %d intents; at most %d can be submitted at once", s.File, len(list), intent.MaxListLen)
+	case len(values) > intent.MaxListLen:
+		return nil, badInput("%s has %d intents; at most %d can be submitted at once",
+			s.File, len(values), intent.MaxListLen)
 	}
 
+	list := make([]*intent.Signed, len(values))
+	for i, raw := range values {
+		if list[i], err = k.parseSigned(raw); err != nil {
+			return nil, fmt.Errorf("%s: intent %d: %w", s.File, i+1, err)
+		}
+	}
 	return list, nil
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -140,8 +141,7 @@ func (n networkAdmitCmd) readRequest(a *app) (*membership.Request, error) {
 		in = f
 	}
 
-	const enough = 8 << 10 // more than a request may have
-	b, err := io.ReadAll(io.LimitReader(in, enough))
+	b, err := userfile.ReadAll(in, 16<<10) // The parser enforces the exact bound.
 	if err != nil {
 		return nil, err
 	}

@@ -5,11 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"strings"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/clusters"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
@@ -98,7 +98,7 @@ func (i initCmd) file(ctx context.Context, a *app, c *config.Config) (*network.F
 		return f, a.acceptNetwork(ctx, f)
 	}
 
-	b, err := os.ReadFile(c.Network)
+	b, err := userfile.ReadFile(c.Network, network.MaxFileBytes)
 	if err != nil {
 		return nil, badInput("--network: %w; an address begins with http:// or https://", err)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"filippo.io/age/armor"
 
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/setup"
@@ -170,24 +171,19 @@ func (k keysRestoreCmd) Run(ctx context.Context, a *app, c *config.Loaded) error
 	})
 }
 
-const maxBackup = 8 << 10 // bytes; a backup has some 1,300
+const maxBackup = 64 << 10 // bytes; a backup has some 1,300
 
 // read gives the backup's text. Of standard input it takes no byte beyond the last line: a
 // terminal's passphrase comes after it.
 func (k keysRestoreCmd) read(a *app) ([]byte, error) {
 	if k.File != "-" {
-		f, err := os.Open(k.File)
-		if err != nil {
-			return nil, err
-		}
-		defer f.Close()
-
-		return io.ReadAll(io.LimitReader(f, maxBackup))
+		return userfile.ReadFile(k.File, maxBackup)
 	}
 
 	var text []byte
 	one := make([]byte, 1)
-	for len(text) < maxBackup && !bytes.Contains(text, []byte(armor.Footer+"\n")) {
+	ends := func(lineEnd string) bool { return bytes.HasSuffix(text, []byte(armor.Footer+lineEnd)) }
+	for len(text) <= maxBackup && !ends("\n") && !ends("\r\n") {
 		if n, err := a.in.Read(one); n == 1 {
 			text = append(text, one[0])
 		} else if err == io.EOF { // io.Reader's own word

@@ -132,7 +132,8 @@ func withPassphrase(in io.Reader, pass keys.Passphrase) (io.Reader, keys.Passphr
 	if begin, err := buffered.Peek(len(header)); err != nil || string(begin) == header {
 		return buffered, pass, err
 	}
-	line, err := buffered.ReadString('\n')
+	b, err := buffered.ReadSlice('\n') // The buffer bounds the line.
+	line := string(b)
 	if err != nil {
 		return nil, nil, fmt.Errorf("reading the passphrase: %w", err)
 	}

@@ -25,7 +25,7 @@ func TestTheReadmesExample(t *testing.T) {
 	readme, err := os.ReadFile("../README.md")
 	must(t, err)
 	for line := range strings.Lines(out) {
-		if !strings.Contains(string(readme), "    "+line) {
+		if line != "\n" && !strings.Contains(string(readme), "    "+line) {
 			t.Errorf("README.md does not have the line %q", line)
 		}
 	}

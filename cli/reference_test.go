@@ -37,6 +37,8 @@ func TestReference(t *testing.T) {
 		fmt.Fprintf(&b, "| %d | %s | %s |\n", e.code, e.means, e.then)
 	}
 
+	describeRanges(t, &b, k)
+
 	for _, n := range k.Model.Children {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", n.Name, n.Help)
 		describe(t, &b, n)

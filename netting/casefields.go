@@ -133,13 +133,16 @@ func (p *caseParser) move() func() error {
 	}
 }
 
+// saleFields is how many of the last fields of a move only a sale has.
+const saleFields = 4
+
 // kind returns the kind of a move, and checks that the move has the fields of that kind.
 func (p *caseParser) kind(name []byte, s *caseObject) (Kind, error) {
 	switch string(name) {
 	case "pay":
-		for _, f := range [...]string{"item", "quantity", "seller_nonce", "ask"} {
-			if s.has(f) {
-				return Pay, p.in.Errorf("a pay has no %q", f)
+		for i := len(s.fields) - saleFields; i < len(s.fields); i++ {
+			if f := &s.fields[i]; f.seen {
+				return Pay, p.in.Errorf("a pay has no %q", f.name)
 			}
 		}
 		return Pay, nil

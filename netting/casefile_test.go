@@ -40,8 +40,9 @@ func TestALargeCaseIsReadBackWithFewAllocations(t *testing.T) {
 
 func TestNamesBeyondTheSharedOnesAreKept(t *testing.T) {
 	l := moveLog{names: make([]string, maxSharedNames-1)}
-	l.add(&packedMove{id: []byte("t"), names: [6][]byte{[]byte("A"), []byte("B"), []byte("A")}})
-	if got, want := l.unpack(), []Move{{ID: "t", From: "A", To: "B", Asset: "A"}}; !reflect.DeepEqual(got, want) {
+	a, b := strings.Repeat("A", minSharedName), strings.Repeat("B", minSharedName)
+	l.add(&packedMove{id: []byte("t"), names: [6][]byte{[]byte(a), []byte(b), []byte(a)}})
+	if got, want := l.unpack(), []Move{{ID: "t", From: a, To: b, Asset: a}}; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)
 	}
 }

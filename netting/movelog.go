@@ -18,6 +18,8 @@ const (
 	logChunk = 256 << 10
 	// maxSharedNames bounds the table of names that are stored once. Others stand in the chunks.
 	maxSharedNames = 1 << 18
+	// minSharedName is the length from which sharing a name is worth a look-up, which misses the cache.
+	minSharedName = 20
 )
 
 // A packedMove is a move in buffers that are used again.
@@ -64,8 +66,8 @@ func (l *moveLog) addInline(text []byte) {
 
 // addName appends a name as an odd number if it is shared, and inline otherwise.
 func (l *moveLog) addName(name []byte, latest *uint64) {
-	if len(name) == 0 {
-		l.addInline(nil)
+	if len(name) < minSharedName {
+		l.addInline(name)
 		return
 	}
 

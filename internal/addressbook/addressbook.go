@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // File is the name of the book within a home.
@@ -23,6 +24,8 @@ const File = "contacts.json"
 
 const (
 	maxContacts = 10_000
+	// maxFile holds that many contacts in UTF-16, which take 1.7 MB.
+	maxFile = 4 << 20
 	// alikeEnds is how many characters at both ends of a key people compare. Two keys do not agree in
 	// that many by chance.
 	alikeEnds = 4
@@ -36,7 +39,7 @@ type Book map[string]intent.Key
 
 // Read returns the book of a home, which is empty if the home has no file.
 func Read(home string) (Book, error) {
-	b, err := os.ReadFile(filepath.Join(home, File))
+	b, err := userfile.ReadFile(filepath.Join(home, File), maxFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, usererr.Input.Errorf("the contacts: %w", err)
 	}
@@ -49,11 +52,30 @@ func parse(b []byte) (Book, error) {
 	if b == nil {
 		return book, nil
 	}
-	if err := json.Unmarshal(b, &book); err != nil {
+	if err := decode(b, &book); err != nil {
 		return nil, usererr.Input.Errorf("%s in the home cannot be read: %w; "+
 			"fix it, or move it away and add the contacts again", File, err)
 	}
 	return book, nil
+}
+
+// decode reads the text of a book. It refuses a name that is a key, because payments to that key
+// would go to another.
+func decode(b []byte, book *Book) error {
+	if len(b) > maxFile {
+		return userfile.TooLarge(maxFile)
+	}
+	limits := userfile.Limits{Depth: 1, Values: maxContacts, String: 1 << 10}
+	if err := userfile.Unmarshal(b, book, userfile.Options{Limits: limits}); err != nil {
+		return err
+	}
+
+	for name, key := range *book {
+		if other, err := intent.ParseKey(name); err == nil && other != key {
+			return fmt.Errorf("the name %s is itself a key", name)
+		}
+	}
+	return nil
 }
 
 // update applies change to the book of a home, and stores the result unless change fails.

@@ -1,6 +1,7 @@
 package addressbook
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -15,4 +16,33 @@ func TestAnIssuerCanBeAContact(t *testing.T) {
 			t.Errorf("%s: got %s, want %s", text, got, want)
 		}
 	}
+}
+
+func TestContactsAsPeopleEditThem(t *testing.T) {
+	bob := `"` + intent.Key{8}.String() + `"`
+	book, err := parse([]byte("\ufeff{\r\n\u00a0“bob”: " + bob + "\r\n}"))
+	if err != nil || book["bob"] != (intent.Key{8}) {
+		t.Errorf("got %v, %v, want bob", book, err)
+	}
+
+	for text, want := range map[string]string{
+		`{"bob":` + bob + ",\n" + `"bob":` + bob + "}": "line 2, column 1: bob: the field is there twice",
+		`{"bob":null}`: "bob: it is null",
+		`{"` + intent.Key{9}.String() + `":` + bob + "}": "is itself a key",
+		`["bob"]`:                           "want an object, have a list",
+		strings.Repeat(" ", maxFile) + "{}": "the limit is 4 MiB",
+	} {
+		if _, err := parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%.40q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func FuzzContacts(f *testing.F) {
+	f.Add([]byte(`{"bob":"` + intent.Key{8}.String() + `"}`))
+	f.Fuzz(func(t *testing.T, b []byte) {
+		if book, err := parse(b); err == nil && (book == nil || len(book) > maxContacts) {
+			t.Errorf("got %d contacts, want a book of at most %d", len(book), maxContacts)
+		}
+	})
 }

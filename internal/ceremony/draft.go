@@ -8,7 +8,6 @@ import (
 	"encoding"
 	"errors"
 	"fmt"
-	"os"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -19,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/program"
 )
@@ -56,6 +56,10 @@ func DefaultMaxAge() intent.MaxAge {
 
 // Draft returns the unsigned network file that the options describe.
 func (o *Options) Draft() (*network.File, error) {
+	if err := cmp.Or(checkDelay("--withdraw-delay", o.WithdrawDelay), checkDelay("--drop-time", o.DropTime)); err != nil {
+		return nil, err
+	}
+
 	f, err := o.base()
 	if err != nil {
 		return nil, fmt.Errorf("--from: %w", err)
@@ -73,6 +77,14 @@ func (o *Options) Draft() (*network.File, error) {
 	return f, f.ValidateDraft()
 }
 
+// checkDelay refuses a delay that the network file would have to round.
+func checkDelay(flag string, d time.Duration) error {
+	if d < 0 || d%time.Second != 0 {
+		return fmt.Errorf("%s %s: it must be 1s to %s, in whole seconds", flag, d, timetext.Seconds(network.MaxDelay))
+	}
+	return nil
+}
+
 // base returns the defaults or the template. It converts a template of version 1.
 func (o *Options) base() (*network.File, error) {
 	if o.Template == "" {
@@ -81,7 +93,7 @@ func (o *Options) base() (*network.File, error) {
 			Params: network.DefaultParams(), MaxAge: DefaultMaxAge(), CodeHash: program.Hash(),
 		}, nil
 	}
-	text, err := os.ReadFile(o.Template)
+	text, err := userfile.ReadFile(o.Template, network.MaxFileBytes)
 	if err != nil {
 		return nil, err
 	}

@@ -2,12 +2,11 @@ package ceremony
 
 import (
 	"fmt"
-	"io"
-	"os"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
@@ -18,7 +17,7 @@ const DraftNotice = "its founders have not all signed it: paradox network verify
 
 // Read reads a network file or a draft with parse, and reports whether it is a draft.
 func Read(path string, parse func([]byte) (*network.File, string, error)) (*network.File, bool, error) {
-	b, err := os.ReadFile(path)
+	b, err := userfile.ReadFile(path, network.MaxFileBytes)
 	if err != nil {
 		return nil, false, usererr.Input.Wrap(err)
 	}
@@ -141,12 +140,8 @@ func merge(path string, files []string, add func(*network.File, []byte) error) (
 
 // readSmall reads a card or a signature. Their parsers enforce the exact bound.
 func readSmall(path string) ([]byte, error) {
-	f, err := os.Open(path)
-	if err != nil {
-		return nil, usererr.Input.Wrap(err)
-	}
-	defer f.Close()
-	return io.ReadAll(io.LimitReader(f, 16<<10))
+	b, err := userfile.ReadFile(path, 32<<10)
+	return b, usererr.Input.Wrap(err)
 }
 
 func write(path string, text []byte) error {

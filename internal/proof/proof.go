@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/storage"
@@ -60,9 +61,14 @@ func invalid(what string, err error) error {
 
 // Verify checks a receipt, an intent's status with its receipt, or the CAR of a batch.
 func Verify(f *network.File, data []byte) (*Report, error) {
-	if !bytes.HasPrefix(bytes.TrimSpace(data), []byte("{")) {
+	if !isJSON(data) {
 		return verifyCAR(f, data)
 	}
+	data, err := strictJSON(data)
+	if err != nil {
+		return nil, usererr.Input.Errorf("it is not a receipt: %w", err)
+	}
+
 	var status struct {
 		Intent   json.RawMessage `json:"intent"`
 		Accepted *struct {
@@ -78,7 +84,7 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 
 	var r ledger.Receipt
 	if err := json.Unmarshal(data, &r); err != nil {
-		return nil, usererr.Input.Errorf("it is not a receipt: %w", err)
+		return nil, usererr.Input.Errorf("it is not a receipt: %w", userfile.Explain(err))
 	}
 	if len(r.Certificate.Body) == 0 {
 		return nil, usererr.Input.Errorf("it is not a receipt: it has no header; paradox intent show ID --json prints one")
@@ -200,12 +206,9 @@ const maxBytes = 64 << 20
 
 // Read reads a proof, and refuses input that is too large to be one.
 func Read(r io.Reader) ([]byte, error) {
-	data, err := io.ReadAll(io.LimitReader(r, maxBytes+1))
-	switch {
-	case err != nil:
+	data, err := userfile.ReadAll(r, maxBytes)
+	if err != nil {
 		return nil, fmt.Errorf("reading the proof: %w", err)
-	case len(data) > maxBytes:
-		return nil, usererr.Input.Errorf("it is larger than %d MiB, so it is neither a receipt nor a batch", maxBytes>>20)
 	}
 	return data, nil
 }

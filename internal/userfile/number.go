@@ -6,6 +6,9 @@ import (
 	"strings"
 )
 
+// ErrRange means that a number does not fit its type.
+var ErrRange = errors.New("is out of range")
+
 // ParseInt reads a whole number as people type it: a leading zero does not make it octal. The
 // prefixes 0x, 0o and 0b and underscores between digits are allowed. The error continues a
 // sentence about the text.
@@ -24,7 +27,7 @@ func ParseInt[T int | int64 | uint64](text string) (T, error) {
 	case errors.Is(err, strconv.ErrSyntax):
 		return 0, errors.New("is not a whole number")
 	case err != nil || n < 0 || uint64(n) != size || negative && -n > 0:
-		return 0, errors.New("is out of range")
+		return 0, ErrRange
 	case negative:
 		return -n, nil
 	}

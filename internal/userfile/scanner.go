@@ -348,8 +348,8 @@ func (s *Scanner) sequence(closing byte, element func(i int) error) error {
 				return err
 			}
 		}
-		if s.values++; s.values > s.limits.Values {
-			return s.Errorf("there are too many values: the limit is %d", s.limits.Values)
+		if err := s.count(); err != nil {
+			return err
 		}
 
 		if err := element(i); err != nil {
@@ -360,6 +360,14 @@ func (s *Scanner) sequence(closing byte, element func(i int) error) error {
 
 	s.pos++
 	s.path, s.startLine, s.startColumn = s.path[:len(s.path)-1], line, column
+	return nil
+}
+
+// count counts one more value.
+func (s *Scanner) count() error {
+	if s.values++; s.values > s.limits.Values {
+		return s.Errorf("there are too many values: the limit is %d", s.limits.Values)
+	}
 	return nil
 }
 

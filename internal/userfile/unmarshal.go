@@ -101,14 +101,20 @@ func (d *decoder) value(v reflect.Value, quoted bool) error {
 
 // wrap gives an error the place of the latest value.
 func (d *decoder) wrap(err error) error {
-	if e, ok := errors.AsType[*json.UnmarshalTypeError](err); ok {
-		kind, _, _ := strings.Cut(e.Value, " ")
-		return d.Errorf("%s", strings.TrimPrefix(e.Field+": this JSON "+kind+" does not fit here", ": "))
-	}
 	if err != nil {
-		return d.Errorf("%s", strings.TrimPrefix(err.Error(), "json: "))
+		return d.Errorf("%v", Explain(err))
 	}
 	return nil
+}
+
+// Explain returns an error that wraps one of encoding/json without the names of Go types.
+func Explain(err error) error {
+	e, ok := errors.AsType[*json.UnmarshalTypeError](err)
+	if !ok {
+		return err
+	}
+	kind, _, _ := strings.Cut(e.Value, " ")
+	return &Error{Path: e.Field, Problem: "this JSON " + kind + " does not fit here"}
 }
 
 // leaf leaves the next value to encoding/json.

@@ -50,7 +50,7 @@ func unarmour(b []byte) ([]byte, error) {
 	if !bytes.HasPrefix(b, []byte(binaryHeader)) {
 		text, _ := userfile.AgeArmour(b)
 		if text == nil {
-			return nil, fmt.Errorf("%w: its last line, %s, is missing; copy all of it", ErrDamaged, armor.Footer)
+			return nil, fmt.Errorf("%w: its end is missing; copy it from its first line to its last line", ErrDamaged)
 		}
 
 		var err error

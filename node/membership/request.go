@@ -2,10 +2,10 @@ package membership
 
 import (
 	"crypto/ed25519"
-	"encoding/json"
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -37,7 +37,8 @@ func ParseRequest(b []byte) (*Request, error) {
 		return nil, fmt.Errorf("%w: a request has at most %d bytes", ErrMalformed, maxRequest)
 	}
 	var r Request
-	if err := json.Unmarshal(b, &r); err != nil {
+	limits := userfile.Limits{Depth: 5, Values: maxRequest, String: maxRequest}
+	if err := userfile.Unmarshal(b, &r, userfile.Options{Limits: limits, Lenient: true, Typed: true}); err != nil {
 		return nil, fmt.Errorf("%w: the request to join: %w", ErrMalformed, err)
 	}
 	if r.Key == (intent.Key{}) || r.Sig == (intent.Signature{}) {
