@@ -102,12 +102,13 @@ func TestAPaymentIsNotDroppedForAnEventThatTheLeaderLacks(t *testing.T) {
 	member.SetErr(errors.New("the endpoint is slow")) // it proposes nothing yet
 	id := c.take(1, payment)[0]
 	c.wait("it is gossiped", func() bool { return c.nodes[0].pool.Known(id) })
+	c.wait("the observer's round has begun", func() bool { return !c.nodes[1].status.Status().Started.IsZero() })
 
 	seen := func() uint64 { return c.nodes[1].status.Status().Opening.Cut().Number }
 	before := seen()
 	c.vault.Delegate(mint, 1, ledger.Delegation{Key: signer})
 	c.wait("the observer has seen the revocation", func() bool { return seen() > before })
-	c.take(1, c.pay(b, a, 1<<40)) // so that the observer nets its pool again; one of a could block the payment
+	c.take(1, c.pay(b, a, 1<<40)) // it wakes the observer when the cut is old enough
 	if got := c.awaitCode(1, id, intent.UnknownSession); got != api.Pending {
 		t.Fatalf("the observer: got %s, want %s", got, api.Pending)
 	}

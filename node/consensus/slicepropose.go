@@ -103,7 +103,7 @@ func (e *Engine) isOverdue(now time.Time) bool {
 // maybeStartSlice starts the round of a slice. Its leader starts as soon as an intent is free. The
 // other nodes start with the proposal, or when an intent that a slice could take has waited for a while.
 func (e *Engine) maybeStartSlice(r *round, now time.Time) {
-	if r.dryRun.selectable > 0 {
+	if r.dryRun.selectable > 0 && r.started.IsZero() {
 		e.start()
 		return
 	}

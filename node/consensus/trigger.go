@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
@@ -31,7 +32,7 @@ type dryRun struct {
 func (e *Engine) maybeStart(now time.Time) {
 	r := e.round
 	switch {
-	case r == nil || !r.started.IsZero() || r.decision != nil:
+	case r == nil || r.decision != nil || !r.started.IsZero() && !e.observesNoProposal(r):
 		return
 	case e.closes(now):
 		e.start()
@@ -47,10 +48,12 @@ func (e *Engine) maybeStart(now time.Time) {
 	if op == nil {
 		return
 	}
-	r.byRequest = e.requestWaits(op, now)
-	if r.byRequest || e.isDue(r.dryRun.selectable, now) || e.changeWaits() {
-		e.start()
-		return
+	if r.started.IsZero() {
+		r.byRequest = e.requestWaits(op, now)
+		if r.byRequest || e.isDue(r.dryRun.selectable, now) || e.changeWaits() {
+			e.start()
+			return
+		}
 	}
 
 	if !e.isDue(e.Pool.Stats().Free, now) || !r.dryRun.failed && r.dryRun.at.After(e.tick.ripe) {
@@ -64,6 +67,12 @@ func (e *Engine) maybeStart(now time.Time) {
 	began := e.Clock() // not now: proposable may have noted a later change, which would make the dry run stale
 	r.dryRun.running, r.paidUntil = true, later(r.paidUntil, now).Add(price)
 	e.startDryRun(r, op, e.Executor.DryRun, func(run batch.DryRun, err error) { e.dryRunDone(r, began, run, err) })
+}
+
+// observesNoProposal reports whether this node is an observer that has heard no proposal. It has no
+// view timer that would make it select again, so it goes on with dry runs, which give intents their reasons.
+func (e *Engine) observesNoProposal(r *round) bool {
+	return r.place == agreement.Observer && e.awaitsProposal(r.view)
 }
 
 // startDryRun makes a dry run beside the loop, and hands the result back to the loop.
