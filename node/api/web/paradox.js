@@ -5874,6 +5874,7 @@ var Relay = class {
 var defaultMaxPriorityFee = 100000n;
 var patience3 = 9e4;
 var openLanes = 4;
+var pageFilled = (error) => isParadoxError(error) && "detail" in error.context && error.context.detail.includes("vault error 6010");
 var everything = 2n ** 64n - 1n;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
@@ -5950,7 +5951,8 @@ var Vault = class {
   async open(wish, signal) {
     const expected = this.opening(wish);
     signal?.throwIfAborted();
-    const run = this.lanes.run(`${this.openings++ % openLanes}`, async () => this.signAndSend(wish, await this.draft(expected, signal), signal));
+    const attempt = async () => this.signAndSend(wish, await this.draft(expected, signal), signal);
+    const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e) => pageFilled(e) ? attempt() : Promise.reject(e)));
     const signature = await abortable(run, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => signal?.throwIfAborted());
     return signature;

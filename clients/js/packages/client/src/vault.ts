@@ -113,6 +113,9 @@ const patience = 90_000;
 // The entries that are opened at once. With more, drafts would use up a node's rate limit, and expire before they are sent.
 const openLanes = 4;
 
+/** Reports whether the chain rejected an opening because others filled the page that its draft names (docs/spec/vault.md). */
+const pageFilled = (error: unknown): boolean => isParadoxError(error) && 'detail' in error.context && error.context.detail.includes('vault error 6010');
+
 /** The amount of a request by which a wallet begins to close its entry (docs/spec/vault.md). */
 export const everything = 2n ** 64n - 1n;
 
@@ -209,7 +212,8 @@ export class Vault {
   async open(wish: EntryWish, signal?: AbortSignal): Promise<string> {
     const expected = this.opening(wish);
     signal?.throwIfAborted();
-    const run = this.lanes.run(`${this.openings++ % openLanes}`, async () => this.signAndSend(wish, await this.draft(expected, signal), signal));
+    const attempt = async (): Promise<string> => this.signAndSend(wish, await this.draft(expected, signal), signal);
+    const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e: unknown) => (pageFilled(e) ? attempt() : Promise.reject(e as Error))));
     const signature = await abortable(run, signal);
     // The chain has confirmed the entry, so nodes that do not answer now are no failure.
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => signal?.throwIfAborted());

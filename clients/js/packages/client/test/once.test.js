@@ -112,7 +112,7 @@ test('Retry-After is waited for, within a bound', async () => {
 test('many entries are opened at once under a rate limit, and none is reported as failed', async () => {
   const opening = load('docs/spec/vectors/moves.json').find((v) => v.move === 'open');
   const file = core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file));
-  let [calls, unsent, mostUnsent] = [0, 0, 0];
+  let [calls, sends, unsent, mostUnsent] = [0, 0, 0, 0];
   const fetch = async (input) => {
     const { pathname } = new URL(input);
     if (pathname === '/api/network') {
@@ -121,10 +121,16 @@ test('many entries are opened at once under a rate limit, and none is reported a
     if (!pathname.startsWith('/api/vault/')) {
       return problem(503, 'not_ready');
     }
+    if (pathname.length > 60) { // the state of a transaction for which no node has given the name 'sent'
+      return json({ state: 'unseen' });
+    }
     if (calls++ % 3 === 0) {
       return problem(429, 'rate_limited', { 'retry-after': '1' });
     }
     unsent += { '/api/vault/drafts': 1, '/api/vault/transactions': -1 }[pathname] ?? 0;
+    if (pathname === '/api/vault/transactions' && ++sends === 9) {
+      return json({ code: 'refused', detail: 'vault error 6010: not the derived address' }, 422); // the page has filled up
+    }
     mostUnsent = Math.max(mostUnsent, unsent);
     const transaction = Buffer.from(opening.transaction, 'hex').toString('base64');
     return json({ move: 'open', cost: '1', transaction, signature: 'sent', state: 'confirmed' });
