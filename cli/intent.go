@@ -57,6 +57,9 @@ type signFlags struct {
 	Nonce       uint64        `help:"The intent's nonce; default: the next one that the node knows." placeholder:"N"`
 	Life        time.Duration `help:"Lifetime; default: 30m, a day for asks, a week for sessions." placeholder:"DURATION"`
 	Offline     bool          `help:"Print the signed intent for paradox intent send instead. Requires --nonce."`
+
+	// reference names the wish in the outbox. Only intent pay has a flag for it.
+	reference string
 }
 
 // intentSubmitter signs a wallet's intents and submits them to a node.
@@ -154,17 +157,11 @@ func (s signFlags) signAndSubmit(ctx context.Context, a *app, memo string, draw 
 	if err != nil {
 		return k.explainUnreachable(err)
 	}
-
-	text, err := i.Text(k.net)
-	if err != nil {
-		return errInput.Wrap(err)
+	if s.Nonce == 0 && i.Kind != intent.Cancel {
+		return s.submitOnce(ctx, k, *i)
 	}
 
-	if err := a.confirm(ctx, s.Yes, func(w io.Writer) { showText(w, text, i) }); err != nil {
-		return err
-	}
-
-	signed, err := intent.Sign(k.key, k.net, *i)
+	signed, err := k.confirmAndSign(ctx, s.Yes, i)
 	if err != nil {
 		return err
 	}
@@ -188,19 +185,8 @@ func (s signFlags) prepare(ctx context.Context, k *intentSubmitter, memo string)
 		}
 	}
 	k.frame = f
+	k.frame.Nonce = max(s.Nonce, 1) // without --nonce, the outbox replaces it
 	return nil
-}
-
-// frameWithNonce returns the intent's frame. It asks the node for the next nonce if none was given.
-func (k *intentSubmitter) frameWithNonce(ctx context.Context) (*draft.Builder, error) {
-	if k.frame.Nonce == 0 && k.node != nil {
-		n, err := k.node.Nonce(ctx, k.frame.From, k.frame.Signer)
-		if err != nil {
-			return nil, fmt.Errorf("asking for the next nonce: %w", err)
-		}
-		k.frame.Nonce = n.Next
-	}
-	return &k.frame, nil
 }
 
 func (k *intentSubmitter) explainUnreachable(err error) error { return k.flags.explainUnreachable(err) }
@@ -238,6 +224,10 @@ type submitResult struct {
 	Batch        string            `json:"batch,omitempty"`
 	Transactions []transactionView `json:"transactions,omitempty"`
 	Progress     *client.Progress  `json:"progress,omitempty"`
+
+	// Intent and Accepted are the node's, and make the output a file for receipt verify.
+	Intent   json.RawMessage    `json:"intent,omitempty"`
+	Accepted *client.Acceptance `json:"accepted,omitempty"`
 }
 
 // submitAndWait submits intents, waits for the state of --wait, and prints the results. It fails if an intent was refused or
@@ -249,7 +239,13 @@ func (h submitFlags) submitAndWait(ctx context.Context, k *intentSubmitter, list
 	if err != nil {
 		return k.explainLostAnswer(err, list)
 	}
+	return h.waitAndPrint(ctx, k, list, results)
+}
 
+// waitAndPrint is the part of submitAndWait that follows the node's answer.
+func (h submitFlags) waitAndPrint(
+	ctx context.Context, k *intentSubmitter, list []*intent.Signed, results []client.Result,
+) error {
 	out, failed := make([]submitResult, len(list)), error(nil)
 	for n, r := range results {
 		id, err := list[n].ID(k.net)
@@ -367,6 +363,7 @@ func (h *submitResult) stateText() string {
 // setStatus copies the node's status of an intent.
 func (k *intentSubmitter) setStatus(h *submitResult, s *client.IntentStatus) {
 	h.State, h.Code, h.Detail, h.BlockedBy, h.Progress = s.State, "", "", nil, s.Progress
+	h.Intent, h.Accepted = s.Intent, s.Accepted
 	if why := s.Pending; why != nil {
 		h.Code, h.Detail, h.BlockedBy = why.Code, why.Detail, why.BlockedBy
 	}
@@ -452,7 +449,7 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 	case r.Code == intent.NoEntry:
 		remedy = fmt.Sprintf("deposit first: paradox wallet deposit AMOUNT %s; the network counts it some seconds later", mint)
 	case r.Code == intent.Expired:
-		remedy += "; if it was sent before, first check that it is dropped: paradox intent show ID"
+		remedy += fmt.Sprintf("; if it was sent before it may still settle, so sign it only with --nonce %d", i.Nonce)
 	case r.Code == intent.NonceUsed && i.Kind == intent.Cancel:
 		remedy = "what was signed with it is decided or has ended, and nothing is left to withdraw"
 	}

@@ -32,11 +32,7 @@ func (s sessionOpenCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return nil, fmt.Errorf("the session key: %w", err)
 		}
-		f, err := k.frameWithNonce(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return f.Session(k.net, key, s.Volume, s.Mint, s.Action)
+		return k.frame.Session(k.net, key, s.Volume, s.Mint, s.Action)
 	})
 }
 
@@ -51,11 +47,7 @@ func (s sessionRevokeCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return nil, fmt.Errorf("the session key: %w", err)
 		}
-		f, err := k.frameWithNonce(ctx)
-		if err != nil {
-			return nil, err
-		}
-		return f.Revoke(k.net, key.String())
+		return k.frame.Revoke(k.net, key.String())
 	})
 }
 

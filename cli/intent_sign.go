@@ -15,25 +15,28 @@ type intentPayCmd struct {
 	Mint      string `arg:"" help:"The mint's symbol or key."`
 	To        string `arg:"" help:"The recipient: a wallet's key, or a contact."`
 	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
+	Reference string `help:"A private name for this payment: all commands with it pay once." placeholder:"TEXT"`
 	signFlags `embed:""`
 }
 
 func (intentPayCmd) Help() string {
 	return `The text that is shown is what is signed, byte by byte. The network's fee comes on top. A payment that is not
-covered waits until it is, or until it expires.`
+covered waits until it is, or until it expires.
+
+Each command is one payment. If its answer is lost, the next equal command continues it. A script gives
+--reference, with which it can repeat the command at any time.`
 }
 
 func (p intentPayCmd) Run(ctx context.Context, a *app) error {
+	if p.reference = p.Reference; p.Reference != "" && (p.Nonce != 0 || p.Offline) {
+		return badInput("--reference chooses the nonce itself, so it does not go with --nonce or --offline")
+	}
 	return p.signAndSubmit(ctx, a, p.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
-		f, err := k.frameWithNonce(ctx)
-		if err != nil {
-			return nil, err
-		}
 		to, err := k.payee(p.To)
 		if err != nil {
 			return nil, err
 		}
-		return f.Pay(k.net, p.Amount, p.Mint, to)
+		return k.frame.Pay(k.net, p.Amount, p.Mint, to)
 	})
 }
 
@@ -57,10 +60,6 @@ func (s intentAskCmd) Run(ctx context.Context, a *app) error {
 		return badInput("an ask settles only when it is bought; paradox intent show ID shows its state")
 	}
 	return s.signAndSubmit(ctx, a, s.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
-		f, err := k.frameWithNonce(ctx)
-		if err != nil {
-			return nil, err
-		}
 		to, err := k.payee(s.To)
 		if err != nil {
 			return nil, err
@@ -70,7 +69,7 @@ func (s intentAskCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return nil, err
 		}
-		return f.Ask(k.net, book.Item(s.Item), s.Quantity, s.Price, s.Mint, to)
+		return k.frame.Ask(k.net, book.Item(s.Item), s.Quantity, s.Price, s.Mint, to)
 	})
 }
 
@@ -96,18 +95,13 @@ func (b intentBuyCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	return b.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
-		f, err := k.frameWithNonce(ctx)
-		if err != nil {
-			return nil, err
-		}
-
 		if b.Offline {
 			mint, price, err := draft.Price(k.net, b.Price, b.Mint)
 			if err != nil {
 				return nil, err
 			}
 
-			return f.Buy(k.net, id, mint, price)
+			return k.frame.Buy(k.net, id, mint, price)
 		}
 
 		ask, err := k.fetchIntent(ctx, id)
@@ -115,11 +109,11 @@ func (b intentBuyCmd) Run(ctx context.Context, a *app) error {
 			return nil, err
 		}
 
-		if err := checkBuyable(ask, id, f.From); err != nil {
+		if err := checkBuyable(ask, id, k.frame.From); err != nil {
 			return nil, err
 		}
 
-		return f.Buy(k.net, id, *ask.Mint, ask.Amount)
+		return k.frame.Buy(k.net, id, *ask.Mint, ask.Amount)
 	})
 }
 
@@ -237,14 +231,10 @@ func (intentIssueCmd) Help() string {
 
 func (i intentIssueCmd) Run(ctx context.Context, a *app) error {
 	return i.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
-		f, err := k.frameWithNonce(ctx)
-		if err != nil {
-			return nil, err
-		}
 		to, err := k.payee(i.To)
 		if err != nil {
 			return nil, err
 		}
-		return f.Issue(k.net, i.Name, to)
+		return k.frame.Issue(k.net, i.Name, to)
 	})
 }

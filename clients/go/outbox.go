@@ -19,7 +19,7 @@ import (
 var (
 	// ErrUncertain means that an intent is signed and may settle, or may have. It is not a failure:
 	// submit the same wish again, under the same reference if it has one.
-	ErrUncertain = errors.New("it may have gone through")
+	ErrUncertain = errors.New("the intent may have arrived all the same")
 	// ErrReferenceConflict means that a reference was used for an intent with other content.
 	ErrReferenceConflict = usererr.Input.Errorf("the reference belongs to another intent")
 	// ErrNonceWindowFull means that a key has no free nonce until some of its intents have ended.

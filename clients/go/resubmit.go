@@ -50,3 +50,6 @@ func allRetryable(results []Result) (retryable bool) {
 	}
 	return retryable
 }
+
+// Retryable reports whether the node has refused a wish for a cause that may pass soon.
+func (s *Sent) Retryable() bool { return s.Err == nil && allRetryable([]Result{s.Result}) }

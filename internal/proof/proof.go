@@ -87,7 +87,8 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 		return nil, usererr.Input.Errorf("it is not a receipt: %w", userfile.Explain(err))
 	}
 	if len(r.Certificate.Body) == 0 {
-		return nil, usererr.Input.Errorf("it is not a receipt: it has no header; paradox intent show ID --json prints one")
+		return nil, usererr.Input.Errorf("it is not a receipt: it has no header; " +
+			"paradox intent show ID --json prints one once the intent is accepted")
 	}
 	if _, err := r.Verify(f); err != nil {
 		return nil, invalid("receipt", err)

@@ -1,0 +1,173 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"path/filepath"
+	"syscall"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+const (
+	// quietLockWait is how long a command waits for the outbox without saying so.
+	quietLockWait = 3 * time.Second
+	// resendPause is the time after which --wait submits a refused intent again.
+	resendPause = time.Second
+)
+
+// outboxDir returns the directory in which a home keeps what a wallet has signed.
+func outboxDir(home string, n *intent.Network, wallet intent.Key) string {
+	return filepath.Join(home, "outbox", n.Hash.String(), wallet.String())
+}
+
+// openOutbox opens an outbox, and waits while another command has it.
+func (a *app) openOutbox(
+	ctx context.Context, node *client.Client, dir string, limit time.Duration,
+) (*client.Outbox, error) {
+	await := func(limit time.Duration) (*client.Outbox, error) {
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		return node.AwaitOutbox(ctx, dir)
+	}
+
+	box, err := await(min(limit, quietLockWait))
+	if errors.Is(err, usererr.InUse) && ctx.Err() == nil && limit > quietLockWait {
+		a.note("waiting for another command of this wallet\n")
+		box, err = await(limit - quietLockWait)
+	}
+	return box, err
+}
+
+// submitOnce signs an intent through the wallet's outbox, which gives it a nonce of its own and
+// recognises a retry. It submits the intent, and waits as --wait says.
+func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.Intent) error {
+	sent, err := s.sendRetrying(ctx, k, i)
+	switch {
+	case s.reference == "" && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)):
+		return s.submitWithoutOutbox(ctx, k, i)
+	case err != nil:
+		return err
+	case errors.Is(sent.Err, client.ErrUncertain):
+		return k.explainUncertain(sent)
+	case sent.Err != nil:
+		return k.explainUnreachable(sent.Err)
+	}
+
+	if sent.Resumed {
+		k.a.note("This continues an earlier call, and is not a second %s (%s).\n", i.Kind, validity(&sent.Signed.Intent))
+	}
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	defer cancel()
+	err = s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
+	if err != nil && (sent.Renewed || sent.Resumed && sent.Code != "" && sent.Code != intent.NonceUsed) {
+		return usererr.Remedy(err, "it was also sent earlier, so repeat this very command, and make no other")
+	}
+	return err
+}
+
+// sendRetrying sends a wish. With --wait it does so again while the node may soon take what it refuses,
+// and lets other commands have the outbox in between. The time limit begins anew after the question.
+func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i intent.Intent) (client.Sent, error) {
+	limited, cancel := context.WithCancel(ctx)
+	defer cancel()
+	limit := time.AfterFunc(s.Timeout, cancel)
+	defer limit.Stop()
+	wish := s.wish(ctx, k, i, limit)
+
+	for last := (client.Sent{}); ; {
+		box, err := k.a.openOutbox(limited, k.node, outboxDir(k.config.Home, k.net, i.From), s.Timeout)
+		if err != nil {
+			return last, err
+		}
+		sent := box.SubmitAll(limited, k.net, []client.Wish{wish})[0]
+		_ = box.Close() // it only releases a lock
+
+		switch {
+		case sent.Err != nil && limited.Err() != nil && last.Code != "":
+			if errors.Is(sent.Err, client.ErrUncertain) {
+				last.Signed, last.Err = sent.Signed, client.ErrUncertain
+			}
+			return last, nil // the earlier refusal says more than the end of the time
+		case s.Wait == "" || !sent.Retryable():
+			return sent, nil
+		case last.Code == "":
+			k.a.note("%s: %s; submitting it again for up to %s\n", sent.Code, k.inSymbols(sent.Detail), s.Timeout)
+		}
+
+		last = sent
+		select {
+		case <-time.After(resendPause):
+		case <-limited.Done():
+			return last, nil
+		}
+	}
+}
+
+// wish returns the wish for an intent. Each text is shown before it is signed, and the user is asked
+// once, during which the timer limit stands still.
+func (s signFlags) wish(ctx context.Context, k *intentSubmitter, i intent.Intent, limit *time.Timer) client.Wish {
+	w := client.Wish{Reference: s.reference, Wallet: i.From, Signer: i.SigningKey()}
+	w.Draft = func(nonce uint64) (*intent.Intent, error) {
+		i.Nonce = nonce
+		return &i, nil
+	}
+
+	shown := uint64(0)
+	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
+		if i.Nonce == shown {
+			return intent.Sign(k.key, k.net, *i)
+		}
+		if shown == 0 && limit.Stop() {
+			defer limit.Reset(s.Timeout)
+		}
+		yes := s.Yes || shown != 0
+		shown = i.Nonce
+		return k.confirmAndSign(ctx, yes, i)
+	}
+	return w
+}
+
+// confirmAndSign shows the text of an intent, asks unless yes is set, and signs it.
+func (k *intentSubmitter) confirmAndSign(ctx context.Context, yes bool, i *intent.Intent) (*intent.Signed, error) {
+	text, err := i.Text(k.net)
+	if err != nil {
+		return nil, errInput.Wrap(err)
+	}
+	if err := k.a.confirm(ctx, yes, func(w io.Writer) { showText(w, text, i) }); err != nil {
+		return nil, err
+	}
+	return intent.Sign(k.key, k.net, *i)
+}
+
+// submitWithoutOutbox serves a home that cannot be written, as in a read-only container.
+func (s signFlags) submitWithoutOutbox(ctx context.Context, k *intentSubmitter, i intent.Intent) error {
+	k.a.note("%s cannot be written, so a retry or a concurrent command is not recognised.\n\n", k.config.Home)
+	n, err := k.node.Nonce(ctx, i.From, i.SigningKey())
+	if err != nil {
+		return k.explainUnreachable(fmt.Errorf("asking for the next nonce: %w", err))
+	}
+
+	i.Nonce = n.Next
+	signed, err := k.confirmAndSign(ctx, s.Yes, &i)
+	if err != nil {
+		return err
+	}
+	return s.submitAndWait(ctx, k, []*intent.Signed{signed})
+}
+
+// explainUncertain returns the error for an intent whose fate is not known, and prints a refusal.
+func (k *intentSubmitter) explainUncertain(sent client.Sent) error {
+	id, err := sent.Signed.ID(k.net)
+	if err == nil && sent.Code != "" {
+		err = k.print([]submitResult{{ID: id, Code: sent.Code, Detail: sent.Detail}})
+	}
+	return errors.Join(err, fmt.Errorf("%w: paradox intent show %s tells. "+
+		"Repeating this very command is safe; any other would be a second intent", sent.Err, id))
+}
