@@ -163,8 +163,12 @@ $(CADDY): # Debian's
 js: js-checks $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
 	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) npm run test:live --prefix clients/js
 
-js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page on a real network
+# make test runs clients/testdata/scenarios.json against the Go client and the command line.
+SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
+
+js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page and the payment scenarios on a real network
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec test/wallet-page.test.js
+	SCENARIO_CLIENTS=js $(SCENARIOS)
 
 js-checks: build js-packages
 	npm run types --prefix clients/js
@@ -181,6 +185,7 @@ clients/js/node_modules/.package-lock.json: clients/js/package-lock.json
 
 python: build clients/python/.venv/made ## the Python package in clients/python: the golden vectors, and a payment on a real network (needs Python 3.11)
 	PYTHONPATH=clients/python PYTHONDONTWRITEBYTECODE=1 clients/python/.venv/bin/python -m unittest discover --start-directory clients/python/tests
+	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=python $(SCENARIOS)
 clients/python/.venv/made: clients/python/requirements.txt
 	python3 -m venv --clear clients/python/.venv
 	clients/python/.venv/bin/pip install --quiet --disable-pip-version-check --requirement $<

@@ -1,0 +1,237 @@
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/payout"
+	"github.com/phantom-paradox/paradox/internal/plural"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+)
+
+// shownProblems bounds the rows with problems that are listed outside a dry run.
+const shownProblems = 20
+
+type payoutCmd struct {
+	File         string `arg:"" help:"A CSV file of address, amount and reference; mint and memo are optional."`
+	Mint         string `help:"The mint of rows that name none; default: the wallet's only one." placeholder:"SYMBOL"`
+	DryRun       bool   `help:"Show totals, fees, rent and problems, and send nothing."`
+	Result       string `help:"The result file; default: NAME.result.csv beside the file." placeholder:"FILE"`
+	SkipProblems bool   `help:"Pay the other rows although some have problems."`
+	RetryFailed  bool   `help:"Pay the rows anew that the node reports as failed."`
+
+	nodeAddress `embed:""`
+	keyFlags    `embed:""`
+	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
+	RPC         []string      `name:"rpc" help:"Solana RPC endpoints instead of the configured ones." placeholder:"URL"`
+	Payer       string        `help:"Key that pays the rent of new entries instead of the wallet." placeholder:"FILE"`
+	Yes         bool          `short:"y" help:"Do not ask for confirmation."`
+	Timeout     time.Duration `default:"2m" help:"Time limit for settling the next row."`
+
+	MaxPriorityFee string `default:"0.0001" help:"Cap on each transaction's priority fee." placeholder:"SOL"`
+}
+
+// Help returns the text that --help adds.
+func (payoutCmd) Help() string {
+	return `It opens the entries that payees lack, and pays each row once. A reference stands for one payment of the
+wallet, and the home remembers it: after any interruption, run the command again with the same home. The
+reference is also the public memo, unless there is a column memo.
+
+Exit code 0: every row is paid, or a dry run has found nothing in the way.`
+}
+
+func (c payoutCmd) Run(ctx context.Context, a *app) error {
+	if c.Timeout <= 0 {
+		return badInput("--timeout %s: it must be positive", c.Timeout)
+	}
+	most, err := parsePriorityFee(c.MaxPriorityFee)
+	if err != nil {
+		return err
+	}
+
+	t, err := vaultFlags{RPC: c.RPC}.open(ctx, a)
+	if err != nil {
+		return err
+	}
+	defer t.pool.Close()
+
+	p := &payout.Payout{
+		Network: t.net,
+		Chain:   wallet.New(wallet.Config{RPC: t.pool, Addresses: chain.Addresses(t.file), MaxPriorityFee: &most}),
+
+		RetryFailed: c.RetryFailed, Timeout: c.Timeout, Now: a.now, Progress: a.printCounts(),
+	}
+	if err := c.loadKeys(ctx, t, p); err != nil {
+		return err
+	}
+	if p.Node, err = c.connect(a); err != nil {
+		return err
+	}
+	defer p.Node.Close()
+	if p.Sheet, err = c.read(ctx, p); err != nil {
+		return c.explainUnreachable(err)
+	}
+
+	if p.Outbox, err = a.openOutbox(ctx, p.Node, outboxDir(t.config.Home, t.net, p.Wallet()), c.Timeout); err != nil {
+		return err
+	}
+	defer p.Outbox.Close()
+	return c.explainUnreachable(c.pay(ctx, a, p))
+}
+
+func (c payoutCmd) loadKeys(ctx context.Context, t *vaultClient, p *payout.Payout) error {
+	ask := t.a.passphrase(ctx, t.config.PassphraseFile)
+	key, err := loadWallet(c.path(t.config), ask)
+	if p.Key = solana.PrivateKey(key); err == nil && c.Payer != "" {
+		key, err = loadWallet(c.Payer, ask)
+	}
+	p.RentPayer = solana.PrivateKey(key)
+	return err
+}
+
+// read reads the file.
+func (c payoutCmd) read(ctx context.Context, p *payout.Payout) (*payout.Sheet, error) {
+	f, err := os.Open(c.File)
+	if err != nil {
+		return nil, errInput.Wrap(err)
+	}
+	defer f.Close()
+
+	mint := c.Mint
+	if mint == "" {
+		mint, err = p.OnlyMint(ctx)
+	} else {
+		_, err = draft.Mint(p.Network, mint)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	sheet, err := payout.Read(f, p.Network, mint)
+	if err != nil {
+		return nil, badInput("%s: %w", c.File, err)
+	}
+	return sheet, nil
+}
+
+// pay shows the plan and, unless something is in the way, carries it out.
+func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout) error {
+	plan, err := p.Plan(ctx)
+	if err != nil {
+		return err
+	}
+	obstacle := plan.Shortfall()
+	if n := len(p.Sheet.In(payout.Invalid)); n > 0 && !c.SkipProblems {
+		const remedy = "correct them, or pass --skip-problems"
+		obstacle = errors.Join(obstacle, badInput("%s has problems in %s; %s", c.File, plural.Count(n, "row"), remedy))
+	}
+
+	show := func(w io.Writer) { c.showPlan(w, p.Sheet, plan) }
+	if c.DryRun || obstacle != nil {
+		return cmp.Or(a.print(map[string]any{"plan": plan, "rows": p.Sheet.Rows}, show), obstacle)
+	}
+	if err := a.confirm(ctx, c.Yes || len(plan.Totals) == 0, show); err != nil {
+		return err
+	}
+
+	result := cmp.Or(c.Result, strings.TrimSuffix(c.File, filepath.Ext(c.File))+".result.csv")
+	if err := c.writeResult(result, p.Sheet); err != nil { // before anything is paid, so that it is known to work
+		return err
+	}
+	stopped := p.Run(ctx, plan)
+	if stopped != nil {
+		stopped = fmt.Errorf("%w; run the same command again, which pays no row twice", stopped)
+	}
+	return errors.Join(c.writeResult(result, p.Sheet), c.report(a, p.Sheet, result, stopped))
+}
+
+func (c payoutCmd) writeResult(path string, s *payout.Sheet) error {
+	in, inErr := os.Stat(c.File)
+	if out, err := os.Stat(path); err == nil && inErr == nil && os.SameFile(in, out) {
+		return badInput("--result: %s is the file that is paid", path)
+	}
+
+	var b bytes.Buffer
+	err := s.WriteResult(&b)
+	if err == nil {
+		err = atomicfile.Write(path, b.Bytes(), 0o600)
+	}
+	if err != nil {
+		return fmt.Errorf("write the result file %s: %w", path, err)
+	}
+	return nil
+}
+
+func (c payoutCmd) showPlan(w io.Writer, s *payout.Sheet, plan *payout.Plan) {
+	if s.Warning != "" {
+		fmt.Fprintf(w, "note     %s\n", s.Warning)
+	}
+	fmt.Fprintf(w, "rows     %d, of which %d were paid before\n", len(s.Rows), len(s.In(payout.Paid))+plan.Taken)
+	for _, t := range plan.Totals {
+		fmt.Fprintf(w, "total    %s in %s\nfees     %s on top; the wallet can spend %s\n", formatAmount(t.Amount, t.Mint),
+			plural.Count(t.Rows, "row"), formatAmount(t.Fees, t.Mint), formatAmount(t.Spendable, t.Mint))
+	}
+	fmt.Fprintf(w, "rent     at most %s; new entries: %d\n", formatSOL(plan.Rent), plan.Entries)
+	if plan.Entries > 0 {
+		fmt.Fprintf(w, "opening  at most %s, and under load up to %s SOL per transaction; the payer has %s\n",
+			formatSOL(plan.TransactionFees), c.MaxPriorityFee, formatSOL(plan.Lamports))
+	}
+
+	for n, r := range append(s.In(payout.Invalid), s.In(payout.Failed)...) {
+		if n == shownProblems && !c.DryRun {
+			fmt.Fprintln(w, "and more, which --dry-run lists")
+			break
+		}
+		fmt.Fprintf(w, "line %d: %s\n", r.Line, sanitize.Line(r.Detail))
+	}
+}
+
+// report prints how the rows have ended, and returns an error unless all are paid.
+func (c payoutCmd) report(a *app, s *payout.Sheet, result string, stopped error) error {
+	var counts []string
+	for _, state := range []payout.State{payout.Paid, payout.Pending, payout.Unpaid, payout.Failed, payout.Invalid} {
+		if n := len(s.In(state)); n > 0 {
+			counts = append(counts, fmt.Sprintf("%d %s", n, state))
+		}
+	}
+	printed := a.print(map[string]any{"result": result, "rows": s.Rows}, func(w io.Writer) {
+		fmt.Fprintf(w, "%s; the result is in %s\n", strings.Join(counts, ", "), result)
+	})
+
+	switch {
+	case stopped != nil:
+		return stopped
+	case len(s.In(payout.Pending)) > 0:
+		return errors.New("the pending rows may have been paid, or may still be; do not pay them another way")
+	case len(s.In(payout.Failed)) > 0:
+		return errors.New("the failed rows are not paid; --retry-failed pays them anew")
+	case len(s.In(payout.Invalid)) > 0:
+		return errors.New("the invalid rows are not paid; correct them, and run the same command again")
+	}
+	return printed
+}
+
+// printCounts returns a function that notes each count that differs from the last.
+func (a *app) printCounts() func(what string, done, of int) {
+	last := ""
+	return func(what string, done, of int) {
+		if line := fmt.Sprintf("%s: %d of %d\n", what, done, of); line != last {
+			last = line
+			a.note("%s", line)
+		}
+	}
+}

@@ -1,0 +1,362 @@
+//go:build linux
+
+package cli
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// A payingNetwork is a network of one member, with a treasury whose key is that of the home.
+type payingNetwork struct {
+	t         *testing.T
+	dir, home string
+	file      *network.File
+	node      *client.Client
+	treasury  intent.Key
+}
+
+func newPayingNetwork(t *testing.T) *payingNetwork {
+	t.Helper()
+	n := &payingNetwork{t: t, dir: t.TempDir()}
+	net := filepath.Join(n.dir, "net")
+	n.home = filepath.Join(net, "you")
+	up := paradox(t, "testnet", "up", "--home", net, "--members=1", "--observers=0", "--intents=0")
+	begin(t, up).until("ready")
+
+	config, err := os.ReadFile(filepath.Join(n.home, "config.toml"))
+	n.good(err)
+	n.node, err = client.New(string(regexp.MustCompile(`listen = "(.*)"`).FindSubmatch(config)[1]))
+	n.good(err)
+	t.Cleanup(n.node.Close)
+	n.file, err = readNetwork(filepath.Join(net, "network.json"))
+	n.good(err)
+
+	var made struct{ Wallet intent.Key }
+	n.good(json.Unmarshal([]byte(n.must("wallet", "new", "--json")), &made))
+	n.treasury = made.Wallet
+	n.must("testnet", "fund", n.treasury.String(), "--home", net)
+	n.must("wallet", "deposit", "1000", "TUSD", "--yes")
+	n.await("the deposit is counted", func() bool { return n.balance(n.treasury) == 1000e6 })
+	return n
+}
+
+func (n *payingNetwork) good(err error) {
+	n.t.Helper()
+	if err != nil {
+		n.t.Fatal(err)
+	}
+}
+
+func (n *payingNetwork) command(args ...string) *exec.Cmd {
+	cmd := paradox(n.t, args...)
+	cmd.Env = append(cmd.Env, "PARADOX_HOME="+n.home)
+	return cmd
+}
+
+// must runs a command that must succeed, and returns what it says.
+func (n *payingNetwork) must(args ...string) string {
+	n.t.Helper()
+	out, err := n.command(args...).CombinedOutput()
+	if err != nil {
+		n.t.Fatalf("paradox %s: %v\n%s", strings.Join(args, " "), err, out)
+	}
+	return string(out)
+}
+
+// await polls until a condition holds, and fails the test if it never does.
+func (n *payingNetwork) await(what string, holds func() bool) {
+	n.t.Helper()
+	poll := time.NewTicker(50 * time.Millisecond)
+	defer poll.Stop()
+	for late := time.Now().Add(patience); !holds(); <-poll.C {
+		if time.Now().After(late) {
+			n.t.Errorf("waited in vain until %s", what)
+			return
+		}
+	}
+}
+
+// balance returns a wallet's TUSD in base units.
+func (n *payingNetwork) balance(wallet intent.Key) uint64 {
+	w, err := n.node.Wallet(n.t.Context(), wallet)
+	if err != nil {
+		n.t.Error(err)
+		return 0
+	}
+	for _, e := range w.Entries {
+		if e.Symbol == "TUSD" {
+			return e.Balance
+		}
+	}
+	return 0
+}
+
+// awaitQuiet waits until a wallet has no intent that could still move money.
+func (n *payingNetwork) awaitQuiet(wallet intent.Key) {
+	n.await("the wallet's intents have ended", func() bool {
+		h, err := n.node.History(n.t.Context(), wallet, nil, 1, "")
+		return err == nil && len(h.Unsettled) == 0
+	})
+}
+
+// sheet writes a file for payout.
+func (n *payingNetwork) sheet(name string, rows ...string) string {
+	path := filepath.Join(n.dir, name)
+	n.good(os.WriteFile(path, []byte("address,amount,reference\n"+strings.Join(rows, "\n")), 0o600))
+	return path
+}
+
+// proxy returns the address of a proxy in front of the node. It passes submissions to submit, with the
+// handler that forwards them.
+func (n *payingNetwork) proxy(submit func(w http.ResponseWriter, r *http.Request, forward http.Handler)) string {
+	target, _ := url.Parse(n.node.Address()) // the client has parsed it
+	forward := httputil.NewSingleHostReverseProxy(target)
+	forward.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Method == http.MethodPost {
+			submit(w, r, forward)
+		} else {
+			forward.ServeHTTP(w, r)
+		}
+	}))
+	n.t.Cleanup(s.Close)
+	return s.URL
+}
+
+// withFault returns the address of a proxy that has a fault of the table.
+func (n *payingNetwork) withFault(fault string) string {
+	var limited atomic.Bool
+	return n.proxy(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+		switch code, refuses := strings.CutPrefix(fault, "refuse as "); {
+		case refuses:
+			body, _ := io.ReadAll(r.Body)
+			list, _ := intent.SplitList(body)
+			count := max(len(list), bytes.Count(body, []byte(`"sig"`))) // as dag-cbor, or as JSON
+			w.WriteHeader(http.StatusUnprocessableEntity)
+			json.NewEncoder(w).Encode(map[string]any{"results": slices.Repeat([]any{map[string]any{"code": code}}, count)})
+
+		case fault == "lose the answer":
+			forward.ServeHTTP(httptest.NewRecorder(), r)
+			fallthrough
+		case fault == "lose the request":
+			panic(http.ErrAbortHandler)
+		case fault == "answer 502":
+			forward.ServeHTTP(httptest.NewRecorder(), r)
+			http.Error(w, "<html>Bad Gateway</html>", http.StatusBadGateway)
+
+		case fault == "limit once" && !limited.Swap(true):
+			w.Header().Set("Retry-After", "1")
+			http.Error(w, `{"status":429,"code":"rate_limited"}`, http.StatusTooManyRequests)
+		default:
+			forward.ServeHTTP(w, r)
+		}
+	})
+}
+
+func keyOfName(name string) ed25519.PrivateKey {
+	seed := sha256.Sum256([]byte(name))
+	return ed25519.NewKeyFromSeed(seed[:])
+}
+
+type scenarioPayment struct {
+	Amount    int    `json:"amount"`
+	Memo      string `json:"memo,omitempty"`
+	Reference string `json:"reference,omitempty"`
+}
+
+// A scenario is a row of clients/testdata/scenarios.json.
+type scenario struct {
+	Name     string
+	Used     []uint64
+	Received uint64
+	Steps    []struct {
+		Fault string
+		Pay   []scenarioPayment
+		Want  []string
+	}
+}
+
+// A trial is one scenario for one client, with wallets and an outbox of its own.
+type trial struct {
+	*payingNetwork
+	scenario
+	client, name string
+	key          ed25519.PrivateKey
+	payee        intent.Key
+	own          string // a directory
+}
+
+// TestOneCallIsOnePayment runs the table against the clients that SCENARIO_CLIENTS names. make js-quick
+// and make python name theirs, which they have built.
+func TestOneCallIsOnePayment(t *testing.T) {
+	var table struct{ Scenarios []scenario }
+	n := newPayingNetwork(t)
+	b, err := os.ReadFile("../clients/testdata/scenarios.json")
+	n.good(errors.Join(err, json.Unmarshal(b, &table)))
+
+	var trials []*trial
+	var rows []string
+	for name := range strings.SplitSeq(cmp.Or(os.Getenv("SCENARIO_CLIENTS"), "go,cli"), ",") {
+		for _, s := range table.Scenarios {
+			r := &trial{payingNetwork: n, scenario: s, client: name, name: name + ": " + s.Name, own: t.TempDir()}
+			r.key, r.payee = keyOfName(r.name), publicOf(keyOfName("payee of "+r.name))
+			trials = append(trials, r)
+			rows = append(rows, fmt.Sprintf("%s,10,payer %d\n%s,1,payee %[2]d", publicOf(r.key), len(trials), r.payee))
+		}
+	}
+	n.must("payout", n.sheet("wallets.csv", rows...), "--yes")
+
+	// The trials mostly wait for heights, so several run at once, whatever the number of processors.
+	var all errgroup.Group
+	all.SetLimit(7)
+	for _, r := range trials {
+		all.Go(func() error { r.run(); return nil })
+	}
+	all.Wait()
+}
+
+func (r *trial) run() {
+	numbers, _ := json.Marshal([64]byte(r.key)) // an array of bytes is a list of numbers
+	if err := os.WriteFile(filepath.Join(r.own, "key.json"), numbers, 0o600); err != nil {
+		r.t.Error(err)
+		return
+	}
+	for _, nonce := range r.Used {
+		said := r.cli(r.node.Address(), r.treasury, scenarioPayment{Amount: 1}, "--nonce", strconv.FormatUint(nonce, 10))
+		if said != "paid" {
+			r.t.Errorf("%s: using nonce %d: got %s, want paid", r.name, nonce, said)
+		}
+	}
+
+	for k, step := range r.Steps {
+		if got := r.step(r.withFault(step.Fault), step.Pay); !slices.Equal(got, step.Want) {
+			r.t.Errorf("%s: step %d: got %q, want %q", r.name, k+1, got, step.Want)
+		}
+	}
+	r.awaitQuiet(publicOf(r.key))
+	if got := r.balance(r.payee) - 1e6; got != r.Received*1e6 {
+		r.t.Errorf("%s: the payee got %d base units, want %d TUSD", r.name, got, r.Received)
+	}
+}
+
+// step makes payments at once, and returns how each has ended.
+func (r *trial) step(node string, payments []scenarioPayment) []string {
+	pay := func(p scenarioPayment) string { return r.cli(node, r.payee, p) }
+	switch r.client {
+	case "js":
+		return r.drive("node", "../clients/js/test/scenario-driver.js", node, payments)
+	case "python":
+		return r.drive("python3", "../clients/python/tests/scenario_driver.py", node, payments)
+
+	case "go":
+		c, _ := client.New(node) // it is the address of a server
+		defer c.Close()
+		box, err := c.WithTimeout(patience).OpenOutbox(filepath.Join(r.own, "outbox"))
+		if err != nil {
+			return []string{err.Error()}
+		}
+		defer box.Close()
+		pay = func(p scenarioPayment) string { return r.goClient(box, p) }
+	}
+
+	ends := make([]string, len(payments))
+	var all sync.WaitGroup
+	for k, p := range payments {
+		all.Go(func() { ends[k] = pay(p) })
+	}
+	all.Wait()
+	return ends
+}
+
+func (r *trial) drive(program, script, node string, payments []scenarioPayment) (ends []string) {
+	list, _ := json.Marshal(payments) // they are texts and numbers
+	cmd := exec.CommandContext(r.t.Context(), program, script, node, filepath.Join(r.dir, "net", "network.json"),
+		filepath.Join(r.own, "key.json"), filepath.Join(r.own, "outbox"), r.payee.String(), string(list))
+	var said strings.Builder
+	cmd.Stderr = &said
+	if out, err := cmd.Output(); err != nil || json.Unmarshal(out, &ends) != nil {
+		return []string{fmt.Sprintf("%v: %s%s", err, out, &said)}
+	}
+	return ends
+}
+
+func (r *trial) goClient(box *client.Outbox, p scenarioPayment) string {
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	defer cancel()
+	wallet, net := publicOf(r.key), r.file.Intents()
+	result, err := box.Submit(ctx, p.Reference, wallet, wallet, func(nonce uint64) (*intent.Signed, error) {
+		b := draft.Builder{From: wallet, Signer: wallet, Nonce: nonce, Now: time.Now(), Memo: p.Memo}
+		i, err := b.Pay(net, strconv.Itoa(p.Amount), "TUSD", r.payee.String())
+		if err != nil {
+			return nil, err
+		}
+		return intent.Sign(r.key, net, *i)
+	})
+
+	switch {
+	case errors.Is(err, client.ErrUncertain):
+		return "uncertain"
+	case errors.Is(err, client.ErrReferenceConflict):
+		return "conflict"
+	case err != nil:
+		return err.Error()
+	case result.Code != "":
+		return "refused"
+	}
+
+	if s, err := r.node.Await(ctx, *result.ID, client.Settled); err != nil || s.State != client.Settled {
+		return fmt.Sprint(s, err)
+	}
+	return "paid"
+}
+
+func (r *trial) cli(node string, to intent.Key, p scenarioPayment, more ...string) string {
+	args := []string{
+		"intent", "pay", strconv.Itoa(p.Amount), "TUSD", to.String(), "--memo=" + p.Memo, "--reference=" + p.Reference,
+		"--node", node, "--key", filepath.Join(r.own, "key.json"), "--wait=settled", "--yes",
+	}
+	out, err := r.command(append(args, more...)...).CombinedOutput()
+
+	switch said := string(out); {
+	case err == nil:
+		return "paid"
+	case strings.Contains(said, client.ErrUncertain.Error()):
+		return "uncertain"
+	case strings.Contains(said, client.ErrReferenceConflict.Error()):
+		return "conflict"
+	case strings.Contains(said, "refused: "):
+		return "refused"
+	default:
+		return said
+	}
+}

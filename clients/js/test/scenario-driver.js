@@ -1,0 +1,28 @@
+// Makes one step of clients/testdata/scenarios.json, and prints how each payment ended.
+//
+//   node scenario-driver.js NODE NETWORK KEY OUTBOX PAYEE PAYMENTS
+import { createParadoxClient } from '@phantom-paradox/client';
+import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
+import * as core from '@phantom-paradox/core';
+
+const [node, network, key, outbox, to, payments] = process.argv.slice(2);
+const bound = 120_000; // a busy machine is slow
+const client = createParadoxClient({ nodes: [node], network: await readNetworkFile(network), store: createFileStore(outbox), answerTimeout: bound });
+const signer = await readKeypairFile(key);
+const ends = {
+  [core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT]: 'conflict',
+  [core.PARADOX_ERROR__CLIENT__UNCERTAIN]: 'uncertain',
+  [core.PARADOX_ERROR__CLIENT__REFUSED]: 'refused',
+};
+
+async function pay ({ amount, ...rest }) {
+  try {
+    const { id } = await client.pay({ signer, to, mint: 'TUSD', amount: `${amount}`, ...rest });
+    await client.waitFor(id, 'settled', { signal: AbortSignal.timeout(bound) });
+    return 'paid';
+  } catch (error) {
+    return ends[error.code] ?? String(error);
+  }
+}
+
+console.log(JSON.stringify(await Promise.all(JSON.parse(payments).map(pay))));

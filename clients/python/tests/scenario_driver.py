@@ -1,0 +1,27 @@
+"""Makes one step of clients/testdata/scenarios.json, and prints how each payment ended.
+
+python scenario_driver.py NODE NETWORK KEY OUTBOX PAYEE PAYMENTS
+"""
+
+import json
+import sys
+from concurrent.futures import ThreadPoolExecutor
+
+import paradox
+
+node, network, key, outbox, payee, payments = sys.argv[1:]
+client = paradox.Client(node, paradox.read_network(network), timeout=120, outbox=paradox.Outbox(outbox))
+ENDS = {paradox.ReferenceConflictError: "conflict", paradox.UncertainError: "uncertain", paradox.IntentError: "refused"}
+
+
+def pay(payment):
+    try:
+        sent = client.send(paradox.Keypair.read(key), payee, "TUSD", str(payment.pop("amount")), **payment)
+    except tuple(ENDS) as error:
+        return ENDS[type(error)]
+    state = client.wait(sent.id).state
+    return "paid" if state == "settled" else state
+
+
+with ThreadPoolExecutor() as threads:
+    print(json.dumps(list(threads.map(pay, json.loads(payments)))))

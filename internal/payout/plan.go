@@ -1,0 +1,264 @@
+package payout
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// lookups is the number of requests for the states of rows that are on their way at once.
+const lookups = 8
+
+// A Payout pays the rows of a sheet from one wallet. All fields but RetryFailed are required.
+type Payout struct {
+	Sheet   *Sheet
+	Network *intent.Network
+	Node    *client.Client
+	Outbox  *client.Outbox
+	Chain   *wallet.Client
+	// Key is the wallet's. RentPayer pays for the entries that are opened.
+	Key, RentPayer solana.PrivateKey
+
+	// RetryFailed signs a new payment for each row that an earlier run left [Failed]. That a row has
+	// failed is the node's word, so only the user can decide this.
+	RetryFailed bool
+	// Timeout is how long a run goes on while no row makes progress.
+	Timeout time.Duration
+	Now     func() time.Time
+	// Progress is called whenever something is done, with a text such as "paid" and a count.
+	Progress func(what string, done, of int)
+}
+
+// A Plan is what a run has left to do, and what that costs.
+type Plan struct {
+	Totals []*Total `json:"totals"`
+	// Taken counts the pending rows that a height has taken, for which nothing is left to pay.
+	Taken int `json:"taken"`
+	// Entries counts the payees' entries to open. Rent and TransactionFees are the most that they cost,
+	// and Lamports is what the payer has, all in lamports.
+	Entries         int    `json:"entries"`
+	Rent            uint64 `json:"rent,string"`
+	TransactionFees uint64 `json:"transaction_fees,string"`
+	Lamports        uint64 `json:"lamports,string"`
+}
+
+// A Total is what is left to pay in one mint, in base units.
+type Total struct {
+	Mint      intent.Mint `json:"mint"`
+	Rows      int         `json:"rows"`
+	Amount    uint64      `json:"amount,string"`
+	Fees      uint64      `json:"fees,string"`
+	Spendable uint64      `json:"spendable,string"`
+
+	// missing are the payees that have no entry.
+	missing []intent.Key
+}
+
+// Wallet returns the address of the wallet that pays.
+func (p *Payout) Wallet() intent.Key { return intent.Key(p.Key.PublicKey()) }
+
+// OnlyMint returns the symbol of the one mint in which the wallet has an entry, or else "".
+func (p *Payout) OnlyMint(ctx context.Context) (string, error) {
+	w, err := p.Node.Wallet(ctx, p.Wallet())
+	if err != nil || len(w.Entries) != 1 {
+		return "", err
+	}
+	m, _ := p.Network.MintOf(w.Entries[0].Mint) // an unknown one has no symbol
+	return m.Symbol, nil
+}
+
+// Plan sets the state of each row, and returns what is left to do. It signs and sends nothing.
+func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
+	if err := p.recall(); err != nil {
+		return nil, err
+	}
+
+	// The funds are read first: a row that settles meanwhile must not count as both paid for and due.
+	funds, err := p.Node.Wallet(ctx, p.Wallet())
+	if err != nil {
+		return nil, err
+	}
+	covered, err := p.lookUp(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	plan := &Plan{Totals: []*Total{}, Taken: len(covered)}
+	for _, m := range p.Network.Mints {
+		rows := slices.DeleteFunc(slices.Clone(p.Sheet.Rows), func(r *Row) bool {
+			return r.Mint.Mint != m.Mint || !p.isDue(r) || covered[r]
+		})
+		if err := p.planMint(ctx, plan, m, rows, funds); err != nil {
+			return nil, err
+		}
+	}
+
+	if plan.Entries > 0 {
+		plan.Lamports, err = p.Chain.Lamports(ctx, p.RentPayer.PublicKey())
+	}
+	return plan, err
+}
+
+// isDue reports whether a run would try to pay a row.
+func (p *Payout) isDue(r *Row) bool {
+	return r.State == Unpaid || r.State == Pending || r.State == Failed && p.RetryFailed
+}
+
+// recall compares each row with what the outbox has for its reference.
+func (p *Payout) recall() error {
+	from := p.Wallet()
+	for _, r := range p.Sheet.In(Unpaid) {
+		draft, err := r.draft(p.Network, from, 1, p.Now())
+		if r.To == from {
+			err = errors.New("it pays the wallet itself")
+		}
+		if err != nil {
+			r.invalid(err)
+			continue
+		}
+
+		signed, settled, err := p.Outbox.Lookup(r.Reference, draft)
+		switch {
+		case errors.Is(err, client.ErrReferenceConflict):
+			r.invalid(err)
+		case err != nil:
+			return err
+		case signed != nil:
+			id, _ := signed.ID(p.Network) // it equals the draft, which has a text
+			if r.ID, r.State = &id, Pending; settled {
+				r.State = Paid
+			}
+		}
+	}
+	return nil
+}
+
+// lookUp asks the node about the pending rows, and returns those that a height has taken. They stay
+// pending until the outbox has seen them settled.
+func (p *Payout) lookUp(ctx context.Context) (map[*Row]bool, error) {
+	rows := p.Sheet.In(Pending)
+	states := make([]client.IntentStatus, len(rows))
+
+	g, ctx := errgroup.WithContext(ctx)
+	g.SetLimit(lookups)
+	for k, r := range rows {
+		g.Go(func() error {
+			s, err := p.Node.Intent(ctx, *r.ID)
+			if err == nil {
+				states[k].State, states[k].Dropped = s.State, s.Dropped
+			} else if !errors.Is(err, client.ErrUnknown) {
+				return err
+			}
+			return nil
+		})
+	}
+
+	if err := g.Wait(); err != nil {
+		return nil, err
+	}
+
+	taken := map[*Row]bool{}
+	for k, s := range states {
+		if s.State == client.Accepted || s.State == client.Settled {
+			taken[rows[k]] = true
+		}
+		if s.Dropped != nil && s.Dropped.Code != intent.NonceUsed { // its own earlier attempt may have used the nonce
+			rows[k].State, rows[k].Detail = Failed, "it was dropped as "+string(s.Dropped.Code)
+		}
+	}
+	return taken, nil
+}
+
+// planMint adds the due rows of one mint to a plan.
+func (p *Payout) planMint(ctx context.Context, plan *Plan, m intent.Mint, rows []*Row, funds *client.Wallet) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	missing, err := p.checkPayees(ctx, m, rows)
+	if err != nil {
+		return err
+	}
+
+	t := &Total{Mint: m, missing: missing}
+	for _, e := range funds.Entries {
+		if e.Mint == m.Mint {
+			t.Spendable = e.Spendable
+		}
+	}
+	for _, r := range slices.DeleteFunc(rows, func(r *Row) bool { return r.State == Invalid }) {
+		t.Rows, t.Amount, t.Fees = t.Rows+1, t.Amount+r.Amount, t.Fees+intent.Fee(r.Amount, p.Network.FeeBps)
+		if t.Amount > math.MaxInt64 {
+			return usererr.Input.Errorf("the amounts up to line %d are more %s than a wallet can hold", r.Line, m.Symbol)
+		}
+	}
+
+	rent, fees, err := p.Chain.OpenEntriesCost(ctx, len(missing))
+	plan.Totals, plan.Entries = append(plan.Totals, t), plan.Entries+len(missing)
+	plan.Rent, plan.TransactionFees = plan.Rent+rent, plan.TransactionFees+fees
+	return err
+}
+
+// checkPayees returns the payees that need an entry, and marks the unsigned rows that cannot be paid.
+func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([]intent.Key, error) {
+	entries, err := p.Chain.Entries(ctx, m.Mint)
+	if err != nil {
+		return nil, err
+	}
+	seen, closing := map[intent.Key]bool{}, map[intent.Key]bool{}
+	for _, e := range slices.Backward(entries) { // an owner's first entry counts
+		seen[e.Owner], closing[e.Owner] = true, e.Number != 0 && e.Requested == vault.Everything
+	}
+
+	var missing []intent.Key
+	for _, r := range rows {
+		if !seen[r.To] {
+			seen[r.To], missing = true, append(missing, r.To)
+		}
+	}
+	unfit, err := p.Chain.CheckOwners(ctx, missing)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, r := range rows {
+		switch {
+		case r.State == Pending:
+		case unfit[r.To] != nil:
+			r.invalid(unfit[r.To])
+		case closing[r.To]:
+			r.invalid(fmt.Errorf("the payee is closing its entry for %s", m.Symbol))
+		}
+	}
+	return slices.DeleteFunc(missing, func(k intent.Key) bool { return unfit[k] != nil }), nil
+}
+
+// Shortfall returns an error if the wallet cannot pay all that is left.
+func (plan *Plan) Shortfall() error {
+	var errs []error
+	for _, t := range plan.Totals {
+		if need := t.Amount + t.Fees; need > t.Spendable {
+			errs = append(errs, fmt.Errorf("the payments need %s, and the wallet can spend %s; deposit %s first",
+				intent.FormatUnits(need, t.Mint), intent.FormatUnits(t.Spendable, t.Mint),
+				intent.FormatUnits(need-t.Spendable, t.Mint)))
+		}
+	}
+
+	sol := intent.Mint{Symbol: "SOL", Decimals: 9}
+	if need := plan.Rent + plan.TransactionFees; need > plan.Lamports {
+		errs = append(errs, fmt.Errorf("opening the entries needs up to %s, and the payer has %s",
+			intent.FormatUnits(need, sol), intent.FormatUnits(plan.Lamports, sol)))
+	}
+	return errors.Join(errs...)
+}

@@ -1,0 +1,212 @@
+package payout
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+const (
+	// retryPause is the wait before rows are sent again that the node could not take.
+	retryPause = 500 * time.Millisecond
+	// recheckEvery bounds the wait for the last row of a batch, after which all its rows are asked about.
+	recheckEvery = 10 * time.Second
+)
+
+// A run has the rows that are not at their end yet.
+type run struct {
+	*Payout
+	// signed are the rows that have an intent, and queued those that wait for a nonce.
+	signed, queued []*Row
+	// retry has the rows that may be signed as a new payment if they have failed.
+	retry map[*Row]bool
+
+	// obstacle is the reason why the node has not taken all that was last sent, or nil.
+	obstacle error
+	// ended counts the rows that are paid, or have left the run otherwise.
+	ended int
+}
+
+// Run opens the missing entries of a plan and pays the rows. It returns when each has ended; their
+// states tell how. After an error, another run goes on where this one stopped.
+func (p *Payout) Run(ctx context.Context, plan *Plan) error {
+	if err := p.openEntries(ctx, plan); err != nil {
+		return err
+	}
+
+	r := &run{Payout: p, signed: p.Sheet.In(Pending), queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}}
+	if p.RetryFailed {
+		r.signed = append(r.signed, p.Sheet.In(Failed)...)
+		for _, row := range r.signed {
+			r.retry[row] = true
+		}
+	}
+
+	for ended, since := 0, time.Now(); ; {
+		if err := r.step(ctx); err != nil {
+			return err
+		}
+		p.Progress("paid", len(p.Sheet.In(Paid)), len(p.Sheet.Rows)-len(p.Sheet.In(Invalid)))
+
+		switch {
+		case len(r.signed)+len(r.queued) == 0:
+			return nil
+		case r.ended > ended:
+			ended, since = r.ended, time.Now()
+		case time.Since(since) > p.Timeout:
+			return fmt.Errorf("no row was settled for %s: %w", p.Timeout, r.reason())
+		}
+		r.wait(ctx)
+	}
+}
+
+// openEntries opens entries a page at a time, so that there is progress to show.
+func (p *Payout) openEntries(ctx context.Context, plan *Plan) error {
+	opened := 0
+	for _, t := range plan.Totals {
+		for owners := range slices.Chunk(t.missing, ledger.PageEntries) {
+			if _, err := p.Chain.OpenEntries(ctx, p.RentPayer, t.Mint.Mint, owners); err != nil {
+				return err
+			}
+			opened += len(owners)
+			p.Progress("entries opened", opened, plan.Entries)
+		}
+	}
+	return nil
+}
+
+// step sends the signed rows again, which also tells their states, and fills the free nonces with
+// queued ones. Nothing new is signed while the node does not take the old, whose nonces that would use.
+func (r *run) step(ctx context.Context) error {
+	again := r.signed
+	r.signed, r.obstacle = nil, nil
+	if err := r.submit(ctx, again); err != nil || r.obstacle != nil {
+		return err
+	}
+
+	n := min(len(r.queued), max(ledger.NonceWindow-len(r.signed), 0))
+	next, later := r.queued[:n], r.queued[n:]
+	r.queued = nil
+	err := r.submit(ctx, next)
+	r.queued = append(r.queued, later...)
+	return err
+}
+
+// submit sends rows through the outbox, and puts back those that have not ended.
+func (r *run) submit(ctx context.Context, rows []*Row) error {
+	from, wishes := r.Wallet(), make([]client.Wish, len(rows))
+	for k, row := range rows {
+		wishes[k] = client.Wish{
+			Reference: row.Reference, Wallet: from, Signer: from,
+			Draft: func(nonce uint64) (*intent.Intent, error) { return row.draft(r.Network, from, nonce, r.Now()) },
+			Sign: func(i *intent.Intent) (*intent.Signed, error) {
+				return intent.Sign(ed25519.PrivateKey(r.Key), r.Network, *i)
+			},
+		}
+	}
+
+	var first error
+	for k, sent := range r.Outbox.SubmitAll(ctx, r.Network, wishes) {
+		first = cmp.Or(first, r.note(rows[k], sent))
+	}
+	return cmp.Or(ctx.Err(), first)
+}
+
+// note updates a row by the outbox's answer. It returns an error that ends the run.
+func (r *run) note(row *Row, sent client.Sent) error {
+	if sent.Signed != nil {
+		id, _ := sent.Signed.ID(r.Network) // it was signed over its text
+		row.State, row.ID, row.Detail = Pending, &id, ""
+	}
+
+	switch {
+	case errors.Is(sent.Err, client.ErrNonceWindowFull), client.IsTemporary(sent.Err):
+		r.postpone(row, sent.Err)
+	case errors.Is(sent.Err, client.ErrUncertain):
+		row.Detail = sent.Err.Error()
+		r.ended++
+	case sent.Err != nil:
+		return sent.Err
+
+	case sent.State == client.Settled:
+		row.State = Paid
+		r.ended++
+	case sent.State == client.Dropped:
+		return r.fail(row, "it was dropped; paradox intent show has the reason")
+	case sent.Code == intent.NonceUsed:
+		return r.fail(row, "another intent of the wallet has used its nonce")
+
+	case sent.Code != "":
+		refusal := fmt.Errorf("the node refuses it as %s: %s", sent.Code, sent.Detail)
+		if sent.Closing && sent.Field == "to" { // it does not pass, and must not hold up the other rows
+			row.Detail = refusal.Error()
+			r.ended++
+			return nil
+		}
+		r.postpone(row, refusal)
+	default:
+		if r.signed = append(r.signed, row); sent.Pending != nil {
+			row.Detail = fmt.Sprintf("it waits as %s: %s", sent.Pending.Code, sent.Pending.Detail)
+		}
+	}
+	return nil
+}
+
+// postpone puts a row back that the node could not take.
+func (r *run) postpone(row *Row, cause error) {
+	if r.obstacle = cause; row.State == Unpaid {
+		r.queued = append(r.queued, row)
+		return
+	}
+	row.Detail, r.signed = cause.Error(), append(r.signed, row)
+}
+
+// fail ends a row that can never settle, or queues it as a new payment if the user has asked for that.
+func (r *run) fail(row *Row, detail string) error {
+	row.State, row.Detail = Failed, detail
+	if r.ended++; !r.retry[row] {
+		return nil
+	}
+
+	if err := r.Outbox.Forget(row.Reference); err != nil {
+		return err
+	}
+	row.State, row.ID, row.Detail = Unpaid, nil, ""
+	r.queued, r.retry[row] = append(r.queued, row), false
+	return nil
+}
+
+// wait returns when another step is worth its requests. A wallet's payments settle in the order of
+// their nonces, so it watches the last one alone.
+func (r *run) wait(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, min(recheckEvery, r.Timeout))
+	defer cancel()
+	if len(r.signed) > 0 && (r.obstacle == nil || errors.Is(r.obstacle, client.ErrNonceWindowFull)) {
+		if _, err := r.Node.Await(ctx, *r.signed[len(r.signed)-1].ID, client.Settled); err == nil {
+			return
+		}
+	}
+
+	select {
+	case <-time.After(retryPause):
+	case <-ctx.Done():
+	}
+}
+
+// reason returns what the rows wait for.
+func (r *run) reason() error {
+	for _, row := range r.signed {
+		if row.Detail != "" && r.obstacle == nil {
+			return fmt.Errorf("line %d: %s", row.Line, row.Detail)
+		}
+	}
+	return cmp.Or(r.obstacle, errors.New("the network settles no height"))
+}
