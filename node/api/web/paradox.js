@@ -3027,6 +3027,7 @@ function readFile(s) {
     bootstrap: readAddresses(s, "bootstrap", /^\/[\x21-\x7e]*\/p2p\/[\x21-\x7e]*$/),
     rpc: readAddresses(s, "rpc", /^https?:\/\/[\x21-\x7e]*$/)
   };
+  checkWindow(file);
   if (s.has("signatures")) {
     const fault = foundingFault(file, networkHash(file), readSignatures(s.list("signatures", 0, maxMembers)));
     if (fault !== void 0) {
@@ -3130,6 +3131,7 @@ function readMints(list2) {
 function readParams(s) {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)]));
   const settlers = s.has("settler_bps") ? s.integer("settler_bps", 0, 1e4) : 0;
+  const slice = s.has("slice_ms") ? s.integer("slice_ms", 0, params.max_wait_ms) : 0;
   s.end();
   const atLeast = [["max_intents", "min_intents"], ["max_wait_ms", "tick_ms"], ["view_timeout_max_ms", "view_timeout_ms"]];
   for (const [larger, smaller] of atLeast) {
@@ -3137,7 +3139,19 @@ function readParams(s) {
       throw invalid(s.name(larger), `is ${params[larger]}`, `set it to at least ${smaller}, ${params[smaller]}`);
     }
   }
-  return settlers > 0 ? { ...params, settler_bps: settlers } : params;
+  return { ...params, ...settlers > 0 && { settler_bps: settlers }, ...slice > 0 && { slice_ms: slice } };
+}
+function checkWindow({ params, withdrawDelay, dropTime, maxAge }) {
+  if (params.slice_ms === void 0) {
+    return;
+  }
+  const longest = 200 * Math.min(withdrawDelay, dropTime, ...Object.values(maxAge));
+  if (params.max_wait_ms < 1e3 || params.max_wait_ms > longest) {
+    throw invalid("params.max_wait_ms", `is ${params.max_wait_ms}`, `set the window to 1000 to ${longest}`);
+  }
+  if (params.slice_ms < 100) {
+    throw invalid("params.slice_ms", `is ${params.slice_ms}`, "set it to at least 100");
+  }
 }
 function readAddresses(s, member, pattern) {
   if (!s.has(member)) {
