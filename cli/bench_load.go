@@ -98,6 +98,7 @@ func loadText(w io.Writer, r *load.Report) {
 		fmt.Fprintf(w, "           %.0f/s from the first list to the last settlement: %.1f %% of a member's share of the verifications\n",
 			r.SettledRate, 100*r.SettledRate*float64(r.Nodes)/r.Verifications)
 	}
+
 	if r.Heights > 0 {
 		fmt.Fprintf(w, "heights    %d, each with %.0f intents and %.0f balance changes on average, of %d wallets\n",
 			r.Heights, r.IntentsPerHeight, r.ChangesPerHeight, r.Wallets)
