@@ -476,12 +476,19 @@ test('an item is offered, sold and shown; a session is opened and ended', bounde
 
   await page.getByRole('tab', { name: 'Sessions' }).click();
   await page.locator('#open [name=key]').fill(other.signer.address);
-  await page.locator('#open [name=maxVolume]').fill('1');
+  await page.locator('#open [name=maxVolume]').fill('100');
   await page.getByRole('button', { name: 'Open the session' }).click();
   await page.locator('#intents li', { hasText: 'Session of 1' }).getByText('It is settled').waitFor();
-  await page.locator('#revoke [name=key]').fill(other.signer.address);
+
+  // The session key's payment holds back the wallet's own, until the session ends.
+  await client.pay({ signer: other.signer, from: payer.signer.address, to: payee.signer.address, mint: 'TUSD', amount: '50' });
+  await page.locator('#intents li', { hasText: 'Pay 50' }).getByRole('button', { name: 'Cancel' }).click();
   await page.getByRole('button', { name: 'End them' }).click();
   await page.locator('#intents li', { hasText: 'End the sessions' }).getByText('It is settled').waitFor();
+  await page.locator('#intents li:not(:has(button))', { hasText: 'Pay 50' }).waitFor();
+  await page.getByRole('tab', { name: 'Pay' }).click();
+  await pay(page, '0.01');
+  await page.locator('#result', { hasText: 'Paid 0.01' }).waitFor();
 });
 
 test('an item goes into the vault, is sold, and its buyer takes it out; each sees where it is', bounded, async (t) => {
@@ -559,12 +566,13 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   assert.equal(await pending(other), 0);
 
   await press(page, 'Sign anyway');
-  await sees(page, '#notice-text', 'The funds are not there yet');
+  await sees(page, '#notice-text', 'is waiting for funds');
   const row = page.locator('#intents li', { hasText: 'Pay 1250' });
   await row.getByText(/it needs 1251.25 TUSD, and the wallet can spend \d/).waitFor();
   await row.getByText(/held by \d of 4 members/).waitFor();
   await page.locator('#pay [name=amount]').fill('0.1');
   await page.locator('#pay .warning', { hasText: 'Earlier payments that are still waiting need 1251.25 TUSD' }).waitFor();
+  assert.match(await page.textContent('#waiting'), /Payments of 1251.25 TUSD are waiting/, 'the warning in the deposit form');
   await row.scrollIntoViewIfNeeded();
   await picture(page, 'waits');
   await row.getByRole('button', { name: 'Cancel' }).click();
@@ -609,7 +617,7 @@ test('a payee without an entry gets one from the payer, who sees the price first
   assert.equal(await balance(stranger), 700_000n);
 
   const paid = await open(t, { wallet: stranger, ...phone });
-  await paid.getByText('Deposit or withdraw').click();
+  await paid.locator('#vault summary').click();
   await paid.locator('#no-sol', { hasText: 'no SOL' }).waitFor();
   await paid.locator('#move [name=amount]').fill('0.7');
   await press(paid, 'Withdraw');

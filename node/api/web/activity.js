@@ -1,7 +1,7 @@
 // The account's intents: those that this browser sent, and those that are pending from anywhere else.
 // Each is followed to its end, and can be cancelled until the committee has decided it.
 import { connected, onAccount, onState, refresh, signIntent, signer, state } from "./account.js";
-import { button, link, short, showRows } from "./controls.js";
+import { button, field, formAt, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { itemName } from "./names.js";
 import { client, money, node, storageKey } from "./network.js";
@@ -58,10 +58,18 @@ const resting = (status) =>
 /** @param {Intent} intent */
 const sessionKeyOf = (intent) => ("signer" in intent ? intent.signer : undefined);
 
+/**
+ * Reports whether an intent stands in its account's queue. One that waits for something other than
+ * funds or capacity, such as a session that has ended, holds nothing back.
+ * @param {IntentStatus | undefined} status
+ */
+const queued = (status) =>
+  status?.state === "pending" && status.why ? ["uncovered", "deferred", "undone"].includes(status.why.code) : true;
+
 /** Returns the account's intents that no height has settled yet. */
 export const unsettled = () =>
-  rows.flatMap(({ id, intent }) =>
-    intent && state?.pending.some((pending) => pending === id) ? [{ id, intent }] : [],
+  rows.flatMap(({ id, intent, status }) =>
+    intent && state?.pending.some((pending) => pending === id) ? [{ id, intent, queued: queued(status) }] : [],
   );
 
 /** @param {Intent} intent */
@@ -161,6 +169,17 @@ export function cancelButton(id, intent) {
   );
 }
 
+/**
+ * Shows the form that ends the sessions of a key. Only the key itself could cancel what it signed.
+ * @param {string} key
+ */
+function fillRevoke(key) {
+  if (location.hash) location.hash = ""; // a checkout hides the form
+  at("tab-sessions").click();
+  field(formAt("revoke"), "key").value = key;
+  field(formAt("revoke"), "key").focus();
+}
+
 /** @param {Row} row */
 function drawRow({ id, what, intent, status }) {
   const head = make("div", "head", make("b", "", what ?? "…"), link(short(id), `${node}/intent/${id}`, "mono"));
@@ -175,7 +194,11 @@ function drawRow({ id, what, intent, status }) {
   if (status?.state !== "pending" || intent === undefined) return row;
   const key = sessionKeyOf(intent);
   if (key === undefined) head.append(cancelButton(id, intent));
-  else row.append(make("p", "soft", `The session key ${key} signed it. To stop it, end that key's sessions.`));
+  else if (queued(status)) {
+    const why = `The session key ${short(key)} signed it. To stop it, end that key's sessions.`;
+    head.append(button("Cancel", () => fillRevoke(key)));
+    row.append(make("p", "soft", why));
+  }
   return row;
 }
 
@@ -199,8 +222,10 @@ function announce({ what, intent }, status) {
     );
   } else if (status.state === "dropped" && status.why.code === "cancelled") {
     report(`Cancelled: ${what}.`);
-  } else if (status.state === "dropped" || (status.state === "pending" && status.why?.code === "uncovered")) {
+  } else if (status.state === "dropped") {
     warn(`${what}: ${explainStatus(status)}`);
+  } else if (status.state === "pending" && status.why?.code === "uncovered") {
+    warn(`${what} is waiting for funds. You can cancel it under Activity.`);
   }
 }
 

@@ -63,14 +63,14 @@ const ownRecords = async ({ name }) =>
  * @returns {Promise<IntentStatus | undefined>}
  */
 async function ownPayment(checkout) {
-  for (const { id, reference } of await ownRecords(checkout)) {
-    const status = await client.status(id);
-    if (status.state === "dropped") {
-      await client.forget(reference);
-      if (checkout.stage === "paying") warn(`The payment did not go through. ${explainStatus(status)}`);
-    } else if (status.state !== "unknown") {
-      return status;
-    }
+  for (const { id, reference, earlier = [] } of await ownRecords(checkout)) {
+    const statuses = await Promise.all([{ id }, ...earlier].map((attempt) => client.status(attempt.id)));
+    const alive = statuses.find((status) => "accepted" in status) ?? statuses.find(({ state }) => state === "pending");
+    if (alive) return alive;
+    if (statuses[0].state !== "dropped") continue; // no node has it, and pressing Pay sends it again
+
+    await client.forget(reference);
+    if (checkout.stage === "paying") warn(`The payment did not go through. ${explainStatus(statuses[0])}`);
   }
 
   const { to, mint, amount = 0n, reference } = checkout.request;

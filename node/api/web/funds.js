@@ -1,11 +1,13 @@
 // Balances, deposits, withdrawals, and the account's entries in the vault.
 import { onAccount, onState, readState, signer, state } from "./account.js";
+import { onActivity } from "./activity.js";
 import { button, field, formAt, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
 import { FieldError, readAmount } from "./input.js";
 import { mintNamed, money, sol } from "./network.js";
 import { attempt, onSubmit } from "./notice.js";
 import { formatDecimal } from "./paradox.js";
+import { promisedOf } from "./quote.js";
 import {
   describeWithdrawal,
   funds,
@@ -38,6 +40,14 @@ function drawBalances() {
       : state?.entries.length === 0
         ? "You have no balance here yet. Deposit to start paying."
         : "";
+}
+
+/** Warns that a deposit would go to payments that wait for funds. */
+function drawWaiting() {
+  const uncovered = state?.entries.filter(({ mint, spendable }) => promisedOf(mint) > spendable) ?? [];
+  const needed = uncovered.map(({ mint }) => money(promisedOf(mint), mint)).join(" and ");
+  const remedy = "They are paid as soon as enough money arrives, unless you cancel them under Activity.";
+  at("waiting").textContent = needed && `Payments of ${needed} are waiting for funds. ${remedy}`;
 }
 
 /** @param {VaultFunds} held */
@@ -143,6 +153,8 @@ export function startFunds() {
     drawBalances();
   });
   onState(drawBalances);
+  onState(drawWaiting);
+  onActivity(drawWaiting);
 
   // The form opens by itself for an account that connects before its first deposit.
   let known = false;

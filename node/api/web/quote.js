@@ -7,6 +7,19 @@ import { client, mintNamed, money } from "./network.js";
 import { feeOf } from "./paradox.js";
 
 /**
+ * Returns what the account's unsettled payments in a mint need. They are one queue, and are covered in order.
+ * @param {string} mint
+ */
+export function promisedOf(mint) {
+  let sum = 0n;
+  for (const { intent, queued } of unsettled()) {
+    const pays = intent.kind === "pay" || intent.kind === "buy";
+    if (pays && queued && intent.mint === mint) sum += intent.amount + (intent.fee ?? 0n);
+  }
+  return sum;
+}
+
+/**
  * Returns the fee and the total of a payment, and a warning if the connected account cannot cover it.
  * @param {bigint} amount
  * @param {string} name is the symbol or the key of the mint.
@@ -17,12 +30,7 @@ export function quote(amount, name) {
   const total = amount + fee;
   const balance = state && (state.entries.find((entry) => entry.mint === mint)?.spendable ?? 0n);
 
-  // The payments of one account and mint are one queue, so earlier ones are covered first.
-  let promised = 0n;
-  for (const { intent } of unsettled()) {
-    if ((intent.kind === "pay" || intent.kind === "buy") && intent.mint === mint)
-      promised += intent.amount + (intent.fee ?? 0n);
-  }
+  const promised = promisedOf(mint);
 
   let warning = "";
   if (balance !== undefined && amount > 0n && total > balance) {
