@@ -78,7 +78,7 @@ class Live(unittest.TestCase):
         self.assertEqual([(p.id, p.intent["from"]) for p in self.client.payments(payee.address)], [(first, payer.address)])
         self.assertEqual(self.client.wait_for_payment(self.client.request(payee.address, "TUSD", "2.5", "invoice 7"), DEADLINE).id, first)
         other = self.client.network.mints[1].symbol
-        for wrong in (("TUSD", "2.500001", "invoice 7"), (other, "0.000001", "invoice 7"), ("TUSD", "2.5", "invoice")):
+        for wrong in (("TUSD", "2.500001", "invoice 7"), (other, "1", "invoice 7"), ("TUSD", "2.5", "invoice")):
             self.assertIsNone(self.client.find_payment(self.client.request(payee.address, *wrong)), wrong)
 
         stranger = Keypair(bytes(range(32)))
