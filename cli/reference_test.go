@@ -4,10 +4,13 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/alecthomas/kong"
+
+	"github.com/phantom-paradox/paradox/node/config"
 )
 
 var update = flag.Bool("update", false, "write docs/cli.md anew")
@@ -39,10 +42,13 @@ func TestReference(t *testing.T) {
 
 	describeRanges(t, &b, k)
 
+	shared := findSharedFlags(k.Model.Node)
 	for _, n := range k.Model.Children {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", n.Name, n.Help)
-		describe(t, &b, n)
+		describe(t, &b, n, shared)
 	}
+	shared.write(&b)
+
 	const file = "../docs/cli.md"
 	if *update {
 		must(t, os.WriteFile(file, []byte(b.String()), 0o644))
@@ -55,7 +61,7 @@ func TestReference(t *testing.T) {
 }
 
 // describe writes a command, or the commands below it. All of them must teach something.
-func describe(t *testing.T, b *strings.Builder, n *kong.Node) {
+func describe(t *testing.T, b *strings.Builder, n *kong.Node, shared sharedFlags) {
 	t.Helper()
 	if n.Help == "" {
 		t.Errorf("%s has no help", n.FullPath())
@@ -63,7 +69,7 @@ func describe(t *testing.T, b *strings.Builder, n *kong.Node) {
 	if len(n.Children) > 0 {
 		for _, child := range n.Children {
 			fmt.Fprintf(b, "\n### %s\n\n%s\n", strings.TrimPrefix(child.FullPath(), "paradox "), child.Help)
-			describe(t, b, child)
+			describe(t, b, child, shared)
 		}
 		return
 	}
@@ -79,15 +85,88 @@ func describe(t *testing.T, b *strings.Builder, n *kong.Node) {
 		}
 	}
 
+	flags, hasSettings := listedFlags(n)
+	var links []string
+	for _, f := range flags {
+		if f.Help == "" {
+			t.Errorf("%s: %s has no help", n.FullPath(), f)
+		}
+		if anchor, ok := shared[flagLine(f)]; ok {
+			links = append(links, fmt.Sprintf("[`--%s`](#%s)", f.Name, anchor))
+			continue
+		}
+		fmt.Fprintf(b, "- %s\n", flagLine(f))
+	}
+
+	if hasSettings {
+		links = append(links, "the flags of all [settings](configuration.md)")
+	}
+	if len(links) > 0 {
+		fmt.Fprintf(b, "- %s\n", strings.Join(links, ", "))
+	}
+}
+
+// flagLine returns a flag with its help.
+func flagLine(f *kong.Flag) string { return fmt.Sprintf("`%s`: %s", f, f.Help) }
+
+// listedFlags returns the visible flags of a command. If it takes all settings of a node, which have
+// a page of their own, it leaves those out and reports true.
+func listedFlags(n *kong.Node) (flags []*kong.Flag, hasSettings bool) {
+	missing := map[string]bool{}
+	for _, f := range config.Fields() {
+		if f.Flag != "" {
+			missing[f.Flag] = true
+		}
+	}
+
+	var others []*kong.Flag
 	for _, f := range n.Flags {
 		if f.Hidden {
 			continue
 		}
-		fmt.Fprintf(b, "- `%s`: %s\n", f, f.Help)
-		if f.Help == "" {
-			t.Errorf("%s: %s has no help", n.FullPath(), f)
+		flags = append(flags, f)
+		key := "--" + f.Name
+		if !missing[key] {
+			others = append(others, f)
+		}
+		delete(missing, key)
+	}
+
+	if len(missing) == 0 {
+		return others, true
+	}
+	return flags, false
+}
+
+// sharedFlags maps the line of each flag that several commands have to its anchor on the page.
+type sharedFlags map[string]string
+
+// findSharedFlags finds the flags that have the same name, default and help in several commands.
+func findSharedFlags(root *kong.Node) sharedFlags {
+	shared, uses, variants := sharedFlags{}, map[string]int{}, map[string]int{}
+	for _, n := range root.Leaves(false) {
+		flags, _ := listedFlags(n)
+		for _, f := range flags {
+			line := flagLine(f)
+			if uses[line]++; uses[line] == 2 {
+				variants[f.Name]++
+				shared[line] = fmt.Sprintf("flag-%s-%d", f.Name, variants[f.Name])
+			}
 		}
 	}
+	return shared
+}
+
+// write lists the shared flags by name.
+func (s sharedFlags) write(b *strings.Builder) {
+	var lines []string
+	for line, anchor := range s {
+		lines = append(lines, fmt.Sprintf("- <a id=%q></a>%s\n", anchor, line))
+	}
+	slices.Sort(lines)
+
+	b.WriteString("\n## Shared flags\n\nA flag can have several meanings or defaults. Each command links to its own.\n\n")
+	b.WriteString(strings.Join(lines, ""))
 }
 
 // TestExitCodesArePublic holds the constants against the table and what --help says.

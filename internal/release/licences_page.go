@@ -3,8 +3,10 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -31,17 +33,21 @@ func licencesPage() ([]byte, error) {
 Generated (` + "`go run ./internal/release licences`" + `); a test says when it is old. Paradox is under [Apache-2.0](../LICENSE). Its binary is
 linked from these Go modules, on one platform or another; the licences are those whose text a module's root holds (where it is
 more than one, the module's own files say which holds for what). The texts go along with every image and archive, as
-THIRD-PARTY-LICENCES.txt, and the bill of materials (paradox.cdx.json) repeats the table for programs.
+THIRD-PARTY-LICENCES.txt, and the bill of materials (paradox.cdx.json) repeats the list for programs.
 
-| module | version | licences |
-|---|---|---|
 `)
 
+	byLicence := map[string][]string{}
 	for _, m := range linked {
-		fmt.Fprintf(&b, "| %s | %s | %s |\n", m.path, m.version, strings.Join(m.licences, ", "))
+		licences := strings.Join(m.licences, ", ")
+		byLicence[licences] = append(byLicence[licences], m.path+"@"+m.version)
+	}
+	for _, licences := range slices.Sorted(maps.Keys(byLicence)) {
+		fmt.Fprintf(&b, "## %s\n\n    %s\n\n", licences, strings.Join(byLicence[licences], "\n    "))
 	}
 
-	b.WriteString(`
+	b.WriteString(`## Notes
+
 github.com/gagliardetto/treeout comes without a licence file; github.com/gagliardetto/solana-go, of the same author and under
 Apache-2.0, needs it. Ask its author before you distribute binaries.
 

@@ -3,22 +3,33 @@ package reference
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 )
 
 // referenceIntro is how docs/api.md and /api.md begin.
 const referenceIntro = "# HTTP API\n\nThis page is generated (`go test ./node/api -update`). Every node serves it " +
 	"at `/api`, and [openapi.json](openapi.json) at `/openapi.json`. The API listens at `api.listen`, " +
-	"http://127.0.0.1:8080 by default. An error is a Problem unless a path says otherwise.\n\n%s\n"
+	"http://127.0.0.1:8080 by default. Answers are application/json, and an error is a Problem, " +
+	"unless a path says otherwise.\n\n%s\n"
+
+// minSharedUses is the number of paths from which a parameter is described only once.
+const minSharedUses = 3
 
 // Markdown renders the reference, which is docs/api.md.
 func (r *Reference) Markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, referenceIntro, r.Description)
+	shared := r.sharedParameters()
+	fmt.Fprint(&b, "\nSeveral paths have these parameters, and only name them:\n\n")
+	for _, line := range shared {
+		fmt.Fprintf(&b, "- %s\n", line)
+	}
+
 	for _, t := range r.Topics {
 		fmt.Fprintf(&b, "\n## %s\n\n%s.\n", strings.ToUpper(t.Name[:1])+t.Name[1:], t.Description)
 		for _, op := range t.Operations {
-			op.markdown(&b)
+			op.markdown(&b, shared)
 		}
 	}
 
@@ -37,19 +48,51 @@ func (r *Reference) Markdown() string {
 	return b.String()
 }
 
-func (o *operation) markdown(b *strings.Builder) {
+// sharedParameters returns the parameters that several paths have in the same words, at most one
+// per name.
+func (r *Reference) sharedParameters() []string {
+	var shared []string
+	uses, named := map[string]int{}, map[string]bool{}
+	for _, t := range r.Topics {
+		for _, op := range t.Operations {
+			for _, p := range op.Parameters {
+				line := p.markdown()
+				if uses[line]++; uses[line] == minSharedUses && !named[p.Name] {
+					shared, named[p.Name] = append(shared, line), true
+				}
+			}
+		}
+	}
+	return shared
+}
+
+// markdown returns the parameter with its description.
+func (p parameter) markdown() string {
+	need := ""
+	if p.Required {
+		need = ", required"
+	}
+	return strings.TrimSpace(fmt.Sprintf("`%s` (%s%s) %s", p.Name, p.In, need, p.Description))
+}
+
+// markdown writes the operation, in which it only names the shared parameters.
+func (o *operation) markdown(b *strings.Builder, shared []string) {
 	fmt.Fprintf(b, "\n### %s %s\n\n%s.", o.Method, o.Path, o.Summary)
 	if o.Description != "" {
 		fmt.Fprintf(b, " %s", o.Description)
 	}
 	fmt.Fprint(b, "\n")
 
+	var names []string
 	for _, p := range o.Parameters {
-		need := ""
-		if p.Required {
-			need = ", required"
+		if slices.Contains(shared, p.markdown()) {
+			names = append(names, "`"+p.Name+"`")
+			continue
 		}
-		fmt.Fprint(b, strings.TrimRight(fmt.Sprintf("\n- `%s` (%s%s) %s", p.Name, p.In, need, p.Description), " "))
+		fmt.Fprintf(b, "\n- %s", p.markdown())
+	}
+	if len(names) > 0 {
+		fmt.Fprintf(b, "\n- %s", strings.Join(names, ", "))
 	}
 	if len(o.Parameters) > 0 {
 		fmt.Fprint(b, "\n")
@@ -64,7 +107,7 @@ func (o *operation) markdown(b *strings.Builder) {
 	for _, a := range o.Answers {
 		var kinds []string
 		for _, c := range a.Content {
-			kinds = append(kinds, c.Media+" "+c.Kind)
+			kinds = append(kinds, strings.TrimPrefix(c.Media+" "+c.Kind, "application/json "))
 		}
 		fmt.Fprintf(b, "\n%s: %s\n", a.Status, strings.Join(kinds, ", or "))
 	}
