@@ -68,14 +68,14 @@ func TestAkashSDLFollowsTheConfiguration(t *testing.T) {
 func TestAkashCost(t *testing.T) {
 	s := newShell(t)
 	const file = "../deploy.sdl.yaml"
-	page, err := os.ReadFile("../docs/install.md")
+	page, err := os.ReadFile("../docs/akash.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	text := s.expect(0, "own addresses", "akash", "cost", file)
 	for _, figure := range []string{"$7.96 a month", "$0.26 a day", "$0.06"} {
 		if !strings.Contains(text, figure) || !strings.Contains(string(page), figure) {
-			t.Errorf("%s: not both what is printed and what docs/install.md says:\n%s", figure, text)
+			t.Errorf("%s: not both what is printed and what docs/akash.md says:\n%s", figure, text)
 		}
 	}
 
@@ -100,14 +100,10 @@ func TestAkashCost(t *testing.T) {
 	}
 	s.expect(0, "The file pays at most $16.34 a month", "akash", "cost", file)
 	bare := s.expect(0, "planned 0.5 CPU, 1 GiB and 10 GiB for $0.50 a day; at these prices they are $0.06", "akash", "cost", "../ops/deploy/no-ip.sdl.yaml")
-	uses, err := os.ReadFile("../docs/akash.md")
-	if err != nil {
-		t.Fatal(err)
-	}
 
 	for _, figure := range []string{"$2.96", "$0.10 a day"} {
-		if !strings.Contains(bare, figure) || !strings.Contains(string(page), figure) || !strings.Contains(string(uses), figure) {
-			t.Errorf("%s: not what is printed and both pages say:\n%s", figure, bare)
+		if !strings.Contains(bare, figure) || !strings.Contains(string(page), figure) {
+			t.Errorf("%s: not both what is printed and what docs/akash.md says:\n%s", figure, bare)
 		}
 	}
 	s.expect(2, "--akt-usd", "akash", "sdl", "--denom", "uakt")

@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -124,27 +123,6 @@ func TestFourFoundAndAStrangerJoins(t *testing.T) {
 		"is immutable", "the vault of garden-1 stands at", "epoch 0: 4 members", "All 4 founders have signed the network file",
 		"1000 TUSD", "deposited 50 TUSD", "is settled\nheight 1, batch ", "on the state at height 1",
 	} {
-		if !strings.Contains(r.said.String(), want) {
-			t.Errorf("got\n%s\nwant %q in it", r.said.String(), want)
-		}
-	}
-}
-
-// TestJoiningTheTestnetByItsAddress runs docs/join.md against `testnet up` without any flag.
-func TestJoiningTheTestnetByItsAddress(t *testing.T) {
-	r := newReader(t, "TMPDIR="+t.TempDir())
-	up := begin(t, r.shell(context.WithoutCancel(t.Context()), "exec paradox testnet up"))
-	said := up.until(" --hash ")
-	m := regexp.MustCompile(`(?s)home: (\S+);.*--network (\S+) --hash (\w+)`).FindStringSubmatch(said)
-	if m == nil {
-		t.Fatalf("got\n%s\nwant a home, an address and a hash in it", said)
-	}
-
-	// Other programs may have the usual ports.
-	r.env = append(r.env, "NET="+m[1], "NODE="+m[2], "HASH="+m[3], "PARADOX_CLOCK_NTP=,",
-		"PARADOX_API_LISTEN="+freeAddress(t), "PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0")
-	r.reads("../docs/join.md", 5)
-	for _, want := range []string{"has the hash that you gave", "deposited 50 TUSD", "is settled"} {
 		if !strings.Contains(r.said.String(), want) {
 			t.Errorf("got\n%s\nwant %q in it", r.said.String(), want)
 		}

@@ -13,9 +13,9 @@ import (
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
-// TestDeveloperPage looks for every file, make target and test that docs/developer.md names.
+// TestDeveloperPage looks for every file, make target and test that CONTRIBUTING.md names.
 func TestDeveloperPage(t *testing.T) {
-	b, err := os.ReadFile("../docs/developer.md")
+	b, err := os.ReadFile("../CONTRIBUTING.md")
 	must(t, err)
 	page := string(b)
 	makefile, err := os.ReadFile("../Makefile")

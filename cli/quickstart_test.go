@@ -47,11 +47,27 @@ func TestTheWalletsQuickStart(t *testing.T) {
 	page{"wallet.md", "demo/you", nil, 11, []string{"closing     48.4985 TUSD", "deposited 50 TUSD", "is settled", "memo: rent for May", "signer: ", "withdrew ", "settled in height 1"}, nil}.run(t)
 }
 
+// TestTheOperatorsQuickStart joins a test network by the address and hash that it prints.
 func TestTheOperatorsQuickStart(t *testing.T) {
-	env := []string{"PARADOX_API_LISTEN=" + freeAddress(t), "PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0"} // others may have the usual ports
-	node := page{"operator.md", "mine", env, 8, []string{"member key", "ok    chain", "answers in", "in step with the network", "this node     observer", "healthy", "4 of 4 other members", "api.listen"}, nil}.run(t)
+	r := newReader(t, "TMPDIR="+t.TempDir())
+	said := begin(t, r.shell(context.WithoutCancel(t.Context()), "exec paradox testnet up --intents 0")).until(" --hash ")
+	m := regexp.MustCompile(`(?s)home: (\S+);.*--network (\S+) --hash (\w+)`).FindStringSubmatch(said)
+	if m == nil {
+		t.Fatalf("got\n%s\nwant a home, an address and a hash in it", said)
+	}
+
+	// Other programs may have the usual ports.
+	env := []string{
+		"NET=" + m[1], "NODE=" + m[2], "HASH=" + m[3], "PARADOX_CLOCK_NTP=,", "PARADOX_P2P_PUBLIC=false",
+		"PARADOX_API_LISTEN=" + freeAddress(t), "PARADOX_P2P_LISTEN=/ip4/127.0.0.1/tcp/0",
+	}
+	node := page{"operator.md", "mine", env, 5, []string{
+		"has the hash that you gave", "member key", "ok    chain", "answers in", "in step with the network",
+		"this node     observer", "healthy", "4 of 4 other members", "api.listen", "deposited 50 TUSD", "is settled",
+	}, nil}.run(t)
+
 	calm(t, node.said.String())
-	logs, err := filepath.Glob(filepath.Join(node.cmd.Dir, "demo", "logs", "*.log"))
+	logs, err := filepath.Glob(filepath.Join(m[1], "logs", "*.log"))
 	if err != nil || len(logs) != 5 {
 		t.Fatalf("%d logs of the network, %v; want 5", len(logs), err)
 	}

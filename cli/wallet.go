@@ -41,7 +41,7 @@ type walletCmd struct {
 	History  walletHistoryCmd  `cmd:"" help:"List the deposits, withdrawals and settlements of a wallet."`
 }
 
-// vaultFlags are the flags of commands that use the vault: a network file and an RPC endpoint, never a node.
+// vaultFlags are the flags of commands that use the vault: a network file and an RPC endpoint.
 type vaultFlags struct {
 	Home    string        `help:"Directory of the key, the network file and the configuration; default: ~/.paradox." placeholder:"DIR"`
 	Network string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`

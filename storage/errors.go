@@ -43,7 +43,9 @@ func explainOpenError(path string, err error) error {
 	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
 		return fmt.Errorf("open %s: %w; nothing that was acknowledged is lost; free some space or move the directory to a larger volume (%w)", path, ErrDiskFull, err)
 	case isDamaged(err):
-		return fmt.Errorf("open %s: %w: what the network has settled is not lost, since the chain and other nodes have it, and what only this node had may be, such as its votes and its pool; move the directory away and start from a snapshot (docs/snapshots.md), never from an older copy (%w)",
+		return fmt.Errorf("open %s: %w: what the network has settled is not lost, since the chain and other "+
+			"nodes have it, and what only this node had may be, such as its votes and its pool; move the directory away "+
+			"and start from a snapshot (docs/history.md), never from an older copy (%w)",
 			path, ErrCorrupted, err)
 	}
 

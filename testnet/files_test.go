@@ -17,8 +17,9 @@ import (
 var updateFiles = flag.Bool("update-files", false, "write the network files that ship anew")
 
 const (
-	devnetProgram = "deploy program/vault.so, make it final, let members hand in their keys, and found the network with `paradox network create`; docs/devnet.md has the commands"
-	localProgram  = "run `paradox testnet up`: it founds a network like this on this machine, with keys that it draws, and prints where its own network file is"
+	devnetProgram = "deploy program/vault.so, make it final, let members hand in their keys, and found the network " +
+		"with `paradox network create`; docs/founding.md has the commands"
+	localProgram = "run `paradox testnet up`: it founds a network like this on this machine, with keys that it draws, and prints where its own network file is"
 
 	devnetUSDC = "4zMMC9srt5Ri5X14GAgXhaHii3GnPAEERYPJgZJDncDU" // Circle's
 	devnetRPC  = "https://api.devnet.solana.com"
@@ -33,7 +34,7 @@ func TestFilesThatShip(t *testing.T) {
 	for path, c := range map[string]struct {
 		want []byte
 		says string
-	}{"devnet.json": {devnet, "docs/devnet.md"}, "local.json": {localTemplate(), "paradox testnet up"}} {
+	}{"devnet.json": {devnet, "docs/founding.md"}, "local.json": {localTemplate(), "paradox testnet up"}} {
 		if *updateFiles {
 			if err := os.WriteFile(path, c.want, 0o644); err != nil {
 				t.Fatal(err)

@@ -125,7 +125,7 @@ func blocks(ctx context.Context, node *client.Client) (list []cid.Cid) {
 }
 
 // Four members are attacked by forty peers, five of every kind that a stranger can be. Honest payments settle, no member is lost, and memory has a
-// bound. With -v it prints the figures of docs/threat-model.md; HOSTILE_KINDS=1 adds each kind alone.
+// bound. With -v it prints the figures of docs/performance.md; HOSTILE_KINDS=1 adds each kind alone.
 func TestHonestPaymentsSettleAmongHostilePeers(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), hostileTime)
 	defer cancel()

@@ -1,5 +1,6 @@
 // Package snapshot writes and reads a node's snapshot: the certificates that changed the members, then the ledger's own
-// snapshot with the certificate of its height. A node needs no more to continue from there (docs/snapshots.md).
+// snapshot with the certificate of its height. A node needs no more to continue from there
+// (docs/history.md).
 //
 // The format, its writer and its reader belong here. The package reads the records and the state on disk, and imports the API only for the
 // text form of digests. It starts nothing and knows no peers.
