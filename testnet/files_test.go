@@ -19,7 +19,8 @@ var updateFiles = flag.Bool("update-files", false, "write the network files that
 const (
 	devnetProgram = "deploy program/vault.so, make it final, let members hand in their keys, and found the network " +
 		"with `paradox network create`; docs/founding.md has the commands"
-	localProgram = "run `paradox testnet up`: it founds a network like this on this machine, with keys that it draws, and prints where its own network file is"
+	localProgram = "run `paradox testnet up`: it founds a network like this on this machine, with keys that it " +
+		"draws, and prints where its own network file is"
 
 	devnetUSDC = "4zMMC9srt5Ri5X14GAgXhaHii3GnPAEERYPJgZJDncDU" // Circle's
 	devnetRPC  = "https://api.devnet.solana.com"
