@@ -37,7 +37,11 @@ type Outbox struct {
 	node *Client
 	dir  string
 	lock *os.File
+	*outboxState
+}
 
+// outboxState is what an Outbox has in memory. It lies behind a pointer so that an Outbox is comparable.
+type outboxState struct {
 	// mu guards the fields below, and is held while a wish is drafted or signed.
 	mu sync.Mutex
 	// busy has the names of the records that a call works on. The channel is closed when it returns.
@@ -91,7 +95,7 @@ func (c *Client) OpenOutbox(dir string) (*Outbox, error) {
 	if err := filelock.TryLock(lock); err != nil {
 		return nil, fmt.Errorf("opening the outbox %s: %w", dir, errors.Join(err, lock.Close()))
 	}
-	return &Outbox{node: c, dir: dir, lock: lock, busy: map[string]chan struct{}{}}, nil
+	return &Outbox{node: c, dir: dir, lock: lock, outboxState: &outboxState{busy: map[string]chan struct{}{}}}, nil
 }
 
 // lockPoll is the interval at which AwaitOutbox tries the lock.
