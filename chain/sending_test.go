@@ -97,3 +97,15 @@ func TestASettlerCountsNoSendThatWasRefused(t *testing.T) {
 	p.Set(rpctest.Faults{})
 	w.poll("the height is settled", func() bool { st, _ = z.Status(1); return st.Stage == settle.StageSettled })
 }
+
+// A node that restarts while the vault cannot be followed has a watcher that knows no account.
+func TestASettlerNeedsNoHealthyWatcher(t *testing.T) {
+	w := newWorld(t, 4, 2)
+	store := &memStore{}
+	z := w.settler(store, w.watcher(store))
+	chunks := w.transfer(firstWallet, firstWallet+1, 1)
+	must(t, z.Submit(w.job(ledger.Instance{Height: 1}, w.file.Hash(), w.cutNow(), chunks, 3)))
+	w.run(z.Run)
+
+	w.poll("the height is settled", func() bool { v, err := w.vaultNow(); return err == nil && v.Height == 1 })
+}

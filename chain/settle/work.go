@@ -44,7 +44,7 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 	}
 
 	final, finalAt, err := s.final(ctx)
-	if err != nil || final == nil {
+	if err != nil {
 		return false, err
 	}
 
@@ -69,7 +69,7 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 		return false, err
 	}
 
-	if now.Slot < finalAt.Slot {
+	if final != nil && now.Slot < finalAt.Slot {
 		v, now = final, finalAt
 	}
 
@@ -140,9 +140,12 @@ func (s *Settler) final(ctx context.Context) (*vault.Vault, vault.Clock, error) 
 }
 
 // outcome reports whether the finalised vault shows that a job is over, and at which stage.
+// The vault is nil while the watcher has verified none. A job does not wait for that, because a
+// stranger can keep a watcher busy.
 func (s *Settler) outcome(j *job, v *vault.Vault) (Stage, bool) {
 	h := j.header
 	switch {
+	case v == nil:
 	case v.Height == h.Height && v.LastDigest == j.digest:
 		return StageSettled, true
 	case v.Height == h.Height:
