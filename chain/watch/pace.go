@@ -20,6 +20,8 @@ const (
 	maxCalmPoll = 5 * time.Second
 	// maxHurry is how long the fast pace lasts without a new event.
 	maxHurry = time.Minute
+	// pollsPerDelay is the least number of polls per withdraw delay on a network with a window.
+	pollsPerDelay = 8
 	// measureSlots is over how many slots their length is measured at least.
 	measureSlots = 32
 )
@@ -84,8 +86,18 @@ func (w *Watcher) notePoll(before progress, failed bool) {
 	p.live, p.failed = before.live, failed
 }
 
-// pause returns how long after the last poll the next one is due.
+// pause returns how long after the last poll the next one is due. On a network with a window, a
+// member confirms nothing once its view is half a withdraw delay old, so the pause stays far below.
 func (w *Watcher) pause() time.Duration {
+	pause := w.pauseOfPace()
+	if f := w.cfg.File; f.Params.Slice != 0 {
+		return min(pause, max(w.cfg.Poll, time.Duration(min(f.WithdrawDelay, 1<<20))*time.Second/pollsPerDelay))
+	}
+	return pause
+}
+
+// pauseOfPace returns the pause of the pace that the watcher's state calls for.
+func (w *Watcher) pauseOfPace() time.Duration {
 	s, p := w.cfg.Subscription, &w.pace
 	if s == nil {
 		return w.cfg.Poll

@@ -69,6 +69,9 @@ func TestThePaceFollowsWhatIsExpected(t *testing.T) {
 		}, 2400 * time.Millisecond},
 		"an event is old enough":    {func(w *Watcher) { hear(w, 1005); w.happen(t, 1005); w.at(1013) }, idlePoll},
 		"an event came unannounced": {func(w *Watcher) { w.happen(t, 1005); w.at(1050) }, calm},
+		"a window needs a young view": {func(w *Watcher) {
+			w.cfg.File.WithdrawDelay, w.cfg.File.Params.Slice = 24, 100
+		}, 3 * time.Second},
 		"the time limits are seconds": {func(w *Watcher) {
 			w.cfg.File.WithdrawDelay = 4
 			hear(w, 1005)
