@@ -149,13 +149,17 @@ func (e *Engine) answer(view uint32, digest intent.Hash, err error) {
 	e.feed(func(m *agreement.Machine) []agreement.Effect { return m.Validated(view, digest, err) })
 }
 
-// retryHeld checks again what had to wait for vault events.
+// retryHeld checks again what had to wait for vault events. A proposal that a quorum has prepared
+// meanwhile is fresh no more, and so does not wait for a vault that cannot be followed.
 func (e *Engine) retryHeld() {
 	r := e.round
 	if r == nil {
 		return
 	}
 	for digest := range r.held {
+		if c := r.checks[digest]; len(c.again) > 0 {
+			c.validate.Fresh, c.views, c.again = false, append(c.views, c.again...), nil
+		}
 		delete(r.held, digest)
 		e.runCheck(r, digest)
 	}

@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -29,7 +28,10 @@ func (e *Engine) sweep(now time.Time) {
 
 	next, detail := now.Unix(), "no new batch can take it, but one that is under way may hold it"
 	if w := e.window; w != nil {
-		next, detail = cmp.Or(w.union.Time(), e.Executor.DueTime())+1, "it expires before the network's window ends"
+		next, detail = e.Executor.DueTime()+1, "it expires before the network's window ends"
+		if len(w.union.Intents()) > 0 { // no member checks the time of an empty slice
+			next = w.union.Time() + 1
+		}
 	}
 
 	why := map[intent.ID]*intent.Error{}

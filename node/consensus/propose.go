@@ -93,9 +93,14 @@ func (e *Engine) built(r *round, view uint32, began time.Time, p *batch.Proposal
 	r.good[p.Digest] = p
 	if r.isSlice() {
 		e.window.proposed = began
+		if err := e.pin(r.inst.Height, p); err != nil { // the leader prepares it, too
+			e.fail(err)
+			return
+		}
 	} else if e.window != nil {
 		e.window.pinned[p.Header.Batch] = true // by the build
 	}
+
 	e.feed(func(m *agreement.Machine) []agreement.Effect {
 		effects, err := m.Built(view, p.Body)
 		if err != nil {

@@ -98,7 +98,7 @@ func (e *Engine) objectToIntents(now time.Time) error {
 	if e.Vault.Time() <= oldest {
 		return errors.New("this node's view of the vault is older than half of the withdraw delay")
 	}
-	if !opensRequests(e.gate) {
+	if head, _ := e.Vault.Head(); head == e.gate.Cut() && !opensRequests(e.gate) { // the gate can lag behind the time
 		return nil
 	}
 

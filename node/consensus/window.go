@@ -72,8 +72,8 @@ func (e *Engine) openWindow(op *ledger.Opening) {
 	e.slicesFrom = e.settled.Height() + 1
 }
 
-// closeWindow ends the window after its last round. settled is the batch that the vault has settled at
-// its height, or nil if there is none or the node has skipped it.
+// closeWindow ends the window after its last round. settled is the batch that the node has just
+// merged, or nil. It is of a later height if the node has skipped that of the window.
 func (e *Engine) closeWindow(settled *batch.Proposal) {
 	w := e.window
 	if w == nil {
@@ -85,7 +85,7 @@ func (e *Engine) closeWindow(settled *batch.Proposal) {
 	}
 
 	void := w.base == e.settled
-	if settled != nil {
+	if settled != nil && settled.Header.Height == w.inst.Height {
 		void = settled.Header.Instance != w.inst
 		for _, c := range settled.Blocks() {
 			delete(w.pinned, c)
