@@ -70,6 +70,7 @@ func TestAFreeHeaderRepeatsTimeThatIsStillAhead(t *testing.T) {
 
 func TestASliceUnparksItsPayees(t *testing.T) {
 	s := newSlicer(t, 4)
+	s.do(func() { s.window.dryRunAt = s.Clock() }) // a dry run that finds the payment would be the round's last
 	paid := s.payment(1000)
 	first := s.slice(true)
 	s.Pool.Confirm([]intent.ID{paid}, 1, 0) // as if only the leader had it
