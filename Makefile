@@ -51,7 +51,7 @@ ALL       = $(eval ALL := $(or $(shell $(GO) list $(PKG)),$(error go list $(PKG)
 PROCESSES = $(filter %/cli %/testnet $(if $(SKIP),,%/testnet/chaos),$(ALL))
 SINGLE    = $(filter %/agreement/sim %/chain/svm %/chain/svm/settlementbench %/chain/vault %/chain/vault/model %/internal/release %/ledger %/netting,$(ALL))
 REST      = $(filter-out $(PROCESSES) $(SINGLE) %/testnet/chaos %/testnet/netns,$(ALL))
-test: $(if $(filter ./... ./chain% ./testnet% ./cli%,$(PKG)),svm-deps) ## all Go tests (PKG=./netting RUN=TestX to choose)
+test: $(if $(filter ./... ./chain% ./testnet% ./cli%,$(PKG)),svm-deps) ## the Go tests, except those behind build tags and make netns (PKG=./netting RUN=TestX to choose)
 	$(if $(PROCESSES),$(GO) list $(RACE) -export -f '{{with .Name}}{{end}}' ./cli)
 	@$(MAKE) --no-print-directory --keep-going -j $(if $(filter 1,$(shell nproc 2> /dev/null)),1,2) test-processes test-rest test-single
 test-processes:
