@@ -16,7 +16,7 @@ import (
 
 // The bounds of a deployment file. That of a node has about 3 KiB, 100 values and 8 levels.
 const (
-	maxSDL    = 256 << 10
+	maxSDL    = 64 << 10
 	maxValues = 5_000 // with aliases expanded
 	maxDepth  = 16
 )
@@ -177,7 +177,22 @@ func explainYAML(err error) string {
 			break
 		}
 		fault = unknownField.ReplaceAllString(fault, "$1 does not belong there")
-		faults = append(faults, wrongKind.ReplaceAllString(fault, "something else belongs there"))
+		faults = append(faults, wrongKind.ReplaceAllStringFunc(fault, wantedKind))
 	}
 	return strings.Join(faults, ", ")
+}
+
+// wantedKind returns what belongs in the place of a value, given a match of wrongKind.
+func wantedKind(fault string) string {
+	switch goType := fault[strings.LastIndexByte(fault, ' ')+1:]; {
+	case goType == "int" || goType == "float64":
+		return "a number without quotes or commas belongs there"
+	case goType == "bool":
+		return "true or false belongs there"
+	case goType == "string":
+		return "a text belongs there"
+	case strings.HasPrefix(goType, "[]"):
+		return "a list belongs there"
+	}
+	return "keys with values belong there"
 }

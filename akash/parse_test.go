@@ -36,12 +36,13 @@ func TestFaultsOfYAMLHaveLineAndColumn(t *testing.T) {
 		"a: 1\nb: c: d\ne: 2\n":                   "line 2, column 5: mapping values are not allowed",
 		"a: 1\nb: 2\na: 3\n":                      `line 3, column 1: the key "a" is there twice`,
 		"port: 80.5":                              "line 1, column 7: port is not a whole number",
+		"services: {a: {expose: [{port: '80'}]}}": "line 1: a number without quotes",
 		"count: 010":                              "count is not a whole number",
 		"amount: .nan":                            "not a decimal number",
 
 		bomb: "more than 5000 values",
 		"a: " + strings.Repeat("[", 100) + strings.Repeat("]", 100): "nested deeper",
-		strings.Repeat("#", maxSDL+1):                               "the limit is 256 KiB",
+		strings.Repeat("#", maxSDL+1):                               "the limit is 64 KiB",
 	} {
 		if _, err := Parse([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.40q: got %v, want %q", text, err, want)

@@ -207,7 +207,7 @@ const maxBytes = 64 << 20
 
 // Read reads a proof, and refuses input that is too large to be one.
 func Read(r io.Reader) ([]byte, error) {
-	data, err := userfile.ReadAll(r, maxBytes)
+	data, err := readBounded(r)
 	if err != nil {
 		return nil, fmt.Errorf("reading the proof: %w", err)
 	}

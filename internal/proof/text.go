@@ -1,8 +1,10 @@
 package proof
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
+	"io"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -25,6 +27,27 @@ func isJSON(data []byte) bool {
 	head := data[:min(len(data), sniffBytes)]
 	return userfile.NewScanner(bytes.NewReader(head), userfile.Limits{}).Peek() == userfile.Object &&
 		!bytes.HasPrefix(head, []byte("{\xa2"))
+}
+
+// readBounded reads a proof. Only a file that begins as a CAR does may be larger than a receipt.
+func readBounded(r io.Reader) ([]byte, error) {
+	head := make([]byte, 4) // the length of the header, and the start of its map
+	if f, ok := r.(io.ReaderAt); !ok || !readsAt(f, head) {
+		buffered := bufio.NewReader(r)
+		head, _ = buffered.Peek(len(head)) // A failure shows again below, or leaves the file too short.
+		r = buffered
+	}
+
+	if bytes.IndexByte(head, 0xa2) > 0 {
+		return userfile.ReadAll(r, maxBytes)
+	}
+	return userfile.ReadAll(r, maxReceiptBytes)
+}
+
+// readsAt reports whether it could fill head from the start of a file, which a pipe does not allow.
+func readsAt(f io.ReaderAt, head []byte) bool {
+	_, err := f.ReadAt(head, 0)
+	return err == nil
 }
 
 // strictJSON returns the text of a receipt as strict JSON within the bounds.

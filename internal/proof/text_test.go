@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"os"
 	"strings"
 	"testing"
@@ -63,6 +64,17 @@ func TestAnOversizedOrBrokenReceiptIsRefused(t *testing.T) {
 
 		if !errors.Is(err, usererr.Input) || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.30q: got %v, want bad input with %q", text, err, want)
+		}
+	}
+}
+
+func TestOnlyABatchMayBeLargerThanAReceipt(t *testing.T) {
+	for head, fits := range map[string]bool{"\x3a\xa2": true, "{ ": false} {
+		text := head + strings.Repeat(" ", maxReceiptBytes)
+		for _, r := range []io.Reader{strings.NewReader(text), io.MultiReader(strings.NewReader(text))} {
+			if data, err := Read(r); (err == nil && string(data) == text) != fits {
+				t.Errorf("%q: got %d bytes, %v, want it read: %t", head, len(data), err, fits)
+			}
 		}
 	}
 }
