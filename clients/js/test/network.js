@@ -33,8 +33,7 @@ export async function launch (command, says, options, ...args) {
     last();
   };
   try {
-    await ready(child, ended, says);
-    return { stop };
+    return { stop, said: await ready(child, ended, says) };
   } catch (error) {
     await stop();
     throw error;
@@ -48,10 +47,10 @@ export async function startNetwork () {
   const remove = () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   let network;
   try {
-    network = await launch(binary, 'nodes are ready', {}, 'testnet', 'up', '--home', home, '--intents', '0', '--withdraw-delay', '5s'); // no traffic ends the wait of a withdrawal
+    network = await launch(binary, 'a node of yours joins', {}, 'testnet', 'up', '--home', home, '--intents', '0', '--withdraw-delay', '5s'); // no traffic ends the wait of a withdrawal
     const nodes = readdirSync(join(home, 'nodes')).sort().map((name) => addressOf(join(home, 'nodes', name, 'config.toml')));
     const stop = async () => { await network.stop(); remove(); };
-    return { directory, home, nodes, file: await readNetworkFile(join(home, 'network.json')), stop, paradox: cli(home), fundedWallet: funded(directory, home) };
+    return { directory, home, nodes, said: network.said, file: await readNetworkFile(join(home, 'network.json')), stop, paradox: cli(home), fundedWallet: funded(directory, home) };
   } catch (error) {
     await network?.stop();
     remove();
@@ -73,6 +72,7 @@ async function ready (child, ended, says) {
   gone.catch(() => {});
   try {
     await Promise.race([up, late, gone]);
+    return said;
   } finally {
     clearTimeout(timer);
   }

@@ -350,7 +350,7 @@ test('a link without amount and reference is paid once, unless the person asks t
 });
 
 test('a newcomer pays with the practice wallet and test money, and stays connected', bounded, async (t) => {
-  const page = await onPhone(t, `${net.nodes[0]}/wallet`);
+  const page = await onPhone(t, /practice wallet and test money: (\S+)/.exec(net.said)[1]);
   await sees(page, '#wallets button', 'Practice wallet');
   await picture(page, 'practice');
   await page.getByRole('button', { name: 'Practice wallet' }).click();
