@@ -157,6 +157,10 @@ func Seal(path, passphrase string, work int) error {
 	if err != nil {
 		return err
 	}
+
+	if path, err = filepath.EvalSymlinks(path); err != nil { // or else the target would stay in clear
+		return fmt.Errorf("sealing: %w", err)
+	}
 	if err := write(path+".sealed", b); err != nil {
 		return err
 	}

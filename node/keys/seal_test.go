@@ -163,3 +163,18 @@ func FuzzSealedFile(f *testing.F) {
 		}
 	})
 }
+
+func TestSealingALinkSealsItsTarget(t *testing.T) {
+	target, link := filepath.Join(t.TempDir(), "key.json"), filepath.Join(t.TempDir(), "link.json")
+	err := os.WriteFile(target, solanaText(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize))), 0o600)
+	if err := errors.Join(err, os.Symlink(target, link)); err != nil {
+		t.Fatal(err)
+	}
+
+	if err := Seal(link, "pass", quick); err != nil {
+		t.Fatal(err)
+	}
+	if b, err := os.ReadFile(target); err != nil || !sealed(b) {
+		t.Errorf("the target: got %d bytes in clear, %v, want it sealed", len(b), err)
+	}
+}
