@@ -13,6 +13,10 @@ const (
 	EventPeer    EventKind = "peer"    // PeerEvent
 	EventHealth  EventKind = "health"  // Health
 	EventWallet  EventKind = "wallet"  // WalletEvent, in streams about one wallet
+
+	// EventConfirmed and EventVoided have a Window or, in streams about one wallet, a WalletEvent.
+	EventConfirmed EventKind = "confirmed"
+	EventVoided    EventKind = "voided"
 )
 
 // An Event is something that happened; Data is of the type that its kind names.
@@ -39,10 +43,11 @@ type RoundEvent struct {
 	Round      *Round    `json:"round,omitempty"`
 }
 
-// WalletEvent reports that a height which concerns a wallet was decided, settled or undone.
+// WalletEvent reports that a height which concerns a wallet was decided, settled or undone, or that
+// intents which concern it were confirmed or voided.
 type WalletEvent struct {
 	Wallet  intent.Key        `json:"wallet"`
-	State   RoundStep         `json:"state" enum:"decided,settled,undone"`
+	State   RoundStep         `json:"state" enum:"decided,settled,undone,confirmed,voided"`
 	Height  uint64            `json:"height"`
 	Intents []StatementIntent `json:"intents"`
 }

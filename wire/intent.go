@@ -28,6 +28,8 @@ type Result struct {
 	Closing bool `json:"closing,omitempty"`
 
 	Pending *Why `json:"pending,omitempty"`
+
+	Confirmed *Confirmation `json:"confirmed,omitempty"`
 }
 
 // Results are in the order of the submitted intents.
@@ -46,6 +48,8 @@ type IntentStatus struct {
 	Settled  *Transactions `json:"settled,omitempty"`
 	Dropped  *Why          `json:"dropped,omitempty"`
 	Progress *Progress     `json:"progress,omitempty"`
+
+	Confirmed *Confirmation `json:"confirmed,omitempty"`
 }
 
 // Why is a reason as a code, with a text for people.

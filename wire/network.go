@@ -35,6 +35,7 @@ type Parameters struct {
 	CutMargin      uint64 `json:"cut_margin_slots"`
 	MaxWallets     int    `json:"max_wallets"`
 	MaxItems       int    `json:"max_items"`
+	Slice          int64  `json:"slice_ms,omitempty"`
 }
 
 // NetworkChain identifies a network's vault on Solana.
@@ -111,6 +112,7 @@ type Evidence struct {
 	Height     uint64     `json:"height"`
 	Epoch      uint32     `json:"epoch"`
 	Generation uint32     `json:"generation"`
+	Slice      uint32     `json:"slice,omitempty"`
 	Votes      []Vote     `json:"votes"`
 	Proof      Hex        `json:"proof"`
 }

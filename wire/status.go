@@ -41,6 +41,7 @@ type Status struct {
 	History     StatusHistory `json:"history"`
 
 	Settling *StatusSettling `json:"settling,omitempty"`
+	Window   *Window         `json:"window,omitempty"`
 
 	StateDigest Digest `json:"state_digest"`
 	Started     int64  `json:"started"`

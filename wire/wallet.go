@@ -24,6 +24,7 @@ type Entry struct {
 	Balance   Decimal    `json:"balance"`
 	Requested Decimal    `json:"requested"`
 	Spendable Decimal    `json:"spendable"`
+	Confirmed *Decimal   `json:"confirmed,omitempty"`
 }
 
 // Session is a wallet's permission for another key to act for it in one mint.
@@ -147,6 +148,8 @@ type Happening struct {
 	Height uint64      `json:"height,omitempty"`
 	Due    uint64      `json:"due,omitempty"`
 	Waits  *Why        `json:"waits,omitempty"`
+
+	Confirmed bool `json:"confirmed,omitempty"`
 
 	Direction    Direction   `json:"direction,omitempty" enum:"out,in,none"`
 	Counterparty *intent.Key `json:"counterparty,omitempty"`

@@ -21,25 +21,35 @@ func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentS
 
 // AwaitWith waits like Await, and calls seen with every status on the way.
 func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen func(*IntentStatus)) (*IntentStatus, error) {
+	return c.await(ctx, id, string(state), "", func(s *IntentStatus) (bool, error) {
+		seen(s)
+		return s.State == state || s.State == Settled || s.State == Dropped, nil
+	})
+}
+
+// await asks for the status of an intent, with a query, until reached reports true or an error.
+func (c *Client) await(
+	ctx context.Context, id intent.ID, goal, query string, reached func(*IntentStatus) (bool, error),
+) (*IntentStatus, error) {
 	t := time.NewTicker(awaitEvery)
 	defer t.Stop()
 	var last *IntentStatus
 	for {
-		s, err := c.Intent(ctx, id)
+		s, err := get[IntentStatus](ctx, c, "/api/intents/"+id.String()+query)
 		if err == nil {
+			if done, err := reached(s); err != nil {
+				return last, err
+			} else if done {
+				return s, nil
+			}
 			last = s
-			seen(s)
-		}
-
-		switch {
-		case err == nil && (s.State == state || s.State == Settled || s.State == Dropped):
-			return s, nil
-		case err != nil && !errors.Is(err, ErrUnreachable) && ctx.Err() == nil:
+		} else if !errors.Is(err, ErrUnreachable) && ctx.Err() == nil {
 			return last, err
 		}
+
 		select {
 		case <-ctx.Done():
-			return last, fmt.Errorf("waiting until %s is %s: %w", id, state, errors.Join(ctx.Err(), err))
+			return last, fmt.Errorf("waiting until %s is %s: %w", id, goal, errors.Join(ctx.Err(), err))
 		case <-t.C:
 		}
 	}

@@ -44,6 +44,9 @@ type Happening struct {
 	Due    uint64     `json:"due,omitempty"`   // of an event that no settled height has counted: the first that can
 	Waits  *Reason    `json:"waits,omitempty"` // of a pending intent that a height has passed over
 
+	// Confirmed is the node's claim that a quorum has confirmed the pending intent.
+	Confirmed bool `json:"confirmed,omitempty"`
+
 	Direction    string      `json:"direction,omitempty"` // in, out, none
 	Counterparty *intent.Key `json:"counterparty,omitempty"`
 	Fee          *uint64     `json:"fee,omitempty,string"`

@@ -82,6 +82,7 @@ func pairs() map[string]struct {
 		"Successor":       {client.Successor{}, nil},
 		"Stated":          {client.Stated{}, nil},
 		"Network":         {client.Network{}, []string{"bootstrap", "chain", "fee_bps", "fee_owner", "max_age", "parameters", "time"}},
+		"Window":          {client.Window{}, nil},
 		"Evidence":        {client.Evidence{}, nil},
 		"Round":           {client.Round{}, []string{"decided"}},
 		"Health":          {client.Health{}, nil},

@@ -48,6 +48,9 @@ type IntentStatus struct {
 	Settled  *Settlement     `json:"settled,omitempty"`
 	Dropped  *Reason         `json:"dropped,omitempty"`
 	Progress *Progress       `json:"progress,omitempty"` // nil at a node of an older version
+
+	// Confirmed is the node's claim that a quorum has confirmed the intent. VerifyConfirmed checks it.
+	Confirmed json.RawMessage `json:"confirmed,omitempty"`
 }
 
 // Nonce has the next nonce that a wallet's signing key may use.
@@ -68,6 +71,8 @@ type Account struct {
 	Balance   uint64     `json:"balance,string"`
 	Requested uint64     `json:"requested,string"`
 	Spendable uint64     `json:"spendable,string"`
+	// Confirmed is what is spendable after all confirmed intents. It is nil without a window.
+	Confirmed *uint64 `json:"confirmed,omitempty,string"`
 }
 
 // Wallet is the state of a wallet at a node.
@@ -133,6 +138,8 @@ type Status struct {
 	Changes []MemberChange `json:"changes,omitempty"`
 	// Successor is the network to which wallets should move; nil if none is announced.
 	Successor *Successor `json:"successor,omitempty"`
+	// Window is nil on a network without one.
+	Window *Window `json:"window,omitempty"`
 }
 
 // Successor is the network that succeeds a node's, as the committee has announced it.
@@ -220,6 +227,7 @@ type Evidence struct {
 	Height     uint64     `json:"height"`
 	Epoch      uint32     `json:"epoch"`
 	Generation uint32     `json:"generation"`
+	Slice      uint32     `json:"slice,omitempty"`
 	Votes      []struct {
 		Kind   string `json:"kind"`
 		View   uint32 `json:"view"`

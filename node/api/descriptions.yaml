@@ -5,6 +5,7 @@ parameters: # by name, unless an operation describes its own
   id: The intent's id, which is the CID of its signed text.
   key: The wallet's key.
   limit: The page size, 50 by default and at most 200.
+  wait: With `confirmed`, a network with a window holds the answer for up to 5 seconds, until each intent is confirmed, accepted or has ended. Ask again if one is not.
 operations:
   submitIntents: &submit
     summary: Submit signed intents
@@ -99,9 +100,9 @@ operations:
     summary: Get what netting saved, in total and in recent heights
   streamEvents:
     summary: Follow the node with server-sent events
-    description: The events are `round` and `settled` (RoundEvent), `pool` (PoolStats), `peer` (PeerEvent) and `health` (Health). A slow client loses events.
+    description: The events are `round` and `settled` (RoundEvent), `pool` (PoolStats), `peer` (PeerEvent) and `health` (Health); with a window also `confirmed` after each slice and `voided` (Window). A slow client loses events.
     parameters:
-      wallet: A wallet's key. The stream then has only `wallet` events (WalletEvent), one for each decided, settled or undone height that has an intent of the wallet or pays it.
+      wallet: A wallet's key. The stream then has only `wallet` events (WalletEvent), one for each decided, settled or undone height that has an intent of the wallet or pays it. With a window it also has `confirmed` and `voided` (WalletEvent); the first `confirmed` covers the whole open window.
   getEvidence:
     summary: List the proofs that members contradicted themselves
   approveChange:
@@ -181,10 +182,15 @@ schemas:
   Collected:
     kept: The number of blocks kept.
     removed: The number of blocks deleted.
+  Confirmation:
+    slice_body: The slice in canonical dag-cbor.
+    time: When the height is due. The confirmation counts for `max_wait_ms` longer.
   Entry:
+    confirmed: With a window, what is spendable after all confirmed intents.
     requested: The amount that the wallet has asked to withdraw on chain.
   Evidence:
     proof: Both votes in dag-cbor, which anyone can verify.
+    slice: The number of the slice that the votes are for, omitted for a header.
     votes: The two conflicting votes.
   Gap:
     first: The first missing height.
@@ -192,6 +198,7 @@ schemas:
   Happening:
     amount: The event's amount, or what the intent's payee receives. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
     balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once. For an event, the balance at the opening of the height that counted it.
+    confirmed: Whether a quorum has confirmed the pending intent. Its status has the proof.
     counterparty: The wallet that pays or is paid. For `delegate`, the key that may act.
     direction: "`out` if the wallet pays or withdraws; `in` if it is paid, deposits or is issued an item; `none` if nothing of the wallet's moves."
     due: The first height that can count a final event which no settled height has counted. That height begins when the network has an intent to settle, and its intents can spend a deposit.
@@ -251,6 +258,7 @@ schemas:
     v: What the signature covers. 1, the default, is the text; 3 is Solana's off-chain message around it.
   IntentStatus:
     accepted: The height that accepted the intent, revocable until it is settled.
+    confirmed: The proof that a quorum has confirmed the intent, until it is settled.
     pending: Why the intent waits.
     progress: How far the intent has come, and what it waits for.
     received: When this node received the intent, omitted if it came with a batch.
@@ -353,6 +361,7 @@ schemas:
   Result:
     closing: With `no_entry`, whether the wallet is closing its entry. It can cancel that, or open another entry afterwards.
     code: Why the intent is refused, listed under Codes in /api.md.
+    confirmed: With `wait`, the proof that a quorum has confirmed the intent.
     detail: A readable explanation of the refusal.
     field: *field
     id: The CID of the signed text, or null if no text can be rendered.
@@ -428,6 +437,7 @@ schemas:
     successor: *successor
     time: The time on this node's clock.
     why: Why the node is not synced or does not vote.
+    window: What is confirmed and not settled, omitted on a network without a window.
   StatusChain:
     height: The last settled height.
     slot: The latest finalised slot.
@@ -516,6 +526,10 @@ schemas:
     intents: The intents that the wallet signed or that moved its funds or items. An undone height has none.
   Why:
     blocked_by: The wallet's earlier intent that an uncovered one waits behind. A cancel with that intent's nonce frees the others.
+  Window:
+    closed: Whether the last slice is decided. Nothing more is confirmed until the height is settled.
+    due: When the height closes at the latest, omitted before its first slice.
+    intents: The number of intents confirmed so far.
   Withdrawal:
     expected: The time by which it can normally be taken while the network runs.
     amount: The amount that can be taken.

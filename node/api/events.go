@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
@@ -136,6 +137,7 @@ func (s *Server) stream(ctx context.Context, w http.ResponseWriter, wallet *inte
 	beat := time.NewTicker(heartbeat)
 	defer beat.Stop()
 
+	var seen wire.Window
 	for {
 		text := stillHere
 		select {
@@ -149,10 +151,13 @@ func (s *Server) stream(ctx context.Context, w http.ResponseWriter, wallet *inte
 				return
 			}
 
-			if wallet != nil {
-				if e, ok = s.ofWallet(ctx, e, *wallet); !ok {
-					continue
-				}
+			if w, is := e.Data.(WindowEvent); is && wallet != nil {
+				e, ok = walletWindow(e.Kind, w, *wallet, &seen)
+			} else if wallet != nil {
+				e, ok = s.ofWallet(ctx, e, *wallet)
+			}
+			if !ok {
+				continue
 			}
 
 			b, err := json.Marshal(e.Data)

@@ -12,6 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The way of an intent from the pool to its end: what is done, what comes next, and the numbers that explain a wait. A status has it, and a stream
@@ -24,6 +25,7 @@ const watchEvery = time.Second
 func (s *Server) registerProgress(o operations) {
 	type statusIn struct {
 		IDIn
+		WaitIn
 		Members string `query:"members"`
 	}
 
@@ -35,6 +37,14 @@ func (s *Server) registerProgress(o operations) {
 			}
 			if err := param.OneOf("members", in.Members, "true", "false"); err != nil {
 				return nil, err
+			}
+			waits, err := s.waits(in.WaitIn)
+			if err != nil {
+				return nil, err
+			}
+
+			if waits {
+				s.awaitConfirmed(ctx, requestOf(ctx), id)
 			}
 			return s.intentStatus(ctx, id, in.Members == "true")
 		})
@@ -50,7 +60,7 @@ const unseen = "this node has not seen that intent"
 // intentStatus returns the status of an intent, with the members that hold it while it is pending, if that is wanted.
 func (s *Server) intentStatus(ctx context.Context, id intent.ID, members bool) (*IntentStatus, error) {
 	status, err := s.backend.Intent(ctx, id)
-	if err == nil && members && status.State == Pending && status.Progress != nil {
+	if err == nil && members && status.State == Pending && status.Confirmed == nil && status.Progress != nil {
 		status.Progress.Members = s.backend.Holders(ctx, id)
 	}
 	return status, err
@@ -110,7 +120,7 @@ func (s *Server) streamStatus(ctx context.Context, w http.ResponseWriter, id int
 			return
 		}
 
-		if !s.awaitChange(ctx, out, events, poll.C, beat.C) {
+		if !s.newlyConfirmed(status) && !s.awaitChange(ctx, out, status, events, poll.C, beat.C) {
 			return
 		}
 		if status, err = s.intentStatus(ctx, id, true); err != nil {
@@ -119,9 +129,11 @@ func (s *Server) streamStatus(ctx context.Context, w http.ResponseWriter, id int
 	}
 }
 
-// awaitChange waits until the status may have changed: a height was decided, settled or undone, or some time has passed. It returns false at the
-// end of the stream.
-func (s *Server) awaitChange(ctx context.Context, out *eventWriter, events <-chan Event, poll, beat <-chan time.Time) bool {
+// awaitChange waits until the status may have changed: the intent was confirmed, a height was decided,
+// settled, undone or voided, or some time has passed. It returns false at the end of the stream.
+func (s *Server) awaitChange(
+	ctx context.Context, out *eventWriter, status *IntentStatus, events <-chan Event, poll, beat <-chan time.Time,
+) bool {
 	for {
 		select {
 		case <-ctx.Done():
@@ -139,7 +151,7 @@ func (s *Server) awaitChange(ctx context.Context, out *eventWriter, events <-cha
 			if !ok {
 				return false
 			}
-			if e.Kind == EventRound || e.Kind == EventSettled {
+			if e.Kind == EventRound || e.Kind == EventSettled || e.Kind == wire.EventVoided || s.newlyConfirmed(status) {
 				return true
 			}
 		}

@@ -186,11 +186,16 @@ func (s *Server) registerSubmit(o operations, path, id string, only intent.Kind)
 		Body   *Results
 	}
 
+	type submitIn struct {
+		WaitIn         // submit reads it from the request.
+		RawBody []byte `contentType:"application/cbor"`
+	}
+
 	op := o.operation(http.MethodPost, path, id, "intents")
 	op.DefaultStatus = http.StatusAccepted
 	op.MaxBodyBytes = MaxBody + 1 // the framework refuses what reaches its limit
 	op.BodyReadTimeout = bodyTime
-	huma.Register(o.api, op, func(ctx context.Context, in *rawIn) (*submitOut, error) {
+	huma.Register(o.api, op, func(ctx context.Context, in *submitIn) (*submitOut, error) {
 		status, results, err := s.submit(ctx, requestOf(ctx), in.RawBody, only)
 		if err != nil {
 			return nil, err

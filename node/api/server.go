@@ -78,6 +78,8 @@ type Server struct {
 	mux       *http.ServeMux
 	handler   http.Handler
 	streams   counter
+	window    WindowBackend // window is nil on a network without one.
+	waiters   counter       // waiters counts the requests that wait for a confirmation.
 	closing   chan struct{} // closed when streams must end
 	once      sync.Once
 }
@@ -105,6 +107,9 @@ func New(c Config) (*Server, error) {
 		operators: &operators{keys: c.Operators, domains: c.Domains, tokens: signin.NewTokens(c.Clock)},
 		streams:   newCounter(maxStreams, maxClientStreams), closing: make(chan struct{})}
 	s.limits.proxies = c.Proxies
+	if w, ok := c.Backend.(WindowBackend); ok && w.HasWindow() {
+		s.window, s.waiters = w, newCounter(apiConns()/waitShare, maxClientConns/waitShare)
+	}
 	s.operators.node, _ = c.Backend.(AdminBackend)
 	var err error
 	s.site, err = pages.New(pages.Config{Source: c.Backend, Files: web, Network: c.Network, File: c.File,

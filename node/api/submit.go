@@ -184,6 +184,11 @@ func (s *Server) read(list [][]byte, cbor bool, only intent.Kind) []parsed {
 
 // submit submits the intents of a body and returns the HTTP status and the results.
 func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only intent.Kind) (int, *Results, error) {
+	waits, err := s.waits(WaitIn{r.URL.Query().Get("wait")})
+	if err != nil {
+		return 0, nil, err
+	}
+
 	list, cbor, bad := parts(r.Header.Get("Content-Type"), body)
 	if bad != nil {
 		return 0, nil, bad
@@ -205,7 +210,6 @@ func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only 
 
 	verdicts := []Verdict(nil)
 	if len(good) > 0 {
-		var err error
 		if verdicts, err = s.backend.Submit(ctx, good); err == nil && len(verdicts) != len(good) {
 			err = fmt.Errorf("%d verdicts on %d intents", len(verdicts), len(good))
 		}
@@ -215,6 +219,9 @@ func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only 
 	}
 
 	status, results := s.answer(all, verdicts)
+	if waits {
+		s.confirm(ctx, r, all, results.Results)
+	}
 	return status, results, nil
 }
 

@@ -35,6 +35,7 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 			return nil
 		case n := <-heights:
 			if n.Union != nil {
+				be.publishWindow(n)
 				continue
 			}
 

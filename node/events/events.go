@@ -34,13 +34,20 @@ func (b *Bus[E]) Subscribe() (<-chan E, func()) {
 }
 
 // Publish delivers an event to all listeners that have room for it.
-func (b *Bus[E]) Publish(e E) {
+func (b *Bus[E]) Publish(e E) { b.deliver(e, buffer) }
+
+// Offer delivers a frequent event to the listeners whose buffer is less than half full. The other half
+// stays free for Publish.
+func (b *Bus[E]) Offer(e E) { b.deliver(e, buffer/2) }
+
+// deliver sends an event to the listeners for which fewer than limit wait. The send cannot block,
+// because all senders hold the lock.
+func (b *Bus[E]) deliver(e E, limit int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for ch := range b.listeners {
-		select {
-		case ch <- e:
-		default:
+		if len(ch) < limit {
+			ch <- e
 		}
 	}
 }

@@ -35,3 +35,21 @@ func TestAnEndedListenerHearsNothing(t *testing.T) {
 		t.Fatalf("got %d listeners, want 0", n)
 	}
 }
+
+func TestFrequentEventsLeaveRoomForOthers(t *testing.T) {
+	b := New[string]()
+	slow, end := b.Subscribe()
+	for range 2 * buffer {
+		b.Offer("frequent")
+	}
+	b.Publish("rare")
+	end()
+
+	last := ""
+	for e := range slow {
+		last = e
+	}
+	if last != "rare" {
+		t.Fatalf("got %q last, want the rare event", last)
+	}
+}

@@ -270,8 +270,10 @@ func (p *Pool) Release(height uint64) int {
 	for e := range held {
 		p.touch(e.wallet)
 		p.indexes.remove(e)
-		e.Confirmed = false
 		e.ReservedBy, e.Code, e.Detail = 0, intent.Undone, fmt.Sprintf("height %d was decided but not settled; it is decided again", height)
+		if e.Confirmed {
+			e.Confirmed, e.Detail = false, fmt.Sprintf("its confirmation in height %d is void; it waits again", height)
+		}
 		p.indexes.add(e)
 		p.indexes.lines.serve(e.wallet, 0)
 	}

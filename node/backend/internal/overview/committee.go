@@ -72,7 +72,7 @@ func (rp *Reporter) Evidence(context.Context) (*wire.EvidenceList, error) {
 		a, b := ev.A, ev.B
 		out.Evidence = append(out.Evidence,
 			wire.Evidence{Member: a.From, Name: rp.NameOf(a.From), Height: a.Instance.Height, Epoch: a.Instance.Epoch,
-				Generation: a.Instance.Generation,
+				Generation: a.Instance.Generation, Slice: a.Instance.Slice,
 				Votes: []wire.Vote{{Kind: a.Kind.String(), View: a.View, Digest: wire.Digest(a.Digest), Sig: a.Sig},
 					{Kind: b.Kind.String(), View: b.View, Digest: wire.Digest(b.Digest), Sig: b.Sig}},
 				Proof: ev.Encode()})

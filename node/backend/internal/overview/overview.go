@@ -74,6 +74,7 @@ func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 		out.Why = was
 	}
 	out.Changes, out.Successor, out.Settling = rp.changes(), rp.successor(), rp.Settling()
+	out.Window = view.Window(s.Union)
 	return out, nil
 }
 

@@ -447,7 +447,8 @@ func (h *history) takeHeight(ctx context.Context, e *ledger.Event, at moment) (f
 	return full, nil
 }
 
-// addUnsettled adds what the wallet has signed and no height has settled, and what the decided height pays it.
+// addUnsettled adds what the wallet has signed and no height has settled, and what the decided height
+// or the confirmed intents pay it.
 func (h *history) addUnsettled(ctx context.Context) error {
 	h.out.Unsettled = []wire.Happening{}
 	add := func(x wire.Happening, i *intent.Intent) {
@@ -477,8 +478,17 @@ func (h *history) addUnsettled(ctx context.Context) error {
 		}
 	}
 
+	if u := h.status.Union; u != nil && !h.status.Provisional {
+		list := u.Intents()
+		for i, to := range batch.Payees(list) {
+			if to == h.key {
+				add(wire.Happening{Type: "intent", State: wire.Pending, ID: &list[i].ID, Confirmed: true}, &list[i].Signed.Intent)
+			}
+		}
+	}
+
 	for _, e := range h.rd.Pool.OfWallet(h.key) {
-		x := wire.Happening{Type: "intent", State: wire.Pending, ID: &e.ID, Time: e.Received / 1000}
+		x := wire.Happening{Type: "intent", State: wire.Pending, ID: &e.ID, Time: e.Received / 1000, Confirmed: e.Confirmed}
 		if e.Accepted() {
 			x.State, x.Height = wire.Accepted, e.ReservedBy
 		} else if e.Code != "" {

@@ -14,8 +14,9 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// Intent returns the status of an intent. It reads the pool before the records, because an intent is recorded before it leaves the pool.
-func (rd *Reader) Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
+// known returns the status of a pooled or recorded intent. It reads the pool before the records,
+// because an intent is recorded before it leaves the pool.
+func (rd *Reader) known(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
 	if e, ok := rd.Pool.Get(id); ok {
 		return rd.pooled(e)
 	}

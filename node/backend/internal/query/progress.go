@@ -66,7 +66,7 @@ func (rd *Reader) shortfall(i *intent.Intent) *wire.Shortfall {
 	if i.Mint == nil {
 		return nil
 	}
-	v, _, err := rd.State()
+	v, s, err := rd.State()
 	if err != nil {
 		return nil
 	}
@@ -74,7 +74,7 @@ func (rd *Reader) shortfall(i *intent.Intent) *wire.Shortfall {
 	if err != nil || !ok {
 		return nil
 	}
-	return &wire.Shortfall{Mint: *i.Mint, Needs: wire.Decimal(i.Amount + i.Fee), Has: wire.Decimal(e.Spendable())}
+	return &wire.Shortfall{Mint: *i.Mint, Needs: wire.Decimal(i.Amount + i.Fee), Has: wire.Decimal(spendableAt(s, e))}
 }
 
 // takenProgress returns the progress of an intent that a decided height has taken.

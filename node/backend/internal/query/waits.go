@@ -56,6 +56,7 @@ func (rd *Reader) explainWaiting(list []*intent.Signed, verdicts []outcome.Verdi
 		if v.Err != nil || v.State != outcome.Pending || !spends(i) {
 			continue
 		}
+
 		at := account{i.From, *i.Mint}
 		q, ok := queues[at]
 		if !ok {
@@ -63,6 +64,9 @@ func (rd *Reader) explainWaiting(list []*intent.Signed, verdicts []outcome.Verdi
 			queues[at] = q
 		}
 		v.Waits, v.BlockedBy = rd.waits(i, &q)
+		if v.Waits != nil && rd.unionWith(*v.ID) != nil {
+			v.Waits, v.BlockedBy = nil, nil // The balance is low because this intent has spent it.
+		}
 	}
 }
 
@@ -108,12 +112,12 @@ func spends(i *intent.Intent) bool { return i.Kind == intent.Pay || i.Kind == in
 
 // spendable returns what the wallet of a payment or a purchase can spend in its mint; false if that cannot be read now.
 func (rd *Reader) spendable(i *intent.Intent) (uint64, bool) {
-	v, _, err := rd.State()
+	v, s, err := rd.State()
 	if err != nil {
 		return 0, false
 	}
 	e, ok, err := v.Account(i.From, *i.Mint)
-	return e.Spendable(), ok && err == nil
+	return spendableAt(s, e), ok && err == nil
 }
 
 func need(i *intent.Intent) netting.Int128 { return netting.FromUint64(i.Amount).AddUint64(i.Fee) }

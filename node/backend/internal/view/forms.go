@@ -42,3 +42,18 @@ func Gaps(gaps records.Gaps) []wire.Gap {
 func Pool(s mempool.Stats) wire.PoolStats {
 	return wire.PoolStats{Intents: s.Intents, Free: s.Free, Asks: s.Asks, Bytes: s.Bytes, Oldest: s.Oldest / 1000}
 }
+
+// Window returns the wire form of a union, or nil for none.
+func Window(u *ledger.Union) *wire.Window {
+	if u == nil {
+		return nil
+	}
+
+	next := u.Next()
+	out := &wire.Window{Height: next.Height, Generation: next.Generation, Intents: len(u.Intents()), Due: u.Time(),
+		Closed: u.Closed()}
+	if s := u.Newest(); s != nil {
+		out.Slices = s.Slice
+	}
+	return out
+}

@@ -1,0 +1,101 @@
+package client
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// Window is what the committee has confirmed for the height after the last settled one.
+type Window = wire.Window
+
+// ErrLapsed means that the time of a valid confirmation has passed. Only a receipt counts then.
+var ErrLapsed = errors.New("the confirmation no longer counts")
+
+// VerifyConfirmed checks with the network file alone that a quorum has confirmed the intent, and
+// returns the slice. The error is ErrLapsed if now is after [ledger.Slice.Until], and otherwise
+// ErrUnproven. Compare the ID with the one that you asked for.
+func (s *IntentStatus) VerifyConfirmed(f *network.File, now time.Time) (*ledger.Slice, error) {
+	c, err := s.confirmation()
+	if err != nil {
+		return nil, fmt.Errorf("%s is %s: %w: %w", s.ID, s.State, ErrUnproven, err)
+	}
+
+	slice, err := c.Verify(f)
+	switch {
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, err)
+	case c.ID != s.ID:
+		return nil, fmt.Errorf("%s: %w: the confirmation is of %s", s.ID, ErrUnproven, c.ID)
+	case now.Unix() >= slice.Until(f):
+		return nil, fmt.Errorf("%s: %w", s.ID, ErrLapsed)
+	}
+	return slice, nil
+}
+
+func (s *IntentStatus) confirmation() (*ledger.Confirmation, error) {
+	if len(s.Confirmed) == 0 {
+		return nil, errors.New("the answer has no confirmation")
+	}
+	c := new(ledger.Confirmation)
+	return c, json.Unmarshal(s.Confirmed, c)
+}
+
+// Voids reports whether the status shows that the confirmation in an earlier status is void. The
+// intent may still settle, or be confirmed again. A node that is only behind voids nothing.
+func (s *IntentStatus) Voids(earlier *IntentStatus) bool {
+	if earlier == nil {
+		return false
+	}
+	was, err := earlier.confirmation()
+	if err != nil {
+		return false
+	}
+
+	if is, err := s.confirmation(); err == nil {
+		return !bytes.Equal(is.Certificate.Body, was.Certificate.Body)
+	}
+	if slice, err := ledger.ParseSlice(was.Certificate.Body); err == nil && s.Accepted != nil {
+		return s.Accepted.Height != slice.Height
+	}
+	return s.State == Dropped || s.Pending != nil && s.Pending.Code == intent.Undone
+}
+
+// AwaitConfirmed waits until an intent has a confirmation that counts, a receipt, or is dropped. It
+// verifies either proof with the network file, and returns ErrUnproven for a false one. On a network
+// without a window it waits for the receipt. seen may be nil; it is called with each status.
+//
+// Like [Client.Await], it keeps asking a node that does not answer.
+func (c *Client) AwaitConfirmed(
+	ctx context.Context, f *network.File, id intent.ID, seen func(*IntentStatus),
+) (*IntentStatus, error) {
+	return c.await(ctx, id, "confirmed", "?wait=confirmed", func(s *IntentStatus) (bool, error) {
+		if s.ID != id {
+			return false, fmt.Errorf("%s: %w: the answer is about %s", id, ErrUnproven, s.ID)
+		}
+		if seen != nil {
+			seen(s)
+		}
+
+		switch {
+		case s.State == Accepted || s.State == Settled:
+			_, err := s.Verify(f)
+			return true, err
+		case s.State == Dropped || len(s.Confirmed) == 0:
+			return s.State == Dropped, nil
+		}
+		_, err := s.VerifyConfirmed(f, time.Now())
+		if errors.Is(err, ErrLapsed) {
+			return false, nil
+		}
+		return true, err
+	})
+}
