@@ -8,7 +8,7 @@ const web = new URL('../../../node/api/web/', import.meta.url);
 const contents = `
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, formatRequestLink, parseRequestLink, progressLine, signInWith, watchWallets,
+  describeStatus, formatRequestLink, parseRequestLink, progressLine, signInWith, voids, watchWallets,
 } from '@phantom-paradox/client';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
@@ -21,7 +21,7 @@ export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;
 const types = `export type {
-  Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, SentIntent, StandardWallet, VaultEntry, VaultFunds,
+  Confirmed, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, SentIntent, StandardWallet, VaultEntry, VaultFunds,
   VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '@phantom-paradox/client';
 export type { Intent, Mint, PayIntent, Signer } from '@phantom-paradox/core';

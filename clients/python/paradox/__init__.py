@@ -2,6 +2,7 @@
 
 from .client import Balance, Client, Payment, Status
 from .codes import RefusalCode
+from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError, ReferenceConflictError, UncertainError
 from .intent import deposited_item
 from .network import NetworkFile, parse_network, read_network
@@ -13,4 +14,5 @@ from .signature import Keypair
 __all__ = [
     "Balance", "Client", "EncodingError", "Header", "IntentError", "Keypair", "NetworkFile", "NodeError", "Outbox", "ParadoxError", "Payment", "ProofError",
     "ReferenceConflictError", "RefusalCode", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
+    "Slice", "verify_confirmation",
 ]

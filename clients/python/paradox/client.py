@@ -7,10 +7,11 @@ import urllib.error
 import urllib.parse
 import urllib.request
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any
 
 from . import intent
+from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ProofError, UncertainError
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, shared
@@ -20,6 +21,8 @@ from .signature import Keypair
 
 # The longest answer in bytes: a status has a receipt, and a receipt the changes of members before it.
 _LONGEST = 16 << 20
+# The seconds for which a node may hold a request that waits for a confirmation.
+_NODE_WAIT = 5
 # What a request raises if its answer is missing or is not a node's.
 _NO_ANSWER = (OSError, http.client.HTTPException, EncodingError)
 # The results that stand for a wish before that of its last attempt, the best first.
@@ -28,7 +31,9 @@ _RANKS = ("settled", "accepted", "pending", "pruned")
 
 @dataclass(frozen=True)
 class Status:
-    """What became of an intent: pending, accepted, settled or dropped. `header` is that of the height that accepted it, proven by `receipt`."""
+    """What became of an intent: pending, accepted, settled or dropped. `header` is that of the height that accepted it, proven by `receipt`.
+
+    `confirmed` is set while the intent has a confirmation that counts, proven by `confirmation`. `wait` sets `voided` if it saw one become void."""
 
     id: str
     state: str
@@ -36,16 +41,31 @@ class Status:
     detail: str = ""
     header: Header | None = None
     receipt: dict[str, Any] | None = None
+    confirmed: Slice | None = None
+    confirmation: dict[str, Any] | None = None
+    voided: bool = False
+
+    def voids(self, earlier: Slice | None) -> bool:
+        """Reports whether an earlier confirmation is void. The intent may still settle. A node that is only behind voids nothing."""
+        if earlier is None:
+            return False
+        if self.confirmed:
+            return self.confirmed != earlier
+        if self.header:
+            return bool(self.header.height != earlier.height)
+        return self.state == "dropped" or self.code == "undone"
 
 
 @dataclass(frozen=True)
 class Balance:
-    """A wallet's funds of one mint, in base units. `requested` is what it has asked to withdraw."""
+    """A wallet's funds of one mint, in base units. `requested` is what it has asked to withdraw. With a window, `confirmed` is what
+    it can spend after all confirmed intents."""
 
     mint: str
     balance: int
     spendable: int
     requested: int
+    confirmed: int | None = None
 
 
 @dataclass(frozen=True)
@@ -165,7 +185,12 @@ class Client:
     def balances(self, wallet: str) -> dict[str, Balance]:
         """Returns a wallet's funds by the symbols of their mints, as the node tells them."""
         entries = self._ask(f"/api/wallets/{wallet}?limit=1")["entries"]
-        return {self.network.mint(e["mint"]).symbol: Balance(e["mint"], int(e["balance"]), int(e["spendable"]), int(e["requested"])) for e in entries}
+        return {
+            self.network.mint(e["mint"]).symbol: Balance(
+                e["mint"], int(e["balance"]), int(e["spendable"]), int(e["requested"]), int(e["confirmed"]) if "confirmed" in e else None
+            )
+            for e in entries
+        }
 
     def payments(self, to: str, *, memo: str | None = None, mint: str | None = None, since: int | None = None, least: int = 1) -> Iterator[Payment]:
         """Yields the settled payments to a wallet, the newest first, each checked by its signature and its receipt. `since` is in unix seconds, and
@@ -280,6 +305,15 @@ class Client:
         return self._status(id, self._ask(f"/api/intents/{id}"))
 
     def _status(self, id: str, answer: dict[str, Any]) -> Status:
+        status, proof = self._state(id, answer), answer.get("confirmed")
+        if not proof:
+            return status
+        confirmed = verify_confirmation(self.file, proof)
+        if proof["id"] != id:
+            raise ProofError(f"the node {self.node} proves another intent than {id}")
+        return replace(status, confirmed=confirmed, confirmation=proof) if time.time() < confirmed.until else status
+
+    def _state(self, id: str, answer: dict[str, Any]) -> Status:
         state, why = answer["state"], answer.get("pending") or answer.get("dropped") or {}
         if state not in ("accepted", "settled"):
             return Status(id, state, why.get("code", ""), why.get("detail", ""))
@@ -289,13 +323,19 @@ class Client:
             raise ProofError(f"the node {self.node} proves another intent than {id}")
         return Status(id, state, header=header, receipt=proof)
 
-    def wait(self, id: str, state: str = "settled", timeout: float = 120) -> Status:
-        """Waits until an intent is in the state, settled or dropped. TimeoutError names the state that it was in last."""
-        end = time.monotonic() + timeout
+    def wait(self, id: str, state: str = "settled", timeout: float | None = None) -> Status:
+        """Waits until an intent is in the state, settled or dropped. "confirmed" ends with `confirmed` set, or with a later state; without a window it
+        means accepted. The timeout is two minutes by default, plus the network's window. TimeoutError names the state that it was in last."""
+        params = self.file.fields["params"]
+        window = params["max_wait_ms"] / 1000 if params.get("slice_ms") else 0
+        timeout = 120 + window if timeout is None else timeout
+        end, confirmed, voided = time.monotonic() + timeout, None, False
         while True:
-            status = self.status(id)
-            if status.state in (state, "settled", "dropped"):
-                return status
+            held = state == "confirmed" and window and min(self.timeout, end - time.monotonic()) > _NODE_WAIT
+            status = self._status(id, self._ask(f"/api/intents/{id}?wait=confirmed")) if held else self.status(id)
+            voided, confirmed = voided or status.voids(confirmed), status.confirmed or confirmed
+            if status.state in (state, "settled", "dropped") or (state == "confirmed" and (status.confirmed or status.header)):
+                return replace(status, voided=voided)
             if time.monotonic() > end:
                 raise TimeoutError(f"{id} is {status.state} after {timeout} s: {status.code} {status.detail}; it goes on by itself, ask for its status later")
             time.sleep(0.5)

@@ -104,8 +104,8 @@ def encode_cbor(value: Any) -> bytes:
 class CborReader:
     """Takes canonical items off bytes. What it accepts encodes to the same bytes again."""
 
-    def __init__(self, data: bytes):
-        self.data, self.at = data, 0
+    def __init__(self, data: bytes, booleans: bool = False):
+        self.data, self.at, self.booleans = data, 0, booleans
 
     @property
     def done(self) -> bool:
@@ -146,6 +146,8 @@ class CborReader:
         """Takes one item of any kind that the formats have."""
         if depth == 0:
             raise EncodingError("is nested too deep")
+        if self.booleans and self.data[self.at : self.at + 1] in (b"\xf4", b"\xf5"):
+            return self.take(1) == b"\xf5"
         major, n = self.head()
         if major == UINT:
             return n
@@ -183,9 +185,9 @@ def utf8(data: bytes) -> str:
         raise EncodingError("has a text that is not UTF-8") from error
 
 
-def decode_cbor(data: bytes) -> Any:
-    """Reads one canonical item and nothing after it."""
-    reader = CborReader(data)
+def decode_cbor(data: bytes, booleans: bool = False) -> Any:
+    """Reads one canonical item and nothing after it. Booleans are refused by default, because they would pass for integers."""
+    reader = CborReader(data, booleans)
     value = reader.value()
     if not reader.done:
         raise EncodingError("bytes follow it")

@@ -1,6 +1,7 @@
 """Receipts: a proof, with the network file alone, that the committee accepted an intent (docs/spec/receipt.md)."""
 
 import hashlib
+from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
@@ -80,13 +81,20 @@ def _members(value: Any) -> tuple[Member, ...]:
 
 def verify_certificate(network: str, members: tuple[Member, ...], body: bytes, certificate: dict[str, Any]) -> Header:
     """Checks that members with more than two thirds of the weight committed to a header in the certificate's one view, and returns the header."""
-    header, view = parse_header(body), certificate["view"]
+    header = parse_header(body)
     if enc.base58(header.network) != network:
         raise ProofError("the certificate is of another network")
-    if not isinstance(view, int) or not header.view <= view < 2**32:
-        raise ProofError(f"committed at view {view}, first proposed at {header.view}")
+    _check_commits(members, certificate, header.view, lambda view: header.vote("commit", view))
+    return header
 
-    vote, places, weight, last = header.vote("commit", view), {m.key: k for k, m in enumerate(members)}, 0, -1
+
+def _check_commits(members: tuple[Member, ...], certificate: dict[str, Any], proposed: int, commit: Callable[[int], bytes]) -> None:
+    """Checks that a quorum has signed the commit of the certificate's view, for a body that was first proposed in the view `proposed`."""
+    view = certificate["view"]
+    if not isinstance(view, int) or not proposed <= view < 2**32:
+        raise ProofError(f"committed at view {view}, first proposed at {proposed}")
+
+    vote, places, weight, last = commit(view), {m.key: k for k, m in enumerate(members)}, 0, -1
     for s in certificate["signatures"]:
         at = places.get(s["member"], -1)
         if at <= last:
@@ -96,7 +104,6 @@ def verify_certificate(network: str, members: tuple[Member, ...], body: bytes, c
         last, weight = at, weight + members[at].weight
     if weight <= threshold(members):
         raise ProofError(f"weight {weight} of {sum(m.weight for m in members)} is not a quorum")
-    return header
 
 
 def verify_receipt(file: NetworkFile, receipt: dict[str, Any]) -> Header:

@@ -1,7 +1,7 @@
 // Made by clients/js/scripts/page.mjs. Do not edit.
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, formatRequestLink, parseRequestLink, progressLine, signInWith, watchWallets,
+  describeStatus, formatRequestLink, parseRequestLink, progressLine, signInWith, voids, watchWallets,
 } from '../../../clients/js/packages/client/dist/index.js';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
@@ -13,7 +13,7 @@ export {
 export { maxProofBytes, proofSteps } from '../../../clients/js/packages/core/dist/proof/index.js';
 export { encode } from '../../../clients/js/node_modules/uqr/dist/index.mjs';
 export type {
-  Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, SentIntent, StandardWallet, VaultEntry, VaultFunds,
+  Confirmed, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, SentIntent, StandardWallet, VaultEntry, VaultFunds,
   VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '../../../clients/js/packages/client/dist/index.js';
 export type { Intent, Mint, PayIntent, Signer } from '../../../clients/js/packages/core/dist/index.js';

@@ -2691,6 +2691,9 @@ var CborReader = class {
         if (n === 22n && this.bytes[this.at - 1] === 246) {
           return null;
         }
+        if ((n === 20n || n === 21n) && this.bytes[this.at - 1] === 224 + Number(n)) {
+          return n === 21n;
+        }
         throw new CborFault("has a float or simple value");
       default:
         throw new CborFault("has a negative integer");
@@ -4347,10 +4350,13 @@ function verifyCertificate(network, members, certificate) {
   if (header.network !== network) {
     throw invalid2(`it is of network ${header.network}`);
   }
-  if (certificate.view < header.view) {
-    throw invalid2(`committed at view ${certificate.view}, first proposed at ${header.view}`);
+  checkCommits(members, certificate, header.view, commitMessage(network, header, certificate.view, headerDigest(certificate.body)));
+  return header;
+}
+function checkCommits(members, certificate, proposed, message) {
+  if (certificate.view < proposed) {
+    throw invalid2(`committed at view ${certificate.view}, first proposed at ${proposed}`);
   }
-  const message = commitMessage(network, header, certificate.view, headerDigest(certificate.body));
   let weight = 0;
   let last = -1;
   for (const s of certificate.signatures) {
@@ -4367,7 +4373,6 @@ function verifyCertificate(network, members, certificate) {
   if (weight <= quorumThreshold(members)) {
     throw invalid2(`weight ${weight} of ${totalWeight(members)} is not a quorum`);
   }
-  return header;
 }
 function verifyDecision(file, epochs, certificate) {
   const { members, epoch } = verifyEpochs(file, epochs);
@@ -4471,10 +4476,10 @@ function list(value, name, most) {
   }
   return value;
 }
-function parseCertificate(body, value) {
-  const c = object(value, "certificate");
+function parseCertificate(holder, body) {
+  const c = object(holder["certificate"], "certificate");
   return {
-    body: hex(body, "header_body", maxHeaderBytes),
+    body: hex(holder[body], body, maxHeaderBytes),
     view: whole(c["view"], "view", 4294967295),
     signatures: list(c["signatures"], "signatures", maxMembers).map((v) => {
       const s = object(v, "signature");
@@ -4483,21 +4488,71 @@ function parseCertificate(body, value) {
   };
 }
 function parseReceipt(value) {
+  return parseProof(value, "header_body");
+}
+function parseProof(value, body) {
   const r = object(value, "receipt");
+  const id = parseIntentId(text2(r["id"], "id"));
   return {
-    id: parseIntentId(text2(r["id"], "id")),
+    id,
     proof: {
-      leaf: hex(r["leaf"], "leaf", longestLeaf),
+      leaf: body === "slice_body" ? acceptedLeaf(id) : hex(r["leaf"], "leaf", longestLeaf),
       index: whole(r["index"], "index"),
       size: whole(r["size"], "size"),
       path: list(r["path"], "path", longestPath).map((p) => decodeHex(text2(p, "path"), 32))
     },
-    certificate: parseCertificate(r["header_body"], r["certificate"]),
-    epochs: list(r["epochs"] ?? [], "epochs", mostEpochs).map((v) => {
-      const e = object(v, "epoch");
-      return parseCertificate(e["header_body"], e["certificate"]);
-    })
+    certificate: parseCertificate(r, body),
+    epochs: list(r["epochs"] ?? [], "epochs", mostEpochs).map((v) => parseCertificate(object(v, "epoch"), "header_body"))
   };
+}
+
+// packages/core/dist/confirmation.js
+var maxSliceBytes = 8 << 10;
+function parseConfirmation(value) {
+  return parseProof(value, "slice_body");
+}
+function verifyConfirmation(file, { id, proof, certificate, epochs }) {
+  const invalid5 = (detail2) => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail: detail2 });
+  if (file.params.slice_ms === void 0) {
+    throw invalid5("the network has no window, so it confirms nothing");
+  }
+  const { members, epoch } = verifyEpochs(file, epochs);
+  const body = decodeSlice(certificate.body);
+  if (body.network !== networkHash(file) || body.epoch !== epoch) {
+    throw invalid5(`its slice is of network ${body.network} and epoch ${body.epoch}`);
+  }
+  const domain = sha256(concatBytes(utf8Bytes("paradox/slice/1"), keyBytes(body.network), littleEndian(body.number, 4)));
+  const digest = sha256(concatBytes(utf8Bytes("paradox/slice-body/1"), certificate.body));
+  checkCommits(members, certificate, body.view, commitMessage(hashFromBytes(domain), body, certificate.view, digest));
+  const detail = proofFault({ ...proof, leaf: acceptedLeaf(id) }, body.root);
+  if (detail !== void 0) {
+    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
+  }
+  const { height, generation, number, time } = body;
+  const until = time + BigInt(file.params.max_wait_ms) / 1000n;
+  return { height, generation, number, time, until, digest: encodeHex(digest) };
+}
+function decodeSlice(body) {
+  return readRecord("slice", body, maxSliceBytes, (r) => {
+    r.version();
+    ["leader", "previous", "cut_hash"].forEach((name) => r.bytes(name, 32));
+    ["cut_number", "bytes"].forEach((name) => r.integer(name));
+    r.list("bundles");
+    const number = r.u32("slice");
+    if (typeof r.take("last") !== "boolean" || number === 0) {
+      throw new CborFault("last must be true or false, and slice at least 1");
+    }
+    return {
+      network: hashFromBytes(r.bytes("network", 32)),
+      epoch: r.u32("epoch"),
+      height: r.positive("height"),
+      generation: r.u32("generation"),
+      number,
+      view: r.u32("view"),
+      time: r.integer("time"),
+      root: r.bytes("root", 32)
+    };
+  });
 }
 
 // packages/core/dist/vault.js
@@ -4968,6 +5023,9 @@ function readEvent(node, name, data) {
     case "round":
     case "settled":
       return { node, type: name, height: a.number("height"), generation: a.number("generation"), state: a.text("state") };
+    case "confirmed":
+    case "voided":
+      return { node, type: name, height: a.number("height"), generation: a.number("generation"), intents: a.number("intents") };
     case "pool":
       return { node, type: name, intents: a.number("intents"), free: a.number("free") };
     case "peer":
@@ -4977,6 +5035,37 @@ function readEvent(node, name, data) {
     default:
       return void 0;
   }
+}
+
+// packages/client/dist/confirmed.js
+function readConfirmed(settings, a, id) {
+  if (!a.has("confirmed")) {
+    return {};
+  }
+  let confirmed;
+  try {
+    const confirmation = parseConfirmation(a.raw("confirmed"));
+    if (confirmation.id !== id) {
+      throw new Error(`its proof is that of ${confirmation.id}`);
+    }
+    confirmed = { ...verifyConfirmation(settings.file, confirmation), confirmation };
+  } catch (cause) {
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
+  }
+  return settings.clock.now() < Number(confirmed.until) * 1e3 ? { confirmed } : {};
+}
+function voids(status, earlier) {
+  if (earlier === void 0) {
+    return false;
+  }
+  if (status.confirmed !== void 0) {
+    return status.confirmed.digest !== earlier.digest;
+  }
+  if ("accepted" in status) {
+    return status.accepted.header.height !== earlier.height;
+  }
+  return status.state === "dropped" || status.state === "pending" && status.why?.code === "undone";
 }
 
 // packages/client/dist/incomplete.js
@@ -5019,7 +5108,7 @@ function progressLine(status) {
   const height = "accepted" in status ? status.accepted.height : progress?.height;
   const texts = {
     held: progress?.members ? `held by ${progress.members.held} of ${progress.members.answered} members` : "held",
-    proposed: height === void 0 ? "in a height" : `in height ${height}`,
+    proposed: status.confirmed ? `confirmed in height ${status.confirmed.height}` : height === void 0 ? "in a height" : `in height ${height}`,
     decided: "decided",
     on_chain: progress !== void 0 && progress.applied > 0 && progress.applied < progress.chunks ? `on chain, ${progress.applied} of ${progress.chunks}` : "on chain",
     final: "final"
@@ -5048,18 +5137,18 @@ function lie(a, claim, detail, cause) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
 }
 var ranks = ["settled", "accepted", "pending", "dropped", "unknown"];
-async function fetchStatus(settings, nodes, id, signal, { all = false, members = false } = {}) {
-  const question = { path: `/api/intents/${id}${members ? "?members=true" : ""}`, signal, accept: [404] };
+async function fetchStatus(settings, nodes, id, signal, { all = false, members = false, wait = false } = {}) {
+  const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
   const read = (a) => readStatus(settings, nodes, a, id, signal);
   const status = await nodes.ask(question, read);
-  if (status.state === "settled" || status.state === "accepted" || status.state === "pending" && !all || nodes.order().length < 2) {
+  if (status.state === "settled" || status.state === "accepted" || status.confirmed !== void 0 || status.state === "pending" && !all || nodes.order().length < 2) {
     return status;
   }
   const others = (await nodes.askAll(question, read)).map((s) => s.answer);
   return [status, ...others].reduce((best, s) => rank(s) < rank(best) ? s : best);
 }
 function rank(status) {
-  return ranks.indexOf(status.state) + (status.state === "unknown" && status.first === void 0 ? 1 : 0);
+  return ranks.indexOf(status.state) - (status.confirmed === void 0 ? 0 : 0.5) + (status.state === "unknown" && status.first === void 0 ? 1 : 0);
 }
 async function readStatus(settings, nodes, a, id, signal) {
   if (a.has("code") && !a.has("state")) {
@@ -5069,7 +5158,7 @@ async function readStatus(settings, nodes, a, id, signal) {
     throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...progress && { progress } };
+  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...readConfirmed(settings, a, id), ...progress && { progress } };
   const state = a.text("state");
   switch (state) {
     case "pending":
@@ -5171,6 +5260,12 @@ var notFinal = {
   session_expired: "The session is over, but it may still settle: wait until it is dropped before you sign a new one."
 };
 function describeStatus(status, network) {
+  return (status.voided ? "Its earlier confirmation is void. " : "") + describeState(status, network);
+}
+function describeState(status, network) {
+  if (status.state === "pending" && status.confirmed !== void 0) {
+    return `It is confirmed, and settles with height ${status.confirmed.height}. What it pays can be spent now.`;
+  }
   switch (status.state) {
     case "unknown":
       return status.first === void 0 ? "No node has it: send it again." : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
@@ -5195,7 +5290,7 @@ var mostStreams = 1;
 function gist(status) {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === "pending" ? status.why?.code : void 0;
-  return JSON.stringify([status.state, why, "accepted" in status ? status.accepted.height : 0, step, next, applied, members]);
+  return JSON.stringify([status.state, why, "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest]);
 }
 var Follower = class {
   settings;
@@ -5206,39 +5301,44 @@ var Follower = class {
     this.nodes = nodes;
   }
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
-  async *follow(id, { signal, members = false }) {
+  async *follow(id, { signal, members = false, wait = false }) {
     let last = "";
-    for await (const status of this.looks(id, members, signal)) {
-      const now = gist(status);
+    let confirmed;
+    for await (const status of this.looks(id, members, wait, signal)) {
+      const [now, voided] = [gist(status), voids(status, confirmed)];
+      confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       if (now !== last) {
         last = now;
-        yield status;
+        yield voided ? { ...status, voided } : status;
       }
       if (status.state === "settled" || status.state === "dropped") {
         return;
       }
     }
   }
-  /** Waits until an intent is accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
+  /** Waits until an intent is confirmed, accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
   async waitFor(id, state, signal) {
-    for await (const status of this.follow(id, { signal })) {
+    const confirms = state === "confirmed";
+    let voided = false;
+    for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
+      voided ||= status.voided === true;
       if (status.state === "dropped") {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
       }
-      if (status.state === "settled" || status.state === state) {
-        return status;
+      if (status.state === "settled" || status.state === state || confirms && (status.confirmed !== void 0 || status.state === "accepted")) {
+        return voided ? { ...status, voided } : status;
       }
     }
     signal?.throwIfAborted();
     throw new Error(`unreachable: the iteration over ${id} ended by itself`);
   }
   /** Yields each look at an intent. A signal ends it; that is no failure. */
-  async *looks(id, members, signal) {
+  async *looks(id, members, wait, signal) {
     let streamFrom = 1;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { all: polls % everyNode === 0, members });
+        status = await fetchStatus(this.settings, this.nodes, id, signal, { all: polls % everyNode === 0, members, wait });
       } catch (error) {
         if (signal?.aborted) {
           return;
@@ -5251,7 +5351,7 @@ var Follower = class {
       if (status !== void 0) {
         yield status;
       }
-      if (polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.streams < mostStreams) {
+      if (!wait && polls >= streamFrom && (status?.state === "pending" || status?.state === "accepted") && this.streams < mostStreams) {
         yield* this.listen(id, members, signal);
         streamFrom = polls + patience;
       }
@@ -6562,7 +6662,8 @@ function readWallet(settings, a, key) {
       if (mint === void 0) {
         throw a.wrong(`${e.text("mint")} is not a mint of the network`);
       }
-      return { mint: mint.mint, symbol: mint.symbol, balance: e.amount("balance"), spendable: e.amount("spendable"), requested: e.amount("requested") };
+      const confirmed = e.has("confirmed") && { confirmed: e.amount("confirmed") };
+      return { ...confirmed, mint: mint.mint, symbol: mint.symbol, balance: e.amount("balance"), spendable: e.amount("spendable"), requested: e.amount("requested") };
     }),
     items: a.texts("items"),
     pending: a.texts("pending").map(parseIntentId)
@@ -7767,6 +7868,7 @@ export {
   proofSteps,
   signInWith,
   splitItem,
+  voids,
   watchWallets,
   wrappedSol
 };

@@ -11,6 +11,7 @@ import type { ParadoxClientConfig, Settings } from './config.js';
 import { readEvents } from './events.js';
 import type { NetworkEvent } from './events.js';
 import { Follower } from './follow.js';
+import type { Awaitable, Reached } from './follow.js';
 import type { Answer } from './json.js';
 import { Nodes } from './nodes.js';
 import type { NodeState } from './nodes.js';
@@ -64,6 +65,8 @@ export interface Entry {
   readonly symbol: string;
   readonly balance: bigint;
   readonly spendable: bigint;
+  /** What is spendable after all confirmed intents. Only a network with a window has it. */
+  readonly confirmed?: bigint;
   /** Asked for on chain. */
   readonly requested: bigint;
 }
@@ -134,8 +137,8 @@ export interface ParadoxClient {
   readonly status: (id: string, options?: StatusOptions) => Promise<IntentStatus>;
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
   readonly follow: (id: string, options?: StatusOptions) => AsyncIterable<IntentStatus>;
-  /** Waits until an intent is accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
-  readonly waitFor: <S extends 'accepted' | 'settled'>(id: string, state: S, options?: Abortable) => Promise<Extract<IntentStatus, { state: 'settled' | S }>>;
+  /** Waits until an intent is confirmed (without a window: accepted), accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
+  readonly waitFor: <S extends Awaitable>(id: string, state: S, options?: Abortable) => Promise<Reached<S>>;
   /** Yields what happens, until the signal ends it. */
   readonly events: (options?: Abortable) => AsyncIterable<NetworkEvent>;
 
@@ -245,7 +248,8 @@ function readWallet(settings: Settings, a: Answer, key: Key): WalletState {
       if (mint === undefined) {
         throw a.wrong(`${e.text('mint')} is not a mint of the network`);
       }
-      return { mint: mint.mint, symbol: mint.symbol, balance: e.amount('balance'), spendable: e.amount('spendable'), requested: e.amount('requested') };
+      const confirmed = e.has('confirmed') && { confirmed: e.amount('confirmed') };
+      return { ...confirmed, mint: mint.mint, symbol: mint.symbol, balance: e.amount('balance'), spendable: e.amount('spendable'), requested: e.amount('requested') };
     }),
     items: a.texts('items'),
     pending: a.texts('pending').map(parseIntentId),

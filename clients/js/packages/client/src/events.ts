@@ -7,6 +7,7 @@ import type { Nodes } from './nodes.js';
 /** What happens at a node, as the node tells it. `gap` means that events may be missing: look at what you follow again. */
 export type NetworkEvent = { readonly node: string } & (
   | { readonly type: 'round' | 'settled'; readonly height: number; readonly generation: number; readonly state: string }
+  | { readonly type: 'confirmed' | 'voided'; readonly height: number; readonly generation: number; readonly intents: number }
   | { readonly type: 'pool'; readonly intents: number; readonly free: number }
   | { readonly type: 'peer'; readonly id: string; readonly state: string; readonly peers: number }
   | { readonly type: 'health'; readonly status: string }
@@ -126,6 +127,9 @@ function readEvent(node: string, name: string, data: string): NetworkEvent | und
     case 'round':
     case 'settled':
       return { node, type: name, height: a.number('height'), generation: a.number('generation'), state: a.text('state') };
+    case 'confirmed':
+    case 'voided':
+      return { node, type: name, height: a.number('height'), generation: a.number('generation'), intents: a.number('intents') };
     case 'pool':
       return { node, type: name, intents: a.number('intents'), free: a.number('free') };
     case 'peer':

@@ -2,6 +2,8 @@ import { PARADOX_ERROR__CLIENT__DROPPED, ParadoxError } from '@phantom-paradox/c
 import type { IntentId } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import { voids } from './confirmed.js';
+import type { Confirmed } from './confirmed.js';
 import { readData, readMessages } from './events.js';
 import type { Nodes } from './nodes.js';
 import { fetchStatus, readStatus } from './status.js';
@@ -15,17 +17,25 @@ const patience = 20;
 // The event streams that a client opens for intents; what it follows besides is polled. Browsers open six connections to a node in all their tabs together.
 const mostStreams = 1;
 
+/** What a client can wait for. On a network without a window, `confirmed` means accepted. */
+export type Awaitable = 'confirmed' | 'accepted' | 'settled';
+
+/** The status of an intent that has reached a state. A confirmed one is pending with `confirmed`, or has come further. */
+export type Reached<S extends Awaitable> = Extract<IntentStatus, { state: 'settled' | (S extends 'confirmed' ? 'pending' | 'accepted' : S) }>;
+
 /** How an intent is followed. */
 interface FollowOptions {
   readonly signal?: AbortSignal | undefined;
   readonly members?: boolean;
+  /** Has the node hold each answer until the intent is confirmed, in place of an event stream. */
+  readonly wait?: boolean;
 }
 
 /** What a follower must hear of: two statuses with the same text tell the same. */
 function gist(status: IntentStatus): string {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === 'pending' ? status.why?.code : undefined;
-  return JSON.stringify([status.state, why, 'accepted' in status ? status.accepted.height : 0, step, next, applied, members]);
+  return JSON.stringify([status.state, why, 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest]);
 }
 
 /** Follows intents: over the event stream of a node where one has room for it, by polling otherwise. */
@@ -38,13 +48,15 @@ export class Follower {
   ) {}
 
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
-  async *follow(id: IntentId, { signal, members = false }: FollowOptions): AsyncGenerator<IntentStatus, void, void> {
+  async *follow(id: IntentId, { signal, members = false, wait = false }: FollowOptions): AsyncGenerator<IntentStatus, void, void> {
     let last = '';
-    for await (const status of this.looks(id, members, signal)) {
-      const now = gist(status);
+    let confirmed: Confirmed | undefined;
+    for await (const status of this.looks(id, members, wait, signal)) {
+      const [now, voided] = [gist(status), voids(status, confirmed)];
+      confirmed = status.confirmed ?? (voided ? undefined : confirmed);
       if (now !== last) {
         last = now;
-        yield status;
+        yield voided ? { ...status, voided } : status;
       }
       if (status.state === 'settled' || status.state === 'dropped') {
         return;
@@ -52,14 +64,17 @@ export class Follower {
     }
   }
 
-  /** Waits until an intent is accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
-  async waitFor<S extends 'accepted' | 'settled'>(id: IntentId, state: S, signal?: AbortSignal): Promise<Extract<IntentStatus, { state: 'settled' | S }>> {
-    for await (const status of this.follow(id, { signal })) {
+  /** Waits until an intent is confirmed, accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
+  async waitFor<S extends Awaitable>(id: IntentId, state: S, signal?: AbortSignal): Promise<Reached<S>> {
+    const confirms = state === 'confirmed';
+    let voided = false;
+    for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== undefined })) {
+      voided ||= status.voided === true;
       if (status.state === 'dropped') {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
       }
-      if (status.state === 'settled' || status.state === state) {
-        return status as Extract<IntentStatus, { state: 'settled' | S }>;
+      if (status.state === 'settled' || status.state === state || (confirms && (status.confirmed !== undefined || status.state === 'accepted'))) {
+        return (voided ? { ...status, voided } : status) as Reached<S>;
       }
     }
     signal?.throwIfAborted();
@@ -67,12 +82,12 @@ export class Follower {
   }
 
   /** Yields each look at an intent. A signal ends it; that is no failure. */
-  private async *looks(id: IntentId, members: boolean, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
+  private async *looks(id: IntentId, members: boolean, wait: boolean, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
     let streamFrom = 1;
     for (let polls = 1; !signal?.aborted; polls++) {
       let status: IntentStatus | undefined;
       try {
-        status = await fetchStatus(this.settings, this.nodes, id, signal, { all: polls % everyNode === 0, members });
+        status = await fetchStatus(this.settings, this.nodes, id, signal, { all: polls % everyNode === 0, members, wait });
       } catch (error) {
         if (signal?.aborted) {
           return;
@@ -86,7 +101,7 @@ export class Follower {
         yield status;
       }
 
-      if (polls >= streamFrom && (status?.state === 'pending' || status?.state === 'accepted') && this.streams < mostStreams) {
+      if (!wait && polls >= streamFrom && (status?.state === 'pending' || status?.state === 'accepted') && this.streams < mostStreams) {
         yield* this.listen(id, members, signal);
         streamFrom = polls + patience;
       }

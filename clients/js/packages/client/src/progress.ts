@@ -74,7 +74,7 @@ export function progressLine(status: IntentStatus): readonly ProgressStep[] {
   const height = 'accepted' in status ? status.accepted.height : progress?.height;
   const texts = {
     held: progress?.members ? `held by ${progress.members.held} of ${progress.members.answered} members` : 'held',
-    proposed: height === undefined ? 'in a height' : `in height ${height}`,
+    proposed: status.confirmed ? `confirmed in height ${status.confirmed.height}` : height === undefined ? 'in a height' : `in height ${height}`,
     decided: 'decided',
     on_chain: progress !== undefined && progress.applied > 0 && progress.applied < progress.chunks ? `on chain, ${progress.applied} of ${progress.chunks}` : 'on chain',
     final: 'final',

@@ -4,6 +4,8 @@ import {
 import type { Header, IntentId, Network, Receipt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import { readConfirmed } from './confirmed.js';
+import type { Confirmed } from './confirmed.js';
 import { readIncomplete } from './incomplete.js';
 import { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
@@ -33,7 +35,12 @@ export interface SettledOnChain {
 }
 
 /** What became of an intent. `node` is the one that told it. */
-export type IntentStatus = { readonly id: IntentId; readonly node: string; readonly intent?: SignedIntent; readonly progress?: Progress } & (
+export type IntentStatus = { readonly id: IntentId; readonly node: string; readonly intent?: SignedIntent; readonly progress?: Progress } & {
+  /** Set while the intent has a confirmation that counts. Its state is `pending` or `accepted` meanwhile. */
+  readonly confirmed?: Confirmed;
+  /** Set by `follow` in the first status that shows its earlier confirmation to be void. */
+  readonly voided?: true;
+} & (
   | {
       readonly state: 'unknown';
       /** Set if the node lacks heights below this one. One of them may have settled the intent. */
@@ -61,11 +68,11 @@ const ranks: readonly IntentState[] = ['settled', 'accepted', 'pending', 'droppe
  * Asks the nodes about an intent. The first answer counts where it is proven; that an intent is unknown or dropped counts only when no
  * other node tells otherwise, and with `all` the same holds of one that waits: a node can be behind, or keep a decision to itself.
  */
-export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, { all = false, members = false } = {}): Promise<IntentStatus> {
-  const question = { path: `/api/intents/${id}${members ? '?members=true' : ''}`, signal, accept: [404] };
+export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, { all = false, members = false, wait = false } = {}): Promise<IntentStatus> {
+  const question = { path: `/api/intents/${id}${wait ? '?wait=confirmed' : members ? '?members=true' : ''}`, signal, accept: [404] };
   const read = (a: Answer): Promise<IntentStatus> => readStatus(settings, nodes, a, id, signal);
   const status = await nodes.ask(question, read);
-  if (status.state === 'settled' || status.state === 'accepted' || (status.state === 'pending' && !all) || nodes.order().length < 2) {
+  if (status.state === 'settled' || status.state === 'accepted' || status.confirmed !== undefined || (status.state === 'pending' && !all) || nodes.order().length < 2) {
     return status;
   }
   const others = (await nodes.askAll(question, read)).map((s) => s.answer);
@@ -74,7 +81,7 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
 
 /** Of two nodes that do not know an intent, the one that lacks heights counts: the other may only be behind. */
 function rank(status: IntentStatus): number {
-  return ranks.indexOf(status.state) + (status.state === 'unknown' && status.first === undefined ? 1 : 0);
+  return ranks.indexOf(status.state) - (status.confirmed === undefined ? 0 : 0.5) + (status.state === 'unknown' && status.first === undefined ? 1 : 0);
 }
 
 /** Reads what a node tells of an intent, and checks what can be proven. */
@@ -86,7 +93,7 @@ export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id
     throw lie(a, 'an intent', `it was asked for ${id} and told of ${a.text('id')}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent(settings, a, id), ...(progress && { progress }) };
+  const base = { id, node: a.node, ...readIntent(settings, a, id), ...readConfirmed(settings, a, id), ...(progress && { progress }) };
   const state = a.text('state');
   switch (state) {
     case 'pending':
@@ -204,6 +211,13 @@ const notFinal: { readonly [code: string]: string } = {
 
 /** A sentence for a person: what the state means, and what to do, if anything. With the network, amounts are in it. */
 export function describeStatus(status: IntentStatus, network?: Network): string {
+  return (status.voided ? 'Its earlier confirmation is void. ' : '') + describeState(status, network);
+}
+
+function describeState(status: IntentStatus, network?: Network): string {
+  if (status.state === 'pending' && status.confirmed !== undefined) {
+    return `It is confirmed, and settles with height ${status.confirmed.height}. What it pays can be spent now.`;
+  }
   switch (status.state) {
     case 'unknown':
       return status.first === undefined

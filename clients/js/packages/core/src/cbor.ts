@@ -66,7 +66,7 @@ export function encodeCbor(value: CborInput): Uint8Array {
 }
 
 /** What is read: a map becomes a Map. */
-export type CborValue = bigint | string | Uint8Array | Link | null | CborValue[] | Map<string, CborValue>;
+export type CborValue = bigint | boolean | string | Uint8Array | Link | null | CborValue[] | Map<string, CborValue>;
 
 // A header's deepest value, a member's field, lies at 3.
 const deepest = 8;
@@ -157,6 +157,9 @@ export class CborReader {
       case cborMajor.simple:
         if (n === 22n && this.bytes[this.at - 1] === 0xf6) {
           return null;
+        }
+        if ((n === 20n || n === 21n) && this.bytes[this.at - 1] === 0xe0 + Number(n)) {
+          return n === 21n;
         }
         throw new CborFault('has a float or simple value');
       default:

@@ -66,11 +66,16 @@ export function verifyCertificate(network: Hash, members: readonly Member[], cer
   if (header.network !== network) {
     throw invalid(`it is of network ${header.network}`);
   }
-  if (certificate.view < header.view) {
-    throw invalid(`committed at view ${certificate.view}, first proposed at ${header.view}`);
+  checkCommits(members, certificate, header.view, commitMessage(network, header, certificate.view, headerDigest(certificate.body)));
+  return header;
+}
+
+/** Checks that a quorum has signed the message of a certificate whose body was first proposed in a view. */
+export function checkCommits(members: readonly Member[], certificate: Certificate, proposed: number, message: Uint8Array): void {
+  if (certificate.view < proposed) {
+    throw invalid(`committed at view ${certificate.view}, first proposed at ${proposed}`);
   }
 
-  const message = commitMessage(network, header, certificate.view, headerDigest(certificate.body));
   let weight = 0;
   let last = -1;
   for (const s of certificate.signatures) {
@@ -87,7 +92,6 @@ export function verifyCertificate(network: Hash, members: readonly Member[], cer
   if (weight <= quorumThreshold(members)) {
     throw invalid(`weight ${weight} of ${totalWeight(members)} is not a quorum`);
   }
-  return header;
 }
 
 /**

@@ -25,6 +25,8 @@ export { commitMessage, decodeHeader, encodeHeader, headerDigest, prepareMessage
 export type { Header, Instance } from './header.js';
 export { decodeCertificate, encodeCertificate, maxCertificateBytes, verifyCertificate, verifyEpochs } from './certificate.js';
 export type { Certificate, Committee, MemberSignature } from './certificate.js';
+export { parseConfirmation, verifyConfirmation } from './confirmation.js';
+export type { Confirmation, Slice } from './confirmation.js';
 export { acceptedLeaf, parseReceipt, verifyReceipt } from './receipt.js';
 export type { Proof, Receipt } from './receipt.js';
 export { addOwnerCheck, associatedTokenAccount, priorityFeeOf, vaultTransactionFault, wrappedSol } from './vault.js';

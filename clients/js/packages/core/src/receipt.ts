@@ -146,10 +146,10 @@ function list(value: unknown, name: string, most: number): readonly unknown[] {
   return value as readonly unknown[];
 }
 
-function parseCertificate(body: unknown, value: unknown): Certificate {
-  const c = object(value, 'certificate');
+function parseCertificate(holder: Json, body: string): Certificate {
+  const c = object(holder['certificate'], 'certificate');
   return {
-    body: hex(body, 'header_body', maxHeaderBytes),
+    body: hex(holder[body], body, maxHeaderBytes),
     view: whole(c['view'], 'view', 0xffff_ffff),
     signatures: list(c['signatures'], 'signatures', maxMembers).map((v) => {
       const s = object(v, 'signature');
@@ -163,19 +163,22 @@ function parseCertificate(body: unknown, value: unknown): Certificate {
  * {@link verifyReceipt} takes it from the body.
  */
 export function parseReceipt(value: unknown): Receipt {
+  return parseProof(value, 'header_body');
+}
+
+/** Reads a receipt or, by the name of its body, a confirmation, whose leaf follows from its id. */
+export function parseProof(value: unknown, body: 'header_body' | 'slice_body'): Receipt {
   const r = object(value, 'receipt');
+  const id = parseIntentId(text(r['id'], 'id'));
   return {
-    id: parseIntentId(text(r['id'], 'id')),
+    id,
     proof: {
-      leaf: hex(r['leaf'], 'leaf', longestLeaf),
+      leaf: body === 'slice_body' ? acceptedLeaf(id) : hex(r['leaf'], 'leaf', longestLeaf),
       index: whole(r['index'], 'index'),
       size: whole(r['size'], 'size'),
       path: list(r['path'], 'path', longestPath).map((p) => decodeHex(text(p, 'path'), 32)),
     },
-    certificate: parseCertificate(r['header_body'], r['certificate']),
-    epochs: list(r['epochs'] ?? [], 'epochs', mostEpochs).map((v) => {
-      const e = object(v, 'epoch');
-      return parseCertificate(e['header_body'], e['certificate']);
-    }),
+    certificate: parseCertificate(r, body),
+    epochs: list(r['epochs'] ?? [], 'epochs', mostEpochs).map((v) => parseCertificate(object(v, 'epoch'), 'header_body')),
   };
 }

@@ -62,8 +62,12 @@ export function useWallet(key: string | undefined, options: Pick<WalletOptions, 
       // A look that fails is shown, and the next event brings another.
       const look = (): Promise<void> => client.wallet(key, { signal, ...(agreement === undefined ? {} : { agreement }) }).then(show, fail);
       await look();
-      for await (const event of client.events({ signal })) {
-        if (event.type === 'settled' || event.type === 'gap') {
+      // A window confirms ten times a second, so the look waits for the pool's event, which follows within a second.
+      let confirmed = false;
+      for await (const { type } of client.events({ signal })) {
+        confirmed ||= type === 'confirmed';
+        if (type === 'settled' || type === 'gap' || type === 'voided' || (type === 'pool' && confirmed)) {
+          confirmed = false;
           await look();
         }
       }

@@ -1,0 +1,90 @@
+import { sha256 } from '@noble/hashes/sha2.js';
+
+import { concatBytes, encodeHex, hashFromBytes, keyBytes, littleEndian, utf8Bytes } from './bytes.js';
+import { CborFault } from './cbor.js';
+import { checkCommits, verifyEpochs } from './certificate.js';
+import { PARADOX_ERROR__CERTIFICATE__INVALID, PARADOX_ERROR__RECEIPT__INVALID_PROOF } from './codes.js';
+import { ParadoxError } from './errors.js';
+import { commitMessage } from './header.js';
+import { networkHash } from './network.js';
+import type { NetworkFile } from './network.js';
+import { acceptedLeaf, parseProof, proofFault } from './receipt.js';
+import type { Receipt } from './receipt.js';
+import { readRecord } from './record.js';
+
+/** A proof that a quorum has put an intent into a slice (docs/spec/slices.md). Its certificate has the slice as its body. */
+export type Confirmation = Receipt;
+
+/** The slice that a confirmation proves. */
+export interface Slice {
+  readonly height: bigint;
+  readonly generation: number;
+  /** Its number in the height, from 1. */
+  readonly number: number;
+  /** When the height is due, in unix seconds. */
+  readonly time: bigint;
+  /** The confirmation counts before this time, in unix seconds. Afterwards only the receipt does. */
+  readonly until: bigint;
+  /** What the votes sign, in hexadecimal. */
+  readonly digest: string;
+}
+
+/** The longest body of a slice, in bytes. */
+const maxSliceBytes = 8 << 10;
+
+/** Reads the Confirmation object of the HTTP API. */
+export function parseConfirmation(value: unknown): Confirmation {
+  return parseProof(value, 'slice_body');
+}
+
+/** Checks a confirmation with the network file alone, and returns its slice. The caller compares `until` with the clock. */
+export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, epochs }: Confirmation): Slice {
+  const invalid = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail });
+  if (file.params.slice_ms === undefined) {
+    throw invalid('the network has no window, so it confirms nothing');
+  }
+
+  const { members, epoch } = verifyEpochs(file, epochs);
+  const body = decodeSlice(certificate.body);
+  if (body.network !== networkHash(file) || body.epoch !== epoch) {
+    throw invalid(`its slice is of network ${body.network} and epoch ${body.epoch}`);
+  }
+
+  const domain = sha256(concatBytes(utf8Bytes('paradox/slice/1'), keyBytes(body.network), littleEndian(body.number, 4)));
+  const digest = sha256(concatBytes(utf8Bytes('paradox/slice-body/1'), certificate.body));
+  checkCommits(members, certificate, body.view, commitMessage(hashFromBytes(domain), body, certificate.view, digest));
+
+  const detail = proofFault({ ...proof, leaf: acceptedLeaf(id) }, body.root);
+  if (detail !== undefined) {
+    throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
+  }
+
+  const { height, generation, number, time } = body;
+  const until = time + BigInt(file.params.max_wait_ms) / 1000n;
+  return { height, generation, number, time, until, digest: encodeHex(digest) };
+}
+
+/** Reads the fields of a slice's body that a confirmation needs, and checks the form of the others. */
+function decodeSlice(body: Uint8Array) {
+  return readRecord('slice', body, maxSliceBytes, (r) => {
+    r.version();
+    ['leader', 'previous', 'cut_hash'].forEach((name) => r.bytes(name, 32));
+    ['cut_number', 'bytes'].forEach((name) => r.integer(name));
+    r.list('bundles');
+    const number = r.u32('slice');
+    if (typeof r.take('last') !== 'boolean' || number === 0) {
+      throw new CborFault('last must be true or false, and slice at least 1');
+    }
+
+    return {
+      network: hashFromBytes(r.bytes('network', 32)),
+      epoch: r.u32('epoch'),
+      height: r.positive('height'),
+      generation: r.u32('generation'),
+      number,
+      view: r.u32('view'),
+      time: r.integer('time'),
+      root: r.bytes('root', 32),
+    };
+  });
+}

@@ -1,0 +1,69 @@
+"""Confirmations: proofs that a quorum has put an intent into a slice (docs/spec/slices.md)."""
+
+import hashlib
+from dataclasses import dataclass
+from typing import Any
+
+from . import encoding as enc
+from .errors import EncodingError, ProofError
+from .network import NetworkFile
+from .receipt import _check_commits, _epochs, _little, merkle_path
+
+_MAX_BODY = 8 << 10
+_DIGESTS = ("network", "leader", "previous", "cut_hash", "root")
+_SMALL = ("v", "epoch", "generation", "slice", "view")
+_LARGE = ("height", "time", "bytes", "cut_number")
+_FORM = dict.fromkeys(_DIGESTS, bytes) | dict.fromkeys(_SMALL + _LARGE, int) | {"last": bool, "bundles": list}
+
+
+@dataclass(frozen=True)
+class Slice:
+    """The slice that a confirmation proves. The confirmation counts before `until`, in unix seconds."""
+
+    height: int
+    generation: int
+    number: int
+    time: int
+    until: int
+    digest: bytes
+
+
+def verify_confirmation(file: NetworkFile, confirmation: dict[str, Any]) -> Slice:
+    """Checks a confirmation of the HTTP API and returns its slice. The caller compares `until` with the clock."""
+    params = file.fields["params"]
+    if not params.get("slice_ms"):
+        raise ProofError("the network has no window, so it confirms nothing")
+
+    try:
+        members, epoch = _epochs(file, confirmation.get("epochs") or [])
+        body = enc.unhex(confirmation["slice_body"])
+        f = _parse_slice(body)
+        if enc.base58(f["network"]) != file.hash or f["epoch"] != epoch:
+            raise ProofError("the slice is of another network or epoch")
+
+        domain = hashlib.sha256(b"paradox/slice/1" + f["network"] + _little(f["slice"], 4)).digest()
+        digest = hashlib.sha256(b"paradox/slice-body/1" + body).digest()
+        vote = b"paradox/commit/1" + domain + _little(epoch, 4) + _little(f["height"], 8) + _little(f["generation"], 4)
+        _check_commits(members, confirmation["certificate"], f["view"], lambda view: vote + _little(view, 4) + digest)
+
+        leaf = b"\x01" + enc.cid_digest(enc.RAW, confirmation["id"])
+        path = [enc.unhex(p, 32) for p in confirmation["path"]]
+        if merkle_path(leaf, confirmation["index"], confirmation["size"], path) != f["root"]:
+            raise ProofError("the path does not lead to the slice")
+    except (KeyError, TypeError, AttributeError) as error:
+        raise ProofError(f"the confirmation has another form: {error!r}") from error
+    return Slice(f["height"], f["generation"], f["slice"], f["time"], f["time"] + params["max_wait_ms"] // 1000, digest)
+
+
+def _parse_slice(body: bytes) -> dict[str, Any]:
+    """Reads the body of a slice."""
+    if len(body) > _MAX_BODY:
+        raise EncodingError(f"a slice has at most {_MAX_BODY} bytes")
+    f = enc.decode_cbor(body, booleans=True)
+    if not isinstance(f, dict) or {name: type(value) for name, value in f.items()} != _FORM:
+        raise EncodingError("a field of the slice is missing, unknown or of another form")
+
+    fits = all(len(f[n]) == 32 for n in _DIGESTS) and all(f[n] < 2**32 for n in _SMALL)
+    if not fits or any(f[n] >= 2**63 for n in _LARGE) or f["v"] != 1 or f["height"] == 0 or f["slice"] == 0:
+        raise EncodingError("a field of the slice is out of its range")
+    return f
