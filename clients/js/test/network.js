@@ -41,13 +41,13 @@ export async function launch (command, says, options, ...args) {
 }
 
 /** Founds a network with four members and an observer, without traffic of its own. */
-export async function startNetwork () {
+export async function startNetwork (flags = ['--withdraw-delay', '5s']) { // no traffic ends the wait of a withdrawal
   const directory = mkdtempSync(join(tmpdir(), 'paradox-js-'));
   const home = join(directory, 'demo');
   const remove = () => rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
   let network;
   try {
-    network = await launch(binary, 'a node of yours joins', {}, 'testnet', 'up', '--home', home, '--intents', '0', '--withdraw-delay', '5s'); // no traffic ends the wait of a withdrawal
+    network = await launch(binary, 'a node of yours joins', {}, 'testnet', 'up', '--home', home, '--intents', '0', ...flags);
     const nodes = readdirSync(join(home, 'nodes')).sort().map((name) => addressOf(join(home, 'nodes', name, 'config.toml')));
     const stop = async () => { await network.stop(); remove(); };
     return { directory, home, nodes, said: network.said, file: await readNetworkFile(join(home, 'network.json')), stop, paradox: cli(home), fundedWallet: funded(directory, home) };

@@ -6,10 +6,10 @@ import { at, make } from "./dom.js";
 import { itemName } from "./names.js";
 import { client, money, node, storageKey } from "./network.js";
 import { attempt, report, warn } from "./notice.js";
-import { describeStatus, progressLine } from "./paradox.js";
+import { describeStatus, progressLine, voids } from "./paradox.js";
 import { poll } from "./poll.js";
 
-/** @import { Intent, IntentStatus, SentIntent } from "./paradox.js" */
+/** @import { Confirmed, Intent, IntentStatus, SentIntent } from "./paradox.js" */
 
 /**
  * @typedef {object} Row
@@ -17,6 +17,7 @@ import { poll } from "./poll.js";
  * @property {string} [what] describes the intent to the person.
  * @property {Intent} [intent]
  * @property {IntentStatus} [status]
+ * @property {Confirmed} [confirmed] is the last confirmation, until it is known to be void.
  * @property {number} due is the time of the next poll.
  * @property {number} [pause] is the last pause between two polls. It grows while nothing happens.
  * @property {boolean} [announce] is set if the person waits for the result.
@@ -53,6 +54,7 @@ const ended = ({ status }) => status?.state === "settled" || status?.state === "
 /** @param {IntentStatus} status */
 const resting = (status) =>
   status.state === "unknown" ||
+  (status.state === "pending" && status.confirmed !== undefined) ||
   (status.state === "pending" && (status.why !== undefined || status.intent?.kind === "ask"));
 
 /** @param {Intent} intent */
@@ -60,11 +62,13 @@ const sessionKeyOf = (intent) => ("signer" in intent ? intent.signer : undefined
 
 /**
  * Reports whether an intent stands in its account's queue. One that waits for something other than
- * funds or capacity, such as a session that has ended, holds nothing back.
+ * funds or capacity, such as a session that has ended, holds nothing back. Nor does a confirmed one.
  * @param {IntentStatus | undefined} status
  */
 const queued = (status) =>
-  status?.state === "pending" && status.why ? ["uncovered", "deferred", "undone"].includes(status.why.code) : true;
+  status?.state === "pending" && status.why
+    ? ["uncovered", "deferred", "undone"].includes(status.why.code)
+    : status?.confirmed === undefined;
 
 /** Returns the account's intents that no height has settled yet. */
 export const unsettled = () =>
@@ -103,7 +107,8 @@ export function explainStatus(status) {
   if (status.state === "pending" && status.why?.blockedBy !== undefined) {
     return "It waits behind an earlier payment that your balance does not cover. Cancel that one, or deposit more.";
   }
-  const checked = "accepted" in status ? " The receipt was checked in this browser." : "";
+  const proof = "accepted" in status ? "receipt" : status.confirmed && "confirmation";
+  const checked = proof ? ` The ${proof} was checked in this browser.` : "";
   return describeStatus(status, client.network) + checked;
 }
 
@@ -189,9 +194,10 @@ function drawRow({ id, what, intent, status }) {
     const steps = status ? progressLine(status) : [];
     row.append(make("ol", "steps", ...steps.map((step) => make("li", step.state, step.text))));
   }
-  row.append(make("p", status?.state === "settled" ? "good" : "soft", status ? explainStatus(status) : "Checking…"));
+  const good = status?.state === "settled" || status?.confirmed !== undefined;
+  row.append(make("p", good ? "good" : "soft", status ? explainStatus(status) : "Checking…"));
 
-  if (status?.state !== "pending" || intent === undefined) return row;
+  if (status?.state !== "pending" || status.confirmed || intent === undefined) return row;
   const key = sessionKeyOf(intent);
   if (key === undefined) head.append(cancelButton(id, intent));
   else if (queued(status)) {
@@ -220,6 +226,8 @@ function announce({ what, intent }, status) {
     report(
       intent?.kind === "pay" ? `Paid ${money(intent.amount, intent.mint)} to ${short(intent.to)}.` : `Done: ${what}.`,
     );
+  } else if (status.state === "pending" && status.confirmed) {
+    report(`Confirmed: ${what}. It settles with height ${status.confirmed.height}.`);
   } else if (status.state === "dropped" && status.why.code === "cancelled") {
     report(`Cancelled: ${what}.`);
   } else if (status.state === "dropped") {
@@ -230,13 +238,16 @@ function announce({ what, intent }, status) {
 }
 
 /** @param {IntentStatus | undefined} status */
-const gist = (status) => `${status?.state} ${status && "why" in status ? status.why?.code : ""}`;
+const gist = (status) =>
+  `${status?.state} ${status && "why" in status ? status.why?.code : ""} ${status?.confirmed?.digest}`;
 
 /** @param {Row} row */
 async function update(row) {
   const status = await client.status(row.id, { members: true });
   const changed = gist(status) !== gist(row.status);
+  const voided = voids(status, row.confirmed);
   row.status = status;
+  row.confirmed = status.confirmed ?? (voided ? undefined : row.confirmed);
   row.intent ??= status.intent;
   row.what ??= row.intent && describe(row.intent);
 
@@ -245,8 +256,9 @@ async function update(row) {
   row.due = Date.now() + row.pause;
   if (!changed || !rows.includes(row)) return;
 
-  if (row.announce) announce(row, status);
-  if (ended(row)) refresh();
+  if (voided) warn(`${row.what}: ${explainStatus({ ...status, voided })}`);
+  else if (row.announce) announce(row, status);
+  if (ended(row) || voided || status.confirmed) refresh();
 }
 
 const follow = poll(async () => {

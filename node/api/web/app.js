@@ -86,6 +86,13 @@ import { shareStream } from "./stream.js";
     say("role-more", s.voting === "observer" ? (s.synced ? "in sync" : "catching up") : s.voting);
     say("why", s.why || "");
     say("digest", s.state_digest);
+    if (s.window) showWindow(s.window);
+  }
+
+  function showWindow(w) {
+    const left = Math.max(0, Math.round(w.due - Date.now() / 1000));
+    say("window", w.intents);
+    say("window-more", w.closed ? "height " + w.height + " is settling" : w.due ? "height " + w.height + " closes in " + left + " s" : "for height " + w.height);
   }
 
   function showPool(p) {
@@ -280,6 +287,8 @@ import { shareStream } from "./stream.js";
     const on = (kind, fn) => events.addEventListener(kind, (e) => { try { fn(JSON.parse(e.data)); } catch (err) { console.error(kind, err); } });
     on("round", onRound);
     on("settled", (e) => { onRound(e); later(); });
+    on("confirmed", showWindow);
+    on("voided", (w) => say("window-void", "The confirmations of height " + w.height + " are void."));
     on("pool", (p) => { showPool(p); soon(); });
     on("peer", async () => { try { showPeers(await ask("/api/peers?limit=200")); } catch (e) { live(false); } });
     on("health", showHealth);

@@ -24,6 +24,7 @@ import { quote, showQuote } from "./quote.js";
  * @property {string} name begins the references under which this browser pays the request.
  * @property {"checking" | "open" | "paying" | "paid" | "already"} stage
  * @property {string} says is shown below the amount.
+ * @property {boolean} [confirmed] is set while the payment has a confirmation that counts.
  * @property {Date} [searched] is when the last search for a payment began.
  * @property {boolean} [doubt] is set if the node has deleted heights that may hold a payment.
  * @property {{ id: string, intent: PayIntent }} [payment] is the payment that settled it.
@@ -119,15 +120,16 @@ async function check(checkout, news) {
       : await anyPayment(checkout);
   if (checkout.payment) return; // another check was faster
 
+  checkout.confirmed = !payment && own?.confirmed !== undefined;
   if (payment) {
     const paid = `${short(payment.intent.from)} paid ${money(payment.intent.amount, payment.intent.mint)}`;
     checkout.says = `${paid}. ${news === "paid" ? "The payment is final." : "You do not need to pay again."}`;
     Object.assign(checkout, { payment, stage: news });
   } else if (own) {
-    const waits = own.state === "pending" && own.why !== undefined;
+    const explained = checkout.confirmed || (own.state === "pending" && own.why !== undefined);
     Object.assign(checkout, {
       stage: "paying",
-      says: waits ? explainStatus(own) : "The network is settling your payment.",
+      says: explained ? explainStatus(own) : "The network is settling your payment.",
     });
   } else {
     checkout.stage = "open";
@@ -144,7 +146,7 @@ const look = poll(
     if (checkout === undefined || checkout.payment) return undefined;
     await check(checkout, checkout.stage === "checking" ? "already" : "paid");
     showConnection(true);
-    return checkout.stage === "paying" ? payingPause : openPause;
+    return checkout.stage === "paying" && !checkout.confirmed ? payingPause : openPause;
   },
   () => showConnection(false),
 );
@@ -175,7 +177,7 @@ function draw() {
   const lacks = stage === "open" && drawCost(request) && !own;
   document.body.dataset.checkout = payment ? "done" : lacks ? "short" : stage;
 
-  at("checkout-title").textContent = titles[stage];
+  at("checkout-title").textContent = current.confirmed ? "Confirmed" : titles[stage];
   const text = stage === "open" && own ? "This is your own request. Send its link to the payer." : plain(says);
   if (at("checkout-state").textContent !== text) at("checkout-state").textContent = text;
   form.hidden = stage !== "open";

@@ -26,9 +26,10 @@ const form = formAt("move");
 const panel = /** @type {HTMLDetailsElement} */ (at("vault"));
 
 /** @param {Entry} entry */
-function drawBalance({ mint, symbol, balance, spendable }) {
+function drawBalance({ mint, symbol, balance, spendable, confirmed = spendable }) {
   const amount = make("p", "big", formatDecimal(balance, mintNamed(mint).decimals));
-  const more = spendable === balance ? "" : `${money(spendable, mint)} can be spent now`;
+  const after = confirmed === spendable ? "" : ", after confirmed payments";
+  const more = confirmed === balance ? "" : `${money(confirmed, mint)} can be spent now${after}`;
   return make("div", "tile", make("h3", "", symbol), amount, make("p", "more", more));
 }
 
@@ -44,7 +45,7 @@ function drawBalances() {
 
 /** Warns that a deposit would go to payments that wait for funds. */
 function drawWaiting() {
-  const uncovered = state?.entries.filter(({ mint, spendable }) => promisedOf(mint) > spendable) ?? [];
+  const uncovered = state?.entries.filter((held) => promisedOf(held.mint) > (held.confirmed ?? held.spendable)) ?? [];
   const needed = uncovered.map(({ mint }) => money(promisedOf(mint), mint)).join(" and ");
   const remedy = "They are paid as soon as enough money arrives, unless you cancel them under Activity.";
   at("waiting").textContent = needed && `Payments of ${needed} are waiting for funds. ${remedy}`;

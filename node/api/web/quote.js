@@ -28,7 +28,8 @@ export function quote(amount, name) {
   const { mint } = mintNamed(name);
   const fee = feeOf(client.network, amount);
   const total = amount + fee;
-  const balance = state && (state.entries.find((entry) => entry.mint === mint)?.spendable ?? 0n);
+  const held = state?.entries.find((entry) => entry.mint === mint);
+  const balance = state && (held?.confirmed ?? held?.spendable ?? 0n);
 
   const promised = promisedOf(mint);
 

@@ -362,11 +362,14 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Title, l.Raw, l.Fields = "Intent "+short(id), "/api/intents/"+id.String(), l.fields(l.Intent.Intent)
 	l.Again = l.Intent.State == wire.Pending || l.Intent.State == wire.Accepted
 	l.Steps = progressLine(l.Intent.Progress)
+
 	switch i := l.Intent; {
 	case i.State == wire.Settled:
 		l.Mood, l.Why = wire.Healthy, "applied on chain and finalised"
 	case i.State == wire.Accepted:
 		l.Mood, l.Why = wire.Degraded, "decided by the committee; revocable until it is settled"
+	case i.Confirmed != nil:
+		l.Mood, l.Why = wire.Healthy, fmt.Sprintf("confirmed by a quorum; it settles with height %d", i.Confirmed.Height)
 	case i.Pending != nil:
 		l.Mood, l.Why = wire.Degraded, string(i.Pending.Code)+": "+i.Pending.Detail
 	case i.Dropped != nil:
