@@ -228,7 +228,7 @@ install-test: js-packages ## the last commit installs outside the checkout by go
 fmt: ## gofmt -w
 	git ls-files '*.go' | xargs gofmt -w
 
-bench: build ## the table of docs/performance.md, in five minutes (ROWS=lists,idle; PARADOX=another binary; COMETBFT=its binary, to compare)
+bench: build ## the table of docs/performance.md, in nine minutes (ROWS=lists,idle; PARADOX=another binary; COMETBFT=its binary, to compare)
 	node .ci/bench.mjs
 
 benchmarks: ## all Go benchmarks (PKG=./netting to choose)

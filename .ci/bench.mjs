@@ -94,6 +94,39 @@ async function rate (home, list, callers, join = false) {
   return { ...r, peer: cometbft ? await decidedRate(cometbft, payments, list, callers) : NaN }
 }
 
+// paced runs four members at the pace of Solana: with a window of 30 s, or with a tick of 1 s.
+const paced = (home, window, use) =>
+  whileUp(home, ['--observers', 0, '--pace', 'alpenglow', ...(window ? ['--window', '30s'] : [])], () => use(home))
+
+// lamports returns what the members' fee payers hold together.
+async function lamports (home) {
+  const { rpc, nodes } = JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8'))
+  let sum = 0
+  for (const node of nodes) {
+    const { settling } = await (await fetch(`http://${node.api}/api/status`)).json()
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'getBalance', params: [settling.payer] })
+    sum += (await (await fetch(`http://${rpc}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json()).result.value
+  }
+  return sum
+}
+
+// steady submits 100 payments a second among 1,000 wallets, and adds what 3,000 of them cost on chain.
+async function steady (home, duration) {
+  await setTimeout(1000) // for the members' first reading of their fee payers
+  const before = await lamports(home)
+  const r = await load(home, { wallets: 1000, rate: 100, duration, list: 1 })
+  if (r.accepted !== r.intents || !r.settled_rate) throw new Error(`not all payments were settled: ${JSON.stringify(r)}`)
+  const share = 3000 / r.accepted
+  return { ...r, lamports: share * (before - await lamports(home)), changes: share * r.heights * r.changes_per_height }
+}
+
+// burst returns the rate of a flood in lists, up to the last confirmation or decision of a list's last payment.
+async function burst (home, until, settle) {
+  const r = await load(home, { wallets: 1000, rate: 10 * payments, duration: '100ms', list: 250, settle })
+  if (r.accepted !== payments || r[until].count !== payments / 250) throw new Error(`not all lists were ${until}: ${JSON.stringify(r)}`)
+  return 1000 * payments / r[until].max_ms
+}
+
 const rateText = (m) => [
   `${number(m((r) => r.settled_rate))} settled a second`,
   cometbft && `${number(m((r) => r.settled_rate / r.peer), 1)} times CometBFT's ${number(m((r) => r.peer))}`,
@@ -131,7 +164,41 @@ const rows = {
     text: (m) => [`${number(m((r) => r.memory_bytes) / 2 ** 20)} MiB with ${number(m((r) => r.pooled))} intents pooled`]
   },
   members: { title: '21 members, 10 payments a second', fresh: true, measure: (home) => committee(home, 0), text: committeeText },
-  observers: { title: '21 members and 20 observers, the same load', fresh: true, measure: (home) => committee(home, 20), text: committeeText }
+  observers: { title: '21 members and 20 observers, the same load', fresh: true, measure: (home) => committee(home, 20), text: committeeText },
+  confirm: {
+    title: 'with a window: one payment, submitted to confirmed',
+    fresh: true,
+    measure: (home) => paced(home, true, () => load(home, { wallets: 20, rate: 3, duration: '7s', list: 1, settle: '0s' })),
+    text: (m) => [`${number(m((r) => r.confirmed.p50_ms))} ms (median)`]
+  },
+  chain: {
+    title: 'with a window: ten payments, each spending the one before',
+    fresh: true,
+    measure: (home) => paced(home, true, () => load(home, { wallets: 2, chain: 10 })),
+    text: (m) => [`confirmed after ${number(m((r) => r.took_ms))} ms`, `heights: ${m((r) => r.heights)}`]
+  },
+  window: {
+    title: '100 payments a second: a window of 30 s against a tick of 1 s',
+    fresh: true,
+    measure: async (home) => ({
+      window: await paced(`${home}-window`, true, (at) => steady(at, '59s')), // two heights, and the pause between them
+      tick: await paced(home, false, (at) => steady(at, '15s'))
+    }),
+    text: (m) => [
+      `confirmed after ${number(m((r) => r.window.confirmed.p50_ms))} ms (median) and ${number(m((r) => r.window.confirmed.p99_ms))} ms (99th percentile)`,
+      `3,000 payments cost ${number(m((r) => r.window.lamports))} lamports against ${number(m((r) => r.tick.lamports))}`,
+      `they change ${number(m((r) => r.window.changes))} balances against ${number(m((r) => r.tick.changes))}`
+    ]
+  },
+  slices: {
+    title: 'payments in lists of 250, with a window and without',
+    fresh: true,
+    measure: async (home) => ({
+      window: await paced(`${home}-window`, true, (at) => burst(at, 'confirmed', '0s')),
+      tick: await paced(home, false, (at) => burst(at, 'decided', '2m'))
+    }),
+    text: (m) => [`${number(m((r) => r.window))} confirmed a second`, `${number(m((r) => r.window / r.tick), 2)} times the ${number(m((r) => r.tick))} decided without`]
+  }
 }
 
 // measure returns the text of a row. A row that fails does not cost the others their figures.

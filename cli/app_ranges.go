@@ -52,6 +52,7 @@ func flagRanges() []flagRange {
 		{"bench load", named("wallets"), 2, 1000, byCommand},
 		{"bench load", named("list"), 1, intent.MaxListLen, byCommand},
 		{"bench load", named("sales"), 0, 100, byCommand},
+		{"bench load", named("chain"), 0, 1000, byParser},
 		{"bench", named("heights in-flight wallets"), 1, 1e6, byParser},
 		{"bench", named("losses max-moves signature price units rent-per-byte sol"), 0, many, byParser},
 		{"bench", named("interval"), 0.001, many, byParser},

@@ -24,6 +24,7 @@ type benchLoadCmd struct {
 	Gossip   bool          `help:"Publish the lists by gossip, as a wallet without a node of its own does, instead of over HTTP."`
 	InFlight int           `default:"256" help:"Concurrent requests; waiting for a free one counts as latency."`
 	Settle   time.Duration `default:"1m" help:"How long to wait for settlements after the last list."`
+	Chain    int           `help:"Instead, time this many payments that each spend the one before." placeholder:"N"`
 }
 
 func (benchLoadCmd) Help() string {
@@ -54,6 +55,9 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	cfg.Network, cfg.Wallets, cfg.Nodes = target.Network, target.Wallets, target.Members
+	if b.Chain != 0 {
+		return b.chain(ctx, a, cfg)
+	}
 	if b.Gossip {
 		publish, stop, err := testnet.GossipPublisher(ctx, target.Network)
 		if err != nil {
@@ -75,6 +79,16 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 	return a.print(r, func(w io.Writer) { loadText(w, r) })
 }
 
+func (b benchLoadCmd) chain(ctx context.Context, a *app, cfg load.Config) error {
+	r, err := load.Chain(ctx, cfg, b.Chain)
+	if err != nil {
+		return err
+	}
+	return a.print(r, func(w io.Writer) {
+		fmt.Fprintf(w, "%s confirmed in %.0f ms, in %s\n", count(r.Payments, "payment"), r.Took, count(r.Heights, "height"))
+	})
+}
+
 func loadText(w io.Writer, r *load.Report) {
 	latencies := func(name string, q load.Quantiles) {
 		fmt.Fprintf(w, "%-10s p50 %.1f ms, p90 %.1f, p99 %.1f, p99.9 %.1f, max %.1f (%d lists)\n", name, q.P50, q.P90, q.P99, q.P999, q.Max, q.Count)
@@ -92,6 +106,9 @@ func loadText(w io.Writer, r *load.Report) {
 		fmt.Fprintf(w, "refused    %d %s\n", r.Refused[code], code)
 	}
 
+	if r.Confirmed.Count > 0 {
+		latencies("confirmed", r.Confirmed)
+	}
 	latencies("decided", r.Decided)
 	latencies("settled", r.Settled)
 	if r.SettledRate > 0 {

@@ -136,6 +136,9 @@ type Report struct {
 	IntentsPerHeight float64   `json:"intents_per_height"`
 	ChangesPerHeight float64   `json:"changes_per_height"` // balances that a settlement changes on chain
 	Pooled           int       `json:"pooled"`             // the most intents that one node had; 0 without metrics
+
+	// Confirmed has the latencies of the watched lists' last intents. It is empty without a window.
+	Confirmed Quantiles `json:"confirmed,omitzero"`
 }
 
 // A list is one request: when it is due, and what became of it.
@@ -165,6 +168,10 @@ type run struct {
 	decided   *hdrhistogram.Histogram
 	decidedAt map[uint64]time.Duration // when each height was reported decided
 	tally     tally
+
+	confirmed *hdrhistogram.Histogram
+	// confirmedIn has the heights of the watched intents that are confirmed.
+	confirmedIn map[intent.ID]uint64
 }
 
 // Run signs everything, hands it in, waits for settlements, and reports.
@@ -175,6 +182,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 	r := &run{Config: cfg, answered: newHistogram(), settled: newHistogram(), waiting: map[intent.ID]time.Duration{},
 		heights: map[uint64]time.Duration{}, salt: time.Now().UnixMilli()}
 	r.decided, r.decidedAt = newHistogram(), map[uint64]time.Duration{}
+	r.confirmed, r.confirmedIn = newHistogram(), map[intent.ID]uint64{}
 	r.report = Report{Rate: cfg.Rate, List: cfg.List, Nodes: len(cfg.Nodes), Gossip: cfg.Gossip != nil, Sales: cfg.Sales, Refused: map[string]int{},
 		Wallets: len(cfg.Wallets), Verifications: VerifyRate()}
 
@@ -238,6 +246,9 @@ func (r *run) finish(processor, memory float64) *Report {
 	out := r.report
 	out.Processor, out.Memory = processor*1000/float64(max(1, out.Accepted)), memory
 	out.Answered, out.Settled, out.Unsettled = quantiles(r.answered), quantiles(r.settled), len(r.waiting)
+	if r.confirmed != nil {
+		out.Confirmed = quantiles(r.confirmed)
+	}
 	if t := r.tally; t.heights > 0 {
 		out.Heights, out.Decided = t.heights, quantiles(r.decided)
 		out.IntentsPerHeight = float64(t.intents) / float64(t.heights)

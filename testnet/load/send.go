@@ -79,7 +79,8 @@ func (r *run) firstNonces(ctx context.Context) ([]uint64, error) {
 	return out, g.Wait()
 }
 
-// send hands in each list when it is due, and returns when all are answered.
+// send hands in each list when it is due, and returns when all are answered and, with a window, the
+// watched ones are confirmed.
 func (r *run) send(ctx context.Context, lists []list) error {
 	places := make(chan struct{}, r.InFlight)
 	var requests sync.WaitGroup
@@ -97,8 +98,12 @@ func (r *run) send(ctx context.Context, lists []list) error {
 			return ctx.Err()
 		}
 		requests.Go(func() {
-			r.submit(ctx, r.clients[k%len(r.clients)], l)
+			c := r.clients[k%len(r.clients)]
+			r.submit(ctx, c, l)
 			<-places
+			if l.watched && r.Network.Params.Slice > 0 {
+				r.watchConfirmed(ctx, c, l)
+			}
 		})
 	}
 	return nil

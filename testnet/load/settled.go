@@ -28,6 +28,12 @@ func (r *run) watchHeights(ctx context.Context) {
 				times[event.Height] = time.Since(r.began)
 				r.mu.Unlock()
 			}
+
+			if kind == "voided" {
+				r.mu.Lock()
+				clear(r.confirmedIn)
+				r.mu.Unlock()
+			}
 			return true
 		})
 		_ = sleepUntil(ctx, time.Now().Add(time.Second/4))
@@ -41,14 +47,20 @@ func (r *run) watchIntents(ctx context.Context) {
 	}
 }
 
-// poll asks which of the watched intents have settled.
+// poll asks which of the watched intents have settled. It does not ask about a confirmed one, which
+// settles with its height: a window holds so many that asking would be the load.
 func (r *run) poll(ctx context.Context) {
 	r.mu.Lock()
-	ids := slices.Collect(maps.Keys(r.waiting))
+	ids, confirmedIn := slices.Collect(maps.Keys(r.waiting)), maps.Clone(r.confirmedIn)
+	settled := maps.Clone(r.heights)
 	r.mu.Unlock()
 
 	for _, id := range ids {
-		if s, err := r.clients[0].Intent(ctx, id); err == nil && s.State == client.Settled {
+		if height, ok := confirmedIn[id]; ok && settled[height] > 0 {
+			r.noteSettled(id, &client.Acceptance{Height: height})
+		} else if ok && height > r.tally.last {
+			continue
+		} else if s, err := r.clients[0].Intent(ctx, id); err == nil && s.State == client.Settled {
 			r.noteSettled(id, s.Accepted)
 		}
 	}

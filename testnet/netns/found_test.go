@@ -62,6 +62,9 @@ type plan struct {
 	payers   int
 	public   bool                              // the nodes are on the internet, and have addresses of both versions of IP
 	announce func(w *world, node int) []string // returns where others find a node; nil: at its host's own addresses
+
+	// window is that of the network, or 0.
+	window time.Duration
 }
 
 // found makes hosts, keys, chain, vault and funded wallets, and starts the nodes.
@@ -84,6 +87,10 @@ func found(t *testing.T, p plan) *world {
 		FeeOwner: public(seeded("fees", 0)), FeeBps: 10, MaxAge: intent.MaxAge{Default: 3600, Ask: 7 * 86400, Session: 30 * 86400},
 		Mints: []intent.Mint{{Mint: public(seeded("mint", 0)), Symbol: "TUSD", Decimals: 6}},
 		Time:  time.Now().Unix(), Params: network.LocalParams(), RPC: []string{fmt.Sprintf("http://%s:%d", hubAddr, chainPort)}}
+
+	if p.window > 0 {
+		f.Params.SetWindow(p.window, p.members)
+	}
 
 	w.file = f
 	var feePayers []solana.PublicKey

@@ -42,13 +42,17 @@ func onMobile(a, b int) weather {
 }
 
 // TestLatencies measures how long payments take to be decided: on one Ethernet, between three continents, and with a member on a 4G line. All are settled.
+// The case "window" measures the time to a confirmation between the continents.
 func TestLatencies(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		line func(a, b int) weather // between two members, in both directions; nil: the Ethernet
-	}{{"Ethernet", nil}, {"continents", continents}, {"4G", onMobile}} {
+	}{{"Ethernet", nil}, {"continents", continents}, {"4G", onMobile}, {"window", continents}} {
 		t.Run(c.name, func(t *testing.T) {
-			p := plan{members: 4, payers: 4}
+			p, reached := plan{members: 4, payers: 4}, "decided"
+			if c.name == "window" {
+				p.window, reached = 10*time.Second, "confirmed"
+			}
 			if c.line != nil {
 				p.announce = delayed(t, c.line)
 			}
@@ -59,7 +63,7 @@ func TestLatencies(t *testing.T) {
 				w.distant(t, c.line)
 			}
 			took := w.decided(t)
-			t.Logf("%s: %d payments were decided after %s (p50), %s (p95), %s (the slowest)", c.name, len(took),
+			t.Logf("%s: %d payments were %s after %s (p50), %s (p95), %s (the slowest)", c.name, len(took), reached,
 				took[len(took)/2].Round(time.Millisecond), took[len(took)*95/100].Round(time.Millisecond), took[len(took)-1].Round(time.Millisecond))
 			w.agree(t)
 		})
@@ -163,6 +167,14 @@ func (w *world) decide(ctx context.Context, n int, nonce uint64) (time.Duration,
 	}
 	if r := results[0]; r.Code != "" {
 		return 0, fmt.Errorf("it was refused: %s: %s", r.Code, r.Detail)
+	}
+
+	if w.plan.window > 0 {
+		status, err := w.clients[n].AwaitConfirmed(ctx, w.file, id, nil)
+		if err == nil && status.State == client.Dropped {
+			err = fmt.Errorf("it was dropped: %+v", status.Dropped)
+		}
+		return time.Since(began), err
 	}
 
 	for status, err := range w.clients[n].Follow(ctx, id) {
