@@ -20,6 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/addressbook"
 	"github.com/phantom-paradox/paradox/internal/timetext"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -45,8 +46,9 @@ type submitFlags struct {
 	nodeAddress `embed:""`
 	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	Yes         bool          `short:"y" help:"Do not ask for confirmation."`
-	Wait        string        `enum:",accepted,settled" default:"" help:"Wait until it is accepted, which the chain may still undo, or settled." placeholder:"STATE"`
-	Timeout     time.Duration `default:"2m" help:"Time limit for submitting and waiting."`
+	Timeout     time.Duration `default:"2m" help:"Time limit for submitting and waiting; a window adds to the default."`
+
+	Wait string `enum:",confirmed,accepted,settled" default:"" help:"${help_wait}" placeholder:"STATE"`
 }
 
 // signFlags are the flags of commands that sign an intent.
@@ -66,6 +68,7 @@ type signFlags struct {
 type intentSubmitter struct {
 	a      *app
 	config *config.Loaded
+	file   *network.File
 	net    *intent.Network
 	node   *client.Client // nil offline
 	site   explorer.Site
@@ -118,7 +121,7 @@ func (h submitFlags) open(a *app, offline bool) (*intentSubmitter, error) {
 		return nil, err
 	}
 
-	k := &intentSubmitter{a: a, config: c, net: file.Intents(), flags: h.nodeAddress}
+	k := &intentSubmitter{a: a, config: c, file: file, net: file.Intents(), flags: h.nodeAddress}
 	endpoint := ""
 	if list := append(c.Chain.RPC, file.RPC...); len(list) > 0 {
 		endpoint = list[0]
@@ -228,12 +231,16 @@ type submitResult struct {
 	// Intent and Accepted are the node's, and make the output a file for receipt verify.
 	Intent   json.RawMessage    `json:"intent,omitempty"`
 	Accepted *client.Acceptance `json:"accepted,omitempty"`
+
+	// Confirmed is a confirmation that holds, and Until the time before which it counts.
+	Confirmed json.RawMessage `json:"confirmed,omitempty"`
+	Until     int64           `json:"confirmed_until,omitempty"`
 }
 
 // submitAndWait submits intents, waits for the state of --wait, and prints the results. It fails if an intent was refused or
 // dropped.
 func (h submitFlags) submitAndWait(ctx context.Context, k *intentSubmitter, list []*intent.Signed) error {
-	ctx, cancel := context.WithTimeout(ctx, h.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, withWindow(h.Timeout, k.file))
 	defer cancel()
 	results, err := h.submit(ctx, k, list)
 	if err != nil {
@@ -308,7 +315,7 @@ func (h submitFlags) submit(ctx context.Context, k *intentSubmitter, list []*int
 // await waits until an intent reaches a state.
 func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state client.State) error {
 	progress, reason := "", ""
-	s, err := k.node.AwaitWith(ctx, h.ID, state, func(s *client.IntentStatus) {
+	s, err := k.awaitState(ctx, h.ID, state, func(s *client.IntentStatus) {
 		if line := progressText(s.Progress); line != progress {
 			progress = line
 			k.a.note("%s\n", line)
@@ -350,6 +357,8 @@ func (h *submitResult) remedy() string {
 
 func (h *submitResult) stateText() string {
 	switch {
+	case h.Until > 0 && h.State == client.Pending:
+		return "confirmed; that counts until " + time.Unix(h.Until, 0).UTC().Format(time.DateTime) + " UTC"
 	case h.Code != "" && h.Detail != "":
 		return fmt.Sprintf("%s, %s: %s", h.State, h.Code, h.Detail)
 	case h.Code != "":
@@ -366,6 +375,11 @@ func (k *intentSubmitter) setStatus(h *submitResult, s *client.IntentStatus) {
 	h.Intent, h.Accepted = s.Intent, s.Accepted
 	if why := s.Pending; why != nil {
 		h.Code, h.Detail, h.BlockedBy = why.Code, why.Detail, why.BlockedBy
+	}
+
+	h.Confirmed = nil
+	if h.Until = k.confirmedUntil(s); h.Until > 0 {
+		h.Confirmed = s.Confirmed
 	}
 
 	if why := s.Dropped; why != nil {

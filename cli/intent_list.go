@@ -29,6 +29,8 @@ type pendingIntent struct {
 	Mint   string      `json:"mint,omitempty"`
 	Code   intent.Code `json:"code,omitempty"`
 	Detail string      `json:"detail,omitempty"`
+
+	Confirmed bool `json:"confirmed,omitempty"`
 }
 
 func (l intentListCmd) Run(ctx context.Context, a *app) error {
@@ -54,7 +56,9 @@ func (l intentListCmd) Run(ctx context.Context, a *app) error {
 			return k.explainUnreachable(err)
 		}
 		if s.State == client.Pending { // it may have been decided since the list was made
-			list = append(list, newPendingIntent(s))
+			p := newPendingIntent(s)
+			p.Confirmed = k.confirmedUntil(s) > 0
+			list = append(list, p)
 		}
 	}
 
@@ -99,6 +103,8 @@ func (p *pendingIntent) formatAmount(n *intent.Network) string {
 
 func (p *pendingIntent) reason() string {
 	switch {
+	case p.Confirmed:
+		return "it is confirmed, and settles with its height"
 	case p.Code == "":
 		return "the next height has not been decided"
 	case p.Detail == "":

@@ -63,7 +63,7 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	if sent.Resumed {
 		k.a.note("This continues an earlier call, and is not a second %s (%s).\n", i.Kind, validity(&sent.Signed.Intent))
 	}
-	ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
 	defer cancel()
 	err = s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
 	if err != nil && (sent.Renewed || sent.Resumed && sent.Code != "" && sent.Code != intent.NonceUsed) {

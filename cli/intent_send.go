@@ -112,7 +112,7 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 	k.setStatus(&h, st)
 	var failed error
 	if s.Wait != "" {
-		ctx, cancel := context.WithTimeout(ctx, s.Timeout)
+		ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
 		defer cancel()
 		h.Transactions = nil
 		failed = k.await(ctx, &h, client.State(s.Wait))

@@ -109,6 +109,7 @@ func printNetworkFile(w io.Writer, f *network.File) {
 	printDelays(w, f)
 	fmt.Fprintf(w, "intents    live for at most %s, asks %s, sessions %s\n", formatDelay(uint64(f.MaxAge.Default)), formatDelay(uint64(f.MaxAge.Ask)),
 		formatDelay(uint64(f.MaxAge.Session)))
+
 	p := f.Params
 	fmt.Fprintf(w, "batches    %d to %d intents, at most %d bytes, %d entries; %d items an issuer\n", p.MinIntents, p.MaxIntents, p.MaxBatchBytes, p.MaxWallets, p.MaxItems)
 	if p.Slice > 0 {

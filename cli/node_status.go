@@ -55,6 +55,9 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 		fmt.Fprintf(w, "paradox %s on %s, %s\n", st.Version, st.Network, synced)
 		fmt.Fprintf(w, "height        %d (view %d, leader %s)\n", st.Height, st.View, cmp.Or(st.LeaderName, st.Leader, "none yet"))
 		fmt.Fprintf(w, "settled       %d, %s, seen %s\n", st.Chain.Height, count(st.Chain.Events, "vault event"), formatMoment(st.Chain.Time))
+		if x := st.Window; x != nil {
+			fmt.Fprintf(w, "confirmed     %s for height %d\n", count(x.Intents, "intent"), x.Height)
+		}
 		printKept(w, st.History)
 
 		if st.Settling != nil {

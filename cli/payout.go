@@ -73,7 +73,7 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		Network: t.net,
 		Chain:   wallet.New(wallet.Config{RPC: t.pool, Addresses: chain.Addresses(t.file), MaxPriorityFee: &most}),
 
-		RetryFailed: c.RetryFailed, Timeout: c.Timeout, Now: a.now, Progress: a.printCounts(),
+		RetryFailed: c.RetryFailed, Timeout: withWindow(c.Timeout, t.file), Now: a.now, Progress: a.printCounts(),
 	}
 	if err := c.loadKeys(ctx, t, p); err != nil {
 		return err

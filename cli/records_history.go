@@ -272,7 +272,9 @@ func historyTable(w io.Writer, who intent.Key, list []client.Happening, mints []
 			height = strconv.FormatUint(x.Height, 10)
 		}
 
-		if x.State != client.Settled {
+		if x.Confirmed {
+			what += ", confirmed"
+		} else if x.State != client.Settled {
 			what += ", " + string(x.State)
 		}
 		if x.Waits != nil {

@@ -17,7 +17,7 @@ import (
 )
 
 type receiptCmd struct {
-	Verify receiptVerifyCmd `cmd:"" help:"Check a receipt, or an exported batch, with nothing but the network file."`
+	Verify receiptVerifyCmd `cmd:"" help:"Check a receipt, a confirmation or a batch with the network file alone."`
 }
 
 type receiptVerifyCmd struct {
@@ -28,13 +28,13 @@ type receiptVerifyCmd struct {
 }
 
 func (receiptVerifyCmd) Help() string {
-	return `The file is a receipt, an answer of GET /api/intents/ID, or a CAR of paradox batch export. Given an id or a
-CID, it fetches the proof from a node without trusting it. It checks the members' signatures against the network file,
-and the path from the intent to what they signed, and reports what is proved and what is not. Only the chain shows
-that a height is final: --rpc URL asks an endpoint.
+	return `The file is a receipt, a confirmation, an answer of GET /api/intents/ID, or a CAR of paradox batch export.
+Given an id or a CID, it fetches the proof from a node without trusting it. It checks the members' signatures against
+the network file, and the path from the intent to what they signed, and reports what is proved and what is not. Only
+the chain shows that a height is final: --rpc URL asks an endpoint.
 
-Exit code 0: everything that was checked holds. 4: the proof does not hold, or --rpc shows that the height is not
-final.`
+Exit code 0: everything that was checked holds. 4: the proof does not hold, the time of a confirmation has passed,
+or --rpc shows that the height is not final.`
 }
 
 func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
@@ -65,6 +65,9 @@ func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 	case len(report.Signers) == 0:
 		return fmt.Errorf("%w: %s has no certificate of the committee, so it proves only that its intents are signed",
 			errMismatch, r.Receipt)
+	case report.Lapsed:
+		return fmt.Errorf("%w: the confirmation no longer counts; paradox receipt verify %s asks for the receipt",
+			errMismatch, report.ID)
 	case report.Final != nil && !*report.Final:
 		return fmt.Errorf("%w: height %d is not final on chain yet; ask again in a minute", errMismatch, report.Height)
 	}
@@ -110,6 +113,13 @@ func (r receiptVerifyCmd) checkFinality(ctx context.Context, a *app, f *network.
 	if len(p.Signers) == 0 {
 		return nil
 	}
+	if p.Slice > 0 {
+		if p.CheckTime(a.now()) && len(r.RPC) > 0 {
+			p.Final = new(false) // Only a receipt can be compared with the chain.
+		}
+		return nil
+	}
+
 	if f.Version == 1 {
 		const why = "only commit " + network.Version1Commit + " of Paradox reads a vault of version 1"
 		if len(r.RPC) > 0 {
@@ -131,14 +141,20 @@ func printProof(w io.Writer, p *proof.Report, f *network.File) {
 	if p.ID != nil {
 		fmt.Fprintf(w, "intent   %s\n", p.ID)
 	}
-	fmt.Fprintf(w, "batch    %s\nnetwork  %s, %s\n", p.Batch, f.Name, p.Network)
+	when := fmt.Sprintf("confirmed in slice %d", p.Slice)
+	if p.Slice == 0 {
+		when = "decided " + formatMoment(p.Time)
+		fmt.Fprintf(w, "batch    %s\n", p.Batch)
+	}
+
+	fmt.Fprintf(w, "network  %s, %s\n", f.Name, p.Network)
 	if len(p.Signers) > 0 {
 		names := make([]string, len(p.Signers))
 		for i, m := range p.Signers {
 			names[i] = m.Name
 		}
-		fmt.Fprintf(w, "height   %d, decided %s\nsigned   by %s: weight %d of %d\n",
-			p.Height, formatMoment(p.Time), strings.Join(names, ", "), p.Weight, p.TotalWeight)
+		fmt.Fprintf(w, "height   %d, %s\nsigned   by %s: weight %d of %d\n",
+			p.Height, when, strings.Join(names, ", "), p.Weight, p.TotalWeight)
 	}
 
 	if p.Intent != "" {

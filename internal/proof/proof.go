@@ -41,6 +41,12 @@ type Report struct {
 	Proved       []string         `json:"proved"`
 	NotProved    []string         `json:"not_proved"`
 
+	// Slice and Until are set for a confirmation, which counts before Until, in unix seconds. Lapsed
+	// reports whether that time has passed.
+	Slice  uint32 `json:"slice,omitempty"`
+	Until  int64  `json:"until,omitempty"`
+	Lapsed bool   `json:"lapsed,omitempty"`
+
 	// Signed is the intent beside the receipt, if the file has it.
 	Signed *intent.Signed `json:"-"`
 	digest intent.Hash
@@ -59,7 +65,8 @@ func invalid(what string, err error) error {
 	return fmt.Errorf("%w: the %s does not hold: %w; is --network the right network file?", usererr.Check, what, err)
 }
 
-// Verify checks a receipt, an intent's status with its receipt, or the CAR of a batch.
+// Verify checks a receipt or a confirmation, an intent's status with one, or the CAR of a batch. For a
+// confirmation, the caller goes on with [Report.CheckTime].
 func Verify(f *network.File, data []byte) (*Report, error) {
 	if !isJSON(data) {
 		return verifyCAR(f, data)
@@ -67,6 +74,10 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 	data, err := strictJSON(data)
 	if err != nil {
 		return nil, usererr.Input.Errorf("it is not a receipt: %w", err)
+	}
+
+	if confirmation, signed := confirmationIn(data); confirmation != nil {
+		return verifyConfirmation(f, confirmation, signed)
 	}
 
 	var status struct {
@@ -176,11 +187,15 @@ func (p *Report) decided(f *network.File, d *ledger.Decision) error {
 	}
 	p.Network, p.Height, p.Time, p.Batch = h.Network, h.Height, h.Time, h.Batch.String()
 	p.digest, p.HeaderDigest = h.Digest(), h.Digest().Hex()
-	p.Signers, p.TotalWeight = d.Certificate.Signers(members), network.Total(members)
+	p.signedBy(&d.Certificate, members)
+	return nil
+}
+
+func (p *Report) signedBy(c *ledger.Certificate, members []network.Member) {
+	p.Signers, p.TotalWeight = c.Signers(members), network.Total(members)
 	for _, m := range p.Signers {
 		p.Weight += uint32(m.Weight)
 	}
-	return nil
 }
 
 // CheckFinal asks the vault whether the report's header is the one that settled its height.
@@ -230,7 +245,7 @@ func FetchReceipt(ctx context.Context, node *client.Client, id intent.ID) ([]byt
 	if err != nil {
 		return nil, err
 	}
-	if s.Accepted == nil {
+	if s.Accepted == nil && len(s.Confirmed) == 0 {
 		return nil, fmt.Errorf("%w: no height has taken %s, so there is no receipt; its state is %s: "+
 			"`paradox intent show` has the reason", usererr.Check, id, s.State)
 	}

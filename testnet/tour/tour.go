@@ -51,6 +51,9 @@ type Part struct {
 // tourWait bounds a tour. It takes a few heights, each of which is final after 13 s on the slowest chain.
 const tourWait = 5 * time.Minute
 
+// tourWindows is how many windows a tour may take besides: each of its steps waits for a settlement.
+const tourWindows = 20
+
 // errStopped is the error of parts that Stop has interrupted.
 var errStopped = errors.New("the network was stopped before")
 
@@ -73,7 +76,12 @@ func prepare(cfg Config) *Tour {
 // Start begins a tour, which Stop must end. A part that fails is reported, and stops nothing else.
 func Start(ctx context.Context, cfg Config) *Tour {
 	t := prepare(cfg)
-	ctx, t.cancel = context.WithTimeout(ctx, tourWait)
+	limit := tourWait
+	if p := cfg.File.Params; p.Slice > 0 {
+		limit += tourWindows * time.Duration(p.MaxWait) * time.Millisecond
+	}
+
+	ctx, t.cancel = context.WithTimeout(ctx, limit)
 	go func() {
 		defer close(t.done)
 		t.run(ctx)

@@ -1,0 +1,70 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+const (
+	// confirmed is what --wait calls a confirmation. It is not a state of the API.
+	confirmed client.State = "confirmed"
+	// waitHelp is the help of --wait.
+	waitHelp = "Wait until it is confirmed (without a window: accepted), accepted, which the chain may still undo, " +
+		"or settled."
+	// usualTimeout is the default of --timeout for intents.
+	usualTimeout = 2 * time.Minute
+)
+
+// withWindow returns the time limit of a wait for a height. The default grows by the network's window.
+func withWindow(timeout time.Duration, f *network.File) time.Duration {
+	if timeout != usualTimeout || f.Params.Slice == 0 {
+		return timeout
+	}
+	return timeout + time.Duration(f.Params.MaxWait)*time.Millisecond
+}
+
+// awaitState waits as --wait says, and calls seen with each status. It reports a confirmation that
+// becomes void meanwhile.
+func (k *intentSubmitter) awaitState(
+	ctx context.Context, id intent.ID, state client.State, seen func(*client.IntentStatus),
+) (*client.IntentStatus, error) {
+	var proven *client.IntentStatus
+	watch := func(s *client.IntentStatus) {
+		if s.Voids(proven) {
+			proven = nil
+			k.a.note("its confirmation is void, because the vault has changed its generation; it may still settle\n")
+		}
+		if proven == nil && k.confirmedUntil(s) > 0 {
+			proven = s
+			if state != confirmed {
+				k.a.note("confirmed\n")
+			}
+		}
+		seen(s)
+	}
+
+	if state != confirmed {
+		return k.node.AwaitWith(ctx, id, state, watch)
+	}
+	s, err := k.node.AwaitConfirmed(ctx, k.file, id, watch)
+	if errors.Is(err, client.ErrUnproven) {
+		err = fmt.Errorf("%w: %w; ask another node with --node", errMismatch, err)
+	}
+	return s, err
+}
+
+// confirmedUntil returns until when the confirmation of a status counts, in unix seconds. It returns 0
+// unless there is one that holds now.
+func (k *intentSubmitter) confirmedUntil(s *client.IntentStatus) int64 {
+	slice, err := s.VerifyConfirmed(k.file, k.a.now())
+	if err != nil {
+		return 0
+	}
+	return slice.Until(k.file)
+}

@@ -1,0 +1,62 @@
+package proof
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// confirmationIn returns the confirmation that a file is or has, or nil. A receipt beside it proves
+// more, and is checked in its place.
+func confirmationIn(data []byte) (confirmation, signed json.RawMessage) {
+	var in struct {
+		Intent    json.RawMessage `json:"intent"`
+		Accepted  json.RawMessage `json:"accepted"`
+		Confirmed json.RawMessage `json:"confirmed"`
+		SliceBody string          `json:"slice_body"`
+	}
+	switch err := json.Unmarshal(data, &in); {
+	case err != nil || in.Accepted != nil:
+		return nil, nil
+	case in.SliceBody != "":
+		return data, nil
+	}
+	return in.Confirmed, in.Intent
+}
+
+// verifyConfirmation checks a confirmation, and the intent beside it if there is one.
+func verifyConfirmation(f *network.File, confirmation, signed json.RawMessage) (*Report, error) {
+	var c ledger.Confirmation
+	if err := json.Unmarshal(confirmation, &c); err != nil {
+		return nil, usererr.Input.Errorf("it is not a confirmation: %w", err)
+	}
+	s, err := c.Verify(f)
+	if err != nil {
+		return nil, invalid("confirmation", err)
+	}
+	members, _, err := c.Epochs.Members(f)
+	if err != nil {
+		return nil, invalid("confirmation", err)
+	}
+
+	p := &Report{ID: &c.ID, Network: s.Network, Height: s.Height, Slice: s.Slice, Until: s.Until(f)}
+	p.signedBy(&c.Certificate, members)
+	p.prove("the committee confirmed this intent in slice %d of height %d", s.Slice, s.Height)
+	return p, p.addIntent(f.Intents(), signed)
+}
+
+// CheckTime adds what a confirmation proves at a time, and reports whether it still counts.
+func (p *Report) CheckTime(now time.Time) bool {
+	until := time.Unix(p.Until, 0).UTC().Format(time.DateTime) + " UTC"
+	if p.Lapsed = now.Unix() >= p.Until; p.Lapsed {
+		p.LeaveOpen("that it settles: the confirmation counted until %s, which has passed; only a receipt counts now", until)
+		return false
+	}
+
+	p.prove("the confirmation counts until %s", until)
+	p.LeaveOpen("that height %d is final: ask for the receipt once it is due", p.Height)
+	return true
+}
