@@ -110,11 +110,16 @@ async function lamports (home) {
   return sum
 }
 
+// funded waits for the height with which a load ends its funding, and returns the lamports after it.
+async function funded (home) {
+  const signal = AbortSignal.timeout(5 * minutes)
+  while ((await (await fetch(`http://${nodesOf(home)[0].api}/api/status`, { signal })).json()).chain.height === 0) await setTimeout(50)
+  return lamports(home)
+}
+
 // steady submits 100 payments a second among 1,000 wallets, and adds what 3,000 of them cost on chain.
 async function steady (home, duration) {
-  await setTimeout(1000) // for the members' first reading of their fee payers
-  const before = await lamports(home)
-  const r = await load(home, { wallets: 1000, rate: 100, duration, list: 1 })
+  const [r, before] = await Promise.all([load(home, { wallets: 1000, rate: 100, duration, list: 1 }), funded(home)])
   if (r.accepted !== r.intents || !r.settled_rate) throw new Error(`not all payments were settled: ${JSON.stringify(r)}`)
   const share = 3000 / r.accepted
   return { ...r, lamports: share * (before - await lamports(home)), changes: share * r.heights * r.changes_per_height }

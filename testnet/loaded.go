@@ -80,7 +80,7 @@ func PrepareLoad(ctx context.Context, home string, wallets int) (*LoadTarget, er
 	return t, nil
 }
 
-// settleHeight causes a height with a wallet's cancel of nothing, and waits until it has settled.
+// settleHeight causes a height with an intent that moves no money, and waits until it has settled.
 func (t *LoadTarget) settleHeight(ctx context.Context, key ed25519.PrivateKey) error {
 	ctx, cancel := context.WithTimeout(ctx, balanceWait)
 	defer cancel()
@@ -95,9 +95,14 @@ func (t *LoadTarget) settleHeight(ctx context.Context, key ed25519.PrivateKey) e
 	if err != nil {
 		return fmt.Errorf("asking for the nonce of %s: %w", owner, err)
 	}
-	signed, err := intent.Sign(key, t.Network.Intents(), intent.Intent{
+	cause := intent.Intent{
 		Kind: intent.Cancel, From: owner, Nonce: nonce.Next, Created: now, Expires: now + t.Network.MaxAge.Default,
-	})
+	}
+	if t.Network.Params.Slice > 0 { // A new item closes a window after its tick.
+		cause.Kind, cause.To, cause.Item = intent.Issue, &owner, fmt.Sprintf("%s/funded-%d", owner, nonce.Next)
+	}
+
+	signed, err := intent.Sign(key, t.Network.Intents(), cause)
 	if err != nil {
 		return err
 	}
