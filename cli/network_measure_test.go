@@ -50,4 +50,8 @@ func TestCreateWithWindowKeepsItsTick(t *testing.T) {
 		t.Errorf("got window %d, tick %d and slice %d, want 6000, 2000 and 100", p.MaxWait, p.Tick, p.Slice)
 	}
 	c.expect(0, "window     6s", "network", "show", path)
+
+	c.good(os.Remove(path))
+	c.expect(2, "a fifth", append(args, "--window", "10m", "--drop-time", "30m")...)
+	c.expect(0, "the drop time is raised to", append(args, "--window", "10m")...)
 }

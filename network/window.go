@@ -11,9 +11,9 @@ const (
 	MinSlice = 100
 	// MinWindow is the shortest window in milliseconds. The time of a height is in whole seconds.
 	MinWindow = 1_000
-	// windowsPerDelay is how many windows the withdraw delay, the drop time and the life of an intent
+	// WindowsPerDelay is how many windows the withdraw delay, the drop time and the life of an intent
 	// must hold. A confirmation counts for two, and the vault cannot void it within two and a half.
-	windowsPerDelay = 5
+	WindowsPerDelay = 5
 
 	// largeCommittee is the number of members above which founding proposes largeSlice: the votes that
 	// a member verifies per slice grow with the committee.
@@ -45,7 +45,7 @@ func (f *File) validateWindow() error {
 	}
 
 	shortest := min(int64(f.WithdrawDelay), int64(f.DropTime), f.MaxAge.Default, f.MaxAge.Ask, f.MaxAge.Session)
-	if longest := shortest * 1000 / windowsPerDelay; p.MaxWait > longest {
+	if longest := shortest * 1000 / WindowsPerDelay; p.MaxWait > longest {
 		return &Error{"params.max_wait_ms", fmt.Sprintf("is %d", p.MaxWait), fmt.Sprintf(
 			"the window can last at most %v, a fifth of the shortest of withdraw_delay, drop_time and max_age",
 			time.Duration(longest)*time.Millisecond)}

@@ -7,13 +7,10 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// windowsPerDelay is how many windows a network's delays, and the life of its intents, must hold.
-const windowsPerDelay = 5
-
 // checkWindow reports a window that the network file cannot have, before anything is founded.
 func (o *Options) checkWindow() error {
-	longest := time.Duration(maxAge().Default) * time.Second / windowsPerDelay
-	least := windowsPerDelay * o.Window
+	longest := time.Duration(maxAge().Default) * time.Second / network.WindowsPerDelay
+	least := network.WindowsPerDelay * o.Window
 	switch {
 	case o.Window == 0:
 		return nil
@@ -53,6 +50,6 @@ func setWindow(f *network.File, window time.Duration) {
 	}
 
 	f.Params.SetWindow(window, len(f.Members))
-	least := uint64((windowsPerDelay*window + time.Second - 1) / time.Second)
+	least := uint64((network.WindowsPerDelay*window + time.Second - 1) / time.Second)
 	f.WithdrawDelay, f.DropTime = max(f.WithdrawDelay, least), max(f.DropTime, least)
 }

@@ -184,6 +184,7 @@ func (o *Options) applyNumbers(f *network.File) {
 	}
 	if o.Window != 0 {
 		p.SetWindow(o.Window, len(f.Members))
+		o.fitDelays(f)
 	}
 	fitSlice(f)
 
@@ -193,6 +194,20 @@ func (o *Options) applyNumbers(f *network.File) {
 	if o.TickSeconds > 0 && p.Slice == 0 {
 		p.MaxWait = max(p.MaxWait, p.Tick)
 	}
+}
+
+// fitDelays lengthens the delays that the options leave open until they hold the window.
+func (o *Options) fitDelays(f *network.File) {
+	least := uint64((o.Window*network.WindowsPerDelay + time.Second - 1) / time.Second)
+	fit := func(name string, named time.Duration, delay *uint64) {
+		if named == 0 && *delay < least {
+			*delay = least
+			o.Note("the %s is raised to %s, because it must hold five windows\n", name, timetext.Seconds(least))
+		}
+	}
+
+	fit("withdraw delay", o.WithdrawDelay, &f.WithdrawDelay)
+	fit("drop time", o.DropTime, &f.DropTime)
 }
 
 // fitSlice slows the slices of a network with a window to the pace that its members can verify.
