@@ -90,7 +90,6 @@ func checkYAML(b []byte) error {
 	return userfile.ErrorAt(b, at, "%s", problem)
 }
 
-//nolint:gochecknoglobals // Compiled patterns never change.
 var (
 	// yamlPrefix matches what the library puts before a syntax error.
 	yamlPrefix = regexp.MustCompile(`^yaml: (line \d+: )?`)

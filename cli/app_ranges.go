@@ -42,6 +42,7 @@ const (
 func flagRanges() []flagRange {
 	const ages, many = 2e6 * 3600, 1e9 // Two million hours are about what a time.Duration holds.
 	named := strings.Fields
+
 	return []flagRange{
 		{"akash", named("timeout"), 0, ages, byParser},
 		{"akash", named("cpu"), 0.001, many, byParser},

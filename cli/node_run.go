@@ -87,7 +87,7 @@ func quietLibraries(l *slog.Logger) {
 	log.SetOutput(slog.NewLogLogger(l.Handler(), slog.LevelDebug).Writer())
 }
 
-// awaitKeys waits until there are keys, which come all at once, or ctx ends.
+// waitForKeys waits until there are keys, which come all at once, or ctx ends.
 func waitForKeys(ctx context.Context, a *app, dir string) (there bool, err error) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()

@@ -79,7 +79,8 @@ func (t *vaultClient) showWithdraw(
 	if r.Step != wallet.StepTake {
 		fmt.Fprintf(w, "when     %s\n", r.When())
 	}
-	fmt.Fprintf(w, "costs    about %s, paid by %s; dropping a height that is in the way costs a fee for each of its chunks\n", formatSOL(cost), publicOf(t.payer))
+	fmt.Fprintf(w, "costs    about %s, paid by %s; "+
+		"dropping a height that is in the way costs a fee for each of its chunks\n", formatSOL(cost), publicOf(t.payer))
 }
 
 type walletCloseCmd struct {

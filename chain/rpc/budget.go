@@ -28,8 +28,8 @@ const (
 	// maxPatiences is how many times its patience a request waits in a queue that moves.
 	maxPatiences = 4
 
-	// Other requests are held from yieldBefore before the retry of a refused settling request until
-	// yieldAfter after it, so that it finds the limit unused.
+	// yieldBefore and yieldAfter are how long other requests are held around the retry of a refused
+	// settling request, so that it finds the limit unused.
 	yieldBefore = time.Second
 	yieldAfter  = 250 * time.Millisecond
 )

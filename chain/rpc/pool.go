@@ -32,7 +32,8 @@ const (
 
 	// defaultPatience covers three windows of a limit that counts over 10 s.
 	defaultPatience = 30 * time.Second
-	// A pool with fewer than busyRequests between two probes is idle, and probes once in idleProbes.
+	// busyRequests is how many requests between two probes make a pool busy. An idle one probes once
+	// in idleProbes.
 	busyRequests = 8
 	idleProbes   = 12
 )

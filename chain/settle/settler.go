@@ -60,7 +60,7 @@ const (
 	StageWaiting    = lifecycle.StageWaiting    // for its turn, or for the vault to come to its height
 	StageCertifying = lifecycle.StageCertifying // the certificate is being sent
 	StageApplying   = lifecycle.StageApplying   // the height is pending, chunks are being applied
-	// its drop time has passed and a chunk cannot be applied: chunks are taken back
+	// StageUndoing means that chunks are taken back, because one cannot be applied after the drop time.
 	StageUndoing = lifecycle.StageUndoing
 	StageSettled = lifecycle.StageSettled // finalised
 	StageDropped = lifecycle.StageDropped // the vault's generation or epoch moved on without it

@@ -36,7 +36,7 @@ func ExpectedRelease(f *network.File, e vault.Entry) uint64 {
 	const slotMillis = 400 // the longest on Solana's clusters
 
 	p := f.Params
-	millis := (uint64(f.Gap)+p.CutMargin)*slotMillis + uint64(max(p.MaxWait+p.ViewTimeout, 0))
+	millis := (f.Gap+p.CutMargin)*slotMillis + uint64(max(p.MaxWait+p.ViewTimeout, 0))
 	requested := e.Unlock - min(e.Unlock, f.WithdrawDelay)
 	return min(requested+(millis+999)/1000, e.Unlock)
 }

@@ -15,7 +15,7 @@ import (
 const (
 	// idlePoll leaves a node well inside a plan of a million calls a month.
 	idlePoll = 20 * time.Second
-	// The calm pace is calmPolls times the fast one, and at most maxCalmPoll.
+	// calmPolls is the calm interval as a multiple of the fast one. It is at most maxCalmPoll.
 	calmPolls   = 16
 	maxCalmPoll = 5 * time.Second
 	// maxHurry is how long the fast pace lasts without a new event.

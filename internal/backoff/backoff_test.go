@@ -12,8 +12,8 @@ func TestPausesDoubleUpToTheLongestUntilTheyAreReset(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		p := Pause{First: time.Second, Longest: 5 * time.Second}
 		for range 2 {
-			for _, seconds := range []time.Duration{1, 2, 4, 5, 5} {
-				began, announced, want := time.Now(), p.Peek(), seconds*time.Second
+			for _, seconds := range []int{1, 2, 4, 5, 5} {
+				began, announced, want := time.Now(), p.Peek(), time.Duration(seconds)*time.Second
 				if err := p.Wait(t.Context()); err != nil || time.Since(began) != want || announced != want {
 					t.Errorf("got a pause of %s, announced as %s (%v), want %s", time.Since(began), announced, err, want)
 				}

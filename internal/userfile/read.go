@@ -2,6 +2,7 @@ package userfile
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -58,9 +59,9 @@ func ReadAll(r io.Reader, limit int64) ([]byte, error) {
 		switch {
 		case total > limit:
 			return nil, TooLarge(limit)
-		case err == io.EOF && len(parts) == 1:
+		case errors.Is(err, io.EOF) && len(parts) == 1:
 			return parts[0], nil
-		case err == io.EOF:
+		case errors.Is(err, io.EOF):
 			return bytes.Join(parts, nil), nil
 		case err != nil:
 			return nil, err

@@ -91,7 +91,7 @@ func (s *Scanner) mark() { s.startLine, s.startColumn = s.line, s.pos-s.origin+1
 // Errorf returns an [*Error] at the latest value or name. If reading the stream has failed, it
 // returns that error.
 func (s *Scanner) Errorf(format string, args ...any) error {
-	if s.err != nil && s.err != io.EOF {
+	if s.err != nil && !errors.Is(s.err, io.EOF) {
 		return s.err
 	}
 
@@ -205,7 +205,7 @@ func (s *Scanner) Peek() Kind {
 		return Boolean
 	case bytes.HasPrefix(s.ahead(0), []byte("null")):
 		return Null
-	case len(s.ahead(0)) == 0 && s.err == io.EOF:
+	case len(s.ahead(0)) == 0 && errors.Is(s.err, io.EOF):
 		return End
 	}
 	return Invalid

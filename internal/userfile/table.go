@@ -67,7 +67,7 @@ func NewTable(r io.Reader, columns ...Column) (*Table, error) {
 	if head = head[:n]; err != nil {
 		r = failing{err}
 	}
-	if err != nil && err != io.EOF {
+	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, err
 	}
 	if err := checkNotBinary(head); err != nil {

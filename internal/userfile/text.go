@@ -3,6 +3,7 @@ package userfile
 import (
 	"bufio"
 	"bytes"
+	"errors"
 	"io"
 	"regexp"
 	"strings"
@@ -112,7 +113,6 @@ func checkNotBinary(b []byte) *Error {
 	return nil
 }
 
-//nolint:gochecknoglobals // Compiled patterns never change.
 var (
 	// colourCode matches what sets a terminal's colours.
 	colourCode = regexp.MustCompile("\x1b\\[[0-9;]{0,30}[mK]")
@@ -155,7 +155,8 @@ func FirstLine(r io.Reader, limit int64) (string, error) {
 	in := bufio.NewReader(NewReader(Limit(r, limit)))
 	for {
 		line, err := in.ReadBytes('\n')
-		if err != nil && err != io.EOF {
+		ended := errors.Is(err, io.EOF)
+		if err != nil && !ended {
 			return "", err
 		}
 
@@ -163,7 +164,7 @@ func FirstLine(r io.Reader, limit int64) (string, error) {
 		if bad != nil {
 			return "", bad
 		}
-		if first, _, _ := strings.Cut(Trim(string(text)), "\n"); first != "" || err != nil {
+		if first, _, _ := strings.Cut(Trim(string(text)), "\n"); first != "" || ended {
 			return Trim(first), nil
 		}
 	}

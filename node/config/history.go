@@ -57,7 +57,7 @@ func parseSize(text string) (uint64, error) {
 var errNoSize = errors.New("is not a valid size of at least 200 MiB")
 
 // groupedSize matches a size whose commas stand between thousands.
-var groupedSize = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?[^\d,.]*$`) //nolint:gochecknoglobals // It is constant.
+var groupedSize = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?[^\d,.]*$`)
 
 // Check returns the faults of the settings.
 func (h *History) Check() error { return errors.Join(h.check()...) }

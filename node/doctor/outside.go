@@ -61,6 +61,7 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 			}
 			out = append(out, ok(name, "%s answers in %s, finalised slot %d", hostOf(text), took, slot))
 		}
+
 		cancel()
 	}
 

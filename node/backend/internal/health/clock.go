@@ -28,7 +28,7 @@ func (hm *Monitor) WatchClock(ctx context.Context) error {
 		hm.offset, hm.clockKnown = offset, err == nil
 		hm.mu.Unlock()
 		if backoff.Sleep(ctx, clockEvery) != nil {
-			return nil
+			return nil //nolint:nilerr // The node stops, which is no failure.
 		}
 	}
 }

@@ -167,7 +167,7 @@ func (hm *Monitor) WatchFees(ctx context.Context) error {
 			hm.readFees(ctx, payer)
 		}
 		if backoff.Sleep(ctx, feeEvery) != nil {
-			return nil
+			return nil //nolint:nilerr // The node stops, which is no failure.
 		}
 	}
 }
