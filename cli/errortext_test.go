@@ -27,7 +27,7 @@ func TestErrorText(t *testing.T) {
 		"status --timeout -5s":        "--timeout -5s: no command takes negative numbers",
 		"status --timeout":            "--timeout needs a value",
 		"history --csv":               "--csv needs a value",
-		"intent show x --wait foo":    `--wait must be one of "accepted","settled" but got "foo"`,
+		"intent show x --wait foo":    `--wait must be one of "confirmed","accepted","settled" but got "foo"`,
 		"completion foo":              `[<shell>] must be one of "bash","zsh","fish" but got "foo"`,
 		"intent pay":                  "missing: <amount> <mint> <to>\n",
 		"network show /nowhere/a":     "there is no /nowhere/a\n",

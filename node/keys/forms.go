@@ -58,6 +58,8 @@ func parseKeypair(b []byte) (ed25519.PrivateKey, error) {
 		return nil, usererr.Mark(ErrDamaged, notText)
 	case text == "":
 		return nil, fmt.Errorf("%w: it is empty; restore it from your backup", ErrDamaged)
+	case strings.HasPrefix(text, "["):
+		return nil, fmt.Errorf("%w: it is not %s; restore it from your backup", ErrDamaged, wanted)
 	}
 	return nil, usererr.Mark(ErrDamaged,
 		errors.New("it is not "+wanted+"; remove anything else from the file, or restore it from your backup"))

@@ -111,15 +111,18 @@ func TestKinds(t *testing.T) {
 func TestWhatMakesNoIntent(t *testing.T) {
 	n, to := net(), intent.Key{8}.String()
 	for says, make := range map[string]func(f *Builder) (*intent.Intent, error){
-		"it has USD, GEM":          func(f *Builder) (*intent.Intent, error) { return f.Pay(n, "1", "EUR", to) },
-		"the payee":                func(f *Builder) (*intent.Intent, error) { return f.Pay(n, "1", "USD", "bob") },
-		"self_trade":               func(f *Builder) (*intent.Intent, error) { return f.Pay(n, "1", "USD", f.From.String()) },
-		"--quantity":               func(f *Builder) (*intent.Intent, error) { return f.Ask(n, "GEM", "", "1", "USD", "") },
-		"only goods":               func(f *Builder) (*intent.Intent, error) { return f.Ask(n, "sword", "1", "1", "USD", "") },
-		"the buyer":                func(f *Builder) (*intent.Intent, error) { return f.Ask(n, "sword", "", "1", "USD", "bob") },
-		"first owner":              func(f *Builder) (*intent.Intent, error) { return f.Issue(n, "sword", "bob") },
-		"not_the_owner":            func(f *Builder) (*intent.Intent, error) { return f.Issue(n, to+"/sword", "") },
-		"lives 1s to 1h0m0s":       func(f *Builder) (*intent.Intent, error) { f.Lifetime = 2 * time.Hour; return f.Revoke(n, to) },
+		"it has USD, GEM": func(f *Builder) (*intent.Intent, error) { return f.Pay(n, "1", "EUR", to) },
+		"the payee":       func(f *Builder) (*intent.Intent, error) { return f.Pay(n, "1", "USD", "bob") },
+		"self_trade":      func(f *Builder) (*intent.Intent, error) { return f.Pay(n, "1", "USD", f.From.String()) },
+		"--quantity":      func(f *Builder) (*intent.Intent, error) { return f.Ask(n, "GEM", "", "1", "USD", "") },
+		"only goods":      func(f *Builder) (*intent.Intent, error) { return f.Ask(n, "sword", "1", "1", "USD", "") },
+		"the buyer":       func(f *Builder) (*intent.Intent, error) { return f.Ask(n, "sword", "", "1", "USD", "bob") },
+		"first owner":     func(f *Builder) (*intent.Intent, error) { return f.Issue(n, "sword", "bob") },
+		"not_the_owner":   func(f *Builder) (*intent.Intent, error) { return f.Issue(n, to+"/sword", "") },
+		"lives 1s to 1h": func(f *Builder) (*intent.Intent, error) {
+			f.Lifetime = 2 * time.Hour
+			return f.Revoke(n, to)
+		},
 		"live 1ms":                 func(f *Builder) (*intent.Intent, error) { f.Lifetime = time.Millisecond; return f.Revoke(n, to) },
 		"no nonce":                 func(f *Builder) (*intent.Intent, error) { f.Nonce = 0; return f.Revoke(n, to) },
 		"the session key: \"bob\"": func(f *Builder) (*intent.Intent, error) { return f.Revoke(n, "bob") },
