@@ -107,6 +107,7 @@ func (e *Engine) maybeStartSlice(r *round, now time.Time) {
 		e.start()
 		return
 	}
+	e.proposable() // A newer cut unparks the wallets that it funds.
 	oldest := e.Pool.Stats().Oldest
 	if oldest == 0 {
 		return
@@ -132,6 +133,7 @@ func (e *Engine) maybeStartSlice(r *round, now time.Time) {
 func (e *Engine) sliceBuilder(r *round, now time.Time) builder {
 	w := e.window
 	q := batch.SliceRequest{Union: w.union, Self: e.Self, View: r.build.View, Closes: e.closes(now)}
+	e.proposable() // A newer cut makes an empty selection stale.
 	unchanged := r.dryRun.empty && r.dryRun.at.After(e.tick.ripe)
 	if !q.Closes && (unchanged || !e.reached(now, w.proposed.Add(ms(e.File.Params.Slice)))) {
 		return nil

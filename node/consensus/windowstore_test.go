@@ -83,3 +83,21 @@ func TestASliceUnparksItsPayees(t *testing.T) {
 		t.Fatalf("got %d proposable intents, want the payee's", got)
 	}
 }
+
+func TestADepositCountsOnceItIsOldEnoughWithoutOtherTraffic(t *testing.T) {
+	s := newSlicer(t, 1, func(f *network.File) { f.Params.CutMargin = network.MaxCutMargin })
+	s.vault.Pass(network.MaxCutMargin)
+	s.confirmed(s.payment(1))
+	s.pass(testSlice)
+
+	newcomer := s.vault.Wallet(2, 1000)
+	s.wait("it sees the deposit", func() bool { return s.Status.Status().Opening.Cut() == s.vault.Cut() })
+	id := s.take(s.pay(newcomer, s.poor, 2))
+	s.wait("the payment has been tried", func() bool {
+		e, _ := s.Pool.Get(id)
+		return e.Code != "" || e.Confirmed
+	})
+
+	s.vault.Pass(network.MaxCutMargin)
+	s.confirmed(id)
+}
