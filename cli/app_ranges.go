@@ -50,7 +50,7 @@ func flagRanges() []flagRange {
 			0, many, byParser},
 		{"akash", named("tail"), 0, math.MaxInt64, byCommand},
 		{"bench load", named("rate"), 0.001, many, byParser},
-		{"bench load", named("wallets"), 2, 1000, byCommand},
+		{"bench load", named("wallets"), 2, 100_000, byCommand},
 		{"bench load", named("list"), 1, intent.MaxListLen, byCommand},
 		{"bench load", named("sales"), 0, 100, byCommand},
 		{"bench load", named("chain"), 0, 1000, byParser},
