@@ -67,7 +67,8 @@ func parseAnswer(status int, retry string, b []byte) (*Gift, error) {
 		if json.Unmarshal(b, &p) == nil && p.Detail != "" && status != http.StatusMethodNotAllowed && status != http.StatusNotFound {
 			no.Code, no.Detail = p.Code, p.Detail
 		} else {
-			no.Code, no.Detail = "unknown", fmt.Sprintf("it answers %d %s, and is perhaps no faucet", status, http.StatusText(status))
+			no.Code = "unknown"
+			no.Detail = fmt.Sprintf("it answers %d %s; perhaps it is not a faucet", status, http.StatusText(status))
 		}
 
 		if n, err := strconv.ParseUint(retry, 10, 31); err == nil {
