@@ -57,7 +57,7 @@ func commands(t *testing.T, tr tree) []string {
 		facts = append(facts, name)
 		facts = append(facts, flagsOf(name, help)...)
 
-		_, below, _ := strings.Cut(help, "\nCommands:\n")
+		_, below, _ := strings.Cut(help, "\nFlags:\n") // commands follow, under the headings of their groups
 		for _, m := range helpCommand.FindAllStringSubmatch(below, -1) {
 			queue = append(queue, m[1])
 			if m[2] != "" {
