@@ -28,7 +28,7 @@ type flagRange struct {
 	rule        rangeRule
 }
 
-// A rangeRule says how a range is enforced.
+// A rangeRule determines how a range is enforced.
 type rangeRule int
 
 const (
