@@ -121,6 +121,7 @@ func TestWhatMakesNoIntent(t *testing.T) {
 		"not_the_owner":   func(f *Builder) (*intent.Intent, error) { return f.Issue(n, to+"/sword", "") },
 		"lives 1s to 1h": func(f *Builder) (*intent.Intent, error) {
 			f.Lifetime = 2 * time.Hour
+
 			return f.Revoke(n, to)
 		},
 		"live 1ms":                 func(f *Builder) (*intent.Intent, error) { f.Lifetime = time.Millisecond; return f.Revoke(n, to) },
