@@ -251,9 +251,9 @@ func TestASliceMustContinueItsUnion(t *testing.T) {
 			return nil
 		},
 		"a cut of the next generation": func(g *growth, s *Slice, _ *Opening) *Opening {
-			g.request(g.file.Mints[0].Mint, 1, 1)
+			g.request(g.file.Mints[0].Mint, 3, 1)
 
-			g.withdraw(g.file.Mints[0].Mint, 1)
+			g.withdraw(g.file.Mints[0].Mint, 3)
 			s.Cut = g.cut
 			return nil
 		},
@@ -408,6 +408,24 @@ func TestLimitsCountForTheUnion(t *testing.T) {
 		}
 	}
 	g.skips(intent.Deferred, w.pay(a, b, 1))
+}
+
+func TestASliceThatTakesItsUnionOverALimitIsRefused(t *testing.T) {
+	for name, limit := range map[string]func(*network.Params){
+		"max_wallets":     func(p *network.Params) { p.MaxWallets = 2 },
+		"max_intents":     func(p *network.Params) { p.MaxIntents = 1 },
+		"max_batch_bytes": func(p *network.Params) { p.MaxBatchBytes = 500 },
+	} {
+		w, a, b, c := windowWorld(t, limit)
+		g := w.grow()
+		var err error
+		g.union, err = g.extend(w.opening(), g.forced(w.opening(), w.pay(a, b, 1)))
+		w.must(err)
+
+		if _, err := g.extend(w.opening(), g.forced(w.opening(), w.pay(a, c, 1))); !errors.Is(err, ErrBatch) {
+			t.Errorf("%s: got %v, want %v", name, err, ErrBatch)
+		}
+	}
 }
 
 func TestTheCutMovesOnlyWhileTheUnionHolds(t *testing.T) {
