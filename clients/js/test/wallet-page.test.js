@@ -653,7 +653,7 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
 
   await pressEntry('Close');
-  await row.getByText('is being closed').waitFor();
+  await row.getByText(/is being closed|can be closed now/).waitFor(); // the network may be quicker than the page
   await picture(page, 'closing');
   const signal = until();
   while (await client.hasEntry(address, 'TUSD', { signal }));
