@@ -162,5 +162,5 @@ func lockState(home string) (release func(), err error) {
 		}
 		return nil, errors.Join(fmt.Errorf("locking the deployment's state: %w", err), f.Close())
 	}
-	return func() { f.Close() }, nil
+	return func() { _ = filelock.Release(f) }, nil // the file has no content
 }

@@ -42,4 +42,4 @@ func lockDir(dir string) (*dirLock, error) {
 }
 
 // release keeps the file: if it were removed, a third process could lock a new file while a second waits for this one.
-func (l *dirLock) release() error { return l.file.Close() }
+func (l *dirLock) release() error { return filelock.Release(l.file) }

@@ -38,5 +38,5 @@ func lockHome(home string) (unlock func(), err error) {
 		f.Close()
 		return nil, fmt.Errorf("locking the home: %w", err)
 	}
-	return func() { f.Close() }, nil
+	return func() { _ = filelock.Release(f) }, nil // nothing is lost if closing fails
 }

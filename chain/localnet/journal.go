@@ -232,5 +232,5 @@ func (j *journal) close() error {
 	if j.f == nil {
 		return nil
 	}
-	return j.f.Close()
+	return filelock.Release(j.f)
 }

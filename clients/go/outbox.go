@@ -117,7 +117,7 @@ func (c *Client) AwaitOutbox(ctx context.Context, dir string) (*Outbox, error) {
 }
 
 // Close lets other processes open the outbox.
-func (o *Outbox) Close() error { return o.lock.Close() }
+func (o *Outbox) Close() error { return filelock.Release(o.lock) }
 
 // Submit signs an intent and submits it, as [Outbox.SubmitAll] does with a [Wish]. sign gets the nonce.
 // It is also called for a known reference: other content is [ErrReferenceConflict], and of equal

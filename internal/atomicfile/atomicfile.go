@@ -56,7 +56,7 @@ func Update(path string, mode fs.FileMode, change func(old []byte) ([]byte, erro
 	if err != nil {
 		return err
 	}
-	defer lock.Close()
+	defer filelock.Release(lock) //nolint:errcheck // the file has no content
 	if err := filelock.TryLock(lock); err != nil {
 		return fmt.Errorf("%s: %w; try again", path, err)
 	}

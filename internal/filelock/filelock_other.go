@@ -6,3 +6,5 @@ import "os"
 
 // TryLock does nothing on systems without file locks.
 func TryLock(*os.File) error { return nil }
+
+func unlock(*os.File) {}

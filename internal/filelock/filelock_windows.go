@@ -8,7 +8,7 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// TryLock locks f exclusively, or returns ErrHeld at once. The lock ends when f is closed or the process ends, in whatever way.
+// TryLock locks f exclusively, or returns ErrHeld at once. The lock ends with Release or with the process.
 //
 // Windows keeps other processes from reading locked bytes, so the lock is on the last byte that a file could have.
 func TryLock(f *os.File) error {
@@ -19,3 +19,6 @@ func TryLock(f *os.File) error {
 	}
 	return err
 }
+
+// unlock leaves the lock to Close, since child processes do not inherit the handle.
+func unlock(*os.File) {}

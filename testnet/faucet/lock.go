@@ -26,5 +26,5 @@ func lock(path string) (unlock func() error, err error) {
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("faucet: %s: %w", path, err), f.Close())
 	}
-	return f.Close, nil
+	return func() error { return filelock.Release(f) }, nil
 }
