@@ -22,7 +22,7 @@ func (o *Opening) AdmitCheap(i *intent.Intent) error {
 func (o *Opening) Admit(i *intent.Intent, now int64, asks AskLookup) error {
 	c := o.borrowChecker()
 	defer o.returnChecker(c)
-	c.setTime(now)
+	c.now = now
 	var f lookup
 	e := c.checkAccess(i, &f)
 	if e == nil {
@@ -43,21 +43,18 @@ func (o *Opening) Admit(i *intent.Intent, now int64, asks AskLookup) error {
 	return toError(c, e)
 }
 
-// maxRemembered bounds the keys, accounts, windows, sessions and items that an idle checker remembers, which take about a megabyte.
-const maxRemembered = 8192
-
-// borrowChecker returns a checker for one intent. What it has read for earlier ones stays true, because an opening does not change. So
-// wallets that pay often are looked up once.
+// borrowChecker returns an empty checker for one intent.
 func (o *Opening) borrowChecker() *checker {
 	if c, ok := o.checkers.Get().(*checker); ok {
 		return c
 	}
-	return newChecker(o, 0)
+	return newChecker(o, 0, 0)
 }
 
-// returnChecker keeps a checker for the next intent, unless it has met an error or grown too large.
+// returnChecker keeps a checker's memory for the next intent, unless it has met an error.
 func (o *Opening) returnChecker(c *checker) {
-	if c.err == nil && len(c.keys)+len(c.accounts)+len(c.windows)+len(c.sessions)+len(c.items) < maxRemembered {
+	if c.err == nil {
+		c.forget()
 		o.checkers.Put(c)
 	}
 }

@@ -51,7 +51,7 @@ func TestACacheIsExact(t *testing.T) {
 				w.Value = []byte{byte(step), byte(step >> 8)}
 			}
 			_ = below.Apply([]Change{w})
-			c.Invalidate([]Change{w})
+			[]func([]Change){c.Invalidate, c.Update}[r.IntN(2)]([]Change{w})
 		}
 
 		want, _ := below.MemStore.Get(key)
@@ -60,8 +60,9 @@ func TestACacheIsExact(t *testing.T) {
 			t.Fatalf("step %d, key %d: got %v, %v, want %v", step, key, got, err, want)
 		}
 	}
-	if held := c.values.Len(); held > 16 {
-		t.Errorf("got %d values held, want at most 16", held)
+	count := func(g *generations[[]byte]) int { return len(g.young) + len(g.old) }
+	if present, absent := count(c.values.present), count(c.values.absent); present > 16 || absent > 4 {
+		t.Errorf("got %d values and %d absent keys held, want at most 16 and 4", present, absent)
 	}
 }
 
@@ -86,7 +87,7 @@ func TestCachedListsAreExact(t *testing.T) {
 			w[0].Value = []byte{byte(step)}
 		}
 		_ = below.Apply(w)
-		c.Invalidate(w)
+		[]func([]Change){c.Invalidate, c.Update}[r.IntN(2)](w)
 
 		prefix := randomKey()[:1+32*r.IntN(3)]
 		if got, want := read(c, prefix), read(below, prefix); !slices.Equal(got, want) {
@@ -108,6 +109,23 @@ func TestACacheReadsAValueOnce(t *testing.T) {
 	}
 	if below.reads != 2 {
 		t.Errorf("got %d reads of two keys, want 2", below.reads)
+	}
+}
+
+func TestACacheDoesNotReadWhatAHeightWrote(t *testing.T) {
+	below := &countingStore{}
+	c := newTestCache(t, below, 16)
+	merged := []Change{{Key: []byte("balance"), Value: []byte("new")}, {Key: []byte("closed")}}
+	_ = below.Apply(merged)
+	c.Update(merged)
+
+	for _, w := range merged {
+		if got, err := c.Get(w.Key); err != nil || string(got) != string(w.Value) {
+			t.Errorf("%s: got %q, %v, want %q", w.Key, got, err, w.Value)
+		}
+	}
+	if below.reads != 0 {
+		t.Errorf("got %d reads, want none", below.reads)
 	}
 }
 
@@ -148,6 +166,7 @@ func TestACacheKeepsWhatIsUsed(t *testing.T) {
 	below := &countingStore{}
 	c := newTestCache(t, below, 64)
 	used := []byte("a wallet that pays")
+	_ = below.Apply([]Change{{Key: used, Value: []byte("1")}})
 	for range 2 {
 		_, _ = c.Get(used)
 	}

@@ -81,26 +81,31 @@ type liveSession struct {
 	spent uint64 // by the batch that is being written, in base units
 }
 
-func newChecker(o *Opening, now int64) *checker {
+// maxPresized bounds the wallets for which a checker has capacity from the start.
+const maxPresized = 8192
+
+// newChecker returns a checker with capacity for what a number of intents usually read.
+func newChecker(o *Opening, now int64, intents int) *checker {
+	n := min(intents, maxPresized)
 	return &checker{
 		o: o, now: now,
-		keyIndex:     make(map[intent.Key]uint32),
-		accountIndex: make(map[accountKey]int32),
-		windowIndex:  make(map[windowKey]int32),
+		keyIndex: make(map[intent.Key]uint32, n), keys: make([]intent.Key, 0, n),
+		accountIndex: make(map[accountKey]int32, n), accounts: make([]account, 0, n),
+		windowIndex: make(map[windowKey]int32, n/2), windows: make([]window, 0, n/2),
 		sessionIndex: make(map[sessionKeyPair]int32),
 		items:        make(map[string]*itemState),
 		inflated:     make(map[intent.Key]bool),
 	}
 }
 
-// setTime sets the time of the next checks. Windows depend on it: those whose time is over count as absent.
-func (c *checker) setTime(now int64) {
-	if c.now == now {
-		return
-	}
-	c.now = now
+// forget empties a checker for the next intent. It keeps its memory, and which mints are inflated.
+func (c *checker) forget() {
+	clear(c.keyIndex)
+	clear(c.accountIndex)
 	clear(c.windowIndex)
-	c.windows = c.windows[:0]
+	clear(c.sessionIndex)
+	clear(c.items)
+	c.keys, c.accounts, c.windows, c.sessions = c.keys[:0], c.accounts[:0], c.windows[:0], c.sessions[:0]
 }
 
 // keyNumber returns the index of a key in keys.

@@ -43,7 +43,7 @@ type batchEvaluation struct {
 // no set of other intents can change them.
 func newBatchEvaluation(o *Opening, now int64, seed *intent.Hash, ids []intent.ID, intents []*intent.Intent) (ev *batchEvaluation, fixed []*intent.Error) {
 	ev = &batchEvaluation{
-		checker: newChecker(o, now), seed: seed, ids: ids, intents: intents,
+		checker: newChecker(o, now, len(ids)), seed: seed, ids: ids, intents: intents,
 		lookups: make([]lookup, len(ids)), asks: make(map[intent.ID]int32), ranks: make(map[int32]intent.Hash),
 		refused: make([]*intent.Error, len(ids)), bought: make([]int32, len(ids)), sellerShort: make(map[int32]bool),
 	}
@@ -160,7 +160,8 @@ func (ev *batchEvaluation) claimFirst(set []int32, taken map[nonceSlot]int32) []
 // ranks nor maps.
 func (ev *batchEvaluation) countNonces(set []int32) {
 	size := len(ev.windows) * len(Nonces{}.used)
-	ev.wantedOnce, ev.wantedTwice = make([]uint64, size), make([]uint64, size)
+	ev.wantedOnce = append(ev.wantedOnce[:0], make([]uint64, size)...) // zeroes in place what is there
+	ev.wantedTwice = append(ev.wantedTwice[:0], make([]uint64, size)...)
 	for _, n := range set {
 		if ev.intents[n].Kind == intent.Ask {
 			continue // its buys claim its nonce

@@ -220,7 +220,7 @@ func (w *rig) settle(sel *ledger.Selection, res *ledger.Result) {
 	w.pool.Reserve(res.Accepted, res.Height(), w.now)
 	changes := res.Changes(intent.Hash{1})
 	w.must(w.store.Apply(changes))
-	w.cache.Invalidate(changes)
+	w.cache.Update(changes)
 	var err error
 	w.state, err = ledger.Load(w.file, w.cache)
 	w.must(err)

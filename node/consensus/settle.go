@@ -133,7 +133,7 @@ func (e *Engine) write(height uint64, p *batch.Proposal, rec *records.Round, rec
 		return nil, err
 	}
 	deleted()
-	e.cache.Invalidate(changes)
+	e.cache.Update(changes)
 	return gone, nil
 }
 
