@@ -38,6 +38,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/errorreport"
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/gossip"
+	"github.com/phantom-paradox/paradox/node/internal/sigcache"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/metrics"
@@ -100,6 +101,7 @@ type core struct {
 	started time.Time
 	log     *slog.Logger
 	metrics *metrics.Metrics
+	votes   *sigcache.Cache // votes verifies signatures for the round filter and the engine.
 
 	status    *consensus.LatestStatus            // of the engine, for everything that reads it
 	heights   *events.Bus[consensus.HeightEvent] // of the engine
@@ -126,7 +128,7 @@ func newCore(cfg Config) (*core, error) {
 
 	return &core{
 		cfg: cfg, life: life, hash: cfg.File.Hash(), self: intent.Key(cfg.Keys.Member.Public().(ed25519.PublicKey)),
-		started: time.Now(), log: log, metrics: metrics.New(),
+		started: time.Now(), log: log, metrics: metrics.New(), votes: sigcache.New(),
 		status: consensus.NewLatestStatus(), heights: events.New[consensus.HeightEvent](), inbox: make(chan consensus.Arrival, consensus.InboxSize),
 		wake: notify.New(), unbundled: notify.New(),
 	}, nil
@@ -399,7 +401,7 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 
 func joinGossip(i intake, vault gossip.Vault) (*gossip.Gossip, error) {
 	filter := gossip.NewRoundFilter(gossip.FilterConfig{Network: i.hash, MaxBatchBytes: uint64(i.cfg.File.Params.MaxBatchBytes), Status: i.status.Status,
-		Known: i.records.IgnoresEvidence, Clock: time.Now})
+		Known: i.records.IgnoresEvidence, Clock: time.Now, Verify: i.votes.Verify})
 	cfg := gossip.Config{
 		Network: i.hash, Key: i.cfg.Keys.Member, Self: i.self, Host: i.host, Peers: i.peers, Filter: filter, Inbox: i.inbox,
 		Admitter: i.admitter, Pins: i.pins, Pool: i.pool, Records: i.records, Vault: vault, Blocks: i.blocks,
@@ -488,7 +490,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log}).Pin,
 		Status:      v.status, HeightEvents: v.heights, Wake: v.wake, Standings: v.peers.Standings,
-		Slices: v.peers.Slices,
+		Slices: v.peers.Slices, Verify: v.votes.Verify,
 	}
 
 	if v.states != nil {

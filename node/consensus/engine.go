@@ -35,6 +35,8 @@ type Config struct {
 	Clock   func() time.Time
 	Logger  *slog.Logger
 	Metrics metrics.Consensus
+	// Verify checks the signatures of votes. If it is nil, the engine uses intent.VerifySignature.
+	Verify func(key intent.Key, message []byte, sig intent.Signature) bool
 
 	// Disk.
 	Store         *storage.Store
@@ -140,6 +142,10 @@ func (e *Engine) note(f *grace.Failures, message string, err error) {
 
 // New loads the settled state. The engine runs with Run.
 func New(cfg Config) (*Engine, error) {
+	if cfg.Verify == nil {
+		cfg.Verify = intent.VerifySignature
+	}
+
 	p := cfg.File.Params
 	e := &Engine{
 		Config: cfg, schedule: leader.Draw{}, results: make(chan func()),
@@ -147,7 +153,7 @@ func New(cfg Config) (*Engine, error) {
 			BuildTime: ms(p.BundleAge), Rebroadcast: max(ms(p.ViewTimeout)/4, 100*time.Millisecond)},
 		settledState: settledState{states: cfg.InitialStates},
 		silence:      newSilence(cfg.VoteLog),
-		future:       agreement.NewFutureMessages(cfg.Network, intent.VerifySignature),
+		future:       agreement.NewFutureMessages(cfg.Network, cfg.Verify),
 		sync:         catchUp{certificates: map[uint64]*ledger.Certificate{}},
 	}
 	if halt := e.VoteLog.HaltState(); halt.Reason != "" && !halt.Moved {

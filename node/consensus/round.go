@@ -230,7 +230,7 @@ func (e *Engine) machineConfig(r *round) agreement.Config {
 	return agreement.Config{
 		Network: e.Network, Instance: r.inst, Members: r.members, Order: r.order, Self: r.place,
 		Silent: e.VoteLog.Halted() != "" || e.VoteLog.Incomplete() || r.replays || r.follows,
-		Sign:   e.sign, Verify: intent.VerifySignature, Parse: ParserOf(r.inst),
+		Sign:   e.sign, Verify: e.Verify, Parse: ParserOf(r.inst),
 		Timing: e.timing, MaxBatchBytes: uint64(e.File.Params.MaxBatchBytes),
 	}
 }

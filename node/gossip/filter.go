@@ -1,7 +1,6 @@
 package gossip
 
 import (
-	"crypto/sha256"
 	"errors"
 	"sync"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/internal/sigcache"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
@@ -24,11 +24,6 @@ const (
 	// outsideRate and outsideBurst bound, per second, the envelopes of one member whose numbers are outside the window because its
 	// clock is wrong or the network is slow. A round needs about four per second.
 	outsideRate, outsideBurst = 8, 16
-
-	// maxChecked bounds how many checked signatures are remembered, each for checkedFor. It has room for the votes inside the envelopes
-	// of several views, with about a kilobyte each.
-	maxChecked = 2048
-	checkedFor = 10 * time.Second
 )
 
 // FilterConfig has the data and functions by which a RoundFilter decides.
@@ -38,6 +33,10 @@ type FilterConfig struct {
 	Status        func() *consensus.Status
 	Known         func(*agreement.Evidence) bool // reports whether evidence is kept already, or no more of that member is wanted
 	Clock         func() time.Time
+
+	// Verify checks signatures, and may share what it remembers with the engine. If it is nil, the
+	// filter remembers valid ones by itself.
+	Verify func(key intent.Key, message []byte, sig intent.Signature) bool
 }
 
 // A RoundFilter decides which round messages are passed on and processed: envelopes of members of the epoch, for the current height or a later
@@ -54,8 +53,6 @@ type RoundFilter struct {
 	previous *agreement.Checker // of old: the instance before, whose last words are still of use
 	old      ledger.Instance
 	senders  map[intent.Key]*sender
-	checked  map[intent.Hash]struct{} // votes inside others' messages whose signatures hold
-	since    time.Time                // of checked
 }
 
 // A sender records which envelopes of one member have passed.
@@ -67,7 +64,12 @@ type sender struct {
 }
 
 // NewRoundFilter makes a filter.
-func NewRoundFilter(cfg FilterConfig) *RoundFilter { return &RoundFilter{FilterConfig: cfg} }
+func NewRoundFilter(cfg FilterConfig) *RoundFilter {
+	if cfg.Verify == nil {
+		cfg.Verify = sigcache.New().Verify
+	}
+	return &RoundFilter{FilterConfig: cfg}
+}
 
 // Admit decodes a round message and returns the verdict on it. The value is an *agreement.Message or an *agreement.Evidence.
 func (f *RoundFilter) Admit(data []byte) (value any, verdict p2p.ValidationResult) {
@@ -96,7 +98,7 @@ func (f *RoundFilter) Admit(data []byte) (value any, verdict p2p.ValidationResul
 	if !s.free(env.Seq, now) {
 		return nil, p2p.Ignore
 	}
-	if env.Verify(f.Network, intent.VerifySignature) != nil {
+	if env.Verify(f.Network, f.Verify) != nil {
 		return nil, p2p.Reject
 	}
 	if verdict := f.valid(env.Message); verdict != p2p.Accept {
@@ -132,7 +134,7 @@ func (f *RoundFilter) follow() bool {
 func (f *RoundFilter) checker(inst ledger.Instance, order []int) *agreement.Checker {
 	return agreement.NewChecker(agreement.Config{
 		Network: f.Network, Instance: inst, Members: f.members, Order: order,
-		Parse: consensus.ParserOf(inst), Verify: f.holds, MaxBatchBytes: f.MaxBatchBytes,
+		Parse: consensus.ParserOf(inst), Verify: f.Verify, MaxBatchBytes: f.MaxBatchBytes,
 	})
 }
 
@@ -163,23 +165,6 @@ func (f *RoundFilter) valid(m *agreement.Message) p2p.ValidationResult {
 	default:
 		return p2p.Reject
 	}
-}
-
-// holds checks a signature inside an envelope. It remembers valid ones, because repetitions contain them again.
-func (f *RoundFilter) holds(key intent.Key, message []byte, sig intent.Signature) bool {
-	now := f.Clock()
-	if f.checked == nil || len(f.checked) >= maxChecked || now.Sub(f.since) >= checkedFor || now.Before(f.since) {
-		f.since, f.checked = now, map[intent.Hash]struct{}{}
-	}
-	id := sha256.Sum256(append(append(append(make([]byte, 0, 256), key[:]...), sig[:]...), message...))
-	if _, ok := f.checked[id]; ok {
-		return true
-	}
-	if !intent.VerifySignature(key, message, sig) {
-		return false
-	}
-	f.checked[id] = struct{}{}
-	return true
 }
 
 func (f *RoundFilter) sender(key intent.Key) *sender {

@@ -386,7 +386,4 @@ func (c *filtered) reasons() {
 		c.expect(x.what, c.envelope(author, x.m), x.want)
 	}
 
-	if n := len(c.filter.checked); n == 0 || n > maxChecked {
-		c.t.Errorf("got %d signatures that are remembered, want 1 to %d", n, maxChecked)
-	}
 }
