@@ -47,6 +47,14 @@ func (t *Batch) Set(b *Bucket, key, value []byte) {
 	t.add(b, key, value)
 }
 
+// setKey writes a value under a key that belongs to no bucket.
+func (t *Batch) setKey(key, value []byte) {
+	if value == nil {
+		value = []byte{}
+	}
+	t.put(key, value)
+}
+
 // Delete removes a key, which need not be present.
 func (t *Batch) Delete(b *Bucket, key []byte) { t.add(b, key, nil) }
 

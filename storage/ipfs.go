@@ -64,6 +64,7 @@ type IPFS struct {
 	blocks     *trackedBlocks
 	pins       *Bucket
 	bitswap    *bitswap.Bitswap
+	direct     *directRequests
 	gcLock     blockstore.GCLocker
 	fetchSlots chan struct{}
 	gateways   *gateways
@@ -108,7 +109,9 @@ func NewIPFS(cfg IPFSConfig) (*IPFS, error) {
 		finder = cfg.Routing
 	}
 
-	f.bitswap = bitswap.New(ctx, bsnet.NewFromIpfsHost(cfg.Host), finder, f.blocks,
+	exchange := bsnet.NewFromIpfsHost(cfg.Host)
+	f.direct = newDirectRequests(exchange)
+	f.bitswap = bitswap.New(ctx, exchange, finder, f.blocks, bitswap.WithTracer(f.direct),
 		bitswap.ProviderSearchDelay(providerDelay), bitswap.WithoutDuplicatedBlockStats())
 
 	f.announcer = newAnnouncer(ctx, cfg.Routing, f.eachPinned, cfg.Logger)
@@ -180,22 +183,23 @@ func (f *IPFS) put(ctx context.Context, owner string, data ...[]byte) ([]cid.Cid
 		list[i] = b
 	}
 	defer f.gcLock.PinLock(ctx).Unlock(ctx)
+	batch := f.cfg.Store.Batch()
 	if owner != "" {
-		if err := f.Pin(owner, ids...); err != nil {
+		if err := f.addPins(batch, owner, ids); err != nil {
 			return nil, err
 		}
 	}
 
-	if err := f.storeBlocks(ctx, list); err != nil {
+	if err := f.storeBlocks(ctx, batch, list); err != nil {
 		return nil, err
 	}
 
 	return ids, nil
 }
 
-// storeBlocks writes blocks and offers them to peers that have asked for them.
-func (f *IPFS) storeBlocks(ctx context.Context, list []blocks.Block) error {
-	if err := f.blocks.PutMany(ctx, list); err != nil {
+// storeBlocks commits a batch with blocks added, and offers them to peers that have asked for them.
+func (f *IPFS) storeBlocks(ctx context.Context, batch *Batch, list []blocks.Block) error {
+	if err := f.blocks.commitWith(ctx, batch, list); err != nil {
 		return fmt.Errorf("put %d blocks: %w", len(list), err)
 	}
 	if err := f.bitswap.NotifyNewBlocks(ctx, list...); err != nil {

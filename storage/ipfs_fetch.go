@@ -84,6 +84,10 @@ func (f *IPFS) fetchMissing(ctx context.Context, missing map[cid.Cid]bool, o Fet
 
 	wait, stopPeers := context.WithTimeout(ctx, o.Timeout)
 	defer stopPeers()
+	if err := f.askFirstPeer(wait, missing, o); err != nil || len(missing) == 0 {
+		return err
+	}
+
 	f.connect(wait, o.Peers)
 	fromPeers, err := f.bitswap.NewSession(wait).GetBlocks(wait, slices.Collect(maps.Keys(missing)))
 	if err != nil {
@@ -95,6 +99,20 @@ func (f *IPFS) fetchMissing(ctx context.Context, missing map[cid.Cid]bool, o Fet
 		g = &gateways{pause: gatewayPause} // an empty list
 	}
 	return f.receive(ctx, missing, fromPeers, g, o)
+}
+
+// askFirstPeer stores the missing blocks that the first of the hinted peers sends, if it is connected.
+func (f *IPFS) askFirstPeer(ctx context.Context, missing map[cid.Cid]bool, o FetchOptions) error {
+	if len(o.Peers) == 0 || len(missing) > maxDirect {
+		return nil
+	}
+	first := o.Peers[0].ID
+	if f.cfg.Host.Network().Connectedness(first) != network.Connected {
+		return nil
+	}
+
+	take := func(b blocks.Block) error { return f.acceptFromPeer(ctx, missing, b, o) }
+	return f.direct.ask(ctx, first, slices.Collect(maps.Keys(missing)), take)
 }
 
 // receive stores blocks until none is missing. After the peers' head start it asks the gateways too, and again after each failure. It gives up when
@@ -169,7 +187,7 @@ func (f *IPFS) accept(ctx context.Context, missing map[cid.Cid]bool, b blocks.Bl
 		}
 	}
 	defer f.gcLock.PinLock(ctx).Unlock(ctx)
-	if err := f.storeBlocks(ctx, []blocks.Block{b}); err != nil {
+	if err := f.storeBlocks(ctx, f.cfg.Store.Batch(), []blocks.Block{b}); err != nil {
 		return err
 	}
 	delete(missing, b.Cid())

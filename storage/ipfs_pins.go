@@ -2,11 +2,11 @@ package storage
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"sync"
 
 	"github.com/ipfs/boxo/blockstore"
+	"github.com/ipfs/boxo/datastore/dshelp"
 	blocks "github.com/ipfs/go-block-format"
 	"github.com/ipfs/go-cid"
 )
@@ -20,15 +20,22 @@ const (
 // Links are not followed: bundles and batches are pinned one by one.
 func (f *IPFS) Pin(owner string, ids ...cid.Cid) error {
 	batch := f.cfg.Store.Batch()
+	if err := f.addPins(batch, owner, ids); err != nil {
+		return err
+	}
+	if err := batch.Commit(Buffered); err != nil {
+		return fmt.Errorf("pin %d blocks: %w", len(ids), err)
+	}
+	return nil
+}
+
+func (f *IPFS) addPins(batch *Batch, owner string, ids []cid.Cid) error {
 	for _, id := range ids {
 		key, err := pinKey(owner, id)
 		if err != nil {
 			return fmt.Errorf("pin %s: %w", id, err)
 		}
 		batch.Set(f.pins, key, id.Bytes())
-	}
-	if err := batch.Commit(Buffered); err != nil {
-		return fmt.Errorf("pin %d blocks: %w", len(ids), err)
 	}
 	return nil
 }
@@ -197,8 +204,13 @@ func (g *trackedBlocks) Put(ctx context.Context, b blocks.Block) error {
 	return g.PutMany(ctx, []blocks.Block{b})
 }
 
-// PutMany records the blocks before it writes them: a collection in between must not remove them.
 func (g *trackedBlocks) PutMany(ctx context.Context, list []blocks.Block) error {
+	return g.commitWith(ctx, g.store.Batch(), list)
+}
+
+// commitWith adds the blocks that are not stored yet to a batch and commits it, so that blocks and their
+// pins wait for the disk once. It records them first: a collection in between must not remove them.
+func (g *trackedBlocks) commitWith(ctx context.Context, batch *Batch, list []blocks.Block) error {
 	if err := g.store.acquireWrite(); err != nil {
 		return err
 	}
@@ -207,19 +219,23 @@ func (g *trackedBlocks) PutMany(ctx context.Context, list []blocks.Block) error 
 	for _, b := range list {
 		g.recent[string(b.Cid().Hash())] = struct{}{}
 	}
-
 	g.mu.Unlock()
+
 	for _, b := range list {
-		if _, err := g.Has(ctx, b.Cid()); err != nil { // deletes a damaged copy, which would count as stored
+		stored, err := g.Has(ctx, b.Cid()) // a damaged copy does not count
+		if err != nil {
 			return err
 		}
+		if !stored {
+			batch.setKey(blockKey(b.Cid()), b.RawData())
+		}
 	}
+	return batch.Commit(Buffered)
+}
 
-	if err := g.Blockstore.PutMany(ctx, list); err != nil {
-		return errors.Join(err, g.store.space.check())
-	}
-
-	return nil
+// blockKey returns the key under which the blockstore reads a block.
+func blockKey(id cid.Cid) []byte {
+	return []byte(blocksNamespace + blockstore.BlockPrefix.String() + dshelp.MultihashToDsKey(id.Hash()).String())
 }
 
 // DeleteBlock removes a block. That also writes a record, for which a full disk must have room.

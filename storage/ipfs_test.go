@@ -561,5 +561,5 @@ func (f *IPFS) importBlock(ctx context.Context, b blocks.Block, owner string) er
 			return err
 		}
 	}
-	return f.storeBlocks(ctx, []blocks.Block{b})
+	return f.storeBlocks(ctx, f.cfg.Store.Batch(), []blocks.Block{b})
 }
