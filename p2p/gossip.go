@@ -58,6 +58,11 @@ const (
 	peersPollInterval = 20 * time.Millisecond
 
 	heartbeatDelay = 50 * time.Millisecond // before the first heartbeat, which grafts the mesh: a local network starts within a second
+
+	// meshDegree is how many peers a host grafts into the mesh of a topic; it accepts up to twelve. Nodes
+	// stay connected to all members and flood their own messages, so the mesh mostly carries copies
+	// (docs/decisions/0027-ring-of-direct-peers.md).
+	meshDegree = 2
 )
 
 // Scores. A peer's score falls only for its own faults: messages that it should have rejected itself (P4), and violations of the gossip
@@ -79,6 +84,7 @@ const (
 func (h *Host) startGossip() error {
 	params := pubsub.DefaultGossipSubParams()
 	params.HeartbeatInitialDelay = heartbeatDelay
+	params.D, params.Dlo, params.Dout = meshDegree, meshDegree, 0 // the library wants Dout below half of D
 	ours := regexp.MustCompile("^" + regexp.QuoteMeta(h.cfg.Prefix) + "/")
 
 	ps, err := pubsub.NewGossipSub(h.ctx, h.host,
