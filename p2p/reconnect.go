@@ -11,11 +11,13 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	drouting "github.com/libp2p/go-libp2p/p2p/discovery/routing"
 	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 const (
 	maintainSoon       = time.Second      // after a change; changes within it are handled together
-	maintainFew        = 5 * time.Second  // while there are fewer peers than TargetPeers
+	maintainFew        = 5 * time.Second  // while a peer to stay connected to is missing
 	maintainIdle       = time.Minute      // otherwise
 	lookupTimeout      = 10 * time.Second // one lookup in the DHT, with the dial that follows
 	pingTimeout        = 5 * time.Second
@@ -84,6 +86,8 @@ func (h *Host) maintainPeers() {
 	finder := drouting.NewRoutingDiscovery(h.dht)
 	var advertised time.Time
 	var alone isolation
+	// Most networks have fewer nodes than a host looks for, so it looks ever more rarely while nothing changes.
+	search := backoff.Pause{First: maintainFew, Longest: maintainIdle}
 	due := now().Add(maintainSoon)
 	timer := time.NewTimer(maintainSoon)
 	defer timer.Stop()
@@ -93,6 +97,7 @@ func (h *Host) maintainPeers() {
 		case <-h.ctx.Done():
 			return
 		case <-h.maintenanceWake:
+			search.Reset()
 			if due.Sub(now()) > maintainSoon { // only ever sooner: peers that come and go must not postpone it
 				again(maintainSoon)
 			}
@@ -119,9 +124,12 @@ func (h *Host) maintainPeers() {
 			}
 		}
 
-		if missing || h.peers.countNodes() < wanted {
+		switch {
+		case missing:
 			again(maintainFew)
-		} else {
+		case h.peers.countNodes() < wanted:
+			again(search.Next())
+		default:
 			again(maintainIdle)
 		}
 	}
