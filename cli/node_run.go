@@ -9,9 +9,11 @@ import (
 	"log"
 	"log/slog"
 	"os"
+	"sync"
 	"time"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/gcpace"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -76,6 +78,12 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return err
 	}
 	defer n.Close()
+
+	pacing, stop := context.WithCancel(ctx)
+	var paced sync.WaitGroup
+	paced.Go(func() { gcpace.Run(pacing) })
+	defer paced.Wait()
+	defer stop()
 
 	return n.Run(ctx)
 }
