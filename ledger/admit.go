@@ -22,7 +22,7 @@ func (o *Opening) AdmitCheap(i *intent.Intent) error {
 func (o *Opening) Admit(i *intent.Intent, now int64, asks AskLookup) error {
 	c := o.borrowChecker()
 	defer o.returnChecker(c)
-	c.now = now
+	c.setTime(now)
 	var f lookup
 	e := c.checkAccess(i, &f)
 	if e == nil {
@@ -43,7 +43,12 @@ func (o *Opening) Admit(i *intent.Intent, now int64, asks AskLookup) error {
 	return toError(c, e)
 }
 
-// borrowChecker returns an empty checker for one intent.
+// maxRemembered bounds the keys, accounts, windows, sessions and items that an idle checker remembers.
+// It is small enough for the processor's cache, and saves the look-ups of wallets that pay very often.
+const maxRemembered = 512
+
+// borrowChecker returns a checker for one intent. What it has read for earlier ones stays true, because
+// an opening does not change.
 func (o *Opening) borrowChecker() *checker {
 	if c, ok := o.checkers.Get().(*checker); ok {
 		return c
@@ -51,10 +56,12 @@ func (o *Opening) borrowChecker() *checker {
 	return newChecker(o, 0, 0)
 }
 
-// returnChecker keeps a checker's memory for the next intent, unless it has met an error.
+// returnChecker keeps a checker for the next intent, unless it has met an error.
 func (o *Opening) returnChecker(c *checker) {
-	if c.err == nil {
+	if len(c.keys)+len(c.accounts)+len(c.windows)+len(c.sessions)+len(c.items) >= maxRemembered {
 		c.forget()
+	}
+	if c.err == nil {
 		o.checkers.Put(c)
 	}
 }

@@ -195,14 +195,14 @@ func TestAdmissionRemembersNothingWrong(t *testing.T) {
 	o, err := state.Open(events)
 	w.must(err)
 
-	for n := range 200 {
+	for n := range 4 * maxRemembered {
 		from, to := rich, poor
 		if n%3 == 0 {
-			from, to = to, keyOf("stranger", n%9)
+			from, to = to, keyOf("stranger", n)
 		}
-		now := int64(startTime + n/20*30)
+		now := int64(startTime + n/200*30)
 		i := &intent.Intent{Network: w.net.Hash, Kind: intent.Pay, From: from, To: &to, Mint: &w.file.Mints[0].Mint, Amount: 1000, Fee: 1,
-			Nonce: uint64(n * 7), Created: startTime, Expires: startTime + 200}
+			Nonce: uint64(n), Created: startTime, Expires: startTime + 200}
 
 		fresh, err := state.Open(events)
 		w.must(err)

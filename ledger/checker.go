@@ -98,7 +98,17 @@ func newChecker(o *Opening, now int64, intents int) *checker {
 	}
 }
 
-// forget empties a checker for the next intent. It keeps its memory, and which mints are inflated.
+// setTime sets the time of the next checks. Windows depend on it: those whose time is over count as absent.
+func (c *checker) setTime(now int64) {
+	if c.now == now {
+		return
+	}
+	c.now = now
+	clear(c.windowIndex)
+	c.windows = c.windows[:0]
+}
+
+// forget empties a checker. It keeps its memory, and which mints are inflated.
 func (c *checker) forget() {
 	clear(c.keyIndex)
 	clear(c.accountIndex)
