@@ -336,7 +336,8 @@ func openChainLayer(i intake) (v chainLayer, err error) {
 		return v, fmt.Errorf("gossip: %w", err)
 	}
 	bundler := admission.NewBundler(admission.BundlerConfig{Pool: i.pool, Pins: i.pins, Publisher: v.gossip, Wake: i.unbundled, Made: i.wake,
-		Metrics: i.metrics.Admission, Logger: i.log.With("part", "bundles"), Clock: time.Now})
+		Metrics: i.metrics.Admission, Logger: i.log.With("part", "bundles"), Clock: time.Now,
+		Members: func() int { return len(i.status.Status().Members(i.cfg.File)) }})
 	i.life.task(bundler.Run, newHeartbeat(v).Run)
 	return v, nil
 }

@@ -15,9 +15,13 @@ import (
 )
 
 const (
-	// bundleWait is the pause after a bundle, in which further intents gather for the next. An intent
-	// that comes later is bundled at once.
+	// bundleWait is the pause after a bundle if the size of the committee is not known.
 	bundleWait = 50 * time.Millisecond
+	// pausePerIntent is the pause after a bundle, for each member and for each of its first pausedIntents
+	// intents. Every node stores every bundle, and a slice takes only 80. So all members together make at
+	// most 250 bundles a second, and a third of that when they are busy.
+	pausePerIntent = 4 * time.Millisecond
+	pausedIntents  = 3
 	// regossipAfter is the age at which a pending intent is bundled and gossiped again. It is longer than the two minutes for
 	// which gossip drops identical messages.
 	regossipAfter = 130 * time.Second
@@ -33,7 +37,7 @@ type Publisher interface {
 	Publish(ctx context.Context, data []byte) error
 }
 
-// BundlerConfig has the parts that a Bundler needs. All fields are required.
+// BundlerConfig has the parts that a Bundler needs. All fields but Members are required.
 type BundlerConfig struct {
 	Pool      *mempool.Pool
 	Pins      *BundlePins
@@ -43,6 +47,7 @@ type BundlerConfig struct {
 	Metrics   metrics.Admission
 	Logger    *slog.Logger
 	Clock     func() time.Time
+	Members   func() int // Members returns the size of the committee.
 }
 
 // A Bundler packs intents that came without a bundle into new ones. A bundle is both a pinned IPFS block and a gossip message.
@@ -62,7 +67,7 @@ func (b *Bundler) Run(ctx context.Context) error {
 	for {
 		if fresh := b.Pool.Unbundled(); len(fresh) > 0 {
 			b.bundle(ctx, fresh)
-			_ = backoff.Sleep(ctx, bundleWait) // the loop checks ctx
+			_ = backoff.Sleep(ctx, b.pause(len(fresh))) // the loop checks ctx
 		}
 
 		select {
@@ -75,6 +80,15 @@ func (b *Bundler) Run(ctx context.Context) error {
 		case <-b.Wake:
 		}
 	}
+}
+
+// pause returns how long further intents gather after a number of them were bundled. An intent that
+// comes later is bundled at once.
+func (b *Bundler) pause(intents int) time.Duration {
+	if b.Members == nil {
+		return bundleWait
+	}
+	return pausePerIntent * time.Duration(b.Members()*min(intents, pausedIntents))
 }
 
 // repeat gossips the intents again that came before a time and are due, one bundle's worth at a time. New intents go in between: a whole pool can be

@@ -83,13 +83,22 @@ func TestRepeatsLetNewIntentsPassAndStartNoSelection(t *testing.T) {
 }
 
 func TestALoneIntentIsBundledAtOnce(t *testing.T) {
+	const ms = time.Millisecond
+	checkPauses(t, nil, 50*ms, 50*ms)
+	checkPauses(t, func() int { return 4 }, 16*ms, 48*ms)
+	checkPauses(t, func() int { return 21 }, 84*ms, 252*ms)
+}
+
+// checkPauses checks the pauses after a bundle of one intent and after one of five.
+func checkPauses(t *testing.T, members func() int, afterOne, afterMany time.Duration) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		pool, _ := mempool.New(&intent.Network{}, nowhere{}, openGate{})
 		pins, _ := admission.NewBundlePins(t.Context(), pool, nowhere{})
 		published, wake := make(lengths), notify.New()
 		bundler := admission.NewBundler(admission.BundlerConfig{
 			Pool: pool, Pins: pins, Publisher: published, Wake: wake, Made: notify.New(),
-			Metrics: metrics.New().Admission, Logger: slog.New(slog.DiscardHandler), Clock: time.Now,
+			Metrics: metrics.New().Admission, Logger: slog.New(slog.DiscardHandler), Clock: time.Now, Members: members,
 		})
 		go func() { _ = bundler.Run(t.Context()) }()
 
@@ -113,8 +122,11 @@ func TestALoneIntentIsBundledAtOnce(t *testing.T) {
 
 		add(1)
 		want(1, 0)
-		add(2)
-		add(3)
-		want(2, 50*time.Millisecond)
+		for wallet := range byte(5) {
+			add(2 + wallet)
+		}
+		want(5, afterOne)
+		add(7)
+		want(1, afterOne+afterMany)
 	})
 }
