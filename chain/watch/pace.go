@@ -109,7 +109,7 @@ func (w *Watcher) pauseOfPace() time.Duration {
 	expected := p.expected.Load()
 	waits := unsettled || expected && (!trusted || heard == 0)
 
-	// A height cannot begin before its events are a cut margin old, which only a poll shows.
+	// A height counts a deposit only when it is a cut margin old, which only a poll shows.
 	ripe := w.verified.slot + w.cfg.File.Params.CutMargin
 	if !waits && (now.event == 0 || now.slot >= ripe) {
 		p.hurried = time.Time{}

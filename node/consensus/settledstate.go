@@ -111,10 +111,7 @@ func (e *Engine) moveCut() bool {
 	if err != nil {
 		return false
 	}
-	n, known := len(events), uint64(0)
-	if e.window != nil {
-		known = e.gate.Floor() // a member that has not seen this event is not in the height yet
-	}
+	n, known := len(events), e.gate.Floor() // a member that has not seen that event is not in the height yet
 	for n > 0 && events[n-1].Number > known && events[n-1].Slot+e.File.Params.CutMargin > slot {
 		n--
 	}
