@@ -142,6 +142,7 @@ func makeNetwork(home string, s *settings, members []network.Member, wallets map
 		RPC: []string{"http://" + s.RPC},
 	}
 	f.Params.SettlerBps = settlerBps
+	f.Params.Tick = min(s.Pace.tick().Milliseconds(), f.Params.MaxWait)
 	if p := g.pace; p != nil {
 		f.Params.CutMargin, f.Params.Tick = p.CutMargin(), min(p.Tick().Milliseconds(), f.Params.MaxWait)
 	}

@@ -4,7 +4,9 @@ import (
 	"log/slog"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/chain/localnet"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // A Pace is how fast the slots and the finality of a testnet's chain are.
@@ -24,6 +26,15 @@ const hashTime = time.Minute
 func (p Pace) chainConfig(dir, listen string) localnet.Config {
 	length, lag := p.slots()
 	return localnet.Config{Dir: dir, Listen: listen, SlotTime: length, Lag: lag, HashSlots: uint64(hashTime / length), Logger: slog.New(slog.DiscardHandler)}
+}
+
+// tick returns the tick that founding proposes at a pace of Solana, and the local one otherwise.
+func (p Pace) tick() time.Duration {
+	if p != Alpenglow && p != TowerBFT {
+		return time.Duration(network.LocalParams().Tick) * time.Millisecond
+	}
+	length, lag := p.slots()
+	return inspect.Pace{Slot: length, Finality: lag.Finalized}.Tick()
 }
 
 // slots returns the length of a slot, and after how many slots one is confirmed and final.

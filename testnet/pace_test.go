@@ -25,3 +25,11 @@ func TestEachPaceOnModelAndVM(t *testing.T) {
 		}
 	}
 }
+
+func TestTheTickFollowsThePace(t *testing.T) {
+	for p, want := range map[Pace]time.Duration{Quick: 250 * time.Millisecond, Alpenglow: time.Second} {
+		if got := p.tick(); got != want {
+			t.Errorf("%s: got a tick of %s, want %s", p, got, want)
+		}
+	}
+}
