@@ -91,6 +91,7 @@ func (h *Host) maintainPeers() {
 	due := now().Add(maintainSoon)
 	timer := time.NewTimer(maintainSoon)
 	defer timer.Stop()
+
 	again := func(d time.Duration) { due = now().Add(d); timer.Reset(d) }
 	for {
 		select {

@@ -72,6 +72,7 @@ func (d *directRequests) ask(ctx context.Context, p peer.ID, ids []cid.Cid, take
 	wait, cancel := context.WithTimeout(ctx, directTimeout)
 	defer cancel()
 	sent := d.sender.SendMessage(wait, p, wants) == nil
+
 	for left := len(ids); sent && left > 0; left-- {
 		select {
 		case b := <-r.answers:

@@ -59,6 +59,7 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 				pool = now
 				be.Events.Publish(wire.Event{Kind: wire.EventPool, Data: now})
 			}
+
 			if be.Events.Listeners() == 0 {
 				health = "" // it is not checked, because that reads the disk
 				continue
