@@ -17,7 +17,7 @@ const cometbft = process.env.COMETBFT
 const minutes = 60_000
 const wallets = 10_000
 const payments = 20_000
-const backlog = 130_000 // about 100,000 of them are pooled at once
+const backlog = 120_000 // about 100,000 of them are pooled at once
 const idleSeconds = 20
 
 const run = (command, args) => promisify(execFile)(command, args.map(String), { timeout: 10 * minutes })
@@ -84,8 +84,8 @@ async function fund (home) {
   await whileUp(home, [], () => load(home, { wallets, rate: 1, duration: '1s', list: 1 }))
 }
 
-// committee runs 21 members at the pace of Solana, with ten payments a second.
-const committee = (home, observers) => whileUp(home, ['--members', 21, '--observers', observers, '--pace', 'alpenglow'],
+// committee runs 21 members with ten payments a second.
+const committee = (home, observers) => whileUp(home, ['--members', 21, '--observers', observers],
   () => load(home, { wallets: 100, rate: 10, duration: '15s', list: 1, settle: '20s' }))
 
 // rate measures a flood, and then CometBFT with as many transactions, callers and lists of that length.
@@ -166,7 +166,10 @@ const rows = {
   memory: {
     title: 'peak memory of a member with a backlog',
     measure: (home) => whileUp(home, [], () => flood(home, backlog, { list: 250, 'in-flight': 16 })),
-    text: (m) => [`${number(m((r) => r.memory_bytes) / 2 ** 20)} MiB with ${number(m((r) => r.pooled))} intents pooled`]
+    text: (m) => [
+      `${number(m((r) => r.memory_bytes) / 2 ** 20)} MiB resident with ${number(m((r) => r.pooled))} intents pooled`,
+      `${number(m((r) => r.held_bytes) / 2 ** 20)} MiB held by Go`
+    ]
   },
   members: { title: '21 members, 10 payments a second', fresh: true, measure: (home) => committee(home, 0), text: committeeText },
   observers: { title: '21 members and 20 observers, the same load', fresh: true, measure: (home) => committee(home, 20), text: committeeText },

@@ -137,6 +137,8 @@ type Report struct {
 	ChangesPerHeight float64   `json:"changes_per_height"` // balances that a settlement changes on chain
 	Pooled           int       `json:"pooled"`             // the most intents that one node had; 0 without metrics
 
+	// Held is the most memory that one node's Go runtime held. Memory also counts mapped files.
+	Held float64 `json:"held_bytes"`
 	// Confirmed has the latencies of the watched lists' last intents. It is empty without a window.
 	Confirmed Quantiles `json:"confirmed,omitzero"`
 }
@@ -226,7 +228,7 @@ func Run(ctx context.Context, cfg Config) (*Report, error) {
 
 	r.poll(ctx)
 	processor, memory := used.end(ctx)
-	r.report.Pooled = int(used.pooled)
+	r.report.Pooled, r.report.Held = int(used.pooled), used.held
 	return r.finish(processor, memory), ctx.Err()
 }
 

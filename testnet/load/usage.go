@@ -24,6 +24,7 @@ type usage struct {
 	nodes  []string // URLs
 	began  float64  // processor seconds of all nodes together before the run
 	memory float64  // the most bytes that one node had resident
+	held   float64  // held is the most bytes that one node had from the system, mapped files left out.
 	pooled float64  // the most intents that one node had pooled
 	failed bool     // a node does not show its metrics, so the run has no figures of it
 }
@@ -72,6 +73,7 @@ func (u *usage) read(ctx context.Context) (processor float64, err error) {
 		}
 		processor += valueOf(m["process_cpu_seconds_total"])
 		u.memory = max(u.memory, valueOf(m["process_resident_memory_bytes"]))
+		u.held = max(u.held, valueOf(m["go_memstats_sys_bytes"])-valueOf(m["go_memstats_heap_released_bytes"]))
 		u.pooled = max(u.pooled, valueOf(m["paradox_pool_intents"]))
 	}
 	return processor, nil
