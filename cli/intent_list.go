@@ -130,7 +130,8 @@ func progressText(p *client.Progress) string {
 	if m := p.Members; m != nil {
 		texts[0] = fmt.Sprintf("held by %d of %d members", m.Held, m.Answered)
 	}
-	if p.Height > 0 && p.Step != client.StepHeld { // of a held intent it is only the next height, which may not take it
+	// For a held intent, Height is only the next height, which may not take it.
+	if p.Height > 0 && p.Step != client.StepHeld {
 		texts[1] = fmt.Sprintf("in height %d", p.Height)
 	}
 	if p.Applied > 0 && p.Applied < p.Chunks {

@@ -191,7 +191,7 @@ function offchainSigner(wallet: StandardWallet, account: WalletAccount): Signer 
 /**
  * A signer of an account that claims both forms, as that of a Ledger does although it signs only the off-chain message.
  * If the wallet refuses one form, it is asked for the other. If the person declined, the off-chain message waits until
- * the next intent, so nobody is asked twice for one. The form that was signed is kept.
+ * the next intent, so the user is not asked twice for one. The form that was signed is kept.
  */
 function eitherSigner(wallet: StandardWallet, account: WalletAccount): Signer {
   const envelope = offchainSigner(wallet, account);
