@@ -108,6 +108,7 @@ program: ## build the vault program and pin program/vault.so (CHECK=--check to c
 	program/build.sh $(CHECK)
 
 rust: ## format, clippy and unit tests of the vault program and its linker (needs rustup)
+	cd program && { cargo clippy --version > /dev/null 2>&1 || rustup toolchain install; }
 	cd program && cargo fmt --check
 	cd program && cargo clippy --quiet --locked --workspace --all-targets -- -D warnings
 	cd program && cargo test --quiet --locked --workspace
