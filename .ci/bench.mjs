@@ -17,7 +17,7 @@ const cometbft = process.env.COMETBFT
 const minutes = 60_000
 const wallets = 10_000
 const payments = 20_000
-const backlog = 120_000 // about 100,000 of them are pooled at once
+const backlog = 130_000 // about 100,000 of them are pooled at once
 const idleSeconds = 20
 
 const run = (command, args) => promisify(execFile)(command, args.map(String), { timeout: 10 * minutes })
