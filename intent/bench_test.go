@@ -59,34 +59,6 @@ func BenchmarkCheck(b *testing.B) {
 	}
 }
 
-func BenchmarkVerifyKnownKey(b *testing.B) {
-	s, n, _ := benchIntent(b)
-	text, err := s.AppendText(nil, n)
-	if err != nil {
-		b.Fatal(err)
-	}
-
-	b.Run("seldom", func(b *testing.B) {
-		cache := NewKeyCache(1)
-		for b.Loop() {
-			cache.tables.Purge()
-			if err := s.VerifyText(text, cache); err != nil {
-				b.Fatal(err)
-			}
-		}
-	})
-
-	b.Run("often", func(b *testing.B) {
-		cache := NewKeyCache(1)
-		cache.addTable(s.SigningKey())
-		for b.Loop() {
-			if err := s.VerifyText(text, cache); err != nil {
-				b.Fatal(err)
-			}
-		}
-	})
-}
-
 func BenchmarkVerify(b *testing.B) {
 	s, n, _ := benchIntent(b)
 	for b.Loop() {

@@ -62,14 +62,14 @@ func (s *Signed) Verify(n *Network) error {
 	if err != nil {
 		return err
 	}
-	key := s.SigningKey()
-	return s.explain(VerifySignature(key, s.Form.message(key, text), s.Sig))
+	return s.VerifyText(text, nil)
 }
 
-// VerifyText does what Verify does, for callers that have rendered the text already and see many intents of a wallet.
-func (s *Signed) VerifyText(text []byte, keys *KeyCache) error {
+// VerifyText does what Verify does, for callers that have rendered the text already. The cache is not
+// used, and may be nil.
+func (s *Signed) VerifyText(text []byte, _ *KeyCache) error {
 	key := s.SigningKey()
-	return s.explain(keys.VerifySignature(key, s.Form.message(key, text), s.Sig))
+	return s.explain(VerifySignature(key, s.Form.message(key, text), s.Sig))
 }
 
 // explain returns the error for an invalid signature.

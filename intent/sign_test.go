@@ -47,23 +47,11 @@ func TestSpeccheck(t *testing.T) {
 	}
 }
 
-// verifiers returns what verifies signatures. The cache is too small for the keys of a test, and sees each twice. Each key that can have a table has
-// one in the last.
+// verifiers returns the functions that verify signatures.
 func verifiers() map[string]func(Key, []byte, Signature) bool {
-	cache := NewKeyCache(2)
 	return map[string]func(Key, []byte, Signature) bool{
 		"without a cache": VerifySignature,
-		"with a cache": func(key Key, msg []byte, sig Signature) bool {
-			first := cache.VerifySignature(key, msg, sig)
-			return cache.VerifySignature(key, msg, sig) && first
-		},
-		"with a table": func(key Key, msg []byte, sig Signature) bool {
-			tables := NewKeyCache(1)
-			if OnCurve(key) && !SmallOrder(key) { // others have no valid signature, so no table is made for them
-				tables.addTable(key)
-			}
-			return tables.VerifySignature(key, msg, sig)
-		},
+		"with a cache":    NewKeyCache(1).VerifySignature,
 	}
 }
 
@@ -125,35 +113,6 @@ func signFor(t *testing.T, secret *scalar.Scalar, key Key, msg []byte) (sig Sign
 		t.Fatal(err)
 	}
 	return sig
-}
-
-// TestKeysThatSignMuchGetATable counts the tables: after enough valid signatures there is one, and there are never more than the bound.
-func TestKeysThatSignMuchGetATable(t *testing.T) {
-	const bound = 2
-	cache, msg := newKeyCache(10, bound), []byte("anything")
-	for n := range uint64(bound + 1) {
-		priv, key := testKey(n + 1)
-		good := Signature(ed25519.Sign(priv, msg))
-		bad := good
-		bad[40] ^= 1
-
-		for range tableAfter - 1 {
-			if !cache.VerifySignature(key, msg, good) || cache.VerifySignature(key, msg, bad) {
-				t.Fatal("a good signature is invalid, or a bad one valid")
-			}
-		}
-		if cache.tables.Contains(key) {
-			t.Errorf("key %d has a table after %d signatures, want none yet", n, tableAfter-1)
-		}
-
-		cache.VerifySignature(key, msg, good)
-		if !cache.tables.Contains(key) || cache.tables.Len() > bound {
-			t.Errorf("key %d has a table: %t, of %d; want true, of at most %d", n, cache.tables.Contains(key), cache.tables.Len(), bound)
-		}
-		if !cache.VerifySignature(key, msg, good) || cache.VerifySignature(key, msg, bad) {
-			t.Errorf("key %d has a table, and a good signature is invalid, or a bad one valid", n)
-		}
-	}
 }
 
 // TestSmallOrderR makes signatures that satisfy the equation and whose R is of small order. The owner of a key can make them, and only a strict

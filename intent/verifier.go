@@ -11,7 +11,6 @@ import (
 // ways, such as in a bundle and in a proposal, and is rendered, hashed and verified only the first time. A Verifier is for one network, and safe for
 // concurrent use.
 type Verifier struct {
-	keys  *KeyCache
 	seed  maphash.Seed                 // random, so that a stranger cannot make wire hashes collide
 	valid *lru.Cache[uint64, verified] // by the hash of their wire bytes
 }
@@ -21,11 +20,11 @@ type verified struct {
 	signed *Signed
 }
 
-// NewVerifier returns a verifier that remembers what can be computed once for a number of keys, as NewKeyCache does, and a number of valid
-// intents. Each takes about 150 bytes beside the intent itself. Both numbers are at least one.
-func NewVerifier(keys, intents int) *Verifier {
+// NewVerifier returns a verifier that remembers a number of valid intents, at least one. Each takes
+// about 150 bytes beside the intent itself. The first argument is not used.
+func NewVerifier(_, intents int) *Verifier {
 	valid, _ := lru.New[uint64, verified](max(1, intents)) // it fails for sizes below one only
-	return &Verifier{keys: NewKeyCache(keys), seed: maphash.MakeSeed(), valid: valid}
+	return &Verifier{seed: maphash.MakeSeed(), valid: valid}
 }
 
 // ByWire returns the intent with exactly these wire bytes, signature included, if Verify has found it valid and still remembers it.
@@ -40,7 +39,7 @@ func (v *Verifier) ByWire(wire []byte) (id ID, s *Signed, ok bool) {
 // Verify checks the signature over the text, as Signed.Verify does, for callers that have rendered the text and hashed it: id must be TextID(text).
 // The intent must have passed Check, and must not change afterwards.
 func (v *Verifier) Verify(id ID, s *Signed, wire, text []byte) error {
-	if err := s.VerifyText(text, v.keys); err != nil {
+	if err := s.VerifyText(text, nil); err != nil {
 		return err
 	}
 	v.valid.Add(maphash.Bytes(v.seed, wire), verified{id, s})

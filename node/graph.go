@@ -260,11 +260,9 @@ func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 	return host, nil
 }
 
-// Bounds of what a node remembers to verify signatures faster.
-const (
-	verifierKeys    = 4_096  // signing keys that are counted; the tables of busy ones take 10 MB
-	verifierIntents = 16_384 // valid ones, which take about 8 MB beside the pool: some seconds of them
-)
+// verifierIntents bounds the valid intents that a node remembers, so as not to verify them again. They
+// are those of some seconds, and take about 8 MB beside the pool.
+const verifierIntents = 16_384
 
 // intake takes what people sign: intents of wallets, and operators' approvals of new members.
 type intake struct {
@@ -279,7 +277,7 @@ type intake struct {
 }
 
 func openIntake(ctx context.Context, l links) (i intake, err error) {
-	i.links, i.verifier = l, intent.NewVerifier(verifierKeys, verifierIntents)
+	i.links, i.verifier = l, intent.NewVerifier(0, verifierIntents)
 	readBundle := func(c ledger.CID) ([]byte, error) { return l.blocks.Get(ctx, c) }
 	if i.poolDisk, err = mempool.OpenDisk(mempool.DiskConfig{Store: l.store, ReadBundle: readBundle, Logger: l.log.With("part", "pool")}); err != nil {
 		return i, fmt.Errorf("pool: %w", err)

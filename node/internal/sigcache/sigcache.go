@@ -8,7 +8,6 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/network"
 )
 
 // Size bounds the valid signatures that a Cache remembers. It holds the votes of several views.
@@ -16,14 +15,14 @@ const Size = 2048
 
 // A Cache remembers valid signatures. It is safe for concurrent use.
 type Cache struct {
-	keys  *intent.KeyCache
-	valid *lru.Cache[intent.Hash, struct{}]
+	verify func(intent.Key, []byte, intent.Signature) bool
+	valid  *lru.Cache[intent.Hash, struct{}]
 }
 
 // New returns an empty cache.
 func New() *Cache {
 	valid, _ := lru.New[intent.Hash, struct{}](Size) // it fails for sizes below one only
-	return &Cache{keys: intent.NewKeyCache(network.MaxMembers), valid: valid}
+	return &Cache{verify: intent.VerifySignature, valid: valid}
 }
 
 // Verify reports what [intent.VerifySignature] does.
@@ -32,7 +31,7 @@ func (c *Cache) Verify(key intent.Key, message []byte, sig intent.Signature) boo
 	if c.valid.Contains(id) {
 		return true
 	}
-	if !c.keys.VerifySignature(key, message, sig) {
+	if !c.verify(key, message, sig) {
 		return false
 	}
 	c.valid.Add(id, struct{}{})

@@ -27,7 +27,7 @@ func TestOnlyTheSameSignatureIsRemembered(t *testing.T) {
 		}
 	}
 
-	c.keys = nil // verifying again would panic
+	c.verify = nil // verifying again would panic
 	if !c.Verify(key, message, sig) || c.valid.Len() != 1 {
 		t.Errorf("got %d signatures that are remembered, want only the valid one", c.valid.Len())
 	}
