@@ -130,7 +130,7 @@ func progressText(p *client.Progress) string {
 	if m := p.Members; m != nil {
 		texts[0] = fmt.Sprintf("held by %d of %d members", m.Held, m.Answered)
 	}
-	// For a held intent, Height is only the next height, which may not take it.
+	// A held intent reports the next height, but that batch might not include it.
 	if p.Height > 0 && p.Step != client.StepHeld {
 		texts[1] = fmt.Sprintf("in height %d", p.Height)
 	}
