@@ -140,6 +140,7 @@ const lostVotesRisk = `This node is silent: %s.
 If it votes now, it may contradict a vote of the open height that it has forgotten. The others would then hold
 evidence against this member, and two batches could be certified for that height. The vault settles only one,
 so payments that were reported as accepted and not yet as settled may be undone.
+So may confirmed payments, if no other node holds their confirmations; this node could not report them as void.
 Go on only if no other process has this key, and nothing settles without it.
 `
 

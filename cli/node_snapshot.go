@@ -51,6 +51,9 @@ func (s snapshotExportCmd) Run(ctx context.Context, a *app, c *config.Loaded) er
 		return err
 	}
 
+	if file, err := setup.LoadNetwork(&c.Config); err == nil && file.Params.Slice != 0 {
+		a.note("The snapshot lacks payments that are confirmed and not yet settled. `paradox move out` carries those too.\n")
+	}
 	return a.print(map[string]any{"file": s.File, "bytes": info.Size()}, func(w io.Writer) {
 		fmt.Fprintf(w, "%s: %s\n", s.File, count(info.Size(), "byte"))
 	})

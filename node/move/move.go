@@ -1,5 +1,5 @@
 // Package move takes a node from one home to another, for instance when its provider takes the machine back. What it writes holds the keys, sealed
-// with a passphrase, the vote log, and a snapshot of the settled state (docs/akash.md).
+// with a passphrase, the vote log, the unsettled height, and a snapshot of the settled state (docs/akash.md).
 //
 // The old home votes no more before the keys leave it. The new one is silent for a height if the other
 // members can decide without it, since the file may have been taken in before; otherwise it relies on the log.
@@ -66,6 +66,9 @@ func Out(ctx context.Context, c *config.Config, f *network.File, s Sealing, w io
 	}
 	if err := writeVotes(ctx, c, w); err != nil {
 		return fmt.Errorf("the keys are written, the vote log is not: %w; the node votes no more: run this again", err)
+	}
+	if err := writeHeight(ctx, c, f, w); err != nil {
+		return fmt.Errorf("the unsettled height is not written: %w; the node votes no more: run this again", err)
 	}
 
 	err = Snapshot(ctx, c, f, w)
@@ -146,6 +149,10 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 	if err != nil {
 		return nil, nil, err
 	}
+	height, err := readHeight(in)
+	if err != nil {
+		return nil, nil, err
+	}
 
 	var info *snapshot.Info
 	next, err := in.Peek(len(noState)) // A snapshot is longer.
@@ -159,6 +166,11 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 		}
 	}
 
+	if height != nil {
+		if err := height.Import(c.DataDir(), f); err != nil {
+			return nil, nil, err
+		}
+	}
 	if votes != nil {
 		if err := records.ImportVotes(c.DataDir(), votes); err != nil {
 			return nil, nil, err

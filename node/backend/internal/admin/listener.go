@@ -9,6 +9,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
+	"github.com/phantom-paradox/paradox/node/internal/unsettled"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/wire"
@@ -30,6 +31,7 @@ func (op *Operator) AdminHandler() http.Handler {
 	mux.HandleFunc("POST /history", op.serveHistory)
 	mux.HandleFunc("POST /retire", op.serveRetire)
 	mux.HandleFunc("GET /votes", op.serveVotes)
+	mux.HandleFunc("GET /unsettled", op.serveUnsettled)
 	mux.Handle("/metrics", promhttp.HandlerFor(op.Metrics.Registry, promhttp.HandlerOpts{}))
 	return mux
 }
@@ -107,6 +109,17 @@ func (c *countingWriter) Write(b []byte) (int, error) {
 // serveVotes writes the vote log of a retired node, or nothing if the log is incomplete.
 func (op *Operator) serveVotes(w http.ResponseWriter, _ *http.Request) {
 	data, err := records.ExportVotes(op.Store)
+	op.serveBytes(w, data, err)
+}
+
+// serveUnsettled writes what the node holds of the height above its settled state, if anything.
+func (op *Operator) serveUnsettled(w http.ResponseWriter, r *http.Request) {
+	data, err := unsettled.Export(r.Context(), op.Store, op.File)
+	op.serveBytes(w, data, err)
+}
+
+// serveBytes answers with the result of an export.
+func (op *Operator) serveBytes(w http.ResponseWriter, data []byte, err error) {
 	if err != nil {
 		http.Error(w, err.Error(), http.StatusServiceUnavailable)
 		return
@@ -114,6 +127,6 @@ func (op *Operator) serveVotes(w http.ResponseWriter, _ *http.Request) {
 
 	w.Header().Set("Content-Type", "application/octet-stream")
 	if _, err := w.Write(data); err != nil {
-		op.Logger.Warn("the vote log was not written", "err", err)
+		op.Logger.Warn("a part of a move was not written", "err", err)
 	}
 }

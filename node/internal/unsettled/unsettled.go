@@ -1,0 +1,141 @@
+// Package unsettled carries the height above a node's settled state to another home: the certificates of its slices,
+// its decided header, and the blocks that the member has promised to keep by voting. A snapshot has none of these,
+// and a vote log is useless without them if no other member has a copy.
+package unsettled
+
+import (
+	"bytes"
+	"context"
+	"crypto/sha256"
+	"errors"
+	"fmt"
+
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/snapshot"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+// MaxBytes bounds an encoded height. It has room for many proposals of the largest batch.
+const MaxBytes = 32 * network.MaxBatchBytes
+
+// A Height is what a node holds of an unsettled height. It is encoded as CBOR, followed by the SHA-256 of that.
+type Height struct {
+	_      struct{} `cbor:",toarray"`
+	Number uint64
+	// Slices are encoded certificates.
+	Slices [][]byte
+	// Round is nil unless a header is decided.
+	Round  *records.Round
+	Blocks [][]byte
+}
+
+// Export returns the encoded height above the settled state, or nil if the node holds nothing of it. The node may run.
+// A snapshot that is taken afterwards is either of the height before, or makes this one unnecessary.
+func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte, error) {
+	settled, err := snapshot.SettledHeight(store, f)
+	if err != nil {
+		return nil, err
+	}
+	recs, err := records.Open(store)
+	if err != nil {
+		return nil, err
+	}
+
+	// A node pins blocks before it stores the certificate that names them, so they are read last.
+	h := Height{Number: settled + 1}
+	if h.Round, err = recs.Round(h.Number); err != nil {
+		return nil, err
+	}
+	if h.Slices, err = recs.EncodedSlicesOf(h.Number); err != nil {
+		return nil, err
+	}
+	if h.Blocks, err = store.PinnedBlocks(ctx, batch.PinOwner(h.Number)); err != nil {
+		return nil, err
+	}
+	if h.Round == nil && len(h.Slices) == 0 && len(h.Blocks) == 0 {
+		return nil, nil
+	}
+	return h.encode()
+}
+
+func (h *Height) encode() ([]byte, error) {
+	data, err := cbor.Marshal(h)
+	if err != nil {
+		return nil, fmt.Errorf("encoding height %d: %w", h.Number, err)
+	}
+	if len(data)+sha256.Size > MaxBytes {
+		return nil, fmt.Errorf("height %d has more than %d bytes; wait until it is settled", h.Number, MaxBytes)
+	}
+
+	sum := sha256.Sum256(data)
+	return append(data, sum[:]...), nil
+}
+
+// Parse decodes the output of Export. The node verifies the certificates when it replays them.
+func Parse(data []byte) (*Height, error) {
+	end := max(0, len(data)-sha256.Size)
+	if sum := sha256.Sum256(data[:end]); !bytes.Equal(sum[:], data[end:]) {
+		return nil, errors.New("it does not match its checksum")
+	}
+
+	h := new(Height)
+	if err := cbor.Unmarshal(data[:end], h); err != nil {
+		return nil, err
+	}
+	return h, nil
+}
+
+// Import stores the height in the data directory of a stopped node, unless its state has settled that height.
+// It can be repeated.
+func (h *Height) Import(dir string, f *network.File) (err error) {
+	store, err := storage.Open(dir, storage.Options{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, store.Close()) }()
+
+	settled, err := snapshot.SettledHeight(store, f)
+	if err != nil || h.Number <= settled {
+		return err
+	}
+	if err := h.write(store); err != nil {
+		return fmt.Errorf("storing the unsettled height %d: %w", h.Number, err)
+	}
+	return nil
+}
+
+func (h *Height) write(store *storage.Store) error {
+	recs, err := records.Open(store)
+	if err != nil {
+		return err
+	}
+	for _, block := range h.Blocks {
+		if err := store.AddPinnedBlock(batch.PinOwner(h.Number), block); err != nil {
+			return err
+		}
+	}
+
+	for _, data := range h.Slices {
+		c, err := ledger.ParseSliceCertificate(data)
+		if err != nil {
+			return err
+		}
+		s, err := ledger.ParseSlice(c.Body)
+		if err != nil {
+			return err
+		}
+		if err := recs.PutSlice(s.Instance, c); err != nil {
+			return err
+		}
+	}
+
+	if h.Round == nil {
+		return nil
+	}
+	return recs.PutRound(h.Number, h.Round)
+}

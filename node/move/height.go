@@ -1,0 +1,50 @@
+package move
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/internal/unsettled"
+	"github.com/phantom-paradox/paradox/node/keys"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+// heightMagic begins the frame of the unsettled height, which lies between the vote log and the snapshot.
+// It is no longer than noState, so a reader that looks for it never waits for more than a file has.
+const heightMagic = "paradox/open/1\n"
+
+// writeHeight writes the unsettled height of a retired home, if it holds anything of it.
+func writeHeight(ctx context.Context, c *config.Config, f *network.File, w io.Writer) error {
+	data, err := export(ctx, c, "/unsettled", func(store *storage.Store) ([]byte, error) {
+		return unsettled.Export(ctx, store, f)
+	})
+
+	switch {
+	case errors.Is(err, errNoRoute) && f.Params.Slice != 0:
+		return errors.New("the running node is of a release that cannot hand over confirmed payments; stop it")
+	case errors.Is(err, errNoRoute):
+		return nil
+	case err != nil:
+		return err
+	}
+	return writeFrame(w, heightMagic, data)
+}
+
+// readHeight reads the output of writeHeight, and returns nil if there is none.
+func readHeight(in *bufio.Reader) (*unsettled.Height, error) {
+	data, err := readFrame(in, heightMagic, "unsettled height", unsettled.MaxBytes)
+	if err != nil || data == nil {
+		return nil, err
+	}
+
+	h, err := unsettled.Parse(data)
+	if err != nil {
+		return nil, fmt.Errorf("%w: its unsettled height: %w", keys.ErrDamaged, err)
+	}
+	return h, nil
+}

@@ -1,0 +1,81 @@
+package node
+
+import (
+	"bytes"
+	"fmt"
+	"path/filepath"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/move"
+)
+
+// moveHome moves a node to an empty home and starts it there. If stopped is set, it stops before the file is written.
+func (c *cluster) moveHome(i int, stopped bool) {
+	c.t.Helper()
+	old := &config.Config{Home: filepath.Join(c.dir, fmt.Sprint(i))}
+	old.Admin.Listen = c.nodes[i].admin.Addr().String()
+	c.writeKeys(i, old.KeyDir())
+	if stopped {
+		c.halt(i)
+	}
+
+	var file bytes.Buffer
+	if err := move.Out(c.t.Context(), old, c.file, move.Sealing{Passphrase: "some words", Work: 4}, &file); err != nil {
+		c.t.Fatal(err)
+	}
+	c.halt(i)
+
+	cfg := c.config(i, false)
+	cfg.Settings.Home = filepath.Join(c.t.TempDir(), "volume")
+	pass := func(string) (string, error) { return "some words", nil }
+	if _, _, err := move.In(cfg.Settings, c.file, &file, pass); err != nil {
+		c.t.Fatal(err)
+	}
+	if err := c.startConfig(i, cfg); err != nil {
+		c.t.Fatal(err)
+	}
+}
+
+func TestTheOnlyMemberMovesWithItsConfirmations(t *testing.T) {
+	for name, stopped := range map[string]bool{"running": false, "stopped": true} {
+		t.Run(name, func(t *testing.T) {
+			c := newClusterWith(t, 1, func(f *network.File) { f.Params.SetWindow(5*time.Second, 1) })
+			c.start(0)
+			a, b := c.wallet(0, 1_000_000), c.wallet(1, 0)
+			c.seen()
+			c.vault.Refuse(true)
+			heights := map[intent.ID]uint64{}
+			for range 2 {
+				id := c.take(0, c.pay(a, b, 1000))[0]
+				heights[id] = c.confirmedAt(0, id)
+			}
+
+			c.moveHome(0, stopped)
+			c.vault.Refuse(false)
+			c.settledIn(heights)
+			c.settled(c.take(0, c.pay(b, a, 10)))
+		})
+	}
+}
+
+func TestTheOnlyMemberMovesWithADecidedHeight(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+	a, b := c.wallet(0, 1_000_000), c.wallet(1, 0)
+	c.seen()
+	c.settled(c.take(0, c.pay(a, b, 1000)))
+	c.vault.Refuse(true)
+	id := c.take(0, c.pay(a, b, 1000))[0]
+	c.wait("height 2 is decided", func() bool {
+		s := c.nodes[0].status.Status()
+		return s.Provisional && s.RoundHeight == 2
+	})
+
+	c.moveHome(0, false)
+	c.vault.Refuse(false)
+	c.settledIn(map[intent.ID]uint64{id: 2})
+}
