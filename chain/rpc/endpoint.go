@@ -135,7 +135,7 @@ func (e *endpoint) health(best uint64) Health {
 		Slot: e.slot.Load(), Latency: e.latency, CallsPerDay: e.calls.perDay(),
 	}
 	if e.last != nil {
-		h.Error = e.last.Error()
+		h.Error, h.Limited = e.last.Error(), isRefusal(e.last)
 	}
 	return h
 }

@@ -50,6 +50,9 @@ type Config struct {
 	// Patience is how long a request may wait for the rate limits of all endpoints; default 30 s.
 	// While the requests ahead of it are answered, it waits up to four times as long.
 	Patience time.Duration
+
+	// Lazy makes New ask no endpoint. Each is still checked before its first use, or by Check.
+	Lazy bool
 }
 
 // ErrWrongCluster is returned if an endpoint belongs to another cluster than the network.
@@ -105,12 +108,18 @@ func New(ctx context.Context, cfg Config) (*Pool, error) {
 		c.endpoints = append(c.endpoints, newEndpoint(url, cfg))
 	}
 	p := &Pool{Client: rpc.NewWithCustomRPCClient(&caller{cluster: c}), c: c}
+	if cfg.Lazy {
+		return p, nil
+	}
 	if err := c.open(ctx); err != nil {
 		return nil, errors.Join(err, p.Close())
 	}
 
 	return p, nil
 }
+
+// Check does what New does unless Config.Lazy is set. The pool stays usable if it fails.
+func (p *Pool) Check(ctx context.Context) error { return p.c.open(ctx) }
 
 // open checks the genesis hash of each endpoint. If none answers and one has a rate limit, it waits.
 func (c *cluster) open(ctx context.Context) error {
@@ -178,6 +187,9 @@ type Health struct {
 
 	// CallsPerDay is how many requests the endpoint gets in a day, at the rate of the last hour.
 	CallsPerDay uint64
+
+	// Limited reports whether Error is a refusal for a rate limit or a quota.
+	Limited bool
 }
 
 // Health returns the states of the endpoints, in their order.
