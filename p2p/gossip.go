@@ -69,7 +69,8 @@ const (
 // protocol (P7). Nothing is expected of a quiet peer (no P3), and sharing an address is no fault (no P6): both would graylist honest
 // peers in small networks. A peer is graylisted after 20 bad messages within ten minutes.
 const (
-	scoreMember       = 20 // more than a stranger can earn in a topic: 1 by time, 10 by messages
+	scoreTopicCap     = 11 // what a peer can earn in all topics together; one topic gives 1 by time, 10 by messages
+	scoreMember       = 20 // more than a stranger can earn
 	scoreGossip       = -250
 	scorePublish      = -500
 	scoreGraylist     = -1000
@@ -133,13 +134,14 @@ func (h *Host) inspect(from peer.ID, rpc *pubsub.RPC) error {
 	if len(messages) == 0 {
 		return nil
 	}
-	rpc.Publish = h.rates.filter(from, h.peers.ip(from), messages)
+	rpc.Publish = h.rates.filter(from, h.chargedAddress(from, h.peers.ip(from)), messages)
 	return nil
 }
 
 func (h *Host) scoreParams() *pubsub.PeerScoreParams {
 	return &pubsub.PeerScoreParams{
 		Topics:                    map[string]*pubsub.TopicScoreParams{},
+		TopicScoreCap:             scoreTopicCap,
 		AppSpecificScore:          h.memberScore,
 		AppSpecificWeight:         1,
 		BehaviourPenaltyWeight:    scoreBehaviour,

@@ -460,8 +460,41 @@ func TestAMemberScoresAboveAStranger(t *testing.T) {
 	waitFor(t, "the member's score", func() bool { return peerOf(h, member.ID()).Score > 0 })
 
 	p := topicScore()
-	best := peerOf(h, stranger.ID()).Score + p.TopicWeight*(p.TimeInMeshWeight*p.TimeInMeshCap+p.FirstMessageDeliveriesWeight*p.FirstMessageDeliveriesCap)
+	best := maxTopics * p.TopicWeight *
+		(p.TimeInMeshWeight*p.TimeInMeshCap + p.FirstMessageDeliveriesWeight*p.FirstMessageDeliveriesCap)
+	if limit := h.scoreParams().TopicScoreCap; limit > 0 {
+		best = min(best, limit)
+	}
+
+	best += peerOf(h, stranger.ID()).Score
 	if got := peerOf(h, member.ID()).Score; got <= best {
-		t.Errorf("got score %v, want more than the %v that a stranger can earn in a topic", got, best)
+		t.Errorf("got score %v, want more than the %v that a stranger can earn in all topics", got, best)
+	}
+}
+
+func TestStrangersBehindALoadBalancerDoNotSilenceAMember(t *testing.T) {
+	ctx := testContext(t)
+	h := newHost(t, "a", func(c *Config) { c.Limits = Limits{PeerMessages: 0.001, Burst: 10_000, IPFactor: 1} })
+	member, first, second := newHost(t, "member", nil), newHost(t, "first", nil), newHost(t, "second", nil)
+	h.StayConnected(member.ID())
+	deliver := func(from *Host) int {
+		connect(t, ctx, h, from)
+		waitFor(t, "the peer's address", func() bool { return h.peers.ip(from.ID()).IsValid() })
+		h.peers.mu.Lock()
+		h.peers.byID[from.ID()].ip = netip.MustParseAddr("192.0.2.7")
+		h.peers.mu.Unlock()
+
+		rpc := new(pubsub.RPC)
+		for range 50 {
+			rpc.Publish = append(rpc.Publish, &pb.Message{Data: []byte{1}})
+		}
+		check(t, h.inspect(from.ID(), rpc))
+
+		return len(rpc.Publish)
+	}
+
+	got := [3]int{deliver(first), deliver(second), deliver(member)}
+	if want := [3]int{10, 0, 10}; got != want {
+		t.Errorf("two strangers and a member at one address delivered %v messages, want %v", got, want)
 	}
 }

@@ -65,6 +65,16 @@ func (b *rateTable) newBuckets(factor float64) *tokenBuckets {
 	}
 }
 
+// chargedAddress returns the address whose rate a peer's traffic counts against: none for a member. Behind
+// a load balancer all inbound peers have one address, and strangers could use up the members' share.
+func (h *Host) chargedAddress(p peer.ID, addr netip.Addr) netip.Addr {
+	if h.reconnect.contains(p) {
+		return netip.Addr{}
+	}
+
+	return addr
+}
+
 // setTopicRate gives a topic a rate of its own.
 func (f *rateLimits) setTopicRate(name string, r Rate) {
 	f.mu.Lock()

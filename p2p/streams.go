@@ -106,7 +106,7 @@ func (h *Host) serve(s network.Stream, p Protocol, fn Handler) error {
 	if err != nil {
 		return fmt.Errorf("read the request: %w", err)
 	}
-	if !h.rates.allow(from, ipOf(s.Conn().RemoteMultiaddr()), len(request), 1) {
+	if !h.rates.allow(from, h.chargedAddress(from, ipOf(s.Conn().RemoteMultiaddr())), len(request), 1) {
 		return answer(s, statusBusy, nil, maxErrorText)
 	}
 

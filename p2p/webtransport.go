@@ -18,7 +18,7 @@ import (
 )
 
 // webTransport is libp2p's WebTransport with streams that always end. When a peer reports that a stream's session is gone, the
-// library lets readers and writers wait for the session's own end (webtransport-go v0.13.0, handleSessionGoneError). If this
+// library lets readers and writers wait for the session's own end (webtransport-go v0.14.0, handleSessionGoneError). If this
 // side resets or closes the stream meanwhile, the session forgets it and never wakes them: a malicious peer could leave one
 // blocked goroutine per stream. Therefore a stream that is done gets a deadline in the past, which wakes both.
 type webTransport struct {
