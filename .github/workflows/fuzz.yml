@@ -11,12 +11,12 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 300
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v5
+      - uses: actions/setup-go@v6
         with:
           go-version: "1.26"
       - run: make fuzz FUZZTIME=3m
-      - uses: actions/upload-artifact@v4 # a finding is an input that the change which mends it adds to the tests
+      - uses: actions/upload-artifact@v6 # a finding is an input that the change which mends it adds to the tests
         if: failure()
         with:
           name: findings

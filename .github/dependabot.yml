@@ -1,0 +1,51 @@
+# Reports upstream releases once a week. Minor and patch releases come as one pull request per group.
+version: 2
+updates:
+  - package-ecosystem: gomod
+    directories: [/, /p2p/forgetest, /tools, /tools/alertcheck]
+    schedule:
+      interval: weekly
+    groups:
+      compatible:
+        update-types: [minor, patch]
+
+  - package-ecosystem: npm
+    directories: [/, /akash/sdl, /clients/js, /program/svm, /tools/js, /web/openapi, /web/solana, /web/test]
+    schedule:
+      interval: weekly
+    groups:
+      compatible:
+        update-types: [minor, patch]
+
+  - package-ecosystem: pip
+    directories: [/.ci, /clients/python, /tools/python]
+    schedule:
+      interval: weekly
+    groups:
+      compatible:
+        update-types: [minor, patch]
+
+  # The vault program's bytes are pinned, so an update here is a report to read and not a change to merge.
+  - package-ecosystem: cargo
+    directories: [/program]
+    schedule:
+      interval: weekly
+    groups:
+      compatible:
+        update-types: [minor, patch]
+
+  - package-ecosystem: docker-compose
+    directories: [/ops/deploy]
+    schedule:
+      interval: weekly
+    groups:
+      compatible:
+        update-types: [minor, patch]
+
+  - package-ecosystem: github-actions
+    directories: [/]
+    schedule:
+      interval: weekly
+    groups:
+      compatible:
+        update-types: [minor, patch]
