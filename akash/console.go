@@ -173,6 +173,13 @@ func NewConsole(c ConsoleConfig) (*Console, error) {
 // Close closes idle connections.
 func (c *Console) Close() { c.client.CloseIdleConnections() }
 
+// Practice reports whether the API is on this machine, as that of `paradox akash practice` is. Its
+// providers reach this machine's loopback addresses, which a real provider does not.
+func (c *Console) Practice() bool {
+	u, err := url.Parse(c.base)
+	return err == nil && isLoopback(u.Hostname())
+}
+
 // isSafeBase reports whether an address is a base for requests that nobody in between can read or change.
 func isSafeBase(address string) bool {
 	u, err := url.Parse(address)

@@ -89,3 +89,13 @@ func readSDL(path string) (*akash.SDL, error) {
 	}
 	return s, nil
 }
+
+// parseDeployedRun is the akashstart.RunParser of this program's own command line.
+func parseDeployedRun(args []string) (flags map[string]any, getsKeys bool, err error) {
+	run, flags, err := parseRun(args)
+	if err != nil {
+		return nil, false, err
+	}
+
+	return flags, run.Init || run.AwaitKeys, nil
+}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/internal/akashstart"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -58,7 +59,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	warnings, err := a.checkStart(ctx, sdl, !onLoopback(cfg.Akash.API))
+	warnings, err := akashstart.Check(ctx, sdl, parseDeployedRun, !console.Practice())
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/internal/akashstart"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -175,7 +176,7 @@ func (v akashValidateCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	warnings, err := a.checkStart(ctx, s, false)
+	warnings, err := akashstart.Check(ctx, s, parseDeployedRun, false)
 	if err != nil {
 		return err
 	}

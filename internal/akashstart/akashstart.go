@@ -1,4 +1,6 @@
-package cli
+// Package akashstart checks that the node of an Akash deployment file can start. It joins packages akash
+// and node, which do not import each other.
+package akashstart
 
 import (
 	"context"
@@ -12,6 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/akash"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
 )
@@ -19,26 +22,30 @@ import (
 // imageEnv has the variables of the image that decide whether a node starts.
 const imageEnv = "PARADOX_HOME=/data/paradox PARADOX_NETWORK=/etc/paradox/network.json PARADOX_API_LISTEN=0.0.0.0:8080"
 
-// checkStart returns an error if a node of the file cannot start, and warnings about what cannot be
+// A RunParser parses the arguments of `paradox run`. It returns the settings that they set, and reports
+// whether the node gets keys on an empty volume.
+type RunParser func(args []string) (flags map[string]any, getsKeys bool, err error)
+
+// Check returns an error if a node of the file cannot start, and warnings about what cannot be
 // known from here. It asks the network's address and endpoints. If rented is set, the file is for
 // a real provider, which does not reach this machine's loopback addresses.
-func (a *app) checkStart(ctx context.Context, s *akash.SDL, rented bool) (warnings []string, err error) {
+func Check(ctx context.Context, s *akash.SDL, parse RunParser, rented bool) (warnings []string, err error) {
 	if len(s.Services) == 0 {
-		return nil, badInput("SDL: services: there is none")
+		return nil, usererr.Input.Errorf("SDL: services: there is none")
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(s.Services)) {
-		c, secrets, err := settingsOf(s.Services[name])
+		c, secrets, err := settingsOf(s.Services[name], parse)
 		if err != nil {
-			return nil, badInput("SDL: services.%s: %w", name, err)
+			return nil, usererr.Input.Errorf("SDL: services.%s: %w", name, err)
 		}
 		if err := s.CheckProcess(name, c.Home, c.API.Listen); err != nil {
-			return nil, errInput.Wrap(err)
+			return nil, usererr.Input.Wrap(err)
 		}
 
 		warning, err := checkNetworkOf(ctx, &c.Config, secrets, rented)
 		if err != nil {
-			return nil, badInput("SDL: services.%s: %w", name, err)
+			return nil, usererr.Input.Errorf("SDL: services.%s: %w", name, err)
 		}
 		if warning != "" {
 			warnings = append(warnings, warning)
@@ -49,7 +56,7 @@ func (a *app) checkStart(ctx context.Context, s *akash.SDL, rented bool) (warnin
 
 // settingsOf runs a service's arguments and variables through the node's own parser. Variables that
 // refer to secrets have no value here; their names are returned.
-func settingsOf(svc akash.Service) (c *config.Loaded, secrets []string, err error) {
+func settingsOf(svc akash.Service, parse RunParser) (c *config.Loaded, secrets []string, err error) {
 	// As in Kubernetes, a command replaces both the image's entry point and its arguments.
 	args := svc.Args
 	switch {
@@ -61,11 +68,11 @@ func settingsOf(svc akash.Service) (c *config.Loaded, secrets []string, err erro
 		args = []string{"run", "--init"}
 	}
 
-	run, flags, err := parseRun(args)
+	flags, getsKeys, err := parse(args)
 	if err != nil {
 		return nil, nil, fmt.Errorf("args: %w", err)
 	}
-	if args[0] != "run" || !run.Init && !run.AwaitKeys {
+	if args[0] != "run" || !getsKeys {
 		return nil, nil, errors.New("args: must be run, then --init or --await-keys: a new volume has no keys")
 	}
 
