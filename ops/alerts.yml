@@ -82,6 +82,14 @@ groups:
           summary: '{{ $labels.instance }}: the committee does not decide'
           description: 'A height goes on and on after its first leader failed: too few members take part. Nothing settles; nothing is lost.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/undecided.md
+      - alert: ParadoxVoid
+        expr: 'paradox_health{check="voids"} > 0'
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: '{{ $labels.instance }}: confirmations have become void'
+          description: 'Confirmed intents did not settle in their height. A payee may have delivered goods for a payment that never settles.'
+          runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/voids.md
       - alert: ParadoxVersions
         expr: 'paradox_health{check="versions"} == 2'
         for: 1m

@@ -255,6 +255,15 @@ tests:
       - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxDiskLow",instance="n"})
         eval_time: 50m
         exp_samples: [{labels: '{alertname="ParadoxDiskLow"}', value: 1}]
+  - name: ParadoxVoid 1
+    interval: 1m
+    input_series:
+      - series: 'paradox_health{check="voids",instance="n",job="paradox"}'
+        values: '1x60'
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing",alertname="ParadoxVoid",instance="n"})
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="ParadoxVoid"}', value: 1}]
   - name: ParadoxWebhook 1
     interval: 1m
     input_series:

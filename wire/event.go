@@ -33,6 +33,9 @@ const (
 	RoundDecided RoundStep = "decided"
 	RoundSettled RoundStep = "settled"
 	RoundUndone  RoundStep = "undone" // by the vault, which moved to another generation
+
+	// RoundVoided is the state of a WalletEvent about void confirmations.
+	RoundVoided RoundStep = "voided"
 )
 
 // RoundEvent reports that a height was decided, settled or undone.

@@ -30,6 +30,7 @@ type Result struct {
 	Pending *Why `json:"pending,omitempty"`
 
 	Confirmed *Confirmation `json:"confirmed,omitempty"`
+	Voided    *Void         `json:"voided,omitempty"`
 }
 
 // Results are in the order of the submitted intents.
@@ -50,6 +51,7 @@ type IntentStatus struct {
 	Progress *Progress     `json:"progress,omitempty"`
 
 	Confirmed *Confirmation `json:"confirmed,omitempty"`
+	Voided    *Void         `json:"voided,omitempty"`
 }
 
 // Why is a reason as a code, with a text for people.

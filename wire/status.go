@@ -42,6 +42,7 @@ type Status struct {
 
 	Settling *StatusSettling `json:"settling,omitempty"`
 	Window   *Window         `json:"window,omitempty"`
+	Voided   *Void           `json:"voided,omitempty"`
 
 	StateDigest Digest `json:"state_digest"`
 	Started     int64  `json:"started"`

@@ -133,6 +133,7 @@ type StatementIntent struct {
 type History struct {
 	History   []Happening `json:"history"`
 	Unsettled []Happening `json:"unsettled,omitempty"`
+	Voided    []Happening `json:"voided,omitempty"`
 	Next      string      `json:"next,omitempty"`
 	Incomplete
 }
@@ -140,7 +141,7 @@ type History struct {
 // Happening is an intent that a wallet signed or that paid it, or an event of its entries in the vault.
 type Happening struct {
 	Type  string `json:"type" enum:"intent,event"`
-	State State  `json:"state" enum:"pending,accepted,settled"`
+	State State  `json:"state" enum:"pending,accepted,settled,dropped"`
 	Time  int64  `json:"time,omitempty"`
 
 	ID     *intent.ID  `json:"id,omitempty"`
@@ -149,7 +150,8 @@ type Happening struct {
 	Due    uint64      `json:"due,omitempty"`
 	Waits  *Why        `json:"waits,omitempty"`
 
-	Confirmed bool `json:"confirmed,omitempty"`
+	Confirmed bool  `json:"confirmed,omitempty"`
+	Voided    *Void `json:"voided,omitempty"`
 
 	Direction    Direction   `json:"direction,omitempty" enum:"out,in,none"`
 	Counterparty *intent.Key `json:"counterparty,omitempty"`

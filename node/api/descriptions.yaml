@@ -100,9 +100,16 @@ operations:
     summary: Get what netting saved, in total and in recent heights
   streamEvents:
     summary: Follow the node with server-sent events
-    description: The events are `round` and `settled` (RoundEvent), `pool` (PoolStats), `peer` (PeerEvent) and `health` (Health); with a window also `confirmed` after each slice and `voided` (Window). A slow client loses events.
+    description: The events are `round` and `settled` (RoundEvent), `pool` (PoolStats), `peer` (PeerEvent) and `health` (Health); with a window also `confirmed` after each slice and `voided` (Window, which then counts the void intents). A slow client loses events.
     parameters:
       wallet: A wallet's key. The stream then has only `wallet` events (WalletEvent), one for each decided, settled or undone height that has an intent of the wallet or pays it. With a window it also has `confirmed` and `voided` (WalletEvent); the first `confirmed` covers the whole open window.
+  listVoids:
+    summary: List the heights whose confirmations became void, newest first
+    description: A node knows the voids of the slices that it has seen. A network without a window has none.
+  getVoid:
+    summary: Get a void's intents and the certified slices that confirmed them
+    parameters:
+      generation: The vault's generation in which the intents were confirmed.
   getEvidence:
     summary: List the proofs that members contradicted themselves
   approveChange:
@@ -182,6 +189,9 @@ schemas:
   Collected:
     kept: The number of blocks kept.
     removed: The number of blocks deleted.
+  CertifiedSlice:
+    certificate: The commits of a quorum for the slice.
+    slice_body: The slice in canonical dag-cbor.
   Confirmation:
     slice_body: The slice in canonical dag-cbor.
     time: When the height is due. The confirmation counts for `max_wait_ms` longer.
@@ -212,8 +222,9 @@ schemas:
     mint: The mint of the event or payment.
     number: The event's number.
     quantity: &quantity The quantity of fungible goods.
-    state: An `accepted` intent is decided, but revocable until it is settled.
+    state: An `accepted` intent is decided, but revocable until it is settled. Only the list `voided` has `dropped` ones.
     time: For an intent, the header's time, or when this node received it. For an event, the time of the height that counted it; until then, an estimate from the slot.
+    voided: The latest void of the intent's confirmation, until the intent is settled.
     waits: Why a height has passed over the pending intent.
   Header:
     count: *count
@@ -228,7 +239,8 @@ schemas:
     notice: A readable warning about the missing heights.
   History:
     <<: *incomplete
-    unsettled: On the first page, up to 200 unsettled intents of the wallet, and what the decided height pays it.
+    unsettled: On the first page, up to 200 unsettled intents of the wallet, and those that pay it and are decided, confirmed or void.
+    voided: On the first page, the dropped intents among the last 200 that concern the wallet and whose confirmation became void.
   HistoryLimits:
     size: The maximum size of the data directory, such as 2GiB.
   Holders:
@@ -262,6 +274,7 @@ schemas:
     pending: Why the intent waits.
     progress: How far the intent has come, and what it waits for.
     received: When this node received the intent, omitted if it came with a batch.
+    voided: The latest confirmation of the intent that became void. It stays when the intent is confirmed again, settles or is dropped.
   Item:
     <<: *incomplete
     history: A page of the owners that this node has seen, newest first.
@@ -362,6 +375,7 @@ schemas:
     closing: With `no_entry`, whether the wallet is closing its entry. It can cancel that, or open another entry afterwards.
     code: Why the intent is refused, listed under Codes in /api.md.
     confirmed: With `wait`, the proof that a quorum has confirmed the intent.
+    voided: With `wait`, the latest confirmation of the intent that became void.
     detail: A readable explanation of the refusal.
     field: *field
     id: The CID of the signed text, or null if no text can be rendered.
@@ -437,6 +451,7 @@ schemas:
     successor: *successor
     time: The time on this node's clock.
     why: Why the node is not synced or does not vote.
+    voided: The latest void that this node has seen, omitted if there was none.
     window: What is confirmed and not settled, omitted on a network without a window.
   StatusChain:
     height: The last settled height.
@@ -516,6 +531,20 @@ schemas:
   VaultWallet:
     lamports: The wallet's SOL for fees and rent, in lamports.
     mints: The funds by mint, in the order of the network file.
+  Void:
+    cause: "`generation` means that a forced withdrawal or a drop came before the settlement. `omitted` means that the committee settled the height without the intents."
+    confirmation: In the status of an intent, the confirmation that it had. It is evidence, and promises nothing.
+    generation: The vault's generation in which the intents were confirmed.
+    height: The height in which the intents were confirmed.
+    intents: The number of intents whose confirmations are void.
+    time: When this node found out, in unix seconds.
+  VoidEvidence:
+    ids: The intents whose confirmations are void. The list is empty once the node has pruned the height.
+    slices: All slices of the height and generation that this node has seen, in order.
+    void: The void.
+  Voids:
+    next: The cursor of the next page, omitted on the last.
+    voids: A page of the voids, newest first.
   Vote:
     digest: The header's digest. For a round change, that of its lock, or zeros without one.
   Wallet:

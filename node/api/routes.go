@@ -98,6 +98,7 @@ func (s *Server) register(o operations) {
 	s.registerIntents(o)
 	s.registerRounds(o)
 	s.registerWallets(o)
+	s.registerVoids(o)
 	s.registerVault(o)
 	s.registerNode(o)
 	s.registerCommittee(o)

@@ -89,6 +89,7 @@ func (s *Server) confirm(ctx context.Context, r *http.Request, all []parsed, res
 		// The intents are pooled, so a failed read must not turn the answer into an error.
 		if status, err := s.backend.Intent(ctx, *result.ID); err == nil {
 			result.State, result.Pending, result.Confirmed = status.State, status.Pending, status.Confirmed
+			result.Voided = status.Voided
 		}
 	}
 }

@@ -34,7 +34,7 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 		case <-ctx.Done():
 			return nil
 		case n := <-heights:
-			if n.Union != nil {
+			if n.Kind == consensus.Confirmed || n.Kind == consensus.Voided {
 				be.publishWindow(n)
 				continue
 			}

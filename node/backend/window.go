@@ -13,7 +13,9 @@ import (
 
 var (
 	_ api.WindowBackend = (*Backend)(nil)
+	_ api.VoidBackend   = (*Backend)(nil)
 	_ api.WindowEvent   = query.WindowEvent{}
+	_ api.WindowEvent   = query.VoidEvent{}
 )
 
 // HasWindow reports whether the network confirms intents.
@@ -42,6 +44,16 @@ func (be *Backend) AwaitConfirmed(ctx context.Context, ids []intent.ID) {
 // publishWindow publishes that intents were confirmed or voided. Confirmations come ten times a
 // second and each covers those before it, so they must not take a slow listener's last capacity.
 func (be *Backend) publishWindow(n consensus.HeightEvent) {
+	if n.Void != nil {
+		data, err := query.NewVoidEvent(be.queries, n.Void)
+		if err != nil {
+			be.Logger.Error("the event of a void could not be made", "height", n.Height, "err", err)
+			return
+		}
+		be.Events.Publish(wire.Event{Kind: wire.EventVoided, Data: data})
+		return
+	}
+
 	data := query.NewWindowEvent(be.queries, n.Union)
 	if n.Kind == consensus.Voided {
 		be.Events.Publish(wire.Event{Kind: wire.EventVoided, Data: data})

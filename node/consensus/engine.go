@@ -106,6 +106,8 @@ type Engine struct {
 	window *window
 	// slicesFrom is the lowest height whose slices can be on disk.
 	slicesFrom uint64
+	// voided has the voids that are stored and not announced yet.
+	voided []HeightEvent
 }
 
 // tick is when the engine last did what it does now and then.

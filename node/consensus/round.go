@@ -140,8 +140,14 @@ func (r *round) taken() map[intent.ID]bool {
 	return out
 }
 
-// enter makes the opening's height the current one. What an older generation decided is undone.
+// enter makes the opening's height the current one. What an older generation decided is undone, and what
+// it confirmed is void.
 func (e *Engine) enter(op *ledger.Opening) {
+	if err := e.recordVoids(op.Instance(), nil); err != nil {
+		e.fail(err)
+		return
+	}
+
 	e.undo(op.Instance())
 	e.tick.marked = 0 // undone intents are free again
 	e.leave()

@@ -20,6 +20,11 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 	ended := e.round
 	e.leave()
 	e.stopCatchUp()
+	if err := e.recordVoids(d.header.Instance, d.prop); err != nil { // before the state, so that a crash loses none
+		e.fail(err)
+		return
+	}
+
 	rec, err := e.recordOf(height, d)
 	if err != nil {
 		e.fail(fmt.Errorf("the record of height %d: %w", height, err))
@@ -51,6 +56,9 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 	e.recent.forget(settled.Cut().Number)
 	e.releaseHeight(height, d.prop, ended.spare(d.prop))
 	e.closeWindow(d.prop)
+	if e.File.Params.Slice != 0 {
+		e.deleteSlices()
+	}
 	e.PinRemotely(height, e.lastBatch)
 	delete(e.sync.certificates, height)
 	e.sync.prefetcher.Done(height)
@@ -67,20 +75,25 @@ type merged struct {
 	notice HeightEvent
 }
 
-// announce shows the merged height, if there is one, to everything that reads the pool or hears notices.
+// announce shows new voids and the merged height, if there is one, to everything that reads the pool or hears notices.
 func (e *Engine) announce() {
 	m := e.merged
-	if m == nil {
+	if m == nil && len(e.voided) == 0 {
 		return
 	}
 	e.merged = nil
 	e.publish()
+	if m == nil {
+		e.announceVoids()
+		return
+	}
 
 	e.forget(m.gone)
 	height, generation := m.notice.Height, m.notice.Generation
 	if n := e.Pool.Release(height); n > 0 { // an older generation's decision held them, and the settled one did not take them
 		e.Logger.Warn("a decided height was undone by the chain", "height", height, "to generation", generation, "intents", n)
 	}
+	e.announceVoids()
 	e.HeightEvents.Publish(m.notice)
 }
 

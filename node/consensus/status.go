@@ -115,7 +115,7 @@ const (
 	Undone // by the vault, which moved to another generation
 	// Confirmed reports the intents of the union's newest slice.
 	Confirmed
-	// Voided reports that the vault has left the generation in which the union was confirmed.
+	// Voided reports that confirmed intents did not settle in their height and generation.
 	Voided
 )
 
@@ -142,6 +142,9 @@ type HeightEvent struct {
 	Kind       HeightEventKind
 	Round      *records.Round // nil when undone
 	Header     *ledger.Header // nil when undone
-	// Union is set when intents are confirmed or voided. Round and Header are nil then.
+	// Union is set when intents are confirmed, and when they are voided unless the node has restarted
+	// since their confirmation. Round and Header are nil then.
 	Union *ledger.Union
+	// Void is set when intents are voided. The records have it by then, with the intents.
+	Void *records.Void
 }

@@ -49,8 +49,7 @@ func (e *Engine) sealed() *ledger.Union {
 	return nil
 }
 
-// openWindow makes the opening's height the current window, unless it is. What an older generation
-// has confirmed is void.
+// openWindow makes the opening's height the current window, unless it is.
 func (e *Engine) openWindow(op *ledger.Opening) {
 	if w := e.window; e.File.Params.Slice == 0 || w != nil && w.base == e.settled && w.inst == op.Instance() {
 		return
@@ -65,11 +64,18 @@ func (e *Engine) openWindow(op *ledger.Opening) {
 		e.window.askSoon(e.Clock()) // the others may have confirmed slices while this node was off
 	}
 
-	if err := e.Records.DeleteSlices(e.slicesFrom, e.settled.Height()); err != nil {
-		e.Logger.Warn("slices of settled heights stay on disk", "err", err)
-		return
+	if e.deleteSlices() {
+		e.slicesFrom = e.settled.Height() + 1
 	}
-	e.slicesFrom = e.settled.Height() + 1
+}
+
+// deleteSlices deletes the slices of settled heights that are not void, and reports whether it could.
+func (e *Engine) deleteSlices() bool {
+	err := e.Records.DeleteSlices(e.slicesFrom, e.settled.Height())
+	if err != nil {
+		e.Logger.Warn("slices of settled heights stay on disk", "err", err)
+	}
+	return err == nil
 }
 
 // closeWindow ends the window after its last round. settled is the batch that the node has just
@@ -80,13 +86,8 @@ func (e *Engine) closeWindow(settled *batch.Proposal) {
 		return
 	}
 	e.window, e.unused = nil, append(e.unused, w.quotas.Blocks()...)
-	if w.behind {
-		e.Pool.UnparkAll()
-	}
 
-	void := w.base == e.settled
 	if settled != nil && settled.Header.Height == w.inst.Height {
-		void = settled.Header.Instance != w.inst
 		for _, c := range settled.Blocks() {
 			delete(w.pinned, c)
 		}
@@ -94,24 +95,14 @@ func (e *Engine) closeWindow(settled *batch.Proposal) {
 	if err := e.Blocks.Unpin(batch.PinOwner(w.inst.Height), slices.Collect(maps.Keys(w.pinned))...); err != nil {
 		e.Logger.Warn("blocks of slices that were not settled stay pinned", "height", w.inst.Height, "err", err)
 	}
-	if void && len(w.union.Intents()) > 0 {
-		e.void(w, settled == nil)
-	}
-}
 
-// void reports that the vault has left a window's generation. If release is set, the window's intents
-// return to the pool now; otherwise they do when the height that replaced it is announced.
-func (e *Engine) void(w *window, release bool) {
-	if release {
+	// After a settled height, announce releases the intents that it has not taken.
+	if w.base == e.settled {
 		e.Pool.Release(w.inst.Height)
 	}
-	e.Pool.UnparkAll()
-
-	e.Metrics.Voided.Add(float64(len(w.union.Intents())))
-	e.Logger.Warn("confirmations are void, because the vault has changed its generation",
-		"height", w.inst.Height, "generation", w.inst.Generation, "intents", len(w.union.Intents()))
-	e.publish()
-	e.HeightEvents.Publish(HeightEvent{Height: w.inst.Height, Generation: w.inst.Generation, Kind: Voided, Union: w.union})
+	if w.behind || len(w.union.Intents()) > 0 && (settled == nil || !w.union.Fits(settled.Header)) {
+		e.Pool.UnparkAll() // the wallets have other funds than the selections on top of the union saw
+	}
 }
 
 // pin keeps the blocks of a proposal until its height is over.

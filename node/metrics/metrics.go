@@ -81,7 +81,7 @@ func New() *Metrics {
 			Evidence:     r.counter("evidence_total", "Members found to contradict themselves."),
 			Height:       r.gauge("height", "The last settled height."),
 			Slices:       r.counter("slices_decided_total", "Slices decided, on a network with a window."),
-			Voided:       r.counter("confirmations_voided_total", "Confirmed intents whose height the chain undid."),
+			Voided:       r.counter("confirmations_voided_total", "Confirmed intents that did not settle in their height and generation."),
 			ToConfirmed:  r.histogram("intent_confirmed_seconds", "From admission at this node to the confirmation."),
 			ToDecided:    r.histogram("intent_decided_seconds", "From admission at this node to the decision."),
 			ToSettled:    r.histogram("intent_settled_seconds", "From admission at this node to the settlement, finalised."),

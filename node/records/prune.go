@@ -27,7 +27,8 @@ func (s *Store) FirstComplete() (uint64, error) {
 }
 
 // PruneHeight deletes the records of a settled height but for its round and its certificate: the outcomes of its intents, their places in the
-// histories of wallets, and the balances and owners that the height or an earlier one replaced. It can be repeated.
+// histories of wallets, the balances and owners that the height or an earlier one replaced, and the void intents up to
+// it. It can be repeated.
 func (s *Store) PruneHeight(height uint64, wallets []intent.Key) error {
 	r, err := s.Round(height)
 	if err != nil {
@@ -55,7 +56,10 @@ func (s *Store) PruneHeight(height uint64, wallets []intent.Key) error {
 
 // keysOf returns the keys that PruneHeight deletes.
 func (s *Store) keysOf(height uint64, o *ledger.Outcome, wallets []intent.Key) ([][]byte, error) {
-	keys := make([][]byte, 0, len(o.Accepted)+len(wallets)+len(o.Deltas))
+	keys, err := s.voidKeysThrough(height)
+	if err != nil {
+		return nil, err
+	}
 	for _, id := range o.Accepted {
 		keys = append(keys, outcomeKey(id))
 	}

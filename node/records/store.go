@@ -32,6 +32,11 @@ const (
 	keptPrefix        = 'k' // -> the first height that was not pruned
 	gapsPrefix        = 'g' // -> Gaps, as of the last snapshot that the node took
 	slicePrefix       = 'x' // height, generation, number -> the certificate of a slice
+
+	voidPrefix         = 'v' // height, generation -> Void
+	voidIntentPrefix   = 'V' // height, generation, intent id -> VoidIntent
+	voidByIDPrefix     = 'u' // intent id -> height, generation and id of its latest VoidIntent
+	voidByWalletPrefix = 'y' // wallet, height, generation, intent id -> nothing
 )
 
 // errDecode is in errors about a record that this node wrote and cannot read.

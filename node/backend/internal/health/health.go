@@ -139,6 +139,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 			programCheck(hm.File),
 		}
 		checks = append(append(checks, hm.archiveChecks()...), hm.webhookChecks(now)...)
+		checks = append(checks, hm.windowChecks(now)...)
 		hm.last = wire.NewHealth(append(checks, hm.pace.checks(hm.File)...)...)
 	}
 	out := *hm.last

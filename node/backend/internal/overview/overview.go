@@ -75,6 +75,10 @@ func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 	}
 	out.Changes, out.Successor, out.Settling = rp.changes(), rp.successor(), rp.Settling()
 	out.Window = view.Window(s.Union)
+	if rp.File.Params.Slice != 0 {
+		latest, _ := rp.Records.LatestVoid() // health reports a failure
+		out.Voided = view.Void(latest)
+	}
 	return out, nil
 }
 

@@ -129,6 +129,9 @@ func (rd *Reader) History(
 		if err := h.addUnsettled(ctx); err != nil {
 			return nil, err
 		}
+		if err := h.addVoided(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := h.walk(ctx, at); err != nil {
 		return nil, err
@@ -527,7 +530,7 @@ func (rd *Reader) settledIntent(ctx context.Context, id intent.ID) *intent.Signe
 	return signed
 }
 
-// askOf returns an ask that is pooled or settled, or nil if this node no longer has its bytes. It reads the pool first, because an intent is
+// askOf returns an ask that is pooled, settled or void, or nil if this node no longer has its bytes. It reads the pool first, because an intent is
 // recorded before it leaves the pool.
 func (h *history) askOf(ctx context.Context, id intent.ID) *intent.Intent {
 	if e, ok := h.rd.Pool.Get(id); ok {
@@ -535,6 +538,11 @@ func (h *history) askOf(ctx context.Context, id intent.ID) *intent.Intent {
 	}
 	if signed := h.rd.settledIntent(ctx, id); signed != nil {
 		return &signed.Intent
+	}
+	if x, err := h.rd.Records.VoidIntent(id); x != nil && err == nil {
+		if signed, _, err := decodeVoid(x); err == nil {
+			return &signed.Intent
+		}
 	}
 	return nil
 }

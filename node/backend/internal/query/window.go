@@ -13,8 +13,18 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// Intent returns the status of an intent, with its confirmation until it is settled.
+// Intent returns the status of an intent, with its confirmation until it is settled, and with the
+// latest one that has become void.
 func (rd *Reader) Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
+	status, err := rd.confirmed(ctx, id)
+	if rd.File.Params.Slice == 0 {
+		return status, err
+	}
+	return rd.withVoid(id, status, err) // last, because a void is stored before its union is dropped
+}
+
+// confirmed returns the status of an intent with its current confirmation.
+func (rd *Reader) confirmed(ctx context.Context, id intent.ID) (*wire.IntentStatus, error) {
 	// A confirmed intent can be missing from the pool. It is recorded before it leaves the union, so
 	// the union is read first. It is read again because the intent may be confirmed meanwhile.
 	u := rd.unionWith(id)
@@ -33,7 +43,7 @@ func (rd *Reader) Intent(ctx context.Context, id intent.ID) (*wire.IntentStatus,
 			return nil, err
 		}
 	}
-	if out.Confirmed, err = rd.confirmation(u, id); err != nil {
+	if out.Confirmed, err = rd.confirmation(u.Confirmation(id)); err != nil {
 		return nil, err
 	}
 
@@ -55,14 +65,14 @@ func (rd *Reader) unionWith(id intent.ID) *ledger.Union {
 // Confirmation returns the proof that the current union has an intent, or nil.
 func (rd *Reader) Confirmation(id intent.ID) (*wire.Confirmation, error) {
 	if u := rd.unionWith(id); u != nil {
-		return rd.confirmation(u, id)
+		return rd.confirmation(u.Confirmation(id))
 	}
 	return nil, nil
 }
 
-// confirmation returns the proof of an intent that the engine's union has.
-func (rd *Reader) confirmation(u *ledger.Union, id intent.ID) (*wire.Confirmation, error) {
-	c := u.Confirmation(id)
+// confirmation returns the wire form of a confirmation, with its epochs.
+func (rd *Reader) confirmation(c *ledger.Confirmation) (*wire.Confirmation, error) {
+	id := c.ID
 	s, err := ledger.ParseSlice(c.Certificate.Body)
 	if err != nil {
 		return nil, fmt.Errorf("reading the slice of %s: %w", id, err)

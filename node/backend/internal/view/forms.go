@@ -57,3 +57,12 @@ func Window(u *ledger.Union) *wire.Window {
 	}
 	return out
 }
+
+// Void returns the wire form of a void, or nil for none.
+func Void(v *records.Void) *wire.Void {
+	if v == nil {
+		return nil
+	}
+	return &wire.Void{Height: v.Height, Generation: v.Generation, Cause: wire.VoidCause(v.Cause), Time: v.At / 1000,
+		Intents: v.Intents}
+}

@@ -1,0 +1,70 @@
+package api
+
+import (
+	"context"
+	"strconv"
+
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/phantom-paradox/paradox/node/api/internal/param"
+	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// A VoidBackend reports void confirmations. A Backend that is not one has none.
+type VoidBackend interface {
+	// Voids returns a page of the voids that the node has seen, newest first.
+	Voids(ctx context.Context, p Page) (*wire.Voids, error)
+	// VoidEvidence returns a void with its intents and its certified slices.
+	VoidEvidence(ctx context.Context, height uint64, generation uint32) (*wire.VoidEvidence, error)
+}
+
+// noVoids stands in for a Backend that is not a VoidBackend.
+type noVoids struct{}
+
+func (noVoids) Voids(context.Context, Page) (*wire.Voids, error) {
+	return &wire.Voids{Voids: []wire.Void{}}, nil
+}
+
+func (noVoids) VoidEvidence(context.Context, uint64, uint32) (*wire.VoidEvidence, error) {
+	return nil, wire.ErrNotFound
+}
+
+// A generationText is a generation as a text, for the reason that a heightText is one.
+type generationText string
+
+// Schema implements huma.SchemaProvider.
+func (generationText) Schema(huma.Registry) *huma.Schema {
+	return &huma.Schema{Type: huma.TypeInteger, Format: "int64", Minimum: new(float64), Examples: []any{0}}
+}
+
+// registerVoids registers the list of voids and the evidence of each.
+func (s *Server) registerVoids(o operations) {
+	b, ok := s.backend.(VoidBackend)
+	if !ok {
+		b = noVoids{}
+	}
+
+	get(o, "/api/voids", "listVoids", "rounds", "", func(ctx context.Context, in *Paging) (*wire.Voids, error) {
+		return paged(*in, func(p Page) (*wire.Voids, error) { return b.Voids(ctx, p) })
+	})
+
+	type voidIn struct {
+		HeightIn
+		Generation generationText `path:"generation"`
+	}
+
+	get(o, "/api/voids/{height}/{generation}", "getVoid", "rounds", "this node has seen no such void",
+		func(ctx context.Context, in *voidIn) (*wire.VoidEvidence, error) {
+			height, err := param.Height(string(in.Height))
+			if err != nil {
+				return nil, err
+			}
+			generation, err := strconv.ParseUint(string(in.Generation), 10, 32)
+			if err != nil {
+				return nil, problem.BadParameter("generation", "generation must be a number of 0 or more",
+					"GET /api/voids lists the heights with their generations.")
+			}
+			return b.VoidEvidence(ctx, height, uint32(generation))
+		})
+}
