@@ -31,15 +31,14 @@ const (
 func refusesForm(err error) bool {
 	var said *jsonrpc.RPCError
 	if errors.As(err, &said) {
-		return said.Code == codeVersion || said.Code == codeParams
+		return endpoints.IsFinal(err) && (said.Code == codeVersion || said.Code == codeParams)
 	}
 	return errors.Is(err, endpoints.ErrAnswer)
 }
 
 // IsTransient reports whether the same request may succeed later: it got no answer, met a rate
-// limit, or was answered that the endpoint lags or should be asked again.
+// limit, or the endpoint reported a failure of its own.
 func IsTransient(err error) bool {
-	var said *jsonrpc.RPCError
 	switch {
 	case err == nil, errors.Is(err, context.Canceled):
 		return false
@@ -48,7 +47,7 @@ func IsTransient(err error) bool {
 	case errors.Is(err, rpc.ErrNotFound), errors.Is(err, ErrUnsupportedTransaction), refusesForm(err):
 		return false
 	}
-	return !errors.As(err, &said) || errors.Is(err, endpoints.ErrNoEndpoint)
+	return !endpoints.IsFinal(err)
 }
 
 // IsAlreadyProcessed reports whether an endpoint rejected a transaction because the cluster has it already. Solana has no error code for

@@ -231,7 +231,7 @@ func (c *cluster) attempt(ctx context.Context, e *endpoint, k laneKey, send requ
 		return ctx.Err()
 	}
 	err = Redact(err, e.address)
-	e.record(err)
+	e.record(k.method, err)
 
 	return err
 }

@@ -63,12 +63,19 @@ func (e *endpoint) call(ctx context.Context, method string, params []any) (*json
 		return nil, err
 	}
 	if response.Error != nil {
-		return nil, &answerError{response.Error}
+		return nil, &answerError{said: response.Error}
 	}
-	if response.Result == nil && method == "getTransaction" {
+	if response.Result != nil {
+		return response, nil
+	}
+
+	switch method { // Only these have null as a result.
+	case "getTransaction":
 		return nil, rpc.ErrNotFound
+	case "getBlock", "getBlockTime", "getLeaderSchedule", "getConfirmedBlock", "getConfirmedTransaction":
+		return response, nil
 	}
-	return response, nil
+	return nil, errNoResult
 }
 
 // decode reads a call's result into out, unless the call failed.
@@ -100,14 +107,14 @@ func (e *endpoint) release() {
 }
 
 // record reports the result of a call to the circuit breaker.
-func (e *endpoint) record(err error) {
+func (e *endpoint) record(method string, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	switch {
 	case err == nil, answered(err), lacks(err) && !errors.Is(err, errUnverified):
 		e.last = nil
 		e.breaker.RecordSuccess()
-	case isRefusal(err): // The endpoint works, and its budget pauses it.
+	case isRefusal(err), concernsOneRequest(method, err): // It works otherwise; its budget pauses it for a limit.
 		e.last = err
 		e.breaker.RecordSuccess()
 	default:

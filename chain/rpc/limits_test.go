@@ -118,7 +118,7 @@ func TestAPoolWaitsOutARateLimit(t *testing.T) {
 }
 
 func TestWhatOneEndpointLacksComesFromAnother(t *testing.T) {
-	for _, code := range []int{-32011, -32019, -32020, -32615} {
+	for _, code := range []int{-32001, -32004, -32009, -32010, -32011, -32019, -32020, -32601, -32615} {
 		a, b := proxied(t), newNode(t, solana.Hash{1}, 2)
 		p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL}})
 		a.Set(rpctest.Faults{Refuse: 1, Refusal: rpctest.Answer{Status: http.StatusOK, Code: code}})
@@ -152,5 +152,58 @@ func TestUnreachableStorageIsAskedAgain(t *testing.T) {
 	a.Set(rpctest.Faults{Refuse: 1, Refusal: rpctest.StorageUnreachable()})
 	if _, err := p.GetSlot(t.Context(), ""); !chain.IsTransient(err) || a.Calls("getSlot") != 3 {
 		t.Errorf("got %v after %d calls, want a transient error after 3", err, a.Calls("getSlot"))
+	}
+}
+
+// ownFailures are errors that say nothing about the request, though some have the code of one that does.
+func ownFailures() map[string]rpctest.Answer {
+	return map[string]rpctest.Answer{
+		"a revoked key":          {Status: http.StatusUnauthorized, Code: -32401, Message: "invalid api key provided"},
+		"a key as a parameter":   {Status: http.StatusUnauthorized, Code: -32602, Message: "invalid api key"},
+		"a blocked address":      {Status: http.StatusForbidden, Code: 403, Message: "Access forbidden"},
+		"a gateway without node": {Status: http.StatusServiceUnavailable, Code: -32603, Message: "Internal error"},
+		"a broken store":         {Status: http.StatusOK, Code: -32603, Message: "Internal error"},
+		"a timeout":              {Status: http.StatusOK, Code: -32002, Message: "request timed out"},
+		"a code of the future":   {Status: http.StatusOK, Code: -32099, Message: "?"},
+	}
+}
+
+func TestAProvidersOwnFailureGoesToTheNextEndpoint(t *testing.T) {
+	for name, failure := range ownFailures() {
+		a, b := proxied(t), newNode(t, solana.Hash{1}, 2)
+		p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL}, Rest: time.Hour})
+		a.Set(rpctest.Faults{Refuse: 1, Refusal: failure})
+		for range 10 {
+			if got, err := p.GetSlot(t.Context(), ""); got != 2 {
+				t.Fatalf("%s: got slot %d, %v, want the second endpoint's", name, got, err)
+			}
+		}
+		if h := p.Health()[0]; !h.Paused || !strings.Contains(h.Error, failure.Message) {
+			t.Errorf("%s: got health %+v, want the first endpoint paused, with its error", name, h)
+		}
+	}
+}
+
+func TestAProvidersOwnFailureLeavesASendOpenAndPausesNothing(t *testing.T) {
+	for name, failure := range ownFailures() {
+		a := proxied(t)
+		p := pool(t, rpc.Config{Endpoints: []string{a.URL()}, Rest: time.Hour})
+		a.Set(rpctest.Faults{Refuse: 1, Refusal: failure, Methods: []string{"sendTransaction"}})
+		for _, c := range []*sol.Client{p.Client, p.Client, p.Client, p.Endpoints()[0].Client} {
+			_, err := c.SendRawTransaction(t.Context(), []byte{1})
+			if rpc.IsRejection(err) || rpc.IsUndelivered(err) || !chain.IsTransient(err) {
+				t.Errorf("%s: got %v, want a transient error after which the transaction can land", name, err)
+			}
+		}
+		slot(t, p)
+	}
+}
+
+func TestAnEmptyAnswerGoesToTheNextEndpoint(t *testing.T) {
+	a, b := proxied(t), newNode(t, solana.Hash{1}, 2)
+	p := pool(t, rpc.Config{Endpoints: []string{a.URL(), b.URL}})
+	a.Set(rpctest.Faults{Rewrite: func(string, []byte) []byte { return []byte(`{"jsonrpc":"2.0","id":1}`) }})
+	if got := slot(t, p); got != 2 {
+		t.Errorf("got slot %d, want the second endpoint's", got)
 	}
 }

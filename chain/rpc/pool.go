@@ -2,8 +2,8 @@
 // genesis hash before using it, pauses failing endpoints, learns their rate limits from their
 // refusals, and returns to the first endpoint in the list when it works again.
 //
-// It does not know the vault. It asks the next endpoint only if one failed to answer or lacks what
-// was asked for, and never checks one endpoint's answer against another's.
+// It does not know the vault. It asks the next endpoint after every error except the few that are
+// about the request, and never checks one endpoint's answer against another's.
 package rpc
 
 import (

@@ -60,6 +60,8 @@ func newNode(t *testing.T, genesis solana.Hash, slot uint64) *node {
 			out["result"] = genesis
 		case "getSlot":
 			out["result"] = n.slot.Load()
+		case "getBlockHeight":
+			out["error"] = map[string]any{"code": -32602, "message": "Invalid params"}
 		default:
 			out["error"] = map[string]any{"code": -32601, "message": "Method not found"}
 		}
@@ -141,8 +143,8 @@ func TestAnAnswerIsNoFailure(t *testing.T) {
 	a, b := newNode(t, g, 1), newNode(t, g, 2)
 	p := pool(t, rpc.Config{Endpoints: []string{a.URL, b.URL}, Genesis: g})
 	for range 5 {
-		if _, err := p.GetBlockHeight(t.Context(), sol.CommitmentFinalized); err == nil || !strings.Contains(err.Error(), "Method not found") {
-			t.Fatalf("got %v, want the endpoint's answer, %q", err, "Method not found")
+		if _, err := p.GetBlockHeight(t.Context(), sol.CommitmentFinalized); err == nil || !strings.Contains(err.Error(), "Invalid params") {
+			t.Fatalf("got %v, want the endpoint's answer, %q", err, "Invalid params")
 		}
 	}
 	if b.calls.Load() != 0 || slot(t, p) != 1 {

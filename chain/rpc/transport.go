@@ -24,7 +24,10 @@ const (
 
 // answerError is an error that an endpoint answered. Its text is that of the endpoint, where
 // solana-go prints a structure with its address in memory.
-type answerError struct{ said *jsonrpc.RPCError }
+type answerError struct {
+	said   *jsonrpc.RPCError
+	status int // status is the HTTP status if it is above 400.
+}
 
 func (e *answerError) Error() string {
 	return fmt.Sprintf("answer %d: %s", e.said.Code, e.said.Message)
@@ -41,8 +44,8 @@ type limitError struct {
 func (e *limitError) Error() string { return e.err.Error() }
 func (e *limitError) Unwrap() error { return e.err }
 
-// transport is an HTTP client that counts requests, bounds answers and turns rate limits into a
-// limitError, whichever status they come with and whoever reads the answer.
+// transport is an HTTP client that counts requests and bounds answers. Whoever reads the answer, it
+// turns a rate limit into a limitError, and a gateway's HTTP status into an error.
 type transport struct {
 	client *http.Client
 	calls  *meter
@@ -75,18 +78,23 @@ func (t *transport) Do(r *http.Request) (*http.Response, error) {
 // CloseIdleConnections is part of solana-go's HTTP client.
 func (t *transport) CloseIdleConnections() { t.client.CloseIdleConnections() }
 
-// refusalOf returns a *limitError if an answer is a rate limit, and otherwise nil.
+// refusalOf returns a *limitError if an answer is a rate limit, and another error if its status is
+// above 400. Some providers pass Solana's own errors on with 400.
 func refusalOf(status int, retryHeader string, body []byte) error {
 	var answer struct{ Error *jsonrpc.RPCError }
 	r := &limitError{retryAfter: retryAfter(retryHeader, time.Now())}
 
 	switch {
 	case json.Unmarshal(body, &answer) == nil && answer.Error != nil && limits(answer.Error):
-		r.err, r.ofMethod = &answerError{answer.Error}, strings.Contains(answer.Error.Message, "specific RPC call")
+		r.err, r.ofMethod = &answerError{said: answer.Error}, strings.Contains(answer.Error.Message, "specific RPC call")
 	case status == http.StatusTooManyRequests:
 		r.err = statusError(status)
-	default:
+	case status <= http.StatusBadRequest:
 		return nil
+	case answer.Error != nil && answer.Error.Message != "":
+		return &answerError{said: answer.Error, status: status}
+	default:
+		return statusError(status)
 	}
 	return r
 }
@@ -115,6 +123,9 @@ func statusError(status int) error {
 func describe(err error) error {
 	if refusal, ok := errors.AsType[*limitError](err); ok {
 		return refusal
+	}
+	if answer, ok := errors.AsType[*answerError](err); ok {
+		return answer
 	}
 	if status, ok := errors.AsType[*jsonrpc.HTTPError](err); ok {
 		return statusError(status.Code)

@@ -527,7 +527,7 @@ func (s *Settler) deliver(ctx context.Context, raw []byte, behind bool) error {
 // for other errors, which leave open whether it arrived.
 func refusal(err error) error {
 	var said *jsonrpc.RPCError
-	if !errors.As(err, &said) || said.Code != preflightFailed && said.Code != invalidTransaction {
+	if !endpoints.IsRejection(err) || !errors.As(err, &said) {
 		return nil
 	}
 
@@ -558,12 +558,6 @@ func othersCode(c vault.Code) bool {
 	}
 	return false
 }
-
-// Solana's codes for a simulation that failed, and for a transaction that is too large or malformed.
-const (
-	preflightFailed    = -32002
-	invalidTransaction = -32602
-)
 
 // maxSignatures bounds what a status lists: the newest transactions of a job.
 const maxSignatures = 128

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
+	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 )
 
 // DefaultMaxPriorityFee is the most that a [Client] pays for the priority of one transaction unless
@@ -128,6 +129,7 @@ func (c *Client) estimate(ctx context.Context, b bid, units uint32, encode func(
 // second result reports, or if the endpoint does not tell.
 func (c *Client) simulate(ctx context.Context, raw []byte) (used uint32, failed bool) {
 	var answer struct {
+		Error  *jsonrpc.RPCError
 		Result struct {
 			Value struct {
 				Err           any
@@ -141,6 +143,10 @@ func (c *Client) simulate(ctx context.Context, raw []byte) (used uint32, failed 
 	args := []any{base64.StdEncoding.EncodeToString(raw), options}
 	err := c.cfg.RPC.RPCCallWithCallback(ctx, "simulateTransaction", args, func(_ *http.Request, r *http.Response) error {
 		_ = json.NewDecoder(io.LimitReader(r.Body, maxSimulation)).Decode(&answer) // sending needs no estimate
+		if said := answer.Error; said != nil {
+			answer.Error = nil // The pool may ask the next endpoint.
+			return said
+		}
 		return nil
 	})
 

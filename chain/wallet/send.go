@@ -241,7 +241,7 @@ func (c *Client) deliver(ctx context.Context, u *underWay) error {
 	case err == nil, chain.IsAlreadyProcessed(err):
 		u.delivery = accepted
 	case endpoints.IsUndelivered(err):
-	case chain.IsTransient(err) || !errors.As(err, &said):
+	case !endpoints.IsRejection(err) || !errors.As(err, &said):
 		u.delivery = max(u.delivery, unanswered)
 	case strings.Contains(said.Message, "BlockhashNotFound") || strings.Contains(said.Message, "Blockhash not found"):
 		u.delivery = max(u.delivery, unknownHash)

@@ -72,6 +72,26 @@ func TestADepositThatLandedIsNotSignedAnew(t *testing.T) {
 	}
 }
 
+// A provider's gateway passes the deposit on, loses its node's answer, and reports an error of its own.
+func TestAProvidersErrorDoesNotFailADepositThatLanded(t *testing.T) {
+	m := newMoody(t)
+	draft, err := m.client.Unsigned(t.Context(), m.move())
+	must(t, err)
+	m.set(2, func(method string, pass func()) string {
+		if method != "sendTransaction" {
+			return ""
+		}
+		pass()
+		return `"error":{"code":-32603,"message":"Internal error"}`
+	})
+
+	if _, err := m.client.Relay(t.Context(), signed(t, m.owner, draft.Bytes)); err != nil {
+		t.Errorf("relaying: got %v, want the outcome left to the status", err)
+	}
+	must(t, m.client.Deposit(t.Context(), nil, m.mint, m.ten()))
+	m.holds(20)
+}
+
 func TestAnExpiredDepositIsSignedAnewWithAHigherFee(t *testing.T) {
 	m := newMoody(t)
 	m.set(200, func(method string, _ func()) string {

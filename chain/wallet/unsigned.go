@@ -294,10 +294,13 @@ func (c *Client) Relay(ctx context.Context, raw []byte) (solana.Signature, error
 	}
 
 	switch err := c.deliver(ctx, &u); {
-	case err != nil, u.delivery == accepted:
+	case err != nil:
+		if state, _ := c.TransactionState(ctx, u.sig); state != "" { // An earlier send has landed.
+			return u.sig, nil
+		}
 		return u.sig, err
-	case u.delivery == unanswered:
-		return u.sig, ctx.Err()
+	case u.delivery >= unanswered:
+		return u.sig, nil
 	case u.delivery == turnedAway:
 		return u.sig, fmt.Errorf("%w: %w", ErrNotSent, u.refusal)
 	}
