@@ -9,6 +9,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -28,6 +29,20 @@ const AgreeingSources = 2
 type Source struct {
 	Name string // for people
 	RPC  Client
+}
+
+// SourcesOf returns the endpoints behind a client: each of a pool's, or else the client itself.
+func SourcesOf(c Client) []Source {
+	pool, ok := c.(interface{ Witnesses() []endpoints.Endpoint })
+	if !ok {
+		return []Source{{Name: "the endpoint", RPC: c}}
+	}
+
+	var sources []Source
+	for _, e := range pool.Witnesses() {
+		sources = append(sources, Source{Name: e.Name, RPC: e})
+	}
+	return sources
 }
 
 // clockUnixTime is where the Clock sysvar has the time of its slot: after slot, epoch start, epoch and leader schedule epoch.

@@ -132,7 +132,7 @@ func (w *world) start() {
 	w.net, err = localnet.Start(context.Background(), localnet.Config{Dir: w.dir, SlotTime: 4 * time.Millisecond})
 	must(w.t, err)
 	w.rpc = rpc.New(w.net.URL())
-	w.wallet = wallet.New(wallet.Config{RPC: w.rpc, Addresses: w.addr})
+	w.wallet = wallet.New(wallet.Config{SignAgain: true, RPC: w.rpc, Addresses: w.addr})
 }
 
 func (w *world) watcher(s chain.Store) *watch.Watcher {

@@ -206,6 +206,9 @@ func (v vaultFlags) withVault(ctx context.Context, a *app, fn func(ctx context.C
 		return fmt.Errorf("%w; a transaction may have gone out and may still arrive: look at %s before you try again",
 			err, t.site.Transaction(t.last))
 	}
+	if errors.Is(err, wallet.ErrUncertain) {
+		return fmt.Errorf("%w, or look at %s", err, t.site.Transaction(t.last))
+	}
 	if errors.Is(err, wallet.ErrNoVault) {
 		return fmt.Errorf("%w; --network names another network file, and paradox vault init founds the vault of this one", err)
 	}

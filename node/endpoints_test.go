@@ -35,7 +35,7 @@ func onModel(t *testing.T, endpoints int) (*cluster, *wallet.Client, []*rpctest.
 	c.net = c.file.Intents()
 	client := solanarpc.New(net.URL())
 	t.Cleanup(func() { _ = client.Close() })
-	w := wallet.New(wallet.Config{RPC: client, Addresses: chain.Addresses(c.file)})
+	w := wallet.New(wallet.Config{SignAgain: true, RPC: client, Addresses: chain.Addresses(c.file)})
 
 	var ps []*rpctest.Proxy
 	for range endpoints {

@@ -57,7 +57,7 @@ func onLocalnet(t *testing.T, members int, submit bool) *onChain {
 	f.WithdrawDelay, f.DropTime = shortDelay, shortDelay
 	w.net, w.rpc, w.settles, w.mint, w.addr = f.Intents(), w.server.URL(), submit, f.Mints[0].Mint, chain.Addresses(f)
 	w.raw = rpc.New(w.rpc)
-	w.client = wallet.New(wallet.Config{RPC: w.raw, Addresses: w.addr})
+	w.client = wallet.New(wallet.Config{SignAgain: true, RPC: w.raw, Addresses: w.addr})
 
 	t.Cleanup(func() { // before the cluster's own, which would find the chain gone
 		for i := range w.nodes {

@@ -62,7 +62,7 @@ func TestANodeWrapsSOLOnlyOnRequest(t *testing.T) {
 	w.mint = intent.Key(solana.WrappedSol)
 	w.file.Mints = []intent.Mint{{Mint: w.mint, Symbol: "SOL", Decimals: 9}}
 	w.net, w.addr = w.file.Intents(), chain.Addresses(w.file)
-	w.client = wallet.New(wallet.Config{RPC: w.raw, Addresses: w.addr})
+	w.client = wallet.New(wallet.Config{SignAgain: true, RPC: w.raw, Addresses: w.addr})
 
 	w.must(w.client.CreateVault(ctx, w.payer, chain.Founding(w.file)))
 	w.must(w.client.AddPurse(ctx, w.payer, w.mint))

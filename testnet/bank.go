@@ -37,7 +37,7 @@ type bank struct {
 
 func newBank(f *network.File, keys map[string]ed25519.PrivateKey, wallets *traffic.Wallets) *bank {
 	b := &bank{
-		client: wallet.New(wallet.Config{RPC: rpc.New(f.RPC[0]), Addresses: chain.Addresses(f)}),
+		client: wallet.New(wallet.Config{RPC: rpc.New(f.RPC[0]), Addresses: chain.Addresses(f), SignAgain: true}),
 		file:   f, payer: solana.PrivateKey(keys["payer"]),
 		mints: map[intent.Key]solana.PrivateKey{}, wallets: map[intent.Key]ed25519.PrivateKey{}, numbers: map[intent.Key]map[intent.Key]uint32{},
 	}

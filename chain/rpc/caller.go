@@ -29,10 +29,16 @@ type Endpoint struct {
 }
 
 // Endpoints returns clients for the pool's endpoints, in their order. The pool closes them.
-func (p *Pool) Endpoints() []Endpoint {
+func (p *Pool) Endpoints() []Endpoint { return p.clients(forWatching) }
+
+// Witnesses is like Endpoints, for checking one endpoint's answer against the others'. Under a rate
+// limit, requests to these clients never hold up those to the clients of Endpoints.
+func (p *Pool) Witnesses() []Endpoint { return p.clients(forOthers) }
+
+func (p *Pool) clients(use purpose) []Endpoint {
 	out := make([]Endpoint, len(p.c.endpoints))
 	for i, e := range p.c.endpoints {
-		out[i] = Endpoint{Client: rpc.NewWithCustomRPCClient(&caller{p.c, e}), Name: e.name}
+		out[i] = Endpoint{Client: rpc.NewWithCustomRPCClient(&caller{p.c, e, use}), Name: e.name}
 	}
 	return out
 }
@@ -41,6 +47,7 @@ func (p *Pool) Endpoints() []Endpoint {
 type caller struct {
 	*cluster
 	only *endpoint // only is the endpoint of an Endpoint, and nil for the Pool.
+	use  purpose   // use is the purpose of an Endpoint's requests.
 }
 
 // A request is something to ask an endpoint.
@@ -91,7 +98,7 @@ func (c *caller) Close() error {
 func (c *caller) do(ctx context.Context, method string, send request) error {
 	k := laneKey{method: method}
 	if c.only != nil {
-		k.purpose = forWatching
+		k.purpose = c.use
 		return c.ask(ctx, c.only, k, send)
 	}
 

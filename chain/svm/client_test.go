@@ -169,7 +169,7 @@ func newRun(ctx context.Context, t *testing.T, url string, program solana.Public
 	for i := range uint64(7) {
 		r.file.Members = append(r.file.Members, network.Member{Name: "m", Key: pub(memberKeys + i), Weight: 1})
 	}
-	r.wallet = wallet.New(wallet.Config{RPC: r.client, Addresses: chain.Addresses(r.file)})
+	r.wallet = wallet.New(wallet.Config{SignAgain: true, RPC: r.client, Addresses: chain.Addresses(r.file)})
 	return r
 }
 

@@ -74,7 +74,7 @@ func newDeskOf(t *testing.T, name string) *desk {
 	})
 	d.file.DropTime, d.file.WithdrawDelay, d.file.CodeHash = 1, 0, sha256.Sum256(code)
 	d.at = chain.Addresses(d.file)
-	d.wallet = wallet.New(wallet.Config{RPC: d.client, Addresses: d.at})
+	d.wallet = wallet.New(wallet.Config{SignAgain: true, RPC: d.client, Addresses: d.at})
 
 	payer := key(payerKey)
 	must(t, d.wallet.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))

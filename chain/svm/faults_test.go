@@ -68,7 +68,7 @@ func newWeatherOf(ctx context.Context, t testing.TB, c cluster, program solana.P
 		c(r.file)
 	}
 
-	r.wallet = wallet.New(wallet.Config{RPC: r.client, Addresses: chain.Addresses(r.file)})
+	r.wallet = wallet.New(wallet.Config{SignAgain: true, RPC: r.client, Addresses: chain.Addresses(r.file)})
 	w := &weather{run: r, cluster: c, previous: r.file.Hash(), store: &memStore{}}
 	payer, mint := key(payerKey), pub(mintKey)
 	must(t, r.wallet.Airdrop(ctx, 1000*solana.LAMPORTS_PER_SOL, payer.PublicKey()))

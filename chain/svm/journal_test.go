@@ -54,7 +54,7 @@ func (k *kept) start() {
 	k.t.Cleanup(func() { must(k.t, k.server.Close()) })
 	k.client = rpc.New(k.server.URL())
 	k.t.Cleanup(func() { k.client.Close() })
-	k.wallet = wallet.New(wallet.Config{RPC: k.client, Addresses: chain.Addresses(k.file)})
+	k.wallet = wallet.New(wallet.Config{SignAgain: true, RPC: k.client, Addresses: chain.Addresses(k.file)})
 }
 
 // A memory is what a machine shows of its chain.

@@ -33,7 +33,8 @@ func (c *Client) OpenEntries(ctx context.Context, payer solana.PrivateKey, mint 
 		n := min(len(missing), int(vault.PageEntries-count%vault.PageEntries))
 
 		err = c.send(ctx, c.openUnits(payer, mint, missing[:n], count))
-		if isCode(err, vault.BadAddress) || isCode(err, vault.BadPage) {
+		if isCode(err, vault.BadAddress) || isCode(err, vault.BadPage) || errors.Is(err, errSomeExpired) ||
+			errors.Is(err, ErrExpired) { // The next reading shows which entries are open.
 			if raced++; raced < openAttempts {
 				continue
 			}

@@ -3,16 +3,19 @@ package wallet
 import (
 	"context"
 	"errors"
-	"fmt"
+	"slices"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/vault"
 )
 
 // A deposit has no nonce, so it is paid twice if two signatures of it land. The same bytes can be
-// sent any number of times. Other bytes are signed only when the first can never land: the finalised
-// block height has passed their last valid height, and an endpoint that has reached that height
-// shows no status for them (docs/spec/vault.md, "Sending").
+// sent any number of times. A transaction has expired when, at every endpoint, the finalised block
+// height has passed its last valid height and it has no status (docs/spec/vault.md, "Sending"). Even
+// then all of them may have forgotten it, so only the user signs a deposit anew.
 
 const (
 	// blockhashAge is the number of blocks for which a blockhash is valid (Solana's MAX_PROCESSING_AGE).
@@ -20,54 +23,80 @@ const (
 	// remembered is for how many blocks after an expiry the lack of a status counts. Endpoints prune
 	// their history, and a machine can sleep for longer than they keep it. It is at least half an hour.
 	remembered = 9_000
+	// stragglers is for how many blocks after an expiry a wallet waits for endpoints that are silent
+	// or lag. It is about a minute.
+	stragglers = 150
 )
 
 // ErrExpired means that a transaction has not landed and never can, so it is safe to sign anew.
 var ErrExpired = errors.New("the transaction expired before it landed, and nothing was moved")
 
-// errForgotten means that it is too late to find out whether a transaction has landed.
-var errForgotten = errors.New("the endpoint may have forgotten it; check the balance before you try again")
+// errSomeExpired is the error of a call of whose transactions only a part has landed.
+var errSomeExpired = errors.New("some of the transactions expired before they landed")
+
+// ErrUncertain means that the endpoints cannot tell whether a transaction has landed.
+var ErrUncertain = errors.New("it is not known whether the transaction has landed")
+
+// A lifetime is a blockhash and the last block height at which it is valid.
+type lifetime struct {
+	hash  solana.Hash
+	valid uint64
+}
+
+func lifetimeOf(hash *rpc.LatestBlockhashResult) lifetime {
+	return lifetime{hash.Blockhash, hash.LastValidBlockHeight}
+}
 
 // A horizon is a finalised block. The zero value has passed nothing.
 type horizon struct{ height, slot uint64 }
 
-// horizon returns the finalised block if it has passed a last valid height. An endpoint's block
-// height counts only as far as its finalised blockhash confirms it, which also tells the slot.
-func (c *Client) horizon(ctx context.Context, valid uint64) (horizon, error) {
-	height, err := c.cfg.RPC.GetBlockHeight(ctx, rpc.CommitmentFinalized)
-	if err != nil {
-		return horizon{}, fmt.Errorf("asking for the block height: %w", err)
-	}
-	if height <= valid {
-		return horizon{}, nil
+// horizonOf returns an endpoint's finalised block if it has passed a last valid height. The block
+// height counts only as far as the finalised blockhash confirms it, which also tells the slot.
+func horizonOf(ctx context.Context, at chain.Client, valid uint64) horizon {
+	height, err := at.GetBlockHeight(ctx, rpc.CommitmentFinalized)
+	if err != nil || height <= valid {
+		return horizon{}
 	}
 
-	final, err := c.cfg.RPC.GetLatestBlockhash(ctx, rpc.CommitmentFinalized)
-	if err != nil {
-		return horizon{}, fmt.Errorf("asking for the finalised blockhash: %w", err)
+	final, err := at.GetLatestBlockhash(ctx, rpc.CommitmentFinalized)
+	if err != nil || final == nil || final.Value == nil || final.Value.LastValidBlockHeight < blockhashAge {
+		return horizon{}
 	}
-	if final == nil || final.Value == nil || final.Value.LastValidBlockHeight < blockhashAge {
-		return horizon{}, nil
-	}
-	return horizon{height: min(height, final.Value.LastValidBlockHeight-blockhashAge), slot: final.Context.Slot}, nil
+	return horizon{height: min(height, final.Value.LastValidBlockHeight-blockhashAge), slot: final.Context.Slot}
 }
 
-// statuses returns the statuses of transactions, and the finalised block height up to which a
-// missing one proves that its transaction is in no block. The endpoint that answers may lag behind
-// the one that told the horizon; the height is 0 then.
-func (c *Client) statuses(
-	ctx context.Context, h horizon, history bool, sigs ...solana.Signature,
-) ([]*rpc.SignatureStatusesResult, uint64, error) {
-	st, err := c.cfg.RPC.GetSignatureStatuses(ctx, history || h.height > 0, sigs...)
-	switch {
-	case err != nil:
-		return nil, 0, fmt.Errorf("asking for the status of a transaction: %w", err)
-	case len(st.Value) != len(sigs):
-		return nil, 0, fmt.Errorf("asking for %d statuses: the endpoint shows %d", len(sigs), len(st.Value))
-	case st.Context.Slot < h.slot:
-		return st.Value, 0, nil
-	}
-	return st.Value, h.height, nil
+// expiredError returns the error of a transaction that has expired.
+func expiredError(sig solana.Signature, remedy string) error {
+	return &FailedError{Signature: sig, Detail: ErrExpired.Error() + "; " + remedy, Expired: true}
+}
+
+// addsUp reports whether a unit would take effect twice if two signatures of it landed.
+func (c *Client) addsUp(u *unit) bool {
+	// These instructions of the Token program transfer, mint and burn, without and with a check.
+	movesTokens := []byte{3, 7, 8, 12, 14, 15}
+
+	withdraws := false
+	return slices.ContainsFunc(u.instructions, func(ix solana.Instruction) bool {
+		data, err := ix.Data()
+		if err != nil || len(data) == 0 {
+			return ix.ProgramID() != solana.SPLAssociatedTokenAccountProgramID
+		}
+
+		switch program, tag := ix.ProgramID(), vault.Tag(data[0]); program {
+		case solana.SystemProgramID:
+			return isTransfer(program, data)
+		case solana.TokenProgramID, solana.Token2022ProgramID:
+			return slices.Contains(movesTokens, data[0])
+		case solana.SPLAssociatedTokenAccountProgramID, solana.ComputeBudget, solana.MemoProgramID,
+			solana.BPFLoaderUpgradeableProgramID:
+			return false
+		case c.cfg.Addresses.Program:
+			withdraws = withdraws || tag == vault.TagWithdraw
+			return tag == vault.TagDeposit || tag == vault.TagDepositItem || tag == vault.TagOpenEntry ||
+				tag == vault.TagDelegate || tag == vault.TagRequest && withdraws
+		}
+		return true
+	})
 }
 
 // hasFailed reports whether a transaction has failed for good. One that failed in a block that is
@@ -80,24 +109,22 @@ func hasFailed(s *rpc.SignatureStatusesResult) bool {
 // else processed, confirmed or finalized. The error is a *FailedError if it failed. That error wraps
 // [ErrExpired] for an expired transaction that this client has built and relayed.
 func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rpc.ConfirmationStatusType, error) {
-	valid, known := c.relayed.Get(sig)
-	var h horizon
-	if known {
-		h, _ = c.horizon(ctx, valid) // without it, only an expiry stays unknown
+	var life *lifetime
+	if l, known := c.relayed.Get(sig); known {
+		life = &l
 	}
-
-	list, height, err := c.statuses(ctx, h, true, sig)
+	seen, err := c.survey(ctx, inquiry{sigs: []solana.Signature{sig}, life: life, history: true, wide: true})
 	if err != nil {
 		return "", err
 	}
 
-	switch s := list[0]; {
+	switch s := seen.statuses[0]; {
 	case hasFailed(s):
 		return "", failure(sig, "the transaction failed", s.Err)
 	case s != nil:
 		return s.ConfirmationStatus, nil
-	case height > valid && height-valid <= remembered:
-		return "", &FailedError{Signature: sig, Detail: ErrExpired.Error() + "; sign a new draft", Expired: true}
+	case life != nil && seen.height > life.valid && seen.furthest-life.valid <= remembered:
+		return "", expiredError(sig, "sign a new draft")
 	}
 	return "", nil
 }

@@ -58,16 +58,14 @@ const (
 
 // TransactionStatus asks the cluster, including its history, for the status of a transaction.
 func (c *Client) TransactionStatus(ctx context.Context, sig solana.Signature) (TransactionStatus, error) {
-	st, err := c.cfg.RPC.GetSignatureStatuses(ctx, true, sig)
+	seen, err := c.survey(ctx, inquiry{sigs: []solana.Signature{sig}, history: true, wide: true})
 	if err != nil {
-		return Unseen, fmt.Errorf("asking for transaction %s: %w", sig, err)
+		return Unseen, fmt.Errorf("transaction %s: %w", sig, err)
 	}
-	switch {
-	case len(st.Value) != 1 || st.Value[0] == nil:
-		return Unseen, nil
-	case hasFailed(st.Value[0]):
+	switch s := seen.statuses[0]; {
+	case hasFailed(s):
 		return Failed, nil
-	case st.Value[0].Err != nil || !reached(st.Value[0].ConfirmationStatus, c.cfg.Commitment):
+	case s == nil || s.Err != nil || !reached(s.ConfirmationStatus, c.cfg.Commitment):
 		return Unseen, nil
 	}
 	return Landed, nil

@@ -71,7 +71,7 @@ func (c *Client) race(ctx context.Context, u *unit) error {
 			return err
 		}
 		c.cfg.Sent(sig)
-		sent = append(sent, underWay{unit: u, sig: sig, valid: hash.LastValidBlockHeight})
+		sent = append(sent, underWay{unit: u, sig: sig, lifetime: lifetimeOf(hash)})
 		// A copy whose answer is an error may have arrived too: its status decides.
 		_, _ = c.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{SkipPreflight: true})
 		if err := backoff.Sleep(ctx, racePause); err != nil {

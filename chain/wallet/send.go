@@ -62,9 +62,9 @@ func (e *FailedError) Error() string {
 
 // underWay is a unit that was sent and is not confirmed yet.
 type underWay struct {
-	unit  *unit
-	sig   solana.Signature
-	valid uint64 // last block height of its blockhash
+	unit *unit
+	sig  solana.Signature
+	lifetime
 
 	raw      []byte   // raw is sent again while there is no status; nil if it is sent only once.
 	delivery delivery // delivery is the furthest that one of its sends has come.
@@ -87,6 +87,7 @@ const (
 )
 
 // SendSigned sends instructions in one transaction, which payer pays for and the signers sign too.
+// [Config.SignAgain] says what happens if it expires.
 func (c *Client) SendSigned(ctx context.Context, payer solana.PrivateKey, signers []solana.PrivateKey, ixs ...solana.Instruction) error {
 	return c.send(ctx, []unit{{payer: payer, signers: signers, instructions: ixs}})
 }
@@ -97,38 +98,46 @@ func (c *Client) send(ctx context.Context, units []unit) error {
 		return c.race(ctx, &units[0])
 	}
 
-	for len(units) > 0 {
-		n := min(len(units), window)
-		if err := c.sendWindow(ctx, units[:n]); err != nil {
+	for some := range slices.Chunk(units, window) {
+		expired, err := c.sendWindow(ctx, some)
+		switch {
+		case err != nil:
 			return err
+		case len(expired) == len(units):
+			return expiredError(expired[0].sig, "try again")
+		case len(expired) > 0: // It is not safe to repeat the call, so this is no ErrExpired.
+			return fmt.Errorf("%w, among them %s; check the balances before you try again",
+				errSomeExpired, expired[0].sig)
 		}
-		units = units[n:]
 	}
 	return nil
 }
 
-func (c *Client) sendWindow(ctx context.Context, units []unit) error {
+// sendWindow sends units, and returns those that have expired and are not signed anew.
+func (c *Client) sendWindow(ctx context.Context, units []unit) ([]underWay, error) {
 	todo := make([]*unit, len(units))
 	for i := range units {
 		todo[i] = &units[i]
 	}
 
-	for range attempts {
+	for attempt := 1; ; attempt++ {
 		sent, err := c.submit(ctx, todo)
 		if err != nil {
-			return err
+			return nil, err
+		}
+		expired, err := c.await(ctx, sent)
+		if err != nil || len(expired) == 0 || attempt == attempts {
+			return expired, err
 		}
 
-		if todo, err = c.await(ctx, sent); err != nil {
-			return err
-		}
-
-		if len(todo) == 0 {
-			return nil
+		todo = nil
+		for _, u := range expired {
+			if c.addsUp(u.unit) && !c.cfg.SignAgain {
+				return expired, nil
+			}
+			todo = append(todo, u.unit)
 		}
 	}
-
-	return fmt.Errorf("%d transactions outlived %d blockhashes: %w", len(todo), attempts, ErrExpired)
 }
 
 func (c *Client) submit(ctx context.Context, units []*unit) ([]underWay, error) {
@@ -146,7 +155,7 @@ func (c *Client) submit(ctx context.Context, units []*unit) ([]underWay, error) 
 			if err != nil {
 				return err
 			}
-			out[i] = underWay{unit: u, sig: sig, valid: hash.LastValidBlockHeight, raw: raw}
+			out[i] = underWay{unit: u, sig: sig, lifetime: lifetimeOf(hash), raw: raw}
 			c.cfg.Sent(sig)
 
 			return c.deliver(gctx, &out[i])
@@ -260,9 +269,9 @@ func failure(sig solana.Signature, text string, data any) error {
 	return &FailedError{Signature: sig, Code: code, Detail: fmt.Sprintf("%s (%v)", text, data)}
 }
 
-// await waits for transactions, and sends those again that have no status. It returns the units
+// await waits for transactions, and sends those again that have no status. It returns those
 // that did not land before their blockhash expired.
-func (c *Client) await(ctx context.Context, sent []underWay) (expired []*unit, err error) {
+func (c *Client) await(ctx context.Context, sent []underWay) (expired []underWay, err error) {
 	pauses := backoff.Pause{First: firstPause, Longest: longPause}
 	for poll := 1; len(sent) > 0; poll++ {
 		pause := pauses.Next()
@@ -275,23 +284,23 @@ func (c *Client) await(ctx context.Context, sent []underWay) (expired []*unit, e
 			sigs[i] = u.sig
 		}
 
-		var h horizon
 		slow := poll%resendPolls == 0
-		if slow { // they have one blockhash
-			h, _ = c.horizon(ctx, sent[0].valid) // without it, nothing expires in this poll
+		q := inquiry{sigs: sigs, wide: slow && pause > longPause/2}
+		if slow {
+			q.life = &sent[0].lifetime // they have one blockhash
 		}
-		list, height, err := c.statuses(ctx, h, false, sigs...)
+		seen, err := c.survey(ctx, q)
 		if err != nil {
 			continue // a pool is behind RPC: what it cannot get, it will
 		}
 
-		var lost []*unit
-		if sent, lost, err = c.sift(sent, list, height); err != nil {
+		var lost []underWay
+		if sent, lost, err = c.sift(sent, seen); err != nil {
 			return nil, err
 		}
 		expired = append(expired, lost...)
 
-		if slow && pause > longPause/2 {
+		if q.wide {
 			if err := c.resend(ctx, sent); err != nil {
 				return nil, err
 			}
@@ -301,13 +310,10 @@ func (c *Client) await(ctx context.Context, sent []underWay) (expired []*unit, e
 	return expired, nil
 }
 
-// sift returns the transactions that are still under way by their statuses, and the units of those
-// that have expired by a finalised height.
-func (c *Client) sift(
-	sent []underWay, statuses []*rpc.SignatureStatusesResult, height uint64,
-) (left []underWay, expired []*unit, err error) {
+// sift returns the transactions that are still under way, and those that have expired.
+func (c *Client) sift(sent []underWay, seen sighting) (left, expired []underWay, err error) {
 	for i, u := range sent {
-		switch s := statuses[i]; {
+		switch s := seen.statuses[i]; {
 		case hasFailed(s):
 			return nil, nil, failure(u.sig, "transaction failed", s.Err)
 		case s != nil && s.Err == nil && reached(s.ConfirmationStatus, c.cfg.Commitment):
@@ -315,16 +321,22 @@ func (c *Client) sift(
 		case s != nil:
 			u.delivery, u.seen = accepted, u.seen || reached(s.ConfirmationStatus, rpc.CommitmentConfirmed)
 			left = append(left, u)
-		case u.seen || height <= u.valid:
+		case u.seen || seen.furthest <= u.valid:
 			left = append(left, u)
 
-		case height-u.valid > remembered:
-			return nil, nil, fmt.Errorf("transaction %s has no status long after it was sent: %w", u.sig, errForgotten)
-		default:
+		case seen.furthest-u.valid > remembered:
+			return nil, nil, fmt.Errorf("%w: %s has no status long after it was sent, and endpoints forget; "+
+				"check the balance before you try again", ErrUncertain, u.sig)
+		case seen.height > u.valid:
 			if u.delivery == accepted {
 				u.unit.expired++
 			}
-			expired = append(expired, u.unit)
+			expired = append(expired, u)
+		case seen.furthest-u.valid > stragglers:
+			return nil, nil, fmt.Errorf("%w: %s has no status, but %s cannot be asked or lags; "+
+				"check the balance before you try again", ErrUncertain, u.sig, strings.Join(seen.behind, " and "))
+		default:
+			left = append(left, u)
 		}
 	}
 	return left, expired, nil

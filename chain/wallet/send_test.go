@@ -92,18 +92,61 @@ func TestAProvidersErrorDoesNotFailADepositThatLanded(t *testing.T) {
 	m.holds(20)
 }
 
-func TestAnExpiredDepositIsSignedAnewWithAHigherFee(t *testing.T) {
-	m := newMoody(t)
+// loseFirstSend makes the endpoint lose the first transaction, whose blockhash expires at once.
+func (m *moody) loseFirstSend() {
 	m.set(200, func(method string, _ func()) string {
 		if method == "sendTransaction" && len(m.sends) == 1 {
 			return dropped(m.sends[0])
 		}
 		return ""
 	})
+}
 
-	must(t, m.client.Deposit(t.Context(), nil, m.mint, m.ten()))
+func TestAnExpiredDepositIsSignedAnewOnlyWithConsent(t *testing.T) {
+	m := newMoody(t)
+	m.loseFirstSend()
+	if err := m.client.Deposit(t.Context(), nil, m.mint, m.ten()); !errors.Is(err, wallet.ErrExpired) {
+		t.Errorf("got %v, want %v", err, wallet.ErrExpired)
+	}
+	m.holds(0)
+
+	m.loseFirstSend()
+	consenting := wallet.New(wallet.Config{RPC: m.through, Addresses: m.at, SignAgain: true})
+	must(t, consenting.Deposit(t.Context(), nil, m.mint, m.ten()))
+	m.holds(10)
+}
+
+func TestAnExpiredRequestIsSignedAnewWithAHigherFee(t *testing.T) {
+	m := newMoody(t)
+	m.loseFirstSend()
+	must(t, m.client.Request(t.Context(), nil, m.mint, m.ten()))
 	if got := m.sent(); len(got) != 2 || feeOf(got[0]) != 0 || feeOf(got[1]) == 0 {
 		t.Errorf("got %d sends, want one without a priority fee and then one with", len(got))
+	}
+}
+
+func TestAnOnlyEndpointThatForgetsMakesNothingHappenTwice(t *testing.T) {
+	m := newMoody(t)
+	gift := []wallet.Tokens{{Mint: m.mint, Amount: 1}}
+	for name, send := range map[string]func() error{
+		"a deposit":  func() error { return m.client.Deposit(t.Context(), nil, m.mint, m.ten()) },
+		"a transfer": func() error { return m.client.Give(t.Context(), key(1), m.owner.PublicKey(), 5, nil) },
+		"a minting":  func() error { return m.client.Give(t.Context(), key(1), m.owner.PublicKey(), 0, gift) },
+	} {
+		m.set(200, m.forget)
+		if err := send(); err == nil || len(m.sent()) != 1 {
+			t.Errorf("%s: got %v after %d sends, want an error after one", name, err, len(m.sent()))
+		}
+	}
+	m.holds(10)
+}
+
+func TestDepositsOfWhichOneExpiredAreNotSafeToRepeat(t *testing.T) {
+	m := newMoody(t)
+	m.loseFirstSend()
+	err := m.client.Deposit(t.Context(), nil, m.mint, append(m.ten(), m.ten()...))
+	if err == nil || errors.Is(err, wallet.ErrExpired) {
+		t.Errorf("got %v, want an error that does not say that nothing was moved", err)
 	}
 	m.holds(10)
 }
@@ -119,7 +162,7 @@ func TestADepositIsNotSignedAnewLongAfterItsExpiry(t *testing.T) {
 		return ""
 	})
 
-	if err := m.client.Deposit(t.Context(), nil, m.mint, m.ten()); err == nil || errors.Is(err, wallet.ErrExpired) {
+	if err := m.client.Deposit(t.Context(), nil, m.mint, m.ten()); !errors.Is(err, wallet.ErrUncertain) {
 		t.Errorf("got %v, want an error that leaves open whether it landed", err)
 	}
 	m.holds(10)

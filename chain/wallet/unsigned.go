@@ -290,7 +290,7 @@ func (c *Client) Relay(ctx context.Context, raw []byte) (solana.Signature, error
 
 	u := underWay{sig: tx.Signatures[0], raw: raw}
 	if valid, ok := c.drafted.Get(tx.Message.RecentBlockhash); ok {
-		c.relayed.Add(u.sig, valid)
+		c.relayed.Add(u.sig, lifetime{tx.Message.RecentBlockhash, valid})
 	}
 
 	switch err := c.deliver(ctx, &u); {

@@ -32,19 +32,25 @@ type Config struct {
 	// MaxPriorityFee caps what one transaction pays for its priority, in lamports. The fee follows the
 	// prices of recent blocks, so it is 0 on a quiet cluster. Nil means [DefaultMaxPriorityFee].
 	MaxPriorityFee *uint64
+
+	// SignAgain is the user's consent to sign any expired transaction anew, with a higher fee. Without
+	// it, a call returns [ErrExpired] for one that would take effect twice if the endpoints had only
+	// forgotten it: a deposit, a transfer, a minting, a delegation, or a call of an unknown program.
+	SignAgain bool
 }
 
 // A Client sends transactions for wallets. Each call returns when all of its transactions have reached the commitment, or returns an error that
 // names the first failed one.
 type Client struct {
 	cfg      Config
-	racing   bool // see Racing
-	wrapping bool // see Wrapping
+	sources  []chain.Source // sources are the endpoints behind cfg.RPC.
+	racing   bool           // see Racing
+	wrapping bool           // see Wrapping
 
 	// drafted has the last valid heights of the blockhashes of recent drafts, and relayed those of
 	// the signed drafts. Solana does not tell that height for a given blockhash.
 	drafted *lru.Cache[solana.Hash, uint64]
-	relayed *lru.Cache[solana.Signature, uint64]
+	relayed *lru.Cache[solana.Signature, lifetime]
 }
 
 // recentDrafts bounds the drafts whose expiry a client can report. A node relays that many in seven
@@ -66,9 +72,9 @@ func New(cfg Config) *Client {
 		cfg.MaxPriorityFee = new(uint64(DefaultMaxPriorityFee))
 	}
 
-	c := &Client{cfg: cfg}
+	c := &Client{cfg: cfg, sources: chain.SourcesOf(cfg.RPC)}
 	c.drafted, _ = lru.New[solana.Hash, uint64](recentDrafts) // it fails only for a size of 0
-	c.relayed, _ = lru.New[solana.Signature, uint64](recentDrafts)
+	c.relayed, _ = lru.New[solana.Signature, lifetime](recentDrafts)
 	return c
 }
 
@@ -82,7 +88,7 @@ func (c *Client) Airdrop(ctx context.Context, lamports uint64, keys ...solana.Pu
 		for i, k := range keys[:n] {
 			g.Go(func() error {
 				sig, err := c.cfg.RPC.RequestAirdrop(gctx, k, lamports, c.cfg.Commitment)
-				sent[i] = underWay{sig: sig, valid: 1<<64 - 1}
+				sent[i] = underWay{sig: sig, lifetime: lifetime{valid: 1<<64 - 1}}
 
 				if err != nil {
 					return fmt.Errorf("airdrop to %s: %w", k, err)

@@ -25,7 +25,7 @@ func key(n uint64) solana.PrivateKey {
 
 func start(t *testing.T) (*localnet.Server, *rpc.Client) {
 	t.Helper()
-	s, err := localnet.Start(t.Context(), localnet.Config{Dir: t.TempDir(), SlotTime: 5 * time.Millisecond})
+	s, err := localnet.Start(t.Context(), localnet.Config{Dir: t.TempDir(), SlotTime: 5 * time.Millisecond, HashSlots: 2000})
 	if err != nil {
 		t.Fatal(err)
 	}

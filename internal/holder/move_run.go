@@ -137,7 +137,7 @@ func (p *movingEntry) take(ctx context.Context, m *Move, amount uint64) (arrived
 
 	// The runtime refuses a refund that leaves its receiver below the rent minimum. The money has moved.
 	err = h.Vault.Close(ctx, h.Payer, p.mint.Mint, h.Key, e.Number)
-	if failed, ok := errors.AsType[*wallet.FailedError](err); ok && failed.Code == 0 {
+	if failed, ok := errors.AsType[*wallet.FailedError](err); ok && failed.Code == 0 && !failed.Expired {
 		m.Leave(fmt.Sprintf("entry %d of %s, which is empty", e.Number, p.mint.Symbol),
 			"%s cannot take its rent of %s back yet; paradox wallet close %s tries again",
 			e.Payer, FormatSOL(e.Rent), p.mint.Symbol)

@@ -100,7 +100,7 @@ func (p *patient) expect(got map[string]Finding, name string, status Status, say
 // found makes the vault, and gives the node's fee payer so much.
 func (p *patient) found(lamports uint64) {
 	p.t.Helper()
-	w := wallet.New(wallet.Config{RPC: rpc.New(p.chain.URL()), Addresses: chain.Addresses(p.file)})
+	w := wallet.New(wallet.Config{SignAgain: true, RPC: rpc.New(p.chain.URL()), Addresses: chain.Addresses(p.file)})
 	payer := solana.NewWallet().PrivateKey
 	for to, n := range map[solana.PublicKey]uint64{payer.PublicKey(): 10 * solana.LAMPORTS_PER_SOL, solana.PublicKey(p.self.FeePayer): lamports} {
 		if err := w.Airdrop(p.t.Context(), n, to); err != nil {

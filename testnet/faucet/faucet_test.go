@@ -56,7 +56,7 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	w := &world{t: t, now: time.Unix(1_800_000_000, 0)}
-	net, err := localnet.Start(t.Context(), localnet.Config{SlotTime: 5 * time.Millisecond})
+	net, err := localnet.Start(t.Context(), localnet.Config{SlotTime: 5 * time.Millisecond, HashSlots: 2000})
 	w.good(err)
 	t.Cleanup(func() { w.good(net.Close()) })
 	w.proxy, err = rpctest.Start(net.URL())

@@ -151,7 +151,7 @@ func (w *world) fund(t *testing.T, feePayers []solana.PublicKey) {
 	ctx, payer, mint := t.Context(), solana.PrivateKey(seeded("payer", 0)), solana.PrivateKey(seeded("mint", 0))
 	conn := rpc.New(w.file.RPC[0])
 	defer conn.Close()
-	bank := wallet.New(wallet.Config{RPC: conn, Addresses: chain.Addresses(w.file)})
+	bank := wallet.New(wallet.Config{SignAgain: true, RPC: conn, Addresses: chain.Addresses(w.file)})
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

@@ -160,6 +160,7 @@ func Until(ctx context.Context, what string, done func() (bool, error)) error {
 		switch {
 		case ok:
 			return nil
+		case errors.Is(err, wallet.ErrExpired):
 		case errors.As(err, &refused) && refused.Code != vault.Locked && refused.Code != vault.HeightPending:
 			return err
 		}

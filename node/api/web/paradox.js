@@ -5904,11 +5904,12 @@ var Lock = class {
 // packages/client/dist/relay.js
 var patience2 = 9e4;
 var resendEvery = 2e3;
+var unseen = { state: "unseen", detail: "", expired: false };
 var readProgress2 = (a) => ({ state: a.text("state"), detail: a.textOr("detail", ""), expired: a.raw("expired") === true });
 function turnedAway(error) {
   const cause = error instanceof Error ? error.cause : void 0;
   const errors = cause instanceof AggregateError ? cause.errors : [error];
-  return errors.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== "");
+  return errors.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== "" && e.context.status !== 500);
 }
 var Relay = class {
   settings;
@@ -5959,7 +5960,7 @@ var Relay = class {
     const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...this.transaction)) }));
     const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, signal: this.signal };
     try {
-      this.signature = await this.nodes.ask(question, (a) => a.text("signature"));
+      await this.nodes.ask(question, (a) => a.text("signature"));
       this.out = true;
       return false;
     } catch (error) {
@@ -5970,16 +5971,23 @@ var Relay = class {
       return problem2 !== void 0 && problem2.status < 500 && problem2.status !== 408 && problem2.status !== 429;
     }
   }
-  /** Asks how far the transaction has come. An expiry, after which people sign again, holds only if no node shows the transaction. */
+  /**
+   * Asks how far the transaction has come. People sign again after a failure, so it holds only if no node shows the
+   * transaction succeeding. An expiry of one that went out also needs an answer of every node.
+   */
   async progress() {
     const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
     try {
       const told = await this.nodes.ask(question, readProgress2);
-      const all = told.expired ? await this.nodes.askAll(question, readProgress2) : [];
-      return all.find(({ answer }) => !answer.expired && answer.state !== "unseen")?.answer ?? told;
+      if (told.state !== "failed") {
+        return told;
+      }
+      const all = (await this.nodes.askAll(question, readProgress2)).map(({ answer }) => answer);
+      const complete = !told.expired || !this.out || all.length >= this.settings.nodes.length;
+      return all.find(({ state }) => state !== "failed" && state !== "unseen") ?? (complete ? told : unseen);
     } catch {
       this.signal?.throwIfAborted();
-      return { state: "unseen", detail: "", expired: false };
+      return unseen;
     }
   }
 };

@@ -19,20 +19,22 @@ interface Progress {
   readonly expired: boolean;
 }
 
+const unseen: Progress = { state: 'unseen', detail: '', expired: false };
+
 const readProgress = (a: Answer): Progress => ({ state: a.text('state'), detail: a.textOr('detail', ''), expired: a.raw('expired') === true });
 
-/** Reports whether every node that was asked answered with a problem of its own, which a proxy's error page is not. */
+/** Reports whether every node that was asked answered with a refusal of its own, which a proxy's error page and an internal error are not. */
 function turnedAway(error: unknown): boolean {
   const cause = error instanceof Error ? error.cause : undefined;
   const errors: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [error];
-  return errors.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== '');
+  return errors.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== '' && e.context.status !== 500);
 }
 
 /** Sends one signed transaction, again and again, until its fate is known. */
 export class Relay {
   /** Whether the transaction may have gone out. From then on, only the chain can say that it failed. */
   out = false;
-  private signature: string;
+  private readonly signature: string;
   private refusal: unknown;
 
   /** `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires. */
@@ -80,7 +82,7 @@ export class Relay {
     const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...this.transaction)) }));
     const question = { path: '/api/vault/transactions', body, contentType: 'application/json', first: this.builder, signal: this.signal };
     try {
-      this.signature = await this.nodes.ask(question, (a) => a.text('signature'));
+      await this.nodes.ask(question, (a) => a.text('signature'));
       this.out = true;
       return false;
     } catch (error) {
@@ -93,16 +95,23 @@ export class Relay {
     }
   }
 
-  /** Asks how far the transaction has come. An expiry, after which people sign again, holds only if no node shows the transaction. */
+  /**
+   * Asks how far the transaction has come. People sign again after a failure, so it holds only if no node shows the
+   * transaction succeeding. An expiry of one that went out also needs an answer of every node.
+   */
   private async progress(): Promise<Progress> {
     const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
     try {
       const told = await this.nodes.ask(question, readProgress);
-      const all = told.expired ? await this.nodes.askAll(question, readProgress) : [];
-      return all.find(({ answer }) => !answer.expired && answer.state !== 'unseen')?.answer ?? told;
+      if (told.state !== 'failed') {
+        return told;
+      }
+      const all = (await this.nodes.askAll(question, readProgress)).map(({ answer }) => answer);
+      const complete = !told.expired || !this.out || all.length >= this.settings.nodes.length;
+      return all.find(({ state }) => state !== 'failed' && state !== 'unseen') ?? (complete ? told : unseen);
     } catch {
       this.signal?.throwIfAborted();
-      return { state: 'unseen', detail: '', expired: false };
+      return unseen;
     }
   }
 }

@@ -113,7 +113,8 @@ test('many entries are opened at once under a rate limit, and none is reported a
   const opening = load('docs/spec/vectors/moves.json').find((v) => v.move === 'open');
   const file = core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file));
   let [calls, sends, unsent, mostUnsent] = [0, 0, 0, 0];
-  const fetch = async (input) => {
+  const landed = new Set();
+  const fetch = async (input, init) => {
     const { pathname } = new URL(input);
     if (pathname === '/api/network') {
       return json({ name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });
@@ -121,7 +122,7 @@ test('many entries are opened at once under a rate limit, and none is reported a
     if (!pathname.startsWith('/api/vault/')) {
       return problem(503, 'not_ready');
     }
-    if (pathname.length > 60) { // the state of a transaction for which no node has given the name 'sent'
+    if (pathname.startsWith('/api/vault/transactions/') && !landed.has(pathname.split('/').pop())) {
       return json({ state: 'unseen' });
     }
     if (calls++ % 3 === 0) {
@@ -132,13 +133,18 @@ test('many entries are opened at once under a rate limit, and none is reported a
       return json({ code: 'refused', detail: 'vault error 6010: not the derived address' }, 422); // the page has filled up
     }
     mostUnsent = Math.max(mostUnsent, unsent);
-    const transaction = Buffer.from(opening.transaction, 'hex').toString('base64');
-    return json({ move: 'open', cost: '1', transaction, signature: 'sent', state: 'confirmed' });
+    if (pathname === '/api/vault/transactions') {
+      const signed = Buffer.from(JSON.parse(Buffer.from(init.body)).transaction, 'base64');
+      landed.add(core.signatureFromBytes(signed.subarray(1, 65)));
+    }
+    const bytes = Buffer.from(opening.transaction, 'hex');
+    bytes[69 + 32 * bytes[68]] = calls; // Each draft has its own blockhash.
+    return json({ move: 'open', cost: '1', transaction: bytes.toString('base64'), signature: 'sent', state: 'confirmed' });
   };
 
   const client = createParadoxClient({ nodes: ['http://one.test'], network: file, fetch, clock: fakeClock() });
   const signer = core.createKeypairSigner(Uint8Array.from({ length: 32 }, (_, k) => (k === 0 ? 7 : 0)));
   const all = Array.from({ length: 20 }, () => client.openEntry({ signer, mint: opening.mint, owner: opening.owner }));
-  assert.deepEqual(await Promise.all(all), all.map(() => 'sent'));
+  assert.deepEqual([new Set(await Promise.all(all)), landed.size], [landed, 20]);
   assert.ok(mostUnsent <= 4, `got ${mostUnsent} drafts that wait to be sent, want at most 4`);
 });

@@ -60,9 +60,13 @@ test('after a transaction expired on its way, the next draft is asked to pay mor
   assert.deepEqual(seen.queries, ['?extended=true&max_priority_fee=100000', '?extended=true&max_priority_fee=5&expired=1']);
 });
 
-test('a transaction that any node shows has not expired', async () => {
-  const { deposit } = setup({ nodes: ['one', 'two'], state: (_, node) => (node === 'one' ? expired() : json({ state: 'confirmed' })) });
-  assert.equal(await deposit(), 'sent');
+test('a transaction that any node shows has neither expired nor failed', async () => {
+  for (const denial of [expired, () => json({ state: 'failed' })]) {
+    const state = (_, node) => (node === 'one' ? denial() : json({ state: 'confirmed' }));
+    const { seen, deposit } = setup({ nodes: ['one', 'two'], state });
+    // The node names another signature, which must not be followed.
+    assert.equal(await deposit(), core.signatureFromBytes(Buffer.from(seen.sends[0], 'base64').subarray(1, 65)));
+  }
 });
 
 test('the outcome says whether the transaction can still land', async (t) => {
@@ -73,6 +77,8 @@ test('the outcome says whether the transaction can still land', async (t) => {
     'refused by the cluster': [notSent, { send: () => problem(422, 'refused') }],
     'the answer is lost': [uncertain, { send: cut }],
     'the node goes away after it': [uncertain, { state: cut }],
+    'the node fails while it sends': [uncertain, { send: () => problem(500, 'internal') }],
+    'one node is silent on its expiry': [uncertain, { nodes: ['one', 'two'], state: (_, n) => (n === 'one' ? expired() : cut()) }],
     'refused after it went out': [uncertain, { send: ({ sends }) => (sends.length === 1 ? cut() : problem(422, 'refused')) }],
     'refused by the second node': [uncertain, { nodes: ['one', 'two'], send: (_, node) => (node === 'one' ? cut() : problem(422, 'refused')) }],
   };

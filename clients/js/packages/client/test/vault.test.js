@@ -57,6 +57,6 @@ test('a deposit goes through the node that can build it, however long the wallet
     clock.time += 60_000;
     return signer.signTransaction(bytes);
   };
-  assert.equal(await client.deposit({ ...deposit, signer: { ...signer, signTransaction } }), 'sent');
+  await client.deposit({ ...deposit, signer: { ...signer, signTransaction } });
   assert.deepEqual(relayed, ['new.test']);
 });

@@ -1,0 +1,144 @@
+package wallet
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+)
+
+// surveyWait bounds the wait for the slowest endpoint of a survey.
+const surveyWait = 4 * time.Second
+
+// An inquiry asks what has become of transactions.
+type inquiry struct {
+	sigs    []solana.Signature
+	life    *lifetime // life is that of all of them. Without it, none is found to have expired.
+	history bool      // history makes endpoints search beyond their recent blocks.
+	wide    bool      // wide makes a missing status a reason to ask every endpoint.
+}
+
+// A sighting is what endpoints show of the transactions of an inquiry.
+type sighting struct {
+	statuses []*rpc.SignatureStatusesResult
+
+	// height is the finalised block height up to which a missing status means that its transaction is
+	// in no block, at every endpoint. furthest is that height at the most advanced one. Both are 0
+	// until the last valid height has passed.
+	height, furthest uint64
+	// behind names the endpoints that are silent, or have not passed the last valid height.
+	behind []string
+}
+
+// survey answers an inquiry. People sign again after a failure or an expiry, so neither rests on
+// one endpoint of several.
+func (c *Client) survey(ctx context.Context, q inquiry) (sighting, error) {
+	first, err := q.ask(ctx, c.cfg.RPC)
+	// A race expects its copies to fail, and the next poll of the vault tells its outcome.
+	if err != nil || len(c.sources) < 2 || c.racing {
+		return first, err
+	}
+	missing := slices.Contains(first.statuses, nil) && (q.wide || first.height > 0)
+	if !missing && !slices.ContainsFunc(first.statuses, hasFailed) {
+		return first, nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, surveyWait)
+	defer cancel()
+
+	each := make([]sighting, len(c.sources))
+	var all sync.WaitGroup
+	for i, s := range c.sources {
+		all.Go(func() {
+			each[i], _ = q.ask(ctx, s.RPC) // One that fails shows nothing, and counts as behind.
+			if each[i].height > 0 && !isOutdated(ctx, s.RPC, q.life.hash) {
+				each[i].height = 0
+			}
+		})
+	}
+	all.Wait()
+
+	return c.merge(q, each), nil
+}
+
+// ask answers an inquiry from one client.
+func (q inquiry) ask(ctx context.Context, at chain.Client) (sighting, error) {
+	var h horizon
+	if q.life != nil {
+		h = horizonOf(ctx, at, q.life.valid)
+	}
+
+	st, err := at.GetSignatureStatuses(ctx, q.history || h.height > 0, q.sigs...)
+	switch {
+	case err != nil:
+		return sighting{}, fmt.Errorf("asking for the status of a transaction: %w", err)
+	case len(st.Value) != len(q.sigs):
+		return sighting{}, fmt.Errorf("asking for %d statuses: the endpoint shows %d", len(q.sigs), len(st.Value))
+	case st.Context.Slot < h.slot, q.life != nil && h.height <= q.life.valid:
+		// Behind one address, the node that shows the statuses may lag behind the one that told the horizon.
+		return sighting{statuses: st.Value}, nil
+	}
+	return sighting{statuses: st.Value, height: h.height, furthest: h.height}, nil
+}
+
+// isOutdated reports whether an endpoint confirms that a blockhash is no longer valid. Its last
+// valid height was one endpoint's word.
+func isOutdated(ctx context.Context, at chain.Client, hash solana.Hash) bool {
+	asked, ok := at.(interface {
+		IsBlockhashValid(context.Context, solana.Hash, rpc.CommitmentType) (*rpc.IsValidBlockhashResult, error)
+	})
+	if !ok {
+		return false
+	}
+	r, err := asked.IsBlockhashValid(ctx, hash, rpc.CommitmentProcessed)
+	return err == nil && r != nil && !r.Value
+}
+
+// merge combines the sightings of all sources.
+func (c *Client) merge(q inquiry, each []sighting) sighting {
+	out := sighting{height: each[0].height}
+	for i, s := range each {
+		out.height, out.furthest = min(out.height, s.height), max(out.furthest, s.height)
+		if s.height == 0 {
+			out.behind = append(out.behind, c.sources[i].Name)
+		}
+	}
+
+	for n := range q.sigs {
+		out.statuses = append(out.statuses, statusAmong(each, n))
+	}
+	return out
+}
+
+// statusAmong returns the status of the nth transaction. A success that any endpoint shows comes
+// first. A failure counts if two show it, or if no other that answers could still show a success.
+func statusAmong(each []sighting, n int) *rpc.SignatureStatusesResult {
+	var best, failed *rpc.SignatureStatusesResult
+	failures, open := 0, false
+	for _, seen := range each {
+		if seen.statuses == nil {
+			continue
+		}
+
+		switch s := seen.statuses[n]; {
+		case hasFailed(s):
+			failed = s
+			failures++
+		case s == nil:
+			open = open || seen.height == 0
+		case best == nil || s.Err == nil && reached(s.ConfirmationStatus, rpc.CommitmentType(best.ConfirmationStatus)):
+			best = s
+		}
+	}
+
+	if failures >= chain.AgreeingSources || best == nil && !open {
+		return failed
+	}
+	return best
+}

@@ -1,0 +1,113 @@
+package wallet_test
+
+import (
+	"errors"
+	"fmt"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/gagliardetto/solana-go/rpc"
+
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/rpctest"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+)
+
+// forget answers as an endpoint does that has restarted from a snapshot.
+func (m *moody) forget(method string, _ func()) string {
+	if method == "getSignatureStatuses" {
+		return noStatus(m.cluster.Slot())
+	}
+	return ""
+}
+
+// withSecond returns a client that prefers the moody endpoint, and its second endpoint.
+func (m *moody) withSecond() (*wallet.Client, *rpctest.Proxy) {
+	first := httptest.NewServer(m)
+	second, err := rpctest.Start(m.cluster.URL())
+	must(m.t, err)
+	pool, err := endpoints.New(m.t.Context(), endpoints.Config{Endpoints: []string{first.URL, second.URL()}})
+	must(m.t, err)
+	m.t.Cleanup(func() {
+		must(m.t, errors.Join(pool.Close(), second.Close()))
+		first.Close()
+	})
+	return wallet.New(wallet.Config{RPC: pool, Addresses: m.at, SignAgain: true}), second
+}
+
+func TestOneEndpointOfTwoCannotDenyADeposit(t *testing.T) {
+	for name, status := range map[string]func(*moody) string{
+		"it has no status": func(m *moody) string { return noStatus(m.cluster.Slot()) },
+		"it shows a failure": func(*moody) string {
+			return `"result":{"context":{"slot":1},"value":[{"err":"AccountInUse","confirmationStatus":"finalized"}]}`
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			m := newMoody(t)
+			client, _ := m.withSecond()
+			m.set(100, func(method string, _ func()) string {
+				if method == "getSignatureStatuses" {
+					return status(m)
+				}
+				return ""
+			})
+
+			draft, err := client.Unsigned(t.Context(), m.move())
+			must(t, err)
+			sig, err := client.Relay(t.Context(), signed(t, m.owner, draft.Bytes))
+			must(t, err)
+			must(t, client.Deposit(t.Context(), nil, m.mint, m.ten()))
+			m.holds(20)
+
+			if state, err := client.TransactionState(t.Context(), sig); state != rpc.ConfirmationStatusFinalized {
+				t.Errorf("the relayed deposit: got the state %q, %v, want it finalised", state, err)
+			}
+			if status, err := client.TransactionStatus(t.Context(), sig); status != wallet.Landed {
+				t.Errorf("the relayed deposit: got the status %d, %v, want it landed", status, err)
+			}
+		})
+	}
+}
+
+func TestNothingExpiresWhileAnEndpointIsSilent(t *testing.T) {
+	m := newMoody(t)
+	client, second := m.withSecond()
+	second.Set(rpctest.Faults{Cut: 1})
+	m.set(100, m.forget)
+
+	if err := client.Deposit(t.Context(), nil, m.mint, m.ten()); !errors.Is(err, wallet.ErrUncertain) {
+		t.Errorf("got %v, want %v", err, wallet.ErrUncertain)
+	}
+	m.holds(10)
+}
+
+func TestATransactionThatNoEndpointShowsExpires(t *testing.T) {
+	m := newMoody(t)
+	client, _ := m.withSecond()
+	m.loseFirstSend()
+	must(t, client.Deposit(t.Context(), nil, m.mint, m.ten()))
+	m.holds(10)
+}
+
+// The endpoint understates how long a blockhash is valid, and holds the transaction back.
+func TestOneEndpointOfTwoCannotShortenABlockhashsLife(t *testing.T) {
+	m := newMoody(t)
+	client, _ := m.withSecond()
+	must(t, m.cluster.Advance(2*finality))
+	hash, err := m.direct.GetLatestBlockhash(t.Context(), rpc.CommitmentConfirmed)
+	must(t, err)
+
+	short := fmt.Sprintf(`"result":{"context":{"slot":1},"value":{"blockhash":%q,"lastValidBlockHeight":1}}`,
+		hash.Value.Blockhash)
+	m.set(0, func(method string, _ func()) string { return map[string]string{"getLatestBlockhash": short}[method] })
+	draft, err := client.Unsigned(t.Context(), m.move())
+	must(t, err)
+
+	m.loseFirstSend()
+	sig, err := client.Relay(t.Context(), signed(t, m.owner, draft.Bytes))
+	must(t, err)
+	m.set(0, nil)
+	if state, err := client.TransactionState(t.Context(), sig); state != "" || err != nil {
+		t.Errorf("got %q, %v, want it unseen while it can still land", state, err)
+	}
+}
