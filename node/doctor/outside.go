@@ -47,16 +47,19 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 		took := time.Since(began).Round(time.Millisecond)
 
 		switch {
+		case endpoints.IsRateLimit(err):
+			out = append(out, fail(name, "Wait, raise the provider's plan, or name another endpoint in chain.rpc.",
+				"%s is at its rate limit: %w", hostOf(text), endpoints.Explain(err, text)))
 		case err != nil:
 			out = append(out, fail(name, "Check chain.rpc, the provider's key, and that outbound HTTPS is allowed.",
-				"%s: %w", hostOf(text), endpoints.Redact(err, text)))
+				"%s: %w", hostOf(text), endpoints.Explain(err, text)))
 		case v.file != nil && intent.Hash(genesis) != v.file.Cluster:
 			out = append(out, fail(name, "Name an endpoint of the network's own cluster in chain.rpc.", "%s belongs to the cluster %s, the network to %s", hostOf(text), genesis, v.file.Cluster))
 		default:
 			slot, err := c.GetSlot(short, rpc.CommitmentFinalized)
 			if err != nil {
 				out = append(out, warn(name, "Name another endpoint besides it in chain.rpc.",
-					"%s: %w", hostOf(text), endpoints.Redact(err, text)))
+					"%s: %w", hostOf(text), endpoints.Explain(err, text)))
 				break
 			}
 			out = append(out, ok(name, "%s answers in %s, finalised slot %d", hostOf(text), took, slot))
