@@ -187,8 +187,11 @@ func TestAHomeKeepsTheFileThatItFetched(t *testing.T) {
 	s.expect(2, "another hash", "run", "--init", "--network", server.URL+"/other.json")
 	s.expect(2, "another hash", "run", "--init", "--network", server.URL+"/other.json", "--hash", other.Hash().String())
 
+	s.expect(2, started, "run", "--init", "--network", server.URL+"/removed.json")
+
 	server.Close()
 	s.expect(2, started, "run", "--init", "--network", server.URL, "--hash", f.Hash().String())
+	s.expect(2, started, "run", "--init", "--network", server.URL)
 }
 
 // A container that has used a mounted network file has data, but no file in its home.

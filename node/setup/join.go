@@ -34,6 +34,9 @@ const (
 	// fetchWait bounds one request, including its body of at most network.MaxFileBytes.
 	fetchWait = 30 * time.Second
 
+	// compareWait bounds the requests of a home that has its network file already.
+	compareWait = 3 * time.Second
+
 	// maxLearned bounds the addresses that one node adds to the first peers of a fetched file.
 	maxLearned = 8
 )
@@ -165,25 +168,23 @@ func worthKeeping(text string, local bool) bool {
 }
 
 // Join gives a home the network file at the address in c.Network, and does nothing if that setting
-// is a path. It never replaces a file: a home that has one, and knows the hash, starts whether or
-// not the address answers. Without the setting hash, accept decides on a file that is new to the
-// home.
+// is a path. It never replaces a file: a home that has one starts whether or not the address
+// answers. Without the setting hash, accept decides on a file that is new to the home.
 func Join(ctx context.Context, c *config.Config, accept func(*network.File) error) error {
 	if !config.IsURL(c.Network) {
 		return nil
 	}
 
 	kept, err := LoadNetwork(c)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) || err == nil && c.Hash != "" {
+	switch {
+	case err == nil && c.Hash == "":
+		return refuseOtherServed(ctx, c, kept)
+	case !errors.Is(err, fs.ErrNotExist):
 		return err
 	}
 
-	expected := *c
-	if kept != nil {
-		expected.Hash = kept.Hash().String()
-	}
-	f, err := Fetch(ctx, &expected)
-	if err != nil || kept != nil {
+	f, err := Fetch(ctx, c)
+	if err != nil {
 		return err
 	}
 	if c.Hash == "" {
@@ -202,6 +203,21 @@ func Join(ctx context.Context, c *config.Config, accept func(*network.File) erro
 		return fmt.Errorf("writing the network file: %w", err)
 	}
 	return nil
+}
+
+// refuseOtherServed returns an error if the address in c.Network promptly serves another network than
+// the home's. An address that is slow, or serves no network file any more, does not stop a start.
+func refuseOtherServed(ctx context.Context, c *config.Config, kept *network.File) error {
+	ctx, cancel := context.WithTimeout(ctx, compareWait)
+	defer cancel()
+	expected := *c
+	expected.Hash = kept.Hash().String()
+
+	_, err := Fetch(ctx, &expected)
+	if errors.Is(err, ErrUnreachable) || errors.Is(err, ErrNetworkFile) {
+		return nil
+	}
+	return err
 }
 
 // CheckEndpoints asks the Solana endpoints that a node would use for their cluster, as its start
