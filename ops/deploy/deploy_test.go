@@ -194,13 +194,14 @@ func TestUnit(t *testing.T) {
 	unit := map[string]string{}
 	for line := range strings.Lines(string(b)) {
 		if key, value, ok := strings.Cut(strings.TrimSpace(line), "="); ok && !strings.HasPrefix(key, "#") {
-			unit[key] = value
+			unit[key] = strings.TrimSpace(unit[key] + " " + value)
 		}
 	}
 
 	for key, want := range map[string]string{
 		"ExecStart": "/usr/local/bin/paradox run --init", "DynamicUser": "yes", "ProtectSystem": "strict", "StateDirectory": "paradox", "StateDirectoryMode": "0700",
 		"NoNewPrivileges": "yes", "CapabilityBoundingSet": "", "RestartPreventExitStatus": "2",
+		"Restart": "always", "StartLimitIntervalSec": "0", "LimitCORE": "0",
 	} {
 		if have, ok := unit[key]; !ok || have != want {
 			t.Errorf("%s=%s, want %s", key, have, want)
@@ -211,7 +212,11 @@ func TestUnit(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, setting := range strings.Fields(unit["Environment"]) {
+	settings, ok := strings.CutSuffix(unit["Environment"], " GOTRACEBACK=crash")
+	if !ok {
+		t.Errorf("got Environment=%s, want GOTRACEBACK=crash, so that a panic does not exit with 2", settings)
+	}
+	for _, setting := range strings.Fields(settings) {
 		name, _, _ := strings.Cut(setting, "=")
 		if !strings.Contains(string(page), "`"+name+"`") {
 			t.Errorf("%s is no setting", name)
