@@ -54,7 +54,11 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 	err = a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "paradox %s on %s, %s\n", st.Version, st.Network, synced)
 		fmt.Fprintf(w, "height        %d (view %d, leader %s)\n", st.Height, st.View, cmp.Or(st.LeaderName, st.Leader, "none yet"))
-		fmt.Fprintf(w, "settled       %d, %s, seen %s\n", st.Chain.Height, count(st.Chain.Events, "vault event"), formatMoment(st.Chain.Time))
+		seen := "the vault has not been read yet"
+		if st.Chain.Time != 0 {
+			seen = "seen " + formatMoment(st.Chain.Time)
+		}
+		fmt.Fprintf(w, "settled       %d, %s, %s\n", st.Chain.Height, count(st.Chain.Events, "vault event"), seen)
 		if x := st.Window; x != nil {
 			fmt.Fprintf(w, "confirmed     %s for height %d\n", count(x.Intents, "intent"), x.Height)
 		}

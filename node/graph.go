@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/tls"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -17,7 +16,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/explorer"
-	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/watch"
@@ -165,7 +163,7 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 	}
 
 	if c.cfg.vault == nil {
-		if g.rpc, err = openEndpoints(ctx, c); err != nil {
+		if g.rpc, err = openEndpoints(ctx, g); err != nil {
 			return g, fmt.Errorf("chain: %w", err)
 		}
 	}
@@ -175,20 +173,6 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 		return g, fmt.Errorf("disk: %w", err)
 	}
 	return g, nil
-}
-
-// openEndpoints connects the Solana endpoints, and makes sure that they show the network's cluster and program.
-func openEndpoints(ctx context.Context, c *core) (*rpc.Pool, error) {
-	urls := endpointsOf(c.cfg)
-	if len(urls) == 0 {
-		return nil, errors.New("no Solana RPC endpoint; set chain.rpc, or PARADOX_CHAIN_RPC, or name one in the network file")
-	}
-	pool, err := rpc.New(ctx, rpc.Config{Endpoints: urls, Genesis: solana.Hash(c.cfg.File.Cluster), Logger: c.log.With("part", "chain")})
-	if err != nil {
-		return nil, err
-	}
-	c.life.task(pool.Run)
-	return pool, inspect.CheckProgram(ctx, c.cfg.File, sourcesOf(pool))
 }
 
 // links connect the node with the others, and carry blocks.

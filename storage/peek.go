@@ -37,7 +37,12 @@ func Peek(dir string, read func(Reader) error) (err error) {
 	}
 	defer func() { err = errors.Join(err, db.Close()) }()
 
-	snap, err := (&Store{dir: dir, db: db}).Snapshot()
+	return (&Store{dir: dir, db: db}).Peek(read)
+}
+
+// Peek calls read with a consistent view of an open store.
+func (s *Store) Peek(read func(Reader) error) error {
+	snap, err := s.Snapshot()
 	if err != nil {
 		return err
 	}

@@ -6,13 +6,13 @@ import (
 	"io"
 	"log/slog"
 	"net"
-	"net/http"
 	"os/exec"
 	"runtime"
 	"syscall"
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/standby"
 )
 
 const (
@@ -20,9 +20,6 @@ const (
 	// run that lasted longer than that.
 	firstPause   = time.Second
 	longestPause = time.Minute
-
-	// requestWait bounds a request for the health of a failed node.
-	requestWait = 5 * time.Second
 )
 
 // A Supervisor runs a node as a child process, and starts it again when it fails. A child, because
@@ -92,30 +89,10 @@ func (s Supervisor) report(ctx context.Context, failure error) (stop func()) {
 		return func() {}
 	}
 
-	detail, remedy := "the node has failed: "+failure.Error(), "Read the cause in its log."
-	answer := func(status int, kind, body string) http.HandlerFunc {
-		return func(w http.ResponseWriter, _ *http.Request) {
-			w.Header().Set("Content-Type", kind)
-			w.WriteHeader(status)
-			fmt.Fprintln(w, body)
-		}
-	}
-
-	mux := http.NewServeMux()
-	mux.Handle("/livez", answer(http.StatusOK, "application/json", `{"status":"ok"}`))
-	mux.Handle("/health", answer(http.StatusServiceUnavailable, "application/json", fmt.Sprintf(
-		`{"status":"unhealthy","checks":[{"name":"start","status":"unhealthy","detail":%q,"remedy":%q}]}`, detail, remedy)))
-	mux.Handle("/", answer(http.StatusServiceUnavailable, "application/problem+json", fmt.Sprintf(
-		`{"status":503,"title":"Service Unavailable","detail":%q,"remedy":%q}`, detail, remedy)))
-
-	server := &http.Server{Handler: mux, ReadTimeout: requestWait, WriteTimeout: requestWait}
-	done := make(chan struct{})
-	go func() {
-		defer close(done)
-		_ = server.Serve(listener) // it ends with Close, and the next attempt goes on without it
-	}()
+	why := standby.Reason{Detail: "the node has failed: " + failure.Error(), Remedy: "Read the cause in its log."}
+	stopServing := standby.Serve(listener, standby.UnhealthyHandler(func() standby.Reason { return why }))
 	return func() {
-		_ = server.Close() // nothing is left to be written
-		<-done
+		stopServing()
+		_ = listener.Close() // The next attempt reports a port that stays in use.
 	}
 }

@@ -3,6 +3,7 @@ package api
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"reflect"
@@ -366,7 +367,9 @@ func (s *Server) registerNode(o operations) {
 func (s *Server) registerProbes(o operations) {
 	get(o, "/livez", "live", "probes", "", func(context.Context, *none) (*Live, error) { return &Live{Status: "ok"}, nil })
 	get(o, "/readyz", "ready", "probes", "", func(context.Context, *none) (*Live, error) {
-		if err := s.backend.Ready(); err != nil {
+		if err := s.backend.Ready(); errors.Is(err, ErrNotReady) {
+			return nil, err
+		} else if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrNotReady, err)
 		}
 		return &Live{Status: "ok"}, nil

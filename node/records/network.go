@@ -90,6 +90,17 @@ func BindNetwork(store *storage.Store, hash intent.Hash) error {
 	return nil
 }
 
+// IsBound reports whether BindNetwork has named the network of a store.
+func IsBound(store *storage.Store) bool { return markedNetwork(store.Dir()) != intent.Hash{} }
+
+// HasNetworkData reports whether a store holds a certificate or the state of a watcher. Without being
+// bound, it does after an import, and after a release that wrote no mark.
+func HasNetworkData(store *storage.Store) (bool, error) {
+	var found contents
+	err := store.Peek(found.read)
+	return found.network != intent.Hash{} || len(found.watcher.Vault) > 0, err
+}
+
 // markedNetwork returns the hash in a directory's mark. It returns zero if the mark is missing or
 // unreadable, and the contents decide.
 func markedNetwork(dir string) intent.Hash {

@@ -157,7 +157,7 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 		hm.slot, hm.moved = s.Slot, now
 	}
 	if err := hm.Vault.Err(); err != nil {
-		return check(name, wire.Unhealthy, err.Error(), "Check the Solana RPC endpoints (chain.rpc): "+hm.endpoints()+
+		return check(name, wire.Unhealthy, err.Error()+hm.limits(), "Check the Solana RPC endpoints (chain.rpc): "+hm.endpoints()+
 			". This node does not vote until its event chain meets the vault.")
 	}
 
@@ -167,7 +167,7 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 	}
 	if still := now.Sub(hm.moved); still >= slotStale {
 		return check(name, wire.Degraded,
-			fmt.Sprintf("the finalised slot has been %d for %s", s.Slot, still.Round(time.Second)),
+			fmt.Sprintf("the finalised slot has been %d for %s", s.Slot, still.Round(time.Second))+hm.limits(),
 			"The RPC endpoint lags or Solana has halted; name another endpoint in chain.rpc: "+hm.endpoints())
 	}
 
@@ -220,6 +220,8 @@ func (hm *Monitor) endpoints() string {
 	for i, h := range hm.RPC.Health() {
 		state := "answers"
 		switch {
+		case h.Limited:
+			state = "is at its rate limit"
 		case h.Paused:
 			state = "is left alone for now"
 		case h.Lagging:
@@ -230,6 +232,21 @@ func (hm *Monitor) endpoints() string {
 		words = append(words, fmt.Sprintf("endpoint %d %s (%d calls a day)", i+1, state, h.CallsPerDay))
 	}
 	return strings.Join(words, ", ")
+}
+
+// limits names the rate limits at which RPC endpoints are, as an addition to a detail.
+func (hm *Monitor) limits() string {
+	if hm.RPC == nil {
+		return ""
+	}
+
+	var text strings.Builder
+	for i, h := range hm.RPC.Health() {
+		if h.Limited {
+			fmt.Fprintf(&text, "; endpoint %d is at its rate limit: %s", i+1, h.Error)
+		}
+	}
+	return text.String()
 }
 
 // peersCheck counts the peers and the members among them. If there are none, it gives the reason.

@@ -1,0 +1,73 @@
+// Package standby answers probes at the address of a node's API while the node itself cannot, so
+// that a supervisor sees a live process and an operator sees what it waits for.
+package standby
+
+import (
+	"encoding/json"
+	"net"
+	"net/http"
+	"time"
+
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// requestWait bounds a request.
+const requestWait = 5 * time.Second
+
+// A Reason is why the node does not serve, and what its operator can do. Both texts are public.
+type Reason struct{ Detail, Remedy string }
+
+// Handler answers /livez with status 200, and every other request with a problem of status 503.
+func Handler(why func() Reason) *http.ServeMux {
+	mux := http.NewServeMux()
+	mux.HandleFunc("/livez", func(w http.ResponseWriter, _ *http.Request) {
+		answer(w, http.StatusOK, "application/json", wire.Live{Status: "ok"})
+	})
+	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		const status = http.StatusServiceUnavailable
+		r := why()
+		answer(w, status, "application/problem+json",
+			map[string]any{"status": status, "title": http.StatusText(status), "detail": r.Detail, "remedy": r.Remedy})
+	})
+	return mux
+}
+
+// UnhealthyHandler is Handler, but answers /health with a report whose check "start" is unhealthy.
+func UnhealthyHandler(why func() Reason) http.Handler {
+	mux := Handler(why)
+	mux.HandleFunc("/health", func(w http.ResponseWriter, _ *http.Request) {
+		r := why()
+		answer(w, http.StatusServiceUnavailable, "application/json",
+			wire.NewHealth(wire.Check{Name: "start", Status: wire.Unhealthy, Detail: r.Detail, Remedy: r.Remedy}))
+	})
+	return mux
+}
+
+func answer(w http.ResponseWriter, status int, kind string, body any) {
+	w.Header().Set("Content-Type", kind)
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(body) // It fails only if the client has gone.
+}
+
+// Serve serves a TCP listener until stop is called. The listener stays open, for the node to take over.
+func Serve(listener net.Listener, h http.Handler) (stop func()) {
+	port := borrowed{listener.(*net.TCPListener)}
+	server := &http.Server{Handler: h, ReadTimeout: requestWait, WriteTimeout: requestWait}
+	server.SetKeepAlivesEnabled(false)
+
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		_ = server.Serve(port) // The node starts also if nobody could be answered meanwhile.
+	}()
+	return func() {
+		_ = server.Close() // A probe that is cut off is repeated.
+		<-done
+		_ = port.SetDeadline(time.Time{}) // If this fails, so does the next Accept.
+	}
+}
+
+// borrowed is a listener whose Close interrupts Accept and leaves the port open.
+type borrowed struct{ *net.TCPListener }
+
+func (b borrowed) Close() error { return b.SetDeadline(time.Now()) }
