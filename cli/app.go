@@ -16,6 +16,7 @@ import (
 	"golang.org/x/term"
 
 	"github.com/phantom-paradox/paradox/internal/hyperlink"
+	"github.com/phantom-paradox/paradox/internal/logqueue"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -101,6 +102,8 @@ type app struct {
 	hidden          []string       // URLs of which errors only show the host: the rest can contain a provider's key
 	set             map[string]any // configuration flags on the command line, by config.Field.Key
 	sealWork        int            // scrypt work factor of the key files and backups that it seals; keys.SealWork outside tests
+
+	logQueue *logqueue.Writer // logQueue is err in the process of a node, and otherwise nil.
 }
 
 func newSystemApp(version string) *app {

@@ -15,6 +15,7 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"strconv"
+	"strings"
 	"syscall"
 
 	"github.com/phantom-paradox/paradox/internal/container"
@@ -43,7 +44,14 @@ func executeProcess(ctx context.Context, a *app, args []string) int {
 	if err := container.DropRoot(os.Getenv(container.UserEnv), os.Getenv(config.Prefix+"HOME")); err != nil {
 		return a.fail(errInput.Wrap(err))
 	}
-	if len(args) == 0 || args[0] != "run" || !staysUp() {
+	if commandOf(args) != "run" {
+		return execute(ctx, a, args)
+	}
+
+	stderr := a.err // A child has its own queue.
+	flush := a.queueLog()
+	defer flush()
+	if args[0] != "run" || !staysUp() {
 		return execute(ctx, a, args)
 	}
 
@@ -58,13 +66,23 @@ func executeProcess(ctx context.Context, a *app, args []string) int {
 	}
 
 	supervisor := container.Supervisor{
-		Program: a.self, Args: args, Env: a.environ, In: os.Stdin, Out: a.out, Err: a.err,
+		Program: a.self, Args: args, Env: a.environ, In: os.Stdin, Out: a.out, Err: stderr,
 		Listen: listen, Logger: setup.Logger(log, a.err, new(slog.LevelVar)),
 	}
 	if err := supervisor.Run(ctx); err != nil {
 		return a.fail(fmt.Errorf("stopping the node: %w", err))
 	}
 	return exitOK
+}
+
+// commandOf returns the first word of a command line that is not a flag. No flag before it has a value.
+func commandOf(args []string) string {
+	for _, arg := range args {
+		if !strings.HasPrefix(arg, "-") {
+			return arg
+		}
+	}
+	return ""
 }
 
 // staysUp reports whether the process must outlive its node. That is the default on Akash, whose

@@ -8,12 +8,14 @@ import (
 	"io/fs"
 	"log"
 	"log/slog"
+	"net"
 	"os"
 	"sync"
 	"time"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/gcpace"
+	"github.com/phantom-paradox/paradox/internal/standby"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -48,7 +50,7 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	}
 
 	if r.AwaitKeys {
-		if there, err := waitForKeys(ctx, a, c.KeyDir()); !there {
+		if there, err := waitForKeys(ctx, a, &c.Config); !there {
 			return err
 		}
 	}
@@ -69,23 +71,62 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return err
 	}
 
+	helping, stop := context.WithCancel(ctx)
+	var helpers sync.WaitGroup
+	defer helpers.Wait()
+	defer stop()
+	helpers.Go(func() { gcpace.Run(helping) })
+	if a.logQueue != nil {
+		if err := captureOutput(a.logQueue); err != nil {
+			return err
+		}
+		parts.DroppedLogLines = a.logQueue.Dropped
+		helpers.Go(func() { a.logQueue.ReportGaps(helping, parts.Logger) })
+	}
+
+	return stopInTime(ctx, func() error { return runNode(ctx, parts) })
+}
+
+// runNode starts a node, and runs it until ctx ends.
+func runNode(ctx context.Context, parts node.Config) error {
 	n, err := node.New(ctx, parts)
-	if errors.Is(err, chainrpc.ErrNoEndpoint) {
+	switch {
+	case err != nil && ctx.Err() != nil:
+		return nil //nolint:nilerr // The start was told to stop.
+	case errors.Is(err, chainrpc.ErrNoEndpoint):
 		return fmt.Errorf("%w; `paradox config set chain.rpc URL` names another endpoint of the network's cluster, and "+
 			"`paradox doctor` looks at each", err)
-	}
-	if err != nil {
+	case err != nil:
 		return err
 	}
 	defer n.Close()
 
-	pacing, stop := context.WithCancel(ctx)
-	var paced sync.WaitGroup
-	paced.Go(func() { gcpace.Run(pacing) })
-	defer paced.Wait()
-	defer stop()
-
 	return n.Run(ctx)
+}
+
+// stopWait bounds the stop of a node. It is shorter than the 30 s after which Kubernetes and the
+// systemd unit kill a process.
+const stopWait = 25 * time.Second
+
+var errStuck = errors.New("a part of the node is stuck and does not stop; the next start recovers as after a crash")
+
+// stopInTime returns the result of run, or errStuck if run lasts for stopWait after the end of ctx.
+// The process must then exit.
+func stopInTime(ctx context.Context, run func() error) error {
+	done := make(chan error, 1)
+	go func() { done <- run() }()
+	select {
+	case err := <-done:
+		return err
+	case <-ctx.Done():
+	}
+
+	select {
+	case err := <-done:
+		return err
+	case <-time.After(stopWait):
+		return errStuck
+	}
 }
 
 // quietLibraries makes what libraries print for themselves, such as QUIC's advice on the size of
@@ -96,7 +137,8 @@ func quietLibraries(l *slog.Logger) {
 }
 
 // waitForKeys waits until there are keys, which come all at once, or ctx ends.
-func waitForKeys(ctx context.Context, a *app, dir string) (there bool, err error) {
+func waitForKeys(ctx context.Context, a *app, c *config.Config) (there bool, err error) {
+	dir := c.KeyDir()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	for said := false; ; said = true {
@@ -109,6 +151,8 @@ func waitForKeys(ctx context.Context, a *app, dir string) (there bool, err error
 		}
 		if !said {
 			a.note("waiting for keys in %s: paradox keys restore\n", dir)
+			stop := answerProbes(ctx, c.API.Listen)
+			defer stop()
 		}
 
 		select {
@@ -116,6 +160,24 @@ func waitForKeys(ctx context.Context, a *app, dir string) (there bool, err error
 			return false, nil
 		case <-tick.C:
 		}
+	}
+}
+
+// answerProbes answers in the place of a node that waits for its keys, until stop is called.
+func answerProbes(ctx context.Context, address string) (stop func()) {
+	if address == "" {
+		return func() {}
+	}
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", address)
+	if err != nil {
+		return func() {} // The node reports it when it starts.
+	}
+
+	why := standby.Reason{Detail: "the node waits for its keys", Remedy: "Run `paradox keys restore` or `paradox move in`."}
+	stopServing := standby.Serve(listener, standby.Handler(func() standby.Reason { return why }))
+	return func() {
+		stopServing()
+		_ = listener.Close() // The node reports a port that stays in use.
 	}
 }
 

@@ -531,9 +531,9 @@ func serve(r rounds) (*backend.Backend, error) {
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,
 		Store: r.store, Records: r.records, IPFS: r.ipfs, Blocks: r.blocks, Pinner: r.pinner, Pruner: r.pruner, Archives: r.archives, Snapshots: r.publisher,
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,
-		Webhook: r.webhook,
+		Webhook: r.webhook, PingEngine: r.engine.Ping, DroppedLogLines: r.cfg.DroppedLogLines,
 	})
-	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPace, b.WatchClock)
+	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPace, b.WatchClock, b.WatchEngine)
 	if err := callWebhook(r, b); err != nil {
 		return nil, err
 	}

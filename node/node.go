@@ -28,6 +28,9 @@ type Config struct {
 	Logger   *slog.Logger
 	LogLevel *slog.LevelVar // of the Logger, for the operator to change; nil: it cannot be changed
 
+	// DroppedLogLines returns how many lines the Logger has dropped, for health and metrics. It can be nil.
+	DroppedLogLines func() uint64
+
 	replay bool                        // every height is re-executed, whatever it takes
 	vault  func() (vaultView, settler) // in tests: instead of endpoints, watcher and settler
 	engine func(*consensus.Config)     // in tests: changes what the engine works with

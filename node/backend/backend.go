@@ -2,6 +2,7 @@ package backend
 
 import (
 	"context"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -75,6 +76,9 @@ type Config struct {
 	Archives    *archive.Finder
 	Snapshots   *archive.Publisher
 	Webhook     *webhook.Progress // Webhook is nil if the node has none.
+
+	PingEngine      func(context.Context) error // PingEngine returns when the engine is free. It can be nil.
+	DroppedLogLines func() uint64               // DroppedLogLines is nil if the log drops none.
 }
 
 type (
@@ -118,7 +122,8 @@ func New(c Config) *Backend {
 	n := &view.Node{File: c.File, Net: c.File.Intents(), Self: c.Self, Engine: c.Engine, Records: c.Records}
 	monitor := health.New(health.Config{Node: n, Settings: c.Settings, Keys: c.Keys, Version: c.Version, Clock: c.Clock,
 		Logger: c.Logger, Vault: c.Vault, Settler: c.Settler, Watcher: c.Watcher, RPC: c.RPC, Host: c.Host, Store: c.Store,
-		Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook})
+		Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,
+		PingEngine: c.PingEngine, DroppedLogLines: c.DroppedLogLines})
 	samples.Register(&samples.Config{Node: n, Started: c.Started, Clock: c.Clock, Metrics: c.Metrics, Watcher: c.Watcher,
 		RPC: c.RPC, Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,
 		Monitor: monitor})
@@ -140,6 +145,18 @@ func New(c Config) *Backend {
 
 // Health returns the results of all checks, at most a second old.
 func (be *Backend) Health(ctx context.Context) (*wire.Health, error) { return be.monitor.Health(ctx) }
+
+// Ready returns an error while clients should ask another node: this one has not read the vault yet,
+// is catching up, or is stuck.
+func (be *Backend) Ready() error {
+	if err := be.monitor.Stuck(); err != nil {
+		return fmt.Errorf("%w: %w", wire.ErrNotReady, err)
+	}
+	return be.queries.Ready()
+}
+
+// WatchEngine checks every five seconds that the engine is not stuck, until ctx ends.
+func (be *Backend) WatchEngine(ctx context.Context) error { return be.monitor.WatchEngine(ctx) }
 
 // DialSummary describes the result of dialling each bootstrap address.
 func (be *Backend) DialSummary() string { return be.monitor.DialSummary() }

@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/rpc"
@@ -64,6 +65,9 @@ type Config struct {
 	Pinner   *pinning.Pinner
 	Pruner   *retention.Pruner
 	Webhook  *webhook.Progress // Webhook is nil if the node has none.
+
+	PingEngine      func(context.Context) error // PingEngine returns when the engine is free. It can be nil.
+	DroppedLogLines func() uint64               // DroppedLogLines is nil if the log drops none.
 }
 
 // A Monitor rates the node's health. WatchFees, WatchPace and WatchClock take the slow measurements.
@@ -84,7 +88,11 @@ type Monitor struct {
 	offset     time.Duration // of the clock
 	clockKnown bool
 
-	tries tries
+	tries   tries
+	logLoss logLoss
+
+	// pinged is when the engine was sent the ping that it has not answered yet, or nil.
+	pinged atomic.Pointer[time.Time]
 }
 
 // New returns a Monitor.
@@ -122,6 +130,10 @@ func (t *tries) last(s *consensus.Status, now time.Time) time.Duration {
 
 // Health returns the results of all checks, at most a second old.
 func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
+	if err := hm.Stuck(); err != nil {
+		return stuckHealth(err), nil
+	}
+
 	hm.mu.Lock()
 	defer hm.mu.Unlock()
 	now := hm.Clock()
@@ -140,6 +152,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		}
 		checks = append(append(checks, hm.archiveChecks()...), hm.webhookChecks(now)...)
 		checks = append(checks, hm.windowChecks(now)...)
+		checks = append(checks, hm.logChecks(now)...)
 		hm.last = wire.NewHealth(append(checks, hm.pace.checks(hm.File)...)...)
 	}
 	out := *hm.last

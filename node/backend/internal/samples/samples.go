@@ -76,6 +76,12 @@ func Register(in *Config) {
 	took := time.Since(in.Started).Seconds()
 	gauge("start_seconds", "How long the node took from its start until it served.", func() float64 { return took })
 	total("storage_failures_total", "Writes that the disk did not take.", in.Store.Failures)
+	total("log_lines_dropped_total", "Log lines that the log's reader did not take in time.", func() uint64 {
+		if in.Monitor.DroppedLogLines == nil {
+			return 0
+		}
+		return in.Monitor.DroppedLogLines()
+	})
 	total("ipfs_gateway_failures_total",
 		"Blocks that an IPFS gateway did not give: no answer in time, not there, or another block.", in.IPFS.GatewayFailures)
 	total("rpc_failovers_total", "Requests that another Solana endpoint answered because one before it failed.", func() uint64 {
