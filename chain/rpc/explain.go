@@ -13,7 +13,7 @@ func Explain(err error, address string) error {
 		return nil
 	}
 	if said, ok := errors.AsType[*jsonrpc.RPCError](err); ok {
-		return Redact(&answerError{said}, address)
+		return Redact(&answerError{said: said}, address)
 	}
 	return Redact(describe(err), address)
 }
