@@ -24,7 +24,7 @@ type Confirmation struct {
 }
 
 // Verify checks the confirmation with the network file alone and returns its slice. The caller
-// compares [Slice.Until] with the clock.
+// compares [Slice.Until] with the clock. Every past committee passes; see [Confirmation.VerifyFrom].
 func (c *Confirmation) Verify(f *network.File) (*Slice, error) {
 	if f.Params.Slice == 0 {
 		return nil, fmt.Errorf("%w: the network has no window, so it confirms nothing", ErrCertificate)

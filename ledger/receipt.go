@@ -21,7 +21,7 @@ type Receipt struct {
 }
 
 // Verify checks the receipt with the network file alone and returns the header that accepted the intent. Only the vault can
-// show that the height was settled.
+// show that the height was settled. Every past committee passes; see [Receipt.VerifyFrom].
 func (r *Receipt) Verify(f *network.File) (*Header, error) {
 	h, _, err := r.Epochs.VerifyLast(f, &r.Certificate)
 	if err != nil {
