@@ -13,6 +13,7 @@ type Network struct {
 	Members    []Member      `json:"members"`
 	Threshold  uint32        `json:"threshold"`
 	Epoch      uint32        `json:"epoch"`
+	Epochs     []Epoch       `json:"epochs,omitzero" required:"false"`
 	Changes    []Change      `json:"changes,omitempty"`
 	Successor  *Successor    `json:"successor,omitempty"`
 	Time       int64         `json:"time"`

@@ -81,7 +81,7 @@ func pairs() map[string]struct {
 		"Member":          {client.Member{}, nil},
 		"Successor":       {client.Successor{}, nil},
 		"Stated":          {client.Stated{}, nil},
-		"Network":         {client.Network{}, []string{"bootstrap", "chain", "fee_bps", "fee_owner", "max_age", "parameters", "time"}},
+		"Network":         {client.Network{}, strings.Fields("bootstrap chain epochs fee_bps fee_owner max_age parameters time")},
 		"Window":          {client.Window{}, nil},
 		"Evidence":        {client.Evidence{}, nil},
 		"Round":           {client.Round{}, []string{"decided"}},

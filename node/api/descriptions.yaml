@@ -294,6 +294,7 @@ schemas:
     changes: &changes The changes of members that operators have approved and the committee has not decided.
     max_age: The longest lifetimes of intents, in seconds.
     members: The members of the next height.
+    epochs: The certificates of all changes of members, oldest first, which prove `epoch` and `members`. Nodes of earlier releases leave it out.
     successor: &successor The network to which wallets should move.
     threshold: *threshold
     time: When the network was founded.

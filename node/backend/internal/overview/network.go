@@ -20,9 +20,15 @@ import (
 func (rp *Reporter) Network(context.Context) (*wire.Network, error) {
 	file, p := rp.File, rp.File.Params
 	members, s := rp.Members(), rp.Engine.Status()
+	epochs, err := rp.Epochs(s.Epoch, s.Height)
+	if err != nil {
+		return nil, fmt.Errorf("proving epoch %d: %w", s.Epoch, err)
+	}
+
 	return &wire.Network{Name: file.Name, Hash: rp.Net.Hash, Mints: append([]intent.Mint{}, file.Mints...),
 		FeeBps: file.FeeBps, FeeOwner: file.FeeOwner,
 		MaxAge: file.MaxAge, Members: view.Members(members), Threshold: network.Threshold(members), Epoch: s.Epoch,
+		Epochs:  append([]wire.Epoch{}, epochs...),
 		Changes: rp.changes(), Successor: rp.successor(), Time: file.Time,
 		Parameters: wire.Parameters{MinIntents: p.MinIntents, MaxIntents: p.MaxIntents, MaxBatchBytes: p.MaxBatchBytes,
 			Tick: p.Tick, MaxWait: p.MaxWait,
