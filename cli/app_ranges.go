@@ -77,7 +77,7 @@ func flagRanges() []flagRange {
 		{"", named("timeout duration"), 0.001, ages, byParser},
 		{"", named("wait window settle"), 0, ages, byParser},
 		{"", named("life"), 0, ages, wholeSeconds},
-		{"", named("entry"), 0, math.MaxUint32, byType},
+		{"", named("entry least-epoch"), 0, math.MaxUint32, byType},
 		{"", named("nonce seed units"), 0, math.MaxUint64, byType},
 	}
 }

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -33,6 +34,7 @@ type shell struct {
 	links  *hyperlink.Links             // of a terminal that has them
 	secret func(string) (string, error) // of the terminal; nil: there is none
 	ctx    context.Context              // of the commands; nil: the test's
+	now    int64                        // of the commands, in unix seconds; 0: 1,800,000,000
 }
 
 // testVersion is the version of the program that the tests run.
@@ -40,10 +42,12 @@ const testVersion = "0.1.0-test"
 
 func newShell(t *testing.T) *shell { return &shell{t: t, home: t.TempDir()} }
 
+func (s *shell) clock() time.Time { return time.Unix(cmp.Or(s.now, 1_800_000_000), 0) }
+
 func (s *shell) run(args ...string) (code int, out, err string) {
 	s.t.Helper()
 	var o, e bytes.Buffer
-	a := &app{in: strings.NewReader(s.in), out: &o, err: &e, readSecret: s.secret, links: s.links, environ: s.env, userDir: s.home, self: "/nowhere/paradox", version: testVersion, sealWork: quickWork, now: func() time.Time { return time.Unix(1_800_000_000, 0) }}
+	a := &app{in: strings.NewReader(s.in), out: &o, err: &e, readSecret: s.secret, links: s.links, environ: s.env, userDir: s.home, self: "/nowhere/paradox", version: testVersion, sealWork: quickWork, now: s.clock}
 	ctx := s.ctx
 	if ctx == nil {
 		ctx = s.t.Context()

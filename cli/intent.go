@@ -326,7 +326,7 @@ func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state clie
 		}
 	})
 	if s != nil {
-		k.setStatus(h, s)
+		k.setStatus(context.WithoutCancel(ctx), h, s) // also after a timeout
 	}
 
 	switch {
@@ -370,7 +370,7 @@ func (h *submitResult) stateText() string {
 }
 
 // setStatus copies the node's status of an intent.
-func (k *intentSubmitter) setStatus(h *submitResult, s *client.IntentStatus) {
+func (k *intentSubmitter) setStatus(ctx context.Context, h *submitResult, s *client.IntentStatus) {
 	h.State, h.Code, h.Detail, h.BlockedBy, h.Progress = s.State, "", "", nil, s.Progress
 	h.Intent, h.Accepted = s.Intent, s.Accepted
 	if why := s.Pending; why != nil {
@@ -378,7 +378,7 @@ func (k *intentSubmitter) setStatus(h *submitResult, s *client.IntentStatus) {
 	}
 
 	h.Confirmed = nil
-	if h.Until = k.confirmedUntil(s); h.Until > 0 {
+	if h.Until = k.confirmedUntil(ctx, s); h.Until > 0 {
 		h.Confirmed = s.Confirmed
 	}
 

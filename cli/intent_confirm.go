@@ -40,7 +40,7 @@ func (k *intentSubmitter) awaitState(
 			proven = nil
 			k.a.note("its confirmation is void, because the vault has changed its generation; it may still settle\n")
 		}
-		if proven == nil && k.confirmedUntil(s) > 0 {
+		if proven == nil && k.confirmedUntil(ctx, s) > 0 {
 			proven = s
 			if state != confirmed {
 				k.a.note("confirmed\n")
@@ -50,19 +50,25 @@ func (k *intentSubmitter) awaitState(
 	}
 
 	if state != confirmed {
-		return k.node.AwaitWith(ctx, id, state, watch)
+		s, err := k.node.AwaitProven(ctx, k.file, id, state, watch)
+		return s, explainUnproven(err)
 	}
 	s, err := k.node.AwaitConfirmed(ctx, k.file, id, watch)
+	return s, explainUnproven(err)
+}
+
+// explainUnproven adds what to do if a node's proof does not hold.
+func explainUnproven(err error) error {
 	if errors.Is(err, client.ErrUnproven) {
-		err = fmt.Errorf("%w: %w; ask another node with --node", errMismatch, err)
+		return fmt.Errorf("%w: %w; ask another node with --node", errMismatch, err)
 	}
-	return s, err
+	return err
 }
 
 // confirmedUntil returns until when the confirmation of a status counts, in unix seconds. It returns 0
 // unless there is one that holds now.
-func (k *intentSubmitter) confirmedUntil(s *client.IntentStatus) int64 {
-	slice, err := s.VerifyConfirmed(k.file, k.a.now())
+func (k *intentSubmitter) confirmedUntil(ctx context.Context, s *client.IntentStatus) int64 {
+	slice, err := k.node.VerifyConfirmed(ctx, k.file, s, k.a.now())
 	if err != nil {
 		return 0
 	}

@@ -1,64 +1,34 @@
 package cli
 
 import (
-	"crypto/ed25519"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/keys"
 )
-
-// confirmer founds a network of one member with a window. It returns the network's file, and a
-// function that makes the status of an intent that is confirmed for a height with a time.
-func confirmer(t *testing.T, s *shell) (string, func(id intent.ID, due time.Time) string) {
-	t.Helper()
-	member, err := keys.Create(filepath.Join(s.home, "keys"))
-	must(t, err)
-	public, err := member.Public()
-	must(t, err)
-
-	path := filepath.Join(s.home, "net.json")
-	args := s.createArgs(path)
-	at := slices.Index(args, "--member")
-	args = slices.Replace(args, at+1, at+4, fmt.Sprintf("alice:%s:%s:1", public.Member, public.VRF), "--window=30s")
-	s.expect(0, "founds", args...)
-	f, err := readNetwork(path)
-	must(t, err)
-
-	return path, func(id intent.ID, due time.Time) string {
-		tree := (&ledger.Outcome{Accepted: []intent.ID{id}}).Tree()
-		slice := &ledger.Slice{Network: f.Hash(), Instance: ledger.Instance{Height: 3, Slice: 2}, Time: due.Unix()}
-		slice.Root = tree.Root()
-		sig := ed25519.Sign(member.Member, ledger.CommitMessage(f.Hash(), slice.Instance, 0, slice.Digest()))
-		c := &ledger.Confirmation{ID: id, Proof: *tree.Proof(0), Certificate: ledger.Certificate{
-			Body: slice.Body(), Signatures: []ledger.MemberSignature{{Member: public.Member, Sig: intent.Signature(sig)}},
-		}}
-
-		text, err := json.Marshal(c)
-		must(t, err)
-		return fmt.Sprintf(`"state":"pending","confirmed":%s`, text)
-	}
-}
 
 func TestAConfirmationIsVerifiedBeforeItIsReported(t *testing.T) {
 	s := newShell(t)
-	file, confirm := confirmer(t, s)
+	s.now = time.Now().Unix() // the client's wait reads the machine's clock
+	alice := newFounder(t, s, "--window=5m")
+	file, confirm, due := alice.path, alice.confirms, s.clock().Add(5*time.Minute)
 	id, other := intent.TextID([]byte("one")), intent.TextID([]byte("another"))
-	valid, lapsed := confirm(id, time.Now().Add(1000*time.Hour*24)), confirm(id, time.Unix(1000, 0))
+	valid, lapsed := confirm(id, due), confirm(id, time.Unix(1000, 0))
+
 	run := func(code int, want string, answers []string, args ...string) {
 		t.Helper()
 		var asked atomic.Int64
-		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/api/network" {
+				fmt.Fprintf(w, `{"hash":%q,"epochs":[]}`, alice.file.Hash())
+				return
+			}
 			fmt.Fprintf(w, `{"id":%q,%s}`, id, answers[min(int(asked.Add(1)), len(answers))-1])
 		}))
 		defer node.Close()
@@ -68,7 +38,11 @@ func TestAConfirmationIsVerifiedBeforeItIsReported(t *testing.T) {
 	const pending, dropped = `"state":"pending"`, `"state":"dropped","dropped":{"code":"cancelled"}`
 	show := []string{"intent", "show", id.String(), "--wait"}
 	run(0, "is confirmed", []string{pending, pending, valid}, append(show, "confirmed")...)
-	run(4, "does not prove", []string{confirm(other, time.Now().Add(time.Hour))}, append(show, "confirmed")...)
+	run(4, "does not prove", []string{confirm(other, due)}, append(show, "confirmed")...)
+	run(4, "ahead of", []string{confirm(id, due.Add(time.Hour))}, append(show, "confirmed")...)
+	run(4, "ahead of", []string{confirm(id, due.Add(31*time.Second))}, "receipt", "verify", id.String())
+	run(4, "no receipt", []string{`"state":"settled"`}, "intent", "show", id.String())
+	run(4, "no receipt", []string{pending, `"state":"settled"`}, append(show, "settled")...)
 	run(4, "dropped", []string{lapsed, lapsed, dropped}, append(show, "confirmed")...)
 	run(4, "confirmation is void", []string{valid, valid, dropped}, append(show, "settled")...)
 
@@ -76,4 +50,23 @@ func TestAConfirmationIsVerifiedBeforeItIsReported(t *testing.T) {
 	saved := filepath.Join(s.home, "confirmation.json")
 	must(t, os.WriteFile(saved, []byte("{"+lapsed+"}"), 0o600))
 	s.expect(4, "no longer counts", "receipt", "verify", saved, "--network", file)
+}
+
+func TestAPastCommitteeConfirmsNothing(t *testing.T) {
+	s := newShell(t)
+	alice, id := newFounder(t, s, "--window=5m"), intent.TextID([]byte("one"))
+	saved := filepath.Join(s.home, "confirmation.json")
+	must(t, os.WriteFile(saved, []byte("{"+alice.confirms(id, s.clock())+"}"), 0o600))
+	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, `{"id":%q,%s,"hash":%q,"epochs":%s}`,
+			id, alice.accepts(id), alice.file.Hash(), alice.endsEpoch())
+	}))
+	defer node.Close()
+
+	verify := []string{"receipt", "verify", "--network", alice.path}
+	s.expect(0, "have not been replaced", append(verify, saved)...)
+	s.expect(4, "past committee", append(verify, saved, "--least-epoch", "1")...)
+	s.expect(4, "past committee", append(verify, saved, "--node", node.URL)...)
+	s.expect(4, "past committee", append(verify, id.String(), "--node", node.URL)...)
+	s.expect(4, "past committee", "intent", "show", id.String(), "--network", alice.path, "--node", node.URL)
 }

@@ -57,7 +57,7 @@ func (l intentListCmd) Run(ctx context.Context, a *app) error {
 		}
 		if s.State == client.Pending { // it may have been decided since the list was made
 			p := newPendingIntent(s)
-			p.Confirmed = k.confirmedUntil(s) > 0
+			p.Confirmed = k.confirmedUntil(ctx, s) > 0
 			list = append(list, p)
 		}
 	}

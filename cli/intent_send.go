@@ -108,8 +108,14 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 		return k.explainUnreachable(err)
 	}
 
+	if st.State == client.Accepted || st.State == client.Settled {
+		if _, err := k.node.VerifyReceipt(ctx, k.file, st); err != nil {
+			return explainUnproven(err)
+		}
+	}
+
 	h := submitResult{ID: id}
-	k.setStatus(&h, st)
+	k.setStatus(ctx, &h, st)
 	var failed error
 	if s.Wait != "" {
 		ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))

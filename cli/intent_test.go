@@ -31,6 +31,7 @@ type scriptedNode struct {
 	taken  atomic.Int32
 
 	pending []intent.ID // of the wallet
+	founder *founder    // signs the receipt that replaces SETTLED in status
 }
 
 func newScriptedNode(t *testing.T) *scriptedNode {
@@ -38,12 +39,8 @@ func newScriptedNode(t *testing.T) *scriptedNode {
 	d := &scriptedNode{shell: newShell(t)}
 	d.node = httptest.NewServer(http.HandlerFunc(d.serve))
 	t.Cleanup(d.node.Close)
-	file, err := readNetwork(d.networkFile())
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	d.net = file.Intents()
+	d.founder = newFounder(t, d.shell)
+	d.net = d.founder.file.Intents()
 	d.key = filepath.Join(d.home, "key.json")
 	var made struct{ Wallet intent.Key }
 	if err := json.Unmarshal([]byte(d.expect(0, "", "wallet", "new", "--key", d.key, "--json")), &made); err != nil {
@@ -83,7 +80,8 @@ func (d *scriptedNode) serve(w http.ResponseWriter, r *http.Request) {
 		if d.heard != nil {
 			d.heard()
 		}
-		fmt.Fprint(w, strings.ReplaceAll(d.status, "ID", strings.TrimPrefix(r.URL.Path, "/api/intents/")))
+		id, _ := intent.ParseID(strings.TrimPrefix(r.URL.Path, "/api/intents/"))
+		fmt.Fprint(w, strings.NewReplacer("ID", id.String(), "SETTLED", d.founder.accepts(id)).Replace(d.status))
 	case strings.HasPrefix(r.URL.Path, "/api/wallets/"):
 		pending, _ := json.Marshal(d.pending) // ids always encode
 		fmt.Fprintf(w, `{"wallet":%q,"pending":%s,"sessions":[{"key":%q,"mint":%q,"symbol":"USD","max_volume":"2000000","used":"500000","expires":1800000000,"actions":["pay"]}]}`, d.me, pending, d.me, d.net.Mints[0].Mint)
@@ -201,7 +199,7 @@ func TestWhatANodeSaysOfAnIntent(t *testing.T) {
 
 	d.taken.Store(0)
 	d.submit = ""
-	d.status = `{"id":"ID","state":"settled","accepted":{"height":3,"batch":"bafy"},"settled":{"transactions":["` + strings.Repeat("1", 64) + `"],"slot":9}}`
+	d.status = `{"id":"ID",SETTLED,"settled":{"transactions":["` + strings.Repeat("1", 64) + `"],"slot":9}}`
 	d.says(0, "https://explorer.solana.com/tx/", append(pay, "--wait", "settled")...)
 	if got := d.taken.Load(); got != 3 {
 		t.Errorf("the intent was handed in %d times, want 3", got)

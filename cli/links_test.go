@@ -17,6 +17,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/hyperlink"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // link is a text as a terminal with links gets it.
@@ -26,12 +27,12 @@ func link(url, text string) string { return "\x1b]8;;" + url + "\x1b\\" + text +
 func TestAnswersHaveLinks(t *testing.T) {
 	d := newScriptedNode(t)
 	sig := strings.Repeat("1", 64)
-	d.status = `{"id":"ID","state":"settled","accepted":{"height":3,"batch":"bafy"},"settled":{"transactions":["` + sig + `"],"slot":9}}`
+	d.status = `{"id":"ID",SETTLED,"settled":{"transactions":["` + sig + `"],"slot":9}}`
 	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--wait", "settled"}
 	d.links = new(hyperlink.Links)
 	page := "https://explorer.solana.com/tx/" + sig + "?cluster=custom&customUrl=http%3A%2F%2F127.0.0.1%3A1"
 	d.says(0, "transaction "+link(page, sig)+"\n  "+link(page, page)+"\n", pay...)
-	d.says(0, "height 3, batch "+link(d.node.URL+"/round/3", "bafy"), pay...)
+	d.says(0, "height 3, batch "+link(d.node.URL+"/round/3", ledger.BlockCID(nil).String()), pay...)
 	d.says(0, `"signature":"`+sig+`"`, append(pay, "--json")...)
 	if _, out, _ := d.run("--json", "version"); strings.Contains(out, "\x1b") {
 		t.Errorf("an answer for programs has links: %q", out)

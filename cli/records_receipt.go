@@ -9,12 +9,16 @@ import (
 	"os"
 	"strings"
 
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/proof"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 )
+
+var errOtherProof = fmt.Errorf("%w: the node answered with the proof of something else; ask another with --node",
+	errMismatch)
 
 type receiptCmd struct {
 	Verify receiptVerifyCmd `cmd:"" help:"Check a receipt, a confirmation or a batch with the network file alone."`
@@ -25,6 +29,8 @@ type receiptVerifyCmd struct {
 	nodeFlags `embed:""`
 	Network   string   `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	RPC       []string `name:"rpc" help:"Solana endpoints, to check that the height is final." placeholder:"URL"`
+
+	LeastEpoch uint32 `help:"Refuse a proof by the members of an earlier epoch." placeholder:"N"`
 }
 
 func (receiptVerifyCmd) Help() string {
@@ -32,6 +38,9 @@ func (receiptVerifyCmd) Help() string {
 Given an id or a CID, it fetches the proof from a node without trusting it. It checks the members' signatures against
 the network file, and the path from the intent to what they signed, and reports what is proved and what is not. Only
 the chain shows that a height is final: --rpc URL asks an endpoint.
+
+Past members can still sign. The node of --node, or for a confirmation that of the home, is asked which epochs have
+ended. Without a node, pass the epoch of paradox vault status as --least-epoch, and compare the signers with its members.
 
 Exit code 0: everything that was checked holds. 4: the proof does not hold, the time of a confirmation has passed,
 or --rpc shows that the height is not final.`
@@ -43,6 +52,9 @@ func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 		return err
 	}
 	data, asked, err := r.read(ctx, a)
+	if errors.Is(err, client.ErrUnproven) {
+		return errOtherProof
+	}
 	if err != nil {
 		return err
 	}
@@ -52,7 +64,11 @@ func (r receiptVerifyCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 		return fmt.Errorf("%s: %w", r.Receipt, err)
 	}
 	if asked && r.Receipt != report.Batch && (report.ID == nil || r.Receipt != report.ID.String()) {
-		return fmt.Errorf("%w: the node answered with the proof of something else; ask another with --node", errMismatch)
+		return errOtherProof
+	}
+
+	if err := r.checkCommittee(ctx, a, f, report, asked); err != nil {
+		return fmt.Errorf("%s: %w", r.Receipt, err)
 	}
 	if err := r.checkFinality(ctx, a, f, report); err != nil {
 		return err
@@ -108,12 +124,34 @@ func (r receiptVerifyCmd) read(ctx context.Context, a *app) (data []byte, asked 
 	return data, true, r.explainUnreachable(err)
 }
 
+// checkCommittee refuses a proof by members who had been replaced. asked reports whether a node gave it.
+func (r receiptVerifyCmd) checkCommittee(
+	ctx context.Context, a *app, f *network.File, p *proof.Report, asked bool,
+) error {
+	if err := p.CheckLeast(f, ledger.Committee{Epoch: r.LeastEpoch}); err != nil {
+		return err
+	}
+	if p.ID == nil || !asked && r.Node == "" && (p.Slice == 0 || r.Network != "") {
+		return nil
+	}
+
+	node, err := r.connect(a)
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+	return p.CheckAtNode(ctx, node, f)
+}
+
 // checkFinality asks an RPC endpoint, if one is named, whether this header settled the height.
 func (r receiptVerifyCmd) checkFinality(ctx context.Context, a *app, f *network.File, p *proof.Report) error {
 	if len(p.Signers) == 0 {
 		return nil
 	}
 	if p.Slice > 0 {
+		if err := p.CheckAhead(f, a.now()); err != nil {
+			return err
+		}
 		if p.CheckTime(a.now()) && len(r.RPC) > 0 {
 			p.Final = new(false) // Only a receipt can be compared with the chain.
 		}
@@ -155,6 +193,7 @@ func printProof(w io.Writer, p *proof.Report, f *network.File) {
 		}
 		fmt.Fprintf(w, "height   %d, %s\nsigned   by %s: weight %d of %d\n",
 			p.Height, when, strings.Join(names, ", "), p.Weight, p.TotalWeight)
+		fmt.Fprintf(w, "epoch    %d\n", p.Epoch)
 	}
 
 	if p.Intent != "" {

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // awaitEvery is the interval at which Await asks the node.
@@ -15,6 +16,8 @@ const awaitEvery = 250 * time.Millisecond
 // Await asks the node about an intent until it is in the given state, settled or dropped, and returns the last status. An accepted
 // intent can become pending again, so waiting for settled passes over accepted. Await keeps asking a node that does not answer;
 // when ctx ends it returns the last status with an error.
+//
+// The state is the node's claim. [Client.AwaitProven] also checks the receipt.
 func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentStatus, error) {
 	return c.AwaitWith(ctx, id, state, func(*IntentStatus) {})
 }
@@ -27,6 +30,24 @@ func (c *Client) AwaitWith(ctx context.Context, id intent.ID, state State, seen 
 	})
 }
 
+// AwaitProven waits like AwaitWith, and returns ErrUnproven for an accepted or settled intent whose
+// receipt does not pass [Client.VerifyReceipt]. seen may be nil.
+func (c *Client) AwaitProven(
+	ctx context.Context, f *network.File, id intent.ID, state State, seen func(*IntentStatus),
+) (*IntentStatus, error) {
+	return c.await(ctx, id, string(state), "", func(s *IntentStatus) (bool, error) {
+		if s.State == Accepted || s.State == Settled {
+			if _, err := c.VerifyReceipt(ctx, f, s); err != nil {
+				return false, err
+			}
+		}
+		if seen != nil {
+			seen(s)
+		}
+		return s.State == state || s.State == Settled || s.State == Dropped, nil
+	})
+}
+
 // await asks for the status of an intent, with a query, until reached reports true or an error.
 func (c *Client) await(
 	ctx context.Context, id intent.ID, goal, query string, reached func(*IntentStatus) (bool, error),
@@ -35,7 +56,7 @@ func (c *Client) await(
 	defer t.Stop()
 	var last *IntentStatus
 	for {
-		s, err := get[IntentStatus](ctx, c, "/api/intents/"+id.String()+query)
+		s, err := c.status(ctx, id, query)
 		if err == nil {
 			if done, err := reached(s); err != nil {
 				return last, err

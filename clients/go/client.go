@@ -1,16 +1,17 @@
 // Package client is a Go client of a node's HTTP API (docs/api.md).
 //
 // Start with [New]. Pay through an [Outbox], which makes each payment once, with intents from
-// package draft, and wait with [Client.Await]. To be paid, use [NewRequest] and
+// package draft, and wait with [Client.AwaitProven]. To be paid, use [NewRequest] and
 // [Client.AwaitPayment].
 //
-// It holds no keys, and believes nodes what they answer, except that IntentStatus.Verify checks the receipt of an intent (docs/spec/receipt.md) with
-// the network file. A test compares its types with the OpenAPI document.
+// It holds no keys. The methods that take the network file check the proofs in a node's answers, and
+// the others return its claims (docs/spec/answers.md). A test compares its types with the OpenAPI document.
 package client
 
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -20,6 +21,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 	"unicode"
@@ -27,6 +29,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // ErrUnreachable means that no answer came; ErrUnknown that the node does not know what it was asked for; ErrNoNode that what answers is not the
@@ -57,12 +60,18 @@ type Client struct {
 	// retryWait bounds the total time that one request waits because of Retry-After.
 	retryWait time.Duration
 	joiner    *joiner
+
+	// least is the oldest committee that the client believes.
+	least ledger.Committee
+	// committees has a *committees by network hash. Copies with the same least share it.
+	committees *sync.Map
 }
 
 // New returns a client for a node's address: a URL, or host:port. Others are asked where it does not answer.
 func New(address string, others ...string) (*Client, error) {
 	c := &Client{current: new(atomic.Int32), http: &http.Client{Transport: transport()}, wait: answerWait}
 	c.retryWait, c.joiner = defaultRetryWait, new(joiner)
+	c.committees = new(sync.Map)
 	for _, a := range append([]string{address}, others...) {
 		node, err := parseNode(a)
 		if err != nil {
@@ -173,7 +182,19 @@ func (c *Client) submitBody(ctx context.Context, kind string, body []byte, n int
 // Intent returns the state of an intent. The error is ErrUnknown if the node has never seen it,
 // or has deleted the height that settled it: then the error is also a [Problem] that names archives.
 func (c *Client) Intent(ctx context.Context, id intent.ID) (*IntentStatus, error) {
-	return get[IntentStatus](ctx, c, "/api/intents/"+id.String())
+	return c.status(ctx, id, "")
+}
+
+// status asks about an intent, with a query, and refuses an answer about another.
+func (c *Client) status(ctx context.Context, id intent.ID, query string) (*IntentStatus, error) {
+	s, err := get[IntentStatus](ctx, c, "/api/intents/"+id.String()+query)
+	if err != nil {
+		return nil, err
+	}
+	if s.ID = cmp.Or(s.ID, id); s.ID != id {
+		return nil, fmt.Errorf("%s: %w: the answer is about %s", id, ErrUnproven, s.ID)
+	}
+	return s, nil
 }
 
 // Status returns an overview of the node.

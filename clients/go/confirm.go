@@ -22,23 +22,35 @@ var ErrLapsed = errors.New("the confirmation no longer counts")
 
 // VerifyConfirmed checks with the network file alone that a quorum has confirmed the intent, and
 // returns the slice. The error is ErrLapsed if now is after [ledger.Slice.Until], and otherwise
-// ErrUnproven. Compare the ID with the one that you asked for.
+// ErrUnproven, also for a time that is too far ahead. Compare the ID with the one that you asked for.
+// Every past committee passes; [Client.VerifyConfirmed] accepts only the newest.
 func (s *IntentStatus) VerifyConfirmed(f *network.File, now time.Time) (*ledger.Slice, error) {
+	_, slice, err := s.confirmedSlice(f, ledger.Committee{}, now)
+	return slice, err
+}
+
+// confirmedSlice returns the verified confirmation of a status, and its slice.
+func (s *IntentStatus) confirmedSlice(
+	f *network.File, least ledger.Committee, now time.Time,
+) (*ledger.Confirmation, *ledger.Slice, error) {
 	c, err := s.confirmation()
 	if err != nil {
-		return nil, fmt.Errorf("%s is %s: %w: %w", s.ID, s.State, ErrUnproven, err)
+		return nil, nil, fmt.Errorf("%s is %s: %w: %w", s.ID, s.State, ErrUnproven, err)
 	}
 
-	slice, err := c.Verify(f)
+	slice, err := c.VerifyFrom(f, least)
+	if err == nil {
+		err = slice.CheckAhead(f, now)
+	}
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, err)
+		return nil, nil, s.unproven(err)
 	case c.ID != s.ID:
-		return nil, fmt.Errorf("%s: %w: the confirmation is of %s", s.ID, ErrUnproven, c.ID)
+		return nil, nil, s.unproven(fmt.Errorf("the confirmation is of %s", c.ID))
 	case now.Unix() >= slice.Until(f):
-		return nil, fmt.Errorf("%s: %w", s.ID, ErrLapsed)
+		return nil, nil, fmt.Errorf("%s: %w", s.ID, ErrLapsed)
 	}
-	return slice, nil
+	return c, slice, nil
 }
 
 func (s *IntentStatus) confirmation() (*ledger.Confirmation, error) {
@@ -70,29 +82,27 @@ func (s *IntentStatus) Voids(earlier *IntentStatus) bool {
 }
 
 // AwaitConfirmed waits until an intent has a confirmation that counts, a receipt, or is dropped. It
-// verifies either proof with the network file, and returns ErrUnproven for a false one. On a network
-// without a window it waits for the receipt. seen may be nil; it is called with each status.
+// verifies either proof as [Client.VerifyConfirmed] and [Client.VerifyReceipt] do, and returns
+// ErrUnproven for a false one. On a network without a window it waits for the receipt. seen may be nil;
+// it is called with each status.
 //
 // Like [Client.Await], it keeps asking a node that does not answer.
 func (c *Client) AwaitConfirmed(
 	ctx context.Context, f *network.File, id intent.ID, seen func(*IntentStatus),
 ) (*IntentStatus, error) {
 	return c.await(ctx, id, "confirmed", "?wait=confirmed", func(s *IntentStatus) (bool, error) {
-		if s.ID != id {
-			return false, fmt.Errorf("%s: %w: the answer is about %s", id, ErrUnproven, s.ID)
-		}
 		if seen != nil {
 			seen(s)
 		}
 
 		switch {
 		case s.State == Accepted || s.State == Settled:
-			_, err := s.Verify(f)
+			_, err := c.VerifyReceipt(ctx, f, s)
 			return true, err
 		case s.State == Dropped || len(s.Confirmed) == 0:
 			return s.State == Dropped, nil
 		}
-		_, err := s.VerifyConfirmed(f, time.Now())
+		_, err := c.VerifyConfirmed(ctx, f, s, time.Now())
 		if errors.Is(err, ErrLapsed) {
 			return false, nil
 		}

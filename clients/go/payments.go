@@ -51,6 +51,7 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request) iter.
 
 	return func(yield func(*Payment, error) bool) {
 		var incomplete error
+		listed, cursors := map[intent.ID]bool{}, map[string]bool{}
 		for after := ""; ; {
 			page, err := c.History(ctx, to, filter, 100, after)
 			if err != nil {
@@ -59,18 +60,29 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request) iter.
 			}
 
 			for _, h := range page.History {
-				if h.ID == nil || h.Amount != nil && *h.Amount < r.Amount {
+				if h.ID == nil || listed[*h.ID] || h.Amount != nil && *h.Amount < r.Amount {
 					continue
 				}
-				p, err := c.payment(ctx, f, *h.ID, to, memo)
+				listed[*h.ID] = true
+
+				p, past, err := c.payment(ctx, f, *h.ID, to, memo)
+				if past && p.Header.Time < since.Unix() {
+					continue // a past committee can sign for any time within its epoch
+				}
 				if !yield(p, err) || err != nil {
 					return
 				}
 			}
+
 			incomplete = cmp.Or(page.Incomplete(), incomplete)
 			if after = page.Next; after == "" {
 				break
 			}
+			if cursors[after] {
+				yield(nil, fmt.Errorf("%s: %w: the pages of the history do not end", c.Address(), ErrNoNode))
+				return
+			}
+			cursors[after] = true
 		}
 
 		if incomplete != nil {
@@ -80,14 +92,17 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request) iter.
 }
 
 // payment checks that an intent is a settled payment to a wallet, with this memo if there is one.
-func (c *Client) payment(ctx context.Context, f *network.File, id intent.ID, to intent.Key, memo string) (*Payment, error) {
+// It also reports whether the epoch of its receipt has ended.
+func (c *Client) payment(
+	ctx context.Context, f *network.File, id intent.ID, to intent.Key, memo string,
+) (*Payment, bool, error) {
 	status, err := c.Intent(ctx, id)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	header, err := status.Verify(f)
+	header, past, err := c.verifyReceipt(ctx, f, status)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 
 	net := f.Intents()
@@ -96,11 +111,11 @@ func (c *Client) payment(ctx context.Context, f *network.File, id intent.ID, to 
 		err = signed.Verify(net)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("payment %s: %w: %w", id, ErrUnproven, err)
+		return nil, false, fmt.Errorf("payment %s: %w: %w", id, ErrUnproven, err)
 	}
 	of, err := signed.ID(net)
 	if err != nil || of != id || status.ID != id || signed.Kind != intent.Pay || *signed.To != to || memo != "" && signed.Memo != memo {
-		return nil, fmt.Errorf("payment %s: %w: the node shows another intent", id, ErrUnproven)
+		return nil, false, fmt.Errorf("payment %s: %w: the node shows another intent", id, ErrUnproven)
 	}
-	return &Payment{ID: id, Intent: signed, Header: header}, nil
+	return &Payment{ID: id, Intent: signed, Header: header}, past, nil
 }

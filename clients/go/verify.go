@@ -13,25 +13,43 @@ import (
 var ErrUnproven = errors.New("the node does not prove it")
 
 // Verify checks with the network file alone that the committee accepted the intent, and returns the header of its height. Compare the ID with the
-// one that you asked for. Only the vault on Solana shows that the height is final.
+// one that you asked for. Only the vault on Solana shows that the height is final. Every past committee
+// passes; [Client.VerifyReceipt] knows which have ended.
 func (s *IntentStatus) Verify(f *network.File) (*ledger.Header, error) {
+	_, h, err := s.receipt(f, ledger.Committee{})
+	return h, err
+}
+
+// receipt returns the verified receipt of a status, and its header.
+func (s *IntentStatus) receipt(f *network.File, least ledger.Committee) (*ledger.Receipt, *ledger.Header, error) {
 	if s.Accepted == nil || len(s.Accepted.Proof) == 0 {
-		return nil, fmt.Errorf("%s is %s: %w: the answer has no receipt", s.ID, s.State, ErrUnproven)
+		return nil, nil, fmt.Errorf("%s is %s: %w: the answer has no receipt", s.ID, s.State, ErrUnproven)
 	}
 
-	var r ledger.Receipt
-	if err := json.Unmarshal(s.Accepted.Proof, &r); err != nil {
-		return nil, fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, err)
+	r := new(ledger.Receipt)
+	if err := json.Unmarshal(s.Accepted.Proof, r); err != nil {
+		return nil, nil, s.unproven(err)
 	}
-	h, err := r.Verify(f)
+
+	h, err := r.VerifyFrom(f, least)
 	switch {
 	case err != nil:
-		return nil, fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, err)
 	case r.ID != s.ID:
-		return nil, fmt.Errorf("%s: %w: the receipt is of %s", s.ID, ErrUnproven, r.ID)
+		err = fmt.Errorf("the receipt is of %s", r.ID)
 	case h.Height != s.Accepted.Height:
-		return nil, fmt.Errorf("%s: %w: the receipt is of height %d, the answer tells %d",
-			s.ID, ErrUnproven, h.Height, s.Accepted.Height)
+		err = fmt.Errorf("the receipt is of height %d, the answer tells %d", h.Height, s.Accepted.Height)
+	case s.Accepted.Batch != "" && s.Accepted.Batch != h.Batch.String():
+		err = fmt.Errorf("the receipt is of batch %s, and the answer names another", h.Batch)
+	default:
+		return r, h, nil
 	}
-	return h, nil
+	return nil, nil, s.unproven(err)
+}
+
+// unproven marks the fault of a status's proof as ErrUnproven. It returns nil for nil.
+func (s *IntentStatus) unproven(fault error) error {
+	if fault == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, fault)
 }

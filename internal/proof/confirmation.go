@@ -2,6 +2,7 @@ package proof
 
 import (
 	"encoding/json"
+	"fmt"
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -43,9 +44,18 @@ func verifyConfirmation(f *network.File, confirmation, signed json.RawMessage) (
 	}
 
 	p := &Report{ID: &c.ID, Network: s.Network, Height: s.Height, Slice: s.Slice, Until: s.Until(f)}
+	p.Epoch, p.epochs, p.slice = s.Epoch, c.Epochs, s
 	p.signedBy(&c.Certificate, members)
 	p.prove("the committee confirmed this intent in slice %d of height %d", s.Slice, s.Height)
 	return p, p.addIntent(f.Intents(), signed)
+}
+
+// CheckAhead refuses a confirmation whose time is too far ahead of now.
+func (p *Report) CheckAhead(f *network.File, now time.Time) error {
+	if err := p.slice.CheckAhead(f, now); err != nil {
+		return fmt.Errorf("%w: the confirmation does not hold: %w", usererr.Check, err)
+	}
+	return nil
 }
 
 // CheckTime adds what a confirmation proves at a time, and reports whether it still counts.
@@ -57,6 +67,8 @@ func (p *Report) CheckTime(now time.Time) bool {
 	}
 
 	p.prove("the confirmation counts until %s", until)
+	p.LeaveOpen("that the members of epoch %d have not been replaced: `paradox vault status` shows the current ones",
+		p.Epoch)
 	p.LeaveOpen("that height %d is final: ask for the receipt once it is due", p.Height)
 	return true
 }

@@ -31,6 +31,7 @@ type Report struct {
 	Batch        string           `json:"batch"`
 	Intents      int              `json:"intents,omitempty"` // of an exported batch
 	Network      intent.Hash      `json:"network"`
+	Epoch        uint32           `json:"epoch,omitempty"` // of the signers; absent for the founders
 	Height       uint64           `json:"height"`
 	Time         int64            `json:"time,omitempty"` // unix seconds, of the header
 	HeaderDigest string           `json:"header_digest,omitempty"`
@@ -50,6 +51,10 @@ type Report struct {
 	// Signed is the intent beside the receipt, if the file has it.
 	Signed *intent.Signed `json:"-"`
 	digest intent.Hash
+
+	epochs  ledger.Epochs
+	slice   *ledger.Slice   // slice is set for a confirmation.
+	receipt json.RawMessage // receipt is set for a receipt.
 }
 
 func (p *Report) prove(format string, args ...any) {
@@ -105,7 +110,7 @@ func Verify(f *network.File, data []byte) (*Report, error) {
 		return nil, invalid("receipt", err)
 	}
 
-	report := &Report{ID: &r.ID}
+	report := &Report{ID: &r.ID, receipt: data}
 	if err := report.decided(f, &ledger.Decision{Certificate: r.Certificate, Epochs: r.Epochs}); err != nil {
 		return nil, err
 	}
@@ -187,6 +192,7 @@ func (p *Report) decided(f *network.File, d *ledger.Decision) error {
 	}
 	p.Network, p.Height, p.Time, p.Batch = h.Network, h.Height, h.Time, h.Batch.String()
 	p.digest, p.HeaderDigest = h.Digest(), h.Digest().Hex()
+	p.Epoch, p.epochs = h.Epoch, d.Epochs
 	p.signedBy(&d.Certificate, members)
 	return nil
 }
