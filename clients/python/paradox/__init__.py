@@ -5,14 +5,14 @@ from .codes import RefusalCode
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError, ReferenceConflictError, UncertainError
 from .intent import deposited_item
-from .network import NetworkFile, parse_network, read_network
+from .network import Member, NetworkFile, parse_network, read_network
 from .outbox import Outbox
-from .receipt import Header, verify_receipt
+from .receipt import Committee, Header, verify_receipt
 from .request import Request, parse_request
 from .signature import Keypair
 
 __all__ = [
     "Balance", "Client", "EncodingError", "Header", "IntentError", "Keypair", "NetworkFile", "NodeError", "Outbox", "ParadoxError", "Payment", "ProofError",
     "ReferenceConflictError", "RefusalCode", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
-    "Slice", "verify_confirmation",
+    "Committee", "Member", "Slice", "verify_confirmation",
 ]

@@ -11,11 +11,12 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from . import intent
+from ._committees import Committees
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ProofError, UncertainError
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, shared
-from .receipt import Header, verify_receipt
+from .receipt import Committee, Header, verify_receipt
 from .request import Request, make_request
 from .signature import Keypair
 
@@ -87,9 +88,13 @@ def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
 class Client:
     """Speaks with one node of a network."""
 
-    def __init__(self, node: str, file: NetworkFile, timeout: float = 10, *, outbox: Outbox | None = None, retry_wait: float = 30):
+    def __init__(
+        self, node: str, file: NetworkFile, timeout: float = 10, *, outbox: Outbox | None = None, retry_wait: float = 30, least: Committee | None = None
+    ):
         """Takes the node's address, such as http://127.0.0.1:8080, and the seconds that it may take for an answer. Without an `outbox` in a file,
-        references last as long as the process. `retry_wait` bounds the seconds that one request waits for a rate limit."""
+        references last as long as the process. `retry_wait` bounds the seconds that one request waits for a rate limit. `least` refuses every
+        proof of an earlier committee, old receipts included: take it from the vault, or from a proof that you trust."""
+        self._least, self._committees = least, Committees(file, least, self._ask_network)
         self.node, self.file, self.network, self.timeout = node.rstrip("/"), file, file.network, timeout
         self.outbox, self.retry_wait = outbox or shared(f"{self.node} {file.hash}"), retry_wait
 
@@ -197,14 +202,17 @@ class Client:
         `least` in base units. If the node lacks heights that may have one, a NodeError with `first` follows the last payment."""
         query = {k: v for k, v in {"kind": "pay", "direction": "in", "limit": 200, "memo": memo, "since": since}.items() if v}
         wanted = {"kind": "pay", "to": to} | ({"memo": memo} if memo else {}) | ({"mint": self.network.mint(mint).mint} if mint else {})
-        cursors, lacking = set(), None
+        cursors, seen, lacking = set(), set(), None
         while query.get("after") not in cursors:
             cursors.add(query.get("after"))
             page = self._ask(f"/api/wallets/{to}/history?{urllib.parse.urlencode(query)}")
             lacking = page if page.get("first") else lacking
             for listed in page["history"]:
-                if "id" in listed and int(listed.get("amount", least)) >= least:
+                if "id" in listed and listed["id"] not in seen and int(listed.get("amount", least)) >= least:
+                    seen.add(listed["id"])
                     payment = self._proven(listed["id"])
+                    if payment.header.time < int(query.get("since", 0)) and self._committees.has_ended(payment.header.epoch):
+                        continue  # a past committee can sign for any time within its epoch
                     if wanted.items() <= payment.intent.items() and payment.intent["amount"] >= least:
                         yield payment
             if not page.get("next"):
@@ -300,6 +308,16 @@ class Client:
                 self.outbox.refused(r["id"])
         return results
 
+    def committee(self) -> Committee:
+        """Returns the newest committee that the client has verified, in a proof or in the node's answers."""
+        return self._committees.newest()
+
+    def _ask_network(self) -> dict[str, Any]:
+        try:
+            return dict(self._ask_once("/api/network", None))
+        except (NodeError, *_NO_ANSWER):
+            return {}
+
     def status(self, id: str) -> Status:
         """Returns what became of an intent. An acceptance is checked by its receipt."""
         return self._status(id, self._ask(f"/api/intents/{id}"))
@@ -308,19 +326,22 @@ class Client:
         status, proof = self._state(id, answer), answer.get("confirmed")
         if not proof:
             return status
-        confirmed = verify_confirmation(self.file, proof)
+        confirmed = verify_confirmation(self.file, proof, least=self._least)
         if proof["id"] != id:
             raise ProofError(f"the node {self.node} proves another intent than {id}")
-        return replace(status, confirmed=confirmed, confirmation=proof) if time.time() < confirmed.until else status
+        now = time.time()
+        counts = not confirmed.is_ahead(now) and self._committees.admit_confirmation(proof, confirmed.height) and now < confirmed.until
+        return replace(status, confirmed=confirmed, confirmation=proof) if counts else status
 
     def _state(self, id: str, answer: dict[str, Any]) -> Status:
         state, why = answer["state"], answer.get("pending") or answer.get("dropped") or {}
         if state not in ("accepted", "settled"):
             return Status(id, state, why.get("code", ""), why.get("detail", ""))
         proof = answer["accepted"].get("proof") or self._ask(f"/api/rounds/{answer['accepted']['height']}/proof/{id}")
-        header = verify_receipt(self.file, proof)
+        header = verify_receipt(self.file, proof, least=self._least)
         if proof["id"] != id:
             raise ProofError(f"the node {self.node} proves another intent than {id}")
+        self._committees.admit_receipt(proof, header)
         return Status(id, state, header=header, receipt=proof)
 
     def wait(self, id: str, state: str = "settled", timeout: float | None = None) -> Status:

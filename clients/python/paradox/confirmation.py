@@ -1,15 +1,17 @@
 """Confirmations: proofs that a quorum has put an intent into a slice (docs/spec/slices.md)."""
 
 import hashlib
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from . import encoding as enc
 from .errors import EncodingError, ProofError
 from .network import NetworkFile
-from .receipt import _check_commits, _epochs, _little, merkle_path
+from .receipt import Committee, _check_commits, _check_least, _epochs, _little, merkle_path
 
 _MAX_BODY = 8 << 10
+# The seconds by which a verifier's clock may be behind the members'.
+_CLOCK_TOLERANCE = 30
 _DIGESTS = ("network", "leader", "previous", "cut_hash", "root")
 _SMALL = ("v", "epoch", "generation", "slice", "view")
 _LARGE = ("height", "time", "bytes", "cut_number")
@@ -26,16 +28,23 @@ class Slice:
     time: int
     until: int
     digest: bytes
+    epoch: int = field(default=0, compare=False)
+
+    def is_ahead(self, now: float) -> bool:
+        """Reports whether it is due more than a window and 30 s after `now`, which is later than honest members could have made it."""
+        return self.time > now + (self.until - self.time) + _CLOCK_TOLERANCE
 
 
-def verify_confirmation(file: NetworkFile, confirmation: dict[str, Any]) -> Slice:
-    """Checks a confirmation of the HTTP API and returns its slice. The caller compares `until` with the clock."""
+def verify_confirmation(file: NetworkFile, confirmation: dict[str, Any], *, least: Committee | None = None, now: float | None = None) -> Slice:
+    """Checks a confirmation of the HTTP API and returns its slice. The caller compares `until` with the clock. Without `least`, every past
+    committee passes. With `now`, in unix seconds, a slice that is too far ahead is refused."""
     params = file.fields["params"]
     if not params.get("slice_ms"):
         raise ProofError("the network has no window, so it confirms nothing")
 
     try:
         members, epoch = _epochs(file, confirmation.get("epochs") or [])
+        _check_least(file, confirmation.get("epochs") or [], least)
         body = enc.unhex(confirmation["slice_body"])
         f = _parse_slice(body)
         if enc.base58(f["network"]) != file.hash or f["epoch"] != epoch:
@@ -52,7 +61,11 @@ def verify_confirmation(file: NetworkFile, confirmation: dict[str, Any]) -> Slic
             raise ProofError("the path does not lead to the slice")
     except (KeyError, TypeError, AttributeError) as error:
         raise ProofError(f"the confirmation has another form: {error!r}") from error
-    return Slice(f["height"], f["generation"], f["slice"], f["time"], f["time"] + params["max_wait_ms"] // 1000, digest)
+
+    found = Slice(f["height"], f["generation"], f["slice"], f["time"], f["time"] + params["max_wait_ms"] // 1000, digest, epoch)
+    if now is not None and found.is_ahead(now):
+        raise ProofError(f"the confirmation's time is {found.time - now:.0f} s ahead of this machine's clock")
+    return found
 
 
 def _parse_slice(body: bytes) -> dict[str, Any]:

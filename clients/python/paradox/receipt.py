@@ -45,6 +45,15 @@ class Header:
         return f"paradox/{kind}/1".encode() + f["network"] + instance + _little(view, 4) + self.digest
 
 
+@dataclass(frozen=True)
+class Committee:
+    """The members of an epoch, as the oldest ones that a verifier believes. They are compared by key and weight. Without them only
+    the number counts, and a past quorum can reach any number by signing changes of its own."""
+
+    epoch: int
+    members: tuple[Member, ...] = ()
+
+
 def _little(n: int, size: int) -> bytes:
     return n.to_bytes(size, "little")
 
@@ -106,10 +115,12 @@ def _check_commits(members: tuple[Member, ...], certificate: dict[str, Any], pro
         raise ProofError(f"weight {weight} of {sum(m.weight for m in members)} is not a quorum")
 
 
-def verify_receipt(file: NetworkFile, receipt: dict[str, Any]) -> Header:
-    """Checks the proof object of the HTTP API and returns the header that accepted the intent. That the height was settled, only the vault shows."""
+def verify_receipt(file: NetworkFile, receipt: dict[str, Any], *, least: Committee | None = None) -> Header:
+    """Checks the proof object of the HTTP API and returns the header that accepted the intent. That the height was settled, only the vault shows.
+    The header has the epoch; without `least`, every past committee passes."""
     try:
         members, epoch = _epochs(file, receipt.get("epochs") or [])
+        _check_least(file, receipt.get("epochs") or [], least)
         header = verify_certificate(file.hash, members, enc.unhex(receipt["header_body"]), receipt["certificate"])
         if header.epoch != epoch:
             raise ProofError(f"the header is of epoch {header.epoch}, and the receipt leads to {epoch}")
@@ -132,6 +143,17 @@ def _epochs(file: NetworkFile, epochs: list[dict[str, Any]]) -> tuple[tuple[Memb
             raise ProofError(f"the certificate of epoch {epoch + 1} does not change the members of epoch {epoch}")
         members, height = header.members, header.height
     return members, len(epochs)
+
+
+def _check_least(file: NetworkFile, epochs: list[dict[str, Any]], least: Committee | None) -> None:
+    """Checks that verified changes lead to a committee or through it."""
+    if least is None:
+        return
+    if not 0 <= least.epoch <= len(epochs):
+        raise ProofError(f"it is signed by a past committee: it is of epoch {len(epochs)}, and the network has reached epoch {least.epoch}")
+    members = parse_header(enc.unhex(epochs[least.epoch - 1]["header_body"])).members if least.epoch else file.members
+    if least.members and [(m.key, m.weight) for m in members] != [(m.key, m.weight) for m in least.members]:
+        raise ProofError(f"it is signed by a past committee: its members of epoch {least.epoch} are not the network's")
 
 
 def merkle_path(leaf: bytes, index: int, size: int, path: list[bytes]) -> bytes:

@@ -18,6 +18,7 @@ def wait(state: str, now: int, *answers: dict[str, Any]) -> Status:
     client = Client("http://node.test", FILE)
     with (
         mock.patch.object(client, "_ask", side_effect=[{"state": "pending", **a} for a in answers]),
+        mock.patch.object(client, "_ask_once", return_value={}),
         mock.patch("time.time", return_value=now),
         mock.patch("time.sleep"),
     ):

@@ -4382,6 +4382,16 @@ function verifyDecision(file, epochs, certificate) {
   }
   return { header, members };
 }
+function checkLeast(file, epochs, least = { epoch: 0 }) {
+  const change = epochs[least.epoch - 1];
+  if (change === void 0 && least.epoch !== 0) {
+    throw invalid2(`it is signed by a past committee: it is of epoch ${epochs.length}, and the network has reached epoch ${least.epoch}`);
+  }
+  const seats = (members = []) => members.map((m) => `${m.key} ${m.weight}`).join();
+  if (least.members?.length && seats(least.members) !== seats(change ? decodeHeader(change.body).members : file.members)) {
+    throw invalid2(`it is signed by a past committee: its members of epoch ${least.epoch} are not the network's`);
+  }
+}
 function verifyEpochs(file, epochs) {
   const network = networkHash(file);
   let members = file.members;
@@ -4434,8 +4444,9 @@ function proofFault(proof, root) {
   }
   return compareBytes(hash, root) === 0 ? void 0 : `it leads to ${encodeHex(hash)}, not ${encodeHex(root)}`;
 }
-function verifyReceipt(file, receipt) {
+function verifyReceipt(file, receipt, { least } = {}) {
   const { header } = verifyDecision(file, receipt.epochs, receipt.certificate);
+  checkLeast(file, receipt.epochs, least);
   const fault = compareBytes(receipt.proof.leaf, acceptedLeaf(receipt.id)) === 0 ? proofFault(receipt.proof, decodeHex(header.outcomeRoot, 32)) : "its leaf is not that of the intent";
   if (fault !== void 0) {
     throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id: receipt.id, detail: fault });
@@ -4502,21 +4513,26 @@ function parseProof(value, body) {
       path: list(r["path"], "path", longestPath).map((p) => decodeHex(text2(p, "path"), 32))
     },
     certificate: parseCertificate(r, body),
-    epochs: list(r["epochs"] ?? [], "epochs", mostEpochs).map((v) => parseCertificate(object(v, "epoch"), "header_body"))
+    epochs: parseEpochs(r["epochs"] ?? [])
   };
+}
+function parseEpochs(value) {
+  return list(value, "epochs", mostEpochs).map((v) => parseCertificate(object(v, "epoch"), "header_body"));
 }
 
 // packages/core/dist/confirmation.js
 var maxSliceBytes = 8 << 10;
+var clockTolerance = 30n;
 function parseConfirmation(value) {
   return parseProof(value, "slice_body");
 }
-function verifyConfirmation(file, { id, proof, certificate, epochs }) {
+function verifyConfirmation(file, { id, proof, certificate, epochs }, { least, now } = {}) {
   const invalid5 = (detail2) => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail: detail2 });
   if (file.params.slice_ms === void 0) {
     throw invalid5("the network has no window, so it confirms nothing");
   }
   const { members, epoch } = verifyEpochs(file, epochs);
+  checkLeast(file, epochs, least);
   const body = decodeSlice(certificate.body);
   if (body.network !== networkHash(file) || body.epoch !== epoch) {
     throw invalid5(`its slice is of network ${body.network} and epoch ${body.epoch}`);
@@ -4529,8 +4545,14 @@ function verifyConfirmation(file, { id, proof, certificate, epochs }) {
     throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
   }
   const { height, generation, number, time } = body;
-  const until = time + BigInt(file.params.max_wait_ms) / 1000n;
-  return { height, generation, number, time, until, digest: encodeHex(digest) };
+  const slice = { epoch, height, generation, number, time, until: time + BigInt(file.params.max_wait_ms) / 1000n, digest: encodeHex(digest) };
+  if (now !== void 0 && isAhead(slice, now)) {
+    throw invalid5(`its time is ${time - now} s ahead of this machine's clock`);
+  }
+  return slice;
+}
+function isAhead({ time, until }, now) {
+  return time > now + (until - time) + clockTolerance;
 }
 function decodeSlice(body) {
   return readRecord("slice", body, maxSliceBytes, (r) => {
@@ -4819,11 +4841,15 @@ function settle(config) {
   if (nodes.length < 1 || nodes.length > mostNodes) {
     throw wrong2("nodes", `name 1 to ${mostNodes} nodes`);
   }
+  if (config.least !== void 0 && !(Number.isSafeInteger(config.least.epoch) && config.least.epoch >= 0)) {
+    throw wrong2("least", "its epoch must be a whole number from 0");
+  }
   const file = typeof config.network === "string" ? parseNetworkFile(config.network) : config.network;
   return {
     nodes,
     file,
     network: networkOf(file),
+    least: config.least,
     store: config.store ?? createMemoryStore(),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     clock: config.clock ?? systemClock,
@@ -5038,22 +5064,28 @@ function readEvent(node, name, data) {
 }
 
 // packages/client/dist/confirmed.js
-function readConfirmed(settings, a, id) {
+async function readConfirmed(settings, nodes, a, id, signal) {
   if (!a.has("confirmed")) {
     return {};
   }
-  let confirmed;
+  const committees = await nodes.committees(signal);
+  const now = settings.clock.now() / 1e3;
   try {
     const confirmation = parseConfirmation(a.raw("confirmed"));
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
-    confirmed = { ...verifyConfirmation(settings.file, confirmation), confirmation };
+    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least });
+    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
+      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
+      return {};
+    }
+    const counts = committees.admitConfirmation(confirmation.epochs, slice.height) && now < Number(slice.until);
+    return counts ? { confirmed: { ...slice, confirmation } } : {};
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
   }
-  return settings.clock.now() < Number(confirmed.until) * 1e3 ? { confirmed } : {};
 }
 function voids(status, earlier) {
   if (earlier === void 0) {
@@ -5158,7 +5190,7 @@ async function readStatus(settings, nodes, a, id, signal) {
     throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...readConfirmed(settings, a, id), ...progress && { progress } };
+  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...await readConfirmed(settings, nodes, a, id, signal), ...progress && { progress } };
   const state = a.text("state");
   switch (state) {
     case "pending":
@@ -5202,7 +5234,7 @@ async function readAcceptance(settings, nodes, a, id, signal) {
   const accepted = a.object("accepted");
   const height = accepted.number("height");
   const value = accepted.has("proof") ? accepted.raw("proof") : await fetchProof(nodes, a, height, id, signal);
-  return proven(settings, a, value, id, height, accepted.text("batch"));
+  return proven(settings, await nodes.committees(signal), a, value, id, height, accepted.text("batch"));
 }
 async function fetchProof(nodes, a, height, id, signal) {
   const path2 = `/api/rounds/${height}/proof/${id}`;
@@ -5216,13 +5248,14 @@ async function fetchProof(nodes, a, height, id, signal) {
   }
 }
 var receiptMembers = ["id", "leaf", "index", "size", "path", "header_body", "certificate", "epochs"];
-function proven(settings, a, value, id, height, batch) {
+function proven(settings, committees, a, value, id, height, batch) {
   const claim = `the acceptance of ${id}`;
   let receipt;
   let header;
   try {
     receipt = parseReceipt(value);
-    header = verifyReceipt(settings.file, receipt);
+    header = verifyReceipt(settings.file, receipt, { least: settings.least });
+    committees.admitReceipt(receipt.epochs, header);
   } catch (cause) {
     throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
   }
@@ -5424,16 +5457,134 @@ var Follower = class {
   }
 };
 
+// packages/client/dist/committees.js
+var Committees = class {
+  settings;
+  /** The longest verified chain. It only grows. */
+  changes = [];
+  /** By node, the committee that a node of an earlier release names without a proof. */
+  claims = /* @__PURE__ */ new Map();
+  /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
+  fork;
+  constructor(settings) {
+    this.settings = settings;
+  }
+  /** Takes in an answer of /api/network. One that is malformed or does not verify is ignored. */
+  hear(a) {
+    const { file, least } = this.settings;
+    let epochs;
+    try {
+      if (!a.has("epochs")) {
+        const members = a.objects("members").map((m) => ({ key: m.key("key"), weight: m.number("weight") }));
+        this.claims.set(a.node, { epoch: a.number("epoch"), members });
+        return;
+      }
+      this.claims.delete(a.node);
+      epochs = parseEpochs(a.raw("epochs"));
+      verifyEpochs(file, epochs);
+      checkLeast(file, epochs, least);
+    } catch {
+      return;
+    }
+    try {
+      this.learn(epochs);
+    } catch (cause) {
+      const what = "the committee; keep only nodes whose members are those of `paradox vault status`";
+      const answers = [{ node: a.node, answer: cause.message }];
+      this.fork = new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what, answers });
+    }
+  }
+  /** Throws if nodes have proved different members for one epoch. */
+  checkAgreed() {
+    if (this.fork !== void 0) {
+      throw this.fork;
+    }
+  }
+  newest() {
+    return verifyEpochs(this.settings.file, this.changes);
+  }
+  /** Reports whether an epoch is known to have ended. */
+  hasEnded(epoch) {
+    return epoch < this.changes.length;
+  }
+  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch. */
+  admitReceipt(epochs, header) {
+    const end = this.admit(epochs, header.height);
+    if (end !== void 0 && header.time > end.time) {
+      throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
+    }
+  }
+  /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
+  admitConfirmation(epochs, height) {
+    if (this.admit(epochs, height) !== void 0) {
+      return false;
+    }
+    try {
+      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+  /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */
+  admit(epochs, height) {
+    this.learn(epochs);
+    const change = this.changes[epochs.length];
+    const end = change && decodeHeader(change.body);
+    if (end !== void 0 && height > end.height) {
+      throw new Error(`it is signed by a past committee: it is of height ${height}, and epoch ${end.epoch} ended with height ${end.height}`);
+    }
+    return end;
+  }
+  /** Keeps a verified chain if it continues the known one, and throws if it departs from it. */
+  learn(epochs) {
+    const at = epochs.findIndex((c, k) => encodeHex(c.body) !== encodeHex((this.changes[k] ?? c).body));
+    if (at >= 0) {
+      throw new Error(`its change to epoch ${at + 1} is not the one that was verified before`);
+    }
+    if (epochs.length > this.changes.length) {
+      this.changes = epochs;
+    }
+  }
+};
+
 // packages/client/dist/nodes.js
 var longestAnswer = 16 << 20;
 var restAfterFailure = 5e3;
 var longestRest = 6e4;
+var surveyEvery = 6e4;
+var surveyWait = 3e3;
 var Nodes = class {
   settings;
   nodes;
+  known;
+  /** The seconds that `correctClock` adds to this machine's clock. */
+  clockOffset = 0;
   constructor(settings) {
     this.settings = settings;
     this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, checked: void 0 }));
+    this.known = new Committees(settings);
+  }
+  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
+  async committees(signal) {
+    const now = this.settings.clock.now();
+    const asked = this.usable().map((node) => {
+      if (node.surveyed === void 0 || Math.abs(now - node.surveyed.at) >= surveyEvery) {
+        node.surveyed = { at: now, done: this.askNetwork(node, AbortSignal.timeout(surveyWait)).catch(() => void 0) };
+      }
+      return node.surveyed.done;
+    });
+    await abortable(Promise.all(asked), signal);
+    this.known.checkAgreed();
+    return this.known;
+  }
+  /** Checks that a node is of the network, and takes in what it proves of the committee. */
+  async askNetwork(node, signal) {
+    const path2 = "/api/network";
+    const a = new Answer(node.address, path2, await this.fetchJson(node.address, { path: path2, signal }));
+    sameNetwork(this.settings, a);
+    this.known.hear(a);
+    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
   }
   states() {
     return this.nodes.map((n) => ({ address: n.address, banned: n.banned !== void 0, restsUntil: n.restsUntil }));
@@ -5587,9 +5738,7 @@ var Nodes = class {
   /** Checks once that a node is of the network. A check that could not be made is made again. */
   async check(node, signal) {
     if (node.checked === void 0) {
-      node.checked = this.fetchJson(node.address, { path: "/api/network" }).then((value) => {
-        sameNetwork(this.settings, new Answer(node.address, "/api/network", value));
-      });
+      node.checked = this.askNetwork(node);
       node.checked.catch(() => {
         node.checked = void 0;
       });
@@ -5716,6 +5865,7 @@ async function* findPayments(settings, nodes, filter, signal, least = 1n) {
   }
   const doubt = "they may have further payments: ask an archive, or search with `since`.";
   const cursors = /* @__PURE__ */ new Set();
+  const yielded = /* @__PURE__ */ new Set();
   let incomplete;
   for await (const page of pages(nodes, `/api/wallets/${filter.to}/history`, query, signal, Infinity)) {
     const next = page.textOr("next", "");
@@ -5739,7 +5889,12 @@ async function* findPayments(settings, nodes, filter, signal, least = 1n) {
       if (!("accepted" in status) || intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
         continue;
       }
+      const { epoch, time } = status.accepted.header;
+      if (yielded.has(status.id) || time < Number(query.get("since")) && (await nodes.committees(signal)).hasEnded(epoch)) {
+        continue;
+      }
       if ((filter.memo ?? intent.memo) === intent.memo && (mint ?? intent.mint) === intent.mint) {
+        yielded.add(status.id);
         yield { id: status.id, from: intent.from, intent, accepted: status.accepted };
       }
     }
@@ -5878,6 +6033,7 @@ var NetworkTime = class {
         offset = sorted[Math.floor(sorted.length / 2)].seconds;
       }
       this.read = { at: clock.now(), offset };
+      this.nodes.clockOffset = offset;
     }
     return BigInt(Math.floor(clock.now() / 1e3 + this.read.offset));
   }
@@ -6650,6 +6806,7 @@ function createParadoxClient(config) {
     findPayment: (request, options) => findPayment(settings, nodes, request, options?.signal),
     waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
+    committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states()
   });
@@ -7080,6 +7237,7 @@ function decided(file, { certificate, epochs }) {
     return {
       batch: header.batch,
       network: header.network,
+      epoch: header.epoch,
       height: header.height,
       time: header.time,
       headerDigest: encodeHex(headerDigest(certificate.body)),

@@ -3,7 +3,7 @@ import {
   createPayIntent, createRevokeIntent, createSessionIntent, parseIntentId, parseKey,
 } from '@phantom-paradox/core';
 import type {
-  Amount, AskInput, AskIntent, BuyInput, CancelInput, Intent, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
+  Amount, AskInput, AskIntent, BuyInput, CancelInput, Committee, Intent, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
 } from '@phantom-paradox/core';
 
 import { settle } from './config.js';
@@ -153,6 +153,8 @@ export interface ParadoxClient {
   readonly waitForPayment: (request: RequestInput, options?: Abortable) => Promise<Payment>;
   /** The open asks; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
   readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
+  /** The newest committee that the client has verified, in a proof or in the answers of its nodes. */
+  readonly committee: (options?: Abortable) => Promise<Committee>;
   /** How far nodes' clocks are ahead of this machine's. */
   readonly clocks: (options?: Abortable) => Promise<readonly ClockReading[]>;
   /** What is known of the nodes, in the order of the config. */
@@ -223,6 +225,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     findPayment: (request, options) => findPayment(settings, nodes, request, options?.signal),
     waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
+    committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states(),
   });

@@ -1,5 +1,5 @@
 import { PARADOX_ERROR__CLIENT__INVALID_CONFIG, ParadoxError, networkOf, parseNetworkFile } from '@phantom-paradox/core';
-import type { Network, NetworkFile, ParadoxErrorCode } from '@phantom-paradox/core';
+import type { LeastCommittee, Network, NetworkFile, ParadoxErrorCode } from '@phantom-paradox/core';
 
 import { systemClock } from './clock.js';
 import type { Clock } from './clock.js';
@@ -18,6 +18,8 @@ export interface ParadoxClientConfig {
   readonly nodes: readonly string[];
   /** The network file, parsed or as its text. It is what is believed. */
   readonly network: NetworkFile | string;
+  /** Refuses every proof of an earlier committee, old receipts included. Take it from the vault, or from a proof that you trust. */
+  readonly least?: LeastCommittee;
   /** Keeps what is signed until its fate is known. By default in memory: give a lasting one where a restart must not forget. */
   readonly store?: OutboxStore;
   readonly fetch?: typeof globalThis.fetch;
@@ -40,6 +42,7 @@ export interface Settings {
   readonly nodes: readonly string[];
   readonly file: NetworkFile;
   readonly network: Network;
+  readonly least: LeastCommittee | undefined;
   readonly store: OutboxStore;
   readonly fetch: typeof globalThis.fetch;
   readonly clock: Clock;
@@ -85,11 +88,15 @@ export function settle(config: ParadoxClientConfig): Settings {
   if (nodes.length < 1 || nodes.length > mostNodes) {
     throw wrong('nodes', `name 1 to ${mostNodes} nodes`);
   }
+  if (config.least !== undefined && !(Number.isSafeInteger(config.least.epoch) && config.least.epoch >= 0)) {
+    throw wrong('least', 'its epoch must be a whole number from 0');
+  }
   const file = typeof config.network === 'string' ? parseNetworkFile(config.network) : config.network;
   return {
     nodes,
     file,
     network: networkOf(file),
+    least: config.least,
     store: config.store ?? createMemoryStore(),
     fetch: config.fetch ?? ((input, init) => globalThis.fetch(input, init)),
     clock: config.clock ?? systemClock,

@@ -1,8 +1,9 @@
-import { PARADOX_ERROR__CLIENT__NODE_LIED, ParadoxError, parseConfirmation, verifyConfirmation } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__NODE_LIED, ParadoxError, isAhead, parseConfirmation, verifyConfirmation } from '@phantom-paradox/core';
 import type { Confirmation, IntentId, Slice } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
+import type { Nodes } from './nodes.js';
 import type { IntentStatus } from './status.js';
 
 /** A confirmation that was checked with the network file, and that counted by the client's clock when it was read. */
@@ -10,24 +11,32 @@ export interface Confirmed extends Slice {
   readonly confirmation: Confirmation;
 }
 
-/** Reads and verifies the confirmation in a status. One whose time has passed is left out. */
-export function readConfirmed(settings: Settings, a: Answer, id: IntentId): { confirmed?: Confirmed } {
+/** Reads and verifies the confirmation in a status. One that does not count now, by its time or its epoch, is left out. */
+export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer, id: IntentId, signal?: AbortSignal): Promise<{ confirmed?: Confirmed }> {
   if (!a.has('confirmed')) {
     return {};
   }
 
-  let confirmed: Confirmed;
+  const committees = await nodes.committees(signal);
+  const now = settings.clock.now() / 1000;
   try {
     const confirmation = parseConfirmation(a.raw('confirmed'));
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
-    confirmed = { ...verifyConfirmation(settings.file, confirmation), confirmation };
+    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least });
+
+    // The fault may be that of this machine's clock, so the node is not banned.
+    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
+      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
+      return {};
+    }
+    const counts = committees.admitConfirmation(confirmation.epochs, slice.height) && now < Number(slice.until);
+    return counts ? { confirmed: { ...slice, confirmation } } : {};
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
   }
-  return settings.clock.now() < Number(confirmed.until) * 1000 ? { confirmed } : {};
 }
 
 /**

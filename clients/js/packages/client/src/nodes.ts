@@ -4,6 +4,7 @@ import {
 } from '@phantom-paradox/core';
 import type { NodeAttempt } from '@phantom-paradox/core';
 
+import { Committees } from './committees.js';
 import type { Settings } from './config.js';
 import { Answer } from './json.js';
 
@@ -12,6 +13,9 @@ const longestAnswer = 16 << 20;
 // How long a node rests that did not answer, and at most where it asks for a rest itself; in milliseconds.
 const restAfterFailure = 5_000;
 const longestRest = 60_000;
+// How long a client can miss a change of members that a node knows, and how long a node that hangs delays a proof; in milliseconds.
+const surveyEvery = 60_000;
+const surveyWait = 3_000;
 
 /** What a node is asked. */
 export interface Question {
@@ -39,14 +43,44 @@ interface Node {
   banned: Error | undefined;
   restsUntil: number;
   checked: Promise<void> | undefined;
+  /** When it was last asked for the committee, and the end of that request. */
+  surveyed?: { readonly at: number; readonly done: Promise<void> };
 }
 
 /** The nodes of a client: asked in order, each checked once to be of the network, those that fail after the others. */
 export class Nodes {
   private readonly nodes: Node[];
+  private readonly known: Committees;
+  /** The seconds that `correctClock` adds to this machine's clock. */
+  clockOffset = 0;
 
   constructor(private readonly settings: Settings) {
     this.nodes = settings.nodes.map((address) => ({ address, banned: undefined, restsUntil: 0, checked: undefined }));
+    this.known = new Committees(settings);
+  }
+
+  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
+  async committees(signal?: AbortSignal): Promise<Committees> {
+    const now = this.settings.clock.now();
+    const asked = this.usable().map((node) => {
+      if (node.surveyed === undefined || Math.abs(now - node.surveyed.at) >= surveyEvery) {
+        node.surveyed = { at: now, done: this.askNetwork(node, AbortSignal.timeout(surveyWait)).catch(() => undefined) };
+      }
+      return node.surveyed.done;
+    });
+
+    await abortable(Promise.all(asked), signal);
+    this.known.checkAgreed();
+    return this.known;
+  }
+
+  /** Checks that a node is of the network, and takes in what it proves of the committee. */
+  private async askNetwork(node: Node, signal?: AbortSignal): Promise<void> {
+    const path = '/api/network';
+    const a = new Answer(node.address, path, await this.fetchJson(node.address, { path, signal }));
+    sameNetwork(this.settings, a);
+    this.known.hear(a);
+    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
   }
 
   states(): NodeState[] {
@@ -220,9 +254,7 @@ export class Nodes {
   private async check(node: Node, signal?: AbortSignal): Promise<void> {
     if (node.checked === undefined) {
       // It is no caller's own: one that gives up does not spoil it for the others.
-      node.checked = this.fetchJson(node.address, { path: '/api/network' }).then((value) => {
-        sameNetwork(this.settings, new Answer(node.address, '/api/network', value));
-      });
+      node.checked = this.askNetwork(node);
       node.checked.catch(() => {
         node.checked = undefined;
       });

@@ -44,6 +44,7 @@ export async function* findPayments(settings: Settings, nodes: Nodes, filter: Pa
 
   const doubt = 'they may have further payments: ask an archive, or search with `since`.';
   const cursors = new Set<string>();
+  const yielded = new Set<IntentId>();
   let incomplete: Error | undefined;
   for await (const page of pages(nodes, `/api/wallets/${filter.to}/history`, query, signal, Infinity)) {
     const next = page.textOr('next', '');
@@ -68,7 +69,13 @@ export async function* findPayments(settings: Settings, nodes: Nodes, filter: Pa
       if (!('accepted' in status) || intent?.kind !== 'pay' || intent.to !== filter.to || intent.amount < least) {
         continue;
       }
+      // A past committee can sign for any time within its epoch.
+      const { epoch, time } = status.accepted.header;
+      if (yielded.has(status.id) || (time < Number(query.get('since')) && (await nodes.committees(signal)).hasEnded(epoch))) {
+        continue;
+      }
       if ((filter.memo ?? intent.memo) === intent.memo && (mint ?? intent.mint) === intent.mint) {
+        yielded.add(status.id);
         yield { id: status.id, from: intent.from, intent, accepted: status.accepted };
       }
     }

@@ -3,6 +3,7 @@ import {
 } from '@phantom-paradox/core';
 import type { Header, IntentId, Network, Receipt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
+import type { Committees } from './committees.js';
 import type { Settings } from './config.js';
 import { readConfirmed } from './confirmed.js';
 import type { Confirmed } from './confirmed.js';
@@ -93,7 +94,7 @@ export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id
     throw lie(a, 'an intent', `it was asked for ${id} and told of ${a.text('id')}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent(settings, a, id), ...readConfirmed(settings, a, id), ...(progress && { progress }) };
+  const base = { id, node: a.node, ...readIntent(settings, a, id), ...(await readConfirmed(settings, nodes, a, id, signal)), ...(progress && { progress }) };
   const state = a.text('state');
   switch (state) {
     case 'pending':
@@ -143,7 +144,7 @@ async function readAcceptance(settings: Settings, nodes: Nodes, a: Answer, id: I
   const accepted = a.object('accepted');
   const height = accepted.number('height');
   const value = accepted.has('proof') ? accepted.raw('proof') : await fetchProof(nodes, a, height, id, signal);
-  return proven(settings, a, value, id, height, accepted.text('batch'));
+  return proven(settings, await nodes.committees(signal), a, value, id, height, accepted.text('batch'));
 }
 
 /** Asks for a proof that the status left out: of whichever node has it, since it proves itself. */
@@ -162,13 +163,14 @@ async function fetchProof(nodes: Nodes, a: Answer, height: number, id: IntentId,
 // What a receipt is made of.
 const receiptMembers = ['id', 'leaf', 'index', 'size', 'path', 'header_body', 'certificate', 'epochs'] as const;
 
-function proven(settings: Settings, a: Answer, value: unknown, id: IntentId, height: number, batch: string): Acceptance {
+function proven(settings: Settings, committees: Committees, a: Answer, value: unknown, id: IntentId, height: number, batch: string): Acceptance {
   const claim = `the acceptance of ${id}`;
   let receipt: Receipt;
   let header: Header;
   try {
     receipt = parseReceipt(value);
-    header = verifyReceipt(settings.file, receipt);
+    header = verifyReceipt(settings.file, receipt, { least: settings.least });
+    committees.admitReceipt(receipt.epochs, header);
   } catch (cause) {
     throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
   }

@@ -59,6 +59,7 @@ export class NetworkTime {
         offset = sorted[Math.floor(sorted.length / 2)]!.seconds;
       }
       this.read = { at: clock.now(), offset };
+      this.nodes.clockOffset = offset;
     }
     return BigInt(Math.floor(clock.now() / 1000 + this.read.offset));
   }

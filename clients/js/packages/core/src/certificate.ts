@@ -113,6 +113,26 @@ export interface Committee {
   readonly epoch: number;
 }
 
+/** The oldest committee that a verifier believes. Past members keep their keys, and can still sign. */
+export interface LeastCommittee {
+  readonly epoch: number;
+  /** Without them only the number counts, and a past quorum can reach any number by signing changes of its own. */
+  readonly members?: readonly Pick<Member, 'key' | 'weight'>[];
+}
+
+/** Throws unless the changes lead to a committee or through it. It checks no signature: {@link verifyEpochs} does. */
+export function checkLeast(file: NetworkFile, epochs: readonly Certificate[], least: LeastCommittee = { epoch: 0 }): void {
+  const change = epochs[least.epoch - 1];
+  if (change === undefined && least.epoch !== 0) {
+    throw invalid(`it is signed by a past committee: it is of epoch ${epochs.length}, and the network has reached epoch ${least.epoch}`);
+  }
+
+  const seats = (members: LeastCommittee['members'] = []): string => members.map((m) => `${m.key} ${m.weight}`).join();
+  if (least.members?.length && seats(least.members) !== seats(change ? decodeHeader(change.body).members : file.members)) {
+    throw invalid(`it is signed by a past committee: its members of epoch ${least.epoch} are not the network's`);
+  }
+}
+
 /**
  * Follows the certificates that changed the members, from the first on, and gives the members of the last epoch. The first is
  * signed by the network file's members, each further one by those that the one before carries.

@@ -2,7 +2,8 @@ import { sha256 } from '@noble/hashes/sha2.js';
 
 import { concatBytes, encodeHex, hashFromBytes, keyBytes, littleEndian, utf8Bytes } from './bytes.js';
 import { CborFault } from './cbor.js';
-import { checkCommits, verifyEpochs } from './certificate.js';
+import { checkCommits, checkLeast, verifyEpochs } from './certificate.js';
+import type { LeastCommittee } from './certificate.js';
 import { PARADOX_ERROR__CERTIFICATE__INVALID, PARADOX_ERROR__RECEIPT__INVALID_PROOF } from './codes.js';
 import { ParadoxError } from './errors.js';
 import { commitMessage } from './header.js';
@@ -17,6 +18,8 @@ export type Confirmation = Receipt;
 
 /** The slice that a confirmation proves. */
 export interface Slice {
+  /** The epoch whose members have signed it. */
+  readonly epoch: number;
   readonly height: bigint;
   readonly generation: number;
   /** Its number in the height, from 1. */
@@ -32,19 +35,31 @@ export interface Slice {
 /** The longest body of a slice, in bytes. */
 const maxSliceBytes = 8 << 10;
 
+/** How far a verifier's clock may be behind the members', in seconds. */
+const clockTolerance = 30n;
+
+/** What a verifier knows besides the network file. */
+export interface ConfirmationOptions {
+  /** The current committee. Without it, every past one passes. */
+  readonly least?: LeastCommittee | undefined;
+  /** The time in unix seconds. With it, a slice that is due more than a window and 30 s later is refused. */
+  readonly now?: bigint;
+}
+
 /** Reads the Confirmation object of the HTTP API. */
 export function parseConfirmation(value: unknown): Confirmation {
   return parseProof(value, 'slice_body');
 }
 
 /** Checks a confirmation with the network file alone, and returns its slice. The caller compares `until` with the clock. */
-export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, epochs }: Confirmation): Slice {
+export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, epochs }: Confirmation, { least, now }: ConfirmationOptions = {}): Slice {
   const invalid = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail });
   if (file.params.slice_ms === undefined) {
     throw invalid('the network has no window, so it confirms nothing');
   }
 
   const { members, epoch } = verifyEpochs(file, epochs);
+  checkLeast(file, epochs, least);
   const body = decodeSlice(certificate.body);
   if (body.network !== networkHash(file) || body.epoch !== epoch) {
     throw invalid(`its slice is of network ${body.network} and epoch ${body.epoch}`);
@@ -60,8 +75,16 @@ export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, 
   }
 
   const { height, generation, number, time } = body;
-  const until = time + BigInt(file.params.max_wait_ms) / 1000n;
-  return { height, generation, number, time, until, digest: encodeHex(digest) };
+  const slice = { epoch, height, generation, number, time, until: time + BigInt(file.params.max_wait_ms) / 1000n, digest: encodeHex(digest) };
+  if (now !== undefined && isAhead(slice, now)) {
+    throw invalid(`its time is ${time - now} s ahead of this machine's clock`);
+  }
+  return slice;
+}
+
+/** Reports whether a slice is due later than honest members could have made it at `now`, in unix seconds. */
+export function isAhead({ time, until }: Slice, now: bigint): boolean {
+  return time > now + (until - time) + clockTolerance;
 }
 
 /** Reads the fields of a slice's body that a confirmation needs, and checks the form of the others. */

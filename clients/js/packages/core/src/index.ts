@@ -23,11 +23,11 @@ export { createKeypairSigner, createWebCryptoSigner, signIntent } from './signer
 export type { SignRequest, Signer } from './signer.js';
 export { commitMessage, decodeHeader, encodeHeader, headerDigest, prepareMessage } from './header.js';
 export type { Header, Instance } from './header.js';
-export { decodeCertificate, encodeCertificate, maxCertificateBytes, verifyCertificate, verifyEpochs } from './certificate.js';
-export type { Certificate, Committee, MemberSignature } from './certificate.js';
-export { parseConfirmation, verifyConfirmation } from './confirmation.js';
-export type { Confirmation, Slice } from './confirmation.js';
-export { acceptedLeaf, parseReceipt, verifyReceipt } from './receipt.js';
+export { checkLeast, decodeCertificate, encodeCertificate, maxCertificateBytes, verifyCertificate, verifyEpochs } from './certificate.js';
+export type { Certificate, Committee, LeastCommittee, MemberSignature } from './certificate.js';
+export { isAhead, parseConfirmation, verifyConfirmation } from './confirmation.js';
+export type { Confirmation, ConfirmationOptions, Slice } from './confirmation.js';
+export { acceptedLeaf, parseEpochs, parseReceipt, verifyReceipt } from './receipt.js';
 export type { Proof, Receipt } from './receipt.js';
 export { addOwnerCheck, associatedTokenAccount, priorityFeeOf, vaultTransactionFault, wrappedSol } from './vault.js';
 export type { ExpectedMove, VaultMove } from './vault.js';

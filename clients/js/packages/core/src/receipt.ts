@@ -1,8 +1,8 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 
 import { compareBytes, concatBytes, decodeHex, encodeHex, idDigest, parseIntentId, parseKey, parseSignature } from './bytes.js';
-import { verifyDecision } from './certificate.js';
-import type { Certificate } from './certificate.js';
+import { checkLeast, verifyDecision } from './certificate.js';
+import type { Certificate, LeastCommittee } from './certificate.js';
 import { PARADOX_ERROR__ENCODING__INVALID_JSON, PARADOX_ERROR__RECEIPT__INVALID_PROOF } from './codes.js';
 import { ParadoxError } from './errors.js';
 import { maxHeaderBytes } from './header.js';
@@ -89,10 +89,11 @@ export function merkleRoot(leaves: readonly Uint8Array[]): Uint8Array {
 
 /**
  * Checks a receipt with nothing but the network file, and gives the header that accepted the intent. That the height was settled,
- * only the vault on Solana shows.
+ * only the vault on Solana shows. The header has the epoch; without `least`, every past committee passes.
  */
-export function verifyReceipt(file: NetworkFile, receipt: Receipt): Header {
+export function verifyReceipt(file: NetworkFile, receipt: Receipt, { least }: { readonly least?: LeastCommittee | undefined } = {}): Header {
   const { header } = verifyDecision(file, receipt.epochs, receipt.certificate);
+  checkLeast(file, receipt.epochs, least);
   const fault =
     compareBytes(receipt.proof.leaf, acceptedLeaf(receipt.id)) === 0
       ? proofFault(receipt.proof, decodeHex(header.outcomeRoot, 32))
@@ -179,6 +180,11 @@ export function parseProof(value: unknown, body: 'header_body' | 'slice_body'): 
       path: list(r['path'], 'path', longestPath).map((p) => decodeHex(text(p, 'path'), 32)),
     },
     certificate: parseCertificate(r, body),
-    epochs: list(r['epochs'] ?? [], 'epochs', mostEpochs).map((v) => parseCertificate(object(v, 'epoch'), 'header_body')),
+    epochs: parseEpochs(r['epochs'] ?? []),
   };
+}
+
+/** Reads the list `epochs` of the HTTP API. */
+export function parseEpochs(value: unknown): Certificate[] {
+  return list(value, 'epochs', mostEpochs).map((v) => parseCertificate(object(v, 'epoch'), 'header_body'));
 }

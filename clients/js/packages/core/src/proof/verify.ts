@@ -33,6 +33,8 @@ export interface ProofReport {
   /** How many intents an exported batch has. */
   readonly intents?: number;
   readonly network: Hash;
+  /** The epoch of the signers. */
+  readonly epoch?: number;
   readonly height: bigint;
   /** When the height was decided, in unix seconds. */
   readonly time?: bigint;
@@ -63,7 +65,7 @@ function invalid(detail: string, cause?: unknown): Error {
 }
 
 /** The part of a report that a certificate proves. */
-type Decided = Required<Pick<ProofReport, 'batch' | 'network' | 'height' | 'time' | 'headerDigest' | 'signers' | 'weight' | 'totalWeight'>>;
+type Decided = Required<Pick<ProofReport, 'batch' | 'epoch' | 'network' | 'height' | 'time' | 'headerDigest' | 'signers' | 'weight' | 'totalWeight'>>;
 
 function decided(file: NetworkFile, { certificate, epochs }: Decision): Decided {
   try {
@@ -72,6 +74,7 @@ function decided(file: NetworkFile, { certificate, epochs }: Decision): Decided 
     return {
       batch: header.batch,
       network: header.network,
+      epoch: header.epoch,
       height: header.height,
       time: header.time,
       headerDigest: encodeHex(headerDigest(certificate.body)),

@@ -1,0 +1,105 @@
+import {
+  PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, checkLeast, decodeHeader, encodeHex, parseEpochs, verifyEpochs,
+} from '@phantom-paradox/core';
+import type { Certificate, Committee, Header, LeastCommittee } from '@phantom-paradox/core';
+
+import type { Settings } from './config.js';
+import type { Answer } from './json.js';
+
+/** Committees keeps what a client has verified about the changes of a network's members (docs/spec/answers.md). */
+export class Committees {
+  /** The longest verified chain. It only grows. */
+  private changes: readonly Certificate[] = [];
+  /** By node, the committee that a node of an earlier release names without a proof. */
+  private readonly claims = new Map<string, LeastCommittee>();
+  /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
+  private fork: Error | undefined;
+
+  constructor(private readonly settings: Settings) {}
+
+  /** Takes in an answer of /api/network. One that is malformed or does not verify is ignored. */
+  hear(a: Answer): void {
+    const { file, least } = this.settings;
+    let epochs: readonly Certificate[];
+    try {
+      if (!a.has('epochs')) {
+        const members = a.objects('members').map((m) => ({ key: m.key('key'), weight: m.number('weight') }));
+        this.claims.set(a.node, { epoch: a.number('epoch'), members });
+        return;
+      }
+      this.claims.delete(a.node);
+      epochs = parseEpochs(a.raw('epochs'));
+      verifyEpochs(file, epochs);
+      checkLeast(file, epochs, least);
+    } catch {
+      return;
+    }
+
+    try {
+      this.learn(epochs);
+    } catch (cause) {
+      const what = 'the committee; keep only nodes whose members are those of `paradox vault status`';
+      const answers = [{ node: a.node, answer: (cause as Error).message }];
+      this.fork = new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what, answers });
+    }
+  }
+
+  /** Throws if nodes have proved different members for one epoch. */
+  checkAgreed(): void {
+    if (this.fork !== undefined) {
+      throw this.fork;
+    }
+  }
+
+  newest(): Committee {
+    return verifyEpochs(this.settings.file, this.changes);
+  }
+
+  /** Reports whether an epoch is known to have ended. */
+  hasEnded(epoch: number): boolean {
+    return epoch < this.changes.length;
+  }
+
+  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch. */
+  admitReceipt(epochs: readonly Certificate[], header: Header): void {
+    const end = this.admit(epochs, header.height);
+    if (end !== undefined && header.time > end.time) {
+      throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
+    }
+  }
+
+  /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
+  admitConfirmation(epochs: readonly Certificate[], height: bigint): boolean {
+    if (this.admit(epochs, height) !== undefined) {
+      return false; // its node is behind
+    }
+    try {
+      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+
+  /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */
+  private admit(epochs: readonly Certificate[], height: bigint): Header | undefined {
+    this.learn(epochs);
+    const change = this.changes[epochs.length];
+    const end = change && decodeHeader(change.body);
+    if (end !== undefined && height > end.height) {
+      throw new Error(`it is signed by a past committee: it is of height ${height}, and epoch ${end.epoch} ended with height ${end.height}`);
+    }
+    return end;
+  }
+
+  /** Keeps a verified chain if it continues the known one, and throws if it departs from it. */
+  private learn(epochs: readonly Certificate[]): void {
+    const at = epochs.findIndex((c, k) => encodeHex(c.body) !== encodeHex((this.changes[k] ?? c).body));
+    if (at >= 0) {
+      throw new Error(`its change to epoch ${at + 1} is not the one that was verified before`);
+    }
+    if (epochs.length > this.changes.length) {
+      this.changes = epochs;
+    }
+  }
+}

@@ -1,0 +1,90 @@
+"""What a client has verified about the changes of a network's members (docs/spec/answers.md)."""
+
+import threading
+import time
+from collections.abc import Callable
+from typing import Any
+
+from . import encoding as enc
+from .errors import ParadoxError, ProofError
+from .network import Member, NetworkFile
+from .receipt import Committee, Header, _check_least, _epochs, parse_header
+
+# The seconds for which a client can miss a change of members that its node knows.
+_SURVEY_EVERY = 60
+
+
+class Committees:
+    """Keeps the longest verified chain of changes. `ask` returns the node's answer to /api/network, or {} if there is none."""
+
+    def __init__(self, file: NetworkFile, least: Committee | None, ask: Callable[[], dict[str, Any]]) -> None:
+        self._file, self._least, self._ask = file, least, ask
+        self._lock = threading.Lock()
+        self._surveyed: float | None = None
+        self._changes: list[Header] = []
+        # What a node of an earlier release names without a proof.
+        self._claim: Committee | None = None
+
+    def newest(self) -> Committee:
+        """Returns the newest committee that was verified."""
+        with self._lock:
+            self._survey()
+            return Committee(len(self._changes), self._changes[-1].members if self._changes else self._file.members)
+
+    def has_ended(self, epoch: int) -> bool:
+        """Reports whether an epoch is known to have ended."""
+        return epoch < len(self._changes)
+
+    def admit_receipt(self, receipt: dict[str, Any], header: Header) -> None:
+        """Takes in a verified receipt. It raises ProofError for one that lies after the end of its epoch."""
+        end = self._admit(receipt.get("epochs") or [], header.height)
+        if end and header.time > end.time:
+            raise ProofError(f"it is signed by a past committee: its time is after the end of epoch {end.epoch}")
+
+    def admit_confirmation(self, confirmation: dict[str, Any], height: int) -> bool:
+        """Takes in a verified confirmation, and reports whether its committee may still confirm."""
+        epochs = confirmation.get("epochs") or []
+        if self._admit(epochs, height):
+            return False  # the node is behind
+        try:
+            _check_least(self._file, epochs, self._claim)
+        except ProofError:
+            return False
+        return True
+
+    def _admit(self, epochs: list[dict[str, Any]], height: int) -> Header | None:
+        """Returns the header that ended the epoch of a proof, if one has. It raises ProofError for a height after that one."""
+        with self._lock:
+            self._survey()
+            self._learn(epochs)
+            end = self._changes[len(epochs)] if self.has_ended(len(epochs)) else None
+        if end and height > end.height:
+            raise ProofError(f"it is signed by a past committee: it is of height {height}, and epoch {end.epoch} ended with height {end.height}")
+        return end
+
+    def _learn(self, epochs: list[dict[str, Any]]) -> None:
+        """Keeps a verified chain if it continues the known one, and raises ProofError if it departs from it."""
+        changes = [parse_header(enc.unhex(e["header_body"])) for e in epochs]
+        for epoch, (new, known) in enumerate(zip(changes, self._changes, strict=False), 1):
+            if new.body != known.body:
+                raise ProofError(f"it is signed by a past committee: its change to epoch {epoch} is not the one that was verified before")
+        self._changes = max(self._changes, changes, key=len)
+
+    def _survey(self) -> None:
+        """Asks the node if that is due. An answer that is malformed or does not verify is ignored."""
+        if self._surveyed is not None and time.monotonic() - self._surveyed < _SURVEY_EVERY:
+            return
+        told, self._surveyed = self._ask(), time.monotonic()
+        if told.get("hash") != self._file.hash:
+            return
+
+        try:
+            if (epochs := told.get("epochs")) is None:
+                self._claim = Committee(int(told["epoch"]), tuple(Member("", m["key"], "", m["weight"]) for m in told.get("members", [])))
+                return
+            self._claim = None
+            _epochs(self._file, epochs)
+            _check_least(self._file, epochs, self._least)
+            self._learn(epochs)
+        except (ParadoxError, KeyError, TypeError, ValueError, AttributeError, OverflowError):
+            return
