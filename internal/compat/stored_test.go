@@ -56,6 +56,10 @@ func TestStoredDataOpenAndContinue(t *testing.T) {
 		f.paradox(t, release, "receipt verify "+last+wallet)
 		f.startFromSnapshot(t, current, last)
 		net.stop(t)
+
+		if strings.Contains(f.paradox(t, release, "testnet up --help"), "--window") {
+			t.Run("window", func(t *testing.T) { continueWindow(t, release, current) })
+		}
 	})
 }
 
@@ -66,10 +70,7 @@ func store(t *testing.T, release tree) *fixture {
 
 	f.payee = f.paradox(t, release, "wallet address --key net/wallets/fees.json")
 	for _, name := range []string{"net/you/wallet", "Go", "JavaScript"} {
-		key := " --key " + name + ".json" + wallet
-		address := f.field(t, release, "wallet new"+key, "wallet")
-		f.paradox(t, release, "testnet fund --home net "+address)
-		f.paradox(t, release, "wallet deposit 50 TUSD --yes"+key)
+		f.newWallet(t, release, name)
 	}
 
 	pay := "intent pay %d TUSD " + f.payee + " --yes" + wallet
@@ -94,6 +95,16 @@ func store(t *testing.T, release tree) *fixture {
 
 	f.storeFiles(t, release)
 	return f
+}
+
+// newWallet makes the key file name.json, deposits 50 TUSD for it, and returns its address.
+func (f *fixture) newWallet(t *testing.T, release tree, name string) string {
+	t.Helper()
+	key := " --key " + name + ".json" + wallet
+	address := f.field(t, release, "wallet new"+key, "wallet")
+	f.paradox(t, release, "testnet fund --home net "+address)
+	f.paradox(t, release, "wallet deposit 50 TUSD --yes"+key)
+	return address
 }
 
 // storeFiles writes what needs no running network.
