@@ -446,7 +446,11 @@ func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.Signatur
 		if known {
 			j.refused++
 		}
-		s.update(j, func(st *Status) { st.LastError = fmt.Sprintf("%s: %v (%v)", t.What, v.Err, code) })
+		cause := vault.ErrorText(v.Err)
+		if known {
+			cause += " (" + code.Error() + ")"
+		}
+		s.update(j, func(st *Status) { st.LastError = fmt.Sprintf("%s: %s", t.What, cause) })
 		return false
 
 	case v.ConfirmationStatus == rpc.ConfirmationStatusProcessed:

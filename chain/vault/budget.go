@@ -17,6 +17,15 @@ func ComputePrice(micro uint64) solana.Instruction {
 	return solana.NewInstruction(solana.ComputeBudget, nil, binary.LittleEndian.AppendUint64([]byte{3}, micro))
 }
 
+// ErrorText returns a transaction error in the JSON that RPC gives it in, for messages.
+func ErrorText(txError any) string {
+	b, err := json.Marshal(txError)
+	if err != nil {
+		return "an error that cannot be shown"
+	}
+	return string(b)
+}
+
 // CodeOf finds the vault's code in a transaction error as RPC gives it: {"InstructionError":[index,{"Custom":code}]}.
 func CodeOf(txError any) (Code, bool) {
 	b, err := json.Marshal(txError)

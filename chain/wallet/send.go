@@ -266,7 +266,7 @@ func failure(sig solana.Signature, text string, data any) error {
 		data = m["err"]
 	}
 	code, _ := vault.CodeOf(data)
-	return &FailedError{Signature: sig, Code: code, Detail: fmt.Sprintf("%s (%v)", text, data)}
+	return &FailedError{Signature: sig, Code: code, Detail: fmt.Sprintf("%s (%s)", text, vault.ErrorText(data))}
 }
 
 // await waits for transactions, and sends those again that have no status. It returns those
