@@ -1,6 +1,7 @@
 package records
 
 import (
+	"encoding/binary"
 	"errors"
 	"fmt"
 
@@ -221,11 +222,33 @@ func ImportVotes(dir string, data []byte) error {
 		if key != (intent.Key{}) || l.next > 0 || l.marked > 0 || l.Halted() != "" {
 			return nil
 		}
-		for _, record := range votes.Records {
-			if err := l.Append(ledger.Instance{}, record); err != nil {
-				return err
-			}
+		if err := l.carry(votes); err != nil {
+			return fmt.Errorf("storing the vote log that has moved: %w", err)
 		}
-		return l.SetLoss(Loss{Reason: "its vote log has moved here from another home", Key: votes.Key, Waiver: Carried})
+		return nil
 	})
+}
+
+// carry fills an empty log. The votes and their waiver are one write, because ImportVotes would take
+// a part of them for a log that it must leave alone.
+func (l *VoteLog) carry(votes *carriedVotes) error {
+	const reason = "its vote log has moved here from another home"
+	loss, err := cbor.Marshal(Loss{Reason: reason, Key: votes.Key, Waiver: Carried})
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(l.mark.set(0), l.mark.file.Sync()); err != nil { // A log without a mark has no waiver.
+		return err
+	}
+
+	count, batch := uint64(len(votes.Records)), l.store.Batch()
+	for n, record := range votes.Records {
+		batch.Set(l.bucket, voteKey(uint64(n)), record)
+	}
+	batch.Set(l.bucket, []byte(votesOldest), binary.BigEndian.AppendUint64(nil, count))
+	batch.Set(l.bucket, []byte(votesLoss), loss)
+	if err := batch.Commit(storage.Durable); err != nil {
+		return err
+	}
+	return errors.Join(l.mark.set(count), l.mark.file.Sync())
 }

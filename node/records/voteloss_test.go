@@ -53,6 +53,27 @@ func TestARefusedExportLeavesTheLogWhole(t *testing.T) {
 	})
 }
 
+func TestCarriedVotesArriveInOneWrite(t *testing.T) {
+	dir, key := filepath.Join(t.TempDir(), "data"), intent.Key{1}
+	votes := &carriedVotes{Key: key, Records: [][]byte{voteAt(t, 1), voteAt(t, 2), voteAt(t, 3)}}
+	withVoteLog(t, dir, key, func(l *VoteLog) {
+		before := l.store.Flushes()
+		check(t, l.carry(votes))
+		if got := l.store.Flushes() - before; got != 1 {
+			t.Errorf("got %d durable writes, want 1", got)
+		}
+	})
+
+	for _, marked := range []int{3, 0} { // A crash can come before the mark is raised.
+		check(t, os.WriteFile(markPath(dir), fmt.Appendf(nil, markFormat, marked), 0o600))
+		withVoteLog(t, dir, key, func(l *VoteLog) {
+			if l.Loss().Waiver != Carried || l.next != 3 {
+				t.Errorf("mark %d: got %+v and %d votes, want a carried log of 3", marked, l.Loss(), l.next)
+			}
+		})
+	}
+}
+
 func FuzzCarriedVotes(f *testing.F) {
 	f.Add(append(append([]byte{0x82, 0x58, 32}, make([]byte, 32)...), 0x81, 0x41, 0))
 	f.Fuzz(func(t *testing.T, data []byte) {

@@ -6,6 +6,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
 )
 
 // MarkFile is the name of the vote mark. It lies beside the data directory, in the node's home.
@@ -59,9 +61,5 @@ func initMark(dir string) error {
 	if _, err := os.Stat(markPath(dir)); !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	m, _, err := openMark(dir)
-	if err != nil && !errors.Is(err, errNoMark) {
-		return err
-	}
-	return errors.Join(m.set(0), m.file.Sync(), m.file.Close())
+	return atomicfile.Write(markPath(dir), fmt.Appendf(nil, markFormat, 0), 0o600)
 }
