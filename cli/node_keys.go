@@ -30,6 +30,7 @@ type keysShowCmd struct {
 }
 
 func (keysShowCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	setup.TightenGroup(&c.Config)
 	k, err := keys.Load(c.KeyDir(), a.passphrase(ctx, c.PassphraseFile))
 	if err != nil {
 		return err
@@ -122,6 +123,7 @@ func (k keysBackupCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 		return fmt.Errorf("%s: %w; `paradox keys new` makes some, --home names another home", c.KeyDir(), keys.ErrMissing)
 	}
 
+	setup.TightenGroup(&c.Config) // The image has no chmod, and its node may fail before it does this.
 	pass, err := a.newPassphrase(ctx, "--seal", k.Seal)
 	if err != nil {
 		return err

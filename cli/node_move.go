@@ -44,6 +44,7 @@ func (m moveOutCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return fmt.Errorf("%s: %w; --home names another home", c.KeyDir(), keys.ErrMissing)
 	}
 
+	setup.TightenGroup(&c.Config)
 	pass, err := a.newPassphrase(ctx, "--seal", m.Seal)
 	if err != nil {
 		return err

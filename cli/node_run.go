@@ -36,6 +36,7 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		c.Log.Format = "json"
 	}
 
+	wasOpen := r.tighten(&c.Config)
 	accept := func(f *network.File) error { return a.acceptNetwork(ctx, f) }
 	if err := setup.Join(ctx, &c.Config, accept); err != nil {
 		return err
@@ -53,6 +54,7 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		if there, err := waitForKeys(ctx, a, &c.Config); !there {
 			return err
 		}
+		wasOpen = r.tighten(&c.Config) || wasOpen
 	}
 
 	parts, err := setup.NodeConfig(&c.Config, a.version, a.err, a.passphrase(ctx, c.PassphraseFile))
@@ -62,6 +64,9 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	quietLibraries(parts.Logger)
 	if made {
 		parts.Logger.Info("made new keys; back them up", "directory", c.KeyDir())
+	}
+	if wasOpen {
+		parts.Logger.Info("closed the home and its keys to other users", "home", c.Home)
 	}
 	if len(c.Unknown) > 0 {
 		parts.Logger.Warn("these environment variables name no setting", "variables", c.Unknown)
@@ -85,6 +90,15 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	}
 
 	return stopInTime(ctx, func() error { return runNode(ctx, parts) })
+}
+
+// tighten closes the home to other users, and reports whether it was open. With a flag for an empty
+// volume, the node is in charge of the home, whatever mode a supervisor has given it.
+func (r runCmd) tighten(c *config.Config) (wasOpen bool) {
+	if r.Init || r.AwaitKeys {
+		return setup.Tighten(c)
+	}
+	return setup.TightenGroup(c)
 }
 
 // runNode starts a node, and runs it until ctx ends.
