@@ -63,11 +63,8 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		settings["network"], settings["hash"] = []string{c.Network}, []string{f.Hash().String()}
 	}
 	c.Network = "" // it named the source, and the node reads the copy
-	home, err := setup.Init(&c.Config, f.JSON(), i.Bootstrap)
+	home, err := setup.InitWith(&c.Config, f.JSON(), i.Bootstrap, settings)
 	if err != nil {
-		return err
-	}
-	if err := setup.Remember(c.Home, settings); err != nil {
 		return err
 	}
 

@@ -42,8 +42,8 @@ func Restore(dir string, backup []byte, ask Passphrase) (*Keys, error) {
 }
 
 func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error) {
-	if entries, err := os.ReadDir(dir); err == nil && len(entries) > 0 {
-		return nil, fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", dir, ErrExists)
+	if err := refuseKeys(dir); err != nil {
+		return nil, err
 	}
 	if len(backup) > maxFile || !sealed(backup) {
 		return nil, usererr.Mark(ErrDamaged,
@@ -63,7 +63,17 @@ func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error)
 		return nil, fmt.Errorf("the backup: %w: it holds no node's keys", ErrDamaged)
 	}
 
-	beside := dir + ".restored"
+	var k *Keys
+	err = exclusively(dir, func() (err error) {
+		k, err = replace(dir, all)
+		return err
+	})
+	return k, err
+}
+
+// replace writes key files beside dir, by their names, and then puts them in its place.
+func replace(dir string, all map[string]string) (*Keys, error) {
+	beside := filepath.Clean(dir) + ".restored"
 	if err := os.RemoveAll(beside); err != nil {
 		return nil, err
 	}
@@ -82,10 +92,5 @@ func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error)
 		return nil, errors.Join(fmt.Errorf("the backup: %w", err), os.RemoveAll(beside))
 	}
 
-	_ = os.Remove(dir) // some systems do not rename over an empty directory; if it is not empty, the next step fails
-	if err := os.Rename(beside, dir); err != nil {
-		return nil, err
-	}
-
-	return k, syncDir(filepath.Dir(dir))
+	return k, publish(beside, dir)
 }

@@ -17,6 +17,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
@@ -48,7 +49,13 @@ type Home struct {
 }
 
 // Init makes a home: keys with their vote log, the network file and a config.toml. It overwrites nothing.
+// The keys come last, and until then it can be called again after a failure or a crash.
 func Init(c *config.Config, networkFile []byte, bootstrap []string) (*Home, error) {
+	return InitWith(c, networkFile, bootstrap, nil)
+}
+
+// InitWith is Init, and also writes settings into config.toml, as Remember does.
+func InitWith(c *config.Config, networkFile []byte, bootstrap []string, settings map[string][]string) (*Home, error) {
 	f, err := founded(networkFile)
 	if err != nil {
 		return nil, usererr.Mark(ErrNetworkFile, err)
@@ -67,13 +74,19 @@ func Init(c *config.Config, networkFile []byte, bootstrap []string) (*Home, erro
 		return nil, err
 	}
 
-	for _, path := range []string{c.File(), c.NetworkFile()} {
-		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
-			return nil, fmt.Errorf("home: %s is there: %w; take another --home", path, ErrInitialised)
-		}
+	if err := refuseInitialised(c, f); err != nil {
+		return nil, err
 	}
 
-	k, err := keys.Create(c.KeyDir())
+	pub, err := installKeys(c, func() error {
+		if err := atomicfile.Write(c.NetworkFile(), f.JSON(), 0o600); err != nil {
+			return fmt.Errorf("writing the network file: %w", err)
+		}
+		if err := writeConfig(c, bootstrap); err != nil {
+			return fmt.Errorf("writing config.toml: %w", err)
+		}
+		return Remember(c.Home, settings)
+	})
 	if errors.Is(err, keys.ErrExists) {
 		return nil, fmt.Errorf("%w: %w", ErrInitialised, err)
 	}
@@ -81,22 +94,52 @@ func Init(c *config.Config, networkFile []byte, bootstrap []string) (*Home, erro
 		return nil, err
 	}
 
-	pub, err := k.Public()
-	if err != nil {
-		return nil, err
-	}
-	if err := InitVoteLog(c.Home, pub.Member); err != nil {
-		return nil, err
-	}
-	if err := os.WriteFile(c.NetworkFile(), f.JSON(), 0o600); err != nil {
-		return nil, fmt.Errorf("writing the network file: %w", err)
-	}
-	if err := os.WriteFile(c.File(), []byte(tomlOf(bootstrap)), 0o600); err != nil {
-		return nil, fmt.Errorf("writing config.toml: %w", err)
-	}
-
 	return &Home{Dir: c.Home, Network: f.Name, Hash: f.Hash(), Member: network.IndexOf(f.Members, pub.Member) >= 0,
 		Signed: len(f.Signatures), Members: len(f.Members), Public: pub}, nil
+}
+
+// refuseInitialised returns ErrInitialised if a home has files that Init writes, unless an unfinished
+// Init for the same network has left them.
+func refuseInitialised(c *config.Config, f *network.File) error {
+	if keys.Unfinished(c.KeyDir()) {
+		if kept, err := LoadNetwork(c); errors.Is(err, fs.ErrNotExist) || err == nil && kept.Hash() == f.Hash() {
+			return nil
+		}
+	}
+
+	for _, path := range []string{c.File(), c.NetworkFile()} {
+		if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
+			return fmt.Errorf("home: %s is there: %w; take another --home", path, ErrInitialised)
+		}
+	}
+	return nil
+}
+
+// writeConfig writes a new config.toml, or sets the first peers in the one that is there.
+func writeConfig(c *config.Config, bootstrap []string) error {
+	if _, err := os.Lstat(c.File()); err == nil {
+		return Remember(c.Home, map[string][]string{"p2p.bootstrap": bootstrap})
+	}
+	return atomicfile.Write(c.File(), []byte(tomlOf(bootstrap)), 0o600)
+}
+
+// installKeys makes a vote log and calls complete, before the new keys that they are for appear in
+// the home. A home with keys is therefore whole.
+func installKeys(c *config.Config, complete func() error) (pub keys.Public, err error) {
+	if keys.Unfinished(c.KeyDir()) {
+		Tighten(c)
+	}
+
+	_, err = keys.Install(c.KeyDir(), func(k *keys.Keys) (err error) {
+		if pub, err = k.Public(); err != nil {
+			return err
+		}
+		if err := InitVoteLog(c.Home, pub.Member); err != nil {
+			return err
+		}
+		return complete()
+	})
+	return pub, err
 }
 
 // Ensure makes keys, as Init does, if a home has none: a container's volume is empty at its first start. It reports whether it made keys. It
@@ -117,17 +160,8 @@ func Ensure(c *config.Config) (made bool, err error) {
 		return false, err
 	}
 
-	k, err := keys.Create(c.KeyDir())
-	if err != nil {
-		return false, err
-	}
-
-	pub, err := k.Public()
-	if err != nil {
-		return false, err
-	}
-
-	return true, InitVoteLog(c.Home, pub.Member)
+	_, err = installKeys(c, func() error { return nil })
+	return err == nil, err
 }
 
 // makeHome makes the directory of a home, closed to other users, on a volume that may be empty.
