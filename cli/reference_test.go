@@ -4,7 +4,6 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
@@ -42,12 +41,10 @@ func TestReference(t *testing.T) {
 
 	describeRanges(t, &b, k)
 
-	shared := findSharedFlags(k.Model.Node)
 	for _, n := range k.Model.Children {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", n.Name, n.Help)
-		describe(t, &b, n, shared)
+		describe(t, &b, n)
 	}
-	shared.write(&b)
 
 	const file = "../docs/cli.md"
 	if *update {
@@ -61,7 +58,7 @@ func TestReference(t *testing.T) {
 }
 
 // describe writes a command, or the commands below it. All of them must teach something.
-func describe(t *testing.T, b *strings.Builder, n *kong.Node, shared sharedFlags) {
+func describe(t *testing.T, b *strings.Builder, n *kong.Node) {
 	t.Helper()
 	if n.Help == "" {
 		t.Errorf("%s has no help", n.FullPath())
@@ -69,7 +66,7 @@ func describe(t *testing.T, b *strings.Builder, n *kong.Node, shared sharedFlags
 	if len(n.Children) > 0 {
 		for _, child := range n.Children {
 			fmt.Fprintf(b, "\n### %s\n\n%s\n", strings.TrimPrefix(child.FullPath(), "paradox "), child.Help)
-			describe(t, b, child, shared)
+			describe(t, b, child)
 		}
 		return
 	}
@@ -86,28 +83,16 @@ func describe(t *testing.T, b *strings.Builder, n *kong.Node, shared sharedFlags
 	}
 
 	flags, hasSettings := listedFlags(n)
-	var links []string
 	for _, f := range flags {
 		if f.Help == "" {
 			t.Errorf("%s: %s has no help", n.FullPath(), f)
 		}
-		if anchor, ok := shared[flagLine(f)]; ok {
-			links = append(links, fmt.Sprintf("[`--%s`](#%s)", f.Name, anchor))
-			continue
-		}
-		fmt.Fprintf(b, "- %s\n", flagLine(f))
+		fmt.Fprintf(b, "- `%s`: %s\n", f, f.Help)
 	}
-
 	if hasSettings {
-		links = append(links, "the flags of all [settings](configuration.md)")
-	}
-	if len(links) > 0 {
-		fmt.Fprintf(b, "- %s\n", strings.Join(links, ", "))
+		b.WriteString("- the flags of all [settings](configuration.md)\n")
 	}
 }
-
-// flagLine returns a flag with its help.
-func flagLine(f *kong.Flag) string { return fmt.Sprintf("`%s`: %s", f, f.Help) }
 
 // listedFlags returns the visible flags of a command. If it takes all settings of a node, which have
 // a page of their own, it leaves those out and reports true.
@@ -136,37 +121,6 @@ func listedFlags(n *kong.Node) (flags []*kong.Flag, hasSettings bool) {
 		return others, true
 	}
 	return flags, false
-}
-
-// sharedFlags maps the line of each flag that several commands have to its anchor on the page.
-type sharedFlags map[string]string
-
-// findSharedFlags finds the flags that have the same name, default and help in several commands.
-func findSharedFlags(root *kong.Node) sharedFlags {
-	shared, uses, variants := sharedFlags{}, map[string]int{}, map[string]int{}
-	for _, n := range root.Leaves(false) {
-		flags, _ := listedFlags(n)
-		for _, f := range flags {
-			line := flagLine(f)
-			if uses[line]++; uses[line] == 2 {
-				variants[f.Name]++
-				shared[line] = fmt.Sprintf("flag-%s-%d", f.Name, variants[f.Name])
-			}
-		}
-	}
-	return shared
-}
-
-// write lists the shared flags by name.
-func (s sharedFlags) write(b *strings.Builder) {
-	var lines []string
-	for line, anchor := range s {
-		lines = append(lines, fmt.Sprintf("- <a id=%q></a>%s\n", anchor, line))
-	}
-	slices.Sort(lines)
-
-	b.WriteString("\n## Shared flags\n\nA flag can have several meanings or defaults. Each command links to its own.\n\n")
-	b.WriteString(strings.Join(lines, ""))
 }
 
 // TestExitCodesArePublic holds the constants against the table and what --help says.
