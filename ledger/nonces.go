@@ -3,6 +3,7 @@ package ledger
 import (
 	"encoding/binary"
 	"math/bits"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -50,6 +51,11 @@ func (w *Nonces) Next(taken func(uint64) bool) uint64 {
 		}
 	}
 	return 0
+}
+
+// nearlyFull reports whether a nonce in the window's last eighth is used.
+func (w *Nonces) nearlyFull() bool {
+	return slices.ContainsFunc(w.used[len(w.used)*7/8:], func(word uint64) bool { return word != 0 })
 }
 
 // use marks a nonce that Check has passed. The floor stays until advanceFloor, so that the order within a batch does not

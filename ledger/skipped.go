@@ -11,7 +11,7 @@ type Skipped struct {
 	Permanent bool  // no header of this time or later can take it
 	Unfunded  bool  // it waits for nothing but its own wallet's balance or session volume
 	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never, or it is an ask
-	// NextHeight is true for a change of sessions that no slice of this height can take.
+	// NextHeight is true for a change of sessions or a sale that no slice of this height can take.
 	NextHeight bool
 }
 

@@ -292,8 +292,9 @@ func (u *Union) reaches(parts, of int) bool {
 		e.rootBytes*of >= MaxRootBytes*parts || e.changes*of >= p.MaxWallets*parts
 }
 
-// AwaitsHeight reports whether a wallet waits for the next height: the union opens a session or
-// issues an item, which work from then on, or has nearly used up a key's nonce window.
+// AwaitsHeight reports whether a wallet waits for the next height: the union opens or revokes a session
+// or issues an item, which count from then on, or holds nonces of a key whose window is nearly used up.
 func (u *Union) AwaitsHeight() bool {
-	return len(u.effects.opened) > 0 || len(u.effects.issued) > 0 || u.effects.lastNonces
+	e := &u.effects
+	return len(e.opened) > 0 || len(e.revoked) > 0 || len(e.issued) > 0 || e.lastNonces
 }

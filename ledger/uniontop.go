@@ -28,7 +28,8 @@ type effects struct {
 	// deltas has the accounts that change, by wallet and mint.
 	deltas map[keyPair]netting.Int128
 	// nonces has the windows with the union's nonces, by wallet and signing key. Their floors are
-	// those of the opening. lastNonces is true if one of the nonces is in its window's last eighth.
+	// those of the opening. lastNonces is true if one of the nonces is in its window's last eighth, or
+	// closes the gap below a window that has one there.
 	nonces     map[keyPair]*Nonces
 	lastNonces bool
 	// spent has the volume that each session uses.
@@ -61,6 +62,7 @@ func (ev *batchEvaluation) effects() effects {
 	for k := range ev.windows {
 		w := &ev.windows[k]
 		e.nonces[keyPair{ev.keys[w.wallet], ev.keys[w.signer]}] = &w.nonces
+		e.lastNonces = e.lastNonces || w.nonces.Used(w.nonces.Floor+1) && w.nonces.nearlyFull()
 	}
 	for _, d := range ev.outcome.Deltas {
 		a := &ev.accounts[d.Account]
@@ -210,6 +212,7 @@ func (c *conflicts) ofAsk(n int32) *intent.Error {
 	item := c.intents[ask].Item
 	sold := c.o.under.moves[item]
 	if c.sales[item]++; sold > 0 && sold+c.sales[item] > netting.MaxItemMoves {
+		c.nextHeight[n] = true
 		return refuse(intent.Deferred, "", "a height has at most %d sales of one item", netting.MaxItemMoves)
 	}
 	return nil

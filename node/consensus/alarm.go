@@ -54,6 +54,7 @@ func (e *Engine) wakeAt(at time.Time) {
 func (e *Engine) doChores(now time.Time) {
 	e.recheckIfDue(now)
 	e.sweep(now)
+	e.noteHeldBack()
 	e.follow()
 	e.deleteUnused()
 	e.retryHeld()

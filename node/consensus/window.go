@@ -161,6 +161,7 @@ func (e *Engine) adoptSlice(r *round, p *batch.Proposal) {
 	d.prop, w.union = p, p.Union.Certified(d.cert)
 	e.Pool.Confirm(p.IDs(), height, d.at.UnixMilli())
 	e.Pool.Unpark(e.payees(p.Intents))
+	e.noteHeldBack()
 	e.verdictsChanged()
 	if !r.replays {
 		e.Metrics.Slices.Inc()
