@@ -273,7 +273,8 @@ func openIntake(ctx context.Context, l links) (i intake, err error) {
 		return i, fmt.Errorf("pool: %w", err)
 	}
 	i.admitter = admission.New(admission.Config{Network: l.cfg.File.Intents(), Verifier: i.verifier, Pool: i.pool, Outcomes: l.records, Ready: l.status.Ready,
-		Added: []notify.Notifier{l.unbundled, l.wake}, Metrics: l.metrics.Admission, Clock: time.Now})
+		Added: []notify.Notifier{l.unbundled, l.wake}, Metrics: l.metrics.Admission, Clock: time.Now,
+		Window: windowOf(l.cfg.File, l.status)})
 
 	disk, err := membership.OpenDisk(l.store)
 	if err != nil {
@@ -284,6 +285,17 @@ func openIntake(ctx context.Context, l links) (i intake, err error) {
 	}
 	i.successor, err = succession.Open(l.store, l.hash)
 	return i, err
+}
+
+// windowOf describes the network's window to the admitter.
+func windowOf(f *network.File, status *consensus.LatestStatus) admission.Window {
+	if f.Params.Slice == 0 {
+		return admission.Window{}
+	}
+	return admission.Window{
+		Length: time.Duration(f.Params.MaxWait) * time.Millisecond,
+		Union:  func() *ledger.Union { return status.Status().Union },
+	}
 }
 
 // vaultView has the vault's methods that the engine and the API call.

@@ -35,6 +35,7 @@ type Config struct {
 	Added    []notify.Notifier // notified when something new is pooled
 	Metrics  metrics.Admission
 	Clock    func() time.Time
+	Window   Window // zero on a network without one
 }
 
 // An Admitter checks intents and adds them to the pool. It checks each intent once, whether it came over HTTP or by gossip. It is safe for
@@ -71,6 +72,7 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 
 	verdicts, ids := make([]outcome.Verdict, len(list)), make([]intent.ID, len(list))
 	candidates, at := make([]mempool.Candidate, 0, len(list)), make([]int, 0, len(list))
+	now := a.Clock()
 	for i := range checked {
 		c := &checked[i]
 		if c.id != (intent.ID{}) {
@@ -78,6 +80,9 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 			verdicts[i].ID = &ids[i]
 		}
 
+		if c.err == nil && !c.known {
+			c.err = a.checkWindow(c.signed, now)
+		}
 		switch {
 		case c.known:
 			verdicts[i].State = a.stateOf(c.id)

@@ -1,6 +1,8 @@
 package mempool
 
 import (
+	"errors"
+
 	lru "github.com/hashicorp/golang-lru/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -83,4 +85,10 @@ func (p *Pool) admit(c *Candidate, now int64, asks map[intent.ID]*intent.Signed)
 	}
 	c.Pass = Pass{gate}
 	return nil
+}
+
+// SessionEndsBy reports whether the gate would refuse an intent at a time, in unix seconds, because its session is over.
+func (p *Pool) SessionEndsBy(s *intent.Signed, at int64) bool {
+	refusal, ok := errors.AsType[*intent.Error](p.gate.Load().Admit(&s.Intent, at, p.FindAsk))
+	return ok && refusal.Code == intent.SessionExpired
 }
