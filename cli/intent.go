@@ -338,6 +338,9 @@ func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state clie
 		return fmt.Errorf("%s is not %s yet (%s); %s", h.ID, state, h.stateText(), next)
 	case err != nil:
 		return k.explainUnreachable(err)
+	case s.State == client.Dropped && isCancel(s):
+		return fmt.Errorf("%w: the cancel %s was dropped as %s, and withdrew nothing: what it was to withdraw may have "+
+			"settled; see paradox wallet history", errMismatch, h.ID, h.Code)
 	case s.State == client.Dropped:
 		next := cmp.Or(remedyFor(h.Code), "paradox intent show "+h.ID.String()+" has what is known of it")
 		return fmt.Errorf("%w: %s was dropped as %s, and no money moved; %s", errMismatch, h.ID, h.Code, next)

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -215,8 +216,18 @@ func (k *intentSubmitter) checkCancellable(s *client.IntentStatus, id intent.ID)
 		return fmt.Errorf("%w: %s is %s: there is nothing left to withdraw; see paradox intent show %s", errRefused, id, s.State, id)
 	case client.Accepted:
 		k.a.note("%s is accepted: the committee has decided it, and this cancel counts only if the chain undoes that height.\n\n", id)
+	case client.Pending:
+		if len(s.Confirmed) > 0 {
+			k.a.note("%s is confirmed and will settle: this cancel counts only if that confirmation becomes void.\n\n", id)
+		}
 	}
 	return nil
+}
+
+// isCancel reports whether a status is that of a cancel.
+func isCancel(s *client.IntentStatus) bool {
+	var i struct{ Kind intent.Kind }
+	return json.Unmarshal(s.Intent, &i) == nil && i.Kind == intent.Cancel
 }
 
 type intentIssueCmd struct {
