@@ -32,6 +32,9 @@ type job struct {
 	sent      []sent // under way
 	price     uint64 // micro-lamports a unit, risen with each expiry; 0 before the first transaction
 
+	// expired is set once a transaction of the job has expired.
+	expired bool
+
 	// alone is set once the cluster has refused a transaction of the job for a reason that others'
 	// work does not explain. From then on each call has a transaction of its own.
 	alone bool

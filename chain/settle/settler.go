@@ -33,6 +33,11 @@ type Config struct {
 	Wake     <-chan struct{}   // optional, as in watch.Config
 	Poll     time.Duration     // between looks at the cluster; default 500 ms
 	Logger   *slog.Logger
+
+	// MinPrice and MaxPrice bound the priority price, in micro-lamports per compute unit. MaxPrice 0 is DefaultMaxPrice.
+	MinPrice, MaxPrice uint64
+	// RescuePrice is what MaxPrice rises to as a void of confirmations nears; 0 is DefaultRescuePrice.
+	RescuePrice uint64
 }
 
 // A Watcher knows the vault as it is finalised.

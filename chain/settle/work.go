@@ -89,7 +89,7 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 		return len(j.sent) > 0 || s.status(j).Stage == StageWaiting && v.Height+1 == j.header.Height, nil // it waits for the gap: some slots
 	}
 
-	return true, s.sendAll(ctx, j, plan)
+	return true, s.sendAll(ctx, j, plan, s.priceCap(j, v, now))
 }
 
 // readPause returns how long the vault need not be read for a job. A node that only looks on reads
@@ -102,8 +102,8 @@ func (s *Settler) readPause(j *job, v *vault.Vault) time.Duration {
 	return min(longest, j.delay/4, time.Until(j.from)/2)
 }
 
-// sendAll sends what can go at once, on one blockhash.
-func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft) error {
+// sendAll sends what can go at once, on one blockhash, at a price of at most limit.
+func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft, limit uint64) error {
 	var asking sync.WaitGroup
 	if j.price == 0 {
 		asking.Go(func() { j.price = s.firstPrice(ctx, drafts) })
@@ -114,7 +114,8 @@ func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft) error {
 		return err
 	}
 
-	if err := setFees(s.cfg.payerKey(), drafts, j.price); err != nil {
+	j.price = s.bid(j, limit)
+	if err := s.setAffordableFees(ctx, drafts, j.price); err != nil {
 		return err
 	}
 
@@ -425,8 +426,9 @@ func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.Signatur
 	t.landed = v != nil
 	switch {
 	case v == nil && height > t.Valid:
-		j.price = min(max(2*j.price, basePrice), maxPrice)
-		s.cfg.Logger.Info("settler: a transaction expired", "height", j.header.Height, "step", t.What, "price", j.price)
+		j.expired = true
+		j.price = min(max(2*j.price, basePrice), HighestPrice) // sendAll caps it
+		s.cfg.Logger.Info("settler: a transaction expired", "height", j.header.Height, "step", t.What)
 		return false
 
 	case v == nil:

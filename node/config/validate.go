@@ -26,6 +26,9 @@ type Error struct {
 // maxConnsPerAddress is as many connections as a host takes in all.
 const maxConnsPerAddress = 384
 
+// maxPrice is settle.HighestPrice, in micro-lamports per compute unit.
+const maxPrice = 1_000_000_000
+
 // maxReads is more than any endpoint grants.
 const maxReads = 10_000
 
@@ -112,7 +115,8 @@ func (c *Chain) check() []error {
 		}
 	}
 
-	return append(errs, checkRange("chain.reads", c.Reads))
+	return append(errs, checkRange("chain.reads", c.Reads),
+		checkRange("chain.max_price", c.MaxPrice), checkRange("chain.rescue_price", c.RescuePrice))
 }
 
 func (p *P2P) check() []error {

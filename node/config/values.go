@@ -26,6 +26,8 @@ func rangeOf(key string) (numberRange, bool) {
 		"api.rate":              {1, 1e9, ""},
 		"p2p.conns_per_address": {0, maxConnsPerAddress, " 0: the default."},
 		"chain.reads":           {1, maxReads, ""},
+		"chain.max_price":       {0, maxPrice, " 0: the default."},
+		"chain.rescue_price":    {0, maxPrice, " 0: the default."},
 		"history.heights":       {0, 1e12, ""},
 		"history.days":          {0, int64(math.MaxInt64 / (24 * time.Hour)), ""}, // what a time.Duration holds
 		"expect.min_intents":    {0, network.MaxIntents, ""},

@@ -1,0 +1,88 @@
+package chain_test
+
+import (
+	"context"
+	"math"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/settle"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// crowded is a cluster whose blocks are full of transactions that pay a price, in micro-lamports per compute unit.
+// Those that pay less expire at once.
+type crowded struct {
+	chain.Client
+	price   atomic.Uint64
+	outbid  atomic.Int64
+	highest atomic.Uint64
+}
+
+func (c *crowded) SendRawTransactionWithOpts(
+	ctx context.Context, raw []byte, o rpc.TransactionOpts,
+) (solana.Signature, error) {
+	tx, err := solana.TransactionFromBytes(raw)
+	if err != nil {
+		return solana.Signature{}, err
+	}
+	limits := tx.Message.TransactionConfig
+	price := *limits.PriorityFee * 1_000_000 / uint64(*limits.ComputeUnitLimit)
+	c.highest.Store(max(c.highest.Load(), price))
+	if price < c.price.Load() {
+		c.outbid.Add(1)
+		return tx.Signatures[0], nil
+	}
+	return c.Client.SendRawTransactionWithOpts(ctx, raw, o)
+}
+
+func (*crowded) GetBlockHeight(context.Context, rpc.CommitmentType) (uint64, error) {
+	return math.MaxUint64, nil
+}
+
+func TestSettlersBidAgainstACrowd(t *testing.T) {
+	const crowdPrice, poorPayer = 20_000_000, 77_777
+	for name, c := range map[string]struct {
+		settle.Config
+		slice    int64
+		lamports uint64
+		// most is the highest price of a settler that does not outbid the crowd; 0 if it does.
+		most uint64
+	}{
+		"a void is near":      {slice: 100, lamports: 1e9},
+		"a higher setting":    {Config: settle.Config{MaxPrice: 2 * crowdPrice}, lamports: 1e9},
+		"no window":           {lamports: 1e9, most: settle.DefaultMaxPrice},
+		"a low rescue price":  {Config: settle.Config{RescuePrice: 3_000_000}, slice: 100, lamports: 1e9, most: 3_000_000},
+		"a payer with little": {slice: 100, lamports: 2_000_000, most: crowdPrice - 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, 4, 2, func(f *network.File) { f.Params.Slice = c.slice })
+			must(t, w.wallet.Airdrop(t.Context(), c.lamports, key(poorPayer).PublicKey()))
+			x, cluster := w.watcher(&memStore{}), &crowded{Client: w.rpc}
+			cluster.price.Store(crowdPrice)
+			c.File, c.RPC, c.Store, c.Watcher = w.file, cluster, &memStore{}, x
+			c.Payer, c.Poll = key(poorPayer), 4*time.Millisecond
+			z, err := settle.New(c.Config)
+			must(t, err)
+			w.run(x.Run, z.Run)
+			w.until(x, "deposits are seen", func() bool { cut, _ := x.Head(); return cut.Number == 5 && x.Err() == nil })
+
+			cut, _ := x.Head() // The job's header has a time of long ago.
+			must(t, z.Submit(w.job(ledger.Instance{Height: 1}, w.file.Hash(), cut, w.transfer(firstWallet, firstWallet+1, 1), 3)))
+			if c.most > 0 {
+				w.poll("the bid has stopped rising", func() bool { return cluster.outbid.Load() > 20 })
+				if got := cluster.highest.Load(); got > c.most || got < settle.DefaultMaxPrice {
+					t.Errorf("got a price of %d, want %d to %d", got, settle.DefaultMaxPrice, c.most)
+				}
+				cluster.price.Store(0)
+			}
+			w.until(x, "the height is settled", func() bool { _, ok := x.Settled(1); return ok })
+		})
+	}
+}

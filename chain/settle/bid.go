@@ -1,0 +1,101 @@
+package settle
+
+import (
+	"cmp"
+	"context"
+	"math"
+
+	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/vault"
+)
+
+// A stranger can fill the vault's share of each block with transactions that pay more than a settler, until the height
+// is dropped. On a network with a window that voids confirmations, so the settler's bid rises as a void nears.
+
+// The bounds of a priority price, in micro-lamports per compute unit.
+const (
+	// DefaultMaxPrice is the default of Config.MaxPrice. At 500,000 units it costs 0.0005 SOL a transaction.
+	DefaultMaxPrice = maxPrice
+	// DefaultRescuePrice is the default of Config.RescuePrice. At 500,000 units it costs 0.05 SOL a transaction.
+	DefaultRescuePrice = 100 * maxPrice
+	// HighestPrice bounds every setting, so that no fee overflows.
+	HighestPrice = 1_000 * maxPrice
+)
+
+const (
+	// riseFrom and riseUntil are the parts of the time until a void between which the bid rises. The last quarter
+	// leaves several blockhashes at the highest bid.
+	riseFrom, riseUntil = 0.25, 0.75
+	// payerReserve is what a fee payer must keep, in lamports: an account without data needs 890,880 for its rent.
+	payerReserve = 1_000_000
+)
+
+// usualCap returns the highest price while no void is near.
+func (c *Config) usualCap() uint64 { return min(cmp.Or(c.MaxPrice, DefaultMaxPrice), HighestPrice) }
+
+// priceCap returns the highest price for a job. It grows by the same factor each second between riseFrom and riseUntil.
+func (s *Settler) priceCap(j *job, v *vault.Vault, now vault.Clock) uint64 {
+	usual, rescue := s.cfg.usualCap(), min(cmp.Or(s.cfg.RescuePrice, DefaultRescuePrice), HighestPrice)
+	if s.cfg.File.Params.Slice == 0 || rescue <= usual || v.Pending != nil && v.Pending.Reversing {
+		return usual
+	}
+
+	rise := min(max((s.urgency(j, v, now)-riseFrom)/(riseUntil-riseFrom), 0), 1)
+	return uint64(math.Round(float64(usual) * math.Pow(float64(rescue)/float64(usual), rise)))
+}
+
+// urgency returns which part has passed of the time until a job's height can become void. A forced withdrawal can come
+// half a withdraw delay after the height's first slice, and a drop one drop time after its certificate has landed.
+func (s *Settler) urgency(j *job, v *vault.Vault, now vault.Clock) float64 {
+	f := s.cfg.File
+	began := j.header.Time - f.Params.MaxWait/1000
+	part := float64(now.Time-began) / (float64(f.WithdrawDelay) / 2)
+	if p := v.Pending; p != nil {
+		part = max(part, float64(now.Time-int64(p.Since))/float64(f.DropTime))
+	}
+	return part
+}
+
+// bid returns the price of a job's next transactions, given its cap. Once the cap has risen, a job whose transaction
+// has expired offers all of it: each expiry takes a minute or more, so doubling would come too late.
+func (s *Settler) bid(j *job, limit uint64) uint64 {
+	if j.expired && limit > s.cfg.usualCap() {
+		return limit
+	}
+	return min(max(j.price, s.cfg.MinPrice), limit)
+}
+
+// setAffordableFees is setFees, but lowers a price above DefaultMaxPrice until the fees take at most half of what the
+// payer can spend. The cluster refuses what the payer cannot pay, even after the crowd has gone.
+func (s *Settler) setAffordableFees(ctx context.Context, drafts []draft, price uint64) error {
+	var budget uint64
+	if price > DefaultMaxPrice {
+		budget = s.spendable(ctx, s.cfg.payerKey()) / 2
+	}
+
+	for ; ; price = max(price/2, DefaultMaxPrice) {
+		if err := setFees(s.cfg.payerKey(), drafts, price); err != nil {
+			return err
+		}
+		var cost uint64
+		for _, d := range drafts {
+			cost += chain.UsualFee + d.fee
+		}
+		if price <= DefaultMaxPrice || cost <= budget {
+			return nil
+		}
+	}
+}
+
+// spendable returns the lamports that a payer has beyond its reserve, or 0 if the endpoint does not tell.
+func (s *Settler) spendable(ctx context.Context, payer solana.PublicKey) uint64 {
+	got, err := s.cfg.RPC.GetAccountInfoWithOpts(ctx, payer, &rpc.GetAccountInfoOpts{Commitment: rpc.CommitmentProcessed})
+	if err != nil || got == nil || got.Value == nil {
+		s.cfg.Logger.Warn("settler: the fee payer's balance cannot be read, so the bid stays low", "err", err)
+		return 0
+	}
+	return got.Value.Lamports - min(got.Value.Lamports, payerReserve)
+}
