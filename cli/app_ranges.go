@@ -13,6 +13,7 @@ import (
 
 	"github.com/alecthomas/kong"
 
+	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/userfile"
@@ -71,6 +72,8 @@ func flagRanges() []flagRange {
 		{"testnet", named("rate"), 0, 1e6, byCommand},
 		{"testnet", named("decimals"), 0, 18, byCommand},
 		{"testnet", named("every"), 1, ages, byParser},
+
+		{"vault settle", named("price"), 0, settle.HighestPrice, byParser},
 
 		{"", named("members"), 1, network.MaxMembers, byCommand},
 		{"", named("akt-usd deposit limit per-ip"), 0, many, byParser},

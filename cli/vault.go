@@ -21,6 +21,7 @@ import (
 type vaultCmd struct {
 	Deploy vaultDeployCmd `cmd:"" help:"Deploy the vault program, so that it can never be replaced."`
 	Init   vaultInitCmd   `cmd:"" help:"Create a network's vault on chain, with a purse for each mint."`
+	Settle vaultSettleCmd `cmd:"" help:"Settle the decided height at your own cost, or complete it."`
 	Status vaultStatusCmd `cmd:"" help:"Show what the vault holds, owes and has settled."`
 }
 

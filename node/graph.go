@@ -382,7 +382,8 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 		return nil, nil, err
 	}
 	settler, err := settle.New(settle.Config{File: i.cfg.File, RPC: i.rpc, Store: store,
-		Watcher: watcher, Payer: solana.PrivateKey(i.cfg.Keys.FeePayer), Disabled: !i.cfg.Settings.Chain.Submit, Wake: wakeSettler, Poll: poll, Logger: log})
+		Watcher: watcher, Payer: solana.PrivateKey(i.cfg.Keys.FeePayer), Disabled: !i.cfg.Settings.Chain.Submit, Wake: wakeSettler, Poll: poll, Logger: log,
+		MaxPrice: uint64(i.cfg.Settings.Chain.MaxPrice), RescuePrice: uint64(i.cfg.Settings.Chain.RescuePrice)})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -545,7 +546,7 @@ func serve(r rounds) (*backend.Backend, error) {
 		Pool: r.pool, Admitter: r.admitter, Exchange: r.exchange, SuccessionSyncer: r.successionSyncer, Host: r.host, ConnectedToQuorum: r.peers.ConnectedToQuorum, PeerHolders: r.peers.Holders,
 		Webhook: r.webhook, PingEngine: r.engine.Ping, DroppedLogLines: r.cfg.DroppedLogLines,
 	})
-	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPace, b.WatchClock, b.WatchEngine)
+	r.life.task(b.PublishEvents, b.WatchFees, b.WatchPayers, b.WatchPace, b.WatchClock, b.WatchEngine)
 	if err := callWebhook(r, b); err != nil {
 		return nil, err
 	}

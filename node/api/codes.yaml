@@ -6,7 +6,7 @@ intents:
     - {code: bad_encoding, status: 400, meaning: "The intent is malformed in a way that no other code names."}
     - {code: bad_signature, status: 422, meaning: "The signature is not valid for the message that `v` names."}
     - {code: wrong_network, status: 422, meaning: "The intent is signed for another network."}
-    - {code: expired, status: 422, meaning: "`expires` has been reached. A pooled intent stays pending with this code until no header can accept it. A refusal goes by the node's clock, so it does not show that an intent sent earlier has failed."}
+    - {code: expired, status: 422, meaning: "`expires` has been reached or, on a network with a window, comes before the window ends. A pooled intent stays pending with this code until no header can accept it. A refusal goes by the node's clock, so it does not show that an intent sent earlier has failed."}
     - {code: not_yet_valid, status: 422, meaning: "`created` is in the future. A node tolerates 30 seconds."}
     - {code: too_long_lived, status: 422, meaning: "The lifetime is longer than the network allows for this kind."}
     - {code: nonce_used, status: 409, meaning: "The nonce has been used."}
@@ -14,7 +14,7 @@ intents:
     - {code: equivocation, status: 409, meaning: "Another intent with the same wallet, signing key and nonce is pending."}
     - {code: no_entry, status: 422, meaning: "A wallet has no entry in the vault for the mint, or is closing it."}
     - {code: unknown_session, status: 422, meaning: "The signer has no session for the wallet."}
-    - {code: session_expired, status: 422, meaning: "The session has ended."}
+    - {code: session_expired, status: 422, meaning: "The session has ended, or ends before the network's window does."}
     - {code: session_volume, status: 422, meaning: "The intent exceeds what the session may still spend."}
     - {code: action_not_allowed, status: 422, meaning: "The session does not allow this action or this mint."}
     - {code: too_many_sessions, status: 422, meaning: "The wallet has the maximum number of sessions."}

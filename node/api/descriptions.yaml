@@ -84,6 +84,8 @@ operations:
     summary: Get a decided height
   getProof:
     summary: Get the proof that a height accepted an intent
+  getChunks:
+    summary: Get the certificate and the chunks with which anyone can settle a height
   getStatement:
     summary: Get a wallet's statement of a settled height
   getPicture:
@@ -186,6 +188,9 @@ schemas:
     weight: The total weight of the approving members.
   Check:
     remedy: &remedy What to do about it.
+  Chunks:
+    certificate: The height's certificate with its header, in canonical dag-cbor, as hex.
+    chunks: The chunks of the height's settlement in their order, each as hex.
   Collected:
     kept: The number of blocks kept.
     removed: The number of blocks deleted.

@@ -254,6 +254,7 @@ func (s *Server) registerRounds(o operations) {
 			return s.backend.Proof(ctx, h, id)
 		})
 
+	s.registerChunks(o)
 	s.registerStatement(o)
 	s.registerBatch(o)
 	s.registerPicture(o)

@@ -167,5 +167,8 @@ func (be *Backend) WatchFees(ctx context.Context) error { return be.monitor.Watc
 // WatchPace measures the cluster's slots and finality every minute, until ctx ends.
 func (be *Backend) WatchPace(ctx context.Context) error { return be.monitor.WatchPace(ctx) }
 
+// WatchPayers finds out whether any member can pay for settling, until ctx ends.
+func (be *Backend) WatchPayers(ctx context.Context) error { return be.monitor.WatchPayers(ctx) }
+
 // WatchClock compares the clock with time servers every 15 minutes, until ctx ends.
 func (be *Backend) WatchClock(ctx context.Context) error { return be.monitor.WatchClock(ctx) }

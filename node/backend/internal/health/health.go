@@ -83,6 +83,7 @@ type Monitor struct {
 	feeKnown bool
 	feeErr   error
 	settling settling
+	unpaid   bool // no member can pay for settling
 	pace     pace // of the cluster
 
 	offset     time.Duration // of the clock
@@ -153,6 +154,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		checks = append(append(checks, hm.archiveChecks()...), hm.webhookChecks(now)...)
 		checks = append(checks, hm.windowChecks(now)...)
 		checks = append(checks, hm.logChecks(now)...)
+		checks = append(checks, hm.payersChecks()...)
 		hm.last = wire.NewHealth(append(checks, hm.pace.checks(hm.File)...)...)
 	}
 	out := *hm.last
