@@ -93,8 +93,9 @@ func (n networkShowCmd) Run(a *app) error {
 	view := struct {
 		Hash      string        `json:"hash"`
 		Threshold uint32        `json:"threshold"`
+		MayFail   int           `json:"may_fail"`
 		File      *network.File `json:"file"`
-	}{f.Hash().String(), f.Threshold(), f}
+	}{f.Hash().String(), f.Threshold(), ceremony.MayFail(f.Members), f}
 	return a.print(view, func(w io.Writer) { printNetworkFile(w, f) })
 }
 
@@ -115,6 +116,7 @@ func printNetworkFile(w io.Writer, f *network.File) {
 	if p.Slice > 0 {
 		fmt.Fprintf(w, "window     %s; intents are confirmed in slices, at most one per %d ms\n",
 			time.Duration(p.MaxWait)*time.Millisecond, p.Slice)
+		fmt.Fprintf(w, "pause      %s\n", ceremony.Pause)
 	}
 	fmt.Fprintf(w, "rounds     tick %d ms, longest wait %d ms, bundles held %d ms, view timeout %d to %d ms, takeover after %d ms, cut %d slots back\n\n",
 		p.Tick, p.MaxWait, p.BundleAge, p.ViewTimeout, p.ViewTimeoutMax, p.TakeoverDelay, p.CutMargin)
@@ -123,6 +125,7 @@ func printNetworkFile(w io.Writer, f *network.File) {
 	for _, m := range f.Members {
 		fmt.Fprintf(w, "  %-16s %s  weight %d\n  %-16s VRF key %s\n", m.Name, m.Key, m.Weight, "", m.VRF)
 	}
+	fmt.Fprintln(w, ceremony.Tolerance(f.Members))
 
 	fmt.Fprintf(w, "\n%s\n", count(len(f.Mints), "mint"))
 	for _, m := range f.Mints {

@@ -68,6 +68,9 @@ func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
 		fmt.Fprintf(a.err, "measured: slots of %s, final after %s; gap %d, cut margin %d, tick %s\n",
 			p.Slot.Round(time.Millisecond), count(p.Finality, "slot"), f.Gap, f.Params.CutMargin,
 			time.Duration(f.Params.Tick)*time.Millisecond)
+		if warning := ceremony.FinalityWarning(f, *p); warning != "" {
+			fmt.Fprintln(a.err, "warning:", warning)
+		}
 	}
 
 	text, what := f.JSON(), "founds"
@@ -85,7 +88,16 @@ func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 
-	return a.print(map[string]any{"name": f.Name, "hash": f.Hash().String(), "file": n.Out, "draft": len(f.Members) == 0}, func(w io.Writer) {
+	a.note("%s\n", ceremony.Tolerance(f.Members))
+	if f.Params.Slice > 0 {
+		a.note("with a window, %s\n", ceremony.Pause)
+	}
+
+	view := map[string]any{"name": f.Name, "hash": f.Hash().String(), "file": n.Out, "draft": len(f.Members) == 0}
+	if len(f.Members) > 0 {
+		view["may_fail"] = ceremony.MayFail(f.Members)
+	}
+	return a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "%s %s %s %s\n", n.Out, what, f.Name, f.Hash())
 		if len(f.Members) == 0 {
 			fmt.Fprintln(w, "The hash changes with each member. Next: paradox network add-member FILE CARD…, with the founders' cards.")

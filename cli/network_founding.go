@@ -29,6 +29,7 @@ func (n networkAddMemberCmd) Run(a *app) error {
 			fmt.Fprintf(w, "  %-16s %s  weight %d\n", m.Name, m.Key, m.Weight)
 		}
 
+		fmt.Fprintln(w, ceremony.Tolerance(f.Members))
 		fmt.Fprintln(w, "When all are in, send it to every founder. Next: paradox network sign FILE, at each founder's.")
 	})
 }
