@@ -70,6 +70,8 @@ type Event struct {
 	// Signatures are those of all transactions that brought a settled or dropped height on chain, in order; Signature is
 	// the last. They are not hashed.
 	Signatures []string
+	// Unverified is set if the signatures are another node's word: this node has not read the transactions.
+	Unverified bool
 }
 
 // A Tenure is the life of a wallet's entry, by the numbers of the events that opened and closed it.

@@ -51,9 +51,9 @@ func (w *Watcher) beginAtState(ctx context.Context, good []observation) bool {
 		return waits
 	}
 
-	number := w.agreed(eventNumbers(good))
-	at := good[slices.IndexFunc(good, func(s observation) bool { return s.cut.Number == number })]
-	wanted, err := w.cfg.States.Settled(ctx, at.vault.Height, number, func(s *ledger.State) error { return w.beginAt(ctx, s) })
+	at := w.agreedAccount(good)
+	try := func(s *ledger.State) error { return w.beginAt(ctx, s) }
+	wanted, err := w.cfg.States.Settled(ctx, at.vault.Height, at.cut.Number, try)
 	w.asked = time.Now()
 	switch {
 	case !wanted:
@@ -104,11 +104,13 @@ func (w *Watcher) prove(ctx context.Context, s *ledger.State) error {
 	}
 
 	p := &proof{state: s, counts: counts}
-	h := &backfillRun{w: w, good: good, base: s.Cut(), generation: s.Generation(), target: w.agreed(eventNumbers(good)), inspect: p.inspect}
-	if h.target <= h.base.Number {
+	d := &download{staged: staged{area: peerArea, base: s.Cut()}, target: w.agreedAccount(good).cut, inspect: p.inspect}
+	if d.target.Number <= d.base.Number {
 		return errEarly
 	}
-	if err := w.cfg.History.Events(ctx, h.base.Number, h.target, h.addPage); err != nil {
+
+	defer w.discard(peerArea)
+	if err := w.download(ctx, d); err != nil {
 		return fmt.Errorf("proving the state of height %d: %w", s.Height(), err)
 	}
 	if !p.settled {
@@ -123,19 +125,19 @@ func (w *Watcher) prove(ctx context.Context, s *ledger.State) error {
 	if err != nil {
 		return err
 	}
-	return w.beginWith(ctx, h, f)
+	return w.beginWith(ctx, d, good, f)
 }
 
 // beginWith commits the events behind a state's cut. Until enough accounts meet them, nothing is written that counts.
-func (w *Watcher) beginWith(ctx context.Context, h *backfillRun, f *vault.Follower) error {
+func (w *Watcher) beginWith(ctx context.Context, d *download, good []observation, f *vault.Follower) error {
 	empty := w.verified
-	w.verified, w.replaying = &replay{source: noSource, follower: f}, nil
-	err := w.adoptBackfill(ctx, h)
-	if w.began == h.base {
+	w.verified = &replay{source: noSource, follower: f}
+	err := w.adopt(ctx, d, good)
+	if w.began == d.base {
 		return nil // what failed behind it is polled again
 	}
 
-	w.verified, w.replaying = empty, nil
+	w.verified = empty
 	if err == nil || errors.Is(err, ErrGap) {
 		return errEarly // the accounts have moved on meanwhile
 	}

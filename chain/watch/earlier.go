@@ -2,13 +2,11 @@ package watch
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"sync"
 	"time"
 
-	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -49,36 +47,19 @@ func (w *Watcher) fill(ctx context.Context, group *sync.WaitGroup) {
 	})
 }
 
-// readEarlier gets the events from the first one up to a cut, and writes them to the log, where none is read before all are there.
+// readEarlier gets the events from the first one up to a cut, and writes them to the log once they lead there.
 func (w *Watcher) readEarlier(ctx context.Context, end ledger.Cut) ([]point, error) {
-	var points []point
-	err := w.cfg.History.Events(ctx, 0, end.Number, func(page []ledger.Event) error {
-		if len(page) > 0 && page[0].Number == 1 {
-			points = nil // the first page, perhaps of another node
-		}
-
-		at := intent.Hash{}
-		if n := len(points); n > 0 {
-			at = points[n-1].hash
-		}
-		for i := range page {
-			e := &page[i]
-			if e.Number != uint64(len(points))+1 || e.Number > end.Number {
-				return fmt.Errorf("%w: event %d after %d", errHistory, e.Number, len(points))
-			}
-			points = append(points, pointOf(e, at))
-			at = points[len(points)-1].hash
-		}
-
-		if uint64(len(points)) == end.Number && at != end.Hash {
-			return fmt.Errorf("%w: they do not lead to event %d, where the log begins", errHistory, end.Number)
-		}
-		return w.cfg.Store.Write(logged(page, end.Number))
-	})
-	if err == nil && uint64(len(points)) != end.Number {
-		err = errors.New("some are missing")
+	d := &download{staged: staged{area: earlierArea}, target: end}
+	defer w.discard(earlierArea)
+	if err := w.download(ctx, d); err != nil {
+		return nil, err
 	}
-	return points, err
+
+	changes, err := d.promote(w.cfg.Store, end.Number)
+	if err != nil {
+		return nil, err
+	}
+	return d.points, w.cfg.Store.Write(changes)
 }
 
 // join puts the earlier events, once they are there, before those that the log began with. If the disk does not take that, the next poll tries again.

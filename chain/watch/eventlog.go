@@ -18,9 +18,8 @@ import (
 // The log: "w/e" and the number (u64, big-endian) holds an event, "w/s" the follower's state after the newest verified event
 // and its position, "w/p" the same of a long replay that is not verified yet, "w/u" the transactions before the verified event that
 // could not be read, "w/b" the cut at which the log begins, if other nodes still have to give the events before it. tenures.go has the rest.
-// Events behind the verified one count for nothing.
+// Events behind the verified one count for nothing, and those that are not proved are under "w/q" (staged.go).
 const (
-	logPrefix   = "w/"
 	stateKey    = "w/s"
 	replayKey   = "w/p"
 	unreadKey   = "w/u"
@@ -34,29 +33,29 @@ var errDamaged = errors.New("the event log is damaged")
 // maxChanges bounds the keys that are written or deleted at once.
 const maxChanges = 10_000
 
-// clearLog deletes the log, the state first: without it the events count for nothing.
-func clearLog(store chain.Store) error {
-	changes := []ledger.Change{{Key: []byte(stateKey)}}
-	for len(changes) > 0 {
-		if err := store.Write(changes); err != nil {
-			return fmt.Errorf("watcher: clearing the damaged log: %w", err)
-		}
-
-		changes = nil
-		err := store.Iterate([]byte(logPrefix), func(k, _ []byte) bool {
+// deleteKeys deletes all keys with a prefix.
+func deleteKeys(store chain.Store, prefix string) error {
+	for {
+		var changes []ledger.Change
+		err := store.Iterate([]byte(prefix), func(k, _ []byte) bool {
 			changes = append(changes, ledger.Change{Key: slices.Clone(k)})
 			return len(changes) < maxChanges
 		})
-		if err != nil {
-			return fmt.Errorf("watcher: reading the damaged log: %w", err)
+		if err != nil || len(changes) == 0 {
+			return err
+		}
+
+		if err := store.Write(changes); err != nil {
+			return err
 		}
 	}
-	return nil
 }
 
-func eventKey(n uint64) []byte {
-	return binary.BigEndian.AppendUint64([]byte(eventPrefix), n)
-}
+func eventKey(n uint64) []byte { return logArea.key(n) }
+
+// unverifiedMark stands before the signatures of an event that came from a peer. It is a blank, so that
+// releases which do not know it can read the log.
+const unverifiedMark = " "
 
 // encodeEvent is an event as it is kept: length u8, its bytes, the texts of its transactions' signatures with blanks between
 // them; the last is the one that made it. Older logs have that one alone.
@@ -65,6 +64,9 @@ func encodeEvent(e *ledger.Event) []byte {
 	text := e.Signature
 	if len(e.Signatures) > 0 {
 		text = strings.Join(e.Signatures, " ")
+	}
+	if e.Unverified {
+		text = unverifiedMark + text
 	}
 	return append(append([]byte{byte(len(b))}, b...), text...)
 }
@@ -79,8 +81,9 @@ func decodeEvent(n uint64, b []byte) (ledger.Event, error) {
 		return ledger.Event{}, fmt.Errorf("%w: event %d: %w; start the node again, which reads the log again from the chain", errDamaged, n, err)
 	}
 
-	e.Number = n
-	if list := strings.Fields(string(b[1+int(b[0]):])); len(list) > 0 {
+	text := string(b[1+int(b[0]):])
+	e.Number, e.Unverified = n, strings.HasPrefix(text, unverifiedMark)
+	if list := strings.Fields(text); len(list) > 0 {
 		e.Signature = list[len(list)-1]
 		if e.Tag == ledger.EventSettled || e.Tag == ledger.EventDropped {
 			e.Signatures = list
@@ -113,52 +116,72 @@ func (w *Watcher) load() error {
 		}
 	}
 
-	replaying, err := w.loadReplay(founding)
-	if err != nil {
+	if err := w.loadPoints(); err != nil {
 		return err
 	}
-
-	upTo := w.verified.follower.Cut().Number
-	if replaying != nil {
-		upTo = replaying.follower.Cut().Number
-	}
-
-	read, err := w.loadPoints(upTo, replaying)
-	if err != nil {
-		return err
-	}
-
-	if err := w.completeIndex(read); err != nil {
-		return err
-	}
-
 	if got := w.cut(w.newest()); got != w.verified.follower.Cut() {
-		return fmt.Errorf("watcher: %w: it ends at event %d, its state at %d", errDamaged, got.Number, w.verified.follower.Cut().Number)
+		return fmt.Errorf("watcher: %w: its %d events do not lead to the hash that was proved at event %d",
+			errDamaged, got.Number, w.verified.number())
+	}
+	if err := w.completeIndex(w.newest()); err != nil {
+		return err
 	}
 
-	if w.replayStored = replaying != nil; w.replayStored && read == upTo && replaying.hashAt(upTo) == replaying.follower.Cut().Hash {
-		w.replaying = replaying
-	}
-
-	return nil
+	w.discard(peerArea)
+	w.discard(earlierArea)
+	return w.loadReplay(founding)
 }
 
 // loadReplay reads the replay that was not verified yet; one that cannot be used starts again.
-func (w *Watcher) loadReplay(founding *vault.Founding) (*replay, error) {
+func (w *Watcher) loadReplay(founding *vault.Founding) error {
 	b, err := w.cfg.Store.Get([]byte(replayKey))
 	if err != nil {
-		return nil, fmt.Errorf("watcher: reading the log: %w", err)
+		return fmt.Errorf("watcher: reading the log: %w", err)
 	}
 	if b == nil {
-		return nil, nil
+		w.discard(replayArea)
+		return nil
 	}
-	replaying, err := w.decodeReplay(b, founding)
-	if err != nil || replaying.follower.Cut().Number <= w.verified.follower.Cut().Number {
+	w.replayStored = true
+
+	t, err := w.decodeReplay(b, founding)
+	if err == nil {
+		err = w.restage(t)
+	}
+	if err != nil {
 		w.cfg.Logger.Info("watcher: what was replayed and not verified is replayed again", "err", err)
-		return nil, nil
+		return nil
 	}
-	replaying.base, replaying.checkpoints = w.verified.number(), map[uint64]*checkpoint{}
-	return replaying, nil
+	w.replaying = t
+	return nil
+}
+
+// restage reads the staged events of a stored replay.
+func (w *Watcher) restage(t *replay) error {
+	t.staged = staged{area: replayArea, base: w.verified.follower.Cut()}
+	t.checkpoints = map[uint64]*checkpoint{}
+
+	// The follower has left out the requests that events made, verified or not.
+	for n := w.began.Number + 1; n <= t.number(); n++ {
+		from := replayArea
+		if n <= t.base.Number {
+			from = logArea
+		}
+		e, err := from.read(w.cfg.Store, n)
+		if err != nil {
+			return err
+		}
+
+		t.recall(&e)
+		if from == replayArea {
+			t.points = append(t.points, pointOf(&e, t.end().Hash))
+		}
+	}
+
+	if t.number() >= t.base.Number && t.end() != t.follower.Cut() {
+		return fmt.Errorf("the staged events do not lead to event %d", t.number())
+	}
+	return nil
 }
 
 func (w *Watcher) decodeReplay(b []byte, founding *vault.Founding) (*replay, error) {
@@ -172,18 +195,16 @@ func (w *Watcher) decodeReplay(b []byte, founding *vault.Founding) (*replay, err
 	return &replay{source: noSource, follower: f, last: solana.Signature(b[:64]), slot: binary.LittleEndian.Uint64(b[64:])}, nil
 }
 
-// loadPoints reads the chain of events up to a number: the verified ones into the watcher, the others into the replay. It returns how
-// far the log goes.
-func (w *Watcher) loadPoints(upTo uint64, replaying *replay) (read uint64, err error) {
-	read = w.began.Number
-	verified, bad := w.verified.follower.Cut().Number, error(nil)
-	err = w.cfg.Store.Iterate([]byte(eventPrefix), func(k, v []byte) bool {
-		n := read + 1
-		if n > upTo {
+// loadPoints reads the chain of the verified events.
+func (w *Watcher) loadPoints() error {
+	var bad error
+	err := w.cfg.Store.Iterate([]byte(eventPrefix), func(k, v []byte) bool {
+		n := w.newest() + 1
+		if n > w.verified.number() {
 			return false
 		}
 		if len(k) == len(eventPrefix)+8 && binary.BigEndian.Uint64(k[len(eventPrefix):]) <= w.began.Number {
-			return true // another node has given it, and not all of them yet
+			return true // It is before the beginning, and not all of those are here yet.
 		}
 
 		e, err := decodeEvent(n, v)
@@ -193,24 +214,10 @@ func (w *Watcher) loadPoints(upTo uint64, replaying *replay) (read uint64, err e
 		}
 
 		w.verified.recall(&e)
-		if replaying != nil {
-			replaying.recall(&e)
-		}
-
-		if read = n; n <= verified {
-			w.addPoints([]point{pointOf(&e, w.cut(n-1).Hash)})
-		} else {
-			replaying.add(&e, w.cut(verified).Hash)
-		}
-
+		w.addPoints([]point{pointOf(&e, w.cut(n-1).Hash)})
 		return true
 	})
-
-	if read >= verified { // what is missing behind the verified events is replayed again
-		bad = nil
-	}
-
-	return read, errors.Join(err, bad)
+	return errors.Join(err, bad)
 }
 
 // A point is the summary of an event that the watcher keeps in memory.

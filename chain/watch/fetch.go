@@ -203,7 +203,6 @@ func (w *Watcher) applyPage(ctx context.Context, t *replay, page []listed, highe
 		return err
 	}
 
-	base := w.verified.follower.Cut().Hash
 	for _, r := range read {
 		if t.number() >= highest {
 			return nil
@@ -216,7 +215,7 @@ func (w *Watcher) applyPage(ctx context.Context, t *replay, page []listed, highe
 		}
 
 		t.borrowed = t.borrowed || r.borrowed
-		switch err := t.apply(r.tx, base); {
+		switch err := t.apply(r.tx); {
 		case err != nil && !t.follower.Founded():
 			return fmt.Errorf("%w: they begin with %s, which does not found the vault, for it has pruned its history%s", ErrGap, r.sig, &t.unread)
 		case err != nil && t.inconclusive():

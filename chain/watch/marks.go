@@ -56,11 +56,7 @@ func (w *Watcher) fold() {
 func (w *Watcher) oldCut(number uint64) ledger.Cut {
 	at := w.markCut(sort.Search(len(w.marks), func(i int) bool { return w.marks[i].end.Number > number }))
 	for at.Number < number {
-		b, err := w.cfg.Store.Get(eventKey(at.Number + 1))
-		if err != nil {
-			return ledger.Cut{}
-		}
-		e, err := decodeEvent(at.Number+1, b)
+		e, err := logArea.read(w.cfg.Store, at.Number+1)
 		if err != nil {
 			return ledger.Cut{}
 		}

@@ -110,7 +110,7 @@ func (w *Watcher) pauseOfPace() time.Duration {
 	waits := unsettled || expected && (!trusted || heard == 0)
 
 	// A height counts a deposit only when it is a cut margin old, which only a poll shows.
-	ripe := w.verified.slot + w.cfg.File.Params.CutMargin
+	ripe := w.newestSlot() + w.cfg.File.Params.CutMargin
 	if !waits && (now.event == 0 || now.slot >= ripe) {
 		p.hurried = time.Time{}
 		if trusted && !expected && !w.limitsRun() {

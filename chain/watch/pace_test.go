@@ -34,6 +34,7 @@ func pacedWatcher(t *testing.T) *Watcher {
 // happen lets a poll find an event in a slot.
 func (w *Watcher) happen(t *testing.T, slot uint64) {
 	r := requesting(w, 2, 1)
+	r.points[0].slot = slot
 	if err := w.commit(r, &checkpoint{follower: r.follower, slot: slot}); err != nil {
 		t.Fatal(err)
 	}

@@ -46,7 +46,7 @@ func (w *Watcher) poll(ctx context.Context) error {
 		return w.catchUp(ctx, good, conflict)
 	}
 
-	w.gapsInRow = 0
+	w.gapsInRow, w.starts = 0, nil
 	if !w.publishAgreed(good, nil) && conflict != "" {
 		return w.publishError(ErrMismatch, conflict)
 	}
@@ -204,7 +204,7 @@ func (w *Watcher) publishAgreed(good []observation, replaying *replay) bool {
 			missing++
 			continue
 		case s.cut != known: // ahead: what it shows of the slots before the next event
-			slots = append(slots, min(s.slot, replaying.points[known.Number-replaying.base].slot-1))
+			slots = append(slots, min(s.slot, replaying.points[known.Number-replaying.base.Number].slot-1))
 		case !f.Agrees(s.vault):
 			w.recordDissent(s.source, byAccount, fmt.Sprintf("its account at event %d is not what the events make", known.Number))
 

@@ -13,7 +13,6 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -31,13 +30,12 @@ const noSource = -1
 
 // A replay is a follower with its position. Events behind the verified ones count for nothing until they meet enough accounts.
 type replay struct {
+	staged // staged has the events after the verified one at which the replay started.
+
 	source      int
 	follower    *vault.Follower
-	last        solana.Signature // of the last transaction that was replayed
-	slot        uint64           // its slot
-	base        uint64           // the verified event that it started from
-	points      []point          // of the events behind base
-	unsaved     []ledger.Event   // those that are not in the log yet
+	last        solana.Signature // last is the transaction replayed last; if it is zero, reading resumes at slot.
+	slot        uint64           // slot is that of last, or else the first that was not read.
 	checkpoints map[uint64]*checkpoint
 	unread      unread // what was set aside; that of base included
 	borrowed    bool   // a transaction came from another source
@@ -53,36 +51,26 @@ type checkpoint struct {
 
 func (t *replay) number() uint64 { return t.follower.Cut().Number }
 
-// hashAt is the hash after an event behind base; the zero hash if the replay is not there yet.
-func (t *replay) hashAt(n uint64) intent.Hash {
-	if n <= t.base || n-t.base > uint64(len(t.points)) {
-		return intent.Hash{}
-	}
-	return t.points[n-t.base-1].hash
-}
-
-// add adds an event; base is the hash of the event that the replay started from.
-func (t *replay) add(e *ledger.Event, base intent.Hash) {
-	if n := len(t.points); n > 0 {
-		base = t.points[n-1].hash
-	}
-	t.points = append(t.points, pointOf(e, base))
-}
-
-// apply replays one transaction.
-func (t *replay) apply(tx *vault.Transaction, base intent.Hash) error {
+// apply replays one transaction. A replay that was rewound must pass through its base.
+func (t *replay) apply(tx *vault.Transaction) error {
 	generation := t.follower.Generation()
 	es, err := t.follower.Apply(tx)
 	if err != nil {
 		return err
 	}
+
 	for i := range es {
-		t.add(&es[i], base)
+		if es[i].Number > t.base.Number {
+			t.add(&es[i])
+		}
 		if endsPending(&es[i], generation) {
 			t.unread = unread{}
 		}
 	}
-	t.unsaved = append(t.unsaved, es...)
+	if t.number() >= t.base.Number && t.follower.Cut() != t.end() {
+		return fmt.Errorf("transaction %s does not lead to the verified event %d", tx.Signature, t.base.Number)
+	}
+
 	t.last, t.slot = tx.Signature, tx.Slot
 	return nil
 }
@@ -93,10 +81,22 @@ func (t *replay) saveCheckpoint() {
 	}
 }
 
-// newReplay begins a replay at the newest verified event.
+// newReplay begins a replay of the events after the newest verified one.
 func (w *Watcher) newReplay(source int) *replay {
 	v := w.verified
-	return &replay{source: source, follower: v.follower.Clone(), last: v.last, slot: v.slot, base: v.number(), checkpoints: map[uint64]*checkpoint{}, unread: v.unread}
+	from := &checkpoint{v.follower, v.last, v.slot, v.unread}
+	if len(w.starts) > 0 {
+		from = w.starts[0]
+	}
+	return from.replay(source, v.follower.Cut())
+}
+
+// replay returns a replay that goes on from the checkpoint, and stages the events after base.
+func (c *checkpoint) replay(source int, base ledger.Cut) *replay {
+	return &replay{
+		staged: staged{area: replayArea, base: base}, source: source, checkpoints: map[uint64]*checkpoint{},
+		follower: c.follower.Clone(), last: c.last, slot: c.slot, unread: c.unread,
+	}
 }
 
 // catchUp replays the transactions that one source shows, or else another, until they meet the accounts. An empty log begins at a settled state
@@ -117,7 +117,7 @@ func (w *Watcher) catchUp(ctx context.Context, good []observation, conflict stri
 			for i, e := range liars {
 				w.recordDissent(i, byTransactions, e.Error())
 			}
-			w.gapsInRow, w.restartPause = 0, 0
+			w.gapsInRow = 0
 
 			return nil
 		case ctx.Err() != nil:
@@ -147,10 +147,12 @@ func (w *Watcher) catchUp(ctx context.Context, good []observation, conflict stri
 		return err
 	}
 
+	if gap != nil || wrong != nil {
+		w.beginAgain(wrong != nil)
+	}
 	if failure != nil {
 		return failure
 	}
-	w.beginAgain()
 
 	err := gap
 	if err == nil {
@@ -172,18 +174,6 @@ func (w *Watcher) mayPass() bool {
 		w.gapSince = time.Now()
 	}
 	return w.gapsInRow < gapPolls && time.Since(w.gapSince) < historyPause
-}
-
-// beginAgain lets the replay that ended in a gap start again at the verified event, after a pause that grows: the endpoint may have left
-// a transaction out of its list that it has by now, and behind the last one it is not looked for.
-func (w *Watcher) beginAgain() {
-	if w.restartPause == 0 {
-		w.restartPause = w.cfg.RetryPause
-	}
-
-	if w.replaying != nil && time.Since(w.restarted) >= w.restartPause {
-		w.replaying, w.restarted, w.restartPause = nil, time.Now(), min(2*w.restartPause, 16*w.cfg.RetryPause)
-	}
 }
 
 // replayOrder returns the sources of good observations in their order: first the one that is being replayed, last those whose
@@ -237,22 +227,19 @@ func (w *Watcher) replayTo(ctx context.Context, t *replay, good []observation) (
 			w.spoiled = time.Now()
 		}
 	}()
-	highest := slices.Max(eventNumbers(good))
+	highest := w.aimAt(good)
 
 	sigs, err := w.listTransactions(ctx, t)
 	if err != nil {
 		return err
 	}
 
-	w.observed = map[uint64]bool{}
-	for _, n := range eventNumbers(good) {
-		w.observed[n] = true
-	}
-
 	w.backlog.Store(int64(len(sigs)))
 	defer w.backlog.Store(0)
+
+	// Anyone can name the vault in a flood of transactions. One member with a fast endpoint then serves all others.
 	if len(sigs) > w.cfg.ReadBurst {
-		if filled, err := w.overtake(ctx, good, sigs); filled || ctx.Err() != nil {
+		if filled, err := w.backfillWithin(ctx, good, overtakeWait); filled || ctx.Err() != nil {
 			return err
 		}
 	}
@@ -280,6 +267,15 @@ func (w *Watcher) replayTo(ctx context.Context, t *replay, good []observation) (
 	return w.match(t, good)
 }
 
+// aimAt notes the events at which a replay must keep a checkpoint, and returns the highest.
+func (w *Watcher) aimAt(good []observation) uint64 {
+	w.observed = map[uint64]bool{}
+	for _, s := range good {
+		w.observed[s.cut.Number] = true
+	}
+	return slices.Max(eventNumbers(good))
+}
+
 // match compares a replay with the accounts, and commits as much of it as enough of them agree with.
 func (w *Watcher) match(t *replay, good []observation) error {
 	var met []uint64
@@ -287,7 +283,7 @@ func (w *Watcher) match(t *replay, good []observation) error {
 	var others []int
 	for _, s := range good {
 		switch n := s.cut.Number; {
-		case n <= t.base || t.hashAt(n) == s.cut.Hash:
+		case n <= t.base.Number || t.hashAt(n) == s.cut.Hash:
 			met = append(met, n)
 		case n <= t.number():
 			others = append(others, s.source)
@@ -296,11 +292,11 @@ func (w *Watcher) match(t *replay, good []observation) error {
 
 	target := w.agreed(met)
 	switch {
-	case target <= t.base && len(others) > 0 && t.inconclusive():
+	case target <= t.base.Number && len(others) > 0 && t.inconclusive():
 		return fmt.Errorf("%w: followed to event %d, which the account contradicts%s", ErrGap, t.number(), &t.unread)
-	case target <= t.base && len(others) > 0:
+	case target <= t.base.Number && len(others) > 0:
 		return fmt.Errorf("%w: followed to event %d, which the account contradicts", ErrMismatch, t.number())
-	case target <= t.base:
+	case target <= t.base.Number:
 		return fmt.Errorf("%w: the account is at event %d, the transactions shown end at %d%s", ErrGap, w.agreed(eventNumbers(good)), t.number(), &t.unread)
 	}
 
@@ -330,9 +326,14 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 	now := &replay{source: noSource, follower: at.follower, last: at.last, slot: at.slot, unread: at.unread}
 	n := now.number()
 
-	var changes []ledger.Change
+	changes, err := t.promote(w.cfg.Store, n)
+	if err != nil {
+		w.replaying = nil
+		return err
+	}
+
 	began := w.began
-	if t.base != w.newest() { // the replay started at a state
+	if t.base.Number != w.newest() { // the replay started at a state
 		began = w.verified.follower.Cut()
 		changes = append(changes, beginning(began))
 	}
@@ -342,16 +343,21 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 	if w.replayStored {
 		changes = append(changes, ledger.Change{Key: []byte(replayKey)})
 	}
-	changes = append(append(changes, logged(t.unsaved, n)...), indexed(n))
+	changes = append(changes, indexed(n))
 
 	if err := w.cfg.Store.Write(changes); err != nil {
 		return fmt.Errorf("writing the event log: %w", err)
 	}
+	if w.replayStored {
+		w.discard(replayArea)
+	}
 	w.verified, w.replaying, w.replayStored = now, nil, false
+	w.starts, w.restartPause = nil, 0
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.began = began
-	w.addPoints(t.points[:n-t.base])
+	w.addPoints(t.points[:n-t.base.Number])
 	w.named, w.unreadCount = now.unread.list, now.unread.count() // who sees the events sees what they were proved without
 
 	return nil
@@ -359,12 +365,10 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 
 // saveReplay writes the position of an unverified replay, so that a long one continues after a restart.
 func (w *Watcher) saveReplay(t *replay) error {
-	state := ledger.Change{Key: []byte(replayKey), Value: encodeReplay(t, w.began)}
-	changes := append(logged(t.unsaved, t.number()), state)
-	if err := w.cfg.Store.Write(changes); err != nil {
-		return fmt.Errorf("writing the event log: %w", err)
+	if err := t.save(w.cfg.Store, ledger.Change{Key: []byte(replayKey), Value: encodeReplay(t, w.began)}); err != nil {
+		return err
 	}
-	t.unsaved, w.replayStored = nil, true
+	w.replayStored = true
 	w.cfg.Logger.Info("watcher: a long replay goes on", "event", t.number(), "slot", t.slot)
 	return nil
 }

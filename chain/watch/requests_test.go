@@ -33,8 +33,7 @@ func requesting(w *Watcher, first, entries uint32) *replay {
 	add := func(e ledger.Event) {
 		e.Number = r.number() + 1
 		r.follower.ApplyEvent(&e)
-		r.add(&e, w.verified.follower.Cut().Hash)
-		r.unsaved = append(r.unsaved, e)
+		r.add(&e)
 	}
 
 	for i := first; i < first+entries; i++ {

@@ -12,7 +12,7 @@ import (
 
 // The log has an index of the events that opened and closed entries: the ledger forgets an entry that is closed, and its owner's history needs it. The key
 // "w/o", owner, number (u64, big-endian) tells that the event of that number may have opened an entry of the owner's, and "w/c", mint, entry (u32,
-// big-endian), number that it may have closed the entry: a replay that was not verified can have left others. "w/i" has the number up to which the index
+// big-endian), number that it may have closed the entry: older versions can have left others. "w/i" has the number up to which the index
 // is complete: older versions wrote events without it.
 const (
 	openingPrefix = "w/o"
@@ -40,18 +40,11 @@ func indexKey(e *ledger.Event) []byte {
 	return nil
 }
 
-// logged returns the changes by which the log keeps events up to a number.
-func logged(events []ledger.Event, upTo uint64) []ledger.Change {
-	var out []ledger.Change
-	for i := range events {
-		e := &events[i]
-		if e.Number > upTo {
-			break
-		}
-		out = append(out, ledger.Change{Key: eventKey(e.Number), Value: encodeEvent(e)})
-		if key := indexKey(e); key != nil {
-			out = append(out, ledger.Change{Key: key, Value: []byte{1}})
-		}
+// logged returns the changes by which the log keeps an event.
+func logged(e *ledger.Event) []ledger.Change {
+	out := []ledger.Change{{Key: eventKey(e.Number), Value: encodeEvent(e)}}
+	if key := indexKey(e); key != nil {
+		out = append(out, ledger.Change{Key: key, Value: []byte{1}})
 	}
 	return out
 }
@@ -74,11 +67,7 @@ func (w *Watcher) completeIndex(last uint64) error {
 
 	var changes []ledger.Change
 	for n := from + 1; n <= last; n++ {
-		b, err := w.cfg.Store.Get(eventKey(n))
-		if err != nil {
-			return fmt.Errorf("watcher: reading event %d: %w", n, err)
-		}
-		e, err := decodeEvent(n, b)
+		e, err := logArea.read(w.cfg.Store, n)
 		if err != nil {
 			return fmt.Errorf("watcher: %w", err)
 		}

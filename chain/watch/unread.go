@@ -223,8 +223,7 @@ func (w *Watcher) repair(ctx context.Context) error {
 	if v.unread.from == nil {
 		return nil
 	}
-	t := &replay{follower: v.unread.from.follower.Clone(), last: v.unread.from.last, slot: v.unread.from.slot, checkpoints: map[uint64]*checkpoint{}}
-	t.base = t.number()
+	t := v.unread.from.replay(0, v.follower.Cut())
 
 	sigs, err := w.listTransactions(ctx, t)
 	if err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"maps"
 	"slices"
@@ -105,7 +104,8 @@ type Watcher struct {
 	historyAsked time.Time   // when history was asked for last
 	restarted    time.Time   // when a replay that ended in a gap began again
 	restartPause time.Duration
-	spoiled      time.Time // when a replay that had transactions from several sources came to nothing
+	starts       []*checkpoint // starts are where a stuck watcher's replays begin, the first one now (rewind.go).
+	spoiled      time.Time     // when a replay that had transactions from several sources came to nothing
 
 	limits     []*rate.Limiter           // of transactions read, by source
 	observed   map[uint64]bool           // the events at which some account stands
@@ -170,7 +170,7 @@ func New(cfg Config) (*Watcher, error) {
 		return w, err
 	}
 	cfg.Logger.Warn("watcher: the log of the vault's events is damaged; nothing is lost, and it is read again from the chain", "err", err)
-	if err := clearLog(cfg.Store); err != nil {
+	if err := w.salvage(); err != nil {
 		return nil, err
 	}
 
@@ -310,12 +310,7 @@ func (w *Watcher) Events(after, to uint64) ([]ledger.Event, error) {
 
 	var out []ledger.Event
 	for n := after + 1; n <= to; n++ {
-		b, err := w.cfg.Store.Get(eventKey(n))
-		if err != nil {
-			return nil, fmt.Errorf("reading event %d: %w", n, err)
-		}
-
-		e, err := decodeEvent(n, b)
+		e, err := logArea.read(w.cfg.Store, n)
 		if err != nil {
 			return nil, err
 		}

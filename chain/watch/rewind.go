@@ -1,0 +1,141 @@
+package watch
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// The hash chain proves the events and their slots. It does not prove the transaction after which reading
+// resumes, nor the follower's pending height. If either is wrong, no honest endpoint leads to the account
+// again. So a watcher that is stuck tries starts that it derives from the proved events alone. They are
+// replays like any other, and count for nothing until enough accounts meet them.
+
+// beginAgain gives up the replay after no source has led to the accounts. The next polls try the other
+// starts, and then the verified position once more, since the endpoint may have left a transaction out
+// of its list. The pause between these attempts grows.
+func (w *Watcher) beginAgain(contradicted bool) {
+	if len(w.starts) > 0 {
+		w.replaying, w.starts = nil, w.starts[1:]
+		return
+	}
+
+	lasts := w.restartPause > 0
+	if time.Since(w.restarted) < max(w.restartPause, w.cfg.RetryPause) {
+		return
+	}
+	w.replaying, w.restarted = nil, time.Now()
+	w.restartPause = min(2*max(w.restartPause, w.cfg.RetryPause), 16*w.cfg.RetryPause)
+	if len(w.points) == 0 {
+		return
+	}
+
+	v := w.verified
+	w.starts = []*checkpoint{{follower: v.follower, slot: w.newestSlot() + 1, unread: v.unread}}
+	if w.began.Number > 0 || !contradicted && !lasts { // A short gap is not worth reading a whole height again.
+		return
+	}
+
+	anchor, err := w.anchor(v.number(), func(*ledger.Event) error { return nil })
+	if err != nil {
+		w.cfg.Logger.Warn("watcher: the last height cannot be replayed again", "err", err)
+		return
+	}
+	w.starts = append(w.starts, anchor)
+}
+
+// newestSlot returns the slot of the newest verified event, or 0. Only Run's goroutine may call it.
+func (w *Watcher) newestSlot() uint64 {
+	if len(w.points) == 0 {
+		return 0
+	}
+	return w.points[len(w.points)-1].slot
+}
+
+// anchor returns the follower at the end of the last slot that settled a height before the slot of an
+// event, or at the vault's beginning. Nothing is pending there, because the vault rests for at least one
+// slot after a height, so the log's events determine the follower. They are passed to visit.
+func (w *Watcher) anchor(before uint64, visit func(*ledger.Event) error) (*checkpoint, error) {
+	end, err := w.lastRest(before)
+	if err != nil {
+		return nil, err
+	}
+
+	at := &checkpoint{follower: vault.NewFollower(w.addr, chain.Founding(w.cfg.File))}
+	for n := uint64(1); n <= end; n++ {
+		e, err := logArea.read(w.cfg.Store, n)
+		if err != nil {
+			return nil, err
+		}
+
+		at.follower.ApplyEvent(&e)
+		at.slot = e.Slot + 1
+		if err := visit(&e); err != nil {
+			return nil, err
+		}
+	}
+	return at, nil
+}
+
+// lastRest returns the number of the last event in the slot that anchor describes, or 0.
+func (w *Watcher) lastRest(before uint64) (uint64, error) {
+	var end, slot uint64
+	for n := before; n > 0; n-- {
+		e, err := logArea.read(w.cfg.Store, n)
+		if err != nil {
+			return 0, err
+		}
+
+		if e.Slot < slot {
+			end = n
+		}
+		slot = e.Slot
+		if end != 0 && e.Tag == ledger.EventSettled {
+			return end, nil
+		}
+	}
+	return 0, nil
+}
+
+// salvage replaces a damaged log by an unverified replay of its events before the node's settled state.
+// If they are intact, only the transactions since then are read again; endpoints may have pruned the
+// others. If they are not, the accounts contradict the replay, and it starts from the first event.
+func (w *Watcher) salvage() error {
+	store := w.cfg.Store
+	t := &replay{staged: staged{area: replayArea}}
+	at, err := w.anchor(w.cfg.SettledCut, func(e *ledger.Event) error {
+		t.add(e)
+		if len(t.unsaved) < maxChanges {
+			return nil
+		}
+		return t.save(store)
+	})
+
+	position := ledger.Change{Key: []byte(replayKey)}
+	if err == nil {
+		t.follower, t.slot = at.follower, at.slot
+		position.Value = encodeReplay(t, ledger.Cut{})
+	} else {
+		w.cfg.Logger.Info("watcher: no part of the damaged log can be kept", "err", err)
+		t.unsaved = nil
+	}
+
+	// Without its state, the events of the log count for nothing.
+	changes := []ledger.Change{position}
+	for _, key := range []string{stateKey, unreadKey, beganKey, indexedKey} {
+		changes = append(changes, ledger.Change{Key: []byte(key)})
+	}
+	if err := t.save(store, changes...); err != nil {
+		return fmt.Errorf("watcher: clearing the damaged log: %w", err)
+	}
+
+	for _, prefix := range []string{eventPrefix, openingPrefix, closingPrefix} {
+		if err := deleteKeys(store, prefix); err != nil {
+			return fmt.Errorf("watcher: clearing the damaged log: %w", err)
+		}
+	}
+	return nil
+}
