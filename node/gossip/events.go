@@ -4,9 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/gagliardetto/solana-go/base58"
-	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -21,6 +21,9 @@ const (
 	maxEventBytes = 512 << 10
 	// maxEventTransactions bounds the transactions of one event: a height of 3,000 wallets takes some forty.
 	maxEventTransactions = 256
+	// eventTime is how long a peer may take per event, beyond the time of one exchange. Its events cannot be
+	// checked before the last has come, so one that trickles them would hold up the node for hours.
+	eventTime = 10 * time.Millisecond
 )
 
 // A wireEvent is an event as it is hashed, and the signatures of the transactions that made it, the last of which completed it.
@@ -92,7 +95,10 @@ func (s *Peers) Events(ctx context.Context, after, to uint64, take func([]ledger
 		return errors.New("there are no peers")
 	}
 	for _, who := range peers[:min(len(peers), askedPeers)] {
-		err := s.eventsOf(ctx, who, after, to, take)
+		ask := func(ctx context.Context, request []byte) ([]byte, error) {
+			return s.Host.Request(ctx, who, SyncProtocol(), request)
+		}
+		err := eventsOf(ctx, ask, after, to, take)
 		if err == nil || ctx.Err() != nil {
 			return err
 		}
@@ -101,16 +107,25 @@ func (s *Peers) Events(ctx context.Context, after, to uint64, take func([]ledger
 	return ErrNoEvents
 }
 
-func (s *Peers) eventsOf(ctx context.Context, who peer.ID, after, to uint64, take func([]ledger.Event) error) error {
-	for after < to {
+// eventsOf passes one peer's events to take, for as long as the peer keeps the pace of eventTime.
+func eventsOf(
+	ctx context.Context, ask func(context.Context, []byte) ([]byte, error),
+	after, to uint64, take func([]ledger.Event) error,
+) error {
+	for left := streamTime; after < to; {
 		request, err := canonical.Encode(SyncRequest{From: after + 1, Max: min(to-after, maxEvents), Events: true})
 		if err != nil {
 			return fmt.Errorf("encoding a request: %w", err)
 		}
-		answer, err := s.Host.Request(ctx, who, SyncProtocol(), request)
+
+		began := time.Now()
+		asking, cancel := context.WithTimeout(ctx, left)
+		answer, err := ask(asking, request)
+		cancel()
 		if err != nil {
 			return err
 		}
+		left -= time.Since(began)
 
 		page, err := parseEvents(answer, after+1)
 		if err != nil {
@@ -123,6 +138,7 @@ func (s *Peers) eventsOf(ctx context.Context, who peer.ID, after, to uint64, tak
 			return err
 		}
 		after += uint64(len(page))
+		left += time.Duration(len(page)) * eventTime
 	}
 	return nil
 }
