@@ -97,6 +97,23 @@ func (p *lyingPeer) Events(_ context.Context, after, to uint64, take func([]ledg
 	return nil
 }
 
+// thenHonest turns to an honest peer unless the liar's events were taken to the end.
+type thenHonest struct{ *lyingPeer }
+
+func (p thenHonest) Events(ctx context.Context, after, to uint64, take func([]ledger.Event) error) error {
+	var last uint64
+	err := p.lyingPeer.Events(ctx, after, to, func(page []ledger.Event) error {
+		last = page[0].Number
+		return take(page)
+	})
+	if err == nil && last == to {
+		return nil
+	}
+
+	honest := &lyingPeer{of: p.of, lie: lie{apply: slices.Clone[[]ledger.Event]}}
+	return honest.Events(ctx, after, to, take)
+}
+
 // copyOf returns a store with the same content.
 func copyOf(t *testing.T, s *memStore) *memStore {
 	t.Helper()
@@ -194,13 +211,18 @@ func TestALyingPeerChangesNoEventAndStopsNoWatcher(t *testing.T) {
 		t.Fatal("got no saved replay, want one")
 	}
 
+	pruned := w.sources(w.proxy(rpctest.Faults{Pruned: w.net.Slot() + 1}))[0].RPC
+
 	stores := map[string]*memStore{}
 	for _, l := range liesAboutEvents(rand.New(rand.NewPCG(seed, 0))) {
-		for when, before := range map[string]*memStore{"at rest": atRest, "in a long replay": inReplay} {
+		for when, before := range map[string]*memStore{"at rest": atRest, "in a long replay": inReplay, "pruned": atRest} {
 			name, store, peer := l.name+", "+when, copyOf(t, before), &lyingPeer{of: truth, lie: l}
-			x := w.watcherWith(watch.Config{
-				Store: store, RPC: w.rpc, History: peer, ReplayPage: page, ReadBurst: page, ReadRate: 1e6,
-			})
+			cfg := watch.Config{Store: store, RPC: w.rpc, History: peer, ReplayPage: page, ReadBurst: page, ReadRate: 1e6}
+			if when == "pruned" {
+				cfg.RPC, cfg.History = pruned, thenHonest{peer}
+			}
+
+			x := w.watcherWith(cfg)
 			if err := w.follow(x, truth); err != nil || peer.asked.Load() == 0 {
 				t.Errorf("%s: got %v after %d questions, want no error after one", name, err, peer.asked.Load())
 			}
