@@ -68,6 +68,9 @@ func (e *Engine) examine(ctx context.Context, r *round, body []byte, previous le
 
 	if u := r.union; u != nil && len(u.Intents()) > 0 {
 		if u.Fits(h) {
+			if err := checkProved(e.Vault, h.Cut); err != nil {
+				return nil, err
+			}
 			q.Union, q.Opening = u, u.Opening()
 			return e.Executor.Check(ctx, q)
 		}
@@ -80,6 +83,9 @@ func (e *Engine) examine(ctx context.Context, r *round, body []byte, previous le
 	}
 
 	if q.Opening, err = e.openAt(r.base, h.Cut); err != nil {
+		return nil, err
+	}
+	if err := checkProved(e.Vault, h.Cut); err != nil {
 		return nil, err
 	}
 	if fresh {

@@ -45,6 +45,8 @@ func (e *Engine) publish() {
 		s.Why = halt.Reason
 	case e.gate == nil:
 		s.Why = "the vault has not been read yet"
+	case e.gate.Cut().Number == head.Number && e.gate.Cut() != head:
+		s.Why = errUnprovedCut.Error()
 	default:
 		s.Synced = true
 	}

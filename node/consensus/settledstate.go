@@ -120,10 +120,11 @@ func (e *Engine) moveCut() bool {
 	}
 
 	op, err := e.settled.Open(events[:n])
-	if err == nil {
-		e.setProposable(op)
+	if err != nil || checkProved(e.Vault, op.Cut()) != nil {
+		return false
 	}
-	return err == nil
+	e.setProposable(op)
+	return true
 }
 
 // setProposable replaces the cached opening. Wallets that had no funds a moment ago may have them at its cut.

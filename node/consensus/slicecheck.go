@@ -32,6 +32,9 @@ func (e *Engine) examineSlice(ctx context.Context, r *round, body []byte, fresh 
 			return nil, err
 		}
 	}
+	if err := checkProved(e.Vault, op.Cut()); err != nil {
+		return nil, err
+	}
 	return e.Executor.CheckSlice(ctx, r.union, s, op, quota)
 }
 

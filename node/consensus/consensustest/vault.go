@@ -227,6 +227,7 @@ type View struct {
 	frozen  *ledger.Cut // Head stands still here
 	time    int64
 	err     error
+	forged  bool
 }
 
 // View returns a new view.
@@ -245,7 +246,19 @@ func (w *View) Head() (ledger.Cut, uint64) {
 	if w.frozen != nil {
 		return *w.frozen, w.slot
 	}
-	return w.cut, w.slot
+	head := w.cut
+	if w.forged {
+		head.Hash[0]++
+	}
+	return head, w.slot
+}
+
+// Forge makes the view's events lead to another hash than that of its head, as invented ones would.
+func (w *View) Forge() {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.forged = true
+	w.updates.Notify()
 }
 
 // Freeze makes the view stand still, or follow the vault again at once.

@@ -1,0 +1,34 @@
+package consensus
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/batch"
+)
+
+// errUnprovedCut means that this node's state or event log has an event that the vault never made.
+var errUnprovedCut = errors.New("this node's events do not lead to the hash that the vault shows; " +
+	"restart the node to repair its event log, and see docs/upgrade.md if that does not help")
+
+// checkProved checks that a cut is a point of the chain that ends at the vault's proved head. The vault
+// program compares only event numbers, so nothing after a member's vote would notice an invented event.
+// The error wraps batch.ErrBehind, because the fault is this node's and not the leader's.
+func checkProved(v Vault, cut ledger.Cut) error {
+	head, _ := v.Head()
+	if cut.Number < head.Number {
+		events, err := v.Events(cut.Number, head.Number)
+		if err != nil {
+			return fmt.Errorf("reading events after %d up to %d: %w", cut.Number, head.Number, err)
+		}
+		for i := range events {
+			cut = cut.After(&events[i])
+		}
+	}
+
+	if cut != head {
+		return fmt.Errorf("%w: %w", batch.ErrBehind, errUnprovedCut)
+	}
+	return nil
+}
