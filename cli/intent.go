@@ -226,6 +226,7 @@ type submitResult struct {
 	Height       uint64            `json:"height,omitempty"`
 	Batch        string            `json:"batch,omitempty"`
 	Transactions []transactionView `json:"transactions,omitempty"`
+	Unverified   bool              `json:"unverified,omitempty"`
 	Progress     *client.Progress  `json:"progress,omitempty"`
 
 	// Intent and Accepted are the node's, and make the output a file for receipt verify.
@@ -397,6 +398,7 @@ func (k *intentSubmitter) setStatus(ctx context.Context, h *submitResult, s *cli
 		return
 	}
 
+	h.Unverified = s.Settled.Unverified
 	for _, text := range s.Settled.Transactions {
 		if sig, err := solana.SignatureFromBase58(text); err == nil {
 			h.Transactions = append(h.Transactions, k.a.transaction(k.site, sig))
@@ -433,6 +435,9 @@ func (h *submitResult) text(w io.Writer) {
 	}
 	for _, t := range h.Transactions {
 		fmt.Fprintf(w, "transaction %s\n  %s\n", t.Signature, t.Explorer)
+	}
+	if h.Unverified {
+		fmt.Fprintln(w, "The transactions are unverified: the node has their signatures from another node.")
 	}
 }
 

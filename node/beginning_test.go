@@ -142,6 +142,9 @@ func TestANewObserverBeginsNearTheEnd(t *testing.T) {
 	w.must(err)
 	others, err := w.nodes[0].backend.VaultEvents(t.Context(), api.Page{Limit: 100})
 	w.must(err)
+	for i := range others.Events {
+		others.Events[i].Unverified = true // The new node has them from the member.
+	}
 	if fmt.Sprint(own.Events) != fmt.Sprint(others.Events) {
 		t.Errorf("got the first events %v, want those of the member, %v", own.Events, others.Events)
 	}

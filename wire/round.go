@@ -77,6 +77,8 @@ type Settlement struct {
 	Applied      int             `json:"applied"`
 	Milliseconds int64           `json:"milliseconds,omitempty"`
 	Error        string          `json:"error,omitempty"`
+	// Unverified is set if this node has not read the transactions on Solana, and only a peer has named them.
+	Unverified bool `json:"unverified,omitempty" doc:"Set if only another node has named the transactions."`
 }
 
 // Final reports whether the settlement of the height has ended.

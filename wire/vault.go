@@ -129,6 +129,8 @@ type VaultEvent struct {
 	Slot         uint64   `json:"slot"`
 	Event        Hex      `json:"event"`
 	Transactions []string `json:"transactions"`
+	// Unverified is set if this node has not read the transactions on Solana, and only a peer has named them.
+	Unverified bool `json:"unverified,omitempty" doc:"Set if only another node has named the transactions."`
 }
 
 // TransformSchema implements huma.SchemaTransformer. It lists the kinds of events.

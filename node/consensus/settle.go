@@ -32,6 +32,7 @@ func (e *Engine) merge(shown ledger.Event, d *decision) {
 	}
 
 	rec.Settlement = records.Settlement{Settled: true, Slot: shown.Slot, At: e.Clock().UnixMilli(), Transactions: shown.Signatures}
+	rec.Settlement.Unverified = shown.Unverified
 	received := e.Pool.ReceivedAt(d.prop.Intents)
 	gone, err := e.write(height, d.prop, rec, received)
 	if err != nil {

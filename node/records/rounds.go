@@ -25,6 +25,8 @@ type Settlement struct {
 	Slot         uint64
 	At           int64 // unix milliseconds, this node's clock
 	Transactions []string
+	// Unverified is set if the transactions are another node's word.
+	Unverified bool `cbor:",omitempty"`
 }
 
 // Round returns the record of a decided height, nil if there is none.

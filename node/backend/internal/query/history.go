@@ -250,7 +250,7 @@ func happeningOf(e *ledger.Event) (x wire.Happening, ok bool) {
 
 	number := wire.Decimal(e.Number)
 	x = wire.Happening{Type: "event", State: wire.Settled, Event: kind.name, Direction: kind.direction, Number: &number,
-		Slot: e.Slot, Transaction: e.Signature}
+		Slot: e.Slot, Transaction: e.Signature, Unverified: e.Unverified}
 	if ofItem(e) {
 		x.Item = ledger.DepositedItem(e.Mint)
 		return x, true
@@ -383,7 +383,8 @@ func (h *history) takeLanding(e *ledger.Event, at moment) (full bool, err error)
 		number, amount, balance := wire.Decimal(e.Number), wire.Decimal(earned), wire.Decimal(b.Closing)
 		x := wire.Happening{Type: "event", State: wire.Settled, Event: "landing", Direction: wire.Inward, Height: e.Height,
 			Number: &number,
-			Mint:   &m.Mint, Entry: &b.entry, Amount: &amount, Balance: &balance, Slot: e.Slot, Transaction: e.Signature}
+			Mint:   &m.Mint, Entry: &b.entry, Amount: &amount, Balance: &balance,
+			Slot: e.Slot, Transaction: e.Signature, Unverified: e.Unverified}
 		if header := h.balances.header(e.Height); header != nil {
 			x.Time = header.Time
 		}
@@ -416,7 +417,7 @@ func (h *history) takeHeight(ctx context.Context, e *ledger.Event, at moment) (f
 
 		h.read++
 		x := wire.Happening{Type: "intent", State: wire.Settled, ID: &id, Height: e.Height, Slot: e.Slot,
-			Transaction: e.Signature}
+			Transaction: e.Signature, Unverified: e.Unverified}
 		if header := h.balances.header(e.Height); header != nil {
 			x.Time = header.Time
 		}

@@ -86,6 +86,7 @@ func (rd *Reader) accepted(out *wire.IntentStatus, k *kept) error {
 	if s := k.rec.Settlement; s.Settled {
 		out.State = wire.Settled
 		out.Settled = &wire.Transactions{Transactions: append([]string{}, s.Transactions...), Slot: s.Slot, Time: s.At / 1000}
+		out.Settled.Unverified = s.Unverified
 	}
 	return nil
 }

@@ -181,6 +181,7 @@ func (rd *Reader) settlementView(h *ledger.Header, rec *records.Round) wire.Sett
 	if s := rec.Settlement; s.Settled {
 		t.State, t.Slot, t.Time, t.Applied, t.Milliseconds = settle.StageSettled, s.Slot, s.At/1000, t.Chunks, max(s.At-rec.Decided, 0)
 		t.Transactions = append(t.Transactions, s.Transactions...)
+		t.Unverified = s.Unverified
 		return t
 	}
 

@@ -63,7 +63,7 @@ func (rd *Reader) VaultEvents(_ context.Context, p wire.Page) (*wire.VaultEvents
 			made = []string{e.Signature}
 		}
 		out.Events = append(out.Events, wire.VaultEvent{Number: wire.Decimal(e.Number), Kind: eventKind(e.Tag), Slot: e.Slot,
-			Event: e.Encode(), Transactions: append([]string{}, made...)})
+			Event: e.Encode(), Transactions: append([]string{}, made...), Unverified: e.Unverified})
 	}
 	return out, nil
 }
