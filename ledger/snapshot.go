@@ -99,6 +99,10 @@ func importSnapshot(f *network.File, epochs Epochs, r io.Reader, to WritableStor
 		return nil, fmt.Errorf("%w: its elements do not sum to the certified state digest", ErrSnapshot)
 	}
 
+	if err := checkSigners(f, epochs, h, to); err != nil {
+		return nil, err
+	}
+
 	if whole || in.Buffered() > 0 {
 		if _, err := in.ReadByte(); !errors.Is(err, io.EOF) {
 			return nil, fmt.Errorf("%w: bytes follow the last element", ErrSnapshot)
@@ -114,6 +118,27 @@ func importSnapshot(f *network.File, epochs Epochs, r io.Reader, to WritableStor
 		return nil, fmt.Errorf("writing the snapshot's sum: %w", err)
 	}
 	return c, nil
+}
+
+// checkSigners checks that the epochs end with the members that the imported state has. A past committee
+// can sign changes of its own, and have the members that it invented sign a header that was really settled.
+func checkSigners(f *network.File, epochs Epochs, h *Header, state Store) error {
+	if h.Members != nil { // The state has the next members already.
+		return nil
+	}
+	signers, _, err := epochs.Members(f)
+	if err != nil {
+		return err
+	}
+
+	members, err := state.Get([]byte{kindMembers})
+	if err != nil {
+		return fmt.Errorf("reading the members: %w", err)
+	}
+	if !bytes.Equal(members, encodeMembers(signers)) {
+		return fmt.Errorf("%w: its changes of members do not lead to the members of its state", ErrSnapshot)
+	}
+	return nil
 }
 
 func importCertificate(f *network.File, epochs Epochs, in io.Reader) (*Certificate, *Header, error) {

@@ -3,6 +3,7 @@ package archive
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -93,16 +94,9 @@ func (s *States) Settled(ctx context.Context, height, events uint64, try func(*l
 // fromPeers stages the states of peers until one passes check, and puts that one into to.
 func (s *States) fromPeers(ctx context.Context, height uint64, check func(*ledger.State) error, to **snapshot.Staged) error {
 	return s.Directory.State(ctx, height, func(r io.Reader) error {
-		staged, err := s.stage(height, r)
+		staged, err := s.stage(height, r, check)
 		if err != nil {
-			return err
-		}
-		state, err := staged.State(s.File)
-		if err != nil {
-			return err
-		}
-		if err := check(state); err != nil {
-			return err
+			return errors.Join(err, snapshot.DeleteUnusedState(s.Store))
 		}
 		*to = staged
 		return nil
@@ -190,8 +184,9 @@ func needsNewerState(peers []Peer, height uint64, tries int, most uint64) bool {
 	return settled && (!kept || long || tries > maxTries)
 }
 
-// stage imports a peer's state beside this node's own. A peer could send without end, so half of the free disk is the most that it may fill.
-func (s *States) stage(height uint64, r io.Reader) (*snapshot.Staged, error) {
+// stage imports a peer's state beside this node's own, and checks it. A peer could send without end,
+// so half of the free disk is the most that it may fill.
+func (s *States) stage(height uint64, r io.Reader, check func(*ledger.State) error) (*snapshot.Staged, error) {
 	u, err := s.Store.Usage()
 	if err != nil {
 		return nil, err
@@ -203,5 +198,10 @@ func (s *States) stage(height uint64, r io.Reader) (*snapshot.Staged, error) {
 	if staged.Height < height {
 		return nil, fmt.Errorf("the peer's state is of height %d, and height %d is wanted", staged.Height, height)
 	}
-	return staged, nil
+
+	state, err := staged.State(s.File)
+	if err != nil {
+		return nil, err
+	}
+	return staged, check(state)
 }
