@@ -257,6 +257,9 @@ type FetchOptions struct {
 	PeersOnly bool
 	// Admit is called before a fetched block is stored; its error ends the fetch. nil admits all blocks.
 	Admit func(id cid.Cid, size int) error
+
+	// take, if set, gets each fetched block in place of the store.
+	take func(data []byte)
 }
 
 // Stats are bitswap's counters since the start.

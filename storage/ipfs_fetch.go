@@ -25,6 +25,20 @@ func (f *IPFS) Fetch(ctx context.Context, id cid.Cid, o FetchOptions) ([]byte, e
 	return list[0], nil
 }
 
+// Peek is Fetch for a block that the caller may refuse: it stores nothing, so no peer is served the block.
+func (f *IPFS) Peek(ctx context.Context, id cid.Cid, o FetchOptions) ([]byte, error) {
+	data, err := f.Get(ctx, id)
+	if !errors.Is(err, ErrNotFound) {
+		return data, err
+	}
+
+	o.take = func(fetched []byte) { data = fetched }
+	if err := f.fetchMissing(ctx, map[cid.Cid]bool{id: true}, o); err != nil {
+		return nil, err
+	}
+	return data, nil
+}
+
 // FetchMany is Fetch for blocks that the same peers have: one bitswap session asks for all of them. The result has the order
 // of ids. If some cannot be fetched, the error names one of them, and the others are stored.
 func (f *IPFS) FetchMany(ctx context.Context, ids []cid.Cid, o FetchOptions) ([][]byte, error) {
@@ -186,6 +200,12 @@ func (f *IPFS) accept(ctx context.Context, missing map[cid.Cid]bool, b blocks.Bl
 			return fmt.Errorf("fetch %s: %w", b.Cid(), err)
 		}
 	}
+	if o.take != nil {
+		o.take(b.RawData())
+		delete(missing, b.Cid())
+		return nil
+	}
+
 	defer f.gcLock.PinLock(ctx).Unlock(ctx)
 	if err := f.storeBlocks(ctx, f.cfg.Store.Batch(), []blocks.Block{b}); err != nil {
 		return err

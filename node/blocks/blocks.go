@@ -93,6 +93,16 @@ func (s *Store) FetchFromPeers(ctx context.Context, from intent.Key, list ...led
 	return s.fetch(ctx, from, storage.FetchOptions{Timeout: FetchTimeout, PeersOnly: true}, list)
 }
 
+// PeekFromPeers is FetchFromPeers for one block, which it does not store.
+func (s *Store) PeekFromPeers(ctx context.Context, from peer.ID, c ledger.CID) ([]byte, error) {
+	id, err := ToCID(c)
+	if err != nil {
+		return nil, err
+	}
+	o := storage.FetchOptions{Timeout: FetchTimeout, PeersOnly: true, Peers: []peer.AddrInfo{{ID: from}}}
+	return s.ipfs.Peek(ctx, id, o)
+}
+
 func (s *Store) fetch(ctx context.Context, from intent.Key, o storage.FetchOptions, list []ledger.CID) ([][]byte, error) {
 	if len(list) == 0 {
 		return nil, nil

@@ -11,7 +11,6 @@ import (
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/admission"
-	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
@@ -77,15 +76,15 @@ func (g *Gossip) FetchPool(ctx context.Context, who peer.ID) {
 func (g *Gossip) getBundle(ctx context.Context, who peer.ID, c ledger.CID) bool {
 	ctx, cancel := context.WithTimeout(ctx, streamTime)
 	defer cancel()
-	data, err := g.Blocks.FetchFromPeers(ctx, membership.PeerKey(who), c)
+	data, err := g.Blocks.PeekFromPeers(ctx, who, c)
 	if err != nil {
 		g.Logger.Debug("a bundle that a peer named could not be had", "bundle", c, "err", err)
 		return false
 	}
-	list, err := g.Admitter.CheckBundle(ctx, data[0])
+	list, err := g.Admitter.CheckBundle(ctx, data)
 	if err != nil {
 		return !errors.Is(err, admission.ErrRejected)
 	}
-	g.takeBundle(ctx, data[0], list)
+	g.takeBundle(ctx, data, list)
 	return true
 }
