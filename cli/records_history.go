@@ -205,7 +205,7 @@ func historyRows(list []client.Happening, mints []intent.Mint) []spreadsheet.Mov
 		if x.ID != nil {
 			rows[i].ID = x.ID.String()
 		}
-		if x.Amount != nil && *x.Amount == vault.Everything {
+		if x.Amount != nil && (*x.Amount == vault.Everything || x.Event == "request" && *x.Amount == vault.ReceiveOnly) {
 			rows[i].Amount = nil // a request, which stands for no sum
 		}
 	}

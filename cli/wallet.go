@@ -26,19 +26,20 @@ import (
 )
 
 type walletCmd struct {
-	New      walletNewCmd      `cmd:"" help:"Create a wallet's key."`
-	Address  walletAddressCmd  `cmd:"" help:"Print a key's address."`
-	Fund     walletFundCmd     `cmd:"" help:"Ask a test network's faucet for SOL and tokens."`
-	Balance  walletBalanceCmd  `cmd:"" help:"Show a wallet's balances, in the vault and outside."`
-	Deposit  walletDepositCmd  `cmd:"" help:"Move tokens into the vault."`
-	Open     walletOpenCmd     `cmd:"" help:"Open an entry in the vault for any wallet, so that it can be paid."`
-	Request  walletRequestCmd  `cmd:"" help:"Request a withdrawal."`
-	Cancel   walletCancelCmd   `cmd:"" help:"Cancel a withdrawal request."`
-	Withdraw walletWithdrawCmd `cmd:"" help:"Withdraw what was requested. This needs no node and no permission."`
-	Close    walletCloseCmd    `cmd:"" help:"Close an entry, and return its rent to the payer."`
-	Move     walletMoveCmd     `cmd:"" help:"Move everything to the network that succeeds this one."`
-	Delegate walletDelegateCmd `cmd:"" help:"Let another key pay for a wallet or a multisig, by a transaction."`
-	History  walletHistoryCmd  `cmd:"" help:"List the deposits, withdrawals and settlements of a wallet."`
+	New         walletNewCmd         `cmd:"" help:"Create a wallet's key."`
+	Address     walletAddressCmd     `cmd:"" help:"Print a key's address."`
+	Fund        walletFundCmd        `cmd:"" help:"Ask a test network's faucet for SOL and tokens."`
+	Balance     walletBalanceCmd     `cmd:"" help:"Show a wallet's balances, in the vault and outside."`
+	Deposit     walletDepositCmd     `cmd:"" help:"Move tokens into the vault."`
+	Open        walletOpenCmd        `cmd:"" help:"Open an entry in the vault for any wallet, so that it can be paid."`
+	Request     walletRequestCmd     `cmd:"" help:"Request a withdrawal."`
+	Cancel      walletCancelCmd      `cmd:"" help:"Cancel a withdrawal request."`
+	Withdraw    walletWithdrawCmd    `cmd:"" help:"Withdraw what was requested. This needs no node and no permission."`
+	Close       walletCloseCmd       `cmd:"" help:"Close an entry, and return its rent to the payer."`
+	ReceiveOnly walletReceiveOnlyCmd `cmd:"" help:"Let an entry only be paid, so that no quorum can debit it."`
+	Move        walletMoveCmd        `cmd:"" help:"Move everything to the network that succeeds this one."`
+	Delegate    walletDelegateCmd    `cmd:"" help:"Let another key pay for a wallet or a multisig, by a transaction."`
+	History     walletHistoryCmd     `cmd:"" help:"List the deposits, withdrawals and settlements of a wallet."`
 }
 
 // vaultFlags are the flags of commands that use the vault: a network file and an RPC endpoint.
@@ -320,10 +321,13 @@ type transferView struct {
 
 	// Expected is the time by which it can normally be taken while the network runs, in unix seconds.
 	Expected uint64 `json:"expected,omitempty"`
+	// Withdrawn is what the command withdrew of an earlier request, in base units.
+	Withdrawn uint64 `json:"withdrawn,string,omitempty"`
 }
 
 func (t *vaultClient) transferView(m intent.Mint, base uint64, entry uint32) transferView {
-	v := transferView{Wallet: t.address(), Mint: m.Mint, Symbol: m.Symbol, Entry: entry, Transactions: t.landed}
+	v := transferView{Wallet: t.address(), Mint: m.Mint, Symbol: m.Symbol, Entry: entry}
+	v.Transactions = append([]transactionView{}, t.landed...)
 	if base > 0 {
 		v.Amount = strconv.FormatUint(base, 10)
 	}

@@ -47,6 +47,10 @@ type mintBalance struct {
 	Withdrawal withdrawal `json:"withdrawal"`
 	Time       uint64     `json:"time"` // unix seconds from which a waiting withdrawal goes on at the latest
 
+	// ReceiveOnly is set if the entry can only be paid, and Protected once its request is acknowledged.
+	ReceiveOnly bool `json:"receive_only,omitempty"`
+	Protected   bool `json:"protected,omitempty"`
+
 	mint    intent.Mint
 	account *wallet.Account
 	ready   holder.Status
@@ -143,6 +147,7 @@ func (t *vaultClient) mintBalance(ctx context.Context, who intent.Key, m intent.
 		h.Entry = &acc.Number
 	}
 
+	h.ReceiveOnly, h.Protected = acc.Entry.Requested == vault.ReceiveOnly, h.ready.Acknowledged
 	h.Payable, h.Time = dec(h.ready.Amount), h.ready.Time
 	switch h.ready.Step {
 	case wallet.StepRequest:
@@ -175,6 +180,13 @@ func (b *balances) text(w io.Writer, t *vaultClient) {
 	fmt.Fprintf(tw, "SOL\t\t\t%s\n", formatSOL(b.lamports))
 	tw.Flush()
 	for _, h := range b.Mints {
+		switch {
+		case h.ReceiveOnly && h.Protected:
+			fmt.Fprintf(w, "\n%s is receive-only and protected: no quorum can debit it.\n", h.Symbol)
+		case h.ReceiveOnly:
+			fmt.Fprintf(w, "\n%s is receive-only, and protected from the next settled height on.\n", h.Symbol)
+		}
+
 		switch h.Withdrawal {
 		case readyWithdrawal:
 			fmt.Fprintf(w, "\n%s can be taken now: paradox wallet withdraw %s\n", formatAmount(h.ready.Amount, h.mint), h.Symbol)

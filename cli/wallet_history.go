@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holder"
 )
 
 type walletHistoryCmd struct {
@@ -106,6 +107,8 @@ func (t *vaultClient) historyEvent(h *wallet.HistoryEvent) historyEvent {
 		out.Amount, out.shown = strconv.FormatUint(h.Amount, 10), formatAmount(h.Amount, m)
 	}
 	switch {
+	case h.What == wallet.HistoryRequest && !h.Item:
+		out.shown = holder.FormatRequest(h.Amount, m)
 	case h.Minus:
 		out.Amount, out.shown = "-"+out.Amount, "-"+out.shown
 	case h.Height > 0 && h.Amount > 0:

@@ -99,21 +99,24 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 
 func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {
 	mint := *r.Item
-	if _, err := t.holder().Item(ctx, mint); err != nil {
-		return err
-	}
-	if err := t.approve(ctx, r.Yes, t.wallet.Fees(ctx),
-		func(w io.Writer) { fmt.Fprintf(w, "request  item %s of the vault of %s\n", mint, t.net.Name) }); err != nil {
-		return err
-	}
-	if err := t.wallet.RequestItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), mint); err != nil {
-		return withTransaction(err)
-	}
-
 	i, err := t.holder().Item(ctx, mint)
 	if err != nil {
 		return err
 	}
+
+	if !i.Vault.Requested() { // A second request would end the protection of the first.
+		if err := t.approve(ctx, r.Yes, t.wallet.Fees(ctx),
+			func(w io.Writer) { fmt.Fprintf(w, "request  item %s of the vault of %s\n", mint, t.net.Name) }); err != nil {
+			return err
+		}
+		if err := t.wallet.RequestItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), mint); err != nil {
+			return withTransaction(err)
+		}
+		if i, err = t.holder().Item(ctx, mint); err != nil {
+			return err
+		}
+	}
+
 	s, err := t.holder().Status(ctx, i.Entry())
 	if err != nil {
 		return err

@@ -17,6 +17,7 @@ type walletRequestCmd struct {
 	Amount           string  `arg:"" optional:"" help:"The amount, or all. It replaces an earlier request."`
 	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
 	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
+	unwrapFlag       `embed:""`
 	itemFlag         `embed:""`
 	transactionFlags `embed:""`
 }
@@ -24,7 +25,10 @@ type walletRequestCmd struct {
 func (walletRequestCmd) Help() string {
 	return `What is requested can no longer be spent once the network knows it. It can be taken as soon as the network has settled a height
 that knows the request, which takes seconds while it runs; and after the network's withdraw delay at the latest, whatever the
-nodes do. This command needs an RPC endpoint and the network file, and no node.`
+nodes do. This command needs an RPC endpoint and the network file, and no node.
+
+An entry has one request, and a new one protects nothing until the network knows it. So if an earlier request for less
+is known already, the same transaction withdraws that one, and requests the rest.`
 }
 
 func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
@@ -41,6 +45,11 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		if e.Requested == vault.ReceiveOnly {
+			return fmt.Errorf("entry %d is receive-only, so all of it is requested; paradox wallet withdraw %s takes it, "+
+				"and paradox wallet receive-only %[2]s --off ends that", e.Number, m.Symbol)
+		}
+
 		base := e.Available
 		if r.Amount != "all" {
 			if base, err = draft.Amount(r.Amount, m); err != nil {
@@ -53,29 +62,70 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 				holder.ErrInsufficient, e.Number, formatAmount(e.Available, m))
 		}
 
-		cost := t.wallet.Fees(ctx)
-		if err := t.approve(ctx, r.Yes, cost, func(w io.Writer) { t.showRequest(w, m, base, e, cost) }); err != nil {
+		taken, err := t.request(ctx, r.holder(t, m), m, e, base, r.Yes, func(w io.Writer) {
+			fmt.Fprintf(w, "request  %s of the %s in entry %d of the vault of %s\n",
+				formatAmount(base, m), formatAmount(e.Available, m), e.Number, t.net.Name)
+		})
+		if err != nil {
 			return err
 		}
-
-		if err := t.holder().Request(ctx, m.Mint, e.Number, base); err != nil {
-			return withTransaction(err)
-		}
-
-		return r.answer(ctx, t, m, e.Number)
+		return r.answer(ctx, t, m, e.Number, taken)
 	})
 }
 
-func (t *vaultClient) showRequest(w io.Writer, m intent.Mint, base uint64, e *vault.Entry, cost uint64) {
-	fmt.Fprintf(w, "request  %s of the %s in entry %d of the vault of %s\n", formatAmount(base, m), formatAmount(e.Available, m), e.Number, t.net.Name)
-	if e.Requested > 0 {
+// request asks for an amount of an entry, after the user has seen what becomes of an earlier request.
+// It returns what it has withdrawn of that one.
+func (t *vaultClient) request(
+	ctx context.Context, h *holder.Holder, m intent.Mint, e *vault.Entry, base uint64, yes bool, show func(io.Writer),
+) (uint64, error) {
+	s, err := h.Status(ctx, *e)
+	if err != nil || base == e.Requested {
+		return 0, err
+	}
+
+	r, cost := holder.Replace(*e, s, base), t.wallet.Fees(ctx)
+	if r.Take > 0 {
+		if cost, err = t.wallet.WithdrawCost(ctx, solana.PublicKey(t.address()), m.Mint); err != nil {
+			return 0, err
+		}
+	}
+
+	err = t.approve(ctx, yes, cost, func(w io.Writer) {
+		show(w)
+		showReplacement(w, h, m, e, r)
+		fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), publicOf(t.payer))
+	})
+	if err != nil {
+		return 0, err
+	}
+
+	taken, err := h.Request(ctx, m.Mint, e.Number, base)
+	return taken, withTransaction(err)
+}
+
+// showReplacement prints what a request does about the earlier request of an entry.
+func showReplacement(w io.Writer, h *holder.Holder, m intent.Mint, e *vault.Entry, r holder.Replacement) {
+	switch {
+	case r.Take > 0:
+		fmt.Fprintf(w, "first    withdraw the %s that an earlier request protects, to %s\n",
+			formatAmount(r.Take, m), destination(h, m))
+	case r.Request > 0 && e.Requested > 0:
 		fmt.Fprintf(w, "instead  of %s requested before; the delay starts again\n", holder.FormatRequest(e.Requested, m))
 	}
-	fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), publicOf(t.payer))
+	if r.Exposes {
+		fmt.Fprintln(w, "warning  the earlier request's protection ends, and the new one's begins with the next height")
+	}
+}
+
+// printTaken prints what a command has withdrawn of an earlier request.
+func printTaken(w io.Writer, m intent.Mint, taken uint64) {
+	if taken > 0 {
+		fmt.Fprintf(w, "withdrew the %s of the earlier request\n", formatAmount(taken, m))
+	}
 }
 
 // answer prints from when the money can be taken.
-func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.Mint, entry uint32) error {
+func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.Mint, entry uint32, taken uint64) error {
 	_, e, err := t.entry(ctx, r.Mint, &entry)
 	if err != nil {
 		return err
@@ -87,8 +137,9 @@ func (r walletRequestCmd) answer(ctx context.Context, t *vaultClient, m intent.M
 	}
 
 	view := t.transferView(m, e.Requested, entry)
-	view.Time, view.Expected = e.Unlock, s.Expected
+	view.Time, view.Expected, view.Withdrawn = e.Unlock, s.Expected, taken
 	return t.a.print(view, func(w io.Writer) {
+		printTaken(w, m, taken)
 		fmt.Fprintf(w, "requested %s\n", holder.FormatRequest(e.Requested, m))
 		t.printTransactions(w)
 		fmt.Fprintf(w, "It can be taken %s\nNext: paradox wallet withdraw %s --wait\n", s.When(), m.Symbol)

@@ -76,6 +76,9 @@ func (t *vaultClient) showWithdraw(
 ) {
 	fmt.Fprintf(w, "withdraw %s from entry %d of the vault of %s\n", formatAmount(r.Amount, m), e.Number, t.net.Name)
 	fmt.Fprintf(w, "to       %s, %s\n", t.address(), to)
+	if e.Requested == vault.ReceiveOnly {
+		fmt.Fprintln(w, "then     the entry stays receive-only")
+	}
 	if r.Step != wallet.StepTake {
 		fmt.Fprintf(w, "when     %s\n", r.When())
 	}
@@ -94,7 +97,7 @@ type walletCloseCmd struct {
 func (walletCloseCmd) Help() string {
 	return `Asks for everything in the entry, and closes it as soon as a withdrawal would be paid: what is in it goes to
 the wallet's token account, and the entry's rent to the wallet that paid it. From the request on, the entry can
-neither pay nor be paid; paradox wallet cancel takes it back.`
+neither pay nor be paid; paradox wallet cancel takes it back. What an earlier request protects is withdrawn at once.`
 }
 
 // closeView is the answer of wallet close.
@@ -124,11 +127,18 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		h := c.holder(t, m)
+		s, err := h.Status(ctx, *e)
+		if err != nil {
+			return err
+		}
+
 		cost += t.wallet.Fees(ctx) + topUp
 		err = t.approve(ctx, c.Yes, cost, func(w io.Writer) {
 			fmt.Fprintf(w, "close    entry %d of the vault of %s, which holds %s\n",
 				e.Number, t.net.Name, formatAmount(e.Available, m))
-			fmt.Fprintf(w, "to       %s\n", destination(c.holder(t, m), m))
+			fmt.Fprintf(w, "to       %s\n", destination(h, m))
+			showReplacement(w, h, m, e, holder.Replace(*e, s, vault.Everything))
 			fmt.Fprintf(w, "rent     %s, back to %s\ncosts    at most %s, paid by %s\n",
 				formatSOL(e.Rent), e.Payer, formatSOL(cost), publicOf(t.payer))
 		})
@@ -136,21 +146,23 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		r, closed, err := c.holder(t, m).Close(ctx, m.Mint, e, c.Wait)
+		r, err := h.Close(ctx, m.Mint, e.Number, c.Wait)
 		if err != nil {
 			return withTransaction(err)
 		}
-		return c.answer(t, m, e, closed, r)
+		return c.answer(t, m, e, r)
 	})
 }
 
-func (c walletCloseCmd) answer(t *vaultClient, m intent.Mint, e *vault.Entry, closed bool, r holder.Status) error {
-	view := closeView{t.transferView(m, r.Amount, e.Number), closed, e.Payer, strconv.FormatUint(e.Rent, 10)}
-	if !closed {
+func (c walletCloseCmd) answer(t *vaultClient, m intent.Mint, e *vault.Entry, r holder.Closing) error {
+	view := closeView{t.transferView(m, r.Taken+r.Amount, e.Number), r.Closed, e.Payer, strconv.FormatUint(e.Rent, 10)}
+	view.Withdrawn = r.Taken
+	if !r.Closed {
 		view.Time, view.Expected = r.Time, r.Expected
 	}
 	return t.a.print(view, func(w io.Writer) {
-		if closed {
+		printTaken(w, m, r.Taken)
+		if r.Closed {
 			fmt.Fprintf(w, "closed entry %d of %s; its rent of %s went to %s\n", e.Number, m.Symbol, formatSOL(e.Rent), e.Payer)
 		} else {
 			fmt.Fprintf(w, "requested everything in entry %d of %s\nIt can be closed %s\nNext: paradox wallet close %s --wait\n",

@@ -49,6 +49,10 @@ const (
 // Everything is the amount of a request from an owner who wants to close an entry. The request stays until then or until it is cancelled.
 const Everything = math.MaxUint64
 
+// ReceiveOnly is the amount of a standing request for more than an entry will hold. It is an ordinary
+// request to the ledger and the vault: the entry can be paid, and nothing in it can be spent.
+const ReceiveOnly = math.MaxInt64
+
 // An Event is one link of the vault's event chain. Number counts from 1. Fields that the tag does not use are zero.
 type Event struct {
 	Number     uint64

@@ -42,6 +42,10 @@ type VaultDraft struct {
 	Cost            Decimal `json:"cost"`
 	PriorityFee     Decimal `json:"priority_fee,omitempty"`
 	LastValidHeight uint64  `json:"last_valid_height,omitempty"`
+
+	// Requested is what the entry or item has requested before this transaction. It is nil unless
+	// the move is a request, a cancellation or a withdrawal.
+	Requested *Decimal `json:"requested,omitempty"`
 }
 
 // VaultSigned is a signed transaction.
@@ -90,6 +94,8 @@ type VaultEntry struct {
 	Rent    Decimal    `json:"rent"`
 	Closing bool       `json:"closing,omitempty"`
 	Ready   bool       `json:"ready,omitempty"`
+
+	ReceiveOnly bool `json:"receive_only,omitempty"`
 }
 
 // VaultItems are a wallet's items on chain.
@@ -114,6 +120,8 @@ type Withdrawal struct {
 	Time     uint64  `json:"time,omitempty"`
 	Now      int64   `json:"now"`
 	Expected uint64  `json:"expected,omitempty"`
+
+	Acknowledged bool `json:"acknowledged,omitempty"`
 }
 
 // VaultEvents is a page of the vault's events, the oldest first.

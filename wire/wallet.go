@@ -174,6 +174,12 @@ type Happening struct {
 	Unverified bool `json:"unverified,omitempty" doc:"Set if only another node has named the transaction."`
 }
 
+// RequestsReceiveOnly reports whether a happening is the standing request that makes an entry
+// receive-only. Its amount stands for no sum.
+func (x *Happening) RequestsReceiveOnly() bool {
+	return x.Event == "request" && x.Amount != nil && *x.Amount == ledger.ReceiveOnly
+}
+
 // RequestsEverything reports whether a happening is the request of everything, by which a wallet
 // begins to close an entry.
 func (x *Happening) RequestsEverything() bool {

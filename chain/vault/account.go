@@ -27,6 +27,8 @@ const (
 
 	// Everything is the amount of a request that stays until its owner closes the entry.
 	Everything = ledger.Everything
+	// ReceiveOnly is the amount of a standing request, which forbids every debit of an entry.
+	ReceiveOnly = ledger.ReceiveOnly
 
 	vaultVersion = 2
 	membersAt    = 344 // offset of the members in a Vault

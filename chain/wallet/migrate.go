@@ -18,7 +18,7 @@ import (
 //
 // The amount is that of e. Where more has arrived meanwhile, the rest stays in the owner's token account.
 func (c *Client) MigrateEntry(ctx context.Context, payer, owner solana.PrivateKey, mint intent.Key, e vault.Entry, successor *Client, entry uint32) error {
-	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: e.Number}
+	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: e.Number, Renew: c.renewal}
 	ixs, err := c.prepare(ctx, payer, m)
 	if err == nil {
 		to := successor.cfg.Addresses

@@ -49,7 +49,7 @@ func (r *Race) Next(c *Client, s WithdrawalStatus) (WithdrawalStep, *Client) {
 
 // Racing returns a client for withdrawals. It sends a copy of a transaction in every slot, without
 // a simulation, until one gets past the pending heights. Each copy costs its fee, and there are at
-// most 128. Use it only for what the program does once, however often it is asked.
+// most 128. Use it only for what may be asked of the program more than once.
 func (c *Client) Racing() *Client {
 	racing := *c
 	racing.racing = true

@@ -1,15 +1,18 @@
 package wallet_test
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http/httptest"
 	"testing"
 
+	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/rpctest"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 )
 
@@ -87,6 +90,32 @@ func TestATransactionThatNoEndpointShowsExpires(t *testing.T) {
 	m.loseFirstSend()
 	must(t, client.Deposit(t.Context(), nil, m.mint, m.ten()))
 	m.holds(10)
+}
+
+func TestOneEndpointOfTwoCannotEndReceiveOnly(t *testing.T) {
+	m := newMoody(t)
+	client, _ := m.withSecond()
+	must(t, client.Deposit(t.Context(), nil, m.mint, m.ten()))
+
+	purse, _ := m.at.Purse(m.mint)
+	page, _ := m.at.Page(purse, 0)
+	confirmed := &rpc.GetMultipleAccountsOpts{Commitment: rpc.CommitmentConfirmed}
+	before, err := m.direct.GetMultipleAccountsWithOpts(t.Context(), []solana.PublicKey{page}, confirmed)
+	must(t, err)
+	stale, err := json.Marshal(before)
+	must(t, err)
+	must(t, client.Request(t.Context(), nil, m.mint, []wallet.EntryAmount{
+		{Owner: m.owner, Entry: m.entry, Amount: vault.ReceiveOnly},
+	}))
+
+	m.set(2, func(method string, _ func()) string {
+		return map[string]string{"getMultipleAccounts": `"result":` + string(stale)}[method]
+	})
+	_ = client.Withdraw(t.Context(), nil, m.mint, m.owner, m.entry) // It is too early for that.
+	ixs := m.sent()[0].Message.Instructions
+	if got := vault.Tag(ixs[len(ixs)-1].Data[0]); got != vault.TagRequest {
+		t.Errorf("the withdrawal ends with %s, want a new request", got)
+	}
 }
 
 // The endpoint understates how long a blockhash is valid, and holds the transaction back.

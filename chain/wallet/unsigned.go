@@ -95,6 +95,9 @@ type Move struct {
 	// Wrap makes a deposit of wrapped SOL wrap what the wallet's token account lacks, and a withdrawal
 	// close that account, which unwraps all that it holds. It implies Extended for Unsigned.
 	Wrap bool
+
+	// Renew makes a withdrawal end with a new request of so many base units.
+	Renew uint64
 }
 
 // addresses returns the addresses with the token program of an item, which is in no network file.
@@ -128,7 +131,10 @@ func (m Move) build(at vault.Addresses, pays solana.PublicKey, x extras) ([]sola
 
 	case vault.TagWithdraw:
 		ixs := payOut(at, pays, m, x.memo, at.Withdraw(k, own, m.Mint, m.Entry, x.hook...))
-		return x.wrap.around(at, pays, m, ixs), nil
+		if ixs = x.wrap.around(at, pays, m, ixs); m.Renew > 0 {
+			ixs = append(ixs, at.Request(k, m.Mint, m.Entry, m.Renew))
+		}
+		return ixs, nil
 	case vault.TagCloseEntry:
 		end := at.Close(k, solana.PublicKey(m.Payer), m.Mint, m.Entry)
 		if x.topUp > 0 {

@@ -45,6 +45,7 @@ type Client struct {
 	cfg      Config
 	sources  []chain.Source // sources are the endpoints behind cfg.RPC.
 	racing   bool           // see Racing
+	renewal  uint64         // see Renewing
 	wrapping bool           // see Wrapping
 
 	// drafted has the last valid heights of the blockhashes of recent drafts, and relayed those of
@@ -230,7 +231,8 @@ func (c *Client) Deposit(ctx context.Context, payer solana.PrivateKey, mint inte
 	return nil
 }
 
-// Request asks to withdraw an amount in all.
+// Request asks to withdraw an amount in all. It replaces an earlier request, and the entry is not
+// protected until the new one is acknowledged; [Client.Renewing] replaces one without that gap.
 func (c *Client) Request(ctx context.Context, payer solana.PrivateKey, mint intent.Key, requests []EntryAmount) error {
 	err := c.forEntries(ctx, payer, requests, func(e EntryAmount) []solana.Instruction {
 		return []solana.Instruction{c.cfg.Addresses.Request(e.Owner.PublicKey(), mint, e.Entry, e.Amount)}
@@ -264,10 +266,16 @@ func (c *Client) Delegate(ctx context.Context, payer solana.PrivateKey, mint int
 }
 
 // Withdraw pays the requested amount to the owner's associated token account, and creates that account if it is missing.
-// It serves a transfer hook of the mint, and an account that requires memos.
+// It serves a transfer hook of the mint, and an account that requires memos. A receive-only entry
+// stays receive-only.
 func (c *Client) Withdraw(ctx context.Context, payer solana.PrivateKey, mint intent.Key, owner solana.PrivateKey, entry uint32) error {
 	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: entry}
-	if err := c.sendMoves(ctx, payer, owner, m); err != nil {
+
+	var err error
+	if m.Renew, err = c.renewalOf(ctx, mint, entry); err == nil {
+		err = c.sendMoves(ctx, payer, owner, m)
+	}
+	if err != nil {
 		return fmt.Errorf("withdrawing: %w", err)
 	}
 	return nil

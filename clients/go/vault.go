@@ -42,6 +42,9 @@ type VaultDraft struct {
 	PriorityFee uint64 `json:"priority_fee,string,omitempty"`
 	// LastValidHeight is the last block height at which the transaction can land.
 	LastValidHeight uint64 `json:"last_valid_height,omitempty"`
+	// Requested is what is requested before a request, a cancellation or a withdrawal, in base units.
+	// A drafted withdrawal does not renew a request; Withdraw of chain/wallet keeps an entry receive-only.
+	Requested uint64 `json:"requested,string,omitempty"`
 }
 
 // VaultSent is how far a transaction with the vault has come: unseen, processed, confirmed, finalized or failed.
@@ -72,6 +75,8 @@ type Withdrawal struct {
 
 	// Expected is the time by which it can normally be taken while the network runs.
 	Expected uint64 `json:"expected,omitempty"`
+	// Acknowledged is set once no quorum can debit what is requested.
+	Acknowledged bool `json:"acknowledged,omitempty"`
 }
 
 // VaultItems returns the items that a wallet can deposit, and those that it has in the vault, at most 100.

@@ -39,7 +39,7 @@ type Holder struct {
 	// Key owns the money, and Payer pays fees and rent.
 	Key, Payer solana.PrivateKey
 
-	// Unwrap makes Withdraw and Close pay plain SOL. It is for entries of wrapped SOL only.
+	// Unwrap makes withdrawals pay plain SOL. It is for entries of wrapped SOL only.
 	Unwrap bool
 }
 
@@ -157,8 +157,11 @@ func (s Status) checkWait(wait bool) error {
 
 // FormatRequest returns what an owner has asked the vault for.
 func FormatRequest(base uint64, m intent.Mint) string {
-	if base == vault.Everything {
+	switch base {
+	case vault.Everything:
 		return "everything"
+	case vault.ReceiveOnly:
+		return "receive-only"
 	}
 	return intent.FormatUnits(base, m)
 }

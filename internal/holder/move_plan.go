@@ -9,6 +9,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/timetext"
@@ -30,6 +31,7 @@ type Move struct {
 	from, to *Holder
 	entries  map[intent.Key]uint32 // entries are the wallet's in the successor's vault, by mint.
 	missing  []intent.Mint         // missing are the mints for which it needs an entry there.
+	races    map[Part]*wallet.Race
 	note     func(format string, args ...any)
 }
 
@@ -42,8 +44,8 @@ type Part interface {
 	status(ctx context.Context, from *Holder) (Status, error)
 	// request asks the vault for all of the part.
 	request(ctx context.Context, from *Holder) error
-	// take moves what the vault releases, and reports whether nothing is left to do.
-	take(ctx context.Context, m *Move, amount uint64) (arrived bool, err error)
+	// take moves what the vault releases, with c, and reports whether nothing is left to do.
+	take(ctx context.Context, m *Move, c *wallet.Client, amount uint64) (arrived bool, err error)
 }
 
 // A Session is the remaining allowance of a session key.
@@ -147,6 +149,9 @@ func (m *Move) planMint(ctx context.Context, mint intent.Mint, entries []vault.E
 	}
 
 	for _, e := range entries {
+		if e.Requested == vault.ReceiveOnly && there.Entry.Requested != vault.ReceiveOnly {
+			m.Leave("receive-only for "+mint.Symbol, "run paradox wallet receive-only %s with the file of %s", mint.Symbol, name)
+		}
 		if e.Number != feeEntry || e.Available > 0 {
 			m.Parts = append(m.Parts, &movingEntry{mint, e})
 			m.Rent += e.Rent

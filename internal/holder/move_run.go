@@ -17,7 +17,10 @@ const feeEntry = 0
 
 // Run takes every part to the successor, and reports each step to note as a line for people.
 func (m *Move) Run(ctx context.Context, note func(format string, args ...any)) error {
-	m.note = note
+	m.note, m.races = note, map[Part]*wallet.Race{}
+	for _, p := range m.Parts {
+		m.races[p] = new(wallet.Race)
+	}
 	if err := m.prepare(ctx); err != nil {
 		return err
 	}
@@ -73,15 +76,18 @@ func (m *Move) advance(ctx context.Context) (when string, err error) {
 			return "", err
 		}
 
-		arrived, waits := s.Step == wallet.StepEmpty, s.Step == wallet.StepUnlock || s.Step == wallet.StepPending
-		switch s.Step {
+		step, c := m.races[p].Next(m.from.Vault, s.WithdrawalStatus)
+		arrived, waits := step == wallet.StepEmpty, step == wallet.StepUnlock || step == wallet.StepPending
+		switch step {
 		case wallet.StepRequest:
 			err = p.request(ctx, m.from)
 		case wallet.StepDrop:
 			err = m.from.Vault.DropPending(ctx, m.from.Payer)
 		case wallet.StepTake:
-			arrived, err = p.take(ctx, m, s.Amount)
-			waits = mustWaitAgain(err)
+			arrived, err = p.take(ctx, m, c, s.Amount)
+			if waits = mustWaitAgain(err); waits {
+				m.races[p].Lost()
+			}
 		}
 
 		switch {
@@ -110,24 +116,35 @@ func (p *movingEntry) String() string {
 
 func (p *movingEntry) status(ctx context.Context, from *Holder) (Status, error) {
 	e, s, err := from.closingStatus(ctx, p.mint.Mint, p.entry.Number)
-	if err == nil {
-		p.entry = *e
+	if err != nil {
+		return s, err
 	}
-	return s, err
+
+	if p.entry = *e; s.Step == wallet.StepRequest && e.Requested > 0 {
+		if earlier, err := from.Status(ctx, *e); err != nil || earlier.Protects() {
+			return earlier, err
+		}
+	}
+	return s, nil
 }
 
 func (p *movingEntry) request(ctx context.Context, from *Holder) error {
-	if p.entry.Number == feeEntry {
-		return from.Request(ctx, p.mint.Mint, feeEntry, p.entry.Available)
+	all := wallet.EntryAmount{Owner: from.Key, Entry: p.entry.Number, Amount: vault.Everything}
+	if all.Entry == feeEntry {
+		all.Amount = p.entry.Available
 	}
-	return from.Request(ctx, p.mint.Mint, p.entry.Number, vault.Everything)
+	return from.Vault.Request(ctx, from.Payer, p.mint.Mint, []wallet.EntryAmount{all})
 }
 
-// take moves what is in the entry, and closes it once it is empty.
-func (p *movingEntry) take(ctx context.Context, m *Move, amount uint64) (arrived bool, err error) {
+// take moves what is in the entry, and closes it once it is empty. What an earlier request protects
+// goes first, in the transaction that requests everything.
+func (p *movingEntry) take(ctx context.Context, m *Move, c *wallet.Client, amount uint64) (arrived bool, err error) {
 	h, e, to := m.from, p.entry, m.entries[p.mint.Mint]
 	if amount > 0 {
-		if err := h.Vault.MigrateEntry(ctx, h.Payer, h.Key, p.mint.Mint, e, m.to.Vault, to); err != nil {
+		if e.Requested != vault.Everything && e.Number != feeEntry {
+			c = c.Renewing(vault.Everything)
+		}
+		if err := c.MigrateEntry(ctx, h.Payer, h.Key, p.mint.Mint, e, m.to.Vault, to); err != nil {
 			return false, err
 		}
 		m.Report.Money = append(m.Report.Money, MovedMoney{p.mint.Mint, p.mint.Symbol, amount, to})
@@ -136,7 +153,7 @@ func (p *movingEntry) take(ctx context.Context, m *Move, amount uint64) (arrived
 	}
 
 	// The runtime refuses a refund that leaves its receiver below the rent minimum. The money has moved.
-	err = h.Vault.Close(ctx, h.Payer, p.mint.Mint, h.Key, e.Number)
+	err = c.Close(ctx, h.Payer, p.mint.Mint, h.Key, e.Number)
 	if failed, ok := errors.AsType[*wallet.FailedError](err); ok && failed.Code == 0 && !failed.Expired {
 		m.Leave(fmt.Sprintf("entry %d of %s, which is empty", e.Number, p.mint.Symbol),
 			"%s cannot take its rent of %s back yet; paradox wallet close %s tries again",
@@ -166,8 +183,8 @@ func (p *movingItem) request(ctx context.Context, from *Holder) error {
 	return from.Vault.RequestItem(ctx, from.Payer, from.Key, p.Mint)
 }
 
-func (p *movingItem) take(ctx context.Context, m *Move, _ uint64) (arrived bool, err error) {
-	if err := m.from.Vault.MigrateItem(ctx, m.from.Payer, m.from.Key, p.Item, m.to.Vault); err != nil {
+func (p *movingItem) take(ctx context.Context, m *Move, c *wallet.Client, _ uint64) (arrived bool, err error) {
+	if err := c.MigrateItem(ctx, m.from.Payer, m.from.Key, p.Item, m.to.Vault); err != nil {
 		return false, err
 	}
 	m.Report.Items = append(m.Report.Items, p.Mint)

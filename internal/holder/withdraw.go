@@ -21,6 +21,8 @@ func (h *Holder) Withdrawable(ctx context.Context, m intent.Mint, e *vault.Entry
 	case s.Step == wallet.StepRequest:
 		return s, fmt.Errorf("%w: nothing is requested; paradox wallet request AMOUNT %s does, and %s is there",
 			ErrNotYet, m.Symbol, intent.FormatUnits(e.Available, m))
+	case s.Step == wallet.StepEmpty && e.Requested == vault.ReceiveOnly:
+		return s, fmt.Errorf("%w: the entry is receive-only, and holds nothing", ErrInsufficient)
 	case s.Step == wallet.StepEmpty:
 		return s, fmt.Errorf("%w: %s is requested, and nothing is there: it was spent before the network knew the request",
 			ErrInsufficient, FormatRequest(e.Requested, m))
@@ -32,7 +34,7 @@ func (h *Holder) Withdrawable(ctx context.Context, m intent.Mint, e *vault.Entry
 // than the request if a settlement has reduced the entry meanwhile.
 func (h *Holder) Withdraw(ctx context.Context, m intent.Mint, entry uint32, wait bool) (paid uint64, err error) {
 	var last Status
-	err = h.persist(ctx, new(wallet.Race), func() (Status, error) {
+	err = h.persist(ctx, func() (Status, error) {
 		e, err := h.Entry(ctx, m, &entry)
 		if err != nil {
 			return Status{}, err
@@ -63,7 +65,7 @@ func (h *Holder) Withdraw(ctx context.Context, m intent.Mint, entry uint32, wait
 // WithdrawItem takes a requested item.
 func (h *Holder) WithdrawItem(ctx context.Context, mint intent.Key, wait bool) error {
 	var item *wallet.Item
-	return h.persist(ctx, new(wallet.Race), func() (s Status, err error) {
+	return h.persist(ctx, func() (s Status, err error) {
 		if item, err = h.Item(ctx, mint); err != nil {
 			return s, err
 		}
@@ -78,54 +80,44 @@ func (h *Holder) WithdrawItem(ctx context.Context, mint intent.Key, wait bool) e
 	}, func(c *wallet.Client) error { return c.WithdrawItem(ctx, h.Payer, h.Key, item) })
 }
 
-// Close requests everything in an entry and closes it, and returns the last status and whether the
-// entry is closed. Unless wait is set, an entry that cannot be closed yet is not an error.
-func (h *Holder) Close(ctx context.Context, mint intent.Key, e *vault.Entry, wait bool) (Status, bool, error) {
-	var s Status
-	if e.Requested != vault.Everything {
-		if err := h.Request(ctx, mint, e.Number, vault.Everything); err != nil {
-			return s, false, err
-		}
-	}
-
-	err := h.persist(ctx, nil, func() (_ Status, err error) {
-		if _, s, err = h.closingStatus(ctx, mint, e.Number); err != nil {
-			return s, err
-		}
-		return s, s.checkWait(wait)
-	}, func(c *wallet.Client) error {
-		if h.Unwrap {
-			c = c.Wrapping()
-		}
-		return c.Close(ctx, h.Payer, mint, h.Key, e.Number)
-	})
-	if errors.Is(err, ErrNotYet) && ctx.Err() == nil {
-		return s, false, nil
-	}
-	return s, err == nil, err
+// A Closing is how far the closing of an entry has come.
+type Closing struct {
+	Status
+	Closed bool
+	Taken  uint64 // Taken is what was withdrawn of an earlier request, in base units.
 }
 
-// Request asks the vault for an amount of an entry.
-func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amount uint64) error {
-	return h.Vault.Request(ctx, h.Payer, mint, []wallet.EntryAmount{{Owner: h.Key, Entry: entry, Amount: amount}})
+// Close requests everything in an entry and closes it. Unless wait is set, an entry that cannot be
+// closed yet is not an error.
+func (h *Holder) Close(ctx context.Context, mint intent.Key, entry uint32, wait bool) (r Closing, err error) {
+	if r.Taken, err = h.Request(ctx, mint, entry, vault.Everything); err != nil {
+		return r, err
+	}
+
+	err = h.persist(ctx, func() (_ Status, err error) {
+		if _, r.Status, err = h.closingStatus(ctx, mint, entry); err != nil {
+			return r.Status, err
+		}
+		return r.Status, r.checkWait(wait)
+	}, func(c *wallet.Client) error { return h.unwrapping(c).Close(ctx, h.Payer, mint, h.Key, entry) })
+	if errors.Is(err, ErrNotYet) && ctx.Err() == nil {
+		return r, nil
+	}
+	r.Closed = err == nil
+	return r, err
 }
 
 // persist polls a withdrawal until take succeeds or either function fails, and drops incomplete
-// heights that are in the way. With a race it may also try while a height is pending.
-func (h *Holder) persist(
-	ctx context.Context, race *wallet.Race, poll func() (Status, error), take func(*wallet.Client) error,
-) error {
+// heights that are in the way. When heights keep holding it up, it also tries while one is pending.
+func (h *Holder) persist(ctx context.Context, poll func() (Status, error), take func(*wallet.Client) error) error {
+	var race wallet.Race
 	for {
 		s, err := poll()
 		if err != nil {
 			return err
 		}
-		step, c := s.Step, h.Vault
-		if race != nil {
-			step, c = race.Next(c, s.WithdrawalStatus)
-		}
 
-		switch step {
+		switch step, c := race.Next(h.Vault, s.WithdrawalStatus); step {
 		case wallet.StepDrop:
 			if err := h.Vault.DropPending(ctx, h.Payer); err != nil {
 				return err
@@ -135,9 +127,7 @@ func (h *Holder) persist(
 			if err := take(c); !mustWaitAgain(err) {
 				return err
 			}
-			if race != nil {
-				race.Lost()
-			}
+			race.Lost()
 		}
 
 		if err := pause(ctx); err != nil {

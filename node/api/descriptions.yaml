@@ -492,6 +492,7 @@ schemas:
   VaultDraft:
     last_valid_height: The last block height at which the transaction can land, 30 to 60 seconds from now.
     priority_fee: The part of the cost that pays for priority.
+    requested: For a request, a cancellation or a withdrawal, the base units that are requested before this transaction; 1 for an item. A withdrawal that finds 9223372036854775807 ends receive-only, unless the wallet appends that request again (docs/spec/vault.md).
     cost: The most that the wallet pays in fees and rent, in lamports.
     entry: &entry The wallet's entry in the vault.
     move: What the transaction does. A deposit by a wallet without an entry first gets `open`; ask again once that transaction is finalised.
@@ -502,6 +503,7 @@ schemas:
     number: The entry's number. Entry 0 collects the fees and is never closed.
     payer: The key that paid the entry's rent, and gets it back when the entry is closed.
     ready: Whether the entry can be closed now.
+    receive_only: Whether the wallet has requested 9223372036854775807 base units. The entry can then be paid, but cannot pay.
     rent: The rent in lamports.
   VaultEvent:
     event: The bytes that are hashed, as docs/spec/events.md defines them.
@@ -522,7 +524,7 @@ schemas:
   VaultItems:
     items: Up to 100 items, sorted by mint. For a wallet with thousands of token accounts, only those in the vault.
   VaultMove:
-    amount: The base units to deposit or request. A request replaces the previous one.
+    amount: The base units to deposit or request. A request replaces the previous one, and ends its protection. A request of 9223372036854775807 makes the entry receive-only.
     item: Whether the mint is that of an item (a token of supply one), which moves whole, without an amount or an entry.
     mint: One of the network's mints, or the mint of an item.
     move: "`open` opens the entry that a wallet needs to be paid. `request` asks for a withdrawal, `cancel` revokes the request, and `withdraw` takes what is available. `close` closes an empty entry after a request of 18446744073709551615 base units, and returns the rent."
@@ -568,6 +570,7 @@ schemas:
   Withdrawal:
     expected: The time by which it can normally be taken while the network runs.
     amount: The amount that can be taken.
+    acknowledged: Whether a height has been settled or dropped after the request, so that no quorum can debit what is requested.
     now: The cluster's time when the node read it.
     ready: Whether the amount can be taken now.
     time: The time from which it can be taken even if the network does nothing.

@@ -109,7 +109,7 @@ func (s *Server) movement(x *Happening) spreadsheet.Movement {
 	m := spreadsheet.Movement{Time: x.Time, Height: x.Height, State: string(x.State),
 		Kind: cmp.Or(string(x.Kind), x.Event), Out: x.Direction == Outward,
 		Fee: (*uint64)(x.Fee), Balance: (*uint64)(x.Balance), Item: x.Item, Memo: x.Memo, Transaction: x.Transaction}
-	if !x.RequestsEverything() { // that amount stands for no sum
+	if !x.RequestsEverything() && !x.RequestsReceiveOnly() { // those amounts stand for no sum
 		m.Amount = (*uint64)(x.Amount)
 	}
 	if x.Mint != nil {

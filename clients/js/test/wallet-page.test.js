@@ -664,6 +664,42 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   assert.equal((await client.vaultWallet(payer.signer.address)).lamports - lamports, 751_680n);
 });
 
+test('a shop makes its entry receive-only, is paid, withdraws, and lets it pay again', bounded, async (t) => {
+  const { signer } = await net.fundedWallet('shop', 1);
+  const funds = async () => (await client.vaultWallet(signer.address)).mints.find((m) => m.symbol === 'TUSD');
+  const signal = until();
+  while (!(await client.hasEntry(signer.address, 'TUSD', { signal })));
+  const { tokens } = await funds();
+
+  const page = await open(t, { wallet: { signer } });
+  await page.locator('#vault').evaluate((vault) => { vault.open = true; });
+  const row = page.locator('#entries li', { hasText: 'TUSD' });
+  const request = (amount) => client.requestWithdrawal({ signer, mint: 'TUSD', amount }, { signal });
+
+  // A second request takes what the first protects, and the same one again changes nothing.
+  await request('0.25');
+  await page.getByText('can be taken now').waitFor();
+  assert.equal(await request('0.25'), '');
+  await request('0.75');
+  const replaced = await funds();
+  assert.deepEqual([replaced.tokens - tokens, replaced.withdrawal.amount], [250_000n, 500_000n]);
+
+  await row.getByRole('button', { name: 'Make receive-only' }).click();
+  await row.getByText('receive-only; no quorum can debit it').waitFor();
+  await page.locator('#balances', { hasText: 'receive-only' }).waitFor();
+  await assert.rejects(request('0.1'), /receive-only/);
+
+  const { id } = await client.pay({ signer: other.signer, to: signer.address, mint: 'TUSD', amount: '0.01' });
+  await client.waitFor(id, 'settled', { signal });
+  await page.getByRole('button', { name: 'Take it' }).click();
+  await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
+  const paid = await funds();
+  assert.deepEqual([paid.tokens - tokens, paid.entry.receiveOnly], [1_010_000n, true]);
+
+  await row.getByRole('button', { name: 'Let it pay again' }).click();
+  await row.getByRole('button', { name: 'Make receive-only' }).waitFor();
+});
+
 test('other networks have no practice wallet and no test money', bounded, async (t) => {
   const node = `http://${(await startNode(t, 'without-faucet')).host}`;
   const gift = await fetch(`${node}/api/faucet`, { method: 'POST', body: JSON.stringify({ wallet: payer.signer.address }), signal: until() });

@@ -25,11 +25,15 @@ import {
 const form = formAt("move");
 const panel = /** @type {HTMLDetailsElement} */ (at("vault"));
 
+/** The amount of the request that makes an entry receive-only. */
+const standing = 2n ** 63n - 1n;
+
 /** @param {Entry} entry */
-function drawBalance({ mint, symbol, balance, spendable, confirmed = spendable }) {
+function drawBalance({ mint, symbol, balance, requested, spendable, confirmed = spendable }) {
   const amount = make("p", "big", formatDecimal(balance, mintNamed(mint).decimals));
   const after = confirmed === spendable ? "" : ", after confirmed payments";
-  const more = confirmed === balance ? "" : `${money(confirmed, mint)} can be spent now${after}`;
+  const free = confirmed === balance ? "" : `${money(confirmed, mint)} can be spent now${after}`;
+  const more = requested === standing ? "receive-only" : free;
   return make("div", "tile", make("h3", "", symbol), amount, make("p", "more", more));
 }
 
@@ -53,7 +57,7 @@ function drawWaiting() {
 
 /** @param {VaultFunds} held */
 function drawWithdrawal({ mint, entry, withdrawal }) {
-  if (!withdrawal || (entry?.closing && entry.holds === 0n)) return [];
+  if (!withdrawal || ((entry?.closing || entry?.receiveOnly) && entry.holds === 0n)) return [];
   const what = make(
     "div",
     "",
@@ -61,7 +65,8 @@ function drawWithdrawal({ mint, entry, withdrawal }) {
     make("span", "soft", describeWithdrawal(withdrawal)),
   );
   const take = moveButton("Take it", "withdraw", { mint }, !withdrawal.ready);
-  return [make("li", "", what, take, moveButton("Keep it in", "cancelWithdrawal", { mint }))];
+  const keep = entry?.receiveOnly ? [] : [moveButton("Keep it in", "cancelWithdrawal", { mint })];
+  return [make("li", "", what, take, ...keep)];
 }
 
 /** @param {VaultEntry} entry */
@@ -81,7 +86,13 @@ function describeEntry({ payer, rent, closing, ready, holds }) {
  * Closing an entry takes two transactions: the network must know the first before the second.
  * @param {VaultFunds} held
  */
-function drawEntry({ symbol, mint, entry }) {
+function drawEntry({ symbol, mint, entry, withdrawal }) {
+  if (entry?.receiveOnly) {
+    const since = withdrawal?.acknowledged ? "no quorum can debit it" : "protected from the next settled height on";
+    const stage = make("span", "soft", `receive-only; ${since}`);
+    const end = moveButton("Let it pay again", "cancelWithdrawal", { mint });
+    return [make("li", "", make("div", "", make("b", "", `${symbol} entry`), stage), end)];
+  }
   if (!entry || entry.number === 0) return []; // entry 0 gathers the fees, and is never closed
   const what = make("div", "", make("b", "", `${symbol} entry`), make("span", "soft", describeEntry(entry)));
   what.title = entry.payer;
@@ -90,7 +101,10 @@ function drawEntry({ symbol, mint, entry }) {
         moveButton("Close it now", "close", { mint }, !entry.ready),
         moveButton("Keep it open", "cancelWithdrawal", { mint }),
       ]
-    : [button("Close", (pressed) => attempt(pressed, () => requestClosing(mint)))];
+    : [
+        moveButton("Make receive-only", "receiveOnly", { mint }),
+        button("Close", (pressed) => attempt(pressed, () => requestClosing(mint))),
+      ];
   return [make("li", "", what, ...buttons)];
 }
 
@@ -137,6 +151,11 @@ async function depositOrWithdraw(pressed) {
     const balance = (await readState()).entries.find((entry) => entry.mint === mint.mint)?.balance ?? 0n;
     if (amount > balance)
       throw new FieldError(field(form, "amount"), `Your balance is only ${money(balance, mint.mint)}.`);
+
+    const { entry, withdrawal } = funds?.mints.find((held) => held.mint === mint.mint) ?? {};
+    if (entry?.receiveOnly) throw new Error("This entry is receive-only. Press “Take it” to withdraw all of it.");
+    if (withdrawal?.acknowledged && amount < withdrawal.amount)
+      throw new Error("A larger withdrawal is requested, and protected. Take it or keep it in first.");
   }
 
   await move(name, { mint: mint.mint, amount });

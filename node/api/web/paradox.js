@@ -4648,18 +4648,29 @@ function priorityFeeOf(transaction) {
   const highest = (tag, size) => instructions.filter(sets(tag, size)).map((i) => readLittleEndian(i.data, 1, size)).reduce((a, b) => a > b ? a : b, 0n);
   return ((highest(setUnitLimit, 4) || maxUnits) * highest(setUnitPrice, 8) + 999999n) / 1000000n;
 }
+function requestOf(call, amount) {
+  const data = Uint8Array.of(tags.request, ...call.data.subarray(1, 5), ...new Uint8Array(8));
+  new DataView(data.buffer).setBigUint64(data.length - 8, amount, true);
+  return data;
+}
 var requestAndCancel = (deposit) => [
-  Uint8Array.of(tags.request, ...deposit.data.subarray(1, 5), 1, 0, 0, 0, 0, 0, 0, 0),
+  requestOf(deposit, 1n),
   Uint8Array.of(tags.cancel, ...deposit.data.subarray(1, 5))
 ];
-function addOwnerCheck(transaction) {
+function append(transaction, tag, dataOf) {
   const { instructions, span: [begin, end] } = parseTransaction(transaction);
-  const deposit = instructions.filter((i) => i.program !== computeBudget)[0];
-  const [program, ...accounts] = deposit.places;
-  const added = requestAndCancel(deposit).map((data) => Uint8Array.of(program, 4, ...accounts.slice(0, 4), data.length, ...data));
+  const call = instructions.find((i) => i.program !== computeBudget && i.data[0] === tag);
+  const [program, ...accounts] = call.places;
+  const added = dataOf(call).map((data) => Uint8Array.of(program, 4, ...accounts.slice(0, 4), data.length, ...data));
   const completed = concatBytes(transaction.subarray(0, end), ...added, transaction.subarray(end));
   completed[begin] = instructions.length + added.length;
   return completed;
+}
+function addOwnerCheck(transaction) {
+  return append(transaction, tags.deposit, requestAndCancel);
+}
+function addRenewal(transaction, amount) {
+  return append(transaction, tags.withdraw, (call) => [requestOf(call, amount)]);
 }
 function vaultTransactionFault(file, transaction, expected, signed = false) {
   let parsed2;
@@ -4677,12 +4688,16 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   }
   const harmless = (i) => signed ? i.program === computeBudget || i.program === assertions : sets(setUnitLimit, 4)(i) || cap !== void 0 && sets(setUnitPrice, 8)(i);
   const others = parsed2.instructions.filter((i) => !harmless(i));
+  const renewal = expected.renew === void 0 ? void 0 : others.pop();
   const at = others.map((i) => i.program).lastIndexOf(file.programId) - (expected.checkedByRequest ? 2 : 0);
   const call = others[at];
   if (call === void 0) {
     return "it does not call the vault program";
   }
-  const { wallet: wallet2, mint, item } = expected;
+  const { wallet: wallet2, mint, item, renew } = expected;
+  if (renew !== void 0 && !instruction(call.program, requestOf(call, renew), wallet2, ...call.accounts.slice(1, 4))(renewal)) {
+    return "it does not end with the new request";
+  }
   const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet2, mint, token2022));
   const [before, after] = [others.slice(0, at), others.slice(at + 1)];
@@ -6154,6 +6169,8 @@ var patience3 = 9e4;
 var openLanes = 4;
 var pageFilled = (error) => isParadoxError(error) && "detail" in error.context && error.context.detail.includes("vault error 6010");
 var everything = 2n ** 64n - 1n;
+var standing = 2n ** 63n - 1n;
+var heldUpPause = 1e3;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
 var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
@@ -6172,7 +6189,15 @@ function readEntry(of) {
   }
   const a = of.object("entry");
   const is = (name) => a.has(name) && a.raw(name) === true;
-  return { number: a.number("number"), holds: a.amount("holds"), payer: a.key("payer"), rent: a.amount("rent"), closing: is("closing"), ready: is("ready") };
+  return {
+    number: a.number("number"),
+    holds: a.amount("holds"),
+    payer: a.key("payer"),
+    rent: a.amount("rent"),
+    closing: is("closing"),
+    ready: is("ready"),
+    ...is("receive_only") && { receiveOnly: true }
+  };
 }
 function readWithdrawal(of) {
   if (!of.has("withdrawal")) {
@@ -6180,7 +6205,14 @@ function readWithdrawal(of) {
   }
   const a = of.object("withdrawal");
   const time = (name) => a.has(name) ? a.number(name) : 0;
-  return { amount: a.amount("amount"), ready: a.raw("ready") === true, expected: time("expected"), time: time("time"), now: a.number("now") };
+  return {
+    amount: a.amount("amount"),
+    ready: a.raw("ready") === true,
+    expected: time("expected"),
+    time: time("time"),
+    now: a.number("now"),
+    ...a.raw("acknowledged") === true && { acknowledged: true }
+  };
 }
 var chains = {
   "5eykt4UsFv8P8NJdTREpY1vzqKqZKvdpKuc147dw2N9d": "solana:mainnet",
@@ -6193,6 +6225,7 @@ function allowance({ maxPriorityFee = defaultMaxPriorityFee, wrap }) {
   }
   return { maxPriorityFee, wrap };
 }
+var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
 var Vault = class {
   settings;
   nodes;
@@ -6208,13 +6241,52 @@ var Vault = class {
   async make(move, wish, signal) {
     const expected = this.expected(move, wish);
     for (; ; ) {
-      const made = await this.draft(expected, signal);
+      let made = await this.draft(expected, signal);
+      if (move === "request" && made.requested === (expected.amount ?? 1n)) {
+        return "";
+      }
+      if (move === "request" && !made.item) {
+        made = await this.replacing(made, expected, signal);
+      } else if (move === "withdraw" && !made.item && await this.isReceiveOnly(made, signal)) {
+        made = renewing(made, standing);
+      }
       const signature = await this.signAndSend(wish, made, signal);
       if (made.move !== "open") {
         return signature;
       }
       await this.untilOpen(wish.signer.address, expected.mint, signal);
     }
+  }
+  /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
+  async replacing(made, expected, signal) {
+    const { wallet: wallet2, mint, amount = 0n, requested, settled = [] } = made;
+    const endless = amount === everything || amount === standing;
+    if (requested === standing && !endless) {
+      const detail = "the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first";
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "amount", detail });
+    }
+    if (![requested ?? 0n, ...settled].some((earlier) => earlier > 0n && (endless || earlier < amount))) {
+      return made;
+    }
+    for (let waited = 0; ; waited += heldUpPause) {
+      const earlier = (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint)?.withdrawal;
+      if (!earlier?.amount || !(earlier.acknowledged ?? (requested === void 0 && earlier.ready)) || earlier.amount >= amount) {
+        return waited === 0 ? made : this.draft(expected, signal);
+      }
+      if (earlier.ready || waited >= patience3) {
+        const withdrawal = await this.draft({ ...expected, move: "withdraw", amount: void 0 }, signal);
+        return renewing(withdrawal, endless ? amount : amount - earlier.amount);
+      }
+      await this.settings.clock.sleep(heldUpPause, signal);
+    }
+  }
+  /** Reports whether any node knows the entry of a withdrawal as receive-only. One that hid it would end the protection. */
+  async isReceiveOnly({ wallet: wallet2, mint, requested, settled = [] }, signal) {
+    if (requested === standing || !settled.includes(standing)) {
+      return requested === standing;
+    }
+    const shows = (a) => a.objects("mints").some((m) => m.text("mint") === mint && readEntry(m)?.receiveOnly);
+    return requested === void 0 || (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
   }
   expected(move, wish) {
     const wallet2 = wish.signer.address;
@@ -6223,7 +6295,7 @@ var Vault = class {
     }
     const mint = mintOf(this.settings.network, wish.mint);
     const { amount } = wish;
-    return { ...allowance(wish), move, wallet: wallet2, mint: mint.mint, amount: amount === void 0 || amount === everything ? amount : parseAmount(amount, mint) };
+    return { ...allowance(wish), move, wallet: wallet2, mint: mint.mint, amount: amount === void 0 || amount === everything || amount === standing ? amount : parseAmount(amount, mint) };
   }
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
   async open(wish, signal) {
@@ -6264,7 +6336,8 @@ var Vault = class {
       if (fault !== void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
-      const made2 = { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node };
+      const requested = a.has("requested") ? a.amount("requested") : void 0;
+      const made2 = { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, requested };
       if (vaultTransactionFault(this.settings.file, transaction, made2) !== void 0) {
         plain ??= made2;
         const detail = "the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first";
@@ -6280,10 +6353,7 @@ var Vault = class {
       }
       return completed;
     });
-    if (made.entry !== void 0) {
-      await this.agreeOnEntry(made, signal);
-    }
-    return made;
+    return made.entry === void 0 ? made : { ...made, settled: await this.agreeOnEntry(made, signal) };
   }
   /** Adds the check of the owner to a plain deposit. It gives nothing unless the nodes show that no request would be ended by that. */
   async complete(plain, signal) {
@@ -6293,13 +6363,17 @@ var Vault = class {
     const safe = told.length > 0 && told.every((t) => t.answer === false) && vaultTransactionFault(this.settings.file, made.transaction, made) === void 0;
     return safe ? made : void 0;
   }
-  /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. */
+  /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. Returns what each shows as requested. */
   async agreeOnEntry({ wallet: wallet2, mint, entry }, signal) {
-    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("entries").find((e) => e.text("mint") === mint)?.number("number"));
-    if (told.some((t) => t.answer !== entry)) {
-      const answers = told.map(({ node, answer }) => ({ node, answer: answer === void 0 ? "none yet" : `entry ${answer}` }));
+    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => {
+      const own = a.objects("entries").find((e) => e.text("mint") === mint);
+      return { number: own?.number("number"), requested: own?.has("requested") ? own.amount("requested") : 0n };
+    });
+    if (told.some((t) => t.answer.number !== entry)) {
+      const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === void 0 ? "none yet" : `entry ${number}` }));
       throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet2} in the vault, said to be ${entry}`, answers });
     }
+    return told.map((t) => t.answer.requested);
   }
   async sign(signer, { transaction, ...expected }, signal) {
     if (signer.signTransaction === void 0) {
@@ -6787,6 +6861,7 @@ function createParadoxClient(config) {
     cancelWithdrawal: (w, options) => vault.make("cancel", w, options?.signal),
     withdraw: (w, options) => vault.make("withdraw", w, options?.signal),
     requestClosing: (w, options) => vault.make("request", { ...w, amount: everything }, options?.signal),
+    receiveOnly: (w, options) => vault.make("request", { ...w, amount: standing }, options?.signal),
     close: (w, options) => vault.make("close", w, options?.signal),
     hasEntry: (key, mint, options) => vault.hasEntry(parseKey(key), mint, options?.signal),
     openEntry: (w, options) => vault.open(w, options?.signal),

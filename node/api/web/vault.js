@@ -24,6 +24,7 @@ const moves = {
   withdraw: ["Withdrawing.", "Withdrawn. It is in your Solana wallet."],
   cancelWithdrawal: ["Cancelling the request.", "The request is cancelled."],
   requestClosing: ["Requesting to close the entry.", "Closing requested. Press “Close it now” when it is ready."],
+  receiveOnly: ["Making the entry receive-only.", "The entry is receive-only. Refunds need another wallet."],
   close: ["Closing the entry.", "The entry is closed."],
 };
 
@@ -71,7 +72,7 @@ export const refreshVault = poll(
     if (signer === undefined) return undefined;
     const { mints } = await readVault();
     const waits =
-      [...mints, ...tokens].some(({ withdrawal }) => withdrawal && !withdrawal.ready) ||
+      [...mints, ...tokens].some(({ withdrawal: w }) => w && !w.ready && !(w.acknowledged && w.amount === 0n)) ||
       mints.some(({ entry }) => entry?.closing && !entry.ready);
     return waits ? pause : undefined;
   },
@@ -135,7 +136,8 @@ export function startVault() {
   });
 
   /** @param {typeof state} known */
-  const gist = (known) => `${known?.entries.map((entry) => `${entry.mint} ${entry.requested}`)} ${known?.items}`;
+  const gist = (known) =>
+    `${known?.entries.map((e) => `${e.mint} ${e.requested} ${e.requested > 0n && e.balance}`)} ${known?.items}`;
   onState((before) => {
     if (before && gist(before) !== gist(state)) refreshVault();
   });

@@ -77,6 +77,9 @@ func (l *leaf) CSV() string {
 	return l.Raw + "/history?" + q.Encode()
 }
 
+// ReceiveOnly reports whether an entry can only be paid.
+func (l *leaf) ReceiveOnly(e wire.Entry) bool { return e.Requested == ledger.ReceiveOnly }
+
 // Asked returns what a wallet has asked the vault for.
 func (l *leaf) Asked(e wire.Entry) string {
 	if e.Requested == ledger.Everything {
@@ -103,6 +106,8 @@ func (l *leaf) Line(x wire.Happening) historyLine {
 	switch {
 	case x.RequestsEverything():
 		out.Sum = "everything"
+	case x.RequestsReceiveOnly():
+		out.Sum = "receive-only"
 
 	case x.Amount != nil:
 		sign := map[wire.Direction]string{wire.Inward: "+", wire.Outward: "−"}[x.Direction]

@@ -129,6 +129,7 @@ func (dr *Drafter) entryOnChain(
 	if err != nil {
 		return nil, nil, dr.chainError(err)
 	}
+	out.ReceiveOnly = entry.Requested == vault.ReceiveOnly
 	out.Closing = entry.Requested == vault.Everything && number != 0
 	out.Ready = out.Closing && entry.Available == 0 && wallet.NextClosingStep(v, *entry, now).Step == wallet.StepTake
 	return out, dr.progressOf(v, *entry, now), nil
@@ -138,6 +139,7 @@ func (dr *Drafter) entryOnChain(
 func (dr *Drafter) progressOf(v *vault.Vault, e vault.Entry, now vault.Clock) *wire.Withdrawal {
 	r := wallet.NextStep(v, e, now)
 	w := &wire.Withdrawal{Amount: wire.Decimal(r.Amount), Ready: r.Step == wallet.StepTake, Time: r.Time, Now: now.Time}
+	w.Acknowledged = r.Acknowledged
 	if r.Step == wallet.StepUnlock || r.Step == wallet.StepPending {
 		w.Expected = wallet.ExpectedRelease(dr.File, e)
 	}
@@ -285,7 +287,7 @@ func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, numbe
 
 	cost := dr.wallets.Fees(ctx)
 	switch {
-	case m.Move == wire.MoveRequest && uint64(m.Amount) == vault.Everything:
+	case m.Move == wire.MoveRequest && (m.Amount == vault.Everything || m.Amount == vault.ReceiveOnly):
 	case m.Move == wire.MoveRequest && uint64(m.Amount) > entry.Available:
 		mint, _ := dr.Net.MintOf(m.Mint)
 		return nil, fmt.Errorf("%w: the vault holds %s for the wallet, and %s is requested", wire.ErrRefused,
@@ -308,9 +310,13 @@ func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, numbe
 		return nil, fmt.Errorf("%w: there is no move %q; use open, deposit, request, cancel, withdraw or close",
 			wire.ErrRefused, m.Move)
 	}
-	return dr.draft(ctx, m, &number, cost, wallet.Move{
+	d, err := dr.draft(ctx, m, &number, cost, wallet.Move{
 		Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Entry: number, Amount: uint64(m.Amount),
 	})
+	if err == nil {
+		d.Requested = new(wire.Decimal(entry.Requested))
+	}
+	return d, err
 }
 
 // draftClosing builds the end of an entry, once nothing is in it and no height can move it.

@@ -81,7 +81,12 @@ func (dr *Drafter) draftItem(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
 		return nil, err
 	}
-	return dr.draft(ctx, m, nil, cost, wallet.Move{Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Token2022: i.Token2022()})
+
+	d, err := dr.draft(ctx, m, nil, cost, wallet.Move{Tag: tag, Wallet: m.Wallet, Mint: m.Mint, Token2022: i.Token2022()})
+	if err == nil && m.Move != wire.MoveDeposit {
+		d.Requested = new(wire.Decimal(i.Entry().Requested))
+	}
+	return d, err
 }
 
 // checkItemMove returns the reason for which the vault would refuse a move of an item, and what the wallet can do about it.

@@ -26,7 +26,7 @@ import { fetchStatus, provenIntent } from './status.js';
 import type { IntentStatus } from './status.js';
 import { NetworkTime } from './time.js';
 import type { ClockReading } from './time.js';
-import { Vault, everything, fetchVaultItems, fetchVaultWallet } from './vault.js';
+import { Vault, everything, fetchVaultItems, fetchVaultWallet, standing } from './vault.js';
 import type { EntryWish, VaultAmountWish, VaultItem, VaultItemWish, VaultWallet, VaultWish } from './vault.js';
 import { Wishes } from './wishes.js';
 import type { SentIntent } from './wishes.js';
@@ -113,13 +113,21 @@ export interface ParadoxClient {
 
   /** Moves funds or an item of the wallet into the vault. The network counts them once the chain has finalised the transaction, whose signature this gives. */
   readonly deposit: (wish: VaultAmountWish | VaultItemWish, options?: Abortable) => Promise<string>;
-  /** Asks for a withdrawal, in place of an earlier one. What is asked for can no longer be spent in the network. */
+  /**
+   * Asks for a withdrawal, in place of an earlier one. What is asked for can no longer be spent in the network. If an acknowledged request for less
+   * stands, the transaction withdraws that and asks for the rest; one for more loses its protection. If the same request stands, this gives ''.
+   */
   readonly requestWithdrawal: (wish: VaultAmountWish | VaultItemWish, options?: Abortable) => Promise<string>;
   readonly cancelWithdrawal: (wish: VaultWish | VaultItemWish, options?: Abortable) => Promise<string>;
-  /** Takes what was asked for, once it is ready: `vaultWallet` tells, and `vaultItems` of an item. */
+  /** Takes what was asked for, once it is ready: `vaultWallet` tells, and `vaultItems` of an item. A receive-only entry stays so. */
   readonly withdraw: (wish: VaultWish | VaultItemWish, options?: Abortable) => Promise<string>;
   /** Asks for the end of an entry. From then on it can neither pay nor be paid; `cancelWithdrawal` takes that back. */
   readonly requestClosing: (wish: VaultWish, options?: Abortable) => Promise<string>;
+  /**
+   * Makes an entry receive-only: it can be paid and withdrawn from, and cannot pay. Once `vaultWallet` shows the request as acknowledged, no quorum
+   * can debit it. `cancelWithdrawal` takes that back.
+   */
+  readonly receiveOnly: (wish: VaultWish, options?: Abortable) => Promise<string>;
   /** Closes an empty entry once it is ready after `requestClosing`: `vaultWallet` tells. Its rent goes back to the wallet that paid it. */
   readonly close: (wish: VaultWish, options?: Abortable) => Promise<string>;
   /** Tells whether a wallet has an entry of a mint in the vault, and is not closing it: only then can it be paid. */
@@ -206,6 +214,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     cancelWithdrawal: (w, options) => vault.make('cancel', w, options?.signal),
     withdraw: (w, options) => vault.make('withdraw', w, options?.signal),
     requestClosing: (w, options) => vault.make('request', { ...w, amount: everything }, options?.signal),
+    receiveOnly: (w, options) => vault.make('request', { ...w, amount: standing }, options?.signal),
     close: (w, options) => vault.make('close', w, options?.signal),
     hasEntry: (key, mint, options) => vault.hasEntry(parseKey(key), mint, options?.signal),
     openEntry: (w, options) => vault.open(w, options?.signal),

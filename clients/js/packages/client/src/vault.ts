@@ -1,7 +1,7 @@
 import {
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
   PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
-  ParadoxError, addOwnerCheck, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf, vaultTransactionFault, wrappedSol,
+  ParadoxError, addOwnerCheck, addRenewal, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf, vaultTransactionFault, wrappedSol,
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
 
@@ -70,9 +70,12 @@ export interface VaultFunds {
   readonly entry: VaultEntry | undefined;
   /**
    * A requested withdrawal. It can be taken once `ready`: by `expected` while the network runs, and from `time` on whatever the nodes do.
-   * Times are unix seconds, and 0 where the node names none.
+   * Times are unix seconds, and 0 where the node names none. Once it is `acknowledged`, no quorum can debit what is requested.
    */
-  readonly withdrawal: { readonly amount: bigint; readonly ready: boolean; readonly expected?: number; readonly time: number; readonly now: number } | undefined;
+  readonly withdrawal: {
+    readonly amount: bigint; readonly ready: boolean; readonly expected?: number; readonly time: number; readonly now: number;
+    readonly acknowledged?: boolean;
+  } | undefined;
 }
 
 /** A wallet's entry in the vault. */
@@ -87,6 +90,8 @@ export interface VaultEntry {
   /** The wallet has asked to close it: it can neither pay nor be paid. It can be closed once it is `ready`. */
   readonly closing: boolean;
   readonly ready: boolean;
+  /** It can be paid, and cannot pay. */
+  readonly receiveOnly?: boolean;
 }
 
 /** An item on chain: a token of supply one. */
@@ -119,6 +124,12 @@ const pageFilled = (error: unknown): boolean => isParadoxError(error) && 'detail
 /** The amount of a request by which a wallet begins to close its entry (docs/spec/vault.md). */
 export const everything = 2n ** 64n - 1n;
 
+/** The amount of the standing request that makes an entry receive-only (docs/spec/vault.md). */
+export const standing = 2n ** 63n - 1n;
+
+// The pause between two questions while a pending height holds a withdrawal up, in milliseconds.
+const heldUpPause = 1_000;
+
 const json = 'application/json';
 const asBytes = (text: string): Uint8Array => Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
 const bodyOf = (value: object): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
@@ -144,7 +155,10 @@ function readEntry(of: Answer): VaultEntry | undefined {
   }
   const a = of.object('entry');
   const is = (name: string): boolean => a.has(name) && a.raw(name) === true;
-  return { number: a.number('number'), holds: a.amount('holds'), payer: a.key('payer'), rent: a.amount('rent'), closing: is('closing'), ready: is('ready') };
+  return {
+    number: a.number('number'), holds: a.amount('holds'), payer: a.key('payer'), rent: a.amount('rent'), closing: is('closing'), ready: is('ready'),
+    ...(is('receive_only') && { receiveOnly: true }),
+  };
 }
 
 function readWithdrawal(of: Answer): VaultFunds['withdrawal'] {
@@ -153,7 +167,10 @@ function readWithdrawal(of: Answer): VaultFunds['withdrawal'] {
   }
   const a = of.object('withdrawal');
   const time = (name: string): number => (a.has(name) ? a.number(name) : 0);
-  return { amount: a.amount('amount'), ready: a.raw('ready') === true, expected: time('expected'), time: time('time'), now: a.number('now') };
+  return {
+    amount: a.amount('amount'), ready: a.raw('ready') === true, expected: time('expected'), time: time('time'), now: a.number('now'),
+    ...(a.raw('acknowledged') === true && { acknowledged: true }),
+  };
 }
 
 // The Wallet Standard's names of the public clusters, by their genesis hashes.
@@ -171,7 +188,17 @@ function allowance({ maxPriorityFee = defaultMaxPriorityFee, wrap }: VaultOption
   return { maxPriorityFee, wrap };
 }
 
-type Draft = ExpectedMove & { readonly transaction: Uint8Array; readonly cost: bigint; readonly node: string };
+interface Draft extends ExpectedMove {
+  readonly transaction: Uint8Array;
+  readonly cost: bigint;
+  readonly node: string;
+  /** What the chain shows its builder as requested before it. Nodes of earlier releases do not tell. */
+  readonly requested?: bigint | undefined;
+  /** The same in the settled state of each node, which is some seconds older. */
+  readonly settled?: readonly bigint[];
+}
+
+const renewing = (made: Draft, renew: bigint): Draft => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
 
 /** Makes deposits and withdrawals, and opens entries: a node builds each transaction, it is checked here, the wallet signs it, and a node passes it on. */
 export class Vault {
@@ -189,13 +216,57 @@ export class Vault {
   async make(move: Exclude<VaultMove, 'open'>, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount }), signal?: AbortSignal): Promise<string> {
     const expected = this.expected(move, wish);
     for (;;) {
-      const made = await this.draft(expected, signal);
+      let made = await this.draft(expected, signal);
+      if (move === 'request' && made.requested === (expected.amount ?? 1n)) {
+        return ''; // The same request again would end the protection of the first.
+      }
+      if (move === 'request' && !made.item) {
+        made = await this.replacing(made, expected, signal);
+      } else if (move === 'withdraw' && !made.item && (await this.isReceiveOnly(made, signal))) {
+        made = renewing(made, standing);
+      }
       const signature = await this.signAndSend(wish, made, signal);
       if (made.move !== 'open') {
         return signature;
       }
       await this.untilOpen(wish.signer.address, expected.mint, signal);
     }
+  }
+
+  /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
+  private async replacing(made: Draft, expected: ExpectedMove, signal?: AbortSignal): Promise<Draft> {
+    const { wallet, mint, amount = 0n, requested, settled = [] } = made;
+    const endless = amount === everything || amount === standing;
+    if (requested === standing && !endless) {
+      const detail = 'the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first';
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: 'amount', detail });
+    }
+    if (![requested ?? 0n, ...settled].some((earlier) => earlier > 0n && (endless || earlier < amount))) {
+      return made;
+    }
+
+    for (let waited = 0; ; waited += heldUpPause) {
+      const earlier = (await fetchVaultWallet(this.nodes, wallet, signal)).mints.find((m) => m.mint === mint)?.withdrawal;
+      // A node of an earlier release tells only whether it is ready.
+      if (!earlier?.amount || !(earlier.acknowledged ?? (requested === undefined && earlier.ready)) || earlier.amount >= amount) {
+        return waited === 0 ? made : this.draft(expected, signal);
+      }
+      if (earlier.ready || waited >= patience) {
+        const withdrawal = await this.draft({ ...expected, move: 'withdraw', amount: undefined }, signal);
+        return renewing(withdrawal, endless ? amount : amount - earlier.amount);
+      }
+      await this.settings.clock.sleep(heldUpPause, signal);
+    }
+  }
+
+  /** Reports whether any node knows the entry of a withdrawal as receive-only. One that hid it would end the protection. */
+  private async isReceiveOnly({ wallet, mint, requested, settled = [] }: Draft, signal?: AbortSignal): Promise<boolean> {
+    if (requested === standing || !settled.includes(standing)) {
+      return requested === standing;
+    }
+    // The settled state may be from before a cancellation.
+    const shows = (a: Answer): boolean => a.objects('mints').some((m) => m.text('mint') === mint && readEntry(m)?.receiveOnly);
+    return requested === undefined || (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet}`, signal }, shows)).some((t) => t.answer);
   }
 
   private expected(move: VaultMove, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount })): ExpectedMove {
@@ -205,7 +276,7 @@ export class Vault {
     }
     const mint = mintOf(this.settings.network, wish.mint);
     const { amount } = wish;
-    return { ...allowance(wish), move, wallet, mint: mint.mint, amount: amount === undefined || amount === everything ? amount : parseAmount(amount, mint) };
+    return { ...allowance(wish), move, wallet, mint: mint.mint, amount: amount === undefined || amount === everything || amount === standing ? amount : parseAmount(amount, mint) };
   }
 
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
@@ -253,7 +324,8 @@ export class Vault {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
       // A node of an earlier release ignores the parameters. That is no lie, so it stays in use for everything else.
-      const made = { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node };
+      const requested = a.has('requested') ? a.amount('requested') : undefined;
+      const made = { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node, requested };
       if (vaultTransactionFault(this.settings.file, transaction, made) !== undefined) {
         plain ??= made;
         const detail = 'the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first';
@@ -270,10 +342,7 @@ export class Vault {
       }
       return completed;
     });
-    if (made.entry !== undefined) {
-      await this.agreeOnEntry(made, signal);
-    }
-    return made;
+    return made.entry === undefined ? made : { ...made, settled: await this.agreeOnEntry(made, signal) };
   }
 
   /** Adds the check of the owner to a plain deposit. It gives nothing unless the nodes show that no request would be ended by that. */
@@ -287,13 +356,17 @@ export class Vault {
     return safe ? made : undefined;
   }
 
-  /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. */
-  private async agreeOnEntry({ wallet, mint, entry }: ExpectedMove, signal?: AbortSignal): Promise<void> {
-    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => a.objects('entries').find((e) => e.text('mint') === mint)?.number('number'));
-    if (told.some((t) => t.answer !== entry)) {
-      const answers = told.map(({ node, answer }) => ({ node, answer: answer === undefined ? 'none yet' : `entry ${answer}` }));
+  /** Has every node that answers name the wallet's entry: funds in the entry of another wallet are lost. Returns what each shows as requested. */
+  private async agreeOnEntry({ wallet, mint, entry }: ExpectedMove, signal?: AbortSignal): Promise<bigint[]> {
+    const told = await this.nodes.askAll({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => {
+      const own = a.objects('entries').find((e) => e.text('mint') === mint);
+      return { number: own?.number('number'), requested: own?.has('requested') ? own.amount('requested') : 0n };
+    });
+    if (told.some((t) => t.answer.number !== entry)) {
+      const answers = told.map(({ node, answer: { number } }) => ({ node, answer: number === undefined ? 'none yet' : `entry ${number}` }));
       throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the entry of ${wallet} in the vault, said to be ${entry}`, answers });
     }
+    return told.map((t) => t.answer.requested);
   }
 
   private async sign(signer: Signer, { transaction, ...expected }: Draft, signal?: AbortSignal): Promise<Uint8Array> {

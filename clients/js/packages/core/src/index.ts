@@ -29,5 +29,5 @@ export { isAhead, parseConfirmation, verifyConfirmation } from './confirmation.j
 export type { Confirmation, ConfirmationOptions, Slice } from './confirmation.js';
 export { acceptedLeaf, parseEpochs, parseReceipt, verifyReceipt } from './receipt.js';
 export type { Proof, Receipt } from './receipt.js';
-export { addOwnerCheck, associatedTokenAccount, priorityFeeOf, vaultTransactionFault, wrappedSol } from './vault.js';
+export { addOwnerCheck, addRenewal, associatedTokenAccount, priorityFeeOf, vaultTransactionFault, wrappedSol } from './vault.js';
 export type { ExpectedMove, VaultMove } from './vault.js';

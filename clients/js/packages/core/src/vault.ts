@@ -33,6 +33,8 @@ export interface ExpectedMove {
   readonly maxPriorityFee?: bigint | undefined;
   /** Whether a deposit of wrapped SOL may wrap up to its amount, and a withdrawal may unwrap. */
   readonly wrap?: boolean | undefined;
+  /** Base units that a withdrawal must request anew in its last instruction, as `addRenewal` has it do. */
+  readonly renew?: bigint | undefined;
 }
 
 /** The mint whose tokens are SOL in a token account. */
@@ -142,24 +144,41 @@ export function priorityFeeOf(transaction: Uint8Array): bigint {
   return ((highest(setUnitLimit, 4) || maxUnits) * highest(setUnitPrice, 8) + 999_999n) / 1_000_000n;
 }
 
+/** Returns the data of a request from the entry that a call of the vault names. */
+function requestOf(call: Instruction, amount: bigint): Uint8Array {
+  const data = Uint8Array.of(tags.request, ...call.data.subarray(1, 5), ...new Uint8Array(8));
+  new DataView(data.buffer).setBigUint64(data.length - 8, amount, true);
+  return data;
+}
+
 /** Returns the data of a request of one base unit from a deposit's entry, and of its cancellation. */
 const requestAndCancel = (deposit: Instruction): Uint8Array[] => [
-  Uint8Array.of(tags.request, ...deposit.data.subarray(1, 5), 1, 0, 0, 0, 0, 0, 0, 0),
+  requestOf(deposit, 1n),
   Uint8Array.of(tags.cancel, ...deposit.data.subarray(1, 5)),
 ];
+
+/** Appends calls of the vault to a transaction. They get the first four accounts of its own call, which has the given tag. */
+function append(transaction: Uint8Array, tag: number, dataOf: (call: Instruction) => Uint8Array[]): Uint8Array {
+  const { instructions, span: [begin, end] } = parseTransaction(transaction);
+  const call = instructions.find((i) => i.program !== computeBudget && i.data[0] === tag)!;
+  const [program, ...accounts] = call.places;
+  const added = dataOf(call).map((data) => Uint8Array.of(program!, 4, ...accounts.slice(0, 4), data.length, ...data));
+  const completed = concatBytes(transaction.subarray(0, end), ...added, transaction.subarray(end));
+  completed[begin] = instructions.length + added.length;
+  return completed;
+}
 
 /**
  * Completes a plain draft of a deposit with a request and its cancellation. Both fail for the entry of another wallet,
  * and nodes of every release pass them on. They end a request that the wallet has made before.
  */
 export function addOwnerCheck(transaction: Uint8Array): Uint8Array {
-  const { instructions, span: [begin, end] } = parseTransaction(transaction);
-  const deposit = instructions.filter((i) => i.program !== computeBudget)[0]!;
-  const [program, ...accounts] = deposit.places;
-  const added = requestAndCancel(deposit).map((data) => Uint8Array.of(program!, 4, ...accounts.slice(0, 4), data.length, ...data));
-  const completed = concatBytes(transaction.subarray(0, end), ...added, transaction.subarray(end));
-  completed[begin] = instructions.length + added.length;
-  return completed;
+  return append(transaction, tags.deposit, requestAndCancel);
+}
+
+/** Completes a checked draft of a withdrawal with a new request of so many base units. Nodes of every release pass it on. */
+export function addRenewal(transaction: Uint8Array, amount: bigint): Uint8Array {
+  return append(transaction, tags.withdraw, (call) => [requestOf(call, amount)]);
 }
 
 /**
@@ -184,12 +203,16 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   const harmless = (i: Instruction): boolean =>
     signed ? i.program === computeBudget || i.program === assertions : sets(setUnitLimit, 4)(i) || (cap !== undefined && sets(setUnitPrice, 8)(i));
   const others = parsed.instructions.filter((i) => !harmless(i));
+  const renewal = expected.renew === undefined ? undefined : others.pop();
   const at = others.map((i) => i.program).lastIndexOf(file.programId) - (expected.checkedByRequest ? 2 : 0);
   const call = others[at];
   if (call === undefined) {
     return 'it does not call the vault program';
   }
-  const { wallet, mint, item } = expected;
+  const { wallet, mint, item, renew } = expected;
+  if (renew !== undefined && !instruction(call.program, requestOf(call, renew), wallet, ...call.accounts.slice(1, 4))(renewal!)) {
+    return 'it does not end with the new request';
+  }
   // An item's mint is in no network file. With the wrong one of the two token programs, its transaction fails.
   const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet, mint, token2022));

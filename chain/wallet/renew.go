@@ -1,0 +1,58 @@
+package wallet
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// Renewing returns a client whose Withdraw and MigrateEntry end with a new request of an amount, in
+// the same transaction. What the earlier request protected is then never exposed to a quorum.
+func (c *Client) Renewing(amount uint64) *Client {
+	renewing := *c
+	renewing.renewal = amount
+	return &renewing
+}
+
+// renewalOf returns the amount that a withdrawal from an entry requests anew, or 0. The entry counts
+// as receive-only if any endpoint says so: a needless request can be cancelled, but a missing one
+// would go unnoticed.
+func (c *Client) renewalOf(ctx context.Context, mint intent.Key, entry uint32) (uint64, error) {
+	if c.renewal > 0 {
+		return c.renewal, nil
+	}
+
+	e, err := c.EntryAt(ctx, mint, entry)
+	switch {
+	case errors.Is(err, ErrNoEntry): // The program has the last word on that.
+	case err != nil:
+		return 0, err
+	case e.Requested == vault.ReceiveOnly:
+		return vault.ReceiveOnly, nil
+	}
+	if len(c.sources) < 2 {
+		return 0, nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, surveyWait)
+	defer cancel()
+
+	stands := make([]bool, len(c.sources))
+	var all sync.WaitGroup
+	for i, s := range c.sources {
+		all.Go(func() {
+			alone := *c
+			alone.cfg.RPC = s.RPC
+			other, err := alone.EntryAt(ctx, mint, entry)
+			stands[i] = err == nil && other.Requested == vault.ReceiveOnly
+		})
+	}
+	if all.Wait(); slices.Contains(stands, true) {
+		return vault.ReceiveOnly, nil
+	}
+	return 0, nil
+}

@@ -1,0 +1,76 @@
+package holder
+
+import (
+	"context"
+
+	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// An entry has one request. A second one takes the place of the first, and protects nothing until it
+// is acknowledged, so the transaction that makes it first withdraws what the first protects.
+
+// Protects reports whether a withdrawal's request keeps money from a quorum.
+func (s Status) Protects() bool { return s.Amount > 0 && s.Acknowledged }
+
+// A Replacement is what a request does about the earlier request of its entry.
+type Replacement struct {
+	// Take is what it withdraws first, and Request what it then requests, in base units. Both are 0
+	// if the same request stands already.
+	Take, Request uint64
+	// Exposes is set if it gives up the protection of the earlier request, which is for more.
+	Exposes bool
+}
+
+// Replace returns how an amount is requested of an entry whose withdrawal has the status s.
+func Replace(e vault.Entry, s Status, amount uint64) Replacement {
+	switch {
+	case amount == e.Requested:
+		return Replacement{}
+	case !s.Protects():
+		return Replacement{Request: amount}
+	case amount == vault.Everything, amount == vault.ReceiveOnly:
+		return Replacement{Take: s.Amount, Request: amount}
+	case amount > e.Requested:
+		return Replacement{Take: s.Amount, Request: amount - e.Requested}
+	}
+	return Replacement{Request: amount, Exposes: true}
+}
+
+// Request asks the vault for an amount of an entry in all, as [Replace] says, and returns what it
+// has withdrawn on the way. For that it waits until the vault is free, or races for a free slot.
+func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amount uint64) (uint64, error) {
+	var r Replacement
+	err := h.persist(ctx, func() (Status, error) {
+		e, err := h.Vault.EntryAt(ctx, mint, entry)
+		if err != nil {
+			return Status{}, err
+		}
+		s, err := h.Status(ctx, *e)
+		if r = Replace(*e, s, amount); r.Take == 0 {
+			s.Step = wallet.StepTake // A request alone never waits.
+		}
+		return s, err
+	}, func(c *wallet.Client) error {
+		switch {
+		case r.Take > 0:
+			return h.unwrapping(c).Renewing(r.Request).Withdraw(ctx, h.Payer, mint, h.Key, entry)
+		case r.Request > 0:
+			return h.Vault.Request(ctx, h.Payer, mint, []wallet.EntryAmount{{Owner: h.Key, Entry: entry, Amount: amount}})
+		}
+		return nil
+	})
+	if err != nil {
+		return 0, err
+	}
+	return r.Take, nil
+}
+
+// unwrapping returns a client that pays out as h.Unwrap says.
+func (h *Holder) unwrapping(c *wallet.Client) *wallet.Client {
+	if h.Unwrap {
+		return c.Wrapping()
+	}
+	return c
+}
