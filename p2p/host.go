@@ -26,6 +26,7 @@ import (
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	libp2pwebrtc "github.com/libp2p/go-libp2p/p2p/transport/webrtc"
 	ws "github.com/libp2p/go-libp2p/p2p/transport/websocket"
+	libp2pwebtransport "github.com/libp2p/go-libp2p/p2p/transport/webtransport"
 	"github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
 
@@ -124,7 +125,7 @@ func (h *Host) startHost() error {
 		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport()), // a port in use must fail, not get a second listener
 		libp2p.Transport(quic.NewTransport),
 		libp2p.Transport(ws.New, ws.WithTLSConfig(h.listenerTLS())),
-		libp2p.Transport(newWebTransport),
+		libp2p.Transport(libp2pwebtransport.New),
 		libp2p.DisableMetrics(), // libp2p's are global: fifty hosts in a process would share them
 	}
 

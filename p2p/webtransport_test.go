@@ -16,7 +16,7 @@ import (
 )
 
 // A peer says of a stream that its session is gone, and goes on with the session: who reads or writes the stream is woken when it is
-// reset or closed on this side. The library alone lets them wait for ever.
+// reset or closed on this side. webtransport-go before v0.14 let them wait for ever.
 func TestAStreamEndsThoughItsSessionDoesNot(t *testing.T) {
 	read := func(s network.Stream) error {
 		_, err := s.Read(make([]byte, 1))
@@ -78,7 +78,7 @@ func TestAStreamEndsThoughItsSessionDoesNot(t *testing.T) {
 			c.lie(raw)
 			look := time.NewTicker(5 * time.Millisecond)
 			defer look.Stop()
-			for !runs("handleSessionGoneError") { // of a library that has no such place any more, see whether a webTransport is still needed
+			for !runs("handleSessionGoneError") {
 				select {
 				case err := <-ended:
 					t.Fatalf("it did not wait for the session: %v", err)
