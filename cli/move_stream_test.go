@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 	"testing/synctest"
+	"time"
 )
 
 // openPipe returns the reading end of a pipe that holds text and stays open, as a provider's shell
@@ -61,12 +62,16 @@ func TestKeysLeaveAndArriveWithoutAnEndOfInput(t *testing.T) {
 }
 
 func TestAStreamThatStallsIsGivenUp(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		r, w := io.Pipe()
-		defer w.Close()
-		in := &stallingReader{ctx: t.Context(), in: io.MultiReader(strings.NewReader("half"), r)}
-		if got, err := io.ReadAll(in); string(got) != "half" || !errors.Is(err, errStalled) {
-			t.Errorf("got %q, %v, want half, %v", got, err, errStalled)
-		}
-	})
+	for _, sent := range []string{"", "half"} {
+		synctest.Test(t, func(t *testing.T) {
+			r, w := io.Pipe()
+			defer w.Close()
+			begin := time.Now()
+			in := &stallingReader{ctx: t.Context(), in: io.MultiReader(strings.NewReader(sent), r)}
+			got, err := io.ReadAll(in)
+			if waited := time.Since(begin); string(got) != sent || !errors.Is(err, errStalled) || waited != time.Minute {
+				t.Errorf("got %q, %v after %v, want %q, %v after a minute", got, err, waited, sent, errStalled)
+			}
+		})
+	}
 }

@@ -83,7 +83,8 @@ type moveInCmd struct {
 func (moveInCmd) Help() string {
 	return `Take a file into one home only, and only once: its vote log lacks what the key signs later. The node
 is silent until a height has settled that began after its start, or the other members need its vote.
-A node that waits for its keys (paradox run --await-keys) starts by itself.`
+A node that waits for its keys (paradox run --await-keys) starts by itself. The command gives up if
+standard input is silent for a minute.`
 }
 
 func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
@@ -141,28 +142,23 @@ func withPassphrase(in io.Reader, pass keys.Passphrase) (io.Reader, keys.Passphr
 	return buffered, func(string) (string, error) { return strings.TrimRight(line, "\r\n"), nil }, nil
 }
 
-// maxStall is how long a stream that has begun may stay silent. A provider's shell never closes
-// standard input, so a transfer that broke off would otherwise keep the database locked forever.
-const maxStall = 2 * time.Minute
+// maxStall is how long standard input may stay silent. A provider's shell never closes it, so a
+// transfer that broke off would otherwise keep its process and its part of the file forever.
+const maxStall = time.Minute
 
 // errStalled means that a stream stopped before its end.
-var errStalled = errors.New("standard input stopped in the middle of the file; send it again")
+var errStalled = errors.New("standard input has been silent for a minute; send the whole file again")
 
-// A stallingReader fails when its input has begun and then delivers nothing for maxStall.
+// A stallingReader fails when its input delivers nothing for maxStall.
 type stallingReader struct {
 	ctx     context.Context
 	in      io.Reader
-	begun   bool
 	stalled bool // The abandoned read still owns the input, so no further read may start.
 }
 
 func (r *stallingReader) Read(p []byte) (int, error) {
 	if r.stalled {
 		return 0, errStalled
-	}
-	if !r.begun {
-		r.begun = true
-		return r.in.Read(p)
 	}
 
 	ctx, cancel := context.WithTimeout(r.ctx, maxStall)

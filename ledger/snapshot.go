@@ -84,6 +84,21 @@ func ImportStream(f *network.File, epochs Epochs, r io.Reader, to WritableStore)
 	return importSnapshot(f, epochs, r, to, false)
 }
 
+// SkipSnapshot reads as far as [ImportStream] would, and stores nothing. It verifies the certificate and
+// the form of the elements, but not their digest.
+func SkipSnapshot(f *network.File, epochs Epochs, r io.Reader) error {
+	im := &importer{in: bufio.NewReader(r)}
+	if _, _, err := importCertificate(f, epochs, im.in); err != nil {
+		return err
+	}
+
+	for {
+		if key, _, err := im.next(); err != nil || key == nil {
+			return err
+		}
+	}
+}
+
 // importSnapshot imports a snapshot. If whole is set, r must end with it.
 func importSnapshot(f *network.File, epochs Epochs, r io.Reader, to WritableStore, whole bool) (*Certificate, error) {
 	in := bufio.NewReader(r)

@@ -88,6 +88,27 @@ func TestAMemberMovesToAnotherHome(t *testing.T) {
 	if _, _, err := move.In(volume, c.file, unended, wrong); !errors.Is(err, keys.ErrPassphrase) {
 		t.Errorf("another passphrase: got %v, want %v", err, keys.ErrPassphrase)
 	}
+
+	// A transfer breaks off within the state, and its command goes on waiting while the next one runs.
+	line, sender := io.Pipe()
+	broken := make(chan error, 1)
+	go func() {
+		_, _, err := move.In(volume, c.file, line, wrong)
+		broken <- errors.Join(err, line.Close())
+	}()
+	defer func() {
+		sender.CloseWithError(io.ErrNoProgress)
+		if err := <-broken; !errors.Is(err, io.ErrNoProgress) {
+			t.Errorf("the broken transfer: got %v, want %v", err, io.ErrNoProgress)
+		}
+	}()
+
+	for _, part := range [][]byte{text[:len(text)-20], text[len(text)-20 : len(text)-10]} {
+		if _, err := sender.Write(part); err != nil {
+			t.Fatalf("the broken transfer: got %v, want it to wait for the rest", err)
+		}
+	}
+
 	k, _, err := move.In(volume, c.file, bytes.NewReader(text), func(string) (string, error) { return "some words", nil })
 	if err != nil {
 		t.Fatal(err)

@@ -160,7 +160,7 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 		return nil, nil, fmt.Errorf("reading the state: %w", err)
 	}
 	if len(next) > 0 && string(next) != noState {
-		info, err = snapshot.ImportDir(c.DataDir(), f, snapshot.Stream{Reader: in})
+		info, err = importState(c, f, in)
 		if err != nil && !errors.Is(err, snapshot.ErrHasState) { // an earlier attempt has brought the state, and failed at the passphrase
 			return nil, nil, err
 		}

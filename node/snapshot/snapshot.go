@@ -208,6 +208,18 @@ func fill(store *storage.Store, states *storage.Bucket, recs *records.Store, f *
 // import from it does not wait for its end.
 type Stream struct{ io.Reader }
 
+// Skip reads a snapshot up to its last element and stores nothing. It verifies the certificates and the
+// form of the elements, but not their digest.
+func Skip(f *network.File, r io.Reader) error {
+	in := bufio.NewReader(r)
+	epochs, err := readEpochs(in)
+	if err != nil {
+		return err
+	}
+
+	return ledger.SkipSnapshot(f, epochs, in)
+}
+
 // read verifies a snapshot while it writes the state to an empty store.
 func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error) {
 	count := &counter{r: r}
