@@ -426,6 +426,23 @@ test('people get pages where programs get JSON', bounded, async (t) => {
   await page.waitForURL('**/round/' + round.header.height)
 })
 
+test('a page without HTTPS says that wallets need it', bounded, async (t) => {
+  const { context, page } = await look(t)
+  const ingress = 'http://ingress.test'
+  await context.route(`${ingress}/**`, async (route) => {
+    if (route.request().resourceType() === 'eventsource') return route.abort()
+    const response = await route.fetch({ url: route.request().url().replace(ingress, address) })
+    return route.fulfill({ response })
+  })
+
+  await page.goto(`${ingress}/wallet`)
+  await page.waitForSelector('#no-wallet:has-text("only on pages with HTTPS")')
+  await context.unrouteAll({ behavior: 'ignoreErrors' })
+  await page.goto(`${address}/wallet`)
+  await page.waitForSelector('#wallets:not([aria-busy=true])', { state: 'attached' })
+  assert.match(await page.textContent('#no-wallet'), /Install a Solana wallet/)
+})
+
 test('a phone shows all of it without scrolling sideways', bounded, async (t) => {
   for (const width of [390, 320]) {
     const { page, errors } = await look(t, { viewport: { width, height: 844 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 })

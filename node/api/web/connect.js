@@ -1,7 +1,7 @@
 // The choice of a wallet. The page remembers it, so a reload keeps the wallet connected.
 import { setAccount } from "./account.js";
 import { button } from "./controls.js";
-import { at, make } from "./dom.js";
+import { at, explainMissingWallet, make } from "./dom.js";
 import { storageKey } from "./network.js";
 import { attempt, failed, quiet } from "./notice.js";
 import { canSignIntents, connectWallet, createWalletSigner, watchWallets } from "./paradox.js";
@@ -88,6 +88,7 @@ function offer(wallet) {
 
 /** Offers the browser's wallets. */
 export function startConnect() {
+  explainMissingWallet();
   watchWallets(offer);
   at("disconnect").onclick = () => {
     quiet();

@@ -13,3 +13,15 @@ export const make = (tag, cls, ...kids) => {
   e.append(...kids.map((k) => (k instanceof Node ? k : document.createTextNode(plain(k)))));
   return e;
 };
+
+/**
+ * Replaces the advice to install a wallet where that would not help: Phantom does not load on a page
+ * that another machine serves by plain HTTP.
+ * @returns {void}
+ */
+export function explainMissingWallet() {
+  if (isSecureContext) return;
+  at("no-wallet").textContent =
+    "No wallet was found. Wallets such as Phantom load only on pages with HTTPS, and this page has none. " +
+    "Open it at an https:// address, or ask the node's operator for one.";
+}

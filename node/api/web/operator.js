@@ -1,5 +1,5 @@
 // The operator's page: a wallet signs in, and the page controls the running node. The token is kept in this page's memory only.
-import { at, make, plain } from "./dom.js";
+import { at, explainMissingWallet, make, plain } from "./dom.js";
 import { canSignIn, signInWith, watchWallets } from "./paradox.js";
 
 let token;
@@ -36,6 +36,7 @@ function signedIn(key, given) {
 
 const offered = new Set();
 
+explainMissingWallet();
 watchWallets((wallet) => {
   if (offered.has(wallet)) return;
   offered.add(wallet);
