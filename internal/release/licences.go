@@ -42,13 +42,15 @@ func allowed(spdx string) bool {
 // noLicence is listed for a module without a licence.
 const noLicence = "none stated"
 
-// reviewedLicences returns the licences of a module version that a person has read because no program can.
+// reviewedLicences returns the licences of a module version whose files the scanner cannot judge.
 func reviewedLicences(id string) []string {
 	switch id {
 	case "github.com/multiformats/go-base36@v0.2.0": // LICENSE.md names both by their addresses
 		return []string{"Apache-2.0", "MIT"}
 	case "github.com/ipshipyard/p2p-forge@v0.10.1": // client/LICENSE.md, of the package that is linked, names both by their addresses
 		return []string{"Apache-2.0", "MIT"}
+	case "github.com/opencontainers/go-digest@v1.0.0": // LICENSE.docs covers only README.md and CONTRIBUTING.md
+		return []string{"Apache-2.0"}
 	case "github.com/gagliardetto/treeout@v0.1.4": // solana-go, of the same author and under Apache-2.0, needs it to print transactions
 		return []string{noLicence}
 	}
@@ -193,8 +195,8 @@ func withLicences(modules []module) ([]module, error) {
 
 		slices.Sort(m.licences)
 		m.licences = slices.Compact(m.licences)
-		if len(m.licences) == 0 {
-			m.licences = reviewedLicences(m.path + "@" + m.version)
+		if reviewed := reviewedLicences(m.path + "@" + m.version); reviewed != nil {
+			m.licences = reviewed
 		}
 		if len(m.licences) == 0 {
 			wrong = append(wrong, fmt.Errorf("%s@%s: no licence recognised in %v; do not link it, or look into %s", m.path, m.version, m.files, m.dir))
