@@ -59,6 +59,8 @@ type Deployment struct {
 	pod    *pod // nil: no process runs for it
 	price  Bid
 	leased time.Time
+
+	failedChecks int // failedChecks counts the monitor's checks in a row without an available pod.
 }
 
 // A Bid is a provider's.
@@ -129,7 +131,7 @@ func New(cfg Config) *Console {
 		if d.pod != nil {
 			return d.pod.status()
 		}
-		if leasesAddress(d.SDL) {
+		if len(endpoints(d.SDL)) > 0 {
 			return Status("198.51.100.7", 4001, 4001, cfg.Node)
 		}
 		return Status("", 31234, 31235, cfg.Node)
@@ -194,26 +196,12 @@ func (c *Console) note(format string, args ...any) {
 	}
 }
 
-// leasesAddress reports whether a deployment file asks for an IP address of its own.
-func leasesAddress(sdl string) bool {
-	var f struct {
-		Endpoints map[string]struct{ Kind string } `yaml:"endpoints"`
-	}
-	_ = yaml.Unmarshal([]byte(sdl), &f) // the client checks its file; one that is broken has no address
-	for _, e := range f.Endpoints {
-		if e.Kind == "ip" {
-			return true
-		}
-	}
-	return false
-}
-
 // image returns the image that a deployment file runs.
 func image(sdl string) string {
 	var f struct {
 		Services map[string]struct{ Image string } `yaml:"services"`
 	}
-	_ = yaml.Unmarshal([]byte(sdl), &f) // as in leasesAddress
+	_ = yaml.Unmarshal([]byte(sdl), &f) // as in endpoints
 	for _, s := range f.Services {
 		return s.Image
 	}
@@ -309,8 +297,14 @@ func Status(ip string, tcp, udp int, uris ...string) any {
 func (c *Console) reported(d *Deployment) any {
 	status := c.status(d)
 	var copied map[string]any
-	if b, err := json.Marshal(status); d.pod != nil || err != nil || json.Unmarshal(b, &copied) != nil {
+	if b, err := json.Marshal(status); err != nil || json.Unmarshal(b, &copied) != nil || copied == nil {
 		return status
+	}
+	if c.addressWithheld(d) {
+		delete(copied, "ips")
+	}
+	if d.pod != nil {
+		return copied
 	}
 
 	services, _ := copied["services"].(map[string]any)
@@ -371,6 +365,10 @@ func (c *Console) create(w http.ResponseWriter, r *http.Request) {
 		DSeq: strconv.Itoa(c.next), State: "active", SDL: in.Data.SDL, Manifest: fmt.Sprintf("[manifest %d]", c.next),
 		Secrets: secrets,
 	}
+	if login := loginOf(d); login.Password != "" { // A manifest has them (chain-sdk: ImageCredentials).
+		d.Manifest += fmt.Sprint(login)
+	}
+
 	c.next++
 	c.all = append(c.all, d)
 	c.note("Deployment %s: made; $%.2f would be set aside for it, and two providers bid.", d.DSeq, float64(deposit))

@@ -14,6 +14,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/phantom-paradox/paradox/internal/registry"
 )
 
 // A container is a file's service as a provider gets it, with the values of its secrets.
@@ -24,11 +26,15 @@ type container struct {
 	Args    []string
 	Env     []string
 	Expose  []expose
+
+	// Private is set if the pod names a pull secret. The secret's content is no part of the pod.
+	Private bool `yaml:"-"`
 }
 
 type expose struct {
 	Port, As int
 	Proto    string
+	Accept   []string
 	To       []struct {
 		Global bool
 		IP     string
@@ -45,7 +51,7 @@ func containerOf(d *Deployment) container {
 
 	name := slices.Min(slices.Collect(maps.Keys(f.Services)))
 	c := f.Services[name]
-	c.Name = name
+	c.Name, c.Private = name, loginOf(d).Host != ""
 	for i, e := range c.Env {
 		key, value, _ := strings.Cut(e, "=")
 		if secret, ok := strings.CutPrefix(value, "ac-secret://"); ok {
@@ -55,6 +61,26 @@ func containerOf(d *Deployment) container {
 
 	c.Env = append(c.Env, "AKASH_DEPLOYMENT_SEQUENCE="+d.DSeq, "AKASH_OWNER="+Owner)
 	return c
+}
+
+// loginOf returns the credentials of a deployment's first service, with the values of their secrets
+// (provider: cluster/kube/builder/service_credentials.go).
+func loginOf(d *Deployment) registry.Login {
+	var f struct {
+		Services map[string]struct{ Credentials registry.Login }
+	}
+	if yaml.Unmarshal([]byte(d.SDL), &f) != nil || len(f.Services) == 0 {
+		return registry.Login{}
+	}
+
+	login := f.Services[slices.Min(slices.Collect(maps.Keys(f.Services)))].Credentials
+	for _, field := range []*string{&login.Username, &login.Password} {
+		if secret, ok := strings.CutPrefix(*field, "ac-secret://"); ok {
+			*field = d.Secrets[secret]
+		}
+	}
+
+	return login
 }
 
 // A socket is a port inside a container.
@@ -210,6 +236,7 @@ func (b *sandbox) addresses(c container) (uris []string, forwarded, ips []any) {
 			switch {
 			case !to.Global:
 			case as == 80 && proto == "tcp":
+				uris = append(uris, e.Accept...) // The provider lists them among its own, in no useful order.
 				uris = append(uris, "127.0.0.1:"+strconv.Itoa(here))
 			case !taken[as]:
 				taken[as] = true

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/registry"
 )
 
 const (
@@ -45,6 +46,8 @@ type pod struct {
 	box        sandbox
 	wanted     container // wanted is that of the newest manifest.
 	current    container
+	proven     container // proven is the first container, or the last one that has been ready.
+	login      registry.Login
 	generation int
 	alive      context.Context // alive ends with the process; nil while none is ready.
 	log        *containerLog
@@ -56,7 +59,7 @@ func (c *Console) deliver(d *Deployment) {
 		return
 	}
 	if d.pod != nil {
-		d.pod.apply(containerOf(d))
+		d.pod.apply(containerOf(d), loginOf(d))
 		return
 	}
 
@@ -65,7 +68,7 @@ func (c *Console) deliver(d *Deployment) {
 	p := &pod{
 		name: first.Name, cfg: c.cfg, cancel: cancel, changed: make(chan struct{}, 1),
 		box:    sandbox{root: filepath.Join(c.cfg.Dir, dseq), ports: map[socket]int{}},
-		wanted: first, current: first, generation: 1, log: newLog(),
+		wanted: first, current: first, proven: first, login: loginOf(d), generation: 1, log: newLog(),
 		note: func(format string, args ...any) {
 			c.mu.Lock() // Notes come one at a time.
 			defer c.mu.Unlock()
@@ -85,9 +88,10 @@ func (p *pod) stop() {
 }
 
 // apply makes c the container that the pod should run.
-func (p *pod) apply(c container) {
+func (p *pod) apply(c container, login registry.Login) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+	p.login = login
 	if !reflect.DeepEqual(c, p.wanted) {
 		p.wanted, p.generation = c, p.generation+1
 		select {
@@ -133,6 +137,9 @@ func (p *pod) runOnce(ctx context.Context) (replaced bool, err error) {
 	}
 	p.mu.Unlock()
 
+	if err := p.pull(ctx); err != nil {
+		return false, err
+	}
 	cmd, err := p.command(ctx, words)
 	if err != nil {
 		return false, err
@@ -152,7 +159,7 @@ func (p *pod) runOnce(ctx context.Context) (replaced bool, err error) {
 	case <-time.After(readyTime):
 	}
 
-	p.locked(func() { p.alive = ctx })
+	p.locked(func() { p.alive, p.proven = ctx, p.current })
 	defer p.locked(func() { p.alive = nil })
 	select {
 	case err := <-ended:
@@ -165,6 +172,32 @@ func (p *pod) runOnce(ctx context.Context) (replaced bool, err error) {
 	p.locked(func() { p.alive, p.current = nil, p.wanted })
 
 	return true, nil
+}
+
+// pull fails if the current container's image is not in its registry. Only a registry on this machine is
+// asked; any other is taken to have the image.
+func (p *pod) pull(ctx context.Context) error {
+	p.mu.Lock()
+	image, login := p.current.Image, p.login
+	p.mu.Unlock()
+	if !registry.OnLoopback(image) {
+		return nil
+	}
+
+	if err := registry.Check(ctx, image, "amd64", login); err != nil {
+		return fmt.Errorf("%s cannot be pulled: %w", image, err)
+	}
+
+	return nil
+}
+
+// available reports whether the pod is of the StatefulSet's current revision, which advances only when a
+// new pod is ready (kubernetes: completeRollingUpdate in pkg/controller/statefulset). The provider reports
+// that as "available" (provider: deploymentsForLease in cluster/kube/client.go).
+func (p *pod) available() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return reflect.DeepEqual(p.current, p.proven)
 }
 
 func (p *pod) locked(f func()) {
@@ -205,18 +238,19 @@ func (p *pod) currentLog() *containerLog {
 	return p.log
 }
 
-// status returns the provider's report. For a StatefulSet "available" is the number of pods that exist,
-// whether or not they are ready (provider: deploymentsForLease in cluster/kube/client.go).
+// status returns the provider's report.
 func (p *pod) status() any {
+	one := map[bool]int{true: 1}
+	available := one[p.available()]
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	one := map[bool]int{true: 1}
 	uris, forwarded, ips := p.box.addresses(p.wanted)
 
 	return map[string]any{
 		"forwarded_ports": map[string]any{p.name: forwarded}, "ips": map[string]any{p.name: ips},
 		"services": map[string]any{p.name: map[string]any{
-			"name": p.name, "uris": uris, "available": 1, "total": 1, "replicas": 1, "available_replicas": 1,
+			"name": p.name, "uris": uris, "total": 1, "replicas": 1,
+			"available": available, "available_replicas": available,
 			"observed_generation": p.generation, "ready_replicas": one[p.alive != nil],
 			"updated_replicas": one[reflect.DeepEqual(p.current, p.wanted)],
 		}},

@@ -50,6 +50,7 @@ func ServeNodes(ctx context.Context, ln net.Listener, cfg Config) error {
 	api := &http.Server{Handler: c, ReadHeaderTimeout: headerTime, BaseContext: base}
 	logs := &http.Server{Handler: c.Provider(), ReadHeaderTimeout: headerTime, BaseContext: base}
 
+	c.pods.Go(func() { c.keepMonitoring(inner) })
 	ended := make(chan error, 2)
 	go func() { ended <- api.Serve(ln) }()
 	go func() {

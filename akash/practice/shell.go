@@ -22,6 +22,7 @@ const frameStdout, frameStderr, frameResult, frameStdin = 100, 101, 102, 104
 
 const (
 	pingPeriod    = 10 * time.Second // provider: gateway/rest/router.go
+	pongWait      = 15 * time.Second // after which the provider reads no more input
 	maxShellFrame = 1 << 20
 )
 
@@ -91,9 +92,11 @@ func execute(r *http.Request, p *pod, frames *frameWriter, helpers *sync.WaitGro
 	return cmd.Run()
 }
 
-// copyInput passes the client's input on until the connection ends.
+// copyInput passes the client's input on until the connection ends, or a pong is late. Any pong
+// counts (provider: leaseShellWebsocketHandler in gateway/rest/router_shell.go).
 func copyInput(conn *websocket.Conn, to io.Writer) {
 	conn.SetReadLimit(maxShellFrame)
+	conn.SetPongHandler(func(string) error { return conn.SetReadDeadline(time.Now().Add(pongWait)) })
 	for {
 		kind, frame, err := conn.ReadMessage()
 		if err != nil {

@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"reflect"
 	"slices"
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
@@ -49,8 +50,37 @@ func resources(sdl string) any {
 	var f struct {
 		Profiles struct{ Compute any }
 	}
-	_ = yaml.Unmarshal([]byte(sdl), &f) // as in leasesAddress
-	return f.Profiles.Compute
+	_ = yaml.Unmarshal([]byte(sdl), &f) // as in endpoints
+	return plainForm(f.Profiles.Compute)
+}
+
+// plainForm removes differences of form that the chain does not see: quotes, thousandths, and a list of one
+// (chain-sdk: go/sdl/units.go and storage.go).
+func plainForm(value any) any {
+	switch v := value.(type) {
+	case map[string]any:
+		for key := range v {
+			v[key] = plainForm(v[key])
+		}
+		return v
+	case []any:
+		for i := range v {
+			v[i] = plainForm(v[i])
+		}
+		if len(v) == 1 {
+			return v[0]
+		}
+		return v
+	}
+
+	text := fmt.Sprint(value)
+	if digits, ok := strings.CutSuffix(text, "m"); ok {
+		if n, err := strconv.ParseFloat(digits, 64); err == nil {
+			return fmt.Sprint(n / 1000)
+		}
+	}
+
+	return text
 }
 
 // A servicePatch is what can change in a service, as far as clients here ask for it (console*:

@@ -1,0 +1,67 @@
+package practice
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"go.yaml.in/yaml/v3"
+
+	"github.com/phantom-paradox/paradox/internal/backoff"
+)
+
+// The provider's defaults (provider: NewDefaultConfig in cluster/config.go).
+const (
+	monitorRetries = 40
+	monitorPeriod  = 11500 * time.Millisecond // 4 s and half of a jitter of 15 s
+)
+
+// Monitor checks each lease once, and closes those that have had no available pod in 41 checks in a row.
+// That deletes their volumes (provider: run in cluster/monitor.go).
+func (c *Console) Monitor() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, d := range c.all {
+		if d.pod == nil || d.LeaseState == "closed" {
+			continue
+		}
+		if d.pod.available() {
+			d.failedChecks = 0
+			continue
+		}
+
+		if d.failedChecks++; d.failedChecks > monitorRetries {
+			c.note("Deployment %s: no container has become ready; the provider closes the lease.", d.DSeq)
+			d.LeaseState = "closed"
+			d.pod.stop()
+		}
+	}
+}
+
+func (c *Console) keepMonitoring(ctx context.Context) {
+	for backoff.Sleep(ctx, monitorPeriod) == nil {
+		c.Monitor()
+	}
+}
+
+// addressWithheld reports whether an earlier lease at the same provider has an endpoint of the same name.
+// The later one then gets no address (provider: doDeploy in cluster/manager.go). The caller holds c.mu.
+func (c *Console) addressWithheld(d *Deployment) bool {
+	own := endpoints(d.SDL)
+	return slices.ContainsFunc(c.all[:slices.Index(c.all, d)], func(other *Deployment) bool {
+		shared := func(name string) bool { return slices.Contains(own, name) }
+		return other.Lease == d.Lease && other.LeaseState != "closed" &&
+			slices.ContainsFunc(endpoints(other.SDL), shared)
+	})
+}
+
+// endpoints returns the names of the addresses that a deployment file leases.
+func endpoints(sdl string) (names []string) {
+	var f struct{ Endpoints map[string]any }
+	_ = yaml.Unmarshal([]byte(sdl), &f) // The client checks its file; one that is broken has no address.
+	for name := range f.Endpoints {
+		names = append(names, name)
+	}
+
+	return names
+}
