@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
@@ -13,6 +14,8 @@ const (
 	// degradedGrace is how long a degraded node gets to become healthy: most are degraded only while
 	// they find peers and catch up.
 	degradedGrace = 20 * time.Second
+	// stuckAfter is when a container that is not ready is worth a warning. Wait may end too late for one.
+	stuckAfter = time.Minute
 	// firstPoll is the first pause after a start. The pauses then grow to the Deployer's Poll.
 	firstPoll = 250 * time.Millisecond
 	// maxUpdates bounds the restarts of one run: a new file, the forwarded ports, and the leased
@@ -38,6 +41,7 @@ func (d *Deployer) Await(ctx context.Context) (*Result, error) {
 func (d *Deployer) await(ctx context.Context, r *Result, deploying bool) (err error) {
 	d.Operator.Note("Waiting for the node to be healthy.")
 	begin, worked := d.Now(), time.Time{}
+	warnOfStuck := sync.OnceFunc(func() { d.Operator.Note(stuckAdvice + ".") })
 	for updates := 0; ; {
 		if r.Deployment, err = d.deployment(ctx, r.State); err != nil {
 			return err
@@ -57,6 +61,10 @@ func (d *Deployer) await(ctx context.Context, r *Result, deploying bool) (err er
 		h := d.health(ctx, r.State, r.Deployment)
 		if r.Health = h; h.Works() && worked.IsZero() {
 			worked = d.Now()
+		}
+
+		if h.Condition == NotStarted && updates > 0 && d.Now().Sub(begin) >= stuckAfter {
+			warnOfStuck()
 		}
 
 		late := d.Now().Sub(begin) >= d.Wait
@@ -94,20 +102,19 @@ func (d *Deployer) health(ctx context.Context, s *State, lot *DeploymentInfo) *H
 // start; new addresses wait for a ready container.
 func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (sent bool, err error) {
 	lease := lot.ActiveLease()
-	changed := d.SDL != s.SDL || s.Sent == ""
+	file := storable(d.SDL)
+	changed := file != s.SDL || s.Sent == ""
 	if lease == nil || !changed && lease.Status.waiting(s.Generation) != "" {
 		return false, nil
 	}
 
 	want, addresses, err := d.announcing(s, lease.Status)
-	if err != nil || !changed && want == s.Sent {
+	if err != nil || !changed && storable(want) == s.Sent {
 		return false, err
 	}
 
-	if d.SDL != s.SDL {
-		if err := d.Operator.Update(ctx, s.DSeq); err != nil {
-			return false, err
-		}
+	if err := d.beforeUpdate(ctx, s, lot); err != nil {
+		return false, err
 	}
 
 	// What the provider runs now is noted first. An earlier attempt without an answer keeps its note,
@@ -133,8 +140,30 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 		s.Generation = 0 // No pod will be replaced.
 	}
 
-	s.SDL, s.Sent, s.Announce, s.Replaces = d.SDL, want, addresses, ""
+	s.SDL, s.Sent, s.Announce, s.Replaces = file, storable(want), addresses, ""
 	return true, s.save(d.Home)
+}
+
+// beforeUpdate does all that must precede an update, which cannot be undone if its container does not start.
+func (d *Deployer) beforeUpdate(ctx context.Context, s *State, lot *DeploymentInfo) error {
+	if err := d.checkImages(ctx); err != nil {
+		return err
+	}
+	if storable(d.SDL) != s.SDL {
+		if err := d.Operator.Update(ctx, s.DSeq); err != nil {
+			return err
+		}
+	}
+	if !d.backupDue {
+		return nil
+	}
+
+	d.backupDue = false
+	if h := d.Console.Health(ctx, s, lot); d.Console.mayBeMember(ctx, h) {
+		return d.Backup(ctx, h.Condition != NotStarted)
+	}
+
+	return nil
 }
 
 // announcing returns the operator's file with the addresses that the node is to announce. Addresses in
@@ -144,14 +173,17 @@ func (d *Deployer) announcing(s *State, at *LeaseStatus) (file string, addresses
 	if err != nil {
 		return "", nil, err
 	}
+	if file, err = withSuffix(d.SDL, s.Suffix); err != nil {
+		return "", nil, err
+	}
 	if sdl.Announces() {
-		return d.SDL, strings.Split(sdl.announced(), ","), nil
+		return file, strings.Split(sdl.announced(), ","), nil
 	}
 
 	if addresses = Announce(sdl, at); len(addresses) == 0 {
 		addresses = s.Announce
 	}
 
-	file, err = withAnnounce(d.SDL, addresses)
+	file, err = withAnnounce(file, addresses)
 	return file, addresses, err
 }

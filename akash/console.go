@@ -79,7 +79,7 @@ func (r *Refusal) Error() string {
 	case r.Code == codeFairUse:
 		text += "; accept the Fair Use Policy at https://console.akash.network"
 	case r.Is(ErrKey):
-		text += "; look at the key that akash.key, akash.key_file or PARADOX_AKASH_KEY names"
+		text += "; look at the key that akash.key, akash.key_file or PARADOX_AKASH_KEY names, which may have expired"
 	case r.Is(ErrFunds):
 		text += "; add credits at https://console.akash.network"
 	case r.Status == http.StatusForbidden:
@@ -316,6 +316,7 @@ func (c *Console) Create(ctx context.Context, sdl string, deposit float64, secre
 	}
 
 	out, err := c.do(ctx, request{method: http.MethodPost, path: "/v1/deployments", body: map[string]any{"data": data}})
+	hidePasswords(err, sdl, secrets)
 	if err == nil {
 		var made *Created
 		if made, err = parseCreated(out); err == nil {

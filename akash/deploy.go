@@ -59,11 +59,19 @@ type Deployer struct {
 	USD       map[string]float64 // US dollars per millionth of each currency
 	Operator  Operator
 
+	// SkipImageCheck sends the file without asking whether its image can be pulled.
+	SkipImageCheck bool
+	// Backup, if set, is called before a run first restarts a node from an earlier run that may be a
+	// member. If running is set, its keys can be fetched. An error ends the run before the update.
+	Backup func(ctx context.Context, running bool) error
+
 	Poll       time.Duration // between two requests
 	Window     time.Duration // in which bids are collected before one is accepted
 	Wait       time.Duration // for the first bid, and for the node to work after each start
 	LostWindow time.Duration // see ErrLost
 	Now        func() time.Time
+
+	backupDue bool // backupDue is set while this run has yet to call Backup.
 }
 
 func (d *Deployer) defaults() {
@@ -112,6 +120,7 @@ func (d *Deployer) Deploy(ctx context.Context) (*Result, error) {
 		return r, err
 	}
 
+	d.backupDue = d.Backup != nil && r.State.Stage == stageLeased
 	for _, step := range []func(context.Context, *State) error{d.create, d.unchanged, d.lease} {
 		if err := step(ctx, r.State); err != nil {
 			return r, err
@@ -181,6 +190,9 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 	if err != nil {
 		return err
 	}
+	if err := d.checkImages(ctx); err != nil {
+		return err
+	}
 	if err := d.Operator.Create(ctx, sdl, d.Deposit); err != nil {
 		return err
 	}
@@ -190,18 +202,27 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 		return err
 	}
 
-	s.Stage, s.SDL, s.Sent, s.Asked, s.Before = stageCreating, d.SDL, d.SDL, d.Now().Unix(), nil
+	s.Stage, s.Asked, s.Before, s.Suffix = stageCreating, d.Now().Unix(), nil, ""
 	for _, l := range others {
 		if l.Deployment.State == stateActive {
 			s.Before = append(s.Before, l.Deployment.ID.DSeq)
 		}
 	}
 
+	if len(s.Before) > 0 {
+		s.Suffix = newSuffix()
+	}
+	text, err := withSuffix(d.SDL, s.Suffix)
+	if err != nil {
+		return err
+	}
+
+	s.SDL, s.Sent = storable(d.SDL), storable(text)
 	if err := s.save(d.Home); err != nil {
 		return err
 	}
 
-	made, err := d.Console.Create(ctx, s.SDL, d.Deposit, secrets)
+	made, err := d.Console.Create(ctx, text, d.Deposit, secrets)
 	switch {
 	case errors.Is(err, ErrLost) && ctx.Err() == nil:
 		d.Operator.Note("The response to the creation is lost; looking for a new deployment in the account.")
@@ -320,6 +341,7 @@ func (d *Deployer) resumeLease(ctx context.Context, s *State) (done bool, err er
 // acceptBid accepts the bid of the state's lease. It returns again if the bid is gone and another can be chosen.
 func (d *Deployer) acceptBid(ctx context.Context, s *State) (again bool, err error) {
 	_, err = d.Console.Lease(ctx, s.Manifest, *s.Lease)
+	hidePasswords(err, d.SDL, d.Secrets)
 	if err == nil {
 		d.Operator.Note("Leased from " + s.Lease.Provider + ".")
 		s.Stage = stageLeased
@@ -421,7 +443,13 @@ func (d *Deployer) offers(ctx context.Context, s *State) ([]Offer, error) {
 	if err != nil {
 		return nil, err
 	}
-	return rankBids(sdl, bids, d.USD)
+
+	offers, err := rankBids(sdl, bids, d.USD)
+	if _, svc, _ := s.service(); err == nil && svc.awaitsKeys() && d.Provider == "" {
+		err = d.skipOldProviders(ctx, s, offers)
+	}
+
+	return offers, err
 }
 
 // chooseBid collects bids, chooses one, and asks the operator. It passes over the bids of silent providers.

@@ -21,6 +21,7 @@ import (
 type operator struct {
 	asked []string
 	seen  []Offer
+	notes []string
 	no    string            // to what it says no
 	hook  func(what string) // beside its answer
 }
@@ -39,7 +40,7 @@ func (o *operator) ask(what string) error {
 }
 func (o *operator) Create(context.Context, *SDL, float64) error { return o.ask("create") }
 func (o *operator) Update(context.Context, string) error        { return o.ask("update") }
-func (o *operator) Note(string)                                 {}
+func (o *operator) Note(text string)                            { o.notes = append(o.notes, text) }
 func (o *operator) Lease(_ context.Context, offers []Offer, chosen *Offer) error {
 	o.seen = offers
 	if chosen == nil {

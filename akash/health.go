@@ -5,8 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"slices"
 	"strings"
 	"time"
@@ -42,6 +40,8 @@ type Health struct {
 	Condition Condition
 	// Findings explain a condition other than Healthy. Each is one line that is safe for a terminal.
 	Findings []string
+	// URLs are the addresses of the node's API, with https where the ingress has a valid certificate.
+	URLs []string
 
 	// refused is set if the node has refused its own settings, so that waiting cannot help.
 	refused bool
@@ -57,16 +57,26 @@ func (c *Console) Health(ctx context.Context, s *State, lot *DeploymentInfo) *He
 	if lease == nil {
 		return &Health{Condition: NotStarted, Findings: []string{"there is no lease"}}
 	}
+
+	_, svc, _ := s.service() // Without it, no domain counts as the operator's own.
+	urls := c.apiURLs(ctx, svc, lease.Status)
+	h := c.condition(ctx, svc, lease, urls)
+	h.URLs = urls
+
+	return h
+}
+
+func (c *Console) condition(ctx context.Context, svc Service, lease *Lease, urls []string) *Health {
 	if why := lease.Status.waiting(0); why != "" {
 		return &Health{Condition: NotStarted, Findings: []string{why}}
 	}
 
-	h, err := c.askNode(ctx, lease.Status)
+	h, err := c.askNode(ctx, urls)
 	if err == nil {
 		return h
 	}
 
-	if _, svc, _ := s.service(); slices.Contains(svc.Args, "--await-keys") {
+	if svc.awaitsKeys() {
 		lines, _ := c.lastLog(ctx, lease.ID, 1) // Without its log the node counts as unreachable.
 		if len(lines) > 0 && strings.Contains(lines[0], "waiting for keys") {
 			return &Health{Condition: AwaitingKeys, Findings: []string{
@@ -80,7 +90,7 @@ func (c *Console) Health(ctx context.Context, s *State, lot *DeploymentInfo) *He
 
 // waiting returns why the provider does not yet run ready containers of a generation later than
 // after, or "" if it does. The field Available is of no use here: for a service with a volume it counts
-// the pods that exist, also those that crash.
+// the pods of the first or the last ready generation, also those that crash.
 func (l *LeaseStatus) waiting(after int64) string {
 	if l == nil || len(l.Services) == 0 {
 		return "the provider reports nothing about the lease"
@@ -112,38 +122,20 @@ func (l *LeaseStatus) generation() (n int64) {
 }
 
 // askNode reads the node's health through the provider's ingress.
-func (c *Console) askNode(ctx context.Context, at *LeaseStatus) (*Health, error) {
-	var hosts []string
-	for _, name := range sortedKeys(at.Services) {
-		hosts = append(hosts, at.Services[name].URIs...)
-	}
-	if len(hosts) == 0 {
+func (c *Console) askNode(ctx context.Context, urls []string) (*Health, error) {
+	if len(urls) == 0 {
 		return nil, fmt.Errorf("the provider names no address for the node's API, which needs an expose with `as: 80`")
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
-	defer cancel()
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+hosts[0]+"/health", nil)
+	status, body, err := c.getFromNode(ctx, urls[0]+"/health")
 	if err != nil {
 		return nil, err
 	}
-
-	// This request carries no key, so it may follow an ingress's redirect to HTTPS.
-	resp, err := (&http.Client{Transport: c.client.Transport}).Do(req)
-	if err != nil {
-		return nil, err
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxHealth))
-	if err != nil {
-		return nil, err
-	}
-
 	if h := parseHealth(body); h != nil {
 		return h, nil
 	}
 
-	return nil, fmt.Errorf("%s answers %s, and not as a node", req.URL, resp.Status)
+	return nil, fmt.Errorf("%s/health answers %s, and not as a node", urls[0], status)
 }
 
 // parseHealth parses a node's health report; nil if the body is none.
@@ -195,6 +187,11 @@ func (c *Console) lastLog(ctx context.Context, of LeaseID, n int) (lines []strin
 	return lines, err
 }
 
+// stuckAdvice is for an operator whose container does not become ready.
+const stuckAdvice = "No later file replaces a container that does not become ready. If its image cannot be pulled, " +
+	"push one under that very name at once: about eight minutes after such an update, the provider deletes the " +
+	"lease and the keys"
+
 // A NodeError reports a lease whose node does not work. It is an ErrNotReady.
 type NodeError struct {
 	Health *Health
@@ -236,7 +233,12 @@ func (e *NodeError) Error() string {
 		fmt.Fprintf(&b, ", $%.2f a month", price/1e6*BlocksPerMonth)
 	}
 
-	b.WriteString(". `paradox akash deploy` waits again or sends a corrected file; `paradox akash close` ends the lease")
+	if e.Health.Condition == NotStarted {
+		b.WriteString(". `paradox akash deploy` waits again; `paradox akash close` ends the lease.\n" + stuckAdvice)
+	} else {
+		b.WriteString(". `paradox akash deploy` waits again or sends a corrected file; " +
+			"`paradox akash close` ends the lease")
+	}
 
 	return b.String()
 }

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"filippo.io/age"
 	"filippo.io/age/armor"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
@@ -22,6 +23,10 @@ const (
 	// padding is how many line ends follow a passphrase. Some versions of the node read a passphrase's
 	// file up to its end or to 1 kB, and a shell's input has no end.
 	padding = 2 << 10
+	// maxSealWork bounds the memory that a provider's answer can make scrypt use, to 1 GiB.
+	maxSealWork = 20
+	// exitInUse is the exit code of a command that finds keys in the home.
+	exitInUse = 5
 )
 
 // ErrNoKeys means that a file or a command's output does not begin with sealed keys.
@@ -107,7 +112,7 @@ func (c *Container) Restore(ctx context.Context, passphrase string, backup io.Re
 	}
 
 	in := io.MultiReader(bytes.NewReader(text), passphraseLines(passphrase))
-	return c.run(ctx, in, io.Discard, "keys", "restore", "-", "--passphrase-file", "/dev/stdin")
+	return c.give(ctx, passphrase, text, in, "keys", "restore", "-", "--passphrase-file", "/dev/stdin")
 }
 
 // MoveIn gives what MoveOut or `paradox move out` has written to a node that waits for keys.
@@ -126,7 +131,47 @@ func (c *Container) MoveIn(ctx context.Context, passphrase string, file io.Reade
 	}
 
 	in := io.MultiReader(strings.NewReader(passphrase+"\n"), bytes.NewReader(head), file)
-	return c.run(ctx, in, io.Discard, "move", "in", "-")
+	return c.give(ctx, passphrase, keys, in, "move", "in", "-")
+}
+
+// give runs a command that stores the sealed keys in its input. It also succeeds if the node has these very
+// keys already, as it does when only the result of an earlier attempt was lost. Keys are stored last, so
+// that attempt was complete.
+func (c *Container) give(ctx context.Context, passphrase string, keys []byte, in io.Reader, args ...string) error {
+	err := c.run(ctx, in, io.Discard, args...)
+	exit, exited := errors.AsType[*ExitError](err)
+	if err == nil || exited && exit.Code != exitInUse || ctx.Err() != nil {
+		return err
+	}
+
+	var has bytes.Buffer
+	if c.Backup(ctx, passphrase, &has) == nil {
+		if sent := unseal(keys, passphrase); sent != nil && bytes.Equal(sent, unseal(has.Bytes(), passphrase)) {
+			return nil
+		}
+	}
+
+	return err
+}
+
+// unseal returns the content of sealed keys; nil if the passphrase does not open them.
+func unseal(keys []byte, passphrase string) []byte {
+	identity, err := age.NewScryptIdentity(passphrase)
+	if err != nil {
+		return nil
+	}
+
+	identity.SetMaxWorkFactor(maxSealWork)
+	r, err := age.Decrypt(armor.NewReader(bytes.NewReader(keys)), identity)
+	if err != nil {
+		return nil
+	}
+	text, err := io.ReadAll(r)
+	if err != nil {
+		return nil
+	}
+
+	return text
 }
 
 func passphraseLines(passphrase string) io.Reader {

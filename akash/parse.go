@@ -84,7 +84,7 @@ func checkYAML(b []byte) error {
 	switch {
 	case at < len(b) && b[at] == '\t':
 		problem = "YAML is indented with spaces, not tabs"
-	case userfile.MayBeSecret(problem):
+	case userfile.MayBeSecret(problem), strings.Contains(problem, "anchor"): // A password may begin with *.
 		problem = "this is not valid YAML"
 	}
 	return userfile.ErrorAt(b, at, "%s", problem)
@@ -130,6 +130,10 @@ func checkEntry(key, value *yaml.Node, seen map[string]bool) error {
 	seen[key.Value] = true
 	if value.Alias != nil {
 		value = value.Alias
+	}
+
+	if key.Value == "credentials" {
+		return checkCredentials(value)
 	}
 
 	whole := key.Value == "port" || key.Value == "as" || key.Value == "count"

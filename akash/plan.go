@@ -12,7 +12,8 @@ type Plan struct {
 	Update   bool    // the provider would get a new file
 }
 
-// Plan finds out what Run would do first. It reads the account, so that a wrong key is noticed, and changes nothing.
+// Plan finds out what Run would do first. It reads the account, so that a wrong key is noticed, checks
+// the image of a new or changed file, and changes nothing.
 func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	d.defaults()
 	if err := d.check(); err != nil {
@@ -24,6 +25,10 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	}
 	if s.DSeq == "" {
 		_, err := d.Console.Deployments(ctx)
+		if err == nil {
+			err = d.checkImages(ctx)
+		}
+
 		return &Plan{Lost: s.Stage == stageCreating}, err
 	}
 
@@ -34,8 +39,15 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	if err := checkFixed(s.SDL, d.SDL); err != nil {
 		return nil, err
 	}
+
+	changed := storable(d.SDL) != s.SDL
+	if changed {
+		if err := d.checkImages(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if lease := lot.ActiveLease(); lease != nil {
-		return &Plan{DSeq: s.DSeq, Provider: lease.ID.Provider, Update: d.SDL != s.SDL}, nil
+		return &Plan{DSeq: s.DSeq, Provider: lease.ID.Provider, Update: changed}, nil
 	}
 
 	offers, err := d.offers(ctx, s)

@@ -2,6 +2,8 @@ package akash
 
 import (
 	"fmt"
+	"math"
+	"regexp"
 	"strconv"
 	"strings"
 )
@@ -112,17 +114,24 @@ func (c *Cost) compute(of Compute, p Prices) error {
 	return nil
 }
 
-// parseGiB parses a size as written in an SDL.
+// sizeText matches a size in the units of chain-sdk's go/sdl/units.go.
+var sizeText = regexp.MustCompile(`^([0-9]{1,15}(?:\.[0-9]{1,15})?)(k|Ki|[MGTPE]i?)$`)
+
+// parseGiB parses a size as written in an SDL. It is at least one byte.
 func parseGiB(s string) (float64, error) {
-	for suffix, factor := range map[string]float64{"Mi": 1.0 / 1024, "Gi": 1, "Ti": 1024} {
-		if digits, ok := strings.CutSuffix(s, suffix); ok {
-			n, err := strconv.ParseUint(digits, 10, 32)
-			if err != nil {
-				return 0, fmt.Errorf("SDL: size %q: %w", s, err)
-			}
-			return float64(n) * factor, nil
+	if m := sizeText.FindStringSubmatch(s); m != nil {
+		n, _ := strconv.ParseFloat(m[1], 64) // The pattern admits only numbers.
+		base := 1000.0
+		if strings.HasSuffix(s, "i") {
+			base = 1024
+		}
+
+		power := strings.Index("KMGTPE", strings.ToUpper(m[2][:1])) + 1
+		if size := math.Floor(n * math.Pow(base, float64(power))); size > 0 {
+			return size / bytesPerGiB, nil
 		}
 	}
+
 	return 0, fmt.Errorf("SDL: size %q; use for example 10Gi", s)
 }
 

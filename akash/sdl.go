@@ -13,9 +13,11 @@ import (
 	"strings"
 )
 
-// SDL is a deployment description, version 2.0 or 2.1, as far as a node needs it. Other fields are rejected.
+// SDL is a deployment description, version 2.0 or 2.1. What a node does not need is passed on to Akash, and
+// fields that Akash's schema does not have are rejected.
 type SDL struct {
 	Version     string                           `yaml:"version"`
+	Include     []string                         `yaml:"include,omitempty"`
 	Reclamation *Reclamation                     `yaml:"reclamation,omitempty"`
 	Endpoints   map[string]Endpoint              `yaml:"endpoints,omitempty"`
 	Services    map[string]Service               `yaml:"services"`
@@ -41,6 +43,9 @@ type Service struct {
 	Env     []string `yaml:"env,omitempty"`
 	Expose  []Expose `yaml:"expose"`
 	Params  Params   `yaml:"params,omitempty"`
+
+	Credentials  *Credentials        `yaml:"credentials,omitempty"`
+	Dependencies []map[string]string `yaml:"dependencies,omitempty"`
 }
 
 // Expose opens a port.
@@ -49,18 +54,25 @@ type Expose struct {
 	As    int    `yaml:"as,omitempty"`
 	Proto string `yaml:"proto,omitempty"`
 	To    []To   `yaml:"to"`
+
+	Accept      []string       `yaml:"accept,omitempty"` // Accept lists the operator's own domains.
+	HTTPOptions map[string]any `yaml:"http_options,omitempty"`
 }
 
 // To selects who can reach a port.
 type To struct {
 	Global bool   `yaml:"global,omitempty"`
 	IP     string `yaml:"ip,omitempty"`
+
+	Service string `yaml:"service,omitempty"`
 }
 
 // Params are how a container runs.
 type Params struct {
 	Storage map[string]Mount `yaml:"storage,omitempty"`
 	TEE     string           `yaml:"tee,omitempty"` // cpu: in a virtual machine whose memory the provider cannot read; empty: it can
+
+	Permissions map[string][]string `yaml:"permissions,omitempty"`
 }
 
 // Mount is where a volume is.
@@ -86,6 +98,9 @@ type Compute struct {
 		} `yaml:"memory"`
 		Storage []Volume `yaml:"storage"`
 	} `yaml:"resources"`
+
+	CPUAttributes map[string]any // CPUAttributes is resources.cpu.attributes.
+	GPU           map[string]any // GPU is resources.gpu.
 }
 
 // Volume is disk space: the container's own without a name, else a volume.
@@ -98,9 +113,12 @@ type Volume struct {
 	} `yaml:"attributes,omitempty"`
 }
 
-// Placement sets the price limits.
+// Placement sets the price limits, and selects providers.
 type Placement struct {
 	Pricing map[string]Price `yaml:"pricing"`
+
+	Attributes map[string]any      `yaml:"attributes,omitempty"` // such as a region
+	SignedBy   map[string][]string `yaml:"signedBy,omitempty"`   // who vouches for the attributes
 }
 
 // Price is a price limit per block of Akash's chain.
@@ -117,7 +135,6 @@ type Deployment struct {
 
 // What an SDL for a node is checked against.
 var (
-	size   = regexp.MustCompile(`^[1-9][0-9]*(Mi|Gi|Ti)$`)
 	secret = regexp.MustCompile(`(?i)(secret|token|jwt|password|passphrase|mnemonic|private|dsn|_key)$`)
 	class  = regexp.MustCompile(`^(beta[123]|default)$`) // of a persistent volume
 	denom  = regexp.MustCompile(`^(uakt|uact)$`)
@@ -184,6 +201,10 @@ func (s *SDL) service(p *problems, at, name string, svc Service) {
 		p.add(at+".image", "%q has no tag of its own; an image that moves cannot be audited", svc.Image)
 	}
 
+	if c := svc.Credentials; c != nil && (c.Host == "" || c.Username == "" || len(c.Password) < minPassword) {
+		p.add(at+".credentials", "need a host, a username, and a password of at least %d characters", minPassword)
+	}
+
 	for _, e := range svc.Env {
 		key, value, _ := strings.Cut(e, "=")
 		_, refers := secretName(value)
@@ -237,7 +258,7 @@ func (s *SDL) placed(p *problems, name, place string, d Deployment, svc Service)
 	}
 
 	r := c.Resources
-	if r.CPU.Units <= 0 || !size.MatchString(r.Memory.Size) {
+	if _, err := parseGiB(r.Memory.Size); r.CPU.Units <= 0 || err != nil || !strings.HasSuffix(r.Memory.Size, "i") {
 		p.add("profiles.compute."+d.Profile, "has %v CPU and %q memory; use for example 1 and 1Gi",
 			r.CPU.Units, r.Memory.Size)
 	}
@@ -246,7 +267,7 @@ func (s *SDL) placed(p *problems, name, place string, d Deployment, svc Service)
 	named := map[string]bool{}
 	for _, v := range r.Storage {
 		named[v.Name] = true
-		if !size.MatchString(v.Size) {
+		if _, err := parseGiB(v.Size); err != nil {
 			p.add("profiles.compute."+d.Profile+".storage", "size %q; use for example 10Gi", v.Size)
 		}
 		if !v.Attributes.Persistent {

@@ -47,6 +47,12 @@ func (s *SDL) SecretNames() []string {
 				out = append(out, name)
 			}
 		}
+
+		for _, field := range svc.Credentials.confidential() {
+			if name, ok := secretName(*field); ok {
+				out = append(out, name)
+			}
+		}
 	}
 	slices.Sort(out)
 	return slices.Compact(out)

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/gorilla/websocket"
@@ -63,10 +64,15 @@ func (c *Console) shell(
 		return err
 	}
 
-	sent := make(chan error, 1)
+	sent, pings := make(chan error, 1), make(chan string, 1)
+	var answering sync.WaitGroup
+	answering.Go(func() { answerPings(conn, pings) })
 	go func() { sent <- sendInput(conn, in) }()
-	err = receiveOutput(conn, out)
+
+	err = receiveOutput(conn, out, pings)
 	release()
+	close(pings)
+	answering.Wait()
 
 	switch unread := <-sent; {
 	case err == nil:
@@ -80,6 +86,26 @@ func (c *Console) shell(
 	return err
 }
 
+// answerPings answers until pings is closed. The library's own handler waits only a second, and then drops
+// the pong or breaks the connection, which happens whenever an upload fills the line.
+func answerPings(conn *websocket.Conn, pings <-chan string) {
+	for data := range pings {
+		// The receiving side reports a broken connection.
+		_ = conn.WriteControl(websocket.PongMessage, []byte(data), time.Now().Add(shellSilence))
+	}
+}
+
+// sendFrame sends a pong and a frame of input. The provider stops reading 15 s after the last pong, and the
+// answer to a ping may wait longer than that behind the input that is already on its way (provider:
+// gateway/rest/router_shell.go). RFC 6455 permits pongs without a ping.
+func sendFrame(conn *websocket.Conn, frame []byte) error {
+	if err := conn.WriteMessage(websocket.PongMessage, nil); err != nil {
+		return err
+	}
+
+	return conn.WriteMessage(websocket.BinaryMessage, frame)
+}
+
 // sendInput copies in to the command. It returns only errors of reading: a command may end before it
 // has taken all its input, and a broken connection is reported by the receiving side.
 func sendInput(conn *websocket.Conn, in io.Reader) error {
@@ -87,7 +113,7 @@ func sendInput(conn *websocket.Conn, in io.Reader) error {
 	frame[0] = frameStdin
 	for {
 		n, err := in.Read(frame[1:])
-		if n > 0 && conn.WriteMessage(websocket.BinaryMessage, frame[:1+n]) != nil || errors.Is(err, io.EOF) {
+		if n > 0 && sendFrame(conn, frame[:1+n]) != nil || errors.Is(err, io.EOF) {
 			return nil //nolint:nilerr // the receiving side reports a broken connection
 		}
 		if err != nil {
@@ -98,10 +124,17 @@ func sendInput(conn *websocket.Conn, in io.Reader) error {
 
 // receiveOutput copies the command's output until its result arrives. Output without a result may be
 // incomplete, and is an error.
-func receiveOutput(conn *websocket.Conn, out io.Writer) error {
+func receiveOutput(conn *websocket.Conn, out io.Writer, pings chan<- string) error {
 	conn.SetReadLimit(maxShellFrame)
-	alive, pong := func() error { return conn.SetReadDeadline(time.Now().Add(shellSilence)) }, conn.PingHandler()
-	conn.SetPingHandler(func(data string) error { return errors.Join(alive(), pong(data)) })
+	alive := func() error { return conn.SetReadDeadline(time.Now().Add(shellSilence)) }
+	conn.SetPingHandler(func(data string) error {
+		select {
+		case pings <- data:
+		default: // A pong is about to be sent.
+		}
+
+		return alive()
+	})
 
 	var stderr []byte
 	for {

@@ -92,3 +92,39 @@ func TestAFileWithoutKeysIsNotSent(t *testing.T) {
 		t.Errorf("the provider got %d requests, want none", n)
 	}
 }
+
+// The provider stops reading soon after the last pong, so no long run of input may lie between two.
+func TestPongsAccompanyAnUpload(t *testing.T) {
+	const frames = 20
+	w, node, _ := scripted(t)
+	w.server.Provider.Config.Handler = http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
+		conn, err := new(websocket.Upgrader).Upgrade(rw, r, nil)
+		if err != nil {
+			t.Error(err)
+			return
+		}
+		defer conn.Close()
+
+		pongs := 0
+		conn.SetPongHandler(func(data string) error {
+			pongs++
+			if data == "still there?" {
+				return conn.WriteMessage(websocket.BinaryMessage, []byte(`f{"exit_code":0}`))
+			}
+			return nil
+		})
+		for i := range frames {
+			if _, _, err := conn.ReadMessage(); err != nil || pongs <= i {
+				t.Errorf("frame %d: got %v after %d pongs, want one for each frame", i, err, pongs)
+				return
+			}
+		}
+
+		_ = conn.WriteMessage(websocket.PingMessage, []byte("still there?")) // A failure fails the client.
+		_, _, _ = conn.ReadMessage()                                         // It returns when the client has left.
+	})
+
+	if err := node.run(t.Context(), bytes.NewReader(make([]byte, frames*shellChunk)), io.Discard); err != nil {
+		t.Error(err)
+	}
+}

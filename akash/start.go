@@ -63,8 +63,8 @@ func (s *SDL) CheckProcess(service, home, apiListen string) error {
 func (e Expose) udp() bool { return strings.EqualFold(e.Proto, "udp") }
 
 func tooLittleMemory(size string) bool {
-	mebibytes, err := strconv.Atoi(strings.TrimSuffix(size, "Mi"))
-	return err == nil && mebibytes < leastMemory
+	gibibytes, err := parseGiB(size)
+	return err == nil && gibibytes*1024 < leastMemory
 }
 
 // persists reports whether a directory of a service is on a writable persistent volume.

@@ -43,7 +43,7 @@ type State struct {
 	Version  int      `json:"version"`
 	API      string   `json:"api"`
 	Stage    string   `json:"stage"`
-	SDL      string   `json:"sdl"`                // as the operator's file has it
+	SDL      string   `json:"sdl"`                // as the operator's file has it, without credentials
 	Sent     string   `json:"sent,omitempty"`     // as the provider has it: with the addresses to announce
 	Asked    int64    `json:"asked,omitempty"`    // when the creation was requested, unix seconds
 	Before   []string `json:"before,omitempty"`   // the account's other deployments at that time
@@ -51,6 +51,10 @@ type State struct {
 	Manifest string   `json:"manifest,omitempty"` //
 	Lease    *LeaseID `json:"lease,omitempty"`
 	Announce []string `json:"announce,omitempty"`
+
+	// Suffix ends the names of the endpoints in the file that Akash has, to tell them from those of the
+	// account's other deployments.
+	Suffix string `json:"suffix,omitempty"`
 
 	// Generation is the provider's last generation of containers that lacks Sent; 0 if any will do.
 	Generation int64 `json:"generation,omitempty"`
@@ -128,7 +132,12 @@ func parseState(b []byte) (*State, error) {
 // save writes the state atomically and durably.
 func (s *State) save(home string) error {
 	s.Version = stateVersion
-	b, err := json.MarshalIndent(s, "", "  ")
+	stored := *s
+	if sdl, err := Parse([]byte(s.SDL)); err == nil && sdl.hasCredentials() {
+		stored.Manifest = "" // It has them too. The Console keeps a copy of its own.
+	}
+
+	b, err := json.MarshalIndent(stored, "", "  ")
 	if err != nil {
 		return fmt.Errorf("encoding the deployment's state: %w", err)
 	}

@@ -40,6 +40,12 @@ func checkFixed(first, next string) error {
 	compare("reclamation.min_window", a.Reclamation, b.Reclamation)
 	compare("the leased address", sortedKeys(a.Endpoints), sortedKeys(b.Endpoints))
 	compare("the placement", a.Deployment, b.Deployment)
+
+	for _, name := range sortedKeys(a.Profiles.Placement) {
+		was, now := a.Profiles.Placement[name], b.Profiles.Placement[name]
+		compare("the placement's attributes", was.Attributes, now.Attributes)
+		compare("signedBy", was.SignedBy, now.SignedBy)
+	}
 	for _, name := range sortedKeys(a.Services) {
 		compare("params.tee", a.Services[name].Params.TEE, b.Services[name].Params.TEE)
 	}
@@ -65,8 +71,17 @@ func (s *SDL) prices() map[string]float64 {
 }
 
 // Update gives a deployment a new SDL with the same resources: the provider restarts the container on
-// its volume. The secrets that the Console stores for the deployment stay.
+// its volume. The secrets that the Console stores for the deployment stay. It returns ErrImage, and sends
+// nothing, if a provider could not pull the image.
 func (c *Console) Update(ctx context.Context, dseq, sdl string) (*DeploymentInfo, error) {
+	var file SDL
+	if err := yaml.Unmarshal([]byte(sdl), &file); err != nil {
+		return nil, fmt.Errorf("reading the new file: %w", err)
+	}
+	if err := c.checkImages(ctx, &file, nil); err != nil {
+		return nil, err
+	}
+
 	lot, err := c.Deployment(ctx, dseq)
 	if err != nil {
 		return nil, err
@@ -104,10 +119,13 @@ func (c *Console) update(
 	}
 
 	dseq := lot.Deployment.ID.DSeq
-	return c.deploymentInfo(ctx, dseq, request{
+	after, err := c.deploymentInfo(ctx, dseq, request{
 		method: method, path: "/v1/deployments/" + url.PathEscape(dseq), idempotent: true,
 		body: map[string]any{"data": data},
 	})
+	hidePasswords(err, text, values)
+
+	return after, err
 }
 
 // secretsOf returns the values of the secrets that a file refers to. Only those that the Console
@@ -135,7 +153,8 @@ func patchable(a, b *SDL) bool {
 	rest := func(s *SDL) []any {
 		out := []any{s.prices(), s.Profiles.Compute, s.Reclamation, s.Deployment}
 		for _, name := range sortedKeys(s.Services) {
-			out = append(out, name, s.Services[name].Expose, s.Services[name].Params)
+			svc := s.Services[name]
+			out = append(out, name, svc.Expose, svc.Params, svc.Credentials, svc.Dependencies)
 		}
 
 		return out
@@ -189,7 +208,7 @@ func sameContainers(a, b string) bool {
 
 		for _, name := range sortedKeys(s.Services) {
 			svc := s.Services[name]
-			out = append(out, svc.Image, svc.Command, svc.Args, svc.Env, svc.Params)
+			out = append(out, svc.Image, svc.Command, svc.Args, svc.Env, svc.Params, svc.Credentials != nil)
 		}
 
 		return out

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/url"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -29,14 +31,19 @@ type akashDeployCmd struct {
 	Yes        bool          `short:"y" help:"Do not ask for confirmation."`
 	DryRun     bool          `help:"Check the file, the key and the account, print what would be done and what it costs, and change nothing."`
 
+	SkipImageCheck bool `help:"Do not check the image. An update to one that cannot be pulled loses the keys."`
+
+	Chain string `name:"chain-api" help:"Akash's chain (REST), to verify the provider's certificate." placeholder:"URL"`
+
 	Prices akash.Prices `embed:"" prefix:"usd-"`
 }
 
 func (akashDeployCmd) Help() string {
 	return `Speaks to Akash's Console API, whose wallet pays, with the key in PARADOX_AKASH_KEY, akash.key or akash.key_file. The home remembers
 the deployment, in akash.json: run it again after it was interrupted, after the provider has changed its ports, or with a new
-file, for instance with another image. Price, resources and min_window cannot change. The exit code is 4 if the node
-does not become healthy; the lease then keeps costing money.`
+file, for instance with another image. Price, resources and min_window cannot change. No file is sent unless its
+image can be pulled for linux/amd64. Before a member's node restarts, the command offers a backup of its keys, or warns
+if it cannot ask. The exit code is 4 if the node does not become healthy; the lease then keeps costing money.`
 }
 
 func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
@@ -50,7 +57,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return errInput.Wrap(err)
 	}
 
-	console, err := c.console(cfg, "")
+	console, err := c.console(cfg, c.Chain)
 	if err != nil {
 		return err
 	}
@@ -76,8 +83,9 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: most}
 	d := &akash.Deployer{
 		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
-		Operator: prompter,
+		Operator: prompter, SkipImageCheck: c.SkipImageCheck,
 	}
+	d.Backup = func(ctx context.Context, running bool) error { return prompter.offerBackup(ctx, d, running) }
 	if c.DryRun {
 		return c.plan(ctx, prompter, d, sdl)
 	}
@@ -87,12 +95,13 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	return a.printDeployed(ctx, r, usd)
+	return a.printDeployed(ctx, r, usd, prompter.warnings...)
 }
 
 // printDeployed prints a deployment whose node works or waits for keys.
-func (a *app) printDeployed(ctx context.Context, r *akash.Result, usd map[string]float64) error {
+func (a *app) printDeployed(ctx context.Context, r *akash.Result, usd map[string]float64, warnings ...string) error {
 	view := statusOf(ctx, r, usd)
+	view.Warnings = warnings
 	a.linkNodes(view.akashView)
 
 	return a.print(view, func(w io.Writer) {
@@ -198,6 +207,8 @@ type akashPrompter struct {
 	yes    bool
 	prices akash.Prices
 	most   float64 // US dollars a month that the file pays; 0: not known
+
+	warnings []string // warnings are for the answer in JSON, which has no notes.
 }
 
 func (q *akashPrompter) Note(text string) { q.a.note("%s\n", text) }
@@ -285,6 +296,7 @@ type akashView struct {
 	Running  int      `json:"running"`
 	Wanted   int      `json:"wanted"`
 	URIs     []string `json:"uris"`
+	URLs     []string `json:"urls"`            // URIs with their scheme, the provider's own first
 	Announce []string `json:"announce"`        // what the node was told
 	Stale    []string `json:"stale,omitempty"` // what the lease has now, where that is something else
 }
@@ -330,10 +342,16 @@ func viewOf(s *akash.State, lot *akash.DeploymentInfo, usd map[string]float64) *
 	return v
 }
 
+// loadsWallets reports whether browser wallets work on the pages at an address.
+func loadsWallets(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && (u.Scheme == "https" || config.IsLoopback(u.Hostname()))
+}
+
 // linkNodes makes the addresses of a deployment's nodes lead to their status pages.
 func (a *app) linkNodes(v *akashView) {
-	for _, u := range v.URIs {
-		a.links.Add("http://"+u, "http://"+u)
+	for _, u := range v.URLs {
+		a.links.Add(u, u)
 	}
 }
 
@@ -359,8 +377,11 @@ func (v *akashView) write(w io.Writer) {
 	}
 
 	line("running", "%d of %d", v.Running, v.Wanted)
-	for _, u := range v.URIs {
-		line("api", "http://%s", u)
+	for _, u := range v.URLs {
+		line("api", "%s", u)
+	}
+	if len(v.URLs) > 0 && !slices.ContainsFunc(v.URLs, loadsWallets) {
+		line("", "has no valid certificate, and wallets such as Phantom need HTTPS (docs/akash.md)")
 	}
 
 	for _, m := range v.Announce {

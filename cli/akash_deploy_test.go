@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/akash/akashtest"
+	"github.com/phantom-paradox/paradox/internal/registry/registrytest"
 )
 
 // A tenant is the shell of a user who has a Console account.
@@ -239,4 +240,38 @@ func TestAkashPaysNothingForAFileThatCannotStart(t *testing.T) {
 	if n := server.Calls(""); n != 0 {
 		t.Errorf("got %d requests, want none", n)
 	}
+}
+
+func TestAkashWarnsOrAsksBeforeItUpdatesAMember(t *testing.T) {
+	s, server := tenant(t)
+	text, err := os.ReadFile(deployFile)
+	must(t, err)
+	upgrade := func(image string, more ...string) []string {
+		file := filepath.Join(s.home, "node.yaml")
+		changed := strings.Replace(string(text), "ghcr.io/phantom-paradox/paradox:0.1.0", image, 1)
+		must(t, os.WriteFile(file, []byte(changed), 0o600))
+
+		return append([]string{"akash", "deploy", file}, more...)
+	}
+
+	if _, _, told := s.run(deployArgs("--yes")...); strings.Contains(told, "backup") {
+		t.Errorf("a first deployment: got\n%s\nwant no word of a backup", told)
+	}
+	missing := registrytest.New(t).Host + "/paradox:2"
+	s.expect(2, "its registry does not have it", upgrade(missing, "--yes")...)
+	if _, _, told := s.run(upgrade(missing, "--yes", "--skip-image-check")...); !strings.Contains(told, "akash backup") {
+		t.Errorf("a script: got\n%s\nwant a warning", told)
+	}
+	s.expect(0, `"warnings":["if the new container`, upgrade("example.com/paradox:3", "--yes", "--json")...)
+
+	// The invented node has no shell, so the backup fails.
+	before := server.Deployments()[0].Updates
+	s.secret, s.in = func(string) (string, error) { return "some words that only you know", nil }, "y\n\n"
+	s.expect(1, "without the backup, the update was not sent", upgrade("example.com/paradox:4")...)
+	if got := server.Deployments()[0].Updates; got != before {
+		t.Errorf("got %d updates, want %d", got, before)
+	}
+
+	s.in = "y\nn\n"
+	s.expect(0, "Deployment 1001 runs.", upgrade("example.com/paradox:4")...)
 }

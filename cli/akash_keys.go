@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
@@ -130,6 +132,41 @@ func (c akashBackupCmd) Run(ctx context.Context, a *app) error {
 		})
 	})
 }
+
+// offerBackup offers to save a member's keys before an update, and warns where it cannot ask.
+func (q *akashPrompter) offerBackup(ctx context.Context, d *akash.Deployer, running bool) error {
+	const risk = "if the new container does not start, the provider deletes the volume and a member's keys"
+	if q.yes || q.a.readSecret == nil || !running {
+		q.warnings = append(q.warnings, risk+"; keep a backup from `paradox akash backup`")
+		q.a.note("warning: %s\n", q.warnings[0])
+		return nil
+	}
+
+	fmt.Fprintf(q.a.err, "An update cannot be undone: %s.\nWrite a backup of the keys first? [Y/n] ", risk)
+	line, err := q.a.readAnswer(ctx)
+	if err != nil {
+		return err
+	}
+	if line == "" || strings.HasPrefix(strings.ToLower(strings.TrimSpace(line)), "n") {
+		return nil
+	}
+
+	node, err := d.Container()
+	if err != nil {
+		return err
+	}
+	path := filepath.Join(d.Home, fmt.Sprintf("backup-%s-%s.txt", node.DSeq(), time.Now().Format("20060102-150405")))
+	flags := akashShellFlags{Wait: backupWait}
+	if err := flags.fetch(ctx, q.a, path, "", func() error { return nil }, node.Backup); err != nil {
+		return fmt.Errorf("%w; without the backup, the update was not sent", err)
+	}
+
+	fmt.Fprintf(q.a.err, "%s has the keys. Keep it and its passphrase.\n", path)
+	return nil
+}
+
+// backupWait is the time limit for the backup before an update, which is about 1 kB.
+const backupWait = 5 * time.Minute
 
 type akashRestoreCmd struct {
 	akashShellFlags `embed:""`

@@ -37,6 +37,8 @@ paradox akash deploy node.yaml --yes
 paradox akash restore backup.txt --home third --passphrase-file akash.key || true
 paradox akash restore backup.txt --home third --passphrase-file backup.pass > restored
 grep -q "/p2p/$(cat peer)" restored && echo the backup runs
+paradox keys new --home strange && paradox keys backup --home strange --seal backup.pass > strange.txt
+paradox akash restore strange.txt --home third --passphrase-file backup.pass || echo other keys are refused
 paradox akash close --home third --yes
 `
 )
@@ -59,7 +61,8 @@ func TestTheAkashPage(t *testing.T) {
 		"akash practice\n", "akash practice --listen "+addr+"\n", "127.0.0.1:8098", addr, "--window 30s", "--window 1ns",
 		logs, logs+akashPayment, upgrade, upgrade+akashBrokenUpgrade, end, end+akashRestore,
 		"rm -r check\n", "paradox akash status | sed -n 's,^bootstrap.*/p2p/,,p' | head -1 > peer\n",
-		"rm node.move\n", "paradox akash status --home new | grep -q \"/p2p/$(cat peer)\" && echo the same key runs\n",
+		"rm node.move\n", "paradox akash move in node.move --home new --passphrase-file backup.pass\n"+
+			"paradox akash status --home new | grep -q \"/p2p/$(cat peer)\" && echo the same key runs\n",
 	)
 
 	env := []string{"NET=" + home, "NODE=" + joining[1], "HASH=" + joining[2]}
@@ -70,7 +73,8 @@ func TestTheAkashPage(t *testing.T) {
 		"Deployment 1002 waits for keys.", "Deployment 1001 is closed", "Deployment 1002 runs.", "the same key runs",
 		"Its last log lines:", "still costs money", "deploy exits with 4", "status exits with 4",
 		"start: ", "/no/cert", "rescued.txt has the keys",
-		"Deployment 1002 is closed", "does not open it", "the backup runs",
+		"Deployment 1002 is closed", "does not open it", "the backup runs", "other keys are refused",
+		"Leased from " + practice.Dear, "keep a backup",
 	}, differ}.run(t)
 
 	api.stop()

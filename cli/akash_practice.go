@@ -22,6 +22,7 @@ type akashPracticeCmd struct {
 func (akashPracticeCmd) Help() string {
 	return `Answers as Akash's Console API, with an account that has credits and two providers that bid. Nothing is rented
 and nothing is paid. A leased node really runs: this program, with the file's arguments and variables, on loopback.
+Only an image in a registry on this machine is checked; any other is taken to exist.
 It prints what to type in another terminal, so that the other akash commands use it; docs/akash.md then runs from its
 first line to its last. Ctrl-C ends it and its nodes, and deletes their volumes.`
 }

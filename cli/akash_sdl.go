@@ -85,6 +85,9 @@ func (c akashSDLCmd) warn(a *app, settings *config.Config, left []string) {
 		a.note("warning: the node needs an image that contains its network file, and the project's image does not; " +
 			"pass --network URL --hash HASH\n")
 	}
+	if c.Image == "" {
+		a.note("warning: the default image is not published, so only practice can run it; pass --image\n")
+	}
 	if c.Denom == "uakt" {
 		a.note("warning: Akash's Console reads an amount of uakt as uact; use this file with other tools only\n")
 	}

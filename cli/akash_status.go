@@ -78,11 +78,13 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 type akashStatus struct {
 	*akashView
 	Node *akashNode `json:"node,omitempty"`
+
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 func statusOf(ctx context.Context, r *akash.Result, usd map[string]float64) *akashStatus {
 	s := &akashStatus{akashView: viewOf(r.State, r.Deployment, usd)}
-	if len(s.URIs) == 0 {
+	if s.URLs = append([]string{}, r.Health.URLs...); len(s.URLs) == 0 {
 		return s
 	}
 
@@ -126,7 +128,7 @@ const nodeWait = 10 * time.Second
 
 // query asks the node for its height, its peers and its peer id.
 func (n *akashNode) query(ctx context.Context, v *akashView) error {
-	c, err := client.New(v.URIs[0])
+	c, err := client.New(v.URLs[0])
 	if err != nil {
 		return err
 	}

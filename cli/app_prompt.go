@@ -179,13 +179,9 @@ func (a *app) confirm(ctx context.Context, yes bool, show func(w io.Writer)) err
 	}
 
 	fmt.Fprint(a.err, "Go on? [y/N] ")
-	line, err := interruptible(ctx, func() (string, error) { return bufio.NewReader(a.in).ReadString('\n') }, nil)
-	if errors.Is(err, errInterrupted) {
-		fmt.Fprintln(a.err)
+	line, err := a.readAnswer(ctx)
+	if err != nil {
 		return err
-	}
-	if err != nil && !errors.Is(err, io.EOF) {
-		return fmt.Errorf("read the answer: %w", err)
 	}
 
 	if s := strings.ToLower(strings.TrimSpace(line)); s != "y" && s != "yes" {
@@ -193,6 +189,27 @@ func (a *app) confirm(ctx context.Context, yes bool, show func(w io.Writer)) err
 	}
 	return nil
 }
+
+// readAnswer reads a line from the terminal, and nothing of the next answer. It returns "" at the end of input.
+func (a *app) readAnswer(ctx context.Context) (string, error) {
+	line, err := interruptible(ctx, func() (string, error) {
+		return bufio.NewReader(byteReader{a.in}).ReadString('\n')
+	}, nil)
+	if errors.Is(err, errInterrupted) {
+		fmt.Fprintln(a.err)
+		return "", err
+	}
+	if err != nil && !errors.Is(err, io.EOF) {
+		return "", fmt.Errorf("read the answer: %w", err)
+	}
+
+	return line, nil
+}
+
+// A byteReader reads one byte at a time, so that a buffer above it takes nothing in advance.
+type byteReader struct{ in io.Reader }
+
+func (r byteReader) Read(p []byte) (int, error) { return r.in.Read(p[:min(len(p), 1)]) }
 
 // note prints a message for people beside the answer. With --json it prints nothing.
 func (a *app) note(format string, args ...any) {

@@ -56,6 +56,9 @@ for (const [name, { text, ip, window, tee, env }] of Object.entries(files)) {
   if (env) must(service.env.includes(env), `${name}: a reference to a secret is text to the schema`)
 }
 
+const options = check(read('akash/testdata/options.sdl.yaml')).problems
+must(!options, `the file with further options is taken${options ? `: ${JSON.stringify(options)}` : ''}`)
+
 const whole = files['deploy.sdl.yaml'].text
 const broken = {
   'a profile that is not there': whole.replace('profile: node', 'profile: nodes'),

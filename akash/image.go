@@ -1,0 +1,69 @@
+package akash
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/internal/registry"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// ErrImage means that a provider could not pull a file's image.
+var ErrImage = usererr.Input.Errorf("a provider could not pull the image")
+
+// checkImages returns an error unless a provider can pull the images of the operator's file.
+func (d *Deployer) checkImages(ctx context.Context) error {
+	if d.SkipImageCheck {
+		return nil
+	}
+	sdl, err := Parse([]byte(d.SDL))
+	if err != nil {
+		return err
+	}
+
+	return d.Console.checkImages(ctx, sdl, d.Secrets)
+}
+
+// checkImages asks the registry of each image. Kubernetes deletes the old pod before it pulls, and never
+// replaces a pod that is not ready; the provider then closes the lease, and the keys go with its volume
+// (provider: cluster/monitor.go). Practice asks no registry outside this machine.
+func (c *Console) checkImages(ctx context.Context, sdl *SDL, secrets map[string]string) error {
+	for _, name := range sortedKeys(sdl.Services) {
+		svc := sdl.Services[name]
+		switch local := registry.OnLoopback(svc.Image); {
+		case c.Practice() && !local:
+			continue
+		case !c.Practice() && local:
+			return fmt.Errorf("%w %q: its registry is on this machine", ErrImage, svc.Image)
+		}
+
+		login, err := svc.Credentials.login(secrets)
+		if err != nil {
+			return err
+		}
+
+		switch err := registry.Check(ctx, svc.Image, sdl.architecture(name), login); {
+		case ctx.Err() != nil:
+			return ctx.Err()
+		case errors.Is(err, registry.ErrUnreachable):
+			return fmt.Errorf("checking the image %q: %w; the file was not sent: try again", svc.Image, err)
+		case err != nil:
+			return fmt.Errorf("%w %q: %w; the file was not sent: correct the name, or push the image (docs/install.md)",
+				ErrImage, svc.Image, err)
+		}
+	}
+
+	return nil
+}
+
+// architecture returns the processor that a service runs on: amd64, unless its profile asks for another.
+func (s *SDL) architecture(service string) string {
+	for _, d := range s.Deployment[service] {
+		if arch, ok := s.Profiles.Compute[d.Profile].CPUAttributes["arch"].(string); ok {
+			return arch
+		}
+	}
+
+	return "amd64"
+}

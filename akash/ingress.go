@@ -1,0 +1,103 @@
+package akash
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"io"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+)
+
+// probeTimeout bounds the attempt to reach an ingress over HTTPS. A provider may drop such packets.
+const probeTimeout = 5 * time.Second
+
+// apiURLs returns the addresses of a node's API, with https where the ingress has a valid certificate.
+// The provider's own names come first, since the operator's domain may still point to another node.
+func (c *Console) apiURLs(ctx context.Context, svc Service, at *LeaseStatus) []string {
+	if at == nil {
+		return nil
+	}
+
+	var hosts []string
+	for _, name := range sortedKeys(at.Services) {
+		hosts = append(hosts, at.Services[name].URIs...)
+	}
+	slices.SortStableFunc(hosts, func(a, b string) int {
+		return cmp.Compare(boolToInt(svc.accepts(a)), boolToInt(svc.accepts(b)))
+	})
+
+	urls := make([]string, len(hosts))
+	var probes sync.WaitGroup
+	for i, host := range hosts {
+		probes.Go(func() { urls[i] = c.scheme(ctx, host) + host })
+	}
+	probes.Wait()
+
+	return urls
+}
+
+// accepts reports whether host is one of the operator's own domains.
+func (svc Service) accepts(host string) bool {
+	return slices.ContainsFunc(svc.Expose, func(e Expose) bool {
+		return slices.ContainsFunc(e.Accept, func(domain string) bool { return strings.EqualFold(domain, host) })
+	})
+}
+
+// scheme returns "https://" if a browser would accept the host's certificate, and "http://" otherwise.
+func (c *Console) scheme(ctx context.Context, host string) string {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodHead, "https://"+host+"/livez", nil)
+	if err != nil || c.Practice() && !isLoopback(req.URL.Hostname()) {
+		return "http://"
+	}
+
+	resp, err := c.client.Do(req)
+	if err != nil {
+		return "http://"
+	}
+	resp.Body.Close()
+
+	return "https://"
+}
+
+// getFromNode returns the status line and the body of a node's answer.
+func (c *Console) getFromNode(ctx context.Context, url string) (status string, body []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, healthTimeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
+	if err != nil {
+		return "", nil, err
+	}
+
+	// This request carries no key, so it may follow an ingress's redirect.
+	resp, err := (&http.Client{Transport: c.client.Transport}).Do(req)
+	if err != nil {
+		return "", nil, err
+	}
+	defer resp.Body.Close()
+	body, err = io.ReadAll(io.LimitReader(resp.Body, maxHealth))
+
+	return resp.Status, body, err
+}
+
+// mayBeMember reports whether a node may have keys that a committee needs. One that does not answer may.
+func (c *Console) mayBeMember(ctx context.Context, h *Health) bool {
+	if h.Condition == AwaitingKeys {
+		return false
+	}
+	if len(h.URLs) == 0 {
+		return true
+	}
+
+	var status struct {
+		Voting string `json:"voting"`
+	}
+	_, body, err := c.getFromNode(ctx, h.URLs[0]+"/api/status")
+
+	return err != nil || json.Unmarshal(body, &status) != nil || status.Voting != "observer"
+}
