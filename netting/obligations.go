@@ -36,6 +36,8 @@ type Debts struct {
 	Decimals int
 	// Rows is the number of obligations.
 	Rows int64
+	// Unit is the currency or scale that the list names for its amounts, such as EUR or cents, or empty.
+	Unit string
 	// Warnings name what may have been meant otherwise, such as two spellings of a name.
 	Warnings []string
 }
@@ -75,7 +77,6 @@ const (
 	debtorColumn = iota
 	creditorColumn
 	amountColumn
-	currencyColumn
 )
 
 // An obligations reads one list.
@@ -86,8 +87,13 @@ type obligations struct {
 	fractions bool
 	table     *userfile.Table
 
-	// units are the first currencies beside an amount and in the currency's column.
-	units [2]string
+	// units are the spellings of the list's unit so far, and token is the address that it names, if any.
+	units []string
+	token string
+	// scale is what the first row counts in, if that is not a whole currency, and bare the first line
+	// without a unit.
+	scale string
+	bare  int
 }
 
 // newObligations returns the reader of a list of whole amounts.
@@ -113,7 +119,7 @@ func (o *obligations) read(progress func(rows, bytes int64)) (_ *Flows, err erro
 		userfile.Column{Names: []string{"debtor", "from", "payer", "borrower", "sender"}},
 		userfile.Column{Names: []string{"creditor", "to", "payee", "lender", "receiver", "recipient"}},
 		userfile.Column{Names: []string{"amount", "sum", "value", "debt"}, Amount: true},
-		userfile.Column{Names: []string{"currency", "mint", "asset", "token"}, Optional: true, ByTitle: true})
+		userfile.Column{Names: []string{"currency", "mint", "asset", "token"}, Optional: true, ByTitle: true, Unit: true})
 
 	for err == nil {
 		if err = o.row(); err == nil && o.Rows%progressEvery == 0 {
@@ -129,6 +135,7 @@ func (o *obligations) read(progress func(rows, bytes int64)) (_ *Flows, err erro
 	case o.table.Warning() != "":
 		o.Warnings = append(o.Warnings, o.table.Warning())
 	}
+	o.nameUnit()
 	progress(o.Rows, o.bytes)
 	return o.Flows, nil
 }
@@ -159,7 +166,10 @@ func (o *obligations) row() error {
 		return err
 	}
 
-	if err := o.add(row.Cells, amount); err != nil {
+	if err = o.checkUnits(o.table.Units(amount), row.Line); err == nil {
+		err = o.add(row.Cells, amount)
+	}
+	if err != nil {
 		return &userfile.Error{Line: row.Line, Problem: err.Error()}
 	}
 	return nil
@@ -167,13 +177,6 @@ func (o *obligations) row() error {
 
 // add adds an obligation.
 func (o *obligations) add(cells []string, amount userfile.Amount) error {
-	for i, unit := range [...]string{amount.Unit, cells[currencyColumn]} {
-		if o.units[i] = cmp.Or(o.units[i], unit); unit != "" && !strings.EqualFold(unit, o.units[i]) {
-			return fmt.Errorf("the amount is in %s, and earlier ones are in %s; net each currency by itself",
-				userfile.Quote(unit), userfile.Quote(o.units[i]))
-		}
-	}
-
 	// Sums stay below 2^122, so that neither ten times one of them nor one more amount overflows.
 	tooLarge := func() bool { return o.Flows.Gross.Hi >= 1<<58 }
 	for ; o.Decimals < amount.Places && !tooLarge(); o.Decimals++ {

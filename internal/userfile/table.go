@@ -23,6 +23,16 @@ type Column struct {
 	ByTitle bool
 	// Amount means that the cells are read with [Table.Amount].
 	Amount bool
+	// Tokens are, for the amount, names that [Table.Units] reports in any column, beside common currencies.
+	Tokens []string
+	// Unit means that the cells name the unit of the amount. Such a column is ByTitle.
+	Unit bool
+}
+
+// A Remark is a line that is not read: a title above the header, or a comment.
+type Remark struct {
+	Line int
+	Text string
 }
 
 // A Row is a row of a table.
@@ -50,14 +60,27 @@ type Table struct {
 	width  int   // width is the most cells of a row.
 	titled int   // titled counts the cells up to the last one with a title.
 
+	titles []string // titles are the cells of the latest header.
+	roles  []role   // roles has one entry per title.
+	unit   string   // unit is that in the amount's title.
+	units  []Unit
+
+	ragged   bool // ragged and shortest are what learnShape has found.
+	shortest int
+
 	warning string
+	remarks []Remark
 
 	mark     byte // mark is the decimal mark of the amounts, once one of them has shown it.
 	markLine int
 }
 
-// maxTitleRows is how many rows may precede the header.
-const maxTitleRows = 50
+const (
+	// maxTitleRows is how many rows may precede the header.
+	maxTitleRows = 50
+	// maxRemarks bounds the remarks that are kept, each of up to MaxRow bytes.
+	maxRemarks = 2 * maxTitleRows
+)
 
 // NewTable finds the separator and the header at the start of r. The caller bounds the size of r.
 func NewTable(r io.Reader, columns ...Column) (*Table, error) {
@@ -80,22 +103,26 @@ func NewTable(r io.Reader, columns ...Column) (*Table, error) {
 	}
 
 	// An amount such as 1,234 is understood by the other amounts, also by those below it.
-	t.learnMark(n < MaxRow, head)
+	t.learn(n < MaxRow, head)
 	t.rows = newRowReader(io.MultiReader(bytes.NewReader(head), r), t.rows.separator)
 	return t, nil
 }
 
-// learnMark looks for the decimal mark in the start of the file, which is all of it if whole is set.
-func (t *Table) learnMark(whole bool, head []byte) {
+// learn looks for the decimal mark and the shape of rows in the start of the file, which is all of it
+// if whole is set.
+func (t *Table) learn(whole bool, head []byte) {
 	if !whole {
 		head = head[:bytes.LastIndexAny(head, "\r\n")+1]
 	}
 	probe := *t
 	probe.rows, probe.at = newRowReader(bytes.NewReader(head), t.rows.separator), slices.Clone(t.at)
 
-	for row, err := probe.Next(); err == nil && probe.mark == 0; row, err = probe.Next() {
+	for row, err := probe.Next(); err == nil; row, err = probe.Next() {
+		if slices.Equal(probe.titles, t.titles) {
+			t.learnShape(probe.rows.cells)
+		}
 		for i, c := range t.columns {
-			if c.Amount && row.Err == nil {
+			if c.Amount && row.Err == nil && probe.mark == 0 {
 				_, _ = probe.Amount(row, i) // Errors are reported when the row is read.
 			}
 		}
@@ -181,6 +208,7 @@ func (t *Table) readUnknownHeader(cells []string) bool {
 	if found {
 		t.byPosition()
 		t.header = t.rows.start
+		t.takeTitles(cells)
 		t.warning = t.rows.errorf("the header's titles are not known, so the columns are read as %s", t.names()).Error()
 	}
 	return found
@@ -188,6 +216,58 @@ func (t *Table) readUnknownHeader(cells []string) bool {
 
 // Warning returns what the user should be told about how the file is read, or "".
 func (t *Table) Warning() string { return t.warning }
+
+// Remarks returns the first lines that were skipped although they have text.
+func (t *Table) Remarks() []Remark { return t.remarks }
+
+// Titles returns the titles in the latest header: one per [Column], which is empty if the file lacks
+// it, and those of the columns that are not read. Without a header both are nil.
+func (t *Table) Titles() (read, ignored []string) {
+	if t.header == 0 {
+		return nil, nil
+	}
+
+	read = make([]string, len(t.columns))
+	for k, text := range t.titles {
+		if i := slices.Index(t.at, k); i >= 0 {
+			read[i] = text
+		} else if text != "" {
+			ignored = append(ignored, text)
+		}
+	}
+	return read, ignored
+}
+
+// takeTitles keeps what a header says beside the places of the columns.
+func (t *Table) takeTitles(cells []string) {
+	t.titles, t.roles = slices.Clone(cells), make([]role, len(cells))
+	for k, cell := range cells {
+		t.roles[k] = roleOf(title(cell))
+	}
+	if at := t.amountAt(); at >= 0 {
+		t.unit = titleUnit(cells[at])
+	}
+}
+
+// amountColumn returns the column of the amount, or the zero Column.
+func (t *Table) amountColumn() Column {
+	for _, c := range t.columns {
+		if c.Amount {
+			return c
+		}
+	}
+	return Column{}
+}
+
+// amountAt returns the index of the amount in a row, or -1.
+func (t *Table) amountAt() int {
+	for i, at := range t.at {
+		if t.columns[i].Amount {
+			return at
+		}
+	}
+	return -1
+}
 
 // checkPartialHeader returns an error if a row has titles, but not all that are required.
 func (t *Table) checkPartialHeader(cells []string) error {
@@ -253,6 +333,7 @@ func (t *Table) readHeader(cells []string) (bool, error) {
 	}
 
 	t.at, t.width, t.titled = at, len(cells), len(withoutEmptyEnd(cells))
+	t.takeTitles(cells)
 	return true, twice
 }
 
@@ -307,6 +388,7 @@ func (t *Table) Next() (Row, error) {
 			return Row{}, err
 		}
 		if t.rows.start <= t.header || t.isEmpty(cells) {
+			t.noteRemark(cells)
 			continue
 		}
 
@@ -315,11 +397,35 @@ func (t *Table) Next() (Row, error) {
 			if isHeader, err := t.readHeader(cells); err != nil {
 				return Row{}, err
 			} else if isHeader {
+				t.ragged = false
 				continue
+			}
+			if err := t.checkLaterHeader(cells); err != nil {
+				return Row{}, err
 			}
 		}
 		return Row{Line: t.rows.start, Cells: t.cells, Err: t.pick(cells)}, nil
 	}
+}
+
+// checkLaterHeader returns an error for a row that has no amount and some of the titles: the rows below
+// it may have other columns or another unit.
+func (t *Table) checkLaterHeader(cells []string) error {
+	at := t.amountAt()
+	if at < 0 || at >= len(cells) || cells[at] == "" || strings.ContainsFunc(cells[at], unicode.IsDigit) {
+		return nil
+	}
+	return t.checkPartialHeader(cells)
+}
+
+// noteRemark keeps a skipped row that has text and is not the header.
+func (t *Table) noteRemark(cells []string) {
+	cells = withoutEmptyEnd(cells)
+	if len(cells) == 0 || t.rows.start == t.header || len(t.remarks) == maxRemarks ||
+		len(cells) == 1 && cells[0][0] != '#' && t.isEmpty(cells) {
+		return
+	}
+	t.remarks = append(t.remarks, Remark{t.rows.start, strings.Join(cells, string(t.rows.separator))})
 }
 
 // hasAmount reports whether an amount of a row begins with a digit, so that it is not a header.
@@ -359,7 +465,7 @@ func (t *Table) pick(cells []string) error {
 			return t.rows.errorf("the %s has a line break, a tab or another control character", t.columns[i].Names[0])
 		}
 	}
-	return nil
+	return t.checkSplit(cells)
 }
 
 // wanted describes the cells of a row.

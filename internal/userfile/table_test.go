@@ -56,6 +56,7 @@ func TestTableReadsWhatSpreadsheetsSave(t *testing.T) {
 
 		"more columns":     "n,debtor,creditor,amount,note\n1,Zoë,Ben,1200.50,\"a \"\"b\"\"\nc\"\n2,Ben,Zoë,1000,5\" disk\n",
 		"title":            "\"Debts\" of May, 2026\n,,\ndebtor;creditor;amount\nZoë;Ben;1200,50\n;;\n \nBen;Zoë;1000;\n",
+		"more numbers":     "debtor,creditor,amount,days\nZoë,Ben,1200.50,30\nBen,Zoë,1000,14\n",
 		"padding":          "debtor, creditor, amount\n Zoë , \"Ben\" , 1200.50\nBen\u00a0,Zoë,=\"1000\"\n",
 		"Windows-1252":     "Zo\xeb,Ben,1200.50\nBen,Zo\xeb,\x801000\n",
 		"two files":        "debtor,creditor,amount\nZoë,Ben,1200.50\n\ufeffcreditor,debtor,amount\nZoë,Ben,1000\n",
@@ -81,6 +82,12 @@ func TestTableRefusesWhatCouldBeMisread(t *testing.T) {
 		"creditor,who,amount\nA,B,1":          "line 1: the header has no column debtor",
 		"debtor,creditor,amount,amount\n":     "columns 3 and 4 could both be the amount",
 		"A,B,1\nA,B":                          "line 2: want three fields",
+
+		"debtor,creditor,amount,\nA,B,12,50":         "line 2: the amount may be 12,50",
+		"debtor,creditor,amount,x,y\nA,B,12,50,,":    "line 2: the amount may be 12,50",
+		"debtor,creditor,amount,note\nA,B,$1,200.50": "line 2: the amount may be $1,200.50",
+		"debtor,creditor,amount,x\nA,B,1,200\nB,A,5": "line 2: the amount may be 1,200",
+		"from,to,amount\nA,B,1\nfrom,to,JPY\nA,B,1":  "line 3: the header has no column amount",
 
 		"A;B;1.000":                "write 1000 or 1.0000",
 		"A,B,\"1,000\"":            "can mean two things",

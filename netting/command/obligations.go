@@ -34,6 +34,10 @@ func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr
 		printf(stderr, "warning: %s: %s\n", name(a.Obligations), w)
 	}
 
+	if a.CSV && d.Unit != "" {
+		printf(stderr, "note: the amounts are in %s\n", sanitize.Line(d.Unit))
+	}
+
 	if err := printDebts(stdout, d, a); err != nil {
 		return fmt.Errorf("print the result: %w", err)
 	}
@@ -57,13 +61,14 @@ type debtSummary struct {
 	Gross    string    `json:"gross"`
 	Net      string    `json:"net"`
 	Saving   string    `json:"saving"`
+	Unit     string    `json:"unit,omitempty"`
 	Payments []payment `json:"payments,omitzero"`
 }
 
 // printDebts prints the result in the form that the flags select.
 func printDebts(stdout io.Writer, d *netting.Debts, a Args) error {
 	f := d.Flows
-	s := debtSummary{d.Rows, f.Wallets(), d.Format(f.Gross), d.Format(f.Net()), f.Saving(), nil}
+	s := debtSummary{d.Rows, f.Wallets(), d.Format(f.Gross), d.Format(f.Net()), f.Saving(), d.Unit, nil}
 	if a.Payments || a.CSV {
 		transfers := f.Transfers()
 		s.Payments = make([]payment, len(transfers))
@@ -100,6 +105,9 @@ func (s *debtSummary) writeCSV(w io.Writer) error {
 func (s *debtSummary) writeText(w io.Writer) {
 	printf(w, "rows     %d\nwallets  %d\ngross    %s\nnet      %s\nsaving   %s\n",
 		s.Rows, s.Wallets, s.Gross, s.Net, s.Saving)
+	if s.Unit != "" {
+		printf(w, "unit     %s\n", sanitize.Line(s.Unit))
+	}
 	if len(s.Payments) > 0 {
 		printf(w, "\n")
 	}

@@ -1,6 +1,7 @@
 package command
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -29,9 +30,12 @@ func TestObligationsAsPeopleSaveThem(t *testing.T) {
 
 func TestObligationsWarnOfWhatMayBeMisread(t *testing.T) {
 	for text, want := range map[string]string{
-		"Anna,Ben,100\nBen,anna,100\n":    `"Anna" and "anna" count as two wallets`,
-		"Zoë,Ben,100\nBen,Zoe,100\n":      `"Zoë" and "Zoe"`,
-		"who,whom,amount\nAnna,Ben,100\n": "read as debtor,creditor,amount",
+		"Anna,Ben,100\nBen,anna,100\n":          `"Anna" and "anna" count as two wallets`,
+		"Zoë,Ben,100\nBen,Zoe,100\n":            `"Zoë" and "Zoe"`,
+		"Anna,Ben,5 JPY\nBen,Anna,1\n":          `line 2 names no unit, and counts as "JPY"`,
+		"In thousands\nfrom,to,amount\nA,B,1\n": `line 1 is not read, and names "thousands"`,
+		"A,B,7\nfrom,to,amount\nA,B,1\n":        `line 1 stands above the header`,
+		"who,whom,amount\nAnna,Ben,100\n":       "read as debtor,creditor,amount",
 	} {
 		if _, got, err := run(t, Args{Obligations: "-"}, text); err != nil || !strings.Contains(got, want) {
 			t.Errorf("%q: got %q, %v, want a warning with %q", text, got, err, want)
@@ -41,13 +45,43 @@ func TestObligationsWarnOfWhatMayBeMisread(t *testing.T) {
 
 func TestObligationsThatCannotBeAddedAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
-		"A,B,$5\nB,A,€5\n":                                   `line 2: the amount is in "€"`,
-		"from,to,amount,currency\nA,B,5,EUR\nB,A,5,USD\n":    `line 3: the amount is in "USD"`,
-		"A,B,5\nTotal,,5\n":                                  "line 2: creditor has 0 bytes",
-		"A,B,18446744073709551615\nA,B,0.000000000000000001": "line 2: the sum has more than 36 digits",
+		"A,B,$5\nB,A,€5\n":                                                                                      `line 2: the amount is in "€"`,
+		"from,to,amount,currency\nA,B,5,EUR\nB,A,5,USD\n":                                                       `line 3: the amount is in "USD"`,
+		"from,to,amount (EUR)\nA,B,$5\n":                                                                        `line 2: the amount is in "EUR" by the column "amount (EUR)", and`,
+		"from,to,amount,currency\nA,B,5 JPY,EUR\n":                                                              `line 2: the amount is in "EUR"`,
+		"from,to,amount,Währung\nA,B,5,XOF\nB,A,5,XAF\n":                                                        `line 3: the amount is in "XAF" by the column "Währung"`,
+		"from,to,amount,x\nA,B,5,EUR\nB,A,5,USD\n":                                                              `line 3: the amount is in "USD"`,
+		"from,to,amount (EUR)\nA,B,5\nfrom,to,amount (JPY)\nB,A,5\n":                                            `line 4: the amount is in "JPY"`,
+		"from,to,amount\nA,B,5\nfrom,to,amount [cents]\nB,A,5\n":                                                `line 4: the amount is in "cents"`,
+		"from,to,amount,token_address\nA,B,5," + strings.Repeat("a", 44) + "\nB,A,5," + strings.Repeat("A", 44): "line 3",
+		"from,to,amount,cents\nA,B,12,50\n":                                                                     `the column "cents" may be a part of the amount`,
+		"A,B,50¢\nB,A,5\n":                                                                                      `line 2: the amount is in whole units, and others are in "¢"`,
+		"from,to,amount,note\nA,B,1,200.50\n":                                                                   "line 2: the amount may be 1,200.50",
+		"A,B,5\nTotal,,5\n":                                                                                     "line 2: creditor has 0 bytes",
+		"A,B,18446744073709551615\nA,B,0.000000000000000001":                                                    "line 2: the sum has more than 36 digits",
 	} {
 		if _, _, err := run(t, Args{Obligations: "-"}, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestTheResultNamesTheUnitOfTheList(t *testing.T) {
+	for text, want := range map[string]string{
+		"from,to,Amount (JPY)\nA,B,5\n":                                 "JPY",
+		"from,to,amount [cents],currency\nA,B,5,EUR\n":                  "EUR cents",
+		"from,to,amount,currency\nA,B,5 €,EUR\nB,A,1 EUR,eur\n":         "€",
+		"from,to,amount (EUR),invoice currency\nA,B,5,JPY\nB,A,1,USD\n": "EUR",
+	} {
+		for _, form := range []struct {
+			args Args
+			line string
+		}{{Args{}, "unit     %s\n"}, {Args{JSON: true}, `"unit":"%s"`}, {Args{CSV: true}, "the amounts are in %s\n"}} {
+			form.args.Obligations = "-"
+			out, notes, err := run(t, form.args, text)
+			if line := fmt.Sprintf(form.line, want); err != nil || !strings.Contains(out+notes, line) {
+				t.Errorf("%q: got %q, %q, %v, want %q", text, out, notes, err, line)
+			}
 		}
 	}
 }
