@@ -228,7 +228,7 @@ schemas:
     number: The event's number.
     quantity: &quantity The quantity of fungible goods.
     state: An `accepted` intent is decided, but revocable until it is settled. Only the list `voided` has `dropped` ones.
-    time: For an intent, the header's time, or when this node received it. For an event, the time of the height that counted it; until then, an estimate from the slot.
+    time: For an intent, the header's time, or when this node received it. For an event, the time of its block, which never changes. If the node's endpoints lack the block, it is an estimate, or the time of the height that counted the event.
     voided: The latest void of the intent's confirmation, until the intent is settled.
     waits: Why a height has passed over the pending intent.
   Header:
@@ -244,7 +244,7 @@ schemas:
     notice: A readable warning about the missing heights.
   History:
     <<: *incomplete
-    unsettled: On the first page, up to 200 unsettled intents of the wallet, and those that pay it and are decided, confirmed or void.
+    unsettled: On the first page, up to 200 unsettled intents of the wallet, and those that pay it and are decided, confirmed or void. With kind=pay and direction=out, all of them.
     voided: On the first page, the dropped intents among the last 200 that concern the wallet and whose confirmation became void.
   HistoryLimits:
     size: The maximum size of the data directory, such as 2GiB.

@@ -128,11 +128,16 @@ func New(c Config) *Backend {
 		RPC: c.RPC, Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,
 		Monitor: monitor})
 
+	var cluster query.Cluster
+	if c.RPC != nil {
+		cluster = c.RPC
+	}
+
 	return &Backend{
 		Config: c, monitor: monitor,
 		queries: query.New(query.Config{Node: n, Clock: c.Clock, Logger: c.Logger, Vault: c.Vault, Settler: c.Settler,
 			Pool: c.Pool, Admitter: c.Admitter, IPFS: c.IPFS, Blocks: c.Blocks, Archives: c.Archives,
-			PeerHolders: c.PeerHolders}),
+			PeerHolders: c.PeerHolders, Cluster: cluster}),
 		overviews: overview.New(overview.Config{Node: n, Settings: c.Settings, Version: c.Version, Started: c.Started,
 			Clock: c.Clock, Metrics: c.Metrics, Vault: c.Vault, Exchange: c.Exchange, SuccessionSyncer: c.SuccessionSyncer,
 			Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pruner: c.Pruner, Snapshots: c.Snapshots,

@@ -37,6 +37,9 @@ const (
 	voidIntentPrefix   = 'V' // height, generation, intent id -> VoidIntent
 	voidByIDPrefix     = 'u' // intent id -> height, generation and id of its latest VoidIntent
 	voidByWalletPrefix = 'y' // wallet, height, generation, intent id -> nothing
+
+	slotTimePrefix       = 'T' // slot -> its time, if the vault had an event in it
+	slotTimesAfterPrefix = 'A' // -> the height after which events have the times of their slots
 )
 
 // errDecode is in errors about a record that this node wrote and cannot read.

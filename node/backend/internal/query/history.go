@@ -151,6 +151,7 @@ type history struct {
 	balances *balances
 	first    uint64 // height from which balances are recorded; 0: none
 	read     int    // intents
+	dating   dating
 	out      *wire.History
 
 	gaps       records.Gaps // gaps are those at the start of the page.
@@ -212,11 +213,13 @@ func (h *history) take(ctx context.Context, e *ledger.Event, at moment) (full bo
 	}
 	x, ok := happeningOf(e)
 	checksOwner := e.Tag == ledger.EventDelegated && e.Delegation.Key == h.key // of a deposit; it permits nothing
-	if !ok || !at.whole || !h.mine(e) || checksOwner {
+	undated := h.filter
+	undated.Since, undated.Until = 0, 0
+	if !ok || !at.whole || !h.mine(e) || checksOwner || !undated.Matches(&x) {
 		return false, nil
 	}
 
-	if len(h.out.History) == h.limit {
+	if len(h.out.History) == h.limit || h.dating.spent > datingWait {
 		h.out.Next = strconv.FormatUint(e.Number+1, 10)
 		return true, nil
 	}
@@ -224,6 +227,14 @@ func (h *history) take(ctx context.Context, e *ledger.Event, at moment) (full bo
 	if err := h.countEvent(&x, e); err != nil {
 		return false, err
 	}
+	date := eventDate{slot: e.Slot, height: x.Height, estimate: x.Time, latest: x.Time}
+	if x.Height == 0 {
+		date.latest = h.rd.Vault.Time()
+	}
+	if x.Time, err = h.rd.times.of(ctx, &h.dating, date); err != nil {
+		return false, err
+	}
+
 	if h.filter.Matches(&x) {
 		h.out.History = append(h.out.History, x)
 	}
@@ -455,9 +466,12 @@ func (h *history) takeHeight(ctx context.Context, e *ledger.Event, at moment) (f
 // or the confirmed intents pay it.
 func (h *history) addUnsettled(ctx context.Context) error {
 	h.out.Unsettled = []wire.Happening{}
+
+	// A payer must see all that it has signed, to pay nothing twice. The pool bounds that per wallet.
+	all := h.filter.Direction == wire.Outward && h.filter.Kind == string(intent.Pay)
 	add := func(x wire.Happening, i *intent.Intent) {
 		for _, x := range h.describe(ctx, x, i) {
-			if h.filter.Matches(&x) && len(h.out.Unsettled) < maxPendingShown {
+			if h.filter.Matches(&x) && (all || len(h.out.Unsettled) < maxPendingShown) {
 				h.out.Unsettled = append(h.out.Unsettled, x)
 			}
 		}

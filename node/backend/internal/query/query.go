@@ -33,6 +33,7 @@ type Config struct {
 	Clock       func() time.Time
 	Logger      *slog.Logger
 	Vault       view.Vault
+	Cluster     Cluster      // nil: the times of events are estimated
 	Settler     view.Settler // nil: this node does not submit
 	Pool        *mempool.Pool
 	Admitter    *admission.Admitter
@@ -48,6 +49,7 @@ type Reader struct {
 	rounds *lru.Cache[uint64, *kept]       // a decided round changes only with its generation
 	briefs *lru.Cache[uint64, *wire.Round] // of settled rounds
 
+	times        *eventTimes
 	batch        batchCache
 	trail        batchTrail
 	activity     activityCache
@@ -61,7 +63,17 @@ type Reader struct {
 func New(c Config) *Reader {
 	rounds, _ := lru.New[uint64, *kept](maxKept) // only a size below 1 is an error
 	briefs, _ := lru.New[uint64, *wire.Round](maxBriefs)
-	return &Reader{Config: c, rounds: rounds, briefs: briefs, holdersLimit: rate.NewLimiter(holdersRate, holdersBurst)}
+
+	after, err := c.Records.SlotTimesAfter()
+	if err != nil {
+		c.Logger.Warn("older deposits and withdrawals may get the times of their blocks in histories", "err", err)
+	}
+	times := &eventTimes{
+		records: c.Records, cluster: c.Cluster, limit: rate.NewLimiter(blockTimeRate, blockTimeBurst), after: after,
+	}
+	return &Reader{
+		Config: c, rounds: rounds, briefs: briefs, times: times, holdersLimit: rate.NewLimiter(holdersRate, holdersBurst),
+	}
 }
 
 // steady repeats a read until no height was settled during it, because settling changes the store that the state reads.
