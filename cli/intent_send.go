@@ -15,6 +15,8 @@ import (
 type intentSendCmd struct {
 	File        string `arg:"" help:"File with signed intents as JSON, in a row or a list; - for standard input."`
 	submitFlags `embed:""`
+
+	offCurveFlag `embed:""`
 }
 
 func (intentSendCmd) Help() string {
@@ -30,6 +32,12 @@ func (s intentSendCmd) Run(ctx context.Context, a *app) error {
 	list, err := s.read(k)
 	if err != nil {
 		return err
+	}
+
+	for _, i := range list {
+		if err := s.checkRecipient(ctx, k, &i.Intent); err != nil {
+			return err
+		}
 	}
 
 	show := func(w io.Writer) {

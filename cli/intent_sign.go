@@ -18,6 +18,8 @@ type intentPayCmd struct {
 	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
 	Reference string `help:"A private name for this payment: all commands with it pay once." placeholder:"TEXT"`
 	signFlags `embed:""`
+
+	offCurveFlag `embed:""`
 }
 
 func (intentPayCmd) Help() string {
@@ -37,7 +39,11 @@ func (p intentPayCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return nil, err
 		}
-		return k.frame.Pay(k.net, p.Amount, p.Mint, to)
+		i, err := k.frame.Pay(k.net, p.Amount, p.Mint, to)
+		if err != nil {
+			return nil, err
+		}
+		return i, p.checkRecipient(ctx, k, i)
 	})
 }
 
@@ -234,6 +240,8 @@ type intentIssueCmd struct {
 	Name      string `arg:"" help:"A name that none of your items has: 1 to 64 of a-z A-Z 0-9 - _ ."`
 	To        string `help:"The first owner; default: you." placeholder:"KEY|CONTACT"`
 	signFlags `embed:""`
+
+	offCurveFlag `embed:""`
 }
 
 func (intentIssueCmd) Help() string {
@@ -246,6 +254,10 @@ func (i intentIssueCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return nil, err
 		}
-		return k.frame.Issue(k.net, i.Name, to)
+		issue, err := k.frame.Issue(k.net, i.Name, to)
+		if err != nil {
+			return nil, err
+		}
+		return issue, i.checkRecipient(ctx, k, issue)
 	})
 }

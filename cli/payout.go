@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -21,18 +22,27 @@ import (
 	"github.com/phantom-paradox/paradox/internal/payout"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// shownProblems bounds the rows with problems that are listed outside a dry run.
-const shownProblems = 20
+const (
+	// shownProblems bounds the rows with problems that are listed outside a dry run.
+	shownProblems = 20
+	// shownRows is how many rows the plan shows as they will be paid.
+	shownRows = 5
+)
 
 type payoutCmd struct {
 	File         string `arg:"" help:"A CSV file of address, amount and reference; mint and memo are optional."`
 	Mint         string `help:"The mint of rows that name none; default: the wallet's only one." placeholder:"SYMBOL"`
-	DryRun       bool   `help:"Show totals, fees, rent and problems, and send nothing."`
+	DryRun       bool   `help:"Show columns, first rows, costs and problems, and send nothing."`
 	Result       string `help:"The result file; default: NAME.result.csv beside the file." placeholder:"FILE"`
 	SkipProblems bool   `help:"Pay the other rows although some have problems."`
 	RetryFailed  bool   `help:"Pay the rows anew that the node reports as failed."`
+
+	AllowSimilar    bool `help:"Pay rows that resemble an earlier payment of the wallet."`
+	AllowIncomplete bool `help:"Pay although the node's history lacks payments of the wallet."`
+	offCurveFlag    `embed:""`
 
 	nodeAddress `embed:""`
 	keyFlags    `embed:""`
@@ -48,8 +58,8 @@ type payoutCmd struct {
 // Help returns the text that --help adds.
 func (payoutCmd) Help() string {
 	return `It opens the entries that payees lack, and pays each row once. A reference stands for one payment of the
-wallet, and the home remembers it: after any interruption, run the command again with the same home. The
-reference is also the public memo, unless there is a column memo.
+wallet, and is also its public memo, unless there is a column memo. Before it signs, the command asks the
+home and the network what the wallet has paid: after any interruption, run it again.
 
 Exit code 0: every row is paid, or a dry run has found nothing in the way.`
 }
@@ -73,6 +83,7 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		Network: t.net,
 		Chain:   wallet.New(wallet.Config{RPC: t.pool, Addresses: chain.Addresses(t.file), MaxPriorityFee: &most}),
 
+		Allow:       payout.Allow{Similar: c.AllowSimilar, Incomplete: c.AllowIncomplete, OffCurve: c.AllowOffCurve},
 		RetryFailed: c.RetryFailed, Timeout: withWindow(c.Timeout, t.file), Now: a.now, Progress: a.printCounts(),
 	}
 	if err := c.loadKeys(ctx, t, p); err != nil {
@@ -134,29 +145,31 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout) error {
 	if err != nil {
 		return err
 	}
-	obstacle := plan.Shortfall()
-	if n := len(p.Sheet.In(payout.Invalid)); n > 0 && !c.SkipProblems {
-		const remedy = "correct them, or pass --skip-problems"
+	obstacle := errors.Join(plan.Doubt(), plan.Shortfall())
+	if n := len(p.Sheet.Problems()); n > 0 && !c.SkipProblems {
+		const remedy = "do what their lines say, or pass --skip-problems"
 		obstacle = errors.Join(obstacle, badInput("%s has problems in %s; %s", c.File, plural.Count(n, "row"), remedy))
 	}
 
 	show := func(w io.Writer) { c.showPlan(w, p.Sheet, plan) }
 	if c.DryRun || obstacle != nil {
-		return cmp.Or(a.print(map[string]any{"plan": plan, "rows": p.Sheet.Rows}, show), obstacle)
+		answer := map[string]any{"plan": plan, "columns": p.Sheet.Columns, "rows": p.Sheet.Rows}
+		return cmp.Or(a.print(answer, show), obstacle)
 	}
 	if err := a.confirm(ctx, c.Yes || len(plan.Totals) == 0, show); err != nil {
 		return err
 	}
 
 	result := cmp.Or(c.Result, strings.TrimSuffix(c.File, filepath.Ext(c.File))+".result.csv")
-	if err := c.writeResult(result, p.Sheet); err != nil { // before anything is paid, so that it is known to work
+	p.Save = func() error { return c.writeResult(result, p.Sheet) }
+	if err := p.Save(); err != nil { // before anything is paid, so that it is known to work
 		return err
 	}
 	stopped := p.Run(ctx, plan)
 	if stopped != nil {
 		stopped = fmt.Errorf("%w; run the same command again, which pays no row twice", stopped)
 	}
-	return errors.Join(c.writeResult(result, p.Sheet), c.report(a, p.Sheet, result, stopped))
+	return errors.Join(p.Save(), c.report(a, p.Sheet, result, stopped))
 }
 
 func (c payoutCmd) writeResult(path string, s *payout.Sheet) error {
@@ -177,10 +190,18 @@ func (c payoutCmd) writeResult(path string, s *payout.Sheet) error {
 }
 
 func (c payoutCmd) showPlan(w io.Writer, s *payout.Sheet, plan *payout.Plan) {
-	if s.Warning != "" {
-		fmt.Fprintf(w, "note     %s\n", s.Warning)
+	showReading(w, s)
+	if plan.Incomplete != "" {
+		fmt.Fprintf(w, "history  incomplete: %s\n", plan.Incomplete)
 	}
 	fmt.Fprintf(w, "rows     %d, of which %d were paid before\n", len(s.Rows), len(s.In(payout.Paid))+plan.Taken)
+	for _, r := range plan.Due[:min(len(plan.Due), shownRows)] {
+		fmt.Fprintf(w, "pays     %s to %s, memo %q (line %d)\n", formatAmount(r.Amount, r.Mint), r.To, r.Memo, r.Line)
+	}
+	if more := len(plan.Due) - shownRows; more > 0 {
+		fmt.Fprintf(w, "         and %d more\n", more)
+	}
+
 	for _, t := range plan.Totals {
 		fmt.Fprintf(w, "total    %s in %s\nfees     %s on top; the wallet can spend %s\n", formatAmount(t.Amount, t.Mint),
 			plural.Count(t.Rows, "row"), formatAmount(t.Fees, t.Mint), formatAmount(t.Spendable, t.Mint))
@@ -191,12 +212,40 @@ func (c payoutCmd) showPlan(w io.Writer, s *payout.Sheet, plan *payout.Plan) {
 			formatSOL(plan.TransactionFees), c.MaxPriorityFee, formatSOL(plan.Lamports))
 	}
 
-	for n, r := range append(s.In(payout.Invalid), s.In(payout.Failed)...) {
+	rows := append(s.Problems(), s.In(payout.Failed)...)
+	slices.SortFunc(rows, func(a, b *payout.Row) int { return a.Line - b.Line })
+	for n, r := range slices.Compact(rows) {
 		if n == shownProblems && !c.DryRun {
 			fmt.Fprintln(w, "and more, which --dry-run lists")
 			break
 		}
 		fmt.Fprintf(w, "line %d: %s\n", r.Line, sanitize.Line(r.Detail))
+	}
+}
+
+// showReading prints which parts of the file were read, and which were not.
+func showReading(w io.Writer, s *payout.Sheet) {
+	if s.Warning != "" {
+		fmt.Fprintf(w, "note     %s\n", s.Warning)
+	}
+
+	var read, ignored []string
+	for _, c := range s.Columns.Read {
+		if c.Title != "" && c.Title != c.Name {
+			c.Name += " from " + userfile.Quote(c.Title)
+		}
+		read = append(read, c.Name)
+	}
+	fmt.Fprintf(w, "columns  %s\n", strings.Join(read, ", "))
+
+	for _, title := range s.Columns.Ignored {
+		ignored = append(ignored, userfile.Quote(title))
+	}
+	if len(ignored) > 0 {
+		fmt.Fprintf(w, "ignored  %s\n", strings.Join(ignored, ", "))
+	}
+	for _, r := range s.Skipped {
+		fmt.Fprintf(w, "ignored  line %d, %s\n", r.Line, userfile.Quote(r.Text))
 	}
 }
 
@@ -220,7 +269,7 @@ func (c payoutCmd) report(a *app, s *payout.Sheet, result string, stopped error)
 	case len(s.In(payout.Failed)) > 0:
 		return errors.New("the failed rows are not paid; --retry-failed pays them anew")
 	case len(s.In(payout.Invalid)) > 0:
-		return errors.New("the invalid rows are not paid; correct them, and run the same command again")
+		return errors.New("the invalid rows were not sent as they stand; do what their details say, and run again")
 	}
 	return printed
 }

@@ -15,6 +15,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // says runs a command, and checks its exit code and texts in what it says.
@@ -37,6 +38,11 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a payout pays nothing while something is in the way", n.testObstacles)
 	run("a payout that is killed pays each row once", n.testKilledPayout)
 	run("a failed row is paid anew only on request", n.testFailedRow)
+	run("a payout from another home pays no row again", n.testOtherHome)
+	run("a payout notices a run elsewhere before it signs", n.testRunElsewhere)
+	run("a payout says that the history is incomplete", n.testIncompleteHistory)
+	run("an address without a key is paid only on request", n.testOffCurve)
+	run("a deposit keeps its date", n.testDepositDate)
 	run("a request waits for amount, mint and reference", n.testRequest)
 }
 
@@ -49,6 +55,7 @@ func (n *payingNetwork) testObstacles(t *testing.T) {
 	fee := formatAmount(intent.Fee(100e6, n.file.FeeBps), n.file.Mints[0])
 	n.says(t, 2, []string{
 		"total    100 TUSD in 1 row", "fees     " + fee, "0.00197664 SOL; new entries: 1", `line 3: "bob" is not a valid`,
+		"columns  address, amount, reference", "pays     100 TUSD to " + good.String() + `, memo "a" (line 2)`,
 		"line 4: it pays the wallet itself", "is a mint", "problems in 3 rows",
 	}, "payout", file, "--dry-run")
 	n.says(t, 2, []string{"--skip-problems"}, "payout", file, "--yes")
@@ -62,8 +69,11 @@ func (n *payingNetwork) testObstacles(t *testing.T) {
 	}
 
 	n.says(t, 1, []string{"1 paid, 3 invalid"}, "payout", file, "--skip-problems", "--yes")
-	n.says(t, 2, []string{"line 2: " + client.ErrReferenceConflict.Error()},
+	earlier := []string{"100 TUSD to " + good.String(), "which is settled"}
+	n.says(t, 2, append(earlier, "line 2: "+client.ErrReferenceConflict.Error()),
 		"payout", n.sheet("changed.csv", good.String()+",101,a"), "--yes")
+	n.says(t, 2, append(earlier, "has the same reference"),
+		"payout", n.sheet("twice.csv", good.String()+",100,a", good.String()+",1,a"), "--yes")
 }
 
 func (n *payingNetwork) testKilledPayout(t *testing.T) {
@@ -91,6 +101,12 @@ func (n *payingNetwork) testKilledPayout(t *testing.T) {
 		n.good(first.cmd.Process.Kill())
 	case <-first.done:
 		t.Fatalf("it ended before it submitted anything:\n%s", first.said)
+	}
+
+	// It has signed as many rows as a key has nonces, and none of them may be on record as unsent.
+	killed, err := os.ReadFile(filepath.Join(n.dir, "many.result.csv"))
+	if got := strings.Count(string(killed), ",pending,"); err != nil || got != ledger.NonceWindow {
+		t.Errorf("after the kill: got %d pending rows in the result, %v, want %d", got, err, ledger.NonceWindow)
 	}
 
 	n.says(t, 0, []string{"paid: 1100 of 1100", "1100 paid;"}, "payout", file, "--yes")

@@ -118,6 +118,7 @@ type walletOpenCmd struct {
 	Address          string `arg:"" help:"The entry's owner: an address or a contact."`
 	Mint             string `arg:"" help:"The mint's symbol or key."`
 	transactionFlags `embed:""`
+	offCurveFlag     `embed:""`
 }
 
 func (walletOpenCmd) Help() string {
@@ -168,6 +169,9 @@ func (o walletOpenCmd) Run(ctx context.Context, a *app) error {
 // open asks, and opens the entry.
 func (o walletOpenCmd) open(ctx context.Context, t *vaultClient, owner intent.Key, m intent.Mint) (uint32, error) {
 	if err := t.wallet.CheckOwner(ctx, owner); err != nil {
+		return 0, err
+	}
+	if err := o.check(ctx, t, owner); err != nil {
 		return 0, err
 	}
 	cost, err := t.wallet.OpenCost(ctx)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
 	"time"
@@ -21,7 +22,7 @@ import (
 // lookups is the number of requests for the states of rows that are on their way at once.
 const lookups = 8
 
-// A Payout pays the rows of a sheet from one wallet. All fields but RetryFailed are required.
+// A Payout pays the rows of a sheet from one wallet. All fields but RetryFailed and Allow are required.
 type Payout struct {
 	Sheet   *Sheet
 	Network *intent.Network
@@ -34,11 +35,27 @@ type Payout struct {
 	// RetryFailed signs a new payment for each row that an earlier run left [Failed]. That a row has
 	// failed is the node's word, so only the user can decide this.
 	RetryFailed bool
+	Allow       Allow
 	// Timeout is how long a run goes on while no row makes progress.
 	Timeout time.Duration
 	Now     func() time.Time
 	// Progress is called whenever something is done, with a text such as "paid" and a count.
 	Progress func(what string, done, of int)
+	// Save stores the states of the sheet's rows. A run calls it before it signs, so that no row is
+	// on record as unsent once it may be paid.
+	Save func() error
+
+	past *history // past is set by Plan.
+}
+
+// Allow has the doubts that the user has ruled out.
+type Allow struct {
+	// Similar pays rows that resemble an earlier payment.
+	Similar bool
+	// Incomplete pays rows although the wallet has made payments that neither node nor outbox shows.
+	Incomplete bool
+	// OffCurve pays addresses for which no key can sign, and which have no account.
+	OffCurve bool
 }
 
 // A Plan is what a run has left to do, and what that costs.
@@ -52,6 +69,13 @@ type Plan struct {
 	Rent            uint64 `json:"rent,string"`
 	TransactionFees uint64 `json:"transaction_fees,string"`
 	Lamports        uint64 `json:"lamports,string"`
+	// Incomplete is the reason why the node's history may lack payments of the wallet, or empty.
+	Incomplete string `json:"incomplete,omitempty"`
+
+	// Due are the rows that the totals count, in the order of the file.
+	Due []*Row `json:"-"`
+	// blind reports whether a row could be paid twice because of what the history lacks.
+	blind bool
 }
 
 // A Total is what is left to pay in one mint, in base units.
@@ -81,21 +105,25 @@ func (p *Payout) OnlyMint(ctx context.Context) (string, error) {
 
 // Plan sets the state of each row, and returns what is left to do. It signs and sends nothing.
 func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
-	if err := p.recall(); err != nil {
-		return nil, err
-	}
-
 	// The funds are read first: a row that settles meanwhile must not count as both paid for and due.
 	funds, err := p.Node.Wallet(ctx, p.Wallet())
 	if err != nil {
 		return nil, err
 	}
-	covered, err := p.lookUp(ctx)
+	if p.past, err = p.readHistory(ctx); err != nil {
+		return nil, err
+	}
+	if err := p.recall(ctx); err != nil {
+		return nil, err
+	}
+	covered, err := p.lookUp(ctx, p.Sheet.In(Pending))
 	if err != nil {
 		return nil, err
 	}
+	p.compare(p.past.all(), p.Sheet.Rows)
+	covered = p.taken(covered)
 
-	plan := &Plan{Totals: []*Total{}, Taken: len(covered)}
+	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.incomplete}
 	for _, m := range p.Network.Mints {
 		rows := slices.DeleteFunc(slices.Clone(p.Sheet.Rows), func(r *Row) bool {
 			return r.Mint.Mint != m.Mint || !p.isDue(r) || covered[r]
@@ -105,50 +133,36 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 		}
 	}
 
+	slices.SortFunc(plan.Due, func(a, b *Row) int { return a.Line - b.Line })
+	plan.blind = p.past.blind && !p.Allow.Incomplete &&
+		slices.ContainsFunc(plan.Due, func(r *Row) bool { return r.State != Pending })
+
 	if plan.Entries > 0 {
 		plan.Lamports, err = p.Chain.Lamports(ctx, p.RentPayer.PublicKey())
 	}
 	return plan, err
 }
 
-// isDue reports whether a run would try to pay a row.
-func (p *Payout) isDue(r *Row) bool {
-	return r.State == Unpaid || r.State == Pending || r.State == Failed && p.RetryFailed
-}
-
-// recall compares each row with what the outbox has for its reference.
-func (p *Payout) recall() error {
-	from := p.Wallet()
-	for _, r := range p.Sheet.In(Unpaid) {
-		draft, err := r.draft(p.Network, from, 1, p.Now())
-		if r.To == from {
-			err = errors.New("it pays the wallet itself")
-		}
-		if err != nil {
-			r.invalid(err)
-			continue
-		}
-
-		signed, settled, err := p.Outbox.Lookup(r.Reference, draft)
-		switch {
-		case errors.Is(err, client.ErrReferenceConflict):
-			r.invalid(err)
-		case err != nil:
-			return err
-		case signed != nil:
-			id, _ := signed.ID(p.Network) // it equals the draft, which has a text
-			if r.ID, r.State = &id, Pending; settled {
-				r.State = Paid
-			}
+// taken returns the pending rows that a height has taken: those of the outbox that lookUp has found,
+// and the adopted ones.
+func (p *Payout) taken(own map[*Row]bool) map[*Row]bool {
+	taken := map[*Row]bool{}
+	for _, r := range p.Sheet.In(Pending) {
+		if r.adopted && p.past.listed[*r.ID].state == client.Accepted || !r.adopted && own[r] {
+			taken[r] = true
 		}
 	}
-	return nil
+	return taken
 }
 
-// lookUp asks the node about the pending rows, and returns those that a height has taken. They stay
-// pending until the outbox has seen them settled.
-func (p *Payout) lookUp(ctx context.Context) (map[*Row]bool, error) {
-	rows := p.Sheet.In(Pending)
+// isDue reports whether a run would try to pay a row.
+func (p *Payout) isDue(r *Row) bool {
+	return !r.held && (r.State == Unpaid || r.State == Pending || r.State == Failed && p.RetryFailed)
+}
+
+// lookUp asks the node about pending rows, and returns those that a height has taken. A row of the
+// outbox stays pending until the outbox has seen it settled.
+func (p *Payout) lookUp(ctx context.Context, rows []*Row) (map[*Row]bool, error) {
 	states := make([]client.IntentStatus, len(rows))
 
 	g, ctx := errgroup.WithContext(ctx)
@@ -171,11 +185,13 @@ func (p *Payout) lookUp(ctx context.Context) (map[*Row]bool, error) {
 
 	taken := map[*Row]bool{}
 	for k, s := range states {
-		if s.State == client.Accepted || s.State == client.Settled {
-			taken[rows[k]] = true
-		}
-		if s.Dropped != nil && s.Dropped.Code != intent.NonceUsed { // its own earlier attempt may have used the nonce
-			rows[k].State, rows[k].Detail = Failed, "it was dropped as "+string(s.Dropped.Code)
+		switch r := rows[k]; {
+		case s.State == client.Settled && r.adopted:
+			r.State, r.Detail = Paid, ""
+		case s.State == client.Accepted, s.State == client.Settled:
+			taken[r] = true
+		case s.Dropped != nil && (r.adopted || s.Dropped.Code != intent.NonceUsed): // else its own earlier attempt may count
+			r.State, r.Detail = Failed, "it was dropped as "+string(s.Dropped.Code)
 		}
 	}
 	return taken, nil
@@ -198,6 +214,7 @@ func (p *Payout) planMint(ctx context.Context, plan *Plan, m intent.Mint, rows [
 		}
 	}
 	for _, r := range slices.DeleteFunc(rows, func(r *Row) bool { return r.State == Invalid }) {
+		plan.Due = append(plan.Due, r)
 		t.Rows, t.Amount, t.Fees = t.Rows+1, t.Amount+r.Amount, t.Fees+intent.Fee(r.Amount, p.Network.FeeBps)
 		if t.Amount > math.MaxInt64 {
 			return usererr.Input.Errorf("the amounts up to line %d are more %s than a wallet can hold", r.Line, m.Symbol)
@@ -232,6 +249,10 @@ func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([
 		return nil, err
 	}
 
+	if err := p.addKeyless(ctx, rows, unfit); err != nil {
+		return nil, err
+	}
+
 	for _, r := range rows {
 		switch {
 		case r.State == Pending:
@@ -242,6 +263,36 @@ func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([
 		}
 	}
 	return slices.DeleteFunc(missing, func(k intent.Key) bool { return unfit[k] != nil }), nil
+}
+
+// addKeyless adds the payees for which nobody may be able to sign to unfit. An entry proves nothing,
+// because anyone can open one.
+func (p *Payout) addKeyless(ctx context.Context, rows []*Row, unfit map[intent.Key]error) error {
+	if p.Allow.OffCurve {
+		return nil
+	}
+	payees := map[intent.Key]bool{}
+	for _, r := range rows {
+		payees[r.To] = true
+	}
+
+	keyless, err := p.Chain.CheckSigners(ctx, slices.Collect(maps.Keys(payees)))
+	for payee, why := range keyless {
+		if errors.Is(why, wallet.ErrOffCurve) {
+			why = fmt.Errorf("%w; if it belongs to a program, such as a multisig, pass --allow-off-curve", why)
+		}
+		unfit[payee] = why
+	}
+	return err
+}
+
+// Doubt returns an error if rows may have been paid in a part of the history that cannot be seen.
+func (plan *Plan) Doubt() error {
+	if !plan.blind {
+		return nil
+	}
+	return fmt.Errorf("the wallet's history is incomplete, so rows may have been paid before: %s; "+
+		"ask another node with --node or, if you know that they were not, pass --allow-incomplete", plan.Incomplete)
 }
 
 // Shortfall returns an error if the wallet cannot pay all that is left.

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -26,6 +27,10 @@ type run struct {
 	*Payout
 	// signed are the rows that have an intent, and queued those that wait for a nonce.
 	signed, queued []*Row
+	// watched are the pending rows that were signed elsewhere, and can only be waited for.
+	watched []*Row
+	// foreign are the payments that others have made for the wallet since the plan.
+	foreign []*payment
 	// retry has the rows that may be signed as a new payment if they have failed.
 	retry map[*Row]bool
 
@@ -42,11 +47,14 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 		return err
 	}
 
-	r := &run{Payout: p, signed: p.Sheet.In(Pending), queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}}
-	if p.RetryFailed {
-		r.signed = append(r.signed, p.Sheet.In(Failed)...)
-		for _, row := range r.signed {
-			r.retry[row] = true
+	r := &run{Payout: p, queued: p.Sheet.In(Unpaid), retry: map[*Row]bool{}}
+	for _, row := range append(p.Sheet.In(Pending), p.Sheet.In(Failed)...) {
+		switch {
+		case !p.isDue(row):
+		case row.adopted:
+			r.watched = append(r.watched, row)
+		default:
+			r.signed, r.retry[row] = append(r.signed, row), p.RetryFailed
 		}
 	}
 
@@ -57,10 +65,13 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 		p.Progress("paid", len(p.Sheet.In(Paid)), len(p.Sheet.Rows)-len(p.Sheet.In(Invalid)))
 
 		switch {
-		case len(r.signed)+len(r.queued) == 0:
+		case len(r.signed)+len(r.queued)+len(r.watched) == 0:
 			return nil
 		case r.ended > ended:
 			ended, since = r.ended, time.Now()
+			if err := p.Save(); err != nil {
+				return err
+			}
 		case time.Since(since) > p.Timeout:
 			return fmt.Errorf("no row was settled for %s: %w", p.Timeout, r.reason())
 		}
@@ -86,29 +97,102 @@ func (p *Payout) openEntries(ctx context.Context, plan *Plan) error {
 // step sends the signed rows again, which also tells their states, and fills the free nonces with
 // queued ones. Nothing new is signed while the node does not take the old, whose nonces that would use.
 func (r *run) step(ctx context.Context) error {
-	again := r.signed
+	again, failed := r.signed, len(r.Sheet.In(Failed))
 	r.signed, r.obstacle = nil, nil
-	if err := r.submit(ctx, again); err != nil || r.obstacle != nil {
+	if err := r.submit(ctx, again); err != nil {
+		return err
+	}
+	if len(r.Sheet.In(Failed)) > failed { // what has taken a row's nonce may be the same payment from elsewhere
+		if err := r.catchUp(ctx); err != nil {
+			return err
+		}
+	}
+	if err := r.watch(ctx); err != nil || r.obstacle != nil || len(r.watched) > 0 {
 		return err
 	}
 
 	n := min(len(r.queued), max(ledger.NonceWindow-len(r.signed), 0))
 	next, later := r.queued[:n], r.queued[n:]
+	if err := r.announce(next); err != nil {
+		return err
+	}
+
 	r.queued = nil
 	err := r.submit(ctx, next)
 	r.queued = append(r.queued, later...)
 	return err
 }
 
+// announce puts rows on record as pending before they are signed, because the process may be killed
+// before it can say what became of them.
+func (r *run) announce(rows []*Row) error {
+	if len(rows) == 0 {
+		return nil
+	}
+	for _, row := range rows {
+		row.State = Pending
+	}
+	err := r.Save()
+	for _, row := range rows {
+		row.State = Unpaid
+	}
+	return err
+}
+
+// watch asks about the rows that were signed elsewhere. While one is pending, the run that signed it
+// may go on with the next rows, so this one signs nothing.
+func (r *run) watch(ctx context.Context) error {
+	if _, err := r.lookUp(ctx, r.watched); client.IsTemporary(err) {
+		r.obstacle = err
+	} else if err != nil {
+		return err
+	}
+
+	before := len(r.watched)
+	r.watched = slices.DeleteFunc(r.watched, func(row *Row) bool { return row.State != Pending })
+	r.ended += before - len(r.watched)
+	return nil
+}
+
+// errOtherRun ends a run whose rows are being paid from elsewhere.
+var errOtherRun = errors.New("the wallet has paid rows of this file from elsewhere since the plan was made")
+
+// catchUp compares the unsigned and the failed rows with what the wallet has paid since the plan.
+func (r *run) catchUp(ctx context.Context) error {
+	fresh, err := r.past.update(ctx)
+	if err != nil {
+		return err
+	}
+	r.foreign = append(r.foreign, slices.DeleteFunc(fresh, func(e *payment) bool { return r.past.own[e.id] != nil })...)
+	if len(r.foreign) == 0 {
+		return nil
+	}
+
+	unpaid, failed := r.Sheet.In(Unpaid), r.Sheet.In(Failed)
+	r.compare(r.foreign, slices.Concat(unpaid, failed))
+	r.watched = append(r.watched, slices.DeleteFunc(failed, func(row *Row) bool { return row.State != Pending })...)
+	if slices.ContainsFunc(unpaid, func(row *Row) bool { return row.State != Unpaid }) {
+		return errOtherRun
+	}
+	return nil
+}
+
 // submit sends rows through the outbox, and puts back those that have not ended.
+//
+// It looks at the history once more after the outbox has asked for free nonces, and before the first
+// signature. A run elsewhere has then either been seen, or competes for the same nonces.
 func (r *run) submit(ctx context.Context, rows []*Row) error {
+	catchUp := sync.OnceValue(func() error { return r.catchUp(ctx) })
 	from, wishes := r.Wallet(), make([]client.Wish, len(rows))
 	for k, row := range rows {
 		wishes[k] = client.Wish{
 			Reference: row.Reference, Wallet: from, Signer: from,
 			Draft: func(nonce uint64) (*intent.Intent, error) { return row.draft(r.Network, from, nonce, r.Now()) },
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
-				return intent.Sign(ed25519.PrivateKey(r.Key), r.Network, *i)
+				if err := catchUp(); err != nil {
+					return nil, err
+				}
+				return r.sign(i)
 			},
 		}
 	}
@@ -118,6 +202,16 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 		first = cmp.Or(first, r.note(rows[k], sent))
 	}
 	return cmp.Or(ctx.Err(), first)
+}
+
+// sign signs an intent, and notes it as one of this home's.
+func (r *run) sign(i *intent.Intent) (*intent.Signed, error) {
+	s, err := intent.Sign(ed25519.PrivateKey(r.Key), r.Network, *i)
+	if err == nil {
+		e := paymentOf(r.Network, s)
+		r.past.own[e.id] = e
+	}
+	return s, err
 }
 
 // note updates a row by the outbox's answer. It returns an error that ends the run.
@@ -175,6 +269,10 @@ func (r *run) fail(row *Row, detail string) error {
 	if r.ended++; !r.retry[row] {
 		return nil
 	}
+	if r.past.blind && !r.Allow.Incomplete {
+		row.Detail += "; the history is incomplete, so paying it anew also needs --allow-incomplete"
+		return nil
+	}
 
 	if err := r.Outbox.Forget(row.Reference); err != nil {
 		return err
@@ -189,8 +287,9 @@ func (r *run) fail(row *Row, detail string) error {
 func (r *run) wait(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, min(recheckEvery, r.Timeout))
 	defer cancel()
-	if len(r.signed) > 0 && (r.obstacle == nil || errors.Is(r.obstacle, client.ErrNonceWindowFull)) {
-		if _, err := r.Node.Await(ctx, *r.signed[len(r.signed)-1].ID, client.Settled); err == nil {
+	rows := slices.Concat(r.watched, r.signed)
+	if len(rows) > 0 && (r.obstacle == nil || errors.Is(r.obstacle, client.ErrNonceWindowFull)) {
+		if _, err := r.Node.Await(ctx, *rows[len(rows)-1].ID, client.Settled); err == nil {
 			return
 		}
 	}
@@ -203,7 +302,7 @@ func (r *run) wait(ctx context.Context) {
 
 // reason returns what the rows wait for.
 func (r *run) reason() error {
-	for _, row := range r.signed {
+	for _, row := range slices.Concat(r.watched, r.signed) {
 		if row.Detail != "" && r.obstacle == nil {
 			return fmt.Errorf("line %d: %s", row.Line, row.Detail)
 		}

@@ -1,6 +1,7 @@
 package payout
 
 import (
+	"fmt"
 	"reflect"
 	"strings"
 	"testing"
@@ -55,6 +56,54 @@ func TestRowsWithProblems(t *testing.T) {
 			if r.State != Invalid || !strings.Contains(r.Detail, want) {
 				t.Errorf("%q: got %s, %q, want %s, %q", rows, r.State, r.Detail, Invalid, want)
 			}
+		}
+	}
+}
+
+func TestUnitsAreNeverDropped(t *testing.T) {
+	gem, usd := intent.Key{2}.String(), intent.Key{1}.String()
+	for text, want := range map[string]string{
+		"address,Amount (JPY),reference\n@,5,a\n@,5,b":          `file: the header has the amounts in "JPY"`,
+		"address,amount [cents],reference\n@,5,a":               `file: the header has the amounts in "cents"`,
+		"address,amount (base units),reference,mint\n@,5,a,USD": `file: the header has the amounts in "base units"`,
+		"address,Amount (GEM),reference\n@,5,a":                 "file: the header has the amounts in GEM, and they would be paid in USD",
+		"who,amount (JPY),why\n@,5,a":                           `file: the header has the amounts in "JPY"`,
+		"to,amount,ref\n@,5,a\nto,amount (JPY),ref\n@,5,b":      `file: the header has the amounts in "JPY"`,
+		"All in EUR\nto,amount,ref\n@,5,a":                      `file: line 1 names the unit "EUR"`,
+		"to,amount,ref\n@,5,a\n# in cents":                      `file: line 3 names the unit "cents"`,
+		"@,5,b\nto,amount,ref\n@,5,a":                           "file: line 1 is a payment above the header",
+
+		"Name,Konto,Betrag,Zweck\nA,@,5,a\nB,@,5,b": "file: line 1 is neither a payment nor a header",
+		"Konto;Betrag (JPY);Zweck\n@;5;a":           "file: line 1 is neither a payment nor a header",
+		"address,amount_jpy,reference\n@,5,a":       "file: line 1: the header has no column amount",
+
+		"token_type,token_address,to,amount,ref\nspl," + gem + ",@,5,a": `row: the column "token_address" names`,
+		"to,amount,ref,asset\n@,5,a,BONK":                               `row: the column "asset" names "BONK"`,
+		"to,amount,ref,payout coin\n@,5,a,BONK":                         `row: the column "payout coin" names "BONK"`,
+		"to,amount,ref,mint,currency\n@,5,a,USD,XOF":                    `row: the column "currency" names "XOF"`,
+		"to,amount,ref,mint,x\n@,5,a,USD,cents":                         `row: the column "x" names "cents"`,
+		"to,amount,ref,x\n@,5,a,GEM":                                    `row: the column "x" names "GEM"`,
+		"to,amount,ref,\n@,5,a,€":                                       `row: the column "without a title" names "€"`,
+		"to,amount (GEM),ref,mint\n@,5,a,USD":                           `row: the column "amount (GEM)" names "GEM"`,
+		"to,amount,cents,ref\n@,12,50,a":                                `row: the column "cents" names "50"`,
+		"to,amount,ref,note\n@,12,50,a,":                                "row: the amount may be 12,50",
+		"@,1,200.50":                                                    "row: the amount may be 1,200.50",
+
+		"USD payout\nto,Amount (in usd),ref\n@,5,a":                     "5 USD",
+		"token_type,token_address,to,amount,ref\nspl," + usd + ",@,5,a": "5 USD",
+		"to,amount (net),ref,name\n@,5,123,Wei":                         "5 USD",
+		"to,amount,ref,mint,invoice currency\n@,5,a,GEM,EUR":            "5 GEM",
+	} {
+		s, err := read(text, "USD")
+		got := fmt.Sprint("file: ", err)
+		if err == nil {
+			r := s.Rows[0]
+			if got = "row: " + r.Detail; r.State == Unpaid {
+				got = intent.FormatUnits(r.Amount, r.Mint)
+			}
+		}
+		if !strings.HasPrefix(got, want) {
+			t.Errorf("%q: got %s, want %s", text, got, want)
 		}
 	}
 }

@@ -1,0 +1,49 @@
+package wallet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// ErrOffCurve is returned for an address that no key can sign for, and that has no account. A program
+// may own it, but more often it is mistyped, or a token account that was closed.
+var ErrOffCurve = usererr.Input.Errorf("no key can sign for this address")
+
+// HasKey reports whether an address can be that of a key.
+func HasKey(address intent.Key) bool { return intent.OnCurve(address) && !intent.SmallOrder(address) }
+
+// CheckSigners returns an error for each address for which nobody may be able to sign: [ErrOffCurve],
+// or that of [Client.CheckOwner]. It asks the cluster only about the addresses that have no key.
+func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error) {
+	unfit := map[intent.Key]error{}
+	for some := range slices.Chunk(slices.DeleteFunc(slices.Clone(owners), HasKey), ownersPerRead) {
+		keys := make([]solana.PublicKey, len(some))
+		for k, owner := range some {
+			keys[k] = solana.PublicKey(owner)
+		}
+		accounts, err := chain.ReadAccounts(ctx, c.cfg.RPC, keys, c.cfg.Commitment)
+		if err != nil {
+			return nil, fmt.Errorf("reading the accounts of %d wallets: %w", len(keys), err)
+		}
+
+		for k, a := range accounts {
+			if a == nil && some[k] != (intent.Key{}) {
+				unfit[some[k]] = fmt.Errorf("%w: %s is off the curve and has no account, "+
+					"as when a character is missing or a token account was closed", ErrOffCurve, some[k])
+			} else if err := c.CheckOwner(ctx, some[k]); errors.Is(err, ErrNoWallet) {
+				unfit[some[k]] = err
+			} else if err != nil {
+				return nil, err
+			}
+		}
+	}
+	return unfit, nil
+}

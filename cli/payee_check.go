@@ -1,0 +1,57 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// offCurveFlag is the flag of commands that give something to an address.
+type offCurveFlag struct {
+	AllowOffCurve bool `help:"Allow an address without key and account, such as a new multisig's."`
+}
+
+// recipientWait bounds the question to the cluster about an intent's recipient.
+const recipientWait = 15 * time.Second
+
+// check returns an error if nobody may be able to sign for an address.
+func (f offCurveFlag) check(ctx context.Context, t *vaultClient, address intent.Key) error {
+	if f.AllowOffCurve {
+		return nil
+	}
+
+	unfit, err := t.wallet.CheckSigners(ctx, []intent.Key{address})
+	if errors.Is(unfit[address], wallet.ErrOffCurve) {
+		return fmt.Errorf("%w; if it belongs to a program, such as a multisig, pass --allow-off-curve", unfit[address])
+	}
+	return errors.Join(unfit[address], err)
+}
+
+// checkRecipient checks the wallet to which an intent gives money or an item. It asks the cluster only
+// about an address that has no key. Signing needs no cluster, so without one it warns.
+func (f offCurveFlag) checkRecipient(ctx context.Context, k *intentSubmitter, i *intent.Intent) error {
+	gives := i.Kind == intent.Pay || i.Kind == intent.Issue
+	if !gives || i.To == nil || f.AllowOffCurve || wallet.HasKey(*i.To) {
+		return nil
+	}
+
+	if k.node != nil {
+		ctx, cancel := context.WithTimeout(ctx, recipientWait)
+		defer cancel()
+		if t, err := (vaultFlags{}).open(ctx, k.a); err == nil {
+			defer t.pool.Close()
+			err := f.check(ctx, t, *i.To)
+			if err == nil || errors.Is(err, wallet.ErrOffCurve) || errors.Is(err, wallet.ErrNoWallet) {
+				return err
+			}
+		}
+	}
+
+	k.a.note("No key can sign for %s, and the cluster has not confirmed an account there. Unless it belongs to a "+
+		"program, such as a multisig, what it gets is lost.\n\n", i.To)
+	return nil
+}

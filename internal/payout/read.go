@@ -1,0 +1,276 @@
+package payout
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// These bound a file, whose rows are all held in memory.
+const (
+	maxRows  = 100_000
+	maxBytes = 64 << 20
+)
+
+// These are the indexes of the columns.
+const (
+	addressColumn = iota
+	amountColumn
+	referenceColumn
+	mintColumn
+	memoColumn
+	intentColumn
+)
+
+// A reader reads the rows of one file.
+type reader struct {
+	*userfile.Table
+	net     *intent.Network
+	columns []userfile.Column
+	// mint is that of rows that name none, or empty.
+	mint string
+}
+
+// Read reads a CSV file of addresses, amounts and references. mint is that of rows that name none, or
+// empty. A row with a problem is [Invalid]; an error is a problem of the whole file.
+func Read(r io.Reader, n *intent.Network, mint string) (_ *Sheet, err error) {
+	var tokens []string
+	for _, m := range n.Mints {
+		tokens = append(tokens, m.Symbol, m.Mint.String())
+	}
+	rd := &reader{net: n, mint: mint, columns: []userfile.Column{
+		{Names: []string{"address", "wallet", "to", "payee", "recipient"}},
+		{Names: []string{"amount"}, Amount: true, Tokens: tokens},
+		{Names: []string{"reference", "ref", "invoice"}},
+		{Names: []string{"mint", "token", "currency"}, Optional: true, ByTitle: true, Unit: true},
+		{Names: []string{"memo"}, Optional: true, ByTitle: true},
+		{Names: []string{"intent"}, Optional: true, ByTitle: true},
+	}}
+	if rd.Table, err = userfile.NewTable(userfile.Limit(r, maxBytes), rd.columns...); err != nil {
+		return nil, err
+	}
+
+	s := new(Sheet)
+	for {
+		cells, err := rd.Next()
+		switch {
+		case errors.Is(err, io.EOF):
+			s.Warning, s.Skipped = rd.Warning(), rd.Remarks()
+			return s, cmp.Or(s.check(), rd.checkSkipped(s))
+		case err != nil:
+			return nil, err
+		case len(s.Rows) == maxRows:
+			return nil, usererr.Input.Errorf("it has more than %d rows; split it", maxRows)
+		}
+		if err := cmp.Or(rd.checkHeader(cells, s), rd.checkTitleUnit()); err != nil {
+			return nil, err
+		}
+
+		row := &Row{Line: cells.Line, State: Unpaid}
+		if err := rd.read(row, cells); err != nil {
+			row.invalid(err)
+		}
+		s.Rows = append(s.Rows, row)
+		rd.noteColumns(&s.Columns)
+	}
+}
+
+// checkHeader returns an error if a file begins with a header whose titles are all unknown.
+func (rd *reader) checkHeader(row userfile.Row, s *Sheet) error {
+	const lastTitleRow = 50
+	if titles, _ := rd.Titles(); titles != nil || len(s.Rows) > lastTitleRow || row.Cells[amountColumn] == "" {
+		return nil
+	}
+	if slices.ContainsFunc(s.Rows, func(r *Row) bool { return r.To != intent.Key{} }) {
+		return nil
+	}
+
+	_, notAmount := rd.Amount(row, amountColumn)
+	if _, notAddress := intent.ParseKey(row.Cells[addressColumn]); notAddress == nil || notAmount == nil {
+		return nil
+	}
+	return usererr.Input.Errorf("line %d is neither a payment nor a header with known titles; "+
+		"name the columns address,amount,reference", row.Line)
+}
+
+// checkTitleUnit returns an error if the header names a unit in which no row below it can be paid.
+func (rd *reader) checkTitleUnit() error {
+	unit := rd.TitleUnit()
+	if unit == "" {
+		return nil
+	}
+
+	m, known := mintNamed(rd.net, unit)
+	other, _ := mintNamed(rd.net, rd.mint)
+	switch {
+	case !known:
+		return usererr.Input.Errorf("the header has the amounts in %s, which is not a mint of %s; give them in whole "+
+			"units of a mint, and name that or nothing in the title", userfile.Quote(unit), rd.net.Name)
+	case rd.mint != "" && !rd.Has(mintColumn) && m.Mint != other.Mint:
+		return usererr.Input.Errorf("the header has the amounts in %s, and they would be paid in %s; give --mint %[1]s",
+			m.Symbol, other.Symbol)
+	}
+	return nil
+}
+
+// checkSkipped returns an error if a line that is not a row names a unit in which no row is paid, or
+// is a payment itself.
+func (rd *reader) checkSkipped(s *Sheet) error {
+	paidIn := map[intent.Key]bool{}
+	for _, r := range s.Rows {
+		paidIn[r.Mint.Mint] = true
+	}
+
+	for _, line := range s.Skipped {
+		cells := strings.FieldsFunc(line.Text, func(r rune) bool { return strings.ContainsRune(",;|\t", r) })
+		if _, err := intent.ParseKey(append(cells, "")[0]); err == nil && len(cells) > referenceColumn {
+			return usererr.Input.Errorf("line %d is a payment above the header; move the header to the top", line.Line)
+		}
+
+		for _, unit := range rd.UnitsIn(line.Text) {
+			if m, known := mintNamed(rd.net, unit); !known || !paidIn[m.Mint] {
+				return usererr.Input.Errorf("line %d names the unit %s, in which no row would be paid; "+
+					"remove it if the amounts are in whole units of their mint", line.Line, userfile.Quote(unit))
+			}
+		}
+	}
+	return nil
+}
+
+// noteColumns adds the columns under the latest header. Files that were joined have several.
+func (rd *reader) noteColumns(c *Columns) {
+	const most = 1000 // far more than anyone reads
+	titles, ignored := rd.Titles()
+	for i, column := range rd.columns {
+		read := Column{Name: column.Names[0]}
+		if titles != nil {
+			read.Title = titles[i]
+		}
+		if rd.Has(i) && len(c.Read) < most && !slices.Contains(c.Read, read) {
+			c.Read = append(c.Read, read)
+		}
+	}
+
+	if c.Ignored == nil {
+		c.Ignored = []string{}
+	}
+	for _, title := range ignored {
+		if len(c.Ignored) < most && !slices.Contains(c.Ignored, title) {
+			c.Ignored = append(c.Ignored, title)
+		}
+	}
+}
+
+// read fills in a row from its cells.
+func (rd *reader) read(r *Row, row userfile.Row) error {
+	to, notAddress := intent.ParseKey(row.Cells[addressColumn])
+	if notAddress == nil {
+		r.To = to
+	}
+	if row.Err != nil {
+		return row.Err
+	}
+	if r.Reference = row.Cells[referenceColumn]; r.Reference == "" {
+		return errors.New("it has no reference, by which a second run would know that it is paid")
+	}
+	if notAddress != nil {
+		return fmt.Errorf("%s is not a valid address", userfile.Quote(row.Cells[addressColumn]))
+	}
+
+	amount, err := rd.Amount(row, amountColumn)
+	if err != nil {
+		return err
+	}
+	if r.Mint, err = rd.mintOf(row.Cells[mintColumn], rd.Units(amount)); err != nil {
+		return err
+	}
+	if r.Amount, err = amount.BaseUnits(int(r.Mint.Decimals)); err != nil {
+		return err
+	}
+
+	if id, err := intent.ParseID(row.Cells[intentColumn]); err == nil {
+		r.recorded = &id
+	}
+	if r.Memo = r.Reference; rd.Has(memoColumn) {
+		r.Memo = row.Cells[memoColumn]
+	}
+	if len(r.Memo) > intent.MaxMemo || strings.ContainsFunc(r.Memo, func(c rune) bool { return c < ' ' || c > '~' }) {
+		return fmt.Errorf("%s cannot be a memo, which has at most %d ASCII characters; a column memo can give another",
+			userfile.Quote(r.Memo), intent.MaxMemo)
+	}
+	return nil
+}
+
+// mintOf returns the mint of a row, given its cell in the column mint. Every unit that the row names
+// must be that mint.
+func (rd *reader) mintOf(cell string, units []userfile.Unit) (intent.Mint, error) {
+	name := cmp.Or(cell, rd.mint)
+	if name == "" && len(units) > 0 {
+		name = units[0].Name
+	}
+	if name == "" {
+		return intent.Mint{}, errors.New("it names no mint; add a column mint, or give --mint")
+	}
+	m, known := mintNamed(rd.net, name)
+	if !known {
+		return m, fmt.Errorf("%s is not a mint of %s", userfile.Quote(name), rd.net.Name)
+	}
+
+	for _, u := range units {
+		if named, _ := mintNamed(rd.net, u.Name); named.Mint == m.Mint {
+			continue
+		}
+		if u.Column == "" {
+			return m, fmt.Errorf("its amount is in %s, and it would be paid in %s", userfile.Quote(u.Name), m.Symbol)
+		}
+		return m, fmt.Errorf("the column %s names %s, and it would be paid in %s; correct the mint, or remove the column",
+			userfile.Quote(u.Column), userfile.Quote(u.Name), m.Symbol)
+	}
+	return m, nil
+}
+
+// mintNamed returns the mint with a symbol or an address. A symbol may be in another case, unless
+// several mints would fit.
+func mintNamed(n *intent.Network, name string) (intent.Mint, bool) {
+	var alike []intent.Mint
+	key, notKey := intent.ParseKey(name)
+	for _, m := range n.Mints {
+		if m.Symbol == name || notKey == nil && m.Mint == key {
+			return m, true
+		}
+		if strings.EqualFold(m.Symbol, name) {
+			alike = append(alike, m)
+		}
+	}
+
+	if len(alike) != 1 {
+		return intent.Mint{}, false
+	}
+	return alike[0], true
+}
+
+// check refuses an empty file, and marks all rows that share a reference.
+func (s *Sheet) check() error {
+	if len(s.Rows) == 0 {
+		return usererr.Input.Errorf("it has no rows; each needs an address, an amount and a reference")
+	}
+
+	const shared = "line %d has the same reference; each payment needs its own"
+	first := map[string]*Row{}
+	for _, r := range s.Rows {
+		if other := first[r.Reference]; other == nil {
+			first[r.Reference] = r
+		} else if r.Reference != "" {
+			r.invalid(fmt.Errorf(shared, other.Line))
+			other.invalid(fmt.Errorf(shared, r.Line))
+		}
+	}
+	return nil
+}
