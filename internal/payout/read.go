@@ -36,6 +36,8 @@ type reader struct {
 	columns []userfile.Column
 	// mint is that of rows that name none, or empty.
 	mint string
+	// texts are the rows that have only words, such as a row of units below the header.
+	texts []userfile.Remark
 }
 
 // Read reads a CSV file of addresses, amounts and references. mint is that of rows that name none, or
@@ -76,6 +78,7 @@ func Read(r io.Reader, n *intent.Network, mint string) (_ *Sheet, err error) {
 		row := &Row{Line: cells.Line, State: Unpaid}
 		if err := rd.read(row, cells); err != nil {
 			row.invalid(err)
+			rd.noteText(cells)
 		}
 		s.Rows = append(s.Rows, row)
 		rd.noteColumns(&s.Columns)
@@ -120,7 +123,14 @@ func (rd *reader) checkTitleUnit() error {
 	return nil
 }
 
-// checkSkipped returns an error if a line that is not a row names a unit in which no row is paid, or
+// noteText keeps a row without any digit.
+func (rd *reader) noteText(row userfile.Row) {
+	if text := strings.Join(row.Cells, " "); !strings.ContainsAny(text, "0123456789") {
+		rd.texts = append(rd.texts, userfile.Remark{Line: row.Line, Text: text})
+	}
+}
+
+// checkSkipped returns an error if a line of text names a unit in which no row is paid, or
 // is a payment itself.
 func (rd *reader) checkSkipped(s *Sheet) error {
 	paidIn := map[intent.Key]bool{}
@@ -128,7 +138,7 @@ func (rd *reader) checkSkipped(s *Sheet) error {
 		paidIn[r.Mint.Mint] = true
 	}
 
-	for _, line := range s.Skipped {
+	for _, line := range slices.Concat(s.Skipped, rd.texts) {
 		cells := strings.FieldsFunc(line.Text, func(r rune) bool { return strings.ContainsRune(",;|\t", r) })
 		if _, err := intent.ParseKey(append(cells, "")[0]); err == nil && len(cells) > referenceColumn {
 			return usererr.Input.Errorf("line %d is a payment above the header; move the header to the top", line.Line)

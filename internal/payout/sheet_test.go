@@ -71,6 +71,7 @@ func TestUnitsAreNeverDropped(t *testing.T) {
 		"to,amount,ref\n@,5,a\nto,amount (JPY),ref\n@,5,b":      `file: the header has the amounts in "JPY"`,
 		"All in EUR\nto,amount,ref\n@,5,a":                      `file: line 1 names the unit "EUR"`,
 		"to,amount,ref\n@,5,a\n# in cents":                      `file: line 3 names the unit "cents"`,
+		"to,amount,ref\n,JPY,\n@,5,a":                           `file: line 2 names the unit "JPY"`,
 		"@,5,b\nto,amount,ref\n@,5,a":                           "file: line 1 is a payment above the header",
 
 		"Name,Konto,Betrag,Zweck\nA,@,5,a\nB,@,5,b": "file: line 1 is neither a payment nor a header",
