@@ -108,6 +108,9 @@ type Engine struct {
 	slicesFrom uint64
 	// voided has the voids that are stored and not announced yet.
 	voided []HeightEvent
+	// objection is why this node confirms no intents, as of the last look at the vault; nil if it does.
+	objection  error
+	chainClock chainClock
 }
 
 // tick is when the engine last did what it does now and then.

@@ -27,7 +27,7 @@ func (e *Engine) sweep(now time.Time) {
 	}
 
 	next, detail := now.Unix(), "no new batch can take it, but one that is under way may hold it"
-	if w := e.window; w != nil {
+	if w := e.window; w != nil && (!w.union.Closed() || e.sealed() != nil) { // a free header has the time of the clock
 		next, detail = e.Executor.DueTime()+1, "it expires before the network's window ends"
 		if len(w.union.Intents()) > 0 { // no member checks the time of an empty slice
 			next = w.union.Time() + 1

@@ -12,6 +12,7 @@ import (
 // follow brings the settled state up to what the vault shows, then the round up to the settled state.
 func (e *Engine) follow() {
 	defer e.announce()
+	defer e.reviewObjection()
 	for e.failed == nil {
 		if e.skipped() {
 			e.takeNewer()

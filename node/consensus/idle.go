@@ -8,9 +8,10 @@ import (
 )
 
 // idle reports whether a round that has begun has nothing to decide: what it began for has expired, and no member is known to be locked
-// on anything.
+// on anything. A slice is also idle while this node confirms nothing, until the height may close.
 func (e *Engine) idle() bool {
-	return e.awaitsProposal(e.round.machine.Status().View) && e.nothingWaits() && !e.closes(e.Clock())
+	nothing := e.nothingWaits() || e.round.isSlice() && e.objection != nil
+	return nothing && e.awaitsProposal(e.round.machine.Status().View) && !e.closes(e.Clock())
 }
 
 // awaitsProposal reports whether the machine is in this view, which has no proposal yet, and has no lock.

@@ -17,7 +17,7 @@ type Vault interface {
 	// Time is when Head's slot was, in unix seconds by the cluster's clock, 0 before the first look: never later than what a
 	// Head read afterwards shows.
 	Time() int64
-	// TimeAt estimates when a slot was, by the same clock.
+	// TimeAt estimates when a slot was, by the same clock. It is wrong across a halt of the cluster.
 	TimeAt(slot uint64) int64
 	// Events are those with after < number <= to.
 	Events(after, to uint64) ([]ledger.Event, error)

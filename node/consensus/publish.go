@@ -11,7 +11,7 @@ func (e *Engine) publish() {
 	}
 
 	if w := e.window; w != nil && w.base == e.settled {
-		s.Union = w.union
+		s.Union, s.Objection = w.union, e.objection
 	}
 	if r := e.round; r != nil {
 		st := r.machine.Status()

@@ -92,31 +92,3 @@ func (e *Engine) earliestPrepare(u *ledger.Union) time.Time {
 	}
 	return shortest
 }
-
-// objectToIntents returns why this node must not confirm intents now, or nil. A request that no
-// settlement acknowledges within the withdraw delay can change the generation, which voids the height.
-// So half of that delay must be left for every request, also for one that the node has not seen yet.
-func (e *Engine) objectToIntents(now time.Time) error {
-	oldest := max(now.Unix(), e.Vault.Time()) - int64(e.File.WithdrawDelay/2)
-	if e.Vault.Time() <= oldest {
-		return errors.New("this node's view of the vault is older than half of the withdraw delay")
-	}
-	if head, _ := e.Vault.Head(); head == e.gate.Cut() && !opensRequests(e.gate) { // the gate can lag behind the time
-		return nil
-	}
-
-	events, _, err := e.events()
-	if err != nil {
-		return err
-	}
-	for i := range events {
-		ev := &events[i]
-		if (ev.Tag == ledger.EventRequest || ev.Tag == ledger.EventItemRequested) && ev.Number > e.gate.Floor() {
-			if e.Vault.TimeAt(ev.Slot) <= oldest {
-				return errors.New("a withdrawal request has waited for half of the withdraw delay")
-			}
-			break // the later ones are younger
-		}
-	}
-	return nil
-}

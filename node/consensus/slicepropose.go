@@ -83,9 +83,9 @@ func (e *Engine) closes(now time.Time) bool {
 	w := e.window
 	if w.union.Newest() == nil {
 		op := e.proposable()
-		return op != nil && (e.requestWaits(op, now) || e.changeWaits()) && e.hasLasted(now)
+		return op != nil && (e.requestWaits(op, now) || e.changeWaits() || e.fallsBack()) && e.hasLasted(now)
 	}
-	awaited := w.union.AwaitsHeight() || w.awaited || e.changeWaits()
+	awaited := w.union.AwaitsHeight() || w.awaited || e.changeWaits() || e.fallsBack()
 	return w.union.Full() || e.isOverdue(now) || awaited && e.hasLasted(now)
 }
 
@@ -109,7 +109,7 @@ func (e *Engine) maybeStartSlice(r *round, now time.Time) {
 	}
 	e.proposable() // A newer cut unparks the wallets that it funds.
 	oldest := e.Pool.Stats().Oldest
-	if oldest == 0 {
+	if oldest == 0 || e.objection != nil {
 		return
 	}
 	if r.leader == e.Self && !r.machine.Status().Silent {

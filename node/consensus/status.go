@@ -59,6 +59,8 @@ type Status struct {
 	Proposed [][]intent.ID
 	// Union has the confirmed slices of the height after State. It is nil on a network without a window.
 	Union *ledger.Union
+	// Objection is why this node confirms no intents, although it follows the vault; nil if there is no reason.
+	Objection error
 
 	// This node.
 	Member bool

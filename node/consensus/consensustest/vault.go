@@ -26,6 +26,7 @@ type Vault struct {
 	cut        ledger.Cut
 	events     []ledger.Event
 	slot       uint64
+	skipped    int64 // seconds that Pass has let go by
 	height     uint64
 	generation uint32
 	epoch      uint32
@@ -154,7 +155,7 @@ func (v *Vault) Run(ctx context.Context) {
 // no test would notice a timer that the engine fails to set.
 const idleSlots = 100
 
-// Pass lets a number of slots pass at once.
+// Pass lets a number of slots pass at once, with their whole seconds unless a view's time is set.
 func (v *Vault) Pass(slots uint64) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
@@ -163,6 +164,7 @@ func (v *Vault) Pass(slots uint64) {
 		v.notify()
 	}
 	v.slot += slots
+	v.skipped += int64(slots / SlotsPerSecond)
 }
 
 // Settle settles a decided height, unless the vault refuses, or is at another height, generation or epoch. It panics if the certificate does
@@ -288,7 +290,7 @@ func (w *View) Time() int64 {
 	if w.time != 0 {
 		return w.time
 	}
-	return time.Now().Add(time.Hour).Unix() // later than any start
+	return time.Now().Add(time.Hour).Unix() + w.skipped // later than any start
 }
 
 // SlotsPerSecond is how many slots a second has for TimeAt. A slot takes 10 ms, and delays are long.

@@ -152,7 +152,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 			programCheck(hm.File),
 		}
 		checks = append(append(checks, hm.archiveChecks()...), hm.webhookChecks(now)...)
-		checks = append(checks, hm.windowChecks(now)...)
+		checks = append(checks, hm.windowChecks(s, now)...)
 		checks = append(checks, hm.logChecks(now)...)
 		checks = append(checks, hm.payersChecks()...)
 		hm.last = wire.NewHealth(append(checks, hm.pace.checks(hm.File)...)...)

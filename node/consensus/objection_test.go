@@ -1,0 +1,110 @@
+package consensus
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+)
+
+// lag makes the cluster's clock stand half of the withdraw delay behind the member's.
+func (s *slicer) lag() {
+	s.vault.SetTime(s.Clock().Unix() - int64(s.File.WithdrawDelay/2))
+	s.wait("the status has the objection", func() bool { return errors.Is(s.Status.Status().Objection, ErrOldView) })
+}
+
+func TestPaymentsSettleWhileTheClustersClockLags(t *testing.T) {
+	s := newSlicer(t, 1)
+	s.lag()
+	id := s.payment(1)
+	s.pass(testTick / 2)
+	s.want("closed before the tick", s.union().Closed(), false)
+	s.pass(testTick / 2)
+	s.wait("the header is free", func() bool { return s.union().Closed() || s.Status.Status().Height == 1 })
+	s.pass(testWindow)
+	s.settled(id)
+	var confirmed bool
+	s.do(func() { confirmed = s.window.union.Newest() != nil })
+	s.want("a slice follows while nothing waits", confirmed, false)
+
+	s.vault.SetTime(0)
+	s.wait("the objection has ended", func() bool { return s.Status.Status().Objection == nil })
+	s.confirmed(s.payment(2))
+}
+
+func TestAWindowClosesEarlyForIntentsThatCannotBeConfirmed(t *testing.T) {
+	s := newSlicer(t, 1)
+	first := s.payment(1)
+	s.confirmed(first)
+	s.lag()
+	second := s.payment(2)
+	s.pass(testTick)
+	s.settled(first)
+	s.want("the second payment waits for the next height", s.Pool.Known(second), true)
+}
+
+func TestAMemberThatWillNotConfirmReplacesALeaderThatDoesNotFallBack(t *testing.T) {
+	s := newSlicer(t, 4)
+	s.do(func() { s.timing.View, s.timing.Max = time.Second, time.Second })
+	s.restart()
+	s.lag()
+	s.payment(1)
+
+	s.pass(testTick / 2)
+	s.pass(time.Second)
+	s.want("the view ends before the tick", s.Status.Status().View > 0, false)
+	s.pass(testTick / 2)
+	s.pass(time.Second)
+	s.wait("the view has ended", func() bool { return s.Status.Status().View == 1 })
+}
+
+func TestARequestIsAsOldAsTheClustersClockSays(t *testing.T) {
+	for name, c := range map[string]struct {
+		halt  time.Duration
+		slots uint64
+		want  error
+	}{
+		"after a halt":         {5 * time.Minute, 1, ErrOldRequest},
+		"after a shorter halt": {4 * time.Minute, 1, nil},
+		"after many slots":     {time.Second, 600 * consensustest.SlotsPerSecond, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSlicer(t, 4)
+			var got error
+			s.do(func() {
+				s.vault.SetTime(s.Clock().Unix())
+				s.follow()
+
+				s.vault.RequestItem(consensustest.Public(consensustest.NewKey("item", 0)), s.rich.Public)
+				s.vault.Pass(c.slots)
+				s.micros.Add(c.halt.Microseconds())
+				s.vault.SetTime(s.Clock().Unix())
+				s.follow()
+				got = s.objectToIntents(s.Clock())
+			})
+			if !errors.Is(got, c.want) {
+				t.Fatalf("got the objection %v, want %v", got, c.want)
+			}
+		})
+	}
+}
+
+func TestAChainClockBoundsTheTimesOfEvents(t *testing.T) {
+	var c chainClock
+	for _, m := range []clockMark{{1, 0}, {3, 100}, {3, 110}, {5, 900}, {8, 130}} {
+		c = c.with(m)
+	}
+	for event, want := range map[uint64]int64{2: 0, 3: 0, 4: 110, 5: 110, 6: 130, 9: 130} {
+		if got := c.notBefore(event); got != want {
+			t.Errorf("event %d: got %d, want %d", event, got, want)
+		}
+	}
+
+	for n := range uint64(maxClockMarks) {
+		c = c.with(clockMark{10 + n, 200})
+	}
+	if len(c) != maxClockMarks || c.notBefore(9) != 0 {
+		t.Errorf("got %d marks and %d for a forgotten event, want %d and 0", len(c), c.notBefore(9), maxClockMarks)
+	}
+}
