@@ -484,6 +484,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Executor: batch.New(batch.Config{File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals, Metrics: v.metrics.Batch, Clock: time.Now}),
 		Vault:    v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
+		Connected:   v.peers.Connected,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log}).Pin,
 		Status:      v.status, HeightEvents: v.heights, Wake: v.wake, Standings: v.peers.Standings,
 		Slices: v.peers.Slices, Verify: v.votes.Verify,

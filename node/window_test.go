@@ -150,3 +150,22 @@ func TestAnAuditorReExecutesANetworkWithAWindow(t *testing.T) {
 		t.Fatalf("got report %+v, %v, want state %s", got, err, last.StateDigest)
 	}
 }
+
+func TestALeaderThatIsDownIsNotWaitedFor(t *testing.T) {
+	c := newClusterWith(t, 4, func(f *network.File) {
+		f.Params.SetWindow(time.Second, 4)
+		f.Params.ViewTimeout, f.Params.ViewTimeoutMax = network.MaxMillis, network.MaxMillis // no timeout can help
+	})
+	for i := range 4 {
+		c.start(i)
+	}
+	a, b := c.wallet(0, 1_000_000), c.wallet(1, 0)
+	c.seen()
+	c.settled(c.take(0, c.pay(a, b, 1000)))
+
+	c.wait("the next height has begun", func() bool { return c.nodes[0].status.Status().RoundHeight == 2 })
+	down := network.IndexOf(c.file.Members, c.nodes[0].status.Status().Leader)
+	c.halt(down)
+	id := c.take((down+1)%4, c.pay(a, b, 1000))[0]
+	c.settledIn(map[intent.ID]uint64{id: c.confirmedAt((down+2)%4, id)})
+}

@@ -24,6 +24,7 @@ func (e *Engine) advance() {
 	e.fire(now)
 	e.rebuild()
 	e.maybeStart(now)
+	e.skipAbsentLeader(now)
 	e.pollMembers(now)
 	e.fetchSlices(now)
 
@@ -56,6 +57,7 @@ func (e *Engine) doChores(now time.Time) {
 	e.sweep(now)
 	e.noteHeldBack()
 	e.follow()
+	e.lookForMembers(now)
 	e.deleteUnused()
 	e.retryHeld()
 }

@@ -40,6 +40,12 @@ func (e *Engine) decide(d agreement.Decide) {
 
 	r.decision = &decision{cert: d.Certificate, header: h, digest: d.Header.Digest, at: e.Clock()}
 	r.build, r.approval = nil, nil
+	if len(r.heard) > 0 { // a stored or fetched certificate shows nothing of who is present now
+		for _, m := range r.members {
+			e.presence.miss(m.Key, 1)
+		}
+	}
+
 	if c := r.checks[d.Header.Digest]; c != nil && r.held[d.Header.Digest] {
 		c.validate.Fresh = false // it is decided, whatever this node's clock and view of the vault say of a first proposal
 		delete(r.held, d.Header.Digest)

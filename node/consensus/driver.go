@@ -42,6 +42,9 @@ func (e *Engine) receive(a Arrival) {
 	if r == nil {
 		return
 	}
+	if a.Message.Kind != agreement.Decided {
+		e.presence.hear(a.Message.From, e.Clock())
+	}
 	if a.Message.Instance != r.inst {
 		e.receiveOther(a)
 		return
@@ -147,6 +150,9 @@ func (h effectRunner) SetTimer(t agreement.Timer, after time.Duration) {
 }
 
 func (h effectRunner) EnterView(v agreement.EnterView) {
+	if _, heard := h.r.heard[h.r.leader]; !heard && v.View > h.r.view {
+		h.e.presence.miss(h.r.leader, absentRounds) // one view is enough to wait for it
+	}
 	h.r.view, h.r.leader = v.View, v.Leader
 	if !h.r.changeAt.IsZero() {
 		h.e.missApprovers(h.r)

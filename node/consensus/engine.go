@@ -60,6 +60,8 @@ type Config struct {
 	Certificates      CertificateSource
 	ConnectedToQuorum func([]network.Member) bool           // reports whether a quorum of the members, this node included, is connected
 	PinRemotely       func(height uint64, batch ledger.CID) // asks pinning services for a settled batch
+	// Connected reports whether a member is connected to this node. nil: every leader is waited for.
+	Connected func(member intent.Key) bool
 	// NewerState returns a state that a peer has settled and that passes check, at least of a height that this node lacks, and nil if the height can be
 	// re-executed. nil: all heights are re-executed.
 	NewerState func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error)
@@ -92,6 +94,7 @@ type Engine struct {
 	settledState
 	sync     catchUp
 	silence  silence
+	presence presence
 	tick     tick
 	alarm    time.Time // when the loop wakes by itself; zero: never
 	failures recurringFailures

@@ -102,6 +102,7 @@ func (e *Engine) isOverdue(now time.Time) bool {
 
 // maybeStartSlice starts the round of a slice. Its leader starts as soon as an intent is free. The
 // other nodes start with the proposal, or when an intent that a slice could take has waited for a while.
+// They do not wait for a leader that is absent.
 func (e *Engine) maybeStartSlice(r *round, now time.Time) {
 	if r.dryRun.selectable > 0 && r.started.IsZero() {
 		e.start()
@@ -118,8 +119,11 @@ func (e *Engine) maybeStartSlice(r *round, now time.Time) {
 	}
 
 	w, pause := e.window, dryRunSlices*ms(e.File.Params.Slice)
-	if !r.dryRun.failed && r.dryRun.at.After(e.tick.ripe) ||
-		!e.reached(now, later(r.dryRun.restUntil, later(time.UnixMilli(oldest), w.dryRunAt).Add(pause))) {
+	due := later(time.UnixMilli(oldest), w.dryRunAt).Add(pause)
+	if e.leaderIsAbsent(r, now) {
+		due = w.dryRunAt.Add(ms(e.File.Params.Slice))
+	}
+	if !r.dryRun.failed && r.dryRun.at.After(e.tick.ripe) || !e.reached(now, later(r.dryRun.restUntil, due)) {
 		return
 	}
 	if top := e.selectable(); top != nil {

@@ -126,7 +126,7 @@ func (e *Engine) pin(height uint64, p *batch.Proposal) error {
 
 // leaders returns the order of leaders in the window's next round. The first slice and the header have
 // the order of the height. A later slice begins with the leader of the one before, so a member that is
-// down costs the slices one timeout.
+// down costs the slices one view.
 func (w *window) leaders(order []int, members []network.Member) []int {
 	newest := w.union.Newest()
 	if newest == nil || newest.Last {
