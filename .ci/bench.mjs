@@ -125,6 +125,48 @@ async function steady (home, duration) {
   return { ...r, lamports: share * (before - await lamports(home)), changes: share * r.heights * r.changes_per_height }
 }
 
+// waitUntil polls a condition for at most two minutes.
+async function waitUntil (what, holds) {
+  for (const end = Date.now() + 2 * minutes; !await holds().catch(() => false); await setTimeout(100)) {
+    if (Date.now() > end) throw new Error(`waited in vain until ${what}`)
+  }
+}
+
+// oneDown kills the member that leads the next height, and submits to the other three for three windows.
+// It runs the nodes itself, because the launcher would start that member again.
+async function oneDown (home) {
+  const few = { wallets: 100, list: 1, settle: '0s' }
+  await paced(home, true, () => load(home, { ...few, rate: 1, duration: '1s', settle: '1m' })) // funds the wallets
+  const nodes = nodesOf(home)
+  const status = async (node) => (await fetch(`http://${node.api}/api/status`)).json()
+  const started = new Map()
+  const start = (name, ...args) => {
+    const child = spawn(paradox, args, { stdio: 'ignore' })
+    started.set(name, { child, ended: once(child, 'exit') })
+  }
+
+  try {
+    start('chain', 'testnet', 'chain', '--home', home)
+    await waitUntil('the chain answers', () => fetch(`http://${JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8')).rpc}`))
+    for (const node of nodes) start(node.name, 'run', '--home', join(home, 'nodes', node.name))
+    await waitUntil('the members are connected', async () =>
+      (await Promise.all(nodes.map(status))).every((s) => s.synced && s.leader_name && s.peers === nodes.length - 1))
+
+    const down = (await status(nodes[0])).leader_name
+    started.get(down).child.kill('SIGKILL')
+    await setTimeout(5000)
+    const node = nodes.filter((n) => n.name !== down).map((n) => `http://${n.api}`).join(',')
+    const r = await load(home, { ...few, rate: 20, duration: '89s', node })
+    if (r.confirmed.count !== r.intents) throw new Error(`not all payments were confirmed: ${JSON.stringify(r)}`)
+    return r
+  } finally {
+    for (const { child, ended } of [...started.values()].reverse()) {
+      child.kill('SIGINT')
+      await ended
+    }
+  }
+}
+
 // burst returns the rate of a flood in lists, up to the last confirmation or decision of a list's last payment.
 async function burst (home, until, settle) {
   const r = await load(home, { wallets: 1000, rate: 10 * payments, duration: '100ms', list: 250, settle })
@@ -197,6 +239,12 @@ const rows = {
       `3,000 payments cost ${number(m((r) => r.window.lamports))} lamports against ${number(m((r) => r.tick.lamports))}`,
       `they change ${number(m((r) => r.window.changes))} balances against ${number(m((r) => r.tick.changes))}`
     ]
+  },
+  down: {
+    title: 'with a window: 20 payments a second while one member of four is down',
+    fresh: true,
+    measure: oneDown,
+    text: (m) => [`confirmed after ${number(m((r) => r.confirmed.p50_ms))} ms (median) and ${number(m((r) => r.confirmed.p95_ms))} ms (95th percentile)`]
   },
   slices: {
     title: 'payments in lists of 250, with a window and without',

@@ -25,6 +25,7 @@ type benchLoadCmd struct {
 	InFlight int           `default:"256" help:"Concurrent requests; waiting for a free one counts as latency."`
 	Settle   time.Duration `default:"1m" help:"How long to wait for settlements after the last list."`
 	Chain    int           `help:"Instead, time this many payments that each spend the one before." placeholder:"N"`
+	Node     []string      `help:"Submit only to this node; repeat it for several. Default: all members." placeholder:"URL"`
 }
 
 func (benchLoadCmd) Help() string {
@@ -55,6 +56,9 @@ func (b benchLoadCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	cfg.Network, cfg.Wallets, cfg.Nodes = target.Network, target.Wallets, target.Members
+	if len(b.Node) > 0 {
+		cfg.Nodes = b.Node
+	}
 	if b.Chain != 0 {
 		return b.chain(ctx, a, cfg)
 	}
