@@ -92,6 +92,9 @@ type Network struct {
 	Mints  []Mint `json:"mints"`
 	FeeBps uint64 `json:"fee_bps"`
 	MaxAge MaxAge `json:"max_age"`
+
+	// Lifetime is the default lifetime of a payment in seconds, or 0 for half an hour. No check uses it.
+	Lifetime int64 `json:"-"`
 }
 
 // A Code is a stable code: the reason why an intent is refused or pending, or its end.

@@ -19,6 +19,9 @@ const (
 	// a member verifies per slice grow with the committee.
 	largeCommittee = 10
 	largeSlice     = 250
+
+	// afterVoid is how many seconds a voided payment should have left: the lifetime of one without a window.
+	afterVoid = 30 * 60
 )
 
 // SetWindow makes the network confirm intents at once and settle their net after at most window. It
@@ -28,6 +31,26 @@ func (p *Params) SetWindow(window time.Duration, members int) {
 	if members > largeCommittee {
 		p.Slice = largeSlice
 	}
+}
+
+// paymentLifetime returns the default lifetime of a payment in seconds, or 0 without a window. As far
+// as max_age allows, it outlasts the delays after which the vault can void a confirmation.
+func (f *File) paymentLifetime() int64 {
+	if f.Params.Slice == 0 {
+		return 0
+	}
+	return min(int64(max(f.DropTime, f.WithdrawDelay))+afterVoid, f.MaxAge.Default)
+}
+
+// FitMaxAge raises max_age.default of a network with a window until a payment can outlast a drop by
+// half an hour. It reports whether that was necessary.
+func (f *File) FitMaxAge() bool {
+	least := int64(f.DropTime) + afterVoid
+	if f.Params.Slice == 0 || f.MaxAge.Default >= least {
+		return false
+	}
+	f.MaxAge.Default = least
+	return true
 }
 
 // validateWindow checks the parameters of a network with a window.

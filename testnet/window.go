@@ -52,4 +52,5 @@ func setWindow(f *network.File, window time.Duration) {
 	f.Params.SetWindow(window, len(f.Members))
 	least := uint64((network.WindowsPerDelay*window + time.Second - 1) / time.Second)
 	f.WithdrawDelay, f.DropTime = max(f.WithdrawDelay, least), max(f.DropTime, least)
+	f.FitMaxAge()
 }

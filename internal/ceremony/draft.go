@@ -208,6 +208,10 @@ func (o *Options) fitDelays(f *network.File) {
 
 	fit("withdraw delay", o.WithdrawDelay, &f.WithdrawDelay)
 	fit("drop time", o.DropTime, &f.DropTime)
+	if f.FitMaxAge() {
+		o.Note("max_age.default is raised to %s, so that a payment can outlast a drop\n",
+			timetext.Seconds(uint64(f.MaxAge.Default)))
+	}
 }
 
 // fitSlice slows the slices of a network with a window to the pace that its members can verify.

@@ -5,11 +5,13 @@ import (
 	"crypto/ed25519"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -192,4 +194,21 @@ func TestAnUnusedNonceShowsAVoidInASkippedHeight(t *testing.T) {
 			t.Errorf("nonces may be forgotten: %t: got %+v, %v, want %d void with an unused nonce", forgotten, got, err, want)
 		}
 	}
+}
+
+func TestAPaymentOfTheDefaultLifetimeSettlesAfterADrop(t *testing.T) {
+	s := newSlicer(t, 1, func(f *network.File) { f.WithdrawDelay, f.DropTime = 3600, 1800 })
+	s.vault.Refuse(true)
+	id := s.take(s.rich.Pay(t, s.net, s.poor.Public, 1, s.net.Lifetime))
+	s.confirmed(id)
+	s.pass(testWindow)
+	s.wait("the header is decided", func() bool { return s.Status.Status().Provisional })
+
+	s.pass(1800 * time.Second)
+	s.vault.Drop(1, intent.Hash{1})
+	s.vault.Refuse(false)
+	s.wait("the generation has changed", func() bool { return s.union().Next().Generation == 1 })
+	s.confirmed(id)
+	s.pass(testWindow)
+	s.settled(id)
 }

@@ -68,7 +68,7 @@ type Builder struct {
 	Memo     string
 }
 
-// Default lifetimes. Where the network's max_age is shorter, that applies.
+// Default lifetimes. Where the network's max_age is shorter, that applies. A window lengthens shortLife.
 const (
 	shortLife   = 30 * time.Minute
 	askLife     = 24 * time.Hour
@@ -77,7 +77,7 @@ const (
 
 // lifetime returns the default and the longest lifetime of a kind.
 func lifetime(n *intent.Network, kind intent.Kind) (usual, longest time.Duration) {
-	usual, limit := shortLife, n.MaxAge.Default
+	usual, limit := max(shortLife, time.Duration(n.Lifetime)*time.Second), n.MaxAge.Default
 	switch kind {
 	case intent.Ask:
 		usual, limit = askLife, n.MaxAge.Ask

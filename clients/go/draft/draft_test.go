@@ -135,3 +135,14 @@ func TestWhatMakesNoIntent(t *testing.T) {
 		}
 	}
 }
+
+func TestAPaymentHasTheNetworksDefaultLifetime(t *testing.T) {
+	for lifetime, want := range map[int64]int64{0: 1800, 3000: 3000} {
+		n := net()
+		n.Lifetime = lifetime
+		i, err := frame().Pay(n, "1", "USD", intent.Key{7}.String())
+		if err != nil || i.Expires-i.Created != want {
+			t.Errorf("a default of %d s: got %+v, %v, want a lifetime of %d s", lifetime, i, err, want)
+		}
+	}
+}

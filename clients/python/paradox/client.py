@@ -99,7 +99,7 @@ class Client:
         self.outbox, self.retry_wait = outbox or shared(f"{self.node} {file.hash}"), retry_wait
 
     def pay(
-        self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int = 1800, reference: str | None = None
+        self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
     ) -> intent.Intent:
         """Signs a payment and sends nothing. Keep the result until its fate is known, and submit it again after an error: it is one payment, however often
         it is submitted. Each call signs another payment, unless it has a known `reference`. `amount` is in the mint's own unit, such as "1.5"; `wallet` is
@@ -107,7 +107,7 @@ class Client:
         return self.sign(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime, reference=reference)
 
     def send(
-        self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int = 1800, reference: str | None = None
+        self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
     ) -> Status:
         """Signs a payment as `pay` does, and submits it. It is paid once `wait` finds it settled. After UncertainError, repeat the call: all calls with
         one reference are one payment, and so is a call without one that repeats an uncertain one."""
@@ -167,7 +167,7 @@ class Client:
         wish = {"kind": "ask", "from": key.address, "item": item, "mint": m.mint, "amount": intent.base_units(amount, m.decimals), "to": to, "memo": memo}
         return self.sign(key, wish, lifetime)
 
-    def buy(self, key: Keypair, ask: str, *, wallet: str | None = None, lifetime: int = 1800) -> intent.Intent:
+    def buy(self, key: Keypair, ask: str, *, wallet: str | None = None, lifetime: int | None = None) -> intent.Intent:
         """Signs the purchase of what an ask offers, at its price, and sends nothing. `ask` is the id, so the node cannot name another price; `wallet` is the
         buyer where the key is a session's."""
         offer = intent.from_json(self.network, json.dumps(self._ask(f"/api/intents/{ask}")["intent"], ensure_ascii=False))
@@ -257,14 +257,16 @@ class Client:
                 raise TimeoutError(f"no payment of {request.reference!r} is found after {timeout} s{cause}")
             time.sleep(0.5)
 
-    def sign(self, key: Keypair, wish: intent.Intent, lifetime: int = 1800, *, reference: str | None = None) -> intent.Intent:
+    def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.
-        A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it."""
+        A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it. `lifetime` is in seconds, by default
+        that of the network file."""
         record = self._begin(key, self._draft(key, wish, lifetime), reference)
         return record.attempts[-1]
 
-    def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int) -> intent.Intent:
+    def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int | None) -> intent.Intent:
         now = int(time.time())
+        lifetime = self.file.lifetime if lifetime is None else lifetime
         i = {k: v for k, v in wish.items() if v is not None} | {"network": self.network.hash, "created": now, "expires": now + lifetime}
         if i["from"] != key.address:
             i["signer"] = key.address

@@ -10,6 +10,7 @@ from .errors import EncodingError
 from .intent import Mint, Network
 
 _MAX_BYTES = 256 << 10
+_SHORT_LIFE = 30 * 60
 
 
 @dataclass(frozen=True)
@@ -34,6 +35,15 @@ class NetworkFile:
     def hash(self) -> str:
         """Returns the network's hash. Compare it with one from another source before you sign anything."""
         return self.network.hash
+
+    @property
+    def lifetime(self) -> int:
+        """Returns the default lifetime of a payment in seconds. With a window it outlasts the delays after which the vault
+        can void a confirmation, as far as `max_age` allows."""
+        f = self.fields
+        if not f["params"].get("slice_ms"):
+            return _SHORT_LIFE
+        return int(min(max(f["drop_time"], f["withdraw_delay"]) + _SHORT_LIFE, f["max_age"]["default"]))
 
 
 def threshold(members: tuple[Member, ...]) -> int:

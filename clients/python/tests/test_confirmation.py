@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Any
 from unittest import mock
 
-from paradox import Client, ParadoxError, ProofError, Status, parse_network, verify_confirmation
+from paradox import Client, Keypair, ParadoxError, ProofError, Status, parse_network, verify_confirmation
 
 V = json.loads((Path(__file__).parents[3] / "docs/spec/vectors/confirmation.json").read_text())
 FILE = parse_network(json.dumps(V["network"]))
@@ -44,3 +44,12 @@ class ConfirmationTest(unittest.TestCase):
         undone = {"pending": {"code": "undone"}}
         self.assertTrue(wait("settled", V["until"] - 1, CONFIRMED, undone, {"state": "dropped"}).voided)
         self.assertFalse(wait("settled", V["until"] - 1, {}, {"state": "dropped"}).voided)
+
+    def test_a_payment_outlasts_a_drop_by_default(self) -> None:
+        plain = {"params": {**V["network"]["params"], "slice_ms": 0}}
+        for changes, want in [({"drop_time": 1800}, 3600), ({"withdraw_delay": 120, "drop_time": 60}, 1920), (plain, 1800)]:
+            file = parse_network(json.dumps({**V["network"], "max_age": {"default": 3600, "ask": 3600, "session": 3600}, **changes}))
+            client = Client("http://node.test", file)
+            with mock.patch.object(client, "_ask", return_value={"next": "1"}):
+                signed = client.pay(Keypair(bytes(32)), file.fields["fee_owner"], file.network.mints[0].symbol, "1")
+            self.assertEqual(signed["expires"] - signed["created"], want)

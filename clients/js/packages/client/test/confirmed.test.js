@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { isParadoxError, networkHash, parseConfirmation, parseNetworkFile, verifyConfirmation } from '@phantom-paradox/core';
+import { createPayIntent, isParadoxError, networkHash, networkOf, parseConfirmation, parseNetworkFile, verifyConfirmation } from '@phantom-paradox/core';
 import { createParadoxClient, describeStatus } from '@phantom-paradox/client';
 
 import { load } from '../../core/test/vectors.js';
@@ -58,4 +58,14 @@ test('a follower hears that a confirmation is void, but not from a node that is 
     heard.push(status.voided ? 'void' : status.confirmed ? 'confirmed' : status.state);
   }
   assert.deepEqual(heard, ['confirmed', 'pending', 'void', 'dropped']);
+});
+
+test('with a window, a payment outlasts a drop by default', () => {
+  const lifetime = (/** @type {object} */ changes) => {
+    const network = networkOf(read({ max_age: { default: 3600, ask: 3600, session: 3600 }, ...changes }));
+    return createPayIntent(network, { from: one, to: file.feeOwner, mint: file.mints[0].symbol, amount: 1n, nonce: 1n, created: 1n }).expires - 1n;
+  };
+  assert.equal(lifetime({ withdraw_delay: 3600, drop_time: 1800 }), 3600n);
+  assert.equal(lifetime({ withdraw_delay: 120, drop_time: 60 }), 1920n);
+  assert.equal(lifetime({ params: { ...v.network.params, slice_ms: undefined } }), 1800n);
 });

@@ -390,5 +390,7 @@ export function networkOf(file: NetworkFile): Network {
     mints: file.mints,
     feeBps: BigInt(file.feeBps),
     maxAge: { default: BigInt(file.maxAge.default), ask: BigInt(file.maxAge.ask), session: BigInt(file.maxAge.session) },
+    // A payment should outlast the delays after which the vault can void its confirmation.
+    ...(file.params.slice_ms !== undefined && { lifetime: Math.min(Math.max(file.dropTime, file.withdrawDelay) + 1800, file.maxAge.default) }),
   };
 }

@@ -157,6 +157,8 @@ export interface Network {
   readonly feeBps: bigint;
   /** The longest life of an intent, in seconds. */
   readonly maxAge: { readonly default: bigint; readonly ask: bigint; readonly session: bigint };
+  /** The default life of a payment in seconds, on a network with a window. Otherwise it is half an hour. */
+  readonly lifetime?: number;
 }
 
 /** A member of a committee. */

@@ -18,7 +18,7 @@ export interface IntentFrame {
   readonly nonce: bigint;
   /** Unix seconds. */
   readonly created: bigint;
-  /** Seconds. By default half an hour, a day for an ask, a week for a session, or the longest that the network allows. */
+  /** Seconds. By default half an hour (longer with a window), a day for an ask, a week for a session, or the longest that the network allows. */
   readonly lifetime?: number;
 }
 
@@ -64,7 +64,7 @@ const sessionLife = 7 * 24 * 3600;
 
 function lifetimeOf(network: Network, kind: IntentKind, wanted: number | undefined): bigint {
   const [usual, longest] =
-    kind === 'ask' ? [askLife, Number(network.maxAge.ask)] : kind === 'session' ? [sessionLife, Number(network.maxAge.session)] : [shortLife, Number(network.maxAge.default)];
+    kind === 'ask' ? [askLife, Number(network.maxAge.ask)] : kind === 'session' ? [sessionLife, Number(network.maxAge.session)] : [network.lifetime ?? shortLife, Number(network.maxAge.default)];
   const seconds = wanted ?? Math.min(usual, longest);
   if (!Number.isInteger(seconds) || seconds < 1 || seconds > longest) {
     throw new ParadoxError(PARADOX_ERROR__INTENT__INVALID_LIFETIME, { kind, seconds, longest });
