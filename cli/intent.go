@@ -236,6 +236,8 @@ type submitResult struct {
 	// Confirmed is a confirmation that holds, and Until the time before which it counts.
 	Confirmed json.RawMessage `json:"confirmed,omitempty"`
 	Until     int64           `json:"confirmed_until,omitempty"`
+	// Voided is the latest confirmation that has become void.
+	Voided *client.Void `json:"voided,omitempty"`
 }
 
 // submitAndWait submits intents, waits for the state of --wait, and prints the results. It fails if an intent was refused or
@@ -376,7 +378,7 @@ func (h *submitResult) stateText() string {
 // setStatus copies the node's status of an intent.
 func (k *intentSubmitter) setStatus(ctx context.Context, h *submitResult, s *client.IntentStatus) {
 	h.State, h.Code, h.Detail, h.BlockedBy, h.Progress = s.State, "", "", nil, s.Progress
-	h.Intent, h.Accepted = s.Intent, s.Accepted
+	h.Intent, h.Accepted, h.Voided = s.Intent, s.Accepted, s.Voided
 	if why := s.Pending; why != nil {
 		h.Code, h.Detail, h.BlockedBy = why.Code, why.Detail, why.BlockedBy
 	}
@@ -423,6 +425,9 @@ func (h *submitResult) text(w io.Writer) {
 		return // the error has the reason
 	}
 	fmt.Fprintf(w, "%s is %s\n", h.ID, h.stateText())
+	if h.Voided != nil && !strings.Contains(h.Detail, voidText(h.Voided)) { // the node's reason can have it
+		fmt.Fprintln(w, voidText(h.Voided))
+	}
 	if h.State == client.Pending && h.Code == intent.Uncovered {
 		fmt.Fprintln(w, h.remedy())
 	}

@@ -35,11 +35,21 @@ func (k *intentSubmitter) awaitState(
 	ctx context.Context, id intent.ID, state client.State, seen func(*client.IntentStatus),
 ) (*client.IntentStatus, error) {
 	var proven *client.IntentStatus
+	var reported *client.Void
 	watch := func(s *client.IntentStatus) {
+		v := s.Voided
+		news := v != nil && (reported == nil || v.Height != reported.Height || v.Generation != reported.Generation)
+		if news {
+			reported = v
+			k.a.note("%s\n", voidText(v))
+		}
 		if s.Voids(proven) {
 			proven = nil
-			k.a.note("its confirmation is void, because the vault has changed its generation; it may still settle\n")
+			if !news {
+				k.a.note("its confirmation is void; it may still settle\n")
+			}
 		}
+
 		if proven == nil && k.confirmedUntil(ctx, s) > 0 {
 			proven = s
 			if state != confirmed {
@@ -63,6 +73,11 @@ func explainUnproven(err error) error {
 		return fmt.Errorf("%w: %w; ask another node with --node", errMismatch, err)
 	}
 	return err
+}
+
+// voidText describes the void confirmation of an intent.
+func voidText(v *client.Void) string {
+	return fmt.Sprintf("its confirmation in height %d is void, because %s", v.Height, v.Cause.Explain())
 }
 
 // confirmedUntil returns until when the confirmation of a status counts, in unix seconds. It returns 0

@@ -46,6 +46,10 @@ func TestAConfirmationIsVerifiedBeforeItIsReported(t *testing.T) {
 	run(4, "dropped", []string{lapsed, lapsed, dropped}, append(show, "confirmed")...)
 	run(4, "confirmation is void", []string{valid, valid, dropped}, append(show, "settled")...)
 
+	const void = `,"voided":{"height":3,"generation":0,"cause":"generation"}`
+	run(4, "height 3 is void", []string{valid, valid, pending + void, dropped + void}, append(show, "settled")...)
+	run(0, "height 3 is void", []string{dropped + void}, show[:3:3]...)
+
 	run(0, "counts until", []string{valid}, "receipt", "verify", id.String())
 	saved := filepath.Join(s.home, "confirmation.json")
 	must(t, os.WriteFile(saved, []byte("{"+lapsed+"}"), 0o600))

@@ -62,6 +62,10 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 		if x := st.Window; x != nil {
 			fmt.Fprintf(w, "confirmed     %s for height %d\n", count(x.Intents, "intent"), x.Height)
 		}
+		if v := st.Voided; v != nil {
+			fmt.Fprintf(w, "void          %s of height %d, seen %s: %s\n",
+				count(v.Intents, "confirmation"), v.Height, formatMoment(v.Time), v.Cause.Explain())
+		}
 		printKept(w, st.History)
 
 		if st.Settling != nil {

@@ -177,7 +177,7 @@ func (h historyCmd) read(ctx context.Context, c *client.Client, who intent.Key, 
 		if err != nil {
 			return nil, false, err
 		}
-		list = append(append(list, page.Unsettled...), page.History...)
+		list = append(append(append(list, page.Unsettled...), page.Voided...), page.History...)
 		incomplete = cmp.Or(page.Incomplete(), incomplete)
 
 		switch {
@@ -197,6 +197,8 @@ func (h historyCmd) read(ctx context.Context, c *client.Client, who intent.Key, 
 }
 
 func historyRows(list []client.Happening, mints []intent.Mint) []spreadsheet.Movement {
+	dropped := func(x client.Happening) bool { return x.State == client.Dropped }
+	list = slices.DeleteFunc(slices.Clone(list), dropped) // they will move nothing, so no sum may count them
 	rows := make([]spreadsheet.Movement, len(list))
 	for i := range list {
 		x := &list[i]
@@ -277,7 +279,9 @@ func historyTable(w io.Writer, who intent.Key, list []client.Happening, mints []
 		} else if x.State != client.Settled {
 			what += ", " + string(x.State)
 		}
-		if x.Waits != nil {
+		if x.Voided != nil && !x.Confirmed {
+			what += ", confirmation void"
+		} else if x.Waits != nil {
 			what += " (" + string(x.Waits.Code) + ")"
 		}
 		if x.Due > 0 {

@@ -3,7 +3,9 @@ package node
 import (
 	"bufio"
 	"encoding/json"
+	"io"
 	"net/http"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -49,6 +51,16 @@ func TestEveryoneWhoAsksIsToldOfAVoid(t *testing.T) {
 	})
 	c.wantVoidStatus(statusPath)
 	c.wantVoidOnTheNode(id)
+	if s, err := c.dial(1).Intent(t.Context(), id); err != nil || s.Voided == nil || s.Voided.Confirmation.ID != id {
+		t.Errorf("the Go client: got %+v, %v, want the void with its confirmation", s, err)
+	}
+	for _, path := range []string{"/", "/intent/" + id.String(), "/wallet/" + payee.Public.String()} {
+		page, err := io.ReadAll(c.request(1, http.MethodGet, path, nil).Body)
+		if err != nil || !regexp.MustCompile(`(is|are|confirmation) void`).Match(page) {
+			t.Errorf("the page %s: got %v and no word of the void, want one", path, err)
+		}
+	}
+
 	for _, path := range []string{historyPath, "/api/wallets/" + payer.Public.String() + "/history"} {
 		got := answerTo[wire.History](c, path).Unsettled
 		if len(got) != 1 || got[0].Voided == nil || got[0].Confirmed || got[0].Waits.Code != intent.Undone {
@@ -64,6 +76,35 @@ func TestEveryoneWhoAsksIsToldOfAVoid(t *testing.T) {
 	c.nodes[1].pool.Forget([]intent.ID{id})
 	if got := answerTo[wire.IntentStatus](c, statusPath); got.State != wire.Pending || got.Voided == nil {
 		t.Errorf("a void intent that the pool lacks: got %+v, want it pending and void", got)
+	}
+}
+
+func TestAPayeeSeesAVoidPaymentThatWasCancelled(t *testing.T) {
+	c := newWindowCluster(t, 3*time.Second)
+	payer, payee := c.wallet(0, 1_000_000), c.wallet(1, 0)
+	c.seen()
+	c.vault.Refuse(true)
+	payment := c.pay(payer, payee, 900_000)
+	id := *c.submitConfirmed(1, payment).ID
+
+	mint := c.file.Mints[0].Mint
+	entry, _, err := c.nodes[1].status.Status().Opening.Account(payer.Public, mint)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.vault.Withdraw(mint, entry.Number, 500_000)
+	c.vault.Refuse(false)
+	c.seen()
+	c.settled(c.take(1, c.signAs(payer.Key, intent.Intent{
+		Kind: intent.Cancel, From: payer.Public, Nonce: payment.Nonce, Created: payment.Created, Expires: payment.Expires,
+	})))
+
+	if got := answerTo[wire.IntentStatus](c, "/api/intents/"+id.String()); got.State != wire.Dropped || got.Voided == nil {
+		t.Errorf("got the status %+v, want it dropped and void", got)
+	}
+	got := answerTo[wire.History](c, "/api/wallets/"+payee.Public.String()+"/history")
+	if len(got.Unsettled) != 0 || len(got.Voided) != 1 || *got.Voided[0].ID != id || got.Voided[0].State != wire.Dropped {
+		t.Errorf("got the history %+v, want the dropped payment among the void ones", got)
 	}
 }
 

@@ -17,6 +17,9 @@ import (
 // Window is what the committee has confirmed for the height after the last settled one.
 type Window = wire.Window
 
+// Void reports that intents which were confirmed in one height and generation did not settle in it.
+type Void = wire.Void
+
 // ErrLapsed means that the time of a valid confirmation has passed. Only a receipt counts then.
 var ErrLapsed = errors.New("the confirmation no longer counts")
 
@@ -75,8 +78,13 @@ func (s *IntentStatus) Voids(earlier *IntentStatus) bool {
 	if is, err := s.confirmation(); err == nil {
 		return !bytes.Equal(is.Certificate.Body, was.Certificate.Body)
 	}
-	if slice, err := ledger.ParseSlice(was.Certificate.Body); err == nil && s.Accepted != nil {
-		return s.Accepted.Height != slice.Height
+	if slice, err := ledger.ParseSlice(was.Certificate.Body); err == nil {
+		if v := s.Voided; v != nil && v.Height == slice.Height && v.Generation == slice.Generation {
+			return true
+		}
+		if s.Accepted != nil {
+			return s.Accepted.Height != slice.Height
+		}
 	}
 	return s.State == Dropped || s.Pending != nil && s.Pending.Code == intent.Undone
 }

@@ -22,7 +22,9 @@ type History struct {
 	History []Happening `json:"history"`
 	// Unsettled has, on the first page, what no height has settled yet.
 	Unsettled []Happening `json:"unsettled,omitempty"`
-	Next      string      `json:"next,omitempty"`
+	// Voided has, on the first page, the intents that were dropped after their confirmation became void.
+	Voided []Happening `json:"voided,omitempty"`
+	Next   string      `json:"next,omitempty"`
 
 	// Missing are the heights that the node lacks and that may belong to the list. With them, First is
 	// the height from which on the list is complete; Archives and Notice are as in [IncompleteError].
@@ -35,7 +37,7 @@ type History struct {
 // A Happening is an intent that a wallet signed or that paid it, or an event of its entries in the vault. Amounts are base units.
 type Happening struct {
 	Type  string `json:"type"`  // intent, event
-	State State  `json:"state"` // pending, accepted, settled
+	State State  `json:"state"` // pending, accepted, settled; in Voided, dropped
 	Time  int64  `json:"time,omitempty"`
 
 	ID     *intent.ID `json:"id,omitempty"`
@@ -46,6 +48,8 @@ type Happening struct {
 
 	// Confirmed is the node's claim that a quorum has confirmed the pending intent.
 	Confirmed bool `json:"confirmed,omitempty"`
+	// Voided is set if a confirmation of the intent has become void, until the intent settles.
+	Voided *Void `json:"voided,omitempty"`
 
 	Direction    string      `json:"direction,omitempty"` // in, out, none
 	Counterparty *intent.Key `json:"counterparty,omitempty"`

@@ -51,6 +51,9 @@ type IntentStatus struct {
 
 	// Confirmed is the node's claim that a quorum has confirmed the intent. VerifyConfirmed checks it.
 	Confirmed json.RawMessage `json:"confirmed,omitempty"`
+	// Voided is the node's claim that a confirmation of the intent has become void. It stays when the
+	// intent is confirmed again, settles or is dropped.
+	Voided *Void `json:"voided,omitempty"`
 }
 
 // Nonce has the next nonce that a wallet's signing key may use.
@@ -140,6 +143,8 @@ type Status struct {
 	Successor *Successor `json:"successor,omitempty"`
 	// Window is nil on a network without one.
 	Window *Window `json:"window,omitempty"`
+	// Voided is the latest void that the node has seen, or nil.
+	Voided *Void `json:"voided,omitempty"`
 }
 
 // Successor is the network that succeeds a node's, as the committee has announced it.

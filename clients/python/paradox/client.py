@@ -34,7 +34,8 @@ _RANKS = ("settled", "accepted", "pending", "pruned")
 class Status:
     """What became of an intent: pending, accepted, settled or dropped. `header` is that of the height that accepted it, proven by `receipt`.
 
-    `confirmed` is set while the intent has a confirmation that counts, proven by `confirmation`. `wait` sets `voided` if it saw one become void."""
+    `confirmed` is set while the intent has a confirmation that counts, proven by `confirmation`. `voided` is set if one has become void, also
+    when the intent is confirmed again or has ended. `void` is the node's claim about that, with `height`, `generation` and `cause`."""
 
     id: str
     state: str
@@ -45,6 +46,7 @@ class Status:
     confirmed: Slice | None = None
     confirmation: dict[str, Any] | None = None
     voided: bool = False
+    void: dict[str, Any] | None = None
 
     def voids(self, earlier: Slice | None) -> bool:
         """Reports whether an earlier confirmation is void. The intent may still settle. A node that is only behind voids nothing."""
@@ -52,6 +54,8 @@ class Status:
             return False
         if self.confirmed:
             return self.confirmed != earlier
+        if self.void and (self.void.get("height"), self.void.get("generation")) == (earlier.height, earlier.generation):
+            return True
         if self.header:
             return bool(self.header.height != earlier.height)
         return self.state == "dropped" or self.code == "undone"
@@ -326,6 +330,8 @@ class Client:
 
     def _status(self, id: str, answer: dict[str, Any]) -> Status:
         status, proof = self._state(id, answer), answer.get("confirmed")
+        if isinstance(void := answer.get("voided"), dict):
+            status = replace(status, voided=True, void=void)
         if not proof:
             return status
         confirmed = verify_confirmation(self.file, proof, least=self._least)
@@ -356,7 +362,7 @@ class Client:
         while True:
             held = state == "confirmed" and window and min(self.timeout, end - time.monotonic()) > _NODE_WAIT
             status = self._status(id, self._ask(f"/api/intents/{id}?wait=confirmed")) if held else self.status(id)
-            voided, confirmed = voided or status.voids(confirmed), status.confirmed or confirmed
+            voided, confirmed = voided or status.voided or status.voids(confirmed), status.confirmed or confirmed
             if status.state in (state, "settled", "dropped") or (state == "confirmed" and (status.confirmed or status.header)):
                 return replace(status, voided=voided)
             if time.monotonic() > end:

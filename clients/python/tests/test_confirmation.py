@@ -53,3 +53,8 @@ class ConfirmationTest(unittest.TestCase):
             with mock.patch.object(client, "_ask", return_value={"next": "1"}):
                 signed = client.pay(Keypair(bytes(32)), file.fields["fee_owner"], file.network.mints[0].symbol, "1")
             self.assertEqual(signed["expires"] - signed["created"], want)
+
+    def test_a_void_that_the_node_reports_needs_no_earlier_confirmation(self) -> None:
+        void = {"height": 1, "generation": 0, "cause": "generation"}
+        status = wait("settled", V["until"], {"state": "dropped", "voided": void})
+        self.assertEqual((status.voided, status.void), (True, void))

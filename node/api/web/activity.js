@@ -103,8 +103,10 @@ function describe(intent) {
  * @param {IntentStatus} status
  */
 export function explainStatus(status) {
-  if (status.state === "dropped" && status.why.code === "cancelled") return "It is cancelled. No money moved.";
-  if (status.state === "pending" && status.why?.blockedBy !== undefined) {
+  if (status.state === "dropped" && status.why.code === "cancelled" && !status.voided) {
+    return "It is cancelled. No money moved.";
+  }
+  if (status.state === "pending" && status.why?.blockedBy !== undefined && !status.voided) {
     return "It waits behind an earlier payment that your balance does not cover. Cancel that one, or deposit more.";
   }
   const proof = "accepted" in status ? "receipt" : status.confirmed && "confirmation";
@@ -228,7 +230,7 @@ function announce({ what, intent }, status) {
     );
   } else if (status.state === "pending" && status.confirmed) {
     report(`Confirmed: ${what}. It settles with height ${status.confirmed.height}.`);
-  } else if (status.state === "dropped" && status.why.code === "cancelled") {
+  } else if (status.state === "dropped" && status.why.code === "cancelled" && !status.voided) {
     report(`Cancelled: ${what}.`);
   } else if (status.state === "dropped") {
     warn(`${what}: ${explainStatus(status)}`);

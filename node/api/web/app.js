@@ -288,7 +288,7 @@ import { shareStream } from "./stream.js";
     on("round", onRound);
     on("settled", (e) => { onRound(e); later(); });
     on("confirmed", showWindow);
-    on("voided", (w) => say("window-void", "The confirmations of height " + w.height + " are void."));
+    on("voided", (w) => say("window-void", "Confirmations of height " + w.height + " are void."));
     on("pool", (p) => { showPool(p); soon(); });
     on("peer", async () => { try { showPeers(await ask("/api/peers?limit=200")); } catch (e) { live(false); } });
     on("health", showHealth);

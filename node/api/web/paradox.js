@@ -3196,7 +3196,9 @@ function networkOf(file) {
     hash: networkHash(file),
     mints: file.mints,
     feeBps: BigInt(file.feeBps),
-    maxAge: { default: BigInt(file.maxAge.default), ask: BigInt(file.maxAge.ask), session: BigInt(file.maxAge.session) }
+    maxAge: { default: BigInt(file.maxAge.default), ask: BigInt(file.maxAge.ask), session: BigInt(file.maxAge.session) },
+    // A payment should outlast the delays after which the vault can void its confirmation.
+    ...file.params.slice_ms !== void 0 && { lifetime: Math.min(Math.max(file.dropTime, file.withdrawDelay) + 1800, file.maxAge.default) }
   };
 }
 
@@ -3607,7 +3609,7 @@ var shortLife = 30 * 60;
 var askLife = 24 * 3600;
 var sessionLife = 7 * 24 * 3600;
 function lifetimeOf(network, kind, wanted) {
-  const [usual, longest] = kind === "ask" ? [askLife, Number(network.maxAge.ask)] : kind === "session" ? [sessionLife, Number(network.maxAge.session)] : [shortLife, Number(network.maxAge.default)];
+  const [usual, longest] = kind === "ask" ? [askLife, Number(network.maxAge.ask)] : kind === "session" ? [sessionLife, Number(network.maxAge.session)] : [network.lifetime ?? shortLife, Number(network.maxAge.default)];
   const seconds3 = wanted ?? Math.min(usual, longest);
   if (!Number.isInteger(seconds3) || seconds3 < 1 || seconds3 > longest) {
     throw new ParadoxError(PARADOX_ERROR__INTENT__INVALID_LIFETIME, { kind, seconds: seconds3, longest });
@@ -5079,6 +5081,13 @@ function readEvent(node, name, data) {
 }
 
 // packages/client/dist/confirmed.js
+function readVoid(a) {
+  if (!a.has("voided")) {
+    return {};
+  }
+  const v = a.object("voided");
+  return { void: { height: v.number("height"), generation: v.number("generation"), cause: v.text("cause") }, voided: true };
+}
 async function readConfirmed(settings, nodes, a, id, signal) {
   if (!a.has("confirmed")) {
     return {};
@@ -5108,6 +5117,9 @@ function voids(status, earlier) {
   }
   if (status.confirmed !== void 0) {
     return status.confirmed.digest !== earlier.digest;
+  }
+  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
+    return true;
   }
   if ("accepted" in status) {
     return status.accepted.header.height !== earlier.height;
@@ -5205,7 +5217,7 @@ async function readStatus(settings, nodes, a, id, signal) {
     throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...await readConfirmed(settings, nodes, a, id, signal), ...progress && { progress } };
+  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...await readConfirmed(settings, nodes, a, id, signal), ...readVoid(a), ...progress && { progress } };
   const state = a.text("state");
   switch (state) {
     case "pending":
@@ -5308,7 +5320,7 @@ var notFinal = {
   session_expired: "The session is over, but it may still settle: wait until it is dropped before you sign a new one."
 };
 function describeStatus(status, network) {
-  return (status.voided ? "Its earlier confirmation is void. " : "") + describeState(status, network);
+  return (status.voided || status.void ? "Its earlier confirmation is void. " : "") + describeState(status, network);
 }
 function describeState(status, network) {
   if (status.state === "pending" && status.confirmed !== void 0) {
@@ -5338,7 +5350,7 @@ var mostStreams = 1;
 function gist(status) {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === "pending" ? status.why?.code : void 0;
-  return JSON.stringify([status.state, why, "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest]);
+  return JSON.stringify([status.state, why, "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
 }
 var Follower = class {
   settings;
@@ -5352,8 +5364,11 @@ var Follower = class {
   async *follow(id, { signal, members = false, wait = false }) {
     let last = "";
     let confirmed;
-    for await (const status of this.looks(id, members, wait, signal)) {
-      const [now, voided] = [gist(status), voids(status, confirmed)];
+    let reported;
+    for await (const { voided: _, ...status } of this.looks(id, members, wait, signal)) {
+      const news = status.void !== void 0 && (status.void.height !== reported?.height || status.void.generation !== reported.generation);
+      const [now, voided] = [gist(status), news || voids(status, confirmed)];
+      reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
       if (now !== last) {
         last = now;

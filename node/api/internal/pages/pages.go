@@ -56,6 +56,7 @@ type leaf struct {
 	Wallet    *wire.Wallet
 	History   []wire.Happening
 	Unsettled []wire.Happening
+	Voided    []wire.Happening
 	Filter    struct{ Direction, Mint string }
 	Statement *wire.Statement
 	Next      string
@@ -376,6 +377,9 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 		l.Mood, l.Why = wire.Unhealthy, string(i.Dropped.Code)+" "+i.Dropped.Detail
 	default:
 		l.Mood, l.Why = wire.Degraded, "waits in the pool"
+	}
+	if v := l.Intent.Voided; v != nil && l.Intent.Pending == nil { // the reason of a pending one has it
+		l.Why += fmt.Sprintf("; its confirmation in height %d became void, because %s", v.Height, v.Cause.Explain())
 	}
 
 	return nil

@@ -35,6 +35,7 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 		return err
 	}
 	l.Title, l.Raw, l.History, l.Unsettled, l.Next = "Wallet "+short(key), "/api/wallets/"+key.String(), history.History, history.Unsettled, history.Next
+	l.Voided = history.Voided
 	l.Notice = history.Notice
 	return nil
 }

@@ -11,6 +11,24 @@ export interface Confirmed extends Slice {
   readonly confirmation: Confirmation;
 }
 
+/** A node's claim that a confirmation has become void. */
+export interface Void {
+  /** The height and the vault's generation in which the intent was confirmed. */
+  readonly height: number;
+  readonly generation: number;
+  /** `generation` after a forced withdrawal or a drop; `omitted` if the committee settled the height without the intent. */
+  readonly cause: string;
+}
+
+/** Reads the void in a status. */
+export function readVoid(a: Answer): { void?: Void; voided?: true } {
+  if (!a.has('voided')) {
+    return {};
+  }
+  const v = a.object('voided');
+  return { void: { height: v.number('height'), generation: v.number('generation'), cause: v.text('cause') }, voided: true };
+}
+
 /** Reads and verifies the confirmation in a status. One that does not count now, by its time or its epoch, is left out. */
 export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer, id: IntentId, signal?: AbortSignal): Promise<{ confirmed?: Confirmed }> {
   if (!a.has('confirmed')) {
@@ -49,6 +67,9 @@ export function voids(status: IntentStatus, earlier: Slice | undefined): boolean
   }
   if (status.confirmed !== undefined) {
     return status.confirmed.digest !== earlier.digest;
+  }
+  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
+    return true;
   }
   if ('accepted' in status) {
     return status.accepted.header.height !== earlier.height;

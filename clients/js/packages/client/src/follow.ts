@@ -3,7 +3,7 @@ import type { IntentId } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import { voids } from './confirmed.js';
-import type { Confirmed } from './confirmed.js';
+import type { Confirmed, Void } from './confirmed.js';
 import { readData, readMessages } from './events.js';
 import type { Nodes } from './nodes.js';
 import { fetchStatus, readStatus } from './status.js';
@@ -35,7 +35,7 @@ interface FollowOptions {
 function gist(status: IntentStatus): string {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === 'pending' ? status.why?.code : undefined;
-  return JSON.stringify([status.state, why, 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest]);
+  return JSON.stringify([status.state, why, 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
 }
 
 /** Follows intents: over the event stream of a node where one has room for it, by polling otherwise. */
@@ -51,8 +51,11 @@ export class Follower {
   async *follow(id: IntentId, { signal, members = false, wait = false }: FollowOptions): AsyncGenerator<IntentStatus, void, void> {
     let last = '';
     let confirmed: Confirmed | undefined;
-    for await (const status of this.looks(id, members, wait, signal)) {
-      const [now, voided] = [gist(status), voids(status, confirmed)];
+    let reported: Void | undefined;
+    for await (const { voided: _, ...status } of this.looks(id, members, wait, signal)) {
+      const news = status.void !== undefined && (status.void.height !== reported?.height || status.void.generation !== reported.generation);
+      const [now, voided] = [gist(status), news || voids(status, confirmed)];
+      reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? undefined : confirmed);
       if (now !== last) {
         last = now;

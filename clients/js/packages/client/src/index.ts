@@ -1,7 +1,7 @@
 export { createParadoxClient } from './client.js';
 export type { Abortable, Entry, OpenAsk, ParadoxClient, StatusOptions, WalletOptions, WalletState, Wish } from './client.js';
 export { voids } from './confirmed.js';
-export type { Confirmed } from './confirmed.js';
+export type { Confirmed, Void } from './confirmed.js';
 export type { Notice, ParadoxClientConfig } from './config.js';
 export { systemClock } from './clock.js';
 export type { Clock } from './clock.js';

@@ -5,8 +5,8 @@ import type { Header, IntentId, Network, Receipt, RefusalCode, SignedIntent } fr
 
 import type { Committees } from './committees.js';
 import type { Settings } from './config.js';
-import { readConfirmed } from './confirmed.js';
-import type { Confirmed } from './confirmed.js';
+import { readConfirmed, readVoid } from './confirmed.js';
+import type { Confirmed, Void } from './confirmed.js';
 import { readIncomplete } from './incomplete.js';
 import { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
@@ -39,8 +39,10 @@ export interface SettledOnChain {
 export type IntentStatus = { readonly id: IntentId; readonly node: string; readonly intent?: SignedIntent; readonly progress?: Progress } & {
   /** Set while the intent has a confirmation that counts. Its state is `pending` or `accepted` meanwhile. */
   readonly confirmed?: Confirmed;
-  /** Set by `follow` in the first status that shows its earlier confirmation to be void. */
+  /** Set if a confirmation of the intent has become void. `follow` sets it only in the first status that shows this. */
   readonly voided?: true;
+  /** The latest void that the node reports. It stays when the intent is confirmed again, settles or is dropped. */
+  readonly void?: Void;
 } & (
   | {
       readonly state: 'unknown';
@@ -94,7 +96,7 @@ export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id
     throw lie(a, 'an intent', `it was asked for ${id} and told of ${a.text('id')}`);
   }
   const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent(settings, a, id), ...(await readConfirmed(settings, nodes, a, id, signal)), ...(progress && { progress }) };
+  const base = { id, node: a.node, ...readIntent(settings, a, id), ...(await readConfirmed(settings, nodes, a, id, signal)), ...readVoid(a), ...(progress && { progress }) };
   const state = a.text('state');
   switch (state) {
     case 'pending':
@@ -213,7 +215,7 @@ const notFinal: { readonly [code: string]: string } = {
 
 /** A sentence for a person: what the state means, and what to do, if anything. With the network, amounts are in it. */
 export function describeStatus(status: IntentStatus, network?: Network): string {
-  return (status.voided ? 'Its earlier confirmation is void. ' : '') + describeState(status, network);
+  return (status.voided || status.void ? 'Its earlier confirmation is void. ' : '') + describeState(status, network);
 }
 
 function describeState(status: IntentStatus, network?: Network): string {

@@ -69,3 +69,17 @@ test('with a window, a payment outlasts a drop by default', () => {
   assert.equal(lifetime({ withdraw_delay: 120, drop_time: 60 }), 1920n);
   assert.equal(lifetime({ params: { ...v.network.params, slice_ms: undefined } }), 1800n);
 });
+
+test('a void that the node reports is in each status, and a follower hears of it once', async () => {
+  const voided = { height: v.confirmation.height, generation: 0, cause: 'generation' };
+  const answers = [{ voided, pending: { code: 'undone' } }, { voided, state: 'dropped', dropped: { code: 'expired' } }];
+  const status = await clientOf(v.until, answers[1]).status(id);
+  assert.deepEqual([status.voided, status.void], [true, voided]);
+  assert.match(describeStatus(status), /void/);
+
+  const heard = [];
+  for await (const status of clientOf(v.until, ...answers).follow(id)) {
+    heard.push(status.voided ? 'void' : status.state);
+  }
+  assert.deepEqual(heard, ['void', 'dropped']);
+});
