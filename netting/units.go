@@ -27,6 +27,7 @@ func (o *obligations) checkUnits(units []userfile.Unit, line int) error {
 		case strings.Trim(u.Name, "0123456789") == "" && u.Name != o.table.TitleUnit():
 			return fmt.Errorf("the column %s may be a part of the amount; join the two, or remove the column",
 				userfile.Quote(u.Column))
+
 		case len(u.Name) >= shortestAddress:
 			if o.token = cmp.Or(o.token, u.Name); o.token != u.Name {
 				other = o.token

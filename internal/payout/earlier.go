@@ -31,6 +31,7 @@ func (p *Payout) recall(ctx context.Context) error {
 		if settled {
 			e.state = client.Settled
 		}
+
 		switch {
 		case conflict || r.State == Invalid:
 			if err := p.askState(ctx, e); err != nil {
@@ -272,6 +273,7 @@ func (c *comparison) findTwin(r *Row) *payment {
 	if e == nil || c.past.own[e.id] == nil || looksDamaged(r.Reference) {
 		return e
 	}
+
 	for _, original := range originals(r.Reference) {
 		s, _, _ := c.Outbox.Lookup(original, nil) // readHistory has reported a file that cannot be read
 		if s == nil {

@@ -116,6 +116,7 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	if err := p.recall(ctx); err != nil {
 		return nil, err
 	}
+
 	covered, err := p.lookUp(ctx, p.Sheet.In(Pending))
 	if err != nil {
 		return nil, err

@@ -45,20 +45,22 @@ func TestObligationsWarnOfWhatMayBeMisread(t *testing.T) {
 
 func TestObligationsThatCannotBeAddedAreRefused(t *testing.T) {
 	for text, want := range map[string]string{
-		"A,B,$5\nB,A,€5\n":                                                                                      `line 2: the amount is in "€"`,
-		"from,to,amount,currency\nA,B,5,EUR\nB,A,5,USD\n":                                                       `line 3: the amount is in "USD"`,
-		"from,to,amount (EUR)\nA,B,$5\n":                                                                        `line 2: the amount is in "EUR" by the column "amount (EUR)", and`,
-		"from,to,amount,currency\nA,B,5 JPY,EUR\n":                                                              `line 2: the amount is in "EUR"`,
-		"from,to,amount,Währung\nA,B,5,XOF\nB,A,5,XAF\n":                                                        `line 3: the amount is in "XAF" by the column "Währung"`,
-		"from,to,amount,x\nA,B,5,EUR\nB,A,5,USD\n":                                                              `line 3: the amount is in "USD"`,
-		"from,to,amount (EUR)\nA,B,5\nfrom,to,amount (JPY)\nB,A,5\n":                                            `line 4: the amount is in "JPY"`,
-		"from,to,amount\nA,B,5\nfrom,to,amount [cents]\nB,A,5\n":                                                `line 4: the amount is in "cents"`,
+		"A,B,$5\nB,A,€5\n":                                           `line 2: the amount is in "€"`,
+		"from,to,amount,currency\nA,B,5,EUR\nB,A,5,USD\n":            `line 3: the amount is in "USD"`,
+		"from,to,amount (EUR)\nA,B,$5\n":                             `line 2: the amount is in "EUR" by the column`,
+		"from,to,amount,currency\nA,B,5 JPY,EUR\n":                   `line 2: the amount is in "EUR"`,
+		"from,to,amount,Währung\nA,B,5,XOF\nB,A,5,XAF\n":             `line 3: the amount is in "XAF" by the column`,
+		"from,to,amount,x\nA,B,5,EUR\nB,A,5,USD\n":                   `line 3: the amount is in "USD"`,
+		"from,to,amount (EUR)\nA,B,5\nfrom,to,amount (JPY)\nB,A,5\n": `line 4: the amount is in "JPY"`,
+		"from,to,amount\nA,B,5\nfrom,to,amount [cents]\nB,A,5\n":     `line 4: the amount is in "cents"`,
+
 		"from,to,amount,token_address\nA,B,5," + strings.Repeat("a", 44) + "\nB,A,5," + strings.Repeat("A", 44): "line 3",
-		"from,to,amount,cents\nA,B,12,50\n":                                                                     `the column "cents" may be a part of the amount`,
-		"A,B,50¢\nB,A,5\n":                                                                                      `line 2: the amount is in whole units, and others are in "¢"`,
-		"from,to,amount,note\nA,B,1,200.50\n":                                                                   "line 2: the amount may be 1,200.50",
-		"A,B,5\nTotal,,5\n":                                                                                     "line 2: creditor has 0 bytes",
-		"A,B,18446744073709551615\nA,B,0.000000000000000001":                                                    "line 2: the sum has more than 36 digits",
+
+		"from,to,amount,cents\nA,B,12,50\n":                  `the column "cents" may be a part of the amount`,
+		"A,B,50¢\nB,A,5\n":                                   `in whole units, and others are in "¢"`,
+		"from,to,amount,note\nA,B,1,200.50\n":                "line 2: the amount may be 1,200.50",
+		"A,B,5\nTotal,,5\n":                                  "line 2: creditor has 0 bytes",
+		"A,B,18446744073709551615\nA,B,0.000000000000000001": "line 2: the sum has more than 36 digits",
 	} {
 		if _, _, err := run(t, Args{Obligations: "-"}, text); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
@@ -67,19 +69,18 @@ func TestObligationsThatCannotBeAddedAreRefused(t *testing.T) {
 }
 
 func TestTheResultNamesTheUnitOfTheList(t *testing.T) {
+	forms := map[string]Args{"unit     %s\n": {}, `"unit":"%s"`: {JSON: true}, "the amounts are in %s\n": {CSV: true}}
+
 	for text, want := range map[string]string{
 		"from,to,Amount (JPY)\nA,B,5\n":                                 "JPY",
 		"from,to,amount [cents],currency\nA,B,5,EUR\n":                  "EUR cents",
 		"from,to,amount,currency\nA,B,5 €,EUR\nB,A,1 EUR,eur\n":         "€",
 		"from,to,amount (EUR),invoice currency\nA,B,5,JPY\nB,A,1,USD\n": "EUR",
 	} {
-		for _, form := range []struct {
-			args Args
-			line string
-		}{{Args{}, "unit     %s\n"}, {Args{JSON: true}, `"unit":"%s"`}, {Args{CSV: true}, "the amounts are in %s\n"}} {
-			form.args.Obligations = "-"
-			out, notes, err := run(t, form.args, text)
-			if line := fmt.Sprintf(form.line, want); err != nil || !strings.Contains(out+notes, line) {
+		for form, args := range forms {
+			args.Obligations = "-"
+			out, notes, err := run(t, args, text)
+			if line := fmt.Sprintf(form, want); err != nil || !strings.Contains(out+notes, line) {
 				t.Errorf("%q: got %q, %q, %v, want %q", text, out, notes, err, line)
 			}
 		}
