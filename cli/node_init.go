@@ -37,6 +37,8 @@ type initAnswer struct {
 
 	// NeedsRPC says why the node cannot start before chain.rpc is set. It is empty if it can.
 	NeedsRPC string `json:"needs_rpc,omitempty"`
+	// Warning names the risk of the node's endpoints if it becomes a member. It is empty if there is none.
+	Warning string `json:"warning,omitempty"`
 }
 
 func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
@@ -72,10 +74,17 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	if needs != nil {
 		answer.NeedsRPC = needs.Error()
 	}
+	if risk := c.EndpointRisk(f); risk != nil {
+		answer.Warning = risk.Field + " " + risk.Problem + ". " + risk.Remedy
+	}
+
 	return a.print(answer, func(w io.Writer) {
 		printHome(w, home, c.Hash != "")
 		if fetched && needs == nil && len(c.Chain.RPC) == 0 {
 			printFetchedEndpoints(w, f)
+		}
+		if answer.Warning != "" {
+			fmt.Fprintf(w, "Warning: %s\n  paradox config set --home %s chain.rpc URL URL\n", answer.Warning, c.Home)
 		}
 		printNextSteps(w, &c.Config, f, needs)
 	})

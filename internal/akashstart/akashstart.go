@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/akash"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
 )
@@ -43,13 +44,11 @@ func Check(ctx context.Context, s *akash.SDL, parse RunParser, rented bool) (war
 			return nil, usererr.Input.Wrap(err)
 		}
 
-		warning, err := checkNetworkOf(ctx, &c.Config, secrets, rented)
+		found, err := checkNetworkOf(ctx, &c.Config, secrets, rented)
 		if err != nil {
 			return nil, usererr.Input.Errorf("SDL: services.%s: %w", name, err)
 		}
-		if warning != "" {
-			warnings = append(warnings, warning)
-		}
+		warnings = append(warnings, found...)
 	}
 	return warnings, nil
 }
@@ -93,33 +92,55 @@ func settingsOf(svc akash.Service, parse RunParser) (c *config.Loaded, secrets [
 }
 
 // checkNetworkOf checks that a deployed node gets its network file and has a Solana endpoint.
-func checkNetworkOf(ctx context.Context, c *config.Config, secrets []string, rented bool) (warning string, err error) {
+func checkNetworkOf(ctx context.Context, c *config.Config, secrets []string, rented bool) (warnings []string, err error) {
 	practice := !rented && onLoopback(c.Network)
 	for _, address := range append([]string{c.Network}, c.Chain.RPC...) {
 		if !practice && onLoopback(address) {
-			return "", fmt.Errorf("env: %s is the container itself at a provider; set PARADOX_NETWORK and "+
+			return nil, fmt.Errorf("env: %s is the container itself at a provider; set PARADOX_NETWORK and "+
 				"PARADOX_CHAIN_RPC to addresses that it can reach", config.RedactURL(address))
 		}
 	}
 
 	switch {
 	case slices.Contains(secrets, "PARADOX_NETWORK"):
-		return "PARADOX_NETWORK is a secret, so the network was not checked", nil
+		return []string{"PARADOX_NETWORK is a secret, so the network was not checked"}, nil
 	case !config.IsURL(c.Network):
-		return "The node starts only from an image that contains " + c.Network + ", and the project's image does not: " +
-			"set PARADOX_NETWORK to a node's address, and PARADOX_HASH", nil
+		return []string{"The node starts only from an image that contains " + c.Network + ", and the project's image " +
+			"does not: set PARADOX_NETWORK to a node's address, and PARADOX_HASH"}, nil
 	case c.Hash == "":
-		return "", errors.New("env: PARADOX_HASH is missing, and a container has no terminal to confirm a network at")
+		return nil, errors.New("env: PARADOX_HASH is missing, and a container has no terminal to confirm a network at")
 	}
 
 	f, err := setup.Fetch(ctx, c)
 	if errors.Is(err, setup.ErrUnreachable) {
-		return fmt.Sprintf("The network was not checked: %v", err), nil
+		return []string{fmt.Sprintf("The network was not checked: %v", err)}, nil
 	}
-	if err != nil || slices.Contains(secrets, "PARADOX_CHAIN_RPC") || slices.Contains(secrets, "SOLANA_RPC_URL") {
-		return "", err
+	if err != nil {
+		return nil, err
 	}
 
+	const needs = "a member needs endpoints of two different providers in PARADOX_CHAIN_RPC"
+	risk := c.EndpointRisk(f)
+	if slices.Contains(secrets, "PARADOX_CHAIN_RPC") || slices.Contains(secrets, "SOLANA_RPC_URL") {
+		if risk != nil {
+			warnings = append(warnings, "The endpoints are a secret, so they were not checked; "+needs+
+				", because a provider that fools a quorum can steal funds")
+		}
+		return warnings, nil
+	}
+	if risk != nil {
+		warnings = append(warnings, risk.Field+" "+risk.Problem+"; "+needs)
+	}
+
+	warning, err := checkEndpointsOf(ctx, c, f, practice)
+	if warning != "" {
+		warnings = append(warnings, warning)
+	}
+	return warnings, err
+}
+
+// checkEndpointsOf checks that a deployed node has a Solana endpoint of its network's cluster.
+func checkEndpointsOf(ctx context.Context, c *config.Config, f *network.File, practice bool) (string, error) {
 	endpoints, err := c.Endpoints(f)
 	if err == nil && !practice && !slices.ContainsFunc(endpoints, func(e string) bool { return !onLoopback(e) }) {
 		err = errors.New("the network file has only loopback endpoints, which a provider cannot reach")

@@ -38,6 +38,38 @@ func (c *Config) Endpoints(f *network.File) ([]string, error) {
 	}
 }
 
+// EndpointRisk returns the risk, or nil, that a single party could show a member a false vault on a
+// cluster with real money. The network file's endpoints do not count, since its hash does not cover
+// them. Two endpoints that agree are believed, so no two may have the same host.
+func (c *Config) EndpointRisk(f *network.File) *Error {
+	if f.Cluster.String() != clusters.Mainnet {
+		return nil
+	}
+
+	hosts := map[string]bool{}
+	for _, text := range c.Chain.RPC {
+		if u, err := url.Parse(text); err == nil {
+			hosts[strings.TrimSuffix(strings.ToLower(u.Hostname()), ".")] = true
+		}
+	}
+
+	var problem string
+	switch n := len(c.Chain.RPC); {
+	case n == 0:
+		problem = "is not set, so whoever supplied the network file chose the endpoints"
+	case n == 1:
+		problem = "names only one endpoint"
+	case len(hosts) < n:
+		problem = "names two endpoints of the same host"
+	default:
+		return nil
+	}
+	return &Error{
+		Field: "chain.rpc", Problem: problem + ", and an RPC provider that fools a quorum of the members can steal funds",
+		Remedy: "A member needs two or more endpoints of your own choice in chain.rpc, each of a different provider.",
+	}
+}
+
 // checkSource returns the faults of the settings network and hash.
 func (c *Config) checkSource() []error {
 	var errs []error

@@ -21,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/localnet"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -168,6 +169,15 @@ func TestWhatIsWrongIsSaid(t *testing.T) {
 	p.expect(p.look(), "network", Fail, "network file")
 	p.c.Home = filepath.Join(t.TempDir(), "nothing")
 	p.expect(p.look(), "home", Fail, "paradox init")
+}
+
+func TestOneProviderOnMainnetIsARisk(t *testing.T) {
+	p := newPatient(t)
+	p.file.Cluster = must(intent.ParseHash(clusters.Mainnet))
+	if err := os.WriteFile(p.c.NetworkFile(), p.file.JSON(), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	p.expect(p.look(), "endpoints", Warn, "fools a quorum")
 }
 
 // Of a node that runs, its own complaints are passed on, and its release is compared.

@@ -81,6 +81,11 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 		}
 	}
 
+	if v.file != nil {
+		if risk := v.c.EndpointRisk(v.file); risk != nil {
+			out = append(out, warn("endpoints", risk.Remedy, "%s %s", risk.Field, risk.Problem))
+		}
+	}
 	return out
 }
 

@@ -155,6 +155,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		checks = append(checks, hm.windowChecks(s, now)...)
 		checks = append(checks, hm.logChecks(now)...)
 		checks = append(checks, hm.payersChecks()...)
+		checks = append(checks, endpointChecks(hm.Settings, hm.File, s.Member)...)
 		hm.last = wire.NewHealth(append(checks, hm.pace.checks(hm.File)...)...)
 	}
 	out := *hm.last
