@@ -278,12 +278,8 @@ func (n networkVerifyCmd) checkProgram(ctx context.Context, a *app, f *network.F
 		return nil, err
 	}
 	defer pool.Close()
-	var sources []chain.Source
-	for _, e := range pool.Endpoints() {
-		sources = append(sources, chain.Source{Name: e.Name, RPC: e})
-	}
 
-	if err := inspect.CheckProgram(ctx, f, sources); err != nil {
+	if err := inspect.CheckProgram(ctx, f, chain.SourcesOf(pool)); err != nil {
 		return nil, err
 	}
 	if err := inspect.CheckMints(ctx, pool, f.Mints); err != nil {

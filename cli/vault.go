@@ -42,11 +42,7 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		p, err := inspect.ReadProgram(ctx, t.pool, solana.PublicKey(t.file.ProgramID), t.file.CodeHash)
-		if err == nil {
-			err = p.Check(t.file)
-		}
-		if err != nil {
+		if err := inspect.CheckProgram(ctx, t.file, chain.SourcesOf(t.pool)); err != nil {
 			return err
 		}
 

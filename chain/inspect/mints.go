@@ -14,22 +14,29 @@ import (
 )
 
 // CheckMints compares the mints of a network file with the cluster. Its error has a line for each difference, and for each extension of
-// Token-2022 that the file does not accept.
+// Token-2022 that the file does not accept. It asks several endpoints as [chain.Agreed] does.
 func CheckMints(ctx context.Context, c chain.Client, mints []intent.Mint) error {
 	keys := make([]solana.PublicKey, len(mints))
 	for i := range mints {
 		keys[i] = solana.PublicKey(mints[i].Mint)
 	}
-	accounts, err := chain.ReadAccounts(ctx, c, keys, rpc.CommitmentConfirmed)
+
+	verdicts := map[string]error{}
+	agreed, err := chain.Agreed(c, func(at chain.Client) (string, error) {
+		accounts, err := chain.ReadAccounts(ctx, at, keys, rpc.CommitmentConfirmed)
+		var errs []error
+		for i, a := range accounts {
+			errs = append(errs, CheckMint(&mints[i], a))
+		}
+
+		verdict := errors.Join(errs...)
+		verdicts[fmt.Sprint(verdict)] = verdict
+		return fmt.Sprint(verdict), err
+	})
 	if err != nil {
 		return fmt.Errorf("reading the mints: %w", err)
 	}
-
-	var errs []error
-	for i, a := range accounts {
-		errs = append(errs, CheckMint(&mints[i], a))
-	}
-	return errors.Join(errs...)
+	return verdicts[agreed]
 }
 
 // CheckMint compares a mint of a network file with its account, which is nil if there is none.

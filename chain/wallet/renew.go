@@ -45,9 +45,7 @@ func (c *Client) renewalOf(ctx context.Context, mint intent.Key, entry uint32) (
 	var all sync.WaitGroup
 	for i, s := range c.sources {
 		all.Go(func() {
-			alone := *c
-			alone.cfg.RPC = s.RPC
-			other, err := alone.EntryAt(ctx, mint, entry)
+			other, err := c.through(s.RPC).EntryAt(ctx, mint, entry)
 			stands[i] = err == nil && other.Requested == vault.ReceiveOnly
 		})
 	}

@@ -2,6 +2,7 @@ package wallet
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/gagliardetto/solana-go/rpc"
@@ -13,8 +14,54 @@ import (
 )
 
 // SettledDigest returns the digest of the header that settled a height at finalized commitment; ok is false if none has yet. For a
-// height below the vault's own it follows all transactions of the vault, as History does, or returns ErrPruned.
-func (c *Client) SettledDigest(ctx context.Context, f *vault.Founding, height uint64) (digest intent.Hash, ok bool, err error) {
+// height below the vault's own it follows all transactions of the vault, as History does, or returns ErrPruned. It asks several
+// endpoints as [chain.Agreed] does.
+func (c *Client) SettledDigest(
+	ctx context.Context, f *vault.Founding, height uint64,
+) (digest intent.Hash, ok bool, err error) {
+	type answer struct {
+		digest intent.Hash
+		ok     bool
+	}
+
+	behind := false
+	agreed, err := chain.Agreed(c.cfg.RPC, func(at chain.Client) (a answer, err error) {
+		a.digest, a.ok, err = c.through(at).settledDigest(ctx, f, height)
+		behind = behind || err == nil && !a.ok
+		return a, err
+	})
+	if behind && errors.Is(err, chain.ErrDisagreement) { // One of them may only lag.
+		return digest, false, nil
+	}
+	return agreed.digest, agreed.ok, err
+}
+
+// Members returns the vault's members. It asks several endpoints as [chain.Agreed] does.
+func (c *Client) Members(ctx context.Context) ([]vault.Member, error) {
+	lists := map[string][]vault.Member{}
+	agreed, err := chain.Agreed(c.cfg.RPC, func(at chain.Client) (string, error) {
+		v, _, err := c.through(at).Vault(ctx)
+		if err != nil {
+			return "", err
+		}
+		text := fmt.Sprint(v.Members)
+		lists[text] = v.Members
+		return text, nil
+	})
+	return lists[agreed], err
+}
+
+// through returns a client that reads from another endpoint.
+func (c *Client) through(at chain.Client) *Client {
+	other := *c
+	other.cfg.RPC = at
+	return &other
+}
+
+// settledDigest is SettledDigest as one endpoint shows it.
+func (c *Client) settledDigest(
+	ctx context.Context, f *vault.Founding, height uint64,
+) (digest intent.Hash, ok bool, err error) {
 	v, _, err := chain.ReadVault(ctx, c.cfg.RPC, c.cfg.Addresses.Vault, rpc.CommitmentFinalized)
 	switch {
 	case err != nil:

@@ -6,8 +6,6 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/gagliardetto/solana-go"
-
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/chain/wallet"
@@ -22,12 +20,12 @@ var ErrNotAnnounced = errors.New("no successor is announced")
 // Announced returns the successor that a node's hex-encoded statements name, if a quorum has signed
 // them. Members and weights come from the vault, because the node may lie.
 func (h *Holder) Announced(ctx context.Context, statements []string) (*succession.Successor, error) {
-	v, _, err := h.Vault.Vault(ctx)
+	voters, err := h.Vault.Members(ctx)
 	if err != nil {
 		return nil, err
 	}
-	members := make([]network.Member, len(v.Members))
-	for i, m := range v.Members {
+	members := make([]network.Member, len(voters))
+	for i, m := range voters {
 		members[i] = network.Member{Key: m.Key, Weight: m.Weight}
 	}
 
@@ -64,10 +62,7 @@ func (h *Holder) CheckSuccessor(ctx context.Context, rpc chain.Client, to *Holde
 			"withdraw, and bring the tokens there yourself", f.Name, old.Name)
 	}
 
-	p, err := inspect.ReadProgram(ctx, rpc, solana.PublicKey(f.ProgramID), f.CodeHash)
-	if err == nil {
-		err = p.Check(f)
-	}
+	err := inspect.CheckProgram(ctx, f, chain.SourcesOf(rpc))
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.Name, err)
 	}

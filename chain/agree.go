@@ -1,0 +1,44 @@
+package chain
+
+import (
+	"errors"
+	"fmt"
+	"strings"
+)
+
+// ErrDisagreement is returned if RPC endpoints contradict each other, and no two agree.
+var ErrDisagreement = errors.New("the RPC endpoints disagree")
+
+// Agreed reads a value from the endpoints behind a client, one after the other, until
+// [AgreeingSources] show the same. If only one answers, its value counts.
+func Agreed[T comparable](c Client, read func(Client) (T, error)) (T, error) {
+	sources := SourcesOf(c)
+	if len(sources) < AgreeingSources {
+		return read(c)
+	}
+
+	var none, last T
+	var failures []error
+	var names []string
+	votes := map[T]int{}
+	for _, s := range sources {
+		v, err := read(s.RPC)
+		if err != nil {
+			failures = append(failures, &SourceError{Name: s.Name, Err: err})
+			continue
+		}
+
+		if votes[v]++; votes[v] == AgreeingSources {
+			return v, nil
+		}
+		last, names = v, append(names, s.Name)
+	}
+
+	switch len(votes) {
+	case 0:
+		return none, errors.Join(failures...)
+	case 1:
+		return last, nil
+	}
+	return none, fmt.Errorf("%w (%s); try again, or name another", ErrDisagreement, strings.Join(names, ", "))
+}
