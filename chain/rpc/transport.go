@@ -127,6 +127,7 @@ func describe(err error) error {
 	if answer, ok := errors.AsType[*answerError](err); ok {
 		return answer
 	}
+
 	if status, ok := errors.AsType[*jsonrpc.HTTPError](err); ok {
 		return statusError(status.Code)
 	}

@@ -332,6 +332,7 @@ func (c *Client) sift(sent []underWay, seen sighting) (left, expired []underWay,
 				u.unit.expired++
 			}
 			expired = append(expired, u)
+
 		case seen.furthest-u.valid > stragglers:
 			return nil, nil, fmt.Errorf("%w: %s has no status, but %s cannot be asked or lags; "+
 				"check the balance before you try again", ErrUncertain, u.sig, strings.Join(seen.behind, " and "))

@@ -47,6 +47,7 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 		if err != nil {
 			return Status{}, err
 		}
+
 		s, err := h.Status(ctx, *e)
 		if r = Replace(*e, s, amount); r.Take == 0 {
 			s.Step = wallet.StepTake // A request alone never waits.
@@ -61,6 +62,7 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 		}
 		return nil
 	})
+
 	if err != nil {
 		return 0, err
 	}

@@ -189,6 +189,7 @@ func TestASecondRequestKeepsWhatTheFirstProtected(t *testing.T) {
 			s := newSiege(t)
 			s.protect(90)
 			s.plunder()
+
 			taken, err := s.Request(t.Context(), s.mint.Mint, owner, c.amount)
 			if err != nil || taken != c.outside {
 				t.Errorf("got %d withdrawn, %v, want %d", taken, err, c.outside)

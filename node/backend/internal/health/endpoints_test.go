@@ -19,10 +19,11 @@ func TestAMemberOnMainnetNeedsTwoHostsOfItsOwnChoice(t *testing.T) {
 		rpc      []string
 		want     string
 	}{
-		"the file's two":          {cluster: clusters.Mainnet, want: "is not set"},
-		"one":                     {cluster: clusters.Mainnet, rpc: []string{a}, want: "only one"},
-		"one host twice":          {cluster: clusters.Mainnet, rpc: []string{a, againA}, want: "same host"},
-		"one host outvotes":       {cluster: clusters.Mainnet, rpc: []string{a, b, againA}, want: "same host"},
+		"the file's two":    {cluster: clusters.Mainnet, want: "is not set"},
+		"one":               {cluster: clusters.Mainnet, rpc: []string{a}, want: "only one"},
+		"one host twice":    {cluster: clusters.Mainnet, rpc: []string{a, againA}, want: "same host"},
+		"one host outvotes": {cluster: clusters.Mainnet, rpc: []string{a, b, againA}, want: "same host"},
+
 		"two hosts":               {cluster: clusters.Mainnet, rpc: []string{a, b}},
 		"an observer":             {cluster: clusters.Mainnet, observer: true},
 		"a cluster of play money": {cluster: clusters.Devnet},

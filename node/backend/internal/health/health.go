@@ -151,6 +151,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 			versionsCheck(committee, hm.speakers(committee), hm.Self, hm.Host.Versions()),
 			programCheck(hm.File),
 		}
+
 		checks = append(append(checks, hm.archiveChecks()...), hm.webhookChecks(now)...)
 		checks = append(checks, hm.windowChecks(s, now)...)
 		checks = append(checks, hm.logChecks(now)...)
