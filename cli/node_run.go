@@ -155,6 +155,7 @@ func waitForKeys(ctx context.Context, a *app, c *config.Config) (there bool, err
 	dir := c.KeyDir()
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
+
 	for said := false; ; said = true {
 		entries, err := os.ReadDir(dir)
 		if err == nil && len(entries) > 0 {
@@ -187,7 +188,8 @@ func answerProbes(ctx context.Context, address string) (stop func()) {
 		return func() {} // The node reports it when it starts.
 	}
 
-	why := standby.Reason{Detail: "the node waits for its keys", Remedy: "Run `paradox keys restore` or `paradox move in`."}
+	why := standby.Reason{Detail: "the node waits for its keys",
+		Remedy: "Run `paradox keys restore` or `paradox move in`."}
 	stopServing := standby.Serve(listener, standby.Handler(func() standby.Reason { return why }))
 	return func() {
 		stopServing()

@@ -69,6 +69,7 @@ func TestAVolumeWithGroupAccessIsTightened(t *testing.T) {
 	} {
 		grantGroup(t, home)
 		s.expect(c.code, c.says, c.args...)
+
 		must(t, filepath.Walk(home, func(path string, info fs.FileInfo, err error) error {
 			if err == nil && info.Mode()&fs.ModeSymlink == 0 && (info.Mode()&0o020 != 0) != (path == foreign) {
 				t.Errorf("%v: got the mode %v of %s, want only the node's files closed", c.args, info.Mode(), path)
@@ -150,6 +151,7 @@ func TestAKilledCommandLeavesAHomeFromWhichItGoesOn(t *testing.T) {
 		for changes, unfinished := 1, true; unfinished; changes++ {
 			home := filepath.Join(s.home, fmt.Sprint(name, changes))
 			args := append(slices.Clone(c.args), "--home", home)
+
 			cmd := paradox(t, args...)
 			cmd.Env = append(cmd.Env, s.env...)
 			if unfinished = killAtChange(t, cmd, home, changes); unfinished {

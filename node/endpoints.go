@@ -32,7 +32,8 @@ const (
 func openEndpoints(ctx context.Context, g resources) (*rpc.Pool, error) {
 	urls := endpointsOf(g.cfg)
 	if len(urls) == 0 {
-		return nil, errors.New("no Solana RPC endpoint; set chain.rpc, or PARADOX_CHAIN_RPC, or name one in the network file")
+		return nil, errors.New("no Solana RPC endpoint; set chain.rpc, or PARADOX_CHAIN_RPC, " +
+			"or name one in the network file")
 	}
 
 	var err error

@@ -42,6 +42,7 @@ func TestAHomeThatHasRunStartsWithoutItsEndpoint(t *testing.T) {
 			if err := c.startOnModel(ps); err != nil {
 				t.Fatalf("got %v, want a start", err)
 			}
+
 			n := c.nodes[0]
 			if err := n.backend.Ready(); !errors.Is(err, wire.ErrNotReady) {
 				t.Errorf("got %v, want %v", err, wire.ErrNotReady)

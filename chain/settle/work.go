@@ -448,6 +448,7 @@ func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.Signatur
 		if known {
 			j.refused++
 		}
+
 		cause := vault.ErrorText(v.Err)
 		if known {
 			cause += " (" + code.Error() + ")"

@@ -23,6 +23,7 @@ func TestAnEndpointsRefusalIsPutIntoWords(t *testing.T) {
 			w.WriteHeader(c.status)
 			io.WriteString(w, c.body)
 		}))
+
 		v := &visit{c: &config.Config{Chain: config.Chain{RPC: []string{server.URL}}}}
 		if got := v.rpc(t.Context())[0].Detail; !strings.HasSuffix(got, c.want) {
 			t.Errorf("got %q, want it to end in %q", got, c.want)

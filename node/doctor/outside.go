@@ -55,6 +55,7 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 				"%s: %w", hostOf(text), endpoints.Explain(err, text)))
 		case v.file != nil && intent.Hash(genesis) != v.file.Cluster:
 			out = append(out, fail(name, "Name an endpoint of the network's own cluster in chain.rpc.", "%s belongs to the cluster %s, the network to %s", hostOf(text), genesis, v.file.Cluster))
+
 		default:
 			slot, err := c.GetSlot(short, rpc.CommitmentFinalized)
 			if err != nil {

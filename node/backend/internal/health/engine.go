@@ -48,5 +48,5 @@ func (hm *Monitor) Stuck() error {
 // would repeat an old status, or wait for what the engine waits for.
 func stuckHealth(cause error) *wire.Health {
 	return wire.NewHealth(check("rounds", wire.Unhealthy, cause.Error(),
-		"Check that the disk answers. Then send SIGQUIT, which logs where the node is stuck and ends it, and start it again."))
+		"Check that the disk answers. SIGQUIT logs where the node is stuck, and ends it; then start it again."))
 }

@@ -174,8 +174,9 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 		hm.slot, hm.moved = s.Slot, now
 	}
 	if err := hm.Vault.Err(); err != nil {
-		return check(name, wire.Unhealthy, err.Error()+hm.limits(), "Check the Solana RPC endpoints (chain.rpc): "+hm.endpoints()+
-			". This node does not vote until its event chain meets the vault.")
+		return check(name, wire.Unhealthy, err.Error()+hm.limits(),
+			"Check the Solana RPC endpoints (chain.rpc): "+hm.endpoints()+
+				". This node does not vote until its event chain meets the vault.")
 	}
 
 	if text := hm.contradicted(); text != "" {
@@ -246,6 +247,7 @@ func (hm *Monitor) endpoints() string {
 		case h.Error != "":
 			state = "fails"
 		}
+
 		words = append(words, fmt.Sprintf("endpoint %d %s (%d calls a day)", i+1, state, h.CallsPerDay))
 	}
 	return strings.Join(words, ", ")

@@ -82,6 +82,7 @@ func Register(in *Config) {
 		}
 		return in.Monitor.DroppedLogLines()
 	})
+
 	total("ipfs_gateway_failures_total",
 		"Blocks that an IPFS gateway did not give: no answer in time, not there, or another block.", in.IPFS.GatewayFailures)
 	total("rpc_failovers_total", "Requests that another Solana endpoint answered because one before it failed.", func() uint64 {
