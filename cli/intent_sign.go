@@ -51,7 +51,7 @@ type intentAskCmd struct {
 	Item      string `arg:"" help:"What is offered: a name of your own, ISSUER/NAME of another's, or a mint's symbol with --quantity."`
 	Price     string `arg:"" help:"The total price, in the mint's own unit."`
 	Mint      string `arg:"" help:"The symbol or key of the price's mint."`
-	Quantity  string `help:"How much of a mint is offered." placeholder:"AMOUNT"`
+	Quantity  string `help:"How much of a mint is offered, in its own unit." placeholder:"AMOUNT"`
 	To        string `help:"The only wallet that may buy." placeholder:"KEY|CONTACT"`
 	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
 	signFlags `embed:""`
@@ -82,7 +82,7 @@ func (s intentAskCmd) Run(ctx context.Context, a *app) error {
 
 type intentBuyCmd struct {
 	Ask       string `arg:"" help:"The ask's id: bafkrei…"`
-	Price     string `help:"The ask's price, with --offline." placeholder:"AMOUNT"`
+	Price     string `help:"The ask's price in the mint's own unit, with --offline." placeholder:"AMOUNT"`
 	Mint      string `help:"The mint of that price, with --offline." placeholder:"SYMBOL"`
 	signFlags `embed:""`
 }

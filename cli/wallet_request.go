@@ -14,7 +14,7 @@ import (
 )
 
 type walletRequestCmd struct {
-	Amount           string  `arg:"" optional:"" help:"The amount, or all. It replaces an earlier request."`
+	Amount           string  `arg:"" optional:"" help:"In the mint's own unit, or all. It replaces an earlier request."`
 	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
 	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
 	unwrapFlag       `embed:""`
