@@ -60,6 +60,12 @@ operations:
     summary: Get a wallet's funds outside the vault and the progress of its withdrawals
   getVaultItems:
     summary: List the items that a wallet can deposit or has in the vault
+  getFaucet:
+    summary: Get what the test network's faucet gives
+    description: A node without the setting `api.faucet` answers 404.
+  askFaucet:
+    summary: Ask the test network's faucet for SOL and tokens
+    description: They go to the wallet on Solana, from where it can deposit them. The node passes on the faucet's refusals, whose codes are `too_soon` (this wallet has had its gift), `address` (this IP address has had its gifts), `busy`, `chain`, `funds` (the faucet has no SOL left) and `unclear` (something was sent, and its result is not known). A node without the setting `api.faucet` answers 404.
   listAsks:
     summary: List open asks
     description: With several filters, a page can be short or empty. The list ends when `next` is absent.
@@ -207,6 +213,22 @@ schemas:
     proof: Both votes in dag-cbor, which anyone can verify.
     slice: The number of the slice that the votes are for, omitted for a header.
     votes: The two conflicting votes.
+  FaucetGift:
+    again: Whether the gift was made for an earlier request, so that nothing was added now.
+    lamports: The SOL that was given, in lamports.
+    tokens: The amounts that were given, by symbol, in whole tokens and not in base units.
+    transactions: The signatures of the gift's transactions.
+    wallet: The wallet that has received the gift.
+  FaucetOffer:
+    every_seconds: The seconds that a wallet must wait between two gifts.
+    lamports: The SOL of one gift, in lamports.
+    network: The name of the faucet's network.
+    network_hash: The hash of that network, in base58.
+    skipped: The mints that are not given, each with the reason.
+    tokens: The amounts of one gift, by symbol, in whole tokens and not in base units.
+  FaucetRequest:
+    request: An id of the client's choice. A repetition with the same id returns the same gift.
+    wallet: The wallet that receives the gift.
   Gap:
     first: The first missing height.
     last: The last missing height.

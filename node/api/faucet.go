@@ -7,15 +7,20 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"reflect"
 	"time"
 
+	"github.com/danielgtaylor/huma/v2"
+
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 const (
-	// pathFaucet exists only on a node that has a faucet. The wallet page may connect to nothing but
-	// its node, so the node passes its requests on.
+	// pathFaucet leads to the faucet of a node that has one. The wallet page may connect to nothing
+	// but its node, so the node passes its requests on.
 	pathFaucet = "/api/faucet"
 	// maxFaucetMessage bounds a request to the faucet and its answer, which has about 500 bytes.
 	maxFaucetMessage = 16 << 10
@@ -25,7 +30,47 @@ const (
 
 var errFaucetAnswer = errors.New("its answer is not JSON")
 
-// registerFaucet serves the faucet at an address under pathFaucet.
+// The bodies of package testnet/faucet, for the document alone: the node passes them on unread.
+type (
+	faucetOffer struct {
+		Network      string            `json:"network"`
+		Hash         intent.Hash       `json:"network_hash"`
+		Lamports     wire.Decimal      `json:"lamports"`
+		Tokens       map[string]string `json:"tokens"`
+		EverySeconds int64             `json:"every_seconds"`
+		Skipped      []string          `json:"skipped,omitempty"`
+	}
+	faucetRequest struct {
+		Wallet  intent.Key `json:"wallet"`
+		Request string     `json:"request,omitempty" maxLength:"64"`
+	}
+	faucetGift struct {
+		Wallet       intent.Key        `json:"wallet"`
+		Lamports     wire.Decimal      `json:"lamports"`
+		Tokens       map[string]string `json:"tokens"`
+		Transactions []string          `json:"transactions"`
+		Again        bool              `json:"again"`
+	}
+)
+
+// describeFaucet adds the operations of pathFaucet to the document.
+func describeFaucet(o operations) {
+	doc := o.api.OpenAPI()
+	content := func(t reflect.Type) map[string]*huma.MediaType {
+		return map[string]*huma.MediaType{typeJSON: {Schema: doc.Components.Schemas.Schema(t, true, t.Name())}}
+	}
+
+	offer := o.operation(http.MethodGet, pathFaucet, "getFaucet", "vault")
+	offer.Responses["200"] = &huma.Response{Description: "OK", Content: content(reflect.TypeFor[faucetOffer]())}
+	doc.AddOperation(&offer)
+
+	ask := o.operation(http.MethodPost, pathFaucet, "askFaucet", "vault")
+	ask.RequestBody = &huma.RequestBody{Required: true, Content: content(reflect.TypeFor[faucetRequest]())}
+	ask.Responses["200"] = &huma.Response{Description: "OK", Content: content(reflect.TypeFor[faucetGift]())}
+	doc.AddOperation(&ask)
+}
+
+// registerFaucet serves the faucet at an address under pathFaucet. The address is "" if there is none.
 func (s *Server) registerFaucet(address string) {
 	relay := func(w http.ResponseWriter, r *http.Request) { s.relayToFaucet(w, r, address) }
 	s.mux.HandleFunc("GET "+pathFaucet, relay)
@@ -34,6 +79,10 @@ func (s *Server) registerFaucet(address string) {
 
 // relayToFaucet passes a request on to the faucet, and its answer back.
 func (s *Server) relayToFaucet(w http.ResponseWriter, r *http.Request, address string) {
+	if address == "" {
+		problem.Write(w, problem.NotFound("this node has no faucet"))
+		return
+	}
 	if r.Method == http.MethodPost {
 		if wait := s.limits.chainCall(r); wait > 0 {
 			problem.Write(w, limited(wait))

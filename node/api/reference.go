@@ -8,6 +8,8 @@ import (
 	"sync"
 	"text/template"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/phantom-paradox/paradox/node/api/internal/pages"
 	"github.com/phantom-paradox/paradox/node/api/internal/problem"
 	"github.com/phantom-paradox/paradox/node/api/internal/reference"
@@ -36,8 +38,7 @@ func (s *Server) registerReference() error {
 	})
 
 	r := sync.OnceValue(func() *reference.Reference {
-		return reference.New(s.OpenAPI(), s.codes.Intents,
-			s.codes.Problems)
+		return reference.New(s.OpenAPI(), s.codes.Intents, s.codes.Problems).WithExamples(s.examples())
 	})
 	s.serveText("/api.md", typeMarkdown, func() ([]byte, error) { return []byte(r().Markdown()), nil })
 	s.mux.HandleFunc("GET /api", func(w http.ResponseWriter, request *http.Request) {
@@ -49,6 +50,19 @@ func (s *Server) registerReference() error {
 	s.serveText("/openapi-3.0.json", typeOpenAPIJSON, func() ([]byte, error) { return s.OpenAPI().Downgrade() })
 	s.serveText("/openapi-3.0.yaml", typeOpenAPIYAML, func() ([]byte, error) { return s.OpenAPI().DowngradeYAML() })
 	return nil
+}
+
+// examplesYAML has a request and its answer for each operation, as a test of package node records them.
+//
+//go:embed examples.yaml
+var examplesYAML []byte
+
+// examples returns the examples by operation id.
+func (s *Server) examples() (byID map[string]reference.Example) {
+	if err := yaml.Unmarshal(examplesYAML, &byID); err != nil {
+		s.log.Error("the examples of the API could not be read", "err", err)
+	}
+	return byID
 }
 
 // serveText serves what text returns, which it calls once.

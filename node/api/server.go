@@ -127,9 +127,7 @@ func New(c Config) (*Server, error) {
 
 	s.mux.Handle("GET /metrics", promhttp.HandlerFor(c.Registry, promhttp.HandlerOpts{MaxRequestsInFlight: 4}))
 	s.site.Register(s.mux)
-	if c.Faucet != "" {
-		s.registerFaucet(c.Faucet)
-	}
+	s.registerFaucet(c.Faucet)
 
 	s.register(operations{s, humago.New(s.mux, s.framework(undescribed{newSchemas()})), humago.New(s.mux, s.framework(newSchemas()))})
 	s.document = sync.OnceValue(s.describe)

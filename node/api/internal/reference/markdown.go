@@ -3,7 +3,6 @@ package reference
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -11,25 +10,17 @@ import (
 const referenceIntro = "# HTTP API\n\nThis page is generated (`go test ./node/api -update`). Every node serves it " +
 	"at `/api`, and [openapi.json](openapi.json) at `/openapi.json`. The API listens at `api.listen`, " +
 	"http://127.0.0.1:8080 by default. Answers are application/json, and an error is a Problem, " +
-	"unless a path says otherwise.\n\n%s\n"
-
-// minSharedUses is the number of paths from which a parameter is described only once.
-const minSharedUses = 3
+	"unless a path says otherwise. The examples were recorded on test networks.\n\n%s\n"
 
 // Markdown renders the reference, which is docs/api.md.
 func (r *Reference) Markdown() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, referenceIntro, r.Description)
-	shared := r.sharedParameters()
-	fmt.Fprint(&b, "\nSeveral paths have these parameters, and only name them:\n\n")
-	for _, line := range shared {
-		fmt.Fprintf(&b, "- %s\n", line)
-	}
 
 	for _, t := range r.Topics {
 		fmt.Fprintf(&b, "\n## %s\n\n%s.\n", strings.ToUpper(t.Name[:1])+t.Name[1:], t.Description)
 		for _, op := range t.Operations {
-			op.markdown(&b, shared)
+			op.markdown(&b)
 		}
 	}
 
@@ -48,24 +39,6 @@ func (r *Reference) Markdown() string {
 	return b.String()
 }
 
-// sharedParameters returns the parameters that several paths have in the same words, at most one
-// per name.
-func (r *Reference) sharedParameters() []string {
-	var shared []string
-	uses, named := map[string]int{}, map[string]bool{}
-	for _, t := range r.Topics {
-		for _, op := range t.Operations {
-			for _, p := range op.Parameters {
-				line := p.markdown()
-				if uses[line]++; uses[line] == minSharedUses && !named[p.Name] {
-					shared, named[p.Name] = append(shared, line), true
-				}
-			}
-		}
-	}
-	return shared
-}
-
 // markdown returns the parameter with its description.
 func (p parameter) markdown() string {
 	need := ""
@@ -75,24 +48,16 @@ func (p parameter) markdown() string {
 	return strings.TrimSpace(fmt.Sprintf("`%s` (%s%s) %s", p.Name, p.In, need, p.Description))
 }
 
-// markdown writes the operation, in which it only names the shared parameters.
-func (o *operation) markdown(b *strings.Builder, shared []string) {
+// markdown writes the operation with its example.
+func (o *operation) markdown(b *strings.Builder) {
 	fmt.Fprintf(b, "\n### %s %s\n\n%s.", o.Method, o.Path, o.Summary)
 	if o.Description != "" {
 		fmt.Fprintf(b, " %s", o.Description)
 	}
 	fmt.Fprint(b, "\n")
 
-	var names []string
 	for _, p := range o.Parameters {
-		if slices.Contains(shared, p.markdown()) {
-			names = append(names, "`"+p.Name+"`")
-			continue
-		}
 		fmt.Fprintf(b, "\n- %s", p.markdown())
-	}
-	if len(names) > 0 {
-		fmt.Fprintf(b, "\n- %s", strings.Join(names, ", "))
 	}
 	if len(o.Parameters) > 0 {
 		fmt.Fprint(b, "\n")
@@ -110,6 +75,10 @@ func (o *operation) markdown(b *strings.Builder, shared []string) {
 			kinds = append(kinds, strings.TrimPrefix(c.Media+" "+c.Kind, "application/json "))
 		}
 		fmt.Fprintf(b, "\n%s: %s\n", a.Status, strings.Join(kinds, ", or "))
+	}
+
+	if e := o.Example; e.Request != "" {
+		fmt.Fprintf(b, "\n```http\n%s```\n\n```http\n%s```\n", e.Request, e.Answer)
 	}
 }
 

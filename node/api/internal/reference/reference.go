@@ -32,7 +32,11 @@ type operation struct {
 	Operator             bool // needs the token of a sign-in
 	Body                 string
 	Answers              []responseText
+	Example              Example
 }
+
+// An Example is a request and its answer as HTTP writes them. Each ends in a line feed.
+type Example struct{ Request, Answer string }
 
 type parameter struct {
 	Name, In, Description string
@@ -69,6 +73,16 @@ func New(doc *huma.OpenAPI, codes ...CodeList) *Reference {
 	}
 
 	return out
+}
+
+// WithExamples returns the reference with an example for each operation that has one, by its id.
+func (r *Reference) WithExamples(byID map[string]Example) *Reference {
+	for _, t := range r.Topics {
+		for i := range t.Operations {
+			t.Operations[i].Example = byID[t.Operations[i].ID]
+		}
+	}
+	return r
 }
 
 // operationsOf returns the operations of a tag, sorted by path.
