@@ -5,7 +5,8 @@ import { after, test } from 'node:test';
 import { Window } from 'happy-dom';
 
 const window = new Window({ url: 'http://page.test' });
-Object.assign(globalThis, { window, document: window.document, navigator: window.navigator, IS_REACT_ACT_ENVIRONMENT: true });
+Object.assign(globalThis, { window, document: window.document, IS_REACT_ACT_ENVIRONMENT: true });
+Object.defineProperty(globalThis, 'navigator', { value: window.navigator, configurable: true }); // Node 22's is read-only.
 after(() => window.happyDOM.close());
 
 const { createElement, act } = await import('react');
