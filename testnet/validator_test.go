@@ -27,9 +27,10 @@ import (
 )
 
 const (
-	validatorTime  = 20 * time.Minute
-	shortDelay     = 5 * time.Second // after which a withdrawal needs no node
-	strangerPauses = 200 * time.Millisecond
+	validatorTime   = 20 * time.Minute
+	shortDelay      = 5 * time.Second // after which a withdrawal needs no node
+	validatorWindow = 5 * time.Second
+	strangerPauses  = 200 * time.Millisecond
 )
 
 // A network on a real validator comes to what it comes to on the model. It goes on while its endpoint fails and a stranger names the vault in
@@ -56,6 +57,25 @@ func TestOnAValidator(t *testing.T) {
 
 	equalLedgers(t, model, real, "a validator")
 	withoutNodes(t, ctx, home)
+}
+
+// A network with a window comes to the same ledger on a real validator as on the model.
+func TestAWindowOnAValidator(t *testing.T) {
+	executable := asNodes(t)
+	ctx, cancel := context.WithTimeout(t.Context(), validatorTime)
+	defer cancel()
+
+	ledgers := map[Chain]*ledgerSeen{}
+	for _, kind := range []Chain{Model, Validator} {
+		o := upOptions(executable, filepath.Join(t.TempDir(), "home"), bothIntents)
+		o.Chain, o.Window = kind, validatorWindow
+		ledgers[kind] = up(ctx, t, o, nil)
+
+		if f, err := loadNetwork(o.Home); err != nil || f.Params.Slice == 0 {
+			t.Fatalf("%s: got the network %+v, %v, want one with a window", kind, f, err)
+		}
+	}
+	equalLedgers(t, ledgers[Model], ledgers[Validator], "a validator")
 }
 
 // onlyVersion3 is the feature with which Solana deploys and finalises programs of sBPF version 3 alone (SIMD-0500).
