@@ -20,7 +20,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick nightly
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick nightly
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -60,6 +60,9 @@ test-rest:
 	@$(if $(REST),.ci/gotest $(RACE) -p 1 -timeout 30m -run '$(RUN)' $(if $(SKIP),-skip '$(SKIP)') $(REST))
 test-single:
 	@$(if $(SINGLE),.ci/gotest $(RACE) -timeout 30m $(if $(SKIP),-run '$(RACED)' $(filter %/chain/svm %/ledger %/netting,$(SINGLE)),-run '$(RUN)' $(SINGLE)))
+
+test-window: ## the tests of package node that .ci/window lists, on networks with a window
+	.ci/gotest -timeout 30m -run '$(shell .ci/pattern .ci/window)' ./node -args -window=1s
 
 # The race detector has to compile everything again, and makes a network of nodes six times slower. So it is a command of its own, which CI calls
 # each night. Many tests run code that others run under it, and do without: SKIP, from the list in .ci/norace, which has the reasons. The tests

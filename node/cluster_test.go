@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"errors"
+	"flag"
 	"fmt"
 	"log/slog"
 	"os"
@@ -57,6 +58,9 @@ type running struct {
 // The keys of clusters, always the same.
 var seedKey, publicOf = consensustest.NewKey, consensustest.Public
 
+// everyWindow is for make test-window, which runs the tests that must hold in both modes.
+var everyWindow = flag.Duration("window", 0, "give the network of every cluster a window of this length")
+
 // A testWallet signs payments.
 type testWallet = consensustest.Wallet
 
@@ -76,7 +80,12 @@ func newClusterWith(t testing.TB, members int, change func(*network.File)) *clus
 		test.Parallel()
 	}
 	c := &cluster{t: t, dir: t.TempDir()}
-	f, committee := consensustest.NewNetwork(t, members, change)
+	f, committee := consensustest.NewNetwork(t, members, func(f *network.File) {
+		if *everyWindow > 0 {
+			f.Params.SetWindow(*everyWindow, members)
+		}
+		change(f)
+	})
 	for i, m := range committee {
 		c.keys = append(c.keys, &keys.Keys{Member: m.Key, VRF: m.VRF, FeePayer: seedKey("payer", i)})
 	}
