@@ -79,3 +79,41 @@ func TestTheOnlyMemberMovesWithADecidedHeight(t *testing.T) {
 	c.vault.Refuse(false)
 	c.settledIn(map[intent.ID]uint64{id: 2})
 }
+
+func TestAVoidIsReportedAcrossAMove(t *testing.T) {
+	for name, voidFirst := range map[string]bool{"before the move": true, "after the move": false} {
+		t.Run(name, func(t *testing.T) {
+			c := newClusterWith(t, 1, func(f *network.File) {
+				f.WithdrawDelay, f.DropTime = 36_000, 36_000
+				f.Params.SetWindow(5*time.Minute, 1)
+			})
+			c.start(0)
+			payer, payee, mint := c.wallet(0, 1_000_000), c.wallet(1, 0), c.file.Mints[0].Mint
+			c.seen()
+			id := c.take(0, c.pay(payer, payee, 900_000))[0]
+			c.confirmedAt(0, id)
+
+			entry, _, err := c.nodes[0].status.Status().Opening.Account(payer.Public, mint)
+			if err != nil {
+				t.Fatal(err)
+			}
+			told := func() bool {
+				s, err := c.nodes[0].backend.Intent(t.Context(), id)
+				return err == nil && s.Voided != nil
+			}
+
+			if !voidFirst {
+				c.moveHome(0, true)
+			}
+			c.vault.Withdraw(mint, entry.Number, 1_000_000)
+			c.wait("the void is reported", told)
+			if voidFirst {
+				c.moveHome(0, true)
+				c.wait("the new home reports the void", told)
+			}
+			if !c.nodes[0].pool.Known(id) {
+				t.Error("got no such intent in the new home's pool, want it to wait again")
+			}
+		})
+	}
+}

@@ -1,6 +1,6 @@
 // Package unsettled carries the height above a node's settled state to another home: the certificates of its slices,
-// its decided header, and the blocks that the member has promised to keep by voting. A snapshot has none of these,
-// and a vote log is useless without them if no other member has a copy.
+// its decided header, its voids, and the blocks that the member has promised to keep by voting. A snapshot has none of
+// these, and a vote log is useless without them if no other member has a copy.
 package unsettled
 
 import (
@@ -32,6 +32,14 @@ type Height struct {
 	// Round is nil unless a header is decided.
 	Round  *records.Round
 	Blocks [][]byte
+	Voids  []Void
+}
+
+// A Void is a generation of the height whose confirmations are void, with their intents.
+type Void struct {
+	_       struct{} `cbor:",toarray"`
+	Record  records.Void
+	Intents []records.VoidIntent
 }
 
 // Export returns the encoded height above the settled state, or nil if the node holds nothing of it. The node may run.
@@ -46,7 +54,7 @@ func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte,
 		return nil, err
 	}
 
-	// A node pins blocks before it stores the certificate that names them, so they are read last.
+	// A node pins blocks before it stores the certificate that names them, and stores a void before it unpins them.
 	h := Height{Number: settled + 1}
 	if h.Round, err = recs.Round(h.Number); err != nil {
 		return nil, err
@@ -57,10 +65,32 @@ func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte,
 	if h.Blocks, err = store.PinnedBlocks(ctx, batch.PinOwner(h.Number)); err != nil {
 		return nil, err
 	}
+	if h.Voids, err = voidsOf(recs, h.Number); err != nil {
+		return nil, err
+	}
+
 	if h.Round == nil && len(h.Slices) == 0 && len(h.Blocks) == 0 {
 		return nil, nil
 	}
 	return h.encode()
+}
+
+func voidsOf(recs *records.Store, height uint64) (voids []Void, err error) {
+	err = recs.Voids(func(v records.Void) bool {
+		if v.Height == height {
+			voids = append(voids, Void{Record: v})
+		}
+		return true
+	})
+
+	for i := 0; i < len(voids) && err == nil; i++ {
+		v := &voids[i]
+		err = recs.VoidIntents(height, v.Record.Generation, func(x records.VoidIntent) bool {
+			v.Intents = append(v.Intents, x)
+			return true
+		})
+	}
+	return voids, err
 }
 
 func (h *Height) encode() ([]byte, error) {
@@ -103,13 +133,13 @@ func (h *Height) Import(dir string, f *network.File) (err error) {
 	if err != nil || h.Number <= settled {
 		return err
 	}
-	if err := h.write(store); err != nil {
+	if err := h.write(store, f); err != nil {
 		return fmt.Errorf("storing the unsettled height %d: %w", h.Number, err)
 	}
 	return nil
 }
 
-func (h *Height) write(store *storage.Store) error {
+func (h *Height) write(store *storage.Store, f *network.File) error {
 	recs, err := records.Open(store)
 	if err != nil {
 		return err
@@ -120,6 +150,7 @@ func (h *Height) write(store *storage.Store) error {
 		}
 	}
 
+	var slices []*ledger.Slice
 	for _, data := range h.Slices {
 		c, err := ledger.ParseSliceCertificate(data)
 		if err != nil {
@@ -132,10 +163,16 @@ func (h *Height) write(store *storage.Store) error {
 		if err := recs.PutSlice(s.Instance, c); err != nil {
 			return err
 		}
+		slices = append(slices, s)
 	}
 
-	if h.Round == nil {
-		return nil
+	for _, v := range h.Voids {
+		if err := recs.PutVoid(&v.Record, v.Intents); err != nil {
+			return err
+		}
+	}
+	if err := h.pool(store, f, slices); err != nil || h.Round == nil {
+		return err
 	}
 	return recs.PutRound(h.Number, h.Round)
 }

@@ -29,7 +29,7 @@ func TestADamagedHeightIsRefused(t *testing.T) {
 }
 
 func FuzzParse(f *testing.F) {
-	f.Add([]byte{0x84, 7, 0x81, 0x41, 1, 0xf6, 0x80})
+	f.Add([]byte{0x85, 7, 0x81, 0x41, 1, 0xf6, 0x80, 0x80})
 	f.Fuzz(func(t *testing.T, body []byte) {
 		sum := sha256.Sum256(body)
 		h, err := Parse(append(bytes.Clone(body), sum[:]...))
