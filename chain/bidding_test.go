@@ -63,6 +63,7 @@ func TestSettlersBidAgainstACrowd(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, 4, 2, func(f *network.File) { f.Params.Slice = c.slice })
+
 			must(t, w.wallet.Airdrop(t.Context(), c.lamports, key(poorPayer).PublicKey()))
 			x, cluster := w.watcher(&memStore{}), &crowded{Client: w.rpc}
 			cluster.price.Store(crowdPrice)
@@ -74,7 +75,8 @@ func TestSettlersBidAgainstACrowd(t *testing.T) {
 			w.until(x, "deposits are seen", func() bool { cut, _ := x.Head(); return cut.Number == 5 && x.Err() == nil })
 
 			cut, _ := x.Head() // The job's header has a time of long ago.
-			must(t, z.Submit(w.job(ledger.Instance{Height: 1}, w.file.Hash(), cut, w.transfer(firstWallet, firstWallet+1, 1), 3)))
+			chunks := w.transfer(firstWallet, firstWallet+1, 1)
+			must(t, z.Submit(w.job(ledger.Instance{Height: 1}, w.file.Hash(), cut, chunks, 3)))
 			if c.most > 0 {
 				w.poll("the bid has stopped rising", func() bool { return cluster.outbid.Load() > 20 })
 				if got := cluster.highest.Load(); got > c.most || got < settle.DefaultMaxPrice {

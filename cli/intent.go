@@ -338,6 +338,7 @@ func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state clie
 		if h.Code == intent.Uncovered {
 			next = h.remedy()
 		}
+
 		return fmt.Errorf("%s is not %s yet (%s); %s", h.ID, state, h.stateText(), next)
 	case err != nil:
 		return k.explainUnreachable(err)

@@ -29,6 +29,7 @@ func rewriting(t *testing.T, node string, change func(string) string) string {
 		if !strings.HasSuffix(r.Request.URL.Path, "/chunks") {
 			return nil
 		}
+
 		text, err := io.ReadAll(r.Body)
 		r.Body = io.NopCloser(strings.NewReader(change(string(text))))
 		r.Header.Del("Content-Length")
@@ -41,11 +42,13 @@ func rewriting(t *testing.T, node string, change func(string) string) string {
 
 func TestAStrangerSettlesWhatNoMemberPaysFor(t *testing.T) {
 	p := &person{t: t, home: filepath.Join(t.TempDir(), "net")}
-	p.does(0, "", "testnet", "up", "--home", p.home, "--members=1", "--observers=0", "--intents=0", "--window=3s", "--once")
+	p.does(0, "", "testnet", "up", "--home", p.home,
+		"--members=1", "--observers=0", "--intents=0", "--window=3s", "--once")
 	begin(t, p.cmd("testnet", "chain", "--home", p.home)).until("no node runs")
 	member := begin(t, p.cmd("run", "--home", p.home+"/nodes/member1", "--no-p2p-public", "--no-chain-submit"))
 	address := regexp.MustCompile(`http://127[\d.:]+`).FindString(
 		strings.SplitN(member.until("the status page"), "the status page", 2)[1])
+
 	node, err := client.New(address)
 	must(t, err)
 	defer node.Close()
@@ -77,7 +80,9 @@ func TestAStrangerSettlesWhatNoMemberPaysFor(t *testing.T) {
 		"--wait=confirmed", "--yes", "--json")), &paid))
 	p.does(0, "accepted", "intent", "show", paid.ID, "--wait=accepted")
 
-	liar := rewriting(t, address, func(text string) string { return strings.Replace(text, `"chunks":["00`, `"chunks":["01`, 1) })
+	liar := rewriting(t, address, func(text string) string {
+		return strings.Replace(text, `"chunks":["00`, `"chunks":["01`, 1)
+	})
 	p.does(exitUnhealthy, "do not fit", "vault", "settle", "--yes", "--node", liar)
 	p.does(exitUsage, "--price", "vault", "settle", "--yes", "--price", "1000000001")
 	p.does(0, "this command sent 1 transaction", "vault", "settle", "--yes", "--price", "2000000")

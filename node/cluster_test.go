@@ -86,6 +86,7 @@ func newClusterWith(t testing.TB, members int, change func(*network.File)) *clus
 		}
 		change(f)
 	})
+
 	for i, m := range committee {
 		c.keys = append(c.keys, &keys.Keys{Member: m.Key, VRF: m.VRF, FeePayer: seedKey("payer", i)})
 	}

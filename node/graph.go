@@ -382,7 +382,8 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 		return nil, nil, err
 	}
 	settler, err := settle.New(settle.Config{File: i.cfg.File, RPC: i.rpc, Store: store,
-		Watcher: watcher, Payer: solana.PrivateKey(i.cfg.Keys.FeePayer), Disabled: !i.cfg.Settings.Chain.Submit, Wake: wakeSettler, Poll: poll, Logger: log,
+		Watcher: watcher, Payer: solana.PrivateKey(i.cfg.Keys.FeePayer), Disabled: !i.cfg.Settings.Chain.Submit,
+		Wake: wakeSettler, Poll: poll, Logger: log,
 		MaxPrice: uint64(i.cfg.Settings.Chain.MaxPrice), RescuePrice: uint64(i.cfg.Settings.Chain.RescuePrice)})
 	if err != nil {
 		return nil, nil, err

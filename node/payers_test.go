@@ -14,6 +14,7 @@ func TestHealthWarnsWhileNoMemberCanPayForSettling(t *testing.T) {
 	for i := range 3 {
 		c.start(i) // with chain.submit off
 	}
+
 	c.observer()
 	warning := func(want bool) func() bool {
 		return func() bool {

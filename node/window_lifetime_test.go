@@ -16,6 +16,7 @@ func TestWhatEndsWithinTheWindowIsRefusedAtOnce(t *testing.T) {
 		f.Params.SetWindow(5*time.Minute, 1)
 		f.Params.Tick = 100
 	})
+
 	c.start(0)
 	a, b, key := c.wallet(0, 1_000_000), c.wallet(1, 0), consensustest.NewWallet(9)
 	c.seen()
@@ -28,6 +29,7 @@ func TestWhatEndsWithinTheWindowIsRefusedAtOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		got := verdicts[0].Err
 		if got == nil || got.Code != want || !strings.Contains(got.Detail, "the least lifetime is 302 s") {
 			t.Errorf("%s: got %v, want %s with the least lifetime", what, got, want)

@@ -11,6 +11,7 @@ import (
 func TestThePriceCapRisesAsAVoidNears(t *testing.T) {
 	const began = 1_000_000 // when the height's first slice was proposed
 	pending := &vault.Pending{Since: began + 30}
+
 	for name, c := range map[string]struct {
 		Config
 		slice   int64
@@ -30,6 +31,7 @@ func TestThePriceCapRisesAsAVoidNears(t *testing.T) {
 		"no rise":                              {Config: Config{RescuePrice: 1}, slice: 100, after: 9000, want: maxPrice},
 	} {
 		c.File = &network.File{WithdrawDelay: 3600, DropTime: 600, Params: network.Params{MaxWait: 30_000, Slice: c.slice}}
+
 		s, j := &Settler{cfg: c.Config}, &job{header: &ledger.Header{Time: began + 30}}
 		if got := s.priceCap(j, &vault.Vault{Pending: c.pending}, vault.Clock{Time: began + c.after}); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)

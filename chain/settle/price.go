@@ -23,7 +23,8 @@ const (
 )
 
 // firstPrice returns the priority price with which a job begins, in micro-lamports per compute unit: what it took in half of the recent blocks to
-// write the accounts of its transactions, but at least basePrice and at most the usual cap. It is basePrice if the endpoint does not tell.
+// write the accounts of its transactions, but at least basePrice and at most the usual cap.
+// It is basePrice if the endpoint does not tell.
 func (s *Settler) firstPrice(ctx context.Context, drafts []draft) uint64 {
 	ctx, cancel := context.WithTimeout(ctx, priceWait)
 	defer cancel()

@@ -444,6 +444,7 @@ func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.Signatur
 			s.cfg.Logger.Debug("settler: another was quicker", "height", j.header.Height, "step", t.What, "code", uint32(code))
 			return false
 		}
+
 		j.alone = true
 		if known {
 			j.refused++

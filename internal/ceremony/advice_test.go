@@ -23,9 +23,11 @@ func TestHowManyMembersMayFail(t *testing.T) {
 		{[]uint16{1, 1, 1, 1, 1, 2}, 1, "any 1 member may fail"},
 	} {
 		var members []network.Member
+
 		for _, w := range c.weights {
 			members = append(members, network.Member{Weight: w})
 		}
+
 		if got, text := MayFail(members), Tolerance(members); got != c.want || !strings.Contains(text, c.says) {
 			t.Errorf("weights %v: got %d and %q, want %d and %q", c.weights, got, text, c.want, c.says)
 		}

@@ -100,7 +100,9 @@ type Chain struct {
 	Reads  int      `koanf:"reads" default:"50" help:"Transactions a second that are read from each endpoint at most, behind the first 512. Raise it where your endpoints allow more: anyone can name the vault in transactions, and its events wait behind them." placeholder:"N"`
 	Submit bool     `koanf:"submit" default:"true" negatable:"" legacy:"ENABLE_ONCHAIN_SETTLEMENT" help:"Submit settlements; without it a member votes and leaves submitting, and its fees, to the others."`
 
-	MaxPrice    int `koanf:"max_price" default:"1000000" help:"Highest priority price of a settlement's transactions, in micro-lamports per compute unit." placeholder:"N"`
+	//nolint:lll // A tag cannot be wrapped.
+	MaxPrice int `koanf:"max_price" default:"1000000" help:"Highest priority price of a settlement's transactions, in micro-lamports per compute unit." placeholder:"N"`
+	//nolint:lll // A tag cannot be wrapped.
 	RescuePrice int `koanf:"rescue_price" default:"100000000" help:"On a network with a window, what chain.max_price rises to as a void of confirmations nears, in micro-lamports per compute unit. A value below chain.max_price turns the rise off." placeholder:"N"`
 }
 

@@ -87,7 +87,7 @@ func (p *Pool) admit(c *Candidate, now int64, asks map[intent.ID]*intent.Signed)
 	return nil
 }
 
-// SessionEndsBy reports whether the gate would refuse an intent at a time, in unix seconds, because its session is over.
+// SessionEndsBy reports whether the gate refuses an intent at a time, in unix seconds, for the end of its session.
 func (p *Pool) SessionEndsBy(s *intent.Signed, at int64) bool {
 	refusal, ok := errors.AsType[*intent.Error](p.gate.Load().Admit(&s.Intent, at, p.FindAsk))
 	return ok && refusal.Code == intent.SessionExpired

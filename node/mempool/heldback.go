@@ -65,7 +65,7 @@ func (w *wallet) nearLaneLimit(funded bool) bool {
 	return false
 }
 
-// nearNonceLimit reports whether a key of the wallet has a pooled nonce that is most of a nonce window above a held one.
+// nearNonceLimit reports whether a key of the wallet has a pooled nonce most of a nonce window above a held one.
 func (w *wallet) nearNonceLimit() bool {
 	for _, nonces := range w.sessionNonces {
 		if spansWindow(nonces) {

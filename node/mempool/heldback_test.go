@@ -28,6 +28,7 @@ func TestAHeightHoldsBackAWalletNearALimit(t *testing.T) {
 		"a nonce window":      {openGate{}, MaxIntents, 3, func(n uint64) Candidate { return payment(1 + (n-1)*448) }},
 	} {
 		p := open(t, newDisk(), c.gate)
+
 		p.most = c.most
 		for n := uint64(1); n <= c.n; n++ {
 			next := c.next(n)
