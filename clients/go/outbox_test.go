@@ -31,6 +31,7 @@ type payer struct {
 	states map[intent.ID]State
 	nonces map[uint64]State
 	refuse intent.Code
+	other  bool    // results are about another intent, which is settled
 	absent Problem // the answer about an unknown intent
 }
 
@@ -102,6 +103,9 @@ func (p *payer) admit(s *intent.Signed) Result {
 	}
 
 	r.State = p.states[id]
+	if p.other {
+		return Result{ID: &intent.ID{1}, State: Settled}
+	}
 	return r
 }
 
@@ -124,6 +128,19 @@ func (p *payer) wish(reference, amount string) Wish {
 
 func (p *payer) pay(reference string) Sent {
 	return p.box.SubmitAll(p.t.Context(), p.net, []Wish{p.wish(reference, "1")})[0]
+}
+
+func TestAResultAboutAnotherIntentSettlesNothing(t *testing.T) {
+	p := newPayer(t)
+	p.other = true
+	if got := p.pay("order 7"); !errors.Is(got.Err, ErrUncertain) || *got.ID == (intent.ID{1}) {
+		t.Errorf("got id %s, %v, want its own id and %v", got.ID, got.Err, ErrUncertain)
+	}
+
+	p.other = false
+	if got := p.pay("order 7"); got.Err != nil || got.State != Pending {
+		t.Errorf("at an honest node: got %s, %v, want %s", got.State, got.Err, Pending)
+	}
 }
 
 // payAndLose makes a payment that the node does not get, and restarts an hour later.

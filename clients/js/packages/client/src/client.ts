@@ -1,6 +1,6 @@
 import {
   PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent,
-  createPayIntent, createRevokeIntent, createSessionIntent, parseIntentId, parseKey,
+  createPayIntent, createRevokeIntent, createSessionIntent, parseIntentId, parseKey, splitItem,
 } from '@phantom-paradox/core';
 import type {
   Amount, AskInput, AskIntent, BuyInput, CancelInput, Committee, Intent, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
@@ -308,7 +308,7 @@ async function agreed(settings: Settings, nodes: Nodes, key: Key, agreement: num
 
 async function asks(settings: Settings, nodes: Nodes, filter: Readonly<Record<string, string | undefined>>, signal?: AbortSignal): Promise<OpenAsk[]> {
   const query = new URLSearchParams(Object.entries(filter).filter((e): e is [string, string] => e[1] !== undefined));
-  const list: OpenAsk[] = [];
+  const list = new Map<IntentId, OpenAsk>();
   for await (const page of pages(nodes, '/api/asks', query, signal)) {
     for (const a of page.objects('asks')) {
       const id = a.id('id');
@@ -316,8 +316,13 @@ async function asks(settings: Settings, nodes: Nodes, filter: Readonly<Record<st
       if (intent.kind !== 'ask') {
         throw a.wrong(`${id} is not an ask`);
       }
-      list.push({ id, ask: intent });
+
+      // A program buys what it finds, so the filter is checked against what the seller has signed.
+      const signed = { item: intent.item, issuer: splitItem(intent.item)?.issuer, mint: intent.mint, from: intent.from };
+      if (Object.entries(signed).every(([name, value]) => !filter[name] || filter[name] === value)) {
+        list.set(id, { id, ask: intent });
+      }
     }
   }
-  return list;
+  return [...list.values()];
 }

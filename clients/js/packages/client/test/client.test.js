@@ -68,6 +68,16 @@ test('every kind of wish', async () => {
   assert.deepEqual((await client.asks()).map((a) => a.id), [id]);
 });
 
+test('an ask that does not match the filter is left out, whatever a node lists', async () => {
+  const { client } = setup(['one']); // its node ignores filters
+  const { id, signed } = await client.ask({ signer: alice, item: 'sword', mint: mint.symbol, amount: 9n });
+  const all = { item: signed.item, issuer: alice.address, mint: signed.mint, from: alice.address };
+  assert.deepEqual((await client.asks(all)).map((a) => a.id), [id]);
+  for (const name of Object.keys(all)) {
+    assert.deepEqual(await client.asks({ ...all, [name]: bob.address }), [], name);
+  }
+});
+
 test('a node that does not answer is passed over, and asked last for a while', async () => {
   const { client, nodes, notices, clock } = setup();
   nodes.one.handle = () => Promise.reject(new TypeError('connection refused'));
