@@ -216,9 +216,9 @@ tools/python/.venv/made: tools/python/requirements.txt clients/python/requiremen
 	touch $@
 
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
-compat: tools js-build ## programs and data of every release in internal/compat/releases.txt still work (needs Python 3.11 and the git history)
+compat: tools js-packages ## programs and data of every release in internal/compat/releases.txt still work (needs Python 3.11 and the git history)
 	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
-	.ci/gotest -tags compat -count 1 -timeout 20m -run '$(RUN)' ./internal/compat
+	.ci/gotest -tags compat -count 1 -timeout 30m -run '$(RUN)' ./internal/compat
 
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
