@@ -6956,7 +6956,7 @@ async function agreed(settings, nodes, key, agreement, signal) {
 }
 async function asks(settings, nodes, filter, signal) {
   const query = new URLSearchParams(Object.entries(filter).filter((e) => e[1] !== void 0));
-  const list2 = [];
+  const list2 = /* @__PURE__ */ new Map();
   for await (const page of pages(nodes, "/api/asks", query, signal)) {
     for (const a of page.objects("asks")) {
       const id = a.id("id");
@@ -6964,10 +6964,13 @@ async function asks(settings, nodes, filter, signal) {
       if (intent.kind !== "ask") {
         throw a.wrong(`${id} is not an ask`);
       }
-      list2.push({ id, ask: intent });
+      const signed = { item: intent.item, issuer: splitItem(intent.item)?.issuer, mint: intent.mint, from: intent.from };
+      if (Object.entries(signed).every(([name, value]) => !filter[name] || filter[name] === value)) {
+        list2.set(id, { id, ask: intent });
+      }
     }
   }
-  return list2;
+  return [...list2.values()];
 }
 
 // packages/client/dist/refusals.js
