@@ -474,7 +474,7 @@ def _json_field(field: str, v: Any) -> Any:
     elif field not in ("kind", "memo", "item"):
         if not re.fullmatch("-?(0|[1-9][0-9]*)", v):
             raise EncodingError("must be a plain decimal string without leading zeros")
-        return None if v.startswith("-") or int(v) >= 2**64 else int(v)
+        return None if v.startswith("-") or len(v) > 20 or int(v) >= 2**64 else int(v)
     return v
 
 

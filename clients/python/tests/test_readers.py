@@ -1,4 +1,4 @@
-"""Each reader of outside bytes gets damaged vectors. It must refuse them with a ParadoxError, or read what they say."""
+"""Each reader of outside bytes gets damaged vectors. It must raise a ParadoxError, or read what they say."""
 
 import base64
 import json
@@ -9,7 +9,17 @@ from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
-from paradox import ParadoxError, _keyfile, encoding, intent, parse_network, parse_request, receipt, verify_confirmation, verify_receipt
+from paradox import (
+    ParadoxError,
+    _keyfile,
+    encoding,
+    intent,
+    parse_network,
+    parse_request,
+    receipt,
+    verify_confirmation,
+    verify_receipt,
+)
 
 SEED = int(os.environ.get("SEED", "1"))
 ROOT = Path(__file__).parents[3]
@@ -26,7 +36,14 @@ def damage_bytes(data: bytes, rng: random.Random) -> bytes:
     """Replaces, inserts, removes or repeats bytes, or cuts them off."""
     for _ in range(rng.randint(1, 3)):
         at, byte = rng.randint(0, len(data)), bytes([rng.choice(TELLING)])
-        edits = [(1, rng.randbytes(1)), (1, byte), (0, byte), (rng.randint(1, 8), b""), (0, data[at : at + rng.randrange(40)]), (len(data), b"")]
+        edits = [
+            (1, rng.randbytes(1)),
+            (1, byte),
+            (0, byte),
+            (rng.randint(1, 8), b""),
+            (0, data[at : at + rng.randrange(40)]),
+            (len(data), b""),
+        ]
         removed, added = rng.choice(edits)
         data = data[:at] + added + data[at + removed :]
     return data
@@ -59,8 +76,14 @@ FILE_TEXT = json.dumps(vector("network")["file"])
 
 
 class Readers(unittest.TestCase):
-    def check(self, samples: list[Any], damage: Callable[[Any, random.Random], Any], read: Callable[[Any], Any], holds: Callable[[Any, Any], bool]) -> None:
-        """Checks that `read` refuses each damaged sample with a ParadoxError, or returns something that `holds` accepts."""
+    def check(
+        self,
+        samples: list[Any],
+        damage: Callable[[Any, random.Random], Any],
+        read: Callable[[Any], Any],
+        holds: Callable[[Any, Any], bool],
+    ) -> None:
+        """Checks that `read` refuses each damaged sample with a ParadoxError, or returns what `holds` accepts."""
         for sample in samples:
             self.assertTrue(holds(read(sample), sample), sample)
 
@@ -79,36 +102,75 @@ class Readers(unittest.TestCase):
         self.check(WIRES, damage_bytes, intent.decode, lambda got, wire: intent.encode(got) == wire)
 
     def test_a_list_of_intents(self) -> None:
-        self.check([bytes.fromhex(vector("intent")["list"])], damage_bytes, intent.decode_list, lambda got, data: intent.encode_list(got) == data)
+        self.check(
+            [bytes.fromhex(vector("intent")["list"])],
+            damage_bytes,
+            intent.decode_list,
+            lambda got, data: intent.encode_list(got) == data,
+        )
 
     def test_the_json_of_an_intent(self) -> None:
         n = INTENTS["network"]
         mints = tuple(intent.Mint(m["mint"], m["symbol"], m["decimals"]) for m in n["mints"])
         net = intent.Network(n["name"], n["hash"], mints, n["fee_bps"], n["max_age"])
         samples = [intent.to_json(net, intent.decode(wire)) for wire in WIRES]
-        self.check(samples, damage_json, lambda text: intent.from_json(net, text), lambda got, _: intent.decode(intent.encode(got)) == got)
+        self.check(
+            samples,
+            damage_json,
+            lambda text: intent.from_json(net, text),
+            lambda got, _: intent.decode(intent.encode(got)) == got,
+        )
 
     def test_a_header(self) -> None:
         bodies = [bytes.fromhex(h["body"]) for h in vector("header")]
-        self.check(bodies, damage_bytes, receipt.parse_header, lambda got, body: len(got.digest) == 32 and encoding.encode_cbor(encoding.decode_cbor(body)) == body)
+        self.check(
+            bodies,
+            damage_bytes,
+            receipt.parse_header,
+            lambda got, body: len(got.digest) == 32 and encoding.encode_cbor(encoding.decode_cbor(body)) == body,
+        )
 
     def test_a_network_file(self) -> None:
-        self.check([FILE_TEXT], damage_json, parse_network, lambda got, _: parse_network(json.dumps(got.fields)).hash == got.hash)
+        self.check(
+            [FILE_TEXT],
+            damage_json,
+            parse_network,
+            lambda got, _: parse_network(json.dumps(got.fields)).hash == got.hash,
+        )
 
     def test_a_payment_link(self) -> None:
         net, links = parse_network(FILE_TEXT).network, [r["link"] for r in vector("request")["valid"]]
-        self.check(links, damage_text, lambda link: parse_request(net, link), lambda got, _: parse_request(net, got.link) == got)
+        self.check(
+            links,
+            damage_text,
+            lambda link: parse_request(net, link),
+            lambda got, _: parse_request(net, got.link) == got,
+        )
 
     def test_a_key_file(self) -> None:
-        plain = [base64.b64decode(f["file"]) for f in vector("keyfiles")["files"] if "error" not in f and "passphrase" not in f]
+        plain = [
+            base64.b64decode(f["file"])
+            for f in vector("keyfiles")["files"]
+            if "error" not in f and "passphrase" not in f
+        ]
         self.check(plain, damage_bytes, lambda data: _keyfile.parse_seed(data, None), lambda got, _: len(got) == 32)
 
     def test_a_receipt(self) -> None:
         v = vector("receipt")
         file, whole = parse_network(json.dumps(v["network"])), v["receipt"]
-        self.check([whole], damage_value, lambda r: verify_receipt(file, r), lambda got, r: (r["id"], got.body.hex()) == (whole["id"], whole["header_body"]))
+        self.check(
+            [whole],
+            damage_value,
+            lambda r: verify_receipt(file, r),
+            lambda got, r: (r["id"], got.body.hex()) == (whole["id"], whole["header_body"]),
+        )
 
     def test_a_confirmation(self) -> None:
         v = vector("confirmation")
         file, whole = parse_network(json.dumps(v["network"])), v["confirmation"]
-        self.check([whole], damage_value, lambda c: verify_confirmation(file, c), lambda got, c: (c["id"], got.digest.hex()) == (whole["id"], v["digest"]))
+        self.check(
+            [whole],
+            damage_value,
+            lambda c: verify_confirmation(file, c),
+            lambda got, c: (c["id"], got.digest.hex()) == (whole["id"], v["digest"]),
+        )
