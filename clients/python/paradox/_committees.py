@@ -12,10 +12,11 @@ from .receipt import Committee, Header, _check_least, _epochs, parse_header
 
 # The seconds for which a client can miss a change of members that its node knows.
 _SURVEY_EVERY = 60
+_PAST = "it is signed by a past committee"
 
 
 class Committees:
-    """Keeps the longest verified chain of changes. `ask` returns the node's answer to /api/network, or {} if there is none."""
+    """Keeps the longest verified chain of changes. `ask` returns the answer to /api/network, or {} without one."""
 
     def __init__(self, file: NetworkFile, least: Committee | None, ask: Callable[[], dict[str, Any]]) -> None:
         self._file, self._least, self._ask = file, least, ask
@@ -39,7 +40,7 @@ class Committees:
         """Takes in a verified receipt. It raises ProofError for one that lies after the end of its epoch."""
         end = self._admit(receipt.get("epochs") or [], header.height)
         if end and header.time > end.time:
-            raise ProofError(f"it is signed by a past committee: its time is after the end of epoch {end.epoch}")
+            raise ProofError(f"{_PAST}: its time is after the end of epoch {end.epoch}")
 
     def admit_confirmation(self, confirmation: dict[str, Any], height: int) -> bool:
         """Takes in a verified confirmation, and reports whether its committee may still confirm."""
@@ -53,13 +54,13 @@ class Committees:
         return True
 
     def _admit(self, epochs: list[dict[str, Any]], height: int) -> Header | None:
-        """Returns the header that ended the epoch of a proof, if one has. It raises ProofError for a height after that one."""
+        """Returns the header that ended the epoch of a proof, if one has. It raises ProofError for a later height."""
         with self._lock:
             self._survey()
             self._learn(epochs)
             end = self._changes[len(epochs)] if self.has_ended(len(epochs)) else None
         if end and height > end.height:
-            raise ProofError(f"it is signed by a past committee: it is of height {height}, and epoch {end.epoch} ended with height {end.height}")
+            raise ProofError(f"{_PAST}: it is of height {height}, and epoch {end.epoch} ended with height {end.height}")
         return end
 
     def _learn(self, epochs: list[dict[str, Any]]) -> None:
@@ -67,7 +68,7 @@ class Committees:
         changes = [parse_header(enc.unhex(e["header_body"])) for e in epochs]
         for epoch, (new, known) in enumerate(zip(changes, self._changes, strict=False), 1):
             if new.body != known.body:
-                raise ProofError(f"it is signed by a past committee: its change to epoch {epoch} is not the one that was verified before")
+                raise ProofError(f"{_PAST}: its change to epoch {epoch} is not the one that was verified before")
         self._changes = max(self._changes, changes, key=len)
 
     def _survey(self) -> None:
@@ -80,7 +81,9 @@ class Committees:
 
         try:
             if (epochs := told.get("epochs")) is None:
-                self._claim = Committee(int(told["epoch"]), tuple(Member("", m["key"], "", m["weight"]) for m in told.get("members", [])))
+                self._claim = Committee(
+                    int(told["epoch"]), tuple(Member("", m["key"], "", m["weight"]) for m in told.get("members", []))
+                )
                 return
             self._claim = None
             _epochs(self._file, epochs)

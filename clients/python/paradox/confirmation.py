@@ -31,13 +31,17 @@ class Slice:
     epoch: int = field(default=0, compare=False)
 
     def is_ahead(self, now: float) -> bool:
-        """Reports whether it is due more than a window and 30 s after `now`, which is later than honest members could have made it."""
+        """Reports whether it is due more than a window and 30 s after `now`, which no honest slice is."""
         return self.time > now + (self.until - self.time) + _CLOCK_TOLERANCE
 
 
-def verify_confirmation(file: NetworkFile, confirmation: dict[str, Any], *, least: Committee | None = None, now: float | None = None) -> Slice:
-    """Checks a confirmation of the HTTP API and returns its slice. The caller compares `until` with the clock. Without `least`, every past
-    committee passes. With `now`, in unix seconds, a slice that is too far ahead is refused."""
+def verify_confirmation(
+    file: NetworkFile, confirmation: dict[str, Any], *, least: Committee | None = None, now: float | None = None
+) -> Slice:
+    """Checks a confirmation of the HTTP API and returns its slice. The caller compares `until` with the clock.
+
+    Without `least`, every past committee passes. With `now`, in unix seconds, a slice that is too far ahead is refused.
+    """
     params = file.fields["params"]
     if not params.get("slice_ms"):
         raise ProofError("the network has no window, so it confirms nothing")
@@ -62,7 +66,8 @@ def verify_confirmation(file: NetworkFile, confirmation: dict[str, Any], *, leas
     except (KeyError, TypeError, AttributeError) as error:
         raise ProofError(f"the confirmation has another form: {error!r}") from error
 
-    found = Slice(f["height"], f["generation"], f["slice"], f["time"], f["time"] + params["max_wait_ms"] // 1000, digest, epoch)
+    until = f["time"] + params["max_wait_ms"] // 1000
+    found = Slice(f["height"], f["generation"], f["slice"], f["time"], until, digest, epoch)
     if now is not None and found.is_ahead(now):
         raise ProofError(f"the confirmation's time is {found.time - now:.0f} s ahead of this machine's clock")
     return found

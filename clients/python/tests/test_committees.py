@@ -27,7 +27,11 @@ class Scripted(Client):
 
     def verdict(self, name: str) -> str:
         c = CASES[name]
-        self.shown = {"state": "settled", "accepted": {"proof": c["receipt"]}} if "receipt" in c else {"state": "pending", "confirmed": c["confirmation"]}
+        self.shown = (
+            {"state": "settled", "accepted": {"proof": c["receipt"]}}
+            if "receipt" in c
+            else {"state": "pending", "confirmed": c["confirmation"]}
+        )
         try:
             with mock.patch("time.time", return_value=V["now"]):
                 status = self.status(V["id"])
@@ -51,7 +55,9 @@ class CommitteesTest(unittest.TestCase):
                 if c["reaches"] and c["client"] == "holds":
                     self.assertEqual(verify(c, NEWEST, V["now"]), V["epoch"])
                 else:
-                    self.assertRaisesRegex(ProofError, "ahead" if c["reaches"] else "past committee", verify, c, NEWEST, V["now"])
+                    self.assertRaisesRegex(
+                        ProofError, "ahead" if c["reaches"] else "past committee", verify, c, NEWEST, V["now"]
+                    )
 
     def test_no_past_committee_proves_what_came_after_it(self) -> None:
         taught = Scripted({"epochs": []})
@@ -62,7 +68,9 @@ class CommitteesTest(unittest.TestCase):
             with self.subTest(name):
                 self.assertEqual(taught.verdict(name), want)
                 self.assertEqual(Scripted({"epochs": V["epochs"]}).verdict(name), want)
-                self.assertEqual(Scripted({"epochs": V["fork"]}, NEWEST).verdict(name), want if c["reaches"] else "refused")
+                self.assertEqual(
+                    Scripted({"epochs": V["fork"]}, NEWEST).verdict(name), want if c["reaches"] else "refused"
+                )
 
     def test_what_a_node_tells_of_the_committee(self) -> None:
         unsigned = [{**e, "certificate": {"view": 0, "signatures": []}} for e in V["fork"]]
