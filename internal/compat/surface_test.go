@@ -114,7 +114,7 @@ func settings(t *testing.T, tr tree) []string {
 
 // variables returns the variables that the source names: those that are not settings, and the old names of settings.
 func variables(t *testing.T, tr tree) []string {
-	return inSource(t, tr, `"(PARADOX_[A-Z0-9_]+)"|(?:env|legacy):"([A-Z0-9_]+)"`, "cli", "node/config")
+	return inSource(t, tr, `"(PARADOX_[A-Z0-9_]+)"|(?:env|legacy):"([A-Z0-9_]+)"`, "cli", "node/config", "internal")
 }
 
 // jsonFields returns the names of JSON fields, which covers the commands that the stored data do not run.
