@@ -47,7 +47,11 @@ func (s *shell) clock() time.Time { return time.Unix(cmp.Or(s.now, 1_800_000_000
 func (s *shell) run(args ...string) (code int, out, err string) {
 	s.t.Helper()
 	var o, e bytes.Buffer
-	a := &app{in: strings.NewReader(s.in), out: &o, err: &e, readSecret: s.secret, links: s.links, environ: s.env, userDir: s.home, self: "/nowhere/paradox", version: testVersion, sealWork: quickWork, now: s.clock}
+	a := &app{
+		in: strings.NewReader(s.in), out: &o, err: &e, readSecret: s.secret, links: s.links, environ: s.env,
+		userDir: s.home, self: "/nowhere/paradox", version: testVersion, sealWork: quickWork, now: s.clock,
+	}
+
 	ctx := s.ctx
 	if ctx == nil {
 		ctx = s.t.Context()

@@ -40,7 +40,7 @@ the network file, and the path from the intent to what they signed, and reports 
 the chain shows that a height is final: --rpc URL asks an endpoint.
 
 Past members can still sign. The node of --node, or for a confirmation that of the home, is asked which epochs have
-ended. Without a node, pass the epoch of paradox vault status as --least-epoch, and compare the signers with its members.
+ended. Without a node, pass the epoch of paradox vault status as --least-epoch, and check who has signed.
 
 Exit code 0: everything that was checked holds. 4: the proof does not hold, the time of a confirmation has passed,
 or --rpc shows that the height is not final.`

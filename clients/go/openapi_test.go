@@ -60,6 +60,8 @@ func pairs() map[string]struct {
 		omitted []string
 	}
 
+	ofNetwork := strings.Fields("bootstrap chain epochs fee_bps fee_owner max_age parameters time")
+
 	return map[string]pair{
 		"Result":          {client.Result{}, nil},
 		"IntentStatus":    {client.IntentStatus{}, []string{"received"}},
@@ -81,7 +83,7 @@ func pairs() map[string]struct {
 		"Member":          {client.Member{}, nil},
 		"Successor":       {client.Successor{}, nil},
 		"Stated":          {client.Stated{}, nil},
-		"Network":         {client.Network{}, strings.Fields("bootstrap chain epochs fee_bps fee_owner max_age parameters time")},
+		"Network":         {client.Network{}, ofNetwork},
 		"Window":          {client.Window{}, nil},
 		"Evidence":        {client.Evidence{}, nil},
 		"Round":           {client.Round{}, []string{"decided"}},
