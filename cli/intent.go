@@ -20,6 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/addressbook"
 	"github.com/phantom-paradox/paradox/internal/timetext"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 )
@@ -284,9 +285,10 @@ func (h submitFlags) waitAndPrint(
 // explainLostAnswer adds what became of intents to which no answer came. A payment that may have arrived must not be signed again with
 // another nonce: both would be paid.
 func (k *intentSubmitter) explainLostAnswer(err error, list []*intent.Signed) error {
-	if !errors.Is(err, client.ErrUnreachable) {
+	if p, ok := errors.AsType[*client.Problem](err); ok && p.StatusCode/100 == 4 {
 		return err
 	}
+	err = usererr.Unreachable.Wrap(err)
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		return k.explainUnreachable(fmt.Errorf("%w; nothing was sent", err))
 	}
@@ -333,15 +335,15 @@ func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state clie
 	}
 
 	switch {
-	case err != nil && ctx.Err() != nil:
+	case err != nil && (ctx.Err() == nil || s == nil || client.IsTemporary(err)):
+		return unfinishedWait(h.ID, err)
+	case err != nil:
 		next := "it continues by itself: paradox intent show " + h.ID.String()
 		if h.Code == intent.Uncovered {
 			next = h.remedy()
 		}
 
-		return fmt.Errorf("%s is not %s yet (%s); %s", h.ID, state, h.stateText(), next)
-	case err != nil:
-		return k.explainUnreachable(err)
+		return usererr.Mark(errUnfinished, fmt.Errorf("%s is not %s yet (%s); %s", h.ID, state, h.stateText(), next))
 	case s.State == client.Dropped && isCancel(s):
 		return fmt.Errorf("%w: the cancel %s was dropped as %s, and withdrew nothing: what it was to withdraw may have "+
 			"settled; see paradox wallet history", errMismatch, h.ID, h.Code)
@@ -467,6 +469,8 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 
 	remedy := remedyFor(r.Code)
 	switch {
+	case r.Foreign:
+		remedy = "pay again, with another --reference if it has one, and give each home a session key of its own"
 	case r.Closing && r.Field == "from":
 		remedy = fmt.Sprintf("keep the entry with paradox wallet cancel %s, and pay again some seconds later", mint)
 	case r.Closing:

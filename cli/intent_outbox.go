@@ -20,6 +20,8 @@ const (
 	quietLockWait = 3 * time.Second
 	// resendPause is the time after which --wait submits a refused intent again.
 	resendPause = time.Second
+	// reopenWait is how long a command that has given up waits for the outbox.
+	reopenWait = 10 * time.Second
 )
 
 // outboxDir returns the directory in which a home keeps what a wallet has signed.
@@ -66,10 +68,41 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
 	defer cancel()
 	err = s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
-	if err != nil && (sent.Renewed || sent.Resumed && sent.Code != "" && sent.Code != intent.NonceUsed) {
+	if errors.Is(err, errUnfinished) {
+		return s.reopen(ctx, k, sent.Signed, err)
+	}
+	if err != nil && !sent.Foreign && (sent.Renewed || sent.Resumed && sent.Code != "" && sent.Code != intent.NonceUsed) {
 		return usererr.Remedy(err, "it was also sent earlier, so repeat this very command, and make no other")
 	}
 	return err
+}
+
+// errUnfinished marks a wait that has ended while its intent may still settle.
+var errUnfinished = errors.New("the wait has ended before the intent")
+
+// unfinishedWait returns the error of a wait that the node's answers, or their absence, have ended.
+func unfinishedWait(id intent.ID, cause error) error {
+	err := fmt.Errorf("%w; %w, and may still settle: paradox intent show %s tells", cause, client.ErrUncertain, id)
+	if !errors.Is(cause, errMismatch) {
+		err = usererr.Unreachable.Wrap(err)
+	}
+	return usererr.Mark(errUnfinished, err)
+}
+
+// reopen makes a repetition of the command continue an intent whose wait has ended early, and adds that
+// to the error of the wait.
+func (s signFlags) reopen(ctx context.Context, k *intentSubmitter, signed *intent.Signed, cause error) error {
+	if s.reference == "" {
+		dir := outboxDir(k.config.Home, k.net, signed.From)
+		box, err := k.a.openOutbox(context.WithoutCancel(ctx), k.node, dir, reopenWait)
+		if err == nil {
+			err = errors.Join(box.Reopen(signed), box.Close())
+		}
+		if err != nil {
+			return usererr.Remedy(cause, "do not repeat the command, which would make a second intent (%v)", err)
+		}
+	}
+	return usererr.Remedy(cause, "repeating this very command continues it, and makes no second intent")
 }
 
 // sendRetrying sends a wish. With --wait it does so again while the node may soon take what it refuses,
@@ -167,6 +200,9 @@ func (k *intentSubmitter) explainUncertain(sent client.Sent) error {
 	id, err := sent.Signed.ID(k.net)
 	if err == nil && sent.Code != "" {
 		err = k.print([]submitResult{{ID: id, Code: sent.Code, Detail: sent.Detail}})
+	}
+	if sent.Code == "" { // no answer has come from a node, whatever a proxy said
+		sent.Err = usererr.Unreachable.Wrap(sent.Err)
 	}
 	return errors.Join(err, fmt.Errorf("%w: paradox intent show %s tells. "+
 		"Repeating this very command is safe; any other would be a second intent", sent.Err, id))

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"strings"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
@@ -26,12 +27,15 @@ func (intentPayCmd) Help() string {
 	return `The text that is shown is what is signed, byte by byte. The network's fee comes on top. A payment that is not
 covered waits until it is, or until it expires.
 
-Each command is one payment. If its answer is lost, the next equal command continues it. A script gives
---reference, with which it can repeat the command at any time.`
+Each command is one payment. If its answer is lost, or --wait ends before the payment does, the next equal command
+continues it. A script gives --reference, with which it can repeat the command at any time. A blank one is none.`
 }
 
 func (p intentPayCmd) Run(ctx context.Context, a *app) error {
-	if p.reference = p.Reference; p.Reference != "" && (p.Nonce != 0 || p.Offline) {
+	if strings.TrimSpace(p.Reference) != "" {
+		p.reference = p.Reference
+	}
+	if p.reference != "" && (p.Nonce != 0 || p.Offline) {
 		return badInput("--reference chooses the nonce itself, so it does not go with --nonce or --offline")
 	}
 	return p.signAndSubmit(ctx, a, p.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {

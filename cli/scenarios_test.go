@@ -139,11 +139,18 @@ func (n *payingNetwork) sheet(name string, rows ...string) string {
 // proxy returns the address of a proxy in front of the node. It passes submissions to submit, with the
 // handler that forwards them.
 func (n *payingNetwork) proxy(submit func(w http.ResponseWriter, r *http.Request, forward http.Handler)) string {
+	return n.proxyOf(func(r *http.Request) bool { return r.Method == http.MethodPost }, submit)
+}
+
+// proxyOf is proxy for the requests that are chosen.
+func (n *payingNetwork) proxyOf(
+	chosen func(*http.Request) bool, submit func(w http.ResponseWriter, r *http.Request, forward http.Handler),
+) string {
 	target, _ := url.Parse(n.node.Address()) // the client has parsed it
 	forward := httputil.NewSingleHostReverseProxy(target)
 	forward.ErrorHandler = func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) }
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodPost {
+		if chosen(r) {
 			submit(w, r, forward)
 		} else {
 			forward.ServeHTTP(w, r)
@@ -155,9 +162,35 @@ func (n *payingNetwork) proxy(submit func(w http.ResponseWriter, r *http.Request
 
 // withFault returns the address of a proxy that has a fault of the table.
 func (n *payingNetwork) withFault(fault string) string {
-	var limited atomic.Bool
-	return n.proxy(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
+	var limited, failed atomic.Bool
+	chosen := func(r *http.Request) bool {
+		switch {
+		case strings.HasPrefix(fault, "answer the wait"):
+			return strings.HasPrefix(r.URL.Path, "/api/intents/") && !failed.Swap(true)
+		case fault == "refuse urllib":
+			return strings.HasPrefix(r.UserAgent(), "Python-urllib")
+		}
+		return r.Method == http.MethodPost || fault == "be down"
+	}
+
+	return n.proxyOf(chosen, func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		switch code, refuses := strings.CutPrefix(fault, "refuse as "); {
+		case fault == "be down", fault == "answer the wait with 502":
+			http.Error(w, "<html>Bad Gateway</html>", http.StatusBadGateway)
+		case fault == "answer the wait with a page":
+			io.WriteString(w, "<html>Back soon</html>")
+		case fault == "refuse urllib":
+			http.Error(w, "error code: 1010", http.StatusForbidden)
+
+		case fault == "let a twin come first":
+			body, _ := io.ReadAll(r.Body)
+			twin := r.Clone(r.Context())
+			kind, _, _ := strings.Cut(r.Header.Get("Content-Type"), ";")
+			twin.Header.Set("Content-Type", kind+"; wishes=twin")
+			twin.Body, r.Body = io.NopCloser(bytes.NewReader(body)), io.NopCloser(bytes.NewReader(body))
+			forward.ServeHTTP(httptest.NewRecorder(), twin)
+			forward.ServeHTTP(w, r)
+
 		case refuses:
 			body, _ := io.ReadAll(r.Body)
 			list, _ := intent.SplitList(body)
@@ -189,10 +222,12 @@ func keyOfName(name string) ed25519.PrivateKey {
 }
 
 type scenarioPayment struct {
-	Amount    int    `json:"amount"`
-	Memo      string `json:"memo,omitempty"`
-	Reference string `json:"reference,omitempty"`
+	Amount    int     `json:"amount"`
+	Memo      string  `json:"memo,omitempty"`
+	Reference *string `json:"reference,omitempty"`
 }
+
+func (p scenarioPayment) reference() string { return *cmp.Or(p.Reference, new("")) }
 
 // A scenario is a row of clients/testdata/scenarios.json.
 type scenario struct {
@@ -258,8 +293,13 @@ func (r *trial) run() {
 		}
 	}
 
+	conflict := regexp.MustCompile(`(?s).*a payment of (\S+ TUSD) to ` + r.payee.String() + `.*(which [a-z ]+).*`)
 	for k, step := range r.Steps {
-		if got := r.step(r.withFault(step.Fault), step.Pay); !slices.Equal(got, step.Want) {
+		got := r.step(r.withFault(step.Fault), step.Pay)
+		for i := range got {
+			got[i] = conflict.ReplaceAllString(got[i], "conflict with $1, $2")
+		}
+		if !slices.Equal(got, step.Want) {
 			r.t.Errorf("%s: step %d: got %q, want %q", r.name, k+1, got, step.Want)
 		}
 	}
@@ -286,7 +326,7 @@ func (r *trial) step(node string, payments []scenarioPayment) []string {
 			return []string{err.Error()}
 		}
 		defer box.Close()
-		pay = func(p scenarioPayment) string { return r.goClient(box, p) }
+		pay = func(p scenarioPayment) string { return r.goClient(c, box, p) }
 	}
 
 	ends := make([]string, len(payments))
@@ -310,11 +350,11 @@ func (r *trial) drive(program, script, node string, payments []scenarioPayment) 
 	return ends
 }
 
-func (r *trial) goClient(box *client.Outbox, p scenarioPayment) string {
+func (r *trial) goClient(c *client.Client, box *client.Outbox, p scenarioPayment) string {
 	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	wallet, net := publicOf(r.key), r.file.Intents()
-	result, err := box.Submit(ctx, p.Reference, wallet, wallet, func(nonce uint64) (*intent.Signed, error) {
+	result, err := box.Submit(ctx, p.reference(), wallet, wallet, func(nonce uint64) (*intent.Signed, error) {
 		b := draft.Builder{From: wallet, Signer: wallet, Nonce: nonce, Now: time.Now(), Memo: p.Memo}
 		i, err := b.Pay(net, strconv.Itoa(p.Amount), "TUSD", r.payee.String())
 		if err != nil {
@@ -326,15 +366,13 @@ func (r *trial) goClient(box *client.Outbox, p scenarioPayment) string {
 	switch {
 	case errors.Is(err, client.ErrUncertain):
 		return "uncertain"
-	case errors.Is(err, client.ErrReferenceConflict):
-		return "conflict"
 	case err != nil:
 		return err.Error()
 	case result.Code != "":
 		return "refused"
 	}
 
-	if s, err := r.node.Await(ctx, *result.ID, client.Settled); err != nil || s.State != client.Settled {
+	if s, err := c.WithTimeout(patience).Await(ctx, *result.ID, client.Settled); err != nil || s.State != client.Settled {
 		return fmt.Sprint(s, err)
 	}
 	return "paid"
@@ -342,7 +380,7 @@ func (r *trial) goClient(box *client.Outbox, p scenarioPayment) string {
 
 func (r *trial) cli(node string, to intent.Key, p scenarioPayment, more ...string) string {
 	args := []string{
-		"intent", "pay", strconv.Itoa(p.Amount), "TUSD", to.String(), "--memo=" + p.Memo, "--reference=" + p.Reference,
+		"intent", "pay", strconv.Itoa(p.Amount), "TUSD", to.String(), "--memo=" + p.Memo, "--reference=" + p.reference(),
 		"--node", node, "--key", filepath.Join(r.own, "key.json"), "--wait=settled", "--yes",
 	}
 	out, err := r.command(append(args, more...)...).CombinedOutput()
@@ -352,8 +390,6 @@ func (r *trial) cli(node string, to intent.Key, p scenarioPayment, more ...strin
 		return "paid"
 	case strings.Contains(said, client.ErrUncertain.Error()):
 		return "uncertain"
-	case strings.Contains(said, client.ErrReferenceConflict.Error()):
-		return "conflict"
 	case strings.Contains(said, "refused: "):
 		return "refused"
 	default:

@@ -26,6 +26,7 @@ type Result struct {
 	Remedy string      `json:"remedy,omitempty"`
 
 	Closing bool `json:"closing,omitempty"`
+	Foreign bool `json:"foreign,omitempty"`
 
 	Pending *Why `json:"pending,omitempty"`
 

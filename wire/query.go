@@ -38,8 +38,9 @@ type HistoryFilter struct {
 // Matches reports whether the filter selects x.
 func (f *HistoryFilter) Matches(x *Happening) bool {
 	same := func(want, got *intent.Key) bool { return want == nil || got != nil && *got == *want }
+	recent := f.Since == 0 || x.Time >= f.Since || x.Confirmed && x.Time == 0 // its height is still open
 	return (f.Direction == "" || f.Direction == x.Direction) && (f.Memo == "" || f.Memo == x.Memo) &&
 		(f.Kind == "" || f.Kind == string(x.Kind) || f.Kind == x.Event) &&
-		same(f.Mint, x.Mint) && same(f.With, x.Counterparty) && (f.Since == 0 || x.Time >= f.Since) &&
+		same(f.Mint, x.Mint) && same(f.With, x.Counterparty) && recent &&
 		(f.Until == 0 || x.Time != 0 && x.Time < f.Until)
 }

@@ -14,8 +14,8 @@ import (
 const awaitEvery = 250 * time.Millisecond
 
 // Await asks the node about an intent until it is in the given state, settled or dropped, and returns the last status. An accepted
-// intent can become pending again, so waiting for settled passes over accepted. Await keeps asking a node that does not answer;
-// when ctx ends it returns the last status with an error.
+// intent can become pending again, so waiting for settled passes over accepted. Await keeps asking a node that does not answer,
+// or whose proxy fails; when ctx ends it returns the last status with an error.
 //
 // The state is the node's claim. [Client.AwaitProven] also checks the receipt.
 func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentStatus, error) {
@@ -55,6 +55,7 @@ func (c *Client) await(
 	t := time.NewTicker(awaitEvery)
 	defer t.Stop()
 	var last *IntentStatus
+	var cause error
 	for {
 		s, err := c.status(ctx, id, query)
 		if err == nil {
@@ -64,14 +65,26 @@ func (c *Client) await(
 				return s, nil
 			}
 			last = s
-		} else if !errors.Is(err, ErrUnreachable) && ctx.Err() == nil {
+		} else if !outlasts(err, last != nil) && ctx.Err() == nil {
 			return last, err
 		}
 
+		if ctx.Err() == nil || last == nil && cause == nil { // a request that ctx has cut says nothing of the node
+			cause = err
+		}
 		select {
 		case <-ctx.Done():
-			return last, fmt.Errorf("waiting until %s is %s: %w", id, goal, errors.Join(ctx.Err(), err))
+			return last, fmt.Errorf("waiting until %s is %s: %w", id, goal, errors.Join(ctx.Err(), cause))
 		case <-t.C:
 		}
 	}
+}
+
+// outlasts reports whether a wait for an intent continues after an error. Once a node has shown the
+// intent, only a deleted height ends it: a node that restarts, or the next one, may not know it for a moment.
+func outlasts(err error, known bool) bool {
+	if p, ok := errors.AsType[*Problem](err); ok && known {
+		return p.First == 0
+	}
+	return IsTemporary(err) || errors.Is(err, ErrNoNode)
 }

@@ -140,7 +140,7 @@ func (p *Problem) Is(target error) bool {
 // After an error the intents may have arrived, and a refusal says nothing about an earlier sending.
 // Submit the same ones again, or let an [Outbox] do so.
 func (c *Client) Submit(ctx context.Context, list []*intent.Signed) ([]Result, error) {
-	s := c.submitJoined(ctx, list)
+	s := c.submitJoined(ctx, list, nil)
 	return s.results, s.err
 }
 

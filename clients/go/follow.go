@@ -26,7 +26,7 @@ func (c *Client) Follow(ctx context.Context, id intent.ID) iter.Seq2[*IntentStat
 			if over {
 				return
 			}
-			passes := errors.Is(err, ErrUnreachable) || known && errors.Is(err, ErrUnknown) // the next node may hear of the intent a moment later
+			passes := IsTemporary(err) || known && errors.Is(err, ErrUnknown) // the next node may hear of the intent a moment later
 			if err != nil && !passes && ctx.Err() == nil {
 				yield(nil, err)
 				return

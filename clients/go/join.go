@@ -1,11 +1,13 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -30,7 +32,9 @@ type joiner struct {
 type submission struct {
 	ctx  context.Context
 	list []*intent.Signed
-	done chan submitted
+	// wishes has a name per intent, or an empty one.
+	wishes []string
+	done   chan submitted
 }
 
 // submitted is the answer to a submission.
@@ -41,13 +45,16 @@ type submitted struct {
 	err   error
 }
 
-// submitJoined submits a list together with those of concurrent callers.
-func (c *Client) submitJoined(ctx context.Context, list []*intent.Signed) submitted {
+// submitJoined submits a list together with those of concurrent callers. wishes may be nil.
+func (c *Client) submitJoined(ctx context.Context, list []*intent.Signed, wishes []string) submitted {
+	if wishes == nil {
+		wishes = make([]string, len(list))
+	}
 	if len(list) == 0 || len(list) > intent.MaxListLen/2 || ctx.Err() != nil {
-		return c.submitList(ctx, list)
+		return c.submitList(ctx, list, wishes)
 	}
 
-	s := &submission{ctx: ctx, list: slices.Clone(list), done: make(chan submitted, 1)}
+	s := &submission{ctx: ctx, list: slices.Clone(list), wishes: wishes, done: make(chan submitted, 1)}
 	j := c.joiner
 	j.mu.Lock()
 	if j.busy < joinLanes {
@@ -98,7 +105,7 @@ func (j *joiner) next() (group []*submission) {
 // sendGroup sends submissions as one list and gives each caller its part of the answer.
 func (c *Client) sendGroup(group []*submission) {
 	if len(group) == 1 {
-		group[0].done <- c.submitList(group[0].ctx, group[0].list)
+		group[0].done <- c.submitList(group[0].ctx, group[0].list, group[0].wishes)
 		return
 	}
 
@@ -107,8 +114,10 @@ func (c *Client) sendGroup(group []*submission) {
 	defer cancel()
 	var left atomic.Int64
 	var list []*intent.Signed
+	var wishes []string
 	for _, s := range group {
 		list = append(list, s.list...)
+		wishes = append(wishes, s.wishes...)
 		defer context.AfterFunc(s.ctx, func() {
 			if left.Add(1) == int64(len(group)) {
 				cancel()
@@ -116,14 +125,14 @@ func (c *Client) sendGroup(group []*submission) {
 		})()
 	}
 
-	all := c.submitList(ctx, list)
+	all := c.submitList(ctx, list, wishes)
 	for _, s := range group {
 		own := all
 		switch n := len(s.list); {
 		case all.err == nil:
 			own.results, all.results = all.results[:n:n], all.results[n:]
 		case isUnreadable(all.err): // one caller's malformed intent must not fail the others
-			own = c.submitList(s.ctx, s.list)
+			own = c.submitList(s.ctx, s.list, s.wishes)
 			own.doubt = own.doubt || all.doubt
 		}
 		s.done <- own
@@ -137,6 +146,10 @@ func isUnreadable(err error) bool {
 }
 
 // submitList submits a list in a request of its own.
-func (c *Client) submitList(ctx context.Context, list []*intent.Signed) submitted {
-	return c.submitBody(ctx, "application/cbor", intent.EncodeList(list), len(list))
+func (c *Client) submitList(ctx context.Context, list []*intent.Signed, wishes []string) submitted {
+	kind := "application/cbor"
+	if cmp.Or(wishes...) != "" {
+		kind += "; wishes=" + strings.Join(wishes, ".")
+	}
+	return c.submitBody(ctx, kind, intent.EncodeList(list), len(list))
 }

@@ -3,15 +3,18 @@ package client
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
@@ -20,7 +23,8 @@ var (
 	// ErrUncertain means that an intent is signed and may settle, or may have. It is not a failure:
 	// submit the same wish again, under the same reference if it has one.
 	ErrUncertain = errors.New("the intent may have arrived all the same")
-	// ErrReferenceConflict means that a reference was used for an intent with other content.
+	// ErrReferenceConflict means that a reference was used for an intent with other content. The
+	// error is a [*ConflictError] if an earlier call used it.
 	ErrReferenceConflict = usererr.Input.Errorf("the reference belongs to another intent")
 	// ErrNonceWindowFull means that a key has no free nonce until some of its intents have ended.
 	ErrNonceWindowFull = errors.New("all nonces of the key are in use; wait until one of its intents is settled")
@@ -31,7 +35,8 @@ var (
 // have expired and the node does not know them, the wish is signed anew under the same nonce, so the
 // network takes at most one of the two.
 //
-// Use one outbox per signing key: two that sign equal payments in the same second make one intent.
+// Use one outbox per signing key: two that sign equal payments in the same second make one intent,
+// and a node that gets both refuses the second.
 // Its methods are safe for concurrent use.
 type Outbox struct {
 	node *Client
@@ -58,6 +63,7 @@ type outboxState struct {
 type Wish struct {
 	// Reference names the wish, such as by the number of an invoice. All calls with it are one payment.
 	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain].
+	// A reference that is empty or only white space is none.
 	Reference string
 	// Wallet pays, and Signer is the key that signs: the wallet's own or a session key.
 	Wallet, Signer intent.Key
@@ -150,6 +156,9 @@ func (o *Outbox) Submit(
 func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish) []Sent {
 	c := &call{Outbox: o, net: n, done: make(chan struct{})}
 	for _, w := range wishes {
+		if strings.TrimSpace(w.Reference) == "" {
+			w.Reference = ""
+		}
 		c.jobs = append(c.jobs, &job{Wish: w})
 	}
 	c.run(ctx)
@@ -169,7 +178,7 @@ func (o *Outbox) Lookup(reference string, draft *intent.Intent) (signed *intent.
 		return nil, false, err
 	}
 	if draft != nil {
-		err = r.conflict(draft)
+		err = r.conflict(nil, draft)
 	}
 	return r.last(), r.settled, err
 }
@@ -184,7 +193,7 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 		return nil, err
 	}
 
-	records = slices.DeleteFunc(records, func(r *record) bool { return r.suffix == sentSuffix })
+	records = slices.DeleteFunc(records, func(r *record) bool { return r.suffix == sentSuffix || r.foreign })
 	slices.SortStableFunc(records, func(a, b *record) int { return cmp.Compare(a.last().Nonce, b.last().Nonce) })
 	var out []Result
 	for k, answer := range o.send(ctx, records) {
@@ -195,6 +204,34 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 		out = append(out, notFinal(result))
 	}
 	return out, nil
+}
+
+// Reopen makes the next equal wish continue an intent without a reference, as after [ErrUncertain].
+// Call it if the wait for the intent has ended without a result, and the user may repeat the call.
+func (o *Outbox) Reopen(s *intent.Signed) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	records, err := o.readAll()
+	if err != nil {
+		return err
+	}
+
+	r := &record{name: rand.Text(), attempts: []*intent.Signed{s}} // a sent record goes when its nonce is free
+	for _, kept := range records {
+		if slices.ContainsFunc(kept.attempts, func(a *intent.Signed) bool { return a.Sig == s.Sig }) {
+			r = kept
+		}
+	}
+
+	o.held = nil // the next call reads the files again
+	switch path := filepath.Join(o.dir, r.name); r.suffix {
+	case "":
+		r.suffix = openSuffix
+		return o.write(r)
+	case sentSuffix:
+		return errors.Join(os.Rename(path+sentSuffix, path+openSuffix), atomicfile.SyncDir(o.dir))
+	}
+	return nil
 }
 
 // Forget removes what was signed for a reference. The next Submit with it signs a new intent, so

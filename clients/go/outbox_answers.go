@@ -25,6 +25,13 @@ const (
 
 func uncertain(cause error) error { return fmt.Errorf("%w; %w", cause, ErrUncertain) }
 
+// foreignResult is the refusal of a wish whose intent another outbox has submitted for another wish.
+func foreignResult(id *intent.ID) Result {
+	return Result{ID: id, Code: intent.Equivocation, Foreign: true,
+		Detail: "another process with this key has signed the same intent for another payment, so this one is not made",
+		Remedy: "Pay again, under another reference if it has one, and give each process a session key of its own."}
+}
+
 // notFinal adds to a refusal that it does not end an intent which was sent before.
 func notFinal(r Result) Result {
 	if r.Code != "" {
@@ -73,6 +80,10 @@ func (c *call) judge(ctx context.Context, j *job, answer submitted) fate {
 
 	refusal := fmt.Errorf("the node refuses it as %s: %s", j.Code, j.Detail)
 	switch {
+	case j.Foreign && first:
+		j.Result = foreignResult(j.ID)
+		j.Err = c.markForeign(j.record)
+		return failed
 	case j.Code == "":
 		return known
 	case j.Code == intent.Pruned:

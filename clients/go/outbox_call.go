@@ -47,8 +47,9 @@ func (c *call) run(ctx context.Context) {
 
 	// Known wishes come first, so that they hold their nonces before new ones look for theirs.
 	c.each(c.jobs, c.resume)
+	c.explainConflicts(ctx)
 	c.begin(ctx)
-	c.deliver(ctx, where(c.jobs, func(j *job) bool { return j.record != nil && !j.record.settled }))
+	c.deliver(ctx, where(c.jobs, func(j *job) bool { return j.record != nil && !j.record.settled && j.Code == "" }))
 
 	expired := where(c.jobs, func(j *job) bool { return j.renew })
 	c.each(expired, c.signAnew)
@@ -128,11 +129,15 @@ func (c *call) resume(j *job) error {
 	if err != nil {
 		return err
 	}
-	if err := r.conflict(draft); err != nil {
+	if err := r.conflict(c.net, draft); err != nil {
 		return fmt.Errorf("%q: %w", j.Reference, err)
 	}
 
 	j.record, j.Signed, j.Resumed = r, r.last(), true
+	if r.foreign {
+		j.Result = foreignResult(nil)
+		return nil
+	}
 	if r.settled = r.settled && c.net != nil; !r.settled {
 		c.hold(r, false)
 		return nil
@@ -154,12 +159,27 @@ func (c *call) begin(ctx context.Context) {
 		w, err := c.node.Nonce(ctx, key.wallet, key.signer)
 		c.each(jobs, func(j *job) error {
 			if err != nil {
-				return fmt.Errorf("asking for the next nonce: %w", err)
+				return c.withoutNonce(j, fmt.Errorf("asking for the next nonce: %w", err))
 			}
 			w.Wallet, w.Signer = key.wallet, key.signer
 			return c.signFirst(j, w)
 		})
 	}
+}
+
+// withoutNonce returns the error of a job that got no nonce. It is uncertain if it repeats an open record.
+func (c *call) withoutNonce(j *job, cause error) error {
+	if j.Reference != "" {
+		return cause
+	}
+
+	for _, open := range c.open {
+		if draft, err := j.Draft(open.last().Nonce); err == nil && sameWish(open.last().Intent, *draft) {
+			j.Signed, j.Resumed = open.last(), true
+			return uncertain(cause)
+		}
+	}
+	return cause
 }
 
 // signFirst gives a job a new record, or the open one that it repeats.
@@ -273,14 +293,16 @@ func (o *Outbox) send(ctx context.Context, records []*record) (answers []submitt
 	var lastErr error
 	for len(records) > 0 {
 		var list []*intent.Signed
+		var wishes []string
 		n := 0
 		for ; n < len(records) && (n == 0 || len(list)+len(records[n].attempts) <= intent.MaxListLen); n++ {
 			list = append(list, records[n].attempts...)
+			wishes = append(wishes, slices.Repeat([]string{records[n].wish()}, len(records[n].attempts))...)
 		}
 
 		all := submitted{err: lastErr}
 		if lastErr == nil {
-			all = o.node.submitJoined(ctx, list)
+			all = o.node.submitJoined(ctx, list, wishes)
 		}
 		for _, r := range records[:n] {
 			own := all

@@ -23,6 +23,7 @@ const (
 	openSuffix    = ".open"    // of one without, which no node is known to have
 	sentSuffix    = ".sent"    // of one without, which only holds its nonce
 	earlierSuffix = ".earlier" // beside one of the first two: the list of its expired predecessors
+	foreignSuffix = ".foreign" // beside the first, and empty: its intent pays another outbox's wish
 
 	// settledDir has the settled references, so that reading the outbox does not take longer with each.
 	settledDir = "settled"
@@ -36,9 +37,17 @@ type record struct {
 	// written is the time of the last attempt's file.
 	written time.Time
 	settled bool
+	// foreign reports whether the intent stands for a wish of another outbox.
+	foreign bool
 }
 
 func (r *record) last() *intent.Signed { return r.attempts[len(r.attempts)-1] }
+
+// wishNameLength keeps the names of a full list within the header that common proxies allow.
+const wishNameLength = 12
+
+// wish returns the name by which a node tells this wish from another with an equal intent.
+func (r *record) wish() string { return r.name[:min(len(r.name), wishNameLength)] }
 
 // nameOf returns the name of a reference's files. A reference may have any characters.
 func nameOf(reference string) string {
@@ -56,16 +65,6 @@ func sameWish(a, b intent.Intent) bool {
 	}
 	a.Created, a.Expires = b.Created, b.Expires
 	return reflect.DeepEqual(a, b)
-}
-
-// conflict returns ErrReferenceConflict if a draft is not of the record's wish.
-func (r *record) conflict(draft *intent.Intent) error {
-	s := r.last()
-	if sameWish(s.Intent, *draft) {
-		return nil
-	}
-	return fmt.Errorf("%w, signed on %s; use one reference per payment", ErrReferenceConflict,
-		time.Unix(s.Created, 0).UTC().Format(time.DateOnly))
 }
 
 // read returns the record of a reference's name, or nil.
@@ -131,7 +130,10 @@ func readRecord(dir, name, suffix string) (*record, error) {
 
 	// A crash can leave the last attempt in the list, and an older release the list of a forgotten wish.
 	earlier = slices.DeleteFunc(earlier, func(s *intent.Signed) bool { return s.Sig == last.Sig || s.Nonce != last.Nonce })
-	return &record{name: name, suffix: suffix, attempts: append(earlier, last), written: info.ModTime()}, nil
+	r := &record{name: name, suffix: suffix, attempts: append(earlier, last), written: info.ModTime()}
+	_, err = os.Stat(filepath.Join(dir, name+foreignSuffix))
+	r.foreign = err == nil
+	return r, unlessMissing(err)
 }
 
 // write stores a record durably.
@@ -149,6 +151,18 @@ func (o *Outbox) write(r *record) error {
 func (o *Outbox) markSent(r *record) error {
 	path := filepath.Join(o.dir, r.name)
 	return os.Rename(path+openSuffix, path+sentSuffix)
+}
+
+// markForeign notes that a reference's intent pays another wish. The reference stays with it, because
+// that is only a node's word.
+func (o *Outbox) markForeign(r *record) error {
+	if r.suffix != keptSuffix {
+		return nil
+	}
+	if err := atomicfile.Write(filepath.Join(o.dir, r.name+foreignSuffix), nil, 0o600); err != nil {
+		return fmt.Errorf("writing to the outbox: %w", err)
+	}
+	return nil
 }
 
 // markSettled moves a record among the settled ones. If a crash undoes that, a node is asked again.
@@ -170,7 +184,7 @@ func (o *Outbox) markSettled(r *record, settled *intent.Signed) error {
 
 // remove deletes the files of a name.
 func (o *Outbox) remove(name string) error {
-	files := []string{name + keptSuffix, name + openSuffix, name + sentSuffix, name + earlierSuffix}
+	files := []string{name + keptSuffix, name + openSuffix, name + sentSuffix, name + earlierSuffix, name + foreignSuffix}
 	for _, file := range append(files, filepath.Join(settledDir, name+keptSuffix)) {
 		if err := unlessMissing(os.Remove(filepath.Join(o.dir, file))); err != nil {
 			return err

@@ -9,7 +9,7 @@ parameters: # by name, unless an operation describes its own
 operations:
   submitIntents: &submit
     summary: Submit signed intents
-    description: The status is 202 if at least one intent is accepted or known, and otherwise that of the first refusal. The results are in the order of the intents.
+    description: The status is 202 if at least one intent is accepted or known, and otherwise that of the first refusal. The results are in the order of the intents. The content type can have the parameter `wishes`, with one name per intent and dots between them; see `foreign` of Result.
   createSessionKey:
     <<: *submit
     summary: Submit signed session intents
@@ -406,6 +406,7 @@ schemas:
     voided: With `wait`, the latest confirmation of the intent that became void.
     detail: A readable explanation of the refusal.
     field: *field
+    foreign: Whether this node recently got the same intent under another name in `wishes`. Two processes have then signed equal bytes for two payments, and this one is not made.
     id: The CID of the signed text, or null if no text can be rendered.
     pending: Why the wallet's present funds cannot settle an admitted intent.
     remedy: What the payer can do about the refusal.

@@ -74,6 +74,7 @@ type Server struct {
 	site      *pages.Site
 	meter     *meter
 	codes     codes
+	wishes    wishes
 	document  func() *huma.OpenAPI // made when it is first asked for
 	mux       *http.ServeMux
 	handler   http.Handler
@@ -107,6 +108,7 @@ func New(c Config) (*Server, error) {
 		operators: &operators{keys: c.Operators, domains: c.Domains, tokens: signin.NewTokens(c.Clock)},
 		streams:   newCounter(maxStreams, maxClientStreams), closing: make(chan struct{})}
 	s.limits.proxies = c.Proxies
+	s.wishes = newWishes()
 	if w, ok := c.Backend.(WindowBackend); ok && w.HasWindow() {
 		s.window, s.waiters = w, newCounter(apiConns()/waitShare, maxClientConns/waitShare)
 	}

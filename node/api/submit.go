@@ -219,6 +219,7 @@ func (s *Server) submit(ctx context.Context, r *http.Request, body []byte, only 
 	}
 
 	status, results := s.answer(all, verdicts)
+	s.wishes.markForeign(r.Header.Get("Content-Type"), results.Results)
 	if waits {
 		s.confirm(ctx, r, all, results.Results)
 	}

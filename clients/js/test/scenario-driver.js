@@ -10,7 +10,6 @@ const bound = 120_000; // a busy machine is slow
 const client = createParadoxClient({ nodes: [node], network: await readNetworkFile(network), store: createFileStore(outbox), answerTimeout: bound });
 const signer = await readKeypairFile(key);
 const ends = {
-  [core.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT]: 'conflict',
   [core.PARADOX_ERROR__CLIENT__UNCERTAIN]: 'uncertain',
   [core.PARADOX_ERROR__CLIENT__REFUSED]: 'refused',
 };

@@ -1,5 +1,6 @@
 """A client of a node's HTTP API. It believes the network file: what a node says of a decision is checked by its receipt."""
 
+import contextlib
 import http.client
 import json
 import time
@@ -13,7 +14,7 @@ from typing import Any
 from . import intent
 from ._committees import Committees
 from .confirmation import Slice, verify_confirmation
-from .errors import EncodingError, IntentError, NodeError, ProofError, UncertainError
+from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, shared
 from .receipt import Committee, Header, verify_receipt
@@ -28,6 +29,23 @@ _NODE_WAIT = 5
 _NO_ANSWER = (OSError, http.client.HTTPException, EncodingError)
 # The results that stand for a wish before that of its last attempt, the best first.
 _RANKS = ("settled", "accepted", "pending", "pruned")
+# Proxies such as Cloudflare's refuse the default agent of urllib.
+_AGENT = "paradox-python/0.1"
+_FOREIGN = (
+    "another process with this key has signed the same intent for another payment, so this one is not made; pay again, "
+    "under another reference if it has one, and let the processes share an Outbox in a file"
+)
+
+
+class _Body(bytes):
+    """The JSON of a submission, with the names of its intents' wishes."""
+
+    wishes = ""
+
+
+def _named(reference: str | None) -> str | None:
+    """Returns None for a blank reference."""
+    return reference if reference is not None and str(reference).strip() else None
 
 
 @dataclass(frozen=True)
@@ -114,7 +132,8 @@ class Client:
         self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
     ) -> Status:
         """Signs a payment as `pay` does, and submits it. It is paid once `wait` finds it settled. After UncertainError, repeat the call: all calls with
-        one reference are one payment, and so is a call without one that repeats an uncertain one."""
+        one reference are one payment, and so is a call without one that repeats an uncertain one. A blank reference is none."""
+        reference = _named(reference)
         draft = self._draft(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime)
         record = (reference is None and self.outbox.claim(draft)) or self._begin(key, draft, reference)
         id = intent.intent_id(self.network, record.attempts[0])
@@ -145,6 +164,8 @@ class Client:
             why = result.get("pending") or {}
             return Status(id, "pending", why.get("code", ""), why.get("detail", "")) if result["state"] == "pending" else self.status(id)
 
+        if result.get("foreign"):
+            raise IntentError(code, "", _FOREIGN)
         again = result["again"] or len(results) > 1
         doubt = UncertainError(id, f"the node refuses it as {code}: {result.get('detail', '')}", code)
         if code == "pruned" or (again and (code == "nonce_used" or (code == "expired" and "signer" in last)) and self._may_hide(id)):
@@ -265,7 +286,7 @@ class Client:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.
         A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it. `lifetime` is in seconds, by default
         that of the network file."""
-        record = self._begin(key, self._draft(key, wish, lifetime), reference)
+        record = self._begin(key, self._draft(key, wish, lifetime), _named(reference))
         return record.attempts[-1]
 
     def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int | None) -> intent.Intent:
@@ -279,16 +300,41 @@ class Client:
         return i
 
     def _begin(self, key: Keypair, draft: intent.Intent, reference: str | None) -> Record:
-        if reference is not None and (record := self.outbox.find(draft, reference)):
-            return record
-        n = self._ask(f"/api/user/nonce?wallet={draft['from']}&signer={key.address}")
-        nonces = Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
-        return self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
+        try:
+            if reference is not None and (record := self.outbox.find(draft, reference)):
+                return record
+            n = self._ask(f"/api/user/nonce?wallet={draft['from']}&signer={key.address}")
+            nonces = Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
+            return self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
+        except ReferenceConflictError as error:
+            attempts = [a for a in self.outbox.attempts(error.reference) if a["network"] == self.network.hash]
+            raise self._conflict(error.reference, attempts) if attempts else error from None
+
+    def _conflict(self, reference: str, attempts: list[intent.Intent]) -> ReferenceConflictError:
+        """Returns the error that names the attempt which has come furthest."""
+        found = []
+        for signed in attempts:
+            id, state = intent.intent_id(self.network, signed), "unknown"
+            with contextlib.suppress(NodeError, ProofError, KeyError, *_NO_ANSWER):
+                state = self.status(id).state
+            found.append((id, signed, state))
+        order = {"dropped": -1, "pending": 1, "accepted": 2, "settled": 3}
+        id, earlier, state = max(reversed(found), key=lambda f: order.get(f[2], 0))
+
+        what = f"of the kind {earlier['kind']}"
+        if earlier["kind"] == "pay":
+            m = self.network.mint(earlier["mint"])
+            what = f"a payment of {intent.units(earlier['amount'], m.decimals)} {m.symbol} to {earlier['to']}"
+        return ReferenceConflictError(reference, id, earlier, state, what)
 
     def submit(self, signed: Iterable[intent.Intent]) -> list[str]:
         """Submits signed intents, 256 with each request, and returns their ids. The first refused one is an IntentError; the others may have been taken.
         A refusal says nothing of an earlier sending: with `expired` or `pruned` the intent may be settled, or may still settle."""
-        results = self._submit(list(signed))
+        try:
+            results = self._submit(list(signed))
+        except (NodeError, *_NO_ANSWER) as error:
+            error.add_note("The intents may have arrived all the same: submit the same ones again, and sign no others.")
+            raise
         for result in results:
             if result.get("code") == "expired" and result["again"]:
                 raise UncertainError(result["id"], "it was sent before, and the node refuses it as expired by its clock", "expired")
@@ -299,17 +345,22 @@ class Client:
     def _submit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
         """Returns the node's result for each intent, with its id, and with `again` for whether it may have left before."""
         ids = [intent.verify(self.network, s) for s in signed]
-        before = self.outbox.sending(ids)
+        before, wishes = self.outbox.sending(ids), self.outbox.wishes(ids)
         results: list[dict[str, Any]] = []
         for k in range(0, len(signed), intent.MAX_LIST):
             part = signed[k : k + intent.MAX_LIST]
-            body = f'{{"intents":[{",".join(intent.to_json(self.network, s) for s in part)}]}}'.encode()
+            body = _Body(f'{{"intents":[{",".join(intent.to_json(self.network, s) for s in part)}]}}'.encode())
+            body.wishes = ".".join(wish or "" for wish in wishes[k : k + intent.MAX_LIST])
             answer = self._ask("/api/intents", body).get("results")
             if not isinstance(answer, list) or len(answer) != len(part) or not all(r.get("state") or r.get("code") for r in answer):
                 raise EncodingError(f"{self.node}/api/intents: the answer does not have one result for each intent")
             results += [{**r, "id": id, "again": id in before} for r, id in zip(answer, ids[k:])]
 
-        for r in results:
+        for r, wish in zip(results, wishes):
+            r["foreign"] = wish is None or (r.get("foreign") is True and not r["again"])
+            if r["foreign"]:
+                self.outbox.mark(r["id"], "foreign")
+                r.update(state=None, code="equivocation", detail=_FOREIGN)
             if r.get("code") not in (None, "", "nonce_used", "equivocation") and not r["again"]:
                 self.outbox.refused(r["id"])
         return results
@@ -354,14 +405,27 @@ class Client:
 
     def wait(self, id: str, state: str = "settled", timeout: float | None = None) -> Status:
         """Waits until an intent is in the state, settled or dropped. "confirmed" ends with `confirmed` set, or with a later state; without a window it
-        means accepted. The timeout is two minutes by default, plus the network's window. TimeoutError names the state that it was in last."""
+        means accepted. The timeout is two minutes by default, plus the network's window. It outlasts a node or a proxy that fails.
+        TimeoutError names the state that it was in last, and is no failure: the intent may still settle."""
         params = self.file.fields["params"]
         window = params["max_wait_ms"] / 1000 if params.get("slice_ms") else 0
         timeout = 120 + window if timeout is None else timeout
         end, confirmed, voided = time.monotonic() + timeout, None, False
+        known = self.outbox.has_sent(id)
         while True:
             held = state == "confirmed" and window and min(self.timeout, end - time.monotonic()) > _NODE_WAIT
-            status = self._status(id, self._ask(f"/api/intents/{id}?wait=confirmed")) if held else self.status(id)
+            try:
+                status = self._status(id, self._ask(f"/api/intents/{id}?wait=confirmed")) if held else self.status(id)
+            except (NodeError, KeyError, *_NO_ANSWER) as error:
+                if isinstance(error, NodeError) and (error.first or (error.status in (400, 404) and not known)):
+                    raise
+                if time.monotonic() > end:
+                    text = f"the state of {id} is not known after {timeout} s: {error}; it may still settle, ask for its status later"
+                    raise TimeoutError(text) from error
+                time.sleep(0.5)
+                continue
+
+            known = True
             voided, confirmed = voided or status.voided or status.voids(confirmed), status.confirmed or confirmed
             if status.state in (state, "settled", "dropped") or (state == "confirmed" and (status.confirmed or status.header)):
                 return replace(status, voided=voided)
@@ -382,7 +446,11 @@ class Client:
                 time.sleep(error.retry_after)
 
     def _ask_once(self, path: str, body: bytes | None) -> Any:
-        request = urllib.request.Request(self.node + path, data=body, headers={"Content-Type": "application/json"} if body else {})
+        headers = {"User-Agent": _AGENT}
+        if body:
+            wishes = body.wishes if isinstance(body, _Body) else ""
+            headers["Content-Type"] = "application/json" + (f"; wishes={wishes}" if wishes.strip(".") else "")
+        request = urllib.request.Request(self.node + path, data=body, headers=headers)
         try:
             with urllib.request.urlopen(request, timeout=self.timeout) as response:
                 return self._read(response.read(_LONGEST + 1), path)

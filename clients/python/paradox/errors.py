@@ -1,5 +1,7 @@
 """The errors of the package."""
 
+from typing import Any
+
 
 class ParadoxError(Exception):
     """The base of all errors of the package."""
@@ -42,8 +44,15 @@ class UncertainError(ParadoxError):
 
 
 class ReferenceConflictError(ParadoxError):
-    """A reference was used for an intent with other content, `id`."""
+    """A reference was used for an intent with other content, `id`. `earlier` is that intent, and `state` its state or "unknown"."""
 
-    def __init__(self, reference: str, id: str):
-        super().__init__(f"the reference {reference!r} belongs to another intent, {id}; use one reference per payment")
-        self.reference, self.id = reference, id
+    def __init__(
+        self, reference: str, id: str, earlier: dict[str, Any] | None = None, state: str = "unknown", what: str = ""
+    ):
+        advice = "another reference would pay in addition to it, so pay only what is still owed"
+        end = {"unknown": f"may be settled; {advice}", "dropped": "was dropped and paid nothing; use another reference"}
+        super().__init__(
+            f"the reference {reference!r} belongs to another intent, {id}{what and ': '}{what}, "
+            f"which {end.get(state, f'is {state}; {advice}')}"
+        )
+        self.reference, self.id, self.earlier, self.state = reference, id, earlier, state

@@ -1,12 +1,14 @@
 """The outbox: what was signed for each wish, and the nonces that it holds."""
 
 import functools
+import hashlib
 import json
 import os
 import sqlite3
 import threading
 import time
 import uuid
+import weakref
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -20,7 +22,7 @@ _MARGIN = 60  # seconds for which a nonce is held after its intent's expiry, bec
 
 # A row is one signed intent. The rows of a wish share its name and one nonce. The state is one of:
 # signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost),
-# claimed (it was open, and a call sends it again).
+# claimed (it was open, and a call sends it again), foreign (another outbox signed the same bytes for another wish).
 _SCHEMA = """
 CREATE TABLE IF NOT EXISTS intents (
     id TEXT PRIMARY KEY, name TEXT NOT NULL, named INTEGER NOT NULL, wish TEXT NOT NULL, key TEXT NOT NULL,
@@ -59,24 +61,53 @@ def _key(i: Intent) -> str:
     return f"{i['network']} {i['from']} {i.get('signer', i['from'])}"
 
 
+def _wish_name(name: str, state: str) -> str | None:
+    reference = name.removeprefix("reference ").encode(errors="replace")
+    return None if state == "foreign" else hashlib.sha256(reference).hexdigest()[:12]
+
+
 class Outbox:
     """Keeps signed intents in an SQLite file, or in memory. Threads and processes can share it.
 
-    Use one outbox per signing key: two that sign equal payments in the same second make one intent.
+    Use one outbox per signing key: two that sign equal payments in the same second make one intent,
+    and a node that gets both refuses the second. A fork copies an outbox in memory, so workers need one in a file.
     """
 
     def __init__(self, path: str | os.PathLike[str] = ":memory:"):
         """Opens the file, and makes it if it is not there."""
         if path != ":memory:":
             os.close(os.open(path, os.O_CREAT | os.O_RDWR, 0o600))
-        self._lock = threading.Lock()
-        self._db = sqlite3.connect(path, timeout=60, isolation_level=None, check_same_thread=False)
+            path = os.path.abspath(path)
+        self._path, self._lock = path, threading.Lock()
+        with _opening:
+            self._connect()
+            self._db.executescript(_SCHEMA)
+            _open.add(self)
+
+    def _connect(self) -> None:
+        self._db = sqlite3.connect(self._path, timeout=60, isolation_level=None, check_same_thread=False)
         self._db.execute("PRAGMA synchronous = EXTRA")  # a commit survives a loss of power
-        self._db.executescript(_SCHEMA)
+        self._inherited = False
 
     def close(self) -> None:
         """Closes the file."""
-        self._db.close()
+        with _opening:
+            _open.discard(self)
+            self._inherited = False
+            self._db.close()
+
+    def attempts(self, reference: str) -> list[Intent]:
+        """Returns everything that was signed for a reference, the newest last."""
+        with self._transaction() as db:
+            rows = db.execute("SELECT signed FROM intents WHERE name = ? ORDER BY rowid", (f"reference {reference}",))
+            return [json.loads(signed) for (signed,) in rows]
+
+    def wishes(self, ids: list[str]) -> list[str | None]:
+        """Returns for each intent the name by which a node tells its wish from another with equal bytes. It is empty
+        for an intent that was signed elsewhere, and None for one that pays another outbox's wish."""
+        with self._transaction() as db:
+            rows = [db.execute("SELECT name, state FROM intents WHERE id = ?", (id,)).fetchone() for id in ids]
+        return [_wish_name(*row) if row else "" for row in rows]
 
     def forget(self, reference: str) -> None:
         """Lets a reference make a new payment. Forget only what is settled or dropped."""
@@ -99,7 +130,7 @@ class Outbox:
                 return record
 
             ended = int(time.time()) - _MARGIN
-            query = "DELETE FROM intents WHERE named = 0 AND state IN ('signed', 'sent', 'refused') AND expires < ?"
+            query = "DELETE FROM intents WHERE named = 0 AND state NOT IN ('open', 'claimed') AND expires < ?"
             db.execute(query, (ended,))
             signed = sign(draft if "nonce" in draft else {**draft, "nonce": self._free(_key(draft), nonces, ended)})
             self._insert(network, name, reference is not None, signed)
@@ -131,6 +162,12 @@ class Outbox:
             db.executemany("UPDATE intents SET state = 'sent' WHERE id = ?", [(id,) for id in set(ids) - before])
             return before
 
+    def has_sent(self, id: str) -> bool:
+        """Reports whether an intent has left through this outbox, and was not refused."""
+        with self._transaction() as db:
+            query = "SELECT 1 FROM intents WHERE id = ? AND state NOT IN ('signed', 'refused')"
+            return db.execute(query, (id,)).fetchone() is not None
+
     def refused(self, id: str) -> None:
         """Notes that a node refused an intent when it first left."""
         with self._transaction() as db:
@@ -143,9 +180,12 @@ class Outbox:
 
     @contextmanager
     def _transaction(self) -> Iterator[sqlite3.Connection]:
-        with self._lock, self._db:
-            self._db.execute("BEGIN IMMEDIATE")
-            yield self._db
+        with self._lock:
+            if self._inherited:
+                self._connect()
+            with self._db:
+                self._db.execute("BEGIN IMMEDIATE")
+                yield self._db
 
     def _record(self, name: str, draft: Intent) -> Record | None:
         query = "SELECT id, wish, signed FROM intents WHERE name = ? ORDER BY rowid"
@@ -177,6 +217,35 @@ class Outbox:
         raise NodeError(
             200, "nonce_out_of_window", "all nonces of the key are in use; wait until one of its intents is settled"
         )
+
+
+# SQLite's connections to a file must not cross a fork, and no lock may be held during one.
+_open: weakref.WeakSet[Outbox] = weakref.WeakSet()
+_opening = threading.Lock()
+_forking: list[Outbox] = []
+
+
+def _before_fork() -> None:
+    _opening.acquire()
+    _forking.extend(_open)
+    for outbox in _forking:
+        outbox._lock.acquire()
+
+
+def _after_fork(child: bool) -> None:
+    for outbox in _forking:
+        if child and outbox._path != ":memory:":
+            outbox._db.close()
+            outbox._inherited = True
+        outbox._lock.release()
+    _forking.clear()
+    _opening.release()
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(
+        before=_before_fork, after_in_parent=lambda: _after_fork(False), after_in_child=lambda: _after_fork(True)
+    )
 
 
 @functools.cache

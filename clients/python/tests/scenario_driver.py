@@ -11,12 +11,14 @@ import paradox
 
 node, network, key, outbox, payee, payments = sys.argv[1:]
 client = paradox.Client(node, paradox.read_network(network), timeout=120, outbox=paradox.Outbox(outbox))
-ENDS = {paradox.ReferenceConflictError: "conflict", paradox.UncertainError: "uncertain", paradox.IntentError: "refused"}
+ENDS = {paradox.UncertainError: "uncertain", paradox.IntentError: "refused"}
 
 
 def pay(payment):
     try:
         sent = client.send(paradox.Keypair.read(key), payee, "TUSD", str(payment.pop("amount")), **payment)
+    except paradox.ReferenceConflictError as error:
+        return str(error)
     except tuple(ENDS) as error:
         return ENDS[type(error)]
     state = client.wait(sent.id).state

@@ -82,7 +82,7 @@ var messages = {
   2006: "this clock and that of {node} differ by {seconds} s, {tolerated} s are tolerated; set the clock of this machine",
   2007: "the node {node} refused {id}: {code}: {field} {detail}",
   2008: "the intent {id} is signed, and whether a node has it is unknown: {attempts}; call again with reference {reference}",
-  2009: "the reference {reference} belongs to another intent, {id}; use a reference of its own for each wish",
+  2009: "the reference {reference} belongs to another intent, {id}: {detail}",
   2010: "the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle",
   2011: "nodes disagree about {what}: {answers}",
   2012: "all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled",
@@ -110,7 +110,7 @@ function show(value) {
 }
 function getErrorMessage(code, context) {
   const values = context;
-  return messages[code].replace(/\{(\w+)\}/g, (_, name) => show(values[name]));
+  return messages[code].replace(/\{(\w+)\}/g, (_, name) => show(values[name] ?? ""));
 }
 var ParadoxError = class extends Error {
   code;
@@ -6429,6 +6429,20 @@ var Vault = class {
   }
 };
 
+// packages/client/dist/conflict.js
+var advice = "another reference would pay in addition to it, so pay only what is still owed";
+function conflictError(network, reference, id, earlier, state) {
+  const end = state === "dropped" ? "was dropped and paid nothing; use another reference" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
+  const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
+  if (earlier.kind !== "pay") {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
+  }
+  const { to, mint, amount } = earlier;
+  const { decimals, symbol } = mintOf(network, mint);
+  const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
+}
+
 // packages/client/dist/nonces.js
 var nonceWindow = 1024n;
 var margin = 60n;
@@ -6517,7 +6531,7 @@ var Sender = class {
   async send(signed, reference, signal) {
     signal?.throwIfAborted();
     const id = verifyIntent(this.network, signed);
-    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, signal, resolve, reject }));
+    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
     taken.catch(() => void 0);
     if (this.busy < lanes) {
       void this.runLane();
@@ -6570,7 +6584,8 @@ var Sender = class {
   }
   post(list2, read, signal) {
     const body = encodeIntentList(list2.map((o) => o.signed));
-    return this.nodes.ask({ path: "/api/intents", body, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
+    const contentType = `application/cbor${list2.some((o) => o.wish) ? `; wishes=${list2.map((o) => o.wish).join(".")}` : ""}`;
+    return this.nodes.ask({ path: "/api/intents", body, contentType, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
       const results = a.objects("results");
       if (results.length !== list2.length) {
         throw a.wrong("one result for each intent is wanted");
@@ -6579,6 +6594,7 @@ var Sender = class {
     });
   }
 };
+var wishName = (reference) => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 var states = ["pending", "accepted", "settled", "dropped"];
 var decidedHere = ["bad_encoding", "too_large", "wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
 function readListed2(result, id) {
@@ -6602,7 +6618,7 @@ function readOne(a, id) {
     if (!states.includes(state)) {
       throw a.wrong(`state is "${state.slice(0, 40)}"`);
     }
-    return { node: a.node, state };
+    return { node: a.node, state, foreign: a.raw("foreign") === true };
   }
   const code = a.text("code");
   const [field, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
@@ -6631,6 +6647,7 @@ function sendingError(error, id, reference) {
 }
 
 // packages/client/dist/wishes.js
+var silences = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
 var Wishes = class {
   settings;
   nodes;
@@ -6651,7 +6668,7 @@ var Wishes = class {
   async submit(plan, signal) {
     signal?.throwIfAborted();
     const { store } = this.settings;
-    const open = (r) => !r.named && !r.known && maybeSent(r) && !this.active.has(r.reference) && this.isOf(r, plan);
+    const open = (r) => (!r.named || r.reference.trim() === "") && !r.known && maybeSent(r) && !this.active.has(r.reference) && this.isOf(r, plan);
     const reference = plan.reference ?? (await store.list()).find(open)?.reference ?? encodeHex(crypto.getRandomValues(new Uint8Array(16)));
     return this.exclusive(reference, async () => {
       signal?.throwIfAborted();
@@ -6660,10 +6677,24 @@ var Wishes = class {
         return this.begin(plan, reference, void 0, signal);
       }
       if (!this.isOf(kept, plan)) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { reference, id: kept.id });
+        throw await this.conflict(kept, signal);
       }
-      return this.resume({ ...kept, named: kept.named || plan.reference !== void 0 }, plan, signal);
+      if (kept.foreign) {
+        throw foreignError("", kept.id);
+      }
+      return this.resume({ ...kept, named: kept.named || plan.reference !== void 0 }, plan, signal).catch((error) => {
+        const silent = isParadoxError(error) && silences.includes(error.code);
+        throw silent && maybeSent(kept) ? uncertainError(kept, [{ node: "", reason: error.message }], error) : error;
+      });
     });
+  }
+  /** Returns the error that names the attempt of a record which has come furthest. */
+  async conflict(record, signal) {
+    const { network } = this.settings;
+    const statuses = await this.statuses(record, signal).catch(() => []);
+    const status = ["settled", "accepted", "pending", "unknown", "dropped"].map((state) => statuses.find((s) => s.state === state)).find((s) => s !== void 0);
+    const intent = status?.intent ?? parseIntentText(network, record.text);
+    return conflictError(network, record.reference, intentId(network, intent), intent, status?.state ?? "unknown");
   }
   /** Sends what earlier runs of the program signed and no node is known to have. */
   async resumeAll(signal) {
@@ -6681,9 +6712,12 @@ var Wishes = class {
   }
   /** Sends a signed intent until a node has it. */
   async send(signed, reference, signal) {
-    const taken = await this.sender.send(signed, reference, signal);
+    return (await this.hand(signed, reference, signal)).sent;
+  }
+  async hand(signed, reference, signal) {
+    const { foreign, ...taken } = await this.sender.send(signed, reference, signal);
     this.nonces.note(signed);
-    return { ...taken, signed, reference, resumed: false };
+    return { sent: { ...taken, signed, reference, resumed: false }, foreign };
   }
   exclusive(reference, task) {
     this.active.add(reference);
@@ -6786,8 +6820,14 @@ var Wishes = class {
   /** Sends a signed record. `again` tells that something of it may have left before, which no refusal now takes back. */
   async deliver(record, again, signal) {
     try {
-      const sent = await this.send(this.signedOf(record), record.reference, signal);
-      await this.acknowledge(record);
+      const { sent, foreign } = await this.hand(this.signedOf(record), record.reference, signal);
+      if (foreign && !again) {
+        await this.acknowledge({ ...record, foreign });
+        throw foreignError(sent.node, sent.id);
+      }
+      await this.acknowledge(record).catch((error) => {
+        throw uncertainError(record, [{ node: sent.node, reason: `it has the intent, but the store failed: ${String(error)}` }], error);
+      });
       return { ...sent, resumed: again };
     } catch (error) {
       if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
@@ -6806,8 +6846,7 @@ var Wishes = class {
   async refusedAgain(record, error, signal) {
     const { code, node, detail, unanimous } = error.context;
     if (code === "expired") {
-      const attempts = [{ node, reason: `${code}: ${detail}` }];
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id: record.id, reference: record.reference, attempts }, { cause: error });
+      throw uncertainError(record, [{ node, reason: `${code}: ${detail}` }], error);
     }
     if (code !== "nonce_used" || !unanimous) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...error.context, unanimous: false }, { cause: error });
@@ -6835,6 +6874,11 @@ function attemptsOf({ earlier = [], id, text: text3, sig, form }) {
 }
 var maybeSent = (record) => attemptsOf(record).length > 0;
 var lacksHeights = (s) => s.state === "unknown" && s.first !== void 0;
+var uncertainError = ({ id, reference }, attempts, cause) => new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
+function foreignError(node, id) {
+  const detail = "another process with this key has signed the same intent for another payment, so this one is not made; pay again, under another reference if it has one, and give each process a session key of its own";
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code: "equivocation", field: "", detail, closing: false, unanimous: true });
+}
 function doubtError(status, { reference }) {
   const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;
   return incompleteError(status.node, status, doubt);
@@ -6851,7 +6895,7 @@ function createParadoxClient(config) {
     const { signer, reference, renew = false, nonce: fixed2, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
     const build = (nonce, created) => create(network, { ...rest, from, signer: signer.address, nonce, created });
-    return wishes.submit({ signer, from, reference, renew, nonce: fixed2, build, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
+    return wishes.submit({ signer, from, reference: `${reference ?? ""}`.trim() === "" ? void 0 : reference, renew, nonce: fixed2, build, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
   };
   const follower = new Follower(settings, nodes);
   const vault = new Vault(settings, nodes);

@@ -47,7 +47,7 @@ export type Wish<Input extends IntentFrame> = Omit<Input, 'from' | 'nonce' | 'cr
   readonly signer: Signer;
   /** The wallet whose funds or items move; by default the signer's. Another one means that the signer holds a session key of it. */
   readonly from?: string;
-  /** A name for this wish. Called again with it, also after a restart with a lasting store, the client never makes a second payment. */
+  /** A name for this wish. Called again with it, also after a restart with a lasting store, the client never makes a second payment. A blank one is none. */
   readonly reference?: string;
   /** Signs the reference anew if its intent has expired and no node knows it as taken. At most one of the two can settle. */
   readonly renew?: boolean;
@@ -186,7 +186,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
       const from = parseKey(wallet ?? signer.address);
       const build = (nonce: bigint, created: bigint): I => create(network, { ...rest, from, signer: signer.address, nonce, created } as unknown as Input);
       return wishes.submit(
-        { signer, from, reference, renew, nonce: fixed, build, wish: describe(kind, from, signer.address, fixed, rest) },
+        { signer, from, reference: `${reference ?? ''}`.trim() === '' ? undefined : reference, renew, nonce: fixed, build, wish: describe(kind, from, signer.address, fixed, rest) },
         options?.signal,
       );
     };

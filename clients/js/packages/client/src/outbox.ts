@@ -21,6 +21,8 @@ export interface OutboxRecord {
   readonly known: boolean;
   /** A node refused the intent, and not all of them answered. */
   readonly refused?: boolean;
+  /** A node said that another outbox signed the same intent for another wish. */
+  readonly foreign?: boolean;
   /** What was signed for the wish before, under the same nonce, and has expired. */
   readonly earlier?: readonly Attempt[];
 }

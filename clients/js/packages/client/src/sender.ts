@@ -1,7 +1,7 @@
 // Sends signed intents to the nodes, and reads what they answer.
 import {
   PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__REFUSED,
-  PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeIntentList, isParadoxError, maxListLength, verifyIntent,
+  PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, encodeIntentList, idDigest, isParadoxError, maxListLength, textId, verifyIntent,
 } from '@phantom-paradox/core';
 import type { IntentId, Network, NodeAttempt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
@@ -21,9 +21,13 @@ export type ListedIntent = { readonly id: IntentId } & (
 interface Taken {
   readonly node: string;
   readonly state: State;
+  /** The node first got the intent for another wish. */
+  readonly foreign: boolean;
 }
 
 interface Outgoing {
+  /** The name by which a node tells this wish from another with an equal intent. */
+  readonly wish?: string;
   readonly id: IntentId;
   readonly signed: SignedIntent;
 }
@@ -51,7 +55,7 @@ export class Sender {
   async send(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<Taken & { id: IntentId }> {
     signal?.throwIfAborted();
     const id = verifyIntent(this.network, signed);
-    const taken = new Promise<Taken>((resolve, reject) => this.queue.push({ id, signed, signal, resolve, reject }));
+    const taken = new Promise<Taken>((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
     taken.catch(() => undefined); // the caller may have given up by then
     if (this.busy < lanes) {
       void this.runLane();
@@ -112,7 +116,8 @@ export class Sender {
 
   private post<T>(list: readonly Outgoing[], read: (a: Answer, id: IntentId) => T, signal?: AbortSignal): Promise<T[]> {
     const body = encodeIntentList(list.map((o) => o.signed));
-    return this.nodes.ask({ path: '/api/intents', body, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
+    const contentType = `application/cbor${list.some((o) => o.wish) ? `; wishes=${list.map((o) => o.wish).join('.')}` : ''}`;
+    return this.nodes.ask({ path: '/api/intents', body, contentType, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
       const results = a.objects('results');
       if (results.length !== list.length) {
         throw a.wrong('one result for each intent is wanted');
@@ -121,6 +126,8 @@ export class Sender {
     });
   }
 }
+
+const wishName = (reference: string): string => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 
 const states: readonly string[] = ['pending', 'accepted', 'settled', 'dropped'];
 
@@ -150,7 +157,7 @@ function readOne(a: Answer, id: IntentId): Taken {
     if (!states.includes(state)) {
       throw a.wrong(`state is "${state.slice(0, 40)}"`);
     }
-    return { node: a.node, state: state as State };
+    return { node: a.node, state: state as State, foreign: a.raw('foreign') === true };
   }
   const code = a.text('code') as RefusalCode;
   const [field, detail] = [a.textOr('field', ''), a.textOr('detail', '')];

@@ -1,11 +1,13 @@
 import {
-  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED,
+  PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, intentId, intentText, isParadoxError, parseIntentText,
   parseSignature, signIntent, signingKey,
 } from '@phantom-paradox/core';
-import type { Intent, IntentId, Key, SignedIntent, Signer } from '@phantom-paradox/core';
+import type { Intent, IntentId, Key, NodeAttempt, SignedIntent, Signer } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import { conflictError } from './conflict.js';
 import { incompleteError } from './incomplete.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
@@ -43,6 +45,9 @@ export interface WishPlan {
   readonly build: (nonce: bigint, created: bigint) => Intent;
 }
 
+// The errors that say nothing about an intent.
+const silences: readonly number[] = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
+
 type Refusal = ParadoxError<typeof PARADOX_ERROR__CLIENT__REFUSED>;
 
 /**
@@ -71,7 +76,7 @@ export class Wishes {
     const { store } = this.settings;
 
     // Without a reference, a wish continues an equal one whose fate is unknown, so that a plain retry does not pay twice.
-    const open = (r: OutboxRecord): boolean => !r.named && !r.known && maybeSent(r) && !this.active.has(r.reference) && this.isOf(r, plan);
+    const open = (r: OutboxRecord): boolean => (!r.named || r.reference.trim() === '') && !r.known && maybeSent(r) && !this.active.has(r.reference) && this.isOf(r, plan);
     const reference =
       plan.reference ?? (await store.list()).find(open)?.reference ?? encodeHex(crypto.getRandomValues(new Uint8Array(16)));
 
@@ -82,10 +87,27 @@ export class Wishes {
         return this.begin(plan, reference, undefined, signal);
       }
       if (!this.isOf(kept, plan)) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { reference, id: kept.id });
+        throw await this.conflict(kept, signal);
       }
-      return this.resume({ ...kept, named: kept.named || plan.reference !== undefined }, plan, signal);
+      if (kept.foreign) {
+        throw foreignError('', kept.id);
+      }
+      return this.resume({ ...kept, named: kept.named || plan.reference !== undefined }, plan, signal).catch((error: unknown) => {
+        const silent = isParadoxError(error) && silences.includes(error.code);
+        throw silent && maybeSent(kept) ? uncertainError(kept, [{ node: '', reason: error.message }], error) : error;
+      });
     });
+  }
+
+  /** Returns the error that names the attempt of a record which has come furthest. */
+  private async conflict(record: OutboxRecord, signal?: AbortSignal): Promise<Error> {
+    const { network } = this.settings;
+    const statuses = await this.statuses(record, signal).catch(() => []);
+    const status = (['settled', 'accepted', 'pending', 'unknown', 'dropped'] as const)
+      .map((state) => statuses.find((s) => s.state === state))
+      .find((s) => s !== undefined);
+    const intent = status?.intent ?? parseIntentText(network, record.text);
+    return conflictError(network, record.reference, intentId(network, intent), intent, status?.state ?? 'unknown');
   }
 
   /** Sends what earlier runs of the program signed and no node is known to have. */
@@ -105,9 +127,13 @@ export class Wishes {
 
   /** Sends a signed intent until a node has it. */
   async send(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<SentIntent> {
-    const taken = await this.sender.send(signed, reference, signal);
+    return (await this.hand(signed, reference, signal)).sent;
+  }
+
+  private async hand(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<{ sent: SentIntent; foreign: boolean }> {
+    const { foreign, ...taken } = await this.sender.send(signed, reference, signal);
     this.nonces.note(signed);
-    return { ...taken, signed, reference, resumed: false };
+    return { sent: { ...taken, signed, reference, resumed: false }, foreign };
   }
 
   private exclusive<T>(reference: string, task: () => Promise<T>): Promise<T> {
@@ -221,8 +247,14 @@ export class Wishes {
   /** Sends a signed record. `again` tells that something of it may have left before, which no refusal now takes back. */
   private async deliver(record: OutboxRecord, again: boolean, signal?: AbortSignal): Promise<SentIntent> {
     try {
-      const sent = await this.send(this.signedOf(record as Attempt), record.reference, signal);
-      await this.acknowledge(record);
+      const { sent, foreign } = await this.hand(this.signedOf(record as Attempt), record.reference, signal);
+      if (foreign && !again) {
+        await this.acknowledge({ ...record, foreign }); // a reference stays with it, because this is only a node's word
+        throw foreignError(sent.node, sent.id);
+      }
+      await this.acknowledge(record).catch((error: unknown) => {
+        throw uncertainError(record, [{ node: sent.node, reason: `it has the intent, but the store failed: ${String(error)}` }], error);
+      });
       return { ...sent, resumed: again };
     } catch (error) {
       if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
@@ -243,8 +275,7 @@ export class Wishes {
   private async refusedAgain(record: OutboxRecord, error: Refusal, signal?: AbortSignal): Promise<SentIntent> {
     const { code, node, detail, unanimous } = error.context;
     if (code === 'expired') {
-      const attempts = [{ node, reason: `${code}: ${detail}` }];
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id: record.id, reference: record.reference, attempts }, { cause: error });
+      throw uncertainError(record, [{ node, reason: `${code}: ${detail}` }], error);
     }
     if (code !== 'nonce_used' || !unanimous) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...error.context, unanimous: false }, { cause: error });
@@ -278,6 +309,16 @@ function attemptsOf({ earlier = [], id, text, sig, form }: OutboxRecord): readon
 const maybeSent = (record: OutboxRecord): boolean => attemptsOf(record).length > 0;
 
 const lacksHeights = (s: IntentStatus): s is IntentStatus & { state: 'unknown' } => s.state === 'unknown' && s.first !== undefined;
+
+const uncertainError = ({ id, reference }: OutboxRecord, attempts: readonly NodeAttempt[], cause: unknown): Error =>
+  new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
+
+function foreignError(node: string, id: IntentId): Error {
+  const detail =
+    'another process with this key has signed the same intent for another payment, so this one is not made; ' +
+    'pay again, under another reference if it has one, and give each process a session key of its own';
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node, id, code: 'equivocation', field: '', detail, closing: false, unanimous: true });
+}
 
 function doubtError(status: IntentStatus & { state: 'unknown' }, { reference }: OutboxRecord): Error {
   const doubt = `they may have settled ${status.id}: ask an archive, and forget the reference "${reference}" only if they have not.`;

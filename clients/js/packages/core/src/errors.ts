@@ -61,7 +61,18 @@ export interface ParadoxErrorContexts {
     unanimous: boolean;
   };
   [codes.PARADOX_ERROR__CLIENT__UNCERTAIN]: { id: string; reference: string; attempts: readonly NodeAttempt[] };
-  [codes.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT]: { reference: string; id: string };
+  [codes.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT]: {
+    reference: string;
+    id: string;
+    /** The payee, the mint and the amount in base units of the earlier intent, if it is a payment. */
+    to?: string;
+    mint?: string;
+    amount?: bigint;
+    /** Its state. While that is `unknown`, it may be settled. */
+    state?: 'unknown' | 'pending' | 'accepted' | 'settled' | 'dropped';
+    /** All this in words. */
+    detail?: string;
+  };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED]: { reference: string; id: string; expires: bigint };
   [codes.PARADOX_ERROR__CLIENT__INVALID_REQUEST]: { detail: string };
   [codes.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE]: {
@@ -123,7 +134,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2006: 'this clock and that of {node} differ by {seconds} s, {tolerated} s are tolerated; set the clock of this machine',
   2007: 'the node {node} refused {id}: {code}: {field} {detail}',
   2008: 'the intent {id} is signed, and whether a node has it is unknown: {attempts}; call again with reference {reference}',
-  2009: 'the reference {reference} belongs to another intent, {id}; use a reference of its own for each wish',
+  2009: 'the reference {reference} belongs to another intent, {id}: {detail}',
   2010: 'the intent {id} of reference {reference} expired at {expires}; a minute later, the same call with renew: true signs it anew, and at most one of the two can settle',
   2011: 'nodes disagree about {what}: {answers}',
   2012: 'all nonces of {signer} for {wallet} are in use; wait until one of its intents is settled',
@@ -156,7 +167,7 @@ function show(value: unknown): string {
 /** The message of an error number with its context. */
 export function getErrorMessage<C extends ParadoxErrorCode>(code: C, context: ParadoxErrorContexts[C]): string {
   const values = context as Readonly<Record<string, unknown>>;
-  return messages[code].replace(/\{(\w+)\}/g, (_, name: string) => show(values[name]));
+  return messages[code].replace(/\{(\w+)\}/g, (_, name: string) => show(values[name] ?? ''));
 }
 
 /**

@@ -1,0 +1,112 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// A ConflictError is an [ErrReferenceConflict] that names what the reference stands for.
+type ConflictError struct {
+	// Earlier is the intent that was signed for the reference.
+	Earlier *intent.Signed
+	// State is that of Earlier. It is empty if no node has told it, and the intent may then settle.
+	State State
+
+	net    *intent.Network // net is nil if it is not known.
+	record *record
+}
+
+// Unwrap returns ErrReferenceConflict.
+func (e *ConflictError) Unwrap() error { return ErrReferenceConflict }
+
+// Error names the amount, the payee and the state of the earlier intent.
+func (e *ConflictError) Error() string {
+	s := e.Earlier
+	what := "of the kind " + string(s.Kind)
+	if s.Kind == intent.Pay {
+		what = fmt.Sprintf("a payment of %s to %s", formatAmount(e.net, s.Amount, *s.Mint), s.To)
+	}
+	what += ", signed on " + time.Unix(s.Created, 0).UTC().Format(time.DateOnly)
+	if e.net != nil {
+		id, _ := s.ID(e.net) // it was signed for this network
+		what += " as " + id.String()
+	}
+
+	const advice = "another reference would pay in addition to it, so pay only what is still owed"
+	switch e.State {
+	case "":
+		return fmt.Sprintf("%v: %s, which may be settled; %s", ErrReferenceConflict, what, advice)
+	case Dropped:
+		return fmt.Sprintf("%v: %s, which was dropped and paid nothing; use another reference", ErrReferenceConflict, what)
+	}
+	return fmt.Sprintf("%v: %s, which is %s; %s", ErrReferenceConflict, what, e.State, advice)
+}
+
+// formatAmount returns an amount with its unit. n may be nil.
+func formatAmount(n *intent.Network, amount uint64, mint intent.Key) string {
+	if n != nil {
+		if m, ok := n.MintOf(mint); ok {
+			return intent.FormatUnits(amount, m)
+		}
+	}
+	return fmt.Sprintf("%d base units of %s", amount, mint)
+}
+
+// conflict returns a *ConflictError if a draft is not of the record's wish. n may be nil.
+func (r *record) conflict(n *intent.Network, draft *intent.Intent) error {
+	if sameWish(r.last().Intent, *draft) {
+		return nil
+	}
+
+	e := &ConflictError{Earlier: r.last(), net: n, record: r}
+	if r.settled {
+		e.State = Settled
+	}
+	return e
+}
+
+// explainConflicts adds what the node knows to the jobs' conflicts. Without an answer they stay as they are.
+func (c *call) explainConflicts(ctx context.Context) {
+	for _, j := range c.jobs {
+		e, ok := errors.AsType[*ConflictError](j.Err)
+		if !ok {
+			continue
+		}
+		if e.net == nil {
+			e.net = c.networkOf(ctx, e.Earlier)
+		}
+		if e.net != nil && e.State == "" {
+			c.askState(ctx, e)
+		}
+		j.Err = fmt.Errorf("%q: %w", j.Reference, e)
+	}
+}
+
+// networkOf returns the node's network if an intent was signed for it, and otherwise nil.
+func (c *call) networkOf(ctx context.Context, s *intent.Signed) *intent.Network {
+	n, err := get[intent.Network](ctx, c.node, "/api/network")
+	if err != nil || s.Verify(n) != nil {
+		return nil
+	}
+	return n
+}
+
+// askState sets a conflict's state to that of the attempt which has come furthest.
+func (c *call) askState(ctx context.Context, e *ConflictError) {
+	order := []State{Dropped, "", Pending, Accepted, Settled}
+	for k, s := range e.record.attempts {
+		var state State
+		id, _ := s.ID(e.net) // it was signed for this network
+		if status, err := c.node.Intent(ctx, id); err == nil && slices.Contains(order, status.State) {
+			state = status.State
+		}
+		if k == 0 || slices.Index(order, state) >= slices.Index(order, e.State) {
+			e.Earlier, e.State = s, state
+		}
+	}
+}

@@ -1,0 +1,25 @@
+import { PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, ParadoxError, formatDecimal, mintOf } from '@phantom-paradox/core';
+import type { Intent, IntentId, Network } from '@phantom-paradox/core';
+
+import type { IntentState } from './status.js';
+
+const advice = 'another reference would pay in addition to it, so pay only what is still owed';
+
+/** Returns the error of a reference that stands for an earlier intent with other content. */
+export function conflictError(
+  network: Network, reference: string, id: IntentId, earlier: Intent, state: IntentState,
+): Error {
+  const end =
+    state === 'dropped'
+      ? 'was dropped and paid nothing; use another reference'
+      : `${state === 'unknown' ? 'may be settled' : `is ${state}`}; ${advice}`;
+  const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
+  if (earlier.kind !== 'pay') {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
+  }
+
+  const { to, mint, amount } = earlier;
+  const { decimals, symbol } = mintOf(network, mint);
+  const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
+}
