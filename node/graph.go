@@ -521,8 +521,13 @@ func callWebhook(r rounds, b *backend.Backend) error {
 		return err
 	}
 
+	var window func() webhook.Window
+	if settings.Confirmed && b.HasWindow() {
+		window = func() webhook.Window { return b.OpenWindow() }
+	}
+
 	caller, err := webhook.New(webhook.Config{URL: settings.URL, Secret: secret, Wallets: wallets, Progress: r.webhook,
-		Fetch: b.FetchMovements, Synced: func() bool { return r.status.Status().Synced },
+		Window: window, Fetch: b.FetchMovements, Synced: func() bool { return r.status.Status().Synced },
 		Height: func() (uint64, error) {
 			if s := r.status.Status(); s.Opening != nil {
 				return s.Height, nil

@@ -10,12 +10,24 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/webhook"
 )
 
 // A shop hears from its node that it was paid.
 func TestAWebhookHearsOfAPayment(t *testing.T) {
-	c := newCluster(t, 1)
+	hearOfAPayment(t, newCluster(t, 1), "wallet.settled")
+}
+
+func TestAWebhookHearsOfAConfirmation(t *testing.T) {
+	hearOfAPayment(t, newClusterWith(t, 1, func(f *network.File) {
+		f.WithdrawDelay, f.DropTime = 36_000, 36_000
+		f.Params.SetWindow(5*time.Minute, 1)
+	}), "wallet.confirmed")
+}
+
+func hearOfAPayment(t *testing.T, c *cluster, want string) {
+	t.Helper()
 	calls := make(chan webhook.Message, 16)
 	shop := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		var m webhook.Message
@@ -30,6 +42,7 @@ func TestAWebhookHearsOfAPayment(t *testing.T) {
 	cfg := c.config(0, true)
 	cfg.Settings.Webhook.URL, cfg.Settings.Webhook.Wallets = shop.URL, []string{payee.Public.String()}
 	cfg.Settings.Webhook.Secret = "whsec_" + strings.Repeat("A", 32)
+	cfg.Settings.Webhook.Confirmed = true
 	if err := c.startConfig(0, cfg); err != nil {
 		t.Fatal(err)
 	}
@@ -42,6 +55,9 @@ func TestAWebhookHearsOfAPayment(t *testing.T) {
 
 	select {
 	case m := <-calls:
+		if m.Type != want {
+			t.Errorf("got a call of the type %s, want %s", m.Type, want)
+		}
 		if list := m.Data.Intents; m.Data.Wallet != payee.Public || len(list) != 1 || uint64(*list[0].Amount) != 300 || *list[0].Counterparty != payer.Public {
 			t.Errorf("the call is %+v, want 300 from %s", m, payer.Public)
 		}

@@ -91,7 +91,7 @@ func TestDescriptionsMatchTheDocument(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	for _, item := range s.OpenAPI().Paths {
+	for _, item := range reference.PathItems(s.OpenAPI()) {
 		for _, op := range []*huma.Operation{item.Get, item.Post} {
 			if op != nil {
 				checkWords(t, op, words.Operations[op.OperationID].Parameters)

@@ -6,6 +6,9 @@ parameters: # by name, unless an operation describes its own
   key: The wallet's key.
   limit: The page size, 50 by default and at most 200.
   wait: With `confirmed`, a network with a window holds the answer for up to 5 seconds, until each intent is confirmed, accepted or has ended. Ask again if one is not.
+  webhook-id: The id of the call, which a repetition keeps. Each part of a large message has its own.
+  webhook-signature: The signature over the id, the time and the body, as Standard Webhooks defines it.
+  webhook-timestamp: The time of this attempt, in unix seconds.
 operations:
   submitIntents: &submit
     summary: Submit signed intents
@@ -159,6 +162,15 @@ operations:
     summary: Connect to a peer
   collect:
     summary: Delete the blocks that are not pinned
+  walletSettled:
+    summary: A settled height concerns a wallet
+    description: A call has at most 64 intents and 64 kB, so a height can come in several.
+  walletConfirmed:
+    summary: Intents that concern a wallet are confirmed
+    description: It needs a window and `webhook.confirmed`. Each intent comes again as settled or voided.
+  walletVoided:
+    summary: Confirmations that concern a wallet are void
+    description: It needs a window and `webhook.confirmed`. The intents may still be confirmed again, and settle.
 schemas:
   Acceptance:
     batch: &batch The CID of the batch's root block.
@@ -173,8 +185,8 @@ schemas:
   ActivityPoint:
     decided_ms: How long the height's intents waited at this node for the decision, on average.
     final_ms: The time from the decision to the finalised settlement.
-    gross: &gross The volume before netting, by mint.
-    net: &net The volume after netting, by mint.
+    gross: &gross The volume before netting, in base units by mint.
+    net: &net The volume after netting, in base units by mint.
     time: *time
   Approved:
     changes: All pending changes.
@@ -206,9 +218,16 @@ schemas:
   Confirmation:
     slice_body: The slice in canonical dag-cbor.
     time: When the height is due. The confirmation counts for `max_wait_ms` longer.
+  Disk:
+    free: The free space in bytes.
+    used: The used space in bytes.
+  Earning:
+    amount: What was earned, in base units.
   Entry:
-    confirmed: With a window, what is spendable after all confirmed intents.
-    requested: The amount that the wallet has asked to withdraw on chain.
+    balance: The balance in base units.
+    confirmed: With a window, what is spendable after all confirmed intents, in base units.
+    requested: The amount that the wallet has asked to withdraw on chain, in base units.
+    spendable: The balance less what is requested, in base units.
   Evidence:
     proof: Both votes in dag-cbor, which anyone can verify.
     slice: The number of the slice that the votes are for, omitted for a header.
@@ -233,22 +252,22 @@ schemas:
     first: The first missing height.
     last: The last missing height.
   Happening:
-    amount: The event's amount, or what the intent's payee receives. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
-    balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once. For an event, the balance at the opening of the height that counted it.
+    amount: The event's amount, or what the intent's payee receives, in base units. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
+    balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once, in base units. For an event, the balance at the opening of the height that counted it.
     confirmed: Whether a quorum has confirmed the pending intent. Its status has the proof.
     counterparty: The wallet that pays or is paid. For `delegate`, the key that may act.
     direction: "`out` if the wallet pays or withdraws; `in` if it is paid, deposits or is issued an item; `none` if nothing of the wallet's moves."
     due: The first height that can count a final event which no settled height has counted. That height begins when the network has an intent to settle, and its intents can spend a deposit.
     entry: The number of the event's entry.
     event: "`close` means that the entry is gone and its rent was returned. `landing` means that the height paid the wallet for landing the previous height's chunks."
-    fee: The fee that the wallet pays on top of the amount.
+    fee: The fee that the wallet pays on top of the amount, in base units.
     height: The height that accepted the intent or counted the event.
     item: The item or fungible mint that an intent offers, sells or issues, or the item that an event moves into or out of the vault.
     leg: A sale of fungible goods has two entries with one id. `money` has the price, with the goods as item and quantity. `goods` has their mint and amount, in the other direction.
     memo: The intent's memo.
     mint: The mint of the event or payment.
     number: The event's number.
-    quantity: &quantity The quantity of fungible goods.
+    quantity: &quantity The quantity of fungible goods, in base units of their mint.
     state: An `accepted` intent is decided, but revocable until it is settled. Only the list `voided` has `dropped` ones.
     time: For an intent, the header's time, or when this node received it. For an event, the time of its block, which never changes. If the node's endpoints lack the block, it is an estimate, or the time of the height that counted the event.
     voided: The latest void of the intent's confirmation, until the intent is settled.
@@ -312,7 +331,7 @@ schemas:
     from: The seller or the issuer.
     id: The id of the purchase or issue, omitted if this node has deleted it.
     mint: The mint that the price is in.
-    price: The price, omitted if the item was issued.
+    price: The price in base units, omitted if the item was issued.
     time: *time
   LogLevel:
     level: The least severe level that is logged.
@@ -416,8 +435,11 @@ schemas:
   RoundEvent:
     round: The round, omitted if it was undone.
   Saving:
-    gross: The volume before netting.
-    net: The volume after netting.
+    gross: The volume before netting, in base units.
+    net: The volume after netting, in base units.
+  Session:
+    max_volume: The most that the key can spend, in base units.
+    used: What the key has spent, in base units.
   Settlement:
     applied: The number of chunks that the node has seen applied.
     chunks: *chunks
@@ -426,7 +448,8 @@ schemas:
     slot: The finalised slot of the settlement.
     time: &settled When this node saw the height settled.
   Shortfall:
-    needs: The amount needed, including the fee.
+    has: The amount available, in base units.
+    needs: The amount needed, including the fee, in base units.
   SignIn:
     sig: The Ed25519 signature over the text, in base58.
     text: The text, exactly as the node issued it.
@@ -451,20 +474,22 @@ schemas:
     next: The cursor of the next page of intents.
     time: *time
   StatementIntent:
-    amount: What the payee receives.
+    amount: What the payee receives, in base units.
     counterparty: The wallet that pays or is paid.
     direction: "`out` if the wallet pays; `in` if it is paid or is issued an item; `fee` if it receives only the fee; `none` if it signed an intent that moves nothing by itself."
-    fee: What the payer also pays to the network's fee account.
+    fee: What the payer also pays to the network's fee account, in base units.
     item: The item that is delivered, offered or issued, or the mint of fungible goods.
     quantity: *quantity
   StatementLine:
-    before: The closing balance of the previous height.
-    delta: "`in` minus `out`, which is what the chain moved."
-    deposited: The deposits since the previous height's cut.
-    in: All that the batch's intents paid to the wallet.
-    landing: What the wallet earned for landing the previous height, included in `in`. For the owner of the fees, which pays it, it is negative and included in `out`.
-    out: All that the batch's intents paid from the wallet, including fees.
-    withdrawn: The withdrawals since the previous height's cut.
+    before: The closing balance of the previous height, in base units.
+    closing: The balance after the height, in base units.
+    delta: "`in` minus `out`, which is what the chain moved, in base units."
+    deposited: The deposits since the previous height's cut, in base units.
+    in: All that the batch's intents paid to the wallet, in base units.
+    landing: What the wallet earned for landing the previous height, included in `in`, in base units. For the owner of the fees, which pays it, it is negative and included in `out`.
+    opening: The balance before the height's intents, in base units.
+    out: All that the batch's intents paid from the wallet, including fees, in base units.
+    withdrawn: The withdrawals since the previous height's cut, in base units.
   Stats:
     totals: The node's counters, by their names in /metrics.
   Status:
@@ -497,7 +522,7 @@ schemas:
   StatusSettling:
     earned: The earnings by mint, empty if the network pays nothing for settling.
     heights: The number of heights that any member has settled since `since`.
-    lamports: The fee payer's balance.
+    lamports: The fee payer's balance in lamports.
     lasts: The seconds for which the balance will last at this pace, omitted until that is known.
     payer: The fee payer, which the network pays for landing settlements.
     since: When the node first read the fee payer's balance.
@@ -514,7 +539,7 @@ schemas:
     transactions: The signatures of the transactions that settled the height.
   VaultDraft:
     last_valid_height: The last block height at which the transaction can land, 30 to 60 seconds from now.
-    priority_fee: The part of the cost that pays for priority.
+    priority_fee: The part of the cost that pays for priority, in lamports.
     requested: For a request, a cancellation or a withdrawal, the base units that are requested before this transaction; 1 for an item. A withdrawal that finds 9223372036854775807 ends receive-only, unless the wallet appends that request again (docs/spec/vault.md).
     cost: The most that the wallet pays in fees and rent, in lamports.
     entry: &entry The wallet's entry in the vault.
@@ -537,7 +562,7 @@ schemas:
     next: The number of this page's last event, if there are more.
   VaultFunds:
     entry: *entry
-    tokens: The wallet's tokens outside the vault.
+    tokens: The wallet's tokens outside the vault, in base units.
     withdrawal: The requested withdrawal, if any.
   VaultItem:
     in_vault: Whether the item is in the vault. Otherwise it is in the wallet's token account and can be deposited.
@@ -584,6 +609,10 @@ schemas:
     pending: The ids of up to 200 pending intents.
   WalletEvent:
     intents: The intents that the wallet signed or that moved its funds or items. An undone height has none.
+  WebhookMessage:
+    data: The wallet, the height and the intents. Amounts are strings of base units, not of whole tokens.
+    timestamp: The time of this attempt.
+    type: What has happened to the intents.
   Why:
     blocked_by: The wallet's earlier intent that an uncovered one waits behind. A cancel with that intent's nonce frees the others.
   Window:
@@ -592,7 +621,7 @@ schemas:
     intents: The number of intents confirmed so far.
   Withdrawal:
     expected: The time by which it can normally be taken while the network runs.
-    amount: The amount that can be taken.
+    amount: The amount that can be taken, in base units.
     acknowledged: Whether a height has been settled or dropped after the request, so that no quorum can debit what is requested.
     now: The cluster's time when the node read it.
     ready: Whether the amount can be taken now.

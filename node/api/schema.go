@@ -39,6 +39,7 @@ func (s *Server) describe() *huma.OpenAPI {
 	s.register(operations{s, api, api})
 	describeFaucet(operations{s, api, api})
 	doc := api.OpenAPI()
+	describeWebhooks(doc)
 	finish(doc)
 
 	var words reference.Descriptions
@@ -127,5 +128,6 @@ func topics() []*huma.Tag {
 		{Name: "node", Description: "The network, the committee, and this node"},
 		{Name: "probes", Description: "Checks for supervisors and load balancers"},
 		{Name: "operator", Description: "Calls for the node's operator, after signing in"},
+		{Name: "webhook", Description: "Calls that the node makes to the service at `webhook.url`"},
 	}
 }

@@ -13,6 +13,8 @@ type Webhook struct {
 	URL     string   `koanf:"url" redact:"url" help:"Address that is called when a settled height moved something of webhook.wallets; empty: none. See docs/operator.md." placeholder:"URL"`
 	Wallets []string `koanf:"wallets" help:"Wallets whose movements are told to webhook.url." placeholder:"KEY"`
 	Secret  string   `koanf:"secret" kong:"-" redact:"secret" help:"Secret that signs the calls, as Standard Webhooks writes it: whsec_ and base64; file:PATH reads it from a file."`
+
+	Confirmed bool `koanf:"confirmed" help:"With a window, also tell webhook.url which intents are confirmed, and which of those become void."`
 }
 
 // WalletKeys returns the keys of Wallets.

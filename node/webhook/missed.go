@@ -30,12 +30,17 @@ func missing(err error, height, settled uint64) (gap wire.Gap, ok bool) {
 // height down, because a batch names the one before it and peers delete the oldest first.
 func (c *Caller) recoverMissed(ctx context.Context) {
 	pause := backoff.Pause{First: c.cfg.Poll, Longest: longestPause}
+	known := map[uint64]answers{} // of the heights that are delivered in part
 	for backoff.Sleep(ctx, pause.Peek()) == nil {
 		stuck := false
 		for _, gap := range slices.Backward(c.cfg.Progress.Status().Missed) {
 			for height := gap.Last; height >= gap.First; height-- {
-				err := c.deliverHeight(ctx, height, c.cfg.Fetch)
+				if known[height] == nil {
+					known[height] = answers{}
+				}
+				err := c.deliverHeight(ctx, height, c.cfg.Fetch, known[height])
 				if err == nil {
+					delete(known, height)
 					err = c.cfg.Progress.recovered(height)
 				}
 

@@ -152,6 +152,13 @@ func (p *Progress) failed(now time.Time, problem string) {
 	p.status.Failures++
 }
 
+// passed notes that the service has taken everything that was due.
+func (p *Progress) passed() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.status.Failing, p.status.Problem = time.Time{}, ""
+}
+
 // miss adds heights to the missed ones. They must be stored before the last height passes them.
 func (p *Progress) miss(g wire.Gap) error {
 	return p.changeMissed(func(list []wire.Gap) []wire.Gap {

@@ -6,18 +6,17 @@
 // A height that the node does not hold when its turn comes is missed, and does not delay later ones.
 // It is delivered out of order once its batch can be fetched; until then the [Progress] lists it.
 //
+// With [Config.Window] it also tells which intents are confirmed, and later of each that it is settled or void.
+//
 // The package knows heights and movements only through its Config; it imports the API for the form of what it sends.
 package webhook
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
-	"strconv"
 	"sync"
 	"time"
 
@@ -49,6 +48,8 @@ type Config struct {
 	// Synced reports whether the node has caught up. The heights that a node skips before it first
 	// does are older than its webhook, and are not missed. By default it has caught up.
 	Synced func() bool
+	// Window returns the confirmations that count now, or nil. If it is set, the service is told of them.
+	Window func() Window
 }
 
 const (
@@ -67,18 +68,20 @@ type Caller struct {
 	client *http.Client
 	failed grace.Failures
 
-	calling sync.Mutex // calling is held during a call, so that the service gets one at a time.
+	calling   sync.Mutex // calling is held during a call, so that the service gets one at a time.
+	notBefore time.Time  // notBefore is the end of the pause that the service asked for. calling guards it.
+
+	promises promises
+	seen     wire.Window // seen is the window as Run last read it.
+	told     int         // told is the number of its promises that the service has taken.
 }
 
 // A Message is the body of a call.
 type Message struct {
-	Type      string           `json:"type"` // wallet.settled
+	Type      string           `json:"type"` // wallet.settled, wallet.confirmed or wallet.voided
 	Timestamp time.Time        `json:"timestamp"`
 	Data      wire.WalletEvent `json:"data"`
 }
-
-// walletSettled is the only type of message.
-const walletSettled = "wallet.settled"
 
 // New checks the secret and makes a caller.
 func New(cfg Config) (*Caller, error) {
@@ -106,7 +109,12 @@ func New(cfg Config) (*Caller, error) {
 
 	client := &http.Client{Timeout: callTime, Transport: &http.Transport{Proxy: http.ProxyFromEnvironment, MaxIdleConns: 1, IdleConnTimeout: time.Minute},
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	return &Caller{cfg: cfg, signer: signer, client: client}, nil
+	c := &Caller{cfg: cfg, signer: signer, client: client}
+	if cfg.Window != nil {
+		c.promises.file, c.promises.log = cfg.Progress.file+promisesSuffix, cfg.Logger
+		c.promises.load()
+	}
+	return c, nil
 }
 
 // Run calls the service for each settled height that concerns a wallet, until ctx ends. The first time it begins with the next height.
@@ -126,29 +134,35 @@ func (c *Caller) Run(ctx context.Context) error {
 	}
 
 	last, fresh := c.cfg.Progress.begin(settled)
-	var older uint64 // heights up to this one are older than the webhook
+	var older uint64   // heights up to this one are older than the webhook
+	known := answers{} // of the height after last
 	for pause := (backoff.Pause{First: c.cfg.Poll, Longest: longestPause}); ; {
 		if fresh {
 			older, fresh = settled, !synced
 		}
 
 		for last < settled && ctx.Err() == nil {
-			done, err := c.step(ctx, last+1, settled, older)
+			done, err := c.step(ctx, last+1, settled, older, known)
 			if err != nil {
 				c.report(ctx, last+1, err)
 				break
 			}
 			last = done
+			clear(known)
 			pause.Reset()
 			c.cfg.Progress.advance(last)
 			c.failed.Passed()
 		}
 
-		if backoff.Sleep(ctx, pause.Peek()) != nil {
-			return nil
+		wait := c.cfg.Poll
+		if last < settled || !c.followWindow(ctx, last+1, known) {
+			wait = pause.Next()
+		} else if c.cfg.Window != nil {
+			wait /= windowPolls
+			pause.Reset()
 		}
-		if last < settled {
-			pause.Next()
+		if backoff.Sleep(ctx, wait) != nil {
+			return nil
 		}
 		synced = c.cfg.Synced()
 		if height, err := c.cfg.Height(); err == nil {
@@ -157,10 +171,25 @@ func (c *Caller) Run(ctx context.Context) error {
 	}
 }
 
+// followWindow delivers the confirmations of a height if the service wants them, and reports whether none is left.
+func (c *Caller) followWindow(ctx context.Context, height uint64, known answers) bool {
+	if c.cfg.Window == nil {
+		return true
+	}
+	if err := c.deliverWindow(ctx, height, known); err != nil {
+		c.report(ctx, height, err)
+		return false
+	}
+
+	c.cfg.Progress.passed()
+	c.failed.Passed()
+	return true
+}
+
 // step delivers a height, or notes the gap that begins with it as missed. It returns the last
 // height that it has dealt with.
-func (c *Caller) step(ctx context.Context, height, settled, older uint64) (uint64, error) {
-	err := c.deliverHeight(ctx, height, c.cfg.Movements)
+func (c *Caller) step(ctx context.Context, height, settled, older uint64, known answers) (uint64, error) {
+	err := c.deliverHeight(ctx, height, c.cfg.Movements, known)
 	gap, ok := missing(err, height, settled)
 	if !ok || ctx.Err() != nil {
 		return height, err
@@ -192,20 +221,11 @@ func (c *Caller) report(ctx context.Context, height uint64, err error) {
 	}
 }
 
-var errNoAnswer = errors.New("the service does not answer")
-
-// A statusError is an answer of the service other than 2xx.
-type statusError int
-
-func (e statusError) Error() string {
-	return fmt.Sprintf("the service answered with status %d", int(e))
-}
-
 // A reader returns the movements of a wallet at a height.
 type reader = func(ctx context.Context, height uint64, wallet intent.Key) ([]wire.StatementIntent, error)
 
 // deliverHeight calls the service for each wallet that a height concerns.
-func (c *Caller) deliverHeight(ctx context.Context, height uint64, read reader) error {
+func (c *Caller) deliverHeight(ctx context.Context, height uint64, read reader, known answers) error {
 	for _, wallet := range c.cfg.Wallets {
 		reading, done := context.WithTimeout(ctx, readTime)
 		list, err := read(reading, height, wallet)
@@ -214,50 +234,16 @@ func (c *Caller) deliverHeight(ctx context.Context, height uint64, read reader) 
 			return fmt.Errorf("reading the movements of %s at height %d: %w", wallet, height, err)
 		}
 
-		if len(list) == 0 {
-			continue
+		promised := func(p promise) bool { return p.Height == height && p.Wallet == wallet }
+		if err := c.resolve(ctx, promised, list, known); err != nil {
+			return err
 		}
 		event := wire.WalletEvent{Wallet: wallet, State: wire.RoundSettled, Height: height, Intents: list}
-		if err := c.call(ctx, fmt.Sprintf("settled-%d-%s", height, wallet), event); err != nil {
+		if err := c.deliver(ctx, fmt.Sprintf("settled-%d-%s", height, wallet), event, known); err != nil {
 			return err
 		}
 	}
-	return nil
-}
 
-// call sends one message and wants a 2xx answer.
-func (c *Caller) call(ctx context.Context, id string, event wire.WalletEvent) error {
-	c.calling.Lock()
-	defer c.calling.Unlock()
-
-	now := c.cfg.Clock()
-	body, err := json.Marshal(Message{walletSettled, now.UTC(), event})
-	if err != nil {
-		return err
-	}
-	signature, err := c.signer.Sign(id, now, body)
-	if err != nil {
-		return err
-	}
-
-	r, err := http.NewRequestWithContext(ctx, http.MethodPost, c.cfg.URL, bytes.NewReader(body))
-	if err != nil {
-		return errors.New("webhook.url is not an address") // the error has the address in it, which can hold a secret
-	}
-	r.Header.Set("Content-Type", "application/json")
-	r.Header.Set(standardwebhooks.HeaderWebhookID, id)
-	r.Header.Set(standardwebhooks.HeaderWebhookTimestamp, strconv.FormatInt(now.Unix(), 10))
-	r.Header.Set(standardwebhooks.HeaderWebhookSignature, signature)
-
-	answer, err := c.client.Do(r)
-	if err != nil {
-		return fmt.Errorf("%w: %w", errNoAnswer, withoutURL(err))
-	}
-	if err := answer.Body.Close(); err != nil {
-		return err
-	}
-	if answer.StatusCode/100 != 2 {
-		return statusError(answer.StatusCode)
-	}
+	c.promises.forget(height) // those of wallets that are no longer followed
 	return nil
 }

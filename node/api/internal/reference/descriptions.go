@@ -2,6 +2,7 @@ package reference
 
 import (
 	"cmp"
+	"maps"
 
 	"github.com/danielgtaylor/huma/v2"
 )
@@ -19,9 +20,16 @@ type Descriptions struct {
 	Schemas map[string]map[string]string
 }
 
+// PathItems returns the paths of a document and its webhooks, which have their types as names.
+func PathItems(doc *huma.OpenAPI) map[string]*huma.PathItem {
+	all := maps.Clone(doc.Paths)
+	maps.Copy(all, doc.Webhooks)
+	return all
+}
+
 // Apply writes the descriptions into a document.
 func (d *Descriptions) Apply(doc *huma.OpenAPI) {
-	for _, item := range doc.Paths {
+	for _, item := range PathItems(doc) {
 		for _, op := range []*huma.Operation{item.Get, item.Post} {
 			if op == nil {
 				continue

@@ -74,7 +74,7 @@ func (o *operation) markdown(b *strings.Builder) {
 		for _, c := range a.Content {
 			kinds = append(kinds, strings.TrimPrefix(c.Media+" "+c.Kind, "application/json "))
 		}
-		fmt.Fprintf(b, "\n%s: %s\n", a.Status, strings.Join(kinds, ", or "))
+		fmt.Fprintf(b, "\n%s: %s\n", a.Status, cmp.Or(strings.Join(kinds, ", or "), "no body"))
 	}
 
 	if e := o.Example; e.Request != "" {

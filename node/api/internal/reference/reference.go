@@ -88,8 +88,9 @@ func (r *Reference) WithExamples(byID map[string]Example) *Reference {
 // operationsOf returns the operations of a tag, sorted by path.
 func operationsOf(doc *huma.OpenAPI, tag string) []operation {
 	var out []operation
-	for _, path := range slices.Sorted(maps.Keys(doc.Paths)) {
-		for _, op := range []*huma.Operation{doc.Paths[path].Get, doc.Paths[path].Post} {
+	items := PathItems(doc)
+	for _, path := range slices.Sorted(maps.Keys(items)) {
+		for _, op := range []*huma.Operation{items[path].Get, items[path].Post} {
 			if op != nil && slices.Contains(op.Tags, tag) {
 				out = append(out, describe(path, op))
 			}
