@@ -167,6 +167,8 @@ func (n *payingNetwork) withFault(fault string) string {
 		switch {
 		case strings.HasPrefix(fault, "answer the wait"):
 			return strings.HasPrefix(r.URL.Path, "/api/intents/") && !failed.Swap(true)
+		case fault == "lack heights":
+			return strings.HasSuffix(r.URL.Path, "/history")
 		case fault == "refuse urllib":
 			return strings.HasPrefix(r.UserAgent(), "Python-urllib")
 		}
@@ -179,6 +181,8 @@ func (n *payingNetwork) withFault(fault string) string {
 			http.Error(w, "<html>Bad Gateway</html>", http.StatusBadGateway)
 		case fault == "answer the wait with a page":
 			io.WriteString(w, "<html>Back soon</html>")
+		case fault == "lack heights":
+			io.WriteString(w, `{"history":[],"first":9,"missing":[{"first":1,"last":8}]}`)
 		case fault == "refuse urllib":
 			http.Error(w, "error code: 1010", http.StatusForbidden)
 
@@ -225,6 +229,9 @@ type scenarioPayment struct {
 	Amount    int     `json:"amount"`
 	Memo      string  `json:"memo,omitempty"`
 	Reference *string `json:"reference,omitempty"`
+
+	Refund bool       `json:"refund,omitempty"`
+	Order  *intent.ID `json:"order,omitempty"` // of a refund; the trial sets it
 }
 
 func (p scenarioPayment) reference() string { return *cmp.Or(p.Reference, new("")) }
@@ -233,11 +240,13 @@ func (p scenarioPayment) reference() string { return *cmp.Or(p.Reference, new(""
 type scenario struct {
 	Name     string
 	Used     []uint64
+	Order    int
 	Received uint64
 	Steps    []struct {
-		Fault string
-		Pay   []scenarioPayment
-		Want  []string
+		Fault     string
+		Elsewhere bool
+		Pay       []scenarioPayment
+		Want      []string
 	}
 }
 
@@ -263,10 +272,14 @@ func TestOneCallIsOnePayment(t *testing.T) {
 	var rows []string
 	for name := range strings.SplitSeq(cmp.Or(os.Getenv("SCENARIO_CLIENTS"), "go,cli"), ",") {
 		for _, s := range table.Scenarios {
+			if name == "cli" && s.Order > 0 {
+				continue
+			}
+
 			r := &trial{payingNetwork: n, scenario: s, client: name, name: name + ": " + s.Name, own: t.TempDir()}
 			r.key, r.payee = keyOfName(r.name), publicOf(keyOfName("payee of "+r.name))
 			trials = append(trials, r)
-			rows = append(rows, fmt.Sprintf("%s,10,payer %d\n%s,1,payee %[2]d", publicOf(r.key), len(trials), r.payee))
+			rows = append(rows, fmt.Sprintf("%s,10,payer %d\n%s,5,payee %[2]d", publicOf(r.key), len(trials), r.payee))
 		}
 	}
 	n.must("payout", n.sheet("wallets.csv", rows...), "--yes")
@@ -293,8 +306,19 @@ func (r *trial) run() {
 		}
 	}
 
+	order, before := r.order(), r.balance(r.payee)
 	conflict := regexp.MustCompile(`(?s).*a payment of (\S+ TUSD) to ` + r.payee.String() + `.*(which [a-z ]+).*`)
 	for k, step := range r.Steps {
+		if step.Elsewhere {
+			os.RemoveAll(filepath.Join(r.own, "outbox"))
+		}
+		step.Pay = slices.Clone(step.Pay)
+		for i := range step.Pay {
+			if step.Pay[i].Refund {
+				step.Pay[i].Order = order
+			}
+		}
+
 		got := r.step(r.withFault(step.Fault), step.Pay)
 		for i := range got {
 			got[i] = conflict.ReplaceAllString(got[i], "conflict with $1, $2")
@@ -304,9 +328,34 @@ func (r *trial) run() {
 		}
 	}
 	r.awaitQuiet(publicOf(r.key))
-	if got := r.balance(r.payee) - 1e6; got != r.Received*1e6 {
+	if got := r.balance(r.payee) - before; got != r.Received*1e6 {
 		r.t.Errorf("%s: the payee got %d base units, want %d TUSD", r.name, got, r.Received)
 	}
+}
+
+// order lets the payee pay the scenario's order, and checks that the shop finds it with a clock that is ahead.
+func (r *trial) order() *intent.ID {
+	if r.Order == 0 {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
+	defer cancel()
+	net, amount := r.file.Intents(), strconv.Itoa(r.Order)
+	request, _ := client.NewRequest(net, publicOf(r.key), amount, "TUSD", "order") // these are valid
+	request.Since = time.Now().Add(time.Minute)
+	b := draft.Builder{From: r.payee, Signer: r.payee, Nonce: 1, Now: time.Now(), Memo: request.Reference}
+	i, _ := b.Pay(net, amount, "TUSD", request.To.String())
+	signed, _ := intent.Sign(keyOfName("payee of "+r.name), net, *i)
+
+	_, err := r.node.Submit(ctx, []*intent.Signed{signed})
+	_, unconfirmed := r.node.AwaitConfirmedPayment(ctx, r.file, request)
+	p, unpaid := r.node.AwaitPayment(ctx, r.file, request)
+	if err := errors.Join(err, unconfirmed, unpaid); err != nil {
+		r.t.Errorf("%s: paying the order: %v", r.name, err)
+		return nil
+	}
+	return &p.ID
 }
 
 // step makes payments at once, and returns how each has ended.
@@ -353,6 +402,11 @@ func (r *trial) drive(program, script, node string, payments []scenarioPayment) 
 func (r *trial) goClient(c *client.Client, box *client.Outbox, p scenarioPayment) string {
 	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
+	if p.Order != nil {
+		sent := box.Refund(ctx, r.file, r.key, *p.Order, uint64(p.Amount)*1e6)
+		return goEnd(ctx, c, &sent.Result, sent.Err)
+	}
+
 	wallet, net := publicOf(r.key), r.file.Intents()
 	result, err := box.Submit(ctx, p.reference(), wallet, wallet, func(nonce uint64) (*intent.Signed, error) {
 		b := draft.Builder{From: wallet, Signer: wallet, Nonce: nonce, Now: time.Now(), Memo: p.Memo}
@@ -362,10 +416,18 @@ func (r *trial) goClient(c *client.Client, box *client.Outbox, p scenarioPayment
 		}
 		return intent.Sign(r.key, net, *i)
 	})
+	return goEnd(ctx, c, result, err)
+}
 
+// goEnd waits for a payment of the Go client, and returns how it has ended.
+func goEnd(ctx context.Context, c *client.Client, result *client.Result, err error) string {
 	switch {
 	case errors.Is(err, client.ErrUncertain):
 		return "uncertain"
+	case errors.Is(err, client.ErrRefund):
+		return "not refundable"
+	case is[*client.IncompleteError](err):
+		return "incomplete"
 	case err != nil:
 		return err.Error()
 	case result.Code != "":

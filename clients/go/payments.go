@@ -3,9 +3,11 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -19,6 +21,8 @@ type Payment struct {
 	ID     intent.ID
 	Intent *intent.Signed
 	Header *ledger.Header
+	// Slice takes the place of Header in a payment that is confirmed, and that no height has accepted yet.
+	Slice *ledger.Slice
 }
 
 // Payments yields the settled payments to a wallet, the newest first; with a memo, those that have it, which is how a merchant finds who has paid an
@@ -34,12 +38,13 @@ func (c *Client) Payments(ctx context.Context, f *network.File, to intent.Key, m
 func (c *Client) PaymentsSince(
 	ctx context.Context, f *network.File, to intent.Key, memo string, since time.Time,
 ) iter.Seq2[*Payment, error] {
-	return c.payments(ctx, f, Request{To: to, Reference: memo, Since: since})
+	return c.payments(ctx, f, Request{To: to, Reference: memo, Since: since}, false)
 }
 
 // payments yields the payments that have a request's payee and reference. It does not fetch those that
-// the node lists with too small an amount, because anyone can send many.
-func (c *Client) payments(ctx context.Context, f *network.File, r Request) iter.Seq2[*Payment, error] {
+// the node lists with too small an amount, because anyone can send many. With unsettled, the confirmed and
+// the accepted ones come first.
+func (c *Client) payments(ctx context.Context, f *network.File, r Request, unsettled bool) iter.Seq2[*Payment, error] {
 	to, memo, since := r.To, r.Reference, r.Since
 	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Inward}}
 	if memo != "" {
@@ -59,15 +64,18 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request) iter.
 				return
 			}
 
-			for _, h := range page.History {
+			if !unsettled {
+				page.Unsettled = nil
+			}
+			for k, h := range slices.Concat(page.Unsettled, page.History) {
 				if h.ID == nil || listed[*h.ID] || h.Amount != nil && *h.Amount < r.Amount {
 					continue
 				}
 				listed[*h.ID] = true
 
-				p, past, err := c.payment(ctx, f, *h.ID, to, memo)
-				if past && p.Header.Time < since.Unix() {
-					continue // a past committee can sign for any time within its epoch
+				p, err := c.payment(ctx, f, *h.ID, r, k < len(page.Unsettled))
+				if p == nil && err == nil {
+					continue
 				}
 				if !yield(p, err) || err != nil {
 					return
@@ -91,31 +99,53 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request) iter.
 	}
 }
 
-// payment checks that an intent is a settled payment to a wallet, with this memo if there is one.
-// It also reports whether the epoch of its receipt has ended.
+// payment checks that an intent is a settled payment to a request's payee, with its reference if it has
+// one. With unsettled, a confirmation is enough. The result is nil if the proof holds and does not count.
 func (c *Client) payment(
-	ctx context.Context, f *network.File, id intent.ID, to intent.Key, memo string,
-) (*Payment, bool, error) {
+	ctx context.Context, f *network.File, id intent.ID, r Request, unsettled bool,
+) (*Payment, error) {
 	status, err := c.Intent(ctx, id)
 	if err != nil {
-		return nil, false, err
-	}
-	header, past, err := c.verifyReceipt(ctx, f, status)
-	if err != nil {
-		return nil, false, err
+		return nil, err
 	}
 
-	net := f.Intents()
-	signed, err := intent.ParseJSON(status.Intent, net)
-	if err == nil {
-		err = signed.Verify(net)
+	p := &Payment{ID: id}
+	if unsettled && status.Accepted == nil {
+		p.Slice, err = c.VerifyConfirmed(ctx, f, status, time.Now())
+		if len(status.Confirmed) == 0 || errors.Is(err, ErrLapsed) {
+			return nil, nil
+		}
+	} else {
+		var past bool
+		if p.Header, past, err = c.verifyReceipt(ctx, f, status); past && p.Header.Time < r.Since.Unix() {
+			return nil, nil // a past committee can sign for any time within its epoch
+		}
 	}
 	if err != nil {
-		return nil, false, fmt.Errorf("payment %s: %w: %w", id, ErrUnproven, err)
+		return nil, err
 	}
-	of, err := signed.ID(net)
-	if err != nil || of != id || status.ID != id || signed.Kind != intent.Pay || *signed.To != to || memo != "" && signed.Memo != memo {
-		return nil, false, fmt.Errorf("payment %s: %w: the node shows another intent", id, ErrUnproven)
+
+	if p.Intent, err = status.payment(f.Intents(), id); err != nil {
+		return nil, err
 	}
-	return &Payment{ID: id, Intent: signed, Header: header}, past, nil
+	if *p.Intent.To != r.To || r.Reference != "" && p.Intent.Memo != r.Reference {
+		return nil, fmt.Errorf("payment %s: %w: the node shows another intent", id, ErrUnproven)
+	}
+	return p, nil
+}
+
+// payment returns the intent of a status if it is a signed payment with the id.
+func (s *IntentStatus) payment(n *intent.Network, id intent.ID) (*intent.Signed, error) {
+	signed, err := intent.ParseJSON(s.Intent, n)
+	if err == nil {
+		err = signed.Verify(n)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("payment %s: %w: %w", id, ErrUnproven, err)
+	}
+
+	if of, err := signed.ID(n); err != nil || of != id || s.ID != id || signed.Kind != intent.Pay {
+		return nil, fmt.Errorf("payment %s: %w: the node shows another intent", id, ErrUnproven)
+	}
+	return signed, nil
 }

@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -20,8 +21,19 @@ import (
 // ErrRequest means that a payment request or its link is not valid.
 var ErrRequest = usererr.Input.Errorf("not a valid payment request")
 
-// paymentPoll is the interval at which AwaitPayment asks the node.
-const paymentPoll = 500 * time.Millisecond
+const (
+	// paymentPoll is the interval at which AwaitPayment asks the node.
+	paymentPoll = 500 * time.Millisecond
+	// clockMargin is how long before a request's Since a payment counts, because a shop's clock may be ahead.
+	clockMargin = 5 * time.Minute
+)
+
+// These bound the texts of a request, in characters, so that its link stays short.
+const (
+	maxLabel   = 64
+	maxMessage = 200
+	maxReturn  = 512
+)
 
 // A Request asks for a payment (docs/spec/request.md).
 type Request struct {
@@ -32,8 +44,15 @@ type Request struct {
 	// payment can be matched.
 	Reference string
 	// Since, if set, is the time from which heights count. A node that has deleted older heights can
-	// then answer completely.
+	// then answer completely. It may be up to five minutes ahead of the network's clocks.
 	Since time.Time
+
+	// Label names the payee, and Message says what the payment is for. The checkout shows them as text.
+	Label, Message string
+	// Expires, if set, is the time from which the checkout takes no payment. A later one still pays the request.
+	Expires time.Time
+	// Return is the http or https address to which the checkout leads back.
+	Return string
 }
 
 // NewRequest returns a request for an amount in a mint's own unit, such as "20.5". The mint is a symbol or a key.
@@ -54,6 +73,29 @@ func (r *Request) checkReference() error {
 	return nil
 }
 
+// Check returns [ErrRequest] if a reader of the link would ignore its label, message or return address.
+func (r *Request) Check() error {
+	switch {
+	case !fits(r.Label, maxLabel):
+		return fmt.Errorf("%w: the label must be at most %d characters of UTF-8", ErrRequest, maxLabel)
+	case !fits(r.Message, maxMessage):
+		return fmt.Errorf("%w: the message must be at most %d characters of UTF-8", ErrRequest, maxMessage)
+	case r.Return != "" && !isReturn(r.Return):
+		return fmt.Errorf("%w: the return address must be an http or https URL of at most %d ASCII characters",
+			ErrRequest, maxReturn)
+	}
+	return nil
+}
+
+func fits(text string, most int) bool {
+	return utf8.ValidString(text) && utf8.RuneCountInString(text) <= most
+}
+
+func isReturn(text string) bool {
+	ok, _ := regexp.MatchString(`^https?://[A-Za-z0-9.:\[\]-]+([/?#][!-~]*)?$`, text) // the pattern is valid
+	return ok && len(text) <= maxReturn
+}
+
 // Link returns the link to give to the payer. page is the address of a wallet page, such as
 // https://node.example/wallet.
 func (r *Request) Link(n *intent.Network, page string) string {
@@ -61,11 +103,16 @@ func (r *Request) Link(n *intent.Network, page string) string {
 	if m, ok := n.MintOf(r.Mint); ok && r.Amount > 0 {
 		q.Set("amount", strings.TrimSuffix(intent.FormatUnits(r.Amount, m), " "+m.Symbol))
 	}
-	if r.Reference != "" {
-		q.Set("memo", r.Reference)
+	texts := map[string]string{"memo": r.Reference, "label": r.Label, "message": r.Message, "return": r.Return}
+	for name, text := range texts {
+		if text != "" {
+			q.Set(name, text)
+		}
 	}
-	if r.Since.Unix() > 0 {
-		q.Set("since", strconv.FormatInt(r.Since.Unix(), 10))
+	for name, t := range map[string]time.Time{"since": r.Since, "expires": r.Expires} {
+		if t.Unix() > 0 {
+			q.Set(name, strconv.FormatInt(t.Unix(), 10))
+		}
 	}
 
 	page, _, _ = strings.Cut(page, "#")
@@ -88,15 +135,29 @@ func ParseRequest(n *intent.Network, link string) (*Request, error) {
 		return nil, fmt.Errorf("%w: %w", ErrRequest, err)
 	}
 
+	r.readTexts(q)
 	if r.Reference == "" {
 		return r, nil
 	}
 	return r, r.checkReference()
 }
 
-// read sets mint, amount and time from a link's parameters.
+// readTexts sets what is only shown. A bad value is ignored, because it does not change the payment.
+func (r *Request) readTexts(q url.Values) {
+	if v := q["label"]; len(v) == 1 && fits(v[0], maxLabel) {
+		r.Label = v[0]
+	}
+	if v := q["message"]; len(v) == 1 && fits(v[0], maxMessage) {
+		r.Message = v[0]
+	}
+	if v := q["return"]; len(v) == 1 && isReturn(v[0]) {
+		r.Return = v[0]
+	}
+}
+
+// read sets mint, amount and times from a link's parameters.
 func (r *Request) read(n *intent.Network, q url.Values) error {
-	for _, name := range []string{"amount", "memo", "network", "since", "spl-token"} {
+	for _, name := range []string{"amount", "expires", "memo", "network", "since", "spl-token"} {
 		if len(q[name]) > 1 {
 			return fmt.Errorf("the link has %s more than once", name)
 		}
@@ -111,12 +172,14 @@ func (r *Request) read(n *intent.Network, q url.Values) error {
 	}
 	r.Mint = m.Mint
 
-	if text := q.Get("since"); text != "" {
-		since, err := strconv.ParseInt(text, 10, 38)
-		if err != nil || since < 1 {
-			return errors.New("since is not a valid time")
+	for name, t := range map[string]*time.Time{"since": &r.Since, "expires": &r.Expires} {
+		if text := q.Get(name); text != "" {
+			seconds, err := strconv.ParseInt(text, 10, 38)
+			if err != nil || seconds < 1 {
+				return fmt.Errorf("%s is not a valid time", name)
+			}
+			*t = time.Unix(seconds, 0)
 		}
-		r.Since = time.Unix(since, 0)
 	}
 	if text := q.Get("amount"); text != "" {
 		r.Amount, err = draft.Amount(text, m)
@@ -127,11 +190,22 @@ func (r *Request) read(n *intent.Network, q url.Values) error {
 // FindPayment returns the settled payment that has a request's payee, mint and reference, and at least
 // its amount, or nil. If there is none and the node lacks heights, the error is an [*IncompleteError].
 func (c *Client) FindPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
+	return c.findPayment(ctx, f, *r, false)
+}
+
+// FindConfirmedPayment is [Client.FindPayment], but a payment also counts once it is confirmed or accepted.
+// It then still depends on the chain; [Client.Await] waits until it is settled.
+func (c *Client) FindConfirmedPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
+	return c.findPayment(ctx, f, *r, true)
+}
+
+func (c *Client) findPayment(ctx context.Context, f *network.File, r Request, unsettled bool) (*Payment, error) {
 	if err := r.checkReference(); err != nil {
 		return nil, err
 	}
 
-	for p, err := range c.payments(ctx, f, *r) {
+	r.Since = r.Since.Add(-clockMargin)
+	for p, err := range c.payments(ctx, f, r, unsettled) {
 		if err != nil || *p.Intent.Mint == r.Mint && p.Intent.Amount >= r.Amount {
 			return p, err
 		}
@@ -142,9 +216,18 @@ func (c *Client) FindPayment(ctx context.Context, f *network.File, r *Request) (
 // AwaitPayment waits until [Client.FindPayment] finds a payment, or ctx ends. It keeps asking a node that
 // does not answer, is busy, or lacks old heights; when ctx ends, the error has the last such cause.
 func (c *Client) AwaitPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
+	return c.awaitPayment(ctx, f, r, false)
+}
+
+// AwaitConfirmedPayment is [Client.AwaitPayment] for [Client.FindConfirmedPayment].
+func (c *Client) AwaitConfirmedPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
+	return c.awaitPayment(ctx, f, r, true)
+}
+
+func (c *Client) awaitPayment(ctx context.Context, f *network.File, r *Request, unsettled bool) (*Payment, error) {
 	for {
-		p, err := c.FindPayment(ctx, f, r)
-		if p != nil || err != nil && !IsTemporary(err) && !errors.As(err, new(*IncompleteError)) {
+		p, err := c.findPayment(ctx, f, *r, unsettled)
+		if p != nil || err != nil && !outlasts(err, false) && !errors.As(err, new(*IncompleteError)) {
 			return p, err
 		}
 

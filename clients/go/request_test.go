@@ -37,10 +37,11 @@ type requestVectors struct {
 	Page           string
 	To, Mint       intent.Key
 	Valid, Invalid []struct {
-		Why, Link, Reference string
-		Written              bool
-		Amount               uint64 `json:",string"`
-		Since                int64
+		Why, Link, Reference   string
+		Label, Message, Return string
+		Written                bool
+		Amount                 uint64 `json:",string"`
+		Since, Expires         int64
 	}
 }
 
@@ -49,10 +50,14 @@ func TestRequestVectors(t *testing.T) {
 	readVectors(t, "request.json", &v)
 	for _, c := range v.Valid {
 		want := Request{To: v.To, Mint: v.Mint, Amount: c.Amount, Reference: c.Reference}
+		want.Label, want.Message, want.Return = c.Label, c.Message, c.Return
+		if c.Expires != 0 {
+			want.Expires = time.Unix(c.Expires, 0)
+		}
 		if c.Since != 0 {
 			want.Since = time.Unix(c.Since, 0)
 		}
-		if got, err := ParseRequest(n, c.Link); err != nil || *got != want {
+		if got, err := ParseRequest(n, c.Link); err != nil || *got != want || got.Check() != nil {
 			t.Errorf("%s: got %+v, %v, want %+v", c.Why, got, err, want)
 		}
 		if got := want.Link(n, v.Page); c.Written && got != c.Link {

@@ -12,11 +12,15 @@ const signer = await readKeypairFile(key);
 const ends = {
   [core.PARADOX_ERROR__CLIENT__UNCERTAIN]: 'uncertain',
   [core.PARADOX_ERROR__CLIENT__REFUSED]: 'refused',
+  [core.PARADOX_ERROR__CLIENT__NOT_REFUNDABLE]: 'not refundable',
+  [core.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE]: 'incomplete',
 };
 
-async function pay ({ amount, ...rest }) {
+async function pay ({ amount, order, ...rest }) {
   try {
-    const { id } = await client.pay({ signer, to, mint: 'TUSD', amount: `${amount}`, ...rest });
+    const { id } = await (order
+      ? client.refund(order, { signer, amount: amount ? `${amount}` : undefined })
+      : client.pay({ signer, to, mint: 'TUSD', amount: `${amount}`, ...rest }));
     await client.waitFor(id, 'settled', { signal: AbortSignal.timeout(bound) });
     return 'paid';
   } catch (error) {

@@ -1,18 +1,21 @@
 """Paradox in Python: sign intents, submit them, take payments, and verify receipts."""
 
-from .client import Balance, Client, Payment, Status
+from .client import Balance, Client, ConfirmedPayment, Payment, Status
 from .codes import RefusalCode
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError, ReferenceConflictError, UncertainError
+from .errors import RefundError, WebhookError
 from .intent import deposited_item
 from .network import Member, NetworkFile, parse_network, read_network
 from .outbox import Outbox
 from .receipt import Committee, Header, verify_receipt
 from .request import Request, parse_request
 from .signature import Keypair
+from .webhook import WebhookEvent, WebhookPayment
 
 __all__ = [
     "Balance", "Client", "EncodingError", "Header", "IntentError", "Keypair", "NetworkFile", "NodeError", "Outbox", "ParadoxError", "Payment", "ProofError",
     "ReferenceConflictError", "RefusalCode", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
     "Committee", "Member", "Slice", "verify_confirmation",
+    "ConfirmedPayment", "RefundError", "WebhookError", "WebhookEvent", "WebhookPayment",
 ]

@@ -9,17 +9,18 @@ import urllib.parse
 import urllib.request
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
-from typing import Any
+from typing import Any, Literal, overload
 
 from . import intent
 from ._committees import Committees
 from .confirmation import Slice, verify_confirmation
-from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, UncertainError
+from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, RefundError, UncertainError
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, shared
 from .receipt import Committee, Header, verify_receipt
 from .request import Request, make_request
 from .signature import Keypair
+from .webhook import Headers, WebhookEvent, WebhookPayment, read_webhook
 
 # The longest answer in bytes: a status has a receipt, and a receipt the changes of members before it.
 _LONGEST = 16 << 20
@@ -29,6 +30,8 @@ _NODE_WAIT = 5
 _NO_ANSWER = (OSError, http.client.HTTPException, EncodingError)
 # The results that stand for a wish before that of its last attempt, the best first.
 _RANKS = ("settled", "accepted", "pending", "pruned")
+# The seconds before a request's `since` in which a payment counts, because a shop's clock may be ahead.
+_CLOCK_MARGIN = 300
 # Proxies such as Cloudflare's refuse the default agent of urllib.
 _AGENT = "paradox-python/0.1"
 _FOREIGN = (
@@ -98,6 +101,18 @@ class Payment:
     id: str
     intent: intent.Intent
     header: Header
+
+
+@dataclass(frozen=True)
+class ConfirmedPayment:
+    """A payment whose `state` is confirmed, accepted or settled. `confirmed` proves the first, and `header` the others. Until it is
+    settled it depends on the chain."""
+
+    id: str
+    intent: intent.Intent
+    state: str
+    header: Header | None
+    confirmed: Slice | None
 
 
 def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
@@ -225,54 +240,90 @@ class Client:
     def payments(self, to: str, *, memo: str | None = None, mint: str | None = None, since: int | None = None, least: int = 1) -> Iterator[Payment]:
         """Yields the settled payments to a wallet, the newest first, each checked by its signature and its receipt. `since` is in unix seconds, and
         `least` in base units. If the node lacks heights that may have one, a NodeError with `first` follows the last payment."""
-        query = {k: v for k, v in {"kind": "pay", "direction": "in", "limit": 200, "memo": memo, "since": since}.items() if v}
+        for payment in self._payments(to, memo, mint, since, least, unsettled=False):
+            assert payment.header  # a settled one has it
+            yield Payment(payment.id, payment.intent, payment.header)
+
+    def _payments(self, to: str, memo: str | None, mint: str | None, since: int | None, least: int, *, unsettled: bool) -> Iterator[ConfirmedPayment]:
         wanted = {"kind": "pay", "to": to} | ({"memo": memo} if memo else {}) | ({"mint": self.network.mint(mint).mint} if mint else {})
-        cursors, seen, lacking = set(), set(), None
+        seen: set[str] = set()
+        for listed in self._history(to, {"direction": "in", "memo": memo, "since": since}, unsettled, "further payments; ask an archive, or pass since"):
+            if listed["id"] in seen or int(listed.get("amount", least)) < least:
+                continue
+            seen.add(listed["id"])
+            status, signed = self._proven(listed["id"])
+            if status.header and status.header.time < (since or 0) and self._committees.has_ended(status.header.epoch):
+                continue  # a past committee can sign for any time within its epoch
+            if status.state != "settled" and not (unsettled and listed.get("state") != "settled"):
+                raise ProofError(f"the node {self.node} lists {status.id} as a settled payment, and does not prove it")
+            if (status.header or status.confirmed) and wanted.items() <= signed.items() and signed["amount"] >= least:
+                yield ConfirmedPayment(status.id, signed, status.state if status.header else "confirmed", status.header, status.confirmed)
+
+    def _history(self, wallet: str, only: dict[str, Any], unsettled: bool, doubt: str) -> Iterator[dict[str, Any]]:
+        """Yields the payments in a wallet's history as the node lists them, and then raises if it lacks heights that may have one."""
+        query = {k: v for k, v in {"kind": "pay", "limit": 200, **only}.items() if v}
+        cursors, lacking = set(), None
         while query.get("after") not in cursors:
             cursors.add(query.get("after"))
-            page = self._ask(f"/api/wallets/{to}/history?{urllib.parse.urlencode(query)}")
+            page = self._ask(f"/api/wallets/{wallet}/history?{urllib.parse.urlencode(query)}")
             lacking = page if page.get("first") else lacking
-            for listed in page["history"]:
-                if "id" in listed and listed["id"] not in seen and int(listed.get("amount", least)) >= least:
-                    seen.add(listed["id"])
-                    payment = self._proven(listed["id"])
-                    if payment.header.time < int(query.get("since", 0)) and self._committees.has_ended(payment.header.epoch):
-                        continue  # a past committee can sign for any time within its epoch
-                    if wanted.items() <= payment.intent.items() and payment.intent["amount"] >= least:
-                        yield payment
+            yield from (h for h in (page.get("unsettled", []) if unsettled else []) + page["history"] if "id" in h)
             if not page.get("next"):
                 break
             query["after"] = page["next"]
         else:
             raise EncodingError(f"{self.node}: the pages of the history do not end")
         if lacking:
-            raise NodeError(200, "pruned", "it lacks heights that may have further payments; ask an archive, or pass since", 0, *_kept(lacking))
+            raise NodeError(200, "pruned", f"it lacks heights that may have {doubt}", 0, *_kept(lacking))
 
-    def _proven(self, id: str) -> Payment:
+    def _proven(self, id: str) -> tuple[Status, intent.Intent]:
+        """Returns the status of an intent and what was signed."""
         answer = self._ask(f"/api/intents/{id}")
         status = self._status(id, answer)
+        if status.state == "dropped":
+            return status, {}
         signed = intent.from_json(self.network, json.dumps(answer.get("intent"), ensure_ascii=False))
-        if status.state != "settled" or status.header is None or intent.verify(self.network, signed) != id:
-            raise ProofError(f"the node {self.node} lists {id} as a settled payment, and does not prove it")
-        return Payment(id, signed, status.header)
+        if intent.verify(self.network, signed) != id:
+            raise ProofError(f"the node {self.node} shows another intent than {id}")
+        return status, signed
 
-    def request(self, to: str, mint: str, amount: str, reference: str, *, since: int | None = None, page: str | None = None) -> Request:
-        """Makes a request for a payment. Give its `link` to the payer; `page` is by default the node's wallet page."""
-        return make_request(self.network, page or f"{self.node}/wallet", to, mint, amount, reference, since)
+    def request(
+        self, to: str, mint: str, amount: str, reference: str, *, since: int | None = None, page: str | None = None,
+        label: str | None = None, message: str | None = None, expires: int | None = None, return_url: str | None = None,
+    ) -> Request:
+        """Makes a request for a payment. Give its `link` to the payer; `page` is by default the node's wallet page. The checkout shows `label`
+        and `message` as text, takes no payment from `expires` on, and leads back to `return_url`. `since` may be five minutes ahead."""
+        page = page or f"{self.node}/wallet"
+        return make_request(self.network, page, to, mint, amount, reference, since, label=label, message=message, expires=expires, return_url=return_url)
 
-    def find_payment(self, request: Request) -> Payment | None:
-        """Returns the settled payment that has a request's payee, mint and reference, and at least its amount."""
+    @overload
+    def find_payment(self, request: Request, *, state: Literal["settled"] = "settled") -> Payment | None: ...
+    @overload
+    def find_payment(self, request: Request, *, state: Literal["confirmed"]) -> ConfirmedPayment | None: ...
+    def find_payment(self, request: Request, *, state: str = "settled") -> Payment | ConfirmedPayment | None:
+        """Returns the settled payment that has a request's payee, mint and reference, and at least its amount. With the state "confirmed", one
+        that is confirmed or accepted counts too."""
+        if state not in ("confirmed", "settled"):
+            raise ValueError(f"state must be confirmed or settled, not {state!r}")
         if not request.reference:
             raise EncodingError("payment request: without a reference, its payment cannot be told from any other")
-        return next(self.payments(request.to, memo=request.reference, mint=request.mint, since=request.since, least=request.amount or 1), None)
+        since, least = request.since and max(1, request.since - _CLOCK_MARGIN), request.amount or 1
+        if state == "confirmed":
+            return next(self._payments(request.to, request.reference, request.mint, since, least, unsettled=True), None)
+        return next(self.payments(request.to, memo=request.reference, mint=request.mint, since=since, least=least), None)
 
-    def wait_for_payment(self, request: Request, timeout: float = 1800) -> Payment:
+    @overload
+    def wait_for_payment(self, request: Request, timeout: float = 1800, *, state: Literal["settled"] = "settled") -> Payment: ...
+    @overload
+    def wait_for_payment(self, request: Request, timeout: float = 1800, *, state: Literal["confirmed"]) -> ConfirmedPayment: ...
+    def wait_for_payment(self, request: Request, timeout: float = 1800, *, state: Any = "settled") -> Payment | ConfirmedPayment:
         """Waits until `find_payment` finds one. It outlasts a node that fails or lacks old heights; TimeoutError names the last such cause."""
         end = time.monotonic() + timeout
         while True:
             cause = ""
             try:
-                if payment := self.find_payment(request):
+                payment: Payment | ConfirmedPayment | None = self.find_payment(request, state=state)
+                if payment:
                     return payment
             except (NodeError, *_NO_ANSWER) as error:
                 if not request.reference:
@@ -281,6 +332,34 @@ class Client:
             if time.monotonic() > end:
                 raise TimeoutError(f"no payment of {request.reference!r} is found after {timeout} s{cause}")
             time.sleep(0.5)
+
+    def read_webhook(self, secret: str, headers: Headers, body: bytes | str) -> WebhookEvent:
+        """Checks the signature and the time of a call of a node's webhook, and returns its payments. `body` is as it came, not parsed."""
+        return read_webhook(self.network, secret, headers, body)
+
+    def refund(self, key: Keypair, payment: str | Payment | ConfirmedPayment | WebhookPayment, amount: str | None = None) -> Status:
+        """Pays a settled payment back to its payer, once: an earlier refund from any machine is returned instead. `amount` is in the mint's own
+        unit, and at most what was received, which is the default. `key` is the payee's or one of its session keys. The fee comes on top."""
+        status, paid = self._proven(payment if isinstance(payment, str) else payment.id)
+        if status.state != "settled" or status.header is None or paid["kind"] != "pay":
+            raise RefundError(f"{status.id} cannot be refunded: it is {status.state}, and must be a settled payment")
+        m = self.network.mint(paid["mint"])
+        whole = intent.units(paid["amount"], m.decimals)
+        amount = whole if amount is None else amount
+        base = intent.base_units(amount, m.decimals)
+        if base > paid["amount"]:
+            raise RefundError(f"{status.id} cannot be refunded: {amount} {m.symbol} is more than the {whole} {m.symbol} that it paid")
+
+        memo = f"refund {status.id.removeprefix('bafkrei')}"
+        window = self.file.fields["params"]["max_wait_ms"] // 1000  # a height's time can be so far ahead
+        only = {"direction": "out", "memo": memo, "with": paid["from"], "since": max(1, status.header.time - window - _CLOCK_MARGIN)}
+        for listed in self._history(paid["to"], only, True, f"a refund of {status.id}; ask an archive"):
+            earlier, signed = self._proven(listed["id"])
+            if {"kind": "pay", "from": paid["to"], "to": paid["from"], "memo": memo}.items() <= signed.items():
+                if signed["amount"] != base:
+                    raise self._conflict(memo, [signed])
+                return earlier
+        return self.send(key, paid["from"], m.mint, amount, wallet=paid["to"], memo=memo, reference=memo)
 
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.

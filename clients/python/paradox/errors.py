@@ -56,3 +56,11 @@ class ReferenceConflictError(ParadoxError):
             f"which {end.get(state, f'is {state}; {advice}')}"
         )
         self.reference, self.id, self.earlier, self.state = reference, id, earlier, state
+
+
+class WebhookError(ParadoxError):
+    """A request is not a call of the node's webhook."""
+
+
+class RefundError(ParadoxError):
+    """A payment is not settled, or the amount is more than it paid."""

@@ -12,7 +12,7 @@ from .intent import Network
 
 @dataclass(frozen=True)
 class Request:
-    """What a payee asks for. `mint` is a key, `amount` is in base units, and `since` in unix seconds."""
+    """What a payee asks for. `mint` is a key, `amount` is in base units, `since` and `expires` in unix seconds."""
 
     to: str
     mint: str
@@ -20,6 +20,16 @@ class Request:
     reference: str | None
     since: int | None
     link: str
+    label: str | None = None
+    message: str | None = None
+    expires: int | None = None
+    return_url: str | None = None
+
+
+# What is only shown, with its bounds. They keep a link short.
+_LABEL = re.compile(r".{0,64}", re.DOTALL)
+_MESSAGE = re.compile(r".{0,200}", re.DOTALL)
+_RETURN = re.compile(r"(?=.{0,512}\Z)https?://[A-Za-z0-9.:\[\]-]+([/?#][!-~]*)?")
 
 
 def _invalid(detail: str) -> EncodingError:
@@ -27,7 +37,18 @@ def _invalid(detail: str) -> EncodingError:
 
 
 def make_request(
-    network: Network, page: str, to: str, mint: str, amount: str | None, reference: str | None, since: int | None
+    network: Network,
+    page: str,
+    to: str,
+    mint: str,
+    amount: str | None,
+    reference: str | None,
+    since: int | None,
+    *,
+    label: str | None = None,
+    message: str | None = None,
+    expires: int | None = None,
+    return_url: str | None = None,
 ) -> Request:
     """Checks a request and writes its link. `amount` is in the mint's own unit."""
     m = network.mint(mint)
@@ -37,13 +58,20 @@ def make_request(
         raise _invalid(f"the amount {amount} is zero, or more than an intent can hold")
     if reference is not None and not re.fullmatch(r"[!-~]([ -~]{0,62}[!-~])?", reference):
         raise _invalid("the reference must be 1 to 64 ASCII characters, without a space at either end")
-    if since is not None and not (isinstance(since, int) and 1 <= since < 10**11):
-        raise _invalid("since is not a time in whole unix seconds")
+    for name, time in ("since", since), ("expires", expires):
+        if time is not None and not (isinstance(time, int) and 1 <= time < 10**11):
+            raise _invalid(f"{name} is not a time in whole unix seconds")
+    if not _LABEL.fullmatch(label or "") or not _MESSAGE.fullmatch(message or ""):
+        raise _invalid("the label can have at most 64 characters, and the message 200")
+    if return_url and not _RETURN.fullmatch(return_url):
+        raise _invalid("return_url must be an http or https URL of at most 512 ASCII characters")
 
     units = base and intent.units(base, m.decimals)
     fields = {"amount": units, "memo": reference, "network": network.hash, "since": since, "spl-token": m.mint}
-    query = urllib.parse.urlencode({k: v for k, v in fields.items() if v is not None})
-    return Request(to, m.mint, base, reference, since, f"{page.partition('#')[0]}#pay:{to}?{query}")
+    fields |= {"label": label, "message": message, "expires": expires, "return": return_url}
+    query = urllib.parse.urlencode({k: fields[k] for k in sorted(fields) if fields[k]})
+    link = f"{page.partition('#')[0]}#pay:{to}?{query}"
+    return Request(to, m.mint, base, reference, since, link, label, message, expires, return_url)
 
 
 def parse_request(network: Network, link: str) -> Request:
@@ -60,11 +88,23 @@ def parse_request(network: Network, link: str) -> Request:
             raise _invalid(f"the link has {name} more than once")
         return value or None
 
+    def time(name: str) -> int | None:
+        value = get(name)
+        if value is not None and not re.fullmatch(r"[0-9]{1,11}", value):
+            raise _invalid(f"{name} is not a time in whole unix seconds")
+        return None if value is None else int(value)
+
+    def shown(name: str, form: re.Pattern[str]) -> str | None:
+        """Ignores a bad value, because it does not change the payment."""
+        value, *more = query.get(name, [""])
+        return value if value and not more and form.fullmatch(value) else None
+
     if get("network") not in (None, network.hash):
         raise _invalid(f"the link is for another network than {network.name}")
-    mint, since = get("spl-token"), get("since")
+    mint = get("spl-token")
     if mint is None or all(m.mint != mint for m in network.mints):
         raise _invalid(f"the link does not name a token of {network.name}")
-    if since is not None and not re.fullmatch(r"[0-9]{1,11}", since):
-        raise _invalid("since is not a time in whole unix seconds")
-    return make_request(network, page, to, mint, get("amount"), get("memo"), None if since is None else int(since))
+    return make_request(
+        network, page, to, mint, get("amount"), get("memo"), time("since"), expires=time("expires"),
+        label=shown("label", _LABEL), message=shown("message", _MESSAGE), return_url=shown("return", _RETURN),
+    )

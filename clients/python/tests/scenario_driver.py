@@ -11,12 +11,18 @@ import paradox
 
 node, network, key, outbox, payee, payments = sys.argv[1:]
 client = paradox.Client(node, paradox.read_network(network), timeout=120, outbox=paradox.Outbox(outbox))
-ENDS = {paradox.UncertainError: "uncertain", paradox.IntentError: "refused"}
+ENDS = {paradox.UncertainError: "uncertain", paradox.IntentError: "refused", paradox.RefundError: "not refundable"}
 
 
 def pay(payment):
+    signer, amount = paradox.Keypair.read(key), payment.pop("amount")
     try:
-        sent = client.send(paradox.Keypair.read(key), payee, "TUSD", str(payment.pop("amount")), **payment)
+        if "order" in payment:
+            sent = client.refund(signer, payment["order"], str(amount) if amount else None)
+        else:
+            sent = client.send(signer, payee, "TUSD", str(amount), **payment)
+    except paradox.NodeError as error:
+        return "incomplete" if error.first else str(error)
     except paradox.ReferenceConflictError as error:
         return str(error)
     except tuple(ENDS) as error:

@@ -19,8 +19,10 @@ import type { OutboxRecord } from './outbox.js';
 import { pages } from './pages.js';
 import { findPayments } from './payments.js';
 import type { Payment, PaymentFilter } from './payments.js';
+import { findRefund, refund } from './refund.js';
+import type { Refund, RefundOptions } from './refund.js';
 import { checkRequest, findPayment, formatRequestLink, waitForPayment } from './request.js';
-import type { OpenRequest, RequestInput } from './request.js';
+import type { OpenRequest, PaidOptions, PaidState, PaymentIn, RequestInput } from './request.js';
 import type { ListedIntent } from './sender.js';
 import { fetchStatus, provenIntent } from './status.js';
 import type { IntentStatus } from './status.js';
@@ -28,6 +30,8 @@ import { NetworkTime } from './time.js';
 import type { ClockReading } from './time.js';
 import { Vault, everything, fetchVaultItems, fetchVaultWallet, standing } from './vault.js';
 import type { EntryWish, VaultAmountWish, VaultItem, VaultItemWish, VaultWallet, VaultWish } from './vault.js';
+import { readWebhook } from './webhook.js';
+import type { WebhookCall, WebhookEvent } from './webhook.js';
 import { Wishes } from './wishes.js';
 import type { SentIntent } from './wishes.js';
 
@@ -155,10 +159,18 @@ export interface ParadoxClient {
   readonly payments: (filter: PaymentFilter, options?: Abortable) => AsyncIterable<Payment>;
   /** Makes a request: its link, for the payer, and a wait for its payment. `page` is by default the first node's wallet page. */
   readonly requestPayment: (request: RequestInput & { readonly amount: Amount; readonly reference: string; readonly page?: string }) => OpenRequest;
-  /** The settled payment that has a request's payee, mint and reference, and at least its amount. */
-  readonly findPayment: (request: RequestInput, options?: Abortable) => Promise<Payment | undefined>;
+  /** The settled payment that has a request's payee, mint and reference, and at least its amount. With `state: 'confirmed'`, a confirmed one counts too. */
+  readonly findPayment: (<S extends PaidState>(request: RequestInput, options: PaidOptions<S> & { readonly state: S }) => Promise<PaymentIn<S> | undefined>) &
+    ((request: RequestInput, options?: PaidOptions<'settled'>) => Promise<Payment | undefined>);
   /** Waits until `findPayment` finds one. */
-  readonly waitForPayment: (request: RequestInput, options?: Abortable) => Promise<Payment>;
+  readonly waitForPayment: (<S extends PaidState>(request: RequestInput, options: PaidOptions<S> & { readonly state: S }) => Promise<PaymentIn<S>>) &
+    ((request: RequestInput, options?: PaidOptions<'settled'>) => Promise<Payment>);
+  /** Checks the signature and the time of a call of a node's webhook, and returns its payments. */
+  readonly readWebhook: (call: WebhookCall) => Promise<WebhookEvent>;
+  /** Pays a settled payment back to its payer, once: an earlier refund from any machine is returned as `resumed`. The fee comes on top. */
+  readonly refund: (payment: string | { readonly id: string }, options: RefundOptions) => Promise<Refund>;
+  /** The refund of a payment that is settled or may settle. */
+  readonly findRefund: (payment: Payment, options?: Abortable) => Promise<Refund | undefined>;
   /** The open asks; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
   readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
   /** The newest committee that the client has verified, in a proof or in the answers of its nodes. */
@@ -194,10 +206,11 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const follower = new Follower(settings, nodes);
   const vault = new Vault(settings, nodes);
   const cancel = wish<CancelInput, Intent>('cancel', createCancelIntent);
+  const pay = wish('pay', createPayIntent);
   return Object.freeze<ParadoxClient>({
     network,
     file,
-    pay: wish('pay', createPayIntent),
+    pay,
     ask: wish('ask', createAskIntent),
     buy: wish('buy', createBuyIntent),
     cancel: ({ intent, ...w }, options) => cancel({ ...w, from: intent.from, nonce: intent.nonce }, options),
@@ -229,10 +242,13 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
     requestPayment: ({ page = `${settings.nodes[0]}/wallet`, ...input }) => {
       const request = checkRequest(network, input);
-      return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options?.signal) };
+      return { ...request, link: formatRequestLink(network, page, request), paid: <S extends PaidState>(options?: PaidOptions<S>) => waitForPayment(settings, nodes, request, options) };
     },
-    findPayment: (request, options) => findPayment(settings, nodes, request, options?.signal),
-    waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options?.signal),
+    findPayment: <S extends PaidState>(request: RequestInput, options?: PaidOptions<S>) => findPayment(settings, nodes, request, options),
+    waitForPayment: <S extends PaidState>(request: RequestInput, options?: PaidOptions<S>) => waitForPayment(settings, nodes, request, options),
+    readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
+    refund: (payment, options) => refund(settings, nodes, pay, payment, options),
+    findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),

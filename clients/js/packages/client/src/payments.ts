@@ -2,11 +2,13 @@ import { mintOf } from '@phantom-paradox/core';
 import type { IntentId, Key, PayIntent, SignedIntent } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import type { Confirmed } from './confirmed.js';
 import { incompleteError, readIncomplete } from './incomplete.js';
+import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
 import { pages } from './pages.js';
 import { fetchStatus } from './status.js';
-import type { Acceptance } from './status.js';
+import type { Acceptance, IntentStatus } from './status.js';
 
 // A page covers up to 4,096 events of the vault, so these cover hundreds of millions.
 const mostHistoryPages = 100_000;
@@ -30,12 +32,31 @@ export interface Payment {
   readonly accepted: Acceptance;
 }
 
+/** A payment that is at least confirmed. Until it is settled it depends on the chain. */
+export interface ConfirmedPayment extends Omit<Payment, 'accepted'> {
+  readonly state: 'confirmed' | 'accepted' | 'settled';
+  /** The proof, until a height has accepted it. */
+  readonly confirmed?: Confirmed;
+  readonly accepted?: Acceptance;
+}
+
 /**
  * Yields the settled payments to a wallet, the newest first. A node names them, and each is checked by its signature and its receipt; that none is left
  * out is not proven. If the node lacks heights that may have one, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE follows the last payment.
  * Payments of less than `least` base units are left out.
  */
 export async function* findPayments(settings: Settings, nodes: Nodes, filter: PaymentFilter, signal?: AbortSignal, least = 1n): AsyncGenerator<Payment, void, void> {
+  for await (const { id, from, intent, accepted } of searchPayments(settings, nodes, filter, least, false, signal)) {
+    if (accepted !== undefined) {
+      yield { id, from, intent, accepted };
+    }
+  }
+}
+
+/** Yields what `findPayments` does, and with `unsettled` before that the payments that are confirmed or accepted. */
+export async function* searchPayments(
+  settings: Settings, nodes: Nodes, filter: PaymentFilter, least: bigint, unsettled: boolean, signal?: AbortSignal,
+): AsyncGenerator<ConfirmedPayment, void, void> {
   const mint = filter.mint === undefined ? undefined : mintOf(settings.network, filter.mint).mint;
   const query = new URLSearchParams({ kind: 'pay', direction: 'in', ...(filter.memo !== undefined && { memo: filter.memo }) });
   if (filter.since !== undefined) {
@@ -43,41 +64,63 @@ export async function* findPayments(settings: Settings, nodes: Nodes, filter: Pa
   }
 
   const doubt = 'they may have further payments: ask an archive, or search with `since`.';
-  const cursors = new Set<string>();
   const yielded = new Set<IntentId>();
+  const wanted = (h: Answer): boolean =>
+    h.textOr('kind', '') === 'pay' && h.textOr('direction', '') === 'in' && (filter.memo === undefined || h.textOr('memo', '') === filter.memo) &&
+    !(h.has('amount') && h.amount('amount') < least);
+  for await (const status of searchHistory(settings, nodes, { wallet: filter.to, query, unsettled, wanted, doubt }, signal)) {
+    const { id, intent, confirmed } = status;
+    if (intent?.kind !== 'pay' || intent.to !== filter.to || intent.amount < least) {
+      continue;
+    }
+    if ((filter.memo ?? intent.memo) !== intent.memo || (mint ?? intent.mint) !== intent.mint) {
+      continue;
+    }
+
+    // A past committee can sign for any time within its epoch.
+    const header = 'accepted' in status ? status.accepted.header : undefined;
+    if (yielded.has(id) || (header && header.time < Number(query.get('since')) && (await nodes.committees(signal)).hasEnded(header.epoch))) {
+      continue;
+    }
+
+    if ('accepted' in status) {
+      yielded.add(id);
+      yield { id, from: intent.from, intent, state: status.state, accepted: status.accepted };
+    } else if (confirmed !== undefined) {
+      yield { id, from: intent.from, intent, state: 'confirmed', confirmed };
+    }
+  }
+}
+
+/** What is looked for in a wallet's history. `doubt` says what missing heights may have. */
+interface Search {
+  readonly wallet: string;
+  readonly query: URLSearchParams;
+  readonly unsettled: boolean;
+  readonly wanted: (entry: Answer) => boolean;
+  readonly doubt: string;
+}
+
+/** Yields the status of each wanted entry of a history, and then throws if the node lacks heights that may have one. */
+export async function* searchHistory(settings: Settings, nodes: Nodes, search: Search, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
+  const cursors = new Set<string>();
   let incomplete: Error | undefined;
-  for await (const page of pages(nodes, `/api/wallets/${filter.to}/history`, query, signal, Infinity)) {
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, Infinity)) {
     const next = page.textOr('next', '');
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong('the pages of the history do not end');
     }
     cursors.add(next);
     if (page.has('first')) {
-      incomplete = incompleteError(page.node, readIncomplete(page), doubt);
+      incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
     }
 
-    const named = page.objects('history').filter((h) => h.textOr('kind', '') === 'pay' && h.textOr('direction', '') === 'in');
-    for (const h of named.filter((h) => filter.memo === undefined || h.textOr('memo', '') === filter.memo)) {
-      if (h.has('amount') && h.amount('amount') < least) {
-        continue;
-      }
+    for (const h of [...(search.unsettled ? page.objects('unsettled') : []), ...page.objects('history')].filter(search.wanted)) {
       const status = await fetchStatus(settings, nodes, h.id('id'), signal);
       if (status.state === 'unknown' && status.first !== undefined) {
-        incomplete = incompleteError(status.node, status, doubt); // its height was deleted meanwhile
+        incomplete = incompleteError(status.node, status, search.doubt); // its height was deleted meanwhile
       }
-      const { intent } = status;
-      if (!('accepted' in status) || intent?.kind !== 'pay' || intent.to !== filter.to || intent.amount < least) {
-        continue;
-      }
-      // A past committee can sign for any time within its epoch.
-      const { epoch, time } = status.accepted.header;
-      if (yielded.has(status.id) || (time < Number(query.get('since')) && (await nodes.committees(signal)).hasEnded(epoch))) {
-        continue;
-      }
-      if ((filter.memo ?? intent.memo) === intent.memo && (mint ?? intent.mint) === intent.mint) {
-        yielded.add(status.id);
-        yield { id: status.id, from: intent.from, intent, accepted: status.accepted };
-      }
+      yield status;
     }
   }
   if (incomplete !== undefined) {

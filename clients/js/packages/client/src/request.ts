@@ -7,8 +7,11 @@ import type { Amount, Key, Network } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
 import type { Nodes } from './nodes.js';
-import { findPayments } from './payments.js';
-import type { Payment } from './payments.js';
+import { findPayments, searchPayments } from './payments.js';
+import type { ConfirmedPayment, Payment } from './payments.js';
+
+// How long before a request's `since` a payment counts, in milliseconds: a shop's clock may be ahead.
+const clockMargin = 300_000;
 
 /** What a payee asks for. */
 export interface RequestInput {
@@ -18,8 +21,29 @@ export interface RequestInput {
   readonly amount?: Amount | undefined;
   /** The memo that the payer signs, such as the number of an order. Without it, no payment can be matched. */
   readonly reference?: string | undefined;
-  /** Only heights from this time on count. A node that has deleted older heights can then answer completely. */
+  /** Only heights from this time on count. A node that has deleted older heights can then answer completely. It may be five minutes ahead. */
   readonly since?: Date | undefined;
+  /** Names the payee in the checkout, in at most 64 characters. */
+  readonly label?: string | undefined;
+  /** Says in the checkout what the payment is for, in at most 200 characters. */
+  readonly message?: string | undefined;
+  /** From this time on the checkout takes no payment. A later one still pays the request. */
+  readonly expires?: Date | undefined;
+  /** The http or https address to which the checkout leads back. */
+  readonly returnUrl?: string | undefined;
+}
+
+/** How far a payment must have come. Without a window, `confirmed` means accepted. */
+export type PaidState = 'confirmed' | 'settled';
+
+/** The payment that has come so far. */
+export type PaymentIn<S extends PaidState> = S extends 'settled' ? Payment : ConfirmedPayment;
+
+/** How a request's payment is looked for. */
+export interface PaidOptions<S extends PaidState = PaidState> {
+  readonly signal?: AbortSignal | undefined;
+  /** The default is `settled`. */
+  readonly state?: S;
 }
 
 /** A checked request: the mint is its key, and the amount is in base units. */
@@ -34,20 +58,34 @@ export interface OpenRequest extends PaymentRequest {
   /** The link to give to the payer. */
   readonly link: string;
   /** Waits until the request is paid. */
-  readonly paid: (options?: { readonly signal?: AbortSignal | undefined }) => Promise<Payment>;
+  readonly paid: (<S extends PaidState>(options: PaidOptions<S> & { readonly state: S }) => Promise<PaymentIn<S>>) &
+    ((options?: PaidOptions<'settled'>) => Promise<Payment>);
 }
 
 const invalid = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_REQUEST, { detail });
 
+// What is only shown, with its bounds. They keep a link short.
+const isLabel = (text: string): boolean => [...text].length <= 64;
+const isMessage = (text: string): boolean => [...text].length <= 200;
+const isReturn = (text: string): boolean => text.length <= 512 && /^https?:\/\/[A-Za-z0-9.:[\]-]+([/?#][!-~]*)?$/.test(text);
+
 /** Checks a request against the network. */
 export function checkRequest(network: Network, input: RequestInput): PaymentRequest {
-  const { amount, reference, since } = input;
+  const { amount, reference, since, label, message, expires, returnUrl } = input;
   const mint = mintOf(network, input.mint);
   if (reference !== undefined && !/^[!-~]([ -~]{0,62}[!-~])?$/.test(reference)) {
     throw invalid('the reference must be 1 to 64 ASCII characters, without a space at either end');
   }
-  if (since !== undefined && !(since.getTime() >= 1000)) {
-    throw invalid('since is not a valid time');
+  for (const [name, time] of Object.entries({ since, expires })) {
+    if (time !== undefined && !(time.getTime() >= 1000)) {
+      throw invalid(`${name} is not a valid time`);
+    }
+  }
+  if (!isLabel(label ?? '') || !isMessage(message ?? '')) {
+    throw invalid('the label can have at most 64 characters, and the message 200');
+  }
+  if (returnUrl && !isReturn(returnUrl)) {
+    throw invalid('returnUrl must be an http or https URL of at most 512 ASCII characters');
   }
   return {
     to: parseKey(input.to),
@@ -55,16 +93,24 @@ export function checkRequest(network: Network, input: RequestInput): PaymentRequ
     ...(amount !== undefined && { amount: parseAmount(amount, mint) }),
     ...(reference !== undefined && { reference }),
     ...(since !== undefined && { since }),
+    ...(label && { label }),
+    ...(message && { message }),
+    ...(expires !== undefined && { expires }),
+    ...(returnUrl && { returnUrl }),
   };
 }
 
 /** Returns the link of a request. `page` is the address of a wallet page, such as `https://node.example/wallet`. */
 export function formatRequestLink(network: Network, page: string, input: RequestInput): string {
-  const { to, mint, amount, reference, since } = checkRequest(network, input);
+  const { to, mint, amount, reference, since, label, message, expires, returnUrl } = checkRequest(network, input);
   const query = new URLSearchParams({
     ...(amount !== undefined && { amount: formatDecimal(amount, mintOf(network, mint).decimals) }),
+    ...(expires !== undefined && { expires: `${Math.floor(expires.getTime() / 1000)}` }),
+    ...(label && { label }),
     ...(reference !== undefined && { memo: reference }),
+    ...(message && { message }),
     network: network.hash,
+    ...(returnUrl && { return: returnUrl }),
     ...(since !== undefined && { since: `${Math.floor(since.getTime() / 1000)}` }),
     'spl-token': mint,
   });
@@ -89,39 +135,49 @@ export function parseRequestLink(network: Network, link: string): PaymentRequest
   if ((get('network') ?? network.hash) !== network.hash) {
     throw invalid(`the link is for another network than ${network.name}`);
   }
-  const [mint, since] = [get('spl-token'), get('since')];
+  const mint = get('spl-token');
   if (mint === undefined || !network.mints.some((m) => m.mint === mint)) {
     throw invalid(`the link does not name a token of ${network.name}`);
   }
 
-  const time = since === undefined ? undefined : new Date(/^\d{1,11}$/.test(since) ? Number(since) * 1000 : NaN);
-  return checkRequest(network, { to, mint, amount: get('amount'), reference: get('memo'), since: time });
+  const time = (text?: string): Date | undefined => (text === undefined ? undefined : new Date(/^\d{1,11}$/.test(text) ? Number(text) * 1000 : NaN));
+  // A bad value of what is only shown is ignored, because it does not change the payment.
+  const shown = (name: string, good: (text: string) => boolean): string | undefined => query.getAll(name).find((value, _, all) => all.length === 1 && good(value));
+  return checkRequest(network, {
+    to, mint, amount: get('amount'), reference: get('memo'), since: time(get('since')), expires: time(get('expires')),
+    label: shown('label', isLabel), message: shown('message', isMessage), returnUrl: shown('return', isReturn),
+  });
 }
 
-/** Returns the settled payment that pays a request, if there is one. */
-export async function findPayment(
-  settings: Settings, nodes: Nodes, input: RequestInput, signal?: AbortSignal,
-): Promise<Payment | undefined> {
+/** Returns the payment that pays a request, if there is one. */
+export async function findPayment<S extends PaidState>(
+  settings: Settings, nodes: Nodes, input: RequestInput, { signal, state }: PaidOptions<S> = {},
+): Promise<PaymentIn<S> | undefined> {
+  if (state !== undefined && state !== 'confirmed' && state !== 'settled') {
+    throw invalid('state must be confirmed or settled');
+  }
   const { to, mint, amount = 1n, reference, since } = checkRequest(settings.network, input);
   if (reference === undefined) {
     throw invalid('without a reference, its payment cannot be told from any other');
   }
 
-  const filter = { to, mint, memo: reference, ...(since && { since }) };
-  for await (const payment of findPayments(settings, nodes, filter, signal, amount)) {
-    return payment;
+  const filter = { to, mint, memo: reference, ...(since && { since: new Date(since.getTime() - clockMargin) }) };
+  const payments = state === 'confirmed' ? searchPayments(settings, nodes, filter, amount, true, signal) : findPayments(settings, nodes, filter, signal, amount);
+  for await (const payment of payments) {
+    return payment as PaymentIn<S>;
   }
   return undefined;
 }
 
 /** Waits until a request is paid. It outlasts nodes that fail or lack old heights, and reports those as notices. */
-export async function waitForPayment(
-  settings: Settings, nodes: Nodes, input: RequestInput, signal?: AbortSignal,
-): Promise<Payment> {
+export async function waitForPayment<S extends PaidState>(
+  settings: Settings, nodes: Nodes, input: RequestInput, options: PaidOptions<S> = {},
+): Promise<PaymentIn<S>> {
+  const { signal } = options;
   const request = checkRequest(settings.network, input);
   for (let warned = false; ; await settings.clock.sleep(settings.pollInterval, signal)) {
     try {
-      const payment = await findPayment(settings, nodes, request, signal);
+      const payment = await findPayment(settings, nodes, request, options);
       if (payment !== undefined) {
         return payment;
       }

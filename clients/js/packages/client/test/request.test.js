@@ -10,8 +10,9 @@ import { fakeClock, fakeNodes, file, json, mint, problem, signerOf } from './fak
 test('links are read and written as the vectors have them', () => {
   const network = core.networkOf(core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file)));
   const { page, to, mint, valid, invalid } = load('docs/spec/vectors/request.json');
-  for (const { why, link, written, amount, reference, since } of valid) {
+  for (const { why, link, written, amount, reference, since, label, message, expires, return: returnUrl } of valid) {
     const want = { to, mint, ...(amount && { amount: BigInt(amount) }), ...(reference && { reference }), ...(since && { since: new Date(since * 1000) }) };
+    Object.assign(want, label && { label, message, returnUrl, expires: new Date(expires * 1000) });
     assert.deepEqual(parseRequestLink(network, link), want, why);
     assert.equal(formatRequestLink(network, page, want) === link, written === true, why);
   }

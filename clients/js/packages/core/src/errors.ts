@@ -75,6 +75,8 @@ export interface ParadoxErrorContexts {
   };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED]: { reference: string; id: string; expires: bigint };
   [codes.PARADOX_ERROR__CLIENT__INVALID_REQUEST]: { detail: string };
+  [codes.PARADOX_ERROR__CLIENT__INVALID_WEBHOOK]: { detail: string };
+  [codes.PARADOX_ERROR__CLIENT__NOT_REFUNDABLE]: { id: string; detail: string };
   [codes.PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE]: {
     node: string;
     /** The node keeps all heights from this one on. */
@@ -142,6 +144,8 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2014: 'the transaction {signature} failed: {detail}; nothing was moved',
   2015: 'the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again',
   2020: 'the payment request is not valid: {detail}',
+  2021: 'the webhook call is not valid: {detail}',
+  2022: 'the payment {id} cannot be refunded: {detail}',
   2030: 'the node {node} lacks heights before {first}: {detail}',
   2040: 'the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds',
   3000: '{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>',

@@ -1,0 +1,125 @@
+package client
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"time"
+
+	standardwebhooks "github.com/standard-webhooks/standard-webhooks/libraries/go"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// ErrWebhook means that a request is not a call of the node's webhook.
+var ErrWebhook = errors.New("not a valid webhook call")
+
+// webhookTolerance is how far the time of a call may be from the clock, which bounds replays.
+const webhookTolerance = 5 * time.Minute
+
+// The types of webhook calls.
+const (
+	WalletSettled   = "wallet.settled"
+	WalletConfirmed = "wallet.confirmed"
+	WalletVoided    = "wallet.voided"
+)
+
+// A WebhookEvent is a call of a node's webhook. It is that node's word, and has no receipts.
+type WebhookEvent struct {
+	// ID is the same in each repetition of the call.
+	ID string
+	// Type is WalletSettled, WalletConfirmed, WalletVoided, or one of a newer node, which has no payments.
+	Type   string
+	Height uint64
+	// Payments are those to the wallet. What it has paid, sold or earned as fees is left out.
+	Payments []WebhookPayment
+}
+
+// A WebhookPayment is a payment in a [WebhookEvent].
+type WebhookPayment struct {
+	ID             intent.ID
+	From, To, Mint intent.Key
+	// Amount is in base units.
+	Amount uint64
+	Memo   string
+}
+
+// Pays reports whether the payment has a request's payee, mint and reference, and at least its amount.
+func (p WebhookPayment) Pays(r *Request) bool {
+	return r.Reference != "" && p.Memo == r.Reference && p.To == r.To && p.Mint == r.Mint && p.Amount >= r.Amount
+}
+
+// ReadWebhook checks the signature and the time of a call with the node's webhook.secret, and reads it.
+func ReadWebhook(n *intent.Network, secret string, r *http.Request) (*WebhookEvent, error) {
+	body, err := io.ReadAll(io.LimitReader(r.Body, maxAnswer))
+	if err == nil {
+		err = verifyWebhook(secret, r.Header, body, time.Now())
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrWebhook, err)
+	}
+
+	e, err := parseWebhook(n, body)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrWebhook, err)
+	}
+	e.ID = r.Header.Get(standardwebhooks.HeaderWebhookID)
+	return e, nil
+}
+
+func verifyWebhook(secret string, h http.Header, body []byte, now time.Time) error {
+	secret = strings.TrimSpace(secret)
+	verifier, err := standardwebhooks.NewWebhook(secret)
+	if err != nil || strings.TrimPrefix(secret, "whsec_") == "" {
+		return errors.New("the secret is not whsec_ and base64") // the library's error has the secret in it
+	}
+	if err := verifier.VerifyIgnoringTimestamp(body, h); err != nil {
+		return fmt.Errorf("checking the signature: %w", err)
+	}
+
+	seconds, err := strconv.ParseInt(h.Get(standardwebhooks.HeaderWebhookTimestamp), 10, 38)
+	if err != nil || now.Sub(time.Unix(seconds, 0)).Abs() > webhookTolerance {
+		return errors.New("its time is more than five minutes from this clock")
+	}
+	return nil
+}
+
+func parseWebhook(n *intent.Network, body []byte) (*WebhookEvent, error) {
+	var m struct {
+		Type string
+		Data json.RawMessage
+	}
+	if err := json.Unmarshal(body, &m); err != nil {
+		return nil, err
+	}
+	if m.Type != WalletSettled && m.Type != WalletConfirmed && m.Type != WalletVoided {
+		return &WebhookEvent{Type: m.Type}, nil
+	}
+
+	var data wire.WalletEvent
+	if err := json.Unmarshal(m.Data, &data); err != nil {
+		return nil, err
+	}
+	e := &WebhookEvent{Type: m.Type, Height: data.Height}
+	for _, i := range data.Intents {
+		if i.Kind != intent.Pay || i.Direction != wire.Inward {
+			continue
+		}
+		if i.Counterparty == nil || i.Mint == nil || i.Amount == nil {
+			return nil, fmt.Errorf("the payment %s lacks its payer, mint or amount", i.ID)
+		}
+		if _, ok := n.MintOf(*i.Mint); !ok {
+			return nil, fmt.Errorf("%s is not a mint of %s", i.Mint, n.Name)
+		}
+
+		e.Payments = append(e.Payments, WebhookPayment{
+			ID: i.ID, From: *i.Counterparty, To: data.Wallet, Mint: *i.Mint, Amount: uint64(*i.Amount), Memo: i.Memo,
+		})
+	}
+	return e, nil
+}

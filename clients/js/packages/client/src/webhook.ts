@@ -1,0 +1,122 @@
+// The calls of a node's webhook, which are signed as https://www.standardwebhooks.com describes.
+import { PARADOX_ERROR__CLIENT__INVALID_WEBHOOK, ParadoxError, isParadoxError, mintOf } from '@phantom-paradox/core';
+import type { IntentId, Key, Network } from '@phantom-paradox/core';
+
+import { Answer } from './json.js';
+import { checkRequest } from './request.js';
+import type { RequestInput } from './request.js';
+
+// How far the time of a call may be from the clock, in milliseconds. It bounds replays.
+const tolerance = 300_000;
+const types: readonly string[] = ['wallet.settled', 'wallet.confirmed', 'wallet.voided'];
+
+/** A request to the shop's service. */
+export interface WebhookCall {
+  /** The node's `webhook.secret`. */
+  readonly secret: string;
+  readonly headers: Pick<Headers, 'get'> | Readonly<Record<string, string | readonly string[] | undefined>>;
+  /** The body as it came, not parsed. */
+  readonly body: string | Uint8Array;
+}
+
+/** A payment in a webhook call. */
+export interface WebhookPayment {
+  readonly id: IntentId;
+  readonly from: Key;
+  readonly to: Key;
+  readonly mint: Key;
+  /** In base units, as the client reads every bigint. */
+  readonly amount: bigint;
+  readonly memo: string | undefined;
+  /** Reports whether it has a request's payee, mint and reference, and at least its amount. */
+  readonly pays: (request: RequestInput) => boolean;
+}
+
+/** A call of a node's webhook. It is that node's word, and has no receipts. */
+export interface WebhookEvent {
+  /** The same in each repetition of the call. */
+  readonly id: string;
+  /** A type of a newer node has no payments. */
+  readonly type: 'wallet.settled' | 'wallet.confirmed' | 'wallet.voided' | (string & Record<never, never>);
+  readonly height: number;
+  /** The payments to the wallet. What it has paid, sold or earned as fees is left out. */
+  readonly payments: readonly WebhookPayment[];
+}
+
+const invalid = (detail: string, cause?: unknown): Error =>
+  new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_WEBHOOK, { detail }, { cause });
+
+/** Returns no bytes for a text that is not base64. */
+function fromBase64(text: string): Uint8Array<ArrayBuffer> {
+  try {
+    return Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
+  } catch {
+    return new Uint8Array();
+  }
+}
+
+function header({ headers }: WebhookCall, name: string): string {
+  const value: unknown =
+    typeof headers.get === 'function'
+      ? headers.get(name)
+      : Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
+  if (typeof value !== 'string' || value === '') {
+    throw invalid(`it has no header ${name}`);
+  }
+  return value;
+}
+
+/** Returns the body of a call whose signature and time hold. */
+async function verified(call: WebhookCall, now: number): Promise<string> {
+  const secret = fromBase64(`${call.secret ?? ''}`.trim().replace(/^whsec_/, ''));
+  if (secret.length === 0) {
+    throw invalid('the secret is not whsec_ and base64');
+  }
+  if (typeof call.body !== 'string' && !ArrayBuffer.isView(call.body)) {
+    throw invalid('the body must be the text or the bytes that came, not parsed JSON');
+  }
+
+  const body = typeof call.body === 'string' ? call.body : new TextDecoder().decode(call.body);
+  const time = header(call, 'webhook-timestamp');
+  const signed = new TextEncoder().encode(`${header(call, 'webhook-id')}.${time}.${body}`);
+  const key = await crypto.subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, ['verify']);
+  const signatures = header(call, 'webhook-signature').split(' ', 16).filter((s) => s.startsWith('v1,'));
+  const holds = await Promise.all(signatures.map((s) => crypto.subtle.verify('HMAC', key, fromBase64(s.slice(3)), signed)));
+  if (!holds.includes(true)) {
+    throw invalid('no signature holds; compare the secret, and pass the body as it came');
+  }
+  if (!(Math.abs(now - Number(time) * 1000) <= tolerance)) {
+    throw invalid('its time is more than five minutes from this clock');
+  }
+  return body;
+}
+
+function readPayment(network: Network, to: Key, a: Answer): WebhookPayment {
+  const [amount, memo] = [a.amount('amount'), a.has('memo') ? a.text('memo') : undefined];
+  const { mint } = mintOf(network, a.key('mint'));
+  const pays = (input: RequestInput): boolean => {
+    const r = checkRequest(network, input);
+    return memo !== undefined && r.reference === memo && r.to === to && r.mint === mint && amount >= (r.amount ?? 1n);
+  };
+  return { id: a.id('id'), from: a.key('counterparty'), to, mint, amount, memo, pays };
+}
+
+/** Checks the signature and the time of a call, and reads it. */
+export async function readWebhook(network: Network, call: WebhookCall, now: number): Promise<WebhookEvent> {
+  const body = await verified(call, now);
+  const id = header(call, 'webhook-id');
+  try {
+    const message = new Answer('the node', 'the webhook', JSON.parse(body));
+    const type = message.text('type');
+    if (!types.includes(type)) {
+      return { id, type, height: 0, payments: [] };
+    }
+
+    const data = message.object('data');
+    const received = data.objects('intents').filter((i) => i.text('kind') === 'pay' && i.text('direction') === 'in');
+    const payments = received.map((i) => readPayment(network, data.key('wallet'), i));
+    return { id, type, height: data.number('height'), payments };
+  } catch (error) {
+    throw invalid(isParadoxError(error) ? error.message : 'its body is not JSON', error);
+  }
+}

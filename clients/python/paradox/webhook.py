@@ -1,0 +1,102 @@
+"""The calls of a node's webhook, which are signed as https://www.standardwebhooks.com describes."""
+
+import base64
+import hmac
+import json
+import re
+import time
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import Any, Protocol
+
+from . import intent
+from .errors import IntentError, WebhookError
+from .request import Request
+
+_TOLERANCE = 300  # seconds by which the time of a call may differ from the clock; it bounds replays
+_TYPES = ("wallet.settled", "wallet.confirmed", "wallet.voided")
+
+
+class Headers(Protocol):
+    """The headers of a request, as a dict or as any framework has them."""
+
+    def items(self) -> Iterable[tuple[str, Any]]:
+        """Returns the names and their values."""
+
+
+@dataclass(frozen=True)
+class WebhookPayment:
+    """A payment in a webhook call. `amount` is in the mint's own unit, such as "0.5", as `Client.send` takes it."""
+
+    id: str
+    payer: str
+    to: str
+    mint: str
+    amount: str
+    base_units: int
+    memo: str | None
+
+    def pays(self, request: Request) -> bool:
+        """Reports whether it has a request's payee, mint and reference, and at least its amount."""
+        same = (self.to, self.mint, self.memo) == (request.to, request.mint, request.reference)
+        return same and bool(self.memo) and self.base_units >= (request.amount or 1)
+
+
+@dataclass(frozen=True)
+class WebhookEvent:
+    """A call of a node's webhook. It is that node's word, and has no receipts.
+
+    `id` is the same in each repetition. `type` is wallet.settled, wallet.confirmed, wallet.voided, or one of a newer
+    node, which has no payments. `payments` are those to the wallet, without what it has paid, sold or earned as fees.
+    """
+
+    id: str
+    type: str
+    height: int
+    payments: tuple[WebhookPayment, ...]
+
+
+def read_webhook(network: intent.Network, secret: str, headers: Headers, body: bytes | str) -> WebhookEvent:
+    """Checks the signature and the time of a call, and reads it. `body` is as it came, not parsed."""
+    if not isinstance(body, bytes | bytearray | str):
+        raise WebhookError("webhook: the body must be the text or the bytes that came, not parsed JSON")
+    call = _verify(secret, headers, body.encode() if isinstance(body, str) else body)
+
+    try:
+        message = json.loads(body)
+        if message["type"] not in _TYPES:
+            return WebhookEvent(call, message["type"], 0, ())
+        data = message["data"]
+        received = (i for i in data["intents"] if (i["kind"], i["direction"]) == ("pay", "in"))
+        payments = tuple(_payment(network, data["wallet"], i) for i in received)
+        return WebhookEvent(call, message["type"], data["height"], payments)
+    except (ValueError, KeyError, TypeError, IntentError) as error:
+        raise WebhookError(f"webhook: the body is not that of a node of {network.name}: {error!r}") from error
+
+
+def _verify(secret: str, headers: Headers, body: bytes) -> str:
+    """Returns the id of a call whose signature and time hold."""
+    try:
+        key = base64.b64decode((secret or "").strip().removeprefix("whsec_"), validate=True)
+    except ValueError:
+        key = b""
+    if not key:
+        raise WebhookError("webhook: the secret is not whsec_ and base64")
+
+    found = {name.lower(): str(value) for name, value in headers.items()}
+    call, seconds, signatures = (found.get(f"webhook-{name}", "") for name in ("id", "timestamp", "signature"))
+    signed = f"{call}.{seconds}.".encode(errors="replace") + body
+    want = b"v1," + base64.b64encode(hmac.digest(key, signed, "sha256"))
+    if not any(hmac.compare_digest(s, want) for s in signatures.encode(errors="replace").split()):
+        raise WebhookError("webhook: no signature holds; compare the secret, and pass the body as it came")
+    if not re.fullmatch(r"[0-9]{1,11}", seconds) or abs(time.time() - int(seconds)) > _TOLERANCE:
+        raise WebhookError("webhook: its time is more than five minutes from this clock")
+    return call
+
+
+def _payment(network: intent.Network, to: str, i: dict[str, Any]) -> WebhookPayment:
+    if not re.fullmatch(r"[0-9]{1,20}", i["amount"]):
+        raise ValueError("an amount is not a number of base units")
+    mint, base = network.mint(i["mint"]), int(i["amount"])
+    amount = intent.units(base, mint.decimals)
+    return WebhookPayment(i["id"], i["counterparty"], to, mint.mint, amount, base, i.get("memo"))
