@@ -338,6 +338,48 @@ test('a checkout is not paid by too little, and signs nothing once another walle
   await picture(page, 'checkout-invalid');
 });
 
+test('a checkout says who and what for as text, expires, leads back, and ends with a receipt', bounded, async (t) => {
+  const request = {
+    amount: '0.1', reference: 'order 10', label: 'Café <b>Rosa</b>', message: 'Two coffees & a cake\u202e',
+    returnUrl: 'https://shop.example/orders?id=10', expires: new Date(Date.now() + 3_600_000),
+  };
+  const link = linkTo(payee, request);
+  const visitor = await onPhone(t, link);
+  await sees(visitor, '#checkout-label', 'Café <b>Rosa</b>');
+  await sees(visitor, '#checkout-to', payee.signer.address);
+  await sees(visitor, '#checkout-details', /Two coffees & a cake\ufffdPay by/);
+  const app = new URL(await visitor.getByRole('link', { name: 'Open in Phantom' }).getAttribute('href'));
+  assert.equal(decodeURIComponent(app.pathname), `/ul/browse/${link}`);
+  await picture(visitor, 'checkout-labelled');
+
+  const late = await open(t, { hash: new URL(linkTo(payee, { ...request, expires: new Date(Date.now() - 1000) })).hash, ...phone });
+  await sees(late, '#checkout-title', 'This request has expired');
+  assert.equal(await late.getByRole('button', { name: /^Pay/ }).count(), 0, 'buttons that pay');
+  await picture(late, 'checkout-expired');
+
+  const page = await open(t, { hash: new URL(link).hash, ...phone });
+  await sees(page, '#checkout-pay');
+  await picture(page, 'checkout-connected');
+  await press(page, 'Pay');
+  await page.locator('#checkout-title', { hasText: /^Paid$/ }).waitFor();
+  assert.match(await page.locator('#checkout-details').textContent(), new RegExp(`Paid0.1 TUSDNetwork fee0.0001 TUSDPaid by${payer.signer.address}Date.*Receiptbafkrei`));
+  assert.equal(await page.getByRole('link', { name: 'Back to shop.example' }).getAttribute('href'), request.returnUrl);
+  await picture(page, 'checkout-receipt');
+});
+
+test('a checkout sends nothing that is signed after another wallet has paid', bounded, async (t) => {
+  const page = await open(t, { hash: new URL(linkTo(payee, { amount: '0.1', reference: 'order 11' })).hash, ...phone });
+  const before = await balance(payer);
+  await page.evaluate(() => { window.ghost = { late: true }; });
+  await press(page, 'Pay');
+  await page.waitForFunction(() => window.answer !== undefined);
+  await client.pay({ signer: other.signer, to: payee.signer.address, mint: 'TUSD', amount: '0.1', memo: 'order 11' });
+  await page.locator('#notice', { hasText: 'This request closed' }).waitFor();
+  await page.evaluate(() => window.answer());
+  await page.locator('#checkout-title', { hasText: /^Paid$/ }).waitFor();
+  assert.deepEqual([await balance(payer), await pending(payer)], [before, 0]);
+});
+
 test('a link without amount and reference is paid once, unless the person asks to pay again', bounded, async (t) => {
   const page = await open(t, { hash: new URL(linkTo(payee, {})).hash, ...phone });
   await page.locator('#checkout [name=amount]').fill('0,1');
@@ -453,6 +495,11 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   assert.equal(await page.locator('#pay [name=to]').inputValue(), payer.signer.address);
   await page.getByRole('button', { name: 'Pay', exact: true }).click();
   await settled(page);
+
+  await page.getByRole('tab', { name: 'Request' }).click();
+  await page.locator('#received li', { hasText: 'order 8' }).getByRole('link', { name: 'Refunded' }).waitFor();
+  assert.equal(await page.locator('#received button').count(), 0, 'buttons that refund');
+  await picture(page, 'refunded');
 
   await move('2', 'Withdraw');
   await page.getByRole('button', { name: 'Take it' }).waitFor();

@@ -40,6 +40,17 @@ test('the pages show a payment as confirmed long before it settles', { timeout: 
   const status = await client.waitFor(link.split('/').pop(), 'confirmed', { signal: AbortSignal.timeout(deadline) });
   assert.deepEqual([status.state, status.confirmed.height], ['pending', 1n]);
 
+  // Another device has the same link open, with the order's time by a clock that is ahead.
+  const { to, mint, amount, memo: reference } = status.intent;
+  const request = client.requestPayment({ to, mint, amount, reference, since: new Date(Date.now() + 15_000) });
+  const payment = await request.paid({ state: 'confirmed', signal: AbortSignal.timeout(deadline) });
+  assert.deepEqual([payment.id, payment.state, await client.findPayment(request)], [status.id, 'confirmed', undefined]);
+  const phone = await browser.newPage({ viewport: { width: 390, height: 664 } });
+  await phone.goto(request.link);
+  await phone.locator('#checkout-state', { hasText: 'is on its way' }).waitFor({ timeout: deadline });
+  assert.equal(await phone.locator('#checkout-form').isVisible(), false, 'the form that pays');
+  if (process.env.SHOTS) await phone.screenshot({ path: `${process.env.SHOTS}/checkout-confirmed.png` });
+
   await page.goto(`${net.nodes[0]}/intent/${status.id}`);
   await sees('#verdict', 'confirmed');
   await page.goto(`${net.nodes[0]}/`);

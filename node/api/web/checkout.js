@@ -1,10 +1,11 @@
 // The checkout that a request link opens (docs/spec/request.md). It needs no wallet until the person pays.
 import { connected, onAccount, onState, readState, signIntent, signer } from "./account.js";
 import { explainStatus, onActivity, track, unsettled } from "./activity.js";
-import { buttonAt, copies, drawCode, formAt, short } from "./controls.js";
+import { drawBill, drawDetails } from "./bill.js";
+import { buttonAt, copies, formAt, short } from "./controls.js";
 import { at, plain } from "./dom.js";
 import { readAmount } from "./input.js";
-import { client, mintNamed, money, node, storageKey } from "./network.js";
+import { client, mintNamed, money, storageKey } from "./network.js";
 import { attempt, explain, onSubmit, quiet, showConnection, warn } from "./notice.js";
 import {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
@@ -16,18 +17,19 @@ import { dismiss, whenPayable } from "./pay.js";
 import { poll } from "./poll.js";
 import { quote, showQuote } from "./quote.js";
 
-/** @import { IntentStatus, PayIntent, PaymentRequest } from "./paradox.js" */
+/** @import { ConfirmedPayment, IntentStatus, PaymentRequest } from "./paradox.js" */
 
 /**
  * @typedef {object} Checkout
  * @property {PaymentRequest} request
  * @property {string} name begins the references under which this browser pays the request.
- * @property {"checking" | "open" | "paying" | "paid" | "already"} stage
+ * @property {"checking" | "open" | "paying" | "paid" | "already" | "expired"} stage
  * @property {string} says is shown below the amount.
- * @property {boolean} [confirmed] is set while the payment has a confirmation that counts.
  * @property {Date} [searched] is when the last search for a payment began.
  * @property {boolean} [doubt] is set if the node has deleted heights that may hold a payment.
- * @property {{ id: string, intent: PayIntent }} [payment] is the payment that settled it.
+ * @property {ConfirmedPayment} [payment] is its payment, of any wallet, while that is at least confirmed.
+ * @property {string} [seen] is the id of the last such payment.
+ * @property {AbortController} [signing] ends the wait for the wallet's signature.
  */
 
 /** The pauses between polls while the request is open and while it is being paid, in milliseconds. */
@@ -41,12 +43,17 @@ const titles = {
   paying: "Paying…",
   paid: "Paid",
   already: "Already paid",
+  expired: "This request has expired",
 };
+const settling = "The network is settling your payment.";
 
 const form = formAt("checkout-form");
 
 /** The checkout that is shown. @type {Checkout | undefined} */
 let current;
+
+/** @param {Checkout} checkout */
+const isSettled = ({ payment }) => payment?.state === "settled";
 
 /** Returns the mint that the open checkout asks for, if there is one. */
 export const requestedMint = () => current?.request.mint;
@@ -89,7 +96,7 @@ async function ownPayment(checkout) {
 }
 
 /**
- * Returns the settled payment of a request, whoever made it.
+ * Returns the payment of a request that is at least confirmed, whoever made it.
  * @param {Checkout} checkout
  */
 async function anyPayment(checkout) {
@@ -98,7 +105,7 @@ async function anyPayment(checkout) {
 
   const begun = new Date();
   const since = searched ? new Date(Math.max(+searched - overlap, +(request.since ?? 0))) : request.since;
-  const payment = await client.findPayment({ ...request, since }).catch((error) => {
+  const payment = await client.findPayment({ ...request, since }, { state: "confirmed" }).catch((error) => {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
     checkout.doubt = true;
     return undefined;
@@ -108,34 +115,76 @@ async function anyPayment(checkout) {
 }
 
 /**
+ * Returns the payment that a status proves to be at least confirmed.
+ * @param {IntentStatus | undefined} status
+ * @returns {ConfirmedPayment | undefined}
+ */
+function paymentOf(status) {
+  if (status?.intent?.kind !== "pay" || !("accepted" in status || status.confirmed)) return undefined;
+  const { id, intent } = status;
+  return { id, intent, from: intent.from, state: "accepted" in status ? status.state : "confirmed" };
+}
+
+/**
+ * Reports whether a payment that was confirmed may still settle, though its confirmation no longer counts.
+ * @param {Checkout} checkout
+ */
+const mayStillSettle = async ({ seen }) => seen !== undefined && (await client.status(seen)).state !== "dropped";
+
+/** @param {PaymentRequest} request */
+const hasExpired = ({ expires }) => expires !== undefined && Date.now() >= +expires;
+
+/**
+ * Returns the stage of a request that has no payment which is at least confirmed.
+ * @param {Checkout} checkout
+ * @param {IntentStatus | undefined} own
+ * @returns {Promise<Pick<Checkout, "stage" | "says">>}
+ */
+async function unpaid(checkout, own) {
+  if (own) {
+    const waits = own.state === "pending" && own.why !== undefined;
+    return { stage: "paying", says: waits ? explainStatus(own) : settling };
+  }
+  if (await mayStillSettle(checkout)) {
+    return { stage: "paying", says: "A payment is delayed, and may still arrive. Do not pay again yet." };
+  }
+  if (hasExpired(checkout.request)) {
+    return { stage: "expired", says: "It can no longer be paid. Ask the payee for a new link." };
+  }
+  const doubt = "This node has deleted older payments, so it cannot tell whether this request was paid long ago.";
+  return { stage: "open", says: checkout.doubt ? doubt : "" };
+}
+
+/**
+ * Returns the stage of a request that has a payment.
+ * @param {ConfirmedPayment} payment
+ * @param {IntentStatus | undefined} own
+ * @param {"paid" | "already"} news is the stage if it is settled.
+ * @returns {Pick<Checkout, "stage" | "says">}
+ */
+function paid({ id, from, intent, state }, own, news) {
+  const [payer, amount, enough] = [short(from), money(intent.amount, intent.mint), "You do not need to pay again."];
+  if (state === "settled") {
+    return { stage: news, says: `${payer} paid ${amount}. ${news === "paid" ? "The payment is final." : enough}` };
+  }
+  if (own?.id === id) return { stage: "paying", says: own.confirmed ? explainStatus(own) : settling };
+  return { stage: "paying", says: `A payment of ${amount} from ${payer} is on its way. ${enough}` };
+}
+
+/**
  * Finds out how far a request is paid.
  * @param {Checkout} checkout
  * @param {"paid" | "already"} news is the stage if it is.
  */
 async function check(checkout, news) {
   const own = await ownPayment(checkout);
-  const payment =
-    own?.state === "settled" && own.intent?.kind === "pay"
-      ? { id: own.id, intent: own.intent }
-      : await anyPayment(checkout);
-  if (checkout.payment) return; // another check was faster
+  const payment = paymentOf(own) ?? (await anyPayment(checkout));
+  const found = payment ? paid(payment, own, news) : await unpaid(checkout, own);
+  if (isSettled(checkout)) return; // another check was faster
 
-  checkout.confirmed = !payment && own?.confirmed !== undefined;
-  if (payment) {
-    const paid = `${short(payment.intent.from)} paid ${money(payment.intent.amount, payment.intent.mint)}`;
-    checkout.says = `${paid}. ${news === "paid" ? "The payment is final." : "You do not need to pay again."}`;
-    Object.assign(checkout, { payment, stage: news });
-  } else if (own) {
-    const explained = checkout.confirmed || (own.state === "pending" && own.why !== undefined);
-    Object.assign(checkout, {
-      stage: "paying",
-      says: explained ? explainStatus(own) : "The network is settling your payment.",
-    });
-  } else {
-    checkout.stage = "open";
-    checkout.says = checkout.doubt
-      ? "This node has deleted older payments, so it cannot tell whether this request was paid long ago."
-      : "";
+  Object.assign(checkout, found, { payment, seen: payment?.id ?? checkout.seen });
+  if (found.stage === "expired" || (payment && payment.from !== signer?.address)) {
+    checkout.signing?.abort(new Error("This request closed while your wallet was open, so the page has stopped."));
   }
   draw();
 }
@@ -143,10 +192,10 @@ async function check(checkout, news) {
 const look = poll(
   async () => {
     const checkout = current;
-    if (checkout === undefined || checkout.payment) return undefined;
+    if (checkout === undefined || isSettled(checkout)) return undefined;
     await check(checkout, checkout.stage === "checking" ? "already" : "paid");
     showConnection(true);
-    return checkout.stage === "paying" && !checkout.confirmed ? payingPause : openPause;
+    return checkout.stage === "paying" && checkout.payment?.state !== "confirmed" ? payingPause : openPause;
   },
   () => showConnection(false),
 );
@@ -175,17 +224,17 @@ function draw() {
   const { request, stage, says, payment } = current;
   const own = signer?.address === request.to;
   const lacks = stage === "open" && drawCost(request) && !own;
-  document.body.dataset.checkout = payment ? "done" : lacks ? "short" : stage;
+  document.body.dataset.checkout = isSettled(current) ? "done" : lacks ? "short" : stage;
 
-  at("checkout-title").textContent = current.confirmed ? "Confirmed" : titles[stage];
+  at("checkout-title").textContent = payment?.state === "confirmed" ? "Confirmed" : titles[stage];
   const text = stage === "open" && own ? "This is your own request. Send its link to the payer." : plain(says);
   if (at("checkout-state").textContent !== text) at("checkout-state").textContent = text;
   form.hidden = stage !== "open";
   at("checkout-pay").hidden = signer === undefined || own;
   at("checkout-leave").hidden = !payment && (signer === undefined || lacks);
-  at("checkout-receipt").hidden = !payment;
-  at("checkout-receipt").setAttribute("href", `${node}/intent/${payment?.id}`);
-  at("checkout-again").hidden = !payment || request.reference !== undefined;
+  at("checkout-apps").hidden = signer !== undefined;
+  at("checkout-again").hidden = !isSettled(current) || request.reference !== undefined;
+  drawDetails(request, payment);
 }
 
 /**
@@ -199,8 +248,17 @@ async function send(checkout, payment) {
 
   // The reference makes two presses, also in two tabs, one payment.
   const reference = `${checkout.name} ${payment.signer.address} ${payment.amount}`;
-  track(await signIntent((options) => client.pay({ ...payment, reference, renew: true }, options)));
-  Object.assign(checkout, { stage: "paying", says: "The network is settling your payment." });
+  const { signal: closed } = (checkout.signing = new AbortController());
+  const sent = await signIntent(
+    ({ signal }) =>
+      new Promise((resolve, reject) => {
+        closed.addEventListener("abort", () => reject(closed.reason)); // the wallet may never answer
+        const options = { signal: AbortSignal.any([signal, closed]) };
+        client.pay({ ...payment, reference, renew: true }, options).then(resolve, reject);
+      }),
+  );
+  track(sent);
+  if (!checkout.payment) Object.assign(checkout, { stage: "paying", says: settling });
   draw();
   look();
 }
@@ -230,12 +288,7 @@ function show(request) {
   const name = `${storageKey("request")} ${JSON.stringify([to, mint, `${amount}`, reference, since])}`;
   current = { request, name, stage: "checking", says: "Checking whether it is paid…" };
 
-  const { symbol } = mintNamed(mint);
-  at("checkout-amount").textContent = amount === undefined ? `Any amount of ${symbol}` : money(amount, mint);
-  at("checkout-choice").hidden = amount !== undefined;
-  at("checkout-to").textContent = to;
-  at("checkout-reference").textContent = reference ?? "none";
-  drawCode(at("checkout-code"), location.href);
+  drawBill(request);
   draw();
   look();
 }
@@ -268,6 +321,7 @@ export function startCheckout() {
     draw();
   });
   at("checkout-again").onclick = () => attempt(buttonAt("checkout-again"), payAgain);
+  at("checkout-print").onclick = () => window.print();
   copies(at("checkout-copy"), () => current?.request.to ?? "");
   onAccount(draw);
   onState(draw);

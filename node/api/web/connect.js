@@ -80,6 +80,7 @@ function offer(wallet) {
       make("span", "", "It cannot sign messages. Let it delegate to a key that can: paradox wallet delegate"),
     );
   }
+  choice.classList.add("installed");
   at("wallets").prepend(choice);
   at("no-wallet").hidden = true;
 

@@ -4,8 +4,9 @@ import { onActivity, submit } from "./activity.js";
 import { buttonAt, field, formAt, short } from "./controls.js";
 import { at } from "./dom.js";
 import { readAddress, readAmount, readNote } from "./input.js";
-import { client, mintNamed, sol } from "./network.js";
+import { client, mintNamed, money, sol } from "./network.js";
 import { attempt, onSubmit } from "./notice.js";
+import { PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, formatDecimal, isParadoxError } from "./paradox.js";
 import { quote, showQuote } from "./quote.js";
 
 /**
@@ -72,15 +73,42 @@ export async function whenPayable(below, { signer: payer, to, mint }, pay) {
   });
 }
 
+/** The memo of a refund, which names its payment (docs/spec/request.md). */
+const refundMemo = /^refund ([a-z2-7]{52})$/;
+
 /**
- * Fills in the form and shows it.
- * @param {Record<string, string>} values
+ * Fills in the form with the refund of a payment, and shows it. The person can lower the amount.
+ * @param {import("./paradox.js").Payment} payment
  */
-export function fillPayment(values) {
+export function fillRefund({ id, from, intent }) {
+  const { symbol, decimals } = mintNamed(intent.mint);
+  const memo = `refund ${id.slice("bafkrei".length)}`;
+  const values = { to: from, mint: symbol, amount: formatDecimal(intent.amount, decimals), memo };
   at("tab-pay").click();
   for (const [name, value] of Object.entries(values)) field(form, name).value = value;
   form.dispatchEvent(new Event("input"));
   form.scrollIntoView({ block: "nearest" });
+}
+
+/**
+ * Sends a payment of the form. One with the memo of a refund is sent as that, so at most once.
+ * @param {Payment} payment
+ * @param {{ signal: AbortSignal }} options
+ */
+async function payOrRefund(payment, options) {
+  const [, digest] = refundMemo.exec(payment.memo ?? "") ?? [];
+  if (digest === undefined) return client.pay(payment, options);
+
+  const { id, intent } = await client.status(`bafkrei${digest}`, options);
+  const { signer: payer, to, mint, amount } = payment;
+  if (intent?.kind !== "pay" || intent.from !== to || intent.to !== payer.address || intent.mint !== mint) {
+    throw new Error("A refund goes back to its payer, in the same token. Change the note to make another payment.");
+  }
+  return client.refund(id, { signer: payer, amount, ...options }).catch((error) => {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT)) throw error;
+    const { amount: earlier = 0n, state } = error.context;
+    throw new Error(`This payment already has a refund of ${money(earlier, mint)}, whose state is ${state}.`);
+  });
 }
 
 function showCost() {
@@ -107,7 +135,7 @@ async function pay() {
 
   const send = () =>
     whenPayable(form, payment, async () => {
-      await submit((options) => client.pay(payment, options));
+      await submit((options) => payOrRefund(payment, options));
       field(form, "amount").value = field(form, "memo").value = ""; // so that a second press does not pay again
       showCost();
     });

@@ -2,33 +2,52 @@
 import { onAccount, onState, signer, state } from "./account.js";
 import { button, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
-import { client, mintNamed, money, node } from "./network.js";
+import { client, money, node } from "./network.js";
 import { explain, report } from "./notice.js";
-import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, formatDecimal, isParadoxError } from "./paradox.js";
-import { fillPayment } from "./pay.js";
+import { PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, isParadoxError } from "./paradox.js";
+import { fillRefund } from "./pay.js";
 import { poll } from "./poll.js";
 
-/** @import { Payment } from "./paradox.js" */
+/** @import { Payment, Refund } from "./paradox.js" */
 
 /** How many payments the list shows. */
 const listed = 20;
 /** How far back the search for new payments goes, in milliseconds. It covers a slow settlement and a wrong clock. */
 const recent = 3_600_000;
 
+/** The pause between two polls while a refund is under way, in milliseconds. */
+const refundPause = 5000;
+
 const search = /** @type {HTMLInputElement} */ (at("reference"));
 
 /** The height up to which payments are known. @type {number | undefined} */
 let known;
 
+/** The settled refunds that are known, by the ids of their payments. @type {Map<string, Refund>} */
+const refunds = new Map();
+
+/**
+ * Returns the refund of a payment. Where the node cannot tell, the attempt to refund it says so.
+ * @param {Payment} payment
+ */
+async function refundOf(payment) {
+  const refund = refunds.get(payment.id) ?? (await client.findRefund(payment).catch(() => undefined));
+  if (refund?.state === "settled") refunds.set(payment.id, refund);
+  return refund;
+}
+
 /** @param {Payment} payment */
-function drawPayment({ id, from, intent: { amount, mint, memo } }) {
-  const { symbol, decimals } = mintNamed(mint);
-  const note = `refund ${memo ?? ""}`.slice(0, 64).trim();
-  const refund = button("Refund", () =>
-    fillPayment({ to: from, mint: symbol, amount: formatDecimal(amount, decimals), memo: note }),
-  );
-  const what = make("div", "", make("b", "", money(amount, mint)), make("span", "soft", memo ?? "no reference"));
-  return make("li", "", what, link(short(from), `${node}/intent/${id}`, "mono"), refund);
+async function drawPayment(payment) {
+  const { id, from, intent } = payment;
+  const refund = await refundOf(payment);
+  const part = refund && refund.signed.amount < intent.amount ? ` ${money(refund.signed.amount, intent.mint)}` : "";
+  const action = refund
+    ? link(`${refund.state === "settled" ? "Refunded" : "Refunding"}${part}`, `${node}/intent/${refund.id}`, "good")
+    : button("Refund", () => fillRefund(payment));
+
+  const amount = make("b", "", money(intent.amount, intent.mint));
+  const what = make("div", "", amount, make("span", "soft", intent.memo ?? "no reference"));
+  return make("li", "", what, link(short(from), `${node}/intent/${id}`, "mono"), action);
 }
 
 /** @param {{ first: number, archives: readonly string[] }} missing */
@@ -51,7 +70,7 @@ const list = poll(
     const rows = [];
     try {
       for await (const payment of client.payments({ to, ...(memo && { memo }) })) {
-        if (rows.push(drawPayment(payment)) === listed) break;
+        if (rows.push(await drawPayment(payment)) === listed) break;
       }
     } catch (error) {
       if (!isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE)) throw error;
@@ -60,7 +79,7 @@ const list = poll(
 
     if (signer?.address === to)
       showRows(at("received"), rows, memo ? "No settled payment has this reference." : "Nothing yet.");
-    return undefined;
+    return rows.some((row) => row.querySelector(".good")?.textContent?.startsWith("Refunding")) ? refundPause : undefined;
   },
   (error) => showRows(at("received"), [], explain(error)),
 );

@@ -23,12 +23,17 @@ export const newReference = () => `request ${crypto.getRandomValues(new Uint32Ar
 
 const look = poll(async () => {
   const request = awaited;
-  const payment = request && (await client.findPayment(request));
-  if (payment && request === awaited) {
-    awaited = undefined;
+  const payment = request && (await client.findPayment(request, { state: "confirmed" }));
+  if (request !== awaited) return awaited && pause;
+
+  if (payment && payment.state !== "accepted") {
+    if (payment.state === "settled") awaited = undefined;
     at("requested").className = "paid";
-    at("request-state").textContent =
-      `Paid: ${money(payment.intent.amount, payment.intent.mint)} from ${short(payment.from)}`;
+    const amount = money(payment.intent.amount, payment.intent.mint);
+    at("request-state").textContent = `${awaited ? "Confirmed" : "Paid"}: ${amount} from ${short(payment.from)}`;
+  } else if (!payment && request && at("requested").className === "paid") {
+    at("request-state").textContent = "The confirmation no longer counts. The payment may still arrive.";
+    at("requested").className = "";
   }
   return awaited && pause;
 });
@@ -39,7 +44,8 @@ async function makeRequest() {
   const reference = readNote(form, "reference") ?? newReference();
   const [{ seconds: ahead }] = await client.clocks();
   const since = new Date(Date.now() + ahead * 1000 - clockMargin);
-  awaited = { to: connected().address, mint: mint.mint, amount, reference, since };
+  const [label, message] = ["label", "message"].map((name) => field(form, name).value.trim());
+  awaited = { to: connected().address, mint: mint.mint, amount, reference, since, label, message };
 
   const link = formatRequestLink(client.network, location.origin + location.pathname, awaited);
   at("link").setAttribute("href", link);

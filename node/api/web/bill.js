@@ -1,0 +1,79 @@
+// What a checkout says about its request: who is paid and for what, the ways out of the page, and the receipt.
+import { drawCode, link, showRows } from "./controls.js";
+import { at, make, plain } from "./dom.js";
+import { mintNamed, money, node } from "./network.js";
+
+/** @import { ConfirmedPayment, PaymentRequest } from "./paradox.js" */
+
+/**
+ * The links by which wallet apps open a page in their own browser: the "Browse" deeplinks of
+ * docs.phantom.com and docs.solflare.com.
+ */
+const walletApps = { Phantom: "https://phantom.app/ul/browse/", Solflare: "https://solflare.com/ul/v1/browse/" };
+
+/** The longest link that a QR code holds, in bytes. */
+const longestCode = 2953;
+
+/** @param {Date} date */
+const when = (date) => date.toLocaleString(undefined, { dateStyle: "medium", timeStyle: "short" });
+
+/** @param {string | undefined} address */
+function drawReturn(address) {
+  at("checkout-return").hidden = true;
+  if (address === undefined) return;
+  try {
+    const { host, href } = new URL(address);
+    Object.assign(at("checkout-return"), { href, textContent: `Back to ${host}`, hidden: false });
+  } catch {
+    // A way back that this browser cannot follow is left out.
+  }
+}
+
+/**
+ * Shows what stays the same while a request is paid.
+ * @param {PaymentRequest} request
+ */
+export function drawBill({ to, mint, amount, reference, label = "", returnUrl }) {
+  const { symbol } = mintNamed(mint);
+  at("checkout-amount").textContent = amount === undefined ? `Any amount of ${symbol}` : money(amount, mint);
+  at("checkout-choice").hidden = amount !== undefined;
+  at("checkout-label").textContent = plain(label);
+  at("checkout-to").textContent = to;
+  at("checkout-reference").textContent = reference ?? "none";
+  drawReturn(returnUrl);
+
+  const page = `${encodeURIComponent(location.href)}?ref=${encodeURIComponent(location.origin)}`;
+  const apps = Object.entries(walletApps).map(([name, browse]) => link(`Open in ${name}`, browse + page));
+  at("checkout-apps").replaceChildren(...apps);
+
+  const fits = location.href.length <= longestCode;
+  at("checkout-code").closest("details")?.toggleAttribute("hidden", !fits);
+  if (fits) drawCode(at("checkout-code"), location.href);
+}
+
+/**
+ * Shows what the request is for and until when it can be paid, or the receipt of its payment.
+ * @param {PaymentRequest} request
+ * @param {ConfirmedPayment | undefined} payment
+ */
+export function drawDetails({ message, expires }, payment) {
+  /** @type {[string, string, string?][]} */
+  const facts = message === undefined ? [] : [["For", message]];
+  if (payment) {
+    const { amount, fee = 0n, mint, created } = payment.intent;
+    facts.push(
+      ["Paid", money(amount, mint)],
+      ["Network fee", money(fee, mint)],
+      ["Paid by", payment.from, "mono"],
+      ["Date", when(new Date(Number(created) * 1000))],
+      ["Receipt", payment.id, "mono"],
+    );
+  } else if (expires) {
+    facts.push(["Pay by", when(expires)]);
+  }
+
+  const rows = facts.flatMap(([term, value, style]) => [make("dt", "", term), make("dd", style, value)]);
+  showRows(at("checkout-details"), rows);
+  at("checkout-print").hidden = at("checkout-receipt").hidden = !payment;
+  at("checkout-receipt").setAttribute("href", `${node}/intent/${payment?.id}`);
+}
