@@ -164,7 +164,7 @@ $(CADDY): # Debian's
 	sudo=; [ "$$(id -u)" = 0 ] || sudo=sudo; \
 	$$sudo apt-get update -qq && $$sudo apt-get install -y -qq --no-install-recommends caddy
 
-js: js-checks $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
+js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
 	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) npm run test:live --prefix clients/js
 
 # make test runs clients/testdata/scenarios.json against the Go client and the command line.

@@ -204,6 +204,7 @@ func (k *intentSubmitter) explainUncertain(sent client.Sent) error {
 	if sent.Code == "" { // no answer has come from a node, whatever a proxy said
 		sent.Err = usererr.Unreachable.Wrap(sent.Err)
 	}
-	return errors.Join(err, fmt.Errorf("%w: paradox intent show %s tells. "+
-		"Repeating this very command is safe; any other would be a second intent", sent.Err, id))
+	doubt := fmt.Errorf("%w: paradox intent show %s tells. "+
+		"Repeating this very command is safe; any other would be a second intent", sent.Err, id)
+	return errors.Join(err, k.explainUnreachable(doubt))
 }

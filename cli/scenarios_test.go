@@ -279,7 +279,8 @@ func TestOneCallIsOnePayment(t *testing.T) {
 			r := &trial{payingNetwork: n, scenario: s, client: name, name: name + ": " + s.Name, own: t.TempDir()}
 			r.key, r.payee = keyOfName(r.name), publicOf(keyOfName("payee of "+r.name))
 			trials = append(trials, r)
-			rows = append(rows, fmt.Sprintf("%s,10,payer %d\n%s,5,payee %[2]d", publicOf(r.key), len(trials), r.payee))
+			rows = append(rows, fmt.Sprintf("%s,7,payer %d", publicOf(r.key), len(trials)),
+				fmt.Sprintf("%s,%d,payee %d", r.payee, 1+s.Order, len(trials)))
 		}
 	}
 	n.must("payout", n.sheet("wallets.csv", rows...), "--yes")

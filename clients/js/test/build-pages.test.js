@@ -2,7 +2,7 @@
 // directory and on the network of the first.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
-import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { after, test } from 'node:test';
@@ -16,7 +16,7 @@ const pages = join(source, 'docs/build');
 const directory = mkdtempSync(join(tmpdir(), 'paradox-pages-'));
 // The reader's shell is not inside a test, where node --test would run nothing.
 const { NODE_TEST_CONTEXT: _, ...outside } = process.env;
-const env = { ...outside, PARADOX_SOURCE: source, PATH: `${dirname(binary)}${delimiter}${outside.PATH}` };
+const env = { ...outside, PARADOX_SOURCE: source, PATH: [dirname(binary), join(source, 'clients/python/.venv/bin'), outside.PATH].join(delimiter) };
 const running = [];
 after(async () => {
   for (const { stop } of running) await stop();
@@ -28,19 +28,19 @@ const blocksOf = (page) =>
   [...readFileSync(join(pages, page), 'utf8').matchAll(/(?:<!-- (.*) -->\n)?```(\w+)\n([^]*?)```/g)].map(([, mark = '', language, text]) => ({ mark, language, text }));
 
 /** Follows a page: writes its files, starts what runs until it is stopped, and gives what the other commands print. */
-async function follow (page) {
+async function follow (page, cwd = directory, flags = '') {
   let typed = 'set -eu\n';
   for (const { mark, language, text } of blocksOf(page)) {
     if (mark.startsWith('file: ')) {
-      writeFileSync(join(directory, mark.replace('file: ', '')), text);
+      writeFileSync(join(cwd, mark.replace('file: ', '')), text);
     } else if (mark.startsWith('runs until stopped; says: ')) {
-      running.push(await launch(text, mark.split('says: ')[1], { shell: true, cwd: directory, env }));
+      running.push(await launch(text.replace('testnet up', `$& ${flags}`), mark.split('says: ')[1], { shell: true, cwd, env }));
     } else if (language === 'sh') {
       typed += text;
     }
   }
   const said = await new Promise((resolve) => {
-    const shell = spawn('sh', ['-c', typed], { cwd: directory, env });
+    const shell = spawn('sh', ['-c', typed], { cwd, env });
     let out = '';
     const hear = (text) => { out += text; };
     shell.stdout.setEncoding('utf8').on('data', hear);
@@ -85,6 +85,14 @@ const followed = {
     assert.match(said, /pass 2/, said);
     assert.match(said, /fail 0/, said);
   },
+  'shop.md': (said) => {
+    for (const order of ['order 21', 'order 22']) {
+      assert.match(said, new RegExp(`${order} is served to \\w+`), said);
+      assert.match(said, new RegExp(`${order}: wallet.settled`), said);
+    }
+    assert.match(said, /order 21 is refunded/, said);
+    assert.match(said, /the refund of order 22 is settled/, said);
+  },
 };
 
 test('each page of docs/build is followed', () => {
@@ -94,3 +102,12 @@ test('each page of docs/build is followed', () => {
 for (const [page, check] of Object.entries(followed)) {
   test(`docs/build/${page}`, bounded, async () => { check(await follow(page)); });
 }
+
+test('docs/build/shop.md on a network with a window', bounded, async () => {
+  for (const { stop } of running.splice(0)) await stop(); // the shop's node has fixed ports
+  const cwd = join(directory, 'window');
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'package.json'), '{}'); // or npm installs into the directory above
+  await follow('first-payment.md', cwd, '--window 5s');
+  followed['shop.md'](await follow('shop.md', cwd));
+});

@@ -352,7 +352,7 @@ test('a checkout says who and what for as text, expires, leads back, and ends wi
   assert.equal(decodeURIComponent(app.pathname), `/ul/browse/${link}`);
   await picture(visitor, 'checkout-labelled');
 
-  const late = await open(t, { hash: new URL(linkTo(payee, { ...request, expires: new Date(Date.now() - 1000) })).hash, ...phone });
+  const late = await onPhone(t, linkTo(payee, { ...request, expires: new Date(Date.now() - 1000) }));
   await sees(late, '#checkout-title', 'This request has expired');
   assert.equal(await late.getByRole('button', { name: /^Pay/ }).count(), 0, 'buttons that pay');
   await picture(late, 'checkout-expired');

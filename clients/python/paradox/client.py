@@ -490,13 +490,13 @@ class Client:
         window = params["max_wait_ms"] / 1000 if params.get("slice_ms") else 0
         timeout = 120 + window if timeout is None else timeout
         end, confirmed, voided = time.monotonic() + timeout, None, False
-        known = self.outbox.has_sent(id)
+        known = False
         while True:
             held = state == "confirmed" and window and min(self.timeout, end - time.monotonic()) > _NODE_WAIT
             try:
                 status = self._status(id, self._ask(f"/api/intents/{id}?wait=confirmed")) if held else self.status(id)
             except (NodeError, KeyError, *_NO_ANSWER) as error:
-                if isinstance(error, NodeError) and (error.first or (error.status in (400, 404) and not known)):
+                if isinstance(error, NodeError) and (error.first or (error.status in (400, 404) and not known and not self.outbox.has_sent(id))):
                     raise
                 if time.monotonic() > end:
                     text = f"the state of {id} is not known after {timeout} s: {error}; it may still settle, ask for its status later"

@@ -6,9 +6,8 @@ from dataclasses import replace
 from pathlib import Path
 from unittest import mock
 
-from test_payments import FILE
-
 from paradox import Client, WebhookError, WebhookPayment
+from test_payments import FILE
 
 CALLS = json.loads((Path(__file__).resolve().parents[2] / "testdata" / "webhook.json").read_text())
 CLIENT, P = Client("http://node.test", FILE), CALLS["payment"]

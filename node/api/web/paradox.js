@@ -43,6 +43,8 @@ var PARADOX_ERROR__CLIENT__DROPPED = 2013;
 var PARADOX_ERROR__CLIENT__TRANSACTION_FAILED = 2014;
 var PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN = 2015;
 var PARADOX_ERROR__CLIENT__INVALID_REQUEST = 2020;
+var PARADOX_ERROR__CLIENT__INVALID_WEBHOOK = 2021;
+var PARADOX_ERROR__CLIENT__NOT_REFUNDABLE = 2022;
 var PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE = 2030;
 var PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED = 2040;
 
@@ -90,6 +92,8 @@ var messages = {
   2014: "the transaction {signature} failed: {detail}; nothing was moved",
   2015: "the transaction {signature} may have been sent, and the chain does not show it yet; look at the balance in two minutes, before you try again",
   2020: "the payment request is not valid: {detail}",
+  2021: "the webhook call is not valid: {detail}",
+  2022: "the payment {id} cannot be refunded: {detail}",
   2030: "the node {node} lacks heights before {first}: {detail}",
   2040: "the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds",
   3e3: "{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>",
@@ -4275,7 +4279,7 @@ var maxHeaderBytes = 8 << 10;
 function decodeHeader(body) {
   return readRecord("header", body, maxHeaderBytes, (r) => {
     r.version();
-    const header = {
+    const header2 = {
       network: hashFromBytes(r.bytes("network", 32)),
       epoch: r.u32("epoch"),
       height: r.positive("height"),
@@ -4296,7 +4300,7 @@ function decodeHeader(body) {
       settlementHead: encodeHex(r.bytes("settlement_head", 32))
     };
     const members = r.optional("members");
-    return members === void 0 ? header : { ...header, members: readMembers2(r, members) };
+    return members === void 0 ? header2 : { ...header2, members: readMembers2(r, members) };
   });
 }
 function readMembers2(r, value) {
@@ -4348,12 +4352,12 @@ function invalid2(detail) {
   return new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail });
 }
 function verifyCertificate(network, members, certificate) {
-  const header = decodeHeader(certificate.body);
-  if (header.network !== network) {
-    throw invalid2(`it is of network ${header.network}`);
+  const header2 = decodeHeader(certificate.body);
+  if (header2.network !== network) {
+    throw invalid2(`it is of network ${header2.network}`);
   }
-  checkCommits(members, certificate, header.view, commitMessage(network, header, certificate.view, headerDigest(certificate.body)));
-  return header;
+  checkCommits(members, certificate, header2.view, commitMessage(network, header2, certificate.view, headerDigest(certificate.body)));
+  return header2;
 }
 function checkCommits(members, certificate, proposed, message) {
   if (certificate.view < proposed) {
@@ -4378,11 +4382,11 @@ function checkCommits(members, certificate, proposed, message) {
 }
 function verifyDecision(file, epochs, certificate) {
   const { members, epoch } = verifyEpochs(file, epochs);
-  const header = verifyCertificate(networkHash(file), members, certificate);
-  if (header.epoch !== epoch) {
-    throw invalid2(`its header is of epoch ${header.epoch}, the members known are of ${epoch}`);
+  const header2 = verifyCertificate(networkHash(file), members, certificate);
+  if (header2.epoch !== epoch) {
+    throw invalid2(`its header is of epoch ${header2.epoch}, the members known are of ${epoch}`);
   }
-  return { header, members };
+  return { header: header2, members };
 }
 function checkLeast(file, epochs, least = { epoch: 0 }) {
   const change = epochs[least.epoch - 1];
@@ -4400,14 +4404,14 @@ function verifyEpochs(file, epochs) {
   let epoch = 0;
   let height = 0n;
   for (const certificate of epochs) {
-    const header = verifyCertificate(network, members, certificate);
-    if (header.members === void 0) {
+    const header2 = verifyCertificate(network, members, certificate);
+    if (header2.members === void 0) {
       throw invalid2(`epoch ${epoch + 1}: its header does not change members`);
     }
-    if (header.epoch !== epoch || header.height <= height) {
-      throw invalid2(`epoch ${epoch + 1}: its header is of epoch ${header.epoch}, height ${header.height}`);
+    if (header2.epoch !== epoch || header2.height <= height) {
+      throw invalid2(`epoch ${epoch + 1}: its header is of epoch ${header2.epoch}, height ${header2.height}`);
     }
-    [members, epoch, height] = [header.members, epoch + 1, header.height];
+    [members, epoch, height] = [header2.members, epoch + 1, header2.height];
   }
   return { members, epoch };
 }
@@ -4447,13 +4451,13 @@ function proofFault(proof, root) {
   return compareBytes(hash, root) === 0 ? void 0 : `it leads to ${encodeHex(hash)}, not ${encodeHex(root)}`;
 }
 function verifyReceipt(file, receipt, { least } = {}) {
-  const { header } = verifyDecision(file, receipt.epochs, receipt.certificate);
+  const { header: header2 } = verifyDecision(file, receipt.epochs, receipt.certificate);
   checkLeast(file, receipt.epochs, least);
-  const fault = compareBytes(receipt.proof.leaf, acceptedLeaf(receipt.id)) === 0 ? proofFault(receipt.proof, decodeHex(header.outcomeRoot, 32)) : "its leaf is not that of the intent";
+  const fault = compareBytes(receipt.proof.leaf, acceptedLeaf(receipt.id)) === 0 ? proofFault(receipt.proof, decodeHex(header2.outcomeRoot, 32)) : "its leaf is not that of the intent";
   if (fault !== void 0) {
     throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id: receipt.id, detail: fault });
   }
-  return header;
+  return header2;
 }
 function wrong(detail) {
   return new ParadoxError(PARADOX_ERROR__ENCODING__INVALID_JSON, { what: "receipt", detail });
@@ -4529,15 +4533,15 @@ function parseConfirmation(value) {
   return parseProof(value, "slice_body");
 }
 function verifyConfirmation(file, { id, proof, certificate, epochs }, { least, now } = {}) {
-  const invalid5 = (detail2) => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail: detail2 });
+  const invalid6 = (detail2) => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail: detail2 });
   if (file.params.slice_ms === void 0) {
-    throw invalid5("the network has no window, so it confirms nothing");
+    throw invalid6("the network has no window, so it confirms nothing");
   }
   const { members, epoch } = verifyEpochs(file, epochs);
   checkLeast(file, epochs, least);
   const body = decodeSlice(certificate.body);
   if (body.network !== networkHash(file) || body.epoch !== epoch) {
-    throw invalid5(`its slice is of network ${body.network} and epoch ${body.epoch}`);
+    throw invalid6(`its slice is of network ${body.network} and epoch ${body.epoch}`);
   }
   const domain = sha256(concatBytes(utf8Bytes("paradox/slice/1"), keyBytes(body.network), littleEndian(body.number, 4)));
   const digest = sha256(concatBytes(utf8Bytes("paradox/slice-body/1"), certificate.body));
@@ -4549,7 +4553,7 @@ function verifyConfirmation(file, { id, proof, certificate, epochs }, { least, n
   const { height, generation, number, time } = body;
   const slice = { epoch, height, generation, number, time, until: time + BigInt(file.params.max_wait_ms) / 1000n, digest: encodeHex(digest) };
   if (now !== void 0 && isAhead(slice, now)) {
-    throw invalid5(`its time is ${time - now} s ahead of this machine's clock`);
+    throw invalid6(`its time is ${time - now} s ahead of this machine's clock`);
   }
   return slice;
 }
@@ -5278,21 +5282,21 @@ var receiptMembers = ["id", "leaf", "index", "size", "path", "header_body", "cer
 function proven(settings, committees, a, value, id, height, batch) {
   const claim = `the acceptance of ${id}`;
   let receipt;
-  let header;
+  let header2;
   try {
     receipt = parseReceipt(value);
-    header = verifyReceipt(settings.file, receipt, { least: settings.least });
-    committees.admitReceipt(receipt.epochs, header);
+    header2 = verifyReceipt(settings.file, receipt, { least: settings.least });
+    committees.admitReceipt(receipt.epochs, header2);
   } catch (cause) {
     throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
   }
   if (receipt.id !== id) {
     throw lie(a, claim, `its proof is that of ${receipt.id}`);
   }
-  if (header.height !== BigInt(height) || header.batch !== batch) {
-    throw lie(a, claim, `its proof is of height ${header.height} and batch ${header.batch}, it told of ${height} and ${batch}`);
+  if (header2.height !== BigInt(height) || header2.batch !== batch) {
+    throw lie(a, claim, `its proof is of height ${header2.height} and batch ${header2.batch}, it told of ${height} and ${batch}`);
   }
-  return { height, header, receipt };
+  return { height, header: header2, receipt };
 }
 var sentences = {
   uncovered: "The funds are not there yet: it waits for a payment or a deposit until it expires.",
@@ -5538,9 +5542,9 @@ var Committees = class {
     return epoch < this.changes.length;
   }
   /** Takes in a verified receipt. It throws for one that lies after the end of its epoch. */
-  admitReceipt(epochs, header) {
-    const end = this.admit(epochs, header.height);
-    if (end !== void 0 && header.time > end.time) {
+  admitReceipt(epochs, header2) {
+    const end = this.admit(epochs, header2.height);
+    if (end !== void 0 && header2.time > end.time) {
       throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
     }
   }
@@ -5888,45 +5892,59 @@ async function* pages(nodes, path2, query, signal, most = mostPages) {
 // packages/client/dist/payments.js
 var mostHistoryPages = 1e5;
 async function* findPayments(settings, nodes, filter, signal, least = 1n) {
+  for await (const { id, from, intent, accepted } of searchPayments(settings, nodes, filter, least, false, signal)) {
+    if (accepted !== void 0) {
+      yield { id, from, intent, accepted };
+    }
+  }
+}
+async function* searchPayments(settings, nodes, filter, least, unsettled, signal) {
   const mint = filter.mint === void 0 ? void 0 : mintOf(settings.network, filter.mint).mint;
   const query = new URLSearchParams({ kind: "pay", direction: "in", ...filter.memo !== void 0 && { memo: filter.memo } });
   if (filter.since !== void 0) {
     query.set("since", `${Math.max(1, Math.floor(filter.since.getTime() / 1e3))}`);
   }
   const doubt = "they may have further payments: ask an archive, or search with `since`.";
-  const cursors = /* @__PURE__ */ new Set();
   const yielded = /* @__PURE__ */ new Set();
+  const wanted = (h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in" && (filter.memo === void 0 || h.textOr("memo", "") === filter.memo) && !(h.has("amount") && h.amount("amount") < least);
+  for await (const status of searchHistory(settings, nodes, { wallet: filter.to, query, unsettled, wanted, doubt }, signal)) {
+    const { id, intent, confirmed } = status;
+    if (intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
+      continue;
+    }
+    if ((filter.memo ?? intent.memo) !== intent.memo || (mint ?? intent.mint) !== intent.mint) {
+      continue;
+    }
+    const header2 = "accepted" in status ? status.accepted.header : void 0;
+    if (yielded.has(id) || header2 && header2.time < Number(query.get("since")) && (await nodes.committees(signal)).hasEnded(header2.epoch)) {
+      continue;
+    }
+    if ("accepted" in status) {
+      yielded.add(id);
+      yield { id, from: intent.from, intent, state: status.state, accepted: status.accepted };
+    } else if (confirmed !== void 0) {
+      yield { id, from: intent.from, intent, state: "confirmed", confirmed };
+    }
+  }
+}
+async function* searchHistory(settings, nodes, search, signal) {
+  const cursors = /* @__PURE__ */ new Set();
   let incomplete;
-  for await (const page of pages(nodes, `/api/wallets/${filter.to}/history`, query, signal, Infinity)) {
+  for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, Infinity)) {
     const next = page.textOr("next", "");
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
       throw page.wrong("the pages of the history do not end");
     }
     cursors.add(next);
     if (page.has("first")) {
-      incomplete = incompleteError(page.node, readIncomplete(page), doubt);
+      incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
     }
-    const named = page.objects("history").filter((h) => h.textOr("kind", "") === "pay" && h.textOr("direction", "") === "in");
-    for (const h of named.filter((h2) => filter.memo === void 0 || h2.textOr("memo", "") === filter.memo)) {
-      if (h.has("amount") && h.amount("amount") < least) {
-        continue;
-      }
+    for (const h of [...search.unsettled ? page.objects("unsettled") : [], ...page.objects("history")].filter(search.wanted)) {
       const status = await fetchStatus(settings, nodes, h.id("id"), signal);
       if (status.state === "unknown" && status.first !== void 0) {
-        incomplete = incompleteError(status.node, status, doubt);
+        incomplete = incompleteError(status.node, status, search.doubt);
       }
-      const { intent } = status;
-      if (!("accepted" in status) || intent?.kind !== "pay" || intent.to !== filter.to || intent.amount < least) {
-        continue;
-      }
-      const { epoch, time } = status.accepted.header;
-      if (yielded.has(status.id) || time < Number(query.get("since")) && (await nodes.committees(signal)).hasEnded(epoch)) {
-        continue;
-      }
-      if ((filter.memo ?? intent.memo) === intent.memo && (mint ?? intent.mint) === intent.mint) {
-        yielded.add(status.id);
-        yield { id: status.id, from: intent.from, intent, accepted: status.accepted };
-      }
+      yield status;
     }
   }
   if (incomplete !== void 0) {
@@ -5934,31 +5952,106 @@ async function* findPayments(settings, nodes, filter, signal, least = 1n) {
   }
 }
 
+// packages/client/dist/conflict.js
+var advice = "another reference would pay in addition to it, so pay only what is still owed";
+function conflictError(network, reference, id, earlier, state) {
+  const end = state === "dropped" ? "was dropped and paid nothing; use another reference" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
+  const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
+  if (earlier.kind !== "pay") {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
+  }
+  const { to, mint, amount } = earlier;
+  const { decimals, symbol } = mintOf(network, mint);
+  const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
+  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
+}
+
+// packages/client/dist/refund.js
+var clockMargin = 300;
+var refundMemo = (id) => `refund ${id.slice("bafkrei".length)}`;
+async function findRefund(settings, nodes, payment, signal) {
+  const [wallet2, memo] = [payment.intent.to, refundMemo(payment.id)];
+  const window = Math.ceil(Number(settings.file.params.max_wait_ms) / 1e3);
+  const since = `${Math.max(1, Number(payment.accepted.header.time) - window - clockMargin)}`;
+  const query = new URLSearchParams({ kind: "pay", direction: "out", memo, with: payment.from, since });
+  const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
+  const search = { wallet: wallet2, query, unsettled: true, wanted: () => true, doubt };
+  for await (const { id, node, state, intent } of searchHistory(settings, nodes, search, signal)) {
+    const alive = state !== "dropped" && state !== "unknown";
+    if (alive && intent?.kind === "pay" && intent.from === wallet2 && intent.to === payment.from && intent.memo === memo) {
+      return { id, node, state, signed: intent, reference: memo, resumed: true };
+    }
+  }
+  return void 0;
+}
+async function refund(settings, nodes, pay, payment, { signer, amount: part, signal }) {
+  const id = parseIntentId(typeof payment === "string" ? payment : payment.id);
+  const refuse = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, { id, detail });
+  const status = await fetchStatus(settings, nodes, id, signal, { all: true });
+  const { intent } = status;
+  if (status.state !== "settled" || intent?.kind !== "pay") {
+    throw refuse(status.state === "settled" ? "it is not a payment" : `it is ${status.state}, not settled`);
+  }
+  const mint = mintOf(settings.network, intent.mint);
+  const amount = part === void 0 ? intent.amount : parseAmount(part, mint);
+  if (amount > intent.amount) {
+    const money = (base) => `${formatDecimal(base, mint.decimals)} ${mint.symbol}`;
+    throw refuse(`${money(amount)} is more than the ${money(intent.amount)} that it paid`);
+  }
+  const memo = refundMemo(id);
+  const earlier = await findRefund(settings, nodes, { id, from: intent.from, intent, accepted: status.accepted }, signal);
+  if (earlier !== void 0 && earlier.signed.amount !== amount) {
+    throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
+  }
+  const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: true };
+  return earlier ?? pay(wish, { signal });
+}
+
 // packages/client/dist/request.js
+var clockMargin2 = 3e5;
 var invalid3 = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_REQUEST, { detail });
+var isLabel = (text3) => [...text3].length <= 64;
+var isMessage = (text3) => [...text3].length <= 200;
+var isReturn = (text3) => text3.length <= 512 && /^https?:\/\/[A-Za-z0-9.:[\]-]+([/?#][!-~]*)?$/.test(text3);
 function checkRequest(network, input) {
-  const { amount, reference, since } = input;
+  const { amount, reference, since, label, message, expires, returnUrl } = input;
   const mint = mintOf(network, input.mint);
   if (reference !== void 0 && !/^[!-~]([ -~]{0,62}[!-~])?$/.test(reference)) {
     throw invalid3("the reference must be 1 to 64 ASCII characters, without a space at either end");
   }
-  if (since !== void 0 && !(since.getTime() >= 1e3)) {
-    throw invalid3("since is not a valid time");
+  for (const [name, time] of Object.entries({ since, expires })) {
+    if (time !== void 0 && !(time.getTime() >= 1e3)) {
+      throw invalid3(`${name} is not a valid time`);
+    }
+  }
+  if (!isLabel(label ?? "") || !isMessage(message ?? "")) {
+    throw invalid3("the label can have at most 64 characters, and the message 200");
+  }
+  if (returnUrl && !isReturn(returnUrl)) {
+    throw invalid3("returnUrl must be an http or https URL of at most 512 ASCII characters");
   }
   return {
     to: parseKey(input.to),
     mint: mint.mint,
     ...amount !== void 0 && { amount: parseAmount(amount, mint) },
     ...reference !== void 0 && { reference },
-    ...since !== void 0 && { since }
+    ...since !== void 0 && { since },
+    ...label && { label },
+    ...message && { message },
+    ...expires !== void 0 && { expires },
+    ...returnUrl && { returnUrl }
   };
 }
 function formatRequestLink(network, page, input) {
-  const { to, mint, amount, reference, since } = checkRequest(network, input);
+  const { to, mint, amount, reference, since, label, message, expires, returnUrl } = checkRequest(network, input);
   const query = new URLSearchParams({
     ...amount !== void 0 && { amount: formatDecimal(amount, mintOf(network, mint).decimals) },
+    ...expires !== void 0 && { expires: `${Math.floor(expires.getTime() / 1e3)}` },
+    ...label && { label },
     ...reference !== void 0 && { memo: reference },
+    ...message && { message },
     network: network.hash,
+    ...returnUrl && { return: returnUrl },
     ...since !== void 0 && { since: `${Math.floor(since.getTime() / 1e3)}` },
     "spl-token": mint
   });
@@ -5980,29 +6073,45 @@ function parseRequestLink(network, link) {
   if ((get("network") ?? network.hash) !== network.hash) {
     throw invalid3(`the link is for another network than ${network.name}`);
   }
-  const [mint, since] = [get("spl-token"), get("since")];
+  const mint = get("spl-token");
   if (mint === void 0 || !network.mints.some((m) => m.mint === mint)) {
     throw invalid3(`the link does not name a token of ${network.name}`);
   }
-  const time = since === void 0 ? void 0 : new Date(/^\d{1,11}$/.test(since) ? Number(since) * 1e3 : NaN);
-  return checkRequest(network, { to, mint, amount: get("amount"), reference: get("memo"), since: time });
+  const time = (text4) => text4 === void 0 ? void 0 : new Date(/^\d{1,11}$/.test(text4) ? Number(text4) * 1e3 : NaN);
+  const shown = (name, good) => query.getAll(name).find((value, _, all) => all.length === 1 && good(value));
+  return checkRequest(network, {
+    to,
+    mint,
+    amount: get("amount"),
+    reference: get("memo"),
+    since: time(get("since")),
+    expires: time(get("expires")),
+    label: shown("label", isLabel),
+    message: shown("message", isMessage),
+    returnUrl: shown("return", isReturn)
+  });
 }
-async function findPayment(settings, nodes, input, signal) {
+async function findPayment(settings, nodes, input, { signal, state } = {}) {
+  if (state !== void 0 && state !== "confirmed" && state !== "settled") {
+    throw invalid3("state must be confirmed or settled");
+  }
   const { to, mint, amount = 1n, reference, since } = checkRequest(settings.network, input);
   if (reference === void 0) {
     throw invalid3("without a reference, its payment cannot be told from any other");
   }
-  const filter = { to, mint, memo: reference, ...since && { since } };
-  for await (const payment of findPayments(settings, nodes, filter, signal, amount)) {
+  const filter = { to, mint, memo: reference, ...since && { since: new Date(since.getTime() - clockMargin2) } };
+  const payments = state === "confirmed" ? searchPayments(settings, nodes, filter, amount, true, signal) : findPayments(settings, nodes, filter, signal, amount);
+  for await (const payment of payments) {
     return payment;
   }
   return void 0;
 }
-async function waitForPayment(settings, nodes, input, signal) {
+async function waitForPayment(settings, nodes, input, options = {}) {
+  const { signal } = options;
   const request = checkRequest(settings.network, input);
   for (let warned = false; ; await settings.clock.sleep(settings.pollInterval, signal)) {
     try {
-      const payment = await findPayment(settings, nodes, request, signal);
+      const payment = await findPayment(settings, nodes, request, options);
       if (payment !== void 0) {
         return payment;
       }
@@ -6429,18 +6538,71 @@ var Vault = class {
   }
 };
 
-// packages/client/dist/conflict.js
-var advice = "another reference would pay in addition to it, so pay only what is still owed";
-function conflictError(network, reference, id, earlier, state) {
-  const end = state === "dropped" ? "was dropped and paid nothing; use another reference" : `${state === "unknown" ? "may be settled" : `is ${state}`}; ${advice}`;
-  const context = { reference, id, state, detail: `of the kind ${earlier.kind}, which ${end}` };
-  if (earlier.kind !== "pay") {
-    return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, context);
+// packages/client/dist/webhook.js
+var tolerance = 3e5;
+var types = ["wallet.settled", "wallet.confirmed", "wallet.voided"];
+var invalid4 = (detail, cause) => new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_WEBHOOK, { detail }, { cause });
+function fromBase64(text3) {
+  try {
+    return Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
+  } catch {
+    return new Uint8Array();
   }
-  const { to, mint, amount } = earlier;
-  const { decimals, symbol } = mintOf(network, mint);
-  const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
-  return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
+}
+function header({ headers }, name) {
+  const value = typeof headers.get === "function" ? headers.get(name) : Object.entries(headers).find(([key]) => key.toLowerCase() === name)?.[1];
+  if (typeof value !== "string" || value === "") {
+    throw invalid4(`it has no header ${name}`);
+  }
+  return value;
+}
+async function verified(call, now) {
+  const secret = fromBase64(`${call.secret ?? ""}`.trim().replace(/^whsec_/, ""));
+  if (secret.length === 0) {
+    throw invalid4("the secret is not whsec_ and base64");
+  }
+  if (typeof call.body !== "string" && !ArrayBuffer.isView(call.body)) {
+    throw invalid4("the body must be the text or the bytes that came, not parsed JSON");
+  }
+  const body = typeof call.body === "string" ? call.body : new TextDecoder().decode(call.body);
+  const time = header(call, "webhook-timestamp");
+  const signed = new TextEncoder().encode(`${header(call, "webhook-id")}.${time}.${body}`);
+  const key = await crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, ["verify"]);
+  const signatures = header(call, "webhook-signature").split(" ", 16).filter((s) => s.startsWith("v1,"));
+  const holds2 = await Promise.all(signatures.map((s) => crypto.subtle.verify("HMAC", key, fromBase64(s.slice(3)), signed)));
+  if (!holds2.includes(true)) {
+    throw invalid4("no signature holds; compare the secret, and pass the body as it came");
+  }
+  if (!(Math.abs(now - Number(time) * 1e3) <= tolerance)) {
+    throw invalid4("its time is more than five minutes from this clock");
+  }
+  return body;
+}
+function readPayment(network, to, a) {
+  const [amount, memo] = [a.amount("amount"), a.has("memo") ? a.text("memo") : void 0];
+  const { mint } = mintOf(network, a.key("mint"));
+  const pays = (input) => {
+    const r = checkRequest(network, input);
+    return memo !== void 0 && r.reference === memo && r.to === to && r.mint === mint && amount >= (r.amount ?? 1n);
+  };
+  return { id: a.id("id"), from: a.key("counterparty"), to, mint, amount, memo, pays };
+}
+async function readWebhook(network, call, now) {
+  const body = await verified(call, now);
+  const id = header(call, "webhook-id");
+  try {
+    const message = new Answer("the node", "the webhook", JSON.parse(body));
+    const type = message.text("type");
+    if (!types.includes(type)) {
+      return { id, type, height: 0, payments: [] };
+    }
+    const data = message.object("data");
+    const received = data.objects("intents").filter((i) => i.text("kind") === "pay" && i.text("direction") === "in");
+    const payments = received.map((i) => readPayment(network, data.key("wallet"), i));
+    return { id, type, height: data.number("height"), payments };
+  } catch (error) {
+    throw invalid4(isParadoxError(error) ? error.message : "its body is not JSON", error);
+  }
 }
 
 // packages/client/dist/nonces.js
@@ -6900,10 +7062,11 @@ function createParadoxClient(config) {
   const follower = new Follower(settings, nodes);
   const vault = new Vault(settings, nodes);
   const cancel = wish("cancel", createCancelIntent);
+  const pay = wish("pay", createPayIntent);
   return Object.freeze({
     network,
     file,
-    pay: wish("pay", createPayIntent),
+    pay,
     ask: wish("ask", createAskIntent),
     buy: wish("buy", createBuyIntent),
     cancel: ({ intent, ...w }, options) => cancel({ ...w, from: intent.from, nonce: intent.nonce }, options),
@@ -6935,10 +7098,13 @@ function createParadoxClient(config) {
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
     requestPayment: ({ page = `${settings.nodes[0]}/wallet`, ...input }) => {
       const request = checkRequest(network, input);
-      return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options?.signal) };
+      return { ...request, link: formatRequestLink(network, page, request), paid: (options) => waitForPayment(settings, nodes, request, options) };
     },
-    findPayment: (request, options) => findPayment(settings, nodes, request, options?.signal),
-    waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options?.signal),
+    findPayment: (request, options) => findPayment(settings, nodes, request, options),
+    waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options),
+    readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
+    refund: (payment, options) => refund(settings, nodes, pay, payment, options),
+    findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),
@@ -7320,9 +7486,9 @@ var Sections = class {
     throw unreadable(`${what} has no length, or one of more than ${most} bytes`);
   }
 };
-function readRoot(header) {
+function readRoot(header2) {
   try {
-    return readRecord("header", header, maxCarHeaderBytes, (r) => {
+    return readRecord("header", header2, maxCarHeaderBytes, (r) => {
       if (r.uint("version", 1) !== 1) {
         throw new CborFault("version must be 1");
       }
@@ -7364,26 +7530,26 @@ function reasonOf(error) {
   }
   return error instanceof Error ? error.message : String(error);
 }
-function invalid4(detail, cause) {
+function invalid5(detail, cause) {
   return new ParadoxError(PARADOX_ERROR__PROOF__INVALID, { detail: cause === void 0 ? detail : `${detail}: ${reasonOf(cause)}` }, { cause });
 }
 function decided(file, { certificate, epochs }) {
   try {
-    const { header, members } = verifyDecision(file, epochs, certificate);
+    const { header: header2, members } = verifyDecision(file, epochs, certificate);
     const signers = members.filter((m) => certificate.signatures.some((s) => s.member === m.key));
     return {
-      batch: header.batch,
-      network: header.network,
-      epoch: header.epoch,
-      height: header.height,
-      time: header.time,
+      batch: header2.batch,
+      network: header2.network,
+      epoch: header2.epoch,
+      height: header2.height,
+      time: header2.time,
       headerDigest: encodeHex(headerDigest(certificate.body)),
       signers,
       weight: totalWeight(signers),
       totalWeight: totalWeight(members)
     };
   } catch (cause) {
-    throw invalid4("the certificate does not hold", cause);
+    throw invalid5("the certificate does not hold", cause);
   }
 }
 var notFinal2 = (height) => `that height ${height} is final on chain: only the vault on Solana shows it; \`paradox receipt verify --rpc URL\` asks an endpoint`;
@@ -7419,10 +7585,10 @@ function provenText(file, id, value) {
     actual = verifyIntent(network, signed);
     text3 = intentText(network, signed);
   } catch (cause) {
-    throw invalid4("the intent beside the receipt", cause);
+    throw invalid5("the intent beside the receipt", cause);
   }
   if (actual !== id) {
-    throw invalid4(`the intent beside the receipt is another one: ${actual}`);
+    throw invalid5(`the intent beside the receipt is another one: ${actual}`);
   }
   return text3;
 }
@@ -7431,7 +7597,7 @@ function verifyReceiptFile(file, data) {
   try {
     verifyReceipt(file, receipt);
   } catch (cause) {
-    throw invalid4("the receipt does not hold", cause);
+    throw invalid5("the receipt does not hold", cause);
   }
   const report = decided(file, receipt);
   const accepted = `the committee accepted this intent in height ${report.height}`;
@@ -7453,7 +7619,7 @@ function* verifyArchive(file, data) {
   try {
     batch = yield* verifyBatch(file, car);
   } catch (cause) {
-    throw invalid4("the batch does not hold", cause);
+    throw invalid5("the batch does not hold", cause);
   }
   const whole2 = `the batch is whole: ${batch.intents} ${batch.intents === 1 ? "intent" : "intents"}, with valid signatures`;
   const decision = yield* findDecision(car);
@@ -8137,6 +8303,7 @@ export {
   PARADOX_ERROR__CLIENT__INVALID_REQUEST,
   PARADOX_ERROR__CLIENT__NODE_PROBLEM,
   PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
+  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED,
   PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED,
