@@ -59,6 +59,7 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 			seen = "seen " + formatMoment(st.Chain.Time)
 		}
 		fmt.Fprintf(w, "settled       %d, %s, %s\n", st.Chain.Height, count(st.Chain.Events, "vault event"), seen)
+
 		if x := st.Window; x != nil {
 			fmt.Fprintf(w, "confirmed     %s for height %d\n", count(x.Intents, "intent"), x.Height)
 		}

@@ -16,6 +16,7 @@ func TestThePaymentsOfAWindowOutlastADrop(t *testing.T) {
 		f := &File{WithdrawDelay: c.delay, DropTime: c.drop, Params: Params{Slice: c.slice}}
 		f.MaxAge.Default = 3600
 		f.FitMaxAge()
+
 		if got := f.Intents().Lifetime; got != c.lifetime || f.MaxAge.Default != c.maxAge {
 			t.Errorf("%s: got a lifetime of %d s and max_age %d, want %d and %d",
 				name, got, f.MaxAge.Default, c.lifetime, c.maxAge)

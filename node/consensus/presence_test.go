@@ -37,7 +37,8 @@ func TestWhenAMemberIsAbsent(t *testing.T) {
 		"it hangs":          {missing(absentRounds), true},
 		"it is back":        {func(p presence) presence { return heardAt(missing(absentRounds)(p), time.Second) }, false},
 		"quick rounds":      {func(p presence) presence { return missing(absentRounds)(heardAt(p, end-time.Second)) }, false},
-		"it is down":        {func(p presence) presence { return look(p, false, time.Second) }, true},
+
+		"it is down": {func(p presence) presence { return look(p, false, time.Second) }, true},
 		"a short break": {
 			func(p presence) presence { return look(look(p, true, end-time.Second), false, end) }, false,
 		},

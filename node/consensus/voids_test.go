@@ -109,6 +109,7 @@ func TestAHeightThatSettlesWithoutAConfirmedIntentVoidsIt(t *testing.T) {
 			s := newSlicer(t, 4)
 			heights, stop := s.HeightEvents.Subscribe()
 			defer stop()
+
 			kept := s.payment(1)
 			rival := s.rivalHeader()
 			s.do(func() { s.Certificates = onePeer{rival.Certificate} })

@@ -51,6 +51,7 @@ func (s *Store) Slice(inst ledger.Instance) (*ledger.Certificate, error) {
 func (s *Store) scanSlices(from, through uint64, fn func(ledger.Instance)) error {
 	var found []ledger.Instance
 	keys := storage.Range{Prefix: []byte{slicePrefix}, From: heightKey(slicePrefix, from), KeysOnly: true}
+
 	err := s.bucket.Scan(keys, func(key, _ []byte) bool {
 		if binary.BigEndian.Uint64(key[1:]) > through {
 			return false

@@ -378,6 +378,7 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 	default:
 		l.Mood, l.Why = wire.Degraded, "waits in the pool"
 	}
+
 	if v := l.Intent.Voided; v != nil && l.Intent.Pending == nil { // the reason of a pending one has it
 		l.Why += fmt.Sprintf("; its confirmation in height %d became void, because %s", v.Height, v.Cause.Explain())
 	}

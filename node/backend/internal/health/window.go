@@ -38,7 +38,8 @@ func confirmingCheck(objection error, vaultTime int64, now time.Time) wire.Check
 			"Look at the checks chain and clock. If both are healthy, Solana's own clock lags; "+
 				"confirmations resume when it catches up.")
 	}
-	return check(name, wire.Degraded, effect+objection.Error(), "Wait; confirmations resume after the next settled height.")
+	return check(name, wire.Degraded, effect+objection.Error(),
+		"Wait; confirmations resume after the next settled height.")
 }
 
 // voidsCheck reports the latest void. err is that of reading it.

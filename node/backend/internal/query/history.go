@@ -545,8 +545,8 @@ func (rd *Reader) settledIntent(ctx context.Context, id intent.ID) *intent.Signe
 	return signed
 }
 
-// askOf returns an ask that is pooled, settled or void, or nil if this node no longer has its bytes. It reads the pool first, because an intent is
-// recorded before it leaves the pool.
+// askOf returns an ask that is pooled, settled or void, or nil if this node no longer has its bytes. It
+// reads the pool first, because an intent is recorded before it leaves the pool.
 func (h *history) askOf(ctx context.Context, id intent.ID) *intent.Intent {
 	if e, ok := h.rd.Pool.Get(id); ok {
 		return &e.Signed.Intent
