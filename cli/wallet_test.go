@@ -42,7 +42,8 @@ func newCounter(t *testing.T) *counter {
 	t.Helper()
 	c := &counter{shell: newShell(t), payer: seeded('p')}
 	var err error
-	if c.net, err = localnet.Start(t.Context(), localnet.Config{SlotTime: 5 * time.Millisecond, HashSlots: 2000}); err != nil {
+	cluster := localnet.Config{SlotTime: 5 * time.Millisecond, HashSlots: 2000}
+	if c.net, err = localnet.Start(t.Context(), cluster); err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {

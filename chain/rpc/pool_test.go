@@ -143,7 +143,8 @@ func TestAnAnswerIsNoFailure(t *testing.T) {
 	a, b := newNode(t, g, 1), newNode(t, g, 2)
 	p := pool(t, rpc.Config{Endpoints: []string{a.URL, b.URL}, Genesis: g})
 	for range 5 {
-		if _, err := p.GetBlockHeight(t.Context(), sol.CommitmentFinalized); err == nil || !strings.Contains(err.Error(), "Invalid params") {
+		_, err := p.GetBlockHeight(t.Context(), sol.CommitmentFinalized)
+		if err == nil || !strings.Contains(err.Error(), "Invalid params") {
 			t.Fatalf("got %v, want the endpoint's answer, %q", err, "Invalid params")
 		}
 	}

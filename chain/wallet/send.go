@@ -130,12 +130,12 @@ func (c *Client) sendWindow(ctx context.Context, units []unit) ([]underWay, erro
 			return expired, err
 		}
 
-		todo = nil
-		for _, u := range expired {
+		todo = todo[:len(expired)]
+		for i, u := range expired {
 			if c.addsUp(u.unit) && !c.cfg.SignAgain {
 				return expired, nil
 			}
-			todo = append(todo, u.unit)
+			todo[i] = u.unit
 		}
 	}
 }

@@ -14,8 +14,8 @@ import (
 )
 
 // SettledDigest returns the digest of the header that settled a height at finalized commitment; ok is false if none has yet. For a
-// height below the vault's own it follows all transactions of the vault, as History does, or returns ErrPruned. It asks several
-// endpoints as [chain.Agreed] does.
+// height below the vault's own it follows all transactions of the vault, as History does, or returns ErrPruned.
+// It asks several endpoints as [chain.Agreed] does.
 func (c *Client) SettledDigest(
 	ctx context.Context, f *vault.Founding, height uint64,
 ) (digest intent.Hash, ok bool, err error) {

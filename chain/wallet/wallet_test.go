@@ -25,7 +25,8 @@ func key(n uint64) solana.PrivateKey {
 
 func start(t *testing.T) (*localnet.Server, *rpc.Client) {
 	t.Helper()
-	s, err := localnet.Start(t.Context(), localnet.Config{Dir: t.TempDir(), SlotTime: 5 * time.Millisecond, HashSlots: 2000})
+	config := localnet.Config{Dir: t.TempDir(), SlotTime: 5 * time.Millisecond, HashSlots: 2000}
+	s, err := localnet.Start(t.Context(), config)
 	if err != nil {
 		t.Fatal(err)
 	}

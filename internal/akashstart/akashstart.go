@@ -92,7 +92,9 @@ func settingsOf(svc akash.Service, parse RunParser) (c *config.Loaded, secrets [
 }
 
 // checkNetworkOf checks that a deployed node gets its network file and has a Solana endpoint.
-func checkNetworkOf(ctx context.Context, c *config.Config, secrets []string, rented bool) (warnings []string, err error) {
+func checkNetworkOf(
+	ctx context.Context, c *config.Config, secrets []string, rented bool,
+) (warnings []string, err error) {
 	practice := !rented && onLoopback(c.Network)
 	for _, address := range append([]string{c.Network}, c.Chain.RPC...) {
 		if !practice && onLoopback(address) {

@@ -79,7 +79,9 @@ func newPayers(t *testing.T, w *world, r *rand.Rand) *payers {
 
 	conn := rpc.New(w.file.RPC[0])
 	defer conn.Close()
-	bank := wallet.New(wallet.Config{SignAgain: true, RPC: conn, Addresses: chain.Addresses(w.file), Commitment: rpc.CommitmentFinalized})
+	bank := wallet.New(wallet.Config{
+		RPC: conn, Addresses: chain.Addresses(w.file), Commitment: rpc.CommitmentFinalized, SignAgain: true,
+	})
 	numbers, err := bank.OpenEntries(t.Context(), solana.PrivateKey(payer), p.mint.Mint, owners)
 	if err != nil {
 		t.Fatal(err)
