@@ -72,9 +72,8 @@ func (c *call) judge(ctx context.Context, j *job, answer submitted) fate {
 
 	j.Result, j.Signed = j.record.best(answer.results)
 	if c.net != nil && j.ID != nil { // callers wait for this id, so the node must not choose it
-		if id, err := j.Signed.ID(c.net); err == nil && id != *j.ID {
-			j.Result, j.Err = Result{ID: &id}, uncertain(fmt.Errorf("%w: it answers about %s", ErrUnproven, j.ID))
-			return mayArrive
+		if id, err := j.Signed.ID(c.net); err == nil {
+			j.ID = &id
 		}
 	}
 

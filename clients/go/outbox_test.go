@@ -31,7 +31,7 @@ type payer struct {
 	states map[intent.ID]State
 	nonces map[uint64]State
 	refuse intent.Code
-	other  bool    // results are about another intent, which is settled
+	other  bool    // results name another intent
 	absent Problem // the answer about an unknown intent
 }
 
@@ -104,7 +104,7 @@ func (p *payer) admit(s *intent.Signed) Result {
 
 	r.State = p.states[id]
 	if p.other {
-		return Result{ID: &intent.ID{1}, State: Settled}
+		return Result{ID: &intent.ID{1}, State: r.State}
 	}
 	return r
 }
@@ -130,16 +130,12 @@ func (p *payer) pay(reference string) Sent {
 	return p.box.SubmitAll(p.t.Context(), p.net, []Wish{p.wish(reference, "1")})[0]
 }
 
-func TestAResultAboutAnotherIntentSettlesNothing(t *testing.T) {
+func TestANodeDoesNotChooseTheIDOfAResult(t *testing.T) {
 	p := newPayer(t)
 	p.other = true
-	if got := p.pay("order 7"); !errors.Is(got.Err, ErrUncertain) || *got.ID == (intent.ID{1}) {
-		t.Errorf("got id %s, %v, want its own id and %v", got.ID, got.Err, ErrUncertain)
-	}
-
-	p.other = false
-	if got := p.pay("order 7"); got.Err != nil || got.State != Pending {
-		t.Errorf("at an honest node: got %s, %v, want %s", got.State, got.Err, Pending)
+	got := p.pay("order 7")
+	if want, _ := got.Signed.ID(p.net); got.Err != nil || *got.ID != want {
+		t.Errorf("got id %s, %v, want %s", got.ID, got.Err, want)
 	}
 }
 
