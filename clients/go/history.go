@@ -69,6 +69,8 @@ type Happening struct {
 
 	Slot        uint64 `json:"slot,omitempty"`
 	Transaction string `json:"transaction,omitempty"`
+	// Unverified is set if the node has not read the transaction on Solana, and only a peer has named it.
+	Unverified bool `json:"unverified,omitempty"`
 }
 
 // History returns a page of a wallet's history. filter has the query parameters of the API that select a part; after is the Next of
