@@ -54,6 +54,7 @@ func (s statusCmd) Run(ctx context.Context, a *app) error {
 	err = a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "paradox %s on %s, %s\n", st.Version, st.Network, synced)
 		fmt.Fprintf(w, "height        %d (view %d, leader %s)\n", st.Height, st.View, cmp.Or(st.LeaderName, st.Leader, "none yet"))
+
 		seen := "the vault has not been read yet"
 		if st.Chain.Time != 0 {
 			seen = "seen " + formatMoment(st.Chain.Time)

@@ -95,6 +95,7 @@ func recordOnChain(t *testing.T, into *examples) {
 
 	operator, cfg := seedKey("operator", 0), w.config(0, true)
 	cfg.Settings.API.Faucet, cfg.Settings.Admin.Operators = server.URL, []string{publicOf(operator).String()}
+	withWebhook(&cfg, into.webhookService(t), w.people[1])
 	cfg.LogLevel = new(slog.LevelVar)
 	w.must(w.startConfig(0, cfg))
 	w.observer()
@@ -106,6 +107,7 @@ func recordOnChain(t *testing.T, into *examples) {
 	c.recordVault(w, alice)
 	c.recordNode()
 	c.recordOperator(operator)
+	c.awaitExample("walletSettled")
 }
 
 func (c *exampleClient) recordPayment(alice, bob *testWallet) {
@@ -205,19 +207,32 @@ func (c *exampleClient) recordOperator(key ed25519.PrivateKey) {
 func recordWithWindow(t *testing.T, into *examples) {
 	c := &exampleClient{cluster: newWindowCluster(t, 5*time.Minute), into: into}
 	payer, payee, mint := c.wallet(0, 1_000_000), c.wallet(1, 0), c.file.Mints[0].Mint
+	c.halt(0)
+	cfg := c.config(0, true)
+	withWebhook(&cfg, into.webhookService(t), payee)
+	cfg.Settings.Webhook.Confirmed = true
+	if err := c.startConfig(0, cfg); err != nil {
+		t.Fatal(err)
+	}
+
 	c.seen()
 	c.submitConfirmed(0, c.pay(payer, payee, 900_000))
+	c.awaitExample("walletConfirmed")
 	entry, _, err := c.nodes[0].status.Status().Opening.Account(payer.Public, mint)
 	if err != nil {
 		t.Fatal(err)
 	}
 	c.vault.Withdraw(mint, entry.Number, 1_000_000)
-	c.wait("the payment is void", func() bool { return len(read[wire.Voids](c.cluster, 0, "/api/voids").Voids) > 0 })
+	c.awaitExample("walletVoided")
 
 	var voids wire.Voids
 	c.get("listVoids", "/api/voids", &voids)
 	c.get("getVoid", fmt.Sprintf("/api/voids/%d/%d", voids.Voids[0].Height, voids.Voids[0].Generation), nil)
 
+	c.recordCommittee()
+}
+
+func (c *exampleClient) recordCommittee() {
 	now, key := time.Now().Unix(), c.keys[0].Member
 	approval := membership.Approval{Change: c.removing(3), Made: now, Expires: now + approvalTime}
 	c.post("approveChange", "/api/members/approvals", membership.Sign(key, c.file.Hash(), approval).Encode(), nil)
@@ -230,6 +245,39 @@ func recordWithWindow(t *testing.T, into *examples) {
 		return len(read[wire.EvidenceList](c.cluster, 0, "/api/evidence").Evidence) > 0
 	})
 	c.get("getEvidence", "/api/evidence", nil)
+}
+
+// webhookService returns the address of a service that records the first call of each type.
+func (e *examples) webhookService(t *testing.T) string {
+	ids := map[string]string{
+		"wallet.settled": "walletSettled", "wallet.confirmed": "walletConfirmed", "wallet.voided": "walletVoided",
+	}
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		var message struct{ Type string }
+		body, _ := io.ReadAll(r.Body)
+		if json.Unmarshal(body, &message) != nil {
+			return // The node was stopped within a call.
+		}
+
+		e.mu.Lock()
+		defer e.mu.Unlock()
+		if _, ok := e.byID[ids[message.Type]]; !ok {
+			e.byID[ids[message.Type]] = example{formatMessage("POST "+r.URL.Path, r.Header, body), "200 OK\n"}
+		}
+	}))
+	t.Cleanup(server.Close)
+	return server.URL + "/paradox"
+}
+
+// awaitExample waits until the webhook has made a call.
+func (c *exampleClient) awaitExample(id string) {
+	c.t.Helper()
+	c.wait("the webhook has called with "+id, func() bool {
+		c.into.mu.Lock()
+		defer c.into.mu.Unlock()
+		_, ok := c.into.byID[id]
+		return ok
+	})
 }
 
 func (c *exampleClient) signedJSON(w *testWallet, i intent.Intent) json.RawMessage {
@@ -317,6 +365,11 @@ func formatMessage(first string, header http.Header, body []byte) string {
 	lines, kind := []string{first}, header.Get("Content-Type")
 	if header.Get("Authorization") != "" {
 		lines = append(lines, "Authorization: Bearer TOKEN")
+	}
+	for _, name := range []string{"webhook-id", "webhook-timestamp", "webhook-signature"} {
+		if value := header.Get(name); value != "" {
+			lines = append(lines, name+": "+value)
+		}
 	}
 	if len(body) == 0 {
 		return strings.Join(lines, "\n") + "\n"

@@ -77,7 +77,7 @@ type Transactions struct {
 	Slot         uint64   `json:"slot"`
 	Time         int64    `json:"time"`
 	// Unverified is set if this node has not read the transactions on Solana, and only a peer has named them.
-	Unverified bool `json:"unverified,omitempty" doc:"Set if only another node has named the transactions."`
+	Unverified bool `json:"unverified,omitempty"`
 }
 
 // Nonce is the next free nonce of a wallet's signing key.

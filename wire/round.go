@@ -78,7 +78,7 @@ type Settlement struct {
 	Milliseconds int64           `json:"milliseconds,omitempty"`
 	Error        string          `json:"error,omitempty"`
 	// Unverified is set if this node has not read the transactions on Solana, and only a peer has named them.
-	Unverified bool `json:"unverified,omitempty" doc:"Set if only another node has named the transactions."`
+	Unverified bool `json:"unverified,omitempty"`
 }
 
 // Final reports whether the settlement of the height has ended.

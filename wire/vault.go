@@ -138,7 +138,7 @@ type VaultEvent struct {
 	Event        Hex      `json:"event"`
 	Transactions []string `json:"transactions"`
 	// Unverified is set if this node has not read the transactions on Solana, and only a peer has named them.
-	Unverified bool `json:"unverified,omitempty" doc:"Set if only another node has named the transactions."`
+	Unverified bool `json:"unverified,omitempty"`
 }
 
 // TransformSchema implements huma.SchemaTransformer. It lists the kinds of events.

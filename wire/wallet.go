@@ -171,7 +171,7 @@ type Happening struct {
 	Slot        uint64 `json:"slot,omitempty"`
 	Transaction string `json:"transaction,omitempty"`
 	// Unverified is set if this node has not read the transaction on Solana, and only a peer has named it.
-	Unverified bool `json:"unverified,omitempty" doc:"Set if only another node has named the transaction."`
+	Unverified bool `json:"unverified,omitempty"`
 }
 
 // RequestsReceiveOnly reports whether a happening is the standing request that makes an entry

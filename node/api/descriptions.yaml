@@ -174,38 +174,70 @@ operations:
 schemas:
   Acceptance:
     batch: &batch The CID of the batch's root block.
-    time: &time The header's time.
+    height: The height that accepted the intent.
+    proof: The proof that the height accepted the intent.
+    time: &time The header's time, in unix seconds.
     view: The certificate's view.
   Activity:
     changes: The number of balance changes that settled the intents.
     height: The last height that is counted.
     heights: The last 60 settled heights, oldest first.
+    intents: The number of settled intents.
     legs: &legs The number of transfers that the intents make.
+    mints: The volume before and after netting, by mint.
     since: The first height that is counted.
   ActivityPoint:
-    decided_ms: How long the height's intents waited at this node for the decision, on average.
-    final_ms: The time from the decision to the finalised settlement.
-    gross: &gross The volume before netting, in base units by mint.
-    net: &net The volume after netting, in base units by mint.
+    decided_ms: How long the height's intents waited at this node for the decision, on average, in milliseconds.
+    final_ms: The time from the decision to the finalised settlement, in milliseconds.
+    gross: &gross The volume before netting, without fees, in base units by mint.
+    height: The settled height.
+    intents: The number of intents that the height accepted.
+    net: &net The volume after netting, with fees, in base units by mint.
     time: *time
   Approved:
     changes: All pending changes.
+  Asks:
+    asks: A page of the open asks.
+    next: The cursor of the next page, omitted on the last.
   Batch:
+    bundles: The blocks that contain the batch's intents.
+    cid: The CID of the batch's root block.
     count: &count The number of intents.
+    height: The height that the batch is for.
     intents: A page of the intents, in batch order.
+    network: The network's hash, in base58.
+    next: The cursor of the next page of intents, omitted on the last.
     previous: The CID of the previous batch, or null for the first.
+  BatchIntent:
+    id: The intent's id, which is the CID of its signed text.
+    intent: The signed intent.
+  Bootstrap:
+    address: The multiaddr that is dialled.
+    attempts: The number of times that the node has dialled it.
+    connected: Whether the peer at this address is connected now.
+    error: Why the last attempt failed.
+    last: When the node last dialled it, in unix seconds.
   Bundle:
+    cid: The CID of the bundle's block.
     taken: The indexes of the accepted intents in the bundle.
+  Certificate:
+    signatures: The commit signatures of members with more than two thirds of the weight.
+    view: The view in which all of these commits were cast.
   Change:
+    action: Whether the member joins or leaves.
     approved: The names of the members whose operators have approved the change.
     epoch: The epoch whose members it changes. The change lapses with that epoch.
-    expires: When the first of the approvals lapses.
+    expires: When the first of the approvals lapses, in unix seconds.
+    id: The digest that identifies the change, in hex.
     member: The member that joins or leaves.
     own: Whether this node's operator has approved the change.
     threshold: &threshold The weight that a quorum must exceed.
     weight: The total weight of the approving members.
   Check:
+    detail: What the check has found.
+    name: What is checked, such as `chain`, `peers` or `disk`.
     remedy: &remedy What to do about it.
+    status: The result. `degraded` needs attention, and `unhealthy` means that the node cannot do its job.
   Chunks:
     certificate: The height's certificate with its header, in canonical dag-cbor, as hex.
     chunks: The chunks of the height's settlement in their order, each as hex.
@@ -216,22 +248,49 @@ schemas:
     certificate: The commits of a quorum for the slice.
     slice_body: The slice in canonical dag-cbor.
   Confirmation:
+    certificate: The commits of a quorum for the slice.
+    epochs: The certificates of all changes of members, oldest first.
+    height: The height that the slice belongs to.
+    id: The intent's id, which is the CID of its signed text.
+    index: The position of the intent in the slice's tree, counted from 0.
+    path: The audit path from the intent to the slice's root (RFC 6962, SHA-256).
+    size: The number of leaves in the slice's tree.
+    slice: The number of the slice within its height, counted from 1.
     slice_body: The slice in canonical dag-cbor.
-    time: When the height is due. The confirmation counts for `max_wait_ms` longer.
+    time: When the height is due, in unix seconds. The confirmation counts for `max_wait_ms` longer.
   Disk:
     free: The free space in bytes.
     used: The used space in bytes.
+  Done:
+    status: Always `ok`.
   Earning:
     amount: What was earned, in base units.
+    decimals: The number of decimals. One token is 10 to this power of base units.
+    mint: The mint's key.
+    symbol: The mint's symbol.
   Entry:
-    balance: The balance in base units.
+    balance: The balance in base units, after the last settled height and the vault's finalised events since. It includes what is requested.
     confirmed: With a window, what is spendable after all confirmed intents, in base units.
+    mint: The mint's key.
+    number: The entry's number among those of its mint in the vault.
     requested: The amount that the wallet has asked to withdraw on chain, in base units.
-    spendable: The balance less what is requested, in base units.
+    spendable: "What intents can spend, in base units: `balance` minus `requested`, and at least 0. Pending intents are not subtracted."
+    symbol: The mint's symbol.
+  Epoch:
+    certificate: The commits for that header, by the members before the change.
+    header_body: The header that changed the members, in canonical dag-cbor as hex.
+    members: The members after the change.
   Evidence:
+    epoch: The epoch that the votes are for.
+    generation: The vault's generation that the votes are for.
+    height: The height that the votes are for.
+    member: The key that signed both votes.
+    name: The member's name, if this node knows it.
     proof: Both votes in dag-cbor, which anyone can verify.
     slice: The number of the slice that the votes are for, omitted for a header.
     votes: The two conflicting votes.
+  EvidenceList:
+    evidence: The proofs that this node has stored.
   FaucetGift:
     again: Whether the gift was made for an earlier request, so that nothing was added now.
     lamports: The SOL that was given, in lamports.
@@ -262,42 +321,76 @@ schemas:
     event: "`close` means that the entry is gone and its rent was returned. `landing` means that the height paid the wallet for landing the previous height's chunks."
     fee: The fee that the wallet pays on top of the amount, in base units.
     height: The height that accepted the intent or counted the event.
+    id: The intent's id.
     item: The item or fungible mint that an intent offers, sells or issues, or the item that an event moves into or out of the vault.
+    kind: The intent's kind, such as `pay` or `buy`.
     leg: A sale of fungible goods has two entries with one id. `money` has the price, with the goods as item and quantity. `goods` has their mint and amount, in the other direction.
     memo: The intent's memo.
     mint: The mint of the event or payment.
     number: The event's number.
     quantity: &quantity The quantity of fungible goods, in base units of their mint.
+    slot: The slot of the event, or of the intent's settlement.
     state: An `accepted` intent is decided, but revocable until it is settled. Only the list `voided` has `dropped` ones.
-    time: For an intent, the header's time, or when this node received it. For an event, the time of its block, which never changes. If the node's endpoints lack the block, it is an estimate, or the time of the height that counted the event.
+    time: A time in unix seconds. For an intent, the header's time, or when this node received it. For an event, the time of its block, which never changes. If the node's endpoints lack the block, it is an estimate, or the time of the height that counted the event.
+    transaction: The signature of the event's transaction, or of one that settled the intent.
+    type: Whether this is an intent or an event of the vault.
+    unverified: Whether only a peer has named the transaction, and this node has not read it on Solana.
     voided: The latest void of the intent's confirmation, until the intent is settled.
     waits: Why a height has passed over the pending intent.
   Header:
+    batch: The CID of the batch's root block.
+    bytes: "The size of the batch in bytes: its root and the intents that it accepts."
     count: *count
+    cut_hash: The hash of the vault's chain of events at `cut_number`.
+    cut_number: The number of the last vault event that the height counts.
     digest: The digest that commits sign.
+    epoch: The number of changes of members so far.
+    generation: The vault's generation. When a forced withdrawal or a drop raises it, what was decided and not settled is undone.
+    height: The height, counted from 1.
     leader: The leader that first proposed the header.
     members: The new members, if they change.
+    network: The network's hash, in base58.
+    outcome_root: The root of the tree of the height's outcome, to which proofs lead.
+    previous: The digest of the previous header, or the network's hash at height 1.
+    settlement_head: The hash that commits to the chunks of the settlement, or zeros if there are none.
+    state_digest: The digest of the state after this height.
+    time: The time at which the batch's intents are judged, in unix seconds.
     view: The view in which the header was first proposed.
-  Rounds: &incomplete
-    archives: &archives The HTTP APIs of peers that claim to keep the missing heights.
-    first: If heights are missing, the height from which the list is complete.
-    missing: The heights that this node lacks and that may belong to the list.
-    notice: A readable warning about the missing heights.
+    vrf_output: The output of the leader's verifiable random function, which seeds the next draw of leaders.
+    vrf_proof: The proof of `vrf_output`, in hex.
+  Rounds:
+    <<: &incomplete
+      archives: &archives The HTTP APIs of peers that claim to keep the missing heights.
+      first: If heights are missing, the height from which the list is complete.
+      missing: The heights that this node lacks and that may belong to the list.
+      notice: A readable warning about the missing heights.
+    next: The cursor of the next page, omitted on the last.
+    rounds: A page of the decided heights, newest first.
+  Health:
+    checks: The result of each check.
+    status: The worst result of all checks.
   History:
     <<: *incomplete
+    history: A page of the settled intents and the vault's events, newest first.
+    next: The cursor of the next page, omitted on the last.
     unsettled: On the first page, up to 200 unsettled intents of the wallet, and those that pay it and are decided, confirmed or void. With kind=pay and direction=out, all of them.
     voided: On the first page, the dropped intents among the last 200 that concern the wallet and whose confirmation became void.
   HistoryLimits:
+    days: The number of days for which settled heights are kept, or 0 for no such bound.
+    heights: The number of settled heights that are kept, or 0 for no such bound.
     size: The maximum size of the data directory, such as 2GiB.
   Holders:
     answered: The number of members that answered, including this node.
     held: The number of members that have the intent.
     members: The total number of members.
   IncompatiblePeer:
+    agent: The program and version that the peer claims to run.
+    id: The peer's libp2p id.
     member: &member The peer's name, if it is a member.
-    since: When the peer was first refused.
+    since: When the peer was first refused, in unix seconds.
     versions: The protocol versions that the peer speaks.
   Intent:
+    actions: The kinds of intent that a session key can sign, sorted.
     amount: The amount in base units.
     ask: The id of the ask that is bought.
     created: When the intent becomes valid, in unix seconds.
@@ -305,7 +398,9 @@ schemas:
     fee: The fee in base units, omitted if zero.
     from: The wallet whose funds or items move.
     item: An item as `<issuer key>/<name>`, or a mint.
+    kind: What the intent does. It decides which other fields are required (docs/spec/intent.md).
     max_volume: A session's limit in base units.
+    memo: A public text of 1 to 64 printable ASCII characters, such as the reference of an order.
     mint: One of the network's mints.
     network: The network's name and base58 hash.
     nonce: A number that is unique per wallet and signing key.
@@ -317,43 +412,86 @@ schemas:
   IntentStatus:
     accepted: The height that accepted the intent, revocable until it is settled.
     confirmed: The proof that a quorum has confirmed the intent, until it is settled.
+    dropped: Why no height can accept the intent any more.
+    id: The intent's id, which is the CID of its signed text.
+    intent: The signed intent, if this node still has it.
     pending: Why the intent waits.
     progress: How far the intent has come, and what it waits for.
-    received: When this node received the intent, omitted if it came with a batch.
+    received: When this node received the intent, in unix seconds, omitted if it came with a batch.
+    settled: The transactions that settled the intent's height.
+    state: "`pending` waits for a height. `accepted` is decided, and the chain can still undo it. `settled` is final. `dropped` can never settle."
     voided: The latest confirmation of the intent that became void. It stays when the intent is confirmed again, settles or is dropped.
   Item:
     <<: *incomplete
     history: A page of the owners that this node has seen, newest first.
+    issuer: The key of the item's issuer.
+    item: The item as `<issuer key>/<name>`.
     leaving: Whether the owner has asked to withdraw the item, which stops its sale.
     next: The cursor of the next page of owners.
     on_chain: Whether the item's token is in the vault, so that the owner can withdraw it. Any other item is lost if the network stops.
+    owner: The wallet that owns the item.
   ItemOwner:
     from: The seller or the issuer.
+    height: The height at which the wallet became the owner.
     id: The id of the purchase or issue, omitted if this node has deleted it.
     mint: The mint that the price is in.
+    owner: The wallet that became the owner.
     price: The price in base units, omitted if the item was issued.
     time: *time
+  Live:
+    status: Always `ok`.
   LogLevel:
     level: The least severe level that is logged.
+  MaxAge:
+    ask: The longest lifetime of an ask, in seconds.
+    default: The longest lifetime of any other intent, in seconds.
+    session: The longest lifetime of a session, in seconds.
+  Member:
+    key: The Ed25519 key with which the member votes.
+    name: The member's name.
+    vrf: The public key with which the member proves its draws as leader, in hex.
+    weight: The weight of the member's vote.
+  Mint:
+    accepts: The mint's extensions that the founders have knowingly accepted, by name.
+    decimals: The number of decimals. One token is 10 to this power of base units.
+    mint: The mint's address on Solana.
+    symbol: The name by which intents show the mint.
+    token_2022: Whether the mint belongs to Token-2022 instead of the classic Token program.
   Network:
     bootstrap: The multiaddrs of the peers to dial first, including this node's.
+    chain: The network's vault on Solana.
     changes: &changes The changes of members that operators have approved and the committee has not decided.
+    epoch: The number of changes of members so far.
+    fee_bps: The fee on top of a payment, in hundredths of a percent of its amount. The fee is rounded down to base units.
+    fee_owner: The wallet that receives the fees.
+    hash: The hash of the network file, in base58. It identifies the network, and every intent signs it.
     max_age: The longest lifetimes of intents, in seconds.
     members: The members of the next height.
     epochs: The certificates of all changes of members, oldest first, which prove `epoch` and `members`. Nodes of earlier releases leave it out.
+    mints: The tokens in which the network pays.
+    name: The network's name. Anyone can found a network with the same name.
+    parameters: The parameters of the rounds, from the network file.
     successor: &successor The network to which wallets should move.
     threshold: *threshold
-    time: When the network was founded.
+    time: When the network was founded, in unix seconds.
   NetworkChain:
     cluster: The cluster's genesis hash.
+    code_hash: The SHA-256 of the vault program's code, in base58.
     drop_time: The seconds after which an unfinished settlement can be dropped.
     gap: The number of slots for which the vault stays free after a height.
+    program_id: The address of the vault program.
+    vault: The address of the vault's account.
     withdraw_delay: The seconds after which a requested withdrawal can be taken without the network.
   Nonce:
     floor: All nonces up to this one are used.
     next: The lowest nonce that is neither used nor pending on this node, or 0 if the window is full.
     sign_in: The text of GET /api/sign-in for the signer. Web pages do not get it.
+    signer: "The key that the nonces are for: the wallet or one of its session keys."
     taken: One digit per nonce from `next` on, 1 if it is used or pending and otherwise 0. Later nonces are free.
+    wallet: The wallet's key.
+  OpenAsk:
+    id: The ask's id, which a buyer names in `ask`.
+    intent: The signed ask.
   Outcome:
     accepted: The number of accepted intents.
     changes: The number of balances that change.
@@ -361,51 +499,88 @@ schemas:
     items: The number of items that change hands.
     legs: *legs
     net: *net
+  Parameters:
+    bundle_age_ms: How long a leader holds a bundle of intents before it proposes them, in milliseconds.
+    cut_margin_slots: The age in slots below which a leader leaves vault events to a later proposal.
+    max_batch_bytes: The largest size of a batch, in bytes.
+    max_intents: The largest number of intents in a batch.
+    max_items: The largest number of items that one issuer can create.
+    max_wait_ms: How long the oldest intent waits until a round starts, in milliseconds. On a network with a window, it is the window's length.
+    max_wallets: The largest number of entries that one height can change.
+    min_intents: The number of selectable intents that starts a round once `tick_ms` has passed.
+    slice_ms: The least time between two slices, in milliseconds. It is omitted on a network without a window.
+    takeover_delay_ms: How long other members leave the settlement to the leader, in milliseconds.
+    tick_ms: The time from a decision until `min_intents` start the next round, in milliseconds.
+    view_timeout_max_ms: The longest duration of a view, in milliseconds.
+    view_timeout_ms: The base duration of a height's first view, in milliseconds. Later views last longer.
   Peer:
-    latency_ms: The latency, omitted until it is measured.
+    address: The multiaddr of the connection.
+    agent: The program and version that the peer claims to run.
+    id: The peer's libp2p id.
+    inbound: Whether the peer opened the connection.
+    latency_ms: The latency, in milliseconds, omitted until it is measured.
     member: *member
     score: The gossip score. A peer below -1000 is ignored.
+    since: When the peer connected, in unix seconds.
     version: The protocol version in use, or 0 if the peer is not a node of this network.
     versions: The protocol versions that the peer speaks, omitted if `version` is 0.
   PeerAddress:
     address: A multiaddr that ends in /p2p/ID.
   PeerEvent:
+    detail: The reason for the state, if there is one.
+    id: The peer's libp2p id.
     peers: The number of peers now connected.
+    state: What has happened. `ready` means that the peer has shown itself to be a node of this network.
   PeerLimits:
     connections: The number of connections above which those of non-members are trimmed.
     conns_per_address: The limit for one IPv4 address or IPv6 /64. Members have separate slots.
     refused: The inbound connections refused since the start, by reason (address, rate, full, banned).
   Peers:
     addresses: The addresses that this node announces.
+    bootstrap: The result of dialling each bootstrap address.
     id: This node's peer id.
     incompatible: The nodes of this network that are refused because they share no protocol version with this one.
+    limits: The limits on inbound connections, and how many were refused.
+    next: The cursor of the next page of peers, omitted on the last.
     peers: The directly connected peers.
+    reachability: How others can connect to this node.
     versions: The protocol versions that this node speaks.
   PoolStats:
     asks: The number of open asks in the pool.
+    bytes: The size of the pooled intents in bytes.
     free: The number of intents that no unsettled height has accepted.
-    oldest: When the oldest waiting intent arrived.
+    intents: The number of pooled intents.
+    oldest: When the oldest waiting intent arrived, in unix seconds.
   Problem:
     archives: *archives
     code: A stable code, listed under Codes in /api.md.
+    detail: A readable explanation, whose wording can change.
     field: &field The parameter or field at fault.
     first: The first height that the node keeps. It is set with `pruned`, and with `not_found` for an intent if the node lacks old heights.
     missing: The heights that the node lacks, if `first` is set.
     remedy: *remedy
+    status: The HTTP status code.
+    title: The text of the HTTP status.
     type: Always `about:blank`.
   Progress:
     applied: The number of chunks that the node has seen applied.
     chunks: &chunks The number of chunks in the height's settlement.
-    expires: When the intent is dropped unless a height has accepted it.
+    expires: When the intent is dropped unless a height has accepted it, in unix seconds.
     funds: The funds that this intent lacks, or the one that it waits behind.
     height: The height that has the intent or, while it is held, the next one that can accept it.
     members: The members that have the pending intent, if `members=true`. It is omitted if the node is asking about too many intents.
     next: What the intent waits for, omitted at the end.
     step: The last completed step.
   Proof:
+    certificate: The commits of a quorum for the header.
     epochs: The certificates of all changes of members, oldest first.
+    header: The fields of `header_body`, for reading. A verifier uses `header_body`.
     header_body: The header in canonical dag-cbor.
+    height: The height that accepted the intent.
+    id: The intent's id, which is the CID of its signed text.
+    index: The position of the leaf in the tree, counted from 0.
     leaf: The leaf's data.
+    outcome_root: The root to which the path leads. It must equal that of the header.
     path: The audit path (RFC 6962, SHA-256).
     size: The number of leaves in the tree.
   Reachability:
@@ -430,36 +605,68 @@ schemas:
     pending: Why the wallet's present funds cannot settle an admitted intent.
     remedy: What the payer can do about the refusal.
     state: The state of an admitted or known intent.
+  Results:
+    results: One result per submitted intent, in the same order.
   Round:
-    decided: When this node learned of the decision.
+    certificate: The commits of a quorum for the header.
+    decided: When this node learned of the decision, in unix seconds.
+    header: The header that the committee decided.
+    outcome: What the batch moves, before and after netting.
+    settlement: How far the height has come on chain.
   RoundEvent:
+    generation: The vault's generation in which the height was decided.
+    height: The height that the event is about.
     round: The round, omitted if it was undone.
+    state: What has happened to the height. `undone` means that the vault moved to another generation before it settled.
   Saving:
-    gross: The volume before netting, in base units.
-    net: The volume after netting, in base units.
+    gross: The volume before netting, without fees, in base units.
+    mint: The mint's key.
+    net: The volume after netting, with fees, in base units.
+    symbol: The mint's symbol.
   Session:
+    actions: The kinds of intent that the key can sign.
+    expires: When the session ends, in unix seconds.
+    key: The key that can sign for the wallet.
     max_volume: The most that the key can spend, in base units.
+    mint: The mint in which the key can spend.
+    symbol: The mint's symbol.
     used: What the key has spent, in base units.
   Settlement:
     applied: The number of chunks that the node has seen applied.
     chunks: *chunks
     error: The error of this node's last attempt.
-    milliseconds: The time from the decision to the settlement, as this node saw them.
+    milliseconds: The time from the decision to the settlement, as this node saw them, in milliseconds.
     slot: The finalised slot of the settlement.
-    time: &settled When this node saw the height settled.
+    state: "`waiting` for its turn, `certifying` and `applying` lead to `settled`, which is final. `undoing` takes applied chunks back after the drop time, and `dropped` means that the vault moved on without the height. `passed` means that the vault is beyond the height, and this node does not know by which header."
+    time: &settled When this node saw the height settled, in unix seconds.
+    transactions: The signatures of the settlement's transactions, as far as this node knows them.
+    unverified: Whether only a peer has named the transactions, and this node has not read them on Solana.
   Shortfall:
     has: The amount available, in base units.
+    mint: The mint of both amounts.
     needs: The amount needed, including the fee, in base units.
   SignIn:
+    key: The key of the operator's wallet.
     sig: The Ed25519 signature over the text, in base58.
     text: The text, exactly as the node issued it.
   SignInInput:
+    address: The key of the wallet that signs in.
     domain: The host of the request.
+    expirationTime: When the text expires, as in RFC 3339.
+    issuedAt: When the node issued the text, as in RFC 3339.
     nonce: A nonce for a single use.
+    statement: The sentence that the wallet shows to its user.
+    uri: The address of the page that asks.
+    version: The version of Sign-In with Solana.
   SignInText:
+    expires: When the text expires, in unix seconds.
     input: The input from which a wallet with solana:signIn makes the same text.
     text: A Sign-In with Solana text for a single use, by this key and at this host.
+  Signature:
+    member: The member's key.
+    sig: The Ed25519 signature of the member's commit, in base58.
   SignedIn:
+    expires: When the token expires, in unix seconds.
     token: The bearer token for the Authorization header.
   Stated:
     members: The names of the members whose operators have made the same statement.
@@ -470,16 +677,23 @@ schemas:
     batch: *batch
     gained: The items that the wallet gained.
     given: The items that the wallet gave up.
+    height: The settled height.
     intents: A page of the intents that the wallet signed or that moved its funds or items, in batch order.
     next: The cursor of the next page of intents.
     time: *time
+    wallet: The wallet's key.
   StatementIntent:
     amount: What the payee receives, in base units.
     counterparty: The wallet that pays or is paid.
     direction: "`out` if the wallet pays; `in` if it is paid or is issued an item; `fee` if it receives only the fee; `none` if it signed an intent that moves nothing by itself."
     fee: What the payer also pays to the network's fee account, in base units.
+    id: The intent's id, which is the CID of its signed text.
     item: The item that is delivered, offered or issued, or the mint of fungible goods.
+    kind: The intent's kind, such as `pay` or `buy`.
+    memo: The intent's memo.
+    mint: The mint of `amount` and `fee`.
     quantity: *quantity
+    symbol: The mint's symbol.
   StatementLine:
     before: The closing balance of the previous height, in base units.
     closing: The balance after the height, in base units.
@@ -487,30 +701,50 @@ schemas:
     deposited: The deposits since the previous height's cut, in base units.
     in: All that the batch's intents paid to the wallet, in base units.
     landing: What the wallet earned for landing the previous height, included in `in`, in base units. For the owner of the fees, which pays it, it is negative and included in `out`.
+    mint: The mint of all amounts of the line.
     opening: The balance before the height's intents, in base units.
     out: All that the batch's intents paid from the wallet, including fees, in base units.
+    symbol: The mint's symbol.
     withdrawn: The withdrawals since the previous height's cut, in base units.
   Stats:
+    disk: The space of the data directory and of its volume.
+    pool: The numbers of pooled intents.
     totals: The node's counters, by their names in /metrics.
+    traffic: What the node has exchanged with peers since its start.
   Status:
+    chain: The node's view of the vault.
     changes: *changes
     deciding: The height that is being decided or waits to be settled.
+    epoch: The number of changes of members so far.
+    generation: The vault's generation. When a forced withdrawal or a drop raises it, what was decided and not settled is undone.
     height: The last decided height. It is provisional while the chain's height is lower.
+    history: The settled heights that the node keeps, and their size.
     leader: The key of the view's leader, empty while there is none.
+    leader_name: The name of the view's leader.
     member: This node's name, if it is a member.
+    network: The network's name.
+    network_hash: The network's hash, in base58.
+    peers: The number of directly connected peers.
+    phase: "How far the view has come here: `waiting`, `building`, `proposed`, `prepared`, `committed` or `decided`."
     pool: The number of pooled intents.
     quorum: Whether the connected members, with this node if it is one, form a quorum.
     settling: The costs and earnings of a member that submits settlements.
+    started: When the node started, in unix seconds.
     state_digest: The digest of the state after the last settled height.
     successor: *successor
-    time: The time on this node's clock.
+    synced: Whether the node follows the vault and has every settled height.
+    time: The time on this node's clock, in unix seconds.
+    version: The version of the node's program.
+    view: The number of the current attempt to decide the height, counted from 0. Each view has one leader.
+    voting: Whether the node votes. `silent` is a member that does not, and `observer` has no vote.
     why: Why the node is not synced or does not vote.
     voided: The latest void that this node has seen, omitted if there was none.
     window: What is confirmed and not settled, omitted on a network without a window.
   StatusChain:
+    events: The number of the newest vault event that the node has.
     height: The last settled height.
     slot: The latest finalised slot.
-    time: The slot's time, or 0 before the node has read the chain.
+    time: The slot's time, in unix seconds, or 0 before the node has read the chain.
   StatusHistory:
     archive: Whether the node keeps all heights and serves them to others.
     bound: The size in bytes above which the oldest heights are deleted, or 0 for no bound.
@@ -525,18 +759,26 @@ schemas:
     lamports: The fee payer's balance in lamports.
     lasts: The seconds for which the balance will last at this pace, omitted until that is known.
     payer: The fee payer, which the network pays for landing settlements.
-    since: When the node first read the fee payer's balance.
+    since: When the node first read the fee payer's balance, in unix seconds.
     spent: The lamports spent since then.
   Successor:
     hash: The hash of its network file.
-    since: The time from which wallets should move.
+    name: The name of the successor network.
+    since: The time from which wallets should move, in unix seconds.
     statements: The operators' signed statements in dag-cbor, which anyone can verify.
     url: Where its network file is served. Check the file against `hash`.
     weight: The total weight of the members whose operators have signed.
+  Traffic:
+    blocks_duplicate: The number of IPFS blocks that arrived although the node had them.
+    blocks_in: The number of IPFS blocks received.
+    blocks_out: The number of IPFS blocks sent.
+    bytes_in: The bytes received from peers.
+    bytes_out: The bytes sent to peers.
   Transactions:
     slot: The finalised slot of the last transaction.
     time: *settled
     transactions: The signatures of the transactions that settled the height.
+    unverified: Whether only a peer has named the transactions, and this node has not read them on Solana.
   VaultDraft:
     last_valid_height: The last block height at which the transaction can land, 30 to 60 seconds from now.
     priority_fee: The part of the cost that pays for priority, in lamports.
@@ -555,22 +797,29 @@ schemas:
     rent: The rent in lamports.
   VaultEvent:
     event: The bytes that are hashed, as docs/spec/events.md defines them.
+    kind: What happened in the vault. docs/spec/events.md defines each kind.
     number: The event's number, counted from 1 without gaps.
     slot: The finalised slot of the event.
     transactions: The signatures of the event's transactions. The last one completed it.
+    unverified: Whether only a peer has named the transactions, and this node has not read them on Solana.
   VaultEvents:
+    events: A page of the events, oldest first.
     next: The number of this page's last event, if there are more.
   VaultFunds:
     entry: *entry
+    mint: The mint's key.
+    symbol: The mint's symbol.
     tokens: The wallet's tokens outside the vault, in base units.
     withdrawal: The requested withdrawal, if any.
   VaultItem:
     in_vault: Whether the item is in the vault. Otherwise it is in the wallet's token account and can be deposited.
     item: The name by which intents can sell the item once it is in the vault.
+    mint: The address of the item's mint.
     name: The name in the token's metadata. Anyone can give any name to a token.
     withdrawal: The requested withdrawal, if any. Its amount is 1.
   VaultItems:
     items: Up to 100 items, sorted by mint. For a wallet with thousands of token accounts, only those in the vault.
+    wallet: The wallet's key.
   VaultMove:
     amount: The base units to deposit or request. A request replaces the previous one, and ends its protection. A request of 9223372036854775807 makes the entry receive-only.
     item: Whether the mint is that of an item (a token of supply one), which moves whole, without an amount or an entry.
@@ -581,12 +830,17 @@ schemas:
   VaultSent:
     expired: The transaction never ran and never can, so a new draft is safe to sign. Only the node that built it can tell.
     detail: Why the transaction failed.
+    signature: The transaction's signature, in base58.
     state: An `unseen` transaction may still arrive. Send the same bytes again, and do not sign anew.
   VaultSigned:
     transaction: The signed transaction in base64.
   VaultWallet:
     lamports: The wallet's SOL for fees and rent, in lamports.
     mints: The funds by mint, in the order of the network file.
+    wallet: The wallet's key.
+  Versions:
+    max: The newest version of the node protocol.
+    min: The oldest version of the node protocol.
   Void:
     cause: "`generation` means that a forced withdrawal or a drop came before the settlement. `omitted` means that the committee settled the height without the intents."
     confirmation: In the status of an intent, the confirmation that it had. It is evidence, and promises nothing.
@@ -603,26 +857,41 @@ schemas:
     voids: A page of the voids, newest first.
   Vote:
     digest: The header's digest. For a round change, that of its lock, or zeros without one.
+    kind: The step of the round that the vote belongs to.
+    sig: The member's Ed25519 signature, in base58.
+    view: The view in which the vote was cast.
   Wallet:
+    entries: The wallet's balances, one for each mint in which it has an entry.
+    height: The last settled height.
     items: A page of the wallet's items.
     next: The cursor of the next page of items.
     pending: The ids of up to 200 pending intents.
+    sessions: The keys that can sign for the wallet, with their limits.
+    wallet: The wallet's key.
   WalletEvent:
+    height: The height that the event is about.
     intents: The intents that the wallet signed or that moved its funds or items. An undone height has none.
+    state: What has happened to the intents. Only `settled` is final.
+    wallet: The wallet's key.
   WebhookMessage:
     data: The wallet, the height and the intents. Amounts are strings of base units, not of whole tokens.
-    timestamp: The time of this attempt.
+    timestamp: The time of this attempt, as in RFC 3339.
     type: What has happened to the intents.
   Why:
     blocked_by: The wallet's earlier intent that an uncovered one waits behind. A cancel with that intent's nonce frees the others.
+    code: A stable code, listed under Codes in /api.md.
+    detail: A readable explanation, whose wording can change.
   Window:
     closed: Whether the last slice is decided. Nothing more is confirmed until the height is settled.
-    due: When the height closes at the latest, omitted before its first slice.
+    due: When the height closes at the latest, in unix seconds, omitted before its first slice.
+    generation: The vault's generation. When a forced withdrawal or a drop raises it, what was decided and not settled is undone.
+    height: The height that is being confirmed.
     intents: The number of intents confirmed so far.
+    slices: The number of slices decided so far.
   Withdrawal:
-    expected: The time by which it can normally be taken while the network runs.
+    expected: The time by which it can normally be taken while the network runs, in unix seconds.
     amount: The amount that can be taken, in base units.
     acknowledged: Whether a height has been settled or dropped after the request, so that no quorum can debit what is requested.
-    now: The cluster's time when the node read it.
+    now: The cluster's time when the node read it, in unix seconds.
     ready: Whether the amount can be taken now.
-    time: The time from which it can be taken even if the network does nothing.
+    time: The time from which it can be taken even if the network does nothing, in unix seconds.

@@ -4,7 +4,7 @@ approveChange:
         POST /api/members/approvals
         Content-Type: application/cbor
 
-        (191 bytes, here in hex) a6637369675840abcb2a5ca7a2b7a128bb9e0e96b6f570606d0f6cc7b610db771d48dda509c03724f53d1e00f95cf36390db0d59f069cdbef916e97cca81bf4d83b32b2ebaa5046466726f6d5820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246646d6164651a6b2faf1a6565706f636800666368616e6765582aa16672656d6f766558204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f64967657870697265731a6b2fbd2a
+        (191 bytes, here in hex) a6637369675840ce9d6e6d7b992bd31ab26b7b0079500b94bd68927c11a45e01b3f370203947c95aec7c4bc27d38bffece70ee48a86b86d4e53073d2975c454cf3e5d6771759076466726f6d5820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246646d6164651a6b2fb1566565706f636800666368616e6765582aa16672656d6f766558204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f64967657870697265731a6b2fbf66
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -27,7 +27,7 @@ approveChange:
               "weight": 1,
               "threshold": 2,
               "own": true,
-              "expires": 1798290730
+              "expires": 1798291302
             }
           ]
         }
@@ -51,8 +51,8 @@ askFaucet:
             "USDC": "100"
           },
           "transactions": [
-            "gJUT68wShB7Yo1CqSh1DWdvJkbGq3qthja1vCAbsqKQWvoM6EKsaZpANvCuf6va1eKKK4UAAfUzDt586TnAwmjq",
-            "CKZ9LyVxGXZhVV6tCU1Yrj5fCJeaZQga1P9gQo9S4GRRFftGiQ3pEfFychCGDHe8jv4ScxorvHpyXn2jw41jpse"
+            "4b56RmxjSkfy4RJTVtJ5TdY18yZes9bFSj6AjzZy2hcJURaiQJHQeZ1vfF2Lty4cSC7DzwN2sZhQ8F3t98sdgxJM",
+            "2daQoUofj8WJSjwrZsqzgHuzAgDaJBEmFDtfbcsxxaMqNPrGb2xtYRX1FH7SL7wy1NpR3r3wmUracr4vCM7EfqUo"
           ],
           "again": false
         }
@@ -75,7 +75,7 @@ createSessionKey:
 
         {
           "v": 1,
-          "network": "cluster-test F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+          "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
           "kind": "session",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "4Q3ga6gpqUGNvtzAFmN1kTHBfzDET1HjyY5BaM9SnjWL",
@@ -85,9 +85,9 @@ createSessionKey:
             "pay"
           ],
           "nonce": "2",
-          "created": 1798287131,
-          "expires": 1798287731,
-          "sig": "5jbM5neVr3UuzMeRHhYiD81ZVGgkg7EPEj56HDdD1Zjmk9ZnXkUZ2zmEJ64vjEvMwodSXyxQ7PYH6v7ZCSa1YTYY"
+          "created": 1798287701,
+          "expires": 1798288301,
+          "sig": "5SRdkejhsKoYxxYaVDJJTm8ScYrMe2NRNSr4hbT5TSXoRbwrYRDxMKFsGgDA4JGMvogNULbp4m7tFixJXEXLEKn"
         }
     answer: |
         202 Accepted
@@ -96,7 +96,7 @@ createSessionKey:
         {
           "results": [
             {
-              "id": "bafkreievdsrj23kcdpdnnhkjkzdvrqm5qpw3jknw5p4vvbowasjqvrfz6e",
+              "id": "bafkreie6u4b7ayhdwi5oy4vgjbwylqlmyonixaoxd4aonaedeujanxzyfa",
               "state": "pending"
             }
           ]
@@ -108,7 +108,7 @@ dial:
         Content-Type: application/json
 
         {
-          "address": "/ip4/127.0.0.1/tcp/41853/p2p/12D3KooWPHofa4dDeZndetqtjRgZMiNydAvjzYCZh1h3qhMdpdgG"
+          "address": "/ip4/127.0.0.1/tcp/37041/p2p/12D3KooWPHofa4dDeZndetqtjRgZMiNydAvjzYCZh1h3qhMdpdgG"
         }
     answer: |
         200 OK
@@ -134,20 +134,20 @@ draftVaultTransaction:
 
         {
           "move": "deposit",
-          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQeJ7I7xTYTWQhxZX1mH4Wwm2ywAPsvJDCnRLYVYpU/BVZ3UEBWfp/LqxPun4mZ7xcDgWLJQDgfl9vT8MX/ELMd6w+NHP4od8FGvtog6geO8t79oxkDMhR0Km7FXoMAFXun46oLKW1N1t+I7NDKMGr5k6yo1K5Nf0oGWR0OhEZPWTgMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqcUoaJ0+HKl9nXG3ccbSOxfsGkswsV6oIIsL8HAJnLPL8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G/6vwQUaqrAN4J8ClOiPtPiQ3yKw4SbIIfIjwc7fCSQtAIFAAUCwCcJAAYIAAQIAwIBCQcNAwEAAABAS0wAAAAAAA==",
+          "transaction": "AQAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAABAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdvx5d8jMpbkiauDlvjgKaRMQqR94ChqEBWFEsNNx9xjp3UEBWfp/LqxPun4mZ7xcDgWLJQDgfl9vT8MX/ELMd6rHhoTEYTFsb1xSk13CJNHn7DoEsEycB0n81nqXLh0zvARH7rNHyxLAUcoVuTAwKJ7eWSANqi2pG8Xb4DJrxizQMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqXwKL224Wypkp78d7yd/nnYT6n+u1QMeYiuPZ4i96l4+8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G/rMUZDOdW2wdsH8M3uKZQYM9xn15YwgV0qD0rwyZTa7AIFAAUCwCcJAAYIAAQIAQIDCQcNAwEAAABAS0wAAAAAAA==",
           "entry": 1,
           "cost": "10000",
-          "last_valid_height": 358
+          "last_valid_height": 382
         }
 followIntent:
     request: |
-        GET /api/intents/bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy/events
+        GET /api/intents/bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci/events
     answer: |
         200 OK
         Content-Type: text/event-stream
 
         event: status
-        data: {"id":"bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy","state":"settled","intent":{"v":1,"network":"cluster-test F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1798287130,"expires":1798287730,"memo":"order 1042","sig":"28mAYYqKX3newF3DPgwy2Pets69vL9T526nWDjwch2vV4dkEo5SHCnrowFmEXmNqVqvAcSseTCnS5WNhAz4kXDiG"},"received":1798287130,"accepted":{"height":1,"view":0,"time":1798287130,"batch":"bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y","proof":{"id":"bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy","height":1,"leaf":"017b33e1522c13510f8c9ff6a362f38e0c9895b8599827e002779e3e59cc48cc96","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f","header":{"network":"F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq","epoch":0,"height":1,"generation":0,"time":1798287130,"view":0,"leader":"Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus","vrf_output":"dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a96","vrf_proof":"02696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee0","previous":"d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346","batch":"bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y","count":1,"bytes":437,"outcome_root":"e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f","state_digest":"3b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa1","cut_number":"7","cut_hash":"03c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"01103e5d26f14002f2ef49b0fb427b62c28ab2896dfa5b96043f724759699765"},"header_body":"b36176016474696d651a6b2faf1a647669657700656261746368d82a582500017112206e0d1748962ee584a00fc35aaa14462724bd0c94fdf4cf2b5971c83d09e10ff66562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b5820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346686375745f68617368582003c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba6870726576696f75735820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346697672665f70726f6f66585102696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee06a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f75747075745820dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a966c6f7574636f6d655f726f6f745820e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f6c73746174655f64696765737458203b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa16f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus","sig":"5GhsfGC26AvZiV4F6uMpk41PWLogDsjtMn1DzTF9hv1CweV5nUycQPQ3AcnykDCNX199MHXxYWfBHLCYmjmsMFNJ"}]}}},"settled":{"transactions":["5wo8VV3bc6Fg8hMmXSRtkVPqh74faa5g3WpqYHERxarZhHjDatmZxVTFwAiTjCg2dhRA4BRyh11nECG45yBFw6bL"],"slot":147,"time":1798287131},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
+        data: {"id":"bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci","state":"settled","intent":{"v":1,"network":"cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP","kind":"pay","from":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr","to":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","amount":"250000","fee":"250","nonce":"1","created":1798287701,"expires":1798288301,"memo":"order 1042","sig":"3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"},"received":1798287701,"accepted":{"height":1,"view":0,"time":1798287701,"batch":"bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i","proof":{"id":"bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci","height":1,"leaf":"01278ca1c1a1cc079814509f2d43d8daaefda41fe61d90ade1efe6fc9218034512","index":0,"size":4,"path":["af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8","8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"],"outcome_root":"b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746","header":{"network":"3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP","epoch":0,"height":1,"generation":0,"time":1798287701,"view":0,"leader":"Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus","vrf_output":"2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87","vrf_proof":"03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901","previous":"26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6","batch":"bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i","count":1,"bytes":437,"outcome_root":"b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746","state_digest":"e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908","cut_number":"7","cut_hash":"5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0","settlement_head":"5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","digest":"98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"},"header_body":"b36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50","certificate":{"view":0,"signatures":[{"member":"Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus","sig":"42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"}]}}},"settled":{"transactions":["2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"],"slot":168,"time":1798287701},"progress":{"step":"final","height":1,"chunks":2,"applied":2}}
 getActivity:
     request: |
         GET /api/activity
@@ -172,7 +172,7 @@ getActivity:
           "heights": [
             {
               "height": 1,
-              "time": 1798287130,
+              "time": 1798287701,
               "intents": 1,
               "gross": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250000"
@@ -180,27 +180,27 @@ getActivity:
               "net": {
                 "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz": "250250"
               },
-              "decided_ms": 116,
-              "final_ms": 66
+              "decided_ms": 134,
+              "final_ms": 67
             }
           ]
         }
 getBatch:
     request: |
-        GET /api/batches/bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y
+        GET /api/batches/bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "cid": "bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y",
-          "network": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+          "cid": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
+          "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
           "height": 1,
           "previous": null,
           "count": 1,
           "bundles": [
             {
-              "cid": "bafyreibfc5cqnxqjuygqs4juwwsanpv4yonexysc66bqbqrgabvglc322a",
+              "cid": "bafyreigjljuq7n3vpgcsbj25qg4pzqfgf7qqrsip23jwook7y5vlr5fqd4",
               "taken": [
                 0
               ]
@@ -208,10 +208,10 @@ getBatch:
           ],
           "intents": [
             {
-              "id": "bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy",
+              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
               "intent": {
                 "v": 1,
-                "network": "cluster-test F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+                "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
                 "kind": "pay",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -219,10 +219,10 @@ getBatch:
                 "amount": "250000",
                 "fee": "250",
                 "nonce": "1",
-                "created": 1798287130,
-                "expires": 1798287730,
+                "created": 1798287701,
+                "expires": 1798288301,
                 "memo": "order 1042",
-                "sig": "28mAYYqKX3newF3DPgwy2Pets69vL9T526nWDjwch2vV4dkEo5SHCnrowFmEXmNqVqvAcSseTCnS5WNhAz4kXDiG"
+                "sig": "3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"
               }
             }
           ]
@@ -235,7 +235,7 @@ getChunks:
         Content-Type: application/json
 
         {
-          "certificate": "a461760164626f647959023db36176016474696d651a6b2faf1a647669657700656261746368d82a582500017112206e0d1748962ee584a00fc35aaa14462724bd0c94fdf4cf2b5971c83d09e10ff66562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b5820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346686375745f68617368582003c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba6870726576696f75735820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346697672665f70726f6f66585102696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee06a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f75747075745820dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a966c6f7574636f6d655f726f6f745820e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f6c73746174655f64696765737458203b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa16f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a2637369675840d59c73e1b558bd7a3d5ff4f72aff48cee843b99b316f7aec6c48664af790e106892a2d54b807bdea1e3ac471886567f9a93f43ebd2c059912b42df8f070f6a0b666d656d6265725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246",
+          "certificate": "a461760164626f647959023db36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af506476696577006a7369676e61747572657381a26373696758409738fabce06926c58277737463222cbc8a13691453caecaa4cd350eddda4fc06bc433c3e455040016ce79a3dcdd06f010fbd3b3c6696c7ab5902d29034e3c50e666d656d6265725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246",
           "chunks": [
             "00f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f018aa30f",
             "01f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f00fa010290a10f"
@@ -260,17 +260,17 @@ getEvidence:
                 {
                   "kind": "prepare",
                   "view": 9,
-                  "digest": "0100000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "3JhMNV7iHYB8YkNtMa47LZcfeN8UNdoWEVfiXn76N9Uv7UgMMYTeBDsGbmqcfiDejrw4cueUp1W6WM4FzDP8zqCu"
+                  "digest": "0200000000000000000000000000000000000000000000000000000000000000",
+                  "sig": "2e6Tjh1kueWNHbce6F9zKrLS41oY2QjTiF9ThHGropUGxTJG3ofmTeLEeLMyiDouYAiNtQB5ici7XCZw8QZHCg7x"
                 },
                 {
                   "kind": "prepare",
                   "view": 9,
-                  "digest": "0200000000000000000000000000000000000000000000000000000000000000",
-                  "sig": "3WX31vJFrZd3gczZioaGykv4hwXKBe1xZMoB7fPCKoCQb11n7U4Vu2yqyPkBUxrwkxCdtDrTrrzWJmgmay71TG3h"
+                  "digest": "0100000000000000000000000000000000000000000000000000000000000000",
+                  "sig": "5afxa3iCTZnFcC9TRnfDdw2auKYnF9mKBwzrVTHfNUsEUcEdhg9iQGNCyrCASwy3tQgcpiZx3ZPXY68ZPiNQirgU"
                 }
               ],
-              "proof": "a2616158bea8637369675840734b4a85b96727b3a15c6daf3cfa35dd7e860126cd502b7a15af0aafeb00d356d790568b475dcad6c908fd6d48e7eadc6378b7c42858d670e04e0bbb491ec90a6466726f6d58204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f649646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea86373696758407d7d332bb208b7ec72311924cac4d4ab50c08b7179981de6aeb92a9149856844e25bd50c9b709b2709fe390fe29c2ce6d09b87060975ee8ade145e7a854a12086466726f6d58204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f649646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
+              "proof": "a2616158bea863736967584052016e4bff54385f1ec36672a2fd5d9e2e97c1bfc7453bb7a2b88ef6379e0ceb65d71d00a1550fab9089c8af1ed1a6c9e84c686f78b053b1086affefd7f492076466726f6d58204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f649646b696e64026476696577096565706f636800666469676573745820020000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00616258bea8637369675840e51aed35ad92b04a49d733e3dbe2c4a3eb952c8c33239ef8629de65af72a56f90c1872d90e6e3a643a7fd773ca57e4ea948fe10fe488b5c412670453b329790d6466726f6d58204752d866acdd6bb9e73e34458cd8ef517cef244d0e5f2dc07fc5d998f3d8f649646b696e64026476696577096565706f636800666469676573745820010000000000000000000000000000000000000000000000000000000000000066686569676874016a67656e65726174696f6e00"
             }
           ]
         }
@@ -283,7 +283,7 @@ getFaucet:
 
         {
           "network": "cluster-test",
-          "network_hash": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+          "network_hash": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
           "lamports": "1000000000",
           "tokens": {
             "USDC": "100"
@@ -302,8 +302,8 @@ getHistory:
             {
               "type": "intent",
               "state": "settled",
-              "time": 1798287130,
-              "id": "bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy",
+              "time": 1798287701,
+              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
               "kind": "pay",
               "height": 1,
               "direction": "out",
@@ -313,13 +313,13 @@ getHistory:
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
               "amount": "250000",
               "balance": "749750",
-              "slot": 147,
-              "transaction": "5wo8VV3bc6Fg8hMmXSRtkVPqh74faa5g3WpqYHERxarZhHjDatmZxVTFwAiTjCg2dhRA4BRyh11nECG45yBFw6bL"
+              "slot": 168,
+              "transaction": "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
             },
             {
               "type": "event",
               "state": "settled",
-              "time": 1798287130,
+              "time": 1798287700,
               "height": 1,
               "direction": "in",
               "event": "deposit",
@@ -328,25 +328,25 @@ getHistory:
               "entry": 1,
               "amount": "1000000",
               "balance": "1000000",
-              "slot": 82,
-              "transaction": "zPkAcmN15KmfaFiLMSuW8YEqaLYtq1JcnXp8AcdgP8fbWu2nV45M2sxgM6H75xETjNYrc2cnC8DJBmE97BZHRG6"
+              "slot": 86,
+              "transaction": "6PHKRH25LxK61JkzXq8CkUzs7Xpbm1hRPBzWdsGgVArpVyypki5fNs57z8n4cKCiq34gpbhb1Uh6vEDd3TpL7sr"
             }
           ],
           "next": "3"
         }
 getIntent:
     request: |
-        GET /api/intents/bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy
+        GET /api/intents/bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy",
+          "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
           "state": "settled",
           "intent": {
             "v": 1,
-            "network": "cluster-test F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+            "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
             "kind": "pay",
             "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
             "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -354,56 +354,56 @@ getIntent:
             "amount": "250000",
             "fee": "250",
             "nonce": "1",
-            "created": 1798287130,
-            "expires": 1798287730,
+            "created": 1798287701,
+            "expires": 1798288301,
             "memo": "order 1042",
-            "sig": "28mAYYqKX3newF3DPgwy2Pets69vL9T526nWDjwch2vV4dkEo5SHCnrowFmEXmNqVqvAcSseTCnS5WNhAz4kXDiG"
+            "sig": "3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"
           },
-          "received": 1798287130,
+          "received": 1798287701,
           "accepted": {
             "height": 1,
             "view": 0,
-            "time": 1798287130,
-            "batch": "bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y",
+            "time": 1798287701,
+            "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
             "proof": {
-              "id": "bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy",
+              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
               "height": 1,
-              "leaf": "017b33e1522c13510f8c9ff6a362f38e0c9895b8599827e002779e3e59cc48cc96",
+              "leaf": "01278ca1c1a1cc079814509f2d43d8daaefda41fe61d90ade1efe6fc9218034512",
               "index": 0,
               "size": 4,
               "path": [
                 "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
                 "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
               ],
-              "outcome_root": "e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f",
+              "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
               "header": {
-                "network": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+                "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1798287130,
+                "time": 1798287701,
                 "view": 0,
                 "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "vrf_output": "dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a96",
-                "vrf_proof": "02696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee0",
-                "previous": "d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346",
-                "batch": "bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y",
+                "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
+                "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
+                "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
+                "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f",
-                "state_digest": "3b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa1",
+                "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
+                "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
                 "cut_number": "7",
-                "cut_hash": "03c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba",
+                "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "01103e5d26f14002f2ef49b0fb427b62c28ab2896dfa5b96043f724759699765"
+                "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
               },
-              "header_body": "b36176016474696d651a6b2faf1a647669657700656261746368d82a582500017112206e0d1748962ee584a00fc35aaa14462724bd0c94fdf4cf2b5971c83d09e10ff66562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b5820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346686375745f68617368582003c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba6870726576696f75735820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346697672665f70726f6f66585102696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee06a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f75747075745820dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a966c6f7574636f6d655f726f6f745820e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f6c73746174655f64696765737458203b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa16f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+              "header_body": "b36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                    "sig": "5GhsfGC26AvZiV4F6uMpk41PWLogDsjtMn1DzTF9hv1CweV5nUycQPQ3AcnykDCNX199MHXxYWfBHLCYmjmsMFNJ"
+                    "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
                   }
                 ]
               }
@@ -411,10 +411,10 @@ getIntent:
           },
           "settled": {
             "transactions": [
-              "5wo8VV3bc6Fg8hMmXSRtkVPqh74faa5g3WpqYHERxarZhHjDatmZxVTFwAiTjCg2dhRA4BRyh11nECG45yBFw6bL"
+              "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
             ],
-            "slot": 147,
-            "time": 1798287131
+            "slot": 168,
+            "time": 1798287701
           },
           "progress": {
             "step": "final",
@@ -439,8 +439,8 @@ getItem:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1798287131,
-              "id": "bafkreifuhsbwb5cbwlxgcfs35z4tfqd3xp3cn6nju4o3opgyogwlengkf4",
+              "time": 1798287701,
+              "id": "bafkreibholhbncetlhk2rc3tspal4elerzfeu2txq3vsxk5bbwtjoxbmuy",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -461,8 +461,8 @@ getItemOf:
             {
               "height": 2,
               "owner": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
-              "time": 1798287131,
-              "id": "bafkreifuhsbwb5cbwlxgcfs35z4tfqd3xp3cn6nju4o3opgyogwlengkf4",
+              "time": 1798287701,
+              "id": "bafkreibholhbncetlhk2rc3tspal4elerzfeu2txq3vsxk5bbwtjoxbmuy",
               "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
             }
           ]
@@ -476,7 +476,7 @@ getNetwork:
 
         {
           "name": "cluster-test",
-          "hash": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+          "hash": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
           "mints": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -502,7 +502,7 @@ getNetwork:
           "threshold": 0,
           "epoch": 0,
           "epochs": [],
-          "time": 1798287120,
+          "time": 1798287690,
           "parameters": {
             "min_intents": 1,
             "max_intents": 10000,
@@ -518,16 +518,16 @@ getNetwork:
             "max_items": 1024
           },
           "chain": {
-            "cluster": "F42iytzBQhqSpnQPNGFvwrxtAWzJg66DmzFq43vLru5Z",
+            "cluster": "5PpL7j5i2i44nPraavM76gj2bTq1KGaLf145RCnviSKc",
             "program_id": "ParadoxVau1t1111111111111111111111111111111",
             "code_hash": "6M9YPZR9ij1ApYdGFY1dPhJnkGVSwjPjMsLrzw5Hinnr",
-            "vault": "HkfWgGh9boat7wtFZfbUhdsAya7xBT7QjaX7NX1yF8Cd",
+            "vault": "DwXreXNm2Qbm7wdF3BkH4nVhzDLiKXcxv4VvuqfLx7eC",
             "withdraw_delay": 2,
             "drop_time": 2,
             "gap": 2
           },
           "bootstrap": [
-            "/ip4/127.0.0.1/tcp/35557/p2p/12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo"
+            "/ip4/127.0.0.1/tcp/41707/p2p/12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo"
           ]
         }
 getNonce:
@@ -542,7 +542,7 @@ getNonce:
           "signer": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "next": "1",
           "floor": "0",
-          "sign_in": "127.0.0.1:34921 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:34921\nVersion: 1\nNonce: 0f7b4530e591e01ad073af83e03d1812dd24d15025facdcb\nIssued At: 2026-12-26T12:12:10Z\nExpiration Time: 2026-12-26T12:17:10Z"
+          "sign_in": "127.0.0.1:39105 wants you to sign in with your Solana account:\n57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:39105\nVersion: 1\nNonce: 92562044aa61a0585ce064375764eba1dccf2b3c360e0b4c\nIssued At: 2026-12-26T12:21:41Z\nExpiration Time: 2026-12-26T12:26:41Z"
         }
 getPicture:
     request: |
@@ -554,50 +554,50 @@ getPicture:
         <svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 1200 764" width="1200" height="764" font-family="Inter,'Segoe UI',Helvetica,Arial,'DejaVu Sans',sans-serif" role="img" aria-label="0.25025 USDC owed, fees included, 0.25025 USDC net, saving 0.0 %">…</svg>
 getProof:
     request: |
-        GET /api/rounds/1/proof/bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy
+        GET /api/rounds/1/proof/bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "id": "bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy",
+          "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
           "height": 1,
-          "leaf": "017b33e1522c13510f8c9ff6a362f38e0c9895b8599827e002779e3e59cc48cc96",
+          "leaf": "01278ca1c1a1cc079814509f2d43d8daaefda41fe61d90ade1efe6fc9218034512",
           "index": 0,
           "size": 4,
           "path": [
             "af5e22ca8f650679f69f72158e102db89fdce9fc61217390f32310e85de1ddc8",
             "8f31de8e6506bdcfefc8a20d7455217f6140fe97d698ff68c6f4ff55db01dc84"
           ],
-          "outcome_root": "e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f",
+          "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
           "header": {
-            "network": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+            "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1798287130,
+            "time": 1798287701,
             "view": 0,
             "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-            "vrf_output": "dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a96",
-            "vrf_proof": "02696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee0",
-            "previous": "d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346",
-            "batch": "bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y",
+            "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
+            "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
+            "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
+            "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f",
-            "state_digest": "3b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa1",
+            "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
+            "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
             "cut_number": "7",
-            "cut_hash": "03c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba",
+            "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "01103e5d26f14002f2ef49b0fb427b62c28ab2896dfa5b96043f724759699765"
+            "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
           },
-          "header_body": "b36176016474696d651a6b2faf1a647669657700656261746368d82a582500017112206e0d1748962ee584a00fc35aaa14462724bd0c94fdf4cf2b5971c83d09e10ff66562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b5820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346686375745f68617368582003c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba6870726576696f75735820d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346697672665f70726f6f66585102696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee06a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f75747075745820dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a966c6f7574636f6d655f726f6f745820e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f6c73746174655f64696765737458203b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa16f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
+          "header_body": "b36176016474696d651a6b2fb155647669657700656261746368d82a58250001711220baf7a848ea4131a40859bc6d50f34561df8ceb1b0e19d5f025f6c28402fbfbea6562797465731901b565636f756e74016565706f6368006668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a246676e6574776f726b582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6686375745f6861736858205c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f06870726576696f7573582026e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6697672665f70726f6f66585103276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b9016a6375745f6e756d626572076a67656e65726174696f6e006a7672665f6f757470757458202f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde876c6f7574636f6d655f726f6f745820b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea7466c73746174655f6469676573745820e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f9086f736574746c656d656e745f6865616458205fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
           "certificate": {
             "view": 0,
             "signatures": [
               {
                 "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "sig": "5GhsfGC26AvZiV4F6uMpk41PWLogDsjtMn1DzTF9hv1CweV5nUycQPQ3AcnykDCNX199MHXxYWfBHLCYmjmsMFNJ"
+                "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
               }
             ]
           }
@@ -611,32 +611,32 @@ getRound:
 
         {
           "header": {
-            "network": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+            "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
             "epoch": 0,
             "height": 1,
             "generation": 0,
-            "time": 1798287130,
+            "time": 1798287701,
             "view": 0,
             "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-            "vrf_output": "dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a96",
-            "vrf_proof": "02696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee0",
-            "previous": "d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346",
-            "batch": "bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y",
+            "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
+            "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
+            "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
+            "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
             "count": 1,
             "bytes": 437,
-            "outcome_root": "e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f",
-            "state_digest": "3b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa1",
+            "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
+            "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
             "cut_number": "7",
-            "cut_hash": "03c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba",
+            "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
             "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-            "digest": "01103e5d26f14002f2ef49b0fb427b62c28ab2896dfa5b96043f724759699765"
+            "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
           },
           "certificate": {
             "view": 0,
             "signatures": [
               {
                 "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "sig": "5GhsfGC26AvZiV4F6uMpk41PWLogDsjtMn1DzTF9hv1CweV5nUycQPQ3AcnykDCNX199MHXxYWfBHLCYmjmsMFNJ"
+                "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
               }
             ]
           },
@@ -655,15 +655,15 @@ getRound:
           "settlement": {
             "state": "settled",
             "transactions": [
-              "5wo8VV3bc6Fg8hMmXSRtkVPqh74faa5g3WpqYHERxarZhHjDatmZxVTFwAiTjCg2dhRA4BRyh11nECG45yBFw6bL"
+              "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
             ],
-            "slot": 147,
-            "time": 1798287131,
+            "slot": 168,
+            "time": 1798287701,
             "chunks": 2,
             "applied": 2,
-            "milliseconds": 66
+            "milliseconds": 67
           },
-          "decided": 1798287130
+          "decided": 1798287701
         }
 getSignIn:
     request: |
@@ -673,18 +673,18 @@ getSignIn:
         Content-Type: application/json
 
         {
-          "text": "127.0.0.1:34921 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:34921\nVersion: 1\nNonce: 5e647b110d7eee8d2edfa54019056edfbfaa5777f1f4eee1\nIssued At: 2026-12-26T12:12:11Z\nExpiration Time: 2026-12-26T12:17:11Z",
+          "text": "127.0.0.1:39105 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:39105\nVersion: 1\nNonce: e23d3476de0c323a23a43c70009773a52155abb4f0b93177\nIssued At: 2026-12-26T12:21:42Z\nExpiration Time: 2026-12-26T12:26:42Z",
           "input": {
-            "domain": "127.0.0.1:34921",
+            "domain": "127.0.0.1:39105",
             "address": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
             "statement": "Operate this node of the Paradox network cluster-test. It moves no funds.",
-            "uri": "http://127.0.0.1:34921",
+            "uri": "http://127.0.0.1:39105",
             "version": "1",
-            "nonce": "5e647b110d7eee8d2edfa54019056edfbfaa5777f1f4eee1",
-            "issuedAt": "2026-12-26T12:12:11Z",
-            "expirationTime": "2026-12-26T12:17:11Z"
+            "nonce": "e23d3476de0c323a23a43c70009773a52155abb4f0b93177",
+            "issuedAt": "2026-12-26T12:21:42Z",
+            "expirationTime": "2026-12-26T12:26:42Z"
           },
-          "expires": 1798287431
+          "expires": 1798288002
         }
 getStatement:
     request: |
@@ -696,8 +696,8 @@ getStatement:
         {
           "wallet": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "height": 1,
-          "time": 1798287130,
-          "batch": "bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y",
+          "time": 1798287701,
+          "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
           "balances": [
             {
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -716,7 +716,7 @@ getStatement:
           "given": [],
           "intents": [
             {
-              "id": "bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy",
+              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
               "kind": "pay",
               "direction": "out",
               "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
@@ -743,15 +743,15 @@ getStats:
             "bytes": 308
           },
           "traffic": {
-            "bytes_in": "3367",
-            "bytes_out": "8580",
+            "bytes_in": "3894",
+            "bytes_out": "5778",
             "blocks_in": "0",
             "blocks_out": "3",
             "blocks_duplicate": "0"
           },
           "disk": {
             "used": "86016",
-            "free": "65441165312"
+            "free": "63064616960"
           },
           "totals": {
             "paradox_bundles_made_bytes_total": 1510,
@@ -764,7 +764,7 @@ getStats:
             "paradox_heights_signed_total": 3,
             "paradox_heights_undone_total": 0,
             "paradox_heights_unsigned_total": 0,
-            "paradox_http_requests_total": 33,
+            "paradox_http_requests_total": 35,
             "paradox_intents_admitted_total": 5,
             "paradox_intents_dropped_total": 0,
             "paradox_ipfs_gateway_failures_total": 0,
@@ -780,7 +780,8 @@ getStats:
             "paradox_signatures_verified_total": 5,
             "paradox_slices_decided_total": 0,
             "paradox_storage_failures_total": 0,
-            "paradox_view_changes_total": 0
+            "paradox_view_changes_total": 0,
+            "paradox_webhook_failures_total": 0
           }
         }
 getStatus:
@@ -793,7 +794,7 @@ getStatus:
         {
           "version": "test",
           "network": "cluster-test",
-          "network_hash": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+          "network_hash": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
           "member": "m0",
           "voting": "voting",
           "height": 3,
@@ -810,9 +811,9 @@ getStatus:
           "quorum": true,
           "chain": {
             "height": 3,
-            "slot": 209,
-            "time": 1798287131,
-            "events": "11"
+            "slot": 231,
+            "time": 1798287702,
+            "events": "10"
           },
           "history": {
             "first": 1,
@@ -824,14 +825,14 @@ getStatus:
           "settling": {
             "payer": "9FjA4JvG28qn2BjdzovxwnXSKqKFaH8tek6r9kcmTHEZ",
             "lamports": "100000000000",
-            "since": 1798287130,
+            "since": 1798287701,
             "heights": 0,
             "spent": "0",
             "earned": []
           },
-          "state_digest": "9e4fee7529a68bc9520aa1ac808097b4eea1c2878f65a1098ca75f4fccb64196",
-          "started": 1798287130,
-          "time": 1798287131
+          "state_digest": "d2f43d2d28122fc0942b06c3bad200bb35e502e167aae4c714509707f0be2533",
+          "started": 1798287700,
+          "time": 1798287702
         }
 getVaultItems:
     request: |
@@ -846,13 +847,13 @@ getVaultItems:
         }
 getVaultTransaction:
     request: |
-        GET /api/vault/transactions/2gCqvKA1uc1tDenTjT1dLaHYUZDYmmHdpqZtPNFe3ZXE1ePyk6Xv3SM3tHbd6kgcX87jmDtcQMPA1VC59qbcTNex
+        GET /api/vault/transactions/4TuDgoitU7DLFiDYqEtZFA8FJKocu7qzGV7iZ1GNfzPFsV9feM635Uhw7hgDhvo3inmxqqXfNRvmdkmBbsF4MdBX
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "2gCqvKA1uc1tDenTjT1dLaHYUZDYmmHdpqZtPNFe3ZXE1ePyk6Xv3SM3tHbd6kgcX87jmDtcQMPA1VC59qbcTNex",
+          "signature": "4TuDgoitU7DLFiDYqEtZFA8FJKocu7qzGV7iZ1GNfzPFsV9feM635Uhw7hgDhvo3inmxqqXfNRvmdkmBbsF4MdBX",
           "state": "finalized"
         }
 getVaultWallet:
@@ -891,29 +892,29 @@ getVoid:
             "height": 1,
             "generation": 0,
             "cause": "generation",
-            "time": 1798287130,
+            "time": 1798287702,
             "intents": 1
           },
           "ids": [
-            "bafkreifax4buezectgqbdonti5se2hivlq7zbvjzfhlnfmd5ip3vp34uk4"
+            "bafkreigv5hbp6jqxfq5je564hzkbsvaryk6wbftrzs6avrxamqe3ywqosi"
           ],
           "slices": [
             {
-              "slice_body": "b0617601646c617374f464726f6f745820ae9c0b1171257e0d6c937c81359692017247541e5c0a4bb84f6e15fe3d2cb5376474696d651a6b2fb0466476696577006562797465731901246565706f63680065736c696365016668656967687401666c65616465725820ee3edda8f674a88f6e9445a91fa303dcc043cee326104411938c349f3e6bd4c26762756e646c657381a26574616b656e41016662756e646c65d82a58250001711220e0c3fa99e6bed5f8ad44916aa2f991c51881fdc13f68eabbfef774fe5e0c6573676e6574776f726b5820dddb36cc9d166c6fcfaf908e311b4e1e20e1d28afb7604341e04dd21a6fb2238686375745f686173685820c68fe3ba1702e2048f65e36db6328b57c99893cc9962f55e0b80f8474c22b1b56870726576696f75735820dddb36cc9d166c6fcfaf908e311b4e1e20e1d28afb7604341e04dd21a6fb22386a6375745f6e756d626572046a67656e65726174696f6e00",
+              "slice_body": "b0617601646c617374f464726f6f745820136cd026b35a2811b99803db1977c7a055ba143a1b8c929785f13969c65d41996474696d651a6b2fb2816476696577006562797465731901246565706f63680065736c696365016668656967687401666c65616465725820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a2466762756e646c657381a26574616b656e41016662756e646c65d82a582500017112200195b706a05f68a4da694912bf3c576cbe08736efeec37603df91c5478eb57b8676e6574776f726b582017cbb8a475f7275156d661c5d8ea49c5bbdc63f69d309a3573300822b22259ac686375745f686173685820d2fd6eac2ee960acb8454bcf3e33e3ad9638caf62b2d06ceaf9f3bbadb1149ab6870726576696f7573582017cbb8a475f7275156d661c5d8ea49c5bbdc63f69d309a3573300822b22259ac6a6375745f6e756d626572046a67656e65726174696f6e00",
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                    "sig": "5v9KYEs29bSeLncDb2r2PiJKX7AzFuAiqMxmRVkigimRcTrFxWdxqtLhPDR7eG63HmMDjv9e5VwQbC3Uip6B4f4"
+                    "sig": "DPkQEJ6TtpGreh8tnXgrauxXSPTtvwymAFrHVBwrBoWcp7hKqB3d2P1yjeJbGQYcuzGEZNqsJJxSrfhfDPK23b5"
                   },
                   {
                     "member": "5LwHjvAqHVq296wi1jdBAHiUyhAninmcL4NxcXeSW7Kk",
-                    "sig": "P3sJAYCkzYRQMyEwDWHAp3kTKgvR6rZ16AXp8WSZkwMiSzFWiysG7hu3oWfqoJAmAokKGvEK7bcgdFciXxEDd4s"
+                    "sig": "5AXwp9KDWp8pQE5qGnQPC9fH1FwSJ5hFvCoiVyVzAfXsFPFLTDa9uFPxtJ5h68LUqywmMupPg33nGk5n35en4c8Z"
                   },
                   {
                     "member": "H31dbXJ4RnbpvR1rkNLn7b9a829iuf78fT11pr8dxoL5",
-                    "sig": "THDNaCdtD5pz1zciAQRgHoaRDtRLhDH6feWoww2jqTqhEsLzyNg26mSf4e93vmnV8RN2EnoSkwsinferoCHFPXL"
+                    "sig": "67c1YoAYxUGEPx2w9waioqW6JFc7wGycewgHuj4ejCTgLiYSpHGzWtwSmZuBcf18hWtLVXWRYs9gCmFEmwum2WJr"
                   }
                 ]
               }
@@ -949,14 +950,14 @@ getWallet:
               "symbol": "USDC",
               "max_volume": "500000",
               "used": "0",
-              "expires": 1798287731,
+              "expires": 1798288301,
               "actions": [
                 "pay"
               ]
             }
           ],
           "pending": [
-            "bafkreiedbyb4b4dkqd2lhckg4lcfpe4j5tml6gn5twswiaduy3kss6o75m"
+            "bafkreihjzp544mg5ad2xvbsqxwj7hc2265jauw7erfiiyk5pzsozfd7umm"
           ],
           "height": 2
         }
@@ -973,7 +974,7 @@ health:
             {
               "name": "chain",
               "status": "healthy",
-              "detail": "finalised slot 181, event 9; endpoint 1 answers (54720 calls a day)"
+              "detail": "finalised slot 197, event 9; endpoint 1 answers (47520 calls a day)"
             },
             {
               "name": "peers",
@@ -988,12 +989,12 @@ health:
             {
               "name": "disk",
               "status": "healthy",
-              "detail": "0 MB used, 62409 MB free, heights from 1 on are kept"
+              "detail": "0 MB used, 60143 MB free, heights from 1 on are kept"
             },
             {
               "name": "descriptors",
               "status": "healthy",
-              "detail": "65 of 20000 are open"
+              "detail": "133 of 20000 are open"
             },
             {
               "name": "certificate",
@@ -1049,6 +1050,11 @@ health:
               "name": "program",
               "status": "healthy",
               "detail": "revision 2 of the vault program"
+            },
+            {
+              "name": "webhook",
+              "status": "healthy",
+              "detail": "the webhook is at height 0"
             }
           ]
         }
@@ -1062,19 +1068,19 @@ listAsks:
         {
           "asks": [
             {
-              "id": "bafkreiedbyb4b4dkqd2lhckg4lcfpe4j5tml6gn5twswiaduy3kss6o75m",
+              "id": "bafkreihjzp544mg5ad2xvbsqxwj7hc2265jauw7erfiiyk5pzsozfd7umm",
               "intent": {
                 "v": 1,
-                "network": "cluster-test F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+                "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
                 "kind": "ask",
                 "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
                 "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
                 "amount": "120000",
                 "item": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr/ticket-7",
                 "nonce": "4",
-                "created": 1798287131,
-                "expires": 1798287731,
-                "sig": "4tQaXNNvGrmPW5Lh5783LDxdhiH6bJk5bcUkN3cNuEgP3iaox7c5Wd9ppZRuP896d6LUcFPrDR7sTbmDYtd59dSN"
+                "created": 1798287702,
+                "expires": 1798288302,
+                "sig": "3b54nK1gyECx4VQckdaQEbPhDcs6UsR5a7i5ztmzh3Cgxo58ux2Cz9Sqwnqv62x9sfye9V6Q159zPigZmnK122Ao"
               }
             }
           ]
@@ -1089,18 +1095,18 @@ listPeers:
         {
           "id": "12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo",
           "addresses": [
-            "/ip4/127.0.0.1/tcp/35557/p2p/12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo"
+            "/ip4/127.0.0.1/tcp/41707/p2p/12D3KooWMgV3M38y9mJ7rG8Z76qwPkr1hcwDBRZiSQnmFXJa6Fdo"
           ],
           "peers": [
             {
               "id": "12D3KooWPHofa4dDeZndetqtjRgZMiNydAvjzYCZh1h3qhMdpdgG",
-              "address": "/ip4/127.0.0.1/tcp/54948",
+              "address": "/ip4/127.0.0.1/tcp/58994",
               "inbound": true,
               "agent": "paradox/test",
               "version": 1,
-              "latency_ms": 0.217,
+              "latency_ms": 21.351,
               "score": 0,
-              "since": 1798287130,
+              "since": 1798287701,
               "versions": {
                 "min": 1,
                 "max": 1
@@ -1134,32 +1140,32 @@ listRounds:
           "rounds": [
             {
               "header": {
-                "network": "F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+                "network": "3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
                 "epoch": 0,
                 "height": 1,
                 "generation": 0,
-                "time": 1798287130,
+                "time": 1798287701,
                 "view": 0,
                 "leader": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                "vrf_output": "dab0ca3e5d0cef17d2b7679df9850365ea8539bccbafefbc3c4dfad1117a9a96",
-                "vrf_proof": "02696158da95c33bbd42dbba88e56b3dc38d459b0480b17b0760bb1433aeb97718cf620093f06f76e6fe5db4099c3ba487d8031e2e7875bf36584002e19af37e00a270eccf87f00a5383d1e99cd7ce9ee0",
-                "previous": "d2201bdf6d3f17e17243659c2d4d7753e2e301674591d3dc326ee0957b5c4346",
-                "batch": "bafyreidobulurfro4wckad6dlkvbirrhes6qzfh56thswwlrza6qtyip6y",
+                "vrf_output": "2f70c831655063f76b74fa10253d4c1f466cefdce35f6bba9e13af3ec08dde87",
+                "vrf_proof": "03276173af50ba3ac998de3124ca3cf72417feebff4b91c2a37cf10dac3a3fb22dc95c241d15bbec0e79a6cf9e6bd99802ef6ee9fb9ccc8e4f6d31effd6c9f7c8fea8878737dc401d9b909d92d6127b901",
+                "previous": "26e14d23e562450793da10b5e22655851322d741ff54dc9f01c21a454e8eead6",
+                "batch": "bafyreif266uer2sbggsaqwn4nvipgrlb36gowgyodhk7ajpwykcaf6735i",
                 "count": 1,
                 "bytes": 437,
-                "outcome_root": "e2fa4eff425b52b23320ed3ead23e923b8feb9dbd5913cbe1a01e15c1f48149f",
-                "state_digest": "3b61a2f8e85d1670cb0c51fe412c15309cc4a51f8beaaab6649aa7b861f81aa1",
+                "outcome_root": "b8913c5cf27ed8ddd203046ad01331b2117fc69463220c583100286c6c7ea746",
+                "state_digest": "e4c7f08951417fd48e177245bb7c3b4be76e21ba02e0a2e1a102ccf564d1f908",
                 "cut_number": "7",
-                "cut_hash": "03c9072afca5be0617696b806473ceda733a489bae26b966cdc3850d525214ba",
+                "cut_hash": "5c2d4b361a4bf0c9f713b4f9223a5f082780a8bc23d04900b5d8d419649182f0",
                 "settlement_head": "5fc4de95143a45cb3ad48ca28e7c1842aed811c088dbf6fb241ae9f6e1d3af50",
-                "digest": "01103e5d26f14002f2ef49b0fb427b62c28ab2896dfa5b96043f724759699765"
+                "digest": "98a99706d95848ad93326a10ca8a58ba4897735934d6a1320d201ff6324b56d2"
               },
               "certificate": {
                 "view": 0,
                 "signatures": [
                   {
                     "member": "Cs7sbuZFxs2dSNd8UW6bcxmBDHta9jVEUpRjsY9gCJus",
-                    "sig": "5GhsfGC26AvZiV4F6uMpk41PWLogDsjtMn1DzTF9hv1CweV5nUycQPQ3AcnykDCNX199MHXxYWfBHLCYmjmsMFNJ"
+                    "sig": "42MoEg3cGeaqhEjigriubCWpYprZBYrz9m5kHSVQkdqCa9N1CxjxJzcvKwnwreBWiPecMbQmBm24jEE66v1Hswbs"
                   }
                 ]
               },
@@ -1178,15 +1184,15 @@ listRounds:
               "settlement": {
                 "state": "settled",
                 "transactions": [
-                  "5wo8VV3bc6Fg8hMmXSRtkVPqh74faa5g3WpqYHERxarZhHjDatmZxVTFwAiTjCg2dhRA4BRyh11nECG45yBFw6bL"
+                  "2LzunmRbQnpx4CxxvuHqetWGvvffGWMB4gan3aDEsfNRMwfxaay1K8QGXmGbc2nzPQzaWhYCCE4fwoSeLWP6tBNF"
                 ],
-                "slot": 147,
-                "time": 1798287131,
+                "slot": 168,
+                "time": 1798287701,
                 "chunks": 2,
                 "applied": 2,
-                "milliseconds": 66
+                "milliseconds": 67
               },
-              "decided": 1798287130
+              "decided": 1798287701
             }
           ]
         }
@@ -1202,19 +1208,19 @@ listVaultEvents:
             {
               "number": "5",
               "kind": "deposit",
-              "slot": 82,
-              "event": "025200000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
+              "slot": 86,
+              "event": "025600000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0100000040420f0000000000",
               "transactions": [
-                "zPkAcmN15KmfaFiLMSuW8YEqaLYtq1JcnXp8AcdgP8fbWu2nV45M2sxgM6H75xETjNYrc2cnC8DJBmE97BZHRG6"
+                "6PHKRH25LxK61JkzXq8CkUzs7Xpbm1hRPBzWdsGgVArpVyypki5fNs57z8n4cKCiq34gpbhb1Uh6vEDd3TpL7sr"
               ]
             },
             {
               "number": "6",
               "kind": "deposit",
-              "slot": 82,
-              "event": "025200000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
+              "slot": 86,
+              "event": "025600000000000000f128b75ce1709cc1f18f0d5d93d7d4b8754cf08262359f8ede1b6d40b410f46f0200000040420f0000000000",
               "transactions": [
-                "zPkAcmN15KmfaFiLMSuW8YEqaLYtq1JcnXp8AcdgP8fbWu2nV45M2sxgM6H75xETjNYrc2cnC8DJBmE97BZHRG6"
+                "6PHKRH25LxK61JkzXq8CkUzs7Xpbm1hRPBzWdsGgVArpVyypki5fNs57z8n4cKCiq34gpbhb1Uh6vEDd3TpL7sr"
               ]
             }
           ],
@@ -1233,7 +1239,7 @@ listVoids:
               "height": 1,
               "generation": 0,
               "cause": "generation",
-              "time": 1798287130,
+              "time": 1798287702,
               "intents": 1
             }
           ]
@@ -1253,7 +1259,7 @@ nameSuccessor:
         POST /api/successor/statements
         Content-Type: application/cbor
 
-        (220 bytes, here in hex) a7637369675840f505970dba49929e84a8f0a9b8ff0ff95f9aa14d90f8e1c12930820428f81e35f186f957d02e4fc7abb51ca54893347c1bad75f12c259d5f346f3fa09000fc096375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d5820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a24664686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b2faf1a646e616d65667365636f6e646573696e63651a6b2faf1a
+        (220 bytes, here in hex) a7637369675840aeacf951e9adc9b8144303e60e1f304ff8954d4c47f1b6fce3dc274db1654ffd98aa5e692922f4698f154104ac244b7fc7dac2fb48bef403669d4321ffba00036375726c782068747470733a2f2f6578616d706c652e6f72672f6e6574776f726b2e6a736f6e6466726f6d5820b0475e0a2601c0cecc169db67523f4a39efda04f225026b511afc6765fc2a24664686173685820dc7455d10ae9d2f1a52747204e01a0e4e3f58be35b90b0b43b5cbea95d12ad27646d6164651a6b2fb156646e616d65667365636f6e646573696e63651a6b2fb156
     answer: |
         202 Accepted
         Content-Type: application/json
@@ -1281,14 +1287,14 @@ sendVaultTransaction:
         Content-Type: application/json
 
         {
-          "transaction": "AVPTQPPt17fhf16yXcNmPAbFYfJPOqVuj5oPO3hfySFMVY2X/fLbSpG5QHn8KBAEq4Edc3vpK6LwNrb/DVJUTw0BAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQeJ7I7xTYTWQhxZX1mH4Wwm2ywAPsvJDCnRLYVYpU/BVZ3UEBWfp/LqxPun4mZ7xcDgWLJQDgfl9vT8MX/ELMd6w+NHP4od8FGvtog6geO8t79oxkDMhR0Km7FXoMAFXun46oLKW1N1t+I7NDKMGr5k6yo1K5Nf0oGWR0OhEZPWTgMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqcUoaJ0+HKl9nXG3ccbSOxfsGkswsV6oIIsL8HAJnLPL8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G/6vwQUaqrAN4J8ClOiPtPiQ3yKw4SbIIfIjwc7fCSQtAIFAAUCwCcJAAYIAAQIAwIBCQcNAwEAAABAS0wAAAAAAA=="
+          "transaction": "Aa0/si2RX0li/9S2Ymar6Uq2iE3kY2sSDi7rgVjOxMyPg/1nWgTnbL/gPVnSMGLuaHTvTNO2tw0G6/0wgst5SAIBAAUKPShwLTK29AJ+Rhno9RSmJUXoq0Yp9ASOg1uT5VFUdQdvx5d8jMpbkiauDlvjgKaRMQqR94ChqEBWFEsNNx9xjp3UEBWfp/LqxPun4mZ7xcDgWLJQDgfl9vT8MX/ELMd6rHhoTEYTFsb1xSk13CJNHn7DoEsEycB0n81nqXLh0zvARH7rNHyxLAUcoVuTAwKJ7eWSANqi2pG8Xb4DJrxizQMGRm/lIRcy/+ytunLDm+e8jOW7xfcSayxDmzpAAAAABckOvSIRWJZgn+m1lVKgy7g8jaqXYqpUjYJCg4AAAAAG3fbh12Whk9nL4UbO63msHLSF7V9bN5E6jPWFfv8AqXwKL224Wypkp78d7yd/nnYT6n+u1QMeYiuPZ4i96l4+8Si3XOFwnMHxjw1dk9fUuHVM8IJiNZ+O3httQLQQ9G/rMUZDOdW2wdsH8M3uKZQYM9xn15YwgV0qD0rwyZTa7AIFAAUCwCcJAAYIAAQIAQIDCQcNAwEAAABAS0wAAAAAAA=="
         }
     answer: |
         200 OK
         Content-Type: application/json
 
         {
-          "signature": "2gCqvKA1uc1tDenTjT1dLaHYUZDYmmHdpqZtPNFe3ZXE1ePyk6Xv3SM3tHbd6kgcX87jmDtcQMPA1VC59qbcTNex",
+          "signature": "4TuDgoitU7DLFiDYqEtZFA8FJKocu7qzGV7iZ1GNfzPFsV9feM635Uhw7hgDhvo3inmxqqXfNRvmdkmBbsF4MdBX",
           "state": "unseen"
         }
 setHistory:
@@ -1331,8 +1337,8 @@ signIn:
 
         {
           "key": "J9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX",
-          "text": "127.0.0.1:34921 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:34921\nVersion: 1\nNonce: 5e647b110d7eee8d2edfa54019056edfbfaa5777f1f4eee1\nIssued At: 2026-12-26T12:12:11Z\nExpiration Time: 2026-12-26T12:17:11Z",
-          "sig": "26MJ1SPyVKunFUTEiKNgvyDU2HHM1AoNAYfPDTTnnysStkdQYDsUHKX9Y532TwD8gFhWAw9Qt5mGgs6E9h5nDSZD"
+          "text": "127.0.0.1:39105 wants you to sign in with your Solana account:\nJ9hENpUWkM9cEygXyG3X9zqGS8YUxsaipTP6w7wtmUEX\n\nOperate this node of the Paradox network cluster-test. It moves no funds.\n\nURI: http://127.0.0.1:39105\nVersion: 1\nNonce: e23d3476de0c323a23a43c70009773a52155abb4f0b93177\nIssued At: 2026-12-26T12:21:42Z\nExpiration Time: 2026-12-26T12:26:42Z",
+          "sig": "SEBFSR4kdRW9pfdMvLNPPvukrwrkkLPt1NuYBi2gbKGkiYQwuT5M8oZiDkMEBtrvwtSxtceysoFxcuYxGapN1zA"
         }
     answer: |
         200 OK
@@ -1340,7 +1346,7 @@ signIn:
 
         {
           "token": "TOKEN",
-          "expires": 1798290731
+          "expires": 1798291302
         }
 signOut:
     request: |
@@ -1361,7 +1367,7 @@ streamEvents:
         Content-Type: text/event-stream
 
         event: wallet
-        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreiaaug3tjh65qmdb7rsrqexvjzwbaim3ooohuxjygfsfzniyzmr6ki","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
+        data: {"wallet":"3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT","state":"decided","height":3,"intents":[{"id":"bafkreievd7qs26hgf6mf6zza72xwqnvxvplmi3y5ovb6n4napk4zkkdcrm","kind":"pay","direction":"in","mint":"HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz","symbol":"USDC","amount":"10000","fee":"10","counterparty":"57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"}]}
 submitIntents:
     request: |
         POST /api/intents
@@ -1369,7 +1375,7 @@ submitIntents:
 
         {
           "v": 1,
-          "network": "cluster-test F9F1oNV7etsARy2HYX3wEFbsZWwGZ4of1vkLf97kEpvq",
+          "network": "cluster-test 3cmkWWjoqUP8ca2MC6ZtDQSmppXWjm7cYWmaJUv4p9DP",
           "kind": "pay",
           "from": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
           "to": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
@@ -1377,10 +1383,10 @@ submitIntents:
           "amount": "250000",
           "fee": "250",
           "nonce": "1",
-          "created": 1798287130,
-          "expires": 1798287730,
+          "created": 1798287701,
+          "expires": 1798288301,
           "memo": "order 1042",
-          "sig": "28mAYYqKX3newF3DPgwy2Pets69vL9T526nWDjwch2vV4dkEo5SHCnrowFmEXmNqVqvAcSseTCnS5WNhAz4kXDiG"
+          "sig": "3C4m41En4b5621n1Gz4mKe21ZqdZfTPZRj8t6uHBbqmnkGbLsc2gmK7kGrevS4nGqRWH3G34Fp4j9MKxYQ5SzW4C"
         }
     answer: |
         202 Accepted
@@ -1389,8 +1395,102 @@ submitIntents:
         {
           "results": [
             {
-              "id": "bafkreid3gpqvelatkehyzh7wunrphdqmtck3qwmye7qae546hzm4ysgmsy",
+              "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
               "state": "pending"
             }
           ]
         }
+walletConfirmed:
+    request: |
+        POST /paradox
+        webhook-id: confirmed-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
+        webhook-timestamp: 1798287702
+        webhook-signature: v1,wJFJnwLBS9HVfkMHfRwacPNMSmsxaj6nQ/yPzTOzWGA=
+        Content-Type: application/json
+
+        {
+          "type": "wallet.confirmed",
+          "timestamp": "2026-12-26T12:21:42.085304493Z",
+          "data": {
+            "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
+            "state": "confirmed",
+            "height": 1,
+            "intents": [
+              {
+                "id": "bafkreigv5hbp6jqxfq5je564hzkbsvaryk6wbftrzs6avrxamqe3ywqosi",
+                "kind": "pay",
+                "direction": "in",
+                "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                "symbol": "USDC",
+                "amount": "900000",
+                "fee": "900",
+                "counterparty": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
+              }
+            ]
+          }
+        }
+    answer: |
+        200 OK
+walletSettled:
+    request: |
+        POST /paradox
+        webhook-id: settled-1-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT
+        webhook-timestamp: 1798287702
+        webhook-signature: v1,OkKBb2PaR7EwA0soO+BH+Ip7bQ0m2a8HPOrFON3AiOI=
+        Content-Type: application/json
+
+        {
+          "type": "wallet.settled",
+          "timestamp": "2026-12-26T12:21:42.137466448Z",
+          "data": {
+            "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
+            "state": "settled",
+            "height": 1,
+            "intents": [
+              {
+                "id": "bafkreibhrsq4dioma6mbiue7fvb5rwvo7wsb7zq5scw6d37g7sjbqa2fci",
+                "kind": "pay",
+                "direction": "in",
+                "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                "symbol": "USDC",
+                "amount": "250000",
+                "fee": "250",
+                "counterparty": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr",
+                "memo": "order 1042"
+              }
+            ]
+          }
+        }
+    answer: |
+        200 OK
+walletVoided:
+    request: |
+        POST /paradox
+        webhook-id: voided-1-0-3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT-1-1
+        webhook-timestamp: 1798287702
+        webhook-signature: v1,OaB2F+Bm5dRzoAc1zXEeTxbK4+FqMKjW/eMyeT+5Sfg=
+        Content-Type: application/json
+
+        {
+          "type": "wallet.voided",
+          "timestamp": "2026-12-26T12:21:42.188388091Z",
+          "data": {
+            "wallet": "3oZQJgiHqUQfoAFwQsKhj7h9KTC7curdkcoT5bTwuMBT",
+            "state": "voided",
+            "height": 1,
+            "intents": [
+              {
+                "id": "bafkreigv5hbp6jqxfq5je564hzkbsvaryk6wbftrzs6avrxamqe3ywqosi",
+                "kind": "pay",
+                "direction": "in",
+                "mint": "HEPGMt93P4NhehjRMfAErsCVepcTFMWob5hFvxjEgfxz",
+                "symbol": "USDC",
+                "amount": "900000",
+                "fee": "900",
+                "counterparty": "57jdjS67cqAnLYxxXP55pQwoD9ayc6CcbxmxsT9TNsGr"
+              }
+            ]
+          }
+        }
+    answer: |
+        200 OK

@@ -21,7 +21,7 @@ func TestEveryRouteHasAnExampleThatFitsTheDocument(t *testing.T) {
 	}
 
 	examples := s.examples()
-	for path, item := range s.OpenAPI().Paths {
+	for path, item := range reference.PathItems(s.OpenAPI()) {
 		for _, op := range []*huma.Operation{item.Get, item.Post} {
 			if op == nil {
 				continue
@@ -29,6 +29,9 @@ func TestEveryRouteHasAnExampleThatFitsTheDocument(t *testing.T) {
 			e, ok := examples[op.OperationID]
 			if !ok {
 				t.Errorf("%s %s: got no example, want one from TestAPIExamples in package node", op.Method, path)
+				continue
+			}
+			if s.OpenAPI().Webhooks[path] != nil {
 				continue
 			}
 

@@ -92,7 +92,8 @@ func submitBody() *huma.RequestBody {
 	one := &huma.Schema{Ref: "#/components/schemas/Intent"}
 	least, most := 1, intent.MaxListLen
 	many := &huma.Schema{Type: huma.TypeObject, AdditionalProperties: false, Required: []string{"intents"}, Properties: map[string]*huma.Schema{
-		"intents": {Type: huma.TypeArray, Items: one, MinItems: &least, MaxItems: &most}}}
+		"intents": {Type: huma.TypeArray, Items: one, MinItems: &least, MaxItems: &most,
+			Description: "The signed intents."}}}
 	return &huma.RequestBody{Required: true, Content: map[string]*huma.MediaType{
 		typeJSON: {Schema: &huma.Schema{OneOf: []*huma.Schema{one, many}}},
 		typeCBOR: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary", Description: "a canonical dag-cbor list of signed intents"}},
