@@ -47,8 +47,10 @@ class ConfirmationTest(unittest.TestCase):
 
     def test_a_payment_outlasts_a_drop_by_default(self) -> None:
         plain = {"params": {**V["network"]["params"], "slice_ms": 0}}
-        for changes, want in [({"drop_time": 1800}, 3600), ({"withdraw_delay": 120, "drop_time": 60}, 1920), (plain, 1800)]:
-            file = parse_network(json.dumps({**V["network"], "max_age": {"default": 3600, "ask": 3600, "session": 3600}, **changes}))
+        short = {"withdraw_delay": 120, "drop_time": 60}
+        network = {**V["network"], "max_age": {"default": 3600, "ask": 3600, "session": 3600}}
+        for changes, want in [({"drop_time": 1800}, 3600), (short, 1920), (plain, 1800)]:
+            file = parse_network(json.dumps({**network, **changes}))
             client = Client("http://node.test", file)
             with mock.patch.object(client, "_ask", return_value={"next": "1"}):
                 signed = client.pay(Keypair(bytes(32)), file.fields["fee_owner"], file.network.mints[0].symbol, "1")
