@@ -6,11 +6,11 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"slices"
 	"strings"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/approval"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -117,16 +117,7 @@ func (n networkAdmitCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return nil, err
 		}
-
-		for _, m := range net.Members {
-			switch {
-			case m.Key == r.Key:
-				return nil, fmt.Errorf("%s is a member already, as %s", r.Key, m.Name)
-			case m.Name == r.Name:
-				return nil, fmt.Errorf("another member is called %s; the candidate makes a new request: paradox network join --name OTHER", r.Name)
-			}
-		}
-		return r.AdmissionChange(net.Hash, n.Weight)
+		return approval.Admission(net, r, n.Weight)
 	})
 }
 
@@ -155,12 +146,7 @@ type networkRemoveCmd struct {
 
 func (n networkRemoveCmd) Run(ctx context.Context, a *app) error {
 	return n.approve(ctx, a, "remove "+n.Member, func(net *client.Network) (*membership.Change, error) {
-		for _, m := range net.Members {
-			if m.Name == n.Member || m.Key.String() == n.Member {
-				return &membership.Change{Remove: &m.Key}, nil
-			}
-		}
-		return nil, fmt.Errorf("%q is not a member; paradox network members lists them", n.Member)
+		return approval.Removal(net, n.Member)
 	})
 }
 
@@ -189,12 +175,12 @@ func (q approvalFlags) approve(ctx context.Context, a *app, same string, change 
 		return q.explainUnreachable(err)
 	}
 
-	approval, err := q.draft(net, k, a.now().Unix(), change)
+	draft, err := q.draft(net, k, a.now(), change)
 	if err != nil {
 		return errInput.Wrap(err)
 	}
 
-	waits, err := c.Approve(ctx, membership.Sign(k.Member, net.Hash, *approval).Encode())
+	waits, err := c.Approve(ctx, membership.Sign(k.Member, net.Hash, *draft).Encode())
 	if err != nil {
 		return q.explainUnreachable(err)
 	}
@@ -212,39 +198,24 @@ func (q approvalFlags) approve(ctx context.Context, a *app, same string, change 
 }
 
 // draft returns the approval to sign, or the reason why the members do not allow the change.
-func (q approvalFlags) draft(net *client.Network, k *keys.Keys, now int64, change func(*client.Network) (*membership.Change, error)) (*membership.Approval, error) {
+func (q approvalFlags) draft(
+	net *client.Network, k *keys.Keys, now time.Time, change func(*client.Network) (*membership.Change, error),
+) (*membership.Approval, error) {
 	pub, err := k.Public()
 	if err != nil {
 		return nil, err
 	}
-
-	members := make([]network.Member, len(net.Members))
-	for i, m := range net.Members {
-		members[i] = network.Member(m)
-	}
-	own := network.IndexOf(members, pub.Member)
-	if own < 0 {
-		return nil, fmt.Errorf("the key of this home, %s, is not a member's, and only members approve; "+
-			"name the member's --home", pub.Member)
+	member, err := approval.NewApprover(net, pub.Member)
+	if err != nil {
+		return nil, err
 	}
 
 	wish, err := change(net)
 	if err != nil {
 		return nil, err
 	}
-	if _, err := wish.Apply(members); err != nil {
-		return nil, err
+	if q.Undo {
+		return member.Revoke(wish, now)
 	}
-
-	approval := &membership.Approval{Epoch: net.Epoch, Change: *wish, Made: now, Expires: now + int64(q.For/time.Second)}
-	if !q.Undo {
-		return approval, nil
-	}
-
-	id := wish.ID().Hex()
-	if !slices.ContainsFunc(net.Changes, func(c client.MemberChange) bool { return c.ID == id && slices.Contains(c.Approved, members[own].Name) }) {
-		return nil, fmt.Errorf("%s has not approved this change, so there is nothing to take back; paradox network members lists what is approved, with the weights", members[own].Name)
-	}
-	approval.Expires = now
-	return approval, nil
+	return member.Approve(wish, now, q.For)
 }
