@@ -38,6 +38,7 @@ func (p intentPayCmd) Run(ctx context.Context, a *app) error {
 	if p.reference != "" && (p.Nonce != 0 || p.Offline) {
 		return badInput("--reference chooses the nonce itself, so it does not go with --nonce or --offline")
 	}
+
 	return p.signAndSubmit(ctx, a, p.Memo, func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
 		to, err := k.payee(p.To)
 		if err != nil {

@@ -23,7 +23,9 @@ var exits = []struct {
 	{exitFailed, "it was tried and did not work", "the message has the reason; `paradox doctor` checks further. What was sent to the chain may still arrive: look at the link before you repeat it"},
 	{exitUsage, "bad input: a flag, a file, a key or a setting that you can fix, whichever command finds it",
 		"the message names the field and the remedy; repeating it as it is gives the same"},
-	{exitUnreachable, "the node, or every RPC endpoint, does not answer", "is it running (`paradox run`)? `--node URL` or `--rpc URL` names another; worth repeating later. An intent that may have been sent has not failed: the message says how to continue it"},
+	{exitUnreachable, "the node, or every RPC endpoint, does not answer",
+		"is it running (`paradox run`)? `--node URL` or `--rpc URL` names another; worth repeating later. " +
+			"An intent that may have been sent has not failed: the message says how to continue it"},
 	{exitUnhealthy, "it answers that something is wrong, or a check found a difference", "`paradox health` has cause and remedy. From `batch verify` it means: do not believe that batch"},
 	{exitInUse, "a home, a key or a port is taken", "another process has it, or it was made before; nothing was overwritten"},
 }

@@ -14,8 +14,8 @@ import (
 const awaitEvery = 250 * time.Millisecond
 
 // Await asks the node about an intent until it is in the given state, settled or dropped, and returns the last status. An accepted
-// intent can become pending again, so waiting for settled passes over accepted. Await keeps asking a node that does not answer,
-// or whose proxy fails; when ctx ends it returns the last status with an error.
+// intent can become pending again, so waiting for settled passes over accepted. Await keeps asking a node that
+// does not answer, or whose proxy fails; when ctx ends it returns the last status with an error.
 //
 // The state is the node's claim. [Client.AwaitProven] also checks the receipt.
 func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentStatus, error) {
@@ -56,6 +56,7 @@ func (c *Client) await(
 	defer t.Stop()
 	var last *IntentStatus
 	var cause error
+
 	for {
 		s, err := c.status(ctx, id, query)
 		if err == nil {

@@ -26,7 +26,8 @@ func (c *Client) Follow(ctx context.Context, id intent.ID) iter.Seq2[*IntentStat
 			if over {
 				return
 			}
-			passes := IsTemporary(err) || known && errors.Is(err, ErrUnknown) // the next node may hear of the intent a moment later
+			// The next node may hear of the intent a moment later.
+			passes := IsTemporary(err) || known && errors.Is(err, ErrUnknown)
 			if err != nil && !passes && ctx.Err() == nil {
 				yield(nil, err)
 				return

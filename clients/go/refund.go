@@ -85,7 +85,7 @@ func (c *Client) refundable(ctx context.Context, f *network.File, id intent.ID) 
 // findRefund returns the refund of a payment that is settled or may settle, or nil.
 func (c *Client) findRefund(ctx context.Context, f *network.File, p *Payment) (*Sent, error) {
 	// A height's time can be a window ahead of the clocks.
-	since := max(1, p.Header.Time-int64(f.Params.MaxWait/1000)-int64(clockMargin/time.Second))
+	since := max(1, p.Header.Time-f.Params.MaxWait/1000-int64(clockMargin/time.Second))
 	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Outward}, "memo": {RefundMemo(p.ID)},
 		"with": {p.Intent.From.String()}, "since": {strconv.FormatInt(since, 10)}}
 

@@ -119,8 +119,18 @@ func (r *Request) Link(n *intent.Network, page string) string {
 	return page + "#pay:" + r.To.String() + "?" + q.Encode()
 }
 
-// ParseRequest reads the link of a request, or its part from # on.
+// ParseRequest reads the link of a request, or its part from # on, without what a checkout only shows.
 func ParseRequest(n *intent.Network, link string) (*Request, error) {
+	r, err := ParseCheckout(n, link)
+	if r != nil {
+		r.Label, r.Message, r.Return = "", "", ""
+	}
+	return r, err
+}
+
+// ParseCheckout is [ParseRequest] with the label, the message and the return address. Anyone can write
+// those, so show them as text.
+func ParseCheckout(n *intent.Network, link string) (*Request, error) {
 	_, fragment, _ := strings.Cut(link, "#")
 	fragment, ok := strings.CutPrefix(fragment, "pay:")
 	if !ok {

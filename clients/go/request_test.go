@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -34,9 +35,9 @@ func vectorNetwork(t testing.TB) *network.File {
 }
 
 type requestVectors struct {
-	Page           string
-	To, Mint       intent.Key
-	Valid, Invalid []struct {
+	Page                     string
+	To, Mint                 intent.Key
+	Valid, Invalid, Checkout []struct {
 		Why, Link, Reference   string
 		Label, Message, Return string
 		Written                bool
@@ -48,7 +49,12 @@ type requestVectors struct {
 func TestRequestVectors(t *testing.T) {
 	n, v := vectorNetwork(t).Intents(), requestVectors{}
 	readVectors(t, "request.json", &v)
-	for _, c := range v.Valid {
+	for _, c := range slices.Concat(v.Valid, v.Checkout) {
+		parse := ParseRequest
+		if slices.Contains(v.Checkout, c) {
+			parse = ParseCheckout
+		}
+
 		want := Request{To: v.To, Mint: v.Mint, Amount: c.Amount, Reference: c.Reference}
 		want.Label, want.Message, want.Return = c.Label, c.Message, c.Return
 		if c.Expires != 0 {
@@ -57,7 +63,8 @@ func TestRequestVectors(t *testing.T) {
 		if c.Since != 0 {
 			want.Since = time.Unix(c.Since, 0)
 		}
-		if got, err := ParseRequest(n, c.Link); err != nil || *got != want || got.Check() != nil {
+
+		if got, err := parse(n, c.Link); err != nil || *got != want || got.Check() != nil {
 			t.Errorf("%s: got %+v, %v, want %+v", c.Why, got, err, want)
 		}
 		if got := want.Link(n, v.Page); c.Written && got != c.Link {
@@ -75,16 +82,16 @@ func TestRequestVectors(t *testing.T) {
 func FuzzParseRequest(f *testing.F) {
 	n, v := vectorNetwork(f).Intents(), requestVectors{}
 	readVectors(f, "request.json", &v)
-	for _, c := range append(v.Valid, v.Invalid...) {
+	for _, c := range slices.Concat(v.Valid, v.Invalid, v.Checkout) {
 		f.Add(c.Link)
 	}
 
 	f.Fuzz(func(t *testing.T, link string) {
-		want, err := ParseRequest(n, link)
+		want, err := ParseCheckout(n, link)
 		if err != nil {
 			return
 		}
-		if got, err := ParseRequest(n, want.Link(n, v.Page)); err != nil || *got != *want {
+		if got, err := ParseCheckout(n, want.Link(n, v.Page)); err != nil || *got != *want {
 			t.Errorf("written and read again: got %+v, %v, want %+v", got, err, want)
 		}
 	})

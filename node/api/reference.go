@@ -48,7 +48,9 @@ func (s *Server) registerReference() error {
 	s.serveText("/openapi.json", typeOpenAPIJSON, func() ([]byte, error) { return json.Marshal(s.OpenAPI()) })
 	s.serveText("/openapi.yaml", typeOpenAPIYAML, func() ([]byte, error) { return s.OpenAPI().YAML() })
 	s.serveText("/openapi-3.0.json", typeOpenAPIJSON, func() ([]byte, error) { return s.withoutWebhooks().Downgrade() })
-	s.serveText("/openapi-3.0.yaml", typeOpenAPIYAML, func() ([]byte, error) { return s.withoutWebhooks().DowngradeYAML() })
+	s.serveText("/openapi-3.0.yaml", typeOpenAPIYAML, func() ([]byte, error) {
+		return s.withoutWebhooks().DowngradeYAML()
+	})
 	return nil
 }
 

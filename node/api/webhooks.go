@@ -31,6 +31,7 @@ func describeWebhooks(doc *huma.OpenAPI) {
 				"default": {Description: "The call is repeated, not before Retry-After, and after 413 in halves"},
 			},
 		}
+
 		for _, header := range []string{"webhook-id", "webhook-timestamp", "webhook-signature"} {
 			op.Parameters = append(op.Parameters,
 				&huma.Param{Name: header, In: "header", Required: true, Schema: &huma.Schema{Type: huma.TypeString}})

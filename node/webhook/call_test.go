@@ -92,6 +92,7 @@ func (s *story) start() (stop func()) {
 			defer s.mu.Unlock()
 			return uint64(len(s.settled)), nil
 		},
+
 		Movements: func(_ context.Context, height uint64, _ intent.Key) ([]wire.StatementIntent, error) {
 			s.mu.Lock()
 			defer s.mu.Unlock()

@@ -8,7 +8,7 @@ const web = new URL('../../../node/api/web/', import.meta.url);
 const contents = `
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, formatRequestLink, parseRequestLink, progressLine, signInWith, voids, watchWallets,
+  describeStatus, formatRequestLink, parseCheckoutLink, progressLine, signInWith, voids, watchWallets,
 } from '@phantom-paradox/client';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,

@@ -84,9 +84,12 @@ class Requests(unittest.TestCase):
                 r = parse_request(FILE.network, v["link"])
                 want = (vectors["to"], vectors["mint"], v.get("amount"), v.get("reference"), v.get("since"))
                 self.assertEqual((r.to, r.mint, r.amount and str(r.amount), r.reference, r.since), want)
-                shown = tuple(v.get(name) for name in ("label", "message", "expires", "return"))
-                self.assertEqual((r.label, r.message, r.expires, r.return_url), shown)
                 self.assertEqual(r.link == v["link"], "written" in v)
+        for v in vectors["checkout"]:
+            with self.subTest(v["why"]):
+                r = parse_request(FILE.network, v["link"])
+                shown = tuple(v.get(name) for name in ("label", "message", "expires", "return"))
+                self.assertEqual((r.label, r.message, r.expires, r.return_url, r.link == v["link"]), (*shown, "written" in v))
         for v in vectors["invalid"]:
             with self.subTest(v["why"]):
                 self.assertRaises(ParadoxError, parse_request, FILE.network, v["link"])

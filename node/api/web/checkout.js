@@ -11,7 +11,7 @@ import {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST,
   isParadoxError,
-  parseRequestLink,
+  parseCheckoutLink,
 } from "./paradox.js";
 import { dismiss, whenPayable } from "./pay.js";
 import { poll } from "./poll.js";
@@ -299,7 +299,7 @@ function open() {
   dismiss();
   delete document.body.dataset.checkout;
   try {
-    const request = parseRequestLink(client.network, location.hash);
+    const request = parseCheckoutLink(client.network, location.hash);
     if (request) show(request);
   } catch (error) {
     document.body.dataset.checkout = "invalid";

@@ -1,7 +1,7 @@
 // Made by clients/js/scripts/page.mjs. Do not edit.
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, formatRequestLink, parseRequestLink, progressLine, signInWith, voids, watchWallets,
+  describeStatus, formatRequestLink, parseCheckoutLink, progressLine, signInWith, voids, watchWallets,
 } from '../../../clients/js/packages/client/dist/index.js';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,

@@ -6057,7 +6057,7 @@ function formatRequestLink(network, page, input) {
   });
   return `${page.replace(/#.*/s, "")}#pay:${to}?${query}`;
 }
-function parseRequestLink(network, link) {
+function parseCheckoutLink(network, link) {
   const [, to, text3] = /^[^#]*#pay:([^?]*)\??(.*)$/s.exec(link) ?? [];
   if (to === void 0) {
     return void 0;
@@ -8331,9 +8331,9 @@ export {
   mintOf,
   networkHash,
   parseAmount,
+  parseCheckoutLink,
   parseKey,
   parseNetworkFile,
-  parseRequestLink,
   progressLine,
   proofSteps,
   signInWith,

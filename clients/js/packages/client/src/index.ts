@@ -13,7 +13,7 @@ export type { OutboxRecord, OutboxStore, WebStorage } from './outbox.js';
 export { progressLine } from './progress.js';
 export type { NextStep, Progress, ProgressStep, Step } from './progress.js';
 export { describeMissingEntry, entryRent } from './refusals.js';
-export { formatRequestLink, parseRequestLink } from './request.js';
+export { formatRequestLink, parseCheckoutLink, parseRequestLink } from './request.js';
 export type { OpenRequest, PaidOptions, PaidState, PaymentIn, PaymentRequest, RequestInput } from './request.js';
 export type { Refund, RefundOptions } from './refund.js';
 export type { WebhookCall, WebhookEvent, WebhookPayment } from './webhook.js';

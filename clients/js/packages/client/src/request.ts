@@ -117,8 +117,14 @@ export function formatRequestLink(network: Network, page: string, input: Request
   return `${page.replace(/#.*/s, '')}#pay:${to}?${query}`;
 }
 
-/** Reads a link, or its part from `#` on. Returns undefined for a link without a request, and throws for a bad one. */
+/** Reads a link, or its part from `#` on, without what a checkout only shows. Returns undefined for a link without a request, and throws for a bad one. */
 export function parseRequestLink(network: Network, link: string): PaymentRequest | undefined {
+  const request = parseCheckoutLink(network, link);
+  return request && checkRequest(network, { ...request, label: undefined, message: undefined, returnUrl: undefined });
+}
+
+/** Reads a link as `parseRequestLink` does, with `label`, `message` and `returnUrl`. Anyone can write those, so show them as text. */
+export function parseCheckoutLink(network: Network, link: string): PaymentRequest | undefined {
   const [, to, text] = /^[^#]*#pay:([^?]*)\??(.*)$/s.exec(link) ?? [];
   if (to === undefined) {
     return undefined;

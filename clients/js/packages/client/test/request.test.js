@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient, formatRequestLink, parseRequestLink } from '@phantom-paradox/client';
+import { createParadoxClient, formatRequestLink, parseCheckoutLink, parseRequestLink } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
 import { load } from '../../core/test/vectors.js';
@@ -9,11 +9,12 @@ import { fakeClock, fakeNodes, file, json, mint, problem, signerOf } from './fak
 
 test('links are read and written as the vectors have them', () => {
   const network = core.networkOf(core.parseNetworkFile(JSON.stringify(load('docs/spec/vectors/network.json').file)));
-  const { page, to, mint, valid, invalid } = load('docs/spec/vectors/request.json');
-  for (const { why, link, written, amount, reference, since, label, message, expires, return: returnUrl } of valid) {
+  const { page, to, mint, valid, invalid, checkout } = load('docs/spec/vectors/request.json');
+  for (const { why, link, written, amount, reference, since, label, message, expires, return: returnUrl } of [...valid, ...checkout]) {
     const want = { to, mint, ...(amount && { amount: BigInt(amount) }), ...(reference && { reference }), ...(since && { since: new Date(since * 1000) }) };
     Object.assign(want, label && { label, message, returnUrl, expires: new Date(expires * 1000) });
-    assert.deepEqual(parseRequestLink(network, link), want, why);
+    const parse = checkout.some((c) => c.link === link) ? parseCheckoutLink : parseRequestLink;
+    assert.deepEqual(parse(network, link), want, why);
     assert.equal(formatRequestLink(network, page, want) === link, written === true, why);
   }
   assert.equal(parseRequestLink(network, page), undefined);
