@@ -30,7 +30,7 @@ func captureOutput(w io.Writer) error {
 	}
 	go io.Copy(w, reader) //nolint:errcheck // The pipe is never closed, and w never fails.
 
-	os.Stdout, os.Stderr = writer, writer //nolint:reassign // Several libraries accept no other writer.
+	os.Stdout, os.Stderr = writer, writer // Several libraries accept no other writer.
 	golog.SetupLogging(golog.GetConfig()) // It has kept the former os.Stderr.
 	return nil
 }

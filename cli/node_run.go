@@ -106,7 +106,7 @@ func runNode(ctx context.Context, parts node.Config) error {
 	n, err := node.New(ctx, parts)
 	switch {
 	case err != nil && ctx.Err() != nil:
-		return nil //nolint:nilerr // The start was told to stop.
+		return nil // The start was told to stop.
 	case errors.Is(err, chainrpc.ErrNoEndpoint):
 		return fmt.Errorf("%w; `paradox config set chain.rpc URL` names another endpoint of the network's cluster, and "+
 			"`paradox doctor` looks at each", err)
