@@ -170,22 +170,27 @@ func (n *payingNetwork) testOffCurve(t *testing.T) {
 }
 
 func (n *payingNetwork) testDepositDate(t *testing.T) {
-	newest := func() (x client.Happening) {
+	var deposit client.Happening
+	listed := func() bool {
 		h, err := n.node.History(t.Context(), n.treasury, url.Values{"kind": {"deposit"}}, 1, "")
 		n.good(err)
-		return h.History[0]
+		if len(h.History) > 0 { // a page can end among the payments that the filter leaves out
+			deposit = h.History[0]
+		}
+		return deposit.Amount != nil && *deposit.Amount == 3e6
 	}
+
 	n.must("testnet", "fund", n.treasury.String(), "--home", filepath.Dir(n.home))
 	n.must("wallet", "deposit", "3", "TUSD", "--yes")
-	n.await("the history has the deposit", func() bool { return *newest().Amount == 3e6 })
-	before := newest()
+	n.await("the history has the deposit", listed)
+	before := deposit
 
 	n.await("the cluster's clock has moved on", func() bool {
 		s, err := n.node.Status(t.Context())
 		return err == nil && s.Chain.Time > before.Time+1
 	})
 	n.must("intent", "pay", "1", "TUSD", payeeOf("good").String(), "--yes", "--wait=settled")
-	if after := newest(); after.Height == 0 || after.Time != before.Time {
-		t.Errorf("got the time %d in height %d, want %d in a height", after.Time, after.Height, before.Time)
+	if !listed() || deposit.Height == 0 || deposit.Time != before.Time {
+		t.Errorf("got the time %d in height %d, want %d in a height", deposit.Time, deposit.Height, before.Time)
 	}
 }
