@@ -43,6 +43,7 @@ type payoutCmd struct {
 	AllowSimilar    bool `help:"Pay rows that resemble an earlier payment of the wallet."`
 	AllowIncomplete bool `help:"Pay although the node's history lacks payments of the wallet."`
 	offCurveFlag    `embed:""`
+	waitFlags       `embed:""`
 
 	nodeAddress `embed:""`
 	keyFlags    `embed:""`
@@ -86,9 +87,13 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		Allow:       payout.Allow{Similar: c.AllowSimilar, Incomplete: c.AllowIncomplete, OffCurve: c.AllowOffCurve},
 		RetryFailed: c.RetryFailed, Timeout: withWindow(c.Timeout, t.file), Now: a.now, Progress: a.printCounts(),
 	}
+	if p.Wait, err = c.wait(a, t.file); err != nil {
+		return err
+	}
 	if err := c.loadKeys(ctx, t, p); err != nil {
 		return err
 	}
+
 	if p.Node, err = c.connect(a); err != nil {
 		return err
 	}
@@ -151,7 +156,10 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout) error {
 		obstacle = errors.Join(obstacle, badInput("%s has problems in %s; %s", c.File, plural.Count(n, "row"), remedy))
 	}
 
-	show := func(w io.Writer) { c.showPlan(w, p.Sheet, plan) }
+	show := func(w io.Writer) {
+		c.showPlan(w, p.Sheet, plan)
+		showWorstCase(w, p.Wait, plan)
+	}
 	if c.DryRun || obstacle != nil {
 		answer := map[string]any{"plan": plan, "columns": p.Sheet.Columns, "rows": p.Sheet.Rows}
 		return cmp.Or(a.print(answer, show), obstacle)
@@ -268,6 +276,8 @@ func (c payoutCmd) report(a *app, s *payout.Sheet, result string, stopped error)
 		return errors.New("the pending rows may have been paid, or may still be; do not pay them another way")
 	case len(s.In(payout.Failed)) > 0:
 		return errors.New("the failed rows are not paid; --retry-failed pays them anew")
+	case len(s.In(payout.Unpaid)) > 0:
+		return errors.New("the unpaid rows were not signed before the deadline")
 	case len(s.In(payout.Invalid)) > 0:
 		return errors.New("the invalid rows were not sent as they stand; do what their details say, and run again")
 	}

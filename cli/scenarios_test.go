@@ -45,12 +45,13 @@ type payingNetwork struct {
 	treasury  intent.Key
 }
 
-func newPayingNetwork(t *testing.T) *payingNetwork {
+func newPayingNetwork(t *testing.T, flags ...string) *payingNetwork {
 	t.Helper()
 	n := &payingNetwork{t: t, dir: t.TempDir()}
 	net := filepath.Join(n.dir, "net")
 	n.home = filepath.Join(net, "you")
 	up := paradox(t, "testnet", "up", "--home", net, "--members=1", "--observers=0", "--intents=0")
+	up.Args = append(up.Args, flags...)
 	begin(t, up).until("ready")
 
 	config, err := os.ReadFile(filepath.Join(n.home, "config.toml"))

@@ -72,6 +72,8 @@ type Wish struct {
 	Draft func(nonce uint64) (*intent.Intent, error)
 	// Sign signs the last draft, if that is needed.
 	Sign func(*intent.Intent) (*intent.Signed, error)
+	// Renew signs a wish anew, under the same nonce, also if it has expired while it waited at a node.
+	Renew bool
 }
 
 // Sent is what became of a wish. It is paid only once its state is [Settled].

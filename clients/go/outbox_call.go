@@ -51,7 +51,7 @@ func (c *call) run(ctx context.Context) {
 	c.begin(ctx)
 	c.deliver(ctx, where(c.jobs, func(j *job) bool { return j.record != nil && !j.record.settled && j.Code == "" }))
 
-	expired := where(c.jobs, func(j *job) bool { return j.renew })
+	expired := where(c.jobs, func(j *job) bool { return j.renew || j.hasOutlived() })
 	c.each(expired, c.signAnew)
 	c.deliver(ctx, where(expired, func(j *job) bool { return j.unwritten }))
 }
@@ -205,6 +205,11 @@ func (c *call) signFirst(j *job, w *Nonce) error {
 		r = &record{name: rand.Text(), suffix: openSuffix}
 	}
 	return c.sign(j, r, draft, nonce)
+}
+
+// hasOutlived reports whether a job asks to be renewed, and its last attempt was dropped and has expired.
+func (j *job) hasOutlived() bool {
+	return j.Renew && j.Resumed && j.State == Dropped && time.Now().Unix() >= j.record.last().Expires
 }
 
 // signAnew adds an attempt to a record that has expired. That is safe under the same nonce alone.

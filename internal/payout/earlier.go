@@ -53,9 +53,12 @@ func (p *Payout) draftOf(r *Row) *intent.Intent {
 		return nil
 	}
 
-	draft, err := r.draft(p.Network, p.Wallet(), 1, p.Now())
+	draft, err := p.draft(r, 1)
 	if r.To == p.Wallet() {
 		err = errors.New("it pays the wallet itself")
+	}
+	if r.debtor != nil && *r.debtor != p.Wallet() {
+		err = fmt.Errorf("it is a debt of %s, and the key is that of %s", r.debtor, p.Wallet())
 	}
 	if err != nil {
 		r.invalid(err)

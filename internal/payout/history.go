@@ -33,8 +33,9 @@ type payment struct {
 	transfer
 	memo string
 	// state is empty if only the outbox has the payment, and has not seen it settled.
-	state client.State
-	time  int64 // time is in Unix seconds.
+	state  client.State
+	time   int64 // time is in Unix seconds.
+	height uint64
 }
 
 // A transfer is what a payment does with money.
@@ -189,7 +190,7 @@ func (h *history) add(fresh []*payment, list []client.Happening) []*payment {
 			h.listed[e.id], fresh = e, append(fresh, e)
 		}
 		if e.state != client.Settled {
-			e.state, e.time = x.State, x.Time
+			e.state, e.time, e.height = x.State, x.Time, x.Height
 		}
 	}
 	return fresh

@@ -22,7 +22,7 @@ import (
 // lookups is the number of requests for the states of rows that are on their way at once.
 const lookups = 8
 
-// A Payout pays the rows of a sheet from one wallet. All fields but RetryFailed and Allow are required.
+// A Payout pays the rows of a sheet from one wallet. All fields but RetryFailed, Allow and Wait are required.
 type Payout struct {
 	Sheet   *Sheet
 	Network *intent.Network
@@ -36,6 +36,8 @@ type Payout struct {
 	// failed is the node's word, so only the user can decide this.
 	RetryFailed bool
 	Allow       Allow
+	// Wait is nil if the wallet's balance must cover the rows.
+	Wait *Wait
 	// Timeout is how long a run goes on while no row makes progress.
 	Timeout time.Duration
 	Now     func() time.Time
@@ -76,6 +78,8 @@ type Plan struct {
 	Due []*Row `json:"-"`
 	// blind reports whether a row could be paid twice because of what the history lacks.
 	blind bool
+	// waits reports whether the rows may wait for funds.
+	waits bool
 }
 
 // A Total is what is left to pay in one mint, in base units.
@@ -124,7 +128,7 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	p.compare(p.past.all(), p.Sheet.Rows)
 	covered = p.taken(covered)
 
-	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.incomplete}
+	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.incomplete, waits: p.Wait != nil}
 	for _, m := range p.Network.Mints {
 		rows := slices.DeleteFunc(slices.Clone(p.Sheet.Rows), func(r *Row) bool {
 			return r.Mint.Mint != m.Mint || !p.isDue(r) || covered[r]
@@ -191,6 +195,7 @@ func (p *Payout) lookUp(ctx context.Context, rows []*Row) (map[*Row]bool, error)
 			r.State, r.Detail = Paid, ""
 		case s.State == client.Accepted, s.State == client.Settled:
 			taken[r] = true
+		case s.Dropped != nil && s.Dropped.Code == intent.Expired && !r.adopted && p.isWaiting(): // a run renews it
 		case s.Dropped != nil && (r.adopted || s.Dropped.Code != intent.NonceUsed): // else its own earlier attempt may count
 			r.State, r.Detail = Failed, "it was dropped as "+string(s.Dropped.Code)
 		}
@@ -245,6 +250,10 @@ func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([
 			seen[r.To], missing = true, append(missing, r.To)
 		}
 	}
+	if p.Wait != nil && !seen[p.Wallet()] { // it may have nothing to deposit
+		missing = append(missing, p.Wallet())
+	}
+
 	unfit, err := p.Chain.CheckOwners(ctx, missing)
 	if err != nil {
 		return nil, err
@@ -300,7 +309,7 @@ func (plan *Plan) Doubt() error {
 func (plan *Plan) Shortfall() error {
 	var errs []error
 	for _, t := range plan.Totals {
-		if need := t.Amount + t.Fees; need > t.Spendable {
+		if need := t.Amount + t.Fees; need > t.Spendable && !plan.waits {
 			errs = append(errs, fmt.Errorf("the payments need %s, and the wallet can spend %s; deposit %s first",
 				intent.FormatUnits(need, t.Mint), intent.FormatUnits(t.Spendable, t.Mint),
 				intent.FormatUnits(need-t.Spendable, t.Mint)))

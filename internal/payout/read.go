@@ -27,6 +27,7 @@ const (
 	mintColumn
 	memoColumn
 	intentColumn
+	debtorColumn
 )
 
 // A reader reads the rows of one file.
@@ -43,17 +44,14 @@ type reader struct {
 // Read reads a CSV file of addresses, amounts and references. mint is that of rows that name none, or
 // empty. A row with a problem is [Invalid]; an error is a problem of the whole file.
 func Read(r io.Reader, n *intent.Network, mint string) (_ *Sheet, err error) {
-	var tokens []string
-	for _, m := range n.Mints {
-		tokens = append(tokens, m.Symbol, m.Mint.String())
-	}
 	rd := &reader{net: n, mint: mint, columns: []userfile.Column{
 		{Names: []string{"address", "wallet", "to", "payee", "recipient"}},
-		{Names: []string{"amount"}, Amount: true, Tokens: tokens},
+		{Names: []string{"amount"}, Amount: true, Tokens: Tokens(n)},
 		{Names: []string{"reference", "ref", "invoice"}},
 		{Names: []string{"mint", "token", "currency"}, Optional: true, ByTitle: true, Unit: true},
 		{Names: []string{"memo"}, Optional: true, ByTitle: true},
 		{Names: []string{"intent"}, Optional: true, ByTitle: true},
+		{Names: []string{"debtor"}, Optional: true, ByTitle: true},
 	}}
 	if rd.Table, err = userfile.NewTable(userfile.Limit(r, maxBytes), rd.columns...); err != nil {
 		return nil, err
@@ -198,7 +196,7 @@ func (rd *reader) read(r *Row, row userfile.Row) error {
 	if err != nil {
 		return err
 	}
-	if r.Mint, err = rd.mintOf(row.Cells[mintColumn], rd.Units(amount)); err != nil {
+	if r.Mint, err = MintOf(rd.net, cmp.Or(row.Cells[mintColumn], rd.mint), rd.Units(amount)); err != nil {
 		return err
 	}
 	if r.Amount, err = amount.BaseUnits(int(r.Mint.Decimals)); err != nil {
@@ -207,6 +205,9 @@ func (rd *reader) read(r *Row, row userfile.Row) error {
 
 	if id, err := intent.ParseID(row.Cells[intentColumn]); err == nil {
 		r.recorded = &id
+	}
+	if debtor, err := intent.ParseKey(row.Cells[debtorColumn]); err == nil {
+		r.debtor = &debtor
 	}
 	if r.Memo = r.Reference; rd.Has(memoColumn) {
 		r.Memo = row.Cells[memoColumn]
@@ -218,23 +219,30 @@ func (rd *reader) read(r *Row, row userfile.Row) error {
 	return nil
 }
 
-// mintOf returns the mint of a row, given its cell in the column mint. Every unit that the row names
-// must be that mint.
-func (rd *reader) mintOf(cell string, units []userfile.Unit) (intent.Mint, error) {
-	name := cmp.Or(cell, rd.mint)
+// Tokens returns the symbols and addresses of a network's mints.
+func Tokens(n *intent.Network) (names []string) {
+	for _, m := range n.Mints {
+		names = append(names, m.Symbol, m.Mint.String())
+	}
+	return names
+}
+
+// MintOf returns the mint of a row: that of a name or, without one, of its first unit. Every unit that
+// the row names must be that mint.
+func MintOf(n *intent.Network, name string, units []userfile.Unit) (intent.Mint, error) {
 	if name == "" && len(units) > 0 {
 		name = units[0].Name
 	}
 	if name == "" {
 		return intent.Mint{}, errors.New("it names no mint; add a column mint, or give --mint")
 	}
-	m, known := mintNamed(rd.net, name)
+	m, known := mintNamed(n, name)
 	if !known {
-		return m, fmt.Errorf("%s is not a mint of %s", userfile.Quote(name), rd.net.Name)
+		return m, fmt.Errorf("%s is not a mint of %s", userfile.Quote(name), n.Name)
 	}
 
 	for _, u := range units {
-		if named, _ := mintNamed(rd.net, u.Name); named.Mint == m.Mint {
+		if named, _ := mintNamed(n, u.Name); named.Mint == m.Mint {
 			continue
 		}
 		if u.Column == "" {
@@ -250,9 +258,8 @@ func (rd *reader) mintOf(cell string, units []userfile.Unit) (intent.Mint, error
 // several mints would fit.
 func mintNamed(n *intent.Network, name string) (intent.Mint, bool) {
 	var alike []intent.Mint
-	key, notKey := intent.ParseKey(name)
 	for _, m := range n.Mints {
-		if m.Symbol == name || notKey == nil && m.Mint == key {
+		if m.Symbol == name || len(name) >= len(m.Mint) && m.Mint.String() == name {
 			return m, true
 		}
 		if strings.EqualFold(m.Symbol, name) {

@@ -20,6 +20,8 @@ const (
 	retryPause = 500 * time.Millisecond
 	// recheckEvery bounds the wait for the last row of a batch, after which all its rows are asked about.
 	recheckEvery = 10 * time.Second
+	// expiryLead is how many seconds before its expiry, by this machine's clock, a node may drop a row.
+	expiryLead = 60
 )
 
 // A run has the rows that are not at their end yet.
@@ -72,6 +74,10 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 			if err := p.Save(); err != nil {
 				return err
 			}
+
+		case p.isWaiting():
+			since = time.Now()
+			p.Wait.Reason(r.reason())
 		case time.Since(since) > p.Timeout:
 			return fmt.Errorf("no row was settled for %s: %w", p.Timeout, r.reason())
 		}
@@ -106,6 +112,10 @@ func (r *run) step(ctx context.Context) error {
 		if err := r.catchUp(ctx); err != nil {
 			return err
 		}
+	}
+
+	if r.isOverdue() {
+		return r.cancel(ctx)
 	}
 	if err := r.watch(ctx); err != nil || r.obstacle != nil || len(r.watched) > 0 {
 		return err
@@ -183,14 +193,19 @@ func (r *run) catchUp(ctx context.Context) error {
 // signature. A run elsewhere has then either been seen, or competes for the same nonces.
 func (r *run) submit(ctx context.Context, rows []*Row) error {
 	catchUp := sync.OnceValue(func() error { return r.catchUp(ctx) })
+
 	from, wishes := r.Wallet(), make([]client.Wish, len(rows))
 	for k, row := range rows {
 		wishes[k] = client.Wish{
-			Reference: row.Reference, Wallet: from, Signer: from,
-			Draft: func(nonce uint64) (*intent.Intent, error) { return row.draft(r.Network, from, nonce, r.Now()) },
+			Reference: row.Reference, Wallet: from, Signer: from, Renew: r.isWaiting(),
+			Draft: func(nonce uint64) (*intent.Intent, error) { return r.draft(row, nonce) },
 			Sign: func(i *intent.Intent) (*intent.Signed, error) {
 				if err := catchUp(); err != nil {
 					return nil, err
+				}
+
+				if r.isOverdue() && row.State != Unpaid {
+					return nil, errDeadline
 				}
 				return r.sign(i)
 			},
@@ -218,7 +233,7 @@ func (r *run) sign(i *intent.Intent) (*intent.Signed, error) {
 func (r *run) note(row *Row, sent client.Sent) error {
 	if sent.Signed != nil {
 		id, _ := sent.Signed.ID(r.Network) // it was signed over its text
-		row.State, row.ID, row.Detail = Pending, &id, ""
+		row.State, row.ID, row.Detail, row.nonce = Pending, &id, "", sent.Signed.Nonce
 	}
 
 	switch {
@@ -233,10 +248,19 @@ func (r *run) note(row *Row, sent client.Sent) error {
 	case sent.State == client.Settled:
 		row.State = Paid
 		r.ended++
+
+	case r.isOverdue() && (sent.State == client.Dropped || sent.Code == intent.NonceUsed):
+		return r.fail(row, "it was not covered before the deadline, and is cancelled")
+	case sent.State == client.Dropped && r.isWaiting() && r.Now().Unix() >= sent.Signed.Expires-expiryLead:
+		r.postpone(row, errors.New("rows have expired, and are signed anew"))
 	case sent.State == client.Dropped:
 		return r.fail(row, "it was dropped; paradox intent show has the reason")
+
 	case sent.Code == intent.NonceUsed:
 		return r.fail(row, "another intent of the wallet has used its nonce")
+
+	case sent.Foreign && sent.Code != "":
+		return r.fail(row, sent.Detail)
 
 	case sent.Code != "":
 		refusal := fmt.Errorf("the node refuses it as %s: %s", sent.Code, sent.Detail)
@@ -266,7 +290,7 @@ func (r *run) postpone(row *Row, cause error) {
 // fail ends a row that can never settle, or queues it as a new payment if the user has asked for that.
 func (r *run) fail(row *Row, detail string) error {
 	row.State, row.Detail = Failed, detail
-	if r.ended++; !r.retry[row] {
+	if r.ended++; !r.retry[row] || r.isOverdue() {
 		return nil
 	}
 	if r.past.blind && !r.Allow.Incomplete {
@@ -285,8 +309,13 @@ func (r *run) fail(row *Row, detail string) error {
 // wait returns when another step is worth its requests. A wallet's payments settle in the order of
 // their nonces, so it watches the last one alone.
 func (r *run) wait(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, min(recheckEvery, r.Timeout))
+	limit := min(recheckEvery, r.Timeout)
+	if r.isWaiting() {
+		limit = min(recheckEvery, r.Wait.Deadline.Sub(r.Now()))
+	}
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
+
 	rows := slices.Concat(r.watched, r.signed)
 	if len(rows) > 0 && (r.obstacle == nil || errors.Is(r.obstacle, client.ErrNonceWindowFull)) {
 		if _, err := r.Node.Await(ctx, *rows[len(rows)-1].ID, client.Settled); err == nil {
@@ -306,6 +335,9 @@ func (r *run) reason() error {
 		if row.Detail != "" && r.obstacle == nil {
 			return fmt.Errorf("line %d: %s", row.Line, row.Detail)
 		}
+	}
+	if r.obstacle == nil && r.isWaiting() {
+		return errors.New("the rows are signed, and wait for the next height or for incoming payments")
 	}
 	return cmp.Or(r.obstacle, errors.New("the network settles no height"))
 }

@@ -12,7 +12,6 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -53,6 +52,10 @@ type Row struct {
 	// Detail is the reason why the row is not paid.
 	Detail string `json:"detail,omitempty"`
 
+	// debtor is the wallet that the file expects to pay the row, or nil.
+	debtor *intent.Key
+	// nonce is that of the row's intent, once a run has sent it.
+	nonce uint64
 	// recorded is the payment that the file itself names for the row, as a result file does.
 	recorded *intent.ID
 	// adopted reports whether ID is a payment that the outbox does not have for the row.
@@ -68,10 +71,11 @@ func (r *Row) invalid(err error) {
 	r.State, r.Detail = Invalid, err.Error()
 }
 
-// draft returns the row's payment.
-func (r *Row) draft(n *intent.Network, from intent.Key, nonce uint64, now time.Time) (*intent.Intent, error) {
-	b := draft.Builder{From: from, Signer: from, Nonce: nonce, Now: now, Memo: r.Memo}
-	return b.Pay(n, r.units(), r.Mint.Symbol, r.To.String())
+// draft returns a row's payment.
+func (p *Payout) draft(r *Row, nonce uint64) (*intent.Intent, error) {
+	from := p.Wallet()
+	b := draft.Builder{From: from, Signer: from, Nonce: nonce, Now: p.Now(), Lifetime: p.lifetime(), Memo: r.Memo}
+	return b.Pay(p.Network, r.units(), r.Mint.Symbol, r.To.String())
 }
 
 // units returns the amount in the mint's own unit.

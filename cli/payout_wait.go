@@ -1,0 +1,64 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/payout"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// deadlineGrace is how long a payout's rows outlive its deadline on a network without a window.
+const deadlineGrace = 30 * time.Second
+
+// waitFlags let a payout wait for incoming payments.
+type waitFlags struct {
+	WaitForFunds bool   `help:"Sign rows that only incoming payments will cover. Needs --deadline."`
+	Deadline     string `help:"When to cancel what is left: 2h, or 2026-03-31T17:00:00Z." placeholder:"TIME"`
+}
+
+// wait returns what the flags say, or nil if the payout does not wait.
+func (f waitFlags) wait(a *app, file *network.File) (*payout.Wait, error) {
+	if f.WaitForFunds != (f.Deadline != "") {
+		return nil, badInput("--wait-for-funds and --deadline go together, such as --wait-for-funds --deadline 2h")
+	}
+	if !f.WaitForFunds {
+		return nil, nil
+	}
+
+	deadline, err := time.Parse(time.RFC3339, f.Deadline)
+	if d, notDuration := time.ParseDuration(f.Deadline); notDuration == nil && d >= 0 {
+		deadline, err = a.now().Add(d), nil
+	}
+	if err != nil {
+		return nil, badInput("--deadline %q: give a duration such as 2h, or a time such as 2026-03-31T17:00:00Z", f.Deadline)
+	}
+
+	w, last := &payout.Wait{Deadline: deadline, Grace: deadlineGrace}, ""
+	if file.Params.Slice != 0 {
+		w.Grace += 2 * time.Duration(file.Params.MaxWait) * time.Millisecond
+	}
+	w.Reason = func(err error) {
+		if line := sanitize.Line(err.Error()); line != last {
+			last = line
+			a.note("waiting: %s\n", line)
+		}
+	}
+	return w, nil
+}
+
+// showWorstCase prints what the wallet risks by signing rows before the others have signed theirs.
+func showWorstCase(w io.Writer, wait *payout.Wait, plan *payout.Plan) {
+	if wait == nil || len(plan.Totals) == 0 {
+		return
+	}
+
+	fmt.Fprintf(w, "until    %s UTC; what is left then is cancelled\n", wait.Deadline.UTC().Format(time.DateTime))
+	fmt.Fprintln(w, "risk     In the worst case, every covered row is paid although the others never sign.")
+	for _, t := range plan.Totals {
+		fmt.Fprintf(w, "         That is up to %s now, and up to %s as deposits and payments arrive.\n",
+			formatAmount(min(t.Amount+t.Fees, t.Spendable), t.Mint), formatAmount(t.Amount+t.Fees, t.Mint))
+	}
+}
