@@ -91,6 +91,9 @@ func (f *Follower) Cut() ledger.Cut { return ledger.Cut{Number: f.v.EventNumber,
 // Generation is the vault's.
 func (f *Follower) Generation() uint32 { return f.v.Generation }
 
+// Epoch is the vault's.
+func (f *Follower) Epoch() uint32 { return f.v.Epoch }
+
 // Founded reports whether the vault's beginning was seen.
 func (f *Follower) Founded() bool { return f.founded }
 
@@ -469,6 +472,9 @@ func (s *step) apply(p *Pending) (*ledger.Event, error) {
 	case ChunkCredits, ChunkItems:
 		p.CreditsBegun = true
 	case ChunkMembers:
+		if intent.Hash(s.args[:32]) != (intent.Hash{}) { // No event would prove the new epoch.
+			return nil, fmt.Errorf("%w: the members are not the last chunk", ErrFollow)
+		}
 		c, err := ParseChunk(chunk)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrFollow, err)

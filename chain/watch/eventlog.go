@@ -116,12 +116,16 @@ func (w *Watcher) load() error {
 		}
 	}
 
-	if err := w.loadPoints(); err != nil {
+	epoch, err := w.loadPoints()
+	if err != nil {
 		return err
 	}
 	if got := w.cut(w.newest()); got != w.verified.follower.Cut() {
 		return fmt.Errorf("watcher: %w: its %d events do not lead to the hash that was proved at event %d",
 			errDamaged, got.Number, w.verified.number())
+	}
+	if got := w.verified.follower.Epoch(); got != epoch {
+		return fmt.Errorf("watcher: %w: its state is of epoch %d, and its events of epoch %d", errDamaged, got, epoch)
 	}
 	if err := w.completeIndex(w.newest()); err != nil {
 		return err
@@ -195,10 +199,10 @@ func (w *Watcher) decodeReplay(b []byte, founding *vault.Founding) (*replay, err
 	return &replay{source: noSource, follower: f, last: solana.Signature(b[:64]), slot: binary.LittleEndian.Uint64(b[64:])}, nil
 }
 
-// loadPoints reads the chain of the verified events.
-func (w *Watcher) loadPoints() error {
+// loadPoints reads the chain of the verified events, and returns the epoch after them.
+func (w *Watcher) loadPoints() (epoch uint32, err error) {
 	var bad error
-	err := w.cfg.Store.Iterate([]byte(eventPrefix), func(k, v []byte) bool {
+	err = w.cfg.Store.Iterate([]byte(eventPrefix), func(k, v []byte) bool {
 		n := w.newest() + 1
 		if n > w.verified.number() {
 			return false
@@ -213,11 +217,14 @@ func (w *Watcher) loadPoints() error {
 			return false
 		}
 
+		if e.Tag == ledger.EventSettled {
+			epoch = e.Epoch
+		}
 		w.verified.recall(&e)
 		w.addPoints([]point{pointOf(&e, w.cut(n-1).Hash)})
 		return true
 	})
-	return errors.Join(err, bad)
+	return epoch, errors.Join(err, bad)
 }
 
 // A point is the summary of an event that the watcher keeps in memory.
