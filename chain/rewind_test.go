@@ -146,3 +146,20 @@ func TestAnInventedEventInTheLogIsRepaired(t *testing.T) {
 		})
 	}
 }
+
+// What is kept of a damaged log is tried with every endpoint, since the first can have pruned too much.
+func TestADamagedLogIsRepairedFromTheSecondEndpoint(t *testing.T) {
+	w, truth, honest := settledWorld(t)
+	w.request(truth)
+	settledCut := headOf(truth).Number
+	w.request(truth)
+	second, _ := truth.Settled(2)
+
+	store := copyOf(t, honest)
+	must(t, store.Write([]ledger.Change{{Key: binary.BigEndian.AppendUint64([]byte("w/e"), settledCut+1)}}))
+	sources := w.sources(w.proxy(rpctest.Faults{Pruned: w.net.Slot() + 1}), w.proxy(rpctest.Faults{Pruned: second.Slot}))
+	x := w.watcherWith(watch.Config{Store: store, Sources: sources, SettledCut: settledCut})
+	w.run(x.Run)
+	w.seen(x, headOf(truth).Number)
+	must(t, sameEvents(x, truth))
+}

@@ -157,6 +157,9 @@ func (w *Watcher) loadReplay(founding *vault.Founding) error {
 		return nil
 	}
 	w.replaying = t
+	if t.base.Number == 0 {
+		w.kept = &checkpoint{follower: t.follower.Clone(), last: t.last, slot: t.slot, points: t.points}
+	}
 	return nil
 }
 

@@ -47,6 +47,7 @@ type checkpoint struct {
 	last     solana.Signature
 	slot     uint64
 	unread   unread
+	points   []point // points are those of the events that are staged on disk already, if it is a start.
 }
 
 func (t *replay) number() uint64 { return t.follower.Cut().Number }
@@ -77,14 +78,14 @@ func (t *replay) apply(tx *vault.Transaction) error {
 
 func (t *replay) saveCheckpoint() {
 	if n := t.number(); t.checkpoints[n] == nil {
-		t.checkpoints[n] = &checkpoint{t.follower.Clone(), t.last, t.slot, t.unread}
+		t.checkpoints[n] = &checkpoint{follower: t.follower.Clone(), last: t.last, slot: t.slot, unread: t.unread}
 	}
 }
 
 // newReplay begins a replay of the events after the newest verified one.
 func (w *Watcher) newReplay(source int) *replay {
 	v := w.verified
-	from := &checkpoint{v.follower, v.last, v.slot, v.unread}
+	from := &checkpoint{follower: v.follower, last: v.last, slot: v.slot, unread: v.unread}
 	if len(w.starts) > 0 {
 		from = w.starts[0]
 	}
@@ -94,8 +95,9 @@ func (w *Watcher) newReplay(source int) *replay {
 // replay returns a replay that goes on from the checkpoint, and stages the events after base.
 func (c *checkpoint) replay(source int, base ledger.Cut) *replay {
 	return &replay{
-		staged: staged{area: replayArea, base: base}, source: source, checkpoints: map[uint64]*checkpoint{},
+		staged: staged{area: replayArea, base: base, points: slices.Clip(c.points)}, source: source,
 		follower: c.follower.Clone(), last: c.last, slot: c.slot, unread: c.unread,
+		checkpoints: map[uint64]*checkpoint{},
 	}
 }
 
@@ -328,7 +330,7 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 
 	changes, err := t.promote(w.cfg.Store, n)
 	if err != nil {
-		w.replaying = nil
+		w.replaying, w.starts = nil, nil
 		return err
 	}
 
@@ -352,7 +354,7 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 		w.discard(replayArea)
 	}
 	w.verified, w.replaying, w.replayStored = now, nil, false
-	w.starts, w.restartPause = nil, 0
+	w.starts, w.kept, w.restartPause = nil, nil, 0
 
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -30,6 +30,9 @@ func (w *Watcher) beginAgain(contradicted bool) {
 	w.replaying, w.restarted = nil, time.Now()
 	w.restartPause = min(2*max(w.restartPause, w.cfg.RetryPause), 16*w.cfg.RetryPause)
 	if len(w.points) == 0 {
+		if w.kept != nil {
+			w.starts = []*checkpoint{w.kept}
+		}
 		return
 	}
 

@@ -105,6 +105,7 @@ type Watcher struct {
 	restarted    time.Time   // when a replay that ended in a gap began again
 	restartPause time.Duration
 	starts       []*checkpoint // starts are where a stuck watcher's replays begin, the first one now (rewind.go).
+	kept         *checkpoint   // kept is the end of the stored replay of an empty log, such as a salvaged one.
 	spoiled      time.Time     // when a replay that had transactions from several sources came to nothing
 
 	limits     []*rate.Limiter           // of transactions read, by source
