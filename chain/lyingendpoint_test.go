@@ -10,6 +10,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -90,5 +91,49 @@ func TestAnInventedEpochInTheLogIsRepaired(t *testing.T) {
 	must(t, w.follow(x, truth))
 	if err := x.Err(); err != nil {
 		t.Errorf("got %v, want a watcher that may vote", err)
+	}
+}
+
+// misquoting is an endpoint that is ahead of others, and whose account has another digest of the last header.
+type misquoting struct{ chain.Client }
+
+func (m misquoting) GetMultipleAccountsWithOpts(
+	ctx context.Context, keys []solana.PublicKey, o *rpc.GetMultipleAccountsOpts,
+) (*rpc.GetMultipleAccountsResult, error) {
+	r, err := m.Client.GetMultipleAccountsWithOpts(ctx, keys, o)
+	if err != nil {
+		return nil, err
+	}
+	v, err := vault.DecodeVault(r.Value[0].Data.GetBinary())
+	if err != nil {
+		return nil, err
+	}
+
+	v.LastDigest[0]++
+	r.Context.Slot += 1000
+	r.Value[0].Data = rpc.DataBytesOrJSONFromBytes(v.Encode())
+	return r, nil
+}
+
+func TestOneEndpointOfTwoMakesNoSettledHeightLookDropped(t *testing.T) {
+	w := newWorld(t, 4, 2)
+	sources := []chain.Source{{Name: "liar", RPC: misquoting{w.rpc}}, {Name: "honest", RPC: w.rpc}}
+	x := w.watcherOf(&memStore{}, nil, sources...)
+	w.run(x.Run)
+	w.seen(x, 5)
+
+	z := w.settler(&memStore{}, x)
+	chunks := w.transfer(firstWallet, firstWallet+1, 1)
+	must(t, z.Submit(w.job(ledger.Instance{Height: 1}, w.file.Hash(), headOf(x), chunks, 4)))
+	w.run(z.Run)
+
+	var got settle.Stage
+	w.poll("the job is over", func() bool {
+		status, _ := z.Status(1)
+		got = status.Stage
+		return got == settle.StageSettled || got == settle.StageDropped
+	})
+	if got != settle.StageSettled {
+		t.Errorf("got the stage %s, want %s", got, settle.StageSettled)
 	}
 }

@@ -145,33 +145,28 @@ func (s *Settler) final(ctx context.Context) (*vault.Vault, vault.Clock, error) 
 // stranger can keep a watcher busy.
 func (s *Settler) outcome(j *job, v *vault.Vault) (Stage, bool) {
 	h := j.header
+	if s.cfg.Watcher != nil { // The event is proved, and the account's last digest is one endpoint's word.
+		if e, ok := s.cfg.Watcher.Settled(h.Height); ok && e.Digest == j.digest {
+			return StageSettled, true
+		} else if ok {
+			return StageDropped, true
+		}
+	}
+
 	switch {
 	case v == nil:
 	case v.Height == h.Height && v.LastDigest == j.digest:
 		return StageSettled, true
 	case v.Height == h.Height:
 		return StageDropped, true
+	case v.Height > h.Height && v.Generation == h.Generation: // no header of an instance but one can be certified
+		return StageSettled, true
 	case v.Height > h.Height:
-		return s.outcomePassed(j, v), true
+		return StagePassed, true
 	case v.Generation > h.Generation || v.Epoch > h.Epoch:
 		return StageDropped, true
 	}
 	return "", false
-}
-
-// outcomePassed returns the stage of a job whose height the vault has left behind.
-func (s *Settler) outcomePassed(j *job, v *vault.Vault) Stage {
-	if s.cfg.Watcher != nil {
-		if e, ok := s.cfg.Watcher.Settled(j.header.Height); ok && e.Digest == j.digest {
-			return StageSettled
-		} else if ok {
-			return StageDropped
-		}
-	}
-	if v.Generation == j.header.Generation { // no header of an instance but one can be certified
-		return StageSettled
-	}
-	return StagePassed
 }
 
 func (s *Settler) finish(j *job, stage Stage) error {
