@@ -475,6 +475,7 @@ func (s *step) apply(p *Pending) (*ledger.Event, error) {
 		if intent.Hash(s.args[:32]) != (intent.Hash{}) { // No event would prove the new epoch.
 			return nil, fmt.Errorf("%w: the members are not the last chunk", ErrFollow)
 		}
+
 		c, err := ParseChunk(chunk)
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", ErrFollow, err)

@@ -36,7 +36,7 @@ func (w *Watcher) backfillWithin(ctx context.Context, good []observation, limit 
 	err := w.download(asking, d)
 	w.noHistory.Record(asking, err)
 	if err != nil {
-		return false, nil //nolint:nilerr // It is logged, and the endpoints are asked instead.
+		return false, nil // It is logged, and the endpoints are asked instead.
 	}
 	return true, w.adopt(ctx, d, good)
 }

@@ -10,10 +10,11 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// The log has an index of the events that opened and closed entries: the ledger forgets an entry that is closed, and its owner's history needs it. The key
-// "w/o", owner, number (u64, big-endian) tells that the event of that number may have opened an entry of the owner's, and "w/c", mint, entry (u32,
-// big-endian), number that it may have closed the entry: older versions can have left others. "w/i" has the number up to which the index
-// is complete: older versions wrote events without it.
+// The log has an index of the events that opened and closed entries: the ledger forgets an entry that is closed, and
+// its owner's history needs it. The key "w/o", owner, number (u64, big-endian) tells that the event of that number
+// may have opened an entry of the owner's, and "w/c", mint, entry (u32, big-endian), number that it may have closed
+// the entry: older versions can have left others. "w/i" has the number up to which the index is complete: older
+// versions wrote events without it.
 const (
 	openingPrefix = "w/o"
 	closingPrefix = "w/c"
