@@ -89,7 +89,8 @@ class Requests(unittest.TestCase):
             with self.subTest(v["why"]):
                 r = parse_request(FILE.network, v["link"])
                 shown = tuple(v.get(name) for name in ("label", "message", "expires", "return"))
-                self.assertEqual((r.label, r.message, r.expires, r.return_url, r.link == v["link"]), (*shown, "written" in v))
+                self.assertEqual((r.label, r.message, r.expires, r.return_url), shown)
+                self.assertEqual(r.link == v["link"], "written" in v)
         for v in vectors["invalid"]:
             with self.subTest(v["why"]):
                 self.assertRaises(ParadoxError, parse_request, FILE.network, v["link"])
