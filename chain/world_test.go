@@ -190,9 +190,16 @@ func (w *world) until(x *watch.Watcher, what string, ok func() bool) {
 
 // job is a certified height that moves amount from the first wallet's entry to the last's, per pair.
 func (w *world) job(h ledger.Instance, previous intent.Hash, cut ledger.Cut, chunks [][]byte, signers int) settle.Job {
+	return w.jobAt(1, h, previous, cut, chunks, signers)
+}
+
+// jobAt is job for a header with a time, in unix seconds.
+func (w *world) jobAt(
+	unix int64, h ledger.Instance, previous intent.Hash, cut ledger.Cut, chunks [][]byte, signers int,
+) settle.Job {
 	hd := &ledger.Header{
-		Network: w.file.Hash(), Instance: h, Time: 1, Leader: pub(firstMember), Previous: previous, Batch: ledger.BlockCID([]byte("batch")), Cut: cut,
-		SettlementHead: vault.Heads(chunks)[0],
+		Network: w.file.Hash(), Instance: h, Time: unix, Leader: pub(firstMember), Previous: previous,
+		Batch: ledger.BlockCID([]byte("batch")), Cut: cut, SettlementHead: vault.Heads(chunks)[0],
 	}
 	c := &ledger.Certificate{Body: hd.Body(), View: 2}
 	message := ledger.CommitMessage(hd.Network, h, c.View, hd.Digest())

@@ -37,24 +37,29 @@ const (
 func (c *Config) usualCap() uint64 { return min(cmp.Or(c.MaxPrice, DefaultMaxPrice), HighestPrice) }
 
 // priceCap returns the highest price for a job. It grows by the same factor each second between riseFrom and riseUntil.
-func (s *Settler) priceCap(j *job, v *vault.Vault, now vault.Clock) uint64 {
+func (s *Settler) priceCap(j *job, v *vault.Vault, now vault.Clock, latest int64) uint64 {
 	usual, rescue := s.cfg.usualCap(), min(cmp.Or(s.cfg.RescuePrice, DefaultRescuePrice), HighestPrice)
 	if s.cfg.File.Params.Slice == 0 || rescue <= usual || v.Pending != nil && v.Pending.Reversing {
 		return usual
 	}
 
-	rise := min(max((s.urgency(j, v, now)-riseFrom)/(riseUntil-riseFrom), 0), 1)
+	rise := min(max((s.urgency(j, v, now, latest)-riseFrom)/(riseUntil-riseFrom), 0), 1)
 	return uint64(math.Round(float64(usual) * math.Pow(float64(rescue)/float64(usual), rise)))
 }
 
 // urgency returns which part has passed of the time until a job's height can become void. A forced withdrawal can come
 // half a withdraw delay after the height's first slice, and a drop one drop time after its certificate has landed.
-func (s *Settler) urgency(j *job, v *vault.Vault, now vault.Clock) float64 {
+//
+// v and now are the word of one endpoint. So no wait counts as longer than the height is old at latest, a time in unix
+// seconds that one endpoint cannot advance.
+func (s *Settler) urgency(j *job, v *vault.Vault, now vault.Clock, latest int64) float64 {
 	f := s.cfg.File
 	began := j.header.Time - f.Params.MaxWait/1000
-	part := float64(now.Time-began) / (float64(f.WithdrawDelay) / 2)
+	waited := func(since int64) float64 { return float64(min(now.Time-since, latest-began)) }
+
+	part := waited(began) / (float64(f.WithdrawDelay) / 2)
 	if p := v.Pending; p != nil {
-		part = max(part, float64(now.Time-int64(p.Since))/float64(f.DropTime))
+		part = max(part, waited(int64(p.Since))/float64(f.DropTime))
 	}
 	return part
 }
@@ -68,12 +73,15 @@ func (s *Settler) bid(j *job, limit uint64) uint64 {
 	return min(max(j.price, s.cfg.MinPrice), limit)
 }
 
-// setAffordableFees is setFees, but lowers a price above DefaultMaxPrice until the fees take at most half of what the
-// payer can spend. The cluster refuses what the payer cannot pay, even after the crowd has gone.
-func (s *Settler) setAffordableFees(ctx context.Context, drafts []draft, price uint64) error {
+// setAffordableFees is setFees, but lowers a price above DefaultMaxPrice until all the calls that the chain lacks would
+// take at most half of what the payer can spend. A payer that runs dry cannot finish, even after the crowd has gone.
+func (s *Settler) setAffordableFees(ctx context.Context, drafts []draft, calls int, price uint64) error {
 	var budget uint64
 	if price > DefaultMaxPrice {
-		budget = s.spendable(ctx, s.cfg.payerKey()) / 2
+		perCall := s.spendable(ctx, s.cfg.payerKey()) / 2 / uint64(calls)
+		for _, d := range drafts {
+			budget += perCall * uint64(len(d.ixs))
+		}
 	}
 
 	for ; ; price = max(price/2, DefaultMaxPrice) {

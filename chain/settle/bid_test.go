@@ -26,6 +26,7 @@ func TestThePriceCapRisesAsAVoidNears(t *testing.T) {
 		"three quarters of the way to a drop":  {slice: 100, pending: pending, after: 480, want: DefaultRescuePrice},
 		"long after that":                      {slice: 100, after: 1 << 40, want: DefaultRescuePrice},
 		"a height that is being undone":        {slice: 100, pending: &vault.Pending{Reversing: true}, want: DefaultMaxPrice},
+		"a certificate older than its height":  {slice: 100, pending: &vault.Pending{Since: 1}, after: 30, want: maxPrice},
 		"no window":                            {after: 9000, want: DefaultMaxPrice},
 		"a higher setting":                     {Config: Config{MaxPrice: 7_000_000}, want: 7_000_000},
 		"no rise":                              {Config: Config{RescuePrice: 1}, slice: 100, after: 9000, want: maxPrice},
@@ -33,7 +34,8 @@ func TestThePriceCapRisesAsAVoidNears(t *testing.T) {
 		c.File = &network.File{WithdrawDelay: 3600, DropTime: 600, Params: network.Params{MaxWait: 30_000, Slice: c.slice}}
 
 		s, j := &Settler{cfg: c.Config}, &job{header: &ledger.Header{Time: began + 30}}
-		if got := s.priceCap(j, &vault.Vault{Pending: c.pending}, vault.Clock{Time: began + c.after}); got != c.want {
+		now := vault.Clock{Time: began + c.after}
+		if got := s.priceCap(j, &vault.Vault{Pending: c.pending}, now, now.Time); got != c.want {
 			t.Errorf("%s: got %d, want %d", name, got, c.want)
 		}
 	}

@@ -89,7 +89,7 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 		return len(j.sent) > 0 || s.status(j).Stage == StageWaiting && v.Height+1 == j.header.Height, nil // it waits for the gap: some slots
 	}
 
-	return true, s.sendAll(ctx, j, plan, s.priceCap(j, v, now))
+	return true, s.sendAll(ctx, j, plan, len(calls), s.priceCap(j, v, now, max(time.Now().Unix(), finalAt.Time)))
 }
 
 // readPause returns how long the vault need not be read for a job. A node that only looks on reads
@@ -102,8 +102,8 @@ func (s *Settler) readPause(j *job, v *vault.Vault) time.Duration {
 	return min(longest, j.delay/4, time.Until(j.from)/2)
 }
 
-// sendAll sends what can go at once, on one blockhash, at a price of at most limit.
-func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft, limit uint64) error {
+// sendAll sends what can go at once, on one blockhash, at a price of at most limit. The chain lacks so many calls.
+func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft, calls int, limit uint64) error {
 	var asking sync.WaitGroup
 	if j.price == 0 {
 		asking.Go(func() { j.price = s.firstPrice(ctx, drafts) })
@@ -115,7 +115,7 @@ func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft, limit uin
 	}
 
 	j.price = s.bid(j, limit)
-	if err := s.setAffordableFees(ctx, drafts, j.price); err != nil {
+	if err := s.setAffordableFees(ctx, drafts, calls, j.price); err != nil {
 		return err
 	}
 
