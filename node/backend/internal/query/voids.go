@@ -222,7 +222,7 @@ func (rd *Reader) unpooledVoid(x *records.VoidIntent, unknown error) (*wire.Inte
 func (rd *Reader) unrecordedState(x *records.VoidIntent, i *intent.Signed) (state wire.State, known bool, err error) {
 	settled := rd.Engine.Status().State // before the outcome, which is written with the state
 	first, err := rd.Records.FirstComplete()
-	if err != nil || settled == nil || first > x.Instance.Height+1 {
+	if err != nil || settled == nil || first > x.Instance.Height { // a later generation of that height may have it
 		return "", false, err
 	}
 	if _, recorded, err := rd.Records.Outcome(x.ID); err != nil || recorded {
