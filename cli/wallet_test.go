@@ -46,6 +46,7 @@ func newCounter(t *testing.T) *counter {
 	if c.net, err = localnet.Start(t.Context(), cluster); err != nil {
 		t.Fatal(err)
 	}
+
 	t.Cleanup(func() {
 		if err := c.net.Close(); err != nil {
 			t.Error(err)
