@@ -25,7 +25,7 @@ type benchLoadCmd struct {
 	InFlight int           `default:"256" help:"Concurrent requests; waiting for a free one counts as latency."`
 	Settle   time.Duration `default:"1m" help:"How long to wait for settlements after the last list."`
 	Chain    int           `help:"Instead, time this many payments that each spend the one before." placeholder:"N"`
-	Node     []string      `help:"Submit only to this node; repeat it for several. Default: all members." placeholder:"URL"`
+	Node     []string      `help:"Submit only to this node; repeat it for several. Default: all members." placeholder:"URL"` //nolint:lll // A tag cannot be wrapped.
 }
 
 func (benchLoadCmd) Help() string {

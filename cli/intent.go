@@ -58,7 +58,7 @@ type signFlags struct {
 	keyFlags    `embed:""`
 	From        string        `help:"The wallet to sign for, if the key is a session key." placeholder:"KEY"`
 	Nonce       uint64        `help:"The intent's nonce; default: the next one that the node knows." placeholder:"N"`
-	Life        time.Duration `help:"Lifetime; default: 30m or, with a window, longer; a day for asks, a week for sessions." placeholder:"DURATION"`
+	Life        time.Duration `help:"Lifetime; default: 30m or, with a window, longer; a day for asks, a week for sessions." placeholder:"DURATION"` //nolint:lll // A tag cannot be wrapped.
 	Offline     bool          `help:"Print the signed intent for paradox intent send instead. Requires --nonce."`
 
 	// reference names the wish in the outbox. Only intent pay has a flag for it.

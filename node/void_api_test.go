@@ -142,7 +142,8 @@ func (c *cluster) wantVoidOnTheNode(id intent.ID) {
 		c.t.Errorf("got the evidence %+v, want %s and its slice", got, id)
 	}
 
-	for path, want := range map[string]int{"/api/voids/1/1": http.StatusNotFound, "/api/voids/1/x": http.StatusBadRequest} {
+	refusals := map[string]int{"/api/voids/1/1": http.StatusNotFound, "/api/voids/1/x": http.StatusBadRequest}
+	for path, want := range refusals {
 		if got := c.request(1, http.MethodGet, path, nil).StatusCode; got != want {
 			c.t.Errorf("GET %s: got %d, want %d", path, got, want)
 		}

@@ -131,7 +131,8 @@ func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft, calls int
 	return nil
 }
 
-// final is the vault as it is finalised: what the watcher's sources agree on, or where there is no watcher what the endpoint says.
+// final returns the vault as it is finalised, from the watcher or else from the endpoint. The watcher's sources
+// agree on its events, height, epoch, generation and floor. The other fields are one endpoint's word.
 func (s *Settler) final(ctx context.Context) (*vault.Vault, vault.Clock, error) {
 	if s.cfg.Watcher != nil {
 		v, now := s.cfg.Watcher.Finalized()

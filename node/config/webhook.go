@@ -14,7 +14,7 @@ type Webhook struct {
 	Wallets []string `koanf:"wallets" help:"Wallets whose movements are told to webhook.url." placeholder:"KEY"`
 	Secret  string   `koanf:"secret" kong:"-" redact:"secret" help:"Secret that signs the calls, as Standard Webhooks writes it: whsec_ and base64; file:PATH reads it from a file."`
 
-	Confirmed bool `koanf:"confirmed" help:"With a window, also tell webhook.url which intents are confirmed, and which of those become void."`
+	Confirmed bool `koanf:"confirmed" help:"With a window, also tell webhook.url which intents are confirmed, and which of those become void."` //nolint:lll // A tag cannot be wrapped.
 }
 
 // WalletKeys returns the keys of Wallets.
