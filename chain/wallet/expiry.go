@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"slices"
+	"time"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
@@ -26,6 +27,8 @@ const (
 	// stragglers is for how many blocks after an expiry a wallet waits for endpoints that are silent
 	// or lag. It is about a minute.
 	stragglers = 150
+	// lifetimeWait bounds how long an endpoint that hangs delays a signature.
+	lifetimeWait = time.Second
 )
 
 // ErrExpired means that a transaction has not landed and never can, so it is safe to sign anew.
@@ -45,6 +48,20 @@ type lifetime struct {
 
 func lifetimeOf(hash *rpc.LatestBlockhashResult) lifetime {
 	return lifetime{hash.Blockhash, hash.LastValidBlockHeight}
+}
+
+// checkedLifetime returns a lifetime that lasts at least as long as that of every endpoint's newest
+// blockhash. An endpoint also calls a blockhash invalid that it has not seen yet, so another could
+// otherwise have a transaction called expired before it lands.
+func (c *Client) checkedLifetime(ctx context.Context, hash *rpc.LatestBlockhashResult) lifetime {
+	heights := askEach(ctx, c, lifetimeWait, func(ctx context.Context, at chain.Client) uint64 {
+		own, err := chain.LatestBlockhash(ctx, at)
+		if err != nil {
+			return 0
+		}
+		return own.LastValidBlockHeight
+	})
+	return lifetime{hash.Blockhash, slices.Max(append(heights, hash.LastValidBlockHeight))}
 }
 
 // A horizon is a finalised block. The zero value has passed nothing.
@@ -113,7 +130,8 @@ func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rp
 	if l, known := c.relayed.Get(sig); known {
 		life = &l
 	}
-	seen, err := c.survey(ctx, inquiry{sigs: []solana.Signature{sig}, life: life, history: true, wide: true})
+	q := inquiry{sigs: []solana.Signature{sig}, life: life, history: true, wide: true, strict: true}
+	seen, err := c.survey(ctx, q)
 	if err != nil {
 		return "", err
 	}

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -34,22 +34,12 @@ func (c *Client) renewalOf(ctx context.Context, mint intent.Key, entry uint32) (
 	case e.Requested == vault.ReceiveOnly:
 		return vault.ReceiveOnly, nil
 	}
-	if len(c.sources) < 2 {
-		return 0, nil
-	}
 
-	ctx, cancel := context.WithTimeout(ctx, surveyWait)
-	defer cancel()
-
-	stands := make([]bool, len(c.sources))
-	var all sync.WaitGroup
-	for i, s := range c.sources {
-		all.Go(func() {
-			other, err := c.through(s.RPC).EntryAt(ctx, mint, entry)
-			stands[i] = err == nil && other.Requested == vault.ReceiveOnly
-		})
-	}
-	if all.Wait(); slices.Contains(stands, true) {
+	stands := askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) bool {
+		other, err := c.through(at).EntryAt(ctx, mint, entry)
+		return err == nil && other.Requested == vault.ReceiveOnly
+	})
+	if slices.Contains(stands, true) {
 		return vault.ReceiveOnly, nil
 	}
 	return 0, nil

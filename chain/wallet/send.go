@@ -146,7 +146,7 @@ func (c *Client) submit(ctx context.Context, units []*unit) ([]underWay, error) 
 	if err != nil {
 		return nil, err
 	}
-	out := make([]underWay, len(units))
+	out, life := make([]underWay, len(units)), c.checkedLifetime(ctx, hash)
 
 	g, gctx := group(ctx)
 	for i, u := range units {
@@ -155,7 +155,7 @@ func (c *Client) submit(ctx context.Context, units []*unit) ([]underWay, error) 
 			if err != nil {
 				return err
 			}
-			out[i] = underWay{unit: u, sig: sig, lifetime: lifetimeOf(hash), raw: raw}
+			out[i] = underWay{unit: u, sig: sig, lifetime: life, raw: raw}
 			c.cfg.Sent(sig)
 
 			return c.deliver(gctx, &out[i])
@@ -252,12 +252,35 @@ func (c *Client) deliver(ctx context.Context, u *underWay) error {
 	case endpoints.IsUndelivered(err):
 	case !endpoints.IsRejection(err) || !errors.As(err, &said):
 		u.delivery = max(u.delivery, unanswered)
-	case strings.Contains(said.Message, "BlockhashNotFound") || strings.Contains(said.Message, "Blockhash not found"):
+	case lacksBlockhash(said):
 		u.delivery = max(u.delivery, unknownHash)
 	case u.delivery < unanswered:
-		return failure(u.sig, said.Message, said.Data)
+		further := c.secondOpinion(ctx, u.raw, options)
+		if further == turnedAway {
+			return failure(u.sig, said.Message, said.Data)
+		}
+		u.delivery = further
 	}
 	return nil
+}
+
+// secondOpinion gives a rejected transaction to every endpoint, because the one that rejected it may
+// have passed it on. It returns turnedAway unless one accepts it or lags too far to judge it.
+func (c *Client) secondOpinion(ctx context.Context, raw []byte, options rpc.TransactionOpts) delivery {
+	return slices.Max(append(askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) delivery {
+		_, err := at.SendRawTransactionWithOpts(ctx, raw, options)
+		if err == nil || chain.IsAlreadyProcessed(err) {
+			return accepted
+		}
+		if said, ok := errors.AsType[*jsonrpc.RPCError](err); ok && lacksBlockhash(said) {
+			return unknownHash
+		}
+		return turnedAway
+	}), turnedAway))
+}
+
+func lacksBlockhash(said *jsonrpc.RPCError) bool {
+	return strings.Contains(said.Message, "BlockhashNotFound") || strings.Contains(said.Message, "Blockhash not found")
 }
 
 // failure parses an execution error of the RPC API.
@@ -286,6 +309,7 @@ func (c *Client) await(ctx context.Context, sent []underWay) (expired []underWay
 
 		slow := poll%resendPolls == 0
 		q := inquiry{sigs: sigs, wide: slow && pause > longPause/2}
+		q.strict = slices.ContainsFunc(sent, func(u underWay) bool { return u.unit != nil && c.addsUp(u.unit) })
 		if slow {
 			q.life = &sent[0].lifetime // they have one blockhash
 		}

@@ -22,6 +22,7 @@ type inquiry struct {
 	life    *lifetime // life is that of all of them. Without it, none is found to have expired.
 	history bool      // history makes endpoints search beyond their recent blocks.
 	wide    bool      // wide makes a missing status a reason to ask every endpoint.
+	strict  bool      // strict keeps a failure that only one endpoint shows open while another is silent.
 }
 
 // A sighting is what endpoints show of the transactions of an inquiry.
@@ -49,22 +50,30 @@ func (c *Client) survey(ctx context.Context, q inquiry) (sighting, error) {
 		return first, nil
 	}
 
-	ctx, cancel := context.WithTimeout(ctx, surveyWait)
+	return c.merge(q, askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) sighting {
+		seen, _ := q.ask(ctx, at) // One that fails shows nothing, and counts as behind.
+		if seen.height > 0 && !isOutdated(ctx, at, q.life.hash) {
+			seen.height = 0
+		}
+		return seen
+	})), nil
+}
+
+// askEach asks all of a client's endpoints at once, within a time. It asks none if there is only one.
+func askEach[T any](ctx context.Context, c *Client, wait time.Duration, ask func(context.Context, chain.Client) T) []T {
+	if len(c.sources) < 2 {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 
-	each := make([]sighting, len(c.sources))
+	each := make([]T, len(c.sources))
 	var all sync.WaitGroup
 	for i, s := range c.sources {
-		all.Go(func() {
-			each[i], _ = q.ask(ctx, s.RPC) // One that fails shows nothing, and counts as behind.
-			if each[i].height > 0 && !isOutdated(ctx, s.RPC, q.life.hash) {
-				each[i].height = 0
-			}
-		})
+		all.Go(func() { each[i] = ask(ctx, s.RPC) })
 	}
 	all.Wait()
-
-	return c.merge(q, each), nil
+	return each
 }
 
 // ask answers an inquiry from one client.
@@ -111,18 +120,19 @@ func (c *Client) merge(q inquiry, each []sighting) sighting {
 	}
 
 	for n := range q.sigs {
-		out.statuses = append(out.statuses, statusAmong(each, n))
+		out.statuses = append(out.statuses, q.statusAmong(each, n))
 	}
 	return out
 }
 
 // statusAmong returns the status of the nth transaction. A success that any endpoint shows comes
 // first. A failure counts if two show it, or if no other that answers could still show a success.
-func statusAmong(each []sighting, n int) *rpc.SignatureStatusesResult {
+func (q inquiry) statusAmong(each []sighting, n int) *rpc.SignatureStatusesResult {
 	var best, failed *rpc.SignatureStatusesResult
 	failures, open := 0, false
 	for _, seen := range each {
 		if seen.statuses == nil {
+			open = open || q.strict
 			continue
 		}
 

@@ -140,3 +140,63 @@ func TestOneEndpointOfTwoCannotShortenABlockhashsLife(t *testing.T) {
 		t.Errorf("got %q, %v, want it unseen while it can still land", state, err)
 	}
 }
+
+// The endpoint passes the deposit on, and says that its simulation failed.
+func TestOneEndpointOfTwoCannotRejectADepositThatLands(t *testing.T) {
+	m := newMoody(t)
+	client, _ := m.withSecond()
+	m.set(2, func(method string, pass func()) string {
+		if method != "sendTransaction" {
+			return ""
+		}
+		pass()
+		return `"error":{"code":-32002,"message":"Transaction simulation failed","data":{"err":"AccountInUse"}}`
+	})
+	must(t, client.Deposit(t.Context(), nil, m.mint, m.ten()))
+	m.holds(10)
+
+	m.set(2, nil)
+	err := client.Withdraw(t.Context(), nil, m.mint, m.owner, m.entry)
+	if failed, ok := errors.AsType[*wallet.FailedError](err); !ok || failed.Code != vault.NoRequest {
+		t.Errorf("what both reject: got %v, want %v", err, vault.NoRequest)
+	}
+}
+
+func TestADepositDoesNotFailWhileTheOtherEndpointIsSilent(t *testing.T) {
+	m := newMoody(t)
+	client, second := m.withSecond()
+	second.Set(rpctest.Faults{Cut: 1})
+	m.set(200, func(method string, _ func()) string {
+		if method != "getSignatureStatuses" {
+			return ""
+		}
+		return fmt.Sprintf(`"result":{"context":{"slot":%d},`+
+			`"value":[{"err":"AccountInUse","confirmationStatus":"finalized"}]}`, m.cluster.Slot())
+	})
+
+	if err := client.Deposit(t.Context(), nil, m.mint, m.ten()); !errors.Is(err, wallet.ErrUncertain) {
+		t.Errorf("got %v, want %v", err, wallet.ErrUncertain)
+	}
+	m.holds(10)
+}
+
+// The endpoint names a blockhash that is too new for the other, and understates how long it is valid.
+func TestABlockhashThatAnEndpointDoesNotKnowYetHasNotExpired(t *testing.T) {
+	m := newMoody(t)
+	client, _ := m.withSecond()
+	must(t, m.cluster.Advance(2*finality))
+
+	early := fmt.Sprintf(`"result":{"context":{"slot":1},"value":{"blockhash":%q,"lastValidBlockHeight":1}}`,
+		solana.Hash{1})
+	m.set(0, func(method string, _ func()) string { return map[string]string{"getLatestBlockhash": early}[method] })
+	draft, err := client.Unsigned(t.Context(), m.move())
+	must(t, err)
+
+	m.loseFirstSend()
+	sig, err := client.Relay(t.Context(), signed(t, m.owner, draft.Bytes))
+	must(t, err)
+	m.set(0, nil)
+	if state, err := client.TransactionState(t.Context(), sig); state != "" || err != nil {
+		t.Errorf("got %q, %v, want it unseen while it can still land", state, err)
+	}
+}

@@ -189,7 +189,7 @@ func (c *Client) Unsigned(ctx context.Context, m Move) (*Unsigned, error) {
 		return nil, err
 	}
 
-	c.drafted.Add(hash.Blockhash, hash.LastValidBlockHeight)
+	c.drafted.Add(hash.Blockhash, c.checkedLifetime(ctx, hash).valid)
 	return &Unsigned{Bytes: raw, Valid: hash.LastValidBlockHeight, PriorityFee: priorityFee(b.units, b.price())}, nil
 }
 
