@@ -25,7 +25,8 @@ func (walletMoveCmd) Help() string {
 	return `A vault cannot be changed, so another network succeeds it. This command shows what moves and what stays, and
 asks once. It then requests everything in the old vault, and moves each mint and item once the old network has settled
 a height that knows the request, or after the withdraw delay at the latest. One transaction withdraws and deposits, so
-the money is always in one of the two vaults. The command can be stopped and repeated at any time.
+the money is in one of the two vaults. The command can be stopped and repeated at any time. Only while it races for a
+free slot does the money pass through the wallet's token account, where a stop can leave it.
 
 With --to it needs an RPC endpoint and the two network files, but no node. Only nodes know sessions. Because a node
 could name a stranger's key, no session continues without --session.`

@@ -17,8 +17,20 @@ import (
 // MigrateEntry withdraws what is requested of an entry, and deposits it into an entry of the successor's vault. Both belong to the owner.
 //
 // The amount is that of e. Where more has arrived meanwhile, the rest stays in the owner's token account.
+// A racing client deposits in a second transaction, because a late copy would deposit again.
 func (c *Client) MigrateEntry(ctx context.Context, payer, owner solana.PrivateKey, mint intent.Key, e vault.Entry, successor *Client, entry uint32) error {
 	m := Move{Tag: vault.TagWithdraw, Wallet: intent.Key(owner.PublicKey()), Mint: mint, Entry: e.Number, Renew: c.renewal}
+	if c.racing {
+		if err := c.sendMoves(ctx, payer, owner, m); err != nil {
+			return fmt.Errorf("moving entry %d: %w", e.Number, err)
+		}
+		err := successor.Deposit(ctx, payer, mint, []EntryAmount{{owner, entry, min(e.Requested, e.Available)}})
+		if err != nil {
+			return fmt.Errorf("entry %d was withdrawn to the wallet's token account: %w", e.Number, err)
+		}
+		return nil
+	}
+
 	ixs, err := c.prepare(ctx, payer, m)
 	if err == nil {
 		to := successor.cfg.Addresses

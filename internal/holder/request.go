@@ -42,11 +42,20 @@ func Replace(e vault.Entry, s Status, amount uint64) Replacement {
 // has withdrawn on the way. For that it waits until the vault is free, or races for a free slot.
 func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amount uint64) (uint64, error) {
 	var r Replacement
+	var taken, earlier uint64 // earlier is the number of the request that r replaces.
+	request := func(amount uint64) error {
+		return h.Vault.Request(ctx, h.Payer, mint, []wallet.EntryAmount{{Owner: h.Key, Entry: entry, Amount: amount}})
+	}
+
 	err := h.persist(ctx, func() (Status, error) {
 		e, err := h.Vault.EntryAt(ctx, mint, entry)
 		if err != nil {
 			return Status{}, err
 		}
+		if r.Take > 0 && e.Request != earlier { // The last attempt has landed, although it was called failed.
+			taken, amount = taken+r.Take, r.Request
+		}
+		earlier = e.Request
 
 		s, err := h.Status(ctx, *e)
 		if r = Replace(*e, s, amount); r.Take == 0 {
@@ -54,11 +63,17 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 		}
 		return s, err
 	}, func(c *wallet.Client) error {
-		switch {
+		switch racing := c != h.Vault; {
+		case r.Take > 0 && racing && r.Request < vault.ReceiveOnly:
+			// Each late copy would withdraw the rest and request it again. The withdrawal alone exposes nothing.
+			if err := h.unwrapping(c).Withdraw(ctx, h.Payer, mint, h.Key, entry); err != nil {
+				return err
+			}
+			return request(r.Request)
 		case r.Take > 0:
 			return h.unwrapping(c).Renewing(r.Request).Withdraw(ctx, h.Payer, mint, h.Key, entry)
 		case r.Request > 0:
-			return h.Vault.Request(ctx, h.Payer, mint, []wallet.EntryAmount{{Owner: h.Key, Entry: entry, Amount: amount}})
+			return request(amount)
 		}
 		return nil
 	})
@@ -66,7 +81,7 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 	if err != nil {
 		return 0, err
 	}
-	return r.Take, nil
+	return taken + r.Take, nil
 }
 
 // unwrapping returns a client that pays out as h.Unwrap says.

@@ -1,15 +1,19 @@
 package holder_test
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"errors"
 	"slices"
+	"strings"
+	"sync"
 	"testing"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
+	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/localnet"
@@ -46,6 +50,11 @@ type siege struct {
 	member *wallet.Client
 
 	afterSend, beforePoll func()
+
+	mu      sync.Mutex
+	sent    [][]byte // sent has every transaction that the endpoint was given.
+	holds   bool     // holds makes it keep transactions back.
+	refusal error    // refusal is its next answer to a send, although it passes the transaction on.
 }
 
 func newSiege(t *testing.T) *siege {
@@ -93,8 +102,16 @@ func (s *siege) found(name string) *holder.Holder {
 func (s *siege) SendRawTransactionWithOpts(
 	ctx context.Context, raw []byte, o rpc.TransactionOpts,
 ) (solana.Signature, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
 	defer s.afterSend()
-	return s.Client.SendRawTransactionWithOpts(ctx, raw, o)
+	if s.sent = append(s.sent, raw); s.holds {
+		return solana.Signature{}, nil
+	}
+
+	sig, err := s.Client.SendRawTransactionWithOpts(ctx, raw, o)
+	err, s.refusal = cmp.Or(s.refusal, err), nil
+	return sig, err
 }
 
 func (s *siege) GetMultipleAccountsWithOpts(
@@ -229,11 +246,9 @@ func TestARequestThatProtectsNothingYetIsJustReplaced(t *testing.T) {
 	s.has(s.Holder, 100, 0, 100)
 }
 
-// Whenever the holder looks, another height has begun to credit.
-func TestASecondRequestRacesForAFreeSlot(t *testing.T) {
-	s := newSiege(t)
-	s.protect(90)
-
+// besiege has another height begin to credit whenever the holder looks, until it has sent two copies
+// of a transaction. The endpoint keeps the first copy back.
+func (s *siege) besiege() {
 	var last solana.Instruction
 	s.beforePoll = func() {
 		if last != nil {
@@ -241,15 +256,29 @@ func TestASecondRequestRacesForAFreeSlot(t *testing.T) {
 		}
 		var err error
 		last, err = s.begin(thief, thief, 2)
-		must(t, err)
-	}
-	copies := 0
-	s.afterSend = func() {
-		if copies++; copies == 2 {
-			s.finish(last)
-		}
+		must(s.t, err)
 	}
 
+	s.sent, s.holds = nil, true
+	s.afterSend = func() {
+		if s.holds = false; len(s.sent) == 2 {
+			s.finish(last)
+			s.beforePoll = func() {}
+		}
+	}
+}
+
+// release acknowledges what is requested, and passes on the copy that the endpoint has kept back.
+func (s *siege) release() {
+	s.settle(thief, thief, 2)
+	_, _ = s.Client.SendRawTransactionWithOpts(s.t.Context(), s.sent[0], rpc.TransactionOpts{}) // It may well fail.
+	s.settle(thief, thief, 2)
+}
+
+func TestASecondRequestRacesForAFreeSlot(t *testing.T) {
+	s := newSiege(t)
+	s.protect(90)
+	s.besiege()
 	_, err := s.Request(t.Context(), s.mint.Mint, owner, vault.Everything)
 	must(t, err)
 	s.has(s.Holder, 10, 90, vault.Everything)
@@ -266,4 +295,55 @@ func TestAReceiveOnlyEntryKeepsItsIncomeAcrossWithdrawals(t *testing.T) {
 		must(t, err)
 		s.has(s.Holder, 0, outside, vault.ReceiveOnly)
 	}
+}
+
+func TestACopyFromARaceWithdrawsNoMoreThanWasRequested(t *testing.T) {
+	s := newSiege(t)
+	s.protect(30)
+	s.besiege()
+	_, err := s.Request(t.Context(), s.mint.Mint, owner, 50)
+	must(t, err)
+	s.has(s.Holder, 70, 30, 20)
+
+	s.release()
+	s.has(s.Holder, 50, 50, 0)
+}
+
+func TestACopyFromARaceDepositsNothingAgain(t *testing.T) {
+	s := newSiege(t)
+	next := s.found("second")
+	must(t, s.member.Mint(t.Context(), key('q'), s.mint.Mint, []wallet.Grant{{Owner: s.Key.PublicKey(), Amount: 500}}))
+	_, err := next.Vault.OpenEntries(t.Context(), s.Key, s.mint.Mint, []intent.Key{s.Address()})
+	must(t, err)
+	s.protect(90)
+	m, err := holder.PlanMove(t.Context(), s.Holder, next)
+	must(t, err)
+
+	s.besiege()
+	ctx, stop := context.WithCancel(t.Context())
+	defer stop()
+	if err := m.Run(ctx, func(format string, _ ...any) {
+		if strings.HasPrefix(format, "%s is in entry") {
+			stop()
+		}
+	}); !errors.Is(err, context.Canceled) {
+		t.Fatalf("got %v, want the move stopped after its first part", err)
+	}
+
+	s.release()
+	s.has(next, 90, 510, 0) // The copy has only withdrawn the rest.
+}
+
+// The endpoint passes the transaction on, and says that it met a pending height.
+func TestAFalseRefusalDoesNotRepeatARequest(t *testing.T) {
+	s := newSiege(t)
+	s.protect(30)
+	pending := map[string]any{"InstructionError": []any{0.0, map[string]any{"Custom": float64(vault.HeightPending)}}}
+	s.refusal = &jsonrpc.RPCError{Code: -32002, Message: "Transaction simulation failed", Data: pending}
+	s.afterSend = func() { s.settle(thief, thief, 2) }
+
+	if taken, err := s.Request(t.Context(), s.mint.Mint, owner, 50); err != nil || taken != 30 {
+		t.Errorf("got %d withdrawn, %v, want 30", taken, err)
+	}
+	s.has(s.Holder, 70, 30, 20)
 }
