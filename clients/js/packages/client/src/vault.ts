@@ -217,7 +217,7 @@ export class Vault {
     const expected = this.expected(move, wish);
     for (;;) {
       let made = await this.draft(expected, signal);
-      if (move === 'request' && made.requested === (expected.amount ?? 1n)) {
+      if (move === 'request' && (await this.stands(made, signal))) {
         return ''; // The same request again would end the protection of the first.
       }
       if (move === 'request' && !made.item) {
@@ -233,11 +233,20 @@ export class Vault {
     }
   }
 
+  /** Reports whether the request of a draft stands already. */
+  private async stands({ wallet, mint, item, amount = 1n, requested, settled = [] }: Draft, signal?: AbortSignal): Promise<boolean> {
+    if (requested !== undefined || item || !settled.includes(amount)) {
+      return requested === amount;
+    }
+    // A node of an earlier release does not tell, and its settled state may be from before a withdrawal.
+    return (await fetchVaultWallet(this.nodes, wallet, signal)).mints.find((m) => m.mint === mint)?.withdrawal?.amount === amount;
+  }
+
   /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
   private async replacing(made: Draft, expected: ExpectedMove, signal?: AbortSignal): Promise<Draft> {
     const { wallet, mint, amount = 0n, requested, settled = [] } = made;
     const endless = amount === everything || amount === standing;
-    if (requested === standing && !endless) {
+    if (!endless && (await this.isReceiveOnly(made, signal))) {
       const detail = 'the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first';
       throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: 'amount', detail });
     }
@@ -259,7 +268,7 @@ export class Vault {
     }
   }
 
-  /** Reports whether any node knows the entry of a withdrawal as receive-only. One that hid it would end the protection. */
+  /** Reports whether any node knows the entry of a draft as receive-only. One that hid it would end the protection. */
   private async isReceiveOnly({ wallet, mint, requested, settled = [] }: Draft, signal?: AbortSignal): Promise<boolean> {
     if (requested === standing || !settled.includes(standing)) {
       return requested === standing;

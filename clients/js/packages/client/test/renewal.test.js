@@ -54,3 +54,23 @@ test('a withdrawal has exactly the renewal that is expected', () => {
   const renewed = core.addRenewal(plain, 7n);
   assert.deepEqual([holds(renewed, 7n), holds(renewed, 8n), holds(renewed), holds(plain, 7n)], [true, false, false, false]);
 });
+
+/** Requests an amount through a node of an earlier release, where a request stands, and reports whether the wallet was asked to sign. */
+async function signsOver (requested, held) {
+  const request = load('docs/spec/vectors/moves.json').find((v) => v.move === 'request' && !v.item);
+  const amount = BigInt(request.amount);
+  const fetch = async (input) => json(new URL(String(input)).pathname === '/api/network'
+    ? { name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge }
+    : {
+        move: 'request', entry: request.entry, cost: '1', transaction: Buffer.from(unhex(request.transaction)).toString('base64'),
+        signature: 'sent', state: 'confirmed', lamports: '1', entries: [{ mint: request.mint, number: request.entry, requested: `${requested ?? amount}` }],
+        mints: [{ mint: request.mint, symbol: 'GEM', tokens: '0', ...(held && { withdrawal: { amount: `${amount}`, ready: true, now: 1 } }) }],
+      });
+  const client = createParadoxClient({ nodes: ['http://old'], network: file, fetch, clock: fakeClock() });
+  return client.requestWithdrawal({ signer, mint: request.mint, amount }).then((signature) => signature !== '', (error) => error.message);
+}
+
+test('a request through an old node ends neither receive-only nor the protection of the same request', async () => {
+  assert.match(`${await signsOver(standing, true)}`, /receive-only/);
+  assert.deepEqual({ same: await signsOver(undefined, true), taken: await signsOver(undefined, false) }, { same: false, taken: true });
+});
