@@ -93,6 +93,7 @@ func (s *succession) cases() []committeeCase {
 		{"an old receipt", nil, accept(nil, founders, 10, startTime+10), false, "holds"},
 		{"a receipt of a height after its epoch", nil, accept(nil, founders, 11, startTime), false, "refused"},
 		{"a receipt of a time after its epoch", nil, accept(nil, founders, 5, startTime+11), false, "refused"},
+		{"a receipt of a time before its intent", nil, accept(nil, founders, 5, startTime-tolerance-1), false, "refused"},
 		{"a receipt on a fork", nil, accept(s.fork[:2], founders, 21, s.now), false, "refused"},
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"sync"
 	"time"
@@ -19,6 +20,8 @@ const (
 	surveyEvery = time.Minute
 	// surveyWait bounds how long a node that hangs delays a proof.
 	surveyWait = 3 * time.Second
+	// createdAhead is how far an intent's time may be after that of its height, in seconds.
+	createdAhead = 30
 )
 
 // committees is what a client has verified about the changes of a network's members
@@ -156,7 +159,8 @@ func (k *committees) admit(epochs ledger.Epochs, height uint64) (end *ledger.Hea
 }
 
 // VerifyReceipt is [IntentStatus.Verify] by what the client knows of the committee: a receipt of a past
-// epoch holds only for a height and a time within that epoch.
+// epoch holds only for a height and a time within that epoch, and not for an intent that the status
+// shows to be newer.
 func (c *Client) VerifyReceipt(ctx context.Context, f *network.File, s *IntentStatus) (*ledger.Header, error) {
 	h, _, err := c.verifyReceipt(ctx, f, s)
 	return h, err
@@ -175,6 +179,8 @@ func (c *Client) verifyReceipt(
 		end, err := k.admit(r.Epochs, h.Height)
 		if past = end != nil; past && h.Time > end.Time {
 			err = fmt.Errorf("%w: its time is after the end of epoch %d", ledger.ErrPastCommittee, h.Epoch)
+		} else if past && len(s.Intent) > 0 {
+			err = s.checkExisted(f.Intents(), h)
 		}
 		return s.unproven(err)
 	})
@@ -182,6 +188,21 @@ func (c *Client) verifyReceipt(
 		return nil, false, err
 	}
 	return h, past, nil
+}
+
+// checkExisted returns an error unless a status has its own intent, made by the time of a header.
+func (s *IntentStatus) checkExisted(n *intent.Network, h *ledger.Header) error {
+	signed, err := intent.ParseJSON(s.Intent, n)
+	if err != nil {
+		return err
+	}
+	if id, err := signed.ID(n); err != nil || id != s.ID {
+		return errors.New("the node shows another intent")
+	}
+	if signed.Created > h.Time+createdAhead {
+		return fmt.Errorf("%w: the intent is newer than its receipt", ledger.ErrPastCommittee)
+	}
+	return nil
 }
 
 // VerifyConfirmed is [IntentStatus.VerifyConfirmed] by what the client knows of the committee: only

@@ -12,6 +12,8 @@ from .receipt import Committee, Header, _check_least, _epochs, parse_header
 
 # The seconds for which a client can miss a change of members that its node knows.
 _SURVEY_EVERY = 60
+# The seconds by which an intent's time may be after that of its height.
+_CREATED_AHEAD = 30
 _PAST = "it is signed by a past committee"
 
 
@@ -36,11 +38,14 @@ class Committees:
         """Reports whether an epoch is known to have ended."""
         return epoch < len(self._changes)
 
-    def admit_receipt(self, receipt: dict[str, Any], header: Header) -> None:
-        """Takes in a verified receipt. It raises ProofError for one that lies after the end of its epoch."""
+    def admit_receipt(self, receipt: dict[str, Any], header: Header, created: Callable[[], int]) -> None:
+        """Takes in a verified receipt. If its epoch has ended, it raises ProofError for one that lies after that end,
+        or before the time of its intent, which `created` returns."""
         end = self._admit(receipt.get("epochs") or [], header.height)
         if end and header.time > end.time:
             raise ProofError(f"{_PAST}: its time is after the end of epoch {end.epoch}")
+        if end and created() > header.time + _CREATED_AHEAD:
+            raise ProofError(f"{_PAST}: the intent is newer than its receipt")
 
     def admit_confirmation(self, confirmation: dict[str, Any], height: int) -> bool:
         """Takes in a verified confirmation, and reports whether its committee may still confirm."""

@@ -282,10 +282,14 @@ class Client:
         status = self._status(id, answer)
         if status.state == "dropped":
             return status, {}
+        return status, self._signed(id, answer)
+
+    def _signed(self, id: str, answer: dict[str, Any]) -> intent.Intent:
+        """Returns the verified intent of a status."""
         signed = intent.from_json(self.network, json.dumps(answer.get("intent"), ensure_ascii=False))
         if intent.verify(self.network, signed) != id:
             raise ProofError(f"the node {self.node} shows another intent than {id}")
-        return status, signed
+        return signed
 
     def request(
         self, to: str, mint: str, amount: str, reference: str, *, since: int | None = None, page: str | None = None,
@@ -479,7 +483,7 @@ class Client:
         header = verify_receipt(self.file, proof, least=self._least)
         if proof["id"] != id:
             raise ProofError(f"the node {self.node} proves another intent than {id}")
-        self._committees.admit_receipt(proof, header)
+        self._committees.admit_receipt(proof, header, lambda: self._signed(id, answer)["created"] if answer.get("intent") else 0)
         return Status(id, state, header=header, receipt=proof)
 
     def wait(self, id: str, state: str = "settled", timeout: float | None = None) -> Status:

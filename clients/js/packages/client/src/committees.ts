@@ -6,6 +6,9 @@ import type { Certificate, Committee, Header, LeastCommittee } from '@phantom-pa
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 
+// How far an intent's time may be after that of its height, in seconds.
+const createdAhead = 30n;
+
 /** Committees keeps what a client has verified about the changes of a network's members (docs/spec/answers.md). */
 export class Committees {
   /** The longest verified chain. It only grows. */
@@ -60,11 +63,14 @@ export class Committees {
     return epoch < this.changes.length;
   }
 
-  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch. */
-  admitReceipt(epochs: readonly Certificate[], header: Header): void {
+  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch, or is of an ended one and older than its intent. */
+  admitReceipt(epochs: readonly Certificate[], header: Header, created = 0n): void {
     const end = this.admit(epochs, header.height);
     if (end !== undefined && header.time > end.time) {
       throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
+    }
+    if (end !== undefined && created > header.time + createdAhead) {
+      throw new Error('it is signed by a past committee: the intent is newer than its receipt');
     }
   }
 

@@ -172,7 +172,7 @@ function proven(settings: Settings, committees: Committees, a: Answer, value: un
   try {
     receipt = parseReceipt(value);
     header = verifyReceipt(settings.file, receipt, { least: settings.least });
-    committees.admitReceipt(receipt.epochs, header);
+    committees.admitReceipt(receipt.epochs, header, committees.hasEnded(header.epoch) ? readIntent(settings, a, id).intent?.created : undefined);
   } catch (cause) {
     throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
   }
