@@ -5286,7 +5286,7 @@ function proven(settings, committees, a, value, id, height, batch) {
   try {
     receipt = parseReceipt(value);
     header2 = verifyReceipt(settings.file, receipt, { least: settings.least });
-    committees.admitReceipt(receipt.epochs, header2);
+    committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? readIntent2(settings, a, id).intent?.created : void 0);
   } catch (cause) {
     throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
   }
@@ -5492,6 +5492,7 @@ var Follower = class {
 };
 
 // packages/client/dist/committees.js
+var createdAhead = 30n;
 var Committees = class {
   settings;
   /** The longest verified chain. It only grows. */
@@ -5541,11 +5542,14 @@ var Committees = class {
   hasEnded(epoch) {
     return epoch < this.changes.length;
   }
-  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch. */
-  admitReceipt(epochs, header2) {
+  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch, or is of an ended one and older than its intent. */
+  admitReceipt(epochs, header2, created = 0n) {
     const end = this.admit(epochs, header2.height);
     if (end !== void 0 && header2.time > end.time) {
       throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
+    }
+    if (end !== void 0 && created > header2.time + createdAhead) {
+      throw new Error("it is signed by a past committee: the intent is newer than its receipt");
     }
   }
   /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
@@ -6366,7 +6370,7 @@ var Vault = class {
     const expected = this.expected(move, wish);
     for (; ; ) {
       let made = await this.draft(expected, signal);
-      if (move === "request" && made.requested === (expected.amount ?? 1n)) {
+      if (move === "request" && await this.stands(made, signal)) {
         return "";
       }
       if (move === "request" && !made.item) {
@@ -6381,11 +6385,18 @@ var Vault = class {
       await this.untilOpen(wish.signer.address, expected.mint, signal);
     }
   }
+  /** Reports whether the request of a draft stands already. */
+  async stands({ wallet: wallet2, mint, item, amount = 1n, requested, settled = [] }, signal) {
+    if (requested !== void 0 || item || !settled.includes(amount)) {
+      return requested === amount;
+    }
+    return (await fetchVaultWallet(this.nodes, wallet2, signal)).mints.find((m) => m.mint === mint)?.withdrawal?.amount === amount;
+  }
   /** Returns the draft that replaces an earlier request. It withdraws what that one protects, unless less is requested now. */
   async replacing(made, expected, signal) {
     const { wallet: wallet2, mint, amount = 0n, requested, settled = [] } = made;
     const endless = amount === everything || amount === standing;
-    if (requested === standing && !endless) {
+    if (!endless && await this.isReceiveOnly(made, signal)) {
       const detail = "the entry is receive-only, so all of it is requested; withdraw it, or cancel that request first";
       throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "amount", detail });
     }
@@ -6404,7 +6415,7 @@ var Vault = class {
       await this.settings.clock.sleep(heldUpPause, signal);
     }
   }
-  /** Reports whether any node knows the entry of a withdrawal as receive-only. One that hid it would end the protection. */
+  /** Reports whether any node knows the entry of a draft as receive-only. One that hid it would end the protection. */
   async isReceiveOnly({ wallet: wallet2, mint, requested, settled = [] }, signal) {
     if (requested === standing || !settled.includes(standing)) {
       return requested === standing;
