@@ -254,6 +254,7 @@ func (c *Client) deliver(ctx context.Context, u *underWay) error {
 		u.delivery = max(u.delivery, unanswered)
 	case lacksBlockhash(said):
 		u.delivery = max(u.delivery, unknownHash)
+
 	case u.delivery < unanswered:
 		further := c.secondOpinion(ctx, u.raw, options)
 		if further == turnedAway {

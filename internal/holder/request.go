@@ -70,6 +70,7 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 				return err
 			}
 			return request(r.Request)
+
 		case r.Take > 0:
 			return h.unwrapping(c).Renewing(r.Request).Withdraw(ctx, h.Payer, mint, h.Key, entry)
 		case r.Request > 0:
