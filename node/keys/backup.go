@@ -41,7 +41,16 @@ func Restore(dir string, backup []byte, ask Passphrase) (*Keys, error) {
 	return restore(dir, backup, ask, maxWork)
 }
 
+// RestoreAfter is Restore, and calls prepare once the backup has opened. The keys appear only if it succeeds.
+func RestoreAfter(dir string, backup []byte, ask Passphrase, prepare func() error) (*Keys, error) {
+	return restoreAfter(dir, backup, ask, maxWork, prepare)
+}
+
 func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error) {
+	return restoreAfter(dir, backup, ask, work, func() error { return nil })
+}
+
+func restoreAfter(dir string, backup []byte, ask Passphrase, work int, prepare func() error) (*Keys, error) {
 	if err := refuseKeys(dir); err != nil {
 		return nil, err
 	}
@@ -65,7 +74,9 @@ func restore(dir string, backup []byte, ask Passphrase, work int) (*Keys, error)
 
 	var k *Keys
 	err = exclusively(dir, func() (err error) {
-		k, err = replace(dir, all)
+		if err = prepare(); err == nil {
+			k, err = replace(dir, all)
+		}
 		return err
 	})
 	return k, err

@@ -154,30 +154,39 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 		return nil, nil, err
 	}
 
-	var info *snapshot.Info
 	next, err := in.Peek(len(noState)) // A snapshot is longer.
 	if err != nil && !errors.Is(err, io.EOF) {
 		return nil, nil, fmt.Errorf("reading the state: %w", err)
 	}
+	var state *os.File
 	if len(next) > 0 && string(next) != noState {
-		info, err = importState(c, f, in)
-		if err != nil && !errors.Is(err, snapshot.ErrHasState) { // an earlier attempt has brought the state, and failed at the passphrase
+		var discard func()
+		if state, discard, err = spoolState(c, f, in); err != nil {
 			return nil, nil, err
 		}
+		defer discard()
 	}
 
-	if height != nil {
-		if err := height.Import(c.DataDir(), f); err != nil {
-			return nil, nil, err
+	// A file that does not open leaves nothing: the next one may be another, and would inherit its vote log.
+	var info *snapshot.Info
+	k, err := keys.RestoreAfter(c.KeyDir(), text, pass, func() (err error) {
+		if state != nil {
+			info, err = snapshot.ImportDir(c.DataDir(), f, state)
+			if err != nil && !errors.Is(err, snapshot.ErrHasState) { // An interrupted attempt has brought the state.
+				return err
+			}
 		}
-	}
-	if votes != nil {
-		if err := records.ImportVotes(c.DataDir(), votes); err != nil {
-			return nil, nil, err
+		if height != nil {
+			if err := height.Import(c.DataDir(), f); err != nil {
+				return err
+			}
 		}
-	}
 
-	k, err := keys.Restore(c.KeyDir(), text, pass)
+		if votes == nil {
+			return nil
+		}
+		return records.ImportVotes(c.DataDir(), votes)
+	})
 	return k, info, err
 }
 

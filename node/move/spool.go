@@ -14,30 +14,37 @@ import (
 // maxState bounds what a stream can make the volume hold: far more than any node's state.
 const maxState = 64 << 30
 
-// importState copies a snapshot to a temporary file, and imports it once it is whole. An import locks the
+// spoolState copies a whole snapshot to a temporary file, which discard removes. An import locks the
 // data directory. A provider's shell never ends a command whose sender has gone, so one that waited for
 // input with that lock would keep the next attempt out.
-func importState(c *config.Config, f *network.File, in io.Reader) (*snapshot.Info, error) {
+func spoolState(c *config.Config, f *network.File, in io.Reader) (_ *os.File, discard func(), _ error) {
 	spool, err := os.CreateTemp(c.Home, "move-*.tmp")
 	if err != nil {
-		return nil, fmt.Errorf("keeping the state: %w", err)
+		return nil, nil, fmt.Errorf("keeping the state: %w", err)
 	}
-	if os.Remove(spool.Name()) != nil { // Except on Windows, even a kill now leaves nothing behind.
-		defer os.Remove(spool.Name())
-	}
-	defer spool.Close()
+	_ = os.Remove(spool.Name()) // Except on Windows, even a kill now leaves nothing behind.
 
+	discard = func() { _, _ = spool.Close(), os.Remove(spool.Name()) }
+	if err := copyState(f, in, spool); err != nil {
+		discard()
+		return nil, nil, err
+	}
+	return spool, discard, nil
+}
+
+// copyState copies a snapshot to spool, and rewinds that.
+func copyState(f *network.File, in io.Reader, spool *os.File) error {
 	input := &faultReader{in: io.TeeReader(io.LimitReader(in, maxState), spool)}
 	if err := snapshot.Skip(f, input); input.fault != nil {
-		return nil, fmt.Errorf("receiving the state: %w", input.fault)
+		return fmt.Errorf("receiving the state: %w", input.fault)
 	} else if err != nil {
-		return nil, err
+		return err
 	}
 
 	if _, err := spool.Seek(0, io.SeekStart); err != nil {
-		return nil, fmt.Errorf("keeping the state: %w", err)
+		return fmt.Errorf("keeping the state: %w", err)
 	}
-	return snapshot.ImportDir(c.DataDir(), f, spool)
+	return nil
 }
 
 // A faultReader remembers why reading failed, which a parser reports only as an early end.

@@ -210,8 +210,8 @@ func parseVotes(data []byte) (*carriedVotes, error) {
 	return votes, nil
 }
 
-// ImportVotes puts the output of ExportVotes into a data directory. It leaves one alone that has a
-// vote log already.
+// ImportVotes puts the output of ExportVotes into a data directory. A vote log that is there already stays,
+// and counts as lost if the output shows that it lacks votes.
 func ImportVotes(dir string, data []byte) error {
 	votes, err := parseVotes(data)
 	if err != nil {
@@ -220,13 +220,36 @@ func ImportVotes(dir string, data []byte) error {
 
 	return openOwnIn(dir, func(l *VoteLog, key intent.Key) error {
 		if key != (intent.Key{}) || l.next > 0 || l.marked > 0 || l.Halted() != "" {
-			return nil
+			return l.compare(votes)
 		}
 		if err := l.carry(votes); err != nil {
 			return fmt.Errorf("storing the vote log that has moved: %w", err)
 		}
 		return nil
 	})
+}
+
+// compare marks the log as incomplete if it lacks one of the votes, unless that is of an earlier height than its own.
+func (l *VoteLog) compare(votes *carriedVotes) error {
+	var newest uint64
+	held := map[string]bool{}
+	err := l.bucket.Iterate([]byte(votesPrefix), func(_, record []byte) bool {
+		if vote, err := agreement.RecordedVote(record); err == nil {
+			held[string(record)], newest = true, max(newest, vote.Instance.Height)
+		}
+		return true
+	})
+	if err != nil {
+		return fmt.Errorf("reading the vote log: %w", err)
+	}
+
+	for _, record := range votes.Records {
+		vote, err := agreement.RecordedVote(record)
+		if err == nil && !held[string(record)] && vote.Instance.Height >= newest {
+			return l.MarkIncomplete("the vote log lacks votes that the key has cast in another home")
+		}
+	}
+	return nil
 }
 
 // carry fills an empty log. The votes and their waiver are one write, because ImportVotes would take
