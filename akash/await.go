@@ -102,8 +102,7 @@ func (d *Deployer) health(ctx context.Context, s *State, lot *DeploymentInfo) *H
 // start; new addresses wait for a ready container.
 func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (sent bool, err error) {
 	lease := lot.ActiveLease()
-	file := storable(d.SDL)
-	changed := file != s.SDL || s.Sent == ""
+	changed := d.differs(s) || s.Sent == ""
 	if lease == nil || !changed && lease.Status.waiting(s.Generation) != "" {
 		return false, nil
 	}
@@ -136,20 +135,21 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 			"and `paradox akash deploy` tries again", err)
 	}
 
-	if after.Version != "" && after.Version == s.Replaces || sameContainers(before, want) {
+	if after.Version != "" && after.Version == s.Replaces || sameContainers(before, want) && !d.rotatesVariable(s) {
 		s.Generation = 0 // No pod will be replaced.
 	}
 
-	s.SDL, s.Sent, s.Announce, s.Replaces = file, storable(want), addresses, ""
+	s.SDL, s.Sent, s.Announce, s.Replaces = storable(d.SDL), storable(want), addresses, ""
+	s.Digests = d.digests(s)
 	return true, s.save(d.Home)
 }
 
 // beforeUpdate does all that must precede an update, which cannot be undone if its container does not start.
 func (d *Deployer) beforeUpdate(ctx context.Context, s *State, lot *DeploymentInfo) error {
-	if err := d.checkImages(ctx); err != nil {
+	if err := d.checkUpdate(ctx, s); err != nil {
 		return err
 	}
-	if storable(d.SDL) != s.SDL {
+	if d.differs(s) {
 		if err := d.Operator.Update(ctx, s.DSeq); err != nil {
 			return err
 		}

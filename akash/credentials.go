@@ -1,7 +1,6 @@
 package akash
 
 import (
-	"crypto/sha256"
 	"errors"
 	"fmt"
 	"slices"
@@ -85,7 +84,7 @@ func storable(text string) string {
 
 	for _, svc := range sdl.Services {
 		for _, field := range svc.Credentials.confidential() {
-			*field = fmt.Sprintf("sha256:%x", sha256.Sum256([]byte(*field)))
+			*field = digest(*field)
 		}
 	}
 
@@ -112,8 +111,10 @@ func hidePasswords(err error, file string, secrets map[string]string) {
 	}
 
 	for _, svc := range sdl.Services {
-		if login, err := svc.Credentials.login(secrets); err == nil && login.Password != "" {
-			no.Message = strings.ReplaceAll(no.Message, login.Password, "…")
+		login, _ := svc.Credentials.login(secrets) // A secret that is not known here was not sent.
+		shown := printable(login.Password)
+		for n := len(shown); n > 0 && n >= min(minPassword, len(shown)); n-- { // The message may end within it.
+			no.Message = strings.ReplaceAll(no.Message, shown[:n], "…")
 		}
 	}
 }

@@ -217,7 +217,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 		return err
 	}
 
-	s.SDL, s.Sent = storable(d.SDL), storable(text)
+	s.SDL, s.Sent, s.Digests = storable(d.SDL), storable(text), d.digests(s)
 	if err := s.save(d.Home); err != nil {
 		return err
 	}

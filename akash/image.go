@@ -9,6 +9,9 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
+// imageProgram is the only program of the image, and its entry point.
+const imageProgram = "/paradox"
+
 // ErrImage means that a provider could not pull a file's image.
 var ErrImage = usererr.Input.Errorf("a provider could not pull the image")
 
@@ -23,6 +26,35 @@ func (d *Deployer) checkImages(ctx context.Context) error {
 	}
 
 	return d.Console.checkImages(ctx, sdl, d.Secrets)
+}
+
+// checkUpdate returns an error unless the provider can start the containers of the operator's file in the place of
+// those that it runs. A program that is missing loses the keys as an image does that cannot be pulled.
+func (d *Deployer) checkUpdate(ctx context.Context, s *State) error {
+	_, running, err := s.service()
+	if err != nil {
+		return err
+	}
+	_, next, err := (&State{SDL: d.SDL}).service()
+	if err != nil {
+		return err
+	}
+
+	if p := next.program(); p != imageProgram && p != running.program() && !d.SkipImageCheck {
+		return usererr.Mark(ErrImage, fmt.Errorf("the file's command is %q, and the image has only %s; the file "+
+			"was not sent: correct it, or pass --skip-image-check if your image has it", p, imageProgram))
+	}
+
+	return d.checkImages(ctx)
+}
+
+// program returns the program that a service's container runs.
+func (svc Service) program() string {
+	if len(svc.Command) == 0 {
+		return imageProgram
+	}
+
+	return svc.Command[0]
 }
 
 // checkImages asks the registry of each image. Kubernetes deletes the old pod before it pulls, and never

@@ -170,3 +170,49 @@ func TestAnUpdateThatIsStuckIsReportedInTime(t *testing.T) {
 		t.Errorf("got %v after the notes %q, want an early warning and no advice to send a file", err, w.op.notes)
 	}
 }
+
+func TestALongPasswordIsHiddenInARefusalThatIsCutShort(t *testing.T) {
+	w, token := newWorld(t), strings.Repeat("hunter2-", maxMessage)
+	quoting := akashtest.Says(http.StatusBadRequest, `{"message":"near `+token+`"}`)
+	w.server.On(http.MethodPost, "/v1/deployments", quoting)
+	file := w.withImage(shippedImage + "\n    credentials: {host: ghcr.io, username: you, password: " + token + "}")
+	if _, _, err := w.deployer(file).Run(t.Context()); err == nil || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("got %v, want an error without the password", err)
+	}
+}
+
+func TestCredentialsDoNotMakeAFileDifferFromItself(t *testing.T) {
+	for _, extra := range []string{"attributes: {}", "signedBy: {}", "attributes: {tier: 1.0}"} {
+		w := newWorld(t)
+		file := strings.Replace(w.withPrivateImage(registrytest.New(t), registrytest.Password),
+			"      pricing:", "      "+extra+"\n      pricing:", 1)
+		if _, _, err := w.deployer(file).Run(t.Context()); err != nil || !strings.Contains(file, extra) {
+			t.Errorf("%s: got %v, want a lease", extra, err)
+		}
+	}
+}
+
+func TestAnUpdateToAProgramThatTheImageLacksIsNotSent(t *testing.T) {
+	w := newWorld(t)
+	w.must()
+	deployer := func(program string) *Deployer {
+		return w.deployer(strings.Replace(w.file(), "- /paradox\n", "- "+program+"\n", 1))
+	}
+
+	_, _, err := deployer("paradox").Run(t.Context())
+	wantError(t, err, ErrImage, "/paradox")
+	_, err = deployer("paradox").Plan(t.Context())
+	wantError(t, err, ErrImage, "/paradox")
+	if got := w.one().Updates; got != 1 {
+		t.Errorf("got %d updates, want only that of the first run", got)
+	}
+
+	own := deployer("/bin/paradox")
+	own.SkipImageCheck = true
+	upgrade := w.deployer(strings.Replace(own.SDL, "paradox:0.1.0", "paradox:0.1.1", 1))
+	for _, d := range []*Deployer{own, upgrade, deployer("/paradox")} {
+		if _, _, err := d.Run(t.Context()); err != nil {
+			t.Errorf("got %v for the file\n%s\nwant it sent", err, d.SDL)
+		}
+	}
+}

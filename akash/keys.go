@@ -54,11 +54,7 @@ func (d *Deployer) Container() (*Container, error) {
 	}
 
 	words := slices.Concat(svc.Command, svc.Args)
-	c := &Container{console: d.Console, lease: *s.Lease, service: name, program: "/paradox"}
-	if len(svc.Command) > 0 {
-		c.program = svc.Command[0]
-	}
-
+	c := &Container{console: d.Console, lease: *s.Lease, service: name, program: svc.program()}
 	for i, word := range words {
 		if word == "--home" && i+1 < len(words) {
 			c.flags = []string{word, words[i+1]}
@@ -156,13 +152,18 @@ func (c *Container) give(ctx context.Context, passphrase string, keys []byte, in
 
 // unseal returns the content of sealed keys; nil if the passphrase does not open them.
 func unseal(keys []byte, passphrase string) []byte {
-	identity, err := age.NewScryptIdentity(passphrase)
-	if err != nil {
-		return nil
+	var identities []age.Identity
+	spellings := []string{userfile.CleanPassphrase(passphrase), passphrase} // Older nodes seal with the second.
+	for _, spelling := range slices.Compact(spellings) {
+		identity, err := age.NewScryptIdentity(spelling)
+		if err != nil {
+			return nil
+		}
+		identity.SetMaxWorkFactor(maxSealWork)
+		identities = append(identities, identity)
 	}
 
-	identity.SetMaxWorkFactor(maxSealWork)
-	r, err := age.Decrypt(armor.NewReader(bytes.NewReader(keys)), identity)
+	r, err := age.Decrypt(armor.NewReader(bytes.NewReader(keys)), identities...)
 	if err != nil {
 		return nil
 	}

@@ -40,9 +40,9 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 		return nil, err
 	}
 
-	changed := storable(d.SDL) != s.SDL
+	changed := d.differs(s)
 	if changed {
-		if err := d.checkImages(ctx); err != nil {
+		if err := d.checkUpdate(ctx, s); err != nil {
 			return nil, err
 		}
 	}

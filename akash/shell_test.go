@@ -2,12 +2,14 @@ package akash
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"net/http"
 	"strings"
 	"sync/atomic"
 	"testing"
 
+	"filippo.io/age"
 	"filippo.io/age/armor"
 	"github.com/gorilla/websocket"
 
@@ -126,5 +128,29 @@ func TestPongsAccompanyAnUpload(t *testing.T) {
 
 	if err := node.run(t.Context(), bytes.NewReader(make([]byte, frames*shellChunk)), io.Discard); err != nil {
 		t.Error(err)
+	}
+}
+
+// The node seals with a passphrase without the spaces at its ends, and in Unicode's composed form.
+func TestKeysThatTheNodeHasAlreadyCountAsGiven(t *testing.T) {
+	to, err := age.NewScryptRecipient("some w\u00f6rds")
+	if err != nil {
+		t.Fatal(err)
+	}
+	to.SetWorkFactor(4)
+	var sealed bytes.Buffer
+	armoured := armor.NewWriter(&sealed)
+	text, err := age.Encrypt(armoured, to)
+	if err == nil {
+		_, err = io.WriteString(text, "keys")
+	}
+	if err := errors.Join(err, text.Close(), armoured.Close()); err != nil {
+		t.Fatal(err)
+	}
+
+	for _, typed := range []string{"some w\u00f6rds", "some w\u00f6rds ", "some wo\u0308rds"} {
+		if got := unseal(sealed.Bytes(), typed); string(got) != "keys" {
+			t.Errorf("%+q: got %q, want the keys, to compare them with the node's", typed, got)
+		}
 	}
 }

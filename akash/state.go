@@ -56,6 +56,9 @@ type State struct {
 	// account's other deployments.
 	Suffix string `json:"suffix,omitempty"`
 
+	// Digests are those of the secrets' values that the Console was last sent, by name.
+	Digests map[string]string `json:"digests,omitempty"`
+
 	// Generation is the provider's last generation of containers that lacks Sent; 0 if any will do.
 	Generation int64 `json:"generation,omitempty"`
 	// Replaces is the version of the manifest that Generation runs. It is set, and Sent is empty, from

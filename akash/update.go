@@ -19,11 +19,11 @@ var ErrFixed = usererr.Input.Errorf("a deployment cannot change this")
 
 // checkFixed returns ErrFixed if the file next differs from the file first in what providers bid on.
 func checkFixed(first, next string) error {
-	a, err := Parse([]byte(first))
+	a, err := parseRewritten(first)
 	if err != nil {
 		return err
 	}
-	b, err := Parse([]byte(next))
+	b, err := parseRewritten(next)
 	if err != nil {
 		return err
 	}
@@ -55,6 +55,21 @@ func checkFixed(first, next string) error {
 
 	return fmt.Errorf("%w: the file changes %s. Undo that, or deploy the file from another home (--home) and "+
 		"close this deployment, which deletes its volume", ErrFixed, strings.Join(changed, " and "))
+}
+
+// parseRewritten parses a file as it is after being written anew, which drops empty mappings and respells numbers.
+// The state keeps a file with credentials in that form.
+func parseRewritten(text string) (*SDL, error) {
+	s, err := Parse([]byte(text))
+	if err != nil {
+		return nil, err
+	}
+	b, err := s.YAML()
+	if err != nil {
+		return nil, err
+	}
+
+	return Parse(b)
 }
 
 // prices returns the price limits by placement and profile. Their denominations are left out, because

@@ -172,3 +172,28 @@ func TestA403NamesItsCause(t *testing.T) {
 		}
 	}
 }
+
+func TestANewValueOfASecretIsSentWithAnUnchangedFile(t *testing.T) {
+	for _, file := range []*strings.Replacer{
+		strings.NewReplacer("PARADOX_LOG_FORMAT=json", "PINATA_JWT="+SecretReference("TOKEN")),
+		strings.NewReplacer(shippedImage,
+			shippedImage+"\n    credentials: {host: ghcr.io, username: you, password: '"+SecretReference("TOKEN")+"'}"),
+	} {
+		w := newWorld(t)
+		for i, value := range []string{"the first", "the second", "the second", ""} {
+			d := w.deployer(file.Replace(w.file()))
+			d.Secrets = map[string]string{"TOKEN": value}
+
+			if p, err := d.Plan(t.Context()); err != nil || p.Update != (i == 1) {
+				t.Errorf("run %d: got the plan %+v, %v, want an update only for a new value", i, p, err)
+			}
+			if _, _, err := d.Run(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		if d := w.one(); d.Secrets["TOKEN"] != "the second" || d.Updates != 2 {
+			t.Errorf("got the secrets %v after %d updates, want the second value after 2", d.Secrets, d.Updates)
+		}
+	}
+}

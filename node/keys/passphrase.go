@@ -8,9 +8,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"unicode"
-
-	"golang.org/x/text/unicode/norm"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -18,19 +15,7 @@ import (
 // CleanPassphrase returns a passphrase as its owner would type it: in UTF-8 with composed accents,
 // without a byte order mark or blanks around it. Keys are sealed with the result, so it must never
 // change for a given input. Bytes that are not text, or only blanks, are returned as they are.
-func CleanPassphrase(raw string) string {
-	b := []byte(raw)
-	if strings.HasPrefix(raw, bigEndian) && len(b)%2 == 1 { // It ends in half of the line feed.
-		b = b[:len(b)-1]
-	}
-
-	text := norm.NFC.String(userfile.Trim(string(userfile.FromWindows(userfile.Decode(b)))))
-	lossy := func(r rune) bool { return r == unicode.ReplacementChar || r != '\t' && unicode.IsControl(r) }
-	if text == "" || strings.ContainsFunc(text, lossy) {
-		return raw
-	}
-	return text
-}
+func CleanPassphrase(raw string) string { return userfile.CleanPassphrase(raw) }
 
 // spellings returns the texts with which a passphrase may have sealed a key. Release 5306189 used
 // the bytes of a file up to the first 0x0A, and age itself uses what is typed.
