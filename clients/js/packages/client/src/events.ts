@@ -72,8 +72,10 @@ async function readWithin(node: string, path: string, reader: ReadableStreamDefa
 }
 
 /** Takes server-sent events off a body. */
-export async function* readMessages(node: string, path: string, body: ReadableStream<Uint8Array>, timeout: number): AsyncGenerator<{ name: string; data: string }, void, void> {
+export async function* readMessages(node: string, path: string, body: ReadableStream<Uint8Array>, timeout: number, signal?: AbortSignal): AsyncGenerator<{ name: string; data: string }, void, void> {
   const reader = body.getReader();
+  // Node's fetch does not always end a pending read when its request is aborted, and the read's timer would keep the process alive.
+  signal?.addEventListener('abort', () => void reader.cancel().catch(() => undefined), { once: true });
   const decoder = new TextDecoder();
   let rest = '';
   let name = 'message';

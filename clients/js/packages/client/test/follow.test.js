@@ -139,3 +139,17 @@ test('no connection stays open after a signal, or after the loop was left', asyn
   await Promise.all(connections);
   assert.equal(connections.length, 2);
 });
+
+test('a wait that has ended cancels its stream, also if the connection ignores the abort', async () => {
+  const { nodes, client, id, tell } = await setup();
+  let cancelled = false;
+  nodes.one.follow = () => new Response(new ReadableStream({
+    start: async (stream) => {
+      nodes.one.settle(id, 3);
+      stream.enqueue(new TextEncoder().encode(await tell()));
+    },
+    cancel: () => { cancelled = true; },
+  }));
+  await client.waitFor(id, 'settled');
+  assert.equal(cancelled, true, 'a pending read keeps the process alive until its timeout');
+});
