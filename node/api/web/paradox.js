@@ -4351,15 +4351,15 @@ function decodeCertificate(bytes) {
 function invalid2(detail) {
   return new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail });
 }
-function verifyCertificate(network, members, certificate) {
+function verifyCertificate(network, members, certificate, verify = verifySignature) {
   const header2 = decodeHeader(certificate.body);
   if (header2.network !== network) {
     throw invalid2(`it is of network ${header2.network}`);
   }
-  checkCommits(members, certificate, header2.view, commitMessage(network, header2, certificate.view, headerDigest(certificate.body)));
+  checkCommits(members, certificate, header2.view, commitMessage(network, header2, certificate.view, headerDigest(certificate.body)), verify);
   return header2;
 }
-function checkCommits(members, certificate, proposed, message) {
+function checkCommits(members, certificate, proposed, message, verify = verifySignature) {
   if (certificate.view < proposed) {
     throw invalid2(`committed at view ${certificate.view}, first proposed at ${proposed}`);
   }
@@ -4370,7 +4370,7 @@ function checkCommits(members, certificate, proposed, message) {
     if (at <= last) {
       throw invalid2(`${s.member} is not a member, or not in the members' order, or signed twice`);
     }
-    if (!verifySignature(s.member, message, signatureBytes(s.sig))) {
+    if (!verify(s.member, message, signatureBytes(s.sig))) {
       throw invalid2(`the signature of ${s.member} is wrong`);
     }
     last = at;
@@ -4398,13 +4398,13 @@ function checkLeast(file, epochs, least = { epoch: 0 }) {
     throw invalid2(`it is signed by a past committee: its members of epoch ${least.epoch} are not the network's`);
   }
 }
-function verifyEpochs(file, epochs) {
+function verifyEpochs(file, epochs, verify = verifySignature) {
   const network = networkHash(file);
   let members = file.members;
   let epoch = 0;
   let height = 0n;
   for (const certificate of epochs) {
-    const header2 = verifyCertificate(network, members, certificate);
+    const header2 = verifyCertificate(network, members, certificate, verify);
     if (header2.members === void 0) {
       throw invalid2(`epoch ${epoch + 1}: its header does not change members`);
     }
@@ -4532,12 +4532,12 @@ var clockTolerance = 30n;
 function parseConfirmation(value) {
   return parseProof(value, "slice_body");
 }
-function verifyConfirmation(file, { id, proof, certificate, epochs }, { least, now } = {}) {
+function verifyConfirmation(file, { id, proof, certificate, epochs }, { least, now, verify } = {}) {
   const invalid6 = (detail2) => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail: detail2 });
   if (file.params.slice_ms === void 0) {
     throw invalid6("the network has no window, so it confirms nothing");
   }
-  const { members, epoch } = verifyEpochs(file, epochs);
+  const { members, epoch } = verifyEpochs(file, epochs, verify);
   checkLeast(file, epochs, least);
   const body = decodeSlice(certificate.body);
   if (body.network !== networkHash(file) || body.epoch !== epoch) {
@@ -4545,7 +4545,7 @@ function verifyConfirmation(file, { id, proof, certificate, epochs }, { least, n
   }
   const domain = sha256(concatBytes(utf8Bytes("paradox/slice/1"), keyBytes(body.network), littleEndian(body.number, 4)));
   const digest = sha256(concatBytes(utf8Bytes("paradox/slice-body/1"), certificate.body));
-  checkCommits(members, certificate, body.view, commitMessage(hashFromBytes(domain), body, certificate.view, digest));
+  checkCommits(members, certificate, body.view, commitMessage(hashFromBytes(domain), body, certificate.view, digest), verify);
   const detail = proofFault({ ...proof, leaf: acceptedLeaf(id) }, body.root);
   if (detail !== void 0) {
     throw new ParadoxError(PARADOX_ERROR__RECEIPT__INVALID_PROOF, { id, detail });
@@ -5019,8 +5019,9 @@ async function readWithin(node, path2, reader, timeout) {
     clearTimeout(timer);
   }
 }
-async function* readMessages(node, path2, body, timeout) {
+async function* readMessages(node, path2, body, timeout, signal) {
   const reader = body.getReader();
+  signal?.addEventListener("abort", () => void reader.cancel().catch(() => void 0), { once: true });
   const decoder = new TextDecoder();
   let rest = "";
   let name = "message";
@@ -5103,7 +5104,7 @@ async function readConfirmed(settings, nodes, a, id, signal) {
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
-    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least });
+    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least, verify: settings.verify });
     if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
       settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
       return {};
@@ -5439,7 +5440,7 @@ var Follower = class {
     try {
       const opened = await this.nodes.open(path2, ends);
       node = opened.node;
-      const messages2 = readMessages(node, path2, opened.response.body, this.settings.streamTimeout);
+      const messages2 = readMessages(node, path2, opened.response.body, this.settings.streamTimeout, left.signal);
       const read = () => {
         const next = messages2.next();
         next.catch(() => void 0);

@@ -1,5 +1,5 @@
 import { PARADOX_ERROR__CLIENT__INVALID_CONFIG, ParadoxError, networkOf, parseNetworkFile } from '@phantom-paradox/core';
-import type { LeastCommittee, Network, NetworkFile, ParadoxErrorCode } from '@phantom-paradox/core';
+import type { ConfirmationOptions, LeastCommittee, Network, NetworkFile, ParadoxErrorCode } from '@phantom-paradox/core';
 
 import { systemClock } from './clock.js';
 import type { Clock } from './clock.js';
@@ -43,6 +43,7 @@ export interface Settings {
   readonly file: NetworkFile;
   readonly network: Network;
   readonly least: LeastCommittee | undefined;
+  readonly verify?: ConfirmationOptions['verify'];
   readonly store: OutboxStore;
   readonly fetch: typeof globalThis.fetch;
   readonly clock: Clock;

@@ -61,17 +61,17 @@ function invalid(detail: string): ParadoxError<typeof PARADOX_ERROR__CERTIFICATE
  * Checks that members of the header's epoch, with more than two thirds of the weight, signed commits of the certificate's one
  * view: every signature is a different member's, in the members' order, and holds. The result is the header.
  */
-export function verifyCertificate(network: Hash, members: readonly Member[], certificate: Certificate): Header {
+export function verifyCertificate(network: Hash, members: readonly Member[], certificate: Certificate, verify = verifySignature): Header {
   const header = decodeHeader(certificate.body);
   if (header.network !== network) {
     throw invalid(`it is of network ${header.network}`);
   }
-  checkCommits(members, certificate, header.view, commitMessage(network, header, certificate.view, headerDigest(certificate.body)));
+  checkCommits(members, certificate, header.view, commitMessage(network, header, certificate.view, headerDigest(certificate.body)), verify);
   return header;
 }
 
 /** Checks that a quorum has signed the message of a certificate whose body was first proposed in a view. */
-export function checkCommits(members: readonly Member[], certificate: Certificate, proposed: number, message: Uint8Array): void {
+export function checkCommits(members: readonly Member[], certificate: Certificate, proposed: number, message: Uint8Array, verify = verifySignature): void {
   if (certificate.view < proposed) {
     throw invalid(`committed at view ${certificate.view}, first proposed at ${proposed}`);
   }
@@ -83,7 +83,7 @@ export function checkCommits(members: readonly Member[], certificate: Certificat
     if (at <= last) {
       throw invalid(`${s.member} is not a member, or not in the members' order, or signed twice`);
     }
-    if (!verifySignature(s.member, message, signatureBytes(s.sig))) {
+    if (!verify(s.member, message, signatureBytes(s.sig))) {
       throw invalid(`the signature of ${s.member} is wrong`);
     }
     last = at;
@@ -137,13 +137,13 @@ export function checkLeast(file: NetworkFile, epochs: readonly Certificate[], le
  * Follows the certificates that changed the members, from the first on, and gives the members of the last epoch. The first is
  * signed by the network file's members, each further one by those that the one before carries.
  */
-export function verifyEpochs(file: NetworkFile, epochs: readonly Certificate[]): Committee {
+export function verifyEpochs(file: NetworkFile, epochs: readonly Certificate[], verify = verifySignature): Committee {
   const network = networkHash(file);
   let members: readonly Member[] = file.members;
   let epoch = 0;
   let height = 0n;
   for (const certificate of epochs) {
-    const header = verifyCertificate(network, members, certificate);
+    const header = verifyCertificate(network, members, certificate, verify);
     if (header.members === undefined) {
       throw invalid(`epoch ${epoch + 1}: its header does not change members`);
     }

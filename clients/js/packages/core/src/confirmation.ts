@@ -44,6 +44,8 @@ export interface ConfirmationOptions {
   readonly least?: LeastCommittee | undefined;
   /** The time in unix seconds. With it, a slice that is due more than a window and 30 s later is refused. */
   readonly now?: bigint;
+  /** Checks the members' signatures in place of `verifySignature`, whose results it must give: from a cache, for example. */
+  readonly verify?: ((key: string, message: Uint8Array, signature: Uint8Array) => boolean) | undefined;
 }
 
 /** Reads the Confirmation object of the HTTP API. */
@@ -52,13 +54,13 @@ export function parseConfirmation(value: unknown): Confirmation {
 }
 
 /** Checks a confirmation with the network file alone, and returns its slice. The caller compares `until` with the clock. */
-export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, epochs }: Confirmation, { least, now }: ConfirmationOptions = {}): Slice {
+export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, epochs }: Confirmation, { least, now, verify }: ConfirmationOptions = {}): Slice {
   const invalid = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail });
   if (file.params.slice_ms === undefined) {
     throw invalid('the network has no window, so it confirms nothing');
   }
 
-  const { members, epoch } = verifyEpochs(file, epochs);
+  const { members, epoch } = verifyEpochs(file, epochs, verify);
   checkLeast(file, epochs, least);
   const body = decodeSlice(certificate.body);
   if (body.network !== networkHash(file) || body.epoch !== epoch) {
@@ -67,7 +69,7 @@ export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, 
 
   const domain = sha256(concatBytes(utf8Bytes('paradox/slice/1'), keyBytes(body.network), littleEndian(body.number, 4)));
   const digest = sha256(concatBytes(utf8Bytes('paradox/slice-body/1'), certificate.body));
-  checkCommits(members, certificate, body.view, commitMessage(hashFromBytes(domain), body, certificate.view, digest));
+  checkCommits(members, certificate, body.view, commitMessage(hashFromBytes(domain), body, certificate.view, digest), verify);
 
   const detail = proofFault({ ...proof, leaf: acceptedLeaf(id) }, body.root);
   if (detail !== undefined) {
