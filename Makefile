@@ -170,8 +170,8 @@ js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## the JavaScript p
 # make test runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
 
-js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page and the payment scenarios on a real network
-	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec test/wallet-page.test.js
+js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page, x402 and the payment scenarios on a real network
+	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/wallet-page.test.js test/x402.test.js
 	SCENARIO_CLIENTS=js $(SCENARIOS)
 
 js-checks: build js-packages

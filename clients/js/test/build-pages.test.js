@@ -96,18 +96,20 @@ const followed = {
 };
 
 test('each page of docs/build is followed', () => {
-  assert.deepEqual(readdirSync(pages).sort(), Object.keys(followed).sort());
+  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'x402.md'].sort());
 });
 
 for (const [page, check] of Object.entries(followed)) {
   test(`docs/build/${page}`, bounded, async () => { check(await follow(page)); });
 }
 
-test('docs/build/shop.md on a network with a window', bounded, async () => {
+test('docs/build/shop.md and x402.md on a network with a window', bounded, async () => {
   for (const { stop } of running.splice(0)) await stop(); // the shop's node has fixed ports
   const cwd = join(directory, 'window');
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{}'); // or npm installs into the directory above
   await follow('first-payment.md', cwd, '--window 5s');
   followed['shop.md'](await follow('shop.md', cwd));
+  const said = await follow('x402.md', cwd);
+  assert.match(said, /402 Payment Required[^]*200 \{"forecast":"sunny"\}/, said);
 });

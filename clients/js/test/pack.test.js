@@ -16,7 +16,7 @@ test('packed packages install and import', (t) => {
 
   const packed = JSON.parse(npm(root, 'pack', '--json', '--workspaces', '--pack-destination', directory));
   const list = Array.isArray(packed) ? packed : Object.values(packed);
-  assert.deepEqual(list.map((p) => p.name).sort(), ['@phantom-paradox/client', '@phantom-paradox/core', '@phantom-paradox/gossip', '@phantom-paradox/react']);
+  assert.deepEqual(list.map((p) => p.name).sort(), ['@phantom-paradox/client', '@phantom-paradox/core', '@phantom-paradox/gossip', '@phantom-paradox/react', '@phantom-paradox/x402']);
   for (const p of list) {
     const names = p.files.map((f) => f.path);
     for (const wanted of ['LICENSE', 'README.md', 'package.json', 'dist/index.js', 'dist/index.d.ts']) assert.ok(names.includes(wanted), `${p.name} lacks ${wanted}`);
@@ -43,10 +43,11 @@ test('packed packages install and import', (t) => {
     import { connectGossip } from '@phantom-paradox/gossip';
     import { connectGossip as connectFromNode } from '@phantom-paradox/gossip/node';
     import { useWallet } from '@phantom-paradox/react';
+    import { createSeller } from '@phantom-paradox/x402';
     const signer = createKeypairSigner(new Uint8Array(32).fill(1));
     const message = new TextEncoder().encode('text');
     const good = verifySignature(signer.address, message, await signer.sign({ message, text: 'text' }));
-    console.log([good, typeof stateDigest, typeof verifyProof, typeof createParadoxClient, typeof createFileStore, typeof connectGossip, typeof connectFromNode, typeof useWallet].join(' '));`;
+    console.log([good, typeof stateDigest, typeof verifyProof, typeof createParadoxClient, typeof createFileStore, typeof connectGossip, typeof connectFromNode, typeof useWallet, typeof createSeller].join(' '));`;
   const said = execFileSync(process.execPath, ['--input-type=module', '--eval', script], { cwd: directory, encoding: 'utf8' });
-  assert.equal(said.trim(), 'true function function function function function function function');
+  assert.equal(said.trim(), 'true function function function function function function function function');
 });

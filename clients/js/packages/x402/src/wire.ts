@@ -1,0 +1,85 @@
+// The format of a payment (docs/spec/x402.md).
+import { createHash } from 'node:crypto';
+
+import { checkIntent, intentFromJson, intentTextBytes, isParadoxError, messageToSign, signatureBytes, signingKey, textId } from '@phantom-paradox/core';
+import type { IntentId, Network, PayIntent, SignedIntent } from '@phantom-paradox/core';
+import type { PaymentPayload } from '@x402/core/types';
+
+import { verifyNatively } from './signature.js';
+
+/** The longest PAYMENT-SIGNATURE header, in bytes. Node.js allows 16 KiB for all headers of a request together. */
+export const maxHeaderBytes = 12 << 10;
+
+/** The longest body that is sold or bought, in bytes. Both sides hold it in memory. */
+export const maxAnswerBytes = 32 << 20;
+
+/** A PaymentError reports why a payment is refused, or why a call has no answer. */
+export class PaymentError extends Error {
+  override readonly name = 'PaymentError';
+
+  constructor(
+    /** One of the reasons in docs/spec/x402.md, or a node's code. */
+    readonly code: string,
+    readonly detail: string,
+    /** The intent, if one was signed. */
+    readonly id?: IntentId,
+    options?: ErrorOptions,
+  ) {
+    super(`${code}: ${detail}`, options);
+  }
+}
+
+/** A payment whose form, signature and secret are checked. */
+export interface Payment {
+  readonly id: IntentId;
+  readonly intent: SignedIntent<PayIntent>;
+}
+
+/** Returns the name that x402 has for a network. CAIP-2 allows 32 characters after the colon. */
+export const networkName = (network: Network): `paradox:${string}` => `paradox:${network.hash.slice(0, 32)}`;
+
+/** Reports whether a value is so many bytes in base64url without padding. */
+export const isBytes = (value: unknown, length: number): value is string =>
+  typeof value === 'string' && value.length === Math.ceil((length * 4) / 3) && /^[\w-]+$/.test(value);
+
+export const memoOf = (realm: string, secret: string): string => `x402 ${createHash('sha256').update(`paradox/x402/1 ${realm} ${secret}`).digest('base64url')}`;
+
+/** Reads one of x402's headers, which are JSON objects in base64. */
+export function decodeHeader<T = PaymentPayload>(header: string | null): Partial<T> | undefined {
+  try {
+    const value: unknown = header !== null && /^[A-Za-z0-9+/]*={0,2}$/.test(header) && JSON.parse(Buffer.from(header, 'base64').toString());
+    return typeof value === 'object' && value !== null && !Array.isArray(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Checks all of a payload that needs neither an offer nor a node. */
+export function readPayment(network: Network, realm: string, payload: unknown): Payment {
+  const { intent: json, secret } = Object(payload) as Record<string, unknown>;
+  if (!isBytes(secret, 32)) {
+    throw new PaymentError('invalid_payload', 'payload.secret must be 32 bytes in base64url');
+  }
+
+  let intent: SignedIntent;
+  try {
+    intent = intentFromJson(network, JSON.stringify(json ?? null));
+    checkIntent(network, intent);
+  } catch (error) {
+    const code = isParadoxError(error) && 'code' in error.context ? String(error.context.code) : 'invalid_payload';
+    throw new PaymentError(code, `payload.intent: ${(error as Error).message.slice(0, 300)}`);
+  }
+  if (intent.kind !== 'pay') {
+    throw new PaymentError('wrong_kind', `the intent is of the kind ${intent.kind}, not a payment`);
+  }
+  if (intent.memo !== memoOf(realm, secret)) {
+    throw new PaymentError('wrong_memo', "the memo is not that of this seller's realm and the secret");
+  }
+
+  const text = intentTextBytes(network, intent);
+  const key = signingKey(intent);
+  if (!verifyNatively(key, messageToSign(key, text, intent.form), signatureBytes(intent.sig))) {
+    throw new PaymentError('bad_signature', `the signature is not that of ${key} over the intent`);
+  }
+  return { id: textId(text), intent };
+}

@@ -1,0 +1,107 @@
+// The parts that need no network. test/x402.test.js of the workspace has the rules, on a real one.
+import assert from 'node:assert/strict';
+import { createHash } from 'node:crypto';
+import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+import { createKeypairSigner, createPayIntent, intentId, intentToJson, keyFromBytes, networkOf, parseNetworkFile, signIntent } from '@phantom-paradox/core';
+import { PaymentError, createMemorySellerStore, createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
+
+import { load, unhex } from '../../core/test/vectors.js';
+import { remembering, verifyNatively } from '../dist/signature.js';
+import { decodeHeader, memoOf, readPayment } from '../dist/wire.js';
+
+const vector = load('docs/spec/vectors/confirmation.json');
+const signer = createKeypairSigner(new Uint8Array(32).fill(1));
+const payee = createKeypairSigner(new Uint8Array(32).fill(2)).address;
+const file = parseNetworkFile(JSON.stringify({ ...vector.network, code_hash: payee, cluster: payee })); // a file may not have the vector's zeros
+const network = networkOf(file);
+
+function temporary (t) {
+  const directory = mkdtempSync(join(tmpdir(), 'paradox-x402-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  return directory;
+}
+
+test('the native verifier has the rule of the network on crafted signatures', () => {
+  const { cases } = load('intent/testdata/speccheck.json');
+  assert.equal(cases.length, 12);
+  for (const c of cases) assert.equal(verifyNatively(keyFromBytes(unhex(c.public)), unhex(c.message), unhex(c.sig)), c.strict, c.name);
+});
+
+test('a valid signature is checked once, and vouches for no other', async () => {
+  let checks = 0;
+  const verify = remembering((...args) => ++checks && verifyNatively(...args));
+  const message = Uint8Array.of(1);
+  const signature = await signer.sign({ message });
+  assert.deepEqual([verify(signer.address, message, signature), verify(signer.address, message, signature), checks], [true, true, 1]);
+  for (const wrong of [[payee, message, signature], [signer.address, Uint8Array.of(2), signature], [signer.address, message, signature.toReversed()]]) {
+    assert.deepEqual([verify(...wrong), verify(...wrong)], [false, false]);
+  }
+});
+
+test('the memo is that of the specification', () => {
+  assert.equal(memoOf('A'.repeat(22), 'A'.repeat(43)), 'x402 z2Kg1cuhBSvWdf1xVyAa1tX8_w4dh8aBikv4TKQ8_-A');
+});
+
+test('a damaged header is refused with a reason, or is the same payment', async () => {
+  const [realm, secret] = ['r'.repeat(22), 's'.repeat(43)];
+  const intent = createPayIntent(network, { from: signer.address, to: payee, mint: network.mints[0].mint, amount: 1000n, nonce: 1n, created: 1_800_000_000n, memo: memoOf(realm, secret) });
+  const good = Buffer.from(`{"payload":{"intent":${intentToJson(network, await signIntent(network, signer, intent))},"secret":"${secret}"}}`);
+  const read = (bytes) => readPayment(network, realm, decodeHeader(bytes.toString('base64'))?.payload).id;
+  assert.equal(read(good), intentId(network, intent));
+
+  for (let k = 0; k < 2000; k++) {
+    const random = createHash('sha256').update(`${process.env.SEED ?? 1} ${k}`).digest();
+    const at = random.readUInt16LE() % good.length;
+    const bad = Buffer.concat([good.subarray(0, at), Buffer.from('{}[]",:0-9eA\\\0'[random[2] % 14]), good.subarray(at + (random[3] % 3))]);
+    let id;
+    try {
+      id = read(bad);
+    } catch (error) {
+      assert.ok(error instanceof PaymentError && error.message.length < 400, `${bad}: ${error.stack}`);
+      continue;
+    }
+    assert.equal(id, intentId(network, intent), `${bad}`);
+  }
+});
+
+for (const [kind, open] of Object.entries({ memory: createMemorySellerStore, directory: (t) => openSellerStore(temporary(t)) })) {
+  test(`a store in ${kind} writes a record once, and deletes it after its time`, async (t) => {
+    const store = await open(t);
+    const added = await Promise.all([0, 1, 2, 3].map((k) => store.add('100.babc.run', Uint8Array.of(k))));
+    assert.equal(added.filter(Boolean).length, 1);
+    await store.sweep(100);
+    assert.deepEqual([...await store.get('100.babc.run')], [added.indexOf(true)]);
+    await store.sweep(101);
+    assert.equal(await store.get('100.babc.run'), undefined);
+  });
+}
+
+test('a directory has one realm, and keeps the files of others', async (t) => {
+  const directory = temporary(t);
+  const [one, two] = await Promise.all([openSellerStore(directory), openSellerStore(directory)]);
+  assert.equal(one.realm, two.realm);
+  assert.notEqual(createMemorySellerStore().realm, createMemorySellerStore().realm);
+
+  writeFileSync(join(directory, '2026.txt'), '');
+  await one.sweep(1e10);
+  assert.deepEqual(readdirSync(directory).sort(), ['2026.txt', 'realm']);
+  writeFileSync(join(directory, 'realm'), '');
+  await assert.rejects(openSellerStore(directory), /realm is damaged/);
+});
+
+test('both sides refuse a network without a window, and the payer a malformed offer', async () => {
+  const config = { nodes: ['http://127.0.0.1:1'], fetch: () => assert.fail('a node is asked'), signer, payTo: payee, store: undefined };
+  const plain = { ...file, params: { ...file.params, slice_ms: undefined } };
+  assert.throws(() => createPayer({ ...config, network: plain }), /needs a network with a window.*--window/);
+  await assert.rejects(createSeller({ ...config, network: plain }), /needs a network with a window/);
+
+  const payer = createPayer({ ...config, network: file });
+  const offer = { network: payer.network, asset: network.mints[0].mint, amount: '1', payTo: payee, maxTimeoutSeconds: 60, extra: { realm: 'r'.repeat(22) } };
+  for (const change of [{ network: 'paradox:other' }, { asset: network.mints[0].symbol }, { amount: '1.5' }, { maxTimeoutSeconds: 'x' }, { extra: undefined }]) {
+    await assert.rejects(payer.scheme.createPaymentPayload(2, { ...offer, ...change }), { code: 'invalid_offer' }, JSON.stringify(change));
+  }
+});

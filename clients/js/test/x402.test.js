@@ -1,0 +1,412 @@
+// x402 with upstream's packages on a real network: one payment buys one run of the handler, and a payer gets the answer or is not charged.
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { createHash, randomBytes } from 'node:crypto';
+import { EventEmitter, once } from 'node:events';
+import { readdirSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+
+import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
+import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, signIntent } from '@phantom-paradox/core';
+import { createMemorySellerStore, createPayer, createSeller, maxHeaderBytes, openSellerStore } from '@phantom-paradox/x402';
+import { paymentMiddleware, x402ResourceServer } from '@x402/express';
+import { wrapFetchWithPayment, x402Client } from '@x402/fetch';
+import express from 'express';
+
+import { deadline, startNetwork } from './network.js';
+
+const window = 2;
+const bounded = { timeout: deadline };
+const example = (name) => fileURLToPath(new URL(`../examples/x402/${name}.js`, import.meta.url));
+const decode = (header) => JSON.parse(atob(header ?? 'e30='));
+const encode = (value) => btoa(JSON.stringify(value));
+const stranger = (k) => createKeypairSigner(new Uint8Array(32).fill(k));
+
+let net, client, config, alice, carol, poor, till;
+let nonce = 0n;
+const stops = [];
+
+before(async () => {
+  net = await startNetwork(['--members', '1', '--observers', '0', '--window', `${window}s`]);
+  config = { network: net.file, nodes: net.nodes, pollInterval: 20 };
+  client = createParadoxClient(config);
+  [alice, carol, poor, till] = await Promise.all(Object.entries({ alice: 10, carol: 10, poor: '0.003003', till: 1 }).map((w) => net.fundedWallet(...w)));
+  for (const wallet of [alice, carol, poor, till]) await until(async () => await funds(wallet) > 0n);
+}, bounded);
+
+after(async () => {
+  for (const stop of stops) await stop();
+  await net?.stop();
+}, bounded);
+
+/** Polls a node, each of whose answers takes a round trip. */
+async function until (holds) {
+  while (!await holds()) await client.clocks();
+}
+
+async function funds ({ signer }) {
+  const [entry] = (await client.wallet(signer.address)).entries;
+  return entry?.confirmed ?? entry?.spendable ?? 0n;
+}
+
+async function listen (handler) {
+  const server = createServer(handler).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  stops.push(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+/** A service that counts its runs. It holds requests for /held until `gate` emits 'open'. */
+function service () {
+  const [runs, gate] = [[], new EventEmitter()];
+  const handle = async (request, response) => {
+    runs.push(request.url);
+    if (request.url === '/held') await Promise.all([once(gate, 'open'), gate.emit('held')]);
+    const binary = request.url === '/bytes';
+    response.statusCode = request.url.includes('fail') ? 500 : binary ? 201 : 200;
+    response.setHeader('content-type', binary ? 'application/octet-stream' : 'application/json');
+    response.end(binary ? Buffer.concat([Buffer.of(255, 10, 0), randomBytes(32)]) : JSON.stringify({ goods: randomBytes(8).toString('hex') }));
+  };
+  return { runs, gate, handle };
+}
+
+/** A seller in this process. Paths below /upfront are paid first. */
+async function shop ({ middleware = true, ...changes } = {}) {
+  const seller = await createSeller({ ...config, payTo: till.signer.address, store: createMemorySellerStore(), ...changes });
+  stops.push(seller.close);
+  const accepts = { scheme: 'exact', network: seller.network, payTo: till.signer.address, price: '0.001 TUSD' };
+  const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/*': { accepts } };
+  const { handle, ...rest } = service();
+  const app = express().use(express.json(), ...(middleware ? [seller.middleware] : []));
+  app.use(paymentMiddleware(routes, new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)), handle);
+  return { ...rest, seller, url: await listen(app) };
+}
+
+/** Signs a payment by docs/spec/x402.md, without the package. */
+async function payment (url, { signer = alice.signer, from = signer.address, ...changes } = {}) {
+  const { accepts: [accepted], resource } = decode((await fetch(url)).headers.get('payment-required'));
+  const secret = randomBytes(32).toString('base64url');
+  const memo = `x402 ${createHash('sha256').update(`paradox/x402/1 ${accepted.extra.realm} ${secret}`).digest('base64url')}`;
+  const terms = { to: accepted.payTo, mint: accepted.asset, amount: BigInt(accepted.amount), memo, nonce: ++nonce, created: BigInt(Math.floor(Date.now() / 1000)) };
+  const signed = await signIntent(client.network, signer, createPayIntent(client.network, { ...terms, from, signer: signer.address, lifetime: 300, ...changes }));
+  return { x402Version: 2, resource, accepted, payload: { intent: JSON.parse(intentToJson(client.network, signed)), secret } };
+}
+
+const intentOf = ({ payload }) => intentFromJson(client.network, JSON.stringify(payload.intent));
+const idOf = (p) => intentId(client.network, intentOf(p));
+
+async function present (url, p, body) {
+  const headers = { 'payment-signature': typeof p === 'string' ? p : encode(p), 'content-type': 'application/json' };
+  const response = await fetch(url, { headers, ...(body && { method: 'POST', body }) });
+  const text = Buffer.from(await response.arrayBuffer()).toString('latin1');
+  const told = decode(response.headers.get('payment-response'));
+  const reason = told.errorReason ?? decode(response.headers.get('payment-required')).error ?? (response.status === 400 ? JSON.parse(text).error : undefined);
+  return { status: response.status, text, told, reason };
+}
+
+/** A fetch to the nodes, whose answers `change` can replace. */
+const spoiling = (change) => async (url, init) => await change(new URL(url).pathname, init) ?? fetch(url, init);
+
+describe('the seller', bounded, () => {
+  test('answers once the payment is confirmed, and gives the same request the same answer', async () => {
+    const { url, runs } = await shop();
+    const had = await funds(till);
+    for (const [path, status] of [['/a', 200], ['/bytes', 201]]) {
+      const p = await payment(url);
+      const first = await present(url + path, p);
+      assert.deepEqual(first.told, { success: true, network: `paradox:${client.network.hash.slice(0, 32)}`, transaction: idOf(p), payer: alice.signer.address });
+      assert.deepEqual([first.status, await present(url + path, p)], [status, first]);
+      assert.equal((await present(`${url}${path}?other`, p)).reason, 'duplicate_payment');
+      assert.equal((await present(url + path, { ...p, payload: { ...p.payload, secret: 'A'.repeat(43) } })).reason, 'wrong_memo');
+    }
+
+    const p = await payment(url);
+    const first = await present(`${url}/post`, p, '{"n":1}');
+    assert.equal((await present(`${url}/post`, p, '{"n":2}')).reason, 'duplicate_payment');
+    await client.waitFor(idOf(p), 'settled');
+    assert.deepEqual(await present(`${url}/post`, p, '{"n":1}'), first);
+    assert.deepEqual([runs, await funds(till) - had], [['/a', '/bytes', '/post'], 3000n]);
+  });
+
+  test('repeats JSON without its middleware, and never runs twice', async () => {
+    const { url, runs } = await shop({ middleware: false });
+    const [p, q] = [await payment(url), await payment(url)];
+    assert.deepEqual(await present(`${url}/a`, p), await present(`${url}/a`, p));
+    await present(`${url}/bytes`, q);
+    assert.deepEqual([(await present(`${url}/bytes`, q)).reason, runs], ['duplicate_payment', ['/a', '/bytes']]);
+  });
+
+  test('refuses a bad payment before the handler, and names the cause', async () => {
+    const { url, runs } = await shop();
+    const used = await payment(url);
+    await present(url, used);
+    const forged = await payment(url);
+    forged.payload.intent.sig = used.payload.intent.sig;
+    const cases = [
+      ['wrong_amount', await payment(url, { amount: 999n })],
+      ['wrong_payee', await payment(url, { to: carol.signer.address })],
+      ['wrong_memo', await payment(url, { memo: 'order 7' })],
+      ['expired', await payment(url, { lifetime: window })],
+      ['not_yet_valid', await payment(url, { created: BigInt(Math.floor(Date.now() / 1000) + 3600) })],
+      ['nonce_used', await payment(url, { nonce: intentOf(used).nonce })],
+      ['nonce_out_of_window', await payment(url, { nonce: 5000n })],
+      ['no_entry', await payment(url, { signer: stranger(1) })],
+      ['unknown_session', await payment(url, { signer: stranger(1), from: alice.signer.address })],
+      ['bad_signature', forged],
+      ['bad_encoding', { ...used, payload: { ...used.payload, intent: 7 } }],
+      ['invalid_payload', { ...used, payload: null }],
+      ...['%', encode(null), encode([]), btoa('{'), encode({ pad: 'x'.repeat(maxHeaderBytes * 0.8) })].map((header) => ['invalid_payload', header]),
+    ];
+    for (const [want, p] of cases) {
+      const { status, reason, text } = await present(url, p);
+      assert.deepEqual([reason, [400, 402].includes(status), text.length < 500], [want, true, true], text);
+    }
+
+    const other = await shop();
+    const moved = await present(other.url, { ...used, accepted: (await payment(other.url)).accepted });
+    assert.deepEqual([moved.reason, runs, other.runs], ['wrong_memo', ['/'], []], 'a seller with a new store refuses old payments');
+  });
+
+  test('counts the open payments of a payer', async () => {
+    const { url, gate, runs } = await shop();
+    const p = await payment(url);
+    const [held] = [present(`${url}/held`, p), await once(gate, 'held')];
+    assert.equal((await present(url, await payment(url, { nonce: intentOf(p).nonce }))).reason, 'equivocation');
+    gate.emit('open');
+    assert.deepEqual([(await held).status, runs], [200, ['/held']]);
+  });
+
+  test('charges nothing for a failed handler, and does not run it again', async () => {
+    const { url, runs } = await shop();
+    const p = await payment(url);
+    assert.deepEqual([(await present(`${url}/fail`, p)).status, (await present(`${url}/fail`, p)).reason], [500, 'duplicate_payment']);
+    assert.deepEqual([runs, (await client.status(idOf(p))).state], [['/fail'], 'unknown']);
+  });
+
+  test('submits nothing if it cannot store the answer', async () => {
+    const store = createMemorySellerStore();
+    const { url } = await shop({ store: { ...store, add: async (name, value) => name.endsWith('.answer') ? Promise.reject(new Error('the disk is full')) : store.add(name, value) } });
+    const p = await payment(url);
+    assert.deepEqual([(await present(url, p)).reason, (await client.status(idOf(p))).state], ['unexpected_error', 'unknown']);
+  });
+
+  test('gives nothing to a payer who cancels while the handler runs', async () => {
+    const { url, gate } = await shop();
+    const p = await payment(url);
+    const [held] = [present(`${url}/held`, p), await once(gate, 'held')];
+    await client.waitFor((await client.cancel({ signer: alice.signer, intent: intentOf(p) })).id, 'confirmed');
+    gate.emit('open');
+    for (const { status, text } of [await held, await present(`${url}/held`, p)]) assert.deepEqual([status, text.includes('goods')], [402, false]);
+  });
+
+  test("believes neither a node's word, the proof of another intent, nor a past committee", async () => {
+    const honest = await shop();
+    const proof = await (await fetch(`${net.nodes[0]}/api/intents/${(await present(honest.url, await payment(honest.url))).told.transaction}`)).json();
+    let id;
+    const lying = (status) => ({ fetch: spoiling((path, init) => path.startsWith('/api/intents') ? Response.json(init.body ? { results: [status()] } : status()) : undefined) });
+    const sellers = [
+      lying(() => ({ id, state: 'settled', settled: { slot: 1, transactions: [] }, accepted: { height: 1, batch: '', proof: {} } })),
+      lying(() => ({ id, state: 'pending', confirmed: proof.confirmed ?? {} })),
+      lying(() => ({ id, state: 'pending', confirmed: { ...proof.confirmed, id } })),
+      { least: { epoch: 1 } },
+    ];
+    for (const changes of sellers) {
+      const { url } = await shop(changes);
+      const p = await payment(url);
+      id = idOf(p);
+      for (const { reason, told, text } of [await present(url, p), await present(url, p)]) {
+        assert.deepEqual([reason, told.transaction, text.includes('goods')], ['settlement_pending', id, false]);
+      }
+    }
+  });
+
+  test('on an upfront route is paid first, runs once, and charges a failure', async () => {
+    const { url, runs } = await shop();
+    const [had, p] = [await funds(till), await payment(`${url}/upfront/a`)];
+    const copies = await Promise.all([1, 2, 3, 4].map(() => present(`${url}/upfront/a`, p)));
+    assert.deepEqual(copies.map((c) => c.status).sort(), [200, 402, 402, 402]);
+    assert.equal((await present(`${url}/upfront/a`, p)).reason, 'duplicate_payment');
+
+    const failed = await paying(carol).fetch(`${url}/upfront/fail`);
+    assert.deepEqual([failed.status, runs, await funds(till) - had], [500, ['/upfront/a', '/upfront/fail'], 2000n]);
+  });
+
+  test('deletes its records ten minutes after their intent has expired', async () => {
+    const directory = join(net.directory, 'swept');
+    const store = await openSellerStore(directory);
+    await store.add('1.babc.run', Uint8Array.of());
+    const { url } = await shop({ store });
+    const p = await payment(url);
+    await present(url, p);
+    await until(async () => await store.get('1.babc.run') === undefined);
+
+    await store.sweep(Number(intentOf(p).expires) + 600);
+    assert.equal(readdirSync(directory).length, 3);
+    await store.sweep(Number(intentOf(p).expires) + 601);
+    assert.deepEqual(readdirSync(directory), ['realm']);
+  });
+
+  test('reports a void', async () => {
+    // The answers of a node after a forced withdrawal, by docs/api.md.
+    let voided;
+    const node = spoiling(async (path, init) => {
+      if (path === '/api/intents') {
+        const answer = await (await fetch(`${net.nodes[0]}${path}?wait=confirmed`, init)).json();
+        voided = { height: Number(answer.results[0].confirmed.height), generation: 0, cause: 'generation' };
+        return Response.json(answer);
+      }
+      if (path === `/api/voids/${voided?.height}/0`) return Response.json({ void: voided, ids: [], slices: [] });
+      return path.startsWith('/api/intents/') ? Response.json({ id: path.split('/').pop(), state: 'pending', voided }) : undefined;
+    });
+    const reports = new EventEmitter();
+    const { url } = await shop({ fetch: node, onVoid: (sale) => reports.emit('void', sale) });
+    const p = await payment(url);
+    const [[sale]] = await Promise.all([once(reports, 'void'), present(url, p)]);
+    assert.deepEqual(sale, { id: idOf(p), payer: alice.signer.address, mint: p.accepted.asset, amount: 1000n, height: voided.height });
+  });
+
+  test('reads prices, and does not start for a payee without an entry', async () => {
+    const { seller } = await shop({ dollar: 'TUSD' });
+    const { asset } = await seller.scheme.parsePrice('1 TUSD');
+    for (const price of ['0.001 TUSD', '$0.001', 0.001, { asset, amount: '1000' }]) assert.deepEqual(await seller.scheme.parsePrice(price), { asset, amount: '1000' });
+    await assert.rejects((await shop()).seller.scheme.parsePrice('$1'), /with its mint/);
+    await assert.rejects(shop({ payTo: stranger(2).address }), /has no entry in the vault.*deposit/);
+  });
+});
+
+/** A payer in this process. `relay` stands between it and the seller for requests with a payment, which `seen` lists. */
+function paying ({ signer }, { relay = fetch, ...changes } = {}) {
+  const seen = [];
+  const outer = (input, init) => {
+    const header = input.headers?.get('payment-signature');
+    return header ? relay(input, init, seen.push(decode(header))) : fetch(input, init);
+  };
+  const payer = createPayer({ ...config, signer, dollars: ['TUSD'], fetch: outer, ...changes });
+  return { payer, seen, fetch: wrapFetchWithPayment(payer.fetch, new x402Client().register(payer.network, payer.scheme)) };
+}
+
+/** Asserts that a seller who kept payments can no longer use them. */
+async function assertSpent (...payments) {
+  for (const { id, refused } of await client.sendAll(payments.map(intentOf))) {
+    if (refused?.code !== 'nonce_used') await assert.rejects(client.waitFor(id, 'settled'), /nonce_used|cancelled/);
+  }
+}
+
+const goodsOf = async (calls) => (await Promise.allSettled(calls)).filter((c) => c.value?.ok).length;
+
+describe('the payer', bounded, () => {
+  test('fetches a lost or broken answer again, and pays once', async () => {
+    const { url, runs } = await shop();
+    const had = await funds(till);
+    const broken = () => new Response(new ReadableStream({ pull: (stream) => stream.error(new Error('reset')) }));
+    const losses = [() => Promise.reject(new Error('reset')), broken, () => new Response('', { status: 502 })];
+    const payer = paying(carol, { relay: async (request, init, count) => fetch(request, init).then(losses[count - 1]) });
+    assert.match(await (await payer.fetch(url, { method: 'POST', body: 'question' })).text(), /goods/);
+    assert.deepEqual([new Set(payer.seen.map(idOf)).size, payer.seen.length, runs.length, await funds(till) - had], [1, 4, 1, 1000n]);
+  });
+
+  test('names the intent if a paid answer never comes', async () => {
+    const { url } = await shop();
+    const payer = paying(carol, { relay: (request, init) => fetch(request, init).then(() => Promise.reject(new Error('reset'))) });
+    await assert.rejects(payer.fetch(url), (error) => error.code === 'paid_without_answer' && error.id === idOf(payer.seen[0]));
+    assert.equal(payer.seen.length, 4);
+  });
+
+  test('ends every call with its nonce used, whatever the seller says', async () => {
+    const { url } = await shop();
+    const [had, store, stop] = [await funds(till), createMemoryStore(), new AbortController()];
+    const relays = {
+      failed: fetch,
+      unheard: () => Promise.reject(new Error('reset')),
+      kept: async () => new Response('{}', { headers: { 'payment-response': encode({ success: true, transaction: 'x', network: 'paradox:x' }) } }),
+      aborted: (request, init) => fetch(request, init, stop.abort()),
+    };
+    const payer = paying(carol, { store, relay: (request, init) => relays[new URL(request.url).search.slice(1)](request, init) });
+    await Promise.allSettled(Object.keys(relays).map((name) => payer.fetch(`${url}/fail?${name}`, name === 'aborted' ? { signal: stop.signal } : {})));
+    assert.equal(payer.seen.length, 4);
+    await assertSpent(...payer.seen);
+    assert.deepEqual([await funds(till) - had, await store.list()], [0n, []]);
+  });
+
+  test('after a crash cancels what is open, and never sends it', async () => {
+    const { url } = await shop();
+    const store = createMemoryStore();
+    const { accepted } = await payment(url);
+    const { scheme } = paying(carol, { store }).payer;
+    const [open, paid] = [await scheme.createPaymentPayload(2, accepted), await scheme.createPaymentPayload(2, accepted)];
+    await present(url, { ...paid, accepted });
+    assert.equal(intentOf(open).expires - intentOf(open).created, BigInt(300 + 2 * window));
+
+    const restarted = createParadoxClient({ ...config, store });
+    assert.deepEqual([await restarted.resume(), (await client.status(idOf(open))).state], [[], 'unknown']);
+    const { signed } = await restarted.pay({ signer: carol.signer, to: alice.signer.address, mint: 'TUSD', amount: 1n });
+    assert.ok(signed.nonce > intentOf(paid).nonce, 'the outbox reserves the nonce');
+
+    assert.deepEqual([await paying(carol, { store }).payer.resume(), await store.list()], [[idOf(paid)], []]);
+    await assertSpent(open);
+  });
+
+  test('hands over no more than its funds, so a deposit pays no refused request', async () => {
+    const { url, runs } = await shop();
+    const [had, payer] = [await funds(till), paying(poor)];
+    assert.equal(await goodsOf(Array.from({ length: 8 }, () => payer.fetch(url))), 3);
+    assert.equal((await present(url, await payment(url, { signer: poor.signer, nonce: 4n }))).reason, 'insufficient_funds');
+
+    await net.paradox('wallet', 'deposit', '1', 'TUSD', '--key', poor.file, '--yes');
+    await until(async () => await funds(poor) > 0n);
+    assert.equal((await payer.fetch(url)).status, 200);
+    assert.deepEqual([payer.seen.length, runs.length, await funds(till) - had], [4, 4, 4000n]);
+  });
+
+  test('buys 20 of 30 with a session that has room for 20', async () => {
+    const { url, runs } = await shop();
+    const from = carol.signer.address;
+    for (const [key, actions] of [[stranger(3), ['cancel', 'pay']], [stranger(4), ['pay']]]) {
+      await client.waitFor((await client.openSession({ signer: carol.signer, key: key.address, mint: 'TUSD', maxVolume: 20_020n, actions })).id, 'settled');
+    }
+    await assert.rejects(paying({ signer: stranger(4) }, { from }).fetch(url), /must allow pay and cancel/);
+
+    const [had, payer] = [await funds(till), paying({ signer: stranger(3) }, { from })];
+    assert.equal(await goodsOf(Array.from({ length: 30 }, () => payer.fetch(url))), 20);
+    assert.equal((await present(url, await payment(url, { signer: stranger(3), from, nonce: 21n }))).reason, 'session_volume');
+    assert.deepEqual([payer.seen.length, runs.length, await funds(till) - had], [20, 20, 20_000n]);
+  });
+});
+
+test('the examples: two proxies with one store, a crash, and 200 requests', bounded, async () => {
+  const { runs, gate, handle } = service();
+  const env = { ...process.env, NETWORK: join(net.home, 'network.json'), NODES: net.nodes.join() };
+  const settings = { UPSTREAM: await listen(handle), PRICE: '0.001 TUSD', PAY_TO: till.signer.address, STORE: join(net.directory, 'sales') };
+  const proxy = async (PORT = '0') => {
+    const child = spawn(process.execPath, [example('proxy')], { env: { ...env, ...settings, PORT }, stdio: ['ignore', 'pipe', 'inherit'] });
+    const ended = once(child, 'exit');
+    const crash = () => child.kill('SIGKILL') && ended;
+    stops.push(crash);
+    const [, port] = /port (\d+)/.exec(await Promise.race([once(child.stdout, 'data'), ended]));
+    return { port, crash, url: `http://127.0.0.1:${port}` };
+  };
+
+  const [one, two] = await Promise.all([proxy(), proxy()]);
+  const p = await payment(one.url);
+  const copies = [one, two, one, two, one, two, one, two].map(({ url }) => present(`${url}/held`, p).then((answer) => ({ ...answer, url })));
+  let refused = 0;
+  copies.forEach((copy) => copy.then(() => refused++));
+  await until(() => refused + runs.length === 8);
+  gate.emit('open');
+  const sold = (await Promise.all(copies)).filter((c) => c.status === 200);
+  assert.deepEqual([sold.length, runs], [1, ['/held']]);
+
+  const winner = sold[0].url === one.url ? one : two;
+  await winner.crash();
+  const { url } = await proxy(winner.port);
+  assert.deepEqual([(await present(`${url}/held`, p)).text, runs], [sold[0].text, ['/held']]);
+
+  const had = await funds(till);
+  const urls = Array.from({ length: 200 }, (_, k) => `${url}/${k}`);
+  const { stdout } = await promisify(execFile)(process.execPath, [example('fetch'), ...urls], { env: { ...env, KEY: poor.file, STORE: join(net.directory, 'outbox') } });
+  assert.deepEqual([new Set(stdout.match(/^\{"goods":"\w+"\}$/gm)).size, runs.length, await funds(till) - had], [200, 201, 200_000n]);
+});
