@@ -321,7 +321,12 @@ func (r *trial) run() {
 			}
 		}
 
-		got := r.step(r.withFault(step.Fault), step.Pay)
+		node := r.withFault(step.Fault)
+		if step.Fault == "refund elsewhere" {
+			node = r.withRefundElsewhere(order)
+		}
+
+		got := r.step(node, step.Pay)
 		for i := range got {
 			got[i] = conflict.ReplaceAllString(got[i], "conflict with $1, $2")
 		}
@@ -333,6 +338,24 @@ func (r *trial) run() {
 	if got := r.balance(r.payee) - before; got != r.Received*1e6 {
 		r.t.Errorf("%s: the payee got %d base units, want %d TUSD", r.name, got, r.Received)
 	}
+}
+
+// withRefundElsewhere returns the address of a proxy that holds the first request for a nonce until
+// another outbox has refunded the order.
+func (r *trial) withRefundElsewhere(order *intent.ID) string {
+	var asked atomic.Bool
+	first := func(q *http.Request) bool { return strings.HasSuffix(q.URL.Path, "/nonce") && !asked.Swap(true) }
+
+	return r.proxyOf(first, func(w http.ResponseWriter, q *http.Request, forward http.Handler) {
+		box, err := r.node.OpenOutbox(filepath.Join(r.own, "elsewhere"))
+		if err == nil {
+			err = errors.Join(box.Refund(q.Context(), r.file, r.key, *order, 0).Err, box.Close())
+		}
+		if err != nil {
+			r.t.Errorf("%s: the other machine's refund: %v", r.name, err)
+		}
+		forward.ServeHTTP(w, q)
+	})
 }
 
 // order lets the payee pay the scenario's order, and checks that the shop finds it with a clock that is ahead.

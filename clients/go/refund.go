@@ -44,12 +44,8 @@ func (o *Outbox) Refund(
 			ErrRefund, formatAmount(n, amount, *paid.Mint), formatAmount(n, paid.Amount, *paid.Mint))}
 	}
 
-	switch earlier, err := o.node.findRefund(ctx, f, p); {
-	case err != nil:
-		return Sent{Err: fmt.Errorf("looking for an earlier refund of %s: %w", payment, err)}
-	case earlier != nil && earlier.Signed.Amount != amount:
-		return Sent{Err: &ConflictError{Earlier: earlier.Signed, State: earlier.State, net: n}}
-	case earlier != nil:
+	earlier := o.node.earlierRefund(ctx, f, p, amount)
+	if earlier != nil {
 		return *earlier
 	}
 
@@ -60,8 +56,28 @@ func (o *Outbox) Refund(
 		b := draft.Builder{From: w.Wallet, Signer: w.Signer, Nonce: nonce, Now: time.Now(), Memo: w.Reference}
 		return b.Pay(n, units, m.Mint.String(), paid.From.String())
 	}
-	w.Sign = func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, n, *i) }
-	return o.SubmitAll(ctx, n, []Wish{w})[0]
+
+	// It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
+	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
+		if earlier = o.node.earlierRefund(ctx, f, p, amount); earlier != nil {
+			return nil, ErrRefund
+		}
+		return intent.Sign(key, n, *i)
+	}
+	sent := o.SubmitAll(ctx, n, []Wish{w})[0]
+	return *cmp.Or(earlier, &sent)
+}
+
+// earlierRefund returns the answer to a refund that must not be signed, or nil.
+func (c *Client) earlierRefund(ctx context.Context, f *network.File, p *Payment, amount uint64) *Sent {
+	earlier, err := c.findRefund(ctx, f, p)
+	switch {
+	case err != nil:
+		return &Sent{Err: fmt.Errorf("looking for an earlier refund of %s: %w", p.ID, err)}
+	case earlier != nil && earlier.Signed.Amount != amount:
+		return &Sent{Err: &ConflictError{Earlier: earlier.Signed, State: earlier.State, net: f.Intents()}}
+	}
+	return earlier
 }
 
 // refundable returns a payment if its receipt holds and it is settled.

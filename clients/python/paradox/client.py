@@ -354,6 +354,8 @@ class Client:
         if base > paid["amount"]:
             raise RefundError(f"{status.id} cannot be refunded: {amount} {m.symbol} is more than the {whole} {m.symbol} that it paid")
 
+        # The nonces are asked for first: a refund elsewhere is then either seen, or competes for the same nonce.
+        nonces = self._nonces(paid["to"], key)
         memo = f"refund {status.id.removeprefix('bafkrei')}"
         window = self.file.fields["params"]["max_wait_ms"] // 1000  # a height's time can be so far ahead
         only = {"direction": "out", "memo": memo, "with": paid["from"], "since": max(1, status.header.time - window - _CLOCK_MARGIN)}
@@ -363,6 +365,9 @@ class Client:
                 if signed["amount"] != base:
                     raise self._conflict(memo, [signed])
                 return earlier
+
+        draft = self._draft(key, self._payment(paid["to"], paid["from"], m.mint, amount, memo), None)
+        self._begin(key, draft, memo, nonces)
         return self.send(key, paid["from"], m.mint, amount, wallet=paid["to"], memo=memo, reference=memo)
 
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
@@ -382,12 +387,15 @@ class Client:
             i.pop("nonce", None)
         return i
 
-    def _begin(self, key: Keypair, draft: intent.Intent, reference: str | None) -> Record:
+    def _nonces(self, wallet: str, key: Keypair) -> Nonces:
+        n = self._ask(f"/api/user/nonce?wallet={wallet}&signer={key.address}")
+        return Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
+
+    def _begin(self, key: Keypair, draft: intent.Intent, reference: str | None, nonces: Nonces | None = None) -> Record:
         try:
             if reference is not None and (record := self.outbox.find(draft, reference)):
                 return record
-            n = self._ask(f"/api/user/nonce?wallet={draft['from']}&signer={key.address}")
-            nonces = Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
+            nonces = nonces or self._nonces(draft["from"], key)
             return self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
         except ReferenceConflictError as error:
             attempts = [a for a in self.outbox.attempts(error.reference) if a["network"] == self.network.hash]

@@ -5989,7 +5989,7 @@ async function findRefund(settings, nodes, payment, signal) {
   }
   return void 0;
 }
-async function refund(settings, nodes, pay, payment, { signer, amount: part, signal }) {
+async function refund(settings, nodes, payAfter, payment, { signer, amount: part, signal }) {
   const id = parseIntentId(typeof payment === "string" ? payment : payment.id);
   const refuse = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, { id, detail });
   const status = await fetchStatus(settings, nodes, id, signal, { all: true });
@@ -6004,12 +6004,28 @@ async function refund(settings, nodes, pay, payment, { signer, amount: part, sig
     throw refuse(`${money(amount)} is more than the ${money(intent.amount)} that it paid`);
   }
   const memo = refundMemo(id);
-  const earlier = await findRefund(settings, nodes, { id, from: intent.from, intent, accepted: status.accepted }, signal);
-  if (earlier !== void 0 && earlier.signed.amount !== amount) {
-    throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
-  }
+  const paid = { id, from: intent.from, intent, accepted: status.accepted };
+  const found = new Error("the payment has a refund");
+  let earlier;
+  const check = async () => {
+    earlier = await findRefund(settings, nodes, paid, signal);
+    if (earlier !== void 0 && earlier.signed.amount !== amount) {
+      throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
+    }
+    if (earlier !== void 0) {
+      throw found;
+    }
+  };
   const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: true };
-  return earlier ?? pay(wish, { signal });
+  try {
+    await check();
+    return await payAfter(check)(wish, { signal });
+  } catch (error) {
+    if (error !== found) {
+      throw error;
+    }
+    return earlier;
+  }
 }
 
 // packages/client/dist/request.js
@@ -6910,6 +6926,7 @@ var Wishes = class {
   async begin(plan, reference, expired, signal) {
     const { store, network } = this.settings;
     const keep = async (nonce) => {
+      await plan.check?.();
       const draft2 = plan.build(nonce, await this.time.now(signal));
       const record2 = {
         reference,
@@ -7065,11 +7082,11 @@ function createParadoxClient(config) {
   const time = new NetworkTime(settings, nodes);
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
-  const wish = (kind, create) => (w, options) => {
+  const wish = (kind, create, check) => (w, options) => {
     const { signer, reference, renew = false, nonce: fixed2, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
     const build = (nonce, created) => create(network, { ...rest, from, signer: signer.address, nonce, created });
-    return wishes.submit({ signer, from, reference: `${reference ?? ""}`.trim() === "" ? void 0 : reference, renew, nonce: fixed2, build, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
+    return wishes.submit({ signer, from, reference: `${reference ?? ""}`.trim() === "" ? void 0 : reference, renew, nonce: fixed2, build, check, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
   };
   const follower = new Follower(settings, nodes);
   const vault = new Vault(settings, nodes);
@@ -7115,7 +7132,7 @@ function createParadoxClient(config) {
     findPayment: (request, options) => findPayment(settings, nodes, request, options),
     waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options),
     readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
-    refund: (payment, options) => refund(settings, nodes, pay, payment, options),
+    refund: (payment, options) => refund(settings, nodes, (check) => wish("pay", createPayIntent, check), payment, options),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),

@@ -192,13 +192,13 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const { network, file, store } = settings;
 
   const wish =
-    <Input extends IntentFrame, I extends Intent>(kind: I['kind'], create: Create<Input, I>) =>
+    <Input extends IntentFrame, I extends Intent>(kind: I['kind'], create: Create<Input, I>, check?: () => Promise<void>) =>
     (w: Wish<Input> & { readonly nonce?: bigint }, options?: Abortable): Promise<SentIntent> => {
       const { signer, reference, renew = false, nonce: fixed, from: wallet, ...rest } = w;
       const from = parseKey(wallet ?? signer.address);
       const build = (nonce: bigint, created: bigint): I => create(network, { ...rest, from, signer: signer.address, nonce, created } as unknown as Input);
       return wishes.submit(
-        { signer, from, reference: `${reference ?? ''}`.trim() === '' ? undefined : reference, renew, nonce: fixed, build, wish: describe(kind, from, signer.address, fixed, rest) },
+        { signer, from, reference: `${reference ?? ''}`.trim() === '' ? undefined : reference, renew, nonce: fixed, build, check, wish: describe(kind, from, signer.address, fixed, rest) },
         options?.signal,
       );
     };
@@ -247,7 +247,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     findPayment: <S extends PaidState>(request: RequestInput, options?: PaidOptions<S>) => findPayment(settings, nodes, request, options),
     waitForPayment: <S extends PaidState>(request: RequestInput, options?: PaidOptions<S>) => waitForPayment(settings, nodes, request, options),
     readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
-    refund: (payment, options) => refund(settings, nodes, pay, payment, options),
+    refund: (payment, options) => refund(settings, nodes, (check) => wish('pay', createPayIntent, check), payment, options),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),

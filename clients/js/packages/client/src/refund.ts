@@ -54,8 +54,8 @@ export async function findRefund(
 
 /** Pays a settled payment back, once. Of `payment` only the id is believed. */
 export async function refund(
-  settings: Settings, nodes: Nodes, pay: ParadoxClient['pay'], payment: string | { readonly id: string },
-  { signer, amount: part, signal }: RefundOptions,
+  settings: Settings, nodes: Nodes, payAfter: (check: () => Promise<void>) => ParadoxClient['pay'],
+  payment: string | { readonly id: string }, { signer, amount: part, signal }: RefundOptions,
 ): Promise<Refund> {
   const id = parseIntentId(typeof payment === 'string' ? payment : payment.id);
   const refuse = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, { id, detail });
@@ -73,10 +73,28 @@ export async function refund(
   }
 
   const memo = refundMemo(id);
-  const earlier = await findRefund(settings, nodes, { id, from: intent.from, intent, accepted: status.accepted }, signal);
-  if (earlier !== undefined && earlier.signed.amount !== amount) {
-    throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
-  }
+  const paid = { id, from: intent.from, intent, accepted: status.accepted };
+  const found = new Error('the payment has a refund');
+  let earlier: Refund | undefined;
+  const check = async (): Promise<void> => {
+    earlier = await findRefund(settings, nodes, paid, signal);
+    if (earlier !== undefined && earlier.signed.amount !== amount) {
+      throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
+    }
+    if (earlier !== undefined) {
+      throw found;
+    }
+  };
+
+  // It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
   const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: true };
-  return earlier ?? (pay(wish, { signal }) as Promise<Refund>);
+  try {
+    await check();
+    return (await payAfter(check)(wish, { signal })) as Refund;
+  } catch (error) {
+    if (error !== found) {
+      throw error;
+    }
+    return earlier!;
+  }
 }

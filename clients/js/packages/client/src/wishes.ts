@@ -43,6 +43,8 @@ export interface WishPlan {
   /** A cancel's own; undefined where a free one is looked for. */
   readonly nonce: bigint | undefined;
   readonly build: (nonce: bigint, created: bigint) => Intent;
+  /** Runs once the nonce is chosen. If it throws, nothing is drafted. */
+  readonly check?: (() => Promise<void>) | undefined;
 }
 
 // The errors that say nothing about an intent.
@@ -155,6 +157,7 @@ export class Wishes {
   private async begin(plan: WishPlan, reference: string, expired: OutboxRecord | undefined, signal?: AbortSignal): Promise<SentIntent> {
     const { store, network } = this.settings;
     const keep = async (nonce: bigint): Promise<OutboxRecord> => {
+      await plan.check?.();
       const draft = plan.build(nonce, await this.time.now(signal));
       const record: OutboxRecord = {
         reference, wish: plan.wish, named: plan.reference !== undefined, known: false,
