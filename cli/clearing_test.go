@@ -221,3 +221,20 @@ func (n *payingNetwork) testRenewal(t *testing.T) {
 	}
 	n.wantBalance(creditor, 2e6+1)
 }
+
+func (n *payingNetwork) testDeadlineElsewhere(t *testing.T) {
+	debtor, creditor := n.company("moves"), payeeOf("moves")
+	n.fund("moving", map[intent.Key]uint64{debtor.address: 1, creditor: 1})
+	sheet := n.sheet("moved.csv", creditor.String()+",2,first", creditor.String()+",3,second")
+	args := []string{"payout", sheet, "--key", debtor.key, "--wait-for-funds", "--yes"}
+
+	p := begin(t, n.command(append(args, "--deadline=20m")...))
+	p.until("paid: ")
+	n.good(p.cmd.Process.Kill())
+	<-p.done
+
+	n.elsewhere().says(t, 1, []string{"2 failed"}, append(args, "--deadline=0s")...)
+	n.fund("too late", map[intent.Key]uint64{debtor.address: 10e6})
+	n.awaitQuiet(debtor.address)
+	n.wantBalance(creditor, 1)
+}

@@ -44,6 +44,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("an address without a key is paid only on request", n.testOffCurve)
 	run("a deposit keeps its date", n.testDepositDate)
 	run("a row that waits for funds outlives its lifetime", n.testRenewal)
+	run("the deadline cancels rows that another home has signed", n.testDeadlineElsewhere)
 	run("a request waits for amount, mint and reference", n.testRequest)
 }
 

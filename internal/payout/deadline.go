@@ -45,17 +45,35 @@ func (p *Payout) lifetime() time.Duration {
 	return min(left, time.Duration(p.Network.MaxAge.Default)*time.Second)
 }
 
+// learnNonce lets the deadline cancel a row that the wallet's key has signed elsewhere.
+func (p *Payout) learnNonce(r *Row, status *client.IntentStatus) {
+	if p.Wait == nil || !r.adopted || r.nonce != 0 {
+		return
+	}
+	s, err := intent.ParseJSON(status.Intent, p.Network)
+	if err != nil {
+		return // the row stays pending
+	}
+	if id, err := s.ID(p.Network); err == nil && id == *r.ID && s.SigningKey() == p.Wallet() {
+		r.nonce = s.Nonce
+	}
+}
+
 // cancel gives up the unsigned rows, and cancels the last of the signed ones. An uncovered payment holds
 // back the later ones, so to cancel the first ones first would let those be paid.
 func (r *run) cancel(ctx context.Context) error {
 	for _, row := range r.queued {
 		row.Detail = errDeadline.Error()
 	}
-	r.queued, r.watched = nil, nil
+	r.queued, r.watched = nil, slices.DeleteFunc(r.watched, func(row *Row) bool { return row.nonce == 0 })
 
-	slices.SortFunc(r.signed, func(a, b *Row) int { return cmp.Compare(a.nonce, b.nonce) })
+	byNonce := func(a, b *Row) int { return cmp.Compare(a.nonce, b.nonce) }
+	slices.SortFunc(r.signed, byNonce)
+	slices.SortFunc(r.watched, byNonce)
+	rows := slices.SortedFunc(slices.Values(slices.Concat(r.signed, r.watched)), byNonce)
+
 	var cancels []*intent.Signed
-	for _, row := range r.signed[max(len(r.signed)-cancelsAtOnce, 0):] {
+	for _, row := range rows[max(len(rows)-cancelsAtOnce, 0):] {
 		b := draft.Builder{From: r.Wallet(), Signer: r.Wallet(), Now: r.Now()}
 		i, err := b.Cancel(r.Network, row.nonce)
 		if err != nil {

@@ -29,7 +29,7 @@ type run struct {
 	*Payout
 	// signed are the rows that have an intent, and queued those that wait for a nonce.
 	signed, queued []*Row
-	// watched are the pending rows that were signed elsewhere, and can only be waited for.
+	// watched are the pending rows that were signed elsewhere, and can only be waited for or cancelled.
 	watched []*Row
 	// foreign are the payments that others have made for the wallet since the plan.
 	foreign []*payment
@@ -114,10 +114,11 @@ func (r *run) step(ctx context.Context) error {
 		}
 	}
 
+	err := r.watch(ctx)
 	if r.isOverdue() {
-		return r.cancel(ctx)
+		return cmp.Or(r.cancel(ctx), err)
 	}
-	if err := r.watch(ctx); err != nil || r.obstacle != nil || len(r.watched) > 0 {
+	if err != nil || r.obstacle != nil || len(r.watched) > 0 {
 		return err
 	}
 
@@ -128,7 +129,7 @@ func (r *run) step(ctx context.Context) error {
 	}
 
 	r.queued = nil
-	err := r.submit(ctx, next)
+	err = r.submit(ctx, next)
 	r.queued = append(r.queued, later...)
 	return err
 }

@@ -54,7 +54,7 @@ type Row struct {
 
 	// debtor is the wallet that the file expects to pay the row, or nil.
 	debtor *intent.Key
-	// nonce is that of the row's intent, once a run has sent it.
+	// nonce is that of the row's intent, once a run has sent it or learnt it, and otherwise 0.
 	nonce uint64
 	// recorded is the payment that the file itself names for the row, as a result file does.
 	recorded *intent.ID
