@@ -125,6 +125,9 @@ func TestWhatARoundRefuses(t *testing.T) {
 		header + "A,B,1,x\nA,B,2,x":   "lines 2 and 3 have the same parties and reference",
 		"from,to,amount (JPY)\nA,B,1": `names "JPY"`,
 
+		"All amounts in cents\n" + header + "A,B,100,": `line 1 names the unit "cents"`,
+		header + "# in JPY\nA,B,100,":                  `line 2 names the unit "JPY"`,
+
 		header + "A,B,1,\nB,C,1,":                      "4 balances for one height",
 		header + strings.Repeat("A,B,1,\n", 1025):      "1025 debts of " + party("A").String(),
 		header + strings.Repeat("A,B,1\nB,A,1\n", 551): "1102 debts for one height",

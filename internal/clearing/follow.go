@@ -95,8 +95,8 @@ func readParty(
 func match(debtor intent.Key, debts []*Debt, payments []payout.Payment) error {
 	byMemo, byInvoice := map[string]payout.Payment{}, map[invoice]payout.Payment{}
 	for _, p := range slices.Backward(payments) { // the settled ones win
-		if m := referenceText.FindStringSubmatch(p.Memo); m != nil {
-			byMemo[p.Memo], byInvoice[invoice{debtor, p.To, m[1]}] = p, p
+		if text, isDebt := payout.InvoiceOf(p.Memo); isDebt {
+			byMemo[p.Memo], byInvoice[invoice{debtor, p.To, text}] = p, p
 		}
 	}
 

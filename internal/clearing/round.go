@@ -12,7 +12,6 @@ import (
 	"fmt"
 	"io"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -106,7 +105,7 @@ func Read(in io.Reader, o Options) (*Round, error) {
 		switch err = cmp.Or(err, row.Err); {
 		case errors.Is(err, io.EOF):
 			r.warn(t)
-			return r, r.name(o.Name)
+			return r, cmp.Or(r.name(o.Name), r.checkRemarks(t))
 		case err != nil:
 			return nil, err
 		case len(r.Debts) == maxDebts:
@@ -132,6 +131,24 @@ func (r *Round) warn(t *userfile.Table) {
 	for _, line := range t.Remarks() {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("line %d is not read: %s", line.Line, userfile.Quote(line.Text)))
 	}
+}
+
+// checkRemarks returns an error if a line that is not read names a unit in which no debt is.
+func (r *Round) checkRemarks(t *userfile.Table) error {
+	if len(t.Remarks()) == 0 {
+		return nil
+	}
+	paidIn := map[intent.Key]bool{}
+	for _, d := range r.Debts {
+		paidIn[d.Mint] = true
+	}
+
+	for _, line := range t.Remarks() {
+		if err := payout.CheckRemark(t, r.net, line, paidIn); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (rd *reader) debt(row userfile.Row) (*Debt, error) {
@@ -210,9 +227,6 @@ func (r *Round) name(name string) error {
 }
 
 func compareKeys(a, b intent.Key) int { return bytes.Compare(a[:], b[:]) }
-
-// referenceText matches the reference of a debt of any round, and captures its invoice.
-var referenceText = regexp.MustCompile(`^clr-[0-9a-f]{16}-\d+(?: (.+))?$`)
 
 // An invoice names a debt across rounds.
 type invoice struct {

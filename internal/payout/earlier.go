@@ -128,7 +128,7 @@ func (r *Row) object(e *payment, detail string) {
 // adopt takes a payment that the outbox does not have for a row as that row's.
 func (r *Row) adopt(e *payment) {
 	r.State, r.ID, r.Detail = Paid, &e.id, ""
-	r.adopted, r.held = true, false
+	r.adopted, r.held, r.nonce = true, false, 0
 	if e.state != client.Settled {
 		r.State, r.Detail = Pending, "it was signed elsewhere, and is not settled yet"
 	}
@@ -150,6 +150,8 @@ type twins struct {
 	// byMemo has one payment per memo, and one that is not in the outbox if there is such a one.
 	byMemo map[string]*payment
 	memos  lookalikes[*payment]
+	// debt is one that a round of clearing has made, and unnamedDebt such a one without an invoice.
+	debt, unnamedDebt *payment
 }
 
 // A spelling is a payee and a memo, without what differs among spellings of the memo.
@@ -217,7 +219,7 @@ func (c *comparison) findSame(r *Row) bool {
 
 // index adds a payment to those that findSimilar searches.
 func (c *comparison) index(e *payment) {
-	if key := (spelling{e.to, fold(e.memo)}); key.memo != "" && c.bySpelling[key] == nil {
+	if key := (spelling{e.to, fold(userPart(e.memo))}); key.memo != "" && c.bySpelling[key] == nil {
 		c.bySpelling[key] = e
 	}
 	if c.claimed[e.id] {
@@ -231,6 +233,7 @@ func (c *comparison) index(e *payment) {
 	}
 	if t.byMemo[e.memo] == nil {
 		t.memos.add(e.memo, e)
+		t.addDebt(e)
 	}
 	if t.byMemo[e.memo] == nil || c.past.own[e.id] == nil {
 		t.byMemo[e.memo] = e
@@ -251,7 +254,7 @@ func (c *comparison) findSimilar(r *Row) *payment {
 			return e // the row's address may have been corrected
 		}
 	}
-	if e := c.bySpelling[spelling{r.To, fold(r.Reference)}]; e != nil && e.memo != r.Reference {
+	if e := c.bySpelling[spelling{r.To, fold(userPart(r.Reference))}]; e != nil && e.memo != r.Reference {
 		return e
 	}
 	return nil
@@ -262,6 +265,9 @@ func (c *comparison) findTwin(r *Row) *payment {
 	t := c.byTransfer[r.transfer()]
 	if t == nil {
 		return nil
+	}
+	if e := t.findDebt(r.Reference); e != nil {
+		return e
 	}
 	if e, found := t.memos.find(r.Reference); found || r.Memo == r.Reference {
 		return e

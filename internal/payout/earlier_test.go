@@ -93,6 +93,32 @@ func TestReferencesThatASpreadsheetHasChanged(t *testing.T) {
 	}
 }
 
+func TestADebtThatAnotherRoundHasPaid(t *testing.T) {
+	const first, second = "clr-0123456789abcdef-1", "clr-fedcba9876543210-2"
+	for _, c := range []struct {
+		paid, row string
+		want      State
+	}{
+		{first + " INV-7", second + " INV-7", Invalid},
+		{first + " 00123", second + " 123", Invalid},
+		{first + " 123456789012", second + " 1.23457E+11", Invalid},
+		{first, second, Invalid},
+		{first, second + " INV-7", Invalid},
+		{first + " INV-7", second, Invalid},
+		{"INV-7", second + " INV-7", Invalid},
+		{first + " INV-7", "INV-7", Invalid},
+
+		{first + " INV-7", first + " INV-7", Paid},
+		{first + " INV-7", second + " INV-8", Unpaid},
+		{"INV-7", second, Unpaid},
+		{first, "INV-7", Unpaid},
+	} {
+		if r := compared(t, "to,amount,ref\n@,5,"+c.row, c.paid, client.Settled, true)[0]; r.State != c.want {
+			t.Errorf("%q after %q was paid: got %s, %q, want %s", c.row, c.paid, r.State, r.Detail, c.want)
+		}
+	}
+}
+
 func TestOnePaymentPaysOneRow(t *testing.T) {
 	rows := compared(t, "to,amount,ref\n@,5,1.23457E+11\n@,5,123456789012", "123456789012", client.Settled, false)
 	if rows[0].State != Unpaid || rows[1].State != Paid {

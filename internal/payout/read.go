@@ -142,11 +142,19 @@ func (rd *reader) checkSkipped(s *Sheet) error {
 			return usererr.Input.Errorf("line %d is a payment above the header; move the header to the top", line.Line)
 		}
 
-		for _, unit := range rd.UnitsIn(line.Text) {
-			if m, known := mintNamed(rd.net, unit); !known || !paidIn[m.Mint] {
-				return usererr.Input.Errorf("line %d names the unit %s, in which no row would be paid; "+
-					"remove it if the amounts are in whole units of their mint", line.Line, userfile.Quote(unit))
-			}
+		if err := CheckRemark(rd.Table, rd.net, line, paidIn); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// CheckRemark returns an error if a line of text names a unit that is none of the mints in paidIn.
+func CheckRemark(t *userfile.Table, n *intent.Network, line userfile.Remark, paidIn map[intent.Key]bool) error {
+	for _, unit := range t.UnitsIn(line.Text) {
+		if m, known := mintNamed(n, unit); !known || !paidIn[m.Mint] {
+			return usererr.Input.Errorf("line %d names the unit %s, in which no row would be paid; "+
+				"remove it if the amounts are in whole units of their mint", line.Line, userfile.Quote(unit))
 		}
 	}
 	return nil
