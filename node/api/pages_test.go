@@ -15,7 +15,7 @@ import (
 // leafs are the pages of what the fake knows.
 func leafs(t testing.TB) map[string]string {
 	_, key := testWallet(1)
-	return map[string]string{"/round/7": "Round 7", "/wallet/" + key.String(): "Balances",
+	return map[string]string{"/round/7": "Height 7", "/wallet/" + key.String(): "Balances",
 		"/wallet/" + key.String() + "/7": "Statement of height 7", "/intent/" + idOf(t, pay(t, 7)).String(): "Receipt"}
 }
 

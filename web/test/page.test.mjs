@@ -65,6 +65,13 @@ const rows = (page) => page.$$eval('#rounds tr', (all) => all.map((tr) => {
   return { height: Number(height), leader, intents, netting, chunks, settlement }
 }))
 
+// servedNetting is what the node's own template says about a height, which the script must repeat.
+async function servedNetting (height) {
+  const text = await (await fetch(`${address}/rounds?after=${height + 1}`, { signal: AbortSignal.timeout(deadline) })).text()
+  const row = new RegExp(`<tr data-key="${height}">.*`).exec(text)[0]
+  return [...row.matchAll(/class="netting"><span>(.*?)</g)].map((m) => m[1]).join('\n') || 'no money'
+}
+
 const heightAbove = (page, height) => page.waitForFunction((h) => Number(document.getElementById('height').textContent) > h, height)
 
 const settledAbove = (page, height) => page.waitForFunction((h) => [...document.querySelectorAll('#rounds tr')].some((tr) =>
@@ -92,11 +99,10 @@ test('rounds come in live, as the API has them', bounded, async (t) => {
       height: round.header.height,
       leader: names.get(round.header.leader),
       intents: String(round.outcome.accepted),
-      netting: `${round.outcome.legs} → ${round.outcome.changes}`,
+      netting: await servedNetting(round.header.height),
       chunks: String(round.settlement.chunks),
       settlement: round.settlement.state
     })
-    assert.ok(round.outcome.changes <= 2 * round.outcome.legs, `${round.outcome.changes} changes of ${round.outcome.legs} transfers, each of which has two sides`)
   }
   assert.deepEqual(shown.map((r) => r.height), shown.map((r) => r.height).sort((a, b) => b - a), 'the newest is first')
   await picture(page, 'live')
@@ -463,6 +469,20 @@ test('a phone shows all of it without scrolling sideways', bounded, async (t) =>
   }
 })
 
+test('a newcomer goes from the status page to a payment', bounded, async (t) => {
+  const { page, errors } = await look(t, { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true })
+  await page.goto(address)
+  assert.match(await page.innerText('#intro'), /^Paradox is /)
+  await page.getByRole('link', { name: 'Try a payment' }).click()
+  await page.waitForSelector('#checkout-amount:has-text("5")')
+  await page.getByRole('button', { name: 'Practice wallet' }).click()
+  await page.getByRole('button', { name: 'Get test money' }).click()
+  await page.waitForSelector('body[data-checkout=open]')
+  await page.getByRole('button', { name: 'Pay', exact: true }).click()
+  await page.locator('#checkout-title', { hasText: /^Paid$/ }).waitFor()
+  assert.deepEqual(errors, [])
+})
+
 test('without scripts the page shows the node too', bounded, async (t) => {
   const { page, errors, requests } = await look(t, { javaScriptEnabled: false })
   const before = await api('/api/status')
@@ -474,7 +494,7 @@ test('without scripts the page shows the node too', bounded, async (t) => {
   assert.notEqual(await page.innerText('#role'), await page.innerText('#role-more'))
   const [row] = await rows(page)
   assert.ok(row.height >= before.height)
-  assert.match(row.netting, /^\d+ → \d+$/)
+  assert.match(row.netting, /^(\d+ % of \d.* \w+|no money)/)
   assert.ok((await api('/api/network')).members.some((m) => m.name === row.leader), row.leader)
   assert.match(row.settlement, /^(waiting|certifying|applying|settled)/)
   await picture(page, 'no-scripts')

@@ -6,7 +6,7 @@ import { shareStream } from "./stream.js";
   const shown = 12; // rounds
   const rounds = new Map(); // by height
   const names = new Map(); // members by key
-  const mints = new Map(); // decimals by key
+  const mints = new Map(); // by key
   let asked = 0; // how often the list of rounds was asked for
   const heard = new Map(); // by height: what asked was when the stream told of it
   const kept = 100; // heights in heard
@@ -112,12 +112,15 @@ import { shareStream } from "./stream.js";
     }));
   }
 
+  // netted shows, for each mint of a height, how much of what was owed did not have to move.
   function netted(o) {
-    const part = o.legs ? Math.min(100, Math.round((100 * o.changes) / o.legs)) : 0;
-    const bar = draw("svg", { class: "bar", viewBox: "0 0 100 7", preserveAspectRatio: "none", "aria-hidden": "true" }, draw("rect", { width: part, height: 7 }));
-    const both = make("div", "netting", make("span", "", o.legs + " → " + o.changes), bar);
-    both.title = several(o.changes, "balance change") + " for " + several(o.legs, "transfer");
-    return both;
+    const owed = [...mints.values()].filter((m) => number(o.gross?.[m.mint]) > 0n);
+    if (!owed.length) return ["no money"];
+    return owed.map((m) => {
+      const gross = number(o.gross[m.mint]), part = share(gross, number(o.net[m.mint]));
+      const bar = draw("svg", { class: "bar", viewBox: "0 0 100 7", preserveAspectRatio: "none", "aria-hidden": "true" }, draw("rect", { width: part, height: 7 }));
+      return make("div", "netting", make("span", "", part + " % of " + rounded(gross, m.decimals) + " " + m.symbol), bar);
+    });
   }
 
   // On a phone the style sheet writes what is counted behind the number.
@@ -134,7 +137,7 @@ import { shareStream } from "./stream.js";
     when.dataset.time = r.decided;
     const link = make("a", "", r.header.height);
     link.href = "round/" + Number(r.header.height);
-    tr.append(make("td", "", link), leader, counted(r.outcome.accepted), make("td", "", netted(r.outcome)),
+    tr.append(make("td", "", link), leader, counted(r.outcome.accepted), make("td", "", ...netted(r.outcome)),
       counted(s.chunks), make("td", "", state), make("td", "num", s.milliseconds ? seconds(s.milliseconds) : ""), when);
     return keyed(r.header.height, tr);
   }
@@ -189,6 +192,15 @@ import { shareStream } from "./stream.js";
     const part = digits.slice(digits.length - decimals).replace(/0+$/, "");
     return part && decimals ? whole + "." + part : whole;
   };
+  // rounded is units for a glance. It follows the function of that name in internal/pages/netted.go.
+  const rounded = (n, decimals) => {
+    const digits = String(n).length;
+    const groups = Math.min(Math.floor((digits - decimals - 1) / 3), 4);
+    const name = [" million", " billion", " trillion"][groups - 2] ?? "";
+    if (name) decimals += 3 * groups;
+    const step = 10n ** BigInt(digits - decimals > 3 ? decimals : Math.max(0, Math.min(decimals, digits) - 2));
+    return units(((n + step / 2n) / step) * step, decimals) + name;
+  };
   const several = (n, noun) => units(n, 0) + " " + noun + (Number(n) === 1 ? "" : "s");
   const number = (text) => (/^\d+$/.test(text) ? BigInt(text) : 0n);
   const share = (gross, net) => (gross > 0n ? Math.max(0, Math.floor(Number(((gross - net) * 1000n) / gross) / 10)) : 0);
@@ -217,13 +229,13 @@ import { shareStream } from "./stream.js";
     const moved = a.mints.filter((m) => number(m.gross) > 0n);
     if (moved.length) {
       list(at("savings"), moved.map((m) => {
-        const gross = number(m.gross), net = number(m.net), decimals = mints.get(m.mint) || 0;
+        const gross = number(m.gross), net = number(m.net), decimals = mints.get(m.mint)?.decimals || 0;
         const over = a.heights.map((p) => (p.gross[m.mint] ? share(number(p.gross[m.mint]), number(p.net[m.mint])) : null));
-        const text = "of " + units(gross, decimals) + " " + m.symbol + " owed: " + units(gross > net ? gross - net : 0n, decimals) + " never moved";
+        const text = "of " + rounded(gross, decimals) + " " + m.symbol + " owed: " + rounded(gross > net ? gross - net : 0n, decimals) + " never moved";
         return keyed(m.mint, make("li", "", make("b", "big", share(gross, net) + " %"), make("span", "", text), line(over, "share of " + plain(m.symbol) + " that did not move, over the last heights")));
       }));
     }
-    if (a.legs) say("saved-more", several(a.intents, "intent") + " meant " + several(a.legs, "transfer") + "; " + several(a.changes, "balance change") + " settled them, since height " + a.since + ".");
+    if (a.legs) say("saved-more", "This counts " + several(a.intents, "intent") + " since height " + a.since + ".");
 
     // A rate needs the height before; heights within one second share it.
     const rate = a.heights.map((p, i) => (i === 0 ? null : p.intents / Math.max(1, p.time - a.heights[i - 1].time)));
@@ -265,7 +277,7 @@ import { shareStream } from "./stream.js";
       const [network, status, health, newest, peers, stats] = await Promise.all(
         ["/api/network", "/api/status", "/health", "/api/rounds?limit=" + shown, "/api/peers?limit=200", "/api/stats"].map(ask));
       for (const m of network.members || []) names.set(m.key, m.name);
-      for (const m of network.mints || []) mints.set(m.mint, m.decimals);
+      for (const m of network.mints || []) mints.set(m.mint, m);
       showStatus(status);
       showHealth(health);
       showList(newest.rounds, mine);

@@ -75,18 +75,28 @@ async function getTestMoney() {
   localStorage.removeItem(key);
 }
 
-/** Opens a checkout that pays the network's fee account, so that a person alone has someone to pay. */
-function trySample() {
-  const { mint } = state?.entries[0] ?? client.network.mints[0];
+/**
+ * Returns the link of a checkout that pays the network's fee account, so that a person alone has someone to pay.
+ * @param {Record<string, string>} tokens are the faucet's gifts, by symbol.
+ */
+function sampleLink(tokens) {
+  const { mints } = client.network;
+  const { mint } = state?.entries[0] ?? mints.find(({ symbol }) => symbol in tokens) ?? mints[0];
   const request = { to: client.file.feeOwner, mint, amount: "5", reference: newReference() };
-  location.assign(formatRequestLink(client.network, location.origin + location.pathname, request));
+  return formatRequestLink(client.network, location.origin + location.pathname, request);
 }
 
 /** Adds the practice wallet and the test money to the page, if this is a test network. */
 export async function startPractice() {
   if (client.file.cluster === mainnet) return;
   const answer = await fetch(`${node}/api/faucet`);
-  if (!answer.ok || (await answer.json()).network_hash !== client.network.hash) return;
+  if (!answer.ok) return;
+  const offer = await answer.json();
+  if (offer.network_hash !== client.network.hash) return;
+
+  // The status page links here to offer a payment.
+  const tokens = offer.tokens ?? {};
+  if (location.search === "?try") return location.replace(sampleLink(tokens));
 
   const practice = button(name, (pressed) => attempt(pressed, async () => usePracticeWallet()));
   practice.append(
@@ -96,7 +106,7 @@ export async function startPractice() {
   at("no-wallet").hidden = true;
 
   const gift = button("Get test money", (pressed) => attempt(pressed, getTestMoney));
-  const sample = button("Try a checkout", trySample);
+  const sample = button("Try a checkout", () => location.assign(sampleLink(tokens)));
   sample.className = "second outside-checkout";
   const panel = make(
     "div",

@@ -28,7 +28,7 @@ func (s *Site) roundsPage(ctx context.Context, r *http.Request, l *leaf) error {
 	if err != nil {
 		return err
 	}
-	l.Title, l.Raw, l.Rounds, l.Next = "Rounds", "/api/rounds", list.Rounds, list.Next
+	l.Title, l.Raw, l.Rounds, l.Next = "Heights", "/api/rounds", list.Rounds, list.Next
 	l.Paged, l.Notice = cursor(r) != "", list.Notice
 	return nil
 }

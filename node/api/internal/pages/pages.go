@@ -38,6 +38,7 @@ type leaf struct {
 	explorer func(signature string) string
 
 	Hash     string // of the network
+	Faucet   bool   // Faucet is set if the wallet page has test money.
 	Status   *wire.Status
 	Health   *wire.Health
 	Activity *wire.Activity
@@ -251,7 +252,7 @@ func (s *Site) roundPage(ctx context.Context, r *http.Request, l *leaf) error {
 		return err
 	}
 
-	l.Title, l.Raw = fmt.Sprintf("Round %d", height), fmt.Sprintf("/api/rounds/%d", height)
+	l.Title, l.Raw = fmt.Sprintf("Height %d", height), fmt.Sprintf("/api/rounds/%d", height)
 	l.Again = !l.Round.Settlement.Final()
 
 	l.Flows = s.flows(ctx, l, height)

@@ -55,6 +55,7 @@ type Config struct {
 	File    []byte // File is the network file as JSON; without it the wallet page cannot be used.
 	Version string
 	Logger  *slog.Logger
+	Faucet  bool // Faucet is set if the node has a test network's faucet.
 
 	// Explorer returns the address of a page that shows a transaction. It may be nil.
 	Explorer func(signature string) string
@@ -187,7 +188,7 @@ func (s *Site) showPage(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
 	defer cancel()
 	l := s.newLeaf()
-	l.Hash = s.Network.Hash.String()
+	l.Hash, l.Faucet = s.Network.Hash.String(), s.Faucet
 	var err error
 	if l.Status, err = s.Source.Status(ctx); err != nil {
 		l.Status = nil // the page says that the node does not say
