@@ -49,6 +49,8 @@ type testnetUpCmd struct {
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
 	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 1m." placeholder:"TIME"`
 
+	LAN bool `name:"lan" help:"Also serve the pages to phones and other devices on this machine's private network."`
+
 	Once bool          `help:"Exit when all intents are settled or dropped."`
 	Wait time.Duration `default:"10m" help:"With --once: time limit for pending intents."`
 }
@@ -66,7 +68,7 @@ func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
 
 	sum, err := testnet.Up(ctx, testnet.Options{
 		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator, Members: members, Observers: t.Observers, Intents: t.Intents, Rate: t.Rate, Seed: t.Seed,
-		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window,
+		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN,
 		WithdrawDelay: t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
 		DropTime:      t.DropTime.duration(a, "--drop-time", testnetSlot),
 

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -48,6 +49,9 @@ type Options struct {
 	// Window makes a new network confirm intents at once, and settle their net after this time. The
 	// default delays grow to five windows. With 0, a new network has no window.
 	Window time.Duration
+
+	// LAN also serves the first node's pages and API at this machine's private IPv4 addresses.
+	LAN bool
 
 	Once bool // end when all intents have
 	Wait time.Duration
@@ -162,6 +166,7 @@ type running struct {
 	chain      cluster
 	bank       *bank
 	faucet     *testMoney
+	lan        *lanServer // lan is nil without Options.LAN.
 	nodes      []*client.Client
 	supervisor *supervise.Supervisor
 	deaths     []atomic.Int32 // of each node, so far
@@ -175,6 +180,13 @@ func Up(ctx context.Context, o Options) (sum *Summary, err error) {
 	}
 	if o.Once && o.Intents < 0 && o.IntentsFile == "" {
 		o.Intents = onceIntents
+	}
+
+	var hosts []netip.Addr
+	if o.LAN {
+		if hosts, err = lanAddresses(); err != nil {
+			return nil, err
+		}
 	}
 
 	r := &running{o: o, home: o.Home, screen: newScreen(&o)}
@@ -208,6 +220,10 @@ func Up(ctx context.Context, o Options) (sum *Summary, err error) {
 		return nil, r.interrupted(ctx, err)
 	}
 	defer func() { err = errors.Join(err, r.stop()) }()
+	if err := r.openToLAN(ctx, hosts); err != nil {
+		return nil, err
+	}
+
 	sum, err = r.work(ctx)
 	return sum, r.interrupted(ctx, err)
 }
@@ -402,6 +418,10 @@ func (r *running) startNodes(ctx context.Context) error {
 		})
 	}
 
+	if r.o.LAN {
+		commands[0].Env = append(commands[0].Env, trustLauncher)
+	}
+
 	r.deaths = make([]atomic.Int32, len(commands))
 	r.supervisor = supervise.Start(context.WithoutCancel(ctx), supervise.DefaultTiming(), commands, r.notice)
 	ctx, cancel := context.WithTimeout(ctx, readyWait)
@@ -498,6 +518,10 @@ func (r *running) notice(n supervise.Notice) {
 
 // stop stops the nodes, then the faucet and the chain.
 func (r *running) stop() error {
+	if r.lan != nil {
+		r.lan.close()
+		r.lan = nil
+	}
 	if r.supervisor != nil {
 		r.supervisor.Stop()
 		r.supervisor = nil
