@@ -278,6 +278,9 @@ func TestWhatWaitsHasATimeout(t *testing.T) {
 // follow resolves a command line and returns the first word that is not a command. A|b|c are alternatives.
 func follow(n *kong.Node, words []string) (string, bool) {
 	for _, word := range words {
+		if word == "help" { // It can precede any command.
+			continue
+		}
 		if len(n.Children) == 0 || strings.HasPrefix(word, "-") || word == strings.ToUpper(word) {
 			break
 		}

@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -26,13 +27,17 @@ const description = `Paradox is a decentralised netting network on Solana: walle
 agree on one batch per round, net it, and settle the net on chain.
 
   paradox testnet up                      run a whole network on this machine
-  paradox init --network URL --hash HASH  create the home of a node
-  paradox run                             run the node
-  paradox status                          show what it is doing
-  paradox doctor                          find what is wrong, and what to do
+  paradox init --network URL --hash HASH  join a network by the address of any of its nodes
+  paradox help COMMAND                    explain a command
 
   paradox wallet new                      create a wallet
-  paradox intent pay 1.5 TUSD KEY         sign a payment and submit it to a node
+  paradox deposit 50 TUSD                 move tokens into the vault
+  paradox pay 1.5 TUSD KEY                pay a wallet
+  paradox balance                         show what you have
+
+  paradox run                             run a node of your own
+  paradox status                          show what it is doing
+  paradox doctor                          find what is wrong, and what to do
 
 Exit codes: 0 done; 1 the operation failed; 2 bad input: a flag, a file or a setting that you can fix; 3 the node, or
 every RPC endpoint, does not answer; 4 unhealthy, or a check found a difference; 5 a home, key or port is in use.
@@ -42,6 +47,12 @@ With --json an error is one line on standard error: {"error":{"exit":2,"message"
 type cli struct {
 	JSON        bool        `name:"json" help:"Print the answer as JSON."`
 	ShowVersion versionFlag `name:"version" help:"Print the version and exit."`
+
+	// The tag short-for names the command of which one is another name.
+	Pay      intentPayCmd      `cmd:"" group:"Money:" short-for:"intent pay" help:"Pay a wallet."`
+	Balance  walletBalanceCmd  `cmd:"" group:"Money:" short-for:"wallet balance" help:"Show a wallet's balances."`
+	Deposit  walletDepositCmd  `cmd:"" group:"Money:" short-for:"wallet deposit" help:"Move tokens into the vault."`
+	Withdraw walletWithdrawCmd `cmd:"" group:"Money:" short-for:"wallet withdraw" help:"Withdraw what was requested."`
 
 	Wallet   walletCmd   `cmd:"" group:"Money:" help:"Manage keys, deposits and withdrawals."`
 	Intent   intentCmd   `cmd:"" group:"Money:" help:"Sign intents and submit them to a node."`
@@ -190,6 +201,9 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 
 	kongcompletion.Register(parser) // answers a shell's request for completions, and exits
 	parsed, err := parser.Parse(args)
+	if rest, ok := withoutHelpCommand(err, args); ok {
+		return execute(ctx, a, append([]string{"--help"}, rest...))
+	}
 	if err != nil {
 		return a.usage(err, args)
 	}
@@ -206,6 +220,21 @@ func execute(ctx context.Context, a *app, args []string) (code int) {
 	}
 
 	return exitOK
+}
+
+// withoutHelpCommand reports whether the parser has found the word help in the place of a command,
+// and returns the other arguments.
+func withoutHelpCommand(err error, args []string) ([]string, bool) {
+	p, ok := errors.AsType[*kong.ParseError](err)
+	if !ok {
+		return nil, false
+	}
+
+	at := slices.Index(args, "help")
+	if at < 0 || p.Context.Selected() != nil && p.Context.Selected().Leaf() {
+		return nil, false
+	}
+	return slices.Concat(args[:at], args[at+1:]), true
 }
 
 // load reads the configuration from the flags, the environment and config.toml. A

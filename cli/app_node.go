@@ -1,9 +1,11 @@
 package cli
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"os"
+	"strings"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -22,8 +24,20 @@ type nodeFlags struct {
 	Timeout     time.Duration `default:"30s" help:"Time limit for each request to the node."`
 }
 
-func (q nodeFlags) connect(a *app) (*client.Client, error) {
-	c, err := q.nodeAddress.connect(a)
+// ownNodeWait bounds the question whether the home's own node is running, on this machine.
+const ownNodeWait = 3 * time.Second
+
+// connect is that of nodeAddress, with the time limit.
+func (q nodeFlags) connect(ctx context.Context, a *app) (*client.Client, error) {
+	return q.limit(q.nodeAddress.connect(ctx, a))
+}
+
+// connectOwn is that of nodeAddress, with the time limit.
+func (q nodeFlags) connectOwn(a *app) (*client.Client, error) {
+	return q.limit(q.nodeAddress.connectOwn(a))
+}
+
+func (q nodeFlags) limit(c *client.Client, err error) (*client.Client, error) {
 	if err != nil {
 		return nil, err
 	}
@@ -33,8 +47,49 @@ func (q nodeFlags) connect(a *app) (*client.Client, error) {
 	return c.WithTimeout(q.Timeout), nil
 }
 
-// connect returns a client of the node.
-func (q nodeAddress) connect(a *app) (*client.Client, error) {
+// connect returns a client for a command that any node can answer. It is that of connectOwn, unless
+// the home has a remote node and its own is not running.
+func (q nodeAddress) connect(ctx context.Context, a *app) (*client.Client, error) {
+	own, err := q.connectOwn(a)
+	if err != nil || q.Node != "" {
+		return own, err
+	}
+	c, err := a.load()
+	if err != nil {
+		return nil, err
+	}
+	if c.RemoteNode == "" || servesNetwork(ctx, own, c.NetworkFile()) {
+		return own, nil
+	}
+
+	own.Close()
+	if config.RedactNetwork(c.RemoteNode) != c.RemoteNode {
+		a.hidden = append(a.hidden, strings.TrimRight(c.RemoteNode, "/"))
+	}
+	remote, err := client.New(c.RemoteNode)
+	if err != nil {
+		return nil, badInput("remote_node: %w", err)
+	}
+	return remote, nil
+}
+
+// servesNetwork reports whether a node of the network in a file answers. Another program, or a node
+// of another network, may have the port of a home that runs no node.
+func servesNetwork(ctx context.Context, node *client.Client, file string) bool {
+	ctx, cancel := context.WithTimeout(ctx, ownNodeWait)
+	defer cancel()
+	served, err := node.Network(ctx)
+	if err != nil {
+		return false
+	}
+
+	f, err := readNetwork(file)
+	return err == nil && f.Hash() == served.Hash
+}
+
+// connectOwn returns a client of the node of --node, or else of the home's own node. It is for
+// commands whose answer depends on the node.
+func (q nodeAddress) connectOwn(a *app) (*client.Client, error) {
 	address := q.Node
 	if address == "" {
 		c, err := a.load()
@@ -78,6 +133,6 @@ func (q nodeAddress) explainUnreachable(err error) error {
 	case q.Node != "":
 		return fmt.Errorf("%w; is a node running there, and is --node its API?", err)
 	default:
-		return fmt.Errorf("%w; `paradox run` starts the node, --home or --node names another", err)
+		return fmt.Errorf("%w; `paradox run` starts the home's own node, --home or --node names another", err)
 	}
 }

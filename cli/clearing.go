@@ -56,7 +56,7 @@ func (f roundFlags) withRound(ctx context.Context, a *app, fn func(context.Conte
 	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
 	defer cancel()
 
-	k, err := submitFlags{nodeAddress: f.nodeAddress}.open(a, false)
+	k, err := submitFlags{nodeAddress: f.nodeAddress}.open(ctx, a, false)
 	if err != nil {
 		return err
 	}

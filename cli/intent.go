@@ -111,7 +111,7 @@ func (k *intentSubmitter) named(text string) (intent.Key, error) {
 var errRefused = errors.New("refused")
 
 // open reads the network file and, unless offline, connects to the node.
-func (h submitFlags) open(a *app, offline bool) (*intentSubmitter, error) {
+func (h submitFlags) open(ctx context.Context, a *app, offline bool) (*intentSubmitter, error) {
 	c, err := a.load()
 	if err != nil {
 		return nil, err
@@ -130,7 +130,7 @@ func (h submitFlags) open(a *app, offline bool) (*intentSubmitter, error) {
 
 	k.site = explorer.New(file.Cluster, endpoint)
 	if !offline {
-		k.node, err = h.connect(a)
+		k.node, err = h.connect(ctx, a)
 	}
 
 	return k, err
@@ -148,7 +148,7 @@ func (s signFlags) signAndSubmit(ctx context.Context, a *app, memo string, draw 
 		return badInput("--offline asks no node: it needs --nonce, and cannot --wait")
 	}
 
-	k, err := s.open(a, s.Offline)
+	k, err := s.open(ctx, a, s.Offline)
 	if err != nil {
 		return err
 	}

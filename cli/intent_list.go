@@ -34,7 +34,7 @@ type pendingIntent struct {
 }
 
 func (l intentListCmd) Run(ctx context.Context, a *app) error {
-	k, err := submitFlags{nodeAddress: l.nodeAddress}.open(a, false)
+	k, err := submitFlags{nodeAddress: l.nodeAddress}.open(ctx, a, false)
 	if err != nil {
 		return err
 	}

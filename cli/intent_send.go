@@ -24,7 +24,7 @@ func (intentSendCmd) Help() string {
 }
 
 func (s intentSendCmd) Run(ctx context.Context, a *app) error {
-	k, err := s.open(a, false)
+	k, err := s.open(ctx, a, false)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 		return errInput.Wrap(err)
 	}
 
-	k, err := s.open(a, false)
+	k, err := s.open(ctx, a, false)
 	if err != nil {
 		return err
 	}

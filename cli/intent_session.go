@@ -59,7 +59,7 @@ type sessionListCmd struct {
 }
 
 func (s sessionListCmd) Run(ctx context.Context, a *app) error {
-	k, err := submitFlags{nodeAddress: s.nodeAddress}.open(a, false)
+	k, err := submitFlags{nodeAddress: s.nodeAddress}.open(ctx, a, false)
 	if err != nil {
 		return err
 	}

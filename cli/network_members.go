@@ -23,7 +23,7 @@ type networkMembersCmd struct {
 }
 
 func (n networkMembersCmd) Run(ctx context.Context, a *app) error {
-	c, err := n.connect(a)
+	c, err := n.connect(ctx, a)
 	if err != nil {
 		return err
 	}
@@ -165,7 +165,7 @@ func (q approvalFlags) approve(ctx context.Context, a *app, same string, change 
 		return err
 	}
 
-	c, err := q.connect(a)
+	c, err := q.connectOwn(a)
 	if err != nil {
 		return err
 	}

@@ -36,7 +36,7 @@ func (n networkSuccessorCmd) Run(ctx context.Context, a *app, home *config.Loade
 		return err
 	}
 
-	c, err := n.connect(a)
+	c, err := n.connectOwn(a)
 	if err != nil {
 		return err
 	}

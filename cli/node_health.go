@@ -16,7 +16,7 @@ type healthCmd struct {
 }
 
 func (h healthCmd) Run(ctx context.Context, a *app) error {
-	c, err := h.connect(a)
+	c, err := h.connectOwn(a)
 	if err != nil {
 		return err
 	}

@@ -28,13 +28,18 @@ type initCmd struct {
 
 func (initCmd) Help() string {
 	return `Without --hash, a fetched file is shown with its hash and needs your confirmation. The hash does not cover
-the file's RPC endpoints; --rpc replaces them. A --bootstrap address ends in /p2p/ID, or is /dnsaddr/DOMAIN.`
+the file's RPC endpoints; --rpc replaces them. A --bootstrap address ends in /p2p/ID, or is /dnsaddr/DOMAIN.
+
+The address can be that of any page of a node. The home remembers that node as remote_node, and payments go through
+it while you run no node of your own.`
 }
 
 // initAnswer is what init prints.
 type initAnswer struct {
 	*setup.Home
 
+	// RemoteNode is the node that the home remembers. It is empty if no node has served the file.
+	RemoteNode string `json:"remote_node,omitempty"`
 	// NeedsRPC says why the node cannot start before chain.rpc is set. It is empty if it can.
 	NeedsRPC string `json:"needs_rpc,omitempty"`
 	// Warning names the risk of the node's endpoints if it becomes a member. It is empty if there is none.
@@ -42,10 +47,11 @@ type initAnswer struct {
 }
 
 func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
-	f, err := i.file(ctx, a, &c.Config)
+	source, err := i.source(ctx, a, &c.Config)
 	if err != nil {
 		return err
 	}
+	f := source.File
 
 	// A local file's own endpoints are not asked, so that a home can be made offline.
 	fetched := config.IsURL(c.Network)
@@ -62,7 +68,10 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 
 	settings := map[string][]string{"chain.rpc": i.RPC}
 	if fetched {
-		settings["network"], settings["hash"] = []string{c.Network}, []string{f.Hash().String()}
+		settings["network"], settings["hash"] = []string{source.Address}, []string{f.Hash().String()}
+	}
+	if source.Node != "" {
+		settings["remote_node"] = []string{source.Node}
 	}
 	c.Network = "" // it named the source, and the node reads the copy
 	home, err := setup.InitWith(&c.Config, f.JSON(), i.Bootstrap, settings)
@@ -70,7 +79,7 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return err
 	}
 
-	answer := initAnswer{Home: home}
+	answer := initAnswer{Home: home, RemoteNode: config.RedactNetwork(source.Node)}
 	if needs != nil {
 		answer.NeedsRPC = needs.Error()
 	}
@@ -87,32 +96,36 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 			fmt.Fprintf(w, "Warning: %s\n  paradox config set --home %s chain.rpc URL URL\n", answer.Warning, c.Home)
 		}
 		printNextSteps(w, &c.Config, f, needs)
+		if answer.RemoteNode != "" {
+			fmt.Fprintf(w, "\nTo pay, you need no node of your own: this home asks %s while it runs none.\n"+
+				"Begin with: paradox wallet new --home %s\n", answer.RemoteNode, c.Home)
+		}
 	})
 }
 
-// file returns the network file that the settings name.
-func (i initCmd) file(ctx context.Context, a *app, c *config.Config) (*network.File, error) {
+// source returns the network file that the settings name.
+func (i initCmd) source(ctx context.Context, a *app, c *config.Config) (setup.Source, error) {
 	if c.Network == "" {
-		return nil, badInput("--network is missing: give the address of a node, or a network file")
+		return setup.Source{}, badInput("--network is missing: give the address of a node, or a network file")
 	}
 
 	if config.IsURL(c.Network) {
-		f, err := setup.Fetch(ctx, c)
+		s, err := setup.FetchSource(ctx, c)
 		if err != nil || c.Hash != "" || i.Yes {
-			return f, err
+			return s, err
 		}
-		return f, a.acceptNetwork(ctx, f)
+		return s, a.acceptNetwork(ctx, s.File)
 	}
 
 	b, err := userfile.ReadFile(c.Network, network.MaxFileBytes)
 	if err != nil {
-		return nil, badInput("--network: %w; an address begins with http:// or https://", err)
+		return setup.Source{}, badInput("--network: %w; an address begins with http:// or https://", err)
 	}
 	f, err := network.Parse(b)
 	if err != nil {
-		return nil, errInput.Wrap(err)
+		return setup.Source{}, errInput.Wrap(err)
 	}
-	return f, nil
+	return setup.Source{File: f}, nil
 }
 
 // acceptNetwork shows the hash of a fetched network file and asks whether it is the right one.

@@ -25,7 +25,7 @@ with the reason; and how others can connect to this node.`
 }
 
 func (p peersCmd) Run(ctx context.Context, a *app) error {
-	c, err := p.connect(a)
+	c, err := p.connectOwn(a)
 	if err != nil {
 		return err
 	}

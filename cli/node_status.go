@@ -24,7 +24,7 @@ type statusCmd struct {
 }
 
 func (s statusCmd) Run(ctx context.Context, a *app) error {
-	c, err := s.connect(a)
+	c, err := s.connectOwn(a)
 	if err != nil {
 		return err
 	}

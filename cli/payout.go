@@ -94,7 +94,7 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 
-	if p.Node, err = c.connect(a); err != nil {
+	if p.Node, err = c.connect(ctx, a); err != nil {
 		return err
 	}
 	defer p.Node.Close()

@@ -43,7 +43,7 @@ func (q nodeFlags) withBatch(ctx context.Context, a *app, cid string, car bool, 
 	if _, err := batchCID(cid); err != nil {
 		return err
 	}
-	c, err := q.connect(a)
+	c, err := q.connect(ctx, a)
 	if err != nil {
 		return err
 	}
@@ -160,7 +160,7 @@ type evidenceCmd struct {
 
 // Run lists what the node keeps; that there is some is an answer, and no failure of the command.
 func (e evidenceCmd) Run(ctx context.Context, a *app) error {
-	c, err := e.connect(a)
+	c, err := e.connect(ctx, a)
 	if err != nil {
 		return err
 	}

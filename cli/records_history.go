@@ -64,7 +64,7 @@ func (h historyCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) erro
 		return err
 	}
 
-	c, err := h.connect(a)
+	c, err := h.connect(ctx, a)
 	if err != nil {
 		return err
 	}

@@ -56,7 +56,7 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 	}
 	c.Item = book.Item(c.Item)
 
-	node, err := c.connect(a)
+	node, err := c.connect(ctx, a)
 	if err != nil {
 		return err
 	}
@@ -139,7 +139,7 @@ type itemsCmd struct {
 }
 
 func (c itemsCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
-	node, err := c.connect(a)
+	node, err := c.connect(ctx, a)
 	if err != nil {
 		return err
 	}

@@ -109,7 +109,7 @@ func (r receiptVerifyCmd) read(ctx context.Context, a *app) (data []byte, asked 
 		return nil, false, errInput.Wrap(err)
 	}
 
-	node, err := r.connect(a)
+	node, err := r.connect(ctx, a)
 	if err != nil {
 		return nil, true, err
 	}
@@ -135,7 +135,7 @@ func (r receiptVerifyCmd) checkCommittee(
 		return nil
 	}
 
-	node, err := r.connect(a)
+	node, err := r.connect(ctx, a)
 	if err != nil {
 		return err
 	}

@@ -41,7 +41,7 @@ func (s statementCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) er
 		return err
 	}
 
-	c, err := s.connect(a)
+	c, err := s.connect(ctx, a)
 	if err != nil {
 		return err
 	}

@@ -45,6 +45,10 @@ func TestReference(t *testing.T) {
 
 	for _, n := range k.Model.Children {
 		fmt.Fprintf(&b, "\n## %s\n\n%s\n", n.Name, n.Help)
+		if long := n.Tag.Get("short-for"); long != "" {
+			fmt.Fprintf(&b, "\nThis is another name for [%s](#%s).\n", long, strings.ReplaceAll(long, " ", "-"))
+			continue
+		}
 		describe(t, &b, n)
 	}
 

@@ -88,7 +88,7 @@ func (t *vaultClient) settleable(ctx context.Context) (*vault.Vault, error) {
 // has not decided that height.
 func (v vaultSettleCmd) nextJob(ctx context.Context, t *vaultClient, account *vault.Vault) (job settle.Job, err error) {
 	address, height := nodeAddress{Home: v.Home, Node: v.Node}, account.Height+1
-	node, err := address.connect(t.a)
+	node, err := address.connect(ctx, t.a)
 	if err != nil {
 		return job, err
 	}

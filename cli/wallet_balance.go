@@ -89,7 +89,7 @@ const successorWait = 2 * time.Second
 
 // mentionSuccessor prints the successor that a quorum of the vault's members has signed. A balance needs no node, so a failure prints nothing.
 func (b walletBalanceCmd) mentionSuccessor(ctx context.Context, w io.Writer, t *vaultClient) {
-	node, err := nodeAddress{Home: b.Home, Node: b.Node}.connect(t.a)
+	node, err := nodeAddress{Home: b.Home, Node: b.Node}.connect(ctx, t.a)
 	if err != nil {
 		return
 	}

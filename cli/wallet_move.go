@@ -97,7 +97,7 @@ func (c *walletMoveCmd) successor(ctx context.Context, t *vaultClient) (*holder.
 
 // findSuccessor takes --to and --hash from the committee's announcement.
 func (c *walletMoveCmd) findSuccessor(ctx context.Context, t *vaultClient) error {
-	node, err := nodeFlags{nodeAddress{c.Home, c.Node}, nodeTimeout}.connect(t.a)
+	node, err := nodeFlags{nodeAddress{c.Home, c.Node}, nodeTimeout}.connect(ctx, t.a)
 	if err != nil {
 		return err
 	}
@@ -159,7 +159,7 @@ func (c walletMoveCmd) planSessions(ctx context.Context, t *vaultClient, m *hold
 
 // askNode returns what a node of the old network knows of the wallet.
 func (c walletMoveCmd) askNode(ctx context.Context, t *vaultClient) (*client.Wallet, error) {
-	node, err := nodeFlags{nodeAddress{c.Home, c.Node}, nodeTimeout}.connect(t.a)
+	node, err := nodeFlags{nodeAddress{c.Home, c.Node}, nodeTimeout}.connect(ctx, t.a)
 	if err != nil {
 		return nil, err
 	}

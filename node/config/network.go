@@ -70,13 +70,16 @@ func (c *Config) EndpointRisk(f *network.File) *Error {
 	}
 }
 
-// checkSource returns the faults of the settings network and hash.
+// checkSource returns the faults of the settings network, remote_node and hash.
 func (c *Config) checkSource() []error {
 	var errs []error
-	u, err := url.Parse(c.Network)
-	if IsURL(c.Network) && (err != nil || u.Host == "" || !oneOf(u.Scheme, "http", "https")) {
+	if IsURL(c.Network) && !isHTTP(c.Network) {
 		errs = append(errs, &Error{"network", RedactNetwork(c.Network), "is not an http or https address",
 			"Give the address of a node, or the address or path of the network file."})
+	}
+	if c.RemoteNode != "" && !isHTTP(c.RemoteNode) {
+		errs = append(errs, &Error{"remote_node", RedactNetwork(c.RemoteNode), "is not an http or https address",
+			"Give the address of a node, such as https://node.example.org."})
 	}
 
 	if _, err := intent.ParseHash(c.Hash); c.Hash != "" && err != nil {
@@ -84,6 +87,11 @@ func (c *Config) checkSource() []error {
 			"Copy all of it: 32 bytes in base58, as `paradox network show` prints it."})
 	}
 	return errs
+}
+
+func isHTTP(address string) bool {
+	u, err := url.Parse(address)
+	return err == nil && u.Host != "" && oneOf(u.Scheme, "http", "https")
 }
 
 // checkHash returns an error if the setting hash names another network than f.

@@ -27,7 +27,16 @@ import (
 // ErrUnreachable means that the address of a network file does not answer.
 var ErrUnreachable = usererr.Unreachable.Errorf("the address does not answer")
 
+// errBusy marks an ErrUnreachable that a server has answered with a status.
+var errBusy = errors.New("try again, or ask another node")
+
 const (
+	// networkRoute is the path at which a node describes its network and names its own addresses.
+	networkRoute = "/api/network"
+
+	// maxPageDepth is the number of segments in the longest path of a node, that of a proof.
+	maxPageDepth = 5
+
 	// servedFile is the path at which a node serves its network file.
 	servedFile = "network.json"
 
@@ -41,49 +50,91 @@ const (
 	maxLearned = 8
 )
 
-// Fetch downloads the network file from the address in c.Network, which is a node's or the file's
-// own, and checks it against the settings, among them the hash. If the address is a node's, the
-// addresses of that node are added to the file's first peers.
+// A Source is a fetched network file and where it came from.
+type Source struct {
+	File *network.File
+	// Address is the address that was given or, if that was a page of a node, the node's.
+	Address string
+	// Node is the address of the node that served the file. It is empty for another web server.
+	Node string
+}
+
+// Fetch downloads the network file from the address in c.Network, which is that of a node, of one of
+// its pages or of the file, and checks it against the settings, among them the hash. If a node has
+// served it, the addresses of that node are added to the file's first peers.
 //
 // The hash covers neither the first peers nor the RPC endpoints: those are the server's word.
 func Fetch(ctx context.Context, c *config.Config) (*network.File, error) {
+	s, err := FetchSource(ctx, c)
+	return s.File, err
+}
+
+// FetchSource is Fetch, and also reports where the file came from.
+func FetchSource(ctx context.Context, c *config.Config) (Source, error) {
 	at, err := url.Parse(c.Network)
 	if err != nil {
-		return nil, badFile("network: the address cannot be parsed")
+		return Source{}, badFile("network: the address cannot be parsed")
 	}
 
-	// An address with a path is that of the file, or that of a node behind a proxy.
+	// An address with a path is that of the file, that of a node behind a proxy, or that of a page.
 	places := []*url.URL{at, at.JoinPath(servedFile)}
 	if at.Path == "" || strings.HasSuffix(at.Path, "/") {
 		places = places[1:]
 	} else if strings.HasSuffix(at.Path, ".json") {
 		places = places[:1]
 	}
+	direct := len(places)
+	for _, root := range rootsOfPage(at) {
+		places = append(places, root.JoinPath(servedFile))
+	}
 
 	var faults []error
-	for _, place := range places {
+	for i, place := range places {
 		f, err := fetchFile(ctx, place)
 		if err != nil {
 			faults = append(faults, fmt.Errorf("fetching %s: %w", config.RedactNetwork(place.String()), err))
-			if errors.Is(err, ErrUnreachable) {
+			// The health page of a node that serves its file can have the status 503.
+			if errors.Is(err, ErrUnreachable) && (direct == len(places) || !errors.Is(err, errBusy)) {
 				break
 			}
 			continue
 		}
 
 		if err := c.CheckNetwork(f); err != nil {
-			return nil, err
+			return Source{}, err
+		}
+
+		s := Source{File: f, Address: c.Network}
+		if i >= direct {
+			s.Address = place.JoinPath("..").String()
 		}
 		if strings.HasSuffix(place.Path, servedFile) {
-			learnPeers(ctx, f, place.JoinPath("../api/network"))
+			s.Node = askNode(ctx, f, place.JoinPath("..", networkRoute))
 		}
-		return f, nil
+		return s, nil
 	}
-	return nil, errors.Join(faults...)
+	return Source{}, errors.Join(faults...)
+}
+
+// rootsOfPage returns the addresses of the nodes of which an address can be a page, the longest first.
+func rootsOfPage(page *url.URL) []*url.URL {
+	// These begin the paths that package api serves.
+	names := []string{"wallet", "round", "rounds", "intent", "market", "item", "members", "receipt", "health",
+		"operator", "find", "api", "metrics", "openapi.json", "llms.txt"}
+
+	var roots []*url.URL
+	parts := strings.Split(strings.TrimRight(page.Path, "/"), "/")
+	for i := len(parts) - 1; i >= max(0, len(parts)-maxPageDepth); i-- {
+		if slices.Contains(names, parts[i]) {
+			path := strings.Join(parts[:i], "/") + "/"
+			roots = append(roots, &url.URL{Scheme: page.Scheme, User: page.User, Host: page.Host, Path: path})
+		}
+	}
+	return roots
 }
 
 func fetchFile(ctx context.Context, at *url.URL) (*network.File, error) {
-	b, err := download(ctx, at)
+	b, _, err := download(ctx, at)
 	if err != nil {
 		return nil, err
 	}
@@ -95,37 +146,38 @@ func fetchFile(ctx context.Context, at *url.URL) (*network.File, error) {
 	return f, nil
 }
 
-// download returns the body at an address. Its errors omit the address, which may hold a secret.
-func download(ctx context.Context, at *url.URL) ([]byte, error) {
+// download returns the body at an address, and the address after redirects. Its errors omit the
+// address, which may hold a secret.
+func download(ctx context.Context, at *url.URL) ([]byte, *url.URL, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchWait)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), nil)
 	if err != nil {
-		return nil, usererr.Mark(ErrNetworkFile, withoutURL(err))
+		return nil, nil, usererr.Mark(ErrNetworkFile, withoutURL(err))
 	}
 	req.Close = true
 
 	answer, err := http.DefaultClient.Do(req)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnreachable, withoutURL(err))
+		return nil, nil, fmt.Errorf("%w: %w", ErrUnreachable, withoutURL(err))
 	}
 	defer answer.Body.Close()
 
 	switch code := answer.StatusCode; {
 	case code >= http.StatusInternalServerError || code == http.StatusTooManyRequests:
-		return nil, fmt.Errorf("%w: HTTP status %d; try again, or ask another node", ErrUnreachable, code)
+		return nil, nil, fmt.Errorf("%w: HTTP status %d; %w", ErrUnreachable, code, errBusy)
 	case code != http.StatusOK:
-		return nil, badFile("HTTP status %d; give the address of a node or of the file", code)
+		return nil, nil, badFile("HTTP status %d; give the address of a node or of the file", code)
 	}
 
 	b, err := io.ReadAll(io.LimitReader(answer.Body, network.MaxFileBytes+1))
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
+		return nil, nil, fmt.Errorf("%w: %w", ErrUnreachable, err)
 	}
 	if len(b) > network.MaxFileBytes {
-		return nil, badFile("a network file has at most %d bytes", network.MaxFileBytes)
+		return nil, nil, badFile("a network file has at most %d bytes", network.MaxFileBytes)
 	}
-	return b, nil
+	return b, answer.Request.URL, nil
 }
 
 func withoutURL(err error) error {
@@ -135,16 +187,27 @@ func withoutURL(err error) error {
 	return err
 }
 
-// learnPeers adds the addresses of the node that served f, since the founders' may be gone. A web
-// server that is not a node has none to give, which is not an error.
-func learnPeers(ctx context.Context, f *network.File, api *url.URL) {
+// askNode learns the peers of the node that served f, and returns its address. That is the one after
+// redirects, which a client could not follow with a payment. For another web server it returns "".
+func askNode(ctx context.Context, f *network.File, api *url.URL) string {
 	var view struct{ Bootstrap []string }
-	if b, err := download(ctx, api); err != nil || json.Unmarshal(b, &view) != nil {
-		return
+	b, final, err := download(ctx, api)
+	if err != nil || json.Unmarshal(b, &view) != nil {
+		return ""
 	}
+	learnPeers(f, view.Bootstrap, config.IsLoopback(api.Hostname()))
 
-	most, local := len(f.Bootstrap)+maxLearned, config.IsLoopback(api.Hostname())
-	for _, text := range view.Bootstrap {
+	root, ok := strings.CutSuffix(final.Path, networkRoute)
+	if !ok {
+		return ""
+	}
+	return (&url.URL{Scheme: final.Scheme, User: final.User, Host: final.Host, Path: root}).String()
+}
+
+// learnPeers adds the addresses of the node that served f, since the founders' may be gone.
+func learnPeers(f *network.File, addresses []string, local bool) {
+	most := len(f.Bootstrap) + maxLearned
+	for _, text := range addresses {
 		if len(f.Bootstrap) == most || slices.Contains(f.Bootstrap, text) || !worthKeeping(text, local) {
 			continue
 		}
