@@ -42,7 +42,7 @@ func (s *IntentStatus) confirmedSlice(
 	}
 
 	slice, err := c.VerifyFrom(f, least)
-	if err == nil {
+	if err == nil && now.Unix() > 0 { // With the zero time, a caller asks for no check of the time.
 		err = slice.CheckAhead(f, now)
 	}
 	switch {
