@@ -232,8 +232,10 @@ install-test: js-packages ## the last commit installs outside the checkout by go
 fmt: ## gofmt -w
 	git ls-files '*.go' | xargs gofmt -w
 
-bench: build ## the table of docs/performance.md, in nine minutes (ROWS=lists,idle; PARADOX=another binary; COMETBFT=its binary, to compare)
+bench: build js-build clients/js/test/bench/node_modules/.package-lock.json ## the table of docs/performance.md (ROWS=lists,idle; PARADOX=another binary; COMETBFT=its binary, to compare)
 	node .ci/bench.mjs
+clients/js/test/bench/node_modules/.package-lock.json: clients/js/test/bench/package-lock.json
+	npm ci --prefix clients/js/test/bench --no-fund --no-audit
 
 benchmarks: ## all Go benchmarks (PKG=./netting to choose)
 	$(GO) test -run '^$$' -bench . -benchmem $(PKG)

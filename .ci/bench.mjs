@@ -13,6 +13,7 @@ import { decidedRate } from './bench-cometbft.mjs'
 
 const generator = join(dirname(fileURLToPath(import.meta.url)), '..', 'bin', 'paradox')
 const paradox = resolve(process.env.PARADOX || generator)
+const x402 = fileURLToPath(new URL('../clients/js/test/bench/x402.js', import.meta.url))
 const cometbft = process.env.COMETBFT
 const minutes = 60_000
 const wallets = 10_000
@@ -254,6 +255,16 @@ const rows = {
       tick: await paced(home, false, (at) => burst(at, 'decided', '2m'))
     }),
     text: (m) => [`${number(m((r) => r.window))} confirmed a second`, `${number(m((r) => r.window / r.tick), 2)} times the ${number(m((r) => r.tick))} decided without`]
+  },
+  x402: {
+    title: 'x402: one handler behind Paradox against @x402/svm',
+    fresh: true,
+    measure: (home) => paced(home, true, async () => JSON.parse((await run(process.execPath, [x402, home])).stdout)),
+    text: (m) => [
+      `a request costs ${number(m((r) => r.paradox.lamports))} lamports against ${number(m((r) => r.svm.lamports))}`,
+      `one after the other takes ${number(m((r) => r.paradox.median_ms))} ms against ${number(m((r) => r.svm.median_ms))} ms (medians)`,
+      `${number(m((r) => r.paradox.processor_ms), 1)} ms of processor time each against ${number(m((r) => r.svm.processor_ms), 1)} ms`
+    ]
   }
 }
 

@@ -1,0 +1,112 @@
+// The row x402 of `make bench`: one handler behind Paradox and behind @x402/svm, with payer and seller in this process.
+//   node x402.js HOME    HOME is that of a running testnet with a window of 30 s. The figures are printed as JSON.
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+
+import { createParadoxClient } from '@phantom-paradox/client';
+import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
+import { createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
+import { createKeyPairSignerFromBytes, createSolanaRpc } from '@solana/kit';
+import { x402Facilitator } from '@x402/core/facilitator';
+import { paymentMiddleware, x402ResourceServer } from '@x402/express';
+import { decodePaymentResponseHeader, wrapFetchWithPayment, x402Client } from '@x402/fetch';
+import { SOLANA_DEVNET_CAIP2, toFacilitatorSvmSigner } from '@x402/svm';
+import { ExactSvmScheme as SvmPayer } from '@x402/svm/exact/client';
+import { ExactSvmScheme as SvmFacilitator } from '@x402/svm/exact/facilitator';
+import { ExactSvmScheme as SvmSeller } from '@x402/svm/exact/server';
+import express from 'express';
+
+import { binary } from '../network.js';
+
+const inSequence = 41;
+const paced = 295; // ten a second for one window, less the time to confirm the last
+
+const home = process.argv[2];
+const testnet = JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8'));
+const rpcUrl = `http://${testnet.rpc}`;
+const config = { network: await readNetworkFile(join(home, 'network.json')), nodes: testnet.nodes.map((node) => `http://${node.api}`) };
+const client = createParadoxClient(config);
+const price = { asset: config.network.mints.find((m) => m.symbol === 'TUSD').mint, amount: '1000' };
+
+/** Makes a wallet with tokens both on chain and in the vault. */
+async function wallet (name) {
+  const file = join(home, `${name}.json`);
+  const paradox = (...args) => execFileSync(binary, args, { env: { ...process.env, PARADOX_HOME: join(home, 'you') }, stdio: 'pipe' });
+  paradox('wallet', 'new', '--key', file);
+  const signer = await readKeypairFile(file);
+  paradox('testnet', 'fund', signer.address, '--home', home);
+  paradox('wallet', 'deposit', '5', 'TUSD', '--key', file, '--yes');
+  while ((await client.wallet(signer.address)).entries.length === 0) await setTimeout(100);
+  return { signer, kit: await createKeyPairSignerFromBytes(Uint8Array.from(JSON.parse(readFileSync(file, 'utf8')))) };
+}
+
+const [alice, till, sponsor] = [await wallet('payer'), await wallet('till'), await wallet('sponsor')];
+const payTo = till.signer.address;
+
+async function paradox () {
+  const seller = await createSeller({ ...config, payTo, store: await openSellerStore(join(home, 'sales')) });
+  const payer = createPayer({ ...config, signer: alice.signer, store: createFileStore(join(home, 'outbox')) });
+  const statuses = await Promise.all(config.nodes.map(async (node) => (await fetch(`${node}/api/status`)).json()));
+  return {
+    network: seller.network, facilitator: seller.facilitator, seller: seller.scheme, before: [seller.middleware], payer: payer.scheme, fetch: payer.fetch,
+    feePayers: statuses.map((status) => status.settling.payer),
+    settled: (id) => client.waitFor(id, 'settled'),
+  };
+}
+
+// Upstream knows only public clusters by name. Each of its three parts gets the testnet's address in place of the cluster's.
+function solana () {
+  const network = SOLANA_DEVNET_CAIP2;
+  const local = new x402Facilitator().register(network, new SvmFacilitator(toFacilitatorSvmSigner(sponsor.kit, { defaultRpcUrl: rpcUrl })));
+  return {
+    network, seller: new SvmSeller({ rpcUrl }), before: [], payer: new SvmPayer(alice.kit, { rpcUrl }), fetch,
+    facilitator: { verify: (...args) => local.verify(...args), settle: (...args) => local.settle(...args), getSupported: async () => local.getSupported() },
+    feePayers: [sponsor.kit.address],
+    settled: () => {},
+  };
+}
+
+async function measure (side) {
+  const server = new x402ResourceServer(side.facilitator).register(side.network, side.seller);
+  const priced = paymentMiddleware({ accepts: { scheme: 'exact', network: side.network, payTo, price } }, server);
+  const listener = express().use(...side.before, priced, (request, response) => response.json({ forecast: 'sunny' })).listen(0, '127.0.0.1');
+  await once(listener, 'listening');
+  const paying = wrapFetchWithPayment(side.fetch, x402Client.fromConfig({ schemes: [{ network: side.network, client: side.payer }], spendControls: false }));
+
+  const buy = async () => {
+    const start = performance.now();
+    const response = await paying(`http://127.0.0.1:${listener.address().port}/`);
+    await response.text();
+    const told = response.headers.get('payment-response');
+    if (!response.ok) throw new Error(`${side.network} answered ${response.status}: ${atob(told ?? response.headers.get('payment-required') ?? '')}`);
+    return { ms: performance.now() - start, id: decodePaymentResponseHeader(told).transaction };
+  };
+
+  // The fees are read a few slots after the last payment has settled, when they are final.
+  const lamports = async (sales) => {
+    await side.settled(sales.at(-1).id);
+    await setTimeout(2000);
+    const balances = await Promise.all(side.feePayers.map((key) => createSolanaRpc(rpcUrl).getBalance(key).send()));
+    return balances.reduce((sum, { value }) => sum + value, 0n);
+  };
+
+  const sequence = [];
+  while (sequence.length < inSequence) sequence.push(await buy());
+  const before = await lamports(sequence);
+
+  const start = process.cpuUsage();
+  const sales = [];
+  await Promise.all(Array.from({ length: paced }, async (_, k) => sales.push(await setTimeout(100 * k).then(buy))));
+  const { user, system } = process.cpuUsage(start);
+  listener.close();
+  return {
+    median_ms: sequence.map((sale) => sale.ms).sort((a, b) => a - b)[inSequence >> 1],
+    processor_ms: (user + system) / 1000 / paced,
+    lamports: Number(before - await lamports(sales)) / paced,
+  };
+}
+
+console.log(JSON.stringify({ paradox: await measure(await paradox()), svm: await measure(solana()) }));
