@@ -1,5 +1,5 @@
 import { randomBytes, randomUUID } from 'node:crypto';
-import { link, mkdir, open, readFile, readdir, rm } from 'node:fs/promises';
+import { link, mkdir, open, readFile, readdir, rm, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { configError } from './link.js';
@@ -54,7 +54,7 @@ export async function openSellerStore(directory: string): Promise<SellerStore> {
       }
       throw error;
     } finally {
-      await rm(draft, { force: true });
+      await unlink(draft).catch(() => undefined); // a sweep deletes a draft that is left
     }
 
     const folder = await open(directory, 'r');

@@ -6,11 +6,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 
-import { createKeypairSigner, createPayIntent, intentId, intentToJson, keyFromBytes, networkOf, parseNetworkFile, signIntent } from '@phantom-paradox/core';
+import { ED25519_TORSION_SUBGROUP } from '@noble/curves/ed25519.js';
+import { createKeypairSigner, createPayIntent, intentId, intentToJson, isSmallOrder, keyFromBytes, networkOf, parseNetworkFile, signIntent } from '@phantom-paradox/core';
 import { PaymentError, createMemorySellerStore, createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
 
 import { load, unhex } from '../../core/test/vectors.js';
-import { remembering, verifyNatively } from '../dist/signature.js';
+import { hasSmallOrder, remembering, verifyNatively } from '../dist/signature.js';
 import { decodeHeader, memoOf, readPayment } from '../dist/wire.js';
 
 const vector = load('docs/spec/vectors/confirmation.json');
@@ -29,6 +30,13 @@ test('the native verifier has the rule of the network on crafted signatures', ()
   const { cases } = load('intent/testdata/speccheck.json');
   assert.equal(cases.length, 12);
   for (const c of cases) assert.equal(verifyNatively(keyFromBytes(unhex(c.public)), unhex(c.message), unhex(c.sig)), c.strict, c.name);
+});
+
+test('the table of small orders agrees with the curve, in every encoding', () => {
+  const beyondThePrime = Array.from({ length: 19 }, (_, k) => `${(0xed + k).toString(16)}${'ff'.repeat(30)}7f`);
+  for (const point of [...ED25519_TORSION_SUBGROUP, ...beyondThePrime].map(unhex).flatMap((p) => [p, p.with(31, p[31] ^ 0x80)])) {
+    assert.equal(hasSmallOrder(point), isSmallOrder(keyFromBytes(point)), Buffer.from(point).toString('hex'));
+  }
 });
 
 test('a valid signature is checked once, and vouches for no other', async () => {
