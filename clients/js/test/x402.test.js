@@ -66,6 +66,7 @@ function service () {
   const handle = async (request, response) => {
     runs.push(request.url);
     if (request.url === '/held') await Promise.all([once(gate, 'open'), gate.emit('held')]);
+    if (request.url === '/moved') return response.redirect('/a');
     const binary = request.url === '/bytes';
     response.statusCode = request.url.includes('fail') ? 500 : binary ? 201 : 200;
     response.setHeader('content-type', binary ? 'application/octet-stream' : 'application/json');
@@ -307,6 +308,15 @@ describe('the payer', bounded, () => {
     const payer = paying(carol, { relay: async (request, init, count) => fetch(request, init).then(losses[count - 1]) });
     assert.match(await (await payer.fetch(url, { method: 'POST', body: 'question' })).text(), /goods/);
     assert.deepEqual([new Set(payer.seen.map(idOf)).size, payer.seen.length, runs.length, await funds(till) - had], [1, 4, 1, 1000n]);
+  });
+
+  test('follows a free redirect, and returns one that it has paid for', async () => {
+    const { url, runs } = await shop();
+    const front = await listen((request, response) => response.writeHead(307, { location: `${url}/b` }).end());
+    const [had, payer] = [await funds(till), paying(carol)];
+    const moved = await payer.fetch(`${url}/moved`);
+    assert.deepEqual([moved.status, moved.headers.get('location'), (await payer.fetch(front)).status], [302, '/a', 200]);
+    assert.deepEqual([runs, await funds(till) - had], [['/moved', '/b'], 2000n]);
   });
 
   test('names the intent if a paid answer never comes', async () => {

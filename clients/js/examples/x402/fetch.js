@@ -29,7 +29,7 @@ const paying = wrapFetchWithPayment(payer.fetch, new x402Client().register(payer
 function reasonOf(response) {
   const header = response.headers.get('payment-response') ?? response.headers.get('payment-required');
   const { errorReason, error } = header ? JSON.parse(atob(header)) : { errorReason: undefined, error: response.statusText };
-  return `${response.status} ${JSON.stringify(errorReason ?? error ?? '')}`;
+  return `${response.status} ${JSON.stringify(errorReason ?? error ?? response.headers.get('location'))}`;
 }
 
 const urls = process.argv.slice(2);

@@ -177,12 +177,21 @@ class Calls {
     return left.filter((_, k) => paid[k]).map((call) => call.id);
   }
 
-  /** Sends a paid request and reads all of its response, because a body that breaks off is no answer. */
+  /**
+   * Sends a paid request and reads all of its response, because a body that breaks off is no answer. A redirect that the payment has
+   * bought is the answer, and is not followed: its target would refuse the used payment, or learn its secret.
+   */
   private async send(request: Request, call: Call): Promise<Reply> {
     const stop = new AbortController();
     const timer = setTimeout(() => stop.abort(new Error(`no answer within ${call.timeout + sellerGrace} s`)), (call.timeout + sellerGrace) * 1000);
     try {
-      const response = await this.link.settings.fetch(request.clone(), { signal: AbortSignal.any([request.signal, stop.signal]) });
+      const signal = AbortSignal.any([request.signal, stop.signal]);
+      let response = await this.link.settings.fetch(request.clone(), { signal, redirect: 'manual' });
+      if (response.status >= 300 && response.status < 400 && !isPaid(response) && request.redirect !== 'manual') {
+        await response.body?.cancel();
+        response = await this.link.settings.fetch(request.clone(), { signal });
+      }
+
       const reader = response.clone().body?.getReader();
       for (let size = 0, part = await reader?.read(); part?.done === false; part = await reader!.read()) {
         if ((size += part.value.length) > maxAnswerBytes) {
@@ -257,7 +266,9 @@ class Calls {
 
 type Reply = Response | { readonly error: unknown };
 
+const isPaid = (response: Response): boolean => decodeHeader<SettleResponse>(response.headers.get('payment-response'))?.success === true;
+
 /** Reports whether a reply is what the payment bought. On a route that is paid upfront, a failure is. */
 function isAnswer(reply: Reply): boolean {
-  return reply instanceof Response && (reply.status < 400 || decodeHeader<SettleResponse>(reply.headers.get('payment-response'))?.success === true);
+  return reply instanceof Response && (reply.status < 400 || isPaid(reply));
 }

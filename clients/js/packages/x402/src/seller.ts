@@ -180,7 +180,8 @@ class Adapter {
 
     const refusal = await this.sales.collect(sale).then(() => undefined, (error: unknown) => this.refusal(error));
     const told = { 'payment-response': Buffer.from(JSON.stringify(this.outcome(sale, refusal))).toString('base64') };
-    return refusal === undefined ? { ...answer, headers: { ...answer.headers, ...told, 'cache-control': 'private' } } : json(402, refusal, told);
+    const caching = [answer.headers['cache-control'] ?? [], 'private'].flat().join(', ');
+    return refusal === undefined ? { ...answer, headers: { ...answer.headers, ...told, 'cache-control': caching } } : json(402, refusal, told);
   }
 
   private async verify(payload: PaymentPayload, offer: PaymentRequirements): Promise<Sale> {
