@@ -19,7 +19,7 @@ export const configError = (field: string, detail: string): Error => new Paradox
 
 export function provenBy(status: IntentStatus): Proven | undefined {
   if ('accepted' in status) {
-    return { height: status.accepted.height };
+    return { height: status.accepted.height, ...(status.confirmed && { slice: status.confirmed }) };
   }
   return status.confirmed && { height: Number(status.confirmed.height), slice: status.confirmed };
 }

@@ -11,6 +11,7 @@ import { createKeypairSigner, createPayIntent, intentId, intentToJson, isSmallOr
 import { PaymentError, createMemorySellerStore, createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
 
 import { load, unhex } from '../../core/test/vectors.js';
+import { provenBy } from '../dist/link.js';
 import { hasSmallOrder, remembering, verifyNatively } from '../dist/signature.js';
 import { decodeHeader, memoOf, readPayment } from '../dist/wire.js';
 
@@ -48,6 +49,11 @@ test('a valid signature is checked once, and vouches for no other', async () => 
   for (const wrong of [[payee, message, signature], [signer.address, Uint8Array.of(2), signature], [signer.address, message, signature.toReversed()]]) {
     assert.deepEqual([verify(...wrong), verify(...wrong)], [false, false]);
   }
+});
+
+test('a sale that is accepted already keeps its slice, so that it is watched for a void', () => {
+  const confirmed = { height: 7n, generation: 0 };
+  assert.deepEqual(provenBy({ state: 'accepted', accepted: { height: 7 }, confirmed }), { height: 7, slice: confirmed });
 });
 
 test('the memo is that of the specification', () => {
