@@ -76,14 +76,14 @@ function service () {
 }
 
 /** A seller in this process. Paths below /upfront are paid first. */
-async function shop ({ middleware = true, ...changes } = {}) {
+async function shop ({ middleware = true, handler, ...changes } = {}) {
   const seller = await createSeller({ ...config, payTo: till.signer.address, store: createMemorySellerStore(), ...changes });
   stops.push(seller.close);
   const accepts = { scheme: 'exact', network: seller.network, payTo: till.signer.address, price: '0.001 TUSD' };
   const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/*': { accepts } };
   const { handle, ...rest } = service();
   const app = express().use(express.json(), ...(middleware ? [seller.middleware] : []));
-  app.use(paymentMiddleware(routes, new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)), handle);
+  app.use(paymentMiddleware(routes, new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)), handler ?? handle);
   return { ...rest, seller, url: await listen(app) };
 }
 
@@ -160,6 +160,7 @@ describe('the seller', bounded, () => {
       ['bad_signature', forged],
       ['bad_encoding', { ...used, payload: { ...used.payload, intent: 7 } }],
       ['invalid_payload', { ...used, payload: null }],
+      ...[{}, { x402Version: 2 }, { ...used, accepted: null }, { ...used, x402Version: 'x'.repeat(5000) }].map((p) => ['invalid_payload', p]),
       ...['%', encode(null), encode([]), btoa('{'), encode({ pad: 'x'.repeat(maxHeaderBytes * 0.8) })].map((header) => ['invalid_payload', header]),
     ];
     for (const [want, p] of cases) {
@@ -188,6 +189,17 @@ describe('the seller', bounded, () => {
     assert.deepEqual([runs, (await client.status(idOf(p))).state], [['/fail'], 'unknown']);
   });
 
+  test('sees the status and the headers that a handler gives to writeHead', async () => {
+    const { url } = await shop({ handler: (request, response) => response.writeHead(Number(request.url.slice(1)), { 'content-type': 'text/csv' }).end('a,b') });
+    const [p, q] = [await payment(url), await payment(url)];
+    assert.deepEqual([(await present(`${url}/503`, p)).status, (await client.status(idOf(p))).state], [503, 'unknown']);
+
+    for (const time of ['first', 'repeated']) {
+      const response = await fetch(`${url}/201`, { headers: { 'payment-signature': encode(q) } });
+      assert.deepEqual([response.status, response.headers.get('content-type'), await response.text()], [201, 'text/csv', 'a,b'], time);
+    }
+  });
+
   test('submits nothing if it cannot store the answer', async () => {
     const store = createMemorySellerStore();
     const { url } = await shop({ store: { ...store, add: async (name, value) => name.endsWith('.answer') ? Promise.reject(new Error('the disk is full')) : store.add(name, value) } });
@@ -202,6 +214,17 @@ describe('the seller', bounded, () => {
     await client.waitFor((await client.cancel({ signer: alice.signer, intent: intentOf(p) })).id, 'confirmed');
     gate.emit('open');
     for (const { status, text } of [await held, await present(`${url}/held`, p)]) assert.deepEqual([status, text.includes('goods')], [402, false]);
+  });
+
+  test("keeps the handler's headers from a payer who has cancelled", async () => {
+    const handler = async (request, response) => {
+      await client.waitFor((await client.cancel({ signer: alice.signer, intent: intentOf(p) })).id, 'confirmed');
+      response.cookie('ticket', 'goods').redirect('/download?key=goods');
+    };
+    const { url } = await shop({ handler });
+    const p = await payment(url);
+    const { status, headers } = await fetch(url, { headers: { 'payment-signature': encode(p) }, redirect: 'manual' });
+    assert.deepEqual([status, headers.get('location'), headers.get('set-cookie'), headers.get('x-powered-by')], [402, null, null, 'Express']);
   });
 
   test("believes neither a node's word, the proof of another intent, nor a past committee", async () => {

@@ -8,6 +8,7 @@ import type { Network } from '@phantom-paradox/core';
 import type { FacilitatorClient, HTTPTransportContext } from '@x402/core/server';
 import type { AssetAmount, PaymentPayload, PaymentRequirements, Price, SchemeNetworkServer, SettleResponse } from '@x402/core/types';
 
+import { responseOf, revealHead, saveHeaders } from './express.js';
 import { Link, configError } from './link.js';
 import { Sales, checkTerms, duplicate, saleOf } from './sales.js';
 import type { KeptAnswer, PaidRequest, Sale } from './sales.js';
@@ -49,6 +50,8 @@ interface Visit {
   transport?: HTTPTransportContext;
   upfront?: boolean;
   sale?: Sale;
+  /** Removes the headers that the handler has set. */
+  withhold?: (() => void) | undefined;
   /** The store has the answer. */
   kept?: boolean;
   /** The kept answer, which upstream sends in place of the handler's. */
@@ -89,6 +92,7 @@ export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, 
       if (typeof header !== 'string') {
         return next();
       }
+      revealHead(response);
       adapter.repeat(header, { method, url: `${protocol}://${headers.host}${originalUrl}`, body })
         .then((answer) => (answer === undefined ? next() : response.writeHead(answer.status, answer.headers).end(answer.body)))
         .catch(next);
@@ -125,7 +129,11 @@ class Adapter {
       ),
       settle: (payload, offer) => this.settle(payload, offer).then(
         (sale) => this.outcome(sale),
-        (error: unknown) => this.outcome(this.visit(payload).sale, this.refusal(error, this.visit(payload).sale)),
+        (error: unknown) => {
+          const { sale, withhold } = this.visit(payload);
+          withhold?.();
+          return this.outcome(sale, this.refusal(error, sale));
+        },
       ),
     };
   }
@@ -163,7 +171,10 @@ class Adapter {
     if (payload === undefined) {
       return json(400, new PaymentError('invalid_payload', `PAYMENT-SIGNATURE must be a JSON object in base64, of at most ${maxHeaderBytes} bytes`));
     }
-    if (payload.accepted?.network !== networkName(this.network) || payload.accepted.extra?.['realm'] !== this.realm) {
+    if (payload.x402Version !== 2 || typeof payload.accepted?.network !== 'string') {
+      return json(400, new PaymentError('invalid_payload', 'PAYMENT-SIGNATURE must have x402Version 2, and the offer in accepted'));
+    }
+    if (payload.accepted.network !== networkName(this.network) || payload.accepted.extra?.['realm'] !== this.realm) {
       return undefined;
     }
 
@@ -190,6 +201,8 @@ class Adapter {
     const answer = await this.sales.kept(sale);
     if (answer === undefined) {
       await this.sales.begin(sale, offer);
+      const response = responseOf(visit.transport);
+      visit.withhold = response && saveHeaders(response);
     } else {
       Object.assign(visit, { response: inUpstreamsForm(sale, answer), kept: true });
     }
@@ -265,8 +278,9 @@ function parsePrice(network: Network, price: Price, dollar: string | undefined):
 }
 
 /** Returns the handler's answer. Upstream does not pass its status, which only the adapter of Express shows. */
-function answerOf({ request, responseBody, responseHeaders = {} }: HTTPTransportContext): KeptAnswer {
-  const status = (request.adapter as { req?: { res?: ServerResponse } }).req?.res?.statusCode ?? 200;
+function answerOf(transport: HTTPTransportContext): KeptAnswer {
+  const { responseBody, responseHeaders = {} } = transport;
+  const status = responseOf(transport)?.statusCode ?? 200;
   const headers = Object.entries(responseHeaders).filter(([name]) => !/^(connection|content-length|date|set-cookie|transfer-encoding)$/i.test(name));
   return { status, headers: Object.fromEntries(headers.map(([name, value]) => [name.toLowerCase(), value])), body: responseBody ?? new Uint8Array() };
 }
