@@ -342,6 +342,29 @@ describe('the payer', bounded, () => {
     assert.deepEqual([runs, await funds(till) - had], [['/moved', '/b'], 2000n]);
   });
 
+  test('keeps a paid answer when its signal ends afterwards', async () => {
+    const { url } = await shop();
+    const stop = new AbortController();
+    const store = createMemoryStore();
+    const payer = paying(carol, { store: { ...store, delete: (reference) => store.delete(reference, stop.abort()) } });
+    assert.match(await (await payer.fetch(url, { signal: stop.signal })).text(), /goods/);
+  });
+
+  test("does not take a node's word that the nonce is used", async () => {
+    const { url } = await shop();
+    const liar = await listen(async (request, response) => {
+      const refusal = { results: [{ code: 'nonce_used', detail: 'it is used' }] };
+      response.end(request.method === 'POST' ? JSON.stringify(refusal) : await (await fetch(net.nodes[0] + request.url)).text());
+    });
+    let [outages, sent] = [3];
+    const flaky = (input, init) => {
+      sent ??= input.headers?.get('payment-signature') ?? undefined;
+      return `${input}`.startsWith(net.nodes[0]) && init?.method === 'POST' && outages-- > 0 ? Promise.reject(new Error('reset')) : fetch(input, init);
+    };
+    assert.equal((await paying(carol, { nodes: [liar, net.nodes[0]], fetch: flaky }).fetch(`${url}/fail`)).status, 500);
+    await assertSpent(decode(sent));
+  });
+
   test('names the intent if a paid answer never comes', async () => {
     const { url } = await shop();
     const payer = paying(carol, { relay: (request, init) => fetch(request, init).then(() => Promise.reject(new Error('reset'))) });

@@ -24,6 +24,9 @@ export function provenBy(status: IntentStatus): Proven | undefined {
   return status.confirmed && { height: Number(status.confirmed.height), slice: status.confirmed };
 }
 
+/** A refusal that every node has given. */
+export class UnanimousRefusal extends PaymentError {}
+
 /** A Link is the connection to the nodes of a network with a window. */
 export class Link {
   readonly settings: Settings;
@@ -79,7 +82,9 @@ export class Link {
 
       const proven = await this.proof(id, signal);
       if (proven === undefined) {
-        throw new PaymentError(refusal.context.code, refusal.context.detail, id);
+        const { code, detail } = refusal.context;
+        const alike = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED) && e.context.code === code);
+        throw new (alike.length >= this.nodes.order().length ? UnanimousRefusal : PaymentError)(code, detail, id);
       }
       return proven;
     }

@@ -12,7 +12,7 @@ import type { PaymentRequirements, SchemeNetworkClient, SettleResponse } from '@
 
 import { Funds } from './funds.js';
 import type { Release } from './funds.js';
-import { Link, provenBy } from './link.js';
+import { Link, UnanimousRefusal, provenBy } from './link.js';
 import type { Proven } from './link.js';
 import { verifyNatively } from './signature.js';
 import { PaymentError, decodeHeader, isBytes, maxAnswerBytes, memoOf, networkName } from './wire.js';
@@ -184,8 +184,13 @@ class Calls {
   private async send(request: Request, call: Call): Promise<Reply> {
     const stop = new AbortController();
     const timer = setTimeout(() => stop.abort(new Error(`no answer within ${call.timeout + sellerGrace} s`)), (call.timeout + sellerGrace) * 1000);
+
+    // The caller's signal is let go with the last byte, because a later abort would destroy the body that is paid for.
+    const abort = (): void => stop.abort(request.signal.reason);
+    request.signal.addEventListener('abort', abort);
     try {
-      const signal = AbortSignal.any([request.signal, stop.signal]);
+      request.signal.throwIfAborted();
+      const { signal } = stop;
       let response = await this.link.settings.fetch(request.clone(), { signal, redirect: 'manual' });
       if (response.status >= 300 && response.status < 400 && !isPaid(response) && request.redirect !== 'manual') {
         await response.body?.cancel();
@@ -204,6 +209,7 @@ class Calls {
       return { error };
     } finally {
       clearTimeout(timer);
+      request.signal.removeEventListener('abort', abort);
     }
   }
 
@@ -229,7 +235,8 @@ class Calls {
         if (provenBy(status) === undefined && !['nonce_used', 'equivocation', 'dropped'].includes(code)) {
           throw error;
         }
-        return provenBy(status) ?? (attempt > 0 && code === 'nonce_used' && status.state !== 'pending' ? false : undefined);
+        const used = code === 'nonce_used' && error instanceof UnanimousRefusal;
+        return provenBy(status) ?? (attempt > 0 && used && status.state !== 'pending' ? false : undefined);
       }
     };
 
