@@ -6220,12 +6220,18 @@ var Lock = class {
 // packages/client/dist/relay.js
 var patience2 = 9e4;
 var resendEvery = 2e3;
+var witnesses = 2;
 var unseen = { state: "unseen", detail: "", expired: false };
 var readProgress2 = (a) => ({ state: a.text("state"), detail: a.textOr("detail", ""), expired: a.raw("expired") === true });
-function turnedAway(error) {
+function causesOf(error) {
   const cause = error instanceof Error ? error.cause : void 0;
-  const errors = cause instanceof AggregateError ? cause.errors : [error];
-  return errors.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== "" && e.context.status !== 500);
+  return cause instanceof AggregateError ? cause.errors : [error];
+}
+function refusedForGood(error) {
+  return isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status < 500 && ![408, 429].includes(error.context.status);
+}
+function turnedAway(error) {
+  return causesOf(error).every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== "" && e.context.status !== 500);
 }
 var Relay = class {
   settings;
@@ -6235,6 +6241,8 @@ var Relay = class {
   signal;
   /** Whether the transaction may have gone out. From then on, only the chain can say that it failed. */
   out = false;
+  /** Whether a node has last called the transaction expired. That is enough to offer a higher fee, but not to sign again. */
+  overdue = false;
   signature;
   refusal;
   /** `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires. */
@@ -6284,23 +6292,41 @@ var Relay = class {
       const problem2 = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) ? error.context : void 0;
       this.out ||= !turnedAway(error) || problem2 !== void 0 && problem2.node !== this.builder;
       this.refusal = error;
-      return problem2 !== void 0 && problem2.status < 500 && problem2.status !== 408 && problem2.status !== 429;
+      if (!refusedForGood(error)) {
+        return false;
+      }
+      this.out ||= this.settings.nodes.length >= witnesses && !await this.othersRefuse(question);
+      return true;
     }
   }
   /**
-   * Asks how far the transaction has come. People sign again after a failure, so it holds only if no node shows the
-   * transaction succeeding. An expiry of one that went out also needs an answer of every node.
+   * Gives a refused transaction to every node, because the one that refused it may have passed it on. Reports whether
+   * two of them refuse it, and none accepts it.
+   */
+  async othersRefuse(question) {
+    try {
+      await this.nodes.askAll(question, (a) => a.text("signature"));
+      return false;
+    } catch (error) {
+      this.signal?.throwIfAborted();
+      return causesOf(error).filter(refusedForGood).length >= witnesses;
+    }
+  }
+  /**
+   * Asks how far the transaction has come. People sign again after a failure, so of several nodes two must report it,
+   * and none may show the transaction succeeding.
    */
   async progress() {
     const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
     try {
       const told = await this.nodes.ask(question, readProgress2);
-      if (told.state !== "failed") {
+      this.overdue = told.expired;
+      if (told.state !== "failed" || this.settings.nodes.length < witnesses) {
         return told;
       }
       const all = (await this.nodes.askAll(question, readProgress2)).map(({ answer }) => answer);
-      const complete = !told.expired || !this.out || all.length >= this.settings.nodes.length;
-      return all.find(({ state }) => state !== "failed" && state !== "unseen") ?? (complete ? told : unseen);
+      const agreed2 = all.filter(({ state, expired }) => state === "failed" && expired === told.expired).length >= witnesses;
+      return all.find(({ state }) => state !== "failed" && state !== "unseen") ?? (agreed2 ? told : unseen);
     } catch {
       this.signal?.throwIfAborted();
       return unseen;
@@ -6548,7 +6574,7 @@ var Vault = class {
       this.expired = 0;
       return signature;
     } catch (error) {
-      if (relay.out && isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED)) {
+      if (relay.out && relay.overdue) {
         this.expired = Math.min(this.expired + 1, 8);
       }
       throw error;

@@ -5,12 +5,14 @@ import {
 
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
-import type { Nodes } from './nodes.js';
+import type { Nodes, Question } from './nodes.js';
 
 // How long a transaction is followed, in milliseconds: a blockhash lives for up to a minute, and its end has to be finalised.
 const patience = 90_000;
 // How often the same bytes are sent again while the chain does not show them, in milliseconds.
 const resendEvery = 2_000;
+// How many of several nodes must report a failure or a refusal.
+const witnesses = 2;
 
 /** How far a node says that a transaction has come. */
 interface Progress {
@@ -23,17 +25,28 @@ const unseen: Progress = { state: 'unseen', detail: '', expired: false };
 
 const readProgress = (a: Answer): Progress => ({ state: a.text('state'), detail: a.textOr('detail', ''), expired: a.raw('expired') === true });
 
+/** Returns the error of each node that was asked. */
+function causesOf(error: unknown): readonly unknown[] {
+  const cause = error instanceof Error ? error.cause : undefined;
+  return cause instanceof AggregateError ? cause.errors : [error];
+}
+
+/** Reports whether a node's error is one that it would repeat. */
+function refusedForGood(error: unknown): boolean {
+  return isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status < 500 && ![408, 429].includes(error.context.status);
+}
+
 /** Reports whether every node that was asked answered with a refusal of its own, which a proxy's error page and an internal error are not. */
 function turnedAway(error: unknown): boolean {
-  const cause = error instanceof Error ? error.cause : undefined;
-  const errors: readonly unknown[] = cause instanceof AggregateError ? cause.errors : [error];
-  return errors.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== '' && e.context.status !== 500);
+  return causesOf(error).every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && e.context.code !== '' && e.context.status !== 500);
 }
 
 /** Sends one signed transaction, again and again, until its fate is known. */
 export class Relay {
   /** Whether the transaction may have gone out. From then on, only the chain can say that it failed. */
   out = false;
+  /** Whether a node has last called the transaction expired. That is enough to offer a higher fee, but not to sign again. */
+  overdue = false;
   private readonly signature: string;
   private refusal: unknown;
 
@@ -91,24 +104,43 @@ export class Relay {
       // The refusal of another node hides how the builder failed.
       this.out ||= !turnedAway(error) || (problem !== undefined && problem.node !== this.builder);
       this.refusal = error;
-      return problem !== undefined && problem.status < 500 && problem.status !== 408 && problem.status !== 429;
+      if (!refusedForGood(error)) {
+        return false;
+      }
+      this.out ||= this.settings.nodes.length >= witnesses && !(await this.othersRefuse(question));
+      return true;
     }
   }
 
   /**
-   * Asks how far the transaction has come. People sign again after a failure, so it holds only if no node shows the
-   * transaction succeeding. An expiry of one that went out also needs an answer of every node.
+   * Gives a refused transaction to every node, because the one that refused it may have passed it on. Reports whether
+   * two of them refuse it, and none accepts it.
+   */
+  private async othersRefuse(question: Question): Promise<boolean> {
+    try {
+      await this.nodes.askAll(question, (a) => a.text('signature'));
+      return false;
+    } catch (error) {
+      this.signal?.throwIfAborted();
+      return causesOf(error).filter(refusedForGood).length >= witnesses;
+    }
+  }
+
+  /**
+   * Asks how far the transaction has come. People sign again after a failure, so of several nodes two must report it,
+   * and none may show the transaction succeeding.
    */
   private async progress(): Promise<Progress> {
     const question = { path: `/api/vault/transactions/${this.signature}`, first: this.builder, signal: this.signal };
     try {
       const told = await this.nodes.ask(question, readProgress);
-      if (told.state !== 'failed') {
+      this.overdue = told.expired;
+      if (told.state !== 'failed' || this.settings.nodes.length < witnesses) {
         return told;
       }
       const all = (await this.nodes.askAll(question, readProgress)).map(({ answer }) => answer);
-      const complete = !told.expired || !this.out || all.length >= this.settings.nodes.length;
-      return all.find(({ state }) => state !== 'failed' && state !== 'unseen') ?? (complete ? told : unseen);
+      const agreed = all.filter(({ state, expired }) => state === 'failed' && expired === told.expired).length >= witnesses;
+      return all.find(({ state }) => state !== 'failed' && state !== 'unseen') ?? (agreed ? told : unseen);
     } catch {
       this.signal?.throwIfAborted();
       return unseen;

@@ -1,6 +1,6 @@
 import {
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
-  PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
+  PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
   ParadoxError, addOwnerCheck, addRenewal, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf, vaultTransactionFault, wrappedSol,
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
@@ -400,7 +400,7 @@ export class Vault {
       this.expired = 0;
       return signature;
     } catch (error) {
-      if (relay.out && isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED)) {
+      if (relay.out && relay.overdue) {
         this.expired = Math.min(this.expired + 1, 8);
       }
       throw error;

@@ -60,6 +60,13 @@ test('after a transaction expired on its way, the next draft is asked to pay mor
   assert.deepEqual(seen.queries, ['?extended=true&max_priority_fee=100000', '?extended=true&max_priority_fee=5&expired=1']);
 });
 
+test('an expiry that only the builder reports still makes the next draft pay more', async () => {
+  const { seen, deposit } = setup({ nodes: ['one', 'two'], state: (_, n) => (n === 'one' ? expired() : unseen()) });
+  await assert.rejects(deposit(), { code: core.PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN });
+  await assert.rejects(deposit());
+  assert.match(seen.queries[1], /&expired=1$/);
+});
+
 test('a transaction that any node shows has neither expired nor failed', async () => {
   for (const denial of [expired, () => json({ state: 'failed' })]) {
     const state = (_, node) => (node === 'one' ? denial() : json({ state: 'confirmed' }));
@@ -72,6 +79,7 @@ test('a transaction that any node shows has neither expired nor failed', async (
 test('the outcome says whether the transaction can still land', async (t) => {
   const { PARADOX_ERROR__CLIENT__NODE_PROBLEM: notSent, PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN: uncertain } = core;
   const cut = () => { throw new TypeError('fetch failed'); };
+  const [two, failed, refuse] = [['one', 'two'], () => json({ state: 'failed' }), () => problem(422, 'refused')];
   const cases = {
     'never passed on': [notSent, { send: () => problem(503, 'not_ready') }],
     'refused by the cluster': [notSent, { send: () => problem(422, 'refused') }],
@@ -79,6 +87,13 @@ test('the outcome says whether the transaction can still land', async (t) => {
     'the node goes away after it': [uncertain, { state: cut }],
     'the node fails while it sends': [uncertain, { send: () => problem(500, 'internal') }],
     'one node is silent on its expiry': [uncertain, { nodes: ['one', 'two'], state: (_, n) => (n === 'one' ? expired() : cut()) }],
+    'only the builder says that it expired': [uncertain, { nodes: two, state: (_, n) => (n === 'one' ? expired() : unseen()) }],
+    'only the builder says that it failed': [uncertain, { nodes: two, state: (_, n) => (n === 'one' ? failed() : unseen()) }],
+    'one node is silent on its failure': [uncertain, { nodes: two, state: (_, n) => (n === 'one' ? failed() : cut()) }],
+    'two nodes say that it failed': [core.PARADOX_ERROR__CLIENT__TRANSACTION_FAILED, { nodes: two, state: failed }],
+    'only the builder refuses it': [uncertain, { nodes: two, send: (_, n) => (n === 'one' ? refuse() : json({ signature: 'sent' })) }],
+    'one node is silent on its refusal': [uncertain, { nodes: two, send: (_, n) => (n === 'one' ? refuse() : cut()) }],
+    'two nodes refuse it': [notSent, { nodes: two, send: refuse }],
     'refused after it went out': [uncertain, { send: ({ sends }) => (sends.length === 1 ? cut() : problem(422, 'refused')) }],
     'refused by the second node': [uncertain, { nodes: ['one', 'two'], send: (_, node) => (node === 'one' ? cut() : problem(422, 'refused')) }],
   };
