@@ -78,12 +78,12 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 func (t *vaultClient) request(
 	ctx context.Context, h *holder.Holder, m intent.Mint, e *vault.Entry, base uint64, yes bool, show func(io.Writer),
 ) (uint64, error) {
-	s, err := h.Status(ctx, *e)
-	if err != nil || base == e.Requested {
+	old, s, err := h.Earlier(ctx, m.Mint, *e, base)
+	if err != nil || base == old.Requested {
 		return 0, err
 	}
 
-	r, cost := holder.Replace(*e, s, base), t.wallet.Fees(ctx)
+	r, cost := holder.Replace(old, s, base), t.wallet.Fees(ctx)
 	if r.Take > 0 {
 		if cost, err = t.wallet.WithdrawCost(ctx, solana.PublicKey(t.address()), m.Mint); err != nil {
 			return 0, err
@@ -92,7 +92,7 @@ func (t *vaultClient) request(
 
 	err = t.approve(ctx, yes, cost, func(w io.Writer) {
 		show(w)
-		showReplacement(w, h, m, e, r)
+		showReplacement(w, h, m, &old, r)
 		fmt.Fprintf(w, "costs    at most %s, paid by %s\n", formatSOL(cost), publicOf(t.payer))
 	})
 	if err != nil {

@@ -128,7 +128,7 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		h := c.holder(t, m)
-		s, err := h.Status(ctx, *e)
+		old, s, err := h.Earlier(ctx, m.Mint, *e, vault.Everything)
 		if err != nil {
 			return err
 		}
@@ -138,7 +138,7 @@ func (c walletCloseCmd) Run(ctx context.Context, a *app) error {
 			fmt.Fprintf(w, "close    entry %d of the vault of %s, which holds %s\n",
 				e.Number, t.net.Name, formatAmount(e.Available, m))
 			fmt.Fprintf(w, "to       %s\n", destination(h, m))
-			showReplacement(w, h, m, e, holder.Replace(*e, s, vault.Everything))
+			showReplacement(w, h, m, &old, holder.Replace(old, s, vault.Everything))
 			fmt.Fprintf(w, "rent     %s, back to %s\ncosts    at most %s, paid by %s\n",
 				formatSOL(e.Rent), e.Payer, formatSOL(cost), publicOf(t.payer))
 		})

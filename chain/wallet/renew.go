@@ -44,3 +44,27 @@ func (c *Client) renewalOf(ctx context.Context, mint intent.Key, entry uint32) (
 	}
 	return 0, nil
 }
+
+// A Protection is an entry under an acknowledged request, as one endpoint shows it.
+type Protection struct {
+	Entry  vault.Entry
+	Status WithdrawalStatus
+	Now    vault.Clock
+}
+
+// Protections asks each of several endpoints about an entry, and returns the answers in which a
+// request protects money. With one endpoint it asks nothing.
+func (c *Client) Protections(ctx context.Context, mint intent.Key, entry uint32) []Protection {
+	each := askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) Protection {
+		e, err := c.through(at).EntryAt(ctx, mint, entry)
+		if err != nil || e.Requested == 0 {
+			return Protection{}
+		}
+		v, now, err := c.through(at).Vault(ctx)
+		if err != nil {
+			return Protection{}
+		}
+		return Protection{*e, NextStep(v, *e, now), now}
+	})
+	return slices.DeleteFunc(each, func(p Protection) bool { return p.Status.Amount == 0 || !p.Status.Acknowledged })
+}

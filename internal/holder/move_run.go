@@ -120,8 +120,10 @@ func (p *movingEntry) status(ctx context.Context, from *Holder) (Status, error) 
 		return s, err
 	}
 
-	if p.entry = *e; s.Step == wallet.StepRequest && e.Requested > 0 {
-		if earlier, err := from.Status(ctx, *e); err != nil || earlier.Protects() {
+	if p.entry = *e; s.Step == wallet.StepRequest {
+		old, earlier, err := from.Earlier(ctx, p.mint.Mint, *e, vault.Everything)
+		if err != nil || earlier.Protects() {
+			p.entry = old
 			return earlier, err
 		}
 	}

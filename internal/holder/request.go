@@ -2,6 +2,7 @@ package holder
 
 import (
 	"context"
+	"errors"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
@@ -38,6 +39,32 @@ func Replace(e vault.Entry, s Status, amount uint64) Replacement {
 	return Replacement{Request: amount, Exposes: true}
 }
 
+// Earlier returns the entry and the status that a request for an amount has to respect. e is one
+// endpoint's word, so another's counts instead if it shows a protection that would be given up. The
+// program refuses to withdraw one that does not exist, but nothing would notice a hidden one.
+func (h *Holder) Earlier(
+	ctx context.Context, mint intent.Key, e vault.Entry, amount uint64,
+) (vault.Entry, Status, error) {
+	s, err := h.Status(ctx, e)
+	if r := Replace(e, s, amount); err != nil || r.Take > 0 || r.Request == 0 {
+		return e, s, err
+	}
+
+	for _, p := range h.Vault.Protections(ctx, mint, e.Number) {
+		if p.Entry.Requested == amount { // Believing this would leave the request unmade.
+			continue
+		}
+		e, s = p.Entry, NewStatus(h.Network, p.Entry, p.Status, p.Now)
+		if Replace(e, s, amount).Take > 0 {
+			break
+		}
+	}
+	return e, s, nil
+}
+
+// errContradiction means that the endpoints show different requests of one entry.
+var errContradiction = errors.New("the endpoints disagree about the entry's request; check it, and try again")
+
 // Request asks the vault for an amount of an entry in all, as [Replace] says, and returns what it
 // has withdrawn on the way. For that it waits until the vault is free, or races for a free slot.
 func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amount uint64) (uint64, error) {
@@ -55,12 +82,16 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 		if r.Take > 0 && e.Request != earlier { // The last attempt has landed, although it was called failed.
 			taken, amount = taken+r.Take, r.Request
 		}
-		earlier = e.Request
 
-		s, err := h.Status(ctx, *e)
-		if r = Replace(*e, s, amount); r.Take == 0 {
+		old, s, err := h.Earlier(ctx, mint, *e, amount)
+		if r = Replace(old, s, amount); r.Take == 0 {
 			s.Step = wallet.StepTake // A request alone never waits.
 		}
+
+		if r.Exposes && taken > 0 { // Nothing has landed after all, and amount is only a part of the wish.
+			return s, errContradiction
+		}
+		earlier = e.Request
 		return s, err
 	}, func(c *wallet.Client) error {
 		switch racing := c != h.Vault; {
@@ -72,7 +103,13 @@ func (h *Holder) Request(ctx context.Context, mint intent.Key, entry uint32, amo
 			return request(r.Request)
 
 		case r.Take > 0:
-			return h.unwrapping(c).Renewing(r.Request).Withdraw(ctx, h.Payer, mint, h.Key, entry)
+			err := h.unwrapping(c).Renewing(r.Request).Withdraw(ctx, h.Payer, mint, h.Key, entry)
+			if f, ok := errors.AsType[*wallet.FailedError](err); !ok || f.Code != vault.NoRequest || racing {
+				return err
+			}
+			r.Take = 0 // An endpoint has shown a request that is gone.
+			return request(amount)
+
 		case r.Request > 0:
 			return request(amount)
 		}
