@@ -70,6 +70,17 @@ type underWay struct {
 	delivery delivery // delivery is the furthest that one of its sends has come.
 	refusal  error    // refusal is the error of the last send.
 	seen     bool     // seen is set once it was confirmed, after which it cannot expire.
+
+	// rejection is an endpoint's reason to reject it, which the others have not confirmed.
+	rejection error
+}
+
+// doubt returns a clause about an unconfirmed rejection, or "".
+func (u *underWay) doubt() string {
+	if u.rejection == nil {
+		return ""
+	}
+	return "one endpoint said: " + u.rejection.Error() + "; "
 }
 
 // A delivery is how far a send has come.
@@ -256,28 +267,42 @@ func (c *Client) deliver(ctx context.Context, u *underWay) error {
 		u.delivery = max(u.delivery, unknownHash)
 
 	case u.delivery < unanswered:
-		further := c.secondOpinion(ctx, u.raw, options)
+		rejection := failure(u.sig, said.Message, said.Data)
+		further := c.secondOpinion(ctx, u, options)
 		if further == turnedAway {
-			return failure(u.sig, said.Message, said.Data)
+			return rejection
 		}
-		u.delivery = further
+		u.delivery, u.rejection = further, rejection
 	}
 	return nil
 }
 
 // secondOpinion gives a rejected transaction to every endpoint, because the one that rejected it may
-// have passed it on. It returns turnedAway unless one accepts it or lags too far to judge it.
-func (c *Client) secondOpinion(ctx context.Context, raw []byte, options rpc.TransactionOpts) delivery {
-	return slices.Max(append(askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) delivery {
-		_, err := at.SendRawTransactionWithOpts(ctx, raw, options)
-		if err == nil || chain.IsAlreadyProcessed(err) {
+// have passed it on. It returns turnedAway if the rejection stands: none accepts the transaction or
+// lags too far to judge it, and two reject it unless it is safe to sign again.
+func (c *Client) secondOpinion(ctx context.Context, u *underWay, options rpc.TransactionOpts) delivery {
+	answers := askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) error {
+		_, err := at.SendRawTransactionWithOpts(ctx, u.raw, options)
+		return err
+	})
+
+	further, rejections := turnedAway, 0
+	for _, err := range answers {
+		switch said, ok := errors.AsType[*jsonrpc.RPCError](err); {
+		case err == nil, chain.IsAlreadyProcessed(err):
 			return accepted
+		case ok && lacksBlockhash(said):
+			further = unknownHash
+		case endpoints.IsRejection(err):
+			rejections++
 		}
-		if said, ok := errors.AsType[*jsonrpc.RPCError](err); ok && lacksBlockhash(said) {
-			return unknownHash
-		}
-		return turnedAway
-	}), turnedAway))
+	}
+
+	needsTwo := len(answers) > 0 && (u.unit == nil || c.addsUp(u.unit)) // A relayed transaction has no unit.
+	if needsTwo && rejections < chain.AgreeingSources {
+		return unanswered
+	}
+	return further
 }
 
 func lacksBlockhash(said *jsonrpc.RPCError) bool {
@@ -360,7 +385,8 @@ func (c *Client) sift(sent []underWay, seen sighting) (left, expired []underWay,
 
 		case seen.furthest-u.valid > stragglers:
 			return nil, nil, fmt.Errorf("%w: %s has no status, but %s cannot be asked or lags; "+
-				"check the balance before you try again", ErrUncertain, u.sig, strings.Join(seen.behind, " and "))
+				"%scheck the balance before you try again",
+				ErrUncertain, u.sig, strings.Join(seen.behind, " and "), u.doubt())
 		default:
 			left = append(left, u)
 		}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http/httptest"
+	"strings"
 	"testing"
 
 	"github.com/gagliardetto/solana-go"
@@ -160,6 +161,35 @@ func TestOneEndpointOfTwoCannotRejectADepositThatLands(t *testing.T) {
 	if failed, ok := errors.AsType[*wallet.FailedError](err); !ok || failed.Code != vault.NoRequest {
 		t.Errorf("what both reject: got %v, want %v", err, vault.NoRequest)
 	}
+}
+
+func TestARejectionIsNotFinalWhileTheOtherEndpointIsSilent(t *testing.T) {
+	m := newMoody(t)
+	client, second := m.withSecond()
+	tooMuch := []wallet.EntryAmount{{Owner: m.owner, Entry: m.entry, Amount: 1 << 60}}
+	err := client.Deposit(t.Context(), nil, m.mint, tooMuch)
+	if failed, ok := errors.AsType[*wallet.FailedError](err); !ok || failed.Expired {
+		t.Errorf("a deposit that both reject: got %v, want it failed", err)
+	}
+
+	second.Set(rpctest.Faults{Cut: 1})
+	err = client.Withdraw(t.Context(), nil, m.mint, m.owner, m.entry)
+	if failed, ok := errors.AsType[*wallet.FailedError](err); !ok || failed.Code != vault.NoRequest {
+		t.Errorf("what is safe to repeat: got %v, want %v", err, vault.NoRequest)
+	}
+
+	m.set(100, func(method string, pass func()) string {
+		if method != "sendTransaction" {
+			return m.forget(method, pass)
+		}
+		pass()
+		return `"error":{"code":-32002,"message":"Transaction simulation failed","data":{"err":"AccountInUse"}}`
+	})
+	err = client.Deposit(t.Context(), nil, m.mint, m.ten())
+	if !errors.Is(err, wallet.ErrUncertain) || !strings.Contains(err.Error(), "AccountInUse") {
+		t.Errorf("got %v, want %v with the reason of the rejection", err, wallet.ErrUncertain)
+	}
+	m.holds(10)
 }
 
 func TestADepositDoesNotFailWhileTheOtherEndpointIsSilent(t *testing.T) {
