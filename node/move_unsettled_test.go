@@ -2,8 +2,10 @@ package node
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"path/filepath"
+	"reflect"
 	"testing"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // moveHome moves a node to an empty home and starts it there. If stopped is set, it stops before the file is written.
@@ -78,6 +81,46 @@ func TestTheOnlyMemberMovesWithADecidedHeight(t *testing.T) {
 	c.moveHome(0, false)
 	c.vault.Refuse(false)
 	c.settledIn(map[intent.ID]uint64{id: 2})
+}
+
+func TestAVoidOfASettledHeightIsReportedAfterAMove(t *testing.T) {
+	c := newClusterWith(t, 1, func(f *network.File) {
+		f.WithdrawDelay, f.DropTime = 36_000, 36_000
+		f.Params.SetWindow(2*time.Second, 1)
+	})
+	c.start(0)
+	payer, payee, other := c.wallet(0, 1_000_000), c.wallet(1, 0), c.wallet(2, 1000)
+	c.seen()
+	c.vault.Refuse(true)
+	ids := append(c.take(0, c.pay(payer, payee, 900_000)), c.take(0, c.pay(other, payee, 10))...)
+	waits, settles := ids[0], ids[1]
+	height := c.confirmedAt(0, waits)
+	c.confirmedAt(0, settles)
+
+	mint := c.file.Mints[0].Mint
+	entry, _, err := c.nodes[0].status.Status().Opening.Account(payer.Public, mint)
+	if err != nil {
+		t.Fatal(err)
+	}
+	c.vault.Withdraw(mint, entry.Number, 1_000_000)
+	c.vault.Refuse(false)
+	c.settled([]intent.ID{settles})
+	want, err := c.nodes[0].backend.VoidEvidence(t.Context(), height, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	c.moveHome(0, false)
+	if got, err := c.nodes[0].backend.VoidEvidence(t.Context(), height, 0); !reflect.DeepEqual(got, want) {
+		t.Fatalf("got the void %+v, %v, want %+v", got, err, want)
+	}
+	c.wait("the new home reports the void of the payment that waits", func() bool {
+		s, err := c.nodes[0].backend.Intent(t.Context(), waits)
+		return err == nil && s.Voided != nil
+	})
+	if s, err := c.nodes[0].backend.Intent(t.Context(), settles); !errors.Is(err, wire.ErrNotFound) {
+		t.Errorf("the payment that has settled since: got %+v, %v, want %v", s, err, wire.ErrNotFound)
+	}
 }
 
 func TestAVoidIsReportedAcrossAMove(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 // It is no longer than noState, so a reader that looks for it never waits for more than a file has.
 const heightMagic = "paradox/open/1\n"
 
-// writeHeight writes the unsettled height of a retired home, if it holds anything of it.
+// writeHeight writes the unsettled height and the voids of a retired home, if it holds any.
 func writeHeight(ctx context.Context, c *config.Config, f *network.File, w io.Writer) error {
 	data, err := export(ctx, c, "/unsettled", func(store *storage.Store) ([]byte, error) {
 		return unsettled.Export(ctx, store, f)

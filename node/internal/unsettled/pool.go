@@ -12,7 +12,8 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// pool adds the intents that the height has confirmed to the pool's records, so that they wait again after a void.
+// pool adds the intents that the height has confirmed to the pool's records, so that they wait again after a void,
+// and those of earlier voids that still wait.
 func (h *Height) pool(store *storage.Store, f *network.File, slices []*ledger.Slice) error {
 	blocks := make(map[ledger.CID][]byte, len(h.Blocks))
 	for _, block := range h.Blocks {
@@ -44,7 +45,9 @@ func (h *Height) pool(store *storage.Store, f *network.File, slices []*ledger.Sl
 	}
 	for _, v := range h.Voids {
 		for _, x := range v.Intents {
-			add(x.ID, x.Wire)
+			if !v.Ended[x.ID] {
+				add(x.ID, x.Wire)
+			}
 		}
 	}
 

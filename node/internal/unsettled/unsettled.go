@@ -1,6 +1,6 @@
 // Package unsettled carries the height above a node's settled state to another home: the certificates of its slices,
-// its decided header, its voids, and the blocks that the member has promised to keep by voting. A snapshot has none of
-// these, and a vote log is useless without them if no other member has a copy.
+// its decided header, and the blocks that the member has promised to keep by voting. A vote log is useless without them
+// if no other member has a copy. It also carries the voids of all heights. A snapshot has none of these.
 package unsettled
 
 import (
@@ -35,15 +35,8 @@ type Height struct {
 	Voids  []Void
 }
 
-// A Void is a generation of the height whose confirmations are void, with their intents.
-type Void struct {
-	_       struct{} `cbor:",toarray"`
-	Record  records.Void
-	Intents []records.VoidIntent
-}
-
-// Export returns the encoded height above the settled state, or nil if the node holds nothing of it. The node may run.
-// A snapshot that is taken afterwards is either of the height before, or makes this one unnecessary.
+// Export returns the encoded height above the settled state, or nil if there is nothing to carry. The node may run.
+// A snapshot that is taken afterwards is either of the height before, or makes all but the voids unnecessary.
 func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte, error) {
 	settled, err := snapshot.SettledHeight(store, f)
 	if err != nil {
@@ -69,28 +62,10 @@ func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte,
 		return nil, err
 	}
 
-	if h.Round == nil && len(h.Slices) == 0 && len(h.Blocks) == 0 {
+	if h.Round == nil && len(h.Slices) == 0 && len(h.Blocks) == 0 && len(h.Voids) == 0 {
 		return nil, nil
 	}
 	return h.encode()
-}
-
-func voidsOf(recs *records.Store, height uint64) (voids []Void, err error) {
-	err = recs.Voids(func(v records.Void) bool {
-		if v.Height == height {
-			voids = append(voids, Void{Record: v})
-		}
-		return true
-	})
-
-	for i := 0; i < len(voids) && err == nil; i++ {
-		v := &voids[i]
-		err = recs.VoidIntents(height, v.Record.Generation, func(x records.VoidIntent) bool {
-			v.Intents = append(v.Intents, x)
-			return true
-		})
-	}
-	return voids, err
 }
 
 func (h *Height) encode() ([]byte, error) {
@@ -120,8 +95,8 @@ func Parse(data []byte) (*Height, error) {
 	return h, nil
 }
 
-// Import stores the height in the data directory of a stopped node, unless its state has settled that height.
-// It can be repeated.
+// Import stores the height in the data directory of a stopped node, or only the voids if its state has settled
+// that height. It can be repeated.
 func (h *Height) Import(dir string, f *network.File) (err error) {
 	store, err := storage.Open(dir, storage.Options{})
 	if err != nil {
@@ -130,20 +105,24 @@ func (h *Height) Import(dir string, f *network.File) (err error) {
 	defer func() { err = errors.Join(err, store.Close()) }()
 
 	settled, err := snapshot.SettledHeight(store, f)
-	if err != nil || h.Number <= settled {
+	if err != nil {
 		return err
 	}
-	if err := h.write(store, f); err != nil {
+	recs, err := records.Open(store)
+	if err != nil {
+		return err
+	}
+
+	if err := writeVoids(recs, h.Voids); err != nil || h.Number <= settled {
+		return err
+	}
+	if err := h.write(store, recs, f); err != nil {
 		return fmt.Errorf("storing the unsettled height %d: %w", h.Number, err)
 	}
 	return nil
 }
 
-func (h *Height) write(store *storage.Store, f *network.File) error {
-	recs, err := records.Open(store)
-	if err != nil {
-		return err
-	}
+func (h *Height) write(store *storage.Store, recs *records.Store, f *network.File) error {
 	for _, block := range h.Blocks {
 		if err := store.AddPinnedBlock(batch.PinOwner(h.Number), block); err != nil {
 			return err
@@ -152,27 +131,28 @@ func (h *Height) write(store *storage.Store, f *network.File) error {
 
 	var slices []*ledger.Slice
 	for _, data := range h.Slices {
-		c, err := ledger.ParseSliceCertificate(data)
+		s, err := putSlice(recs, data)
 		if err != nil {
-			return err
-		}
-		s, err := ledger.ParseSlice(c.Body)
-		if err != nil {
-			return err
-		}
-		if err := recs.PutSlice(s.Instance, c); err != nil {
 			return err
 		}
 		slices = append(slices, s)
 	}
 
-	for _, v := range h.Voids {
-		if err := recs.PutVoid(&v.Record, v.Intents); err != nil {
-			return err
-		}
-	}
 	if err := h.pool(store, f, slices); err != nil || h.Round == nil {
 		return err
 	}
 	return recs.PutRound(h.Number, h.Round)
+}
+
+// putSlice stores an encoded certificate, and returns its slice.
+func putSlice(recs *records.Store, data []byte) (*ledger.Slice, error) {
+	c, err := ledger.ParseSliceCertificate(data)
+	if err != nil {
+		return nil, err
+	}
+	s, err := ledger.ParseSlice(c.Body)
+	if err != nil {
+		return nil, err
+	}
+	return s, recs.PutSlice(s.Instance, c)
 }
