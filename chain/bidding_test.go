@@ -3,6 +3,8 @@ package chain_test
 import (
 	"context"
 	"encoding/binary"
+	"encoding/json"
+	"fmt"
 	"math"
 	"slices"
 	"sync/atomic"
@@ -13,6 +15,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -55,12 +58,15 @@ func TestSettlersBidAgainstACrowd(t *testing.T) {
 		settle.Config
 		slice    int64
 		lamports uint64
+		// unconfirmed is set if the height has no confirmations.
+		unconfirmed bool
 		// most is the highest price of a settler that does not outbid the crowd; 0 if it does.
 		most uint64
 	}{
 		"a void is near":      {slice: 100, lamports: 1e9},
 		"a higher setting":    {Config: settle.Config{MaxPrice: 2 * crowdPrice}, lamports: 1e9},
 		"no window":           {lamports: 1e9, most: settle.DefaultMaxPrice},
+		"no confirmations":    {slice: 100, unconfirmed: true, lamports: 1e9, most: settle.DefaultMaxPrice},
 		"a low rescue price":  {Config: settle.Config{RescuePrice: 3_000_000}, slice: 100, lamports: 1e9, most: 3_000_000},
 		"a payer with little": {slice: 100, lamports: 2_000_000, most: crowdPrice - 1},
 	} {
@@ -79,7 +85,9 @@ func TestSettlersBidAgainstACrowd(t *testing.T) {
 
 			cut, _ := x.Head() // The job's header has a time of long ago.
 			chunks := w.transfer(firstWallet, firstWallet+1, 1)
-			must(t, z.Submit(w.job(ledger.Instance{Height: 1}, w.file.Hash(), cut, chunks, 3)))
+			job := w.job(ledger.Instance{Height: 1}, w.file.Hash(), cut, chunks, 3)
+			job.Unconfirmed = c.unconfirmed
+			must(t, z.Submit(job))
 			if c.most > 0 {
 				w.poll("the bid has stopped rising", func() bool { return cluster.outbid.Load() > 20 })
 				if got := cluster.highest.Load(); got > c.most || got < settle.DefaultMaxPrice {
@@ -176,4 +184,84 @@ func TestARaisedBidLeavesEnoughForTheRestOfTheHeight(t *testing.T) {
 		_, ok := x.Settled(1)
 		return ok
 	})
+}
+
+// hoarding is the first of two endpoints. It keeps the transactions that it gets and calls them expired, and it shows
+// every account with a fortune. The second endpoint is honest.
+type hoarding struct {
+	*crowded
+	witnesses []endpoints.Endpoint
+	raised    atomic.Uint64 // raised is the sum of the fees above the default cap, in lamports.
+}
+
+func (c *hoarding) Witnesses() []endpoints.Endpoint { return c.witnesses }
+
+func (c *hoarding) SendRawTransactionWithOpts(
+	ctx context.Context, raw []byte, o rpc.TransactionOpts,
+) (solana.Signature, error) {
+	tx, err := solana.TransactionFromBytes(raw)
+	if err != nil {
+		return solana.Signature{}, err
+	}
+	if limits := tx.Message.TransactionConfig; *limits.PriorityFee > uint64(*limits.ComputeUnitLimit) {
+		c.raised.Add(*limits.PriorityFee)
+	}
+	return c.crowded.SendRawTransactionWithOpts(ctx, raw, o)
+}
+
+func (*hoarding) GetAccountInfoWithOpts(
+	context.Context, solana.PublicKey, *rpc.GetAccountInfoOpts,
+) (*rpc.GetAccountInfoResult, error) {
+	return &rpc.GetAccountInfoResult{Value: &rpc.Account{Lamports: 1 << 60}}, nil
+}
+
+// scripted is an endpoint that tells a settler a block height and a balance. Its blockhashes are valid for 150 blocks.
+type scripted struct {
+	rpc.JSONRPCClient
+	height, lamports atomic.Uint64
+}
+
+func (s *scripted) CallForInto(_ context.Context, out any, method string, _ []any) error {
+	return json.Unmarshal([]byte(map[string]string{
+		"getBlockHeight":     fmt.Sprint(s.height.Load()),
+		"getLatestBlockhash": fmt.Sprintf(`{"value":{"lastValidBlockHeight":%d}}`, s.height.Load()+150),
+		"getAccountInfo":     fmt.Sprintf(`{"value":{"lamports":%d}}`, s.lamports.Load()),
+	}[method]), out)
+}
+
+func TestOneEndpointOfTwoCannotDrainTheFeePayer(t *testing.T) {
+	const lamports = 100_000_000
+	w := newWorld(t, 4, 2, func(f *network.File) { f.Params.Slice = 100 })
+	liar, honest, cluster := new(scripted), new(scripted), &hoarding{crowded: &crowded{Client: w.rpc}}
+	liar.height.Store(1 << 40)
+	liar.lamports.Store(1 << 60)
+	honest.height.Store(1 << 40)
+	honest.lamports.Store(lamports)
+	for _, s := range []*scripted{liar, honest} {
+		cluster.witnesses = append(cluster.witnesses, endpoints.Endpoint{Client: rpc.NewWithCustomRPCClient(s)})
+	}
+	cluster.price.Store(math.MaxUint64)
+	x, z := w.bidder(cluster, lamports)
+
+	cut, _ := x.Head() // The job's header has a time of long ago.
+	chunks := w.transfer(firstWallet, firstWallet+1, 1)
+	must(t, z.Submit(w.job(ledger.Instance{Height: 1}, w.file.Hash(), cut, chunks, 3)))
+	collected := func() uint64 {
+		before := cluster.outbid.Load()
+		w.poll("more transactions are kept", func() bool { return cluster.outbid.Load() > before+30 })
+		return cluster.raised.Load()
+	}
+
+	collected()
+	liar.height.Add(1000)
+	first := collected()
+	if first == 0 || first > lamports/2 {
+		t.Fatalf("got raised fees of %d lamports, want some, and at most %d", first, lamports/2)
+	}
+
+	honest.lamports.Store(lamports * 3 / 4) // The liar has had a part executed, and the rest has expired.
+	honest.height.Add(1000)
+	if more := collected() - first; more == 0 || more > lamports/4 {
+		t.Errorf("after a true expiry: got raised fees of %d lamports, want some, and at most %d", more, lamports/4)
+	}
 }

@@ -5,9 +5,6 @@ import (
 	"context"
 	"math"
 
-	"github.com/gagliardetto/solana-go"
-	"github.com/gagliardetto/solana-go/rpc"
-
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 )
@@ -39,7 +36,7 @@ func (c *Config) usualCap() uint64 { return min(cmp.Or(c.MaxPrice, DefaultMaxPri
 // priceCap returns the highest price for a job. It grows by the same factor each second between riseFrom and riseUntil.
 func (s *Settler) priceCap(j *job, v *vault.Vault, now vault.Clock, latest int64) uint64 {
 	usual, rescue := s.cfg.usualCap(), min(cmp.Or(s.cfg.RescuePrice, DefaultRescuePrice), HighestPrice)
-	if s.cfg.File.Params.Slice == 0 || rescue <= usual || v.Pending != nil && v.Pending.Reversing {
+	if s.cfg.File.Params.Slice == 0 || j.unconfirmed || rescue <= usual || v.Pending != nil && v.Pending.Reversing {
 		return usual
 	}
 
@@ -74,11 +71,14 @@ func (s *Settler) bid(j *job, limit uint64) uint64 {
 }
 
 // setAffordableFees is setFees, but lowers a price above DefaultMaxPrice until all the calls that the chain lacks would
-// take at most half of what the payer can spend. A payer that runs dry cannot finish, even after the crowd has gone.
-func (s *Settler) setAffordableFees(ctx context.Context, drafts []draft, calls int, price uint64) error {
+// fit into the job's allowance. A payer that runs dry cannot finish, even after the crowd has gone. It reports whether
+// the price is still above DefaultMaxPrice.
+func (s *Settler) setAffordableFees(
+	ctx context.Context, j *job, drafts []draft, calls int, price uint64,
+) (raised bool, err error) {
 	var budget uint64
-	if price > DefaultMaxPrice {
-		perCall := s.spendable(ctx, s.cfg.payerKey()) / 2 / uint64(calls)
+	if price > DefaultMaxPrice && s.review(ctx, &j.allowance) {
+		perCall := j.allowance.left / uint64(calls)
 		for _, d := range drafts {
 			budget += perCall * uint64(len(d.ixs))
 		}
@@ -86,24 +86,14 @@ func (s *Settler) setAffordableFees(ctx context.Context, drafts []draft, calls i
 
 	for ; ; price = max(price/2, DefaultMaxPrice) {
 		if err := setFees(s.cfg.payerKey(), drafts, price); err != nil {
-			return err
+			return false, err
 		}
 		var cost uint64
 		for _, d := range drafts {
 			cost += chain.UsualFee + d.fee
 		}
 		if price <= DefaultMaxPrice || cost <= budget {
-			return nil
+			return price > DefaultMaxPrice, nil
 		}
 	}
-}
-
-// spendable returns the lamports that a payer has beyond its reserve, or 0 if the endpoint does not tell.
-func (s *Settler) spendable(ctx context.Context, payer solana.PublicKey) uint64 {
-	got, err := s.cfg.RPC.GetAccountInfoWithOpts(ctx, payer, &rpc.GetAccountInfoOpts{Commitment: rpc.CommitmentProcessed})
-	if err != nil || got == nil || got.Value == nil {
-		s.cfg.Logger.Warn("settler: the fee payer's balance cannot be read, so the bid stays low", "err", err)
-		return 0
-	}
-	return got.Value.Lamports - min(got.Value.Lamports, payerReserve)
 }

@@ -35,6 +35,9 @@ type job struct {
 	// expired is set once a transaction of the job has expired.
 	expired bool
 
+	unconfirmed bool // unconfirmed is Job.Unconfirmed.
+	allowance   allowance
+
 	// alone is set once the cluster has refused a transaction of the job for a reason that others'
 	// work does not explain. From then on each call has a transaction of its own.
 	alone bool
@@ -108,6 +111,7 @@ type keptJob struct {
 	Chunks      [][]byte      `cbor:"chunks"`
 	Delay       time.Duration `cbor:"delay"`
 	Stage       Stage         `cbor:"stage"`
+	Unconfirmed bool          `cbor:"unconfirmed,omitempty"`
 }
 
 type keptSent struct {
@@ -119,7 +123,7 @@ type keptSent struct {
 }
 
 func (j *job) encode() []byte {
-	return mustEncode(keptJob{1, j.cert.Encode(), j.chunks, j.delay, j.status.Stage})
+	return mustEncode(keptJob{1, j.cert.Encode(), j.chunks, j.delay, j.status.Stage, j.unconfirmed})
 }
 
 func (j *job) encodeSent() []byte {
@@ -157,6 +161,7 @@ func (s *Settler) load() error {
 			return false
 		}
 		j.delay, j.from, j.status.Stage = kept.Delay, time.Now().Add(kept.Delay), kept.Stage
+		j.unconfirmed = kept.Unconfirmed
 		s.jobs[j.key()] = j
 
 		return true

@@ -55,6 +55,9 @@ type Job struct {
 	Certificate *ledger.Certificate
 	Chunks      [][]byte
 	Delay       time.Duration // how long to leave it to others: place in the leader order times the takeover delay
+
+	// Unconfirmed is set if the height has no confirmations that could become void. Its bid then does not rise.
+	Unconfirmed bool
 }
 
 // A Stage is how far the settlement of a height has come.
@@ -131,6 +134,7 @@ func (s *Settler) Submit(j Job) error {
 	}
 	n.from = time.Now().Add(j.Delay)
 	n.delay = j.Delay
+	n.unconfirmed = j.Unconfirmed
 	s.mu.Lock()
 	defer s.mu.Unlock()
 

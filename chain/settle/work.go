@@ -115,11 +115,15 @@ func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft, calls int
 	}
 
 	j.price = s.bid(j, limit)
-	if err := s.setAffordableFees(ctx, drafts, calls, j.price); err != nil {
+	raised, err := s.setAffordableFees(ctx, j, drafts, calls, j.price)
+	if err != nil {
 		return err
 	}
 
 	for _, b := range drafts {
+		if raised {
+			j.allowance.spend(b)
+		}
 		switch err := s.send(ctx, j, b, hash); {
 		case errors.Is(err, errOthers), errors.Is(err, errForgotten):
 			return err

@@ -119,6 +119,7 @@ func (e *Engine) submit(r *round, d *decision) {
 
 	job := settle.Job{Header: d.header, Certificate: d.cert, Chunks: d.prop.Result.Chunks,
 		Delay: time.Duration(rank) * ms(e.File.Params.TakeoverDelay)}
+	job.Unconfirmed = r.union != nil && len(r.union.Intents()) == 0
 	if err := e.Settler.Submit(job); err != nil {
 		e.fail(fmt.Errorf("journalling the settlement of height %d: %w", r.inst.Height, err))
 	}
