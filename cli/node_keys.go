@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
+	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/node/setup"
 )
 
@@ -157,7 +158,8 @@ func (k keysRestoreCmd) Run(ctx context.Context, a *app, c *config.Loaded) error
 		return errInput.Wrap(err)
 	}
 
-	got, err := keys.Restore(c.KeyDir(), text, a.passphrase(ctx, k.PassphraseFile))
+	endWaiver := func() error { return records.EndWaiver(c.DataDir()) } // A killed `move in` may have left one.
+	got, err := keys.RestoreAfter(c.KeyDir(), text, a.passphrase(ctx, k.PassphraseFile), endWaiver)
 	if err != nil {
 		return err
 	}

@@ -183,7 +183,7 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 		}
 
 		if votes == nil {
-			return nil
+			return records.EndWaiver(c.DataDir())
 		}
 		return records.ImportVotes(c.DataDir(), votes)
 	})

@@ -4,6 +4,8 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -226,6 +228,29 @@ func ImportVotes(dir string, data []byte) error {
 			return fmt.Errorf("storing the vote log that has moved: %w", err)
 		}
 		return nil
+	})
+}
+
+// CheckVotes returns an error if ImportVotes could not read data.
+func CheckVotes(data []byte) error {
+	_, err := parseVotes(data)
+	return err
+}
+
+// EndWaiver takes the waiver from the vote log of a data directory, if there is one. It is for keys that
+// arrive without a log, since they may have voted elsewhere after the waiver was given.
+func EndWaiver(dir string) error {
+	for _, path := range []string{dir, markPath(dir)} { // A log without a mark has no waiver.
+		if _, err := os.Stat(path); errors.Is(err, fs.ErrNotExist) {
+			return nil
+		}
+	}
+
+	return openOwnIn(dir, func(l *VoteLog, _ intent.Key) error {
+		if l.Loss().Waiver == NoWaiver {
+			return nil
+		}
+		return l.MarkIncomplete("the keys have come without their vote log")
 	})
 }
 
