@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/node/move"
 )
 
 // akashShellFlags are the flags of the commands that go through the provider's shell.
@@ -46,8 +47,8 @@ func (f akashShellFlags) withContainer(a *app, do func(*akash.Deployer, *akash.C
 // A keyFetcher is a method of [akash.Container] that writes sealed keys.
 type keyFetcher func(ctx context.Context, passphrase string, w io.Writer) error
 
-// fetch writes a new file with what a node hands out, after the operator has agreed. A failure leaves
-// no file.
+// fetch writes a new file with what a node hands out, after the operator has agreed, and checks it. A
+// failure leaves no file.
 func (f akashShellFlags) fetch(
 	ctx context.Context, a *app, path, seal string, agree func() error, from keyFetcher,
 ) error {
@@ -66,7 +67,29 @@ func (f akashShellFlags) fetch(
 	ctx, cancel := context.WithTimeout(ctx, f.Wait)
 	defer cancel()
 
-	return finishFile(out, errors.Join(from(ctx, pass, out), out.Sync()))
+	if err = errors.Join(from(ctx, pass, out), out.Sync()); err == nil {
+		err = checkReceived(path, pass)
+	}
+
+	return finishFile(out, err)
+}
+
+// checkReceived reads a backup or a move's file back, since it may soon be the only copy of the keys.
+// A backup has the form of a move's file that ends with the keys.
+func checkReceived(path, pass string) error {
+	file, err := os.Open(path)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+
+	if err := move.Check(file, func(string) (string, error) { return pass, nil }); err != nil {
+		// The cause is not wrapped, because its kind would blame the operator's input.
+		return fmt.Errorf("%w: what it sent is unusable: %s; keep the lease, and run this again",
+			akash.ErrShell, err.Error())
+	}
+
+	return nil
 }
 
 // A keyTaker is a method of [akash.Container] that reads sealed keys.

@@ -156,23 +156,65 @@ func checkSigners(f *network.File, epochs Epochs, h *Header, state Store) error 
 	return nil
 }
 
-func importCertificate(f *network.File, epochs Epochs, in io.Reader) (*Certificate, *Header, error) {
+// CheckSnapshot reports damage in a snapshot: r must end with it, and its elements must sum to the digest in
+// its certificate. It needs no network file, so it does not verify the certificate's signatures.
+func CheckSnapshot(r io.Reader) error {
+	in := bufio.NewReader(r)
+	c, err := readSnapshotCertificate(in)
+	if err != nil {
+		return err
+	}
+	h, err := ParseHeader(c.Body)
+	if err != nil {
+		return fmt.Errorf("%w: %w", ErrSnapshot, err)
+	}
+
+	im := &importer{in: in}
+	for {
+		key, value, err := im.next()
+		if err != nil {
+			return err
+		}
+		if key == nil {
+			break
+		}
+		im.sum.add(string(key), value)
+	}
+
+	if im.sum.digest() != h.StateDigest {
+		return fmt.Errorf("%w: its elements do not sum to the certified state digest", ErrSnapshot)
+	}
+	if _, err := in.ReadByte(); !errors.Is(err, io.EOF) {
+		return fmt.Errorf("%w: bytes follow the last element", ErrSnapshot)
+	}
+	return nil
+}
+
+func readSnapshotCertificate(in io.Reader) (*Certificate, error) {
 	var head [len(snapshotMagic) + 4]byte
 	if _, err := io.ReadFull(in, head[:]); err != nil || string(head[:len(snapshotMagic)]) != snapshotMagic {
-		return nil, nil, fmt.Errorf("%w: it does not begin as one", ErrSnapshot)
+		return nil, fmt.Errorf("%w: it does not begin as one", ErrSnapshot)
 	}
 	n := binary.LittleEndian.Uint32(head[len(snapshotMagic):])
 	if n > MaxCertificateBytes {
-		return nil, nil, fmt.Errorf("%w: a certificate of %d bytes", ErrSnapshot, n)
+		return nil, fmt.Errorf("%w: a certificate of %d bytes", ErrSnapshot, n)
 	}
 	body := make([]byte, n)
 	if _, err := io.ReadFull(in, body); err != nil {
-		return nil, nil, fmt.Errorf("%w: it ends in its certificate", ErrSnapshot)
+		return nil, fmt.Errorf("%w: it ends in its certificate", ErrSnapshot)
 	}
 
 	c, err := ParseCertificate(body)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
+		return nil, fmt.Errorf("%w: %w", ErrSnapshot, err)
+	}
+	return c, nil
+}
+
+func importCertificate(f *network.File, epochs Epochs, in io.Reader) (*Certificate, *Header, error) {
+	c, err := readSnapshotCertificate(in)
+	if err != nil {
+		return nil, nil, err
 	}
 	members, epoch, err := epochs.Members(f)
 	if err != nil {

@@ -50,6 +50,23 @@ func TestAnOlderFileDoesNotLendItsVoteLogToANewerOne(t *testing.T) {
 	c.settled(c.take(0, c.pay(a, b, 2000)))
 	newer := out(second.Settings, "newer words")
 
+	t.Run("only a whole file passes the check", func(t *testing.T) {
+		check := func(file []byte) error {
+			return move.Check(bytes.NewReader(file), func(string) (string, error) { return "newer words", nil })
+		}
+		if err := check(newer); err != nil {
+			t.Errorf("got %v, want no damage", err)
+		}
+
+		for back := 1; back < 400; back += 7 {
+			changed := bytes.Clone(newer)
+			changed[len(newer)-back] ^= 1
+			if cut, flipped := check(newer[:len(newer)-back]), check(changed); cut == nil || flipped == nil {
+				t.Errorf("%d bytes from the end: got %v for a cut and %v for a change, want errors", back, cut, flipped)
+			}
+		}
+	})
+
 	t.Run("its passphrase was another", func(t *testing.T) {
 		home := newHome()
 		if err := in(home, older, "newer words"); !errors.Is(err, keys.ErrPassphrase) {

@@ -54,6 +54,29 @@ func restoreAfter(dir string, backup []byte, ask Passphrase, work int, prepare f
 	if err := refuseKeys(dir); err != nil {
 		return nil, err
 	}
+	all, err := openBackup(backup, ask, work)
+	if err != nil {
+		return nil, err
+	}
+
+	var k *Keys
+	err = exclusively(dir, func() (err error) {
+		if err = prepare(); err == nil {
+			k, err = replace(dir, all)
+		}
+		return err
+	})
+	return k, err
+}
+
+// CheckBackup returns an error unless a backup opens and holds a node's keys. It writes nothing.
+func CheckBackup(backup []byte, ask Passphrase) error {
+	_, err := openBackup(backup, ask, maxWork)
+	return err
+}
+
+// openBackup returns the key files in a backup, by their names.
+func openBackup(backup []byte, ask Passphrase, work int) (map[string]string, error) {
 	if len(backup) > maxFile || !sealed(backup) {
 		return nil, usererr.Mark(ErrDamaged,
 			errors.New("the backup is not what `paradox keys backup` printed, from its first line to its last"))
@@ -71,15 +94,7 @@ func restoreAfter(dir string, backup []byte, ask Passphrase, work int, prepare f
 	if err := json.Unmarshal(text, &all); err != nil || len(all) != len(files()) {
 		return nil, fmt.Errorf("the backup: %w: it holds no node's keys", ErrDamaged)
 	}
-
-	var k *Keys
-	err = exclusively(dir, func() (err error) {
-		if err = prepare(); err == nil {
-			k, err = replace(dir, all)
-		}
-		return err
-	})
-	return k, err
+	return all, nil
 }
 
 // replace writes key files beside dir, by their names, and then puts them in its place.

@@ -220,6 +220,16 @@ func Skip(f *network.File, r io.Reader) error {
 	return ledger.SkipSnapshot(f, epochs, in)
 }
 
+// Check reports damage in a snapshot without its network file, as [ledger.CheckSnapshot] does.
+func Check(r io.Reader) error {
+	in := bufio.NewReader(r)
+	if _, err := readEpochs(in); err != nil {
+		return err
+	}
+
+	return ledger.CheckSnapshot(in)
+}
+
 // read verifies a snapshot while it writes the state to an empty store.
 func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error) {
 	count := &counter{r: r}
