@@ -146,7 +146,7 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 
 // beforeUpdate does all that must precede an update, which cannot be undone if its container does not start.
 func (d *Deployer) beforeUpdate(ctx context.Context, s *State, lot *DeploymentInfo) error {
-	if err := d.checkUpdate(ctx, s); err != nil {
+	if err := d.checkUpdate(ctx, s, lot); err != nil {
 		return err
 	}
 	if d.differs(s) {

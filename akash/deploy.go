@@ -61,6 +61,9 @@ type Deployer struct {
 
 	// SkipImageCheck sends the file without asking whether its image can be pulled.
 	SkipImageCheck bool
+	// KeepHome refuses, with ErrFixed, an update after which a node that may be a member would make new keys,
+	// because its home is another directory of the volume.
+	KeepHome bool
 	// Backup, if set, is called before a run first restarts a node from an earlier run that may be a
 	// member. If running is set, its keys can be fetched. An error ends the run before the update.
 	Backup func(ctx context.Context, running bool) error

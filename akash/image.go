@@ -30,7 +30,7 @@ func (d *Deployer) checkImages(ctx context.Context) error {
 
 // checkUpdate returns an error unless the provider can start the containers of the operator's file in the place of
 // those that it runs. A program that is missing loses the keys as an image does that cannot be pulled.
-func (d *Deployer) checkUpdate(ctx context.Context, s *State) error {
+func (d *Deployer) checkUpdate(ctx context.Context, s *State, lot *DeploymentInfo) error {
 	_, running, err := s.service()
 	if err != nil {
 		return err
@@ -40,6 +40,9 @@ func (d *Deployer) checkUpdate(ctx context.Context, s *State) error {
 		return err
 	}
 
+	if err := d.checkHome(ctx, s, lot, running, next); err != nil {
+		return err
+	}
 	if p := next.program(); p != imageProgram && p != running.program() && !d.SkipImageCheck {
 		return usererr.Mark(ErrImage, fmt.Errorf("the file's command is %q, and the image has only %s; the file "+
 			"was not sent: correct it, or pass --skip-image-check if your image has it", p, imageProgram))

@@ -53,16 +53,7 @@ func (d *Deployer) Container() (*Container, error) {
 		return nil, err
 	}
 
-	words := slices.Concat(svc.Command, svc.Args)
-	c := &Container{console: d.Console, lease: *s.Lease, service: name, program: svc.program()}
-	for i, word := range words {
-		if word == "--home" && i+1 < len(words) {
-			c.flags = []string{word, words[i+1]}
-		} else if strings.HasPrefix(word, "--home=") {
-			c.flags = []string{word}
-		}
-	}
-
+	c := &Container{console: d.Console, lease: *s.Lease, service: name, program: svc.program(), flags: svc.homeFlag()}
 	return c, nil
 }
 

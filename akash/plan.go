@@ -42,7 +42,7 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 
 	changed := d.differs(s)
 	if changed {
-		if err := d.checkUpdate(ctx, s); err != nil {
+		if err := d.checkUpdate(ctx, s, lot); err != nil {
 			return nil, err
 		}
 	}

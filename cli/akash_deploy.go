@@ -83,7 +83,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: most}
 	d := &akash.Deployer{
 		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
-		Operator: prompter, SkipImageCheck: c.SkipImageCheck,
+		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true,
 	}
 	d.Backup = func(ctx context.Context, running bool) error { return prompter.offerBackup(ctx, d, running) }
 	if c.DryRun {

@@ -275,3 +275,14 @@ func TestAkashWarnsOrAsksBeforeItUpdatesAMember(t *testing.T) {
 	s.in = "y\nn\n"
 	s.expect(0, "Deployment 1001 runs.", upgrade("example.com/paradox:4")...)
 }
+
+func TestAkashKeepsAMembersHome(t *testing.T) {
+	s, _ := tenant(t)
+	text, err := os.ReadFile(deployFile)
+	must(t, err)
+	file := filepath.Join(s.home, "node.yaml")
+	must(t, os.WriteFile(file, []byte(strings.Replace(string(text), "/data/paradox", "/data/node", 1)), 0o600))
+
+	s.expect(0, "runs", deployArgs("--yes")...)
+	s.expect(2, "--init would make new keys", "akash", "deploy", file, "--yes")
+}
