@@ -316,7 +316,7 @@ func (c *Console) Create(ctx context.Context, sdl string, deposit float64, secre
 	}
 
 	out, err := c.do(ctx, request{method: http.MethodPost, path: "/v1/deployments", body: map[string]any{"data": data}})
-	hidePasswords(err, sdl, secrets)
+	hideCredentials(err, sdl, secrets)
 	if err == nil {
 		var made *Created
 		if made, err = parseCreated(out); err == nil {

@@ -3,6 +3,7 @@ package akash
 import (
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -102,19 +103,51 @@ func (s *SDL) hasCredentials() bool {
 	return false
 }
 
-// hidePasswords removes a file's passwords from the API's refusal in err, which may quote the file.
-func hidePasswords(err error, file string, secrets map[string]string) {
+// hideCredentials removes a file's usernames and passwords from the API's refusal in err, which may quote the file.
+func hideCredentials(err error, file string, secrets map[string]string) {
 	no, refused := errors.AsType[*Refusal](err)
 	var sdl SDL
 	if !refused || yaml.Unmarshal([]byte(file), &sdl) != nil {
 		return
 	}
 
+	valueOf := func(field string) string {
+		if name, refers := secretName(field); refers {
+			field = secrets[name] // A secret that is not known here was not sent.
+		}
+		return printable(field)
+	}
 	for _, svc := range sdl.Services {
-		login, _ := svc.Credentials.login(secrets) // A secret that is not known here was not sent.
-		shown := printable(login.Password)
-		for n := len(shown); n > 0 && n >= min(minPassword, len(shown)); n-- { // The message may end within it.
-			no.Message = strings.ReplaceAll(no.Message, shown[:n], "…")
+		if c := svc.Credentials; c != nil {
+			no.Message = withoutUsername(withoutPassword(no.Message, valueOf(c.Password)), valueOf(c.Username))
 		}
 	}
+}
+
+func withoutPassword(message, password string) string {
+	for n := len(password); n > 0 && n >= min(minPassword, len(password)); n-- { // The message may end within it.
+		message = strings.ReplaceAll(message, password[:n], "…")
+	}
+
+	return message
+}
+
+// withoutUsername hides a name where it stands as a word, since a short one is also part of other words,
+// and where a message is cut off within it.
+func withoutUsername(message, name string) string {
+	if name == "" {
+		return message
+	}
+
+	word := regexp.MustCompile(`(^|[^\pL\pN])` + regexp.QuoteMeta(name) + `($|[^\pL\pN])`)
+	for range 2 { // Two occurrences can share the character between them.
+		message = word.ReplaceAllString(message, "${1}…${2}")
+	}
+	for n := len(name); n > 0; n-- {
+		if rest, cut := strings.CutSuffix(message, name[:n]+"…"); cut {
+			return rest + "…"
+		}
+	}
+
+	return message
 }

@@ -344,7 +344,7 @@ func (d *Deployer) resumeLease(ctx context.Context, s *State) (done bool, err er
 // acceptBid accepts the bid of the state's lease. It returns again if the bid is gone and another can be chosen.
 func (d *Deployer) acceptBid(ctx context.Context, s *State) (again bool, err error) {
 	_, err = d.Console.Lease(ctx, s.Manifest, *s.Lease)
-	hidePasswords(err, d.SDL, d.Secrets)
+	hideCredentials(err, d.SDL, d.Secrets)
 	if err == nil {
 		d.Operator.Note("Leased from " + s.Lease.Provider + ".")
 		s.Stage = stageLeased

@@ -216,3 +216,20 @@ func TestAnUpdateToAProgramThatTheImageLacksIsNotSent(t *testing.T) {
 		}
 	}
 }
+
+func TestARefusalDoesNotQuoteTheUsername(t *testing.T) {
+	for _, c := range []struct{ username, message, want string }{
+		{"acme-puller", "near username: acme-puller, line 4", "near username: …, line 4"},
+		{"in", "invalid login 'in'", "invalid login '…'"},
+		{"acme-puller", strings.Repeat(".", maxMessage-4) + "acme-puller", "..…"},
+	} {
+		w := newWorld(t)
+		quoting := akashtest.Says(http.StatusBadRequest, `{"message":"`+c.message+`"}`)
+		w.server.On(http.MethodPost, "/v1/deployments", quoting)
+		file := w.withImage(shippedImage +
+			"\n    credentials: {host: ghcr.io, password: hunter2, username: " + c.username + "}")
+		if _, _, err := w.deployer(file).Run(t.Context()); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("got %v, want an error with %q", err, c.want)
+		}
+	}
+}

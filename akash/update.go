@@ -138,7 +138,7 @@ func (c *Console) update(
 		method: method, path: "/v1/deployments/" + url.PathEscape(dseq), idempotent: true,
 		body: map[string]any{"data": data},
 	})
-	hidePasswords(err, text, values)
+	hideCredentials(err, text, values)
 
 	return after, err
 }
