@@ -1,6 +1,8 @@
 package cli
 
 import (
+	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"testing"
@@ -41,5 +43,54 @@ func TestKeysWithoutAVoteLogDoNotInheritAWaiver(t *testing.T) {
 		if err != nil || loss.Reason == "" || loss.Waiver != records.NoWaiver {
 			t.Errorf("%s: got the loss %+v, %v, want one without a waiver", command, loss, err)
 		}
+	}
+}
+
+// A copyingWriter copies a home when a command reports its result. The copy is what a kill then leaves.
+type copyingWriter struct{ from, to string }
+
+func (w copyingWriter) Write(p []byte) (int, error) {
+	return len(p), filepath.Walk(w.from, func(path string, info os.FileInfo, err error) error {
+		if err != nil {
+			return err
+		}
+		to := w.to + path[len(w.from):]
+		if info.IsDir() {
+			return os.MkdirAll(to, 0o700)
+		}
+		b, err := os.ReadFile(path)
+		return errors.Join(err, os.WriteFile(to, b, 0o600))
+	})
+}
+
+func TestOnlyTheKilledCommandGoesOnOnceTheKeysAreThere(t *testing.T) {
+	l := newLeaver(t)
+	newer := filepath.Join(l.home, "newer.move")
+	l.expect(exitOK, "", "move", "out", newer, "--home", l.old, "--seal", l.pass, "--yes")
+	commands := map[string][]string{
+		"init":       {"init", "--network", l.network},
+		"other init": {"init", "--network", l.network, "--bootstrap", "/dnsaddr/example.com"},
+		"restore":    {"keys", "restore", l.backup, "--passphrase-file", l.pass},
+		"move":       {"move", "in", l.moved, "--passphrase-file", l.pass},
+		"newer move": {"move", "in", newer, "--passphrase-file", l.pass},
+	}
+
+	for _, name := range []string{"init", "restore", "move"} {
+		finished, killed := filepath.Join(l.home, name), filepath.Join(l.home, name+"-killed")
+		var said bytes.Buffer
+		a := &app{out: copyingWriter{finished, killed}, err: &said, environ: l.env, userDir: l.home}
+		if code := execute(t.Context(), a, append(commands[name], "--home", finished)); code != exitOK {
+			t.Fatalf("%s: got exit %d, want 0: %s", name, code, &said)
+		}
+		l.expect(5, "take another", append(commands[name], "--home", finished)...)
+
+		for other, args := range commands {
+			if other != name {
+				l.expect(5, "take another", append(args, "--home", killed)...)
+			}
+		}
+		l.expect(exitOK, killed, append(commands[name], "--home", killed)...)
+		l.expect(exitOK, l.expect(exitOK, "", "keys", "show", "--home", finished), "keys", "show", "--home", killed)
+		l.expect(5, "take another", append(commands[name], "--home", killed)...)
 	}
 }

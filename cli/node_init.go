@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
@@ -73,13 +74,36 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	if source.Node != "" {
 		settings["remote_node"] = []string{source.Node}
 	}
+
 	c.Network = "" // it named the source, and the node reads the copy
-	home, err := setup.InitWith(&c.Config, f.JSON(), i.Bootstrap, settings)
-	if err != nil {
-		return err
+	return attempt.Run(c.KeyDir(), []any{"init", f.Hash().String(), i.Bootstrap, settings}, func(killed bool) error {
+		home, err := i.makeHome(&c.Config, f, settings, killed)
+		if err != nil {
+			return err
+		}
+		answer := initAnswer{Home: home, RemoteNode: config.RedactNetwork(source.Node)}
+		return printInit(a, c, f, answer, needs, fetched)
+	})
+}
+
+// makeHome makes the home, or returns the one that this command had made when it was killed.
+func (i initCmd) makeHome(
+	c *config.Config, f *network.File, settings map[string][]string, killed bool,
+) (*setup.Home, error) {
+	if !killed {
+		return setup.InitWith(c, f.JSON(), i.Bootstrap, settings)
 	}
 
-	answer := initAnswer{Home: home, RemoteNode: config.RedactNetwork(source.Node)}
+	setup.TightenGroup(c)
+	home, err := setup.Initialised(c, f)
+	if err != nil {
+		return nil, err
+	}
+	return home, setup.Remember(c.Home, settings) // A mounted key directory is filled before the settings are written.
+}
+
+// printInit reports a new home. needs is why its node cannot reach Solana yet, or nil.
+func printInit(a *app, c *config.Loaded, f *network.File, answer initAnswer, needs error, fetched bool) error {
 	if needs != nil {
 		answer.NeedsRPC = needs.Error()
 	}
@@ -88,7 +112,7 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	}
 
 	return a.print(answer, func(w io.Writer) {
-		printHome(w, home, c.Hash != "")
+		printHome(w, answer.Home, c.Hash != "")
 		if fetched && needs == nil && len(c.Chain.RPC) == 0 {
 			printFetchedEndpoints(w, f)
 		}

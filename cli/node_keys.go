@@ -9,6 +9,7 @@ import (
 
 	"filippo.io/age/armor"
 
+	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -149,8 +150,8 @@ settled that began after its start, or the other members need its vote and prove
 }
 
 func (k keysRestoreCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
-	if entries, err := os.ReadDir(c.KeyDir()); err == nil && len(entries) > 0 {
-		return fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", c.KeyDir(), keys.ErrExists)
+	if err := refuseFinished(&c.Config); err != nil {
+		return err
 	}
 
 	text, err := k.read(a)
@@ -158,21 +159,40 @@ func (k keysRestoreCmd) Run(ctx context.Context, a *app, c *config.Loaded) error
 		return errInput.Wrap(err)
 	}
 
-	endWaiver := func() error { return records.EndWaiver(c.DataDir()) } // A killed `move in` may have left one.
-	got, err := keys.RestoreAfter(c.KeyDir(), text, a.passphrase(ctx, k.PassphraseFile), endWaiver)
-	if err != nil {
-		return err
-	}
+	return attempt.Run(c.KeyDir(), []any{"keys restore", text}, func(killed bool) error {
+		got, err := restoreKeys(&c.Config, text, a.passphrase(ctx, k.PassphraseFile), killed)
+		if err != nil {
+			return err
+		}
+		p, err := got.Public()
+		if err != nil {
+			return err
+		}
 
-	p, err := got.Public()
-	if err != nil {
-		return err
-	}
-
-	return a.print(p, func(w io.Writer) {
-		fmt.Fprintf(w, "The keys of %s are in %s.\nNo other node may run with them. "+
-			"This one is silent until a height has settled that began after its start.\n", p.Member, c.KeyDir())
+		return a.print(p, func(w io.Writer) {
+			fmt.Fprintf(w, "The keys of %s are in %s.\nNo other node may run with them. "+
+				"This one is silent until a height has settled that began after its start.\n", p.Member, c.KeyDir())
+		})
 	})
+}
+
+// refuseFinished returns keys.ErrExists if a home has keys from a command that has ended.
+func refuseFinished(c *config.Config) error {
+	if !attempt.Finished(c.KeyDir()) {
+		return nil
+	}
+	return fmt.Errorf("%s: %w; a key that has voted must not be replaced: take another home", c.KeyDir(), keys.ErrExists)
+}
+
+// restoreKeys restores a backup, or returns the keys that a killed command has restored from it.
+func restoreKeys(c *config.Config, backup []byte, pass keys.Passphrase, killed bool) (*keys.Keys, error) {
+	if killed {
+		setup.TightenGroup(c)
+		return keys.Restored(c.KeyDir(), backup, pass)
+	}
+
+	endWaiver := func() error { return records.EndWaiver(c.DataDir()) } // A killed `move in` may have left one.
+	return keys.RestoreAfter(c.KeyDir(), backup, pass, endWaiver)
 }
 
 const maxBackup = 64 << 10 // bytes; a backup has some 1,300

@@ -2,6 +2,7 @@ package cli
 
 import (
 	"bufio"
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -10,10 +11,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/move"
 	"github.com/phantom-paradox/paradox/node/setup"
+	"github.com/phantom-paradox/paradox/node/snapshot"
 )
 
 type moveCmd struct {
@@ -31,8 +34,9 @@ type moveOutCmd struct {
 }
 
 func (moveOutCmd) Help() string {
-	return `The node of this home never votes again, also after a restart: the key cannot contradict itself in the new home, whatever becomes of the
-old one. It continues to follow and to serve until it is stopped. If the command fails, run it again.`
+	return `The node of this home never votes again, also after a restart: the key cannot contradict itself in
+the new home, whatever becomes of the old one. It continues to follow and to serve until it is stopped. If the
+command fails, run it again.`
 }
 
 func (m moveOutCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
@@ -108,10 +112,32 @@ func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		in = file
 	}
 
-	k, info, err := move.In(&c.Config, f, in, pass)
+	if err := refuseFinished(&c.Config); err != nil {
+		return err
+	}
+	rest := bufio.NewReader(in)
+	sealed, err := move.ReadKeys(rest)
 	if err != nil {
 		return err
 	}
+
+	return attempt.Run(c.KeyDir(), []any{"move in", sealed}, func(killed bool) (err error) {
+		var k *keys.Keys
+		var info *snapshot.Info
+		if killed { // The keys come last, so the rest of the file is in the home too.
+			k, err = restoreKeys(&c.Config, sealed, pass, killed)
+		} else {
+			k, info, err = move.In(&c.Config, f, io.MultiReader(bytes.NewReader(sealed), rest), pass)
+		}
+		if err != nil {
+			return err
+		}
+		return printMoved(a, c, k, info)
+	})
+}
+
+// printMoved reports what has moved into a home. info is nil if this command has imported no state.
+func printMoved(a *app, c *config.Loaded, k *keys.Keys, info *snapshot.Info) error {
 	p, err := k.Public()
 	if err != nil {
 		return err
@@ -126,8 +152,8 @@ func (m moveInCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	})
 }
 
-// withPassphrase takes the first line of standard input for the passphrase unless the file begins with it: a shell into a container has one
-// stream for both.
+// withPassphrase takes the first line of standard input for the passphrase unless the file begins with it: a
+// shell into a container has one stream for both.
 func withPassphrase(in io.Reader, pass keys.Passphrase) (io.Reader, keys.Passphrase, error) {
 	const header = "-----BEGIN "
 	buffered := bufio.NewReader(in)

@@ -75,6 +75,25 @@ func CheckBackup(backup []byte, ask Passphrase) error {
 	return err
 }
 
+// Restored returns the keys in dir if a restore of this backup has put them there, and otherwise ErrExists.
+func Restored(dir string, backup []byte, ask Passphrase) (*Keys, error) {
+	all, err := openBackup(backup, ask, maxWork)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, name := range files() {
+		text, err := read(filepath.Join(dir, name))
+		if err != nil {
+			return nil, err
+		}
+		if string(text) != all[name] {
+			return nil, fmt.Errorf("%s: %w, and they are not the backup's: take another home", dir, ErrExists)
+		}
+	}
+	return Load(dir, nil)
+}
+
 // openBackup returns the key files in a backup, by their names.
 func openBackup(backup []byte, ask Passphrase, work int) (map[string]string, error) {
 	if len(backup) > maxFile || !sealed(backup) {

@@ -15,7 +15,7 @@ import (
 // nothing. It needs no network file, so it does not verify the signatures of certificates.
 func Check(r io.Reader, pass keys.Passphrase) error {
 	in := bufio.NewReader(r)
-	text, err := readKeys(in)
+	text, err := ReadKeys(in)
 	if err != nil {
 		return err
 	}

@@ -140,7 +140,7 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 	}
 
 	in := bufio.NewReader(r)
-	text, err := readKeys(in)
+	text, err := ReadKeys(in)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -190,8 +190,8 @@ func In(c *config.Config, f *network.File, r io.Reader, pass keys.Passphrase) (*
 	return k, info, err
 }
 
-// readKeys reads the sealed keys, up to their last line.
-func readKeys(in *bufio.Reader) ([]byte, error) {
+// ReadKeys reads the sealed keys with which a file begins, up to their last line. No two files have the same.
+func ReadKeys(in *bufio.Reader) ([]byte, error) {
 	var text []byte
 	for len(text) < maxKeys && !bytes.HasSuffix(text, []byte(armor.Footer+"\n")) {
 		line, err := in.ReadSlice('\n')

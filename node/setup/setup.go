@@ -18,6 +18,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
@@ -94,8 +95,31 @@ func InitWith(c *config.Config, networkFile []byte, bootstrap []string, settings
 		return nil, err
 	}
 
+	return describe(c, f, pub), nil
+}
+
+// Initialised describes the home that an InitWith for the network f has left. It writes nothing, and returns
+// ErrInitialised if the home has keys but is not whole or is of another network.
+func Initialised(c *config.Config, f *network.File) (*Home, error) {
+	kept, err := LoadNetwork(c)
+	if _, missing := os.Lstat(c.File()); err != nil || missing != nil || kept.Hash() != f.Hash() {
+		return nil, fmt.Errorf("home: %s is there: %w; take another --home", c.KeyDir(), ErrInitialised)
+	}
+
+	k, err := keys.Load(c.KeyDir(), nil)
+	if err != nil {
+		return nil, err
+	}
+	pub, err := k.Public()
+	if err != nil {
+		return nil, err
+	}
+	return describe(c, f, pub), nil
+}
+
+func describe(c *config.Config, f *network.File, pub keys.Public) *Home {
 	return &Home{Dir: c.Home, Network: f.Name, Hash: f.Hash(), Member: network.IndexOf(f.Members, pub.Member) >= 0,
-		Signed: len(f.Signatures), Members: len(f.Members), Public: pub}, nil
+		Signed: len(f.Signatures), Members: len(f.Members), Public: pub}
 }
 
 // refuseInitialised returns ErrInitialised if a home has files that Init writes, unless an unfinished
@@ -160,6 +184,7 @@ func Ensure(c *config.Config) (made bool, err error) {
 		return false, err
 	}
 
+	attempt.Forget(c.KeyDir()) // These keys are not the work of a command that was killed here.
 	_, err = installKeys(c, func() error { return nil })
 	return err == nil, err
 }

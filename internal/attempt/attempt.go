@@ -1,0 +1,56 @@
+// Package attempt notes which command is putting keys into a home, until that command has reported its result.
+// A note beside keys therefore tells the repeat of a killed command from one that would overwrite a finished home.
+//
+// Failures to write a note are ignored: without it, the repeat is refused like any other command.
+package attempt
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"os"
+	"path/filepath"
+)
+
+func notePath(keyDir string) string { return filepath.Clean(keyDir) + ".attempt" }
+
+func hasKeys(keyDir string) bool {
+	entries, _ := os.ReadDir(keyDir) // The command reports a directory that cannot be read.
+	return len(entries) > 0
+}
+
+// Run calls command, which puts keys into keyDir and reports its result. The identity is what a repeat has in
+// common with it. If killed is set, the keys are there, and a command of that identity did not end.
+func Run(keyDir string, identity []any, command func(killed bool) error) error {
+	path := notePath(keyDir)
+	note := fmt.Sprintf("%x\n", sha256.Sum256(fmt.Appendf(nil, "%q", identity)))
+	if hasKeys(keyDir) {
+		kept, _ := os.ReadFile(path)
+		killed := string(kept) == note
+		err := command(killed)
+		if killed && err == nil {
+			Forget(keyDir)
+		}
+		return err
+	}
+
+	home := filepath.Dir(path)
+	_, missing := os.Lstat(home)
+	_ = os.MkdirAll(home, 0o700)
+	_ = os.WriteFile(path, []byte(note), 0o600)
+
+	err := command(false)
+	Forget(keyDir)
+	if err != nil && missing != nil {
+		_ = os.Remove(home) // It goes only if it is empty.
+	}
+	return err
+}
+
+// Finished reports whether keyDir has keys, and no killed command is noted.
+func Finished(keyDir string) bool {
+	_, err := os.Lstat(notePath(keyDir))
+	return err != nil && hasKeys(keyDir)
+}
+
+// Forget removes the note. A command that makes keys without Run calls it first.
+func Forget(keyDir string) { _ = os.Remove(notePath(keyDir)) }
