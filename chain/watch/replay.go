@@ -328,12 +328,13 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 	now := &replay{source: noSource, follower: at.follower, last: at.last, slot: at.slot, unread: at.unread}
 	n := now.number()
 
-	changes, err := t.promote(w.cfg.Store, n)
+	events, err := t.promote(w.cfg.Store, n)
 	if err != nil {
 		w.replaying, w.starts = nil, nil
 		return err
 	}
 
+	var changes []ledger.Change
 	began := w.began
 	if t.base.Number != w.newest() { // the replay started at a state
 		began = w.verified.follower.Cut()
@@ -345,7 +346,7 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 	if w.replayStored {
 		changes = append(changes, ledger.Change{Key: []byte(replayKey)})
 	}
-	changes = append(changes, indexed(n))
+	changes = append(append(changes, events...), indexed(n))
 
 	if err := w.cfg.Store.Write(changes); err != nil {
 		return fmt.Errorf("writing the event log: %w", err)
