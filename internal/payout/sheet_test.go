@@ -110,6 +110,53 @@ func TestUnitsAreNeverDropped(t *testing.T) {
 	}
 }
 
+func TestTitlesAboutAmountsMustBeUnderstood(t *testing.T) {
+	for title, refused := range map[string]bool{
+		"in 000s": true, "Amounts x1000": true, "Betrag in Yen": true, "Payroll ('000)": true, "Payroll × 1,000": true,
+		"All in Quetzales": true, "Figures in lakhs": true, "Montants en milliers": true, "Currency: BONK": true,
+		"Payroll in XOF": true, "Payroll in yen": true, "March (in dozens)": true, "Amounts are in USD x 10^3": true,
+		"Amounts in USD hundreds": true, "# in 1000s": true, "Unit,Kwacha": true,
+
+		"Payroll March 2026": false, "Staff in Berlin": false, "Amounts due in March": false, "Batch 3/100": false,
+		"Amounts in USD": false, "Total amount: 5,000": false, "Amounts owed to suppliers": false, "Box 1000": false,
+		"All amounts are in whole USD (net)": false, "Amounts paid in 2026": false, "Business unit: Sales": false,
+	} {
+		if _, err := read(title+"\nto,amount,ref\n@,5,a", "USD"); (err != nil) != refused {
+			t.Errorf("%q: got %v, want refused: %t", title, err, refused)
+		}
+	}
+}
+
+func TestAnIgnoredAddressMayBeAMint(t *testing.T) {
+	for title, cells := range map[string]map[string]State{
+		"contract":         {intent.Key{9}.String(): Invalid, intent.Key{1}.String(): Unpaid, "C-17": Unpaid},
+		"contract address": {intent.Key{2}.String(): Invalid, "0x" + strings.Repeat("a0", 20): Invalid},
+		"x":                {intent.Key{9}.String(): Invalid, "@": Unpaid},
+		"from wallet":      {intent.Key{9}.String(): Unpaid},
+	} {
+		for cell, want := range cells {
+			s, err := read("to,amount,ref,mint,"+title+"\n@,5,a,USD,"+cell, "")
+			if err != nil || s.Rows[0].State != want {
+				t.Errorf("%s with %s: got %v, or another state than %s", title, cell, err, want)
+			}
+		}
+	}
+}
+
+func TestAnAmountThatMayBeCutIsNamed(t *testing.T) {
+	for text, want := range map[string]string{
+		"to,amount,ref,note\n@,1,50,a":            "line 2: the amount is read as 1, and 50 as the next column",
+		"to,amount,ref,note\n@,1,b,a\n@,2,5,a":    "line 3: the amount is read as 2,",
+		"to,amount,ref\n@,1,50":                   "",
+		"to,amount,ref,note\n@,1,50,a\n@,1.5,b,c": "",
+	} {
+		s, err := read(text, "USD")
+		if err != nil || !strings.HasPrefix(s.Warning, want) || want == "" && s.Warning != "" {
+			t.Errorf("%q: got %+v, %v, want the warning %q", text, s, err, want)
+		}
+	}
+}
+
 func TestTheResultHasNoFormulas(t *testing.T) {
 	s, err := read("address,amount,reference\n@,1,=1+1", "USD")
 	var got strings.Builder

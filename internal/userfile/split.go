@@ -34,11 +34,32 @@ func (t *Table) checkSplit(cells []string) error {
 			isAmong(" note notes comment comments description remark remarks name purpose ", title(t.titles[at+1]))
 	}
 
+	if !suspect {
+		t.noteDoubt(cells, at)
+	}
 	if !suspect || !splitHead.MatchString(head) || !splitTail.MatchString(tail) {
 		return nil
 	}
 	return t.rows.errorf(`the amount may be %[1]s,%[2]s, cut at its comma; write "%[1]s,%[2]s" in quotes, or %[1]s.0`,
 		head, tail)
+}
+
+// noteDoubt counts a row that would also be whole if its amount and the next cell were one number.
+func (t *Table) noteDoubt(cells []string, at int) {
+	head, tail := cells[at], cells[at+1]
+	isDecimals := len(tail) <= 2 && t.mark != '.'
+	isThousands := len(tail) >= 3 && len(head) <= 3
+	if len(cells)-1 <= slices.Max(t.at[:t.required()]) || !isDecimals && !isThousands {
+		return
+	}
+	if !splitHead.MatchString(head) || !splitTail.MatchString(tail) {
+		return
+	}
+
+	if t.doubts++; t.doubts == 1 {
+		t.doubt = t.rows.errorf(`the amount is read as %[1]s, and %[2]s as the next column; if it is %[1]s,%[2]s, `+
+			`put it in quotes`, head, tail).Error()
+	}
 }
 
 // learnShape notes whether rows leave out their last cells while a text, or nothing, follows their

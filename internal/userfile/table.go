@@ -71,6 +71,9 @@ type Table struct {
 	warning string
 	remarks []Remark
 
+	doubt  string // doubt describes the first of the rows whose amount may be cut, and doubts counts them.
+	doubts int
+
 	mark     byte // mark is the decimal mark of the amounts, once one of them has shown it.
 	markLine int
 }
@@ -215,7 +218,16 @@ func (t *Table) readUnknownHeader(cells []string) bool {
 }
 
 // Warning returns what the user should be told about how the file is read, or "".
-func (t *Table) Warning() string { return t.warning }
+func (t *Table) Warning() string {
+	doubt := t.doubt
+	if t.doubts > 1 {
+		doubt += fmt.Sprintf(" (%d rows are like this)", t.doubts)
+	}
+	if t.warning != "" && doubt != "" {
+		return t.warning + "; " + doubt
+	}
+	return t.warning + doubt
+}
 
 // Remarks returns the first lines that were skipped although they have text.
 func (t *Table) Remarks() []Remark { return t.remarks }

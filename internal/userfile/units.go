@@ -18,10 +18,11 @@ type Unit struct {
 // TRY and BOB, are left out, because the list is searched in free text.
 const currencies = " usd eur jpy gbp chf cad aud nzd cny rmb hkd sgd inr krw brl mxn ars clp sek nok dkk pln czk huf" +
 	" rub uah zar ngn kes aed sar ils thb idr myr vnd twd usdc usdt eurc pyusd wsol btc eth" +
-	" dollar dollars euro euros francs rupees pesos "
+	" dollar dollars euro euros francs rupees pesos yen yuan sterling rubles roubles baht "
 
 // scales are the words by which a number counts parts or multiples of a currency.
 const scales = " cent cents ct ¢ pence lamport lamports sats satoshi satoshis wei gwei raw atomic micro k m mn bn" +
+	" hundreds lakh lakhs crore crores tausend millionen milliers miles" +
 	" tsd mio mrd thousand thousands million millions billion billions 000 000s teur keur kusd meur musd "
 
 // codesOfSigns lists the currencies for which a sign can stand.
@@ -63,7 +64,7 @@ func IsScale(unit string) bool {
 
 // isScaleInText is [IsScale] for the words that mean nothing else in free text, unlike Wei or Mio.
 func isScaleInText(word string) bool {
-	return isAmong(" cents lamports thousands millions billions teur keur kusd ", word) ||
+	return isAmong(" cents lamports thousands millions billions lakhs crores tausend teur keur kusd ", word) ||
 		strings.EqualFold(word, "base units")
 }
 
@@ -95,7 +96,7 @@ func (t *Table) UnitsIn(text string) (units []string) {
 			units = append(units, word)
 		}
 	}
-	return units
+	return append(units, unitsByPlace(text)...)
 }
 
 // titleUnit returns the unit in the brackets of the amount's title, or "".
@@ -115,8 +116,10 @@ func titleUnit(cell string) string {
 type role uint8
 
 const (
-	// unrelated cells count only if they are a currency or a scale.
+	// unrelated cells count only if they are a currency, a scale or an address.
 	unrelated role = iota
+	// party cells are like unrelated ones, and an address in them is not that of a mint.
+	party
 	// mayBeUnit cells count unless the row states its unit elsewhere, as beside "invoice currency".
 	mayBeUnit
 	// isUnitOfAmount cells always count.
@@ -138,6 +141,13 @@ func roleOf(title string) role {
 	names := func(word string) bool { return word != "unit" && isAmong(units+"decimals ", word) }
 	if slices.ContainsFunc(words, names) && !isAmong(" price rate balance account ", words[len(words)-1]) {
 		return mayBeUnit
+	}
+
+	const parties = " wallet account from to sender payer payee recipient receiver owner debtor creditor lender borrower" +
+		" signer authority user customer vendor supplier employee source destination multisig treasury ata "
+	isParty := func(word string) bool { return isAmong(parties, word) }
+	if slices.ContainsFunc(words, isParty) || isAmong(" address pubkey publickey key ", joined) {
+		return party
 	}
 	return unrelated
 }
@@ -163,7 +173,8 @@ func (t *Table) Units(a Amount) []Unit {
 	}
 
 	t.addIgnored(func(r role, cell string) bool {
-		return r == isUnitOfAmount || isScaleInText(cell)
+		return r == isUnitOfAmount || isScaleInText(cell) ||
+			r != party && isAddress(cell) && !slices.Contains(t.cells, cell)
 	})
 	if len(t.units) == 0 {
 		t.addIgnored(func(r role, cell string) bool {
@@ -171,6 +182,18 @@ func (t *Table) Units(a Amount) []Unit {
 		})
 	}
 	return t.units
+}
+
+// isAddress reports whether a cell looks like an address of Solana or of Ethereum.
+func isAddress(cell string) bool {
+	const shortest, longest = 42, 44 // Few addresses are shorter, and many ids are.
+	if len(cell) < shortest || len(cell) > longest {
+		return false
+	}
+	if digits, isHex := strings.CutPrefix(cell, "0x"); isHex {
+		return strings.Trim(digits, "0123456789abcdefABCDEF") == ""
+	}
+	return strings.Trim(cell, "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz") == ""
 }
 
 // addIgnored adds the cells of the latest row that are not read, and count as its unit.

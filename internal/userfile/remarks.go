@@ -1,0 +1,81 @@
+package userfile
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/currency"
+)
+
+// These lists give a title's words their meaning for unitsByPlace.
+const (
+	// amountWords show that a title speaks of the amounts.
+	amountWords = " amount amounts value values figure figures sum sums number numbers total totals price prices" +
+		" expressed stated denominated betrag beträge betraege werte angaben summe summen zahlen montant montants" +
+		" importe importes monto montos valor valores importo importi bedrag bedragen "
+	// unitLabels are followed by a unit if they begin a title.
+	unitLabels = " currency unit units scale token mint denomination währung einheit devise moneda moeda valuta "
+	// fillers can stand around a unit without changing it.
+	fillers = " in en em all alle are is the of whole unit units net gross incl excl vat tax only "
+	// notUnits are the words after "in" that are known to be harmless.
+	notUnits = " january february march april may june july august september october november december" +
+		" jan feb mar apr jun jul aug sep oct nov dec januar februar märz mai juni juli oktober dezember" +
+		" q1 q2 q3 q4 h1 h2 week month quarter year full total advance arrears order this column "
+)
+
+// factor matches a power of ten that is written as a factor: x1000, in 100s, '000, 000s or 10^3.
+var factor = regexp.MustCompile(`(?i)(?:^|[^\pL\d])(?:(?:x|in|en|per|times|of|by|[×*/÷]) ?1(?:[ ,.'’]?0){2,}s?\b|` +
+	`1(?:[,.'’]?0){2,}['’]?s\b|10\^\d|1e\d\b)|×\s*10+|(?:^|[^\d,. '’]|(?:^|\D)[,. '’])000s?\b`)
+
+// unitsByPlace returns the words of a title that stand where a unit does, also those that no list has.
+// A title that speaks of the amounts must have only units and harmless words after its "in".
+func unitsByPlace(text string) (units []string) {
+	if found := factor.FindString(text); found != "" {
+		units = append(units, strings.Trim(found, " ([,;:#"))
+	}
+
+	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	speaks, opening := false, true
+	for k, word := range words {
+		switch rest := words[k+1:]; {
+		case k == 0 && isAmong(unitLabels, word):
+			units = append(units, unitPhrase(rest)...)
+		case !isAmong(" in en em ", word):
+		case speaks || opening || strings.Contains(text, "("+word+" ") || strings.Contains(text, "["+word+" "):
+			units = append(units, unitPhrase(rest)...)
+		case len(rest) > 0 && isCurrencyCode(rest[0]):
+			units = append(units, rest[0])
+		}
+		speaks, opening = speaks || isAmong(amountWords, word), opening && isAmong(fillers, word)
+	}
+
+	for _, m := range labelled.FindAllStringSubmatch(text, -1) {
+		if isAmong(amountWords, m[1]) {
+			units = append(units, unitPhrase(strings.Fields(m[2]))...)
+		}
+	}
+	return units
+}
+
+// labelled matches a word and the words that follow it in brackets or after a colon.
+var labelled = regexp.MustCompile(`(\pL+) ?[(\[:=] ?(\pL[\pL\d ]*)`)
+
+// unitPhrase returns the unit with which some words begin, if any, and a scale that follows it.
+func unitPhrase(words []string) []string {
+	at := slices.IndexFunc(words, func(word string) bool { return !isAmong(fillers, word) })
+	if at < 0 || isAmong(notUnits, words[at]) || strings.Trim(words[at], "0123456789") == "" {
+		return nil
+	}
+	if at+1 < len(words) && IsScale(words[at+1]) {
+		return words[at : at+2]
+	}
+	return words[at : at+1]
+}
+
+// isCurrencyCode reports whether a word is a code of ISO 4217, in capitals.
+func isCurrencyCode(word string) bool {
+	_, err := currency.ParseISO(word)
+	return err == nil && word == strings.ToUpper(word) && word != "ALL"
+}
