@@ -162,6 +162,9 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout) error {
 	}
 	if c.DryRun || obstacle != nil {
 		answer := map[string]any{"plan": plan, "columns": p.Sheet.Columns, "rows": p.Sheet.Rows}
+		if p.Sheet.Warning != "" {
+			answer["note"] = p.Sheet.Warning
+		}
 		return cmp.Or(a.print(answer, show), obstacle)
 	}
 	if err := a.confirm(ctx, c.Yes || len(plan.Totals) == 0, show); err != nil {

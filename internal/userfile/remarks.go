@@ -1,6 +1,7 @@
 package userfile
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
@@ -27,13 +28,13 @@ const (
 
 // factor matches a power of ten that is written as a factor: x1000, in 100s, '000, 000s or 10^3.
 var factor = regexp.MustCompile(`(?i)(?:^|[^\pL\d])(?:(?:x|in|en|per|times|of|by|[×*/÷]) ?1(?:[ ,.'’]?0){2,}s?\b|` +
-	`1(?:[,.'’]?0){2,}['’]?s\b|10\^\d|1e\d\b)|×\s*10+|(?:^|[^\d,. '’]|(?:^|\D)[,. '’])000s?\b`)
+	`1(?:[,.'’]?0){2,}['’]?s\b|10\^\d|1e\d\b)|×\s*10+|(?:^|[^\d,. '’]|(?:^|\D)[,. '’])(000s?)\b`)
 
 // unitsByPlace returns the words of a title that stand where a unit does, also those that no list has.
 // A title that speaks of the amounts must have only units and harmless words after its "in".
 func unitsByPlace(text string) (units []string) {
-	if found := factor.FindString(text); found != "" {
-		units = append(units, strings.Trim(found, " ([,;:#"))
+	if found := factor.FindStringSubmatch(text); found != nil {
+		units = append(units, strings.Trim(cmp.Or(found[1], found[0]), " ([,;:#"))
 	}
 
 	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })

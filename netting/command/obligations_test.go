@@ -34,6 +34,8 @@ func TestObligationsWarnOfWhatMayBeMisread(t *testing.T) {
 		"Zoë,Ben,100\nBen,Zoe,100\n":            `"Zoë" and "Zoe"`,
 		"Anna,Ben,5 JPY\nBen,Anna,1\n":          `line 2 names no unit, and counts as "JPY"`,
 		"In thousands\nfrom,to,amount\nA,B,1\n": `line 1 is not read, and names "thousands"`,
+		"in 000s\nfrom,to,amount\nA,B,1\n":      `line 1 is not read, and names "000s"`,
+		"from,to,amount,x\nA,B,1,50\n":          "line 2: the amount is read as 1, and 50",
 		"A,B,7\nfrom,to,amount\nA,B,1\n":        `line 1 stands above the header`,
 		"who,whom,amount\nAnna,Ben,100\n":       "read as debtor,creditor,amount",
 	} {
