@@ -233,6 +233,8 @@ type scenarioPayment struct {
 
 	Refund bool       `json:"refund,omitempty"`
 	Order  *intent.ID `json:"order,omitempty"` // of a refund; the trial sets it
+	// Lifetime is in seconds. With Refund, the payment stands for an earlier call that has signed the refund.
+	Lifetime int `json:"lifetime,omitempty"`
 }
 
 func (p scenarioPayment) reference() string { return *cmp.Or(p.Reference, new("")) }
@@ -240,12 +242,14 @@ func (p scenarioPayment) reference() string { return *cmp.Or(p.Reference, new(""
 // A scenario is a row of clients/testdata/scenarios.json.
 type scenario struct {
 	Name     string
+	Only     []string
 	Used     []uint64
 	Order    int
 	Received uint64
 	Steps    []struct {
 		Fault     string
 		Elsewhere bool
+		Fund      int
 		Pay       []scenarioPayment
 		Want      []string
 	}
@@ -273,7 +277,7 @@ func TestOneCallIsOnePayment(t *testing.T) {
 	var rows []string
 	for name := range strings.SplitSeq(cmp.Or(os.Getenv("SCENARIO_CLIENTS"), "go,cli"), ",") {
 		for _, s := range table.Scenarios {
-			if name == "cli" && s.Order > 0 {
+			if name == "cli" && s.Order > 0 || s.Only != nil && !slices.Contains(s.Only, name) {
 				continue
 			}
 
@@ -316,9 +320,15 @@ func (r *trial) run() {
 		}
 		step.Pay = slices.Clone(step.Pay)
 		for i := range step.Pay {
-			if step.Pay[i].Refund {
-				step.Pay[i].Order = order
+			if p := &step.Pay[i]; p.Refund && p.Lifetime > 0 && order != nil {
+				memo := client.RefundMemo(*order)
+				p.Refund, p.Memo, p.Reference = false, memo, &memo
+			} else if p.Refund {
+				p.Order = order
 			}
+		}
+		if step.Fund > 0 {
+			r.fundFromTreasury(step.Fund)
 		}
 
 		node := r.withFault(step.Fault)
@@ -337,6 +347,14 @@ func (r *trial) run() {
 	r.awaitQuiet(publicOf(r.key))
 	if got := r.balance(r.payee) - before; got != r.Received*1e6 {
 		r.t.Errorf("%s: the payee got %d base units, want %d TUSD", r.name, got, r.Received)
+	}
+}
+
+// fundFromTreasury pays whole TUSD to the trial's wallet.
+func (r *trial) fundFromTreasury(amount int) {
+	args := []string{"intent", "pay", strconv.Itoa(amount), "TUSD", publicOf(r.key).String(), "--wait=settled", "--yes"}
+	if out, err := r.command(args...).CombinedOutput(); err != nil {
+		r.t.Errorf("%s: funding the wallet: %v\n%s", r.name, err, out)
 	}
 }
 
@@ -435,6 +453,7 @@ func (r *trial) goClient(c *client.Client, box *client.Outbox, p scenarioPayment
 	wallet, net := publicOf(r.key), r.file.Intents()
 	result, err := box.Submit(ctx, p.reference(), wallet, wallet, func(nonce uint64) (*intent.Signed, error) {
 		b := draft.Builder{From: wallet, Signer: wallet, Nonce: nonce, Now: time.Now(), Memo: p.Memo}
+		b.Lifetime = time.Duration(p.Lifetime) * time.Second
 		i, err := b.Pay(net, strconv.Itoa(p.Amount), "TUSD", r.payee.String())
 		if err != nil {
 			return nil, err
@@ -459,7 +478,11 @@ func goEnd(ctx context.Context, c *client.Client, result *client.Result, err err
 		return "refused"
 	}
 
-	if s, err := c.WithTimeout(patience).Await(ctx, *result.ID, client.Settled); err != nil || s.State != client.Settled {
+	s, err := c.WithTimeout(patience).Await(ctx, *result.ID, client.Settled)
+	if s != nil && s.State == client.Dropped {
+		return "dropped"
+	}
+	if err != nil || s.State != client.Settled {
 		return fmt.Sprint(s, err)
 	}
 	return "paid"

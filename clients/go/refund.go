@@ -29,7 +29,7 @@ func RefundMemo(payment intent.ID) string {
 //
 // It first asks the node for an earlier refund, from any machine, and returns that as Resumed. If it has
 // another amount, the error is a [*ConflictError]. If the node lacks heights that may have one, the error
-// is an [*IncompleteError].
+// is an [*IncompleteError]. A refund that has expired unpaid is signed anew.
 func (o *Outbox) Refund(
 	ctx context.Context, f *network.File, key ed25519.PrivateKey, payment intent.ID, amount uint64,
 ) Sent {
@@ -51,7 +51,7 @@ func (o *Outbox) Refund(
 
 	m, _ := n.MintOf(*paid.Mint) // the payment has a text, so the network has its mint
 	units := strings.TrimSuffix(intent.FormatUnits(amount, m), " "+m.Symbol)
-	w := Wish{Reference: RefundMemo(payment), Wallet: *paid.To, Signer: intent.Key(key[ed25519.SeedSize:])}
+	w := Wish{Reference: RefundMemo(payment), Wallet: *paid.To, Signer: intent.Key(key[ed25519.SeedSize:]), Renew: true}
 	w.Draft = func(nonce uint64) (*intent.Intent, error) {
 		b := draft.Builder{From: w.Wallet, Signer: w.Signer, Nonce: nonce, Now: time.Now(), Memo: w.Reference}
 		return b.Pay(n, units, m.Mint.String(), paid.From.String())
@@ -65,7 +65,27 @@ func (o *Outbox) Refund(
 		return intent.Sign(key, n, *i)
 	}
 	sent := o.SubmitAll(ctx, n, []Wish{w})[0]
+	if sent.Resumed && sent.Err == nil && sent.Code == intent.NonceUsed { // no attempt can settle any more
+		if err := o.forgetNonce(w.Reference, sent.Signed); err != nil {
+			return Sent{Err: err}
+		}
+		sent = o.SubmitAll(ctx, n, []Wish{w})[0]
+	}
 	return *cmp.Or(earlier, &sent)
+}
+
+// forgetNonce is [Outbox.Forget], unless another call has meanwhile signed the reference under another
+// nonce than that of lost.
+func (o *Outbox) forgetNonce(reference string, lost *intent.Signed) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	r, err := o.read(nameOf(reference))
+	if r == nil || r.last().Nonce != lost.Nonce || r.last().SigningKey() != lost.SigningKey() {
+		return err
+	}
+
+	o.weaken(r)
+	return o.remove(r.name)
 }
 
 // earlierRefund returns the answer to a refund that must not be signed, or nil.

@@ -169,12 +169,15 @@ class Client:
         base = intent.base_units(amount, m.decimals)
         return {"kind": "pay", "from": payer, "to": to, "mint": m.mint, "amount": base, "fee": self.network.fee(base) or None, "memo": memo}
 
-    def _deliver(self, record: Record, key: Keypair, draft: intent.Intent) -> Status:
-        """Submits all attempts of a record. An expired one that the node does not know is signed anew under the same nonce, so that at most one settles."""
+    def _deliver(self, record: Record, key: Keypair, draft: intent.Intent, *, renew: bool = False) -> Status:
+        """Submits all attempts of a record. An expired one that the node does not know is signed anew under the same nonce, so that at most one settles.
+        With `renew`, so is one that the node has dropped."""
         results = self._submit(list(record.attempts))
         ends = [r.get("state") or r.get("code") for r in results]
         result = next((results[ends.index(rank)] for rank in _RANKS if rank in ends), results[-1])
         id, code, last = result["id"], result.get("code"), record.attempts[-1]
+        if renew and result.get("state") == "dropped" and draft["created"] >= last["expires"]:
+            code = "expired"
         if not code:
             why = result.get("pending") or {}
             return Status(id, "pending", why.get("code", ""), why.get("detail", "")) if result["state"] == "pending" else self.status(id)
@@ -343,7 +346,8 @@ class Client:
 
     def refund(self, key: Keypair, payment: str | Payment | ConfirmedPayment | WebhookPayment, amount: str | None = None) -> Status:
         """Pays a settled payment back to its payer, once: an earlier refund from any machine is returned instead. `amount` is in the mint's own
-        unit, and at most what was received, which is the default. `key` is the payee's or one of its session keys. The fee comes on top."""
+        unit, and at most what was received, which is the default. `key` is the payee's or one of its session keys. The fee comes on top.
+        A refund that has expired unpaid is signed anew."""
         status, paid = self._proven(payment if isinstance(payment, str) else payment.id)
         if status.state != "settled" or status.header is None or paid["kind"] != "pay":
             raise RefundError(f"{status.id} cannot be refunded: it is {status.state}, and must be a settled payment")
@@ -367,8 +371,17 @@ class Client:
                 return earlier
 
         draft = self._draft(key, self._payment(paid["to"], paid["from"], m.mint, amount, memo), None)
-        self._begin(key, draft, memo, nonces)
-        return self.send(key, paid["from"], m.mint, amount, wallet=paid["to"], memo=memo, reference=memo)
+        record = self._begin(key, draft, memo, nonces)
+        first = intent.intent_id(self.network, record.attempts[0])
+        try:
+            return self._deliver(record, key, draft, renew=True)
+        except (NodeError, ProofError, *_NO_ANSWER) as error:
+            raise UncertainError(first, str(error)) from error
+        except IntentError as error:
+            if error.code != "nonce_used" or not record.resumed:
+                raise
+        self.outbox.forget_attempts(first)  # another intent has their nonce, so none can settle
+        return self.refund(key, payment, amount)
 
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.

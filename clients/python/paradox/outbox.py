@@ -115,6 +115,13 @@ class Outbox:
             query = "UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?"  # it still holds its nonce
             db.execute(query, (f"reference {reference}",))
 
+    def forget_attempts(self, id: str) -> None:
+        """Forgets the reference of an intent, unless another call has already done so."""
+        with self._transaction() as db:
+            row = db.execute("SELECT name FROM intents WHERE id = ? AND named = 1", (id,)).fetchone()
+            if row is not None:
+                db.execute("UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?", row)
+
     def find(self, draft: Intent, reference: str) -> Record | None:
         """Returns the record of a reference, or raises ReferenceConflictError if the draft has other content."""
         with self._transaction():
