@@ -238,3 +238,24 @@ func (n *payingNetwork) testDeadlineElsewhere(t *testing.T) {
 	n.awaitQuiet(debtor.address)
 	n.wantBalance(creditor, 1)
 }
+
+func (n *payingNetwork) testRestElsewhere(t *testing.T) {
+	debtor, creditor := n.company("goes on"), payeeOf("goes on")
+	n.fund("going on", map[intent.Key]uint64{debtor.address: 1, creditor: 1})
+	rows := []string{creditor.String() + ",2,early", creditor.String() + ",3,late"}
+	flags := []string{"--key", debtor.key, "--wait-for-funds", "--yes", "--deadline=20m"}
+
+	p := begin(t, n.command(append([]string{"payout", n.sheet("part.csv", rows[0])}, flags...)...))
+	p.until("paid: ")
+	n.good(p.cmd.Process.Kill())
+	<-p.done
+
+	p = begin(t, n.elsewhere().command(append([]string{"payout", n.sheet("whole.csv", rows...)}, flags...)...))
+	n.await("both rows are signed", func() bool {
+		h, err := n.node.History(t.Context(), debtor.address, nil, 10, "")
+		return err == nil && len(h.Unsettled) == len(rows)
+	})
+	n.fund("incoming", map[intent.Key]uint64{debtor.address: 20e6})
+	p.until("2 paid")
+	n.wantBalance(creditor, 5e6+1)
+}

@@ -45,6 +45,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a deposit keeps its date", n.testDepositDate)
 	run("a row that waits for funds outlives its lifetime", n.testRenewal)
 	run("the deadline cancels rows that another home has signed", n.testDeadlineElsewhere)
+	run("another home signs the rest while uncovered rows wait", n.testRestElsewhere)
 	run("a request waits for amount, mint and reference", n.testRequest)
 }
 

@@ -177,6 +177,7 @@ func (p *Payout) lookUp(ctx context.Context, rows []*Row) (map[*Row]bool, error)
 			s, err := p.Node.Intent(ctx, *r.ID)
 			if err == nil {
 				states[k].State, states[k].Dropped = s.State, s.Dropped
+				r.uncovered = s.Pending != nil && s.Pending.Code == intent.Uncovered
 				p.learnNonce(r, s)
 			} else if !errors.Is(err, client.ErrUnknown) {
 				return err

@@ -118,11 +118,11 @@ func (r *run) step(ctx context.Context) error {
 	if r.isOverdue() {
 		return cmp.Or(r.cancel(ctx), err)
 	}
-	if err != nil || r.obstacle != nil || len(r.watched) > 0 {
+	if err != nil || r.obstacle != nil || len(r.watched) > 0 && !r.isHeldUp() {
 		return err
 	}
 
-	n := min(len(r.queued), max(ledger.NonceWindow-len(r.signed), 0))
+	n := min(len(r.queued), max(ledger.NonceWindow-len(r.signed)-len(r.watched), 0))
 	next, later := r.queued[:n], r.queued[n:]
 	if err := r.announce(next); err != nil {
 		return err
@@ -151,7 +151,7 @@ func (r *run) announce(rows []*Row) error {
 }
 
 // watch asks about the rows that were signed elsewhere. While one is pending, the run that signed it
-// may go on with the next rows, so this one signs nothing.
+// may go on with the next rows, so this one signs nothing unless [run.isHeldUp].
 func (r *run) watch(ctx context.Context) error {
 	if _, err := r.lookUp(ctx, r.watched); client.IsTemporary(err) {
 		r.obstacle = err
@@ -163,6 +163,13 @@ func (r *run) watch(ctx context.Context) error {
 	r.watched = slices.DeleteFunc(r.watched, func(row *Row) bool { return row.State != Pending })
 	r.ended += before - len(r.watched)
 	return nil
+}
+
+// isHeldUp reports whether the run waits for funds, and a row that was signed elsewhere does so too. Those
+// funds may come only once the remaining rows are signed. A run elsewhere that still signs them is seen by
+// [run.submit], or competes for the same nonces.
+func (r *run) isHeldUp() bool {
+	return r.isWaiting() && slices.ContainsFunc(r.watched, func(row *Row) bool { return row.uncovered })
 }
 
 // errOtherRun ends a run whose rows are being paid from elsewhere.

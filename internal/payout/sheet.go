@@ -60,6 +60,8 @@ type Row struct {
 	recorded *intent.ID
 	// adopted reports whether ID is a payment that the outbox does not have for the row.
 	adopted bool
+	// uncovered reports whether the node last said that the row's payment waits for funds.
+	uncovered bool
 	// held reports whether the row is signed, and has a problem for which it is not sent again.
 	held bool
 }
