@@ -8,7 +8,7 @@ export {
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN,
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
-  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isParadoxError, itemOf, mintOf, networkHash,
+  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, itemOf, mintOf, networkHash,
   parseAmount, parseKey, parseNetworkFile, splitItem, wrappedSol,
 } from '../../../clients/js/packages/core/dist/index.js';
 export { maxProofBytes, proofSteps } from '../../../clients/js/packages/core/dist/proof/index.js';

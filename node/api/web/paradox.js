@@ -8380,6 +8380,7 @@ export {
   findMint,
   formatDecimal,
   formatRequestLink,
+  isOnCurve,
   isParadoxError,
   itemOf,
   maxProofBytes,

@@ -6,7 +6,13 @@ import { at } from "./dom.js";
 import { readAddress, readAmount, readNote } from "./input.js";
 import { client, mintNamed, money, sol } from "./network.js";
 import { attempt, onSubmit } from "./notice.js";
-import { PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, formatDecimal, isParadoxError } from "./paradox.js";
+import {
+  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
+  formatDecimal,
+  isOnCurve,
+  isParadoxError,
+  parseKey,
+} from "./paradox.js";
 import { quote, showQuote } from "./quote.js";
 
 /**
@@ -43,13 +49,36 @@ function confirm(below, question, answer, task) {
 }
 
 /**
- * Calls `pay` once the payee can be paid. A payee needs an entry in the vault. Anyone can open one, so the
+ * Calls `pay` once the payee can be paid. It asks first if nobody may be able to sign for the payee. An entry
+ * proves nothing about that, because anyone can open one.
+ * @param {HTMLFormElement} below
+ * @param {Payment} payment
+ * @param {() => Promise<unknown>} pay
+ */
+export async function whenPayable(below, payment, pay) {
+  const { signer: payer, to } = payment;
+  if (isOnCurve(parseKey(to)) || (await client.vaultWallet(to)).lamports > 0n) {
+    await whenOpen(below, payment, pay);
+    return;
+  }
+
+  const question =
+    `No key can sign for ${to}, and it has no account on Solana. It may lack a character, or be a closed ` +
+    "token account, and then the money is lost. Go on only if it belongs to a program, such as a new multisig.";
+  confirm(below, question, "It belongs to a program", async () => {
+    if (signer?.address !== payer.address) throw new Error("Another account is connected now. Press Pay again.");
+    await whenOpen(below, payment, pay);
+  });
+}
+
+/**
+ * Calls `pay` once the payee has an entry in the vault. Anyone can open one, so the
  * page offers that first, with its price.
  * @param {HTMLFormElement} below
  * @param {Payment} payment
  * @param {() => Promise<unknown>} pay
  */
-export async function whenPayable(below, { signer: payer, to, mint }, pay) {
+async function whenOpen(below, { signer: payer, to, mint }, pay) {
   if (!payer.signTransaction || (await client.hasEntry(to, mint))) {
     dismiss();
     await pay();
