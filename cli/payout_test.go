@@ -43,6 +43,7 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a payout says that the history is incomplete", n.testIncompleteHistory)
 	run("an address without a key is paid only on request", n.testOffCurve)
 	run("a deposit keeps its date", n.testDepositDate)
+
 	run("a row that waits for funds outlives its lifetime", n.testRenewal)
 	run("the deadline cancels rows that another home has signed", n.testDeadlineElsewhere)
 	run("another home signs the rest while uncovered rows wait", n.testRestElsewhere)

@@ -327,6 +327,7 @@ func (r *trial) run() {
 				p.Order = order
 			}
 		}
+
 		if step.Fund > 0 {
 			r.fundFromTreasury(step.Fund)
 		}
