@@ -15,7 +15,7 @@ const (
 	// amountWords show that a title speaks of the amounts.
 	amountWords = " amount amounts value values figure figures sum sums number numbers total totals price prices" +
 		" expressed stated denominated betrag beträge betraege werte angaben summe summen zahlen montant montants" +
-		" importe importes monto montos valor valores importo importi bedrag bedragen "
+		" importe monto montos valor valores importo importi bedrag bedragen "
 	// unitLabels are followed by a unit if they begin a title.
 	unitLabels = " currency unit units scale token mint denomination währung einheit devise moneda moeda valuta "
 	// fillers can stand around a unit without changing it.
