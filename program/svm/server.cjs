@@ -143,6 +143,9 @@ function subscribe(table, pubsub, socket, request) {
 
 // listen gives a server that listens, or throws.
 function listen(server, port, host) {
+  // Clients close idle connections themselves. One that the server closes
+  // while a request is on its way fails that request.
+  server.keepAliveTimeout = 0;
   return new Promise((resolve, reject) => {
     server.once('error', reject);
     server.listen(port, host, () => resolve(server));
