@@ -93,21 +93,54 @@ func TestARoundSettlesEachDebtOnce(t *testing.T) {
 	t.Run("with a window", func(t *testing.T) { newPayingNetwork(t, "--window=2s").testRound(t, parties) })
 }
 
-func (n *payingNetwork) testRound(t *testing.T, parties int) {
-	const each = 100 // more than a node keeps of a wallet without a balance, and than one list of cancels
+// CLEARING_PARTIES=50 runs this with 5,000 invoices.
+func TestARoundThatAllSignSettlesAtOnce(t *testing.T) {
+	parties, err := strconv.Atoi(cmp.Or(os.Getenv("CLEARING_PARTIES"), "4"))
+	must(t, err)
+	t.Run("without a window", func(t *testing.T) { newPayingNetwork(t).testWholeRound(t, parties) })
+	t.Run("with a window", func(t *testing.T) { newPayingNetwork(t, "--window=2s").testWholeRound(t, parties) })
+}
+
+func (n *payingNetwork) testWholeRound(t *testing.T, parties int) {
+	all := n.indebted(parties)
+	rand.New(rand.NewPCG(5, 9)).Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
+
+	killed := n.sign(all[0], "first", "--deadline=20m")
+	killed.until("paid: ")
+	_ = killed.cmd.Process.Kill() // It may have paid all its rows.
+	<-killed.done
+
+	for _, p := range n.endAll(all, "first", "--deadline=20m") {
+		if p.err != nil {
+			t.Errorf("got %v, want every row paid\n%s", p.err, p.said)
+		}
+	}
+	n.wantPaidOnce(all, n.round("status").Debts)
+}
+
+// debtsEach is more than a node keeps of a wallet without a balance, and than one list of cancels.
+const debtsEach = 100
+
+// indebted returns companies that owe each other, have the sheets of a round, and hold its deposits.
+func (n *payingNetwork) indebted(parties int) []company {
 	random, list, entries := rand.New(rand.NewPCG(4, 9)), "debtor,creditor,amount,reference\n", map[intent.Key]uint64{}
 	var all []company
 	for k := range parties {
 		all = append(all, n.company(fmt.Sprint(k)))
 		entries[all[k].address] = 1
 	}
-	for k := range parties * each {
+	for k := range parties * debtsEach {
 		to := all[(k+1+random.IntN(parties-1))%parties]
 		list += fmt.Sprintf("%s,%s,0.%02d,invoice %d\n", all[k%parties].address, to.address, 1+random.IntN(99), k)
 	}
 	n.good(os.WriteFile(filepath.Join(n.dir, "debts.csv"), []byte(list), 0o600))
 	n.fund("entries", entries)
 	n.planAndFund("first")
+	return all
+}
+
+func (n *payingNetwork) testRound(t *testing.T, parties int) {
+	all := n.indebted(parties)
 
 	// All but one sign, and are killed while they wait. The second run finds the deadline passed.
 	absent, present := all[0], all[1:]
@@ -131,7 +164,7 @@ func (n *payingNetwork) testRound(t *testing.T, parties int) {
 			t.Fatalf("after the deadline: line %d is %s, want it settled or cancelled", d.Line, d.State)
 		}
 	}
-	if settled == len(present)*each {
+	if settled == len(present)*debtsEach {
 		t.Fatalf("got all %d signed debts settled, want some that the absent party has held up", settled)
 	}
 
