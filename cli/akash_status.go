@@ -84,7 +84,8 @@ type akashStatus struct {
 
 func statusOf(ctx context.Context, r *akash.Result, usd map[string]float64) *akashStatus {
 	s := &akashStatus{akashView: viewOf(r.State, r.Deployment, usd)}
-	if s.URLs = append([]string{}, r.Health.URLs...); len(s.URLs) == 0 {
+	s.URLs = append([]string{}, r.Health.URLs...)
+	if len(s.URLs) == 0 {
 		return s
 	}
 

@@ -29,7 +29,8 @@ func (o *obligations) checkUnits(units []userfile.Unit, line int) error {
 				userfile.Quote(u.Column))
 
 		case len(u.Name) >= shortestAddress:
-			if o.token = cmp.Or(o.token, u.Name); o.token != u.Name {
+			o.token = cmp.Or(o.token, u.Name)
+			if o.token != u.Name {
 				other = o.token
 			}
 		default:

@@ -191,7 +191,8 @@ func (c *Client) status(ctx context.Context, id intent.ID, query string) (*Inten
 	if err != nil {
 		return nil, err
 	}
-	if s.ID = cmp.Or(s.ID, id); s.ID != id {
+	s.ID = cmp.Or(s.ID, id)
+	if s.ID != id {
 		return nil, fmt.Errorf("%s: %w: the answer is about %s", id, ErrUnproven, s.ID)
 	}
 	return s, nil

@@ -120,7 +120,8 @@ func (p *movingEntry) status(ctx context.Context, from *Holder) (Status, error) 
 		return s, err
 	}
 
-	if p.entry = *e; s.Step == wallet.StepRequest {
+	p.entry = *e
+	if s.Step == wallet.StepRequest {
 		old, earlier, err := from.Earlier(ctx, p.mint.Mint, *e, vault.Everything)
 		if err != nil || earlier.Protects() {
 			p.entry = old

@@ -30,7 +30,8 @@ func (t *twins) addDebt(e *payment) {
 		return
 	}
 
-	if t.debt = e; invoice == "" {
+	t.debt = e
+	if invoice == "" {
 		t.unnamedDebt = e
 	} else {
 		t.memos.add(invoice, e)

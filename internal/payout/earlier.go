@@ -120,7 +120,8 @@ func (p *Payout) conflict(r *Row, e *payment) {
 
 // object keeps a row from being sent because of an earlier payment. A signed row keeps its state.
 func (r *Row) object(e *payment, detail string) {
-	if r.held, r.Detail = r.State != Unpaid, detail; !r.held {
+	r.held, r.Detail = r.State != Unpaid, detail
+	if !r.held {
 		r.State, r.ID = Invalid, &e.id
 	}
 }
