@@ -473,6 +473,10 @@ func (l *byzantine) hears(ctx context.Context, engine chan<- consensus.Arrival, 
 			l.know(h)
 		}
 	}
+	if l.does(sim.Resign) && m.Kind == agreement.Propose { // The height may be over before the liar's next tick.
+		l.resign(m.View)
+	}
+
 	if !l.does(sim.DoubleVote|sim.Fork) || m.Kind == agreement.Decided || m.Kind == agreement.RoundChange {
 		return
 	}
