@@ -42,7 +42,7 @@ func hearOfAPayment(t *testing.T, c *cluster, want string) {
 	cfg := c.config(0, true)
 	cfg.Settings.Webhook.URL, cfg.Settings.Webhook.Wallets = shop.URL, []string{payee.Public.String()}
 	cfg.Settings.Webhook.Secret = "whsec_" + strings.Repeat("A", 32)
-	cfg.Settings.Webhook.Confirmed = true
+	cfg.Settings.Webhook.Confirmed = want == "wallet.confirmed"
 	if err := c.startConfig(0, cfg); err != nil {
 		t.Fatal(err)
 	}
