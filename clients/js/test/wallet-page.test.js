@@ -674,19 +674,19 @@ test('a payee without an entry gets one from the payer, who sees the price first
 
 test('the page asks before it pays an address that has neither a key nor an account', bounded, async (t) => {
   const page = await open(t);
-  const keyless = '8opHzTAnfzRpPEx21XtnrVTX28YQuCpAjcn1PczScKh'; // y = 2 is not on the curve
-  await page.getByLabel('To', { exact: true }).fill(keyless);
+  const offCurve = '8opHzTAnfzRpPEx21XtnrVTX28YQuCpAjcn1PczScKh'; // y = 2 is not on the curve
+  await page.getByLabel('To', { exact: true }).fill(offCurve);
   await page.locator('#pay [name=mint]').selectOption('TUSD');
   await page.locator('#pay [name=amount]').fill('0.1');
   await page.getByRole('button', { name: 'Pay', exact: true }).click();
   await page.locator('#entry-text', { hasText: /./ }).waitFor();
   assert.match(await page.locator('#entry-text').textContent(), /No key can sign for/);
-  assert.equal(await client.hasEntry(keyless, 'TUSD'), false);
+  assert.equal(await client.hasEntry(offCurve, 'TUSD'), false);
 
   await page.getByRole('button', { name: 'It belongs to a program' }).click();
   await page.getByRole('button', { name: 'Open it and pay' }).click();
   await settled(page);
-  assert.equal(await balance({ signer: { address: keyless } }), 100_000n);
+  assert.equal(await balance({ signer: { address: offCurve } }), 100_000n);
 });
 
 test('an owner closes an entry that has become empty, and its rent goes back to who paid it', bounded, async (t) => {
