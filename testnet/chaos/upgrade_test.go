@@ -21,12 +21,16 @@ import (
 
 // The test of an upgrade builds an older release from the history, so a shallow clone cannot run it. It has a build tag and a make target of its own.
 
-// lastRelease is the commit that the network is founded with. When a change makes an upgrade from it impossible, docs/upgrade.md has to say so.
-const lastRelease = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
+// The commits that the networks are founded with. When a change makes an upgrade from one impossible,
+// docs/upgrade.md has to say so.
+const (
+	secondRelease = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
+	thirdRelease  = "e5b45966f89361d6adbec88da362b77fca28ab4b"
+)
 
 // The releases of the test, by the version that they report.
 const (
-	releaseOld   = "0.1.0-old"   // lastRelease
+	releaseOld   = "0.1.0-old"   // one of the commits above
 	releaseNew   = "0.1.0-dev"   // this tree
 	releaseNext  = "0.2.0-next"  // this tree, speaking protocol versions 1 to 2
 	releaseLater = "0.3.0-later" // this tree, speaking version 2 only
@@ -45,7 +49,7 @@ type shelf struct {
 }
 
 // stock builds the releases.
-func stock(t *testing.T) *shelf {
+func stock(t *testing.T, commit string) *shelf {
 	t.Helper()
 	s := &shelf{dir: t.TempDir()}
 	s.current = filepath.Join(s.dir, "bin", "paradox")
@@ -60,7 +64,7 @@ func stock(t *testing.T) *shelf {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.build(t, releaseOld, checkout(t, root))
+	s.build(t, releaseOld, checkout(t, root, commit))
 	s.build(t, releaseNext, root, "-overlay", speaking(t, root, 1, 2))
 	s.build(t, releaseLater, root, "-overlay", speaking(t, root, 2, 2))
 	return s
@@ -103,14 +107,16 @@ func output(t *testing.T, dir string, input []byte, name string, args ...string)
 	return out.Bytes()
 }
 
-// checkout returns a directory with the source of lastRelease.
-func checkout(t *testing.T, root string) string {
+// checkout returns a directory with the source of a commit.
+func checkout(t *testing.T, root, commit string) string {
 	t.Helper()
-	if err := exec.CommandContext(t.Context(), "git", "-C", root, "cat-file", "-e", lastRelease+"^{commit}").Run(); err != nil {
-		t.Fatalf("this clone has no commit %s, from which the older release is built (%v); get the whole history: git fetch --unshallow", lastRelease, err)
+	err := exec.CommandContext(t.Context(), "git", "-C", root, "cat-file", "-e", commit+"^{commit}").Run()
+	if err != nil {
+		t.Fatalf("this clone has no commit %s, from which the older release is built (%v); "+
+			"get the whole history: git fetch --unshallow", commit, err)
 	}
 	dir := t.TempDir()
-	output(t, dir, output(t, root, nil, "git", "archive", lastRelease), "tar", "x")
+	output(t, dir, output(t, root, nil, "git", "archive", commit), "tar", "x")
 	return dir
 }
 
@@ -203,11 +209,16 @@ func (w *world) shows(t *testing.T, node int, state client.HealthState, words ..
 // TestUpgrade founds a network with the last release and upgrades it while payments flow: node by node, with one step back. Then one member runs
 // builds of the next protocol version: one that speaks both, and one that has dropped the common one. Nothing that a node acknowledged is lost.
 func TestUpgrade(t *testing.T) {
-	s := stock(t)
+	t.Run("the second release", func(t *testing.T) { upgradeFrom(t, secondRelease) })
+	t.Run("the third release, with a window", func(t *testing.T) { upgradeFrom(t, thirdRelease, "--window=2s") })
+}
+
+func upgradeFrom(t *testing.T, commit string, flags ...string) {
+	s := stock(t, commit)
 	t.Setenv(binaryEnv, s.current)
 	s.use(t, releaseOld)
 	r := dice(t)
-	w := launch(t, "--members=4", "--observers=0", "--intents=0")
+	w := launch(t, append([]string{"--members=4", "--observers=0", "--intents=0"}, flags...)...)
 	p := newPayers(t, w, r)
 	stop := p.run(t, r)
 	w.goesOn(t, "the founding by "+releaseOld, w.all()...)
