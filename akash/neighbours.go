@@ -49,7 +49,7 @@ func (svc Service) awaitsKeys() bool {
 }
 
 // skipOldProviders rules out the bids of the providers that a node may be moving away from: those that
-// run another deployment of the account. If these are several and nobody else bids, only those that are
+// run another deployment of the account. If these are several and no other one bids, only those that are
 // ending a lease stay ruled out.
 func (d *Deployer) skipOldProviders(ctx context.Context, s *State, offers []Offer) error {
 	lots, err := d.Console.Deployments(ctx)

@@ -18,7 +18,7 @@ type offCurveFlag struct {
 // recipientWait bounds the question to the cluster about an intent's recipient.
 const recipientWait = 15 * time.Second
 
-// check returns an error if nobody may be able to sign for an address.
+// check returns an error if an address may have no signer.
 func (f offCurveFlag) check(ctx context.Context, t *vaultClient, address intent.Key) error {
 	if f.AllowOffCurve {
 		return nil

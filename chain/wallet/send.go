@@ -98,7 +98,7 @@ const (
 )
 
 // SendSigned sends instructions in one transaction, which payer pays for and the signers sign too.
-// [Config.SignAgain] says what happens if it expires.
+// [Config.SignAgain] determines what happens if it expires.
 func (c *Client) SendSigned(ctx context.Context, payer solana.PrivateKey, signers []solana.PrivateKey, ixs ...solana.Instruction) error {
 	return c.send(ctx, []unit{{payer: payer, signers: signers, instructions: ixs}})
 }

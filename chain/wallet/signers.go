@@ -20,7 +20,7 @@ var ErrOffCurve = usererr.Input.Errorf("no key can sign for this address")
 // HasKey reports whether an address can be that of a key.
 func HasKey(address intent.Key) bool { return intent.OnCurve(address) && !intent.SmallOrder(address) }
 
-// CheckSigners returns an error for each address for which nobody may be able to sign: [ErrOffCurve],
+// CheckSigners returns an error for each address that may have no signer: [ErrOffCurve],
 // or that of [Client.CheckOwner]. It asks the cluster only about the addresses that have no key.
 func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error) {
 	unfit := map[intent.Key]error{}

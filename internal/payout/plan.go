@@ -277,7 +277,7 @@ func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([
 	return slices.DeleteFunc(missing, func(k intent.Key) bool { return unfit[k] != nil }), nil
 }
 
-// addKeyless adds the payees for which nobody may be able to sign to unfit. An entry proves nothing,
+// addKeyless adds to unfit the payees that may have no signer. An entry proves nothing,
 // because anyone can open one.
 func (p *Payout) addKeyless(ctx context.Context, rows []*Row, unfit map[intent.Key]error) error {
 	if p.Allow.OffCurve {
