@@ -197,7 +197,7 @@ clients/python/.venv/made: clients/python/requirements.txt
 
 # The linter reads the packages that `go list` compiles, so formatting and the other languages come first: they answer in seconds.
 lint: formatted lint-new ## formatting, linters and type checkers of every language but Rust (needs Python 3.11, shellcheck and the git history)
-	$(GO) run ./internal/paragraphs .
+	.ci/wsl
 	$(LINT) run --config .golangci.new.yml
 	$(LINT) run --build-tags compat,hostile,soak,upgrade,validator
 
@@ -229,8 +229,9 @@ nightly: ## the checks that CI runs each night: race, js, install-test, cross, f
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
 	.ci/install
 
-fmt: ## gofmt -w
+fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 	git ls-files '*.go' | xargs gofmt -w
+	.ci/wsl --fix
 
 bench: build js-build clients/js/test/bench/node_modules/.package-lock.json ## the table of docs/performance.md (ROWS=lists,idle; PARADOX=another binary; COMETBFT=its binary, to compare)
 	node .ci/bench.mjs

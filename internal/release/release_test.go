@@ -64,7 +64,7 @@ func TestLicencesIn(t *testing.T) {
 func program(t *testing.T) string {
 	t.Helper()
 	out := filepath.Join(t.TempDir(), "paradox")
-	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", out, "./internal/paragraphs")
+	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", out, "./internal/release/testdata/program")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH=amd64")
 	if b, err := cmd.CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, b)

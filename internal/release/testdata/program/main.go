@@ -1,0 +1,4 @@
+// Command program does nothing. The tests pack it into images and archives.
+package main
+
+func main() {}
