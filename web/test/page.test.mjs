@@ -15,6 +15,8 @@ const policy = 'content-security-policy'
 const markup = '<img src=/hostile.png onerror="window.hostile=1">"><script>window.hostile=2</script>'
 const turned = '\u202e' // writes all that follows from right to left
 const hostile = markup + turned
+// A name of this machine that the browser does not take for a secure one.
+const ingress = 'ingress.test'
 
 let network, browser, address
 
@@ -24,7 +26,8 @@ before(async () => {
   browser = await chromium.launch({
     executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
     timeout: deadline,
-    args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync']
+    args: ['--disable-gpu', '--disable-quic', '--no-first-run', '--disable-background-networking', '--disable-component-update', '--disable-sync',
+      '--no-proxy-server', `--host-resolver-rules=MAP ${ingress} 127.0.0.1`]
   })
 }, { timeout: 3 * deadline })
 
@@ -45,6 +48,8 @@ async function look (t, options = {}) {
   page.on('console', (m) => { if (['error', 'warning'].includes(m.type())) errors.push(m.text()) })
   page.on('pageerror', (err) => errors.push(String(err)))
   context.on('request', (r) => requests.push(r.url()))
+  // A wait that fails says only what it waited for. The reason is usually among the page's errors.
+  t.after(() => { if (!t.passed && errors.length > 0) t.diagnostic(`the page's errors: ${errors.join('; ')}`) })
   return { context, page, errors, requests }
 }
 
@@ -79,8 +84,18 @@ const settledAbove = (page, height) => page.waitForFunction((h) => [...document.
 
 test('rounds come in live, as the API has them', bounded, async (t) => {
   const { page, errors, requests } = await look(t)
+  // The page also says "live" when a poll is answered, which can be before its stream is open.
+  await page.addInitScript(() => {
+    window.EventSource = class extends EventSource {
+      constructor (url) {
+        super(url)
+        this.addEventListener('open', () => { window.streaming = true })
+      }
+    }
+  })
   await page.goto(address)
-  await live(page)
+  await page.waitForFunction(() => window.streaming)
+  await page.waitForSelector('#charts .tile')
   await heightAbove(page, 0)
   const first = Math.max(...(await rows(page)).map((r) => r.height || 0))
 
@@ -118,9 +133,9 @@ test('health, peers and the node itself are shown', bounded, async (t) => {
   const health = await api('/health')
   const checks = await page.$$eval('#checks li', (all) => all.map((li) => li.querySelector('b').textContent))
   assert.deepEqual(checks, health.checks.map((c) => c.name))
-  const verdict = await page.innerText('#verdict')
+  const [verdict, banner] = await page.evaluate(() => [document.getElementById('verdict').innerText, document.getElementById('banner').className])
   assert.match(verdict, /^(healthy|degraded: |unhealthy: )/i)
-  assert.ok((await page.getAttribute('#banner', 'class')).endsWith(' ' + verdict.split(':')[0].toLowerCase()))
+  assert.ok(banner.endsWith(' ' + verdict.split(':')[0].toLowerCase()))
   assert.equal(await page.innerText('h1'), (await api('/api/network')).name)
   assert.equal(await page.innerText('#role'), (await api('/api/status')).member)
   await picture(page, 'dark')
@@ -380,7 +395,8 @@ test('a receipt and a batch are checked in the browser, which sends them nowhere
   }, JSON.stringify(await api('/api/intents/' + id)))
   await page.dispatchEvent('body', 'drop', { dataTransfer: dropped })
   assert.match(await told('dropped.json'), /signed by its wallet[^]*Paradox intent v1/)
-  assert.deepEqual([requests.length - asked, errors], [0, []])
+  const sent = requests.slice(asked).filter((url) => !url.endsWith('/assets/icon.svg')) // the browser fetches it when it likes
+  assert.deepEqual([sent, errors], [[], []])
 })
 
 test('a file that proves nothing is refused with a sentence', bounded, async (t) => {
@@ -406,16 +422,20 @@ test('a new height leaves focus and selection where they are', bounded, async (t
   await page.goto(address)
   await live(page)
   await heightAbove(page, 0)
-  const height = await page.evaluate(() => {
+  await page.waitForSelector('#rounds a')
+
+  // The page itself looks at the moment of the change, because a few heights later the row has left the list.
+  const { height, ...kept } = await page.evaluate(() => new Promise((resolve) => {
     const link = document.querySelector('#rounds a')
+    const height = link.textContent
     link.focus()
     getSelection().selectAllChildren(link)
-    return Number(link.textContent)
-  })
-  await heightAbove(page, height)
-  await page.waitForFunction((h) => Number(document.querySelector('#rounds a').textContent) > h, height)
-  const kept = await page.evaluate(() => ({ focus: document.activeElement.textContent, selected: String(getSelection()) }))
-  assert.deepEqual(kept, { focus: String(height), selected: String(height) })
+    new MutationObserver(() => {
+      if (Number(document.querySelector('#rounds a').textContent) <= Number(height)) return
+      resolve({ height, focus: document.activeElement.textContent, selected: String(getSelection()) })
+    }).observe(document.getElementById('rounds'), { childList: true, characterData: true, subtree: true })
+  }))
+  assert.deepEqual(kept, { focus: height, selected: height })
 })
 
 test('people get pages where programs get JSON', bounded, async (t) => {
@@ -433,20 +453,24 @@ test('people get pages where programs get JSON', bounded, async (t) => {
 })
 
 test('a page without HTTPS says that wallets need it', bounded, async (t) => {
-  const { context, page } = await look(t)
-  const ingress = 'http://ingress.test'
-  await context.route(`${ingress}/**`, async (route) => {
-    if (route.request().resourceType() === 'eventsource') return route.abort()
-    const response = await route.fetch({ url: route.request().url().replace(ingress, address) })
-    return route.fulfill({ response })
-  })
+  const { page } = await look(t)
+  const advice = async (origin) => {
+    await page.goto(`${origin}/wallet`)
+    await page.waitForSelector('#wallets:not([aria-busy]) button:has-text("Practice wallet")')
+    return await page.isVisible('#no-wallet') ? page.innerText('#no-wallet') : 'none'
+  }
+  assert.match(await advice(address.replace('127.0.0.1', ingress)), /only on pages with HTTPS/)
+  await picture(page, 'without-https')
+  assert.equal(await advice(address), 'none', 'the practice wallet is enough')
+})
 
-  await page.goto(`${ingress}/wallet`)
-  await page.waitForSelector('#no-wallet:has-text("only on pages with HTTPS")')
-  await context.unrouteAll({ behavior: 'ignoreErrors' })
-  await page.goto(`${address}/wallet`)
-  await page.waitForSelector('#wallets:not([aria-busy=true])', { state: 'attached' })
-  assert.match(await page.textContent('#no-wallet'), /Install a Solana wallet/)
+test('a wallet page that cannot read the network file says so', bounded, async (t) => {
+  const { page } = await look(t)
+  for (const fault of [(route) => route.abort(), (route) => route.fulfill({ status: 502 })]) {
+    await page.route('**/network.json', fault, { times: 1 })
+    await page.goto(`${address}/wallet`)
+    assert.match(await page.innerText('#notice-text >> visible=true'), /did not send its network file. Reload/)
+  }
 })
 
 test('a phone shows all of it without scrolling sideways', bounded, async (t) => {
@@ -478,6 +502,7 @@ test('a newcomer goes from the status page to a payment', bounded, async (t) => 
   await page.getByRole('button', { name: 'Practice wallet' }).click()
   await page.getByRole('button', { name: 'Get test money' }).click()
   await page.waitForSelector('body[data-checkout=open]')
+  await page.waitForSelector('#signing', { state: 'hidden' }) // the node can see the deposit before the page does
   await page.getByRole('button', { name: 'Pay', exact: true }).click()
   await page.locator('#checkout-title', { hasText: /^Paid$/ }).waitFor()
   assert.deepEqual(errors, [])

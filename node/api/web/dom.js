@@ -22,6 +22,6 @@ export const make = (tag, cls, ...kids) => {
 export function explainMissingWallet() {
   if (isSecureContext) return;
   at("no-wallet").textContent =
-    "No wallet was found. Wallets such as Phantom load only on pages with HTTPS, and this page has none. " +
-    "Open it at an https:// address, or ask the node's operator for one.";
+    "Wallets such as Phantom load only on pages with HTTPS, and this page has none. " +
+    "To use one, open the page at an https:// address, or ask the node's operator for one.";
 }

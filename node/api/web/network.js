@@ -21,8 +21,8 @@ export let client;
 
 /** Reads the network file and makes the client. */
 export async function openNetwork() {
-  const answer = await fetch("network.json", { cache: "no-store" });
-  if (!answer.ok)
+  const answer = await fetch("network.json", { cache: "no-store" }).catch(() => undefined);
+  if (!answer?.ok)
     throw new Error("This node did not send its network file. Reload the page later, or use another node.");
   const file = parseNetworkFile(await answer.text());
   const hash = networkHash(file);

@@ -103,7 +103,7 @@ export async function startPractice() {
     make("span", "", "Needs no extension. Its key stays in this browser, so never send real money to it."),
   );
   at("wallets").append(practice);
-  at("no-wallet").hidden = true;
+  if (isSecureContext) at("no-wallet").hidden = true; // otherwise it says why the person's own wallet is missing
 
   const gift = button("Get test money", (pressed) => attempt(pressed, getTestMoney));
   const sample = button("Try a checkout", () => location.assign(sampleLink(tokens)));
