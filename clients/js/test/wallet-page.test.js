@@ -88,14 +88,37 @@ const ghost = ({ addresses, offchain, signsIn }) => {
   window.dispatchEvent(new CustomEvent('wallet-standard:register-wallet', { detail: register }));
 };
 
-async function open (t, { offchain = false, hash = '', wallet = payer, refusals = 0, itemName, ...options } = {}) {
+// Some texts leave the page after seconds, which a slow test would miss. The page notes each, and where it was.
+const notePassing = () => {
+  window.passing = [];
+  new MutationObserver((changes) => {
+    for (const { target } of changes) {
+      if (target.id !== 'result' && !target.id?.startsWith('copy-')) continue;
+      const { top, bottom, height } = target.getBoundingClientRect();
+      window.passing.push({ text: target.textContent, onScreen: height > 0 && top >= -1 && bottom <= innerHeight + 1 });
+    }
+  }).observe(document, { childList: true, subtree: true });
+};
+
+/** Opens an empty page in a context of its own. If the test fails, it prints the page's errors and its notice. */
+async function newPage (t, options) {
   const context = await browser.newContext({ viewport: { width: 1100, height: 900 }, ...options });
-  t.after(() => context.close(), bounded);
   context.setDefaultTimeout(deadline);
+  await context.addInitScript(notePassing);
   const page = await context.newPage();
-  const [errors, requests] = [[], []];
+  const errors = [];
   page.on('console', (m) => { if (['error', 'warning'].includes(m.type())) errors.push(m.text()); });
   page.on('pageerror', (error) => errors.push(String(error)));
+  t.after(async () => {
+    if (!t.passed) t.diagnostic(`${page.url()}: ${[...errors, ...await page.locator('#notice-text').allTextContents()].join('; ')}`);
+    await context.close();
+  }, bounded);
+  return { context, page, errors };
+}
+
+async function open (t, { offchain = false, hash = '', wallet = payer, refusals = 0, itemName, ...options } = {}) {
+  const { context, page, errors } = await newPage(t, options);
+  const requests = [];
   context.on('request', (r) => requests.push(r.url()));
   const signers = new Map([payer, other, payee, saver, wallet].map(({ signer }) => [signer.address, signer]));
   await page.exposeFunction('ghostSign', async (address, message) => [...await signers.get(address).sign({ message: Uint8Array.from(message), text: '' })]);
@@ -124,10 +147,7 @@ async function open (t, { offchain = false, hash = '', wallet = payer, refusals 
 
 /** Opens a page of any node with the test's wallet. */
 async function visit (t, address, { signsIn = false, account = payer.signer.address, ...options }) {
-  const context = await browser.newContext({ viewport: { width: 1100, height: 900 }, ...options });
-  t.after(() => context.close(), bounded);
-  context.setDefaultTimeout(deadline);
-  const page = await context.newPage();
+  const { page } = await newPage(t, options);
   await page.exposeFunction('ghostSign', async (_, message) => [...await payer.signer.sign({ message: Uint8Array.from(message), text: '' })]);
   await page.addInitScript(ghost, { addresses: [account], offchain: false, signsIn });
   await page.goto(address);
@@ -136,10 +156,7 @@ async function visit (t, address, { signsIn = false, account = payer.signer.addr
 
 /** Opens a page on a phone that has no wallet. */
 async function onPhone (t, address, options = {}) {
-  const context = await browser.newContext({ ...phone, ...options });
-  t.after(() => context.close(), bounded);
-  context.setDefaultTimeout(deadline);
-  const page = await context.newPage();
+  const { page } = await newPage(t, { ...phone, ...options });
   const errors = [];
   page.on('pageerror', (error) => errors.push(String(error)));
   t.after(() => assert.deepEqual(errors, []));
@@ -176,7 +193,11 @@ const pay = async (page, amount) => {
   await page.getByRole('button', { name: 'Pay', exact: true }).click();
 };
 const settled = (page) => page.locator('#intents li', { hasText: 'It is settled' }).first().waitFor();
-const press = (page, name) => page.getByRole('button', { name, exact: true }).click();
+// The page can show the effect of a transaction while it still waits for it, and it signs nothing else until then.
+const press = async (page, name, within = page) => {
+  await page.locator('#signing').waitFor({ state: 'hidden' });
+  await within.getByRole('button', { name, exact: true }).click();
+};
 const linkTo = (wallet, request) => formatRequestLink(client.network, `${net.nodes[0]}/wallet`, { to: wallet.signer.address, mint: 'TUSD', ...request });
 
 /** Waits for a text, and checks that it is on the screen without scrolling in any direction. */
@@ -186,6 +207,13 @@ async function sees (page, selector, hasText) {
   const [{ y, height }, screen] = [await element.boundingBox(), page.viewportSize()];
   assert.ok(y >= -1 && y + height <= screen.height + 1, `${hasText} is at ${y} to ${y + height}, want it within 0 to ${screen.height}`);
   assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), screen.width, 'the width of the page');
+}
+
+/** Waits until a passing text has been on the screen. */
+async function saw (page, pattern) {
+  const found = await page.waitForFunction((source) => window.passing.find(({ text }) => new RegExp(source).test(text)), pattern.source);
+  const { text, onScreen } = await found.jsonValue();
+  assert.ok(onScreen, `${text} was outside the screen`);
 }
 
 test('a payment is signed, followed to final, and its receipt checked; a wallet that misbehaves sends nothing', bounded, async (t) => {
@@ -279,7 +307,7 @@ test('a request link opens a checkout, a hardware key pays it, and both sides se
   await press(asking, 'Make a request');
   await sees(asking, '#code');
   await press(asking, 'Copy link');
-  await asking.getByRole('button', { name: 'Copied' }).waitFor();
+  await saw(asking, /^Copied$/);
   const link = await asking.evaluate(() => navigator.clipboard.readText());
   await picture(asking, 'request');
 
@@ -303,7 +331,7 @@ test('a request link opens a checkout, a hardware key pays it, and both sides se
   await picture(page, 'checkout-paid');
 
   await sees(onlooker, '#checkout-title', /^Paid$/);
-  await sees(asking, '#result', /Received 0.25 TUSD .*order 7/);
+  await saw(asking, /Received 0.25 TUSD .*order 7/);
   await asking.locator('#request-state', { hasText: 'Paid' }).waitFor();
   await asking.locator('#received li', { hasText: 'order 7' }).waitFor();
   await picture(asking, 'request-paid');
@@ -470,7 +498,7 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   const move = async (amount, name) => {
     await page.locator('#move [name=mint]').selectOption('TUSD');
     await page.locator('#move [name=amount]').fill(amount);
-    await page.getByRole('button', { name, exact: true }).click();
+    await press(page, name);
   };
   await move('9999999', 'Deposit');
   await page.locator('#notice-text', { hasText: 'outside the vault, and the deposit needs' }).waitFor();
@@ -493,7 +521,7 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   await picture(page, 'received');
   await page.locator('#received li', { hasText: 'order 8' }).getByRole('button', { name: 'Refund' }).click();
   assert.equal(await page.locator('#pay [name=to]').inputValue(), payer.signer.address);
-  await page.getByRole('button', { name: 'Pay', exact: true }).click();
+  await press(page, 'Pay');
   await settled(page);
 
   await page.getByRole('tab', { name: 'Request' }).click();
@@ -504,7 +532,7 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   await move('2', 'Withdraw');
   await page.getByRole('button', { name: 'Take it' }).waitFor();
   await picture(page, 'withdraw');
-  await page.getByRole('button', { name: 'Take it' }).click();
+  await press(page, 'Take it');
   await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
   assert.ok(await balance(saver) < 1_000_000n, 'what was taken, refunded and paid as fee has left the vault');
 });
@@ -535,14 +563,14 @@ test('an item is offered, sold and shown; a session is opened and ended', bounde
   await page.locator('#intents li:not(:has(button))', { hasText: 'Pay 50' }).waitFor();
   await page.getByRole('tab', { name: 'Pay' }).click();
   await pay(page, '0.01');
-  await page.locator('#result', { hasText: 'Paid 0.01' }).waitFor();
+  await saw(page, /Paid 0.01/);
 });
 
 test('an item goes into the vault, is sold, and its buyer takes it out; each sees where it is', bounded, async (t) => {
   const { item } = JSON.parse(await net.paradox('testnet', 'fund', payee.signer.address, '--home', net.home, '--item', '--json'));
   const seller = await open(t, { wallet: payee });
   const row = (page) => page.locator('#own li').filter({ has: page.locator(`[title$="/${item}"]`) });
-  const pressItem = (page, name) => row(page).getByRole('button', { name, exact: true }).click();
+  const pressItem = (page, name) => press(page, name, row(page));
   await row(seller).getByText('in your wallet, outside the vault').waitFor();
   await seller.evaluate(() => { window.ghost = { refuses: true }; });
   await pressItem(seller, 'Deposit');
@@ -553,7 +581,7 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   await pressItem(seller, 'Sell');
   await seller.locator('#sell [name=amount]').fill('0.4');
   await seller.locator('#sell [name=mint]').selectOption('TUSD');
-  await seller.getByRole('button', { name: 'Offer', exact: true }).click();
+  await press(seller, 'Offer');
   await row(seller).getByText('for sale for 0.4 TUSD, in the vault').waitFor();
   await picture(seller, 'items');
 
@@ -623,9 +651,9 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   await row.scrollIntoViewIfNeeded();
   await picture(page, 'waits');
   await row.getByRole('button', { name: 'Cancel' }).click();
-  await sees(page, '#result', 'Cancelled: Pay 1250');
+  await saw(page, /Cancelled: Pay 1250/);
   await press(page, 'Pay');
-  await sees(page, '#result', 'Paid 0.1 TUSD');
+  await saw(page, /Paid 0.1 TUSD/);
   await picture(page, 'paid');
   assert.equal(await balance(payee) - before, 100_000n);
 
@@ -633,7 +661,7 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   await client.ask({ signer: other.signer, item: 'lamp', mint: 'TUSD', amount: '9' });
   await page.locator('#own li', { hasText: 'for sale for 9 TUSD' }).getByRole('button', { name: 'Cancel' }).waitFor();
   await page.locator('#intents li', { hasText: 'Offer lamp' }).getByRole('button', { name: 'Cancel' }).click();
-  await sees(page, '#result', 'Cancelled: Offer lamp');
+  await saw(page, /Cancelled: Offer lamp/);
   assert.deepEqual(await client.asks({ from: other.signer.address }), []);
 });
 
@@ -699,7 +727,7 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   const page = await open(t, { wallet: owner });
   await page.locator('#vault').evaluate((vault) => { vault.open = true; });
   const row = page.locator('#entries li', { hasText: 'TUSD' });
-  const pressEntry = (name) => row.getByRole('button', { name, exact: true }).click();
+  const pressEntry = (name) => press(page, name, row);
   const refused = async (why) => { await pressEntry('Close'); await page.locator('#notice-text', { hasText: why }).waitFor(); };
   const payerEnds = payer.signer.address.slice(-4);
   await row.getByText(new RegExp(`0.00075168 SOL of rent would go back to .*${payerEnds}`)).waitFor();
@@ -713,7 +741,7 @@ test('an owner closes an entry that has become empty, and its rent goes back to 
   await page.getByRole('button', { name: 'Withdraw', exact: true }).click();
   await page.getByRole('button', { name: 'Take it' }).waitFor();
   await refused('A withdrawal is requested');
-  await page.getByRole('button', { name: 'Take it' }).click();
+  await press(page, 'Take it');
   await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
 
   await pressEntry('Close');
@@ -755,12 +783,12 @@ test('a shop makes its entry receive-only, is paid, withdraws, and lets it pay a
 
   const { id } = await client.pay({ signer: other.signer, to: signer.address, mint: 'TUSD', amount: '0.01' });
   await client.waitFor(id, 'settled', { signal });
-  await page.getByRole('button', { name: 'Take it' }).click();
+  await press(page, 'Take it');
   await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
   const paid = await funds();
   assert.deepEqual([paid.tokens - tokens, paid.entry.receiveOnly], [1_010_000n, true]);
 
-  await row.getByRole('button', { name: 'Let it pay again' }).click();
+  await press(page, 'Let it pay again', row);
   await row.getByRole('button', { name: 'Make receive-only' }).waitFor();
 });
 
@@ -843,7 +871,7 @@ test('behind the Caddyfile of the docs', bounded, async (t) => {
     for (const page of [status, wallet]) page.on('request', (r) => { if (!new URL(r.url()).pathname.startsWith('/paradox/')) outside.push(r.url()); });
     await press(wallet, 'Ghost');
     await press(wallet, 'Copy address');
-    await wallet.getByRole('button', { name: 'Copied' }).waitFor();
+    await saw(wallet, /^Copied$/);
     await status.locator('#live.on').waitFor();
 
     // The proxy's 502 makes a browser give up an event stream.
