@@ -114,13 +114,13 @@ linters:
           files: ["${base-path}/chain/vault/**/*.go", "${base-path}/chain/rpc/*.go", "!$test"]
           deny:
             - { pkg: github.com/phantom-paradox/paradox/chain$, desc: "bytes of the vault and endpoints know no reader" }
-        userfile:
-          files: ["${base-path}/internal/userfile/*.go", "!$test"]
+        helpers:
+          files: ["${base-path}/internal/**", "!$test"]
           list-mode: lax
           allow:
-            - github.com/phantom-paradox/paradox/internal/usererr
+            - github.com/phantom-paradox/paradox/internal/
           deny:
-            - { pkg: github.com/phantom-paradox/paradox, desc: "every package may read files, so the reader imports none of them" }
+            - { pkg: github.com/phantom-paradox/paradox, desc: "every folder imports internal/, so it imports none; a workflow belongs in cli/internal" }
         akash:
           files: ["${base-path}/akash/*.go", "${base-path}/akash/*/*.go", "!$test"]
           deny:

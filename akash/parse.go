@@ -11,6 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -23,7 +24,7 @@ const (
 
 // ReadFile returns the text of a deployment file in UTF-8, as Parse reads it and the Console takes it.
 func ReadFile(path string) ([]byte, error) {
-	b, err := userfile.ReadFile(path, maxSDL)
+	b, err := bounded.ReadFile(path, maxSDL)
 	if err != nil {
 		return nil, err
 	}

@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
-	"github.com/phantom-paradox/paradox/internal/akashstart"
+	"github.com/phantom-paradox/paradox/cli/internal/akashstart"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 

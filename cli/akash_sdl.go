@@ -9,7 +9,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/phantom-paradox/paradox/akash"
-	"github.com/phantom-paradox/paradox/internal/akashstart"
+	"github.com/phantom-paradox/paradox/cli/internal/akashstart"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 

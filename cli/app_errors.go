@@ -18,6 +18,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/plainerr"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -83,7 +84,7 @@ func (a *app) fail(err error) int {
 
 // errorText returns an error's message for people, without the codes that only programs need.
 func errorText(err error) string {
-	text := usererr.Text(err)
+	text := plainerr.Text(err)
 	if p, ok := errors.AsType[*client.Problem](err); ok && p.StatusCode < http.StatusInternalServerError {
 		text = strings.Replace(text, p.Error(), strings.TrimPrefix(p.Error(), strconv.Itoa(p.StatusCode)+": "), 1)
 	}

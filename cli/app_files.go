@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 )
 
 // newFile makes a file that must not be there yet, for what a command writes.
@@ -104,7 +104,7 @@ func readFileOrURL(ctx context.Context, name string, limit int64) ([]byte, error
 	}
 	defer s.Close()
 
-	b, err := userfile.ReadAll(s, limit)
+	b, err := bounded.ReadAll(s, limit)
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", name, err)
 	}

@@ -19,10 +19,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/clearing"
+	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/clearing"
-	"github.com/phantom-paradox/paradox/internal/payout"
 )
 
 func TestTheClearingGuide(t *testing.T) {

@@ -6,10 +6,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/addressbook"
 )
 
 type intentPayCmd struct {

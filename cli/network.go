@@ -15,10 +15,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/ceremony"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -57,7 +57,7 @@ func readNetwork(path string) (*network.File, error) { return readFounded(path, 
 
 // readFounded reads the file of a founded network with parse, and checks the founders' signatures.
 func readFounded(path string, parse func([]byte) (*network.File, error)) (*network.File, error) {
-	b, err := userfile.ReadFile(path, network.MaxFileBytes)
+	b, err := bounded.ReadFile(path, network.MaxFileBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, badInput("there is no network file at %s; --network FILE names one, --home DIR a home that has one. "+
 			"To try it all without one: paradox testnet up", path)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/localnet"
 	"github.com/phantom-paradox/paradox/chain/wallet"
-	"github.com/phantom-paradox/paradox/internal/ceremony"
+	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 )
 
 func TestFoundersAreToldHowManyMembersMayFail(t *testing.T) {

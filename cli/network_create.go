@@ -6,7 +6,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/ceremony"
+	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/network"
 )
 

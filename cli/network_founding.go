@@ -6,7 +6,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/internal/ceremony"
+	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/approval"
 	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/internal/approval"
-	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -132,7 +132,7 @@ func (n networkAdmitCmd) readRequest(a *app) (*membership.Request, error) {
 		in = f
 	}
 
-	b, err := userfile.ReadAll(in, 16<<10) // The parser enforces the exact bound.
+	b, err := bounded.ReadAll(in, 16<<10) // The parser enforces the exact bound.
 	if err != nil {
 		return nil, err
 	}

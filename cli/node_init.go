@@ -9,8 +9,8 @@ import (
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/attempt"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/clusters"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
@@ -141,7 +141,7 @@ func (i initCmd) source(ctx context.Context, a *app, c *config.Config) (setup.So
 		return s, a.acceptNetwork(ctx, s.File)
 	}
 
-	b, err := userfile.ReadFile(c.Network, network.MaxFileBytes)
+	b, err := bounded.ReadFile(c.Network, network.MaxFileBytes)
 	if err != nil {
 		return setup.Source{}, badInput("--network: %w; an address begins with http:// or https://", err)
 	}

@@ -10,7 +10,7 @@ import (
 	"filippo.io/age/armor"
 
 	"github.com/phantom-paradox/paradox/internal/attempt"
-	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -201,7 +201,7 @@ const maxBackup = 64 << 10 // bytes; a backup has some 1,300
 // terminal's passphrase comes after it.
 func (k keysRestoreCmd) read(a *app) ([]byte, error) {
 	if k.File != "-" {
-		return userfile.ReadFile(k.File, maxBackup)
+		return bounded.ReadFile(k.File, maxBackup)
 	}
 
 	var text []byte

@@ -5,7 +5,7 @@ import (
 	"io"
 	"time"
 
-	"github.com/phantom-paradox/paradox/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/network"
 )

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain/svm/settlementbench"
+	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/ceremony"
 	"github.com/phantom-paradox/paradox/network"
 )
 

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/audit"
@@ -112,7 +112,7 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 	if err := errors.Join(checkEndpoints(b.RPC), checkGateways(b.Gateway), config.CheckPeers("--bootstrap", b.Bootstrap)); err != nil {
 		return err
 	}
-	file, err := userfile.ReadFile(b.Network, network.MaxFileBytes)
+	file, err := bounded.ReadFile(b.Network, network.MaxFileBytes)
 	if err != nil {
 		return fmt.Errorf("--network: %w", err)
 	}

@@ -14,11 +14,11 @@ import (
 	"github.com/alecthomas/kong"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/addressbook"
-	"github.com/phantom-paradox/paradox/internal/holder"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -202,8 +202,10 @@ func historyRows(list []client.Happening, mints []intent.Mint) []spreadsheet.Mov
 	rows := make([]spreadsheet.Movement, len(list))
 	for i := range list {
 		x := &list[i]
+		mint := mintOf(mints, x.Mint)
 		rows[i] = spreadsheet.Movement{Time: x.Time, Height: x.Height, State: string(x.State), Kind: cmp.Or(x.Kind, x.Event), Out: x.Direction == client.Outward, Amount: x.Amount, Fee: x.Fee,
-			Balance: x.Balance, Mint: mintOf(mints, x.Mint), Counterparty: keyText(x.Counterparty), Item: goodsText(x, mints), Memo: x.Memo, Transaction: x.Transaction}
+			Balance: x.Balance, Mint: spreadsheet.Mint{Symbol: mint.Symbol, Decimals: mint.Decimals},
+			Counterparty: keyText(x.Counterparty), Item: goodsText(x, mints), Memo: x.Memo, Transaction: x.Transaction}
 		if x.ID != nil {
 			rows[i].ID = x.ID.String()
 		}

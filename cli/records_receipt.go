@@ -9,9 +9,9 @@ import (
 	"os"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/proof"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/proof"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"

@@ -7,9 +7,9 @@ import (
 	"io"
 	"time"
 
+	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/holder"
 	"github.com/phantom-paradox/paradox/network"
 )
 

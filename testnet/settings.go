@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet/traffic"
@@ -87,7 +88,7 @@ const maxSettings = 1 << 20
 // loadSettings reads the settings. It returns nil if the home is new.
 func loadSettings(home string) (*settings, error) {
 	path := filepath.Join(home, settingsFile)
-	b, err := userfile.ReadFile(path, maxSettings)
+	b, err := bounded.ReadFile(path, maxSettings)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
@@ -125,7 +126,7 @@ func (s *settings) save(home string) error {
 }
 
 func loadNetwork(home string) (*network.File, error) {
-	b, err := userfile.ReadFile(filepath.Join(home, networkFile), network.MaxFileBytes)
+	b, err := bounded.ReadFile(filepath.Join(home, networkFile), network.MaxFileBytes)
 	if err != nil {
 		return nil, fmt.Errorf("reading the network file: %w", err)
 	}

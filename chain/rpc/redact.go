@@ -4,7 +4,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/plainerr"
 )
 
 // Providers put keys into the paths, queries and user parts of RPC URLs, and libraries put the URL into every error. Everything
@@ -16,7 +16,7 @@ func Redact(err error, address string) error {
 		return nil
 	}
 
-	text := usererr.Text(err)
+	text := plainerr.Text(err)
 	for _, secret := range secrets(address) {
 		shown := "…"
 		if secret[0] == '/' {

@@ -73,6 +73,14 @@ func inside(dir string) func([]string) string {
 	}
 }
 
+// workflows keeps the packages of cli/internal.
+func workflows(elements []string) string {
+	if name := path.Join(elements...); path.Dir(name) == "cli/internal" {
+		return name
+	}
+	return ""
+}
+
 func TestThePageListsEveryPackage(t *testing.T) {
 	page, err := os.ReadFile("../../docs/architecture.md")
 	if err != nil {
@@ -81,6 +89,7 @@ func TestThePageListsEveryPackage(t *testing.T) {
 	want := graph(t, top)
 	maps.Copy(want, graph(t, inside("chain")))
 	maps.Copy(want, graph(t, inside("node")))
+	maps.Copy(want, graph(t, workflows))
 
 	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w/]+)` \\|").FindAllSubmatch(page, -1) {
 		if _, err := os.Stat("../../" + string(row[1])); err != nil {
@@ -119,7 +128,7 @@ func TestTheServerStandsOnTop(t *testing.T) {
 
 // fill returns the colour of a package's box: green for the pure packages.
 func fill(name string) string {
-	if slices.Contains([]string{"intent", "network", "netting", "ledger", "leader", "agreement"}, name) {
+	if slices.Contains(pure, name) {
 		return "#dcfce7"
 	}
 	return "#fff"

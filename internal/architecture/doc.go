@@ -1,2 +1,2 @@
-// Package architecture has the tests that draw the import graph for docs/architecture.md.
+// Package architecture has the tests that check the import graph and draw it for docs/architecture.md.
 package architecture

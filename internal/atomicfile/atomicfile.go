@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"runtime"
 
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/filelock"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // maxUpdate bounds a file that Update reads.
@@ -61,7 +61,7 @@ func Update(path string, mode fs.FileMode, change func(old []byte) ([]byte, erro
 		return fmt.Errorf("%s: %w; try again", path, err)
 	}
 
-	old, err := userfile.ReadFile(path, maxUpdate)
+	old, err := bounded.ReadFile(path, maxUpdate)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}

@@ -3,11 +3,10 @@
 package clusters
 
 import (
+	"fmt"
 	"net/netip"
 	"net/url"
 	"strings"
-
-	"github.com/phantom-paradox/paradox/intent"
 )
 
 // The genesis hashes of the public clusters.
@@ -19,7 +18,7 @@ const (
 
 // Describe names a cluster for an operator who needs an endpoint of it, with an example if the
 // cluster is public.
-func Describe(genesis intent.Hash) string {
+func Describe(genesis fmt.Stringer) string {
 	switch genesis.String() {
 	case Mainnet:
 		return "Solana's mainnet, such as https://api.mainnet-beta.solana.com"

@@ -3,6 +3,7 @@ package spreadsheet
 
 import (
 	"encoding/csv"
+	"fmt"
 	"io"
 	"strconv"
 	"strings"
@@ -10,7 +11,6 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 )
 
@@ -24,11 +24,17 @@ type Movement struct {
 	Out          bool // the wallet pays
 	Amount, Fee  *uint64
 	Balance      *uint64
-	Mint         intent.Mint
+	Mint         Mint
 	Counterparty string
 	Item, Memo   string
 	ID           string // of the intent
 	Transaction  string
+}
+
+// Mint is the token of a movement's amounts. A whole unit is 10^Decimals base units.
+type Mint struct {
+	Symbol   string
+	Decimals uint8
 }
 
 // Incomplete returns the line that ends a table which lacks movements. Its state is "incomplete",
@@ -84,11 +90,14 @@ func text(s string) string {
 }
 
 // amount returns base units as a decimal number of whole units, without the symbol, so that a spreadsheet can sum it.
-func amount(base *uint64, m intent.Mint, negative bool) string {
+func amount(base *uint64, m Mint, negative bool) string {
 	if base == nil {
 		return ""
 	}
-	whole := strings.TrimSuffix(intent.FormatUnits(*base, intent.Mint{Decimals: m.Decimals}), " ")
+
+	digits := fmt.Sprintf("%0*d", int(m.Decimals)+1, *base)
+	point := len(digits) - int(m.Decimals)
+	whole := strings.TrimSuffix(digits[:point]+"."+strings.TrimRight(digits[point:], "0"), ".")
 	if negative && *base > 0 {
 		return "-" + whole
 	}

@@ -2,6 +2,7 @@ package spreadsheet
 
 import (
 	"encoding/csv"
+	"math"
 	"strings"
 	"testing"
 
@@ -12,7 +13,9 @@ func TestTextsAreNoFormulas(t *testing.T) {
 	amount, balance := uint64(1_500_000), uint64(8_500_000)
 	for _, memo := range []string{"=1+1", "+1", "-1", "@SUM(A1)", " =1", "\t=1", "\r=1", "＝1"} {
 		var b strings.Builder
-		m := Movement{Time: 1_800_000_000, Height: 7, State: "settled", Kind: "pay", Out: true, Amount: &amount, Balance: &balance, Mint: intent.Mint{Symbol: "USD", Decimals: 6}, Memo: memo}
+		m := Movement{Time: 1_800_000_000, Height: 7, State: "settled", Kind: "pay", Out: true,
+			Amount: &amount, Balance: &balance,
+			Mint: Mint{Symbol: "USD", Decimals: 6}, Memo: memo}
 		if err := Write(&b, []Movement{m}); err != nil {
 			t.Fatal(err)
 		}
@@ -27,6 +30,17 @@ func TestTextsAreNoFormulas(t *testing.T) {
 		}
 		if got, want := strings.Join(rows[1][:8], "|"), "2027-01-15 08:00:00|7|settled|pay|-1.5||USD|8.5"; got != want {
 			t.Errorf("got the cells %s, want %s", got, want)
+		}
+	}
+}
+
+func TestAmountsReadAsInAnIntent(t *testing.T) {
+	for decimals := range uint8(19) {
+		for _, base := range []uint64{0, 1, 10, 999, 1_000_000, 1_050_000, 1e18, math.MaxUint64} {
+			want := intent.FormatUnits(base, intent.Mint{Symbol: "USD", Decimals: decimals})
+			if got := amount(&base, Mint{Decimals: decimals}, false) + " USD"; got != want {
+				t.Errorf("%d with %d decimals: got %s, want %s", base, decimals, got, want)
+			}
 		}
 	}
 }

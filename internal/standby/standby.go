@@ -7,8 +7,6 @@ import (
 	"net"
 	"net/http"
 	"time"
-
-	"github.com/phantom-paradox/paradox/wire"
 )
 
 // requestWait bounds a request.
@@ -21,7 +19,7 @@ type Reason struct{ Detail, Remedy string }
 func Handler(why func() Reason) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("/livez", func(w http.ResponseWriter, _ *http.Request) {
-		answer(w, http.StatusOK, "application/json", wire.Live{Status: "ok"})
+		answer(w, http.StatusOK, "application/json", map[string]string{"status": "ok"})
 	})
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
 		const status = http.StatusServiceUnavailable
@@ -37,8 +35,9 @@ func UnhealthyHandler(why func() Reason) http.Handler {
 	mux := Handler(why)
 	mux.HandleFunc("/health", func(w http.ResponseWriter, _ *http.Request) {
 		r := why()
+		start := map[string]string{"name": "start", "status": "unhealthy", "detail": r.Detail, "remedy": r.Remedy}
 		answer(w, http.StatusServiceUnavailable, "application/json",
-			wire.NewHealth(wire.Check{Name: "start", Status: wire.Unhealthy, Detail: r.Detail, Remedy: r.Remedy}))
+			map[string]any{"status": "unhealthy", "checks": []any{start}})
 	})
 	return mux
 }

@@ -89,7 +89,7 @@ const (
 func NewTable(r io.Reader, columns ...Column) (*Table, error) {
 	r = NewReader(r)
 	head := make([]byte, MaxRow)
-	n, err := fill(r, head)
+	n, err := Fill(r, head)
 	if head = head[:n]; err != nil {
 		r = failing{err}
 	}

@@ -113,7 +113,8 @@ func (s *Server) movement(x *Happening) spreadsheet.Movement {
 		m.Amount = (*uint64)(x.Amount)
 	}
 	if x.Mint != nil {
-		m.Mint, _ = s.net.MintOf(*x.Mint)
+		mint, _ := s.net.MintOf(*x.Mint)
+		m.Mint = spreadsheet.Mint{Symbol: mint.Symbol, Decimals: mint.Decimals}
 	}
 	if goods, err := intent.ParseKey(x.Item); err == nil && x.Quantity != nil {
 		mint, _ := s.net.MintOf(goods)

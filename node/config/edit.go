@@ -11,7 +11,8 @@ import (
 	"github.com/pelletier/go-toml/v2"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/plainerr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -72,9 +73,9 @@ func (f *Field) path(value string) ([]string, error) {
 	if err != nil {
 		return nil, fmt.Errorf("config: %s: %w", f.Key, err)
 	}
-	text, err := userfile.ReadFile(path, maxFile)
+	text, err := bounded.ReadFile(path, maxFile)
 	if err != nil {
-		return nil, &Error{Field: f.Key, Value: value, Problem: usererr.Text(err), Remedy: "Name a file that exists."}
+		return nil, &Error{Field: f.Key, Value: value, Problem: plainerr.Text(err), Remedy: "Name a file that exists."}
 	}
 
 	if f.Key == "network" {

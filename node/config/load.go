@@ -12,8 +12,9 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/container"
-	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/plainerr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -45,7 +46,7 @@ const fileName = "config.toml"
 
 // Load reads defaults, config.toml, the environment and flags, each of which overrides the one before, and validates the result.
 func Load(s Sources) (*Loaded, error) {
-	text, err := userfile.ReadFile(s.file(), maxFile)
+	text, err := bounded.ReadFile(s.file(), maxFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, unreadableFile(s.file(), err)
 	}
@@ -219,7 +220,7 @@ func unreadableFile(path string, err error) error {
 	if e, ok := errors.AsType[*userfile.Error](err); ok {
 		err = e // It does not name the file again.
 	}
-	problem := "cannot be read: " + strings.TrimSuffix(usererr.Text(err), "; is this the right file?")
+	problem := "cannot be read: " + strings.TrimSuffix(plainerr.Text(err), "; is this the right file?")
 	return &Error{Field: path, Problem: problem, Remedy: "Fix the file; `paradox config` prints every key."}
 }
 

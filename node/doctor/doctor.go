@@ -13,8 +13,8 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/plainerr"
 	"github.com/phantom-paradox/paradox/internal/plural"
-	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -227,4 +227,4 @@ func (v *visit) another(ctx context.Context, c *client.Client) string {
 }
 
 // detail formats a finding. It words the errors that format wraps with %w for people.
-func detail(format string, args ...any) string { return usererr.Text(fmt.Errorf(format, args...)) }
+func detail(format string, args ...any) string { return plainerr.Text(fmt.Errorf(format, args...)) }

@@ -8,7 +8,7 @@ import (
 	"runtime"
 	"syscall"
 
-	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 )
 
 // private returns an error if users other than the owner can access a path. Windows has no permission bits; there the profile's ACL applies.
@@ -34,7 +34,7 @@ func read(path string) ([]byte, error) {
 	if err := private(path, 0o600); err != nil {
 		return nil, err
 	}
-	return userfile.ReadFile(path, maxFile)
+	return bounded.ReadFile(path, maxFile)
 }
 
 // write makes the file and syncs it: a key that is used before it is on disk is lost with the power.

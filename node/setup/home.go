@@ -3,7 +3,7 @@ package setup
 import (
 	"errors"
 
-	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -14,7 +14,7 @@ import (
 // valid one.
 func CheckHome(c *config.Config) error {
 	var f *network.File
-	if b, err := userfile.ReadFile(c.NetworkFile(), network.MaxFileBytes); err == nil {
+	if b, err := bounded.ReadFile(c.NetworkFile(), network.MaxFileBytes); err == nil {
 		if f, err = network.Parse(b); errors.Is(err, network.ErrVersion1) {
 			return badFile("%s: %w", c.NetworkFile(), err)
 		}

@@ -19,8 +19,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/attempt"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -264,7 +264,7 @@ func tighten(home string) error {
 
 // LoadNetwork reads the network file of a home. It refuses one that is not that of the home's data.
 func LoadNetwork(c *config.Config) (*network.File, error) {
-	b, err := userfile.ReadFile(c.NetworkFile(), network.MaxFileBytes)
+	b, err := bounded.ReadFile(c.NetworkFile(), network.MaxFileBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("network: %w; `paradox init --network FILE` makes a home of a network file", err)
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -63,7 +64,7 @@ func (f *File) Unfinished() bool { return len(f.steps) > 0 }
 
 // OpenFile reads an intents file. Errors name the line and the field.
 func OpenFile(path string, cfg Config) (*File, error) {
-	b, err := userfile.ReadFile(path, maxFile)
+	b, err := bounded.ReadFile(path, maxFile)
 	if err != nil {
 		return nil, err
 	}

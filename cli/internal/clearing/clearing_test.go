@@ -9,10 +9,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/addressbook"
-	"github.com/phantom-paradox/paradox/internal/payout"
 	"github.com/phantom-paradox/paradox/network"
 )
 

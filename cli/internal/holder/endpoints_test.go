@@ -10,8 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/holder"
 )
 
 // stale is the first of two endpoints. Until the holder sends something, it shows one account as it once was.

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"io"
 
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -39,9 +40,9 @@ func readBounded(r io.Reader) ([]byte, error) {
 	}
 
 	if bytes.IndexByte(head, 0xa2) > 0 {
-		return userfile.ReadAll(r, maxBytes)
+		return bounded.ReadAll(r, maxBytes)
 	}
-	return userfile.ReadAll(r, maxReceiptBytes)
+	return bounded.ReadAll(r, maxReceiptBytes)
 }
 
 // readsAt reports whether it could fill head from the start of a file, which a pipe does not allow.

@@ -20,7 +20,7 @@ func savedReceipt(t testing.TB) (*network.File, string) {
 		Network json.RawMessage
 		Cases   []struct{ Text string }
 	}
-	b, err := os.ReadFile("../../docs/spec/vectors/proofs.json")
+	b, err := os.ReadFile("../../../docs/spec/vectors/proofs.json")
 	if err = errors.Join(err, json.Unmarshal(b, &v)); err != nil {
 		t.Fatal(err)
 	}

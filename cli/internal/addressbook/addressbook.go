@@ -15,6 +15,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -39,7 +40,7 @@ type Book map[string]intent.Key
 
 // Read returns the book of a home, which is empty if the home has no file.
 func Read(home string) (Book, error) {
-	b, err := userfile.ReadFile(filepath.Join(home, File), maxFile)
+	b, err := bounded.ReadFile(filepath.Join(home, File), maxFile)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, usererr.Input.Errorf("the contacts: %w", err)
 	}

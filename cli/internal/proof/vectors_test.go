@@ -48,7 +48,7 @@ type proofWorld struct {
 func newProofWorld(t *testing.T) *proofWorld {
 	t.Helper()
 	var v struct{ File json.RawMessage }
-	b, err := os.ReadFile("../../docs/spec/vectors/network.json")
+	b, err := os.ReadFile("../../../docs/spec/vectors/network.json")
 	must(t, err)
 	must(t, json.Unmarshal(b, &v))
 	w := &proofWorld{t: t}
@@ -255,14 +255,14 @@ func TestProofVectors(t *testing.T) {
 
 	got, err := json.MarshalIndent(map[string]any{"network": w.file, "cases": cases}, "", " ")
 	must(t, err)
-	const path = "../../docs/spec/vectors/proofs.json"
+	const path = "../../../docs/spec/vectors/proofs.json"
 	if *update {
 		must(t, os.WriteFile(path, append(got, '\n'), 0o644))
 	}
 	want, err := os.ReadFile(path)
 	must(t, err)
 	if !bytes.Equal(append(got, '\n'), want) {
-		t.Errorf("%s is not what the code gives; run go test ./internal/proof -run TestProofVectors -update", path)
+		t.Errorf("%s is not what the code gives; run go test ./cli/internal/proof -run TestProofVectors -update", path)
 	}
 }
 

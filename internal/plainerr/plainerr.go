@@ -1,4 +1,6 @@
-package usererr
+// Package plainerr words the errors of files, sockets and requests for people. It is apart from package usererr,
+// which the pure packages import.
+package plainerr
 
 import (
 	"context"

@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
@@ -17,7 +17,7 @@ const DraftNotice = "its founders have not all signed it: paradox network verify
 
 // Read reads a network file or a draft with parse, and reports whether it is a draft.
 func Read(path string, parse func([]byte) (*network.File, string, error)) (*network.File, bool, error) {
-	b, err := userfile.ReadFile(path, network.MaxFileBytes)
+	b, err := bounded.ReadFile(path, network.MaxFileBytes)
 	if err != nil {
 		return nil, false, usererr.Input.Wrap(err)
 	}
@@ -140,7 +140,7 @@ func merge(path string, files []string, add func(*network.File, []byte) error) (
 
 // readSmall reads a card or a signature. Their parsers enforce the exact bound.
 func readSmall(path string) ([]byte, error) {
-	b, err := userfile.ReadFile(path, 32<<10)
+	b, err := bounded.ReadFile(path, 32<<10)
 	return b, usererr.Input.Wrap(err)
 }
 

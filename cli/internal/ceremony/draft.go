@@ -15,10 +15,10 @@ import (
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/program"
 )
@@ -93,7 +93,7 @@ func (o *Options) base() (*network.File, error) {
 			Params: network.DefaultParams(), MaxAge: DefaultMaxAge(), CodeHash: program.Hash(),
 		}, nil
 	}
-	text, err := userfile.ReadFile(o.Template, network.MaxFileBytes)
+	text, err := bounded.ReadFile(o.Template, network.MaxFileBytes)
 	if err != nil {
 		return nil, err
 	}
