@@ -128,7 +128,7 @@ func (v *visit) network() Finding {
 			"paradox network verify FILE --hash HASH.", "%w", err)
 	}
 	v.file = f
-	return ok(name, "%s, %s, %s", f.Name, f.Hash(), plural.Count(len(f.Members), "member"))
+	return ok(name, "%s, %s, %s", f.Name, f.Hash(), plural.Count(len(f.Members), "founder"))
 }
 
 func (v *visit) keyFiles() Finding {
@@ -153,13 +153,13 @@ func (v *visit) keyFiles() Finding {
 	n := network.IndexOf(v.file.Members, p.Member)
 	switch {
 	case n < 0:
-		return ok(name, "%s, an observer's: the network file names no such member", p.Member)
+		return ok(name, "%s, of none of the founders", p.Member)
 	case v.file.Members[n].VRF != p.VRF:
 		return fail(name, "Restore "+keys.VRFFile+" from the backup of that member's home: what it proposes is refused without.",
 			"the VRF key is not that of member %s, whose key this is", v.file.Members[n].Name)
 	}
 
-	return ok(name, "%s, of member %s", p.Member, v.file.Members[n].Name)
+	return ok(name, "%s, of the founder %s", p.Member, v.file.Members[n].Name)
 }
 
 // node asks the node of this home for its status, if it runs.

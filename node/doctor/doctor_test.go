@@ -19,6 +19,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/localnet"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/clusters"
@@ -113,11 +114,27 @@ func (p *patient) found(lamports uint64) {
 	}
 }
 
+func TestTheFeePayerIsCheckedForTheMembersOfToday(t *testing.T) {
+	p := newPatient(t)
+	v := &visit{c: p.c, file: p.file, keys: must(keys.Load(p.c.KeyDir(), nil))}
+	c := rpc.New(p.chain.URL())
+	self, other := vault.Member{Key: p.self.Member}, vault.Member{Key: p.file.Members[1].Key}
+
+	if got := v.feePayer(t.Context(), c, []vault.Member{other}); len(got) != 0 {
+		t.Errorf("a founder that was removed: got %+v, want no finding", got)
+	}
+
+	p.file.Members = p.file.Members[1:]
+	if got := v.feePayer(t.Context(), c, []vault.Member{other, self}); Worst(got) != Fail {
+		t.Errorf("an admitted member without SOL: got %+v, want a failure", got)
+	}
+}
+
 func TestAHomeThatIsWell(t *testing.T) {
 	p := newPatient(t)
 	p.found(solana.LAMPORTS_PER_SOL)
 	got := p.look()
-	for name, says := range map[string]string{"home": p.c.Home, "network": "doctor-test", "keys": "of member mine", "version": "v1", "node": "does not run",
+	for name, says := range map[string]string{"home": p.c.Home, "network": "doctor-test", "keys": "of the founder mine", "version": "v1", "node": "does not run",
 		"ports": "all free", "rpc": "answers in", "chain": "vault at height 0", "fee payer": "has 1 SOL", "peers": "paradox/other answers"} {
 		p.expect(got, name, OK, says)
 	}
@@ -237,7 +254,7 @@ func TestKeysThatDoNotDo(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	p.expect(p.look(), "keys", OK, "of member mine")
+	p.expect(p.look(), "keys", OK, "of the founder mine")
 	if err := os.Chmod(vrf, 0o644); err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -13,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
@@ -110,7 +112,7 @@ func (v *visit) chain(ctx context.Context) []Finding {
 			return []Finding{fail(name, "Wait until the founders have opened it; or chain.rpc names another cluster than they use.", "the network has no vault on this cluster yet")}
 		}
 		out := []Finding{ok(name, "vault at height %d, event %d", got.Height, got.EventNumber)}
-		return append(append(out, v.feePayer(ctx, c)...), v.mints(ctx, c)...)
+		return append(append(out, v.feePayer(ctx, c, got.Members)...), v.mints(ctx, c)...)
 	}
 
 	return []Finding{fail(name, "Look at the endpoints above.", "no endpoint shows the vault")}
@@ -122,14 +124,16 @@ const (
 	feeNone = 2_000_000
 )
 
-func (v *visit) feePayer(ctx context.Context, c *rpc.Client) []Finding {
+// feePayer checks that a member can pay for settlements. The members are the vault's, since the network file
+// knows only the founders.
+func (v *visit) feePayer(ctx context.Context, c *rpc.Client, members []vault.Member) []Finding {
 	const name = "fee payer"
 	if v.keys == nil || !v.c.Chain.Submit {
 		return nil
 	}
 
 	p, err := v.keys.Public()
-	if err != nil || network.IndexOf(v.file.Members, p.Member) < 0 {
+	if err != nil || !slices.ContainsFunc(members, func(m vault.Member) bool { return m.Key == p.Member }) {
 		return nil // an observer submits nothing
 	}
 
