@@ -139,8 +139,8 @@ func statementIntents(w io.Writer, list []client.StatementIntent, units func(min
 	for i := range list {
 		x := &list[i]
 		item := x.Item
-		if x.Quantity != "" {
-			item = x.Quantity + " of " + item
+		if goods, err := intent.ParseKey(item); err == nil && x.Quantity != "" {
+			item = units(&goods, x.Quantity)
 		}
 
 		rows[i] = row{[]string{sanitize.Line(x.Direction), sanitize.Line(x.Kind), units(x.Mint, x.Amount), units(x.Mint, x.Fee)},

@@ -27,6 +27,7 @@ func TestStatement(t *testing.T) {
 			list, next := fmt.Sprintf(`{"id":%q,"kind":"buy","direction":"out","mint":%q,"symbol":"USDC","amount":"1500000","fee":"1500","counterparty":%q,"item":"%s/sword"}`, intent.ID{1}, mint, other, other), `,"next":"1"`
 			if r.URL.Query().Get("after") == "1" {
 				list, next = fmt.Sprintf(`{"id":%q,"kind":"cancel","direction":"none"}`, intent.ID{2}), ""
+				list += fmt.Sprintf(`,{"id":%q,"kind":"buy","direction":"out","item":%q,"quantity":"2500000"}`, intent.ID{3}, mint)
 			}
 
 			fmt.Fprintf(w, `{"wallet":%q,"height":9,"time":1800000000,"batch":"bafybatch","gained":["%s/sword"],"given":[],"balances":[{"mint":%q,"symbol":"USDC","before":"7000000",
@@ -45,7 +46,8 @@ func TestStatement(t *testing.T) {
 
 	out := s.expect(0, own, "statement", "--node", node.URL)
 	for _, want := range []string{"height  9, 2027-01-15 08:00:00 UTC", "before      7 USDC", "deposited   3 USDC", "opening     10 USDC", "in          36893488147419103232\n",
-		"out         1.5015 USDC", "earned      0.25 USDC", "closing     8.4985 USDC", "gained " + other.String() + "/sword", "1.5 USDC", "none       cancel  -", intent.ID{2}.String()} {
+		"out         1.5015 USDC", "earned      0.25 USDC", "closing     8.4985 USDC", "gained " + other.String() + "/sword", "1.5 USDC", "none       cancel  -", intent.ID{2}.String(),
+		"item    2.5 USDC"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("got\n%s\nwant %q in it", out, want)
 		}
@@ -58,8 +60,8 @@ func TestStatement(t *testing.T) {
 
 	s.expect(0, other.String(), "statement", "9", other.String(), "--node", node.URL)
 	out = s.expect(0, `"closing":"8498500"`, "statement", "9", other.String(), "--node", node.URL, "--json")
-	if got := strings.Count(out, `"kind"`); got != 2 || strings.Contains(out, "next") {
-		t.Errorf("got %d intents, want the 2 of both pages, and no next page: %s", got, out)
+	if got := strings.Count(out, `"kind"`); got != 3 || strings.Contains(out, "next") {
+		t.Errorf("got %d intents, want the 3 of both pages, and no next page: %s", got, out)
 	}
 	s.expect(2, "no statements of heights before 3. Ask another node", "statement", "2", other.String(), "--node", node.URL)
 	s.expect(2, "the first one is 1", "statement", "0", other.String(), "--node", node.URL)
