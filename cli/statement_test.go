@@ -27,7 +27,8 @@ func TestStatement(t *testing.T) {
 			list, next := fmt.Sprintf(`{"id":%q,"kind":"buy","direction":"out","mint":%q,"symbol":"USDC","amount":"1500000","fee":"1500","counterparty":%q,"item":"%s/sword"}`, intent.ID{1}, mint, other, other), `,"next":"1"`
 			if r.URL.Query().Get("after") == "1" {
 				list, next = fmt.Sprintf(`{"id":%q,"kind":"cancel","direction":"none"}`, intent.ID{2}), ""
-				list += fmt.Sprintf(`,{"id":%q,"kind":"buy","direction":"out","item":%q,"quantity":"2500000"}`, intent.ID{3}, mint)
+				list += fmt.Sprintf(`,{"id":%q,"kind":"buy","direction":"out","item":%q,"quantity":"2500000"}`,
+					intent.ID{3}, mint)
 			}
 
 			fmt.Fprintf(w, `{"wallet":%q,"height":9,"time":1800000000,"batch":"bafybatch","gained":["%s/sword"],"given":[],"balances":[{"mint":%q,"symbol":"USDC","before":"7000000",
@@ -44,10 +45,10 @@ func TestStatement(t *testing.T) {
 	s.expect(0, "", "wallet", "new")
 	own := strings.TrimSpace(s.expect(0, "", "wallet", "address"))
 
+	s.expect(0, "item    2.5 USDC", "statement", "--node", node.URL)
 	out := s.expect(0, own, "statement", "--node", node.URL)
 	for _, want := range []string{"height  9, 2027-01-15 08:00:00 UTC", "before      7 USDC", "deposited   3 USDC", "opening     10 USDC", "in          36893488147419103232\n",
-		"out         1.5015 USDC", "earned      0.25 USDC", "closing     8.4985 USDC", "gained " + other.String() + "/sword", "1.5 USDC", "none       cancel  -", intent.ID{2}.String(),
-		"item    2.5 USDC"} {
+		"out         1.5015 USDC", "earned      0.25 USDC", "closing     8.4985 USDC", "gained " + other.String() + "/sword", "1.5 USDC", "none       cancel  -", intent.ID{2}.String()} {
 		if !strings.Contains(out, want) {
 			t.Errorf("got\n%s\nwant %q in it", out, want)
 		}

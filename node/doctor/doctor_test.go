@@ -134,7 +134,8 @@ func TestAHomeThatIsWell(t *testing.T) {
 	p := newPatient(t)
 	p.found(solana.LAMPORTS_PER_SOL)
 	got := p.look()
-	for name, says := range map[string]string{"home": p.c.Home, "network": "doctor-test", "keys": "of the founder mine", "version": "v1", "node": "does not run",
+	for name, says := range map[string]string{"home": p.c.Home, "network": "doctor-test", "keys": "of the founder mine",
+		"version": "v1", "node": "does not run",
 		"ports": "all free", "rpc": "answers in", "chain": "vault at height 0", "fee payer": "has 1 SOL", "peers": "paradox/other answers"} {
 		p.expect(got, name, OK, says)
 	}
