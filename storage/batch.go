@@ -151,14 +151,19 @@ func (t *Batch) commitAtOnce() (err error) {
 	return t.store.commitSmall(ops)
 }
 
-// commitSmall writes ops as one Badger transaction.
+// commitSmall writes ops as one Badger transaction, after the deferred writes.
 func (s *Store) commitSmall(ops []op) error {
 	s.view.RLock()
 	defer s.view.RUnlock()
-	return s.commit(ops)
+	return s.commitAfterDeferred(ops)
 }
 
 func (s *Store) commit(ops []op) error {
+	if len(ops) == 0 {
+		return nil
+	}
+
+	s.commits.Add(1)
 	txn := s.db.NewTransaction(true)
 	defer txn.Discard()
 	for _, o := range ops {

@@ -33,6 +33,7 @@ type Options struct {
 	Logger     *slog.Logger
 	MinFree    uint64        // bytes; writes are refused with less free space; 0: MinFreeOn
 	GCInterval time.Duration // between garbage collections of the value log; 0: DefaultGCInterval
+	MaxDelay   time.Duration // of deferred writes; 0: DefaultMaxDelay
 
 	// MaxBytes is the size to which the owner prunes the database, 0 if it grows without a bound. MaxFiles is the number of files that it may hold
 	// open. Where they allow small tables, its memory does not grow with its size.
@@ -56,6 +57,9 @@ func (o Options) withDefaults(dir string) Options {
 	if o.GCInterval == 0 {
 		o.GCInterval = DefaultGCInterval
 	}
+	if o.MaxDelay == 0 {
+		o.MaxDelay = DefaultMaxDelay
+	}
 	if o.free == nil {
 		o.free = FreeBytes
 	}
@@ -78,7 +82,10 @@ type Store struct {
 	view    sync.RWMutex
 	journal sync.Mutex // one large batch at a time
 
+	deferred deferred
+
 	failures atomic.Uint64 // writes that failed
+	commits  atomic.Uint64 // transactions that began
 	flushed  atomic.Uint64 // flushes that began
 
 	mu     sync.Mutex // guards closed and failed, and users.Add against users.Wait
@@ -226,6 +233,9 @@ func (s *Store) Failures() uint64 { return s.failures.Load() }
 // Flushes returns the number of flushes since the store was opened. It shows which writes wait for the disk.
 func (s *Store) Flushes() uint64 { return s.flushed.Load() }
 
+// Commits returns the number of transactions since the store was opened. Each waits for the disk.
+func (s *Store) Commits() uint64 { return s.commits.Load() }
+
 // acquire registers a user of the database, which Close waits for. The caller calls users.Done afterwards.
 func (s *Store) acquire() error {
 	s.mu.Lock()
@@ -273,8 +283,11 @@ func (s *Store) fail(err error) error {
 	return err
 }
 
-// Sync makes all commits so far survive a loss of power. Concurrent calls share one flush.
+// Sync makes all commits and deferred writes so far survive a loss of power. Concurrent calls share one flush.
 func (s *Store) Sync() error {
+	if err := s.CommitDeferred(Buffered); err != nil {
+		return err
+	}
 	if err := s.acquire(); err != nil {
 		return err
 	}
@@ -303,6 +316,10 @@ func (s *Store) Close() error {
 	close(s.stop)
 	s.background.Wait()
 	s.users.Wait()
+	if err := s.closeDeferred(); err != nil {
+		s.log.Warn("deferred writes are lost", "error", err)
+	}
+
 	if err := s.space.measure(); errors.Is(err, ErrDiskFull) {
 		// Closing Badger writes a table through a mapping, and a page of it without a disk block ends the process with SIGBUS. Its logs
 		// have everything, and the next Open reads them. The directory stays locked until this process ends, as Badger still runs.
