@@ -101,6 +101,11 @@ const wallets = 4
 
 func newFixture(t testing.TB) *fixture {
 	t.Helper()
+	return newFixtureWith(t, storage.Options{})
+}
+
+func newFixtureWith(t testing.TB, options storage.Options) *fixture {
+	t.Helper()
 	check := func(err error) {
 		t.Helper()
 		if err != nil {
@@ -109,7 +114,7 @@ func newFixture(t testing.TB) *fixture {
 	}
 	d := &fixture{t: t, metrics: metrics.New(), file: &network.File{Version: 1, Name: "door", Mints: []intent.Mint{{Mint: intent.Key{7}, Symbol: "USDC", Decimals: 6}},
 		MaxAge: intent.MaxAge{Default: 3600, Ask: 3600, Session: 3600}, Time: 1_763_800_000, Params: network.LocalParams()}}
-	store, err := storage.Open(t.TempDir(), storage.Options{})
+	store, err := storage.Open(t.TempDir(), options)
 	check(err)
 	t.Cleanup(func() { check(store.Close()) })
 

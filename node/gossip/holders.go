@@ -33,7 +33,7 @@ type hasResponse struct {
 	Has bool `cbor:"has"`
 }
 
-// serveHas answers whether an intent is pooled here, or this node knows what became of it.
+// serveHas answers whether an intent is pooled here and on disk, or this node knows what became of it.
 func (g *Gossip) serveHas(_ context.Context, _ peer.ID, request []byte) ([]byte, error) {
 	id, err := parseHasRequest(request)
 	if err != nil {
@@ -41,10 +41,13 @@ func (g *Gossip) serveHas(_ context.Context, _ peer.ID, request []byte) ([]byte,
 	}
 
 	_, has := g.Pool.Get(id)
-	if !has {
-		if _, has, err = g.Records.Outcome(id); err != nil {
-			return nil, err
-		}
+	if has {
+		err = g.Pool.Sync()
+	} else {
+		_, has, err = g.Records.Outcome(id)
+	}
+	if err != nil {
+		return nil, err
 	}
 	return canonical.Encode(hasResponse{Has: has})
 }

@@ -98,6 +98,9 @@ func (g *Gossip) servePool(_ context.Context, _ peer.ID, _ []byte) ([]byte, erro
 	for _, b := range g.Pool.Bundles(maxPoolBundles) {
 		out.Bundles = append(out.Bundles, []byte(b))
 	}
+	if err := g.Pool.Sync(); err != nil { // A start deletes the bundles that no record names.
+		return nil, err
+	}
 	return canonical.Encode(out)
 }
 

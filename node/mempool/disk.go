@@ -117,7 +117,7 @@ func OpenDisk(cfg DiskConfig) (*DiskStore, error) {
 		return nil, fmt.Errorf("opening the pool's records: %w", err)
 	}
 	d := &DiskStore{DiskConfig: cfg, bucket: bucket, live: map[pageID]uint64{}}
-	d.shortLists = groupcommit.New(func(lists [][]Record) error { return d.write(lists, storage.Durable) })
+	d.shortLists = groupcommit.New(func(lists [][]Record) error { return d.write(lists, commitDurably) })
 	return d, nil
 }
 
@@ -127,20 +127,25 @@ func pageKey(kind byte, number uint64) []byte {
 
 func bundleKey(bundle ledger.CID) []byte { return append([]byte{bundlePrefix}, bundle...) }
 
-// Put stores records and sets their locations. A record without a bundle is durable. One with a bundle, whose block is stored already, survives only
-// the end of the process for sure (docs/decisions/0031-gossip-pages.md).
+// Put stores records and sets their locations. A record without a bundle is durable. Records with bundles, whose
+// blocks are stored already, go with the store's next commit (docs/decisions/0031-gossip-pages.md).
 func (d *DiskStore) Put(_ context.Context, records []Record) error {
 	switch {
 	case !slices.ContainsFunc(records, func(r Record) bool { return len(r.Bundles) == 0 }):
-		return d.write([][]Record{records}, storage.Buffered)
+		return d.write([][]Record{records}, (*storage.Batch).Defer)
 	case len(records) <= maxShortList:
 		return d.shortLists.Commit(records)
 	}
-	return d.write([][]Record{records}, storage.Durable)
+	return d.write([][]Record{records}, commitDurably)
 }
 
+func commitDurably(batch *storage.Batch) error { return batch.Commit(storage.Durable) }
+
+// Sync makes the records of all earlier calls of Put and SetBundles durable.
+func (d *DiskStore) Sync() error { return d.Store.CommitDeferred(storage.Durable) }
+
 // write stores lists of records in one batch.
-func (d *DiskStore) write(lists [][]Record, how storage.Durability) error {
+func (d *DiskStore) write(lists [][]Record, commit func(*storage.Batch) error) error {
 	pages, batch := paginate(lists), d.Store.Batch()
 	ids := d.newPages(pages)
 	for n, page := range pages {
@@ -151,7 +156,7 @@ func (d *DiskStore) write(lists [][]Record, how storage.Durability) error {
 		key, _ := ids[n].keys()
 		batch.Set(d.bucket, key, data)
 	}
-	if err := batch.Commit(how); err != nil {
+	if err := commit(batch); err != nil {
 		return err
 	}
 
@@ -234,7 +239,8 @@ func encodePage(page []*Record) ([]byte, error) {
 	return cbor.Marshal(&pageRecord{Received: page[0].Received, IDs: ids, Wires: wires})
 }
 
-// SetBundles stores the bundles that have come to carry intents. It is not durable: after a crash, intents without a bundle are bundled again.
+// SetBundles stores the bundles that have come to carry intents, with the store's next commit. After a crash, intents
+// without a bundle are bundled again.
 func (d *DiskStore) SetBundles(records []Record) error {
 	carried := map[ledger.CID]*bundleRecord{}
 	for _, r := range records {
@@ -256,5 +262,5 @@ func (d *DiskStore) SetBundles(records []Record) error {
 		}
 		batch.Set(d.bucket, append(bundleKey(bundle), b.IDs[0][:]...), data)
 	}
-	return batch.Commit(storage.Buffered)
+	return batch.Defer()
 }

@@ -16,6 +16,10 @@ import (
 // Load reads all records: the durable ones and then those of gossip pages, each in the order in which they were written. An intent can have
 // several. Load is called once, before the other methods.
 func (d *DiskStore) Load(fn func(Record) error) error {
+	if err := d.Store.CommitDeferred(storage.Buffered); err != nil {
+		return err
+	}
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	bundles, err := d.loadBundles()

@@ -30,6 +30,19 @@ func (p *Pool) Secure(ctx context.Context, ids []intent.ID) error {
 	return nil
 }
 
+// Sync makes all pooled intents and their places in bundles durable. A node calls it before it tells a peer what it
+// holds. It needs a Disk with a method Sync, as DiskStore is, and does nothing with another. The error wraps ErrDisk.
+func (p *Pool) Sync() error {
+	disk, ok := p.disk.(interface{ Sync() error })
+	if !ok {
+		return nil
+	}
+	if err := disk.Sync(); err != nil {
+		return fmt.Errorf("%w: %w", ErrDisk, err)
+	}
+	return nil
+}
+
 // undurable returns new records, without a bundle, for the pooled intents that are not durable. It returns one for an id that is named twice.
 func (p *Pool) undurable(ids []intent.ID) (records []Record) {
 	p.mu.RLock()
