@@ -329,11 +329,17 @@ func openChainLayer(i intake) (v chainLayer, err error) {
 	if v.gossip, err = joinGossip(i, v.vault); err != nil {
 		return v, fmt.Errorf("gossip: %w", err)
 	}
-	bundler := admission.NewBundler(admission.BundlerConfig{Pool: i.pool, Pins: i.pins, Publisher: v.gossip, Wake: i.unbundled, Made: i.wake,
-		Metrics: i.metrics.Admission, Logger: i.log.With("part", "bundles"), Clock: time.Now,
-		Members: func() int { return len(i.status.Status().Members(i.cfg.File)) }})
-	i.life.task(bundler.Run, newHeartbeat(v).Run)
+	i.life.task(admission.NewBundler(bundlerConfigOf(v)).Run, newHeartbeat(v).Run)
 	return v, nil
+}
+
+func bundlerConfigOf(v chainLayer) admission.BundlerConfig {
+	return admission.BundlerConfig{
+		Pool: v.pool, Pins: v.pins, Publisher: v.gossip, Wake: v.unbundled, Made: v.wake,
+		Metrics: v.metrics.Admission, Logger: v.log.With("part", "bundles"), Clock: time.Now,
+		Members: func() int { return len(v.status.Status().Members(v.cfg.File)) },
+		Grow:    v.admitter.Window.Length == 0,
+	}
 }
 
 // openArchives makes what finds old heights and newer states at peers. An audit and an archive need every height, and take no newer state.

@@ -22,6 +22,14 @@ const (
 	// most 250 bundles a second, and a third of that when they are busy.
 	pausePerIntent = 4 * time.Millisecond
 	pausedIntents  = 3
+	// minBacklog is the number of intents waiting for heights from which bundles grow. A bundle costs every node a
+	// commit and a round of gossip whatever its length, and under a backlog its intents would wait in the pool anyway.
+	minBacklog = 512
+	// A bundle grows for at most maxPauses pauses and maxGrowth, and until it has grownIntents intents, with which
+	// its own cost no longer matters.
+	maxPauses    = 4
+	maxGrowth    = time.Second
+	grownIntents = intent.MaxListLen / 2
 	// regossipAfter is the age at which a pending intent is bundled and gossiped again. It is longer than the two minutes for
 	// which gossip drops identical messages.
 	regossipAfter = 130 * time.Second
@@ -37,7 +45,7 @@ type Publisher interface {
 	Publish(ctx context.Context, data []byte) error
 }
 
-// BundlerConfig has the parts that a Bundler needs. All fields but Members are required.
+// BundlerConfig has the parts that a Bundler needs. All fields but Members and Grow are required.
 type BundlerConfig struct {
 	Pool      *mempool.Pool
 	Pins      *BundlePins
@@ -48,6 +56,10 @@ type BundlerConfig struct {
 	Logger    *slog.Logger
 	Clock     func() time.Time
 	Members   func() int // Members returns the size of the committee.
+
+	// Grow lets bundles grow under a backlog. It is not for a network with a window, whose pool holds confirmed
+	// intents until the window ends, and whose next slice waits for the bundle.
+	Grow bool
 }
 
 // A Bundler packs intents that came without a bundle into new ones. A bundle is both a pinned IPFS block and a gossip message.
@@ -67,7 +79,7 @@ func (b *Bundler) Run(ctx context.Context) error {
 	for {
 		if fresh := b.Pool.Unbundled(); len(fresh) > 0 {
 			b.bundle(ctx, fresh)
-			_ = backoff.Sleep(ctx, b.pause(len(fresh))) // the loop checks ctx
+			b.gather(ctx, b.pause(len(fresh)))
 		}
 
 		select {
@@ -79,6 +91,19 @@ func (b *Bundler) Run(ctx context.Context) error {
 			b.repeat(ctx, old)
 		case <-b.Wake:
 		}
+	}
+}
+
+// gather lets intents gather for a pause, or until ctx ends. Under a backlog it pauses again as long as each pause
+// brings several intents. So a lone intent waits for one pause at most, whatever the pool holds.
+func (b *Bundler) gather(ctx context.Context, pause time.Duration) {
+	longest, gathered := min(maxPauses*pause, maxGrowth), 0
+	for waited := pause; backoff.Sleep(ctx, pause) == nil && b.Grow && waited+pause <= longest; waited += pause {
+		waiting, unbundled := b.Pool.Backlog()
+		if waiting < minBacklog || unbundled < gathered+pausedIntents || unbundled >= grownIntents {
+			return
+		}
+		gathered = unbundled
 	}
 }
 

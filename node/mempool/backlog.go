@@ -7,6 +7,14 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
+// Backlog returns the number of pooled intents that wait only for heights, and the number of those in no bundle. The
+// first leaves out asks, and intents that cannot settle as they are.
+func (p *Pool) Backlog() (waiting, unbundled int) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	return len(p.entries) - p.stuck, p.indexes.unbundled.Len()
+}
+
 // FirstTurns returns the proposable entries that come first when wallets take turns, with their asks, in the order of Proposable. Each of the two
 // lines gives share entries if it has them, and fewer than twice as many. The cost depends on share and on the entries that are too new, not on the
 // size of the pool.

@@ -54,8 +54,10 @@ func (p *Pool) setStuck(e *Entry, stuck bool) {
 	w, before := e.wallet, e.wallet.mostStuck()
 	if e.stuck = stuck; stuck {
 		w.stuck[laneOf(e.Signed)]++
+		p.stuck++
 	} else {
 		w.stuck[laneOf(e.Signed)]--
+		p.stuck--
 	}
 
 	switch {

@@ -114,6 +114,7 @@ type Pool struct {
 	indexes  indexes
 	parked   parking
 	hoarders hoarders
+	stuck    int          // stuck counts the entries that are stuck.
 	emptied  []ledger.CID // bundles whose last intent was evicted; the next Forget returns them
 	version  Version
 	bundles  map[ledger.CID]int // pooled intents that a bundle carries
