@@ -67,6 +67,7 @@ func (s *Store) addDeferred(ops []op, size int) bool {
 	if len(d.ops) == 0 {
 		d.timer = time.AfterFunc(s.opts.MaxDelay, s.commitOverdue)
 	}
+
 	d.ops, d.bytes = append(d.ops, ops...), d.bytes+size
 	return true
 }
