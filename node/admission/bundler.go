@@ -25,10 +25,10 @@ const (
 	// minBacklog is the number of intents waiting for heights from which bundles grow. A bundle costs every node a
 	// commit and a round of gossip whatever its length, and under a backlog its intents would wait in the pool anyway.
 	minBacklog = 512
-	// A bundle grows for at most maxPauses pauses and maxGrowth, and until it has grownIntents intents, with which
-	// its own cost no longer matters.
-	maxPauses    = 4
-	maxGrowth    = time.Second
+	// maxPauses and maxGrowth bound how long a bundle grows, since its intents can miss a height meanwhile.
+	maxPauses = 4
+	maxGrowth = time.Second
+	// grownIntents is the length from which a bundle's own cost no longer matters.
 	grownIntents = intent.MaxListLen / 2
 	// regossipAfter is the age at which a pending intent is bundled and gossiped again. It is longer than the two minutes for
 	// which gossip drops identical messages.
