@@ -9,8 +9,8 @@ from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import Any, Protocol
 
-from . import intent
-from .errors import IntentError, WebhookError
+from . import encoding, intent
+from .errors import EncodingError, IntentError, WebhookError
 from .request import Request
 
 _TOLERANCE = 300  # seconds by which the time of a call may differ from the clock; it bounds replays
@@ -64,13 +64,17 @@ def read_webhook(network: intent.Network, secret: str, headers: Headers, body: b
 
     try:
         message = json.loads(body)
+        if not isinstance(message["type"], str):
+            raise TypeError("its type is not a text")
         if message["type"] not in _TYPES:
             return WebhookEvent(call, message["type"], 0, ())
         data = message["data"]
+        if type(data["height"]) is not int or data["height"] < 0:
+            raise ValueError("its height is not a whole number")
         received = (i for i in data["intents"] if (i["kind"], i["direction"]) == ("pay", "in"))
         payments = tuple(_payment(network, data["wallet"], i) for i in received)
         return WebhookEvent(call, message["type"], data["height"], payments)
-    except (ValueError, KeyError, TypeError, IntentError) as error:
+    except (ValueError, KeyError, TypeError, EncodingError, IntentError) as error:
         raise WebhookError(f"webhook: the body is not that of a node of {network.name}: {error!r}") from error
 
 
@@ -97,6 +101,12 @@ def _verify(secret: str, headers: Headers, body: bytes) -> str:
 def _payment(network: intent.Network, to: str, i: dict[str, Any]) -> WebhookPayment:
     if not re.fullmatch(r"[0-9]{1,20}", i["amount"]):
         raise ValueError("an amount is not a number of base units")
+    if not isinstance(i.get("memo"), str | None):
+        raise TypeError("a memo is not a text")
+    encoding.cid_digest(encoding.RAW, i["id"])
+    for wallet in (i["counterparty"], to):
+        encoding.unbase58(wallet, 32)
+
     mint, base = network.mint(i["mint"]), int(i["amount"])
     amount = intent.units(base, mint.decimals)
     return WebhookPayment(i["id"], i["counterparty"], to, mint.mint, amount, base, i.get("memo"))

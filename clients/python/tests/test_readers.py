@@ -1,16 +1,20 @@
 """Each reader of outside bytes gets damaged vectors. It must raise a ParadoxError, or read what they say."""
 
 import base64
+import hmac
 import json
 import os
 import random
+import time
 import unittest
 from collections.abc import Callable
 from pathlib import Path
 from typing import Any
 
 from paradox import (
+    Client,
     ParadoxError,
+    WebhookEvent,
     _keyfile,
     encoding,
     intent,
@@ -20,6 +24,7 @@ from paradox import (
     verify_confirmation,
     verify_receipt,
 )
+from test_payments import FILE
 
 SEED = int(os.environ.get("SEED", "1"))
 ROOT = Path(__file__).parents[3]
@@ -154,6 +159,27 @@ class Readers(unittest.TestCase):
             if "error" not in f and "passphrase" not in f
         ]
         self.check(plain, damage_bytes, lambda data: _keyfile.parse_seed(data, None), lambda got, _: len(got) == 32)
+
+    def test_the_body_of_a_webhook_call(self) -> None:
+        calls = json.loads((ROOT / "clients/testdata/webhook.json").read_bytes())
+        client, key = Client("http://node.test", FILE), base64.b64decode(calls["secret"].removeprefix("whsec_"))
+
+        def read(body: str) -> WebhookEvent:
+            """Signs the damaged body, or the reader would stop before it."""
+            now = str(int(time.time()))
+            signature = base64.b64encode(hmac.digest(key, f"call.{now}.{body}".encode(), "sha256")).decode()
+            headers = {"webhook-id": "call", "webhook-timestamp": now, "webhook-signature": f"v1,{signature}"}
+            return client.read_webhook(calls["secret"], headers, body)
+
+        def holds(got: WebhookEvent, _: str) -> bool:
+            for p in got.payments:
+                encoding.cid_digest(encoding.RAW, p.id)
+                encoding.unbase58(p.payer, 32)
+                encoding.unbase58(p.to, 32)
+            memos = all(isinstance(p.memo, str | None) for p in got.payments)
+            return memos and isinstance(got.type, str) and type(got.height) is int and got.height >= 0
+
+        self.check([call["body"] for call in calls["valid"]], damage_json, read, holds)
 
     def test_a_receipt(self) -> None:
         v = vector("receipt")
