@@ -63,7 +63,9 @@ function nativeSigner(secret: Uint8Array): Signer {
 function parseKeypair(content: string): Signer {
   const text = content.replace(/["'`“”‘’]/g, ' ').trim();
   const found = readings(text);
-  for (const bytes of found.filter((b) => b.length === 64 || (b.length === 32 && text.startsWith('[')))) {
+  // Nothing checks a seed, so its list must be whole: a keypair that is cut off in a number would be another wallet.
+  const whole = text.startsWith('[') && text.endsWith(']');
+  for (const bytes of found.filter((b) => b.length === 64 || (b.length === 32 && whole))) {
     try {
       return nativeSigner(bytes);
     } catch {

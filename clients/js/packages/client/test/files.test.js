@@ -44,6 +44,13 @@ test('key files are read as the command line reads them', async () => {
   }
 });
 
+test('a list that is cut off is not taken for a seed', async () => {
+  const { address, files: [{ file }] } = load('docs/spec/vectors/keyfiles.json');
+  const seed = JSON.stringify(JSON.parse(Buffer.from(file, 'base64')).slice(0, 32));
+  assert.equal((await readKeypairFile(await saved(seed))).address, address);
+  await assert.rejects(readKeypairFile(await saved(seed.slice(0, -2))), /it has 32 bytes/);
+});
+
 test('a secret key in the place of an address is not shown', () => {
   assert.throws(() => parseKey('5Kd'.repeat(29)), (e) => !JSON.stringify([e.message, e.context]).includes('5Kd'));
 });

@@ -1,13 +1,16 @@
 // Each reader of outside bytes gets damaged vectors. It must refuse them with a ParadoxError, or read what they say.
 import assert from 'node:assert/strict';
+import { createHmac } from 'node:crypto';
 import { test } from 'node:test';
 
 import * as core from '@phantom-paradox/core';
 import * as ledger from '@phantom-paradox/core/ledger';
 import { verifyProof } from '@phantom-paradox/core/proof';
-import { formatRequestLink, parseRequestLink } from '@phantom-paradox/client';
+import { createParadoxClient, formatRequestLink, parseCheckoutLink, parseRequestLink } from '@phantom-paradox/client';
 
 import { load, networkOfVectors, unhex } from '../../core/test/vectors.js';
+import { parseKeyFile } from '../dist/keyfile.js';
+import { fakeClock, file } from './fake.js';
 
 const seed = Number(process.env['SEED'] ?? 1);
 const vector = (name) => load(`docs/spec/vectors/${name}.json`);
@@ -53,8 +56,8 @@ const damageJson = (text, below) => (below(2) === 0 ? damageText(text, below) : 
 
 /** Tests that `read` refuses each damaged sample with a ParadoxError, or returns something that `holds` accepts. */
 function property (name, { samples, damage, read, holds, runs = 500 }) {
-  test(`${name}: damaged input is refused or read faithfully`, () => {
-    samples.forEach((sample) => holds(read(sample), sample));
+  test(`${name}: damaged input is refused or read faithfully`, async () => {
+    for (const sample of samples) holds(await read(sample), sample);
 
     const below = numbers(seed);
     let refused = 0;
@@ -62,7 +65,7 @@ function property (name, { samples, damage, read, holds, runs = 500 }) {
       const input = damage(samples[below(samples.length)], below);
       let got;
       try {
-        got = read(input);
+        got = await read(input);
       } catch (error) {
         assert.ok(core.isParadoxError(error), `seed ${seed}, run ${run}: got ${error.stack}, want a ParadoxError`);
         refused++;
@@ -122,6 +125,39 @@ property('a payment link', {
   holds: (got) => got === undefined || assert.deepEqual(parseRequestLink(shop, formatRequestLink(shop, 'https://node.test/wallet', got)), got),
 });
 
+property('the link of a checkout', {
+  samples: vector('request').valid.map((r) => r.link),
+  damage: damageText,
+  read: (link) => parseCheckoutLink(shop, link),
+  holds: (got) => assert.match(got?.returnUrl ?? 'https:', /^https?:/i),
+});
+
+const keys = vector('keyfiles');
+property('a key file', {
+  samples: keys.files.filter((f) => f.error === undefined && f.passphrase === undefined).map((f) => Buffer.from(f.file, 'base64')),
+  damage: (bytes, below) => Buffer.from(damageBytes(bytes, below)),
+  read: (bytes) => parseKeyFile('wallet.json', bytes),
+  holds: (got) => assert.equal(got.address, keys.address),
+});
+
+// The damaged body gets a signature that holds, or the reader would stop before it.
+const calls = load('clients/testdata/webhook.json');
+const { readWebhook } = createParadoxClient({ nodes: ['http://one.test'], network: file, clock: fakeClock(calls.now * 1000) });
+property('the body of a webhook call', {
+  samples: calls.valid.map((call) => call.body),
+  damage: damageJson,
+  read: (body) => {
+    const key = Buffer.from(calls.secret.replace('whsec_', ''), 'base64');
+    const signature = createHmac('sha256', key).update(`call.${calls.now}.${body}`).digest('base64');
+    const headers = { 'webhook-id': 'call', 'webhook-timestamp': `${calls.now}`, 'webhook-signature': `v1,${signature}` };
+    return readWebhook({ secret: calls.secret, headers, body });
+  },
+  holds: ({ height, payments }) => {
+    assert.ok(Number.isSafeInteger(height));
+    for (const { id, from, to } of payments) assert.ok(core.parseIntentId(id) && core.parseKey(from) && core.parseKey(to));
+  },
+});
+
 const proofs = vector('proofs');
 const founded = core.parseNetworkFile(JSON.stringify(proofs.network));
 const receipt = proofs.cases[0];
@@ -130,6 +166,15 @@ property('a file with a receipt', {
   damage: damageJson,
   read: (text) => verifyProof(founded, Buffer.from(text)),
   holds: (got) => assert.deepEqual([got.id, got.headerDigest], [receipt.report.id, receipt.report.header_digest]),
+  runs: 150,
+});
+
+const batch = proofs.cases.find((c) => c.name === 'a batch');
+property('a file with a batch', {
+  samples: [unhex(batch.hex)],
+  damage: damageBytes,
+  read: (bytes) => verifyProof(founded, bytes),
+  holds: (got) => assert.equal(got.batch, batch.report.batch),
   runs: 150,
 });
 
