@@ -100,13 +100,18 @@ func (n *payingNetwork) testRunElsewhere(t *testing.T) {
 	// The plan asks for the nonces first, and the outbox second. In between, the other home pays the file.
 	other := n.elsewhere()
 	var asked atomic.Int32
+	paid := make(chan struct{})
 	node := n.reader(func(w http.ResponseWriter, r *http.Request, forward http.Handler) {
 		if strings.HasSuffix(r.URL.Path, "/nonce") && asked.Add(1) == 2 {
+			defer close(paid)
 			if out, err := other.command("payout", file, "--yes").CombinedOutput(); err != nil {
 				t.Errorf("the other home: %v\n%s", err, out)
 			}
 			http.Error(w, "it took long", http.StatusBadGateway)
 			return
+		}
+		if asked.Load() >= 2 { // the command may give up on that request, and its next must not overtake the other home
+			<-paid
 		}
 		forward.ServeHTTP(w, r)
 	})
