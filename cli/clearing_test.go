@@ -27,7 +27,8 @@ import (
 
 func TestTheClearingGuide(t *testing.T) {
 	page{"clearing.md", "demo/you", nil, 5, []string{
-		"gross    390 TUSD", "net      70 TUSD", "50.36 TUSD", "20.36 TUSD", "In the worst case",
+		"gross    390 TUSD", "net      70 TUSD", "In the worst case",
+		"0.12 TUSD  50.12 TUSD", "deposited 50.12 TUSD", "0.12 TUSD  20.12 TUSD", "deposited 20.12 TUSD",
 		"6, of which 6 are settled", "the committee accepted this intent",
 	}, nil}.run(t)
 }
