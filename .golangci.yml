@@ -78,6 +78,21 @@ linters:
             - { pkg: github.com/phantom-paradox/paradox/storage, desc: "arrows point one way" }
             - { pkg: github.com/phantom-paradox/paradox/chain, desc: "arrows point one way" }
             - { pkg: github.com/phantom-paradox/paradox/testnet, desc: "arrows point one way" }
+        height:
+          files: ["${base-path}/node/consensus/internal/height/*.go", "${base-path}/node/internal/verdict/*.go", "!$test"]
+          list-mode: strict # no clock, goroutine, lock or disk: it imports nothing that has one
+          allow:
+            - errors$
+            - fmt$
+            - slices$
+            - sort$
+            - time$ # its types; forbidigo keeps its clock out
+            - github.com/phantom-paradox/paradox/agreement$
+            - github.com/phantom-paradox/paradox/intent$
+            - github.com/phantom-paradox/paradox/leader$
+            - github.com/phantom-paradox/paradox/ledger$
+            - github.com/phantom-paradox/paradox/network$
+            - github.com/phantom-paradox/paradox/node/internal/verdict$
         cli:
           files: ["$all", "!${base-path}/main.go", "!${base-path}/cmd/paradox/main.go"]
           deny:
@@ -153,7 +168,7 @@ linters:
       - path: ^testnet/hostile_test\.go$
         linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
-      - path-except: ^(intent|network|netting|ledger|leader|agreement)/[^/]+\.go$
+      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict)/[^/]+\.go$
         linters: [forbidigo]
       - path: _test\.go
         linters: [forbidigo]

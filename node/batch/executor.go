@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/internal/verdict"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/metrics"
@@ -62,16 +63,13 @@ func New(cfg Config) *Executor {
 }
 
 // ErrNothing is returned by Build if no intent can be accepted and no empty height is needed.
-var ErrNothing = errors.New("nothing to propose")
+var ErrNothing = verdict.ErrNothing
 
 // Reasons for rejecting a proposal.
 var (
-	ErrInvalid = errors.New("the proposal is not valid") // its leader is at fault
-	ErrBehind  = errors.New("the proposal needs vault events that this node has not seen")
+	ErrInvalid = verdict.ErrInvalid // its leader is at fault
+	ErrBehind  = verdict.ErrBehind  // it needs vault events that this node has not seen
 )
-
-// clockSkew is how far a fresh header's time may be from a member's clock (docs/spec/round.md).
-const clockSkew = 2 * time.Second
 
 // heldBefore returns the time, in unix milliseconds, since which a bundle must have been here for its intents to be proposed.
 func (x *Executor) heldBefore() int64 { return x.Clock().UnixMilli() - x.File.Params.BundleAge }
@@ -92,7 +90,7 @@ const (
 	stampTries = 3
 	// stampSlack is how far a proposal's time may be from its leader's clock when it is sent: half of what members tolerate,
 	// since their clocks differ too.
-	stampSlack = clockSkew / 2
+	stampSlack = verdict.ClockSkew / 2
 )
 
 // A BuildRequest asks for a proposal of this node's own.

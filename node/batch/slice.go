@@ -11,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/internal/verdict"
 	"github.com/phantom-paradox/paradox/node/membership"
 )
 
@@ -109,13 +110,7 @@ func (x *Executor) CheckSlice(
 // CheckSliceTime compares a fresh slice that adds intents with this node's clock when it arrived. The
 // first must make its height due one window later, and the others must come before the height is due.
 func (x *Executor) CheckSliceTime(s *ledger.Slice, op *ledger.Opening, arrived time.Time) error {
-	if s.Slice == 1 {
-		return x.checkTime(s.Time, arrived.Add(x.window()), op)
-	}
-	if late := arrived.Sub(time.Unix(s.Time, 0)); late > clockSkew+time.Second {
-		return fmt.Errorf("it came %s after its height was due", late.Round(time.Millisecond))
-	}
-	return nil
+	return verdict.OnSliceTime(s, op, arrived)
 }
 
 // Seal makes this node's header for a union that has its last slice. It ignores b.Opening and

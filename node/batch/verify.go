@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/internal/verdict"
 	"github.com/phantom-paradox/paradox/node/membership"
 )
 
@@ -60,17 +61,7 @@ func (x *Executor) checkLeader(q *VerificationRequest) error {
 		return errors.New("it changes the members in a way that the operator of this node has not approved")
 	}
 	if q.Fresh && q.Union == nil {
-		return x.checkTime(h.Time, time.UnixMilli(q.Arrived), q.Opening)
-	}
-	return nil
-}
-
-// checkTime compares the time of a fresh proposal with what this node's clock leads it to expect. A
-// height that closes before its window ends leaves a time in the future, which the next may repeat.
-func (x *Executor) checkTime(proposed int64, expected time.Time, op *ledger.Opening) error {
-	repeats := x.File.Params.Slice != 0 && proposed == op.MinTime()
-	if d := expected.Sub(time.Unix(proposed, 0)); d > clockSkew+time.Second || d < -clockSkew && !repeats {
-		return fmt.Errorf("its time was %s away from this node's clock when it came", d.Round(time.Millisecond))
+		return verdict.OnTime(h.Time, time.UnixMilli(q.Arrived), q.Opening)
 	}
 	return nil
 }

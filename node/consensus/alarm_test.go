@@ -5,20 +5,13 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
-
-// nextAlarm returns when the engine would wake by itself, were it not for its chores.
-func (m *member) nextAlarm(now time.Time) time.Time {
-	m.alarm = time.Time{}
-	m.ripen(now)
-	m.maybeStart(now)
-	return m.alarm
-}
 
 func (m *member) waitUntilNoAlarm() {
 	m.t.Helper()
 	m.wait("the engine has no alarm", func() (none bool) {
-		m.do(func() { m.advance(); none = m.alarm.IsZero() })
+		m.do(func() { m.step(); none = m.alarm.IsZero() })
 		return none
 	})
 }
@@ -39,41 +32,23 @@ func TestAnIdleRoundSetsNoAlarm(t *testing.T) {
 	m.waitUntilNoAlarm()
 }
 
-func TestAViewLastsItsTimeFromTheEndOfIdleness(t *testing.T) {
-	t.Parallel()
-	m := newMember(t, 4)
-	rich, poor := m.wallets()
-	m.do(func() {
-		m.start()
-		m.fire(time.Now())
-		m.take(m.pay(rich, poor, 1))
-
-		wake := time.Now().Add(time.Hour)
-		m.fire(wake)
-		if timers := m.round.timers; len(timers) != 1 || !timers[0].at.Equal(wake.Add(timers[0].after)) {
-			t.Errorf("got the timers %+v, want that of the view, running from %s", timers, wake)
-		}
-	})
-}
-
 func TestTheEngineWakesWhenTheFirstBundleIsOldEnough(t *testing.T) {
-	t.Parallel()
-	m := newMember(t, 4)
-	m.wallets()
-	m.do(func() {
-		clock, first := m.Clock, time.Now().Add(time.Hour)
-		defer func() { m.Clock, m.tick.ripening = clock, nil }()
-		for i := range 10 * maxRipening {
-			m.Clock = func() time.Time { return first.Add(time.Duration(i) * time.Microsecond) }
-			m.poolChanged()
-		}
+	file, _ := consensustest.NewNetwork(t, 4, func(*network.File) {})
+	first := time.Now()
+	now := first
+	u := &upkeep{Config: &Config{File: file, Clock: func() time.Time { return now }}}
+	for range 10 * maxRipening {
+		u.poolChanged()
+		now = now.Add(time.Microsecond)
+	}
 
-		want := first.Add(ms(m.File.Params.BundleAge))
-		if got := m.nextAlarm(first); !got.Equal(want) || len(m.tick.ripening) > maxRipening {
-			t.Errorf("got the alarm %s and %d moments, want %s and at most %d", got, len(m.tick.ripening), want, maxRipening)
-		}
-	})
+	want := first.Add(ms(file.Params.BundleAge))
+	if got := u.ripensAt(); !got.Equal(want) || len(u.ripening) > maxRipening {
+		t.Errorf("got the alarm %s and %d moments, want %s and at most %d", got, len(u.ripening), want, maxRipening)
+	}
 }
+
+func ms(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 
 func TestTheTickCountsFromTheLastHeader(t *testing.T) {
 	t.Parallel()
@@ -89,7 +64,7 @@ func TestTheTickCountsFromTheLastHeader(t *testing.T) {
 
 	var alarm time.Time
 	m.wait("the engine waits for the tick", func() bool {
-		m.do(func() { alarm = m.nextAlarm(time.Now()) })
+		m.do(func() { alarm = m.advance() })
 		return time.Until(alarm) > time.Minute
 	})
 	if got, want := alarm.UnixMilli(), rec.Decided+m.File.Params.Tick; got != want {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -28,9 +28,8 @@ func TestWhatMaySettleIsNotDropped(t *testing.T) {
 
 	m.do(func() {
 		add()
-		m.round.good[intent.Hash{1}] = &batch.Proposal{Result: &ledger.Result{Outcome: ledger.Outcome{Accepted: []intent.ID{id}}}}
-		m.drop(map[intent.ID]intent.Code{id: intent.Expired})
-		delete(m.round.good, intent.Hash{1})
+		p := &height.Proposal{Result: &ledger.Result{Outcome: ledger.Outcome{Accepted: []intent.ID{id}}}}
+		m.must(m.upkeep.drop(map[intent.ID]intent.Code{id: intent.Expired}, []*height.Proposal{p}))
 		if !m.Pool.Known(id) || m.Records.HasOutcome(id) {
 			t.Error("what a proposal takes was dropped")
 		}
@@ -40,7 +39,7 @@ func TestWhatMaySettleIsNotDropped(t *testing.T) {
 	m.must(m.Records.SetOutcome(tx, id, records.IntentOutcome{State: outcome.Settled, Height: 2}))
 	m.must(tx.Commit(storage.Buffered))
 	m.do(func() {
-		m.drop(map[intent.ID]intent.Code{id: intent.NonceUsed})
+		m.must(m.upkeep.drop(map[intent.ID]intent.Code{id: intent.NonceUsed}, nil))
 		if s, _, _ := m.Records.Outcome(id); s.State != outcome.Settled {
 			t.Errorf("got the state %s; want %s", s.State, outcome.Settled)
 		}
@@ -60,7 +59,7 @@ func TestAnIntentThatIsPooledDuringItsMergeLeavesNoRecord(t *testing.T) {
 
 	m.do(func() {
 		m.Pool.Add(t.Context(), []mempool.Candidate{{ID: id, Signed: late, Wire: late.Encode()}}, time.Now().UnixMilli())
-		m.forget([]intent.ID{id})
+		m.upkeep.forget([]intent.ID{id})
 	})
 	disk, err := mempool.OpenDisk(m.PoolDisk.DiskConfig)
 	m.must(err)
@@ -80,8 +79,8 @@ func TestWhatProposalsLeaveIsDeleted(t *testing.T) {
 	m.must(m.blocks.Unpin("test", list[1:]...))
 
 	m.do(func() {
-		m.unused = list
-		m.deleteUnused()
+		m.pins.unused = list
+		m.pins.deleteUnused(t.Context())
 	})
 	for i, cid := range list {
 		if _, err := m.blocks.Get(t.Context(), cid); (err == nil) != (i == 0) {

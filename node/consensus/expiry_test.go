@@ -104,7 +104,7 @@ func TestAnIntentOfAPrunedHeightIsNotCalledDropped(t *testing.T) {
 		if err := m.Pool.Add(t.Context(), late, time.Now().UnixMilli())[0]; err != nil {
 			t.Errorf("pooling the payment again: %v", err)
 		}
-		m.drop(map[intent.ID]intent.Code{id: intent.NonceUsed})
+		m.must(m.upkeep.drop(map[intent.ID]intent.Code{id: intent.NonceUsed}, nil))
 	})
 	if pooled, recorded := m.Pool.Known(id), m.Records.HasOutcome(id); pooled || recorded {
 		t.Errorf("got pooled %t and recorded %t, want the intent forgotten", pooled, recorded)
@@ -134,12 +134,12 @@ func TestAnOldSessionsPaymentIsNotCalledDroppedAfterAJumpAndARestart(t *testing.
 	m.must(err)
 
 	m.do(func() {
-		m.Pool.SetGate(longAgoGate{earlyGate{gate{m.gate}}})
+		m.Pool.SetGate(longAgoGate{earlyGate{gate{m.follower.gate}}})
 		old := []mempool.Candidate{{ID: id, Signed: payment, Wire: payment.Encode()}}
-		err = errors.Join(m.Pool.Add(t.Context(), old, then*1000)[0], m.Records.FinishImport(nil, cert, m.states.Name()))
+		err = errors.Join(m.Pool.Add(t.Context(), old, then*1000)[0], m.Records.FinishImport(nil, cert, m.Engine.settled.bucket.Name()))
 
-		m.startHeight = m.Engine.settled.Height()
-		err = errors.Join(err, m.forgetSkipped())
+		m.upkeep.startHeight = m.Engine.settled.Height()
+		err = errors.Join(err, m.upkeep.forgetSkipped())
 		m.sweep(time.Now())
 	})
 	m.must(err)

@@ -1,120 +1,68 @@
 package consensus
 
 import (
+	"context"
 	"errors"
 	"fmt"
 
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/snapshot"
 )
 
-// The state follows the vault: each height that the vault shows settled is merged, from the round that decided it or by catching up.
+// The state follows the vault: each height that the vault shows settled is merged, from the round that
+// decided it or by catching up.
 
-// follow brings the settled state up to what the vault shows, then the round up to the settled state.
+// follow brings the settled state up to what the vault shows, then the machine up to the settled state.
 func (e *Engine) follow() {
-	defer e.announce()
-	defer e.reviewObjection()
-	for e.failed == nil {
-		if e.skipped() {
-			e.takeNewer()
-			return
-		}
-		since := e.seenSinceStart() // before the look: what is read now is no older
-		if e.isCurrent() {
-			e.endSilence(since)
-			return
-		}
-
-		events, shown, err := e.readEvents()
-		e.note(&e.failures.events, "the vault's events cannot be read", err)
-		if e.sync.unread = err != nil; e.sync.unread {
-			return
-		}
-		if !e.confirm(events, shown) {
-			return
-		}
-
-		if shown == nil {
-			e.sync.behind = false
-			e.sync.prefetcher.Stop()
-			e.refresh(events, since)
-			return
-		}
-
-		d := e.round.decisionOn(shown.Digest)
-		if d == nil && e.round.executing(shown.Digest) {
-			return
-		}
-		if e.sync.behind = d == nil; e.sync.behind {
-			e.catchUp(*shown)
-			return
-		}
-		e.merge(*shown, d)
+	e.accepted = false
+	for e.failed == nil && e.followOnce() {
 	}
+	e.announce()
 }
 
-// isCurrent reports whether the round and the gate stand on the vault's newest event.
-func (e *Engine) isCurrent() bool {
-	head, _ := e.Vault.Head()
-	return e.gate != nil && e.round != nil && e.round.base == e.settled && e.gate.Cut().Number == head.Number
-}
-
-// pageEvents is how many events are read at once: a node far behind needs those of the next heights, not all.
-const pageEvents = 256
-
-// readEvents reads the vault's events after the settled state's cut up to the one that settles the next height, or all.
-func (e *Engine) readEvents() (events []ledger.Event, shown *ledger.Event, err error) {
-	head, _ := e.Vault.Head()
-	for after := e.settled.Cut().Number; after < head.Number; {
-		to := min(after+pageEvents, head.Number)
-		page, err := e.recent.read(e.Vault, after, to)
-		if err != nil {
-			return nil, nil, fmt.Errorf("reading events after %d up to %d: %w", after, to, err)
-		}
-		if shown := settledEvent(page, e.settled.Height()+1); shown != nil {
-			return append(events, page...), shown, nil
-		}
-		events, after = append(events, page...), to
+// followOnce takes one step after the vault, and reports whether it has merged a height.
+func (e *Engine) followOnce() bool {
+	f, status := e.follower, e.machine.Status()
+	if f.skipped() {
+		e.startCatchUp(nil)
+		return false
 	}
-	return events, nil, nil
-}
+	newer := e.silence.seesPastStart() // before the look: what is read now is no older
+	if status.InRound && status.State == e.settled.State && f.isCurrent() {
+		e.fail(e.silence.observe(f.gate.Instance(), newer))
+		return false
+	}
 
-// confirm holds the state that the node started from, its own or a snapshot's, against the vault: until that shows the very
-// header settled, nothing is voted and no wallet answered.
-func (e *Engine) confirm(events []ledger.Event, shown *ledger.Event) bool {
-	height := e.settled.Height()
-	if e.sync.confirmed || height == 0 {
+	list, shown, ok := f.read(e.ctx)
+	if !ok {
+		return false
+	}
+	if ok, err := f.checkOrigin(list, shown); !ok {
+		e.fail(err)
+		return false
+	}
+
+	switch d := status.Decision; {
+	case shown == nil:
+		f.behind = false
+		e.catchUp.stopPrefetching()
+		e.open(list, newer)
+	case d == nil || d.Digest != shown.Digest:
+		f.behind = true
+		e.startCatchUp(shown)
+	case d.Proposal != nil:
+		f.behind = false
+		e.merge(shown, d, true)
 		return true
-	}
-	own := settledEvent(events, height)
-	switch {
-	case own != nil && own.Digest == e.settled.HeaderDigest():
-		e.sync.confirmed = true
-		return true
-	case own != nil:
-		e.fail(fmt.Errorf("%w: the vault settled %s at height %d, this is the state after %s", ErrForeignState, own.Digest.Hex(), height, e.settled.HeaderDigest().Hex()))
-	case shown != nil:
-		e.fail(fmt.Errorf("%w: the vault settled height %d, and not height %d behind its cut", ErrForeignState, shown.Height, height))
 	}
 	return false
 }
 
-// ErrForeignState means that the state in the data directory is not what the vault settled.
-var ErrForeignState = errors.New("the state in the data directory is not the vault's; " +
-	"move the directory away and start again, or from another snapshot")
-
-// settledEvent finds the event that settles a height.
-func settledEvent(events []ledger.Event, height uint64) *ledger.Event {
-	for i := range events {
-		if events[i].Tag == ledger.EventSettled && events[i].Height == height {
-			return &events[i]
-		}
-	}
-	return nil
-}
-
-// refresh opens the state at the newest cut: new intents are checked against it, and it has the current instance.
-func (e *Engine) refresh(events []ledger.Event, newer bool) {
-	op, err := e.settled.Open(events)
+// open opens the state at the newest cut: new intents are checked against it, and it has the current instance.
+func (e *Engine) open(list []ledger.Event, newer bool) {
+	op, err := e.settled.Open(list)
 	switch {
 	case errors.Is(err, ledger.ErrNotSettled):
 		return // the watcher is behind the node's own state
@@ -123,13 +71,152 @@ func (e *Engine) refresh(events []ledger.Event, newer bool) {
 		return
 	}
 
-	e.gate = op
-	e.endSilence(newer)
+	e.follower.gate = op
+	e.fail(e.silence.observe(op.Instance(), newer))
 	e.Pool.SetGate(windowGate{gate{op}, e.Status})
-	e.poolChanged()
-	e.stopCatchUp()
-	if e.round == nil || e.round.inst.OfHeader() != op.Instance() || e.round.base != e.settled {
-		e.enter(op)
+	e.upkeep.poolChanged()
+	e.catchUp.worker.stop()
+	if s := e.machine.Status(); !s.InRound || s.Instance != op.Instance() || s.State != e.settled.State {
+		e.fail(e.enter(op))
 	}
-	e.retryHeld()
+	e.perform(e.machine.Retry(e.Clock()))
+}
+
+// enter makes the opening's height the current one. What an older generation decided is undone, and what
+// it confirmed is void.
+func (e *Engine) enter(op *ledger.Opening) error {
+	if err := e.voids.record(e.ctx, op.Instance(), nil, e.machine.Status()); err != nil {
+		return err
+	}
+	if err := e.journal.undo(e.ctx, op.Instance()); err != nil {
+		return err
+	}
+
+	e.upkeep.marked = 0 // undone intents are free again
+	s := e.settled
+	e.perform(e.machine.Enter(e.Clock(), height.Start{State: s.State, Batch: s.batch, Decided: s.decided, Opening: op}))
+	e.voids.deleteSlices()
+	return nil
+}
+
+// A merged height is part of the state, but not announced yet: its intents are still in the pool. It is
+// announced once new intents are checked against its state and the status shows it, so that a wallet
+// that hears of a settled intent can build on it at once.
+type merged struct {
+	gone   []intent.ID
+	notice HeightEvent
+}
+
+// merge makes a settled height part of the state. stored is set if the journal has this decision.
+func (e *Engine) merge(shown *ledger.Event, d *height.Decision, stored bool) {
+	p := executed(d.Proposal)
+	e.perform(e.machine.Stop())
+	e.catchUp.worker.stop()
+	if err := e.voids.record(e.ctx, p.Header.Instance, p, e.machine.Status()); err != nil {
+		e.fail(err) // before the state, so that a crash loses none
+		return
+	}
+	rec, gone, err := e.journal.merge(e.ctx, shown, d, stored)
+	if err != nil {
+		e.fail(fmt.Errorf("merging height %d: %w", shown.Height, err))
+		return
+	}
+
+	e.Pool.Unpark(p.Result.ChangedWallets())
+	e.pins.keepForGood(p)
+	e.perform(e.machine.Close(p.Header))
+	e.voids.deleteSlices()
+	e.PinRemotely(shown.Height, p.Header.Batch)
+	e.follower.merged()
+	e.catchUp.forget(shown.Height)
+
+	e.Metrics.Height.Set(float64(shown.Height))
+	e.Logger.Info("settled", "height", shown.Height, "slot", shown.Slot, "state", e.settled.Digest().Hex()[:16])
+	e.merged = &merged{gone, HeightEvent{
+		Height: shown.Height, Generation: p.Header.Generation, Kind: Settled, Round: rec, Header: p.Header,
+	}}
+}
+
+// announce shows new voids and the merged height to everything that reads the pool or hears notices.
+func (e *Engine) announce() {
+	m := e.merged
+	if m == nil && len(e.voids.unannounced) == 0 {
+		return
+	}
+	e.merged = nil
+	e.publish()
+	if m == nil {
+		e.voids.announce()
+		return
+	}
+
+	e.upkeep.forget(m.gone)
+	if n := e.Pool.Release(m.notice.Height); n > 0 { // an older generation held them, and the settled one left them out
+		e.Logger.Warn("a decided height was undone by the chain",
+			"height", m.notice.Height, "to generation", m.notice.Generation, "intents", n)
+	}
+	e.voids.announce()
+	e.HeightEvents.Publish(m.notice)
+}
+
+// startCatchUp gets a height that the vault shows settled and that this node did not decide itself. If
+// shown is nil, it gets the state at which the view of the vault begins.
+func (e *Engine) startCatchUp(shown *ledger.Event) {
+	if !e.catchUp.isReady() {
+		return
+	}
+	attempt := e.catchUp.plan(e.ctx, *e.settled, shown)
+	e.spawn(e.catchUp.worker.open(e.ctx), func(ctx context.Context) func() {
+		p := attempt(ctx)
+		return func() { e.caughtUp(shown, p) }
+	})
+}
+
+func (e *Engine) caughtUp(shown *ledger.Event, p progress) {
+	next := e.settled.Height() + 1
+	e.catchUp.end(e.ctx, next, p)
+	switch {
+	case p.differs:
+		e.halt(fmt.Sprintf("height %d is settled but this node computes otherwise: %v", next, p.err))
+		return
+	case p.err != nil:
+		return
+	case p.state != nil:
+		e.fail(e.jump(p.state, p.own))
+	default:
+		e.fail(e.silence.compareVotes(p.decision.Certificate))
+		e.merge(shown, p.decision, false)
+	}
+	e.follow()
+}
+
+// jump makes a state that a peer has settled this node's own, and does for the skipped heights what merging
+// them would have done. own has certificates of those heights with a commit of this key.
+func (e *Engine) jump(state *snapshot.Staged, own []*ledger.Certificate) error {
+	from := e.settled.Height()
+	e.perform(e.machine.Stop())
+	for _, c := range own {
+		if err := e.silence.compareVotes(c); err != nil {
+			return err
+		}
+	}
+	if c := e.catchUp.recorded(from + 1); c != nil {
+		e.pins.unpinBatch(e.ctx, c)
+	}
+
+	cert, err := e.settled.replace(e.File, state)
+	if err != nil {
+		return err
+	}
+	to := e.settled.Height()
+	e.Logger.Info("took a newer state from a peer", "from", from, "height", to, "state", e.settled.Digest().Hex()[:16])
+	e.Metrics.Height.Set(float64(to))
+	e.follower.jumped()
+	e.catchUp.reset()
+	e.Pool.UnparkAll()
+
+	err = errors.Join(e.silence.compareVotes(cert), e.upkeep.forgetSkipped())
+	e.Pool.Release(from + 1) // afterwards, so that no intent that has settled is shown as undone
+	e.journal.endSettlements(to)
+	return err
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"maps"
 	"sync"
 	"testing"
 	"time"
@@ -45,6 +46,8 @@ type member struct {
 	keys     []consensustest.Member // of the committee
 	blocks   *blocks.Store
 	admitter *admission.Admitter
+	// jobs has the contexts of the workers whose results have not come. Only the engine's goroutine touches it.
+	jobs map[*job]context.Context
 }
 
 // newMember starts the engine of a committee with a number of members.
@@ -60,6 +63,7 @@ func newMemberOf(t *testing.T, members int, change func(*network.File)) *member 
 	vault := consensustest.New(file)
 	m := &member{t: t, vault: vault.View(), net: file.Intents(), keys: keys}
 	m.Engine = m.open(file)
+	m.trackJobs()
 
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
@@ -205,4 +209,44 @@ func (m *member) settled(id intent.ID) {
 		s, ok, err := m.Records.Outcome(id)
 		return err == nil && ok && s.State == outcome.Settled
 	})
+}
+
+func (m *member) trackJobs() {
+	spawn := m.spawn
+	m.jobs = map[*job]context.Context{}
+	m.spawn = func(in *scope, work job) {
+		m.jobs[&work] = in.ctx
+		spawn(in, func(ctx context.Context) func() {
+			done := work(ctx)
+			return func() {
+				delete(m.jobs, &work)
+				done()
+			}
+		})
+	}
+}
+
+// isWorking reports whether a worker runs whose result the engine will take.
+func (m *member) isWorking() bool {
+	maps.DeleteFunc(m.jobs, func(_ *job, ctx context.Context) bool { return ctx.Err() != nil })
+	return len(m.jobs) > 0
+}
+
+// proposable returns the opening on which the member would propose now.
+func (m *member) proposable() *ledger.Opening {
+	m.advance()
+	return m.follower.proposable()
+}
+
+// sweep does the chores of the pool as if the clock showed a time.
+func (m *member) sweep(now time.Time) {
+	m.must(m.upkeep.dropExpired(m.follower.gate, nil))
+	end, windowed := m.machine.WindowEnd(now)
+	m.upkeep.markExpired(now, end, windowed)
+}
+
+// worker returns what checks proposals of the current round.
+func (m *member) worker() (w *worker) {
+	m.do(func() { w = &worker{Config: &m.Config, base: *m.Engine.settled, members: m.File.Members, pins: m.pins} })
+	return w
 }

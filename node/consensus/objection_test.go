@@ -24,9 +24,8 @@ func TestPaymentsSettleWhileTheClustersClockLags(t *testing.T) {
 	s.wait("the header is free", func() bool { return s.union().Closed() || s.Status.Status().Height == 1 })
 	s.pass(testWindow)
 	s.settled(id)
-	var confirmed bool
-	s.do(func() { confirmed = s.window.union.Newest() != nil })
-	s.want("a slice follows while nothing waits", confirmed, false)
+	s.rest()
+	s.want("a slice follows while nothing waits", s.union().Newest() != nil, false)
 
 	s.vault.SetTime(0)
 	s.wait("the objection has ended", func() bool { return s.Status.Status().Objection == nil })
@@ -46,7 +45,7 @@ func TestAWindowClosesEarlyForIntentsThatCannotBeConfirmed(t *testing.T) {
 
 func TestAMemberThatWillNotConfirmReplacesALeaderThatDoesNotFallBack(t *testing.T) {
 	s := newSlicer(t, 4)
-	s.do(func() { s.timing.View, s.timing.Max = time.Second, time.Second })
+	s.timing.View, s.timing.Max = time.Second, time.Second
 	s.restart()
 	s.lag()
 	s.payment(1)
@@ -75,36 +74,19 @@ func TestARequestIsAsOldAsTheClustersClockSays(t *testing.T) {
 			s.do(func() {
 				s.vault.SetTime(s.Clock().Unix())
 				s.follow()
+				s.step()
 
 				s.vault.RequestItem(consensustest.Public(consensustest.NewKey("item", 0)), s.rich.Public)
 				s.vault.Pass(c.slots)
 				s.micros.Add(c.halt.Microseconds())
 				s.vault.SetTime(s.Clock().Unix())
 				s.follow()
-				got = s.objectToIntents(s.Clock())
+				s.step()
+				got = s.follower.objection
 			})
 			if !errors.Is(got, c.want) {
 				t.Fatalf("got the objection %v, want %v", got, c.want)
 			}
 		})
-	}
-}
-
-func TestAChainClockBoundsTheTimesOfEvents(t *testing.T) {
-	var c chainClock
-	for _, m := range []clockMark{{1, 0}, {3, 100}, {3, 110}, {5, 900}, {8, 130}} {
-		c = c.with(m)
-	}
-	for event, want := range map[uint64]int64{2: 0, 3: 0, 4: 110, 5: 110, 6: 130, 9: 130} {
-		if got := c.notBefore(event); got != want {
-			t.Errorf("event %d: got %d, want %d", event, got, want)
-		}
-	}
-
-	for n := range uint64(maxClockMarks) {
-		c = c.with(clockMark{10 + n, 200})
-	}
-	if len(c) != maxClockMarks || c.notBefore(9) != 0 {
-		t.Errorf("got %d marks and %d for a forgotten event, want %d and 0", len(c), c.notBefore(9), maxClockMarks)
 	}
 }

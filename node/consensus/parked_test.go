@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	dto "github.com/prometheus/client_model/go"
 
+	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
@@ -83,7 +84,7 @@ func TestAParkedPaymentSettlesAfterTheHeightThatFundsIt(t *testing.T) {
 	if len(m.Pool.Proposable(math.MaxInt64)) > 0 {
 		t.Fatal("the wallet is not parked, want it to be")
 	}
-	m.do(func() { m.vault.Refuse(false); m.submit(m.round, m.round.decision) })
+	m.do(func() { m.vault.Refuse(false); m.submitAgain() })
 	m.settled(id)
 }
 
@@ -160,9 +161,15 @@ func TestAQuietPoolIsNotNetted(t *testing.T) {
 	}
 
 	before := selections()
-	m.do(m.advance)
+	m.do(m.step)
 	m.staysInItsView()
 	if got := selections() - before; got != 0 {
 		t.Errorf("got %d selections, want none", got)
 	}
+}
+
+// submitAgain hands the decided header to the settler once more.
+func (m *member) submitAgain() {
+	d := m.machine.Status().Decision
+	m.vault.Settle(settle.Job{Header: d.Proposal.Header, Certificate: d.Certificate, Chunks: d.Proposal.Result.Chunks})
 }

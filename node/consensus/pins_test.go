@@ -31,7 +31,7 @@ func TestARootThatIsNotProposedIsUnpinned(t *testing.T) {
 
 	var root ledger.CID
 	var got []ledger.CID
-	m.do(func() { root = m.lastBatch })
+	m.do(func() { root = m.Engine.settled.batch })
 	m.must(m.blocks.Pins(batch.PinOwner(1), func(c ledger.CID) bool { got = append(got, c); return true }))
 	if len(got) != 2 || !slices.Contains(got, root) {
 		t.Errorf("got the pins %v, want the root %s and its bundle", got, root)

@@ -11,56 +11,12 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
-func TestWhenAMemberIsAbsent(t *testing.T) {
-	key, start := intent.Key{1}, time.Unix(1000, 0)
-	look := func(p presence, connected bool, after time.Duration) presence {
-		return p.look([]network.Member{{Key: key}}, func(intent.Key) bool { return connected }, start.Add(after))
-	}
-	missing := func(rounds int) func(presence) presence {
-		return func(p presence) presence {
-			p.miss(key, rounds)
-			return p
-		}
-	}
-	heardAt := func(p presence, after time.Duration) presence {
-		p.hear(key, start.Add(after))
-		return p
-	}
-
-	const end = time.Minute
-	for name, c := range map[string]struct {
-		then func(presence) presence
-		want bool
-	}{
-		"a quiet network":   {func(p presence) presence { return look(p, true, end) }, false},
-		"a few slow rounds": {missing(absentRounds - 1), false},
-		"it hangs":          {missing(absentRounds), true},
-		"it is back":        {func(p presence) presence { return heardAt(missing(absentRounds)(p), time.Second) }, false},
-		"quick rounds":      {func(p presence) presence { return missing(absentRounds)(heardAt(p, end-time.Second)) }, false},
-
-		"it is down": {func(p presence) presence { return look(p, false, time.Second) }, true},
-		"a short break": {
-			func(p presence) presence { return look(look(p, true, end-time.Second), false, end) }, false,
-		},
-		"it is heard through others": {
-			func(p presence) presence {
-				return look(heardAt(look(p, false, time.Second), 2*time.Second), false, end)
-			}, false,
-		},
-	} {
-		p := c.then(heardAt(look(nil, true, 0), 0))
-		if got := p[key].absent(start.Add(end)); got != c.want {
-			t.Errorf("%s: got absent %t, want %t", name, got, c.want)
-		}
-	}
-}
-
 // leftView0 reports whether the member has sent a round change in the current round.
 func (s *slicer) leftView0() (left bool) {
 	s.rest()
 	s.do(func() {
 		left = slices.ContainsFunc(s.said, func(m *agreement.Message) bool {
-			return m.Kind == agreement.RoundChange && m.Instance == s.round.inst
+			return m.Kind == agreement.RoundChange && m.Instance == s.machine.Status().Round
 		})
 	})
 	return left
@@ -71,7 +27,7 @@ func (s *slicer) disconnectLeader() {
 	down := consensustest.Public(s.leading(0).Key)
 	s.do(func() { s.Connected = func(member intent.Key) bool { return member != down } })
 	s.pass(time.Second)
-	s.pass(absentAfter)
+	s.pass(2 * time.Second)
 }
 
 func TestAMemberDoesNotWaitForALeaderThatIsDown(t *testing.T) {
@@ -105,10 +61,8 @@ func TestAMemberThatIsCutOffWaitsForItsLeader(t *testing.T) {
 
 func TestALeaderThatHangsCostsOneTimeout(t *testing.T) {
 	s := newSlicer(t, 4)
-	s.do(func() {
-		s.Connected = func(intent.Key) bool { return true }
-		s.timing.View, s.timing.Max = 4*time.Second, 4*time.Second
-	})
+	s.do(func() { s.Connected = func(intent.Key) bool { return true } })
+	s.timing.View, s.timing.Max = 4*time.Second, 4*time.Second
 	s.restart()
 	s.payment(1)
 	s.pass(time.Second)

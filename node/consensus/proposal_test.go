@@ -3,6 +3,7 @@ package consensus
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -13,12 +14,13 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 )
 
 // A traitor leads view 0 of height 1 with a good key and a good proof, and proposes what it likes to one honest member.
 type traitor struct {
 	*member
-	first *round // as the honest member sees height 1
+	order []int // of the leaders of height 1
 	good  *batch.Proposal
 }
 
@@ -35,8 +37,7 @@ func newTraitor(t *testing.T) *traitor {
 	who := order[0]
 	p, _, err := m.Executor.Build(t.Context(), batch.BuildRequest{Opening: op, Prover: m.keys[who].VRF, Self: m.File.Members[who].Key})
 	m.must(err)
-	r := &round{base: m.Status.Status().State, inst: op.Instance(), seats: seats{members: m.File.Members, order: order}}
-	return &traitor{member: m, first: r, good: p}
+	return &traitor{member: m, order: order, good: p}
 }
 
 // propose is what the honest member says of a header that comes when the good one was made.
@@ -45,8 +46,20 @@ func (x *traitor) propose(h ledger.Header) error { return x.proposeWithin(time.M
 func (x *traitor) proposeWithin(d time.Duration, h ledger.Header) error {
 	ctx, cancel := context.WithTimeout(x.t.Context(), d)
 	defer cancel()
-	_, err := x.examine(ctx, x.first, h.Body(), "", true, x.good.Header.Time*1000)
+	_, err := x.examine(ctx, &h)
 	return err
+}
+
+// examine checks a header as a fresh proposal, from its bytes.
+func (x *traitor) examine(ctx context.Context, proposed *ledger.Header) (*batch.Proposal, error) {
+	h, err := ledger.ParseHeader(proposed.Body())
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", batch.ErrInvalid, err)
+	}
+	return x.worker().checkHeader(ctx, height.CheckHeader{
+		Basis:  height.Basis{Cut: h.Cut, Fresh: true, NeedsVault: true},
+		Header: h, Body: h.Body(), Order: x.order, Arrived: x.good.Header.Time * 1000,
+	})
 }
 
 func (x *traitor) header() ledger.Header { return *x.good.Header }
@@ -107,7 +120,7 @@ func TestALyingHeaderIsNotPrepared(t *testing.T) {
 		"cut of a fork":     func(h *ledger.Header) { h.Cut.Hash[0] ^= 1 },
 		"cut of long ago":   func(h *ledger.Header) { h.Cut = ledger.Cut{} },
 		"another's view":    func(h *ledger.Header) { h.View = 1 },
-		"another's name":    func(h *ledger.Header) { h.Leader = x.File.Members[x.first.order[1]].Key },
+		"another's name":    func(h *ledger.Header) { h.Leader = x.File.Members[x.order[1]].Key },
 		"a draw of its own": func(h *ledger.Header) { h.VRFOutput[0] ^= 1 },
 		"no draw":           func(h *ledger.Header) { h.VRFProof[5] ^= 1 },
 		"another height":    func(h *ledger.Header) { h.Height++ },
@@ -133,7 +146,7 @@ func TestALeaderDoesNotChangeTheMembers(t *testing.T) {
 	x := newTraitor(t)
 	members := append(x.File.Members[:0:0], x.File.Members...)
 	members[0].Key = consensustest.Public(consensustest.NewKey("usurper", 0))
-	op, err := x.openAt(x.first.base, x.good.Header.Cut)
+	op, err := openAt(x.vault, x.Status.Status().State, x.good.Header.Cut)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -211,7 +224,7 @@ func TestWhatAdmissionVerifiedIsNotVerifiedAgain(t *testing.T) {
 // TestAProposalSharesItsIntentsWithThePool: a member that checks a batch decodes no pooled intent again.
 func TestAProposalSharesItsIntentsWithThePool(t *testing.T) {
 	x := newTraitor(t)
-	p, err := x.examine(t.Context(), x.first, x.good.Body, "", true, x.good.Header.Time*1000)
+	p, err := x.examine(t.Context(), x.good.Header)
 	x.must(err)
 	for _, b := range p.Intents {
 		if e, _ := x.Pool.Get(b.ID); e.Signed != b.Signed {

@@ -17,7 +17,7 @@ func TestAProposalThatTakesLongIsTimely(t *testing.T) {
 	cfg := x.Executor.Config
 	cfg.Clock = func() time.Time { return time.Now().Add(time.Duration(looks.Add(1)) * 2 * time.Second) }
 	slow := batch.New(cfg)
-	who := x.first.order[0]
+	who := x.order[0]
 	p, _, err := slow.Build(t.Context(), batch.BuildRequest{Opening: s.Opening, Prover: x.keys[who].VRF, Self: x.File.Members[who].Key})
 	if err != nil {
 		t.Fatal(err)
@@ -26,7 +26,7 @@ func TestAProposalThatTakesLongIsTimely(t *testing.T) {
 	if n := looks.Load(); n < 3 {
 		t.Fatalf("only %d looks at the clock: the test shows nothing", n)
 	}
-	q := &batch.VerificationRequest{Header: p.Header, Body: p.Body, Opening: s.Opening, Members: x.first.members, Order: x.first.order, Fresh: true,
+	q := &batch.VerificationRequest{Header: p.Header, Body: p.Body, Opening: s.Opening, Members: x.File.Members, Order: x.order, Fresh: true,
 		Arrived: time.Now().Add(time.Duration(looks.Load()) * 2 * time.Second).UnixMilli()}
 	if _, err := slow.Check(t.Context(), q); err != nil {
 		t.Fatal(err)

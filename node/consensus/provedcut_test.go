@@ -8,6 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 )
 
 // forge lets the member's events differ from those that the vault has hashed, and waits until it says so.
@@ -54,23 +55,22 @@ func TestNoSliceIsPreparedOnAnUnprovedCut(t *testing.T) {
 	a, b := m.wallets()
 	m.take(m.pay(a, b, 1000))
 
-	var r *round
-	var slice *batch.Proposal
+	union := m.Status.Status().Union
+	var p *batch.Proposal
 	m.wait("a slice can be built", func() bool {
-		m.do(func() {
-			r = m.round
-			top, err := r.union.Top(m.gate, m.Executor.DueTime())
-			if err == nil {
-				slice, _, _ = m.Executor.BuildSlice(batch.SliceRequest{Union: r.union, Self: r.leader, Top: top, Selects: true})
-			}
-		})
-		return slice != nil
+		if top, err := union.Top(m.Status.Status().Opening, m.Executor.DueTime()); err == nil {
+			p, _, _ = m.Executor.BuildSlice(batch.SliceRequest{Union: union, Self: m.Self, Top: top, Selects: true})
+		}
+		return p != nil
 	})
-	_, err := m.examineSlice(t.Context(), r, slice.Body, false)
+
+	slice := p.Union.Newest()
+	q := height.CheckSlice{Basis: height.Basis{Cut: slice.Cut}, Slice: slice, Union: union}
+	_, err := m.worker().checkSlice(t.Context(), q)
 	m.must(err)
 
 	m.forge()
-	if _, err := m.examineSlice(t.Context(), r, slice.Body, false); !errors.Is(err, errUnprovedCut) {
+	if _, err := m.worker().checkSlice(t.Context(), q); !errors.Is(err, errUnprovedCut) {
 		t.Errorf("got %v, want %v", err, errUnprovedCut)
 	}
 }

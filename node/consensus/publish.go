@@ -1,54 +1,72 @@
 package consensus
 
+import (
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/membership"
+)
+
+// facts returns what the machine needs to know now.
+func (e *Engine) facts() height.Facts {
+	f := e.follower
+	facts := height.Facts{
+		Now: e.Clock(), Pool: e.upkeep.describe(),
+		Gate: f.gate, Proposable: f.proposable(), VaultErr: e.Vault.Err(), Objection: f.objection, Behind: f.behind,
+	}
+	if s := e.machine.Status(); s.InRound {
+		committee := membership.Committee{Epoch: s.Round.Epoch, Members: s.Members}
+		next, waits := e.Executor.Approvals.Next(committee, facts.Now.Unix())
+		facts.ChangeWaits, facts.ProposesChange = waits, next != nil
+	}
+	return facts
+}
+
 // publish refreshes what others see.
 func (e *Engine) publish() {
 	head, slot := e.Vault.Head()
-	now, halt := e.Clock(), e.VoteLog.HaltState()
+	state, f, halt, m := e.settled.State, e.follower, e.VoteLog.HaltState(), e.machine.Status()
 	s := &Status{
-		Height: e.settled.Height(), Epoch: e.settled.Epoch(), Generation: e.settled.Generation(),
-		StateDigest: e.settled.Digest(), Cut: e.settled.Cut(), Events: head.Number, Slot: slot,
-		Pool: e.Pool.Stats(), Opening: e.gate, State: e.settled, At: now, Halted: halt.Reason, Moved: halt.Moved, Why: halt.Reason,
+		Height: state.Height(), Epoch: state.Epoch(), Generation: state.Generation(),
+		StateDigest: state.Digest(), Cut: state.Cut(), State: state, Events: head.Number, Slot: slot,
+		Pool: e.Pool.Stats(), Opening: f.gate, At: e.Clock(), Halted: halt.Reason, Moved: halt.Moved, Why: halt.Reason,
 	}
-
-	if w := e.window; w != nil && w.base == e.settled {
-		s.Union, s.Objection = w.union, e.objection
+	if m.Union != nil && m.State == state {
+		s.Union, s.Objection = m.Union, f.reported
 	}
-	if r := e.round; r != nil {
-		st := r.machine.Status()
-		s.Epoch, s.Generation, s.RoundHeight = r.inst.Epoch, r.inst.Generation, r.inst.Height
-		s.View, s.Leader, s.Phase = r.view, r.leader, st.Phase
-		s.Provisional, s.Started = r.decision != nil && !r.isSlice(), r.started
-		s.Eager = e.isEager(r, now)
-		for _, p := range r.good {
-			s.Proposed = append(s.Proposed, p.IDs())
-		}
-
-		s.Member = r.place >= 0
-		if s.Member {
-			s.Voting = Voter
-			if st.Silent && !r.replays || halt.Reason != "" || r.replays && e.VoteLog.Incomplete() {
-				s.Voting = Silent
-			}
-			if e.VoteLog.Incomplete() && s.Voting == Silent {
-				s.SilentUntil = e.silence.log.Loss().Through.Height
-			}
-			s.Turnout = r.ownTurnout(s.Voting == Voter)
-		}
+	if m.InRound {
+		s.describeRound(&m, e.File)
+	}
+	if m.IsMember() {
+		e.silence.describe(s, &m)
 	}
 
 	switch err := e.Vault.Err(); {
 	case err != nil:
 		s.Why = "the vault cannot be followed: " + err.Error()
-	case e.sync.behind, e.skipped():
+	case f.behind, f.skipped():
 		s.Why = "catching up with settled heights"
-	case e.round != nil && e.round.stuck != nil:
+	case m.Stuck != nil:
 		s.Why = halt.Reason
-	case e.gate == nil:
+	case f.gate == nil:
 		s.Why = "the vault has not been read yet"
-	case e.gate.Cut().Number == head.Number && e.gate.Cut() != head:
+	case f.gate.Cut().Number == head.Number && f.gate.Cut() != head:
 		s.Why = errUnprovedCut.Error()
 	default:
 		s.Synced = true
 	}
 	e.Status.Publish(s)
+}
+
+// describeRound adds the machine's round to a status that has the rest.
+func (s *Status) describeRound(m *height.Status, file *network.File) {
+	s.Epoch, s.Generation, s.RoundHeight = m.Round.Epoch, m.Round.Generation, m.Round.Height
+	s.View, s.Leader, s.Phase = m.View, m.Leader, m.Phase
+	s.Provisional, s.Started = m.Provisional(), m.Started
+	for _, p := range m.Proposals {
+		s.Proposed = append(s.Proposed, executed(p).IDs())
+	}
+
+	// Members of earlier releases let a request wait for a quarter of the withdraw delay.
+	recent := s.At.Unix()-m.Started.Unix() < int64(file.WithdrawDelay/4)
+	s.Eager = m.ByRequest && s.Pool.Free == 0 && (recent || !height.HasRequests(s.Opening))
 }

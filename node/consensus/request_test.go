@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 )
 
 // On a quiet network the first request starts a height at once, and the next one after max_wait_ms.
@@ -29,15 +30,18 @@ func TestRequestsStartHeightsAtABoundedRate(t *testing.T) {
 
 	m.vault.RequestItem(intent.Key{8}, owner.Public)
 	m.wait("the second request can be proposed", func() (ok bool) {
-		m.do(func() { op := m.proposable(); ok = op != nil && opensRequests(op) && opensRequests(m.gate) })
+		m.do(func() { op := m.proposable(); ok = height.HasRequests(op) && height.HasRequests(m.follower.gate) })
 		return ok
 	})
 	m.do(func() {
-		m.maybeStart(m.tick.header.Add(maxWait - time.Second))
-		if !m.round.started.IsZero() {
-			t.Error("a second request within max_wait_ms has started a round, want it to wait")
+		facts := m.facts()
+		facts.Now = m.Engine.settled.decided.Add(maxWait)
+		if got := m.advance(); !got.Equal(facts.Now) || !m.machine.Status().Started.IsZero() {
+			t.Errorf("got a round for the second request, or the alarm %s; want it to wait until %s", got, facts.Now)
 		}
-		m.maybeStart(m.tick.header.Add(maxWait))
+
+		effects, _ := m.machine.Advance(facts)
+		m.perform(effects)
 	})
 	settles(2)
 }
@@ -52,7 +56,9 @@ func TestARoundForARequestIsOverdueAfterAQuarterOfTheDelay(t *testing.T) {
 	m.wait("the round is eager", func() bool { return m.Status.Status().Eager })
 
 	m.do(func() {
-		if m.isEager(m.round, m.round.started.Add(15*time.Minute)) {
+		status, round := *m.Status.Status(), m.machine.Status()
+		status.At = round.Started.Add(15 * time.Minute)
+		if status.describeRound(&round, m.File); status.Eager {
 			t.Error("the round is still eager after a quarter of the delay, want it overdue")
 		}
 	})

@@ -20,7 +20,7 @@ func TestAStartForgetsIntentsWhoseNoncesAreUsed(t *testing.T) {
 	used, free := m.pay(rich, poor, 20), m.pay(rich, poor, 30)
 
 	m.do(func() {
-		m.Pool.SetGate(openGate{gate{m.gate}})
+		m.Pool.SetGate(openGate{gate{m.follower.gate}})
 		list := []mempool.Candidate{{ID: intent.ID{1}, Signed: used, Wire: used.Encode()}, {ID: intent.ID{2}, Signed: free, Wire: free.Encode()}}
 		m.Pool.Add(t.Context(), list, time.Now().UnixMilli())
 		if _, err := New(m.Config); err != nil || m.Pool.Stats().Intents != 1 || !m.Pool.Known(list[1].ID) || m.Records.HasOutcome(list[0].ID) {
@@ -44,13 +44,13 @@ func TestAStartKeepsAnIntentOfAForgottenWindow(t *testing.T) {
 	m.settled(m.take(s))
 
 	m.do(func() {
-		m.Pool.SetGate(openGate{gate{m.gate}})
+		m.Pool.SetGate(openGate{gate{m.follower.gate}})
 		for _, c := range []struct {
 			received int64 // unix milliseconds
 			kept     bool
 		}{{time.Now().UnixMilli(), false}, {2 * end * 1000, true}} {
 			m.Pool.Add(t.Context(), []mempool.Candidate{{ID: intent.ID{1}, Signed: s, Wire: s.Encode()}}, c.received)
-			if err := m.forgetSkipped(); err != nil || m.Pool.Known(intent.ID{1}) != c.kept {
+			if err := m.upkeep.forgetSkipped(); err != nil || m.Pool.Known(intent.ID{1}) != c.kept {
 				t.Errorf("received at %d: got %v and kept %t, want kept %t", c.received, err, m.Pool.Known(intent.ID{1}), c.kept)
 			}
 		}

@@ -1,170 +1,103 @@
 package consensus
 
 import (
-	"errors"
 	"fmt"
-	"slices"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/node/batch"
-	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// A settledState is the settled state and what is derived from it. Of settled the vault has shown that it is settled, or confirm still has to find that
-// out after a start. merge and take alone replace it, always together with lastBatch; gate and cached may stand on an older one until refresh has
-// run.
+// A settledState is the state after the newest height that this node has merged, or taken from a peer. The
+// vault has shown it settled, or follower.checkOrigin still has to find that out.
 type settledState struct {
-	states    *storage.Bucket // holds settled on disk; take replaces it together with cache
-	cache     *ledger.Cache   // of the states on disk; told of each write to them
-	settled   *ledger.State
-	lastBatch ledger.CID // of settled's height
+	*ledger.State
+	// batch is that of the state's height, and decided when that was decided, as far as this node knows.
+	batch   ledger.CID
+	decided time.Time
 
-	gate   *ledger.Opening // what new intents are checked against, at the newest cut; nil before the vault has been read
-	cached cachedOpening   // what a leader would propose on
-	merged *merged         // a height that is in settled and not announced yet, nil if there is none
-	recent recentEvents
+	// bucket holds the state on disk. cache is told of each write to it.
+	bucket *storage.Bucket
+	cache  *ledger.Cache
 }
 
-// A cachedOpening is the opening on which a leader would propose now. It is good for one settled state and one event number.
-type cachedOpening struct {
-	base    *ledger.State
-	number  uint64
-	opening *ledger.Opening
+func loadSettled(c *Config) (*settledState, error) {
+	s := &settledState{}
+	if err := s.load(c.File, c.InitialStates); err != nil {
+		return nil, err
+	}
+	s.decided = time.Unix(min(s.Time(), c.Clock().Unix()), 0)
+
+	last, err := c.Records.Certificate(s.Height())
+	if err != nil || last == nil {
+		return s, err
+	}
+	return s, s.noteBatch(last)
 }
 
-// gate lets the pool ask an opening.
-type gate struct{ *ledger.Opening }
-
-// Funded reports whether the wallet has a balance in any mint.
-func (g gate) Funded(w intent.Key) bool {
-	entries, err := g.Accounts(w)
+func (s *settledState) load(file *network.File, bucket *storage.Bucket) error {
+	cache, err := ledger.NewCache(bucket, ledger.CacheSize)
 	if err != nil {
-		return false
+		return err
 	}
-	for _, n := range entries {
-		if n.Balance > 0 {
-			return true
-		}
-	}
-	return false
-}
-
-// Spendable returns the amount that a wallet's moves in a mint may take.
-func (g gate) Spendable(wallet, mint intent.Key) uint64 {
-	e, ok, err := g.Account(wallet, mint)
-	if !ok || err != nil {
-		return 0
-	}
-	return e.Spendable()
-}
-
-// A windowGate is a gate that also counts confirmed payments as funds.
-type windowGate struct {
-	gate
-	status *LatestStatus
-}
-
-// Funded reports whether the wallet has a balance in any mint, or will have one after the union.
-func (g windowGate) Funded(w intent.Key) bool {
-	union := g.status.Status().Union
-	paid := func(m intent.Mint) bool { return union.Change(w, m.Mint).Sign() > 0 }
-	return g.gate.Funded(w) || union != nil && slices.ContainsFunc(g.File().Mints, paid)
-}
-
-var _ mempool.Gate = windowGate{}
-
-// events are the vault's events after the settled state's cut, and the finalised slot.
-func (e *Engine) events() ([]ledger.Event, uint64, error) {
-	head, slot := e.Vault.Head()
-	after := e.settled.Cut().Number
-	if head.Number <= after {
-		return nil, slot, nil
-	}
-	list, err := e.recent.read(e.Vault, after, head.Number)
+	state, err := ledger.Load(file, cache)
 	if err != nil {
-		return nil, slot, fmt.Errorf("reading events after %d up to %d: %w", after, head.Number, err)
+		return fmt.Errorf("loading the settled state: %w", err)
 	}
-	return list, slot, nil
+	s.State, s.bucket, s.cache = state, bucket, cache
+	return nil
 }
 
-// proposable is the opening on which a leader may propose now: its cut is old enough that the others have it too. It is
-// nil while there is none of the current instance, or the view of the vault cannot be trusted.
-func (e *Engine) proposable() *ledger.Opening {
-	if e.round == nil || e.Vault.Err() != nil {
-		return nil
-	}
-	head, _ := e.Vault.Head()
-	if current := e.cached.base == e.settled && e.cached.number == head.Number; !current && !e.moveCut() {
-		return nil
-	}
-	if e.cached.opening.Instance() != e.round.inst.OfHeader() {
-		return nil
-	}
-	return e.cached.opening
-}
-
-// moveCut opens the settled state at the newest cut that is old enough, and reports whether it could.
-func (e *Engine) moveCut() bool {
-	events, slot, err := e.events()
+func (s *settledState) noteBatch(c *ledger.Certificate) error {
+	h, err := ledger.ParseHeader(c.Body)
 	if err != nil {
-		return false
+		return fmt.Errorf("the certificate of height %d: %w", s.Height(), err)
 	}
-	n, known := len(events), e.gate.Floor() // a member that has not seen that event is not in the height yet
-	for n > 0 && events[n-1].Number > known && events[n-1].Slot+e.File.Params.CutMargin > slot {
-		n--
-	}
-	if e.cached.base == e.settled && e.cached.number == e.settled.Cut().Number+uint64(n) {
-		return true
-	}
-
-	op, err := e.settled.Open(events[:n])
-	if err != nil || checkProved(e.Vault, op.Cut()) != nil {
-		return false
-	}
-	e.setProposable(op)
-	return true
+	s.batch = h.Batch
+	return nil
 }
 
-// setProposable replaces the cached opening. Wallets that had no funds a moment ago may have them at its cut.
-func (e *Engine) setProposable(op *ledger.Opening) {
-	number := op.Cut().Number
-	if number < e.cached.number {
-		e.Pool.UnparkAll()
+// replace commits a peer's state in the place of this one, and returns its certificate.
+func (s *settledState) replace(file *network.File, staged *snapshot.Staged) (*ledger.Certificate, error) {
+	bucket, cert, err := staged.Commit()
+	if err != nil {
+		return nil, err
 	}
-	e.Pool.Unpark(op.ChangedWallets(e.cached.number))
-	e.cached = cachedOpening{e.settled, number, op}
-	e.verdictsChanged()
+	if err := s.load(file, bucket); err != nil {
+		return nil, err
+	}
+	return cert, s.noteBatch(cert)
 }
 
-// openAt opens the state at a header's cut. batch.ErrBehind: the watcher has not seen it yet.
-func (e *Engine) openAt(base *ledger.State, cut ledger.Cut) (*ledger.Opening, error) {
-	head, _ := e.Vault.Head()
-	after := base.Cut().Number
-	if cut.Number > head.Number {
-		return nil, fmt.Errorf("%w: up to event %d, this node has %d", batch.ErrBehind, cut.Number, head.Number)
+// reload reads the state after the changes of a header were written to the bucket.
+func (s *settledState) reload(file *network.File, h *ledger.Header, decided time.Time) error {
+	state, err := ledger.Load(file, s.cache)
+	if err != nil {
+		return fmt.Errorf("loading its state: %w", err)
 	}
-	if cut.Number < after {
-		return nil, fmt.Errorf("%w: its cut is older than the previous header's", batch.ErrInvalid)
+	if state.Height() != h.Height || state.Digest() != h.StateDigest {
+		return fmt.Errorf("the state on disk has the digest %s, not %s", state.Digest().Hex(), h.StateDigest.Hex())
 	}
-	var events []ledger.Event
-	if cut.Number > after {
-		var err error
-		if events, err = e.Vault.Events(after, cut.Number); err != nil {
-			return nil, fmt.Errorf("reading events after %d up to %d: %w", after, cut.Number, err)
-		}
-	}
+	s.State, s.batch, s.decided = state, h.Batch, decided
+	return nil
+}
 
-	op, err := base.Open(events)
-	switch {
-	case errors.Is(err, ledger.ErrNotSettled), errors.Is(err, ledger.ErrBehind), errors.Is(err, ledger.ErrChain), errors.Is(err, ledger.ErrConflict):
-		return nil, fmt.Errorf("%w: %w", batch.ErrInvalid, err)
-	case err != nil:
-		return nil, fmt.Errorf("opening the state at event %d: %w", cut.Number, err) // this node's own disk
+// mayLackNonce reports whether an intent is a session key's, and so old that the state may have forgotten
+// that its nonce is used.
+func (s *settledState) mayLackNonce(file *network.File, i *intent.Signed) bool {
+	ages := file.MaxAge
+	return i.Signer != nil && s.Time() >= i.Created+max(ages.Default, ages.Ask, ages.Session)
+}
+
+// mayHaveUsed reports whether an intent's nonce is used, or may have been. That does not show which intent
+// used it, but the opposite shows that none did.
+func (s *settledState) mayHaveUsed(file *network.File, i *intent.Signed) (bool, error) {
+	nonces, err := s.NonceWindow(i.From, i.SigningKey())
+	if err != nil {
+		return false, fmt.Errorf("reading the nonces of %s: %w", i.From, err)
 	}
-	if op.Cut() != cut {
-		return nil, fmt.Errorf("%w: its cut is not a point of this node's event chain", batch.ErrInvalid)
-	}
-	return op, nil
+	return nonces.Used(i.Nonce) || s.mayLackNonce(file, i), nil
 }

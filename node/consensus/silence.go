@@ -1,15 +1,17 @@
 package consensus
 
 import (
-	"context"
+	"cmp"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/records"
 )
 
@@ -27,10 +29,13 @@ const (
 	waiverPolls = 3
 )
 
-// silence is what the engine needs to end the silence of its key.
+// A silence finds out that a key's vote log lacks votes, and when the key may vote again.
 type silence struct {
-	began time.Time // when the loop started
-	log   lossLog
+	*Config
+	log lossLog
+	// began is when the loop started.
+	began time.Time
+	roll  roll
 }
 
 // A lossLog is a VoteLog that remembers what it lacks. *records.VoteLog implements it.
@@ -49,11 +54,11 @@ func (v *volatileLoss) SetLoss(loss records.Loss) error {
 	return nil
 }
 
-func newSilence(votes VoteLog) silence {
-	if log, ok := votes.(lossLog); ok {
-		return silence{log: log}
+func newSilence(c *Config) *silence {
+	if log, ok := c.VoteLog.(lossLog); ok {
+		return &silence{Config: c, log: log}
 	}
-	return silence{log: &volatileLoss{}}
+	return &silence{Config: c, log: &volatileLoss{}}
 }
 
 // A roll is the state of a round's polls of the members. At most one runs.
@@ -73,140 +78,142 @@ type Turnout struct {
 	Obstacle error
 }
 
-// seenSinceStart reports whether the vault is shown as it was after the node's start, by the time of
+// seesPastStart reports whether the vault is shown as it was after the node's start, by the time of
 // its blocks: an endpoint that lags may show an older one, however fresh the answer.
-func (e *Engine) seenSinceStart() bool {
-	return e.Vault.Err() == nil && e.Vault.Time() >= e.silence.began.Add(clockDrift).Unix()
+func (s *silence) seesPastStart() bool {
+	return s.Vault.Err() == nil && s.Vault.Time() >= s.began.Add(clockDrift).Unix()
 }
 
-// endSilence bounds the lost votes by the first instance that the vault shows at a block later than
-// the node's start, and ends the silence when a later one begins. newer is seenSinceStart.
-func (e *Engine) endSilence(newer bool) {
-	if !e.VoteLog.Incomplete() || e.Key == nil {
-		return
+// isUnbounded reports whether the vote log lacks votes, and it is not known up to which instance.
+func (s *silence) isUnbounded() bool {
+	return s.Key != nil && s.VoteLog.Incomplete() && s.log.Loss().Through.Height == 0
+}
+
+// observe bounds the lost votes by the first instance that the vault shows at a block later than the node's
+// start, and ends the silence when a later one begins. newer is seesPastStart from before that was read.
+func (s *silence) observe(now ledger.Instance, newer bool) error {
+	if !s.VoteLog.Incomplete() || s.Key == nil {
+		return nil
 	}
 
-	var err error
-	switch loss, now := e.silence.log.Loss(), e.gate.Instance(); {
+	switch loss := s.log.Loss(); {
 	case loss.Through.Height == 0 && newer:
-		loss.Key, loss.Through = e.Self, now
-		err = e.silence.log.SetLoss(loss)
-		e.Logger.Warn("the node is silent until a height is settled, or the other members need its vote",
-			"height", now.Height, "reason", e.VoteLog.IncompleteReason())
+		loss.Key, loss.Through = s.Self, now
+		s.Logger.Warn("the node is silent until a height is settled, or the other members need its vote",
+			"height", now.Height, "reason", s.VoteLog.IncompleteReason())
+		return s.log.SetLoss(loss)
 	case loss.Through.Height != 0 && agreement.CompareInstances(now, loss.Through) > 0:
-		err = e.VoteLog.MarkComplete(e.Self)
-		e.Logger.Info("the vote log is whole again; the node votes", "height", e.settled.Height())
+		s.Logger.Info("the vote log is whole again; the node votes", "height", now.Height-1)
+		return s.VoteLog.MarkComplete(s.Self)
+	}
+	return nil
+}
+
+// compareVotes looks for this key's commit in a header's certificate that this node did not make. If the
+// vote log does not hold it, the log is older than what the key has said. That is how a node finds out that
+// its whole home was restored from a snapshot of a disk, with the mark that belongs to the log.
+func (s *silence) compareVotes(c *ledger.Certificate) error {
+	h, err := ledger.ParseHeader(c.Body)
+	if err != nil {
+		return err
+	}
+	signed := func(sig ledger.MemberSignature) bool { return sig.Member == s.Self }
+	if s.Key == nil || s.covers(h.Instance) || !slices.ContainsFunc(c.Signatures, signed) {
+		return nil
+	}
+
+	held, err := s.VoteLog.Committed(h.Instance, c.View, h.Digest())
+	if err == nil && !held {
+		err = s.VoteLog.MarkIncomplete(
+			fmt.Sprintf("this key has committed at height %d, and the vote log does not hold it", h.Height))
 	}
 	if err != nil {
-		e.fail(err)
+		return fmt.Errorf("comparing the vote log with a certificate: %w", err)
 	}
+	return nil
 }
 
-// Standing returns this member's testimony on the current instance, between two steps of the loop.
-func (e *Engine) Standing(ctx context.Context) (inst ledger.Instance, s agreement.Standing, err error) {
-	done := make(chan struct{})
-	read := func() {
-		defer close(done)
-		if e.round != nil {
-			inst, s = e.round.inst, e.round.machine.Standing()
-		}
-	}
-
-	select {
-	case e.results <- read:
-		<-done // the loop has taken it, and calls it at once
-		return inst, s, nil
-	case <-ctx.Done():
-		return inst, s, fmt.Errorf("asking the engine for its standing: %w", ctx.Err())
-	}
-}
-
-// pollMembers asks the other members for their standings while this one is silent or the round stalls.
-func (e *Engine) pollMembers(now time.Time) {
-	r := e.round
-	if r == nil || r.place == agreement.Observer || r.decision != nil || r.asking {
-		return
-	}
-	rejoins, pause := e.wantsToRejoin(r), askStalled
-	if rejoins {
-		pause = askSilent
-	} else if r.view == 0 || e.VoteLog.Halted() != "" {
-		return
-	}
-	if !e.reached(now, r.askAfter) {
-		return
-	}
-
-	r.asking = true
-	e.work(r.ctx, &r.workers, func(ctx context.Context) func() {
-		var others map[intent.Key]agreement.Standing
-		if e.Standings != nil {
-			others = e.Standings(ctx, r.inst, r.members)
-		}
-		return func() {
-			r.asking, r.askAfter, r.turnout = false, now.Add(pause), count(r.members, others)
-			if rejoins && e.round == r && e.wantsToRejoin(r) {
-				e.rejoin(r, others)
-			}
-		}
-	})
+// covers reports whether the vote log is known to lack votes of an instance. A log that was carried here
+// should have them all, and one whose loss has a bound all after that.
+func (s *silence) covers(inst ledger.Instance) bool {
+	loss := s.log.Loss()
+	return s.VoteLog.Incomplete() && loss.Waiver != records.Carried &&
+		(loss.Through.Height == 0 || agreement.CompareInstances(inst, loss.Through) <= 0)
 }
 
 // wantsToRejoin reports whether only lost votes keep this member from voting in the round.
-func (e *Engine) wantsToRejoin(r *round) bool {
-	return e.VoteLog.Incomplete() && e.VoteLog.Halted() == "" &&
-		e.silence.log.Loss().Through == r.inst.OfHeader() && r.machine.Status().Silent && !r.follows
+func (s *silence) wantsToRejoin(m *height.Status) bool {
+	return s.VoteLog.Incomplete() && s.VoteLog.Halted() == "" && s.log.Loss().Through == m.Instance &&
+		m.Silent && !m.Follows
 }
 
-func count(members []network.Member, standings map[intent.Key]agreement.Standing) (t Turnout) {
+// pollAt returns when the members are polled next, and zero if they are not.
+func (s *silence) pollAt(m *height.Status) time.Time {
+	stalls := m.View > 0 && s.VoteLog.Halted() == ""
+	if !m.IsMember() || m.Decision != nil || s.roll.asking || !stalls && !s.wantsToRejoin(m) {
+		return time.Time{}
+	}
+	return cmp.Or(s.roll.askAfter, time.Unix(0, 0))
+}
+
+// beginPoll notes that a poll begins, and reports whether it is for a rejoin.
+func (s *silence) beginPoll(m *height.Status) (rejoins bool) {
+	rejoins, pause := s.wantsToRejoin(m), askStalled
+	if rejoins {
+		pause = askSilent
+	}
+	s.roll.asking = true
+	s.roll.askAfter = s.Clock().Add(pause)
+	return rejoins
+}
+
+// endPoll counts the standings of a poll.
+func (s *silence) endPoll(members []network.Member, standings map[intent.Key]agreement.Standing) {
+	var t Turnout
 	for _, m := range members {
-		if s, answered := standings[m.Key]; s.Voting {
+		if standing, answered := standings[m.Key]; standing.Voting {
 			t.Voting += uint32(m.Weight)
 		} else if answered {
 			t.Silent += uint32(m.Weight)
 		}
 	}
-	return t
+	s.roll.asking = false
+	s.roll.turnout = t
 }
 
-// rejoin lets this member vote in the round if the others' standings prove that safe, or by a waiver.
-func (e *Engine) rejoin(r *round, others map[intent.Key]agreement.Standing) {
-	e.feed(func(m *agreement.Machine) []agreement.Effect {
-		effects, err := m.Rejoin(others)
-		if err == nil {
-			e.Logger.Info("the other members' vote logs show that this node can vote again", "height", r.inst.Height)
-			return effects
-		}
-
-		needed, waiver := !errors.Is(err, agreement.ErrNotNeeded), e.silence.log.Loss().Waiver
-		if needed {
-			r.turnout.Obstacle = err
-		}
-		waived := waiver == records.Accepted || waiver == records.Carried && needed
-		if r.refusals++; !waived || !e.ConnectedToQuorum(r.members) {
-			r.refusals = 0
-		}
-		if r.refusals < waiverPolls {
-			return nil
-		}
-
-		r.turnout.Obstacle = nil
-		e.Logger.Warn("the node votes again without the other members' proof",
-			"height", r.inst.Height, "log", e.VoteLog.IncompleteReason())
-		return m.RejoinUnproved()
-	})
+// noteRefusal notes why a poll did not allow a rejoin.
+func (s *silence) noteRefusal(why error, connected bool) {
+	needed, waiver := !errors.Is(why, agreement.ErrNotNeeded), s.log.Loss().Waiver
+	waives := waiver == records.Accepted || waiver == records.Carried && needed
+	s.roll.refusals++
+	if !waives || !connected {
+		s.roll.refusals = 0
+	}
+	if needed && !s.isWaived() {
+		s.roll.turnout.Obstacle = why
+	}
 }
 
-// ownTurnout returns the round's turnout with this member in it.
-func (r *round) ownTurnout(votes bool) Turnout {
-	t, weight := r.turnout, uint32(r.members[r.place].Weight)
-	if r.decision != nil {
-		t = Turnout{}
+// isWaived reports whether the member may vote without the others' proof.
+func (s *silence) isWaived() bool { return s.roll.refusals >= waiverPolls }
+
+// describe adds to a status how a member takes part in the round.
+func (s *silence) describe(status *Status, m *height.Status) {
+	status.Member = true
+	if m.Decision == nil {
+		status.Turnout = s.roll.turnout
 	}
-	if votes {
-		t.Voting += weight
-	} else {
-		t.Silent += weight
+
+	weight, incomplete := uint32(m.Members[m.Place].Weight), s.VoteLog.Incomplete()
+	if silent := m.Silent && !m.Replays || status.Halted != "" || m.Replays && incomplete; !silent {
+		status.Voting = Voter
+		status.Turnout.Voting += weight
+		return
 	}
-	return t
+
+	status.Voting = Silent
+	status.Turnout.Silent += weight
+	if incomplete {
+		status.SilentUntil = s.log.Loss().Through.Height
+	}
 }

@@ -24,7 +24,7 @@ func TestAJumpFreesAReservedIntentThatDidNotSettle(t *testing.T) {
 
 	m.do(func() {
 		m.Pool.Reserve([]intent.ID{id}, 2, time.Now().UnixMilli())
-		err = m.Engine.take(state)
+		err = m.jump(state, nil)
 		if e, ok := m.Pool.Get(id); !ok || e.ReservedBy != 0 {
 			t.Errorf("got pooled %t and reserved by height %d, want it pooled and free", ok, e.ReservedBy)
 		}

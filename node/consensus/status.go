@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"bytes"
 	"slices"
 	"time"
 
@@ -102,10 +101,7 @@ func (s *Status) Committee(f *network.File) (c membership.Committee, ok bool) {
 
 // Proposes reports whether a proposal of the round takes an intent.
 func (s *Status) Proposes(id intent.ID) bool {
-	return slices.ContainsFunc(s.Proposed, func(list []intent.ID) bool {
-		_, found := slices.BinarySearchFunc(list, id, func(a, b intent.ID) int { return bytes.Compare(a[:], b[:]) })
-		return found
-	})
+	return slices.ContainsFunc(s.Proposed, func(list []intent.ID) bool { return hasID(list, id) })
 }
 
 // A HeightEventKind distinguishes decided, settled and undone heights.

@@ -46,8 +46,9 @@ func TestALaterTurnOfABacklogSettlesInAQuietMarket(t *testing.T) {
 // isNetted reports whether a dry run has seen the pool and the vault as they are now.
 func (m *member) isNetted() (ok bool) {
 	m.do(func() {
-		op, run := m.proposable(), m.round.dryRun
-		ok = op != nil && op.Cut() == m.vault.Cut() && len(m.Wake) == 0 && !run.running && run.at.After(m.tick.changed)
+		op, rests := m.proposable(), m.advance().IsZero()
+		ok = op != nil && op.Cut() == m.vault.Cut() && len(m.Wake) == 0 && len(m.upkeep.ripening) == 0
+		ok = ok && rests && !m.isWorking()
 	})
 	return ok
 }
@@ -68,7 +69,7 @@ func TestAQuietBacklogIsNettedOnce(t *testing.T) {
 
 	m.wait("no selection is planned before the intents expire", func() (quiet bool) {
 		netted := m.isNetted()
-		m.do(func() { quiet = m.tick.recheck == 0 || m.tick.recheck >= list[0].Expires })
+		m.do(func() { quiet = m.upkeep.recheck == 0 || m.upkeep.recheck >= list[0].Expires })
 		return netted && quiet && m.isNetted()
 	})
 }

@@ -1,19 +1,28 @@
 package consensus
 
 import (
-	"bytes"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/records"
 )
 
 // A confirmation is void if the vault leaves its generation, or settles its height without the intent.
 // Voids are found from the slices on disk, so a node also finds those that happened while it was off.
+
+// voids finds, stores and announces them, and deletes the other slices of settled heights.
+type voids struct {
+	*Config
+	settled *settledState
+	// from is the lowest height whose slices can be on disk.
+	from uint64
+	// unannounced has the voids that are stored and not announced yet.
+	unannounced []HeightEvent
+}
 
 // A confirmedSlice is a decided slice with the intents that it adds.
 type confirmedSlice struct {
@@ -25,28 +34,6 @@ type confirmedSlice struct {
 type settledTest func(ledger.BatchIntent) (bool, error)
 
 func noneSettled(ledger.BatchIntent) (bool, error) { return false, nil }
-
-// settledAmong returns the test for a settled batch, whose ids are sorted.
-func settledAmong(ids []intent.ID) settledTest {
-	return func(b ledger.BatchIntent) (bool, error) {
-		_, found := slices.BinarySearchFunc(ids, b.ID, compareIDs)
-		return found, nil
-	}
-}
-
-// settledByNonce returns the test for a height that the state is past, and whose batch is unknown. A
-// used nonce does not show which intent used it, but an unused one shows that none did.
-func settledByNonce(state *ledger.State, mayLackNonce func(*intent.Signed) bool) settledTest {
-	return func(b ledger.BatchIntent) (bool, error) {
-		nonces, err := state.NonceWindow(b.Signed.From, b.Signed.SigningKey())
-		if err != nil {
-			return false, fmt.Errorf("reading the nonces of %s: %w", b.Signed.From, err)
-		}
-		return nonces.Used(b.Signed.Nonce) || mayLackNonce(b.Signed), nil
-	}
-}
-
-func compareIDs(a, b intent.ID) int { return bytes.Compare(a[:], b[:]) }
 
 // voidIntents returns the intents of a slice that have not settled, with the proofs of their confirmations.
 func (s confirmedSlice) voidIntents(settled settledTest) ([]records.VoidIntent, error) {
@@ -90,54 +77,56 @@ func voidCause(confirmed, vault uint32) records.VoidCause {
 	return records.NewGeneration
 }
 
-// recordVoids stores the voids among the slices on disk. now is the instance that the node enters or,
-// if settled is not nil, the one that has settled with that batch. announce reports the voids.
-func (e *Engine) recordVoids(now ledger.Instance, settled *batch.Proposal) error {
-	if e.File.Params.Slice == 0 {
+// record stores the voids among the slices on disk. now is the instance that the node enters or,
+// if settled is not nil, the one that has settled with that batch. m is the machine's status.
+func (v *voids) record(ctx context.Context, now ledger.Instance, settled *batch.Proposal, m height.Status) error {
+	if v.File.Params.Slice == 0 {
 		return nil
 	}
-	stored, err := e.Records.LastSlices(e.slicesFrom, now.Height)
+	stored, err := v.Records.LastSlices(v.from, now.Height)
 	if err != nil {
 		return err
 	}
 
 	for _, last := range stored {
 		var union *ledger.Union
-		if w := e.window; w != nil && w.inst.Height == last.Height && w.inst.Generation == last.Generation {
-			union = w.union
+		if m.Instance.Height == last.Height && m.Instance.Generation == last.Generation {
+			union = m.Union
 		}
 
 		test := noneSettled
 		switch {
-		case last.Height < now.Height:
-			test = settledByNonce(e.settled, e.mayLackNonce)
+		case last.Height < now.Height: // the state is past it, and its batch is unknown
+			test = func(b ledger.BatchIntent) (bool, error) { return v.settled.mayHaveUsed(v.File, b.Signed) }
 		case settled == nil && last.Generation >= now.Generation:
 			continue // it is open
 		case settled != nil && union != nil && union.Fits(settled.Header):
 			continue // the usual end of a height, which needs no read
 		case settled != nil:
-			test = settledAmong(settled.IDs())
+			test = func(b ledger.BatchIntent) (bool, error) { return hasID(settled.IDs(), b.ID), nil }
 		}
 
-		void, err := e.storeVoid(last, voidCause(last.Generation, now.Generation), test)
+		void, err := v.store(ctx, last, voidCause(last.Generation, now.Generation), test)
 		if err != nil {
 			return err
 		}
 		if void != nil {
-			e.voided = append(e.voided,
+			v.unannounced = append(v.unannounced,
 				HeightEvent{Height: void.Height, Generation: void.Generation, Kind: Voided, Union: union, Void: void})
 		}
 	}
 	return nil
 }
 
-// storeVoid stores the void of the slices up to last, and returns it. It is nil if all their intents have settled.
-func (e *Engine) storeVoid(last ledger.Instance, cause records.VoidCause, test settledTest) (*records.Void, error) {
+// store stores the void of the slices up to last, and returns it. It is nil if all their intents have settled.
+func (v *voids) store(
+	ctx context.Context, last ledger.Instance, cause records.VoidCause, test settledTest,
+) (*records.Void, error) {
 	var intents []records.VoidIntent
 	for inst := last; inst.Slice > 0; inst.Slice-- {
-		s, err := e.readSlice(inst)
+		s, err := v.readSlice(ctx, inst)
 		if err != nil {
-			e.Logger.Error("a slice cannot be read, so its void confirmations are not reported",
+			v.Logger.Error("a slice cannot be read, so its void confirmations are not reported",
 				"height", inst.Height, "slice", inst.Slice, "err", err)
 			continue
 		}
@@ -153,15 +142,15 @@ func (e *Engine) storeVoid(last ledger.Instance, cause records.VoidCause, test s
 	}
 
 	void := &records.Void{
-		Height: last.Height, Generation: last.Generation, Cause: cause, At: e.Clock().UnixMilli(),
+		Height: last.Height, Generation: last.Generation, Cause: cause, At: v.Clock().UnixMilli(),
 		Intents: len(intents), Slices: last.Slice,
 	}
-	return void, e.Records.PutVoid(void, intents)
+	return void, v.Records.PutVoid(void, intents)
 }
 
 // readSlice reads a stored slice with its bundles, which are pinned until its window is closed.
-func (e *Engine) readSlice(inst ledger.Instance) (confirmedSlice, error) {
-	c, err := e.Records.Slice(inst)
+func (v *voids) readSlice(ctx context.Context, inst ledger.Instance) (confirmedSlice, error) {
+	c, err := v.Records.Slice(inst)
 	if err != nil || c == nil {
 		return confirmedSlice{}, err
 	}
@@ -170,27 +159,40 @@ func (e *Engine) readSlice(inst ledger.Instance) (confirmedSlice, error) {
 		return confirmedSlice{}, err
 	}
 
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(e.ctx), readTimeout) // a shutdown must not lose a void
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readTimeout) // a shutdown must not lose a void
 	defer cancel()
-	net := e.File.Intents()
+	net := v.File.Intents()
 	intents, err := s.Intents(func(bundle ledger.CID) ([]ledger.BundleIntent, error) {
-		block, err := e.Blocks.Get(ctx, bundle)
+		block, err := v.Blocks.Get(ctx, bundle)
 		if err != nil {
 			return nil, err
 		}
 		return ledger.ReadBundle(block, net)
-	}, &e.File.Params)
+	}, &v.File.Params)
 	return confirmedSlice{s.Instance, intents}, err
 }
 
-// announceVoids reports the voids that were stored since the last call.
-func (e *Engine) announceVoids() {
-	for _, event := range e.voided {
-		v := event.Void
-		e.Metrics.Voided.Add(float64(v.Intents))
-		e.Logger.Warn("confirmations are void",
-			"height", v.Height, "generation", v.Generation, "cause", v.Cause, "intents", v.Intents)
-		e.HeightEvents.Publish(event)
+// announce reports the voids that were stored since the last call.
+func (v *voids) announce() {
+	for _, event := range v.unannounced {
+		void := event.Void
+		v.Metrics.Voided.Add(float64(void.Intents))
+		v.Logger.Warn("confirmations are void",
+			"height", void.Height, "generation", void.Generation, "cause", void.Cause, "intents", void.Intents)
+		v.HeightEvents.Publish(event)
 	}
-	e.voided = nil
+	v.unannounced = nil
+}
+
+// deleteSlices deletes the slices of settled heights that are not void.
+func (v *voids) deleteSlices() {
+	through := v.settled.Height()
+	if v.File.Params.Slice == 0 || v.from > through {
+		return
+	}
+	if err := v.Records.DeleteSlices(v.from, through); err != nil {
+		v.Logger.Warn("slices of settled heights stay on disk", "err", err)
+		return
+	}
+	v.from = through + 1
 }

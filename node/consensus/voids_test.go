@@ -44,16 +44,6 @@ func (p onePeer) Certificates(_ context.Context, _ uint64, take func([]*ledger.C
 	return nil
 }
 
-// whileOff runs fn between a stop and a start of the engine.
-func (s *slicer) whileOff(fn func()) {
-	s.do(func() {
-		s.leave()
-		s.window, s.slicesFrom = nil, 0
-		fn()
-		s.follow()
-	})
-}
-
 // nextVoid returns the next void that is announced. It fails if a height settles first.
 func (s *slicer) nextVoid(heights <-chan HeightEvent) *records.Void {
 	s.t.Helper()
@@ -189,8 +179,15 @@ func TestAnUnusedNonceShowsAVoidInASkippedHeight(t *testing.T) {
 	s.settled(id)
 
 	slice := confirmedSlice{intents: []ledger.BatchIntent{{ID: id, Signed: paid}, {ID: intent.ID{2}, Signed: unpaid}}}
+	state := settledState{State: s.Status.Status().State}
 	for forgotten, want := range map[bool]int{false: 1, true: 0} {
-		got, err := slice.voidIntents(settledByNonce(s.Status.Status().State, func(*intent.Signed) bool { return forgotten }))
+		got, err := slice.voidIntents(func(b ledger.BatchIntent) (bool, error) {
+			old := *b.Signed
+			if forgotten { // as that of a session key of long ago is
+				old.Signer, old.Created = &s.poor.Public, 0
+			}
+			return state.mayHaveUsed(s.File, &old)
+		})
 		if err != nil || len(got) != want || want > 0 && got[0].ID != (intent.ID{2}) {
 			t.Errorf("nonces may be forgotten: %t: got %+v, %v, want %d void with an unused nonce", forgotten, got, err, want)
 		}

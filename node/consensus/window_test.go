@@ -5,6 +5,7 @@ import (
 	"crypto/ed25519"
 	"math"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -16,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 )
 
 const (
@@ -33,6 +35,8 @@ type slicer struct {
 	micros atomic.Int64
 	// said has the member's messages. Only the engine's goroutine touches it.
 	said []*agreement.Message
+	// timing is that of the rounds after the next restart.
+	timing agreement.Timing
 }
 
 // newSlicer starts a member. Alone it leads every round; among four it does not lead the first two views
@@ -61,9 +65,11 @@ func newSlicer(t *testing.T, members int, change ...func(*network.File)) *slicer
 	s.micros.Store(time.Now().Add(2 * time.Minute).UnixMicro()) // ahead of admission, so every bundle is old enough
 	clock := func() time.Time { return time.UnixMicro(s.micros.Add(1)) }
 	s.do(func() {
-		s.Clock, s.Executor.Clock, s.window.since = clock, clock, clock()
+		s.Clock, s.Executor.Clock = clock, clock
 		s.Broadcast = func(m *agreement.Message) { s.said = append(s.said, m) }
 	})
+	s.timing = height.TimingOf(&s.File.Params)
+	s.restart()
 	s.rich, s.poor = s.wallets()
 	return s
 }
@@ -79,9 +85,8 @@ func (s *slicer) rest() {
 	s.t.Helper()
 	s.wait("the engine rests", func() (rests bool) {
 		s.do(func() {
-			s.advance()
-			r := s.round
-			rests = r != nil && !r.building && !r.dryRun.running && !r.fetches && len(r.checks) == len(r.held)
+			s.step()
+			rests = s.machine.Status().InRound && !s.isWorking()
 		})
 		return rests
 	})
@@ -106,13 +111,21 @@ func (s *slicer) signed(i intent.Intent) *intent.Signed {
 
 // leading returns the keys of the member that leads a view of the current round.
 func (s *slicer) leading(view uint32) (m consensustest.Member) {
-	s.do(func() { m = s.keys[leader.At(s.round.order, view)] })
+	s.do(func() {
+		s.step()
+		round := s.machine.Status()
+		order := leader.Draw{}.Order(round.Round.Height, round.State.Seed(), round.Members)
+		first := slices.Index(order, network.IndexOf(round.Members, round.Leader))
+		m = s.keys[order[(first+(len(order)-1)*int(round.View)+int(view))%len(order)]]
+	})
 	return m
 }
 
 // slice returns the slice that the leader of view 0 would build from this member's pool. Unless it
 // selects, it is the last and adds nothing.
-func (s *slicer) slice(selects bool) *ledger.Slice {
+func (s *slicer) slice(selects bool) *ledger.Slice { return s.sliceBy(s.leading(0), selects) }
+
+func (s *slicer) sliceBy(leader consensustest.Member, selects bool) *ledger.Slice {
 	s.t.Helper()
 	status := s.Status.Status()
 	op := status.Opening
@@ -123,7 +136,7 @@ func (s *slicer) slice(selects bool) *ledger.Slice {
 	s.must(err)
 
 	p, _, err := s.Executor.BuildSlice(batch.SliceRequest{
-		Union: status.Union, Top: top, Self: consensustest.Public(s.leading(0).Key), Selects: selects, Closes: !selects,
+		Union: status.Union, Top: top, Self: consensustest.Public(leader.Key), Selects: selects, Closes: !selects,
 	})
 	s.must(err)
 	return p.Union.Newest()
@@ -364,7 +377,8 @@ func TestARequestMakesAnEmptyHeightAfterOneThatClosedEarly(t *testing.T) {
 	s := newSlicer(t, 1, func(f *network.File) { f.Params.MaxIntents = 1 })
 	s.settled(s.payment(1))
 	due := s.Status.Status().State.Time()
-	s.do(func() { s.tick.header = time.Time{} })
+	s.do(func() { s.Engine.settled.decided = time.Time{} })
+	s.restart()
 	s.vault.RequestItem(consensustest.Public(consensustest.NewKey("item", 0)), s.rich.Public)
 	s.wait("it sees the request", func() bool { return s.Status.Status().Opening.Cut() == s.vault.Cut() })
 
@@ -438,7 +452,7 @@ func TestTheCutOfAHeightHasItsSettledEventAndLaterDeposits(t *testing.T) {
 	s.settled(first)
 
 	var open bool
-	s.do(func() { open = s.selectable() != nil })
+	s.do(func() { open = s.proposable() != nil })
 	s.want("it can select within the cut margin of the settled event", open, true)
 	second := s.payment(2)
 	s.confirmed(second)
@@ -485,11 +499,17 @@ func TestAChangeOfGenerationVoidsTheWindow(t *testing.T) {
 }
 
 // restart makes the engine lose what it has in memory of the height, as a restart does.
-func (s *slicer) restart() {
+func (s *slicer) restart() { s.whileOff(func() { s.Pool.Release(s.Engine.settled.Height() + 1) }) }
+
+// whileOff runs fn between a stop and a start of the engine.
+func (s *slicer) whileOff(fn func()) {
 	s.do(func() {
-		s.leave()
-		s.Pool.Release(1)
-		s.window = nil
+		s.perform(s.machine.Stop())
+		cfg := s.Config.machine()
+		cfg.Timing = s.timing
+		s.machine = height.New(cfg)
+		s.pins.held, s.voids.from = map[ledger.CID]bool{}, 0
+		fn()
 		s.follow()
 	})
 }
@@ -503,7 +523,7 @@ func TestARestartedMemberReplaysItsSlicesAndKeepsItsVote(t *testing.T) {
 
 	s.restart()
 	s.wait("it is back at the third slice", func() (back bool) {
-		s.do(func() { back = s.round.inst == third.Instance })
+		s.do(func() { back = s.machine.Status().Round == third.Instance })
 		return back
 	})
 	s.confirmed(first)
@@ -523,17 +543,25 @@ func TestAMemberWhoseLogIsAheadFetchesItsSlicesWithoutVoting(t *testing.T) {
 	s.want("the second slice is prepared", s.offer(s.slice(true)), true)
 
 	s.must(s.Records.DeleteSlices(1, 1))
-	s.do(func() { s.slicesFrom = 0 })
+	var answer []*ledger.Certificate
+	var mu sync.Mutex
+	s.do(func() {
+		s.Slices = func(_ context.Context, _ ledger.Instance, take func([]*ledger.Certificate) bool) error {
+			mu.Lock()
+			defer mu.Unlock()
+			take(answer)
+			return nil
+		}
+	})
+	s.timing.Rebroadcast = time.Second
 	s.restart()
 	s.pass(testSlice)
 	s.want("a rival of the first slice is prepared", s.offer(s.slice(true)), false)
 
-	s.do(func() {
-		s.Slices = func(_ context.Context, _ ledger.Instance, take func([]*ledger.Certificate) bool) error {
-			take([]*ledger.Certificate{s.certificate(first)})
-			return nil
-		}
-	})
+	mu.Lock()
+	answer = append(answer, s.certificate(first))
+	mu.Unlock()
+	s.pass(time.Second)
 	s.confirmed(id)
 }
 
@@ -546,7 +574,6 @@ func TestAMemberFetchesASliceThatItHasMissed(t *testing.T) {
 			s.pass(testSlice)
 		},
 		"when it repeats its votes": func(s *slicer, missed *ledger.Slice) {
-			s.do(func() { s.timing.Rebroadcast = time.Second })
 			s.offer(missed)
 
 			s.pass(time.Second)
@@ -554,13 +581,21 @@ func TestAMemberFetchesASliceThatItHasMissed(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSlicer(t, 4)
+			s.timing.Rebroadcast = time.Second
+			s.do(func() {
+				s.Slices = func(_ context.Context, _ ledger.Instance, take func([]*ledger.Certificate) bool) error {
+					take(nil)
+					return nil
+				}
+			})
+			s.restart()
+			s.rest() // it has asked once, as every start does
 			id := s.payment(1)
 			missed := s.slice(true)
 
 			forged := s.certificate(missed)
 			forged.Signatures = forged.Signatures[:2]
 			s.do(func() {
-				s.window.askAt = time.Time{}
 				s.Slices = func(_ context.Context, _ ledger.Instance, take func([]*ledger.Certificate) bool) error {
 					_ = take([]*ledger.Certificate{forged}) || take([]*ledger.Certificate{s.certificate(missed)})
 					return nil

@@ -10,7 +10,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
@@ -39,7 +38,8 @@ func TestARequestCountsBeforeTheEngineHasFollowedIt(t *testing.T) {
 	s.do(func() {
 		s.vault.RequestItem(consensustest.Public(consensustest.NewKey("item", 0)), s.rich.Public)
 		s.vault.Pass(300 * consensustest.SlotsPerSecond)
-		objection = s.objectToIntents(s.Clock())
+		s.advance()
+		objection = s.follower.objection
 	})
 	s.want("it objects to intents", objection != nil, true)
 }
@@ -50,11 +50,9 @@ func TestAWindowThatTheNodeHasSkippedIsNotReportedAsVoid(t *testing.T) {
 	heights, stop := s.HeightEvents.Subscribe()
 	defer stop()
 
-	later := &batch.Proposal{Header: &ledger.Header{Instance: ledger.Instance{Height: 9}}, Root: &ledger.BatchRoot{}}
 	s.do(func() {
-		s.leave()
-		s.window.base = nil // a peer's newer state has replaced it
-		s.closeWindow(later)
+		s.perform(s.machine.Close(&ledger.Header{Instance: ledger.Instance{Height: 9}}))
+		s.announce()
 		s.HeightEvents.Publish(HeightEvent{Height: 9, Kind: Settled})
 	})
 	if got := <-heights; got.Kind != Settled {
@@ -94,9 +92,9 @@ func TestALeaderPinsTheBundlesOfItsSliceBeforeItIsDecided(t *testing.T) {
 	var bundle ledger.CID
 	s.wait("it proposes", func() bool {
 		s.do(func() {
-			for _, p := range s.round.good {
-				bundle = p.Blocks()[0]
-				s.forget([]intent.ID{id}) // as an eviction does
+			for _, p := range s.machine.Status().Proposals {
+				bundle = executed(p).Blocks()[0]
+				s.upkeep.forget([]intent.ID{id}) // as an eviction does
 			}
 		})
 		return bundle != ""

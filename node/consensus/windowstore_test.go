@@ -20,7 +20,7 @@ func TestTheBundlesOfAPreparedSliceArePinned(t *testing.T) {
 
 	bundle := first.Bundles[0].Bundle
 	s.must(s.Pins.Release(bundle))
-	s.do(func() { s.forget(s.round.good[first.Digest()].IDs()) })
+	s.do(func() { s.upkeep.forget(executed(s.machine.Status().Proposals[0]).IDs()) })
 	s.must(s.blocks.DeleteUnpinned(t.Context(), bundle))
 	if _, err := s.blocks.Get(t.Context(), bundle); err != nil {
 		t.Fatalf("the bundle after its intent has left the pool: got %v, want it kept", err)
@@ -50,7 +50,7 @@ func TestAFreeHeaderRepeatsTimeThatIsStillAhead(t *testing.T) {
 
 	op := s.Status.Status().Opening
 	var previous ledger.CID
-	s.do(func() { previous = s.lastBatch })
+	s.do(func() { previous = s.Engine.settled.batch })
 	p, _, err := s.Executor.Build(t.Context(), batch.BuildRequest{
 		Opening: op, Prover: s.Prover, Self: s.Self, Previous: previous,
 	})
@@ -70,13 +70,16 @@ func TestAFreeHeaderRepeatsTimeThatIsStillAhead(t *testing.T) {
 
 func TestASliceUnparksItsPayees(t *testing.T) {
 	s := newSlicer(t, 4)
-	s.do(func() { s.window.dryRunAt = s.Clock() }) // a dry run that finds the payment would be the round's last
+	release := make(chan struct{})
+	leader := s.leading(0)
+	s.results <- func() { <-release } // a dry run that finds the payment would be the round's last
 	paid := s.payment(1000)
-	first := s.slice(true)
+	first := s.sliceBy(leader, true)
 	s.Pool.Confirm([]intent.ID{paid}, 1, 0) // as if only the leader had it
+	close(release)
 
 	s.take(s.pay(s.poor, s.rich, 500))
-	s.pass(dryRunSlices * testSlice)
+	s.pass(2 * testSlice)
 	s.wait("the payee is parked", func() bool { return len(s.Pool.Proposable(math.MaxInt64)) == 0 })
 	s.certify(first)
 	if got := len(s.Pool.Proposable(math.MaxInt64)); got != 1 {

@@ -1,0 +1,236 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+)
+
+// ErrForeignState means that the state in the data directory is not what the vault settled.
+var ErrForeignState = errors.New("the state in the data directory is not the vault's; " +
+	"move the directory away and start again, or from another snapshot")
+
+// The reasons why a member does not confirm intents.
+var (
+	// ErrOldView means that the cluster's clock lags, the cluster has halted, or the endpoints are behind.
+	ErrOldView = height.ErrOldView
+	// ErrOldRequest means that a request is old, or was made while the node could not see the vault.
+	ErrOldRequest = height.ErrOldRequest
+)
+
+// pageEvents is how many events are read at once: a node far behind needs those of the next heights, not all.
+const pageEvents = 256
+
+// A follower reads the vault's events after the settled state, and keeps what the node concludes from them.
+type follower struct {
+	*Config
+	settled *settledState
+	recent  recentEvents
+
+	// anchored is set once the vault has shown the settled state's header, as this node has it.
+	anchored bool
+	// behind is set while the vault shows a height settled that this node has not executed.
+	behind bool
+	// unread is set if the last attempt to read the events has failed.
+	unread   bool
+	failures grace.Failures
+
+	// gate is what new intents are checked against, at the newest cut. It is nil before the vault has been
+	// read, and stands on an older state between a merge and the next opening.
+	gate *ledger.Opening
+	// aged is the state agedOf at the newest cut that is old enough to be proposed. stale is set if the last
+	// look could not bring it up to date.
+	aged   *ledger.Opening
+	agedOf *ledger.State
+	stale  bool
+
+	clock height.ChainClock
+	// objection is why this node must not confirm intents, as of the last look. reported is the same while
+	// the node follows the vault, and nil otherwise.
+	objection, reported error
+}
+
+// skipped reports whether the view of the vault begins after the settled state: at the state of a peer,
+// which the node is about to take.
+func (f *follower) skipped() bool { return f.settled.Cut().Number < f.Vault.LogStart() }
+
+// isCurrent reports whether the gate stands on the vault's newest event.
+func (f *follower) isCurrent() bool {
+	head, _ := f.Vault.Head()
+	return f.gate != nil && f.gate.Cut().Number == head.Number
+}
+
+// read reads the events after the settled state's cut up to the page with the one that settles the next
+// height, which it returns as shown, or all of them.
+func (f *follower) read(ctx context.Context) (list []ledger.Event, shown *ledger.Event, ok bool) {
+	head, _ := f.Vault.Head()
+	var err error
+	for after := f.settled.Cut().Number; after < head.Number && shown == nil && err == nil; after += pageEvents {
+		var page []ledger.Event
+		page, err = f.readPage(after, min(after+pageEvents, head.Number))
+		shown = settledEvent(page, f.settled.Height()+1)
+		list = append(list, page...)
+	}
+
+	f.logRepeated(ctx, &f.failures, "the vault's events cannot be read", err)
+	f.unread = err != nil
+	return list, shown, err == nil
+}
+
+func (f *follower) readPage(after, to uint64) ([]ledger.Event, error) {
+	if to <= after {
+		return nil, nil
+	}
+	page, err := f.recent.read(f.Vault, after, to)
+	if err != nil {
+		return nil, fmt.Errorf("reading events after %d up to %d: %w", after, to, err)
+	}
+	return page, nil
+}
+
+// settledEvent finds the event that settles a height.
+func settledEvent(events []ledger.Event, height uint64) *ledger.Event {
+	for i := range events {
+		if events[i].Tag == ledger.EventSettled && events[i].Height == height {
+			return &events[i]
+		}
+	}
+	return nil
+}
+
+// checkOrigin holds the state that the node started from, its own or a snapshot's, against the result of
+// read. Until the vault shows that very header settled, ok is false: nothing is voted and no wallet answered.
+func (f *follower) checkOrigin(list []ledger.Event, shown *ledger.Event) (ok bool, err error) {
+	at, digest := f.settled.Height(), f.settled.HeaderDigest()
+	if f.anchored || at == 0 {
+		return true, nil
+	}
+
+	switch own := settledEvent(list, at); {
+	case own != nil && own.Digest == digest:
+		f.anchored = true
+	case own != nil:
+		err = fmt.Errorf("%w: the vault settled %s at height %d, this is the state after %s",
+			ErrForeignState, own.Digest.Hex(), at, digest.Hex())
+	case shown != nil:
+		err = fmt.Errorf("%w: the vault settled height %d, and not height %d behind its cut",
+			ErrForeignState, shown.Height, at)
+	}
+	return f.anchored, err
+}
+
+// merged notes that the settled state has moved on by a height that the vault shows.
+func (f *follower) merged() {
+	f.anchored = true
+	f.recent.forget(f.settled.Cut().Number)
+}
+
+// jumped notes that a peer's state has replaced the settled one.
+func (f *follower) jumped() {
+	f.gate, f.aged, f.agedOf = nil, nil, nil
+	f.anchored = false
+	f.recent.forget(f.settled.Cut().Number)
+}
+
+// proposable returns the opening on which a leader may propose, as of the last look, or nil.
+func (f *follower) proposable() *ledger.Opening {
+	if f.stale {
+		return nil
+	}
+	return f.aged
+}
+
+// look brings up to date what depends on the vault's slot and clock, and reports whether the proposable cut
+// has moved. It reads no events unless the node is in a round and follows the vault.
+func (f *follower) look(inRound bool) (moved bool) {
+	shown := f.Vault.Time() // before the head, which is then no older
+	head, slot := f.Vault.Head()
+	if f.File.Params.Slice != 0 {
+		f.clock = f.clock.With(head.Number, shown)
+		f.review(head, shown)
+	}
+
+	f.stale = !inRound || f.behind || f.Vault.Err() != nil
+	if f.stale || f.hasAged(head.Number) {
+		return false
+	}
+	op := f.openAged(head, slot)
+	f.stale = op == nil
+	if op == nil || op == f.aged {
+		return false
+	}
+
+	// Wallets that had no funds a moment ago may have them at the new cut.
+	var was uint64
+	if f.aged != nil {
+		was = f.aged.Cut().Number
+	}
+	if op.Cut().Number < was {
+		f.Pool.UnparkAll()
+	}
+	f.Pool.Unpark(op.ChangedWallets(was))
+	f.aged, f.agedOf = op, f.settled.State
+	return true
+}
+
+func (f *follower) hasAged(event uint64) bool {
+	return f.agedOf == f.settled.State && f.aged.Cut().Number == event
+}
+
+// openAged returns the settled state at the newest cut that is old enough and proved, or nil.
+func (f *follower) openAged(head ledger.Cut, slot uint64) *ledger.Opening {
+	after := f.settled.Cut().Number
+	list, err := f.readPage(after, head.Number)
+	if err != nil {
+		return nil
+	}
+	n := height.OldEnough(list, f.gate.Floor(), slot, f.File.Params.CutMargin)
+	if f.hasAged(after + uint64(n)) {
+		return f.aged
+	}
+
+	op := f.gate
+	if op.Instance().Height != f.settled.Height()+1 || op.Cut().Number != after+uint64(n) {
+		op, err = f.settled.Open(list[:n])
+	}
+	if err != nil || checkProved(f.Vault, op.Cut()) != nil {
+		return nil
+	}
+	return op
+}
+
+// review updates whether this node confirms intents, and logs a change.
+func (f *follower) review(head ledger.Cut, shown int64) {
+	var reported error
+	f.objection = ErrOldView
+	if f.gate != nil && !f.behind {
+		f.objection = f.findObjection(head, shown)
+		if f.Vault.Err() == nil {
+			reported = f.objection
+		}
+	}
+
+	switch {
+	case reported != nil && f.reported == nil:
+		f.Logger.Warn("this node confirms no intents; heights settle without confirmations", "reason", reported)
+	case reported == nil && f.reported != nil:
+		f.Logger.Info("this node no longer objects to confirmations")
+	}
+	f.reported = reported
+}
+
+func (f *follower) findObjection(head ledger.Cut, shown int64) error {
+	var request uint64
+	if head != f.gate.Cut() || height.HasRequests(f.gate) { // the gate can lag behind the time
+		list, err := f.readPage(f.settled.Cut().Number, head.Number)
+		if err != nil {
+			return err
+		}
+		request = height.OldestRequest(list, f.gate.Floor())
+	}
+	return f.clock.Objection(f.Clock(), shown, int64(f.File.WithdrawDelay), request)
+}

@@ -1,0 +1,118 @@
+package consensus
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/batch"
+)
+
+// readTimeout bounds the read of one block of this node's own.
+const readTimeout = 5 * time.Second
+
+// pins keeps the blocks of the current height's proposals, and deletes those that came to nothing.
+type pins struct {
+	*Config
+	// at is the current height, and held has the blocks that its rounds have pinned.
+	at   uint64
+	held map[ledger.CID]bool
+	// built has the roots that builds have pinned. The one build under way appends to it, and the loop
+	// reads it after the round's workers have ended.
+	built []ledger.CID
+	// quotas bound and list what workers fetch for the height.
+	quotas *batch.Quotas
+	// unused has what was fetched for heights that are over.
+	unused []ledger.CID
+}
+
+func newPins(c *Config) *pins {
+	return &pins{Config: c, held: map[ledger.CID]bool{}, quotas: &batch.Quotas{}}
+}
+
+// keep pins blocks until their height is over.
+func (p *pins) keep(blocks []ledger.CID) error {
+	blocks = slices.DeleteFunc(blocks, func(c ledger.CID) bool { return p.held[c] })
+	for _, c := range blocks {
+		p.held[c] = true
+	}
+	if len(blocks) == 0 {
+		return nil
+	}
+
+	if err := p.Blocks.Pin(batch.PinOwner(p.at), blocks...); err != nil {
+		return fmt.Errorf("pinning the blocks of height %d: %w", p.at, err)
+	}
+	return nil
+}
+
+// keepForGood pins a settled batch, which receipts and auditors need, and exempts it from release.
+func (p *pins) keepForGood(settled *batch.Proposal) {
+	at, blocks := settled.Header.Height, settled.Blocks()
+	if err := p.Blocks.Pin(batch.PinOwner(at), blocks...); err != nil {
+		p.Logger.Warn("the batch could not be pinned", "height", at, "err", err)
+	}
+	if at != p.at { // the node has skipped the height of its pins
+		return
+	}
+
+	p.built = slices.DeleteFunc(p.built, func(c ledger.CID) bool { return c == settled.Header.Batch })
+	for _, c := range blocks {
+		delete(p.held, c)
+	}
+}
+
+// release ends the pins of a height that is over. No worker of it may run.
+func (p *pins) release() {
+	if blocks := slices.AppendSeq(p.built, maps.Keys(p.held)); len(blocks) > 0 {
+		if err := p.Blocks.Unpin(batch.PinOwner(p.at), blocks...); err != nil {
+			p.Logger.Warn("blocks of proposals that were not settled stay pinned", "height", p.at, "err", err)
+		}
+	}
+
+	p.unused = append(p.unused, p.quotas.Blocks()...)
+	p.built, p.quotas = nil, &batch.Quotas{}
+	clear(p.held)
+}
+
+// unpinBatch lets go of the batch of a header that will not settle.
+func (p *pins) unpinBatch(ctx context.Context, c *ledger.Certificate) {
+	h, err := ledger.ParseHeader(c.Body)
+	if err != nil {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+
+	list := []ledger.CID{h.Batch}
+	data, err := p.Blocks.Get(ctx, h.Batch)
+	if err == nil {
+		var root *ledger.BatchRoot
+		if root, err = ledger.ParseBatchRoot(data); err == nil {
+			for _, b := range root.Bundles {
+				list = append(list, b.Bundle)
+			}
+		}
+	}
+	if err = errors.Join(err, p.Blocks.Unpin(batch.PinOwner(h.Height), list...)); err != nil {
+		p.Logger.Warn("an undone batch stays pinned", "height", h.Height, "err", err)
+	}
+}
+
+// deleteUnused deletes what was fetched for heights that are over, but for what is pinned: the settled
+// batch, and bundles of pooled intents.
+func (p *pins) deleteUnused(ctx context.Context) {
+	unused := p.unused
+	if len(unused) == 0 {
+		return
+	}
+	p.unused = nil
+	if err := p.Blocks.DeleteUnpinned(ctx, unused...); err != nil && ctx.Err() == nil {
+		p.Logger.Warn("blocks of proposals that came to nothing stay until the next collection",
+			"blocks", len(unused), "err", err)
+	}
+}
