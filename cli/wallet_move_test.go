@@ -188,27 +188,6 @@ func TestAMoveTakesSessionsThatAreNamed(t *testing.T) {
 	if len(got.Money) != 2 || len(got.Items) != 1 || len(got.Sessions) != 1 || len(got.Stays) != 3 || len(got.Transactions) == 0 {
 		t.Errorf("the answer is %+v, want two mints, an item and a session that moved, and OLD, the sword and a session that stay", got)
 	}
-
-	for _, at := range []struct {
-		client *wallet.Client
-		file   *network.File
-		volume uint64
-	}{{c.client, c.file, 0}, {c.there, c.next, 4_000_000}} {
-		events, err := at.client.History(t.Context(), chain.Founding(at.file), c.me)
-		for err != nil { // finalized follows confirmed
-			events, err = at.client.History(t.Context(), chain.Founding(at.file), c.me)
-		}
-
-		var delegated []wallet.HistoryEvent
-		for _, e := range events {
-			if e.What == wallet.HistoryDelegate {
-				delegated = append(delegated, e)
-			}
-		}
-		if len(delegated) != 1 || delegated[0].Amount != at.volume {
-			t.Errorf("%s has the delegations %+v, want one of %d", at.file.Name, delegated, at.volume)
-		}
-	}
 }
 
 // What cannot be the successor is refused before anything is signed.

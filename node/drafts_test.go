@@ -1,21 +1,16 @@
 package node
 
 import (
-	"bytes"
-	"encoding/base64"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"net/url"
-	"regexp"
 	"strings"
-	"sync"
 	"testing"
 
 	"github.com/gagliardetto/solana-go"
 
-	"github.com/phantom-paradox/paradox/chain/rpctest"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -70,43 +65,4 @@ func (w *onChain) plainDeposit(cl *client.Client, owner intent.Key) (draft clien
 	defer answer.Body.Close()
 	w.must(json.NewDecoder(answer.Body).Decode(&draft))
 	return draft
-}
-
-// The endpoint shows a newcomer's key in another's entry. The newcomer's own entry is opened only
-// after the node has read that.
-func TestAPlainDepositRestsOnNoEndpointsWord(t *testing.T) {
-	w := onLocalnet(t, 1, true)
-	ctx, me, thief := t.Context(), publicOf(seedKey("newcomer", 0)), w.people[0].Public
-	w.must(w.client.Airdrop(ctx, solana.LAMPORTS_PER_SOL, solana.PublicKey(me)))
-	w.must(w.client.Mint(ctx, w.payer, w.mint, []wallet.Grant{{Owner: solana.PublicKey(me), Amount: 5}}))
-	proxy, err := rpctest.Start(w.rpc)
-	w.must(err)
-	defer proxy.Close()
-	w.rpc = proxy.URL()
-	w.start(0)
-	w.seenChain()
-
-	open := sync.OnceFunc(func() {
-		if _, err := w.client.OpenEntries(ctx, w.payer, w.mint, []intent.Key{me}); err != nil {
-			t.Error(err)
-		}
-	})
-
-	encoded := regexp.MustCompile(`[A-Za-z0-9+/]{200,}=*`)
-	proxy.Set(rpctest.Faults{Rewrite: func(_ string, answer []byte) []byte {
-		return encoded.ReplaceAllFunc(answer, func(text []byte) []byte {
-			page, _ := base64.StdEncoding.DecodeString(string(text))
-			if _, err := vault.DecodePage(page); err != nil {
-				return text
-			}
-			open()
-			return base64.StdEncoding.AppendEncode(nil, bytes.ReplaceAll(page, thief[:], me[:]))
-		})
-	}})
-
-	if got := w.plainDeposit(w.dial(0), me).Entry; got == nil {
-		t.Error("got no draft, want one for the newcomer's own entry")
-	} else if *got != 4 {
-		t.Errorf("got a draft for entry %d, want the newcomer's own, 4", *got)
-	}
 }

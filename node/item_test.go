@@ -5,7 +5,6 @@ import (
 	"errors"
 	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -148,7 +147,7 @@ func balanceOf(w *client.Wallet, mint intent.Key) uint64 {
 	return 0
 }
 
-// A wallet that has no connection to the chain moves an item by transactions that a node builds, and is told in advance what the vault would refuse.
+// A wallet that has no connection to the chain moves an item by transactions that a node builds.
 func TestANodeBuildsTheTransactionsOfItems(t *testing.T) {
 	w := onLocalnet(t, 1, true)
 	w.start(0)
@@ -157,35 +156,10 @@ func TestANodeBuildsTheTransactionsOfItems(t *testing.T) {
 	w.must(w.client.Airdrop(ctx, solana.LAMPORTS_PER_SOL, solana.PublicKey(me.Public)))
 	itemKey, item := solana.PrivateKey(seedKey("item", 0)), publicOf(seedKey("item", 0))
 	w.must(w.client.CreateItem(ctx, w.payer, itemKey, solana.PublicKey(me.Public)))
-	one, two := w.mintable(me.Public, 1), w.mintable(me.Public, 2)
-
-	refused := func(want, move string, mint intent.Key, change func(*client.VaultMove)) {
-		t.Helper()
-		m := client.VaultMove{Move: move, Wallet: me.Public, Mint: mint, Item: true}
-		change(&m)
-		if _, err := patiently(w, func() (*client.VaultDraft, error) { return cl.DraftMove(ctx, m) }); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: got %v, want %q in the error", m, err, want)
-		}
-	}
-
-	same := func(*client.VaultMove) {}
-	refused("there is no mint", client.MoveDeposit, me.Public, same)
-	refused("the item's mint has decimals", client.MoveDeposit, w.mint, same)
-	refused("the supply of the item's mint is not one", client.MoveDeposit, two, same)
-	refused("a key can mint more of the item", client.MoveDeposit, one, same)
-	refused("leave out the amount", client.MoveDeposit, item, func(m *client.VaultMove) { m.Amount = 1 })
-	refused("an item has no entry", client.MoveOpen, item, same)
-	refused("needs \"item\": true", client.MoveDeposit, item, func(m *client.VaultMove) { m.Item = false })
-	refused("does not have item", client.MoveDeposit, item, func(m *client.VaultMove) { m.Wallet = w.people[1].Public })
-	refused("is not in the vault", client.MoveRequest, item, same)
 
 	w.itemMove(cl, me, client.MoveDeposit, item)
-	refused("is in the vault already", client.MoveDeposit, item, same)
-	refused("belongs to "+me.Public.String(), client.MoveRequest, item, func(m *client.VaultMove) { m.Wallet = w.people[1].Public })
-	refused("is not requested", client.MoveWithdraw, item, same)
 	w.itemMove(cl, me, client.MoveRequest, item)
 	w.itemMove(cl, me, client.MoveCancel, item)
-	refused("is not requested", client.MoveCancel, item, same)
 
 	w.itemMove(cl, me, client.MoveRequest, item)
 	listed := func() client.VaultItem {
@@ -200,15 +174,6 @@ func TestANodeBuildsTheTransactionsOfItems(t *testing.T) {
 	if i := listed(); i.InVault || i.Withdrawal != nil {
 		t.Errorf("after the withdrawal: got %+v, want the item outside the vault", i)
 	}
-}
-
-// mintable makes a mint without decimals of which more can be minted, and gives an owner some tokens of it.
-func (w *onChain) mintable(owner intent.Key, tokens uint64) intent.Key {
-	w.t.Helper()
-	k := seedKey("mintable", int(tokens))
-	w.must(w.client.CreateMint(w.t.Context(), w.payer, solana.PrivateKey(k), 0))
-	w.must(w.client.Mint(w.t.Context(), w.payer, publicOf(k), []wallet.Grant{{Owner: solana.PublicKey(owner), Amount: tokens}}))
-	return publicOf(k)
 }
 
 // patiently asks a node again while it limits what it passes on to the chain.

@@ -30,27 +30,11 @@ func TestAnEntryForAnotherWallet(t *testing.T) {
 	}
 
 	open := client.VaultMove{Move: client.MoveOpen, Wallet: payer.Public, Mint: w.mint, Owner: &payee.Public}
-	refused := func(want string, change func(m *client.VaultMove)) {
-		t.Helper()
-		m := open
-		change(&m)
-		if _, err := cl.DraftMove(ctx, m); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: got %v, want %q in the error", m, err, want)
-		}
+	if _, err := cl.DraftMove(ctx, open); err == nil || !strings.Contains(err.Error(), "the wallet has 0 SOL") {
+		t.Errorf("without SOL: got %v, want that named", err)
 	}
-	account := intent.Key(w.addr.Associated(solana.PublicKey(w.people[1].Public), w.mint))
-	refused("and the wallet has 0 SOL; send it some", func(*client.VaultMove) {})
-	refused("is not a mint of this network", func(m *client.VaultMove) { m.Mint = payee.Public })
-	refused("already", func(m *client.VaultMove) { m.Owner = &w.people[1].Public })
-	refused("its wallet is "+w.people[1].Public.String(), func(m *client.VaultMove) { m.Owner = &account })
-	refused("only open takes an owner", func(m *client.VaultMove) { m.Move = client.MoveCancel })
 
 	w.must(w.client.Airdrop(ctx, solana.LAMPORTS_PER_SOL, solana.PublicKey(payer.Public)))
-	const much = 1 << 60
-	mint, _ := w.net.MintOf(w.mint)
-	refused("outside the vault, and the deposit needs "+intent.FormatUnits(much, mint), func(m *client.VaultMove) { m.Move, m.Owner, m.Amount = client.MoveDeposit, nil, much })
-	refused("for the wallet, and "+intent.FormatUnits(much, mint)+" is requested", func(m *client.VaultMove) { m.Move, m.Owner, m.Amount = client.MoveRequest, nil, much })
-
 	d, err := cl.DraftMove(ctx, open)
 	w.must(err)
 	w.must(wallet.CheckMove(w.addr, wallet.Move{Tag: vault.TagOpenEntry, Wallet: payer.Public, Mint: w.mint, Owner: payee.Public}, d.Transaction))

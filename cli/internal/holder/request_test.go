@@ -49,6 +49,8 @@ type siege struct {
 	at     vault.Addresses
 	member *wallet.Client
 
+	cluster *localnet.Server
+
 	afterSend, beforePoll func()
 
 	mu      sync.Mutex
@@ -59,6 +61,10 @@ type siege struct {
 
 func newSiege(t *testing.T) *siege {
 	t.Parallel()
+	return startSiege(t)
+}
+
+func startSiege(t *testing.T) *siege {
 	config := localnet.Config{SlotTime: 2 * time.Millisecond, HashSlots: 5000}
 	cluster, err := localnet.Start(context.WithoutCancel(t.Context()), config)
 	must(t, err)
@@ -66,6 +72,7 @@ func newSiege(t *testing.T) *siege {
 	t.Cleanup(func() { must(t, errors.Join(client.Close(), cluster.Close())) })
 
 	s := &siege{Client: client, t: t, mint: intent.Mint{Mint: intent.Key(key('m').PublicKey()), Symbol: "GEM"}}
+	s.cluster = cluster
 	s.afterSend, s.beforePoll = func() {}, func() {}
 	ctx, funds := t.Context(), wallet.New(wallet.Config{RPC: client})
 	must(t, funds.Airdrop(ctx, solana.LAMPORTS_PER_SOL, key('q').PublicKey(), key('o').PublicKey()))
@@ -119,6 +126,7 @@ func (s *siege) GetMultipleAccountsWithOpts(
 ) (*rpc.GetMultipleAccountsResult, error) {
 	if keys[0] == s.at.Vault {
 		s.beforePoll()
+		ctx = context.WithoutCancel(ctx) // If beforePoll interrupts the holder, that is after this answer.
 	}
 	return s.Client.GetMultipleAccountsWithOpts(ctx, keys, o)
 }
