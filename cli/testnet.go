@@ -46,6 +46,8 @@ type testnetUpCmd struct {
 
 	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 5s." placeholder:"TIME"`
 
+	FoundingParams bool `help:"Use the parameters that network create proposes, instead of the shorter local ones."`
+
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
 	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 1m." placeholder:"TIME"`
 
@@ -69,8 +71,9 @@ func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
 	sum, err := testnet.Up(ctx, testnet.Options{
 		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator, Members: members, Observers: t.Observers, Intents: t.Intents, Rate: t.Rate, Seed: t.Seed,
 		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN,
-		WithdrawDelay: t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
-		DropTime:      t.DropTime.duration(a, "--drop-time", testnetSlot),
+		FoundingParams: t.FoundingParams,
+		WithdrawDelay:  t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
+		DropTime:       t.DropTime.duration(a, "--drop-time", testnetSlot),
 
 		Executable: a.self, InitNode: setup.InitVoteLog, Out: a.err, TTY: a.tty, Links: a.logLinks, Columns: wide, Now: a.now,
 	})

@@ -138,14 +138,10 @@ func makeNetwork(home string, s *settings, members []network.Member, wallets map
 		WithdrawDelay: network.LocalWithdrawDelay, DropTime: network.LocalDropTime, Gap: g.gap,
 		FeeOwner: keyOf(wallets["fees"]), FeeBps: feeBps,
 		MaxAge: maxAge(),
-		Time:   now.Unix(), Params: network.LocalParams(),
+		Time:   now.Unix(), Params: s.params(g.pace),
 		RPC: []string{"http://" + s.RPC},
 	}
 	f.Params.SettlerBps = settlerBps
-	f.Params.Tick = min(s.Pace.tick().Milliseconds(), f.Params.MaxWait)
-	if p := g.pace; p != nil {
-		f.Params.CutMargin, f.Params.Tick = p.CutMargin(), min(p.Tick().Milliseconds(), f.Params.MaxWait)
-	}
 
 	for _, m := range coins() {
 		f.Mints = append(f.Mints, intent.Mint{Mint: keyOf(wallets["mint-"+strings.ToLower(m.symbol)]), Symbol: m.symbol, Decimals: m.decimals, Token2022: m.token2022})

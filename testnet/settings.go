@@ -46,6 +46,8 @@ type settings struct {
 
 	// window is that of a network that is being founded, or 0.
 	window time.Duration
+	// foundingParams is Options.FoundingParams of a network that is being founded.
+	foundingParams bool
 }
 
 // gap is the gap that the network needs at the chain's pace.

@@ -50,6 +50,10 @@ type Options struct {
 	// default delays grow to five windows. With 0, a new network has no window.
 	Window time.Duration
 
+	// FoundingParams gives a new network the parameters that `network create` proposes at its pace,
+	// instead of the shorter local ones.
+	FoundingParams bool
+
 	// LAN also serves the first node's pages and API at this machine's private IPv4 addresses.
 	LAN bool
 
@@ -305,7 +309,7 @@ func (r *running) plan(ctx context.Context) (err error) {
 		if p := r.o.Pace; p != "" && p != s.Pace {
 			return &OptionError{"--pace", fmt.Sprintf("%s, but this testnet was founded for %s", p, s.Pace), "leave the flag out, or take another --home"}
 		}
-		if err := r.checkFoundedWindow(); err != nil {
+		if err := cmp.Or(r.checkFoundedWindow(), r.checkFoundedParams()); err != nil {
 			return err
 		}
 		if members != 0 && members != s.members() {
@@ -337,6 +341,7 @@ func (r *running) plan(ctx context.Context) (err error) {
 	r.settings.Pace = cmp.Or(r.o.Pace, chain.pace())
 	r.settings.delay, r.settings.drop = uint64(r.o.WithdrawDelay/time.Second), uint64(r.o.DropTime/time.Second)
 	r.settings.window = r.o.Window
+	r.settings.foundingParams = r.o.FoundingParams
 	return nil
 }
 
