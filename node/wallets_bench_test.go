@@ -1,7 +1,10 @@
 package node
 
 import (
+	"flag"
 	"math/rand/v2"
+	"os"
+	"runtime/pprof"
 	"slices"
 	"testing"
 
@@ -10,6 +13,8 @@ import (
 	"github.com/phantom-paradox/paradox/node/internal/meter"
 	"github.com/phantom-paradox/paradox/node/mempool"
 )
+
+var timedProfile = flag.String("timedprofile", "", "write a CPU profile of the timed part of BenchmarkManyWallets here")
 
 // BenchmarkManyWallets settles b.N payments among 10,000 wallets with Zipf weights at four members, which
 // get them in lists. HTTP and the chain are left out. No view times out, so its processor time per
@@ -35,6 +40,7 @@ func BenchmarkManyWallets(b *testing.B) {
 	list := c.zipfPayments(wallets, b.N)
 
 	m := meter.Start(b)
+	defer startTimedProfile(b)()
 	b.ResetTimer()
 	c.flood(list)
 	c.wait("all are settled", func() bool {
@@ -42,6 +48,29 @@ func BenchmarkManyWallets(b *testing.B) {
 	})
 	m.Report(b, b.N)
 	b.ReportMetric(float64(c.nodes[0].status.Status().Height-1), "heights")
+}
+
+// startTimedProfile starts the profile of -timedprofile, and returns the function that ends it. The profile of
+// -cpuprofile would also cover the funding, the signing and the shutdown.
+func startTimedProfile(b *testing.B) (stop func()) {
+	if *timedProfile == "" {
+		return func() {}
+	}
+	file, err := os.Create(*timedProfile)
+	if err != nil {
+		b.Fatal(err)
+	}
+	if err := pprof.StartCPUProfile(file); err != nil {
+		b.Fatalf("starting the profile: %v; -timedprofile cannot be combined with -cpuprofile", err)
+	}
+
+	return func() {
+		b.StopTimer()
+		pprof.StopCPUProfile()
+		if err := file.Close(); err != nil {
+			b.Error(err)
+		}
+	}
 }
 
 // zipfPayments returns payments whose payers and payees are drawn by Zipf weights. No wallet pays more
