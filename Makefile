@@ -20,7 +20,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick nightly
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench peer benchmarks sim mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick nightly
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -223,7 +223,7 @@ compat: tools js-packages ## programs and data of every release in internal/comp
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
 
-nightly: ## the checks that CI runs each night: race, js, install-test, cross, fuzz-api, autotls, netns and hostile
+nightly: ## the checks that CI runs each night: race, js, install-test, cross, fuzz-api, autotls, netns, hostile and peer
 	.ci/run --nightly
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
@@ -233,8 +233,17 @@ fmt: ## gofmt -w, and the blank lines that wsl wants in new Go files
 	git ls-files '*.go' | xargs gofmt -w
 	.ci/wsl --fix
 
-bench: build js-build clients/js/test/bench/node_modules/.package-lock.json ## the table of docs/performance.md (ROWS=lists,idle; PARADOX=another binary; COMETBFT=its binary, to compare)
+bench: build bin/peer js-build clients/js/test/bench/node_modules/.package-lock.json ## the figures of docs/performance.md (ROWS=lists,idle; TURNS=3; AGAINST=another binary, to compare)
 	node .ci/bench.mjs
+bin/peer: FORCE
+	CGO_ENABLED=0 $(GO) -C tools/peer build -trimpath -o ../../$@ .
+
+# The peer imports nothing of Paradox, and CometBFT takes a minute to compile. So make lint checks only its formatting, and this runs each night.
+peer: ## linters and tests of tools/peer, with which make bench compares Paradox
+	lint=$$($(GO) tool -modfile=tools/go.mod -n golangci-lint) && cd tools/peer && \
+	  for rules in wsl.yml new.yml yml; do $$lint run --config ../../.golangci.$$rules || exit; done
+	$(GO) -C tools/peer test -vet=off -count 1 .
+
 clients/js/test/bench/node_modules/.package-lock.json: clients/js/test/bench/package-lock.json
 	npm ci --prefix clients/js/test/bench --no-fund --no-audit
 

@@ -1,34 +1,36 @@
 // Measures the figures of docs/performance.md and prints its table.
-//   [ROWS=lists,idle] [TURNS=1] [PARADOX=another/binary] [COMETBFT=path/to/cometbft] node .ci/bench.mjs
-// PARADOX runs the nodes and their chain; the load always comes from bin/paradox.
+//   [ROWS=lists,idle] [TURNS=1] [PARADOX=FILE] [AGAINST=FILE] [FUNDED=DIR] node .ci/bench.mjs
+// PARADOX and AGAINST run the nodes and their chain; the load always comes from bin/paradox, and the peer is bin/peer.
 import { execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { appendFileSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { accessSync, appendFileSync, constants, cpSync, existsSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { cpus, tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
-import { decidedRate } from './bench-cometbft.mjs'
+import { heightsDuring, sustained } from './bench-heights.mjs'
 
 const generator = join(dirname(fileURLToPath(import.meta.url)), '..', 'bin', 'paradox')
 const paradox = resolve(process.env.PARADOX || generator)
 const x402 = fileURLToPath(new URL('../clients/js/test/bench/x402.js', import.meta.url))
-const cometbft = process.env.COMETBFT
+const against = process.env.AGAINST && resolve(process.env.AGAINST)
+const peer = join(dirname(generator), 'peer')
+const turns = Number(process.env.TURNS || 1)
 const minutes = 60_000
 const wallets = 10_000
 const payments = 20_000
 const backlog = 130_000 // about 100,000 of them are pooled at once
 const idleSeconds = 20
 
-const run = (command, args) => promisify(execFile)(command, args.map(String), { timeout: 10 * minutes })
+const run = (command, args) => promisify(execFile)(command, args.map(String), { timeout: 30 * minutes })
 const nodesOf = (home) => JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8')).nodes
 const number = (x, digits = 0) => x.toLocaleString('en', { minimumFractionDigits: digits, maximumFractionDigits: digits })
 
 // whileUp runs a testnet during use.
-async function whileUp (home, flags, use) {
+async function whileUp (home, flags, use, binary = paradox) {
   const args = ['testnet', 'up', '--home', home, '--intents', '0', ...flags.map(String)]
-  const testnet = spawn(paradox, args, { stdio: ['ignore', 'ignore', 'pipe'] })
+  const testnet = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'] })
   const ended = once(testnet, 'exit')
   let text = ''
   const ready = new Promise((resolve) => testnet.stderr.on('data', (d) => {
@@ -48,8 +50,8 @@ async function whileUp (home, flags, use) {
 
 // load runs `paradox bench load` and returns its report.
 async function load (home, flags) {
-  const args = Object.entries(flags).map(([name, value]) => `--${name}=${value}`)
-  return JSON.parse((await run(generator, ['bench', 'load', '--home', home, '--weights=zipf', '--json', ...args])).stdout)
+  const args = Object.entries({ weights: 'zipf', ...flags }).map(([name, value]) => `--${name}=${value}`)
+  return JSON.parse((await run(generator, ['bench', 'load', '--home', home, '--json', ...args])).stdout)
 }
 
 // flood submits payments that are all due at once.
@@ -77,27 +79,82 @@ async function idle (home) {
   return { share: (await processorSeconds(home) - before) / idleSeconds }
 }
 
-// fund founds four members and funds the wallets. It raises chain.reads itself, which the launcher of
-// commit 5306189 does not.
-async function fund (home) {
-  await whileUp(home, ['--observers', 0], () => {})
+// setPace changes the pace of a stopped testnet's chain, and returns the one that it had.
+function setPace (home, pace) {
+  const file = join(home, 'testnet.json')
+  const settings = JSON.parse(readFileSync(file, 'utf8'))
+  writeFileSync(file, JSON.stringify({ ...settings, pace }))
+  return settings.pace
+}
+
+// fund founds four members and funds wallets. That takes dozens of waits for finality, so the chain has the quick
+// pace meanwhile. It raises chain.reads itself, which the launcher of commit 5306189 does not.
+async function fund (home, flags, count, binary) {
+  await whileUp(home, ['--observers', 0, ...flags], () => {}, binary)
   for (const node of nodesOf(home)) appendFileSync(join(home, 'nodes', node.name, 'config.toml'), '\n[chain]\nreads = 10000\n')
-  await whileUp(home, [], () => load(home, { wallets, rate: 1, duration: '1s', list: 1 }))
+  const pace = setPace(home, 'quick')
+  await whileUp(home, [], () => load(home, { wallets: count, rate: 1, duration: '1s', list: 1 }), binary)
+  setPace(home, pace)
+}
+
+// copyFunded gives a turn its own copy of a funded network, so that all turns begin with the same state.
+async function copyFunded (original, home, flags, count, binary) {
+  if (!existsSync(original)) {
+    console.error(`funding ${number(count)} wallets`)
+    await fund(home, flags, count, binary)
+    cpSync(home, `${original}.part`, { recursive: true })
+    renameSync(`${original}.part`, original)
+    return
+  }
+  cpSync(original, home, { recursive: true })
+}
+
+// local runs four members with the local parameters and the funded wallets during use.
+async function local (home, use, binary = paradox) {
+  await copyFunded(join(dir, binary === paradox ? 'funded' : 'funded-against'), home, [], wallets, binary)
+  return whileUp(home, [], use, binary)
+}
+
+const founding = (pace) => ['--founding-params', '--pace', pace]
+
+// offers has, for each of Solana's paces, a load a little above what heights can take. The backlog stays small,
+// because a leader finds more payments among the same wallets in a large one.
+const offers = { alpenglow: { rate: 2000, duration: '15s' }, towerbft: { rate: 200, duration: '95s' } }
+
+// limited measures the rate of full heights. Equal weights leave netting the least to save.
+async function limited (home, pace, count) {
+  await copyFunded(join(process.env.FUNDED || dir, `${pace}-${count}`), home, founding(pace), count, paradox)
+  const { params } = JSON.parse(readFileSync(join(home, 'network.json'), 'utf8'))
+  const members = nodesOf(home).map((node) => `http://${node.api}`)
+
+  return whileUp(home, [], async () => sustained(await heightsDuring(members, async () => {
+    const r = await load(home, { ...offers[pace], wallets: count, weights: 'uniform', list: 50, settle: '0s' })
+    if (r.accepted !== r.intents) throw new Error(`not all payments were accepted: ${JSON.stringify(r)}`)
+  }), params.max_wallets))
+}
+
+// diskBytes returns what the first member's home takes on disk.
+const diskBytes = async (home) => 1024 * parseInt((await run('du', ['-sk', join(home, 'nodes', nodesOf(home)[0].name)])).stdout)
+
+// pooled measures a backlog, and adds what a payment has left on the disk of a stopped member.
+async function pooled (home) {
+  const r = await local(home, () => flood(home, backlog, { list: 250, 'in-flight': 16 }))
+  return { ...r, disk: (await diskBytes(home) - await diskBytes(join(dir, 'funded'))) / backlog }
 }
 
 // committee runs 21 members with ten payments a second.
 const committee = (home, observers) => whileUp(home, ['--members', 21, '--observers', observers],
   () => load(home, { wallets: 100, rate: 10, duration: '15s', list: 1, settle: '20s' }))
 
-// rate measures a flood, and then CometBFT with as many transactions, callers and lists of that length.
-async function rate (home, list, callers, join = false) {
-  const r = await whileUp(home, [], () => flood(home, payments, { list, 'in-flight': callers, join }))
-  return { ...r, peer: cometbft ? await decidedRate(cometbft, payments, list, callers) : NaN }
+// cometbft measures a form of the peer with the load of a flood.
+async function cometbft (form, list, callers) {
+  const args = Object.entries({ form, list, callers, payments, wallets }).map(([name, value]) => `-${name}=${value}`)
+  return JSON.parse((await run(peer, args)).stdout)
 }
 
 // paced runs four members at the pace of Solana: with a window of 30 s, or with a tick of 1 s.
-const paced = (home, window, use) =>
-  whileUp(home, ['--observers', 0, '--pace', 'alpenglow', ...(window ? ['--window', '30s'] : [])], () => use(home))
+const paced = (home, window, use, binary) =>
+  whileUp(home, ['--observers', 0, '--pace', 'alpenglow', ...(window ? ['--window', '30s'] : [])], () => use(home), binary)
 
 // lamports returns what the members' fee payers hold together.
 async function lamports (home) {
@@ -175,12 +232,41 @@ async function burst (home, until, settle) {
   return 1000 * payments / r[until].max_ms
 }
 
-const rateText = (m) => [
-  `${number(m((r) => r.settled_rate))} settled a second`,
-  cometbft && `${number(m((r) => r.settled_rate / r.peer), 1)} times CometBFT's ${number(m((r) => r.peer))}`,
-  `${number(m((r) => r.processor_ms), 2)} ms of processor time each`,
-  `a height has ${number(m((r) => r.intents_per_height))} payments and ${number(m((r) => r.changes_per_height))} balance changes`
-]
+const rateText = (m) => [`${number(m((r) => r.rate))} a second`, `${number(m((r) => r.processor_ms), 2)} ms of processor time each`]
+
+const rateRatios = (ratio) =>
+  `${ratio((r) => r.rate)} times its rate at ${ratio((r) => r.processor_ms)} of its processor time`
+
+// rateRow returns the row of a flood. The peer has no client that joins submissions, so it runs only without.
+const rateRow = (title, list, callers, join = false) => ({
+  title,
+  measure: async (home, binary) => {
+    const r = await local(home, () => flood(home, payments, { list, 'in-flight': callers, join }), binary)
+    return { ...r, rate: r.settled_rate }
+  },
+  text: (m) => [
+    ...rateText(m),
+    `a height has ${number(m((r) => r.intents_per_height))} payments and ${number(m((r) => r.changes_per_height))} balance changes`
+  ],
+  ratios: rateRatios,
+  peers: join
+    ? []
+    : [
+        { title: 'the peer', measure: () => cometbft('payments', list, callers), text: rateText },
+        { title: 'its fastest form', measure: () => cometbft('fastest', list, callers), text: rateText }
+      ]
+})
+
+const limitedRow = (pace, count) => ({
+  title: `full heights at the pace ${pace}, ${number(count)} wallets`,
+  measure: (home) => limited(home, pace, count),
+  text: (m) => [
+    `${number(m((r) => r.rate))} a second`,
+    `a height every ${number(m((r) => r.seconds), 1)} s has ${number(m((r) => r.payments))} payments and ${number(m((r) => r.changes))} balance changes`
+  ]
+})
+
+const latencyText = (m) => [`${number(m((r) => r.decided.p50_ms))} ms (median)`, `settled after ${number(m((r) => r.settled.p50_ms))} ms`]
 
 const committeeText = (m) => [
   m((r) => r.unsettled) > 0
@@ -191,46 +277,69 @@ const committeeText = (m) => [
 ]
 
 // Each row has its title, its measurement, and its text, which gets the median of a figure over the turns.
-// Rows that are not fresh share the four funded members, and start them anew.
+// Rows with ratios also measure the binary AGAINST and their peers in each turn.
 const rows = {
+  lists: rateRow('payments in lists of 250', 250, 256),
+  singles: rateRow('single payments of 64 callers, plain HTTP', 1, 64),
+  joined: rateRow('single payments of 64 callers, Go client', 1, 64, true),
+  kvstore: {
+    title: "CometBFT's kvstore",
+    measure: async () => ({ lists: await cometbft('kvstore', 250, 256), singles: await cometbft('kvstore', 1, 64) }),
+    text: (m) => [`${number(m((r) => r.lists.rate))} a second in lists`, `${number(m((r) => r.singles.rate))} as singles`]
+  },
+  'alpenglow-10k': limitedRow('alpenglow', 10_000),
+  'alpenglow-100k': limitedRow('alpenglow', 100_000),
+  'towerbft-10k': limitedRow('towerbft', 10_000),
+  'towerbft-100k': limitedRow('towerbft', 100_000),
+  founder: {
+    title: 'one payment, submitted to decided, with the parameters of `network create`',
+    measure: (home) => whileUp(home, ['--observers', 0, ...founding('alpenglow')],
+      () => load(home, { wallets: 20, rate: 0.5, duration: '14s', list: 1 })), // No payment waits for the tick.
+    text: latencyText
+  },
   latency: {
-    title: 'one payment, submitted to decided',
-    measure: (home) => whileUp(home, [], () => load(home, { wallets, rate: 1.5, duration: '10s', list: 1 })),
-    text: (m) => [`${number(m((r) => r.decided.p50_ms))} ms (median)`, `settled after ${number(m((r) => r.settled.p50_ms))} ms`]
+    title: 'one payment, submitted to decided, with the local parameters',
+    measure: (home, binary) => local(home, () => load(home, { wallets, rate: 1.5, duration: '10s', list: 1 }), binary),
+    text: latencyText,
+    ratios: (ratio) => `${ratio((r) => r.decided.p50_ms)} of its time`
   },
   idle: {
     title: 'an idle member of four',
-    measure: (home) => whileUp(home, [], () => idle(home)),
+    measure: (home) => local(home, () => idle(home)),
     text: (m) => [`${number(100 * m((r) => r.share), 1)} % of a core`]
   },
-  lists: { title: 'payments in lists of 250', measure: (home) => rate(home, 250, 256), text: rateText },
-  singles: { title: 'single payments of 64 callers, plain HTTP', measure: (home) => rate(home, 1, 64), text: rateText },
-  joined: { title: 'single payments of 64 callers, Go client', measure: (home) => rate(home, 1, 64, true), text: rateText },
-  memory: {
-    title: 'peak memory of a member with a backlog',
-    measure: (home) => whileUp(home, [], () => flood(home, backlog, { list: 250, 'in-flight': 16 })),
+  sizing: {
+    title: 'a member of four at 100 payments a second',
+    measure: (home) => local(home, () => load(home, { wallets, rate: 100, duration: '15s', list: 1 })),
     text: (m) => [
-      `${number(m((r) => r.memory_bytes) / 2 ** 20)} MiB resident with ${number(m((r) => r.pooled))} intents pooled`,
-      `${number(m((r) => r.held_bytes) / 2 ** 20)} MiB held by Go`
+      `${number(m((r) => r.processor_ms * r.rate / r.nodes) / 10)} % of a core`,
+      `${number(m((r) => r.memory_bytes) / 2 ** 20)} MiB resident`
     ]
   },
-  members: { title: '21 members, 10 payments a second', fresh: true, measure: (home) => committee(home, 0), text: committeeText },
-  observers: { title: '21 members and 20 observers, the same load', fresh: true, measure: (home) => committee(home, 20), text: committeeText },
+  memory: {
+    title: 'a member with a backlog',
+    measure: pooled,
+    text: (m) => [
+      `${number(m((r) => r.memory_bytes) / 2 ** 20)} MiB resident with ${number(m((r) => r.pooled))} intents pooled`,
+      `${number(m((r) => r.held_bytes) / 2 ** 20)} MiB held by Go`,
+      `${number(m((r) => r.disk) / 1000, 1)} kB of disk per payment`
+    ]
+  },
+  members: { title: '21 members, 10 payments a second', measure: (home) => committee(home, 0), text: committeeText },
+  observers: { title: '21 members and 20 observers, the same load', measure: (home) => committee(home, 20), text: committeeText },
   confirm: {
     title: 'with a window: one payment, submitted to confirmed',
-    fresh: true,
-    measure: (home) => paced(home, true, () => load(home, { wallets: 20, rate: 3, duration: '7s', list: 1, settle: '0s' })),
-    text: (m) => [`${number(m((r) => r.confirmed.p50_ms))} ms (median)`]
+    measure: (home, binary) => paced(home, true, () => load(home, { wallets: 20, rate: 3, duration: '7s', list: 1, settle: '0s' }), binary),
+    text: (m) => [`${number(m((r) => r.confirmed.p50_ms))} ms (median)`],
+    ratios: (ratio) => `${ratio((r) => r.confirmed.p50_ms)} of its time`
   },
   chain: {
     title: 'with a window: ten payments, each spending the one before',
-    fresh: true,
     measure: (home) => paced(home, true, () => load(home, { wallets: 2, chain: 10 })),
     text: (m) => [`confirmed after ${number(m((r) => r.took_ms))} ms`, `heights: ${m((r) => r.heights)}`]
   },
   window: {
     title: '100 payments a second: a window of 30 s against a tick of 1 s',
-    fresh: true,
     measure: async (home) => ({
       window: await paced(`${home}-window`, true, (at) => steady(at, '59s')), // two heights, and the pause between them
       tick: await paced(home, false, (at) => steady(at, '15s'))
@@ -243,13 +352,11 @@ const rows = {
   },
   down: {
     title: 'with a window: 20 payments a second while one member of four is down',
-    fresh: true,
     measure: oneDown,
     text: (m) => [`confirmed after ${number(m((r) => r.confirmed.p50_ms))} ms (median) and ${number(m((r) => r.confirmed.p95_ms))} ms (95th percentile)`]
   },
   slices: {
     title: 'payments in lists of 250, with a window and without',
-    fresh: true,
     measure: async (home) => ({
       window: await paced(`${home}-window`, true, (at) => burst(at, 'confirmed', '0s')),
       tick: await paced(home, false, (at) => burst(at, 'decided', '2m'))
@@ -258,7 +365,6 @@ const rows = {
   },
   x402: {
     title: 'x402: one handler behind Paradox against @x402/svm',
-    fresh: true,
     measure: (home) => paced(home, true, async () => JSON.parse((await run(process.execPath, [x402, home])).stdout)),
     text: (m) => [
       `a request costs ${number(m((r) => r.paradox.lamports))} lamports against ${number(m((r) => r.svm.lamports))}`,
@@ -268,41 +374,69 @@ const rows = {
   }
 }
 
-// measure returns the text of a row. A row that fails does not cost the others their figures.
-async function measure (name, dir) {
-  const turns = []
-  try {
-    while (turns.length < Number(process.env.TURNS || 1)) {
-      console.error(`${name}, turn ${turns.length + 1}, after ${number(process.uptime())} s`)
-      turns.push(await rows[name].measure(join(dir, rows[name].fresh ? `${name}-${turns.length}` : 'funded')))
+// medianOf returns the function that gives the median of a figure over some results.
+const medianOf = (results) => (figure) => {
+  const sorted = results.map(figure).sort((a, b) => a - b)
+  return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2
+}
+
+// contendersOf returns what a turn of a row measures, one after the other. The first is Paradox.
+function contendersOf (row) {
+  const other = { title: `the binary ${against}`, measure: (home) => row.measure(home, against), text: row.text }
+  return [row, ...(against && row.ratios ? [other] : []), ...(row.peers ?? [])].map((c) => ({ ...c, results: [] }))
+}
+
+// measure returns the lines of a row. It reports the figures of each turn as they come.
+async function measure (name) {
+  const contenders = contendersOf(rows[name])
+  for (let turn = 1; turn <= turns; turn++) {
+    for (const c of contenders) {
+      const parent = mkdtempSync(join(dir, `${name}-`))
+      const result = await c.measure(join(parent, 'net'))
+      rmSync(parent, { recursive: true })
+      c.results.push(result)
+      console.error(`${number(process.uptime())} s, ${name}, turn ${turn}, ${c.title}: ${c.text(medianOf([result])).join('; ')}`)
     }
-  } catch (error) {
-    console.error(error.message)
-    process.exitCode = 1
-    return 'failed'
   }
-  const median = (figure) => turns.map(figure).sort((a, b) => a - b)[turns.length >> 1]
-  return rows[name].text(median).filter(Boolean).join('; ')
+
+  const [ours, ...others] = contenders
+  const text = (c) => c.text(medianOf(c.results)).join('; ')
+  const ratioTo = (c) => (figure) => number(medianOf(ours.results)(figure) / medianOf(c.results)(figure), 2)
+  return [
+    `| \`${name}\` | ${ours.title} | ${text(ours)} |`,
+    ...others.map((c) => `| | ${c.title} | ${text(c)}; Paradox has ${ours.ratios(ratioTo(c))} |`)
+  ]
+}
+
+function refuse (problem) {
+  console.error(problem)
+  process.exit(2)
 }
 
 const chosen = process.env.ROWS ? process.env.ROWS.split(',') : Object.keys(rows)
 const unknown = chosen.filter((name) => !Object.hasOwn(rows, name))
-if (unknown.length > 0) {
-  console.error(`ROWS: there is no row ${unknown.join(', ')}; choose from ${Object.keys(rows).join(', ')}`)
-  process.exit(2)
+if (unknown.length > 0) refuse(`ROWS: there is no row ${unknown.join(', ')}; choose from ${Object.keys(rows).join(', ')}`)
+if (!Number.isInteger(turns) || turns < 1) refuse(`TURNS: ${process.env.TURNS} is not a positive whole number`)
+for (const [name, binary] of [['PARADOX', paradox], ['AGAINST', against]]) {
+  try {
+    if (binary) accessSync(binary, constants.X_OK)
+  } catch {
+    refuse(`${name}: ${binary} is not a program; build one with go build -o FILE ./cmd/paradox`)
+  }
 }
 
+console.log(`${(await run(paradox, ['--version'])).stdout.trim()}, on ${cpus().length} cores of ${cpus()[0].model}; turns: ${turns}\n`)
+console.log('| row | what | measured |\n|---|---|---|')
 const dir = mkdtempSync(join(tmpdir(), 'paradox-bench-'))
 try {
-  if (chosen.some((name) => !rows[name].fresh)) {
-    console.error(`funding ${number(wallets)} wallets`)
-    await fund(join(dir, 'funded'))
+  for (const name of chosen) {
+    const lines = await measure(name).catch((error) => { // A row that fails does not cost the others their figures.
+      console.error(error.message)
+      process.exitCode = 1
+      return [`| \`${name}\` | ${rows[name].title} | failed |`]
+    })
+    console.log(lines.join('\n'))
   }
-
-  const lines = []
-  for (const name of chosen) lines.push(`| \`${name}\` | ${rows[name].title} | ${await measure(name, dir)} |`)
-  console.log(`${(await run(paradox, ['--version'])).stdout.trim()}, on ${cpus().length} cores of ${cpus()[0].model}:\n`)
-  console.log(['| row | what | measured |', '|---|---|---|', ...lines].join('\n'))
 } finally {
   rmSync(dir, { recursive: true, force: true })
 }
