@@ -128,7 +128,8 @@ async function limited (home, pace, count) {
   const members = nodesOf(home).map((node) => `http://${node.api}`)
 
   return whileUp(home, [], async () => sustained(await heightsDuring(members, async () => {
-    const r = await load(home, { ...offers[pace], wallets: count, weights: 'uniform', list: 50, settle: '0s' })
+    // With few requests at once, a slow machine delays the lists instead of letting them time out.
+    const r = await load(home, { ...offers[pace], wallets: count, weights: 'uniform', list: 100, 'in-flight': 16, settle: '0s' })
     if (r.accepted !== r.intents) throw new Error(`not all payments were accepted: ${JSON.stringify(r)}`)
   }), params.max_wallets))
 }
