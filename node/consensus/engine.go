@@ -162,7 +162,7 @@ func (e *Engine) advance() time.Time {
 			e.follow()
 		}
 		e.upkeep.ripen(e.Clock())
-		if e.follower.look(e.machine.Status().InRound) {
+		if s := e.machine.Status(); e.follower.look(s.InRound && s.Decision == nil) {
 			e.upkeep.verdictsChanged()
 		}
 

@@ -52,6 +52,15 @@ type follower struct {
 	// objection is why this node must not confirm intents, as of the last look. reported is the same while
 	// the node follows the vault, and nil otherwise.
 	objection, reported error
+	// request is the oldest open request that the last search of the events has found, or 0.
+	request  uint64
+	searched search
+}
+
+// A search has all that the oldest open request depends on.
+type search struct {
+	gate *ledger.Opening
+	head ledger.Cut
 }
 
 // skipped reports whether the view of the vault begins after the settled state: at the state of a peer,
@@ -131,7 +140,7 @@ func (f *follower) merged() {
 
 // jumped notes that a peer's state has replaced the settled one.
 func (f *follower) jumped() {
-	f.gate, f.aged, f.agedOf = nil, nil, nil
+	f.gate, f.aged, f.agedOf, f.searched = nil, nil, nil, search{}
 	f.anchored = false
 	f.recent.forget(f.settled.Cut().Number)
 }
@@ -145,8 +154,8 @@ func (f *follower) proposable() *ledger.Opening {
 }
 
 // look brings up to date what depends on the vault's slot and clock, and reports whether the proposable cut
-// has moved. It reads no events unless the node is in a round and follows the vault.
-func (f *follower) look(inRound bool) (moved bool) {
+// has moved. It moves only while the node follows the vault and is in a round that is undecided.
+func (f *follower) look(undecided bool) (moved bool) {
 	shown := f.Vault.Time() // before the head, which is then no older
 	head, slot := f.Vault.Head()
 	if f.File.Params.Slice != 0 {
@@ -154,7 +163,7 @@ func (f *follower) look(inRound bool) (moved bool) {
 		f.review(head, shown)
 	}
 
-	f.stale = !inRound || f.behind || f.Vault.Err() != nil
+	f.stale = !undecided || f.behind || f.Vault.Err() != nil
 	if f.stale || f.hasAged(head.Number) {
 		return false
 	}
@@ -225,12 +234,16 @@ func (f *follower) review(head ledger.Cut, shown int64) {
 
 func (f *follower) findObjection(head ledger.Cut, shown int64) error {
 	var request uint64
-	if head != f.gate.Cut() || height.HasRequests(f.gate) { // the gate can lag behind the time
+	switch at := (search{f.gate, head}); {
+	case at == f.searched:
+		request = f.request
+	case head != f.gate.Cut() || height.HasRequests(f.gate): // the gate can lag behind the time
 		list, err := f.readPage(f.settled.Cut().Number, head.Number)
 		if err != nil {
 			return err
 		}
 		request = height.OldestRequest(list, f.gate.Floor())
+		f.searched, f.request = at, request
 	}
 	return f.clock.Objection(f.Clock(), shown, int64(f.File.WithdrawDelay), request)
 }

@@ -20,6 +20,9 @@ type (
 	answer func() ([]height.Effect, error)
 )
 
+// executed returns a proposal of the machine as package batch knows it.
+func executed(p *height.Proposal) *batch.Proposal { return (*batch.Proposal)(p) }
+
 // taskFor returns the task of a slow effect, or nil if it needs none.
 func (e *Engine) taskFor(effect height.Effect) task {
 	status := e.machine.Status()
