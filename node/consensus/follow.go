@@ -184,7 +184,10 @@ func (e *Engine) caughtUp(shown *ledger.Event, p progress) {
 	case p.state != nil:
 		e.fail(e.jump(p.state, p.own))
 	default:
-		e.fail(e.silence.compareVotes(p.decision.Certificate))
+		if err := e.silence.compareVotes(p.decision.Certificate); err != nil {
+			e.fail(err) // before the merge, so that the next start compares again
+			return
+		}
 		e.merge(shown, p.decision, false)
 	}
 	e.follow()
