@@ -48,6 +48,20 @@ func TestTheEngineWakesWhenTheFirstBundleIsOldEnough(t *testing.T) {
 	}
 }
 
+func TestTheAlarmIsSetForABundleThatAges(t *testing.T) {
+	t.Parallel()
+	m := newMember(t, 4)
+	m.wallets()
+	m.waitUntilNoAlarm()
+	m.do(func() {
+		want := time.Now().Add(time.Hour)
+		m.upkeep.ripening = []time.Time{want}
+		if m.step(); !m.alarm.Equal(want) {
+			t.Errorf("got the alarm %s, want %s", m.alarm, want)
+		}
+	})
+}
+
 func ms(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
 
 func TestTheTickCountsFromTheLastHeader(t *testing.T) {

@@ -10,6 +10,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/grace"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
+	"github.com/phantom-paradox/paradox/node/membership"
 )
 
 // A round does not walk through views while its pool has only what no batch can take: here a payment without funds.
@@ -76,6 +78,44 @@ func (m *member) staysInItsView() {
 
 	if got := m.Status.Status().View; got > 0 {
 		m.t.Errorf("a round without a payment that has funds: got view %d, want 0", got)
+	}
+}
+
+// A change of the members waits while a quorum that can vote has approved it. This member proposes it only
+// if its own operator is among them.
+func TestTheMachineLearnsWhoWantsAChangeOfTheMembers(t *testing.T) {
+	m := newMember(t, 4)
+	m.wallets()
+	m.do(func() {
+		m.approve(1, 2, 3)
+		m.wantChange("the others approve", true, false)
+
+		hung := m.File.Members[2].Key
+		m.perform([]height.Effect{height.Mark{Member: hung, Until: time.Now().Unix() + 3600}})
+		m.wantChange("one of them hangs", false, false)
+		m.perform([]height.Effect{height.Mark{Member: hung}})
+		m.wantChange("it is heard again", true, false)
+
+		m.approve(0)
+		m.wantChange("all approve", true, true)
+	})
+}
+
+func (m *member) wantChange(when string, waits, proposes bool) {
+	m.t.Helper()
+	if f := m.facts(); f.ChangeWaits != waits || f.ProposesChange != proposes {
+		m.t.Errorf("%s: got waits %t, proposes %t; want %t, %t", when, f.ChangeWaits, f.ProposesChange, waits, proposes)
+	}
+}
+
+// approve adds the approvals of members' operators for the last member to leave.
+func (m *member) approve(places ...int) {
+	m.t.Helper()
+	now, leaves := time.Now().Unix(), m.File.Members[3].Key
+	approval := membership.Approval{Change: membership.Change{Remove: &leaves}, Made: now, Expires: now + 3600}
+	for _, i := range places {
+		signed := membership.Sign(m.keys[i].Key, m.Network, approval)
+		m.must(m.Executor.Approvals.(*membership.Approvals).Add(signed, membership.Committee{Members: m.File.Members}, now))
 	}
 }
 

@@ -70,7 +70,9 @@ func TestNoSliceIsPreparedOnAnUnprovedCut(t *testing.T) {
 	m.must(err)
 
 	m.forge()
-	if _, err := m.worker().checkSlice(t.Context(), q); !errors.Is(err, errUnprovedCut) {
-		t.Errorf("got %v, want %v", err, errUnprovedCut)
+	for _, q.Opening = range []*ledger.Opening{nil, p.Union.Opening()} {
+		if _, err := m.worker().checkSlice(t.Context(), q); !errors.Is(err, errUnprovedCut) {
+			t.Errorf("it keeps the cut: %t: got %v, want %v", q.Opening != nil, err, errUnprovedCut)
+		}
 	}
 }
