@@ -274,6 +274,11 @@ func (u *Union) Confirmation(id intent.ID) *Confirmation {
 // newer cut than the union's.
 func (u *Union) Spendable(e Entry) uint64 { return u.effects.spendable(e) }
 
+// Used returns how much of its volume a session of a wallet has used after the union, in base units.
+func (u *Union) Used(wallet intent.Key, s Session) uint64 {
+	return s.Used + u.effects.spent[walletSession{wallet, sessionID{s.Key, s.Mint}}]
+}
+
 // Change returns by how much the union changes an account, without the pay of settlers.
 func (u *Union) Change(wallet, mint intent.Key) netting.Int128 {
 	return u.effects.deltas[keyPair{wallet, mint}]

@@ -36,6 +36,8 @@ type Session struct {
 	Used      Decimal         `json:"used"`
 	Expires   int64           `json:"expires"`
 	Actions   []intent.Action `json:"actions"`
+
+	ConfirmedUsed *Decimal `json:"confirmed_used,omitempty"`
 }
 
 // Item is a unique item with its owner.

@@ -625,12 +625,13 @@ schemas:
     symbol: The mint's symbol.
   Session:
     actions: The kinds of intent that the key can sign.
+    confirmed_used: With a window, what the key has spent after all confirmed intents, in base units.
     expires: When the session ends, in unix seconds.
     key: The key that can sign for the wallet.
     max_volume: The most that the key can spend, in base units.
     mint: The mint in which the key can spend.
     symbol: The mint's symbol.
-    used: What the key has spent, in base units.
+    used: What the key has spent in settled heights, in base units.
   Settlement:
     applied: The number of chunks that the node has seen applied.
     chunks: *chunks

@@ -42,6 +42,9 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 			out.Sessions = append(out.Sessions, wire.Session{Key: x.Key, Mint: x.Mint, Symbol: m.Symbol,
 				MaxVolume: wire.Decimal(x.Max), Used: wire.Decimal(x.Used),
 				Expires: x.Expires, Actions: append([]intent.Action{}, x.Actions...)})
+			if s.Union != nil {
+				out.Sessions[len(out.Sessions)-1].ConfirmedUsed = new(wire.Decimal(s.Union.Used(key, x)))
+			}
 		}
 
 		items, err := v.ItemsOf(key, p.After, p.Limit+1)
