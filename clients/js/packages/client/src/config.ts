@@ -3,6 +3,7 @@ import type { ConfirmationOptions, LeastCommittee, Network, NetworkFile, Paradox
 
 import { systemClock } from './clock.js';
 import type { Clock } from './clock.js';
+import type { Exchange } from './nodes.js';
 import { createMemoryStore } from './outbox.js';
 import type { OutboxStore } from './outbox.js';
 
@@ -44,6 +45,8 @@ export interface Settings {
   readonly network: Network;
   readonly least: LeastCommittee | undefined;
   readonly verify?: ConfirmationOptions['verify'];
+  /** Takes the place of `fetch` for all but event streams. */
+  readonly exchange?: Exchange;
   readonly store: OutboxStore;
   readonly fetch: typeof globalThis.fetch;
   readonly clock: Clock;
@@ -58,7 +61,7 @@ export interface Settings {
 // More would only make a failure slower to report.
 const mostNodes = 16;
 
-function wrong(field: string, detail: string): Error {
+export function wrong(field: string, detail: string): Error {
   return new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field, detail });
 }
 

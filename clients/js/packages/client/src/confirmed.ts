@@ -42,7 +42,7 @@ export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer,
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
-    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least, verify: settings.verify });
+    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least, verify: settings.verify, hash: settings.network.hash });
 
     // The fault may be that of this machine's clock, so the node is not banned.
     if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {

@@ -1,11 +1,12 @@
 import { createReadStream } from 'node:fs';
-import { mkdir, open, readFile, readdir, rename, unlink } from 'node:fs/promises';
-import { createHash, randomUUID } from 'node:crypto';
+import { mkdir, readFile, readdir, unlink } from 'node:fs/promises';
+import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 
 import { maxNetworkFileBytes, parseNetworkFile } from '@phantom-paradox/core';
 import type { NetworkFile, Signer } from '@phantom-paradox/core';
 
+import { writeDurably } from './files.js';
 import { maxKeyFileBytes, parseKeyFile } from './keyfile.js';
 import type { OutboxRecord, OutboxStore } from './outbox.js';
 
@@ -51,18 +52,7 @@ export function createFileStore(directory: string): OutboxStore {
     get: (reference) => read(fileOf(reference)),
     set: async (record) => {
       await mkdir(directory, { recursive: true, mode: 0o700 });
-      const path = fileOf(record.reference);
-      const draft = `${path}.${randomUUID()}.tmp`;
-      const file = await open(draft, 'wx', 0o600);
-      try {
-        await file.writeFile(JSON.stringify(record));
-        await file.sync();
-      } finally {
-        await file.close();
-      }
-      await rename(draft, path);
-      const folder = await open(directory, 'r');
-      await folder.sync().finally(() => folder.close());
+      await writeDurably(fileOf(record.reference), JSON.stringify(record));
     },
     delete: async (reference) => {
       await unlink(fileOf(reference)).catch((error: NodeJS.ErrnoException) => {

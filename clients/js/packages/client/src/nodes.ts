@@ -29,6 +29,16 @@ export interface Question {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** What a node has answered, before it is parsed. */
+export interface Reply {
+  readonly status: number;
+  readonly retryAfter: string | null | undefined;
+  readonly text: string;
+}
+
+/** An Exchange sends a question to a URL. It fails if the reply takes longer or has more bytes than the limits allow. */
+export type Exchange = (url: string, question: Question, limits: { readonly milliseconds: number; readonly bytes: number }) => Promise<Reply>;
+
 /** What is known of a node. */
 export interface NodeState {
   readonly address: string;
@@ -244,7 +254,7 @@ export class Nodes {
         return response;
       }
       await response.body?.cancel(); // it would hold its connection
-      throw problem(node.address, response, undefined);
+      throw problem(node.address, { status: response.status, retryAfter: response.headers.get('retry-after') }, undefined);
     } finally {
       clearTimeout(timer);
     }
@@ -262,7 +272,11 @@ export class Nodes {
     await abortable(node.checked, signal);
   }
 
-  private async fetchJson(address: string, q: Question): Promise<unknown> {
+  private async exchange(address: string, q: Question): Promise<Reply> {
+    if (this.settings.exchange !== undefined) {
+      return this.settings.exchange(address + q.path, q, { milliseconds: this.settings.answerTimeout, bytes: longestAnswer });
+    }
+
     const timeout = AbortSignal.timeout(this.settings.answerTimeout);
     const init: RequestInit = { signal: q.signal === undefined ? timeout : AbortSignal.any([q.signal, timeout]), redirect: 'error' };
     if (q.body !== undefined) {
@@ -271,10 +285,14 @@ export class Nodes {
       init.headers = { 'content-type': q.contentType ?? 'application/cbor' };
     }
     const response = await this.settings.fetch(address + q.path, init);
-    const text = await readText(address, q.path, response);
+    return { status: response.status, retryAfter: response.headers.get('retry-after'), text: await readText(address, q.path, response) };
+  }
+
+  private async fetchJson(address: string, q: Question): Promise<unknown> {
+    const response = await this.exchange(address, q);
     let value: unknown;
     try {
-      value = JSON.parse(text);
+      value = JSON.parse(response.text);
     } catch {
       value = undefined;
     }
@@ -332,10 +350,10 @@ async function readText(node: string, path: string, response: Response): Promise
 }
 
 /** The error of a node's problem answer. */
-export function problem(node: string, response: Response, value: unknown): ParadoxError<typeof PARADOX_ERROR__CLIENT__NODE_PROBLEM> {
+export function problem(node: string, response: Omit<Reply, 'text'>, value: unknown): ParadoxError<typeof PARADOX_ERROR__CLIENT__NODE_PROBLEM> {
   const p = (typeof value === 'object' && value !== null ? value : {}) as Readonly<Record<string, unknown>>;
   const text = (name: string): string => (typeof p[name] === 'string' ? p[name] : '');
-  const retryAfter = Number(response.headers.get('retry-after') ?? 0);
+  const retryAfter = Number(response.retryAfter ?? 0);
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
     node,
     status: response.status,

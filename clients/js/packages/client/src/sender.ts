@@ -147,7 +147,7 @@ function readListed(result: Answer, id: IntentId): ListedIntent {
   }
 }
 
-function readOne(a: Answer, id: IntentId): Taken {
+export function readOne(a: Answer, id: IntentId): Taken {
   const lie = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the intent ${id}`, detail });
   if (a.has('id') && a.text('id') !== id) {
     throw lie(`it calls it ${a.text('id').slice(0, 80)}`);
@@ -171,7 +171,7 @@ function readOne(a: Answer, id: IntentId): Taken {
 }
 
 /** The error of an intent that no node took: refused, where a node said so, else uncertain. */
-function sendingError(error: unknown, id: IntentId, reference: string): Error {
+export function sendingError(error: unknown, id: IntentId, reference: string): Error {
   const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
   const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
   const doubts = refusals.filter((e) => e.context.code === 'pruned').map((e) => ({ node: e.context.node, reason: e.context.detail }));

@@ -135,10 +135,9 @@ export function checkLeast(file: NetworkFile, epochs: readonly Certificate[], le
 
 /**
  * Follows the certificates that changed the members, from the first on, and gives the members of the last epoch. The first is
- * signed by the network file's members, each further one by those that the one before carries.
+ * signed by the network file's members, each further one by those that the one before carries. `network` is the file's hash.
  */
-export function verifyEpochs(file: NetworkFile, epochs: readonly Certificate[], verify = verifySignature): Committee {
-  const network = networkHash(file);
+export function verifyEpochs(file: NetworkFile, epochs: readonly Certificate[], verify = verifySignature, network = networkHash(file)): Committee {
   let members: readonly Member[] = file.members;
   let epoch = 0;
   let height = 0n;

@@ -12,6 +12,7 @@ import type { NetworkFile } from './network.js';
 import { acceptedLeaf, parseProof, proofFault } from './receipt.js';
 import type { Receipt } from './receipt.js';
 import { readRecord } from './record.js';
+import type { Hash } from './types.js';
 
 /** A proof that a quorum has put an intent into a slice (docs/spec/slices.md). Its certificate has the slice as its body. */
 export type Confirmation = Receipt;
@@ -46,6 +47,8 @@ export interface ConfirmationOptions {
   readonly now?: bigint;
   /** Checks the members' signatures in place of `verifySignature`, whose results it must give: from a cache, for example. */
   readonly verify?: ((key: string, message: Uint8Array, signature: Uint8Array) => boolean) | undefined;
+  /** The result of `networkHash` for the file, which saves computing it. */
+  readonly hash?: Hash;
 }
 
 /** Reads the Confirmation object of the HTTP API. */
@@ -54,16 +57,17 @@ export function parseConfirmation(value: unknown): Confirmation {
 }
 
 /** Checks a confirmation with the network file alone, and returns its slice. The caller compares `until` with the clock. */
-export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, epochs }: Confirmation, { least, now, verify }: ConfirmationOptions = {}): Slice {
+export function verifyConfirmation(file: NetworkFile, { id, proof, certificate, epochs }: Confirmation, options: ConfirmationOptions = {}): Slice {
+  const { least, now, verify, hash = networkHash(file) } = options;
   const invalid = (detail: string): Error => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail });
   if (file.params.slice_ms === undefined) {
     throw invalid('the network has no window, so it confirms nothing');
   }
 
-  const { members, epoch } = verifyEpochs(file, epochs, verify);
+  const { members, epoch } = verifyEpochs(file, epochs, verify, hash);
   checkLeast(file, epochs, least);
   const body = decodeSlice(certificate.body);
-  if (body.network !== networkHash(file) || body.epoch !== epoch) {
+  if (body.network !== hash || body.epoch !== epoch) {
     throw invalid(`its slice is of network ${body.network} and epoch ${body.epoch}`);
   }
 

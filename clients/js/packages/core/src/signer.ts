@@ -36,11 +36,17 @@ export interface Signer {
   signTransaction?(transaction: Uint8Array, options?: { readonly chain?: string }): Promise<Uint8Array>;
 }
 
+interface SignOptions {
+  signal?: AbortSignal | undefined;
+  /** Checks the signature in place of `verifySignature`, whose results it must give. */
+  verify?: typeof verifySignature | undefined;
+}
+
 /**
  * Signs an intent and checks what the signer returned: a signature that does not hold by the network's rule over this very text is
  * refused, whatever a wallet claims.
  */
-export async function signIntent<I extends Intent>(network: Network, signer: Signer, intent: I, options: { signal?: AbortSignal | undefined } = {}): Promise<SignedIntent<I>> {
+export async function signIntent<I extends Intent>(network: Network, signer: Signer, intent: I, options: SignOptions = {}): Promise<SignedIntent<I>> {
   checkIntent(network, intent);
   const expected = signingKey(intent);
   if (signer.address !== expected) {
@@ -60,7 +66,7 @@ export async function signIntent<I extends Intent>(network: Network, signer: Sig
   }
   options.signal?.throwIfAborted();
 
-  if (!(signature instanceof Uint8Array) || !verifySignature(expected, request(form).message, signature)) {
+  if (!(signature instanceof Uint8Array) || !(options.verify ?? verifySignature)(expected, request(form).message, signature)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: expected });
   }
   return { ...intent, sig: signatureFromBytes(signature), ...(form && { form }) };

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { text } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+
+import { exchangeNatively } from '../dist/http.js';
+
+const limits = { milliseconds: 180_000, bytes: 100 };
+
+async function listen (t, handler) {
+  const server = createServer({ keepAliveTimeout: 0 }, handler).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return `http://127.0.0.1:${server.address().port}`;
+}
+
+test('an exchange posts its body, and returns the status, Retry-After and the text', async (t) => {
+  const url = await listen(t, async (request, response) => {
+    response.writeHead(429, { 'retry-after': '7' }).end(`${request.method} ${request.headers['content-type']} ${await text(request)}`);
+  });
+  assert.deepEqual(await exchangeNatively(url, { body: Buffer.from('é') }, limits), { status: 429, retryAfter: '7', text: 'POST application/cbor é' });
+});
+
+test('an exchange fails on a redirect, a long or broken answer, silence and an abort', async (t) => {
+  const stop = new AbortController();
+  const handlers = {
+    '/moved': (response) => response.writeHead(302, { location: '/long' }).end(),
+    '/long': (response) => response.end('x'.repeat(101)),
+    '/broken': (response) => response.write('x', () => response.destroy()),
+    '/silent': () => {},
+    '/aborted': () => stop.abort(),
+  };
+  const url = await listen(t, (request, response) => handlers[request.url](response));
+  await assert.rejects(exchangeNatively(`${url}/moved`, {}, limits), /redirects/);
+  await assert.rejects(exchangeNatively(`${url}/long`, {}, limits), /longer than 100 bytes/);
+  await assert.rejects(exchangeNatively(`${url}/broken`, {}, limits), { code: 'ECONNRESET' });
+  await assert.rejects(exchangeNatively(`${url}/silent`, {}, { ...limits, milliseconds: 1 }), /no answer within 1 ms/);
+  await assert.rejects(exchangeNatively(`${url}/aborted`, { signal: stop.signal }, limits), { name: 'AbortError' });
+});
+
+test('an exchange is repeated if a kept connection is closed, but not if a new one is', async (t) => {
+  const used = new WeakSet();
+  const url = await listen(t, ({ socket, url: path }, response) => used.has(socket) || path === '/closed' ? socket.destroy() : response.end(`${!!used.add(socket)}`));
+  for (const time of ['first', 'second']) {
+    assert.equal((await exchangeNatively(url, {}, limits)).status, 200, time);
+    await setImmediate(); // the connection returns to the pool
+  }
+  await assert.rejects(exchangeNatively(`${url}/closed`, {}, limits), { code: 'ECONNRESET' });
+});
