@@ -1,5 +1,6 @@
-// The row x402 of `make bench`: one handler behind Paradox and behind @x402/svm, with payer and seller in this process.
-//   node x402.js HOME    HOME is that of a running testnet with a window of 30 s. The figures are printed as JSON.
+// The row x402 of `make bench`: one handler behind Paradox, behind @x402/svm, and behind a scheme that checks nothing.
+//   node x402.js HOME [SIDE]    HOME is that of a running testnet with a window of 30 s. The figures are printed as JSON.
+// Each side has a process of its own, with payer, seller and facilitator, so that none warms up code for another.
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
@@ -21,10 +22,11 @@ import express from 'express';
 
 import { binary } from '../network.js';
 
+const warmUp = { requests: 1024, inFlight: 32 }; // V8 compiles a function only after many calls
 const inSequence = 41;
 const paced = 295; // ten a second for one window, less the time to confirm the last
 
-const home = process.argv[2];
+const [script, home, chosen] = process.argv.slice(1);
 const testnet = JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8'));
 const rpcUrl = `http://${testnet.rpc}`;
 const config = { network: await readNetworkFile(join(home, 'network.json')), nodes: testnet.nodes.map((node) => `http://${node.api}`) };
@@ -33,7 +35,7 @@ const price = { asset: config.network.mints.find((m) => m.symbol === 'TUSD').min
 
 /** Makes a wallet with tokens both on chain and in the vault. */
 async function wallet (name) {
-  const file = join(home, `${name}.json`);
+  const file = join(home, `${chosen}-${name}.json`);
   const paradox = (...args) => execFileSync(binary, args, { env: { ...process.env, PARADOX_HOME: join(home, 'you') }, stdio: 'pipe' });
   paradox('wallet', 'new', '--key', file);
   const signer = await readKeypairFile(file);
@@ -43,10 +45,7 @@ async function wallet (name) {
   return { signer, kit: await createKeyPairSignerFromBytes(Uint8Array.from(JSON.parse(readFileSync(file, 'utf8')))) };
 }
 
-const [alice, till, sponsor] = [await wallet('payer'), await wallet('till'), await wallet('sponsor')];
-const payTo = till.signer.address;
-
-async function paradox () {
+async function paradox (alice, payTo) {
   const seller = await createSeller({ ...config, payTo, store: await openSellerStore(join(home, 'sales')) });
   const payer = createPayer({ ...config, signer: alice.signer, store: createFileStore(join(home, 'outbox')) });
   const statuses = await Promise.all(config.nodes.map(async (node) => (await fetch(`${node}/api/status`)).json()));
@@ -58,7 +57,8 @@ async function paradox () {
 }
 
 // Upstream knows only public clusters by name. Each of its three parts gets the testnet's address in place of the cluster's.
-function solana () {
+async function svm (alice) {
+  const sponsor = await wallet('sponsor');
   const network = SOLANA_DEVNET_CAIP2;
   const local = new x402Facilitator().register(network, new SvmFacilitator(toFacilitatorSvmSigner(sponsor.kit, { defaultRpcUrl: rpcUrl })));
   return {
@@ -69,7 +69,25 @@ function solana () {
   };
 }
 
-async function measure (side) {
+// What every scheme pays for: upstream's two requests, through fetch and Express.
+function none () {
+  const [scheme, network] = ['exact', 'none:0'];
+  const seller = {
+    scheme, defaultAssetTransferMethod: 'default', paymentFlows: { default: { supported: ['authorization'], default: 'authorization' } },
+    parsePrice: async (amount) => amount, enhancePaymentRequirements: async (offer) => offer,
+  };
+  const facilitator = {
+    getSupported: async () => ({ kinds: [{ x402Version: 2, scheme, network }], extensions: [], signers: {} }),
+    verify: async () => ({ isValid: true }),
+    settle: async () => ({ success: true, network, transaction: '' }),
+  };
+  const payer = { scheme, createPaymentPayload: async (x402Version) => ({ x402Version, payload: {} }) };
+  return { network, seller, facilitator, before: [], payer, fetch, feePayers: [], settled: () => {} };
+}
+
+async function measure (open) {
+  const payTo = (await wallet('till')).signer.address;
+  const side = await open(await wallet('payer'), payTo);
   const server = new x402ResourceServer(side.facilitator).register(side.network, side.seller);
   const priced = paymentMiddleware({ accepts: { scheme: 'exact', network: side.network, payTo, price } }, server);
   const listener = express().use(...side.before, priced, (request, response) => response.json({ forecast: 'sunny' })).listen(0, '127.0.0.1');
@@ -93,6 +111,10 @@ async function measure (side) {
     return balances.reduce((sum, { value }) => sum + value, 0n);
   };
 
+  await Promise.all(Array.from({ length: warmUp.inFlight }, async () => {
+    for (let k = 0; k < warmUp.requests / warmUp.inFlight; k++) await buy();
+  }));
+
   const sequence = [];
   while (sequence.length < inSequence) sequence.push(await buy());
   const before = await lamports(sequence);
@@ -109,4 +131,6 @@ async function measure (side) {
   };
 }
 
-console.log(JSON.stringify({ paradox: await measure(await paradox()), svm: await measure(solana()) }));
+const sides = { paradox, svm, none };
+const apart = (name) => [name, JSON.parse(execFileSync(process.execPath, [script, home, name]))];
+console.log(JSON.stringify(chosen ? await measure(sides[chosen]) : Object.fromEntries(Object.keys(sides).map(apart))));
