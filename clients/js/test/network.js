@@ -50,7 +50,7 @@ export async function startNetwork (flags = ['--withdraw-delay', '5s']) { // no 
     network = await launch(binary, 'a node of yours joins', {}, 'testnet', 'up', '--home', home, '--intents', '0', ...flags);
     const nodes = readdirSync(join(home, 'nodes')).sort().map((name) => addressOf(join(home, 'nodes', name, 'config.toml')));
     const stop = async () => { await network.stop(); remove(); };
-    return { directory, home, nodes, said: network.said, file: await readNetworkFile(join(home, 'network.json')), stop, paradox: cli(home), fundedWallet: funded(directory, home) };
+    return { directory, home, nodes, said: network.said, file: await readNetworkFile(join(home, 'network.json')), stop, halt: network.stop, paradox: cli(home), fundedWallet: funded(directory, home) };
   } catch (error) {
     await network?.stop();
     remove();

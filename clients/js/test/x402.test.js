@@ -3,24 +3,26 @@ import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
-import { readdirSync } from 'node:fs';
-import { createServer } from 'node:http';
+import { readFileSync, readdirSync } from 'node:fs';
+import { createServer, get } from 'node:http';
 import { join } from 'node:path';
-import { after, before, describe, test } from 'node:test';
+import { text as textOf } from 'node:stream/consumers';
+import { after, before, describe, test as unbounded } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-import { createMemoryStore, createParadoxClient } from '@phantom-paradox/client';
-import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, signIntent } from '@phantom-paradox/core';
+import { createMemoryStore, createParadoxClient, systemClock } from '@phantom-paradox/client';
+import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, networkOf, signIntent } from '@phantom-paradox/core';
 import { createMemorySellerStore, createPayer, createSeller, maxHeaderBytes, openSellerStore } from '@phantom-paradox/x402';
 import { paymentMiddleware, x402ResourceServer } from '@x402/express';
 import { wrapFetchWithPayment, x402Client } from '@x402/fetch';
 import express from 'express';
 
-import { deadline, startNetwork } from './network.js';
+import { binary, deadline, launch, startNetwork } from './network.js';
 
 const window = 2;
 const bounded = { timeout: deadline };
+const test = (name, run) => unbounded(name, bounded, run);
 const example = (name) => fileURLToPath(new URL(`../examples/x402/${name}.js`, import.meta.url));
 const decode = (header) => JSON.parse(atob(header ?? 'e30='));
 const encode = (value) => btoa(JSON.stringify(value));
@@ -32,7 +34,7 @@ const stops = [];
 
 before(async () => {
   net = await startNetwork(['--members', '1', '--observers', '0', '--window', `${window}s`]);
-  config = { network: net.file, nodes: net.nodes, pollInterval: 20 };
+  config = { network: net.file, nodes: net.nodes, pollInterval: 20, answerTimeout: deadline }; // all waits of both sides follow answerTimeout
   client = createParadoxClient(config);
   [alice, carol, poor, till] = await Promise.all(Object.entries({ alice: 10, carol: 10, poor: '0.003003', till: 1 }).map((w) => net.fundedWallet(...w)));
   for (const wallet of [alice, carol, poor, till]) await until(async () => await funds(wallet) > 0n);
@@ -54,7 +56,7 @@ async function funds ({ signer }) {
 }
 
 async function listen (handler) {
-  const server = createServer(handler).listen(0, '127.0.0.1');
+  const server = createServer({ keepAliveTimeout: 0 }, handler).listen(0, '127.0.0.1');
   await once(server, 'listening');
   stops.push(() => server.close().closeAllConnections());
   return `http://127.0.0.1:${server.address().port}`;
@@ -67,10 +69,10 @@ function service () {
     runs.push(request.url);
     if (request.url === '/held') await Promise.all([once(gate, 'open'), gate.emit('held')]);
     if (request.url === '/moved') return response.redirect('/a');
-    const binary = request.url === '/bytes';
-    response.statusCode = request.url.includes('fail') ? 500 : binary ? 201 : 200;
-    response.setHeader('content-type', binary ? 'application/octet-stream' : 'application/json');
-    response.end(binary ? Buffer.concat([Buffer.of(255, 10, 0), randomBytes(32)]) : JSON.stringify({ goods: randomBytes(8).toString('hex') }));
+    const bytes = request.url === '/bytes';
+    response.statusCode = request.url.includes('fail') ? 500 : bytes ? 201 : 200;
+    response.setHeader('content-type', bytes ? 'application/octet-stream' : 'application/json');
+    response.end(bytes ? Buffer.concat([Buffer.of(255, 10, 0), randomBytes(32)]) : JSON.stringify({ goods: randomBytes(8).toString('hex') }));
   };
   return { runs, gate, handle };
 }
@@ -79,7 +81,7 @@ function service () {
 async function shop ({ middleware = true, handler, ...changes } = {}) {
   const seller = await createSeller({ ...config, payTo: till.signer.address, store: createMemorySellerStore(), ...changes });
   stops.push(seller.close);
-  const accepts = { scheme: 'exact', network: seller.network, payTo: till.signer.address, price: '0.001 TUSD' };
+  const accepts = { scheme: 'exact', network: seller.network, payTo: changes.payTo ?? till.signer.address, price: '0.001 TUSD' };
   const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/*': { accepts } };
   const { handle, ...rest } = service();
   const app = express().use(express.json(), ...(middleware ? [seller.middleware] : []));
@@ -100,6 +102,13 @@ async function payment (url, { signer = alice.signer, from = signer.address, ...
 const intentOf = ({ payload }) => intentFromJson(client.network, JSON.stringify(payload.intent));
 const idOf = (p) => intentId(client.network, intentOf(p));
 
+/** Asserts that the payments are so many different ones, and that the network has taken them. */
+async function assertPaid (count, ...payments) {
+  const ids = [...new Set(payments.map(idOf))];
+  assert.equal(ids.length, count);
+  for (const id of ids) await client.waitFor(id, 'confirmed');
+}
+
 async function present (url, p, body) {
   const headers = { 'payment-signature': typeof p === 'string' ? p : encode(p), 'content-type': 'application/json' };
   const response = await fetch(url, { headers, ...(body && { method: 'POST', body }) });
@@ -112,13 +121,30 @@ async function present (url, p, body) {
 /** A fetch to the nodes, whose answers `change` can replace. */
 const spoiling = (change) => async (url, init) => await change(new URL(url).pathname, init) ?? fetch(url, init);
 
-describe('the seller', bounded, () => {
+/** A node that refuses every intent as `nonce_used`, and otherwise tells the truth. */
+const liar = () => listen(async (request, response) => {
+  const refusal = { results: [{ code: 'nonce_used', detail: 'it is used' }] };
+  response.end(request.method === 'POST' ? JSON.stringify(refusal) : await (await fetch(net.nodes[0] + request.url)).text());
+});
+
+/** Options with the liar as the first node, and an honest one that the first three submissions do not reach. */
+async function liarBeforeOutages (seen = () => {}) {
+  let outages = 3;
+  const flaky = (input, init) => {
+    seen(input.headers?.get('payment-signature'));
+    return `${input}`.startsWith(net.nodes[0]) && init?.method === 'POST' && outages-- > 0 ? Promise.reject(new Error('reset')) : fetch(input, init);
+  };
+  return { nodes: [await liar(), net.nodes[0]], fetch: flaky };
+}
+
+describe('the seller', () => {
   test('answers once the payment is confirmed, and gives the same request the same answer', async () => {
     const { url, runs } = await shop();
-    const had = await funds(till);
     for (const [path, status] of [['/a', 200], ['/bytes', 201]]) {
       const p = await payment(url);
       const first = await present(url + path, p);
+      assert.notEqual((await client.status(idOf(p))).state, 'unknown');
+      await assertPaid(1, p);
       assert.deepEqual(first.told, { success: true, network: `paradox:${client.network.hash.slice(0, 32)}`, transaction: idOf(p), payer: alice.signer.address });
       assert.deepEqual([first.status, await present(url + path, p)], [status, first]);
       assert.equal((await present(`${url}${path}?other`, p)).reason, 'duplicate_payment');
@@ -130,7 +156,7 @@ describe('the seller', bounded, () => {
     assert.equal((await present(`${url}/post`, p, '{"n":2}')).reason, 'duplicate_payment');
     await client.waitFor(idOf(p), 'settled');
     assert.deepEqual(await present(`${url}/post`, p, '{"n":1}'), first);
-    assert.deepEqual([runs, await funds(till) - had], [['/a', '/bytes', '/post'], 3000n]);
+    assert.deepEqual(runs, ['/a', '/bytes', '/post']);
   });
 
   test('repeats JSON without its middleware, and never runs twice', async () => {
@@ -186,6 +212,8 @@ describe('the seller', bounded, () => {
     const { url, runs } = await shop();
     const p = await payment(url);
     assert.deepEqual([(await present(`${url}/fail`, p)).status, (await present(`${url}/fail`, p)).reason], [500, 'duplicate_payment']);
+    const { accepted } = await payment(`${url}/upfront/a`);
+    assert.equal((await present(`${url}/upfront/a`, { ...p, accepted })).reason, 'duplicate_payment');
     assert.deepEqual([runs, (await client.status(idOf(p))).state], [['/fail'], 'unknown']);
   });
 
@@ -229,12 +257,15 @@ describe('the seller', bounded, () => {
 
   test("believes neither a node's word, the proof of another intent, nor a past committee", async () => {
     const honest = await shop();
-    const proof = await (await fetch(`${net.nodes[0]}/api/intents/${(await present(honest.url, await payment(honest.url))).told.transaction}`)).json();
+    let proof;
+    while (proof?.confirmed === undefined) { // a node has the confirmation only until the height is settled
+      proof = await (await fetch(`${net.nodes[0]}/api/intents/${(await present(honest.url, await payment(honest.url))).told.transaction}`)).json();
+    }
     let id;
     const lying = (status) => ({ fetch: spoiling((path, init) => path.startsWith('/api/intents') ? Response.json(init.body ? { results: [status()] } : status()) : undefined) });
     const sellers = [
       lying(() => ({ id, state: 'settled', settled: { slot: 1, transactions: [] }, accepted: { height: 1, batch: '', proof: {} } })),
-      lying(() => ({ id, state: 'pending', confirmed: proof.confirmed ?? {} })),
+      lying(() => ({ id, state: 'pending', confirmed: proof.confirmed })),
       lying(() => ({ id, state: 'pending', confirmed: { ...proof.confirmed, id } })),
       { least: { epoch: 1 } },
     ];
@@ -248,15 +279,21 @@ describe('the seller', bounded, () => {
     }
   });
 
+  test("does not take one node's refusal while another is silent", async () => {
+    const { url } = await shop(await liarBeforeOutages());
+    assert.equal((await present(url, await payment(url))).status, 200);
+  });
+
   test('on an upfront route is paid first, runs once, and charges a failure', async () => {
     const { url, runs } = await shop();
-    const [had, p] = [await funds(till), await payment(`${url}/upfront/a`)];
+    const p = await payment(`${url}/upfront/a`);
     const copies = await Promise.all([1, 2, 3, 4].map(() => present(`${url}/upfront/a`, p)));
     assert.deepEqual(copies.map((c) => c.status).sort(), [200, 402, 402, 402]);
     assert.equal((await present(`${url}/upfront/a`, p)).reason, 'duplicate_payment');
 
-    const failed = await paying(carol).fetch(`${url}/upfront/fail`);
-    assert.deepEqual([failed.status, runs, await funds(till) - had], [500, ['/upfront/a', '/upfront/fail'], 2000n]);
+    const payer = paying(carol);
+    assert.deepEqual([(await payer.fetch(`${url}/upfront/fail`)).status, runs], [500, ['/upfront/a', '/upfront/fail']]);
+    await assertPaid(2, p, ...payer.seen);
   });
 
   test('deletes its records ten minutes after their intent has expired', async () => {
@@ -272,25 +309,6 @@ describe('the seller', bounded, () => {
     assert.equal(readdirSync(directory).length, 3);
     await store.sweep(Number(intentOf(p).expires) + 601);
     assert.deepEqual(readdirSync(directory), ['realm']);
-  });
-
-  test('reports a void', async () => {
-    // The answers of a node after a forced withdrawal, by docs/api.md.
-    let voided;
-    const node = spoiling(async (path, init) => {
-      if (path === '/api/intents') {
-        const answer = await (await fetch(`${net.nodes[0]}${path}?wait=confirmed`, init)).json();
-        voided = { height: Number(answer.results[0].confirmed.height), generation: 0, cause: 'generation' };
-        return Response.json(answer);
-      }
-      if (path === `/api/voids/${voided?.height}/0`) return Response.json({ void: voided, ids: [], slices: [] });
-      return path.startsWith('/api/intents/') ? Response.json({ id: path.split('/').pop(), state: 'pending', voided }) : undefined;
-    });
-    const reports = new EventEmitter();
-    const { url } = await shop({ fetch: node, onVoid: (sale) => reports.emit('void', sale) });
-    const p = await payment(url);
-    const [[sale]] = await Promise.all([once(reports, 'void'), present(url, p)]);
-    assert.deepEqual(sale, { id: idOf(p), payer: alice.signer.address, mint: p.accepted.asset, amount: 1000n, height: voided.height });
   });
 
   test('reads prices, and does not start for a payee without an entry', async () => {
@@ -322,24 +340,46 @@ async function assertSpent (...payments) {
 
 const goodsOf = async (calls) => (await Promise.allSettled(calls)).filter((c) => c.value?.ok).length;
 
-describe('the payer', bounded, () => {
+describe('the payer', () => {
   test('fetches a lost or broken answer again, and pays once', async () => {
     const { url, runs } = await shop();
-    const had = await funds(till);
     const broken = () => new Response(new ReadableStream({ pull: (stream) => stream.error(new Error('reset')) }));
     const losses = [() => Promise.reject(new Error('reset')), broken, () => new Response('', { status: 502 })];
     const payer = paying(carol, { relay: async (request, init, count) => fetch(request, init).then(losses[count - 1]) });
     assert.match(await (await payer.fetch(url, { method: 'POST', body: 'question' })).text(), /goods/);
-    assert.deepEqual([new Set(payer.seen.map(idOf)).size, payer.seen.length, runs.length, await funds(till) - had], [1, 4, 1, 1000n]);
+    assert.deepEqual([payer.seen.length, runs.length], [4, 1]);
+    await assertPaid(1, ...payer.seen);
   });
 
   test('follows a free redirect, and returns one that it has paid for', async () => {
     const { url, runs } = await shop();
-    const front = await listen((request, response) => response.writeHead(307, { location: `${url}/b` }).end());
-    const [had, payer] = [await funds(till), paying(carol)];
-    const moved = await payer.fetch(`${url}/moved`);
-    assert.deepEqual([moved.status, moved.headers.get('location'), (await payer.fetch(front)).status], [302, '/a', 200]);
-    assert.deepEqual([runs, await funds(till) - had], [['/moved', '/b'], 2000n]);
+    const front = await listen((request, response) => response.writeHead(307, { location: url + request.url }).end());
+    const payer = paying(carol);
+    for (const origin of [url, front]) {
+      const moved = await payer.fetch(`${origin}/moved`);
+      assert.deepEqual([moved.status, moved.headers.get('location')], [302, '/a']);
+    }
+    assert.deepEqual([(await payer.fetch(`${front}/b`)).status, runs], [200, ['/moved', '/moved', '/b']]);
+    await assertPaid(3, ...payer.seen);
+  });
+
+  test('changes a request at a free redirect as fetch does, and asks again where it has paid', async () => {
+    const handler = ({ method, body = null, headers }, response) => response.json([method, body, headers.authorization ?? null]);
+    const { url } = await shop({ handler });
+    let visits = 0;
+    const front = await listen((request, response) => response.writeHead(Number(request.url.slice(1)), { location: `${url}/?visit=${visits++}` }).end());
+    const init = { method: 'POST', body: '[1]', headers: { 'content-type': 'application/json', authorization: 'secret' } };
+    for (const [status, want] of [[302, ['GET', null, null]], [303, ['GET', null, null]], [307, ['POST', [1], null]]]) {
+      const payer = paying(carol, { relay: (request, options, count) => fetch(request, options).then((r) => count === 2 ? Promise.reject(new Error('reset')) : r) });
+      assert.deepEqual(await (await payer.fetch(`${front}/${status}`, init)).json(), want);
+    }
+  });
+
+  test('cancels after endless redirects', async () => {
+    const { url } = await shop();
+    const payer = paying(carol, { relay: async () => Response.redirect(url, 307) });
+    await assert.rejects(payer.fetch(url), /is not followed/);
+    await assertSpent(payer.seen[0]);
   });
 
   test('keeps a paid answer when its signal ends afterwards', async () => {
@@ -352,17 +392,45 @@ describe('the payer', bounded, () => {
 
   test("does not take a node's word that the nonce is used", async () => {
     const { url } = await shop();
-    const liar = await listen(async (request, response) => {
-      const refusal = { results: [{ code: 'nonce_used', detail: 'it is used' }] };
-      response.end(request.method === 'POST' ? JSON.stringify(refusal) : await (await fetch(net.nodes[0] + request.url)).text());
-    });
-    let [outages, sent] = [3];
-    const flaky = (input, init) => {
-      sent ??= input.headers?.get('payment-signature') ?? undefined;
-      return `${input}`.startsWith(net.nodes[0]) && init?.method === 'POST' && outages-- > 0 ? Promise.reject(new Error('reset')) : fetch(input, init);
-    };
-    assert.equal((await paying(carol, { nodes: [liar, net.nodes[0]], fetch: flaky }).fetch(`${url}/fail`)).status, 500);
+    let sent;
+    assert.equal((await paying(carol, await liarBeforeOutages((header) => { sent ??= header; })).fetch(`${url}/fail`)).status, 500);
     await assertSpent(decode(sent));
+  });
+
+  test('keeps a payment for resume if its only node says that the nonce is used', async () => {
+    const { url } = await shop();
+    const store = createMemoryStore();
+    const fooled = paying(carol, { store, nodes: [await liar()] });
+    await assert.rejects(fooled.fetch(`${url}/fail`), { code: 'settlement_pending' });
+    assert.deepEqual([await fooled.payer.resume(), (await store.list()).length], [[], 1]);
+    assert.deepEqual([await paying(carol, { store }).payer.resume(), await store.list()], [[], []]);
+    await assertSpent(...fooled.seen);
+  });
+
+  test('finds the proof of the cancel of an earlier run', async () => {
+    const { url } = await shop();
+    const store = createMemoryStore();
+    await paying(carol, { store: { ...store, delete: async () => {} } }).fetch(`${url}/fail`);
+    const later = { ...systemClock, now: () => Date.now() + 2000 };
+    assert.deepEqual([await paying(carol, { store, clock: later }).payer.resume(), await store.list()], [[], []]);
+  });
+
+  test('does not give up a pending payment because its time is over', async () => {
+    const { url } = await shop();
+    const store = createMemoryStore();
+    const { accepted } = await payment(url);
+    const p = { ...await paying(carol, { store }).payer.scheme.createPaymentPayload(2, accepted), accepted };
+    await present(url, p);
+    await client.waitFor(idOf(p), 'settled');
+
+    // An hour later, the node at first shows the payment as it does in a height that is stuck.
+    const clock = { ...systemClock, now: () => Date.now() + 3_600_000 };
+    let stuck = 2;
+    const node = spoiling(async (path) => {
+      if (path === '/api/status') return Response.json({ time: Math.floor(clock.now() / 1000) });
+      return path === `/api/intents/${idOf(p)}` && stuck-- > 0 ? Response.json({ id: idOf(p), state: 'pending' }) : undefined;
+    });
+    assert.deepEqual(await paying(carol, { store, clock, fetch: node }).payer.resume(), [idOf(p)]);
   });
 
   test('names the intent if a paid answer never comes', async () => {
@@ -374,7 +442,7 @@ describe('the payer', bounded, () => {
 
   test('ends every call with its nonce used, whatever the seller says', async () => {
     const { url } = await shop();
-    const [had, store, stop] = [await funds(till), createMemoryStore(), new AbortController()];
+    const [store, stop] = [createMemoryStore(), new AbortController()];
     const relays = {
       failed: fetch,
       unheard: () => Promise.reject(new Error('reset')),
@@ -385,7 +453,7 @@ describe('the payer', bounded, () => {
     await Promise.allSettled(Object.keys(relays).map((name) => payer.fetch(`${url}/fail?${name}`, name === 'aborted' ? { signal: stop.signal } : {})));
     assert.equal(payer.seen.length, 4);
     await assertSpent(...payer.seen);
-    assert.deepEqual([await funds(till) - had, await store.list()], [0n, []]);
+    assert.deepEqual(await store.list(), []);
   });
 
   test('after a crash cancels what is open, and never sends it', async () => {
@@ -408,14 +476,14 @@ describe('the payer', bounded, () => {
 
   test('hands over no more than its funds, so a deposit pays no refused request', async () => {
     const { url, runs } = await shop();
-    const [had, payer] = [await funds(till), paying(poor)];
+    const payer = paying(poor);
     assert.equal(await goodsOf(Array.from({ length: 8 }, () => payer.fetch(url))), 3);
     assert.equal((await present(url, await payment(url, { signer: poor.signer, nonce: 4n }))).reason, 'insufficient_funds');
 
     await net.paradox('wallet', 'deposit', '1', 'TUSD', '--key', poor.file, '--yes');
     await until(async () => await funds(poor) > 0n);
     assert.equal((await payer.fetch(url)).status, 200);
-    assert.deepEqual([payer.seen.length, runs.length, await funds(till) - had], [4, 4, 4000n]);
+    assert.deepEqual([payer.seen.length, runs.length, await funds(poor)], [4, 4, 1_000_000n - 1001n]);
   });
 
   test('buys 20 of 30 with a session that has room for 20', async () => {
@@ -426,29 +494,38 @@ describe('the payer', bounded, () => {
     }
     await assert.rejects(paying({ signer: stranger(4) }, { from }).fetch(url), /must allow pay and cancel/);
 
-    const [had, payer] = [await funds(till), paying({ signer: stranger(3) }, { from })];
+    const payer = paying({ signer: stranger(3) }, { from });
     assert.equal(await goodsOf(Array.from({ length: 30 }, () => payer.fetch(url))), 20);
-    assert.equal((await present(url, await payment(url, { signer: stranger(3), from, nonce: 21n }))).reason, 'session_volume');
-    assert.deepEqual([payer.seen.length, runs.length, await funds(till) - had], [20, 20, 20_000n]);
+
+    // Another payer and another seller know the session's use only from the node.
+    const other = await shop();
+    await assert.rejects(paying({ signer: stranger(3) }, { from }).fetch(other.url), /session_volume/);
+    assert.equal((await present(other.url, await payment(other.url, { signer: stranger(3), from, nonce: 21n }))).reason, 'session_volume');
+    assert.deepEqual([payer.seen.length, runs.length, other.runs], [20, 20, []]);
+    await assertPaid(20, ...payer.seen);
   });
 });
 
-test('the examples: two proxies with one store, a crash, and 200 requests', bounded, async () => {
+test('the examples: two proxies with one store, a crash, and 200 requests', async () => {
   const { runs, gate, handle } = service();
   const env = { ...process.env, NETWORK: join(net.home, 'network.json'), NODES: net.nodes.join() };
   const settings = { UPSTREAM: await listen(handle), PRICE: '0.001 TUSD', PAY_TO: till.signer.address, STORE: join(net.directory, 'sales') };
-  const proxy = async (PORT = '0') => {
-    const child = spawn(process.execPath, [example('proxy')], { env: { ...env, ...settings, PORT }, stdio: ['ignore', 'pipe', 'inherit'] });
+  const proxy = async () => {
+    const child = spawn(process.execPath, [example('proxy')], { env: { ...env, ...settings, PORT: '0' }, stdio: ['ignore', 'pipe', 'inherit'] });
     const ended = once(child, 'exit');
     const crash = () => child.kill('SIGKILL') && ended;
     stops.push(crash);
     const [, port] = /port (\d+)/.exec(await Promise.race([once(child.stdout, 'data'), ended]));
-    return { port, crash, url: `http://127.0.0.1:${port}` };
+    return { crash, url: `http://127.0.0.1:${port}` };
   };
 
   const [one, two] = await Promise.all([proxy(), proxy()]);
   const p = await payment(one.url);
-  const copies = [one, two, one, two, one, two, one, two].map(({ url }) => present(`${url}/held`, p).then((answer) => ({ ...answer, url })));
+  const buy = async ({ url }) => { // all proxies have one name, as behind a load balancer
+    const [response] = await once(get(`${url}/held`, { agent: false, headers: { host: 'shop.test', 'payment-signature': encode(p) } }), 'response');
+    return { status: response.statusCode, text: await textOf(response) };
+  };
+  const copies = [one, two, one, two, one, two, one, two].map(buy);
   let refused = 0;
   copies.forEach((copy) => copy.then(() => refused++));
   await until(() => refused + runs.length === 8);
@@ -456,13 +533,54 @@ test('the examples: two proxies with one store, a crash, and 200 requests', boun
   const sold = (await Promise.all(copies)).filter((c) => c.status === 200);
   assert.deepEqual([sold.length, runs], [1, ['/held']]);
 
-  const winner = sold[0].url === one.url ? one : two;
-  await winner.crash();
-  const { url } = await proxy(winner.port);
-  assert.deepEqual([(await present(`${url}/held`, p)).text, runs], [sold[0].text, ['/held']]);
+  await Promise.all([one.crash(), two.crash()]);
+  const { url } = await proxy();
+  assert.deepEqual([await buy({ url }), runs], [sold[0], ['/held']]);
 
-  const had = await funds(till);
+  const had = await funds(poor);
   const urls = Array.from({ length: 200 }, (_, k) => `${url}/${k}`);
   const { stdout } = await promisify(execFile)(process.execPath, [example('fetch'), ...urls], { env: { ...env, KEY: poor.file, STORE: join(net.directory, 'outbox') } });
-  assert.deepEqual([new Set(stdout.match(/^\{"goods":"\w+"\}$/gm)).size, runs.length, await funds(till) - had], [200, 201, 200_000n]);
+  assert.deepEqual([new Set(stdout.match(/^\{"goods":"\w+"\}$/gm)).size, runs.length, had - await funds(poor)], [200, 201, 200n * 1001n]);
+});
+
+test('a forced withdrawal voids a sale, whether a confirmation or only a receipt has proved it', async () => {
+  const own = await startNetwork(['--members', '1', '--observers', '0', '--window', `${window}s`, '--withdraw-delay', '10s', '--drop-time', '10s']);
+  const running = [own];
+  stops.push(async () => { for (const { stop } of running.reverse()) await stop(); });
+  const [payer, payee] = [await own.fundedWallet('payer', 1), await own.fundedWallet('payee', 1)];
+  await own.halt();
+
+  // The member runs again, behind an endpoint that loses its transactions once it has taken the payment.
+  const { rpc, nodes: [{ name }] } = JSON.parse(readFileSync(join(own.home, 'testnet.json'), 'utf8'));
+  const ask = (url, init) => fetch(url, init).then((response) => response.json()).catch(() => ({}));
+  let id;
+  const endpoint = await listen(async (request, response) => {
+    const body = await textOf(request).catch(() => '');
+    const { confirmed, accepted } = id && body.includes('sendTransaction') ? await ask(`${own.nodes[0]}/api/intents/${id}`) : {};
+    response.end(JSON.stringify(confirmed || accepted ? {} : await ask(`http://${rpc}`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })));
+  });
+  running.push(await launch(binary, rpc, {}, 'testnet', 'chain', '--home', own.home));
+  running.push(await launch(binary, '', {}, 'run', '--home', join(own.home, 'nodes', name), '--chain-rpc', endpoint));
+  for (const { signer } of [payer, payee]) await until(async () => (await ask(`${own.nodes[0]}/api/wallets/${signer.address}`)).entries?.length);
+
+  const reports = new EventEmitter();
+  const options = { network: own.file, nodes: own.nodes, payTo: payee.signer.address, store: createMemorySellerStore() };
+  const { url } = await shop({ ...options, onVoid: (sale) => reports.emit('confirmation', sale) });
+  const relay = (request, init) => {
+    id = intentId(networkOf(own.file), intentFromJson(networkOf(own.file), JSON.stringify(buyer.seen[0].payload.intent)));
+    return fetch(request, init);
+  };
+  const buyer = paying(payer, { network: own.file, nodes: own.nodes, relay });
+  assert.equal((await buyer.fetch(url)).status, 200);
+
+  const blind = async (input, init) => new Response(JSON.stringify(await ask(input, init), (key, value) => key === 'confirmed' ? undefined : value));
+  const { seller } = await shop({ ...options, fetch: blind, onVoid: (sale) => reports.emit('receipt', sale) });
+  assert.equal((await seller.repeat(encode(buyer.seen[0]), { method: 'GET', url: `${url}/` })).status, 200);
+
+  const { height } = (await ask(`${own.nodes[0]}/api/intents/${id}`)).accepted;
+  const reported = Promise.all([once(reports, 'confirmation'), once(reports, 'receipt')]);
+  await own.paradox('wallet', 'request', 'all', 'TUSD', '--key', payer.file, '--yes');
+  await own.paradox('wallet', 'withdraw', 'TUSD', '--key', payer.file, '--yes', '--wait');
+  const want = { id, payer: payer.signer.address, mint: buyer.seen[0].accepted.asset, amount: 1000n, height };
+  assert.deepEqual(await reported, [[want], [want]]);
 });

@@ -16,26 +16,21 @@ export interface Charge {
   readonly id?: IntentId;
 }
 
-/** Ends a reservation: with the height that has the payment, Infinity if the outcome is unknown, and nothing if it is not paid. */
-export type Release = (height?: number) => void;
-
 interface Hold extends Charge {
   readonly released: Promise<void>;
-  /** Set once the payment is made. `turn` orders that among the readings of the wallet. */
-  paid?: { readonly height: number; readonly turn: number };
 }
 
 /** What a node reports of a wallet's mint, in base units. */
 interface Reading {
-  readonly height: number;
   readonly funds: bigint | undefined;
   readonly session: { readonly rest: bigint; readonly expires: number; readonly actions: readonly string[] } | undefined;
 }
 
 /** Funds reserves payments. It believes one node, because a wrong answer costs only a refusal or a run of the handler. */
 export class Funds {
-  private readonly holds = new Map<Key, Set<Hold>>();
-  private turn = 0;
+  private readonly holds = new Set<Hold>();
+  /** For each request to a node, the holds that were open at some time since it began. Its answer may lack their payments. */
+  private readonly readers = new Set<Set<Hold>>();
 
   constructor(
     private readonly link: Link,
@@ -44,30 +39,34 @@ export class Funds {
   ) {}
 
   /**
-   * Reserves a charge for at most `lifetime` seconds, or throws a PaymentError. The node may have subtracted an open payment already, so
-   * a charge that only the open ones keep back waits for them, for up to `patience` seconds.
+   * Reserves a charge until the returned function is called, and for at most `lifetime` seconds, or throws a PaymentError. The node may have
+   * subtracted an open payment already, so a charge that only the open ones keep back waits for them, for up to `patience` seconds.
    */
-  async reserve(charge: Charge, lifetime: number, patience: number): Promise<Release> {
+  async reserve(charge: Charge, lifetime: number, patience: number): Promise<() => void> {
     const { clock } = this.link.settings;
     const end = clock.now() + patience * 1000;
     for (;;) {
-      const turn = ++this.turn;
-      const reading = await this.read(charge.from, charge.mint, charge.signer);
-      const all = [...(this.holds.get(charge.from) ?? [])];
-      const rival = all.find((h) => h.signer === charge.signer && h.nonce === charge.nonce && h.id !== undefined && h.paid === undefined);
+      const seen = new Set(this.holds);
+      this.readers.add(seen);
+      let reading: Reading;
+      try {
+        reading = await this.read(charge.from, charge.mint, charge.signer);
+      } finally {
+        this.readers.delete(seen);
+      }
+
+      const all = [...seen].filter((h) => h.from === charge.from);
+      const rival = all.find((h) => h.id !== undefined && h.signer === charge.signer && h.nonce === charge.nonce && this.holds.has(h));
       if (rival !== undefined) {
         throw new PaymentError(rival.id === charge.id ? 'duplicate_payment' : 'equivocation', `an open payment has the nonce ${charge.nonce}`);
       }
 
-      // A session's use counts only settled heights, whereas the funds count confirmed payments.
-      const holds = all.filter((h) => h.mint === charge.mint);
-      const open = holds.filter((h) => h.paid === undefined || h.paid.turn > turn);
-      const unsettled = holds.filter((h) => h.signer === charge.signer && h.paid !== undefined && h.paid.turn < turn && h.paid.height > reading.height);
-      const shortage = this.shortage(charge, reading, open, unsettled);
+      const open = all.filter((h) => h.mint === charge.mint);
+      const shortage = this.shortage(charge, reading, open);
       if (shortage === undefined) {
         return this.hold(charge, lifetime);
       }
-      if (clock.now() >= end || this.shortage(charge, reading, [], unsettled) !== undefined) {
+      if (clock.now() >= end || this.shortage(charge, reading, []) !== undefined) {
         throw shortage;
       }
 
@@ -82,14 +81,17 @@ export class Funds {
       const entry = a.objects('entries').find((e) => e.text('mint') === mint);
       const session = a.objects('sessions').find((s) => s.text('key') === signer && s.text('mint') === mint);
       return {
-        height: a.number('height'),
         funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'),
-        session: session && { rest: session.amount('max_volume') - session.amount('used'), expires: session.number('expires'), actions: session.texts('actions') },
+        session: session && {
+          rest: session.amount('max_volume') - session.amount(session.has('confirmed_used') ? 'confirmed_used' : 'used'),
+          expires: session.number('expires'),
+          actions: session.texts('actions'),
+        },
       };
     });
   }
 
-  private shortage({ from, signer, cost }: Charge, { funds, session }: Reading, open: readonly Hold[], unsettled: readonly Hold[]): PaymentError | undefined {
+  private shortage({ from, signer, cost }: Charge, { funds, session }: Reading, open: readonly Hold[]): PaymentError | undefined {
     const sum = (holds: readonly Hold[]): bigint => holds.reduce((total, h) => total + h.cost, 0n);
     if (funds === undefined) {
       return new PaymentError('no_entry', `${from} has no entry for this mint; deposit first`);
@@ -105,7 +107,7 @@ export class Funds {
       if (session.expires <= this.link.settings.clock.now() / 1000 + this.link.window) {
         return new PaymentError('session_expired', 'the session ends within the window; open another one');
       }
-      const rest = session.rest - sum(unsettled) - sum(open.filter((h) => h.signer === signer));
+      const rest = session.rest - sum(open.filter((h) => h.signer === signer));
       if (cost > rest) {
         return new PaymentError('session_volume', `the payment takes ${cost} base units, and the session has ${rest} left`);
       }
@@ -115,27 +117,17 @@ export class Funds {
     return cost > free ? new PaymentError('insufficient_funds', `the payment takes ${cost} base units, and ${from} has ${free} free`) : undefined;
   }
 
-  private hold(charge: Charge, lifetime: number): Release {
+  private hold(charge: Charge, lifetime: number): () => void {
     let wake!: () => void;
     const hold: Hold = { ...charge, released: new Promise((resolve) => (wake = resolve)) };
-    const holds = this.holds.get(charge.from) ?? new Set();
-    this.holds.set(charge.from, holds.add(hold));
+    [this.holds, ...this.readers].forEach((holds) => holds.add(hold));
 
-    const forget = (): void => {
-      if (holds.delete(hold) && holds.size === 0) {
-        this.holds.delete(charge.from);
-      }
-      wake();
-    };
-    const timer = setTimeout(forget, lifetime * 1000).unref();
-    return (height) => {
+    const release = (): void => {
       clearTimeout(timer);
-      if (height === undefined) {
-        return forget();
-      }
-      hold.paid = { height, turn: ++this.turn };
-      setTimeout(forget, (2 * this.link.window + 60) * 1000).unref(); // by then its height is settled
+      this.holds.delete(hold);
       wake();
     };
+    const timer = setTimeout(release, lifetime * 1000).unref();
+    return release;
   }
 }

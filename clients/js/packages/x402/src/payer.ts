@@ -3,19 +3,14 @@ import { randomBytes } from 'node:crypto';
 
 import type { ParadoxClientConfig } from '@phantom-paradox/client';
 import { Nonces, margin } from '@phantom-paradox/client/internal';
-import {
-  createCancelIntent, createPayIntent, intentId, intentText, intentTextBytes, intentToJson, mintOf, parseIntentText, parseKey, signIntent,
-  signatureFromBytes, signingKey,
-} from '@phantom-paradox/core';
+import { createCancelIntent, createPayIntent, intentId, intentText, intentToJson, mintOf, parseIntentText, parseKey, signIntent, signingKey } from '@phantom-paradox/core';
 import type { Intent, IntentId, Key, SignedIntent, Signer } from '@phantom-paradox/core';
-import type { PaymentRequirements, SchemeNetworkClient, SettleResponse } from '@x402/core/types';
+import type { PaymentRequirements, SchemeNetworkClient } from '@x402/core/types';
 
+import { Delivery, isAnswer } from './delivery.js';
 import { Funds } from './funds.js';
-import type { Release } from './funds.js';
-import { Link, UnanimousRefusal, provenBy } from './link.js';
-import type { Proven } from './link.js';
-import { verifyNatively } from './signature.js';
-import { PaymentError, decodeHeader, isBytes, maxAnswerBytes, memoOf, networkName } from './wire.js';
+import { Link, provenBy } from './link.js';
+import { PaymentError, decodeHeader, isBytes, memoOf, networkName } from './wire.js';
 
 /** The configuration of a payer: that of a client, and these. */
 export interface PayerConfig extends ParadoxClientConfig {
@@ -44,14 +39,11 @@ interface Call {
   readonly intent: Intent;
   /** How long the seller may take, in seconds. */
   readonly timeout: number;
-  readonly release?: Release;
+  readonly release?: () => void;
 }
 
-// All in seconds: the most time that a seller gets, its time for the confirmation on top, and how long a call that has its answer waits
-// for the nodes.
+// The most time that a seller gets for its handler, in seconds.
 const longestTimeout = 300;
-const sellerGrace = 40;
-const answeredWait = 15;
 
 // The pauses before a paid request is sent again, in poll intervals.
 const repeats = [0, 2, 8];
@@ -72,7 +64,7 @@ export function createPayer({ signer, from, dollars = [], ...config }: PayerConf
       findDefaultAsset: (asset) => assets.find((a) => a.asset === asset),
       createPaymentPayload: async (x402Version, offer) => ({ x402Version, payload: await calls.open(offer) }),
     },
-    fetch: (input, init) => calls.fetch(new Request(input, init)),
+    fetch: (input, init) => calls.fetch(input instanceof Request && init === undefined ? input : new Request(input, init)),
     resume: () => calls.resume(),
   };
 }
@@ -124,7 +116,7 @@ class Calls {
 
       // Upstream may fail before it sends the payment.
       const call = { id: id!, intent, timeout, release };
-      const timer = setTimeout(() => this.unsent.delete(secret) && this.close(call, answeredWait).catch((error) => this.link.notice(error)), timeout * 1000);
+      const timer = setTimeout(() => this.unsent.delete(secret) && this.close(call, this.link.proofWait).catch((error) => this.link.notice(error)), timeout * 1000);
       this.unsent.set(secret, { ...call, timer: timer.unref() });
       return { intent: JSON.parse(intentToJson(network, signed)), secret };
     } catch (error) {
@@ -146,19 +138,21 @@ class Calls {
     this.unsent.delete(secret);
     clearTimeout(call.timer);
 
-    let reply = await this.send(request, call);
+    // The seller may wait once for the payer's open payments, and once for the confirmation.
+    const { proofWait, settings: { clock, fetch, pollInterval } } = this.link;
+    const delivery = new Delivery(fetch, request, call.timeout + 3 * proofWait);
+    let reply = await delivery.send();
     if (isAnswer(reply)) {
-      await this.close(call, answeredWait, true).catch((error: unknown) => this.link.notice(error));
+      await this.close(call, proofWait, true).catch((error: unknown) => this.link.notice(error));
       return reply as Response;
     }
-    const { clock, pollInterval } = this.link.settings;
-    if (!(await this.close(call, Math.max(Number(call.intent.expires + margin) - clock.now() / 1000, 0) + answeredWait))) {
+    if (!(await this.close(call, Math.max(Number(call.intent.expires + margin) - clock.now() / 1000, 0) + proofWait))) {
       return reply instanceof Response ? reply : Promise.reject(reply.error as Error);
     }
 
     for (const pause of request.signal.aborted ? [] : repeats) {
       await clock.sleep(pause * pollInterval);
-      reply = await this.send(request, call);
+      reply = await delivery.send();
       if (isAnswer(reply)) {
         return reply as Response;
       }
@@ -173,109 +167,61 @@ class Calls {
       .filter((record) => record.wish === wish && !this.active.has(record.id))
       .map(({ id, text }) => ({ id, intent: parseIntentText(network, text), timeout: 0 }))
       .filter(({ intent }) => intent.from === this.from && signingKey(intent) === this.signer.address);
-    const paid = await Promise.all(left.map((call) => this.close(call, longestTimeout)));
+
+    // A record whose cancel every node refuses stays until it has expired, and does not keep the payer from starting.
+    const refused = (error: Error): Promise<never> | undefined => (error.cause instanceof PaymentError ? this.link.notice(error) : Promise.reject(error));
+    const paid = await Promise.all(left.map((call) => this.close(call, longestTimeout).catch(refused)));
     return left.filter((_, k) => paid[k]).map((call) => call.id);
   }
 
-  /**
-   * Sends a paid request and reads all of its response, because a body that breaks off is no answer. A redirect that the payment has
-   * bought is the answer, and is not followed: its target would refuse the used payment, or learn its secret.
-   */
-  private async send(request: Request, call: Call): Promise<Reply> {
-    const stop = new AbortController();
-    const timer = setTimeout(() => stop.abort(new Error(`no answer within ${call.timeout + sellerGrace} s`)), (call.timeout + sellerGrace) * 1000);
-
-    // The caller's signal is let go with the last byte, because a later abort would destroy the body that is paid for.
-    const abort = (): void => stop.abort(request.signal.reason);
-    request.signal.addEventListener('abort', abort);
-    try {
-      request.signal.throwIfAborted();
-      const { signal } = stop;
-      let response = await this.link.settings.fetch(request.clone(), { signal, redirect: 'manual' });
-      if (response.status >= 300 && response.status < 400 && !isPaid(response) && request.redirect !== 'manual') {
-        await response.body?.cancel();
-        response = await this.link.settings.fetch(request.clone(), { signal });
-      }
-
-      const reader = response.clone().body?.getReader();
-      for (let size = 0, part = await reader?.read(); part?.done === false; part = await reader!.read()) {
-        if ((size += part.value.length) > maxAnswerBytes) {
-          stop.abort(new PaymentError('answer_too_large', `the answer has more than ${maxAnswerBytes} bytes`, call.id));
-          stop.signal.throwIfAborted();
-        }
-      }
-      return response;
-    } catch (error) {
-      return { error };
-    } finally {
-      clearTimeout(timer);
-      request.signal.removeEventListener('abort', abort);
-    }
-  }
-
-  /** Uses up the nonce of a call, and reports whether the payment did. If that stays unknown, it throws and the record stays for `resume`. */
-  private async close(call: Call, seconds: number, expected = false): Promise<boolean> {
+  /** Uses up the nonce of a call, and reports whether the payment did. If no proof shows that, it throws and the record stays for `resume`. */
+  private async close({ id, intent, release }: Call, seconds: number, expected = false): Promise<boolean> {
     const { link, from, signer } = this;
     const { network, store } = link.settings;
     let cancel: SignedIntent | undefined;
-    const step = async (attempt: number, signal: AbortSignal): Promise<Proven | false | undefined> => {
-      const paid = (expected && attempt === 0 ? await link.confirmation(call.id, signal) : undefined) ?? (await link.proof(call.id, signal));
-      const now = await link.time.now(signal);
-      if (paid !== undefined || call.intent.expires + margin < now) {
-        return paid ?? false;
+    const step = async (attempt: number, signal: AbortSignal): Promise<boolean | undefined> => {
+      if (expected && attempt === 0 && (await link.confirmation(id, signal)) !== undefined) {
+        return true;
+      }
+      const before = await link.status(id, signal);
+      if (provenBy(before) !== undefined) {
+        return true;
+      }
+      if (before.state !== 'pending' && intent.expires + margin < (await link.time.now(signal))) {
+        return false; // no clock ends a pending intent, because a height that is under way may hold it
       }
 
-      cancel ??= await this.sign(createCancelIntent(network, { from, signer: signer.address, nonce: call.intent.nonce, created: now }));
+      // With the payment's time, every run signs the same cancel, and so finds the proof of an earlier run's.
+      cancel ??= await this.sign(createCancelIntent(network, { from, signer: signer.address, nonce: intent.nonce, created: intent.created }));
       try {
         return (await link.submit(intentId(network, cancel), cancel, attempt, signal)) && false;
       } catch (error) {
-        // The payment, or the cancel of an earlier run, may have taken the nonce.
-        const status = await link.status(call.id, signal);
-        const code = error instanceof PaymentError ? error.code : '';
-        if (provenBy(status) === undefined && !['nonce_used', 'equivocation', 'dropped'].includes(code)) {
-          throw error;
+        // The payment may have taken the nonce.
+        const status = await link.status(id, signal);
+        if (provenBy(status) !== undefined) {
+          return true;
         }
-        const used = code === 'nonce_used' && error instanceof UnanimousRefusal;
-        return provenBy(status) ?? (attempt > 0 && used && status.state !== 'pending' ? false : undefined);
+        return attempt === 0 || status.state === 'pending' ? link.notice(error) : Promise.reject(error as Error);
       }
     };
 
     let cause: unknown;
-    const outcome = await link.persist(seconds, step).catch((error: unknown) => void (cause = error));
-    call.release?.(outcome === false ? undefined : (outcome?.height ?? Infinity));
+    const paid = await link.persist(seconds, step).catch((error: unknown) => void (cause = error));
+    release?.();
     try {
-      if (outcome === undefined) {
-        throw new PaymentError('settlement_pending', `neither ${call.id} nor its cancel is confirmed; call resume() later`, call.id, { cause });
+      if (paid === undefined) {
+        throw new PaymentError('settlement_pending', `neither ${id} nor its cancel is confirmed; call resume() later`, id, { cause });
       }
-      this.nonces.note(call.intent);
-      await store.delete(call.id).catch((error: unknown) => link.notice(error));
-      return outcome !== false;
+      this.nonces.note(intent);
+      await store.delete(id).catch((error: unknown) => link.notice(error));
+      return paid;
     } finally {
-      this.active.delete(call.id);
+      this.active.delete(id);
     }
   }
 
-  private async sign(intent: Intent): Promise<SignedIntent> {
-    const { signer } = this;
-    const { network } = this.link.settings;
-    if (signer.form !== undefined || signer.signInAnyForm !== undefined) {
-      return signIntent(network, signer, intent);
-    }
-
-    const message = intentTextBytes(network, intent);
-    const signature = await signer.sign({ message: message.slice(), text: intentText(network, intent) });
-    if (!verifyNatively(signer.address, message, signature)) {
-      throw new PaymentError('bad_signature', `the signer did not return a signature of ${signer.address}`);
-    }
-    return { ...intent, sig: signatureFromBytes(signature) };
+  private sign(intent: Intent): Promise<SignedIntent> {
+    const { network, verify } = this.link.settings;
+    return signIntent(network, this.signer, intent, { verify });
   }
-}
-
-type Reply = Response | { readonly error: unknown };
-
-const isPaid = (response: Response): boolean => decodeHeader<SettleResponse>(response.headers.get('payment-response'))?.success === true;
-
-/** Reports whether a reply is what the payment bought. On a route that is paid upfront, a failure is. */
-function isAnswer(reply: Reply): boolean {
-  return reply instanceof Response && (reply.status < 400 || isPaid(reply));
 }

@@ -6,7 +6,6 @@ import type { Key } from '@phantom-paradox/core';
 import type { PaymentRequirements } from '@x402/core/types';
 
 import { Funds } from './funds.js';
-import type { Release } from './funds.js';
 import type { Link } from './link.js';
 import type { SellerStore } from './store.js';
 import type { VoidWatch } from './voids.js';
@@ -32,15 +31,13 @@ export interface KeptAnswer {
 export interface Sale extends Payment {
   /** The digest of the request. */
   readonly request: string;
-  release?: Release | undefined;
+  /** Ends the reservation of the payer's funds. */
+  release?: () => void;
 }
 
-// All in seconds: how long records outlive their intent, how long one wait for a confirmation lasts, how long a payment waits for the
-// payer's open ones, how long a payee's entry is believed, and how far nodes let a signer's clock be ahead.
+// All in seconds: how long records outlive their intent, how long a payee's entry is believed, and how far nodes let a signer's clock be ahead.
 const retention = 600n;
-const confirmationWait = 15;
-const fundsWait = 10;
-const entryHolds = 60;
+const entryHolds = 60n;
 const clockTolerance = 30n;
 
 // The nonces above a key's floor that the network takes.
@@ -79,24 +76,31 @@ export class Sales {
     this.funds = new Funds(link, ['pay']);
   }
 
-  /** Checks a new payment, and claims its one run. */
-  async begin(sale: Sale, offer: PaymentRequirements): Promise<void> {
-    await this.admit(sale, offer, 'run');
+  /** Checks a new payment, and claims its one run or its admission. */
+  async begin(sale: Sale, offer: PaymentRequirements, kind: 'admitted' | 'run' = 'run'): Promise<void> {
+    try {
+      await this.check(sale, offer);
+    } catch (error) {
+      // A copy finds its nonce taken by the original.
+      throw error instanceof PaymentError && (await this.hasRun(sale)) ? duplicate(sale) : error;
+    }
+    await this.claim(sale, kind);
   }
 
   /** Collects a payment, and then claims its one run. So a request that ended with an unknown outcome can be repeated. */
   async beginPaid(sale: Sale, offer: PaymentRequirements): Promise<void> {
+    if (await this.hasRun(sale)) {
+      throw duplicate(sale);
+    }
     const admitted = await this.store.get(recordName(sale, 'admitted'));
     if (admitted === undefined) {
-      await this.admit(sale, offer, 'admitted');
+      await this.begin(sale, offer, 'admitted');
     } else if (Buffer.from(admitted).toString() !== sale.request) {
       throw duplicate(sale);
     }
 
     await this.collect(sale);
-    if (!(await this.store.add(recordName(sale, 'run'), Buffer.from(sale.request)))) {
-      throw duplicate(sale);
-    }
+    await this.claim(sale, 'run');
   }
 
   async keep(sale: Sale, { status, headers, body }: KeptAnswer): Promise<void> {
@@ -121,40 +125,29 @@ export class Sales {
   /** Submits a payment, and returns once its confirmation or its receipt is verified. */
   async collect(sale: Sale): Promise<void> {
     const { id, intent } = sale;
-    const proven = await this.link.persist(confirmationWait, (attempt, signal) => this.link.submit(id, intent, attempt, signal));
-    this.end(sale, proven?.height ?? Infinity);
+    const proven = await this.link.persist(this.link.proofWait, (attempt, signal) => this.link.submit(id, intent, attempt, signal));
+    sale.release?.();
     if (proven === undefined) {
       throw new PaymentError('settlement_pending', `no node has proved ${id} yet; send the same payment again`, id);
     }
-    if (proven.slice !== undefined) {
-      this.watch.add(sale, proven.slice);
-    }
-  }
-
-  /** Ends the reservation of the payer's funds. */
-  end(sale: Sale, height?: number): void {
-    sale.release?.(height);
-    sale.release = undefined;
+    this.watch.add(sale, proven);
   }
 
   async hasEntry(payee: Key, mint: Key): Promise<boolean> {
     const now = await this.link.time.now();
     this.entries.forEach((until, name) => until < now && this.entries.delete(name));
     if (!this.entries.has(`${payee} ${mint}`) && (await this.funds.read(payee, mint)).funds !== undefined) {
-      this.entries.set(`${payee} ${mint}`, now + BigInt(entryHolds));
+      this.entries.set(`${payee} ${mint}`, now + entryHolds);
     }
     return this.entries.has(`${payee} ${mint}`);
   }
 
-  private async admit(sale: Sale, offer: PaymentRequirements, claim: 'admitted' | 'run'): Promise<void> {
-    try {
-      await this.check(sale, offer);
-    } catch (error) {
-      // A copy finds its nonce taken by the original.
-      const copy = error instanceof PaymentError && (await this.store.get(recordName(sale, 'run'))) !== undefined;
-      throw copy ? duplicate(sale) : error;
-    }
-    if (!(await this.store.add(recordName(sale, claim), Buffer.from(sale.request)))) {
+  private async hasRun(sale: Sale): Promise<boolean> {
+    return (await this.store.get(recordName(sale, 'run'))) !== undefined;
+  }
+
+  private async claim(sale: Sale, kind: 'admitted' | 'run'): Promise<void> {
+    if (!(await this.store.add(recordName(sale, kind), Buffer.from(sale.request)))) {
       throw duplicate(sale);
     }
   }
@@ -174,7 +167,7 @@ export class Sales {
     }
 
     const signer = signingKey(sale.intent);
-    sale.release = await this.funds.reserve({ from, signer, mint, cost: amount + fee, nonce, id: sale.id }, offer.maxTimeoutSeconds, fundsWait);
+    sale.release = await this.funds.reserve({ from, signer, mint, cost: amount + fee, nonce, id: sale.id }, offer.maxTimeoutSeconds, this.link.proofWait);
     const code = await this.link.nodes.ask({ path: `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}` }, (a) => {
       const next = a.amount('next');
       if (nonce > a.amount('floor') + nonceWindow) {

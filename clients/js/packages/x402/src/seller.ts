@@ -3,13 +3,14 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 
 import type { ParadoxClientConfig } from '@phantom-paradox/client';
+import { configError } from '@phantom-paradox/client/internal';
 import { mintOf, parseAmount, parseKey } from '@phantom-paradox/core';
 import type { Network } from '@phantom-paradox/core';
 import type { FacilitatorClient, HTTPTransportContext } from '@x402/core/server';
 import type { AssetAmount, PaymentPayload, PaymentRequirements, Price, SchemeNetworkServer, SettleResponse } from '@x402/core/types';
 
 import { responseOf, revealHead, saveHeaders } from './express.js';
-import { Link, configError } from './link.js';
+import { Link } from './link.js';
 import { Sales, checkTerms, duplicate, saleOf } from './sales.js';
 import type { KeptAnswer, PaidRequest, Sale } from './sales.js';
 import type { SellerStore } from './store.js';
@@ -24,7 +25,7 @@ export interface SellerConfig extends Omit<ParadoxClientConfig, 'store'> {
   readonly store: SellerStore;
   /** The mint of prices such as `$0.01`, by its symbol or its key. */
   readonly dollar?: string;
-  /** Called once for each sale of this process whose confirmation becomes void. By default it writes a warning. */
+  /** Called once for each sale of this process whose confirmation or receipt becomes void. By default it writes a warning. */
   readonly onVoid?: (sale: VoidSale) => void;
 }
 
@@ -58,8 +59,8 @@ interface Visit {
   response?: { contentType: string; body: unknown };
 }
 
-// How often a seller looks for voids, and for old records; in milliseconds.
-const watchEvery = 2_000;
+// How often a seller looks for voids, in poll intervals, and for old records, in milliseconds.
+const watchEvery = 10;
 const sweepEvery = 60_000;
 
 /** Makes a seller. It fails unless the network has a window and the payee has an entry. */
@@ -77,7 +78,7 @@ export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, 
     const next = (): void => void (closed.signal.aborted || setTimeout(every, milliseconds, milliseconds, task).unref());
     void (closed.signal.aborted || task().catch((error: unknown) => closed.signal.aborted || link.notice(error)).finally(next));
   };
-  every(watchEvery, () => watch.check(closed.signal));
+  every(watchEvery * link.settings.pollInterval, () => watch.check(closed.signal));
   every(sweepEvery, async () => store.sweep(Number(await link.time.now())));
 
   const adapter = new Adapter(link, sales, store.realm);
@@ -102,7 +103,7 @@ export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, 
 }
 
 function warnOfVoid({ id, payer, amount }: VoidSale): void {
-  console.warn(`x402: the confirmation of ${id}, ${amount} base units from ${payer}, is void; the payment may not settle`);
+  console.warn(`x402: the proof of ${id}, ${amount} base units from ${payer}, is void; the payment may not settle`);
 }
 
 class Adapter {
@@ -156,10 +157,7 @@ class Adapter {
         onBeforeSettle: async ({ paymentPayload, transportContext, phase }) => {
           Object.assign(this.visit(paymentPayload), { transport: transportContext, upfront: phase === 'before-handler' });
         },
-        onVerifiedPaymentCanceled: async ({ paymentPayload }) => {
-          const { sale } = this.visit(paymentPayload);
-          return sale && this.sales.end(sale);
-        },
+        onVerifiedPaymentCanceled: async ({ paymentPayload }) => this.visit(paymentPayload).sale?.release?.(),
       },
     };
   }
@@ -180,7 +178,7 @@ class Adapter {
 
     let sale: Sale;
     try {
-      sale = saleOf(readPayment(this.network, this.realm, payload.payload), request);
+      sale = this.read(payload, request);
     } catch (error) {
       return json(400, this.refusal(error));
     }
@@ -239,16 +237,18 @@ class Adapter {
     if (request === undefined || payload.x402Version !== 2) {
       throw new PaymentError('invalid_payload', 'Paradox takes payments of x402 version 2 over HTTP');
     }
-    visit.sale ??= saleOf(readPayment(this.network, this.realm, payload.payload), { method: request.getMethod(), url: request.getUrl(), body: await request.getBody?.() });
+    visit.sale ??= this.read(payload, { method: request.getMethod(), url: request.getUrl(), body: await request.getBody?.() });
     checkTerms(visit.sale, offer);
     return visit.sale;
   }
 
+  private read({ payload }: Partial<PaymentPayload>, request: PaidRequest): Sale {
+    return saleOf(readPayment(this.network, this.realm, payload, this.link.settings.verify), request);
+  }
+
   /** Ends a sale that failed. A fault of the store or of the nodes goes to the operator, not to the payer. */
   private refusal(error: unknown, sale?: Sale): PaymentError {
-    if (sale !== undefined) {
-      this.sales.end(sale);
-    }
+    sale?.release?.();
     if (error instanceof PaymentError) {
       return error;
     }

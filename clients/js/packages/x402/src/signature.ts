@@ -1,4 +1,4 @@
-import { createPublicKey, verify } from 'node:crypto';
+import { verify } from 'node:crypto';
 
 import { keyBytes } from '@phantom-paradox/core';
 
@@ -24,7 +24,7 @@ export function verifyNatively(key: string, message: Uint8Array, signature: Uint
     return false;
   }
   const x = Buffer.from(point).toString('base64url');
-  return verify(null, message, createPublicKey({ key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' }), signature);
+  return verify(null, message, { key: { kty: 'OKP', crv: 'Ed25519', x }, format: 'jwk' }, signature);
 }
 
 /** Returns a verifier that checks each valid signature once, so that the payments of one slice share the cost of its certificate. */

@@ -1,8 +1,10 @@
-import { randomBytes, randomUUID } from 'node:crypto';
-import { link, mkdir, open, readFile, readdir, rm, unlink } from 'node:fs/promises';
+import { randomBytes } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { mkdir, readFile, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 
-import { configError } from './link.js';
+import { configError, writeDurably } from '@phantom-paradox/client/internal';
+
 import { isBytes } from './wire.js';
 
 /**
@@ -23,8 +25,6 @@ const newRealm = (): string => randomBytes(16).toString('base64url');
 
 const isOver = (name: string, now: number): boolean => Number(/^(\d+)\.b[a-z2-7]+\./.exec(name)?.[1]) < now;
 
-const hasCode = (error: unknown, code: string): boolean => (error as NodeJS.ErrnoException).code === code;
-
 /** Returns a store that ends with the process. A payer whose answer is lost in a crash has then paid for nothing. */
 export function createMemorySellerStore(): SellerStore {
   const records = new Map<string, Uint8Array>();
@@ -38,29 +38,14 @@ export function createMemorySellerStore(): SellerStore {
 
 /** Opens or creates a store in a directory, which processes may share. Its file system must have hard links. */
 export async function openSellerStore(directory: string): Promise<SellerStore> {
-  const get = (name: string): Promise<Buffer | undefined> =>
-    readFile(join(directory, name)).catch((error: unknown) => (hasCode(error, 'ENOENT') ? undefined : Promise.reject(error as Error)));
+  // Most names that are asked for are absent, and a stat finds that out without an exception.
+  const get = async (name: string): Promise<Buffer | undefined> =>
+    statSync(join(directory, name), { throwIfNoEntry: false }) && readFile(join(directory, name));
 
-  // A link fails if its name exists, and shows only a complete file.
-  const add = async (name: string, value: Uint8Array): Promise<boolean> => {
-    const draft = join(directory, `${name}.${randomUUID()}.tmp`);
-    try {
-      const file = await open(draft, 'wx', 0o600);
-      await file.writeFile(value).then(() => file.sync()).finally(() => file.close());
-      await link(draft, join(directory, name));
-    } catch (error) {
-      if (hasCode(error, 'EEXIST')) {
-        return false;
-      }
-      throw error;
-    } finally {
-      await unlink(draft).catch(() => undefined); // a sweep deletes a draft that is left
-    }
-
-    const folder = await open(directory, 'r');
-    await folder.sync().finally(() => folder.close());
-    return true;
-  };
+  const add = (name: string, value: Uint8Array): Promise<boolean> => writeDurably(join(directory, name), value, { exclusive: true }).then(
+    () => true,
+    (error: NodeJS.ErrnoException) => (error.code === 'EEXIST' ? false : Promise.reject(error)),
+  );
 
   const sweep = async (now: number): Promise<void> => {
     for (const name of (await readdir(directory)).filter((n) => isOver(n, now))) {

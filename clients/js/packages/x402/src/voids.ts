@@ -1,59 +1,77 @@
-import { voids } from '@phantom-paradox/client';
-import type { IntentId, Key, Slice } from '@phantom-paradox/core';
+import type { Answer } from '@phantom-paradox/client/internal';
+import type { IntentId, Key } from '@phantom-paradox/core';
 
-import type { Link } from './link.js';
+import { provenBy } from './link.js';
+import type { Link, Proven } from './link.js';
 import type { Payment } from './wire.js';
 
-/** A sale whose confirmation has become void after its answer was released. The payment may still settle. */
+/** A sale whose confirmation or receipt has become void after its answer was released. The payment may still settle. */
 export interface VoidSale {
   readonly id: IntentId;
   readonly payer: Key;
   readonly mint: Key;
   /** Base units. */
   readonly amount: bigint;
-  /** The height in which it was confirmed. */
+  /** The height that had taken it. */
   readonly height: number;
 }
 
-// How long after the end of its confirmation a sale is watched if some node never settles its height, in seconds.
-const longestWatch = 3600;
+/** A node's last settled height, the vault's generation, and the latest void. */
+interface View {
+  readonly settled: number;
+  readonly generation: number;
+  readonly voided: { readonly height: number; readonly generation: number } | undefined;
+}
 
-/** A VoidWatch remembers sales until their height is settled. It asks about heights, and about single sales only after a void. */
+// How long a sale is watched after one node has settled its height, if another never does; in milliseconds.
+const longestWatch = 3_600_000;
+
+/** A VoidWatch remembers sales until their height is settled. It asks about single sales only after a void or a new generation. */
 export class VoidWatch {
-  private readonly heights = new Map<string, { readonly slice: Slice; readonly sales: Map<IntentId, [VoidSale, Slice]> }>();
+  private readonly sales = new Map<IntentId, { readonly sale: VoidSale; readonly generation: number; end?: number }>();
 
   constructor(
     private readonly link: Link,
     private readonly report: (sale: VoidSale) => void,
   ) {}
 
-  add({ id, intent }: Payment, { epoch, height, generation, number, time, until, digest }: Slice): void {
-    const slice = { epoch, height, generation, number, time, until, digest }; // without the proof, which is large
-    const name = `${height}/${generation}`;
-    const group = this.heights.get(name) ?? { slice, sales: new Map() };
-    group.sales.set(id, [{ id, payer: intent.from, mint: intent.mint, amount: intent.amount, height: Number(height) }, slice]);
-    this.heights.set(name, group);
+  add({ id, intent }: Payment, { height, generation }: Proven): void {
+    const sale = { id, payer: intent.from, mint: intent.mint, amount: intent.amount, height: Number(height) };
+    this.sales.set(id, this.sales.get(id) ?? { sale, generation });
   }
 
   async check(signal: AbortSignal): Promise<void> {
-    const { nodes, settings } = this.link;
-    if (this.heights.size === 0) {
+    if (this.sales.size === 0) {
       return;
     }
+    const answers = await this.link.nodes.askAll({ path: '/api/status', signal }, readView);
+    const views = answers.map(({ answer }) => answer);
 
-    // A node stores a void before it counts the height as settled, so the heights are read first.
-    const settled = Math.min(...(await nodes.askAll({ path: '/api/status', signal }, (a) => a.object('chain').number('height'))).map((s) => s.answer));
-    for (const [name, { slice, sales }] of this.heights) {
-      const answers = await nodes.askAll({ path: `/api/voids/${name}`, accept: [404], signal }, (a) => !a.has('code'));
-      for (const [id, [sale, confirmed]] of answers.some((a) => a.answer) ? sales : []) {
-        if (voids(await this.link.status(id, signal), confirmed)) {
-          sales.delete(id);
+    const now = this.link.settings.clock.now();
+    for (const [id, watched] of this.sales) {
+      const { sale, generation } = watched;
+      if (views.some((v) => v.generation > generation || (v.voided?.generation === generation && v.voided.height >= sale.height))) {
+        const proven = provenBy(await this.link.status(id, signal));
+        if (proven?.height !== BigInt(sale.height) || proven.generation !== generation) {
+          this.sales.delete(id);
           this.report(sale);
         }
       }
-      if (settled >= slice.height || settings.clock.now() / 1000 > Number(slice.until) + longestWatch) {
-        this.heights.delete(name);
+
+      const settled = views.filter((v) => v.settled >= sale.height).length;
+      if (settled === views.length || (settled > 0 && now > (watched.end ??= now + longestWatch))) {
+        this.sales.delete(id);
       }
     }
   }
+}
+
+/** Reads a node's status. A node stores a void before it counts the height as settled. */
+function readView(a: Answer): View {
+  const voided = a.has('voided') ? a.object('voided') : undefined;
+  return {
+    settled: a.object('chain').number('height'),
+    generation: a.has('window') ? a.object('window').number('generation') : 0,
+    voided: voided && { height: voided.number('height'), generation: voided.number('generation') },
+  };
 }

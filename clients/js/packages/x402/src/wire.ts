@@ -55,7 +55,7 @@ export function decodeHeader<T = PaymentPayload>(header: string | null): Partial
 }
 
 /** Checks all of a payload that needs neither an offer nor a node. */
-export function readPayment(network: Network, realm: string, payload: unknown): Payment {
+export function readPayment(network: Network, realm: string, payload: unknown, verify = verifyNatively): Payment {
   const { intent: json, secret } = Object(payload) as Record<string, unknown>;
   if (!isBytes(secret, 32)) {
     throw new PaymentError('invalid_payload', 'payload.secret must be 32 bytes in base64url');
@@ -78,7 +78,7 @@ export function readPayment(network: Network, realm: string, payload: unknown): 
 
   const text = intentTextBytes(network, intent);
   const key = signingKey(intent);
-  if (!verifyNatively(key, messageToSign(key, text, intent.form), signatureBytes(intent.sig))) {
+  if (!verify(key, messageToSign(key, text, intent.form), signatureBytes(intent.sig))) {
     throw new PaymentError('bad_signature', `the signature is not that of ${key} over the intent`);
   }
   return { id: textId(text), intent };

@@ -11,7 +11,8 @@ import { createKeypairSigner, createPayIntent, intentId, intentToJson, isSmallOr
 import { PaymentError, createMemorySellerStore, createPayer, createSeller, openSellerStore } from '@phantom-paradox/x402';
 
 import { load, unhex } from '../../core/test/vectors.js';
-import { provenBy } from '../dist/link.js';
+import { Funds } from '../dist/funds.js';
+import { Link } from '../dist/link.js';
 import { hasSmallOrder, remembering, verifyNatively } from '../dist/signature.js';
 import { decodeHeader, memoOf, readPayment } from '../dist/wire.js';
 
@@ -51,9 +52,17 @@ test('a valid signature is checked once, and vouches for no other', async () => 
   }
 });
 
-test('a sale that is accepted already keeps its slice, so that it is watched for a void', () => {
-  const confirmed = { height: 7n, generation: 0 };
-  assert.deepEqual(provenBy({ state: 'accepted', accepted: { height: 7 }, confirmed }), { height: 7, slice: confirmed });
+test('a payment that begins and ends while a wallet is read counts against that reading', async () => {
+  const link = new Link({ nodes: ['http://127.0.0.1:1'], network: file });
+  const funds = new Funds(link, ['pay']);
+  const answers = [];
+  funds.read = () => new Promise((resolve) => answers.push(resolve));
+  const charge = { from: signer.address, signer: signer.address, mint: network.mints[0].mint, cost: 10n };
+  const [slow, quick] = [funds.reserve(charge, 60, 0), funds.reserve(charge, 60, 0)];
+  answers[1]({ funds: 10n });
+  (await quick)();
+  answers[0]({ funds: 10n });
+  await assert.rejects(slow, { code: 'insufficient_funds' });
 });
 
 test('the memo is that of the specification', () => {

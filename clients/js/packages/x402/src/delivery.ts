@@ -1,0 +1,88 @@
+// Takes a request with its payment to the seller, and brings back all of the response.
+import type { SettleResponse } from '@x402/core/types';
+
+import { PaymentError, decodeHeader, maxAnswerBytes } from './wire.js';
+
+export type Reply = Response | { readonly error: unknown };
+
+// As in the Fetch standard.
+const redirects = [301, 302, 303, 307, 308];
+const mostRedirects = 20;
+
+const isPaid = (response: Response): boolean => decodeHeader<SettleResponse>(response.headers.get('payment-response'))?.success === true;
+
+/** Reports whether a reply is what the payment bought. On a route that is paid upfront, a failure is. */
+export const isAnswer = (reply: Reply): boolean => reply instanceof Response && (reply.status < 400 || isPaid(reply));
+
+/** A Delivery can be sent several times. It then begins where free redirects have led it, because the answer is kept for that URL. */
+export class Delivery {
+  private readonly signal: AbortSignal;
+  private hops = 0;
+
+  constructor(
+    private readonly fetch: typeof globalThis.fetch,
+    private request: Request,
+    private readonly seconds: number,
+  ) {
+    this.signal = request.signal;
+  }
+
+  /** Reads all of the response, because a body that breaks off is no answer. */
+  async send(): Promise<Reply> {
+    const stop = new AbortController();
+    const timer = setTimeout(() => stop.abort(new Error(`no answer within ${this.seconds} s`)), this.seconds * 1000);
+
+    // The caller's signal is let go with the last byte, because a later abort would destroy the body that is paid for.
+    const abort = (): void => stop.abort(this.signal.reason);
+    this.signal.addEventListener('abort', abort);
+    try {
+      this.signal.throwIfAborted();
+      const response = await this.follow(stop.signal);
+      const reader = response.clone().body?.getReader();
+      for (let size = 0, part = await reader?.read(); part?.done === false; part = await reader!.read()) {
+        if ((size += part.value.length) > maxAnswerBytes) {
+          stop.abort(new PaymentError('answer_too_large', `the answer has more than ${maxAnswerBytes} bytes`));
+          stop.signal.throwIfAborted();
+        }
+      }
+      return response;
+    } catch (error) {
+      return { error };
+    } finally {
+      clearTimeout(timer);
+      this.signal.removeEventListener('abort', abort);
+    }
+  }
+
+  /** Follows free redirects. One that the payment has bought is the answer: its target would refuse the used payment, or learn its secret. */
+  private async follow(signal: AbortSignal): Promise<Response> {
+    for (; ; this.hops++) {
+      const { request, fetch } = this;
+      const response = await fetch(request.body === null ? request : request.clone(), { signal, redirect: 'manual' });
+      const location = response.headers.get('location');
+      if (!redirects.includes(response.status) || location === null || isPaid(response) || request.redirect === 'manual') {
+        return response;
+      }
+
+      await response.body?.cancel();
+      const target = new URL(location, request.url);
+      if (this.hops === mostRedirects || request.redirect === 'error' || !/^https?:$/.test(target.protocol)) {
+        throw new TypeError(`the redirect of ${request.url} is not followed`);
+      }
+      this.request = await redirected(request, response.status, target);
+    }
+  }
+}
+
+/** Returns the request that fetch sends after a redirect (https://fetch.spec.whatwg.org/#http-redirect-fetch). */
+async function redirected(request: Request, status: number, target: URL): Promise<Request> {
+  const headers = new Headers(request.headers);
+  if (target.origin !== new URL(request.url).origin) {
+    ['authorization', 'proxy-authorization', 'cookie', 'host'].forEach((name) => headers.delete(name));
+  }
+  if (status === 303 ? request.method !== 'HEAD' : status < 303 && request.method === 'POST') {
+    ['encoding', 'language', 'length', 'location', 'type'].forEach((name) => headers.delete(`content-${name}`));
+    return new Request(target, { headers });
+  }
+  return new Request(target, { method: request.method, headers, body: request.body && (await request.arrayBuffer()) });
+}
