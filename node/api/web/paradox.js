@@ -4116,7 +4116,7 @@ async function signIntent(network, signer, intent, options = {}) {
     throw cause instanceof ParadoxError ? cause : new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: signer.address }, { cause });
   }
   options.signal?.throwIfAborted();
-  if (!(signature instanceof Uint8Array) || !verifySignature(expected, request(form).message, signature)) {
+  if (!(signature instanceof Uint8Array) || !(options.verify ?? verifySignature)(expected, request(form).message, signature)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: expected });
   }
   return { ...intent, sig: signatureFromBytes(signature), ...form && { form } };
@@ -4398,8 +4398,7 @@ function checkLeast(file, epochs, least = { epoch: 0 }) {
     throw invalid2(`it is signed by a past committee: its members of epoch ${least.epoch} are not the network's`);
   }
 }
-function verifyEpochs(file, epochs, verify = verifySignature) {
-  const network = networkHash(file);
+function verifyEpochs(file, epochs, verify = verifySignature, network = networkHash(file)) {
   let members = file.members;
   let epoch = 0;
   let height = 0n;
@@ -4532,15 +4531,16 @@ var clockTolerance = 30n;
 function parseConfirmation(value) {
   return parseProof(value, "slice_body");
 }
-function verifyConfirmation(file, { id, proof, certificate, epochs }, { least, now, verify } = {}) {
+function verifyConfirmation(file, { id, proof, certificate, epochs }, options = {}) {
+  const { least, now, verify, hash = networkHash(file) } = options;
   const invalid6 = (detail2) => new ParadoxError(PARADOX_ERROR__CERTIFICATE__INVALID, { detail: detail2 });
   if (file.params.slice_ms === void 0) {
     throw invalid6("the network has no window, so it confirms nothing");
   }
-  const { members, epoch } = verifyEpochs(file, epochs, verify);
+  const { members, epoch } = verifyEpochs(file, epochs, verify, hash);
   checkLeast(file, epochs, least);
   const body = decodeSlice(certificate.body);
-  if (body.network !== networkHash(file) || body.epoch !== epoch) {
+  if (body.network !== hash || body.epoch !== epoch) {
     throw invalid6(`its slice is of network ${body.network} and epoch ${body.epoch}`);
   }
   const domain = sha256(concatBytes(utf8Bytes("paradox/slice/1"), keyBytes(body.network), littleEndian(body.number, 4)));
@@ -5104,7 +5104,7 @@ async function readConfirmed(settings, nodes, a, id, signal) {
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
-    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least, verify: settings.verify });
+    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least, verify: settings.verify, hash: settings.network.hash });
     if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
       settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
       return {};
@@ -5769,7 +5769,7 @@ var Nodes = class {
         return response;
       }
       await response.body?.cancel();
-      throw problem(node.address, response, void 0);
+      throw problem(node.address, { status: response.status, retryAfter: response.headers.get("retry-after") }, void 0);
     } finally {
       clearTimeout(timer);
     }
@@ -5784,7 +5784,10 @@ var Nodes = class {
     }
     await abortable(node.checked, signal);
   }
-  async fetchJson(address2, q) {
+  async exchange(address2, q) {
+    if (this.settings.exchange !== void 0) {
+      return this.settings.exchange(address2 + q.path, q, { milliseconds: this.settings.answerTimeout, bytes: longestAnswer });
+    }
     const timeout = AbortSignal.timeout(this.settings.answerTimeout);
     const init = { signal: q.signal === void 0 ? timeout : AbortSignal.any([q.signal, timeout]), redirect: "error" };
     if (q.body !== void 0) {
@@ -5793,10 +5796,13 @@ var Nodes = class {
       init.headers = { "content-type": q.contentType ?? "application/cbor" };
     }
     const response = await this.settings.fetch(address2 + q.path, init);
-    const text3 = await readText2(address2, q.path, response);
+    return { status: response.status, retryAfter: response.headers.get("retry-after"), text: await readText2(address2, q.path, response) };
+  }
+  async fetchJson(address2, q) {
+    const response = await this.exchange(address2, q);
     let value;
     try {
-      value = JSON.parse(text3);
+      value = JSON.parse(response.text);
     } catch {
       value = void 0;
     }
@@ -5850,7 +5856,7 @@ async function readText2(node, path2, response) {
 function problem(node, response, value) {
   const p = typeof value === "object" && value !== null ? value : {};
   const text3 = (name) => typeof p[name] === "string" ? p[name] : "";
-  const retryAfter = Number(response.headers.get("retry-after") ?? 0);
+  const retryAfter = Number(response.retryAfter ?? 0);
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
     node,
     status: response.status,
