@@ -191,14 +191,20 @@ function decodeHex(text3, size) {
   return out;
 }
 function encodeBase58(bytes) {
-  let value = 0n;
-  for (const b of bytes) {
-    value = value << 8n | BigInt(b);
+  const groups = [];
+  for (let carry of bytes) {
+    for (let k = 0; k < groups.length || carry > 0; k++) {
+      const value = (groups[k] ?? 0) * 256 + carry;
+      carry = Math.floor(value / 58 ** 5);
+      groups[k] = value - carry * 58 ** 5;
+    }
   }
   let digits = "";
-  for (; value > 0n; value /= 58n) {
-    digits = base58Alphabet[Number(value % 58n)] + digits;
-  }
+  groups.forEach((group, k) => {
+    for (let n = 0; k + 1 < groups.length ? n < 5 : group > 0; n++, group = Math.floor(group / 58)) {
+      digits = base58Alphabet[group % 58] + digits;
+    }
+  });
   let zeros = 0;
   while (zeros < bytes.length && bytes[zeros] === 0) {
     zeros++;
@@ -209,24 +215,29 @@ function decodeBase58(text3, size) {
   if (typeof text3 !== "string" || text3.length > (size === 32 ? longestKeyText : longestSignatureText)) {
     return void 0;
   }
-  let value = 0n;
+  const out = new Uint8Array(size);
+  let at = size;
   for (const c of text3) {
-    const digit = base58Alphabet.indexOf(c);
-    if (digit < 0) {
+    let carry = base58Alphabet.indexOf(c);
+    if (carry < 0) {
       return void 0;
     }
-    value = value * 58n + BigInt(digit);
+    let k = size;
+    while (k > at || carry > 0) {
+      if (--k < 0) {
+        return void 0;
+      }
+      carry += 58 * out[k];
+      out[k] = carry & 255;
+      carry >>= 8;
+    }
+    at = k;
   }
   let zeros = 0;
   while (text3[zeros] === "1") {
     zeros++;
   }
-  const out = new Uint8Array(size);
-  let at = size;
-  for (; value > 0n && at > 0; value >>= 8n) {
-    out[--at] = Number(value & 255n);
-  }
-  return value === 0n && at === zeros ? out : void 0;
+  return at === zeros ? out : void 0;
 }
 function encodeBase32(bytes) {
   let out = "";

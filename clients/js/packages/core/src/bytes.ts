@@ -85,14 +85,22 @@ export function decodeHex(text: string, size?: number): Uint8Array {
 
 /** Bitcoin's base58: one `1` for each leading zero byte, then the digits of the number. */
 export function encodeBase58(bytes: Uint8Array): string {
-  let value = 0n;
-  for (const b of bytes) {
-    value = (value << 8n) | BigInt(b);
+  // Five digits at a time, the lowest first: numbers of this size need no allocation, unlike a bigint.
+  const groups: number[] = [];
+  for (let carry of bytes) {
+    for (let k = 0; k < groups.length || carry > 0; k++) {
+      const value = (groups[k] ?? 0) * 256 + carry;
+      carry = Math.floor(value / 58 ** 5);
+      groups[k] = value - carry * 58 ** 5;
+    }
   }
+
   let digits = '';
-  for (; value > 0n; value /= 58n) {
-    digits = base58Alphabet[Number(value % 58n)] + digits;
-  }
+  groups.forEach((group, k) => {
+    for (let n = 0; k + 1 < groups.length ? n < 5 : group > 0; n++, group = Math.floor(group / 58)) {
+      digits = base58Alphabet[group % 58] + digits;
+    }
+  });
   let zeros = 0;
   while (zeros < bytes.length && bytes[zeros] === 0) {
     zeros++;
@@ -105,25 +113,30 @@ export function decodeBase58(text: string, size: 32 | 64): Uint8Array | undefine
   if (typeof text !== 'string' || text.length > (size === 32 ? longestKeyText : longestSignatureText)) {
     return undefined;
   }
-  let value = 0n;
+  const out = new Uint8Array(size);
+  let at = size; // the first byte of the number
   for (const c of text) {
-    const digit = base58Alphabet.indexOf(c);
-    if (digit < 0) {
+    let carry = base58Alphabet.indexOf(c);
+    if (carry < 0) {
       return undefined;
     }
-    value = value * 58n + BigInt(digit);
+    let k = size;
+    while (k > at || carry > 0) {
+      if (--k < 0) {
+        return undefined;
+      }
+      carry += 58 * out[k]!;
+      out[k] = carry & 255;
+      carry >>= 8;
+    }
+    at = k;
   }
   let zeros = 0;
   while (text[zeros] === '1') {
     zeros++;
   }
-  const out = new Uint8Array(size);
-  let at = size;
-  for (; value > 0n && at > 0; value >>= 8n) {
-    out[--at] = Number(value & 255n);
-  }
   // What is left of the array are the leading zero bytes, no more and no less.
-  return value === 0n && at === zeros ? out : undefined;
+  return at === zeros ? out : undefined;
 }
 
 /** Multibase base32, lower case without padding. */
