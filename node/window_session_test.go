@@ -12,6 +12,7 @@ func TestASessionShowsItsConfirmedPayments(t *testing.T) {
 	c := newWindowCluster(t, 5*time.Minute)
 	a, b, key := c.wallet(0, 1_000_000), c.wallet(1, 0), c.wallet(2, 0)
 	c.seen()
+
 	mint, now := &c.file.Mints[0].Mint, time.Now().Unix()
 	c.settled(c.take(1, c.signAs(a.Key, intent.Intent{Kind: intent.Session, From: a.Public, To: &key.Public, Mint: mint,
 		MaxVolume: 50_000, Actions: []intent.Action{"pay"}, Nonce: 1, Created: now, Expires: now + 1200})))

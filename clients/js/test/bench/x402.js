@@ -91,6 +91,7 @@ async function measure (open) {
   const server = new x402ResourceServer(side.facilitator).register(side.network, side.seller);
   const priced = paymentMiddleware({ accepts: { scheme: 'exact', network: side.network, payTo, price } }, server);
   const listener = express().use(...side.before, priced, (request, response) => response.json({ forecast: 'sunny' })).listen(0, '127.0.0.1');
+  listener.keepAliveTimeout = 0; // on a busy machine, it would close a connection that the payer is about to use
   await once(listener, 'listening');
   const paying = wrapFetchWithPayment(side.fetch, x402Client.fromConfig({ schemes: [{ network: side.network, client: side.payer }], spendControls: false }));
 
