@@ -456,6 +456,23 @@ describe('the payer', () => {
     assert.deepEqual(await store.list(), []);
   });
 
+  test('stores concurrent payments at the same time, and frees the nonce of one that it cannot store', async () => {
+    const { url } = await shop();
+    const [store, disk, texts] = [createMemoryStore(), new EventEmitter(), []];
+    const set = async (record) => {
+      const count = texts.push(record.text);
+      if (count === 1) throw new Error('the disk is full');
+      await (count === 2 ? once(disk, 'second') : disk.emit('second'));
+      await store.set(record);
+    };
+    const payer = paying(carol, { store: { ...store, set } });
+    await assert.rejects(payer.fetch(url), /the disk is full/);
+    assert.deepEqual([payer.seen, await goodsOf([payer.fetch(url), payer.fetch(url)])], [[], 2]);
+
+    const [lost, first, second] = texts.map((text) => /nonce: (\d+)/.exec(text)[1]);
+    assert.deepEqual([first, first === second], [lost, false]);
+  });
+
   test('after a crash cancels what is open, and never sends it', async () => {
     const { url } = await shop();
     const store = createMemoryStore();

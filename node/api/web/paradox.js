@@ -6693,7 +6693,7 @@ var Nonces = class {
     this.nodes = nodes;
     this.time = time;
   }
-  /** Calls `keep` with the lowest free nonce. `keep` must store the draft that holds it. */
+  /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
   take(from, signer, keep, signal) {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
@@ -6719,6 +6719,10 @@ var Nonces = class {
   note(intent) {
     const name = `${intent.from} ${signingKey(intent)}`;
     this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent.expires));
+  }
+  /** Frees the nonce of a noted intent that has never left. */
+  forget(intent) {
+    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
   }
   async read(from, signer, signal) {
     const { network, store } = this.settings;

@@ -35,7 +35,7 @@ export class Nonces {
     private readonly time: NetworkTime,
   ) {}
 
-  /** Calls `keep` with the lowest free nonce. `keep` must store the draft that holds it. */
+  /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
   take<T>(from: Key, signer: Key, keep: (nonce: bigint) => Promise<T>, signal?: AbortSignal): Promise<T> {
     const name = `${from} ${signer}`;
     const call = ++this.calls;
@@ -63,6 +63,11 @@ export class Nonces {
   note(intent: Intent): void {
     const name = `${intent.from} ${signingKey(intent)}`;
     this.sent.set(name, (this.sent.get(name) ?? new Map<bigint, bigint>()).set(intent.nonce, intent.expires));
+  }
+
+  /** Frees the nonce of a noted intent that has never left. */
+  forget(intent: Intent): void {
+    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
   }
 
   private async read(from: Key, signer: Key, signal?: AbortSignal): Promise<Window> {

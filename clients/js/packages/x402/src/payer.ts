@@ -103,28 +103,32 @@ class Calls {
     const { mint, amount, fee = 0n } = createPayIntent(network, { ...terms, nonce: 1n, created: await this.link.time.now() });
     const release = await this.funds.reserve({ from, signer: signer.address, mint, cost: amount + fee }, lifetime + Number(margin), timeout);
 
-    let id: IntentId | undefined;
+    // The nonce is noted at once and stored afterwards, so that concurrent calls do not wait for each other's disk writes.
+    const intent = await this.nonces.take(from, signer.address, async (nonce) => {
+      const draft = createPayIntent(network, { ...terms, nonce, created: await this.link.time.now() });
+      this.nonces.note(draft);
+      return draft;
+    }).catch((error: unknown) => {
+      release();
+      throw error;
+    });
+
+    const id = intentId(network, intent);
+    this.active.add(id);
     try {
-      const intent = await this.nonces.take(from, signer.address, async (nonce) => {
-        const draft = createPayIntent(network, { ...terms, nonce, created: await this.link.time.now() });
-        id = intentId(network, draft);
-        this.active.add(id);
-        await store.set({ reference: id, wish, named: false, known: false, id, text: intentText(network, draft) });
-        return draft;
-      });
+      await store.set({ reference: id, wish, named: false, known: false, id, text: intentText(network, intent) });
       const signed = await this.sign(intent);
 
       // Upstream may fail before it sends the payment.
-      const call = { id: id!, intent, timeout, release };
+      const call = { id, intent, timeout, release };
       const timer = setTimeout(() => this.unsent.delete(secret) && this.close(call, this.link.proofWait).catch((error) => this.link.notice(error)), timeout * 1000);
       this.unsent.set(secret, { ...call, timer: timer.unref() });
       return { intent: JSON.parse(intentToJson(network, signed)), secret };
     } catch (error) {
       release();
-      if (id !== undefined) {
-        this.active.delete(id);
-        await store.delete(id); // nothing has left, so the nonce is free again
-      }
+      this.active.delete(id);
+      this.nonces.forget(intent); // nothing has left
+      await store.delete(id);
       throw error;
     }
   }
@@ -212,7 +216,6 @@ class Calls {
       if (paid === undefined) {
         throw new PaymentError('settlement_pending', `neither ${id} nor its cancel is confirmed; call resume() later`, id, { cause });
       }
-      this.nonces.note(intent);
       await store.delete(id).catch((error: unknown) => link.notice(error));
       return paid;
     } finally {
