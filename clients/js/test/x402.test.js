@@ -467,7 +467,7 @@ describe('the payer', () => {
     };
     const payer = paying(carol, { store: { ...store, set } });
     await assert.rejects(payer.fetch(url), /the disk is full/);
-    assert.deepEqual([payer.seen, await goodsOf([payer.fetch(url), payer.fetch(url)])], [[], 2]);
+    assert.deepEqual([payer.seen.length, await goodsOf([payer.fetch(url), payer.fetch(url)])], [0, 2]);
 
     const [lost, first, second] = texts.map((text) => /nonce: (\d+)/.exec(text)[1]);
     assert.deepEqual([first, first === second], [lost, false]);
@@ -523,7 +523,7 @@ describe('the payer', () => {
   });
 });
 
-test('the examples: two proxies with one store, a crash, and 200 requests', async () => {
+test('the examples: two proxies with one store, a crash, and 200 requests', async ({ signal }) => {
   const { runs, gate, handle } = service();
   const env = { ...process.env, NETWORK: join(net.home, 'network.json'), NODES: net.nodes.join() };
   const settings = { UPSTREAM: await listen(handle), PRICE: '0.001 TUSD', PAY_TO: till.signer.address, STORE: join(net.directory, 'sales') };
@@ -556,7 +556,7 @@ test('the examples: two proxies with one store, a crash, and 200 requests', asyn
 
   const had = await funds(poor);
   const urls = Array.from({ length: 200 }, (_, k) => `${url}/${k}`);
-  const { stdout } = await promisify(execFile)(process.execPath, [example('fetch'), ...urls], { env: { ...env, KEY: poor.file, STORE: join(net.directory, 'outbox') } });
+  const { stdout } = await promisify(execFile)(process.execPath, [example('fetch'), ...urls], { signal, env: { ...env, KEY: poor.file, STORE: join(net.directory, 'outbox') } });
   assert.deepEqual([new Set(stdout.match(/^\{"goods":"\w+"\}$/gm)).size, runs.length, had - await funds(poor)], [200, 201, 200n * 1001n]);
 });
 

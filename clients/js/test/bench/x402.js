@@ -22,7 +22,7 @@ import express from 'express';
 
 import { binary } from '../network.js';
 
-const warmUp = { requests: 1024, inFlight: 32 }; // V8 compiles a function only after many calls
+const warmUp = { requests: 1024, inFlight: 16 }; // V8 compiles a function only after many calls
 const inSequence = 41;
 const paced = 295; // ten a second for one window, less the time to confirm the last
 
@@ -113,7 +113,7 @@ async function measure (open) {
   };
 
   await Promise.all(Array.from({ length: warmUp.inFlight }, async () => {
-    for (let k = 0; k < warmUp.requests / warmUp.inFlight; k++) await buy();
+    for (let k = 0; k < warmUp.requests / warmUp.inFlight; k++) await buy().catch((error) => console.error(`warming up: ${error.message}`));
   }));
 
   const sequence = [];
