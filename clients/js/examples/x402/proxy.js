@@ -54,3 +54,4 @@ const listener = app.listen(Number(setting('PORT')), process.env.LISTEN ?? '127.
   if (error) throw error;
   console.log(`selling ${upstream} for ${price} a request, on port ${Object(listener.address()).port}`);
 });
+listener.keepAliveTimeout = 65_000; // the default of 5 s closes connections that a busy payer is about to use
