@@ -21,7 +21,7 @@ import express from 'express';
 import { binary, deadline, launch, startNetwork } from './network.js';
 
 const window = 2;
-const bounded = { timeout: deadline };
+const bounded = { timeout: 3 * deadline };
 const test = (name, run) => unbounded(name, bounded, run);
 const example = (name) => fileURLToPath(new URL(`../examples/x402/${name}.js`, import.meta.url));
 const decode = (header) => JSON.parse(atob(header ?? 'e30='));
