@@ -31,6 +31,9 @@ type Batch struct {
 	key   []byte // room for a key with its prefix
 	err   error
 	frees bool // it may use a part of the space that other writes leave
+
+	ahead  []op // ahead are the writes of SetAhead.
+	drafts []ownedDraft
 }
 
 // Batch returns an empty batch.
@@ -85,11 +88,15 @@ func (t *Batch) put(key, value []byte) {
 	t.count++
 }
 
-// Len returns the number of collected writes.
-func (t *Batch) Len() int { return t.count }
+// Len returns the number of collected writes. A draft counts as one.
+func (t *Batch) Len() int { return t.count + len(t.drafts) }
 
 // Commit writes the batch.
 func (t *Batch) Commit(how Durability) error {
+	if len(t.drafts) > 0 {
+		return t.commitDrafts(how)
+	}
+
 	err := t.write(how)
 	if err != nil && t.err == nil {
 		t.store.failures.Add(1)
@@ -117,7 +124,9 @@ func (t *Batch) write(how Durability) error {
 
 	err := t.commitAtOnce()
 	if errors.Is(err, badger.ErrTxnTooBig) {
-		err = s.commitLarge(t.parts)
+		if err = s.commitEach(t.ahead); err == nil { // the journal flushes them before its commit record
+			err = s.commitLarge(t.parts)
+		}
 	}
 	if err == nil && how == Durable {
 		err = s.flush()
@@ -131,7 +140,7 @@ func (t *Batch) write(how Durability) error {
 
 // commitAtOnce writes the batch as one Badger transaction. If it does not fit it writes nothing and returns ErrTxnTooBig.
 func (t *Batch) commitAtOnce() (err error) {
-	var ops []op
+	ops := slices.Clip(t.ahead)
 	size := int64(0)
 	for _, part := range t.parts {
 		before := len(ops)
@@ -140,9 +149,7 @@ func (t *Batch) commitAtOnce() (err error) {
 		}
 
 		for _, o := range ops[before:] {
-			if size += int64(len(o.key)); len(o.value) < valueThreshold {
-				size += int64(len(o.value))
-			}
+			size += int64(o.treeSize())
 		}
 		if size >= t.store.db.MaxBatchSize() {
 			return badger.ErrTxnTooBig // as Badger would, but only after it has taken a megabyte of them
@@ -171,7 +178,19 @@ func (s *Store) commit(ops []op) error {
 			return err
 		}
 	}
-	return txn.Commit()
+	if err := txn.Commit(); err != nil {
+		return err
+	}
+	s.traffic.wrote(ops)
+	return nil
+}
+
+// treeSize returns the bytes that count against the size of a transaction. A value in the value log does not.
+func (o op) treeSize() int {
+	if len(o.value) >= valueThreshold {
+		return len(o.key)
+	}
+	return len(o.key) + len(o.value)
 }
 
 func (o op) write(txn *badger.Txn) error {

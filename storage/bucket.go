@@ -109,6 +109,7 @@ func (n *Snapshot) Close() {
 // Get is Bucket.Get on the snapshot.
 func (n *Snapshot) Get(b *Bucket, key []byte) ([]byte, error) {
 	value, err := get(n.txn, b.key(key))
+	n.store.traffic.read(value)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", b.name, err)
 	}
@@ -133,6 +134,7 @@ func (n *Snapshot) Scan(b *Bucket, r Range, fn func(key, value []byte) bool) err
 	opt.Prefix, opt.Reverse, opt.PrefetchValues = prefix, r.Reverse, false
 	it := n.txn.NewIterator(opt)
 	defer it.Close()
+	n.store.traffic.read(nil)
 	for it.Seek(seekKey(b, r, prefix)); it.ValidForPrefix(prefix); it.Next() {
 		key := it.Item().KeyCopy(nil)[len(b.prefix):]
 		var value []byte
@@ -143,6 +145,7 @@ func (n *Snapshot) Scan(b *Bucket, r Range, fn func(key, value []byte) bool) err
 			}
 		}
 
+		n.store.traffic.read(value)
 		if !fn(key, value) {
 			return nil
 		}

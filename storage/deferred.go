@@ -35,7 +35,7 @@ type deferred struct {
 // that is committed later survives a crash without them. Defer fails as Commit does on a full or broken disk.
 func (t *Batch) Defer() error {
 	s := t.store
-	if t.err != nil || len(t.parts) != 1 {
+	if t.err != nil || len(t.parts) != 1 || len(t.ahead)+len(t.drafts) > 0 {
 		return t.Commit(Durable)
 	}
 	if err := s.acquireWrite(); err != nil {

@@ -88,8 +88,8 @@ func (s *Store) apply(parts [][]byte) (err error) {
 func (s *Store) commitEach(ops []op) error {
 	for len(ops) > 0 {
 		n, size := 0, 0
-		for n < len(ops) && n < applyOps && (n == 0 || size+len(ops[n].key)+len(ops[n].value) <= applyBytes) {
-			size += len(ops[n].key) + len(ops[n].value)
+		for n < len(ops) && n < applyOps && (n == 0 || size+ops[n].treeSize() <= applyBytes) {
+			size += ops[n].treeSize()
 			n++
 		}
 		if err := s.commit(ops[:n]); err != nil {

@@ -58,6 +58,12 @@ func (s *Store) Bucket(name string, migrations ...Migration) (*Bucket, error) {
 	return b, nil
 }
 
+// SetSchema sets the schema version of a bucket. It is for an owner that has undone the later migrations, so that an
+// older release can open the bucket.
+func (t *Batch) SetSchema(b *Bucket, version uint32) {
+	t.put(schemaKey(b.name), binary.BigEndian.AppendUint32(nil, version))
+}
+
 func checkName(name string) error {
 	if len(name) == 0 || len(name) > maxBucketName {
 		return fmt.Errorf("bucket name %q: 1 to %d characters", name, maxBucketName)

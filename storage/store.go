@@ -87,6 +87,8 @@ type Store struct {
 	failures atomic.Uint64 // writes that failed
 	commits  atomic.Uint64 // transactions that began
 	flushed  atomic.Uint64 // flushes that began
+	traffic  trafficCounters
+	shared   sync.Map // shared has the values of Shared.
 
 	mu     sync.Mutex // guards closed and failed, and users.Add against users.Wait
 	closed bool
@@ -235,6 +237,13 @@ func (s *Store) Flushes() uint64 { return s.flushed.Load() }
 
 // Commits returns the number of transactions since the store was opened. Each waits for the disk.
 func (s *Store) Commits() uint64 { return s.commits.Load() }
+
+// Shared returns the one value that the store keeps for a key, and offers a value in case it has none yet. It lets all
+// users of a bucket share what they derive from it.
+func (s *Store) Shared(key, offer any) any {
+	value, _ := s.shared.LoadOrStore(key, offer)
+	return value
+}
 
 // acquire registers a user of the database, which Close waits for. The caller calls users.Done afterwards.
 func (s *Store) acquire() error {
