@@ -14,10 +14,10 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// The history of balances has one record for each entry that a height moved: about as much as the round's own list of changes.
-// The statement of any height is thus one look-up per mint, however long ago it was.
+// The history of balances has one row for each entry that a height moved, or one key if the height has no tables. The
+// statement of any height is thus one look-up per mint, however long ago it was.
 
-// A BalanceChange is the change of one entry's balance by a height. It is stored under the entry and the height.
+// A BalanceChange is the change of one entry's balance by a height.
 type BalanceChange struct {
 	_                    struct{} `cbor:",toarray"`
 	Deposited, Withdrawn netting.Int128
@@ -75,7 +75,17 @@ func (s *Store) AddResult(batch *storage.Batch, height uint64, r *ledger.Result)
 	if err != nil {
 		return err
 	}
-	return s.AddBalances(batch, height, list)
+	return s.addHeight(batch, height, list)
+}
+
+// addHeight adds a height's sorted changes of balances to a write batch, which has the rest of its history too.
+func (s *Store) addHeight(batch *storage.Batch, height uint64, list []ledger.BalanceChange) error {
+	h := s.draftOf(batch, height)
+	h.result, h.balances = true, make([]byte, 0, len(list)*balanceRowSize)
+	for i := range list {
+		h.balances = appendBalanceRow(h.balances, &list[i])
+	}
+	return s.AddBalances(batch, height, nil)
 }
 
 // AddBalances adds a height's changes of balances to a write batch, and notes the first such height.
@@ -162,7 +172,17 @@ func (s *Store) Earned(mint intent.Key, entry uint32, after, through uint64) (su
 		}
 		return bad == nil
 	})
-	if err = errors.Join(err, bad); err != nil {
+	if err = errors.Join(err, bad); err == nil {
+		row := appendEntryKey(nil, mint, entry)
+		err = s.index.ascend(entrySubject(row), after+1, through, func(height uint64) (bool, error) {
+			found, _, err := s.find(height, balanceTable, row)
+			if found != nil {
+				sum = sum.Add(parseBalanceRow(found).Earned)
+			}
+			return true, err
+		})
+	}
+	if err != nil {
 		return sum, fmt.Errorf("what entry %d of %s earned after height %d: %w", entry, mint, after, err)
 	}
 	return sum, nil
@@ -183,7 +203,24 @@ func (s *Store) nearestBalance(mint intent.Key, entry uint32, height uint64, bel
 		}
 		return false
 	})
-	if err = errors.Join(err, bad); err != nil {
+
+	row := appendEntryKey(nil, mint, entry)
+	search := func(h uint64) (more bool, err error) {
+		if b != nil && (below && h < at || !below && h > at) {
+			return false, nil // the key is nearer
+		}
+		found, _, err := s.find(h, balanceTable, row)
+		if found != nil {
+			b, at = parseBalanceRow(found), h
+		}
+		return found == nil, err
+	}
+	if err = errors.Join(err, bad); err == nil && below {
+		err = s.index.descend(entrySubject(row), height, search)
+	} else if err == nil {
+		err = s.index.ascend(entrySubject(row), height, math.MaxUint64, search)
+	}
+	if err != nil {
 		return nil, 0, fmt.Errorf("the balances of entry %d of %s about height %d: %w", entry, mint, height, err)
 	}
 	return b, at, nil

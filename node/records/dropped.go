@@ -60,7 +60,8 @@ func (s *Store) pruneOldest(n int) (int, error) {
 		}
 
 		copy(id[:], k[9:])
-		o, ok, err := s.Outcome(id)
+		var o IntentOutcome
+		ok, err := s.get(outcomeKey(id), &o)
 		if err != nil {
 			return 0, err
 		}

@@ -15,7 +15,7 @@ const filterBits = 1 << 22
 // An outcomeFilter tells without a read of the disk that an intent has no outcome. It learns of an outcome before that is written and forgets none
 // until the next start, so it can cause a needless read, and never hide an outcome.
 type outcomeFilter struct {
-	settled atomic.Uint64                  // the newest height whose outcomes were written since the start
+	settled atomic.Uint64                  // the newest height whose outcomes were written as keys since the start
 	dropped [filterBits / 64]atomic.Uint64 // one bit per dropped intent, chosen by its id
 	blind   bool                           // the dropped intents on disk could not be read
 }
@@ -52,6 +52,10 @@ func (f *outcomeFilter) bit(id intent.ID) (word *atomic.Uint64, mask uint64) {
 // is no older than the state on disk was at Open, and all outcomes since then were written through s.
 func (s *Store) MayHaveOutcome(id intent.ID, height uint64) bool {
 	f := s.filter()
+	return f.mayBeDropped(id) || f.settled.Load() > height || s.index.mayHaveAbove(idSubject(id[:]), height)
+}
+
+func (f *outcomeFilter) mayBeDropped(id intent.ID) bool {
 	word, mask := f.bit(id)
-	return f.blind || f.settled.Load() > height || word.Load()&mask != 0
+	return f.blind || word.Load()&mask != 0
 }

@@ -2,6 +2,7 @@ package records
 
 import (
 	"encoding/binary"
+	"errors"
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/storage"
@@ -164,6 +165,12 @@ func (s *Store) skipThrough(batch *storage.Batch, height uint64) error {
 		own--
 	}
 
-	batch.Set(s.bucket, []byte{gapsPrefix}, gaps.with(Gap{max(own, gaps.end()) + 1, height}).encode())
+	// A crash can leave pages and a round's body of the first skipped height, which nothing would prune.
+	skipped := max(own, gaps.end()) + 1
+	if err := errors.Join(s.deleteTables(batch, skipped), s.deleteRound(batch, skipped)); err != nil {
+		return err
+	}
+
+	batch.Set(s.bucket, []byte{gapsPrefix}, gaps.with(Gap{skipped, height}).encode())
 	return nil
 }

@@ -4,8 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-
-	"github.com/fxamacker/cbor/v2"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/outcome"
@@ -31,30 +30,69 @@ func outcomeKey(id intent.ID) []byte {
 
 // Outcome returns the outcome of an intent that has left the pool. ok is false if none is recorded.
 func (s *Store) Outcome(id intent.ID) (o IntentOutcome, ok bool, err error) {
-	if ok, err = s.get(outcomeKey(id), &o); err != nil {
+	if o, ok, err = s.outcome(id); err != nil {
 		return IntentOutcome{}, false, fmt.Errorf("the outcome of %s: %w", id, err)
 	}
 	return o, ok, nil
 }
 
+// outcome looks in the cheapest place first: the newest tables, the intent's own key, the older tables.
+func (s *Store) outcome(id intent.ID) (o IntentOutcome, ok bool, err error) {
+	subject := idSubject(id[:])
+	search := func(height uint64) (more bool, err error) {
+		row, position, err := s.find(height, outcomeTable, id[:])
+		if row != nil {
+			o, ok = parseOutcomeRow(row, height, uint32(position)), true
+		}
+		return row == nil, err
+	}
+
+	st, err := s.index.current()
+	if err != nil {
+		return o, false, err
+	}
+	for _, h := range slices.Backward(st.recent) {
+		if !h.has(subject) {
+			continue
+		}
+		if more, err := search(h.height); !more || err != nil {
+			return o, ok, err
+		}
+	}
+
+	var keyed IntentOutcome
+	hasKey, err := s.get(outcomeKey(id), &keyed)
+	if err != nil || keyed.State == outcome.Settled {
+		return keyed, hasKey, err
+	}
+	if err := s.index.ascend(subject, 1, st.forgotten, search); ok || err != nil {
+		return o, ok, err
+	}
+	return keyed, hasKey, nil
+}
+
 // HasOutcome reports whether an intent has left the pool. It returns false if the disk fails; then the check of the nonce refuses the intent.
 func (s *Store) HasOutcome(id intent.ID) bool {
-	ok, err := s.bucket.Has(outcomeKey(id))
+	_, ok, err := s.outcome(id)
 	return ok && err == nil
 }
 
-// SetOutcome adds an intent's outcome to a write batch.
+// SetOutcome adds an intent's outcome to a write batch. The outcomes of a height take the least space if they come in
+// the order of their leaves, in the batch that gets the height's result.
 func (s *Store) SetOutcome(batch *storage.Batch, id intent.ID, o IntentOutcome) error {
-	data, err := cbor.Marshal(&o)
-	if err != nil {
-		return fmt.Errorf("encoding the outcome of %s: %w", id, err)
+	if o.fitsRow() {
+		h := s.draftOf(batch, o.Height)
+		if cap(h.outcomes)-len(h.outcomes) < outcomeRowSize {
+			h.outcomes = slices.Grow(h.outcomes, len(h.outcomes)) // append would grow it by a quarter only
+		}
+		h.outcomes, h.indexes = appendOutcomeRow(h.outcomes, id, &o), append(h.indexes, o.Index)
+		return nil
 	}
-	s.filter().add(id, &o)
-	batch.Set(s.bucket, outcomeKey(id), data)
+
 	if o.State == outcome.Dropped {
 		batch.Set(s.bucket, droppedKey(o.Received, id), nil)
 	}
-	return nil
+	return s.setOutcomeKey(batch, id, o)
 }
 
 // itemKey has a zero after the item, which no item contains.

@@ -34,16 +34,30 @@ func (s *Store) PruneHeight(height uint64, wallets []intent.Key) error {
 	if err != nil {
 		return err
 	}
-	batch := s.store.FreeingBatch()
-	batch.Set(s.bucket, []byte{keptPrefix}, binary.BigEndian.AppendUint64(nil, height+1))
-	if r == nil {
-		return batch.Commit(storage.Buffered)
-	}
-	s.setCertificate(batch, height, &r.Certificate) // rounds of older versions contain it
-	if err := batch.Commit(storage.Buffered); err != nil {
-		return fmt.Errorf("noting that height %d is pruned: %w", height, err)
+	tables, err := s.HasTables(height)
+	if err != nil {
+		return err
 	}
 
+	batch := s.store.FreeingBatch()
+	batch.Set(s.bucket, []byte{keptPrefix}, binary.BigEndian.AppendUint64(nil, height+1))
+	if r != nil {
+		s.setCertificate(batch, height, &r.Certificate) // rounds of older versions contain it
+	}
+	if err = s.deleteTables(batch, height); err == nil {
+		err = batch.Commit(storage.Buffered)
+	}
+	if err != nil {
+		return fmt.Errorf("noting that height %d is pruned: %w", height, err)
+	}
+	s.index.pruneBelow(height + 1)
+	if r == nil {
+		return nil
+	}
+
+	if tables { // then only the owners have keys
+		r.Outcome, wallets = ledger.Outcome{Owners: r.Outcome.Owners}, nil
+	}
 	keys, err := s.keysOf(height, &r.Outcome, wallets)
 	if err == nil {
 		err = s.deleteKeys(keys)
@@ -105,7 +119,11 @@ func (s *Store) LowestRound() (height uint64, ok bool, err error) {
 
 // PruneRound deletes the round of a height after everything else of it is deleted, its blocks included.
 func (s *Store) PruneRound(height uint64) error {
-	return s.deleteKeys([][]byte{heightKey(roundPrefix, height)})
+	batch := s.store.FreeingBatch()
+	if err := s.deleteRound(batch, height); err != nil {
+		return err
+	}
+	return batch.Commit(storage.Buffered)
 }
 
 func (s *Store) deleteKeys(keys [][]byte) error {

@@ -1,6 +1,8 @@
 package records
 
 import (
+	"bytes"
+	"crypto/sha256"
 	"encoding/binary"
 	"fmt"
 
@@ -29,14 +31,41 @@ type Settlement struct {
 	Unverified bool `cbor:",omitempty"`
 }
 
+// A storedRound is a round whose outcome and chunks are empty, and stored as a roundBody. So its settlement rewrites
+// little. Rounds of earlier releases have no body.
+type storedRound struct {
+	Round
+	Body []byte `cbor:",omitempty"` // Body is the key of the body.
+}
+
+// A roundBody is the large part of a round, which its header determines.
+type roundBody struct {
+	Outcome ledger.Outcome
+	Chunks  [][]byte
+}
+
 // Round returns the record of a decided height, nil if there is none.
 func (s *Store) Round(height uint64) (*Round, error) {
-	var r Round
-	ok, err := s.get(heightKey(roundPrefix, height), &r)
-	if err != nil || !ok {
+	snap, err := s.store.Snapshot()
+	if err != nil {
+		return nil, fmt.Errorf("reading round %d: %w", height, err)
+	}
+	defer snap.Close()
+
+	var r storedRound
+	if ok, err := s.getIn(snap, heightKey(roundPrefix, height), &r); err != nil || !ok {
 		return nil, err
 	}
-	return &r, nil
+	if r.Body == nil {
+		return &r.Round, nil
+	}
+
+	var body roundBody
+	if ok, err := s.getIn(snap, r.Body, &body); err != nil || !ok {
+		return nil, err
+	}
+	r.Outcome, r.Chunks = body.Outcome, body.Chunks
+	return &r.Round, nil
 }
 
 // PutRound stores a decided round durably.
@@ -52,15 +81,49 @@ func (s *Store) PutRound(height uint64, r *Round) error {
 	return nil
 }
 
-// SetRound adds a round to a write batch.
+// SetRound adds a round to a write batch. The outcome and the chunks of a settled round are not written again if they
+// are stored for the same header.
 func (s *Store) SetRound(batch *storage.Batch, height uint64, r *Round) error {
-	data, err := cbor.Marshal(r)
+	digest := sha256.Sum256(r.Certificate.Body)
+	short := storedRound{Round: *r, Body: append(heightKey(roundBodyPrefix, height), digest[:]...)}
+	short.Outcome, short.Chunks = ledger.Outcome{}, nil
+
+	stored := false
+	bodies := storage.Range{Prefix: heightKey(roundBodyPrefix, height), KeysOnly: true}
+	err := s.bucket.Scan(bodies, func(key, _ []byte) bool {
+		if bytes.Equal(key, short.Body) {
+			stored = true
+		} else {
+			batch.Delete(s.bucket, key)
+		}
+		return true
+	})
+	if err != nil {
+		return fmt.Errorf("looking for round %d: %w", height, err)
+	}
+
+	if !stored || !r.Settlement.Settled {
+		body, err := cbor.Marshal(&roundBody{r.Outcome, r.Chunks})
+		if err != nil {
+			return fmt.Errorf("encoding round %d: %w", height, err)
+		}
+		batch.SetAhead(s.bucket, short.Body, body)
+	}
+
+	data, err := cbor.Marshal(&short)
 	if err != nil {
 		return fmt.Errorf("encoding round %d: %w", height, err)
 	}
 	batch.Set(s.bucket, heightKey(roundPrefix, height), data)
+	batch.SetSchema(s.bucket, tablesSchema)
 	s.setCertificate(batch, height, &r.Certificate)
 	return nil
+}
+
+// deleteRound adds the deletion of a round and its body to a write batch.
+func (s *Store) deleteRound(batch *storage.Batch, height uint64) error {
+	batch.Delete(s.bucket, heightKey(roundPrefix, height))
+	return s.deletePrefix(batch, heightKey(roundBodyPrefix, height))
 }
 
 func (s *Store) setCertificate(batch *storage.Batch, height uint64, c *ledger.Certificate) {
@@ -70,7 +133,9 @@ func (s *Store) setCertificate(batch *storage.Batch, height uint64, c *ledger.Ce
 // DeleteRound deletes a round that the chain undid.
 func (s *Store) DeleteRound(height uint64) error {
 	batch := s.store.Batch()
-	batch.Delete(s.bucket, heightKey(roundPrefix, height))
+	if err := s.deleteRound(batch, height); err != nil {
+		return err
+	}
 	batch.Delete(s.bucket, heightKey(certificatePrefix, height))
 	return batch.Commit(storage.Durable)
 }

@@ -16,10 +16,11 @@ const bucketName = "book"
 
 // The first byte of a key in the bucket, and what is stored under it. Integers in keys are big-endian.
 const (
-	roundPrefix       = 'r' // height -> Round
+	roundPrefix       = 'r' // height -> storedRound
+	roundBodyPrefix   = 'R' // height, SHA-256 of the header -> roundBody
 	certificatePrefix = 'c' // height -> the round's certificate
 	droppedPrefix     = 'd' // received, intent id -> nothing: dropped intents, the oldest first
-	outcomePrefix     = 's' // intent id -> IntentOutcome
+	outcomePrefix     = 's' // intent id -> IntentOutcome, unless a table has it
 	walletPrefix      = 'w' // wallet, height -> index and intent id of each: a wallet's accepted intents
 	itemPrefix        = 'o' // item, 0, height -> owner: the owner that a height gave an item
 	originPrefix      = 'p' // -> height of the last snapshot that the node took
@@ -32,6 +33,11 @@ const (
 	keptPrefix        = 'k' // -> the first height that was not pruned
 	gapsPrefix        = 'g' // -> Gaps, as of the last snapshot that the node took
 	slicePrefix       = 'x' // height, generation, number -> the certificate of a slice
+
+	headPrefix    = 'H' // height -> the head of its tables
+	pagePrefix    = 'P' // height, table, number -> rows
+	runPrefix     = 'J' // number -> the descriptor of a run of the index
+	runPagePrefix = 'I' // number, last row -> rows of that run
 
 	voidPrefix         = 'v' // height, generation -> Void
 	voidIntentPrefix   = 'V' // height, generation, intent id -> VoidIntent
@@ -50,21 +56,32 @@ type Store struct {
 	store  *storage.Store
 	bucket *storage.Bucket
 	filter func() *outcomeFilter // loaded at the first use: most users of a Store need none
+	index  *index
 }
 
 // Open opens the records of a data directory.
 func Open(store *storage.Store) (*Store, error) {
-	bucket, err := store.Bucket(bucketName, shorten)
+	bucket, err := openBucket(store)
 	if err != nil {
 		return nil, fmt.Errorf("opening the records: %w", err)
 	}
 	s := &Store{store: store, bucket: bucket}
 	s.filter = sync.OnceValue(s.loadFilter)
+	s.index = sharedIndex(s)
 	return s, nil
 }
 
 func (s *Store) get(key []byte, v any) (bool, error) {
-	data, err := s.bucket.Get(key)
+	snap, err := s.store.Snapshot()
+	if err != nil {
+		return false, fmt.Errorf("reading the records: %w", err)
+	}
+	defer snap.Close()
+	return s.getIn(snap, key, v)
+}
+
+func (s *Store) getIn(snap *storage.Snapshot, key []byte, v any) (bool, error) {
+	data, err := snap.Get(s.bucket, key)
 	if err != nil || data == nil {
 		return false, err
 	}

@@ -2,6 +2,7 @@ package records
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"slices"
 
@@ -9,8 +10,8 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// The history of a wallet is one record a height, so that a wallet that signs or receives much costs the database few keys. A record has the index
-// of each intent, as u32, and its id, in the order of their indexes. A height has 10,000 intents at most, so a record has 360 kB at most.
+// The history of a wallet is in the wallets' table of each height. For a height without tables it is one record, with
+// the index of each intent, as u32, and its id, in the order of their indexes.
 
 const walletIntentSize = 4 + len(intent.ID{})
 
@@ -28,8 +29,23 @@ func walletKey(w intent.Key, height uint64) []byte {
 
 // SetWalletIntents adds the histories of a height to a write batch.
 func (s *Store) SetWalletIntents(batch *storage.Batch, height uint64, histories WalletIntents) {
+	wallets, rows := make([]intent.Key, 0, len(histories)), 0
 	for wallet, list := range histories {
-		batch.Set(s.bucket, walletKey(wallet, height), sortedByIndex(list))
+		wallets, rows = append(wallets, wallet), rows+len(list)/walletIntentSize
+	}
+	slices.SortFunc(wallets, func(a, b intent.Key) int {
+		if x, y := binary.BigEndian.Uint64(a[:]), binary.BigEndian.Uint64(b[:]); x != y {
+			return cmp.Compare(x, y)
+		}
+		return bytes.Compare(a[:], b[:])
+	})
+
+	h := s.draftOf(batch, height)
+	h.parties = slices.Grow(h.parties, rows*partySize)
+	for _, wallet := range wallets {
+		for one := range slices.Chunk(sortedByIndex(histories[wallet]), walletIntentSize) {
+			h.parties = append(append(h.parties, wallet[:]...), one...)
+		}
 	}
 }
 
@@ -48,6 +64,9 @@ func (s *Store) WalletIntents(w intent.Key, height uint64, below uint32, fn func
 	if err != nil {
 		return err
 	}
+	if list == nil {
+		return unlessPruned(s.walletRows(w, height, below, fn))
+	}
 	if len(list)%walletIntentSize != 0 {
 		return errDecode
 	}
@@ -57,6 +76,35 @@ func (s *Store) WalletIntents(w intent.Key, height uint64, below uint32, fn func
 		list = list[:len(list)-walletIntentSize]
 		if index := binary.BigEndian.Uint32(last); index < below && !fn(index, intent.ID(last[4:])) {
 			return nil
+		}
+	}
+	return nil
+}
+
+// walletRows is WalletIntents for a height with tables.
+func (s *Store) walletRows(w intent.Key, height uint64, below uint32, fn func(uint32, intent.ID) bool) error {
+	wallets, err := s.table(height, walletTable)
+	if err != nil || wallets.rows == 0 {
+		return err
+	}
+	outcomes, err := s.table(height, outcomeTable)
+	if err != nil || outcomes.rows == 0 { // it has been pruned just now
+		return err
+	}
+
+	end, err := wallets.search(binary.BigEndian.AppendUint32(w[:], below))
+	if err != nil {
+		return err
+	}
+	for position := end - 1; position >= 0; position-- {
+		row, err := wallets.row(position)
+		if err != nil || intent.Key(row) != w {
+			return err
+		}
+
+		index := binary.BigEndian.Uint32(row[keySize:])
+		if row, err = outcomes.row(int(index)); err != nil || !fn(index, intent.ID(row)) {
+			return err
 		}
 	}
 	return nil

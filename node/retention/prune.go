@@ -42,7 +42,11 @@ func (k *Pruner) prune(ctx context.Context, height uint64) error {
 		return fmt.Errorf("the certificate: %w", err)
 	}
 
-	blocks, intents, err := k.contents(ctx, h.Batch)
+	tables, err := k.Records.HasTables(height)
+	if err != nil {
+		return err
+	}
+	blocks, intents, err := k.contents(ctx, h.Batch, !tables)
 	if err != nil {
 		return err
 	}
@@ -61,8 +65,10 @@ func (k *Pruner) prune(ctx context.Context, height uint64) error {
 	return k.Records.PruneRound(height)
 }
 
-// contents returns the bundles of a batch, and its intents. It leaves out blocks that are deleted already.
-func (k *Pruner) contents(ctx context.Context, batch ledger.CID) (bundles []ledger.CID, intents []ledger.BatchIntent, err error) {
+// contents returns the bundles of a batch and, if asked, its intents. It leaves out blocks that are deleted already.
+func (k *Pruner) contents(
+	ctx context.Context, batch ledger.CID, withIntents bool,
+) (bundles []ledger.CID, intents []ledger.BatchIntent, err error) {
 	data, err := k.Blocks.Get(ctx, batch)
 	if errors.Is(err, storage.ErrNotFound) {
 		return nil, nil, nil
@@ -80,6 +86,10 @@ func (k *Pruner) contents(ctx context.Context, batch ledger.CID) (bundles []ledg
 
 		b := &root.Bundles[i]
 		bundles = append(bundles, b.Bundle)
+		if !withIntents {
+			continue
+		}
+
 		block, err := k.Blocks.Get(ctx, b.Bundle)
 		if errors.Is(err, storage.ErrNotFound) {
 			continue

@@ -116,11 +116,14 @@ func (k *Pruner) SetLimits(l Limits) {
 	k.changed.Notify()
 }
 
-// Run applies the bounds until ctx ends.
+// Run applies the bounds, and merges the index of the history, until ctx ends.
 func (k *Pruner) Run(ctx context.Context) error {
 	for {
 		if err := k.Apply(ctx); err != nil && ctx.Err() == nil {
 			k.Logger.Warn("old heights could not be deleted; this is tried again", "err", err)
+		}
+		if err := k.Records.MergeIndex(ctx); err != nil && ctx.Err() == nil {
+			k.Logger.Warn("the index of the history could not be merged; this is tried again", "err", err)
 		}
 		select {
 		case <-ctx.Done():

@@ -93,6 +93,22 @@ func (s *shelf) use(t *testing.T, release string) {
 	_ = os.Remove(fresh) // it is still there if both names were links to one file already
 }
 
+// downgradeFirst makes the old release start as docs/upgrade.md describes for going back. A node's arguments are
+// run --home DIR.
+func (s *shelf) downgradeFirst(t *testing.T) {
+	t.Helper()
+	old, binary := filepath.Join(s.dir, releaseOld), filepath.Join(s.dir, "old-binary")
+	if err := os.Rename(old, binary); err != nil {
+		t.Fatal(err)
+	}
+
+	script := fmt.Appendf(nil, "#!/bin/sh\n%q downgrade --home \"$3\" && exec %q \"$@\"\n",
+		filepath.Join(s.dir, releaseNew), binary)
+	if err := os.WriteFile(old, script, 0o700); err != nil {
+		t.Fatal(err)
+	}
+}
+
 // output runs a program in a directory and returns its output.
 func output(t *testing.T, dir string, input []byte, name string, args ...string) []byte {
 	t.Helper()
@@ -227,6 +243,7 @@ func upgradeFrom(t *testing.T, commit string, flags ...string) {
 		w.replace(t, s, n, releaseNew)
 		w.goesOn(t, "the upgrade of "+w.nodes[n].Name, w.all()...)
 	}
+	s.downgradeFirst(t)
 	w.replace(t, s, 0, releaseOld)
 	w.goesOn(t, "the return of member1 to "+releaseOld, w.all()...)
 	w.replace(t, s, 0, releaseNew)

@@ -1,0 +1,44 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/node/setup"
+	"github.com/phantom-paradox/paradox/storage"
+)
+
+type downgradeCmd struct {
+	Home string `help:"The node's home; the node must not be running." placeholder:"DIR"`
+}
+
+func (downgradeCmd) Help() string {
+	return `Earlier releases refuse a home in which this release has stored a height. This command rewrites the history
+in their layout, and loses nothing. It can be interrupted and run again, and this release still opens the home.`
+}
+
+func (downgradeCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+	if _, err := os.Stat(c.DataDir()); err != nil {
+		return badInput("--home: %w: no node has run in %s; --home names another", err, c.Home)
+	}
+	if err := setup.CheckHome(&c.Config); err != nil {
+		return err
+	}
+
+	heights, err := records.Downgrade(ctx, c.DataDir())
+	if errors.Is(err, storage.ErrLocked) {
+		return fmt.Errorf("%s: %w: stop its node first", c.Home, storage.ErrLocked)
+	}
+	if err != nil {
+		return err
+	}
+
+	return a.print(map[string]any{"heights": heights}, func(w io.Writer) {
+		fmt.Fprintf(w, "Rewrote %s. An earlier release can now open %s.\n", count(heights, "height"), c.Home)
+	})
+}
