@@ -151,7 +151,7 @@ func (t *Batch) commitAtOnce() (err error) {
 		for _, o := range ops[before:] {
 			size += int64(o.treeSize())
 		}
-		if size >= t.store.db.MaxBatchSize() {
+		if t.store.medium == nil && size >= t.store.db.MaxBatchSize() {
 			return badger.ErrTxnTooBig // as Badger would, but only after it has taken a megabyte of them
 		}
 	}
@@ -171,6 +171,10 @@ func (s *Store) commit(ops []op) error {
 	}
 
 	s.commits.Add(1)
+	if s.medium != nil {
+		return s.medium.Write(pairsOf(ops))
+	}
+
 	txn := s.db.NewTransaction(true)
 	defer txn.Discard()
 	for _, o := range ops {

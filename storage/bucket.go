@@ -87,6 +87,8 @@ type Range struct {
 type Snapshot struct {
 	store *Store
 	txn   *badger.Txn
+
+	medium MediumView // medium replaces txn in a store on a Medium.
 }
 
 // Snapshot opens a view of the present state. Each batch is in it wholly or not at all.
@@ -94,21 +96,27 @@ func (s *Store) Snapshot() (*Snapshot, error) {
 	if err := s.acquire(); err != nil {
 		return nil, err
 	}
+	if s.medium != nil {
+		return &Snapshot{store: s, medium: s.medium.View()}, nil
+	}
+
 	s.view.RLock()
 	txn := s.db.NewTransaction(false)
 	s.view.RUnlock()
-	return &Snapshot{s, txn}, nil
+	return &Snapshot{store: s, txn: txn}, nil
 }
 
 // Close ends the snapshot. It must be called exactly once.
 func (n *Snapshot) Close() {
-	n.txn.Discard()
+	if n.txn != nil {
+		n.txn.Discard()
+	}
 	n.store.users.Done()
 }
 
 // Get is Bucket.Get on the snapshot.
 func (n *Snapshot) Get(b *Bucket, key []byte) ([]byte, error) {
-	value, err := get(n.txn, b.key(key))
+	value, err := n.value(b.key(key))
 	n.store.traffic.read(value)
 	if err != nil {
 		return nil, fmt.Errorf("read %s: %w", b.name, err)
@@ -129,6 +137,11 @@ func get(txn *badger.Txn, key []byte) ([]byte, error) {
 
 // Scan is Bucket.Scan on the snapshot.
 func (n *Snapshot) Scan(b *Bucket, r Range, fn func(key, value []byte) bool) error {
+	if n.medium != nil {
+		n.scanMedium(b, r, fn)
+		return nil
+	}
+
 	prefix := b.key(r.Prefix)
 	opt := badger.DefaultIteratorOptions
 	opt.Prefix, opt.Reverse, opt.PrefetchValues = prefix, r.Reverse, false

@@ -66,6 +66,9 @@ func (s *Store) addDeferred(ops []op, size int) bool {
 	d.batches.Add(1)
 	if len(d.ops) == 0 {
 		d.timer = time.AfterFunc(s.opts.MaxDelay, s.commitOverdue)
+		if s.medium != nil {
+			d.timer.Stop() // the owner of the medium calls CommitDeferred, at a time of its own
+		}
 	}
 
 	d.ops, d.bytes = append(d.ops, ops...), d.bytes+size

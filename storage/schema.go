@@ -85,7 +85,7 @@ func (s *Store) version(name string) (uint32, error) {
 		return 0, err
 	}
 	defer snap.Close()
-	raw, err := get(snap.txn, schemaKey(name))
+	raw, err := snap.value(schemaKey(name))
 	if err != nil || raw == nil {
 		return 0, err
 	}

@@ -74,6 +74,7 @@ type Store struct {
 	lock    *dirLock
 	ds      *badgerds.Datastore
 	db      *badger.DB
+	medium  Medium // medium replaces db if it is set.
 	flushes *groupcommit.Queue[struct{}]
 	space   *freeSpace
 

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -38,7 +39,7 @@ type Approvals interface {
 	MarkResponsive(member intent.Key)
 }
 
-// Config has the parts that an Executor needs. All fields are required.
+// Config has the parts that an Executor needs. All fields but Random are required.
 type Config struct {
 	File      *network.File
 	Pool      *mempool.Pool
@@ -47,6 +48,9 @@ type Config struct {
 	Approvals Approvals
 	Metrics   metrics.Batch
 	Clock     func() time.Time
+
+	// Random is the source of the seeds that rank rivals in a slice. If it is nil, the executor uses crypto/rand.
+	Random io.Reader
 }
 
 // An Executor builds and checks proposals. Each call names what it works on; only the schedule of full selections lasts between calls.

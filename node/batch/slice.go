@@ -1,10 +1,12 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -47,8 +49,10 @@ func (x *Executor) BuildSlice(q SliceRequest) (*Proposal, []ledger.Skipped, erro
 	var added []ledger.BatchIntent
 	if q.Selects {
 		var seed intent.Hash // it ranks rivals, so wallets must not know it
-		_, _ = rand.Read(seed[:])
-		var err error
+		_, err := io.ReadFull(cmp.Or(x.Random, rand.Reader), seed[:])
+		if err != nil {
+			return nil, nil, fmt.Errorf("drawing the seed of a slice: %w", err)
+		}
 		if sel, err = x.Select(q.Top, q.Top.MinTime(), seed, ""); err != nil {
 			return nil, nil, err
 		}

@@ -65,6 +65,15 @@ func createVoteLog(b *storage.Bucket, key intent.Key) error {
 // OpenVoteLog opens the vote log in the store of a data directory and finds its end. The log is lost if it is not the key's own, or
 // holds fewer votes than the mark beside the directory counts, or lacks one in between.
 func OpenVoteLog(store *storage.Store, key intent.Key) (*VoteLog, error) {
+	return openVoteLog(store, key, func() (*voteMark, uint64, error) { return openMark(store.Dir()) })
+}
+
+// OpenVoteLogOn is OpenVoteLog for a store without a directory, whose mark is on another medium.
+func OpenVoteLogOn(store *storage.Store, key intent.Key, mark MarkMedium) (*VoteLog, error) {
+	return openVoteLog(store, key, func() (*voteMark, uint64, error) { return readMark(mark) })
+}
+
+func openVoteLog(store *storage.Store, key intent.Key, mark func() (*voteMark, uint64, error)) (*VoteLog, error) {
 	b, err := store.Bucket(votesBucket)
 	if err != nil {
 		return nil, fmt.Errorf("opening the vote log: %w", err)
@@ -85,7 +94,7 @@ func OpenVoteLog(store *storage.Store, key intent.Key) (*VoteLog, error) {
 		return nil, fmt.Errorf("reading the vote log: %w", err)
 	}
 
-	l.mark, l.marked, err = openMark(store.Dir())
+	l.mark, l.marked, err = mark()
 	switch {
 	case errors.Is(err, errNoMark):
 		l.lose(err.Error())

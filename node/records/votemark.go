@@ -3,6 +3,7 @@ package records
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -22,7 +23,15 @@ const markFormat = "votes %020d\n"
 // A vote raises the mark after the log has it and before it is sent. The mark is written without fsync, which would double what a vote
 // costs: it outlives the process at once, and a failure of the machine as soon as the system has written it, seconds later.
 type voteMark struct {
-	file *os.File
+	file MarkMedium
+}
+
+// A MarkMedium holds a vote mark. *os.File implements it.
+type MarkMedium interface {
+	io.ReaderAt
+	io.WriterAt
+	io.Closer
+	Sync() error
 }
 
 var errNoMark = errors.New("there is no readable vote mark beside the data directory")
@@ -36,7 +45,11 @@ func openMark(dir string) (*voteMark, uint64, error) {
 	if err != nil {
 		return nil, 0, fmt.Errorf("opening the vote mark: %w", err)
 	}
+	return readMark(f)
+}
 
+// readMark is openMark for an open file.
+func readMark(f MarkMedium) (*voteMark, uint64, error) {
 	text := make([]byte, len(fmt.Sprintf(markFormat, 0)))
 	var n uint64
 	if _, err := f.ReadAt(text, 0); err != nil {
