@@ -186,9 +186,6 @@ func (l *liar) twists(h *at.Header) {
 	if l.does(EmptyHeight) {
 		h.Empty = true
 	}
-	if l.does(OldHeader) && l.n.newest != nil {
-		h.Previous = l.n.newest.Previous // it leaves out a confirmed slice
-	}
 
 	if l.does(BadTime) {
 		h.Time += int64(l.r.IntN(7200000) - 3600000)

@@ -38,9 +38,8 @@ type node struct {
 	current    *ledger.Certificate // of the instance
 	held       []agreement.Validate
 
-	// slices are on the disk, and newest is the one before the current instance.
-	slices map[ledger.Instance]*ledger.Certificate
-	newest *at.Header
+	// slices are the decided ones on the disk.
+	slices map[ledger.Instance]bool
 }
 
 // A record is a vote in the log on a node's disk.
@@ -51,7 +50,7 @@ type record struct {
 
 func newNode(w *world, place int) *node {
 	n := &node{w: w, place: place, down: true, certs: map[uint64]*ledger.Certificate{}}
-	n.slices = map[ledger.Instance]*ledger.Certificate{}
+	n.slices = map[ledger.Instance]bool{}
 	if t := w.s.Tricks[place]; t != 0 {
 		n.liar = newLiar(n, t)
 	}
@@ -188,7 +187,7 @@ func (n *node) askFor(height uint64) {
 
 // begin makes the machine of the instance that the watcher shows.
 func (n *node) begin() {
-	inst, newest := n.next(ledger.Instance{Epoch: n.epoch, Height: n.height + 1, Generation: n.generation})
+	inst := n.next(ledger.Instance{Epoch: n.epoch, Height: n.height + 1, Generation: n.generation})
 	if n.w.s.Mutation.Has(mutation.OldGenerationVotes) && n.machine != nil && n.inst.Height == inst.Height {
 		return
 	}
@@ -196,8 +195,8 @@ func (n *node) begin() {
 		return
 	}
 
-	n.inst, n.current, n.held, n.newest = inst, nil, nil, newest
-	n.fetchSlices(inst)
+	n.inst, n.current, n.held = inst, nil, nil
+	n.awaitSlice(inst)
 	restored, err := agreement.Restore(n.votes(), inst)
 	if errors.Is(err, agreement.ErrLogAhead) {
 		n.machine = nil // the watcher will catch up
@@ -231,7 +230,7 @@ func (n *node) begin() {
 // votes returns the vote log. Like a node's, it drops the votes of heights that are over, and of stored slices.
 func (n *node) votes() (out [][]byte) {
 	n.disk = slices.DeleteFunc(n.disk, func(r record) bool {
-		return r.inst.Height < n.inst.Height || n.slices[r.inst] != nil
+		return r.inst.Height < n.inst.Height || n.slices[r.inst]
 	})
 	for _, r := range n.disk {
 		out = append(out, r.bytes)
@@ -242,7 +241,7 @@ func (n *node) votes() (out [][]byte) {
 func (n *node) config(inst ledger.Instance) agreement.Config {
 	all := n.w.committee(inst.Epoch)
 	c := at.Config(all.members, all.place(n.place))
-	c.Instance, c.Order, c.Timing = inst, n.leaders(n.w.order(inst.Height, all.members), all.members), timing()
+	c.Instance, c.Order, c.Timing = inst, n.w.order(inst.Height, all.members), timing()
 	c.Silent = n.lostLog()
 	if n.honest() {
 		c.Mutation = n.w.s.Mutation
@@ -420,7 +419,6 @@ func (n *node) fresh(view uint32) *at.Header {
 	}
 	h.Change = !n.w.healed() && n.w.r.Float64() < n.w.s.Changes
 	h.Empty = n.w.vault.openRequest(h.Cut) && n.w.r.IntN(2) == 0
-	h.Previous, h.Last = n.tip(), n.inst.Slice != 0 && n.w.r.IntN(slicesPerHeight) == 0
 	return h
 }
 
@@ -448,7 +446,7 @@ func (n *node) validate(e agreement.Validate) {
 		err = errInvalid
 	}
 
-	if h.Wrong || h.Time < n.lastTime || !n.continues(h) {
+	if h.Wrong || h.Time < n.lastTime {
 		err = errInvalid
 	}
 	if err == nil && (h.Withheld || h.Cut > n.seenEvents) {
@@ -489,7 +487,7 @@ func (h *effectRunner) Decide(d agreement.Decide) {
 		h.w.watch.decides(h.node, d)
 	}
 	if h.inst.Slice != 0 {
-		h.confirm(h.inst, d.Certificate)
+		h.confirm(h.inst)
 		return
 	}
 

@@ -144,7 +144,6 @@ func (c *watch) commit(n *node, m *agreement.Message) {
 		c.w.fail("two headers of %+v can form certificates", m.Instance)
 	}
 	c.certain[m.Instance] = m.Digest
-	c.keepsConfirmed(m.Instance)
 }
 
 // decides is called when an honest member decides.

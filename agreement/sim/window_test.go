@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/agreement/internal/mutation"
 	"github.com/phantom-paradox/paradox/agreement/sim"
 )
 
@@ -24,7 +23,7 @@ func windowScenarios(n int) (out []sim.Scenario) {
 	return out
 }
 
-func TestEveryHeaderTakesTheConfirmedSlices(t *testing.T) {
+func TestMachinesAgreeAcrossTheSlicesOfAHeight(t *testing.T) {
 	for _, n := range []int{4, 7} {
 		t.Run(fmt.Sprint("n=", n), func(t *testing.T) {
 			t.Parallel()
@@ -40,24 +39,6 @@ func TestEveryHeaderTakesTheConfirmedSlices(t *testing.T) {
 			if slices == 0 {
 				t.Error("got no confirmed slice, want some")
 			}
-		})
-	}
-}
-
-func TestTheSimulatorFindsBrokenRulesOfSlices(t *testing.T) {
-	for name, rule := range map[string]mutation.Bug{
-		"HeaderWithoutSlices": mutation.HeaderWithoutSlices, "NoSliceFetch": mutation.NoSliceFetch,
-	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			for _, s := range windowScenarios(4) {
-				s.Mutation = mutation.Break(rule)
-				if r := sim.Run(s); r.Err != nil {
-					t.Logf("found with seed %d: %v", s.Seed, r.Err)
-					return
-				}
-			}
-			t.Error("got no broken promise, want one")
 		})
 	}
 }

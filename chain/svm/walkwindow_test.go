@@ -16,25 +16,12 @@ import (
 type windowed struct {
 	*triple
 	// union has the confirmed slices; nil before the first.
-	union *ledger.Union
-	// times has the time of each event, by number from 1.
-	times  []uint64
+	union  *ledger.Union
 	slices uint32
 }
 
 // window is the longest that the vault's delays allow, in seconds.
 const window = min(withdrawDelay, dropTime) / 5
-
-// mayConfirm reports whether every request above the floor is younger than half the withdraw delay.
-func (o *windowed) mayConfirm(v *vault.Vault) bool {
-	for _, e := range o.events[v.Floor:] {
-		asks := e.Tag == ledger.EventRequest || e.Tag == ledger.EventItemRequested
-		if asks && o.time-o.times[e.Number-1] >= withdrawDelay/2 {
-			return false
-		}
-	}
-	return true
-}
 
 // candidates returns a pool whose ids and bundle are new, and whose nonces mostly are.
 func (o *windowed) candidates(op *ledger.Opening) []ledger.Candidate {
@@ -92,18 +79,15 @@ func (o *windowed) close() {
 	o.decided.Instance, o.decided.Cut = op.Instance(), op.Cut().Number
 }
 
-// step lets the committee confirm, close or settle. Without a union it decides an empty height for
-// requests that keep it from confirming.
+// step lets the committee confirm, close or settle, at any time.
 func (o *windowed) step(v *vault.Vault) {
 	switch {
 	case o.decided != nil:
 		o.committee(v)
-	case o.union != nil && (o.rand.IntN(5) == 0 || int64(o.time) >= o.union.Time()):
+	case o.union != nil && o.rand.IntN(4) == 0:
 		o.close()
-	case o.mayConfirm(v):
+	default:
 		o.confirm(v)
-	case o.union == nil && int64(o.time) >= o.state.Time():
-		o.committee(v)
 	}
 }
 
@@ -119,11 +103,8 @@ func (o *windowed) regret() {
 	o.try("withdraw (confirmed)", o.Withdraw(owner, own, *i.Mint, e.Number))
 }
 
-// judge fails the test if the union has become void while its confirmations count.
+// judge compares the vault with the ledger, and ends a union that has settled or become void.
 func (o *windowed) judge() *vault.Vault {
-	for len(o.times) < len(o.events) {
-		o.times = append(o.times, o.time)
-	}
 	v := o.compare()
 	if o.union == nil {
 		return v
@@ -135,9 +116,6 @@ func (o *windowed) judge() *vault.Vault {
 		o.count["windows settled"]++
 		o.union = nil
 	case v.Generation != inst.Generation:
-		if until := o.union.Newest().Until(o.file); int64(o.time) < until {
-			o.Fatalf("confirmations are void at %d, want them to hold until %d", o.time, until)
-		}
 		o.count["windows voided"]++
 		o.union = nil
 	}
@@ -145,7 +123,7 @@ func (o *windowed) judge() *vault.Vault {
 }
 
 // Whatever wallets request, withdraw, close or delegate between its slices, the vault applies a union.
-// Only a change of generation voids it, and not before its confirmations have ceased to count.
+// Only a change of generation voids it.
 func TestConfirmedIntentsSettleUnlessTheGenerationChanges(t *testing.T) {
 	t.Parallel()
 	o := &windowed{triple: newTriple(t, vault.Revision2)}

@@ -28,8 +28,6 @@ const (
 	OldGenerationVotes                   // a member goes on voting after the generation moved (host)
 	ForgetLock                           // a round change does not carry the lock
 	LateIsRefused                        // a fresh proposal that comes late is refused though others prepared it in time
-	HeaderWithoutSlices                  // a header need not take the confirmed slices (host)
-	NoSliceFetch                         // a member does not ask for slices that it has missed (host)
 )
 
 // A Set is a set of broken rules.
