@@ -55,7 +55,7 @@ func many(t *testing.T, n int) {
 	for i := range share(n) {
 		r := sim.Run(sim.Generate(uint64(i), n))
 		if r.Err != nil {
-			t.Errorf("seed %d: %v\n\treplay: make sim N=%d SEED=%d", i, r.Err, n, i)
+			t.Errorf("seed %d: %v\n\treplay: make sim-agreement N=%d SEED=%d", i, r.Err, n, i)
 		}
 		// A seed determines the whole run: every effect of every machine.
 		if b := sim.Run(sim.Generate(uint64(i), n)); b.Hash != r.Hash || b.Messages != r.Messages || b.Elapsed != r.Elapsed {

@@ -1,0 +1,139 @@
+package sim
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+)
+
+// The delays of the simulated vault. They are short so that a run reaches them, and allow a window of two seconds.
+const (
+	withdrawDelay = 20 * time.Second
+	dropTime      = 10 * time.Second
+)
+
+const (
+	// recoveryTime is how long a network may take to settle its covered payments: two heights, with several views of
+	// the longest timeout.
+	recoveryTime = 60 * time.Second
+	// rejoinTime is how much longer it may take if a vote log was lost. The member waits 15 s for the vault, and
+	// rejoins each round of a height a few views later.
+	rejoinTime = 120 * time.Second
+)
+
+// A Scenario has all parameters of a run.
+type Scenario struct {
+	Seed  uint64
+	Nodes []Role
+	// Window is max_wait_ms of a network that confirms intents, and zero on one that does not.
+	Window time.Duration
+	// MaxIntents bounds a batch, and CutMargin is in slots.
+	MaxIntents int
+	CutMargin  uint64
+
+	// Latency is the longest time that a message takes while the network is sound.
+	Latency time.Duration
+	// Finality is the number of slots after which a slot is final while the cluster is sound.
+	Finality int
+	// ClusterLag is how far the cluster's clock is behind for the whole run. It is not a fault that ends.
+	ClusterLag time.Duration
+
+	// Acts are what happens. The faults end with the last of them.
+	Acts []Act
+}
+
+// A Role describes one node.
+type Role struct {
+	// Weight is zero for an observer.
+	Weight uint16
+	// Skew is how far its clock is ahead.
+	Skew time.Duration
+	// Lies is zero for an honest node. A Byzantine one lies until the faults end, and is down afterwards.
+	Lies Lie
+}
+
+// An Act is something that a wallet, an operator or a fault does.
+type Act struct {
+	Kind ActKind
+	// At counts from the start of the run. For is how long a fault lasts.
+	At, For time.Duration
+	// Who is a wallet or a node. For a partition it has one bit per node of one side.
+	Who int
+}
+
+// An ActKind names an act.
+type ActKind string
+
+// What wallets do.
+const (
+	Pay        ActKind = "payment"
+	Burst      ActKind = "burst of payments"
+	PayBriefly ActKind = "payment that expires soon"
+	PayOnward  ActKind = "payment from what another pays"
+	Overdraw   ActKind = "payment that waits for a deposit"
+	PayTwice   ActKind = "two payments with one nonce"
+	Cancel     ActKind = "cancel"
+	Open       ActKind = "session"
+	PayByKey   ActKind = "payment by a session key"
+	Revoke     ActKind = "revoke"
+	Issue      ActKind = "new item"
+	Sell       ActKind = "ask with two buyers"
+	Deposit    ActKind = "deposit"
+	Request    ActKind = "withdrawal request"
+)
+
+// What happens to nodes and between them.
+const (
+	Crash     ActKind = "crash"
+	PowerCut  ActKind = "power cut"
+	LoseMark  ActKind = "lost vote mark"
+	LoseDisk  ActKind = "lost disk"
+	Partition ActKind = "partition"
+	Outage    ActKind = "outage of all links"
+	Loss      ActKind = "lost and late messages"
+	Blind     ActKind = "watcher that fails"
+	Stale     ActKind = "watcher that stands still"
+	Admit     ActKind = "approval of a new member"
+	Remove    ActKind = "approval of a removal"
+)
+
+// What happens to the cluster.
+const (
+	Halt         ActKind = "halt of the cluster"
+	SlowFinality ActKind = "slow finality"
+	SlowClock    ActKind = "cluster clock that stands still"
+	Crowd        ActKind = "crowd that keeps chunks out"
+	Unpaid       ActKind = "settlers without funds"
+)
+
+// End returns when the faults end.
+func (s *Scenario) End() (end time.Duration) {
+	for _, a := range s.Acts {
+		end = max(end, a.At+a.For)
+	}
+	return end
+}
+
+// Bound returns how long after End every covered payment must have settled.
+func (s *Scenario) Bound() time.Duration {
+	if slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == LoseMark || a.Kind == LoseDisk }) {
+		return recoveryTime + s.ClusterLag + rejoinTime
+	}
+	return recoveryTime + s.ClusterLag
+}
+
+// String describes the network. The story of a run has its acts.
+func (s *Scenario) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "window %v, at most %d intents, cut margin %d, latency %v, finality %d slots, cluster clock -%v",
+		s.Window, s.MaxIntents, s.CutMargin, s.Latency, s.Finality, s.ClusterLag)
+
+	for i, n := range s.Nodes {
+		fmt.Fprintf(&b, "\nn%d: weight %d, clock %v", i, n.Weight, n.Skew)
+		if n.Lies != 0 {
+			fmt.Fprintf(&b, ", Byzantine: %v", n.Lies)
+		}
+	}
+	return b.String()
+}

@@ -1,0 +1,134 @@
+package sim
+
+import (
+	"slices"
+
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/records"
+)
+
+// A confirmation is a slice with intents that one node has reported.
+type confirmation struct {
+	node   *node
+	slice  *ledger.Slice
+	orders []*order
+	// announced is set once the node has published its void. crashed is set if it has crashed since the
+	// confirmation, which can lose that event, and erased if it has lost its records too.
+	announced, crashed, erased bool
+}
+
+// A generationEnd is the cause that ended a generation, and the cluster's time then, in unix seconds.
+type generationEnd struct {
+	cause string
+	time  int64
+}
+
+func (c *oracle) confirmed(p *process, u *ledger.Union) {
+	x := &confirmation{node: p.node, slice: u.Newest(), orders: c.ordersOf(u.AddedIDs())}
+	c.confirmations = append(c.confirmations, x)
+	c.w.note("%v confirms %v in %s", p.node, x.orders, describe(x.slice.Instance))
+	c.w.reach(Confirmation)
+	c.checkConfirmation(x)
+}
+
+func (c *oracle) endGeneration(cause string) {
+	c.w.note("the vault ends generation %d: %s", len(c.generations), cause)
+	c.w.reach(cause)
+
+	c.generations = append(c.generations, generationEnd{cause, c.w.cluster.clock.Time})
+	for _, x := range c.confirmations {
+		c.checkConfirmation(x)
+	}
+}
+
+// settledAs returns the settled header of a height, or nil.
+func (c *oracle) settledAs(height uint64) *decision {
+	if height > uint64(len(c.settled)) {
+		return nil
+	}
+	return c.settled[height-1]
+}
+
+// isVoid reports whether the vault has left a generation without settling a height in it.
+func (c *oracle) isVoid(height uint64, generation uint32) bool {
+	d := c.settledAs(height)
+	return int(generation) < len(c.generations) && (d == nil || d.Generation != generation)
+}
+
+// checkConfirmation checks that a confirmation has held, or has become void only after it ceased to count.
+func (c *oracle) checkConfirmation(x *confirmation) {
+	s := x.slice
+	if c.isVoid(s.Height, s.Generation) {
+		if end, until := c.generations[s.Generation], s.Until(c.w.file); end.time < until && c.promises(end) {
+			c.w.fail("a %s voids %s %d s before its confirmations cease to count",
+				end.cause, describe(s.Instance), until-end.time)
+		}
+		return
+	}
+
+	for _, o := range x.orders {
+		if c.settledAs(s.Height) != nil && o.settledIn != s.Height {
+			c.w.fail("%v has confirmed %v in %s, and the height has settled without it", x.node, o, describe(s.Instance))
+		}
+	}
+}
+
+// promises reports whether the end of a generation must come after its confirmations have ceased to count. The drop
+// time runs by the cluster's clock alone, so that holds for a drop only if this clock is right.
+func (c *oracle) promises(end generationEnd) bool {
+	return end.cause == ForcedWithdrawal || c.w.scenario.ClusterLag == 0 && c.w.cluster.faults[SlowClock] == 0
+}
+
+// voided checks a void that a node reports.
+func (c *oracle) voided(p *process, e consensus.HeightEvent) {
+	c.w.reach(Void)
+	if !c.isVoid(e.Height, e.Generation) {
+		c.w.fail("%v reports a void of height %d, whose generation %d has held", p.node, e.Height, e.Generation)
+	}
+
+	for _, x := range c.confirmations {
+		if x.node == p.node && x.slice.Height == e.Height && x.slice.Generation == e.Generation {
+			x.announced = true
+			if x.crashed {
+				c.w.reach(VoidAfterCrash)
+			}
+		}
+	}
+}
+
+// crashed notes that a node may have lost its events, or its disk as well.
+func (c *oracle) crashed(n *node, erased bool) {
+	for _, x := range c.confirmations {
+		if x.node == n {
+			x.crashed, x.erased = true, x.erased || erased
+		}
+	}
+}
+
+// checkVoidsReported checks that each node has stored and announced the void of each intent that it has confirmed and
+// that did not settle in its height. The nodes have followed the vault to its end.
+func (c *oracle) checkVoidsReported() {
+	for _, x := range c.confirmations {
+		s := x.slice
+		if x.erased || !c.isVoid(s.Height, s.Generation) {
+			continue
+		}
+
+		stored := x.storedVoids()
+		for _, o := range x.orders {
+			if o.settledIn != s.Height && (!slices.Contains(stored, o) || !x.announced && !x.crashed) {
+				c.w.fail("%v has confirmed %v in %s, and does not report the void", x.node, o, describe(s.Instance))
+			}
+		}
+	}
+}
+
+// storedVoids returns the intents that the node's records have as void in the confirmation's height and generation.
+func (x *confirmation) storedVoids() (out []*order) {
+	must(x.node.process.Records.VoidIntents(x.slice.Height, x.slice.Generation, func(v records.VoidIntent) bool {
+		out = append(out, x.node.w.wallets.byID[v.ID])
+		return true
+	}))
+	return out
+}

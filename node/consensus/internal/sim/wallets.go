@@ -1,0 +1,259 @@
+package sim
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+const (
+	// fundedWallets is the number of wallets that a scenario names. One more has no funds, and one is the liars'.
+	fundedWallets = 3
+	// funds is the first deposit of a wallet, and sessionVolume what a session may spend, in base units.
+	funds         = 1_000_000
+	sessionVolume = 3_000
+	// lifetime is that of an ordinary intent, in seconds. It outlasts every run.
+	lifetime = 3600
+	// retryEvery is how often a wallet submits an intent again that no running node has.
+	retryEvery = 2 * time.Second
+)
+
+// A wallet is an owner with an entry in the vault.
+type wallet struct {
+	keyPair
+	entry uint32
+	nonce uint64
+
+	// last is its newest payment, session its newest session and item its newest item.
+	last    *order
+	session *sessionKey
+	item    string
+	// requests is set from a withdrawal request until the withdrawal.
+	requests bool
+}
+
+type sessionKey struct {
+	keyPair
+	nonce uint64
+}
+
+// An order is an intent that was signed in the run, with what became of it.
+type order struct {
+	*intent.Signed
+	id     intent.ID
+	number int
+	// forged is set if the signature is not the signing key's.
+	forged bool
+	// optional is set if the intent need not settle: it has a rival or a short life, or it is a liar's.
+	optional bool
+
+	// settledIn is the height that has settled it, or 0.
+	settledIn uint64
+	// droppedBy is a node that has called it dropped, or nil.
+	droppedBy *node
+}
+
+// String names the order in the story.
+func (o *order) String() string { return fmt.Sprintf("%s #%d", o.Kind, o.number) }
+
+// wallets are the users of the network.
+type wallets struct {
+	w      *world
+	all    []*wallet
+	orders []*order
+	byID   map[intent.ID]*order
+}
+
+func newWallets(w *world) *wallets {
+	u := &wallets{w: w, byID: map[intent.ID]*order{}}
+	for i := range fundedWallets + 2 {
+		u.all = append(u.all, &wallet{keyPair: newKeyPair(fmt.Sprint("wallet ", i)), entry: uint32(i + 1)})
+	}
+	return u
+}
+
+func (u *wallets) poor() *wallet    { return u.all[fundedWallets] }
+func (u *wallets) ofLiars() *wallet { return u.all[fundedWallets+1] }
+
+// perform does an act of a wallet.
+func (u *wallets) perform(a Act) {
+	w, mint := u.w, u.w.file.Mints[0].Mint
+	x, other := u.all[a.Who], u.all[(a.Who+1)%fundedWallets]
+	amount := 1 + w.Uint64N(2000)
+
+	switch a.Kind {
+	case Pay:
+		u.submit(u.pay(x, other, amount))
+	case Burst:
+		for range 2 + w.IntN(3) {
+			list := []*order{u.pay(x, other, amount), u.pay(other, x, amount), u.pay(x, other, 1)}
+			w.after(w.between(0, 300*time.Millisecond), func() { u.submit(list...) })
+		}
+	case PayBriefly:
+		brief := u.payment(x, other, amount)
+		brief.Expires = w.time().Add(w.scenario.Window).Unix() + 1 + w.Int64N(4)
+		u.submit(optional(u.sign(x, brief)))
+	case PayOnward:
+		u.submit(u.pay(u.poor(), other, amount))
+		u.submit(u.pay(x, u.poor(), 2*amount+1))
+	case Overdraw:
+		u.submit(u.pay(x, other, funds+amount))
+	case PayTwice:
+		first, rival := u.pay(x, other, amount), u.payment(x, u.poor(), amount)
+		rival.Nonce = first.Nonce
+		u.submit(optional(first))
+		u.submit(optional(u.sign(x, rival)))
+	case Cancel:
+		if x.last != nil {
+			u.submit(optional(u.sign(x, intent.Intent{Kind: intent.Cancel, Nonce: optional(x.last).Nonce})))
+		}
+	case Open, PayByKey, Revoke:
+		u.useSession(a.Kind, x, u.payment(x, other, amount))
+	case Issue:
+		x.item = fmt.Sprintf("%s/item-%d", x.public, len(u.orders))
+		u.submit(u.sign(x, intent.Intent{Kind: intent.Issue, To: &x.public, Item: x.item}))
+	case Sell:
+		u.sell(x, amount)
+	case Deposit:
+		c := w.cluster
+		c.waiting = append(c.waiting, c.addr.Deposit(c.payer, c.tokens, mint, x.entry, funds))
+	case Request:
+		c := w.cluster
+		x.requests, amount = true, pick(w.dice, amount, funds)
+		c.waiting = append(c.waiting, c.addr.Request(solana.PublicKey(x.public), mint, x.entry, amount))
+	default:
+		w.fail("there is no act %q", a.Kind)
+	}
+}
+
+// useSession opens a wallet's session, pays with it or revokes it. A key pays on whatever has become of its session.
+func (u *wallets) useSession(kind ActKind, x *wallet, payment intent.Intent) {
+	switch key := x.session; {
+	case kind == Open:
+		x.session = &sessionKey{keyPair: newKeyPair(fmt.Sprint("session ", len(u.orders)))}
+		u.submit(u.sign(x, intent.Intent{
+			Kind: intent.Session, To: &x.session.public, Mint: payment.Mint, MaxVolume: sessionVolume,
+			Actions: []intent.Action{"pay"}, Expires: u.w.time().Unix() + pick[int64](u.w.dice, 6, lifetime, lifetime),
+		}))
+	case key == nil:
+	case kind == Revoke:
+		u.submit(u.sign(x, intent.Intent{Kind: intent.Revoke, To: &key.public}))
+	default:
+		key.nonce++
+		payment.From, payment.Signer, payment.Nonce = x.public, &key.public, key.nonce
+		u.submit(u.signBy(key.keyPair, payment))
+	}
+}
+
+// sell offers a wallet's item, and lets the other two wallets buy it.
+func (u *wallets) sell(x *wallet, price uint64) {
+	if x.item == "" {
+		return
+	}
+
+	mint := &u.w.file.Mints[0].Mint
+	ask := optional(u.sign(x, intent.Intent{Kind: intent.Ask, Mint: mint, Amount: price, Item: x.item}))
+
+	for _, buyer := range u.all[:fundedWallets] {
+		if buyer != x {
+			u.submit(ask, optional(u.sign(buyer, intent.Intent{
+				Kind: intent.Buy, Mint: mint, Amount: price, Fee: intent.Fee(price, u.w.file.FeeBps), Ask: &ask.id,
+			})))
+		}
+	}
+}
+
+func optional(o *order) *order {
+	o.optional = true
+	return o
+}
+
+func (u *wallets) payment(from, to *wallet, amount uint64) intent.Intent {
+	return intent.Intent{
+		Kind: intent.Pay, From: from.public, To: &to.public, Mint: &u.w.file.Mints[0].Mint,
+		Amount: amount, Fee: intent.Fee(amount, u.w.file.FeeBps),
+	}
+}
+
+func (u *wallets) pay(from, to *wallet, amount uint64) *order {
+	from.last = u.sign(from, u.payment(from, to, amount))
+	return from.last
+}
+
+// sign signs an intent of a wallet, with its next nonce unless the intent has one.
+func (u *wallets) sign(x *wallet, i intent.Intent) *order {
+	if i.From = x.public; i.Nonce == 0 {
+		x.nonce++
+		i.Nonce = x.nonce
+	}
+	return u.signBy(x.keyPair, i)
+}
+
+func (u *wallets) signBy(key keyPair, i intent.Intent) *order {
+	i.Created = u.w.time().Unix() - 1
+	brief := i.Expires != 0 && i.Expires < i.Created+lifetime
+	if !brief {
+		i.Expires = i.Created + lifetime
+	}
+
+	signed := sure(intent.Sign(key.private, u.w.net, i))
+	o := &order{Signed: signed, id: sure(signed.ID(u.w.net)), number: len(u.orders), optional: brief}
+	if same := u.byID[o.id]; same != nil {
+		return same
+	}
+
+	u.orders, u.byID[o.id] = append(u.orders, o), o
+	return o
+}
+
+// submit sends intents to an honest node. If that is down, they wait for retry.
+func (u *wallets) submit(orders ...*order) {
+	n := pick(u.w.dice, u.w.nodes...)
+	if n.process == nil || !n.honest() {
+		return
+	}
+
+	list := make([]*intent.Signed, len(orders))
+	for i, o := range orders {
+		list[i] = o.Signed
+	}
+
+	for i, v := range n.process.submit(list...) {
+		u.w.note("%v answers %v (nonce %d): %s %v", n, orders[i], orders[i].Nonce, v.State, v.Err)
+		u.w.oracle.answered(n, orders[i], v.State)
+	}
+}
+
+// retry submits the intents again that have not settled and that an honest node lacks. Those that a node has called
+// dropped are among them, because anyone can submit them.
+func (u *wallets) retry() {
+	for _, o := range u.orders {
+		lacks := false
+		for _, n := range u.w.nodes {
+			lacks = lacks || n.process != nil && n.honest() && !n.process.Pool.Known(o.id)
+		}
+
+		if lacks && o.settledIn == 0 && !o.forged && o.From != u.ofLiars().public {
+			u.submit(o)
+		}
+	}
+}
+
+// withdraw lets each owner take what it has requested as soon as the vault allows it.
+func (u *wallets) withdraw() {
+	c := u.w.cluster
+	for _, x := range u.all {
+		if !x.requests {
+			continue
+		}
+
+		e := c.entries()[x.entry]
+		if e.Request <= c.vault.Floor || e.Unlock <= uint64(c.clock.Time) {
+			ix := c.addr.Withdraw(solana.PublicKey(x.public), c.tokens, u.w.file.Mints[0].Mint, x.entry)
+			x.requests = c.execute(ix) != nil
+		}
+	}
+}

@@ -1,0 +1,162 @@
+package consensus_test
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
+)
+
+// defaultSeeds is the number of seeds that reach every situation.
+const defaultSeeds = 400
+
+var (
+	seeds     = flag.Uint64("seeds", defaultSeeds, "the number of seeds that the simulator runs")
+	firstSeed = flag.Uint64("first", 0, "the first of those seeds")
+	oneSeed   = flag.Int64("seed", -1, "run this seed only, and print its whole story")
+	members   = flag.Int("members", 0, "the size of the committees, from 1 to 21; 0 lets each seed choose")
+	maxFailed = flag.Int("failures", 1, "the number of failed seeds after which the simulator stops")
+)
+
+func simulate(ctx context.Context, s sim.Scenario, story *strings.Builder) sim.Result {
+	cfg := sim.Config{NewStepper: func(ctx context.Context, cfg consensus.Config, spawn sim.Spawn) (sim.Stepper, error) {
+		return consensus.NewStepper(ctx, cfg, spawn)
+	}}
+	if story != nil {
+		cfg.Story = story
+	}
+	return sim.Run(ctx, s, cfg)
+}
+
+// report runs a failed seed again, and returns how to replay it with the end of its story.
+func report(ctx context.Context, s sim.Scenario, err error) string {
+	const lastLines = 60
+
+	var story strings.Builder
+	simulate(ctx, s, &story)
+
+	lines := strings.Split(story.String(), "\n")
+	replay := fmt.Sprint("make sim SEED=", s.Seed)
+	if *members != 0 {
+		replay += fmt.Sprint(" N=", *members)
+	}
+	return fmt.Sprintf("seed %d: %v\nreplay: %s\n%v\n…\n%s",
+		s.Seed, err, replay, &s, strings.Join(lines[max(0, len(lines)-lastLines):], "\n"))
+}
+
+// A tally sums the results of seeds.
+type tally struct {
+	mu      sync.Mutex
+	seeds   int
+	failed  int
+	reached map[string]int // seeds per situation
+
+	slowest     time.Duration
+	slowestSeed uint64
+}
+
+// add counts a result, and reports whether more seeds should run.
+func (t *tally) add(seed uint64, r sim.Result) bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+
+	t.seeds++
+	if r.Recovery > t.slowest {
+		t.slowest, t.slowestSeed = r.Recovery, seed
+	}
+	if r.Err != nil {
+		t.failed++
+	}
+
+	for what := range r.Reached {
+		t.reached[what]++
+	}
+	return t.failed < *maxFailed
+}
+
+func TestSeeds(t *testing.T) {
+	if *oneSeed >= 0 {
+		var story strings.Builder
+
+		r := simulate(t.Context(), sim.Generate(uint64(*oneSeed), *members), &story)
+		t.Logf("hash %x\n%s", r.Hash[:8], &story)
+		if r.Err != nil {
+			t.Errorf("seed %d: %v", *oneSeed, r.Err)
+		}
+		return
+	}
+
+	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // a run is small, and makes garbage all the time
+
+	var (
+		next    atomic.Uint64
+		workers sync.WaitGroup
+	)
+
+	total := &tally{reached: map[string]int{}}
+	for range runtime.GOMAXPROCS(0) {
+		workers.Go(func() {
+			for i := next.Add(1) - 1; i < *seeds; i = next.Add(1) - 1 {
+				s := sim.Generate(*firstSeed+i, *members)
+				r := simulate(t.Context(), s, nil)
+				if !total.add(s.Seed, r) {
+					next.Store(*seeds)
+				}
+				if r.Err != nil {
+					t.Error(report(t.Context(), s, r.Err))
+				}
+			}
+		})
+	}
+	workers.Wait()
+
+	t.Logf("%d seeds from %d on, %d failed; the slowest recovery took %v of virtual time (seed %d)",
+		total.seeds, *firstSeed, total.failed, total.slowest.Round(time.Second/10), total.slowestSeed)
+	for _, what := range sim.Situations() {
+		t.Logf("%6d seeds: %s", total.reached[what], what)
+		if total.reached[what] == 0 && total.seeds >= defaultSeeds && *firstSeed == 0 && *members == 0 {
+			t.Errorf("%s: got no seed that reaches it, want some", what)
+		}
+	}
+}
+
+func TestASeedReplaysItsRunExactly(t *testing.T) {
+	var hashes []string
+	for seed := range uint64(40) {
+		s := sim.Generate(seed, 0)
+		first, again := simulate(t.Context(), s, nil), simulate(t.Context(), s, &strings.Builder{})
+		if again.Hash != first.Hash {
+			t.Errorf("seed %d, run again with its story: got the hash %x, want %x", seed, again.Hash, first.Hash)
+		}
+		if slices.Contains(hashes, first.Hash.Hex()) {
+			t.Errorf("seed %d: got the hash of an earlier seed, want its own", seed)
+		}
+
+		hashes = append(hashes, first.Hash.Hex())
+	}
+}
+
+// Half of the weight can split a committee. The simulator must be able to show that.
+func TestTheSimulatorNoticesTooManyLiars(t *testing.T) {
+	for seed := range uint64(defaultSeeds) {
+		s := sim.Generate(seed, 4)
+		for i := range 4 {
+			s.Nodes[i] = sim.Role{Weight: 1, Lies: sim.Equivocate * sim.Lie(i/2)}
+		}
+
+		if r := simulate(t.Context(), s, nil); r.Err != nil && strings.Contains(r.Err.Error(), "another node has decided") {
+			return
+		}
+	}
+	t.Error("got no two nodes that decide differently, want some")
+}
