@@ -1,4 +1,4 @@
-# Weakens each check of the agreement and of the vault program once a week, one at a time, and lists those that no test and no simulation misses.
+# Weakens each check of the agreement, of a window and of the vault program once a week, one at a time, and lists those that no test and no simulation misses.
 name: mutants
 on:
   schedule:

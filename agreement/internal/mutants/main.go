@@ -2,6 +2,9 @@
 // time, by a changed copy of a source file that the compiler sees in place of the real one, and requires that a test of the file's
 // package fails, or else that the simulator finds a broken promise within 10,000 seeds. The product code does not know of it.
 //
+// It does the same with the rules of a window. Each of those names what must find it: a seed of the simulator of
+// package consensus, or one test.
+//
 //	go run ./agreement/internal/mutants            # all of them
 //	go run ./agreement/internal/mutants -part 3/8  # every eighth, from the third on
 //	go run ./agreement/internal/mutants signer-twice
@@ -52,13 +55,13 @@ func run(ctx context.Context, w io.Writer, part string, seeds uint64, names []st
 		return fmt.Errorf("part %q: want K/N with K from 1 to N", part)
 	}
 	for _, name := range names {
-		if !slices.ContainsFunc(mutants, func(m mutant) bool { return m.name == name }) {
+		if !slices.ContainsFunc(trials(), func(m trial) bool { return m.name == name }) {
 			return fmt.Errorf("there is no mutant %q", name)
 		}
 	}
 
 	var alive []string
-	for i, m := range mutants {
+	for i, m := range trials() {
 		if i%n != k-1 || len(names) > 0 && !slices.Contains(names, m.name) {
 			continue
 		}
@@ -79,7 +82,7 @@ func run(ctx context.Context, w io.Writer, part string, seeds uint64, names []st
 	return nil
 }
 
-// A mutant is one check of the agreement removed or weakened.
+// A mutant is one check removed or weakened.
 type mutant struct {
 	name string
 	file string // from the root of the repository
@@ -118,8 +121,28 @@ func (m mutant) overlay(dir string) (string, error) {
 	return list, errors.Join(os.WriteFile(changed, text, 0o600), os.WriteFile(list, replace, 0o600))
 }
 
+// A trial is a mutant with the search for it.
+type trial struct {
+	mutant
+	find finder
+}
+
+// A finder returns what finds a mutant, "" if nothing does. dir has its overlay, and takes other files.
+type finder func(ctx context.Context, dir, overlay string, seeds uint64) (by string, err error)
+
+// trials returns all mutants.
+func trials() (all []trial) {
+	for _, m := range mutants {
+		all = append(all, trial{m, m.findInAgreement})
+	}
+	for _, m := range windowMutants() {
+		all = append(all, trial{m.mutant, m.by.find})
+	}
+	return all
+}
+
 // try returns what finds the mutant, "" if nothing does.
-func (m mutant) try(ctx context.Context, seeds uint64) (by string, err error) {
+func (m trial) try(ctx context.Context, seeds uint64) (by string, err error) {
 	dir, err := os.MkdirTemp("", "mutant")
 	if err != nil {
 		return "", err
@@ -129,7 +152,11 @@ func (m mutant) try(ctx context.Context, seeds uint64) (by string, err error) {
 	if err != nil {
 		return "", err
 	}
+	return m.find(ctx, dir, overlay, seeds)
+}
 
+// findInAgreement runs the tests of the mutant's package, and then the simulator of the agreement.
+func (m mutant) findInAgreement(ctx context.Context, dir, overlay string, seeds uint64) (string, error) {
 	tests, search := filepath.Join(dir, "tests"), filepath.Join(dir, "search")
 	pkg := filepath.Dir(m.file)
 	if out, err := command(ctx, ".", "go", "test", "-c", "-overlay", overlay, "-o", tests, "./"+pkg); err != nil {

@@ -1,6 +1,10 @@
 package main
 
 import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 )
 
@@ -8,7 +12,7 @@ import (
 func TestMutantsApply(t *testing.T) {
 	t.Chdir("../../..")
 	names := map[string]bool{}
-	for _, m := range mutants {
+	for _, m := range trials() {
 		if names[m.name] {
 			t.Errorf("two mutants are called %s", m.name)
 		}
@@ -22,13 +26,27 @@ func TestMutantsApply(t *testing.T) {
 // A sample of one: a signer that counts twice is found by a test.
 func TestAMutantIsFound(t *testing.T) {
 	t.Chdir("../../..")
-	for _, m := range mutants {
+	for _, m := range trials() {
 		if m.name != "signer-twice" {
 			continue
 		}
 		by, err := m.try(t.Context(), 0)
 		if err != nil || by == "" {
 			t.Errorf("found by %q, %v; want a test's name", by, err)
+		}
+	}
+}
+
+func TestTheTestsThatMustFindMutantsExist(t *testing.T) {
+	t.Chdir("../../..")
+	for _, m := range windowMutants() {
+		files, _ := filepath.Glob(filepath.Join(m.by.pkg, "*_test.go"))
+		declares := func(file string) bool {
+			text, _ := os.ReadFile(file)
+			return strings.Contains(string(text), "func "+m.by.test+"(")
+		}
+		if !slices.ContainsFunc(files, declares) {
+			t.Errorf("%s: got no %s in %s, want it", m.name, m.by.test, m.by.pkg)
 		}
 	}
 }

@@ -1,0 +1,36 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"regexp"
+)
+
+// A witness is the one test that must find a mutant.
+type witness struct{ pkg, test string }
+
+// aSeed returns the simulator of package consensus. It counts only if a seed breaks an invariant.
+func aSeed() witness { return inEngine("TestSeeds") }
+
+func inEngine(test string) witness { return witness{"node/consensus", test} }
+
+// find implements finder.
+func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (string, error) {
+	tests := filepath.Join(dir, "tests")
+	out, err := command(ctx, ".", "go", "test", "-c", "-vet=off", "-overlay", overlay, "-o", tests, "./"+w.pkg)
+	if err != nil {
+		return "", fmt.Errorf("it does not compile: %w\n%s", err, out)
+	}
+
+	args, failure := []string{"-test.run", "^" + w.test + "$"}, `--- FAIL: (\S+)`
+	if w == aSeed() {
+		args, failure = append(args, "-seeds", fmt.Sprint(seeds)), `(seed \d+: at .*)`
+	}
+
+	out, _ = command(ctx, w.pkg, tests, args...) // the output shows why it has failed
+	if found := regexp.MustCompile(failure).FindSubmatch(out); found != nil {
+		return "found by " + string(found[1]), ctx.Err()
+	}
+	return "", ctx.Err()
+}
