@@ -99,6 +99,29 @@ func (m *Machine) Rejoin(others map[intent.Key]Standing) ([]Effect, error) {
 	return m.rejoin(highest.View), nil
 }
 
+// MakeWay enters the next view if the standings of the other members show that a silent one needs that to rejoin.
+// While a third of the weight is silent, no quorum reaches a view, so its timer may never start.
+func (m *Machine) MakeWay(others map[intent.Key]Standing) []Effect {
+	own := m.Standing()
+	silent, needed := uint64(0), own.Prepared
+	for place, member := range m.cfg.Members {
+		s, answered := others[member.Key]
+		if answered && !s.Voting {
+			silent += m.com.weight(place)
+		}
+		if s.Witness {
+			needed = max(needed, s.View, s.Prepared)
+		}
+	}
+
+	// One view per call keeps a liar from sending this member out of reach.
+	if own.Witness && !own.Decided && !m.com.quorum(m.com.total-silent) && m.view < min(needed, maxView) {
+		m.enter(m.view + 1)
+		m.applyRules()
+	}
+	return m.take()
+}
+
 // RejoinUnproved lets a machine that was made with Config.Silent vote, whatever its lost votes were.
 // It may contradict them, and then counts as Byzantine in this instance.
 func (m *Machine) RejoinUnproved() []Effect {

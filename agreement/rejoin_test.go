@@ -82,6 +82,37 @@ func TestARejoinedMemberShowsTheLockOfAWitness(t *testing.T) {
 	}
 }
 
+func TestAWitnessMakesWayOnlyForASilentThird(t *testing.T) {
+	type standings = []agreement.Standing
+	lost := agreement.Standing{}
+	witness := func(view, prepared uint32) agreement.Standing {
+		return agreement.Standing{Voting: true, Witness: true, View: view, Prepared: prepared}
+	}
+
+	for name, c := range map[string]struct {
+		others standings
+		want   uint32
+	}{
+		"a witness is far ahead":       {standings{witness(900, 0), lost, lost}, 1},
+		"a witness has prepared":       {standings{witness(0, 1), lost, lost}, 1},
+		"the witnesses are in step":    {standings{witness(0, 0), lost, lost}, 0},
+		"a rejoined member is ahead":   {standings{{Voting: true, View: 2}, lost, lost}, 0},
+		"those that vote are a quorum": {standings{witness(2, 1), witness(2, 1), lost}, 0},
+		"one does not answer":          {standings{witness(2, 1), lost}, 0},
+	} {
+		d, s := four(t, 3)
+
+		others := map[intent.Key]agreement.Standing{}
+		for i, standing := range c.others {
+			others[s[i].Key] = standing
+		}
+		err := agreement.Perform(d, d.Machine.MakeWay(others))
+		if got := d.Machine.Standing().View; err != nil || got != c.want || len(d.Sent) != int(c.want) {
+			t.Errorf("%s: got view %d, %d votes and %v; want view %d", name, got, len(d.Sent), err, c.want)
+		}
+	}
+}
+
 // A forgetful committee exchanges messages in any order, and its members lose their vote logs.
 type forgetful struct {
 	t        *testing.T

@@ -20,6 +20,8 @@ func (e *Engine) poll(s *height.Status) {
 			e.silence.endPoll(members, others)
 			if now := e.machine.Status(); rejoins && e.silence.wantsToRejoin(&now) {
 				e.rejoin(&now, others)
+			} else {
+				e.perform(e.machine.MakeWay(e.Clock(), others))
 			}
 		}
 	})

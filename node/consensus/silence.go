@@ -22,7 +22,7 @@ const (
 	// clockDrift is by how much the cluster's clock may be ahead of this node's.
 	clockDrift = 15 * time.Second
 	// askSilent and askStalled are the pauses between two polls of the members, for a member that
-	// wants to rejoin and for one that only reports why a height is not decided.
+	// wants to rejoin and for one whose round stalls.
 	askSilent  = time.Second
 	askStalled = 5 * time.Second
 	// waiverPolls is how many polls come before a waiver is used. Members repeat their locks meanwhile.

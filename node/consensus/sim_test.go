@@ -160,3 +160,27 @@ func TestTheSimulatorNoticesTooManyLiars(t *testing.T) {
 	}
 	t.Error("got no two nodes that decide differently, want some")
 }
+
+// Of three members, one loses its disk and another restarts before the commits of a later view are exchanged. The
+// restarted one then sees no quorum in its view, and the silent one cannot rejoin before that view has ended.
+func TestAMemberRejoinsAlthoughAnotherHasRestartedWithinAView(t *testing.T) {
+	for seed := range uint64(12) {
+		s := sim.Scenario{
+			Seed: seed, Nodes: []sim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}},
+			MaxIntents: 100, Latency: 400 * time.Millisecond,
+			Acts: []sim.Act{
+				{Kind: sim.Blind, For: 3 * time.Second, Who: 1}, // so that view 0 ends without a decision
+				{Kind: sim.Pay, At: time.Second},
+				{Kind: sim.Outage, At: 3500*time.Millisecond + time.Duration(seed)*300*time.Millisecond, For: 2 * time.Second},
+			},
+		}
+		at := s.Acts[2].At
+		s.Acts = append(s.Acts,
+			sim.Act{Kind: sim.Crash, At: at + time.Second, For: time.Second, Who: 1},
+			sim.Act{Kind: sim.LoseDisk, At: at + time.Second, For: time.Second, Who: 2})
+
+		if r := simulate(t.Context(), s, nil); r.Err != nil {
+			t.Errorf("an outage from %v on: %v", at, r.Err)
+		}
+	}
+}

@@ -282,7 +282,12 @@ func (m *Machine) Rejoin(now time.Time, others map[intent.Key]agreement.Standing
 	return effects, err
 }
 
-// RejoinUnproved lets it vote without that proof.
+// MakeWay lets a member leave a view that keeps a silent one from rejoining.
+func (m *Machine) MakeWay(now time.Time, others map[intent.Key]agreement.Standing) []Effect {
+	return m.input(now, func(r *round) { r.feed(func() []agreement.Effect { return r.agreement.MakeWay(others) }) })
+}
+
+// RejoinUnproved lets a silent member vote without that proof.
 func (m *Machine) RejoinUnproved(now time.Time) []Effect {
 	return m.input(now, func(r *round) { r.feed(r.agreement.RejoinUnproved) })
 }
