@@ -67,7 +67,7 @@ func (w *world) approve(a Act) {
 func (w *world) endFaults() {
 	w.note("the faults end")
 	for _, n := range w.nodes {
-		if !n.honest() {
+		if !n.honest() && n.liar.isOver() {
 			n.stop()
 		}
 	}

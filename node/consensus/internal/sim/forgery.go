@@ -84,6 +84,15 @@ func (f *forgery) slice(candidates []ledger.Candidate) []body {
 		candidates = append(candidates, f.ownPayment())
 	}
 
+	now, lingers := f.clock().Unix(), f.liar.tells(Linger)
+	if open && lingers && now > f.liar.lingered {
+		f.liar.lingered = now
+		candidates = append(candidates, f.ownPayment())
+		if now > due {
+			f.told |= Linger
+		}
+	}
+
 	top, err := u.Top(op, due)
 	if err != nil {
 		return nil
@@ -92,7 +101,7 @@ func (f *forgery) slice(candidates []ledger.Candidate) []body {
 	selection := sure(top.Select(candidates, ledger.SelectParams{Time: top.MinTime()}))
 	s := u.NewSlice(top, selection)
 	s.View, s.Leader = f.turn.view, f.Self
-	s.Last = open && f.clock().Unix() >= due || (open || len(candidates) > 0) && f.lies(CloseEarly)
+	s.Last = !lingers && (open && now >= due || (open || len(candidates) > 0) && f.lies(CloseEarly))
 	if len(selection.Intents) == 0 && !s.Last {
 		return nil
 	}

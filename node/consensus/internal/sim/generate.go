@@ -140,7 +140,10 @@ func (g *generator) faultyMembers() {
 		case fault == 1:
 			g.s.Nodes[i].Skew = pick[time.Duration](g.dice, -30, -4, 4, 30) * time.Second
 		default:
-			g.s.Nodes[i].Lies = Lie(g.Uint32())&(endOfLies-1)&^Mute | 1<<g.IntN(lies)
+			g.s.Nodes[i].Lies = Lie(g.Uint32())&(endOfLies-1)&^(Mute|Linger) | 1<<g.IntN(lies)
+			if g.oneIn(4) {
+				g.s.Nodes[i].Lies = pick(g.dice, Hurry, Linger) // other lies would cost it the lead
+			}
 		}
 	}
 
@@ -178,7 +181,8 @@ func (g *generator) standstill() {
 // unseenRequest draws a request that no node sees until shortly before its owner can force it, and a payment that
 // members must not confirm then. The cluster may halt meanwhile, so that few slots lie between.
 func (g *generator) unseenRequest() {
-	kind, at := pick(g.dice, Blind, Stale), time.Second+g.between(0, g.span)
+	kind := pick(g.dice, Blind, Stale)
+	at := g.span + g.between(4*time.Second, 8*time.Second) // a height under way would acknowledge the request
 	lasts := withdrawDelay - g.between(time.Second/2, 2*time.Second)
 
 	for i := range g.s.Nodes {

@@ -35,6 +35,8 @@ const (
 	Equivocate
 	// Steal proposes a payment with a forged signature.
 	Steal
+	// Linger adds a slice each second and never the last, so that its height stays open.
+	Linger
 
 	endOfLies
 	lies = iota - 1
@@ -44,7 +46,7 @@ const (
 func (l Lie) String() string {
 	names := []string{
 		"mute", "whisper", "wrong time", "slices too fast", "early last slice", "header without the union",
-		"equivocation", "forged payment",
+		"equivocation", "forged payment", "slices after the height is due",
 	}
 
 	var out []string
@@ -68,6 +70,8 @@ type liar struct {
 	led     map[turn]bool
 	tried   attempt
 	hurried int
+	// lingered is the second of the last slice that it has added to keep a height open.
+	lingered int64
 }
 
 // A turn is a view of an instance.
@@ -134,8 +138,28 @@ func (l *liar) say(m *agreement.Message, chosen func(*node) bool) {
 	})
 }
 
+// isOver reports whether the liar has to stop. One that keeps a height open goes on after the end of the faults, for
+// as long as the members let it.
+func (l *liar) isOver() bool {
+	p := l.node.process
+	if l.node.w.now < l.node.w.end {
+		return false
+	}
+	if p == nil || !l.tells(Linger) {
+		return true
+	}
+
+	s := p.status()
+	return s.Leader != p.Self || s.Union == nil || s.Union.Newest() == nil || s.Union.Closed()
+}
+
 // lead proposes if the liar's engine shows that it leads the present view.
 func (l *liar) lead(p *process) {
+	if l.isOver() {
+		l.node.stop()
+		return
+	}
+
 	s := p.status()
 	if s.Leader != p.Self || !s.Synced || s.Provisional || l.tells(Mute) {
 		return

@@ -76,7 +76,7 @@ func (n *node) replaceDisk() {
 
 // start starts the node's process, unless it runs or is a Byzantine one after the end of the faults.
 func (n *node) start() {
-	if n.process != nil || !n.honest() && n.w.now >= n.w.end {
+	if n.process != nil || !n.honest() && n.liar.isOver() {
 		return
 	}
 

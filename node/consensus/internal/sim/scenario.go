@@ -49,7 +49,7 @@ type Role struct {
 	Weight uint16
 	// Skew is how far its clock is ahead.
 	Skew time.Duration
-	// Lies is zero for an honest node. A Byzantine one lies until the faults end, and is down afterwards.
+	// Lies is zero for an honest node. A Byzantine one is down once the faults end, unless it holds a height open.
 	Lies Lie
 }
 
