@@ -17,6 +17,9 @@ type journal struct {
 	*Config
 	settled *settledState
 	pins    *pins
+
+	// recorded is the instance of the last decided header that was stored or read back.
+	recorded ledger.Instance
 }
 
 // readSlice returns the stored certificate of a slice or, if there is none, this key's votes on it.
@@ -38,7 +41,7 @@ func (j *journal) readHeader(inst ledger.Instance) (height.Stored, error) {
 
 	rec, h, err := j.readRecord(inst.Height)
 	if rec != nil && h.Instance == inst {
-		stored.Certificate = &rec.Certificate
+		stored.Certificate, j.recorded = &rec.Certificate, inst
 		j.Pool.Reserve(rec.Outcome.Accepted, inst.Height, rec.Decided)
 	}
 	return stored, err
@@ -76,6 +79,7 @@ func (j *journal) accept(a height.Accept) error {
 		return err
 	}
 
+	j.recorded = h.Instance
 	j.Pool.Reserve(res.Accepted, h.Height, rec.Decided)
 	j.Metrics.Decided.Inc()
 	observeWaits(j.Metrics.ToDecided.Observe, j.Pool.ReceivedAt(p.Intents), rec.Decided)

@@ -35,6 +35,7 @@ func (e *Engine) publish() {
 	}
 	if m.InRound {
 		s.describeRound(&m, e.File)
+		s.Provisional = m.Provisional() && e.journal.recorded == m.Round // a certificate can come before its batch
 	}
 	if m.IsMember() {
 		e.silence.describe(s, &m)
@@ -61,7 +62,7 @@ func (e *Engine) publish() {
 func (s *Status) describeRound(m *height.Status, file *network.File) {
 	s.Epoch, s.Generation, s.RoundHeight = m.Round.Epoch, m.Round.Generation, m.Round.Height
 	s.View, s.Leader, s.Phase = m.View, m.Leader, m.Phase
-	s.Provisional, s.Started = m.Provisional(), m.Started
+	s.Started = m.Started
 	for _, p := range m.Proposals {
 		s.Proposed = append(s.Proposed, executed(p).IDs())
 	}

@@ -49,7 +49,7 @@ type Status struct {
 	View        uint32
 	Leader      intent.Key
 	Phase       agreement.Phase
-	Provisional bool      // Deciding is decided and not yet settled
+	Provisional bool      // Deciding is decided, has its record, and is not yet settled
 	Started     time.Time // when there was something to decide, as far as this node knows; zero before
 	// Eager is set while only a recent withdrawal request waits. Members of earlier releases do not
 	// start a round for one, so such a round is not overdue.

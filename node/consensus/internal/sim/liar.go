@@ -161,7 +161,9 @@ func (l *liar) lead(p *process) {
 	}
 
 	s := p.status()
-	if s.Leader != p.Self || !s.Synced || s.Provisional || l.tells(Mute) {
+	decided := s.Provisional || s.Phase == agreement.PhaseDecided && (s.Union == nil || s.Union.Closed())
+
+	if s.Leader != p.Self || !s.Synced || decided || l.tells(Mute) {
 		return
 	}
 
