@@ -42,11 +42,22 @@ func (rd *Reader) known(ctx context.Context, id intent.ID) (*wire.IntentStatus, 
 		out.Dropped, out.Progress = &wire.Why{Code: s.Code}, &wire.Progress{Step: wire.StepDropped}
 		return out, nil
 	}
-	k, err := rd.round(s.Height)
-	if err != nil {
-		return nil, fmt.Errorf("height %d, which took %s: %w", s.Height, id, err)
+	if err := rd.settledAt(out, s.Height); err != nil {
+		return nil, err
 	}
-	return out, rd.accepted(out, k)
+	return out, nil
+}
+
+// settledAt fills in the height that the records name for an intent.
+func (rd *Reader) settledAt(out *wire.IntentStatus, height uint64) error {
+	k, err := rd.round(height)
+	if errors.Is(err, wire.ErrNotFound) && !isPruned(err) { // its payer must not take the intent for unknown
+		err = fmt.Errorf("%w: its round is missing", storage.ErrCorrupted)
+	}
+	if err != nil {
+		return fmt.Errorf("height %d, which took %s: %w", height, out.ID, err)
+	}
+	return rd.accepted(out, k)
 }
 
 // pooled returns the status of an intent in the pool, which is pending or taken by a provisional outcome.
