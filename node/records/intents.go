@@ -36,7 +36,7 @@ func (s *Store) Outcome(id intent.ID) (o IntentOutcome, ok bool, err error) {
 	return o, ok, nil
 }
 
-// outcome looks in the cheapest place first: the newest tables, the intent's own key, the older tables.
+// outcome looks in the cheapest place first: the newest tables, the intent's own key, all tables.
 func (s *Store) outcome(id intent.ID) (o IntentOutcome, ok bool, err error) {
 	subject := idSubject(id[:])
 	search := func(height uint64) (more bool, err error) {
@@ -65,7 +65,8 @@ func (s *Store) outcome(id intent.ID) (o IntentOutcome, ok bool, err error) {
 	if err != nil || keyed.State == outcome.Settled {
 		return keyed, hasKey, err
 	}
-	if err := s.index.ascend(subject, 1, st.forgotten, search); ok || err != nil {
+	// The newest tables count again: one that came meanwhile has deleted the key of a dropped intent.
+	if err := s.index.ascend(subject, 1, maxHeight, search); ok || err != nil {
 		return o, ok, err
 	}
 	return keyed, hasKey, nil
