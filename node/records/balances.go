@@ -174,13 +174,16 @@ func (s *Store) Earned(mint intent.Key, entry uint32, after, through uint64) (su
 	})
 	if err = errors.Join(err, bad); err == nil {
 		row := appendEntryKey(nil, mint, entry)
-		err = s.index.ascend(entrySubject(row), after+1, through, func(height uint64) (bool, error) {
+		add := func(height uint64) (bool, error) {
 			found, _, err := s.find(height, balanceTable, row)
 			if found != nil {
 				sum = sum.Add(parseBalanceRow(found).Earned)
 			}
 			return true, err
-		})
+		}
+		if err = s.index.ascend(entrySubject(row), after+1, through, add); err == nil {
+			err = s.index.visitUnindexed(after+1, through, add)
+		}
 	}
 	if err != nil {
 		return sum, fmt.Errorf("what entry %d of %s earned after height %d: %w", entry, mint, after, err)
@@ -207,7 +210,7 @@ func (s *Store) nearestBalance(mint intent.Key, entry uint32, height uint64, bel
 	row := appendEntryKey(nil, mint, entry)
 	search := func(h uint64) (more bool, err error) {
 		if b != nil && (below && h < at || !below && h > at) {
-			return false, nil // the key is nearer
+			return false, nil // what was found is nearer
 		}
 		found, _, err := s.find(h, balanceTable, row)
 		if found != nil {
@@ -215,10 +218,15 @@ func (s *Store) nearestBalance(mint intent.Key, entry uint32, height uint64, bel
 		}
 		return found == nil, err
 	}
+	first, last := height, uint64(math.MaxUint64)
 	if err = errors.Join(err, bad); err == nil && below {
+		first, last = 0, height
 		err = s.index.descend(entrySubject(row), height, search)
 	} else if err == nil {
-		err = s.index.ascend(entrySubject(row), height, math.MaxUint64, search)
+		err = s.index.ascend(entrySubject(row), first, last, search)
+	}
+	if err == nil {
+		err = s.index.visitUnindexed(first, last, search)
 	}
 	if err != nil {
 		return nil, 0, fmt.Errorf("the balances of entry %d of %s about height %d: %w", entry, mint, height, err)

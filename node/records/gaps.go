@@ -155,11 +155,12 @@ func (s *Store) skipThrough(batch *storage.Batch, height uint64) error {
 		return err
 	}
 
-	newest, err := s.Round(own)
+	var newest storedRound // without its body, which may be lost
+	has, err := s.get(heightKey(roundPrefix, own), &newest)
 	if err != nil {
 		return err
 	}
-	if newest != nil && !newest.Settlement.Settled {
+	if has && !newest.Settlement.Settled {
 		batch.Delete(s.bucket, heightKey(roundPrefix, own))
 		batch.Delete(s.bucket, heightKey(certificatePrefix, own))
 		own--

@@ -94,6 +94,7 @@ type index struct {
 	appending sync.Mutex // appending is held while the index is loaded, and while a height is written.
 	newest    uint64     // newest is the last height with tables; appending guards it.
 	loaded    atomic.Bool
+	unindexed []uint64 // unindexed has the heights whose balances the index lacks. Only load changes it.
 
 	merging sync.Mutex
 	numbers atomic.Uint64 // numbers is the highest number that a run has got.

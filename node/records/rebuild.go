@@ -40,6 +40,10 @@ func (x *index) read() error {
 		x.pruneBelow(binary.BigEndian.Uint64(kept))
 	}
 
+	if err := x.readUnindexed(); err != nil {
+		return err
+	}
+
 	stored, garbage, err := x.storedRuns()
 	if err != nil {
 		return err
@@ -135,13 +139,13 @@ func (x *index) rebuild(st *indexState, last uint64) error {
 			return false
 		}
 
-		var rows [tableKinds][]byte
-		if rows, bad = x.store.rowsOf(height, outcomeTable, balanceTable); bad != nil {
+		var subjects []uint64
+		if subjects, bad = x.storedSubjects(height); bad != nil {
 			bad = unlessPruned(bad)
 			return bad == nil
 		}
 
-		st.recent = append(st.recent, indexedHeight{height, subjectsOf(rows[outcomeTable], rows[balanceTable])})
+		st.recent = append(st.recent, indexedHeight{height, subjects})
 		if x.fillsRun(st.recent) {
 			bad = x.flush(st)
 		}

@@ -39,6 +39,8 @@ const (
 	runPrefix     = 'J' // number -> the descriptor of a run of the index
 	runPagePrefix = 'I' // number, last row -> rows of that run
 
+	unindexedPrefix = 'L' // height -> nothing: its table of balances is damaged, and not in the index
+
 	voidPrefix         = 'v' // height, generation -> Void
 	voidIntentPrefix   = 'V' // height, generation, intent id -> VoidIntent
 	voidByIDPrefix     = 'u' // intent id -> height, generation and id of its latest VoidIntent

@@ -105,6 +105,7 @@ func (s *Store) setTables(batch *storage.Batch, height uint64, tables [tableKind
 // deleteTables adds the deletion of a height's head and pages to a write batch.
 func (s *Store) deleteTables(batch *storage.Batch, height uint64) error {
 	batch.Delete(s.bucket, heightKey(headPrefix, height))
+	batch.Delete(s.bucket, heightKey(unindexedPrefix, height))
 	return s.deletePrefix(batch, heightKey(pagePrefix, height))
 }
 
