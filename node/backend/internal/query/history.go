@@ -478,15 +478,13 @@ func (h *history) addUnsettled(ctx context.Context) error {
 	}
 
 	if h.status.Provisional {
+		var paid []ledger.BatchIntent
 		k, err := h.rd.round(h.status.RoundHeight)
-		if errors.Is(err, wire.ErrNotFound) {
-			return nil // the height has just been undone
+		if err == nil {
+			paid, err = h.rd.paidBy(ctx, k, h.key)
+		} else if errors.Is(err, wire.ErrNotFound) {
+			err = nil // the height has just been undone, and its intents are still pooled
 		}
-		if err != nil {
-			return err
-		}
-
-		paid, err := h.rd.paidBy(ctx, k, h.key)
 		if err != nil {
 			return err
 		}
