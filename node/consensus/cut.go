@@ -22,6 +22,7 @@ func checkProved(v Vault, cut ledger.Cut) error {
 		if err != nil {
 			return fmt.Errorf("reading events after %d up to %d: %w", cut.Number, head.Number, err)
 		}
+
 		for i := range events {
 			cut = cut.After(&events[i])
 		}

@@ -37,6 +37,7 @@ func (u *upkeep) drop(drops map[intent.ID]intent.Code, proposals []*height.Propo
 		if err := u.Records.SetOutcome(tx, id, s); err != nil {
 			return err
 		}
+
 		ids = append(ids, id)
 	}
 
@@ -72,6 +73,7 @@ func (u *upkeep) mayHaveSettled(p *mempool.Entry) (bool, error) {
 	if err != nil || known {
 		return was.State == outcome.Settled, err
 	}
+
 	first, err := u.Records.FirstComplete() // after the outcome, which the pruner may delete meanwhile
 	if err != nil || first <= max(p.AdmittedAt, u.startHeight)+1 {
 		return false, err

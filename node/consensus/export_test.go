@@ -26,6 +26,7 @@ func NewStepper(ctx context.Context, cfg Config, spawn func(run func() (done fun
 			if ctx.Err() != nil {
 				return func() {}
 			}
+
 			done := work(ctx)
 			return func() {
 				if ctx.Err() == nil {

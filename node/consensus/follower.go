@@ -94,6 +94,7 @@ func (f *follower) readPage(after, to uint64) ([]ledger.Event, error) {
 	if to <= after {
 		return nil, nil
 	}
+
 	page, err := f.recent.read(f.Vault, after, to)
 	if err != nil {
 		return nil, fmt.Errorf("reading events after %d up to %d: %w", after, to, err)
@@ -167,6 +168,7 @@ func (f *follower) look(undecided bool) (moved bool) {
 	if f.stale || f.hasAged(head.Number) {
 		return false
 	}
+
 	op := f.openAged(head, slot)
 	f.stale = op == nil
 	if op == nil || op == f.aged {
@@ -197,6 +199,7 @@ func (f *follower) openAged(head ledger.Cut, slot uint64) *ledger.Opening {
 	if err != nil {
 		return nil
 	}
+
 	n := height.OldEnough(list, f.gate.Floor(), slot, f.File.Params.CutMargin)
 	if f.hasAged(after + uint64(n)) {
 		return f.aged
@@ -229,6 +232,7 @@ func (f *follower) review(head ledger.Cut, shown int64) {
 	case reported == nil && f.reported != nil:
 		f.Logger.Info("this node no longer objects to confirmations")
 	}
+
 	f.reported = reported
 }
 
@@ -242,6 +246,7 @@ func (f *follower) findObjection(head ledger.Cut, shown int64) error {
 		if err != nil {
 			return err
 		}
+
 		request = height.OldestRequest(list, f.gate.Floor())
 		f.searched, f.request = at, request
 	}

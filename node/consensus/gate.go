@@ -17,6 +17,7 @@ func (g gate) Funded(w intent.Key) bool {
 	if err != nil {
 		return false
 	}
+
 	for _, n := range entries {
 		if n.Balance > 0 {
 			return true

@@ -58,6 +58,7 @@ func TestAHeightIsNotMergedUnlessItsVotesAreCompared(t *testing.T) {
 		if got := x.Engine.settled.Height(); got != 0 || !errors.Is(x.failed, errUnreadable) {
 			t.Errorf("got height %d and the failure %v, want 0 and %v", got, x.failed, errUnreadable)
 		}
+
 		x.failed = nil
 	})
 }

@@ -23,6 +23,7 @@ func (j *journal) merge(
 			return nil, nil, err
 		}
 	}
+
 	rec.Settlement = records.Settlement{
 		Settled: true, Slot: shown.Slot, At: j.Clock().UnixMilli(),
 		Transactions: shown.Signatures, Unverified: shown.Unverified,
@@ -77,6 +78,7 @@ func (j *journal) write(height uint64, p *batch.Proposal, rec *records.Round, re
 	if err := j.Records.AddResult(tx, height, p.Result); err != nil {
 		return nil, err
 	}
+
 	deleted := j.PoolDisk.DeleteWith(tx, j.Pool.Locations(gone))
 	if err := tx.Commit(storage.Durable); err != nil {
 		return nil, err
@@ -111,6 +113,7 @@ func (j *journal) recordIntents(tx *storage.Batch, p *batch.Proposal, received [
 			if err != nil {
 				return nil, err
 			}
+
 			gone = append(gone, more...)
 		}
 	}
@@ -125,6 +128,7 @@ func (j *journal) cancelled(tx *storage.Batch, c *intent.Signed) ([]intent.ID, e
 	if !ok {
 		return nil, nil
 	}
+
 	s := records.IntentOutcome{State: outcome.Dropped, Code: intent.Cancelled, Received: rival.Received, Wire: rival.Signed.Encode()}
 	return []intent.ID{rival.ID}, j.Records.SetOutcome(tx, rival.ID, s)
 }

@@ -14,6 +14,7 @@ func (e *Engine) perform(effects []height.Effect) {
 	for len(effects) > 0 && e.failed == nil {
 		more, err := e.performOne(effects[0])
 		e.fail(err)
+
 		effects = append(effects[1:], more...)
 	}
 }
@@ -92,6 +93,7 @@ func (e *Engine) restore(stored height.Stored, err error) ([]height.Effect, erro
 	if err != nil {
 		return nil, err
 	}
+
 	stored.Silent = e.VoteLog.Halted() != "" || e.VoteLog.Incomplete()
 	return e.machine.Restored(e.Clock(), stored)
 }

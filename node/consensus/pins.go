@@ -85,6 +85,7 @@ func (p *pins) unpinBatch(ctx context.Context, c *ledger.Certificate) {
 	if err != nil {
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 
@@ -110,6 +111,7 @@ func (p *pins) deleteUnused(ctx context.Context) {
 	if len(unused) == 0 {
 		return
 	}
+
 	p.unused = nil
 	if err := p.Blocks.DeleteUnpinned(ctx, unused...); err != nil && ctx.Err() == nil {
 		p.Logger.Warn("blocks of proposals that came to nothing stay until the next collection",

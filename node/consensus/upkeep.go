@@ -142,6 +142,7 @@ func (u *upkeep) dropExpired(gate *ledger.Opening, proposals []*height.Proposal)
 	for _, p := range u.Pool.Expiring(0, gate.MinTime()+1) {
 		drops[p.ID] = intent.Expired
 	}
+
 	err := u.drop(drops, proposals)
 	if u.Pool.HasLeftovers() {
 		u.forget(nil) // the records and bundles of evicted intents

@@ -40,6 +40,7 @@ func (w *worker) build(ctx context.Context, effect height.Effect) (*batch.Propos
 	if q.Union == nil {
 		return w.Executor.Build(ctx, request)
 	}
+
 	p, err := w.Executor.Seal(ctx, request, q.Union)
 	return p, nil, err
 }
@@ -106,6 +107,7 @@ func (w *worker) fetchSlices(ctx context.Context, from ledger.Instance) (found [
 			if s, err := c.VerifySlice(w.Network, w.members); err != nil || s.Instance != next {
 				break
 			}
+
 			found = append(found, c)
 			next.Slice++
 		}

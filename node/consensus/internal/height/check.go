@@ -121,6 +121,7 @@ func (r *round) checked(digest intent.Hash, p *Proposal, err error) {
 	if r.awaitsExecution(digest) {
 		r.conclude(p)
 	}
+
 	for _, view := range slices.Concat(c.views, c.again) {
 		if view == c.View {
 			r.subject.approve(c.Validate, p)
@@ -166,6 +167,7 @@ func (r *round) postpone(c *check, err error) {
 		r.agreement.Silence()
 		r.emit(Halt{Reason: fmt.Sprintf("height %d is certified but this node computes otherwise: %v", r.inst.Height, err)})
 	}
+
 	r.checks = append(r.checks, &check{Validate: c.Validate, held: true})
 }
 

@@ -41,6 +41,7 @@ func TestACertifiedHeaderThatDoesNotExecuteEndsTheVotesAndIsTriedAgain(t *testin
 	n := newNode(t, 3)
 	h := n.propose(nil)
 	n.certify(h)
+
 	for range 2 { // as a fresh proposal, and as the decision
 		n.after(n.Checked(n.facts.Now, h.Digest(), nil, fmt.Errorf("%w: another digest", verdict.ErrInvalid)))
 	}

@@ -56,6 +56,7 @@ func HasRequests(op *ledger.Opening) bool {
 	if op == nil {
 		return false
 	}
+
 	open, err := op.HasOpenRequests()
 	return open && err == nil
 }

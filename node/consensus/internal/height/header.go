@@ -88,6 +88,7 @@ func (h *header) check(v agreement.Validate) (Effect, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	c := CheckHeader{
 		Basis:  Basis{Digest: v.Header.Digest, Cut: proposed.Cut, Fresh: v.Fresh},
 		Header: proposed, Body: v.Body, Order: h.leaders, Arrived: v.Arrived,

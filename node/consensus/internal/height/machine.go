@@ -119,6 +119,7 @@ func (m *Machine) endRound() {
 		}
 		m.emit(EndRound{})
 	}
+
 	m.round = nil
 	m.restoring = nil
 }
@@ -207,10 +208,12 @@ func (m *Machine) witness(msg *agreement.Message, arrived int64) {
 	if m.previous == nil || msg.Instance != m.previous.Status().Instance {
 		return
 	}
+
 	effects, err := m.previous.Receive(msg, arrived)
 	if isNews(err) {
 		m.emit(Note{What: StrayMessage, Instance: msg.Instance, View: msg.View, Member: msg.From, Err: err})
 	}
+
 	for _, effect := range effects {
 		m.report(effect)
 	}

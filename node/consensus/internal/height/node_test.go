@@ -32,6 +32,7 @@ func newNode(t *testing.T, leads uint32) *node {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	op, err := state.Open(nil)
 	if err != nil {
 		t.Fatal(err)
@@ -112,6 +113,7 @@ func (n *node) certify(h *ledger.Header) {
 // asked returns the effects of a type so far, and fails unless there are as many as wanted.
 func asked[E Effect](n *node, want int) (list []E) {
 	n.t.Helper()
+
 	for _, effect := range n.effects {
 		if e, ok := effect.(E); ok {
 			list = append(list, e)

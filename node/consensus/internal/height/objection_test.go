@@ -9,6 +9,7 @@ func TestAChainClockBoundsTheTimesOfEvents(t *testing.T) {
 	for _, m := range []clockMark{{1, 0}, {3, 100}, {3, 110}, {5, 900}, {8, 130}} {
 		c = c.With(m.number, m.time)
 	}
+
 	for event, want := range map[uint64]int64{2: 0, 3: 0, 4: 110, 5: 110, 6: 130, 9: 130} {
 		if got := c.notBefore(event); got != want {
 			t.Errorf("event %d: got %d, want %d", event, got, want)

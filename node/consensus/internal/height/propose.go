@@ -52,6 +52,7 @@ func (r *round) built(p *Proposal, s Selection) {
 		if errors.Is(s.Err, verdict.ErrNothing) {
 			s.Err = nil
 		}
+
 		r.last = selection{b.attempt, s}
 		return
 	}

@@ -96,6 +96,7 @@ func (r *round) isOver() bool { return r.window != nil && r.window.union.Next() 
 // advance does the duties that are due.
 func (r *round) advance(f *Facts) {
 	r.rest(f)
+
 	for _, d := range r.duties {
 		if f.has(d.at(f)) && !r.isOver() {
 			d.do(f)
@@ -112,6 +113,7 @@ func (r *round) wakeAt(f *Facts) time.Time {
 		}
 	}
 	await(onlyIf(r.decision == nil, r.subject.closesAt(f)))
+
 	for _, d := range r.duties {
 		await(d.at(f))
 	}
@@ -166,6 +168,7 @@ func (r *round) feed(call func() []agreement.Effect) {
 	if len(r.calls) > 1 {
 		return
 	}
+
 	for ; len(r.calls) > 0; r.calls = r.calls[1:] {
 		for _, effect := range r.calls[0]() {
 			r.handle(effect)
@@ -215,6 +218,7 @@ func (r *round) enterView(v agreement.EnterView) {
 	if _, heard := r.heard[r.leader]; !heard && v.View > r.view {
 		r.presence.miss(r.leader, absentRounds) // one view is enough to wait for it
 	}
+
 	r.view, r.leader = v.View, v.Leader
 	if v.View > 0 {
 		r.note(ViewChanged, nil)
@@ -230,5 +234,6 @@ func (r *round) enterView(v agreement.EnterView) {
 			r.emit(Mark{Member: m.Key, Until: until})
 		}
 	}
+
 	r.changeAt = time.Time{}
 }

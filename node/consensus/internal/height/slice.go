@@ -111,6 +111,7 @@ func (s *slice) open(f *Facts) *ledger.Opening {
 	if f.Proposable == nil || f.Objection != nil {
 		return nil
 	}
+
 	top, err := s.window.openTop(f.Proposable, s.dueTime(f.Now))
 	if err != nil {
 		s.last = selection{newAttempt(f), Selection{RestUntil: f.Now.Add(retryAfter), Err: err}}
@@ -154,6 +155,7 @@ func (s *slice) check(v agreement.Validate) (Effect, error) {
 	if op := s.union.Opening(); proposed.Cut == op.Cut() {
 		basis.Opening = op
 	}
+
 	basis.NeedsVault = v.Fresh && (len(proposed.Bundles) > 0 || basis.Opening == nil)
 	return CheckSlice{Basis: basis, Slice: proposed, Union: s.union}, nil
 }
@@ -173,6 +175,7 @@ func (s *slice) prepareAt(*Facts) time.Time {
 	if s.approval == nil || s.decision != nil {
 		return never()
 	}
+
 	u := s.approval.union
 	if !u.Closed() {
 		return s.window.preparedAt.Add(ms(s.params.Slice) / 2)

@@ -54,6 +54,7 @@ func (s *slice) planFirstFetch() {
 	case !w.replaying:
 		w.askAt = never()
 	}
+
 	w.replaying = s.replays
 }
 

@@ -50,6 +50,7 @@ func (m *Machine) Status() (s Status) {
 	if h := m.height; h != nil {
 		s = Status{State: h.State, Instance: h.inst, Union: h.union()}
 	}
+
 	r := m.round
 	if r == nil {
 		return s
@@ -89,6 +90,7 @@ func (m *Machine) WindowEnd(now time.Time) (end int64, ok bool) {
 	if m.height == nil || m.height.window == nil {
 		return 0, false
 	}
+
 	u := m.height.window.union
 	if len(u.Intents()) > 0 { // no member checks the time of an empty slice
 		return u.Time(), true

@@ -43,6 +43,7 @@ func (r *round) rest(f *Facts) {
 			r.running[i].at = f.Now.Add(t.after)
 		}
 	}
+
 	r.resting = idle
 }
 

@@ -56,6 +56,7 @@ func (w *window) openTop(op *ledger.Opening, due int64) (*ledger.Opening, error)
 	if err != nil {
 		return nil, err
 	}
+
 	w.top, w.topOf = top, u
 	return top, nil
 }

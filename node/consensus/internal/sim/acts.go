@@ -66,6 +66,7 @@ func (w *world) approve(a Act) {
 // endFaults stops the Byzantine nodes for good, and begins to wait for the covered payments.
 func (w *world) endFaults() {
 	w.note("the faults end")
+
 	for _, n := range w.nodes {
 		if !n.honest() && n.liar.isOver() {
 			n.stop()

@@ -55,6 +55,7 @@ func Generate(seed uint64, members int) Scenario {
 	for range g.IntN(4) {
 		g.fault()
 	}
+
 	for range 1 + g.IntN(3) {
 		g.traffic(g.between(0, g.span))
 	}

@@ -84,6 +84,7 @@ func (c *oracle) observe(p *process) {
 
 func (c *oracle) heightEvent(p *process, e consensus.HeightEvent) {
 	c.w.record([]byte{byte(e.Kind), byte(e.Height)})
+
 	switch e.Kind {
 	case consensus.Confirmed:
 		c.agree(p, e.Union.Newest().Instance, e.Union.Newest().Digest())
@@ -174,6 +175,7 @@ func (c *oracle) settle(d *decision) {
 
 		o.settledIn = d.Height
 	}
+
 	for _, x := range c.confirmations {
 		c.checkConfirmation(x)
 	}

@@ -117,6 +117,7 @@ func (p *process) step(input func()) {
 	}
 
 	p.w.oracle.observe(p)
+
 	switch {
 	case p.dead:
 		p.w.reach(CrashWithinStep)

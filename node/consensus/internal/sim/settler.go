@@ -115,6 +115,7 @@ func (c *cluster) drop() {
 	}
 
 	must(c.execute(c.addr.Drop()))
+
 	for i, chunk := range slices.Backward(chunks) {
 		must(c.execute(sure(c.addr.Unapply(chunk, accumulators[i]))))
 	}

@@ -102,6 +102,7 @@ func Run(ctx context.Context, s Scenario, cfg Config) Result {
 		metrics: metrics.New(), verifier: intent.NewVerifier(0, 1024),
 	}
 	w.run()
+
 	for _, n := range w.nodes {
 		n.stop()
 	}
@@ -118,6 +119,7 @@ func (w *world) run() {
 	}()
 
 	w.found()
+
 	for events := 0; !w.done; events++ {
 		if events == maxEvents {
 			w.fail("an engine spins: the run has taken %d events", events)
@@ -149,6 +151,7 @@ func (w *world) found() {
 		n.install()
 		n.start()
 	}
+
 	for _, a := range w.scenario.Acts {
 		w.after(a.At, func() { w.perform(a) })
 	}
