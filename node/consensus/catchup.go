@@ -131,7 +131,9 @@ func (c *catchUp) replay(
 
 // certified gets the certificate of the header that the vault shows settled: one that is known, or else a peer's, and with it
 // those that the peer has of the next heights.
-func (c *catchUp) certified(ctx context.Context, base *ledger.State, shown *ledger.Event, known []*ledger.Certificate) (*certified, []*ledger.Certificate, error) {
+func (c *catchUp) certified(
+	ctx context.Context, base *ledger.State, shown *ledger.Event, known []*ledger.Certificate,
+) (*certified, []*ledger.Certificate, error) {
 	for _, cert := range known {
 		if q, err := c.certify(base, shown, cert); err == nil {
 			return q, nil, nil
@@ -179,8 +181,10 @@ func (c *catchUp) certify(base *ledger.State, shown *ledger.Event, cert *ledger.
 	if _, err := cert.Verify(c.Network, members); err != nil {
 		return nil, fmt.Errorf("verifying the certificate: %w", err)
 	}
-	return &certified{cert: cert, request: batch.VerificationRequest{Header: h, Body: cert.Body, Opening: op, Members: members,
-		Order: leader.Draw{}.Order(h.Height, op.Seed(), members)}}, nil
+	return &certified{cert: cert, request: batch.VerificationRequest{
+		Header: h, Body: cert.Body, Opening: op, Members: members,
+		Order: leader.Draw{}.Order(h.Height, op.Seed(), members),
+	}}, nil
 }
 
 // sift keeps the certificates whose headers the vault shows settled, from one on, up to the first that is another:

@@ -57,12 +57,13 @@ type Config struct {
 	Broadcast         func(m *agreement.Message)
 	BroadcastEvidence func(e agreement.Evidence)
 	Certificates      CertificateSource
-	ConnectedToQuorum func([]network.Member) bool           // reports whether a quorum of the members, this node included, is connected
+	// ConnectedToQuorum reports whether a quorum of the members, this node included, is connected.
+	ConnectedToQuorum func([]network.Member) bool
 	PinRemotely       func(height uint64, batch ledger.CID) // asks pinning services for a settled batch
 	// Connected reports whether a member is connected to this node. nil: every leader is waited for.
 	Connected func(member intent.Key) bool
-	// NewerState returns a state that a peer has settled and that passes check, at least of a height that this node lacks, and nil if the height can be
-	// re-executed. nil: all heights are re-executed.
+	// NewerState returns a state that a peer has settled and that passes check, at least of a height that this
+	// node lacks, and nil if the height can be re-executed. nil: all heights are re-executed.
 	NewerState func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error)
 	// Standings asks the other members for their part in an instance. nil: none answers.
 	Standings func(context.Context, ledger.Instance, []network.Member) map[intent.Key]agreement.Standing

@@ -54,7 +54,8 @@ func openAt(v Vault, base *ledger.State, cut ledger.Cut) (*ledger.Opening, error
 
 	op, err := base.Open(events)
 	switch {
-	case errors.Is(err, ledger.ErrNotSettled), errors.Is(err, ledger.ErrBehind), errors.Is(err, ledger.ErrChain), errors.Is(err, ledger.ErrConflict):
+	case errors.Is(err, ledger.ErrNotSettled), errors.Is(err, ledger.ErrBehind),
+		errors.Is(err, ledger.ErrChain), errors.Is(err, ledger.ErrConflict):
 		return nil, fmt.Errorf("%w: %w", batch.ErrInvalid, err)
 	case err != nil:
 		return nil, fmt.Errorf("opening the state at event %d: %w", cut.Number, err) // this node's own disk

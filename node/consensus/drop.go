@@ -13,8 +13,9 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// drop takes intents out of the pool for good, except those that a proposal of this round takes: a wallet that is told that an
-// intent was dropped may sign another in its place, and the round may still decide that proposal.
+// drop takes intents out of the pool for good, except those that a proposal of this round takes: a wallet that
+// is told that an intent was dropped may sign another in its place, and the round may still decide that
+// proposal.
 func (u *upkeep) drop(drops map[intent.ID]intent.Code, proposals []*height.Proposal) error {
 	if len(drops) == 0 {
 		return nil
@@ -93,9 +94,10 @@ func (u *upkeep) forget(ids []intent.ID) {
 	}
 }
 
-// forgetSkipped lets go of pooled intents whose nonces the settled state has used. After a newer state, most were settled in a height that this node has skipped. It
-// cannot tell which, and a wallet that is told that a settled payment was dropped would pay again. So the node knows nothing of them any more, as if they had
-// been handed to another one, and a wallet that asks for one is sent to those that have it.
+// forgetSkipped lets go of pooled intents whose nonces the settled state has used. After a newer state, most
+// were settled in a height that this node has skipped. It cannot tell which, and a wallet that is told that a
+// settled payment was dropped would pay again. So the node knows nothing of them any more, as if they had been
+// handed to another one, and a wallet that asks for one is sent to those that have it.
 //
 // The same goes for intents whose nonces a newer state may have forgotten. They cannot be left to
 // dropExpired, which after a restart takes all that is pooled for unsettled.
@@ -116,7 +118,8 @@ func (u *upkeep) forgetSkipped() error {
 		if err != nil {
 			return fmt.Errorf("the nonces of %s: %w", p.Signed.From, err)
 		}
-		if nonces.Used(p.Signed.Nonce) && !nonces.ForgottenBy(p.Received/1000) { // a key with a new session begins at nonce 1 again
+		// A key with a new session begins at nonce 1 again.
+		if nonces.Used(p.Signed.Nonce) && !nonces.ForgottenBy(p.Received/1000) {
 			ids = append(ids, p.ID)
 		}
 	}

@@ -136,7 +136,8 @@ func TestAnOldSessionsPaymentIsNotCalledDroppedAfterAJumpAndARestart(t *testing.
 	m.do(func() {
 		m.Pool.SetGate(longAgoGate{earlyGate{gate{m.follower.gate}}})
 		old := []mempool.Candidate{{ID: id, Signed: payment, Wire: payment.Encode()}}
-		err = errors.Join(m.Pool.Add(t.Context(), old, then*1000)[0], m.Records.FinishImport(nil, cert, m.Engine.settled.bucket.Name()))
+		err = errors.Join(m.Pool.Add(t.Context(), old, then*1000)[0],
+			m.Records.FinishImport(nil, cert, m.Engine.settled.bucket.Name()))
 
 		m.upkeep.startHeight = m.Engine.settled.Height()
 		err = errors.Join(err, m.upkeep.forgetSkipped())

@@ -106,7 +106,8 @@ func newRecord(d *height.Decision) *records.Round {
 	return &records.Round{Certificate: *d.Certificate, Outcome: res.Outcome, Chunks: res.Chunks, Decided: d.At.UnixMilli()}
 }
 
-// observeWaits observes the seconds that pooled intents have waited. Times are unix milliseconds; an intent that was not pooled has 0.
+// observeWaits observes the seconds that pooled intents have waited. Times are unix milliseconds; an intent
+// that was not pooled has 0.
 func observeWaits(observe func(seconds float64), received []int64, now int64) {
 	for _, at := range received {
 		if at != 0 {

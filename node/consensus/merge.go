@@ -88,14 +88,18 @@ func (j *journal) write(height uint64, p *batch.Proposal, rec *records.Round, re
 	return gone, nil
 }
 
-// recordIntents adds the outcomes of a batch's intents and the histories of their wallets to a write, and returns the intents that leave the pool.
-// It goes in the order of their leaves. That is the order of their keys too, which the database takes fastest.
+// recordIntents adds the outcomes of a batch's intents and the histories of their wallets to a write, and
+// returns the intents that leave the pool. It goes in the order of their leaves. That is the order of their
+// keys too, which the database takes fastest.
 func (j *journal) recordIntents(tx *storage.Batch, p *batch.Proposal, received []int64) ([]intent.ID, error) {
 	height, refs, paid, histories := p.Header.Height, p.BundleRefs(), batch.Payees(p.Intents), records.WalletIntents{}
 	gone := make([]intent.ID, 0, len(p.Intents))
 	for leaf, i := range p.LeafOrder() {
 		b, index := &p.Intents[i], uint32(leaf)
-		s := records.IntentOutcome{State: outcome.Settled, Height: height, Index: index, Received: received[i], Bundle: []byte(refs[i].Bundle), Place: uint32(refs[i].Index)}
+		s := records.IntentOutcome{
+			State: outcome.Settled, Height: height, Index: index, Received: received[i],
+			Bundle: []byte(refs[i].Bundle), Place: uint32(refs[i].Index),
+		}
 		if err := j.Records.SetOutcome(tx, b.ID, s); err != nil {
 			return nil, err
 		}
@@ -129,6 +133,8 @@ func (j *journal) cancelled(tx *storage.Batch, c *intent.Signed) ([]intent.ID, e
 		return nil, nil
 	}
 
-	s := records.IntentOutcome{State: outcome.Dropped, Code: intent.Cancelled, Received: rival.Received, Wire: rival.Signed.Encode()}
+	s := records.IntentOutcome{
+		State: outcome.Dropped, Code: intent.Cancelled, Received: rival.Received, Wire: rival.Signed.Encode(),
+	}
 	return []intent.ID{rival.ID}, j.Records.SetOutcome(tx, rival.ID, s)
 }

@@ -26,7 +26,8 @@ func TestAProposalThatTakesLongIsTimely(t *testing.T) {
 	if n := looks.Load(); n < 3 {
 		t.Fatalf("only %d looks at the clock: the test shows nothing", n)
 	}
-	q := &batch.VerificationRequest{Header: p.Header, Body: p.Body, Opening: s.Opening, Members: x.File.Members, Order: x.order, Fresh: true,
+	q := &batch.VerificationRequest{Header: p.Header, Body: p.Body, Opening: s.Opening,
+		Members: x.File.Members, Order: x.order, Fresh: true,
 		Arrived: time.Now().Add(time.Duration(looks.Load()) * 2 * time.Second).UnixMilli()}
 	if _, err := slow.Check(t.Context(), q); err != nil {
 		t.Fatal(err)

@@ -59,7 +59,8 @@ func (u *upkeep) ripen(now time.Time) {
 	}
 }
 
-// recheckIfDue asks for another selection when a waiting intent becomes valid or expires. In a quiet market nothing else would.
+// recheckIfDue asks for another selection when a waiting intent becomes valid or expires. In a quiet market
+// nothing else would.
 func (u *upkeep) recheckIfDue(now time.Time) {
 	if u.Pool.UnparkDue(now.Unix()) || u.recheck != 0 && now.Unix() >= u.recheck {
 		u.recheck = 0
@@ -114,7 +115,8 @@ func (u *upkeep) explain(pending []ledger.Skipped, proposals []*height.Proposal)
 	return u.drop(drops, proposals)
 }
 
-// askIsOver reports whether the ask that a pooled intent buys was sold, cancelled or has expired. An ask that is only unknown may still come.
+// askIsOver reports whether the ask that a pooled intent buys was sold, cancelled or has expired. An ask that
+// is only unknown may still come.
 func (u *upkeep) askIsOver(buy intent.ID) bool {
 	p, ok := u.Pool.Get(buy)
 	return ok && p.Signed.Ask != nil && !u.Pool.Known(*p.Signed.Ask) && u.Records.HasOutcome(*p.Signed.Ask)

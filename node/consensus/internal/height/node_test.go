@@ -13,7 +13,8 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 )
 
-// A node is a machine among four members of a network without a window. The test is its host, and speaks for the others.
+// A node is a machine among four members of a network without a window. The test is its host, and speaks for
+// the others.
 type node struct {
 	*Machine
 	t     *testing.T
