@@ -202,7 +202,7 @@ func TestMisleadingPeersChangeNoStateAndStopNoHeight(t *testing.T) {
 func TestMisleadingPeersChangeNoSlice(t *testing.T) {
 	c := newClusterWith(t, 1, func(f *network.File) {
 		f.WithdrawDelay, f.DropTime = 36_000, 36_000
-		f.Params.SetWindow(5*time.Minute, 1)
+		f.Params.SetWindow(30*time.Minute, 1) // longer than the test takes under the race detector
 	})
 	m := mislead(c, 2)
 	a, b := c.wallet(0, 1_000_000), c.wallet(1, 0)
@@ -210,7 +210,7 @@ func TestMisleadingPeersChangeNoSlice(t *testing.T) {
 
 	slice := uint32(0)
 	m.lives(func() {
-		id := c.take(trueMember, c.pay(a, b, 1000))[0]
+		id := c.take(trueMember, a.Pay(t, c.net, b.Public, 1000, 3000))[0]
 		c.confirmedAt(trueMember, id)
 		c.start(victimNode)
 		c.confirmedAt(victimNode, id)
