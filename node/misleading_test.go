@@ -201,7 +201,7 @@ func TestMisleadingPeersChangeNoStateAndStopNoHeight(t *testing.T) {
 
 func TestMisleadingPeersChangeNoSlice(t *testing.T) {
 	c := newClusterWith(t, 1, func(f *network.File) {
-		f.WithdrawDelay, f.DropTime = 36_000, 36_000
+		f.WithdrawDelay, f.DropTime, f.MaxAge.Default = 36_000, 36_000, 36_000
 		f.Params.SetWindow(30*time.Minute, 1) // longer than the test takes under the race detector
 	})
 	m := mislead(c, 2)
