@@ -49,3 +49,21 @@ test('an exchange is repeated if a kept connection is closed, but not if a new o
   }
   await assert.rejects(exchangeNatively(`${url}/closed`, {}, limits), { code: 'ECONNRESET' });
 });
+
+test('an exchange fails if the node switches protocols', async (t) => {
+  const url = await listen(t, (request, response) => response.writeHead(101, { connection: 'upgrade', upgrade: 'other' }).end());
+  await assert.rejects(exchangeNatively(url, {}, limits), /switches protocols/);
+});
+
+test('the repeat of an exchange has only the time that is left', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const steps = [
+    (response) => response.end(),
+    (response) => response.destroy(t.mock.timers.tick(limits.milliseconds - 1)),
+    (response) => response.end(t.mock.timers.tick(1)),
+  ];
+  const url = await listen(t, (request, response) => steps.shift()(response));
+  await exchangeNatively(url, {}, limits);
+  await setImmediate(); // the connection returns to the pool
+  await assert.rejects(exchangeNatively(url, {}, limits), /no answer within/);
+});
