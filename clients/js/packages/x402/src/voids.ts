@@ -51,15 +51,18 @@ export class VoidWatch {
     for (const [id, watched] of this.sales) {
       const { sale, generation } = watched;
       if (views.some((v) => v.generation > generation || (v.voided?.generation === generation && v.voided.height >= sale.height))) {
-        const proven = provenBy(await this.link.status(id, signal));
+        const status = await this.link.status(id, signal);
+        const proven = provenBy(status);
         if (proven?.height !== BigInt(sale.height) || proven.generation !== generation) {
           this.sales.delete(id);
           this.report(sale);
+        } else if (!('accepted' in status)) {
+          continue; // a node can show a void confirmation until its time is over
         }
       }
 
       const settled = views.filter((v) => v.settled >= sale.height).length;
-      if (settled === views.length || (settled > 0 && now > (watched.end ??= now + longestWatch))) {
+      if (settled >= this.link.nodes.order().length || (settled > 0 && now > (watched.end ??= now + longestWatch))) {
         this.sales.delete(id);
       }
     }

@@ -14,6 +14,7 @@ import { load, unhex } from '../../core/test/vectors.js';
 import { Funds } from '../dist/funds.js';
 import { Link } from '../dist/link.js';
 import { hasSmallOrder, remembering, verifyNatively } from '../dist/signature.js';
+import { VoidWatch } from '../dist/voids.js';
 import { decodeHeader, memoOf, readPayment } from '../dist/wire.js';
 
 const vector = load('docs/spec/vectors/confirmation.json');
@@ -63,6 +64,31 @@ test('a payment that begins and ends while a wallet is read counts against that 
   (await quick)();
   answers[0]({ funds: 10n });
   await assert.rejects(slow, { code: 'insufficient_funds' });
+});
+
+/** Watches one sale of height 7 at two nodes. Each round has the views of the nodes that answer, and the best status. It returns the reported ids. */
+async function voidsAfter (...rounds) {
+  const link = new Link({ nodes: ['http://127.0.0.1:1', 'http://127.0.0.1:2'], network: file });
+  const reported = [];
+  const watch = new VoidWatch(link, ({ id }) => reported.push(id));
+  watch.add({ id: 'sale', intent: {} }, { height: 7n, generation: 0 });
+  for (const [views, status] of rounds) {
+    link.nodes.askAll = async () => views.map((answer) => ({ answer }));
+    link.status = async () => status;
+    await watch.check();
+  }
+  return reported;
+}
+
+const [hiding, honest] = [{ settled: 7, generation: 0 }, { settled: 7, generation: 1 }];
+
+test('a node cannot hide a void while another is silent', async () => {
+  assert.deepEqual(await voidsAfter([[hiding]], [[hiding, honest], { state: 'pending' }]), ['sale']);
+});
+
+test('a node cannot hide a void with the old confirmation', async () => {
+  const old = { state: 'pending', confirmed: { height: 7n, generation: 0 } };
+  assert.deepEqual(await voidsAfter([[hiding, honest], old], [[hiding, honest], { state: 'pending' }]), ['sale']);
 });
 
 test('the memo is that of the specification', () => {
