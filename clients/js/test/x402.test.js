@@ -370,9 +370,25 @@ describe('the payer', () => {
     const front = await listen((request, response) => response.writeHead(Number(request.url.slice(1)), { location: `${url}/?visit=${visits++}` }).end());
     const init = { method: 'POST', body: '[1]', headers: { 'content-type': 'application/json', authorization: 'secret' } };
     for (const [status, want] of [[302, ['GET', null, null]], [303, ['GET', null, null]], [307, ['POST', [1], null]]]) {
-      const payer = paying(carol, { relay: (request, options, count) => fetch(request, options).then((r) => count === 2 ? Promise.reject(new Error('reset')) : r) });
+      const payer = paying(carol, { relay: (request, options, count) => fetch(request, options).then((r) => count === 1 ? Promise.reject(new Error('reset')) : r) });
       assert.deepEqual(await (await payer.fetch(`${front}/${status}`, init)).json(), want);
     }
+  });
+
+  test('shows a payment only to the origin that has asked for it', async () => {
+    const { url } = await shop();
+    const shown = [];
+    const other = await listen(({ headers, url: path }, response) => {
+      shown.push(headers['payment-signature']);
+      response.writeHead(...(path === '/front' ? [307, { location: url }] : [404])).end();
+    });
+    const payer = paying(carol);
+    assert.equal((await payer.fetch(`${other}/front`)).status, 200);
+    assert.equal((await payer.payer.fetch(`${other}/front`, { headers: { 'payment-signature': encode(payer.seen[0]) } })).status, 200, 'sent again by hand');
+
+    const diverted = paying(carol, { relay: (request, init, count) => count === 1 ? Response.redirect(other, 307) : fetch(request, init) });
+    assert.deepEqual([(await diverted.fetch(url)).status, shown], [404, Array(4).fill(undefined)]);
+    await assertSpent(...diverted.seen);
   });
 
   test('cancels after endless redirects', async () => {

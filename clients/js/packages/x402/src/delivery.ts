@@ -1,7 +1,7 @@
 // Takes a request with its payment to the seller, and brings back all of the response.
-import type { SettleResponse } from '@x402/core/types';
+import type { PaymentRequired, PaymentRequirements, SettleResponse } from '@x402/core/types';
 
-import { PaymentError, decodeHeader, maxAnswerBytes } from './wire.js';
+import { PaymentError, decodeHeader, isBytes, maxAnswerBytes } from './wire.js';
 
 export type Reply = Response | { readonly error: unknown };
 
@@ -9,10 +9,43 @@ export type Reply = Response | { readonly error: unknown };
 const redirects = [301, 302, 303, 307, 308];
 const mostRedirects = 20;
 
+// The redirected offers that are remembered. A wallet has at most 1,024 open payments.
+const remembered = 4096;
+
 const isPaid = (response: Response): boolean => decodeHeader<SettleResponse>(response.headers.get('payment-response'))?.success === true;
 
 /** Reports whether a reply is what the payment bought. On a route that is paid upfront, a failure is. */
 export const isAnswer = (reply: Reply): boolean => reply instanceof Response && (reply.status < 400 || isPaid(reply));
+
+export const responseOf = async (reply: Reply): Promise<Response> => (reply instanceof Response ? reply : Promise.reject(reply.error as Error));
+
+/** Askers knows which origin has made an offer. Upstream sends the payment to the caller's URL, even if a redirect has led to the offer. */
+export class Askers {
+  private readonly origins = new Map<string, string>();
+
+  constructor(private readonly network: string) {}
+
+  note(request: Request, response: Response): void {
+    const offers = response.status === 402 ? decodeHeader<PaymentRequired>(response.headers.get('payment-required'))?.accepts : undefined;
+    const realm = Array.isArray(offers) ? offers.find((offer) => offer?.network === this.network)?.extra?.['realm'] : undefined;
+    if (!isBytes(realm, 16)) {
+      return;
+    }
+
+    const name = `${realm} ${request.url}`;
+    this.origins.delete(name); // A map keeps its order, so the first entry is the oldest.
+    if (response.url !== '' && response.url !== request.url) {
+      this.origins.set(name, new URL(response.url).origin);
+    }
+    if (this.origins.size > remembered) {
+      this.origins.delete(this.origins.keys().next().value!);
+    }
+  }
+
+  of(request: Request, offer: PaymentRequirements | undefined): string {
+    return this.origins.get(`${offer?.extra?.['realm']} ${request.url}`) ?? new URL(request.url).origin;
+  }
+}
 
 /** A Delivery can be sent several times. It then begins where free redirects have led it, because the answer is kept for that URL. */
 export class Delivery {
@@ -22,6 +55,8 @@ export class Delivery {
   constructor(
     private readonly fetch: typeof globalThis.fetch,
     private request: Request,
+    /** The only origin that is shown the payment, with whose secret another could take the answer. */
+    private readonly asker: string,
     private readonly seconds: number,
   ) {
     this.signal = request.signal;
@@ -58,7 +93,8 @@ export class Delivery {
   private async follow(signal: AbortSignal): Promise<Response> {
     for (; ; this.hops++) {
       const { request, fetch } = this;
-      const response = await fetch(request.body === null ? request : request.clone(), { signal, redirect: 'manual' });
+      const copy = request.body === null ? request : request.clone();
+      const response = await fetch(new URL(request.url).origin === this.asker ? copy : withoutPayment(copy), { signal, redirect: 'manual' });
       const location = response.headers.get('location');
       if (!redirects.includes(response.status) || location === null || isPaid(response) || request.redirect === 'manual') {
         return response;
@@ -72,6 +108,12 @@ export class Delivery {
       this.request = await redirected(request, response.status, target);
     }
   }
+}
+
+function withoutPayment(request: Request): Request {
+  const headers = new Headers(request.headers);
+  headers.delete('payment-signature');
+  return new Request(request, { headers });
 }
 
 /** Returns the request that fetch sends after a redirect (https://fetch.spec.whatwg.org/#http-redirect-fetch). */

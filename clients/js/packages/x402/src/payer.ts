@@ -7,7 +7,7 @@ import { createCancelIntent, createPayIntent, intentId, intentText, intentToJson
 import type { Intent, IntentId, Key, SignedIntent, Signer } from '@phantom-paradox/core';
 import type { PaymentRequirements, SchemeNetworkClient } from '@x402/core/types';
 
-import { Delivery, isAnswer } from './delivery.js';
+import { Askers, Delivery, isAnswer, responseOf } from './delivery.js';
 import { Funds } from './funds.js';
 import { Link, provenBy } from './link.js';
 import { PaymentError, decodeHeader, isBytes, memoOf, networkName } from './wire.js';
@@ -72,6 +72,7 @@ export function createPayer({ signer, from, dollars = [], ...config }: PayerConf
 class Calls {
   private readonly funds: Funds;
   private readonly nonces: Nonces;
+  private readonly askers: Askers;
   /** The payments that are signed and not sent yet, by their secret. */
   private readonly unsent = new Map<unknown, Call & { readonly timer: NodeJS.Timeout }>();
   /** The outbox records that a call is working on. */
@@ -84,6 +85,7 @@ class Calls {
   ) {
     this.funds = new Funds(link, ['pay', 'cancel']);
     this.nonces = new Nonces(link.settings, link.nodes, link.time);
+    this.askers = new Askers(networkName(link.settings.network));
   }
 
   /** Reserves funds and a nonce for an offer, and signs its payment. */
@@ -134,24 +136,31 @@ class Calls {
   }
 
   async fetch(request: Request): Promise<Response> {
-    const secret = decodeHeader(request.headers.get('payment-signature'))?.payload?.['secret'];
+    const { proofWait, settings: { clock, fetch, network, pollInterval } } = this.link;
+    const payment = decodeHeader(request.headers.get('payment-signature'));
+    const secret = payment?.payload?.['secret'];
     const call = this.unsent.get(secret);
+    if (call === undefined && payment?.accepted?.network !== networkName(network)) {
+      const response = await fetch(request);
+      this.askers.note(request, response);
+      return response;
+    }
+
+    // The seller may wait once for the payer's open payments, and once for the confirmation.
+    const delivery = new Delivery(fetch, request, this.askers.of(request, payment?.accepted), (call?.timeout ?? longestTimeout) + 3 * proofWait);
     if (call === undefined) {
-      return this.link.settings.fetch(request);
+      return delivery.send().then(responseOf); // the payment's call has ended
     }
     this.unsent.delete(secret);
     clearTimeout(call.timer);
 
-    // The seller may wait once for the payer's open payments, and once for the confirmation.
-    const { proofWait, settings: { clock, fetch, pollInterval } } = this.link;
-    const delivery = new Delivery(fetch, request, call.timeout + 3 * proofWait);
     let reply = await delivery.send();
     if (isAnswer(reply)) {
       await this.close(call, proofWait, true).catch((error: unknown) => this.link.notice(error));
       return reply as Response;
     }
     if (!(await this.close(call, Math.max(Number(call.intent.expires + margin) - clock.now() / 1000, 0) + proofWait))) {
-      return reply instanceof Response ? reply : Promise.reject(reply.error as Error);
+      return responseOf(reply);
     }
 
     for (const pause of request.signal.aborted ? [] : repeats) {
