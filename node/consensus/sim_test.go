@@ -122,6 +122,7 @@ func TestSeeds(t *testing.T) {
 
 	t.Logf("%d seeds from %d on, %d failed; the slowest recovery took %v of virtual time (seed %d)",
 		total.seeds, *firstSeed, total.failed, total.slowest.Round(time.Second/10), total.slowestSeed)
+	t.Logf("%6d seeds: %s", total.reached[sim.Resumed], sim.Resumed)
 
 	for _, what := range sim.Situations() {
 		t.Logf("%6d seeds: %s", total.reached[what], what)

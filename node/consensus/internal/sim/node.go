@@ -33,6 +33,8 @@ type node struct {
 	settler *settler
 	// approval is its operator's consent to a change of the members, or nil.
 	approval *membership.Approval
+	// rejoined is set once it has voted in a round of which it had lost its votes.
+	rejoined bool
 	// liar is nil for an honest node.
 	liar *liar
 
@@ -85,6 +87,7 @@ func (n *node) start() {
 
 	n.process = newProcess(n)
 	n.process.step(n.process.engine.Tick)
+	n.process.later(0, n.process.bundle) // the intents whose bundle a crash has lost
 	n.view.poll(n.w.scenario.Latency)
 }
 
@@ -146,6 +149,17 @@ func (n *node) crash(a Act) {
 		n.replaceDisk()
 	}
 	n.w.after(max(0, a.At+a.For-n.w.now), n.start)
+}
+
+// resume does what `paradox resume` does for a node that has stopped voting, and starts it again.
+func (n *node) resume() {
+	n.w.note("the operator resumes %v", n)
+	n.w.reach(Resumed)
+
+	p := n.process
+	if p.check(p.VoteLog.Halt("")); !p.dead {
+		n.crash(Act{Kind: Crash, At: n.w.now, For: time.Second})
+	}
 }
 
 // peers returns the running nodes that this one can reach, in a random order. The work that asks takes a round trip.

@@ -3,6 +3,8 @@ package sim
 import (
 	"fmt"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
@@ -38,7 +40,8 @@ type decision struct {
 type observed struct {
 	union  *ledger.Union
 	pooled []*order
-	silent bool
+
+	silent, halted bool
 }
 
 func newOracle(w *world) *oracle {
@@ -68,8 +71,8 @@ func (c *oracle) observe(p *process) {
 	}
 
 	s := p.status()
-	if s.Halted != "" {
-		c.w.fail("%v has stopped voting: %s", p.node, s.Halted)
+	if s.Halted != "" && !p.seen.halted {
+		c.halted(p, s.Halted)
 	}
 	if s.Union != p.seen.union && s.Union != nil && s.Union.Newest() != nil {
 		c.agree(p, s.Union.Newest().Instance, s.Union.Newest().Digest())
@@ -80,6 +83,16 @@ func (c *oracle) observe(p *process) {
 
 	p.seen.union, p.seen.silent = s.Union, s.Voting == consensus.Silent
 	c.readAnswers(p)
+}
+
+// halted fails the run, unless a rejoined member's round change lacks the lock of a commit that it has lost. That is a
+// known cost of rejoining, for which the operator resumes the node (docs/decisions/0035-rejoining.md).
+func (c *oracle) halted(p *process, reason string) {
+	p.seen.halted = true
+	if !p.rejoined || !strings.Contains(reason, "contradicted itself ("+agreement.RoundChange.String()) {
+		c.w.fail("%v has stopped voting: %s", p.node, reason)
+	}
+	p.later(time.Second, p.resume)
 }
 
 func (c *oracle) heightEvent(p *process, e consensus.HeightEvent) {
@@ -143,6 +156,7 @@ func (c *oracle) voted(p *process, m *agreement.Message) {
 		c.w.fail("%v contradicts its %v of %s, view %d", p.node, m.Kind, describe(m.Instance), m.View)
 	}
 	if c.votes[place] = m.Sig; p.VoteLog.Incomplete() {
+		p.rejoined = true
 		c.w.reach(Rejoin)
 	}
 }

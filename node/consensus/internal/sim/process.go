@@ -119,6 +119,7 @@ func (p *process) step(input func()) {
 	p.w.oracle.observe(p)
 
 	switch {
+	case p.node.process != p: // the input has ended it
 	case p.dead:
 		p.w.reach(CrashWithinStep)
 		p.node.crash(*p.crash)

@@ -29,7 +29,10 @@ const (
 	Evidence         = "evidence"
 )
 
-// Situations returns all keys of Result.Reached.
+// Resumed counts the nodes that an operator has resumed after a rejoin. Few seeds reach it.
+const Resumed = "member that was resumed after a rejoin"
+
+// Situations returns the other keys of Result.Reached.
 func Situations() []string {
 	all := []string{
 		SettledHeight, EmptyHeight, FullHeight, Confirmation, FallBack, LaterView, NewMembers, Withdrawal,
