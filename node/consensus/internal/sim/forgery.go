@@ -150,7 +150,9 @@ func (f *forgery) freeHeader(candidates []ledger.Candidate, at int64) []body {
 // ownPayment returns a valid payment of the liars' wallet, which no pool has.
 func (f *forgery) ownPayment() ledger.Candidate {
 	u := f.w.wallets
-	return f.candidateOf(optional(u.pay(u.ofLiars(), u.all[0], 1)))
+	payment := u.payment(u.ofLiars(), u.all[0], 1)
+	payment.Created = startTime - 1 // so that a height which is overdue can take it
+	return f.candidateOf(optional(u.sign(u.ofLiars(), payment)))
 }
 
 // theft returns a payment to the liars whose signature is not the payer's.

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -193,7 +194,7 @@ func (u *wallets) sign(x *wallet, i intent.Intent) *order {
 }
 
 func (u *wallets) signBy(key keyPair, i intent.Intent) *order {
-	i.Created = u.w.time().Unix() - 1
+	i.Created = cmp.Or(i.Created, u.w.time().Unix()-1)
 	brief := i.Expires != 0 && i.Expires < i.Created+lifetime
 	if !brief {
 		i.Expires = i.Created + lifetime
