@@ -24,7 +24,7 @@ import (
 const (
 	// startTime is the unix time at which every run begins.
 	startTime = 1_800_000_000
-	// maxEvents ends a run in which an engine spins. The longest runs of 21 members take a tenth of it.
+	// maxEvents ends a run in which an engine spins.
 	maxEvents = 3_000_000
 	// maxMembers is the size of the largest committee.
 	maxMembers = network.MaxMembers
