@@ -63,10 +63,10 @@ func (m *member) staysInItsView() {
 		return started
 	})
 
-	for hours := range time.Duration(4) {
+	for hours := range 4 {
 		m.do(func() {
 			facts := m.facts()
-			facts.Now = facts.Now.Add((hours + 1) * time.Hour)
+			facts.Now = facts.Now.Add(time.Duration(hours+1) * time.Hour)
 			effects, _ := m.machine.Advance(facts)
 			m.perform(effects)
 		})

@@ -82,14 +82,14 @@ func (g *generator) committee(members int) {
 	next := slices.Clone(weights)
 	switch change := g.IntN(20); {
 	case change == 0 && members < maxMembers:
-		weights, next = append(weights, 0), append(next, 1)
+		weights, next = slices.Concat(weights, []uint16{0}), append(next, 1)
 		g.add(Admit, g.between(0, g.span), 0, members)
 	case change == 1 && members > 1:
 		who := g.IntN(members)
 		next[who] = 0
 		g.add(Remove, g.between(0, g.span), 0, who)
 	case change == 2:
-		weights, next = append(weights, 0), append(next, 0)
+		weights, next = slices.Concat(weights, []uint16{0}), append(next, 0)
 	}
 
 	g.committees = [][]uint16{weights, next}
@@ -139,7 +139,7 @@ func (g *generator) faultyMembers() {
 		case thirds == 2 || fault == 0:
 			g.add(pick(g.dice, LoseMark, LoseDisk), g.between(0, g.span), g.between(0, 2*time.Second), i)
 		case fault == 1:
-			g.s.Nodes[i].Skew = pick[time.Duration](g.dice, -30, -4, 4, 30) * time.Second
+			g.s.Nodes[i].Skew = time.Duration(pick(g.dice, -30, -4, 4, 30)) * time.Second
 		default:
 			g.s.Nodes[i].Lies = Lie(g.Uint32())&(endOfLies-1)&^(Mute|Linger) | 1<<g.IntN(lies)
 			if g.oneIn(4) {
@@ -149,8 +149,9 @@ func (g *generator) faultyMembers() {
 	}
 
 	if slices.ContainsFunc(g.s.Nodes, func(r Role) bool { return r.Lies > Whisper }) {
-		for height := range time.Duration(3) { // a liar leads only some heights
-			g.add(Pay, height*(g.s.Window+time.Second)+g.between(0, time.Second), 0, g.IntN(fundedWallets))
+		for height := range 3 { // a liar leads only some heights
+			begins := time.Duration(height) * (g.s.Window + time.Second)
+			g.add(Pay, begins+g.between(0, time.Second), 0, g.IntN(fundedWallets))
 		}
 	}
 }
