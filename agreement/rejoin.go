@@ -106,15 +106,18 @@ func (m *Machine) MakeWay(others map[intent.Key]Standing) []Effect {
 	silent, needed := uint64(0), own.Prepared
 	for place, member := range m.cfg.Members {
 		s, answered := others[member.Key]
-		if answered && !s.Voting {
+
+		switch {
+		case place == m.cfg.Self:
+		case !answered || s.Witness && s.View < m.view:
+			return nil // so no liar gets this member more than one view ahead of an honest witness
+		case !s.Voting:
 			silent += m.com.weight(place)
-		}
-		if s.Witness {
+		case s.Witness:
 			needed = max(needed, s.View, s.Prepared)
 		}
 	}
 
-	// One view per call keeps a liar from sending this member out of reach.
 	if own.Witness && !own.Decided && !m.com.quorum(m.com.total-silent) && m.view < min(needed, maxView) {
 		m.enter(m.view + 1)
 		m.applyRules()

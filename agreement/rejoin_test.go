@@ -99,6 +99,7 @@ func TestAWitnessMakesWayOnlyForASilentThird(t *testing.T) {
 		"a rejoined member is ahead":   {standings{{Voting: true, View: 2}, lost, lost}, 0},
 		"those that vote are a quorum": {standings{witness(2, 1), witness(2, 1), lost}, 0},
 		"one does not answer":          {standings{witness(2, 1), lost}, 0},
+		"a silent one claims a view":   {standings{witness(0, 0), {Witness: true, View: 900}, lost}, 0},
 	} {
 		d, s := four(t, 3)
 
@@ -226,5 +227,47 @@ func TestLostVotesNeverSplitACommittee(t *testing.T) {
 				t.Errorf("got %d runs in which the first member rejoined, want at least 30", rejoined)
 			}
 		})
+	}
+}
+
+// Of seven members, two are silent. One liar tells member 1 that it is silent too, and another claims a distant view.
+// If member 1 ran ahead, the others could not decide with it, and after losing its log it would vote twice in a view.
+func TestLiarsCannotSendAWitnessAheadOfTheOthers(t *testing.T) {
+	for name, answering := range map[string]int{"all answer": 7, "the honest witnesses are cut off": 5} {
+		c := &forgetful{t: t, lost: make([]bool, 7)}
+		members := at.Members(slices.Repeat([]uint16{1}, 7)...)
+		for i := range members {
+			c.members = append(c.members, at.NewDriver(t, members, i))
+			c.members[i].Start()
+		}
+		c.lose(0)
+		c.lose(2)
+
+		told := map[intent.Key]agreement.Standing{}
+		for i, d := range c.members[:answering] {
+			told[members[i].Key] = d.Machine.Standing()
+		}
+
+		told[members[3].Key] = agreement.Standing{}
+		told[members[4].Key] = agreement.Standing{Voting: true, Witness: true, View: 900}
+		delete(told, members[1].Key)
+
+		before := c.members[1]
+		for range 20 {
+			if err := agreement.Perform(before, before.Machine.MakeWay(told)); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got := before.Machine.Standing().View; got > 1 {
+			t.Errorf("%s: got view %d, want at most 1, as the honest witnesses are in view 0", name, got)
+		}
+
+		c.lose(1)
+		c.rejoin(c.members[1])
+
+		m := c.members[1].Last(agreement.RoundChange)
+		if m == nil || before.Count(agreement.RoundChange, m.View) > 0 {
+			t.Errorf("%s: got %+v after a rejoin, want a round change to a view without a lost one", name, m)
+		}
 	}
 }
