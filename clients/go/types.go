@@ -99,6 +99,9 @@ type Session struct {
 	Used      uint64          `json:"used,string"`
 	Expires   int64           `json:"expires"`
 	Actions   []intent.Action `json:"actions"`
+
+	// ConfirmedUsed is Used with the confirmed payments of the open window. It is nil without a window.
+	ConfirmedUsed *uint64 `json:"confirmed_used,string,omitempty"`
 }
 
 // Voting is a node's role in the committee's votes.
