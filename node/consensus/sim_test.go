@@ -96,7 +96,10 @@ func TestSeeds(t *testing.T) {
 		return
 	}
 
-	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // a run is small, and makes garbage all the time
+	// A run is small, and makes garbage all the time. The sync.Pool of an opening keeps its whole run alive
+	// until the second collection, so without a limit each heap would be several times the last.
+	defer debug.SetGCPercent(debug.SetGCPercent(1000))
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(768 << 20))
 
 	var (
 		next    atomic.Uint64
