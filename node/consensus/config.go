@@ -27,7 +27,7 @@ import (
 // Config has the parts that an Engine works with. All are required but for Key and Settler.
 type Config struct {
 	File    *network.File
-	Network intent.Hash        // of the file
+	Network intent.Hash        // Network is the hash of File.
 	Key     ed25519.PrivateKey // nil: a node that never votes
 	Self    intent.Key
 	Prover  leader.Prover

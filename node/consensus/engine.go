@@ -28,7 +28,7 @@ type Engine struct {
 	voids    *voids
 	pins     *pins
 
-	ctx     context.Context // of the loop
+	ctx     context.Context // ctx ends with the loop.
 	results chan func()     // of workers
 	spawn   spawner
 	// round has the workers of the current round.

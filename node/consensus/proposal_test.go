@@ -20,7 +20,7 @@ import (
 // A traitor leads view 0 of height 1 with a good key and a good proof, and proposes what it likes to one honest member.
 type traitor struct {
 	*member
-	order []int // of the leaders of height 1
+	order []int // order has the leaders of height 1.
 	good  *batch.Proposal
 }
 

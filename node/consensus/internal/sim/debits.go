@@ -51,7 +51,9 @@ func (c *oracle) checkSigners(d *decision) {
 				c.w.fail("height %d has %v, whose nonce %v has used", d.Height, o, other)
 			}
 		}
-		if o.settledIn = d.Height; o.Signer == nil {
+
+		o.settledIn = d.Height
+		if o.Signer == nil {
 			continue
 		}
 

@@ -117,7 +117,9 @@ func (f *forgery) header(candidates []ledger.Candidate) []body {
 	}
 
 	p, err := f.Executor.Seal(f.w.ctx, batch.BuildRequest{Prover: f.vrf, Self: f.Self, View: f.turn.view}, f.union)
-	if f.told = 0; err != nil {
+
+	f.told = 0
+	if err != nil {
 		return nil
 	}
 	return []body{{p.Body, p.Digest}}

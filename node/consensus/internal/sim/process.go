@@ -139,7 +139,9 @@ func (p *process) setAlarm() {
 	if at.Equal(p.alarm) {
 		return
 	}
-	if p.alarm = at; at.IsZero() {
+
+	p.alarm = at
+	if at.IsZero() {
 		return
 	}
 

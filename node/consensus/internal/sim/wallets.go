@@ -186,7 +186,8 @@ func (u *wallets) pay(from, to *wallet, amount uint64) *order {
 
 // sign signs an intent of a wallet, with its next nonce unless the intent has one.
 func (u *wallets) sign(x *wallet, i intent.Intent) *order {
-	if i.From = x.public; i.Nonce == 0 {
+	i.From = x.public
+	if i.Nonce == 0 {
 		x.nonce++
 		i.Nonce = x.nonce
 	}
