@@ -184,3 +184,24 @@ func FuzzProof(f *testing.F) {
 		}
 	})
 }
+
+// FuzzCheckSnapshot holds the readers that store nothing against Import.
+func FuzzCheckSnapshot(f *testing.F) {
+	w, c := snapshotWorld(f)
+	var b bytes.Buffer
+	w.must(w.state.Export(&b, c))
+	f.Add(b.Bytes())
+	f.Add(b.Bytes()[:b.Len()-1])
+	f.Add(append(bytes.Clone(b.Bytes()), 0))
+
+	f.Fuzz(func(t *testing.T, in []byte) {
+		_, imported := Import(w.file, nil, bytes.NewReader(in), &MemStore{})
+		checked := CheckSnapshot(bytes.NewReader(in))
+		skipped := SkipSnapshot(w.file, nil, bytes.NewReader(in))
+
+		if (imported == nil) != (checked == nil && skipped == nil) {
+			t.Fatalf("got %v from the check and %v from the skip, want the verdict of the import: %v",
+				checked, skipped, imported)
+		}
+	})
+}
