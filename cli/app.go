@@ -145,7 +145,7 @@ type exited int
 
 // newParser returns kong's parser of the command line.
 func newParser(c *cli, options ...kong.Option) (*kong.Kong, error) {
-	options = append(options, kong.Vars{"help_wait": waitHelp})
+	options = append(options, kong.Vars{"help_wait": waitHelp}, kong.PostBuild(nameDefaults))
 	return kong.New(c, append(options, kong.Name("paradox"), kong.Description(description), kong.OptionFunc(explainValues),
 		kong.ConfigureHelp(kong.HelpOptions{Compact: true, NoExpandSubcommands: true}))...)
 }

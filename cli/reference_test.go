@@ -93,6 +93,9 @@ func describe(t *testing.T, b *strings.Builder, n *kong.Node) {
 		if f.Help == "" {
 			t.Errorf("%s: %s has no help", n.FullPath(), f)
 		}
+		if f.Default != "" && f.PlaceHolder != "" && !strings.Contains(strings.ToLower(f.Help), "default") {
+			t.Errorf("%s: got %s without its default, want a help that names %s", n.FullPath(), f, f.Default)
+		}
 		fmt.Fprintf(b, "- `%s`: %s\n", f, f.Help)
 	}
 	if hasSettings {

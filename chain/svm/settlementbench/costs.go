@@ -19,7 +19,7 @@ type Rates struct {
 	Signature   uint64  `json:"lamports_a_signature" default:"5000" help:"Lamports of one signature of a transaction; those of the members cost none."`
 	Price       uint64  `json:"micro_lamports_a_unit" default:"1000" help:"Priority fee, micro-lamports a compute unit: what the settler begins with; it doubles with each expiry."`
 	Units       uint64  `json:"units_a_transaction" default:"500000" help:"Compute limit of a settlement transaction, for which the priority fee is paid."`
-	RentPerByte uint64  `json:"rent_lamports_a_byte" default:"6960" help:"Rent of a byte of account data."`
+	RentPerByte uint64  `json:"rent_lamports_a_byte" default:"6960" help:"Rent per byte, in lamports."`
 	Members     int     `json:"members" default:"7" help:"Members of the committee, of one weight."`
 	Interval    float64 `json:"seconds_a_height" default:"30" help:"Seconds between heights, for a day's costs."`
 	SOL         float64 `json:"price_of_sol" help:"Price of a SOL, to show a day's costs in its currency too." placeholder:"PRICE"`
