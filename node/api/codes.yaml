@@ -35,7 +35,7 @@ intents:
     - {code: uncovered, meaning: "The intent is pending until the funds arrive."}
     - {code: deferred, meaning: "The intent is pending because this height has reached a limit."}
     - {code: cancelled, meaning: "A cancel has withdrawn the intent."}
-    - {code: undone, meaning: "The chain undid the height that accepted the intent, which is pending again."}
+    - {code: undone, meaning: "The chain undid the height that accepted the intent, or its confirmation is void. It is pending again."}
     - {code: pruned, status: 409, meaning: "The node lacks a height that may have settled the intent. Ask an archive before signing again."}
 problems:
   about: These are the codes of a Problem. A body of intents that cannot be read has one of the codes above.

@@ -12,7 +12,7 @@ parameters: # by name, unless an operation describes its own
 operations:
   submitIntents: &submit
     summary: Submit signed intents
-    description: The status is 202 if at least one intent is accepted or known, and otherwise that of the first refusal. The results are in the order of the intents. The content type can have the parameter `wishes`, with one name per intent and dots between them; see `foreign` of Result.
+    description: The status is 202 if at least one intent is admitted to the pool or known, and otherwise that of the first refusal. The results are in the order of the intents. The content type can have the parameter `wishes`, with one name per intent and dots between them; see `foreign` of Result.
   createSessionKey:
     <<: *submit
     summary: Submit signed session intents
@@ -157,7 +157,7 @@ operations:
     summary: Change the log level until the next start
   setHistory:
     summary: Change how much history is kept until the next start
-    description: Heights beyond the new bounds are deleted soon.
+    description: The request replaces all three bounds, and must name at least one. Heights beyond the new bounds are deleted soon.
   dial:
     summary: Connect to a peer
   collect:
@@ -187,7 +187,7 @@ schemas:
     mints: The volume before and after netting, by mint.
     since: The first height that is counted.
   ActivityPoint:
-    decided_ms: How long the height's intents waited at this node for the decision, on average, in milliseconds.
+    decided_ms: How long the height's intents waited at this node for the decision, in milliseconds. It is the average of a sample, or 0 if none of the sample was here before the decision.
     final_ms: The time from the decision to the finalised settlement, in milliseconds.
     gross: &gross The volume before netting, without fees, in base units by mint.
     height: The settled height.
@@ -311,7 +311,7 @@ schemas:
     first: The first missing height.
     last: The last missing height.
   Happening:
-    amount: The event's amount, or what the intent's payee receives, in base units. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
+    amount: The event's amount, the limit that `delegate` sets, or what the intent's payee receives, in base units. A request of 18446744073709551615 asks for everything, and precedes the closing of the entry.
     balance: The wallet's balance of the mint after the intent's height, whose intents all take effect at once, in base units. For an event, the balance at the opening of the height that counted it.
     confirmed: Whether a quorum has confirmed the pending intent. Its status has the proof.
     counterparty: The wallet that pays or is paid. For `delegate`, the key that may act.
@@ -378,7 +378,7 @@ schemas:
   HistoryLimits:
     days: The number of days for which settled heights are kept, or 0 for no such bound.
     heights: The number of settled heights that are kept, or 0 for no such bound.
-    size: The maximum size of the data directory, such as 2GiB.
+    size: The maximum size of the data directory, such as 2GiB. Without it there is no such bound.
   Holders:
     answered: The number of members that answered, including this node.
     held: The number of members that have the intent.
@@ -579,7 +579,7 @@ schemas:
     height: The height that accepted the intent.
     id: The intent's id, which is the CID of its signed text.
     index: The position of the leaf in the tree, counted from 0.
-    leaf: The leaf's data.
+    leaf: The leaf's data in hex, which is the byte 01 and the digest of the intent's id.
     outcome_root: The root to which the path leads. It must equal that of the header.
     path: The audit path (RFC 6962, SHA-256).
     size: The number of leaves in the tree.
@@ -866,7 +866,7 @@ schemas:
     height: The last settled height.
     items: A page of the wallet's items.
     next: The cursor of the next page of items.
-    pending: The ids of up to 200 pending intents.
+    pending: The ids of up to 200 of the wallet's unsettled intents, including accepted ones.
     sessions: The keys that can sign for the wallet, with their limits.
     wallet: The wallet's key.
   WalletEvent:
