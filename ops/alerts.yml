@@ -80,7 +80,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }}: the committee does not decide'
-          description: 'A height goes on and on after its first leader failed: too few members take part. Nothing settles; nothing is lost.'
+          description: 'A height goes on and on after its first leader failed: too few members take part. Nothing settles, and no funds are lost.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/undecided.md
       - alert: ParadoxVoid
         expr: 'paradox_health{check="voids"} > 0'
@@ -120,7 +120,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }}: the clock is off by {{ $value | humanize }} s'
-          description: 'The machine''s clock is off by more than a second. At five seconds the node calls itself unhealthy: it disagrees with others on what has expired, and refuses their proposals.'
+          description: 'The machine''s clock is off by more than a second. From about two seconds on, the node and the other members can refuse each other''s proposals. At five it reports itself unhealthy.'
           runbook_url: https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/clock-drift.md
       - alert: ParadoxDiskLow
         expr: 'paradox_disk_free_bytes < 8 * paradox_disk_least_bytes or predict_linear(paradox_disk_free_bytes[6h], 86400) < paradox_disk_least_bytes'
