@@ -60,7 +60,8 @@ Besides them:
 | @noble/curves, @noble/hashes and uqr, from npm | the wallet page's script, node/api/web/paradox.js, which has their texts at its end | MIT |
 | Mozilla's root certificates, through golang.org/x/crypto/x509roots | the image | MPL-2.0 |
 
-What only builds and tests use (tools/go.mod, the Node packages of program/svm, akash/sdl, web/openapi, web/solana and web/test) is not distributed.
+The tools and packages that only builds and tests use are not distributed. The JavaScript and Python clients list
+their own dependencies in their package files.
 `)
 
 	return b.Bytes(), nil
