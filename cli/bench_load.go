@@ -112,6 +112,7 @@ func loadText(w io.Writer, r *load.Report) {
 
 	if r.Confirmed.Count > 0 {
 		latencies("confirmed", r.Confirmed)
+		fmt.Fprintf(w, "           %d of them after more than a second\n", r.ConfirmedLate)
 	}
 	latencies("decided", r.Decided)
 	latencies("settled", r.Settled)

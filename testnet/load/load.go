@@ -142,6 +142,8 @@ type Report struct {
 	Held float64 `json:"held_bytes"`
 	// Confirmed has the latencies of the watched lists' last intents. It is empty without a window.
 	Confirmed Quantiles `json:"confirmed,omitzero"`
+	// ConfirmedLate is how many of those latencies exceed a second.
+	ConfirmedLate int64 `json:"confirmed_late"`
 }
 
 // A list is one request: when it is due, and what became of it.
@@ -251,6 +253,7 @@ func (r *run) finish(processor, memory float64) *Report {
 	out.Answered, out.Settled, out.Unsettled = quantiles(r.answered), quantiles(r.settled), len(r.waiting)
 	if r.confirmed != nil {
 		out.Confirmed = quantiles(r.confirmed)
+		out.ConfirmedLate = countAbove(r.confirmed, time.Second)
 	}
 	if t := r.tally; t.heights > 0 {
 		out.Heights, out.Decided = t.heights, quantiles(r.decided)
@@ -274,4 +277,15 @@ func quantiles(h *hdrhistogram.Histogram) Quantiles {
 	at := func(q float64) float64 { return float64(h.ValueAtQuantile(q)) / 1000 }
 	return Quantiles{Count: h.TotalCount(), P50: at(50), P90: at(90), P95: at(95), P99: at(99), P999: at(99.9),
 		Max: float64(h.Max()) / 1000}
+}
+
+// countAbove returns how many latencies of a histogram exceed d, within the histogram's precision.
+func countAbove(h *hdrhistogram.Histogram, d time.Duration) int64 {
+	var n int64
+	for _, bar := range h.Distribution() {
+		if bar.From > d.Microseconds() {
+			n += bar.Count
+		}
+	}
+	return n
 }
