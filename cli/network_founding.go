@@ -93,12 +93,23 @@ func (n networkAddSignatureCmd) Run(a *app) error {
 
 	view := map[string]any{"name": f.Name, "hash": f.Hash().String(), "file": n.Draft, "draft": len(missing) > 0, "signed": signed, "missing": append([]string{}, missing...)}
 	return a.print(view, func(w io.Writer) {
-		if len(missing) == 0 {
+		switch {
+		case len(missing) > 0:
+			fmt.Fprintf(w, "%s signed; %s not\n", namesHave(signed), namesHave(missing))
+		case len(signed) == 1:
+			fmt.Fprintf(w, "the only founder has signed: %s founds %s %s\n", n.Draft, f.Name, f.Hash())
+		default:
 			fmt.Fprintf(w, "all %d founders have signed: %s founds %s %s\n", len(signed), n.Draft, f.Name, f.Hash())
-		} else {
-			fmt.Fprintf(w, "%s have signed; %s have not\n", strings.Join(signed, ", "), strings.Join(missing, ", "))
 		}
 	})
+}
+
+// namesHave returns a list of names with the form of "have" that fits it.
+func namesHave(names []string) string {
+	if len(names) == 1 {
+		return names[0] + " has"
+	}
+	return strings.Join(names, ", ") + " have"
 }
 
 type networkCardCmd struct {

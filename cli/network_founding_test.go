@@ -90,7 +90,7 @@ func TestAFoundingCeremony(t *testing.T) {
 
 	f.secret = nil
 	a := f.keep("a.sig", sig)
-	f.expect(0, "a have signed; b have not", "network", "add-signature", f.draft, a)
+	f.expect(0, "a has signed; b has not", "network", "add-signature", f.draft, a)
 	f.expect(2, f.draft+" is as it was", "network", "add-signature", f.draft, f.draft)
 	f.expect(4, "b                has not signed it", "network", "verify", f.draft, "--hash", hash)
 	f.expect(2, "sign again", "network", "add-member", f.draft, filepath.Join(f.shell.home, "a.card"))
