@@ -151,6 +151,23 @@ func TestEveryWriteSeesADiskThatAnotherProcessFilled(t *testing.T) {
 	check(t, b.Set([]byte("k"), []byte("w"), Durable))
 }
 
+func TestSpareIsWhatIsFreeAboveTheReserve(t *testing.T) {
+	var free atomic.Uint64
+	free.Store(1 << 40)
+	s, err := Open(t.TempDir(), Options{MinFree: 100, free: func(string) (uint64, error) { return free.Load(), nil }})
+	check(t, err)
+	t.Cleanup(func() { check(t, s.Close()) })
+	b := bucket(t, s, "a")
+
+	for _, c := range []struct{ free, want uint64 }{{99, 0}, {100, 0}, {150, 50}} {
+		free.Store(c.free)
+		_ = b.Set([]byte("k"), []byte("v"), Buffered) // A refused write measures too.
+		if got := s.Spare(); got != c.want {
+			t.Errorf("%d bytes free: got %d to spare, want %d", c.free, got, c.want)
+		}
+	}
+}
+
 // Garbage collection and deletion write before they free anything, through mappings as every write.
 func TestNothingIsCollectedOnADiskWithoutRoom(t *testing.T) {
 	var free atomic.Uint64

@@ -204,6 +204,9 @@ func (s *Store) flushTree() error {
 	}
 }
 
+// Spare returns the bytes that can be written before the store refuses writes, as measured at the last write.
+func (s *Store) Spare() uint64 { return max(s.space.available(), s.opts.MinFree) - s.opts.MinFree }
+
 // Usage is the store's use of the disk.
 type Usage struct {
 	Tree   uint64 // bytes on disk of keys and small values

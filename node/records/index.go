@@ -89,6 +89,7 @@ type index struct {
 	store   *Store
 	pages   *lru.Cache[pageID, []byte]
 	runRows int           // runRows is the constant, which tests lower.
+	spare   func() uint64 // spare is the store's Spare, except in tests.
 	floor   atomic.Uint64 // floor is the first height that is not pruned.
 
 	appending sync.Mutex // appending is held while the index is loaded, and while a height is written.
@@ -109,7 +110,7 @@ type indexKey struct{}
 
 func sharedIndex(s *Store) *index {
 	pages, _ := lru.New[pageID, []byte](cachedPages) // it refuses only sizes below one
-	x, _ := s.store.Shared(indexKey{}, &index{store: s, pages: pages, runRows: runRows}).(*index)
+	x, _ := s.store.Shared(indexKey{}, &index{store: s, pages: pages, runRows: runRows, spare: s.store.Spare}).(*index)
 	return x
 }
 

@@ -150,7 +150,7 @@ func TestRunsStayFewAndBounded(t *testing.T) {
 	for n := range uint64(added) {
 		runs = append(runs, run{number: n + 1, rows: runRows})
 
-		for due := dueRuns(runs); due != nil; due = dueRuns(runs) {
+		for due := dueRuns(runs, maxRunRows); due != nil; due = dueRuns(runs, maxRunRows) {
 			merged, at := run{number: due[0].number}, slices.Index(runs, due[0])
 			for _, r := range due {
 				merged.rows += r.rows
@@ -246,6 +246,31 @@ func TestAMergeThatIsStoppedLosesNothing(t *testing.T) {
 	check(t, h.MergeIndex(t.Context()))
 	wantWhole(t, h.Store, list[0])
 	h.wantNoGarbage()
+}
+
+func TestAMergeTakesOnlyAShareOfTheSpareDisk(t *testing.T) {
+	h, list := openHome(t, t.TempDir()), samples(1, 6, sized(900))
+	for _, height := range list {
+		h.write((*sample).asTables, height)
+	}
+
+	oneRun := spareFactor * runRowSize * h.index.state.runs[0].rows
+
+	for _, c := range []struct {
+		spare uint64
+		runs  int
+	}{{0, 6}, {oneRun * 3 / 2, 6}, {oneRun * 5 / 2, 3}, {oneRun * 7, 1}} {
+		h.index.spare = func() uint64 { return c.spare }
+		check(t, h.MergeIndex(t.Context()))
+
+		if got := len(h.index.state.runs); got != c.runs {
+			t.Errorf("with %d bytes to spare: got %d runs, want %d", c.spare, got, c.runs)
+		}
+
+		for _, height := range list {
+			wantWhole(t, h.Store, height)
+		}
+	}
 }
 
 func TestLookupsGoOnDuringWritesAndMerges(t *testing.T) {

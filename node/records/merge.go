@@ -16,6 +16,9 @@ const (
 	mergeRatio = 2
 	// maxRunRows bounds a merged run to 1.5 GiB, which is the space that a merge needs and the work that a stop loses.
 	maxRunRows = 1 << 27
+	// spareFactor is how many times a merged run must fit into the spare disk space. The database copies what it is
+	// given, and a disk that a merge has filled would take no vote.
+	spareFactor = 4
 	// maxMerged is the number of runs that one merge reads, with a page of each in memory.
 	maxMerged = 256
 	// mergePages is the number of pages that a merge commits at once: 1 MiB.
@@ -24,7 +27,7 @@ const (
 
 // MergeIndex merges the runs of the index until a look-up reads few of them, and deletes those of pruned heights. It
 // reads and writes nothing if no merge is due. Other calls go on meanwhile, and a crash or the end of ctx loses only
-// the work of one merge.
+// the work of one merge. With little disk space to spare, it merges only small runs.
 func (s *Store) MergeIndex(ctx context.Context) error {
 	x := s.index
 
@@ -46,7 +49,9 @@ func (s *Store) MergeIndex(ctx context.Context) error {
 		if err := x.deleteGarbage(); err != nil {
 			return fmt.Errorf("deleting old parts of the index: %w", err)
 		}
-		if runs = dueRuns(runs); runs == nil {
+
+		runs = dueRuns(runs, min(maxRunRows, x.spare()/spareFactor/runRowSize))
+		if runs == nil {
 			return nil
 		}
 		if err := x.merge(ctx, runs); err != nil {
@@ -55,13 +60,13 @@ func (s *Store) MergeIndex(ctx context.Context) error {
 	}
 }
 
-// dueRuns returns the adjacent runs that are to be merged next, or nil.
-func dueRuns(runs []run) (due []run) {
+// dueRuns returns the adjacent runs that are to be merged next, or nil. Together they have at most maxRows rows.
+func dueRuns(runs []run, maxRows uint64) (due []run) {
 	var newer uint64
 
 	end := len(runs)
 	for i, r := range slices.Backward(runs) {
-		if r.rows+newer > maxRunRows || end-i > maxMerged {
+		if r.rows+newer > maxRows || end-i > maxMerged {
 			if due != nil {
 				break
 			}
