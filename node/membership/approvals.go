@@ -171,6 +171,23 @@ type PendingChange struct {
 
 // PendingChanges returns the changes that have at least one valid approval, sorted by id.
 func (s *Approvals) PendingChanges(now Committee, clock int64) []PendingChange {
+	return possible(s.approved(now, clock), now.Members)
+}
+
+// possible returns the changes that can be made, with their Members. That validates every key, which is slow.
+func possible(changes []PendingChange, members []network.Member) []PendingChange {
+	out := changes[:0]
+	for _, m := range changes {
+		if after, err := m.Change.Apply(members); err == nil {
+			m.Members = after
+			out = append(out, m)
+		}
+	}
+	return out
+}
+
+// approved returns the changes that have at least one valid approval, sorted by id and without their Members.
+func (s *Approvals) approved(now Committee, clock int64) []PendingChange {
 	found := map[intent.Hash]*PendingChange{}
 	for _, a := range s.All(now.Epoch) {
 		place := network.IndexOf(now.Members, a.From)
@@ -181,11 +198,7 @@ func (s *Approvals) PendingChanges(now Committee, clock int64) []PendingChange {
 		id := a.Change.ID()
 		m := found[id]
 		if m == nil {
-			after, err := a.Change.Apply(now.Members)
-			if err != nil {
-				continue
-			}
-			m = &PendingChange{ID: id, Change: a.Change, Members: after}
+			m = &PendingChange{ID: id, Change: a.Change}
 			found[id] = m
 		}
 
@@ -213,10 +226,10 @@ func (s *Approvals) PendingChanges(now Committee, clock int64) []PendingChange {
 // Only members whose operators have approved a change prepare a proposal that carries it. Those that are offline are therefore not
 // counted, nor are those that hang: the change waits for them, and heights do not.
 func (s *Approvals) Next(now Committee, clock int64) (members []network.Member, waits bool) {
-	for _, m := range s.PendingChanges(now, clock+margin) {
-		if !network.IsQuorum(s.liveWeight(&m, now.Members, clock), now.Members) {
-			continue
-		}
+	wanted := slices.DeleteFunc(s.approved(now, clock+margin), func(m PendingChange) bool {
+		return !network.IsQuorum(s.liveWeight(&m, now.Members, clock), now.Members)
+	})
+	for _, m := range possible(wanted, now.Members) {
 		waits = true
 		if m.Own != nil {
 			return m.Members, true
