@@ -119,113 +119,130 @@ func (g *gappedNode) page(path string) string {
 
 func TestEveryReaderNamesAHoleInTheHistory(t *testing.T) {
 	g := newGappedNode(t)
-	ctx, be, hole := t.Context(), g.nodes[0].backend, []api.Gap{{First: 4, Last: 7}}
+
+	t.Run("history", g.checkHistory)
+	t.Run("events before the hole", g.checkEarlierEvents)
+	t.Run("references", g.checkReferences)
+	t.Run("rounds, receipts and statements", g.checkRounds)
+	t.Run("pages and tables", g.checkPages)
+	t.Run("a payment that is sent again", g.checkResubmission)
+}
+
+// hole returns the heights that the node does not keep.
+func (*gappedNode) hole() []api.Gap { return []api.Gap{{First: 4, Last: 7}} }
+
+func (g *gappedNode) checkHistory(t *testing.T) {
+	ctx, be := t.Context(), g.nodes[0].backend
+
+	h, err := be.History(ctx, g.shop.Public, api.HistoryFilter{Kind: "pay"}, api.Page{Limit: 50})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	var got []string
+	for _, x := range h.History {
+		got = append(got, x.Memo)
+		if x.Balance == nil || uint64(*x.Balance) != 10*x.Height {
+			t.Errorf("the balance after height %d: got %v, want %d", x.Height, x.Balance, 10*x.Height)
+		}
+	}
+	want := []string{"order 10", "order 9", "order 8", "order 3", "order 2", "order 1"}
+	if !slices.Equal(got, want) || !slices.Equal(h.Missing, g.hole()) || h.First != 8 {
+		t.Errorf("got %q without %v, want %q without %v", got, h.Missing, want, g.hole())
+	}
+}
+
+func (g *gappedNode) checkEarlierEvents(t *testing.T) {
+	ctx, be := t.Context(), g.nodes[0].backend
+
+	h, err := be.History(ctx, g.payer.Public, api.HistoryFilter{Kind: "deposit"}, api.Page{Limit: 50})
+	if err != nil || len(h.History) != 1 || h.History[0].Height != 1 || h.Missing != nil {
+		t.Errorf("got %+v, %v; want one deposit of height 1, and nothing missing", h, err)
+	}
+}
+
+func (g *gappedNode) checkReferences(t *testing.T) {
+	for name, c := range map[string]struct {
+		to         intent.Key
+		memo       string
+		since      time.Time
+		found      int
+		incomplete bool
+	}{
+		"in the hole":               {g.shop.Public, "order 5", time.Time{}, 0, true},
+		"before it":                 {g.shop.Public, "order 2", time.Time{}, 1, true},
+		"a later order":             {g.shop.Public, "order 11", time.Now().Add(time.Hour), 0, false},
+		"a wallet without an entry": {intent.Key{9}, "order 5", time.Time{}, 0, false},
+	} {
+		found, incomplete := 0, false
+
+		for _, err := range g.client.PaymentsSince(t.Context(), g.file, c.to, c.memo, c.since) {
+			if _, incomplete = errors.AsType[*client.IncompleteError](err); err == nil {
+				found++
+			} else if !incomplete {
+				t.Fatal(err)
+			}
+		}
+		if found != c.found || incomplete != c.incomplete {
+			t.Errorf("%s: got %d payments, incomplete: %v; want %d, %v", name, found, incomplete, c.found, c.incomplete)
+		}
+	}
+}
+
+func (g *gappedNode) checkRounds(t *testing.T) {
+	ctx, be := t.Context(), g.nodes[0].backend
+
+	list, err := be.Rounds(ctx, api.Page{Limit: 50})
+	if err != nil || len(list.Rounds) != 6 || !slices.Equal(list.Missing, g.hole()) {
+		t.Errorf("got the rounds %+v, %v; want six, without %v", list, err, g.hole())
+	}
+
+	for height := uint64(1); height <= 10; height++ {
+		id, err := g.orders[height].ID(g.net)
+		g.past.must(err)
+		_, receipt := be.Proof(ctx, height, id)
+		_, statement := be.Statement(ctx, height, g.shop.Public, api.Page{Limit: 1})
+		missing := height >= 4 && height <= 7
+		for _, err := range []error{receipt, statement} {
+			if pruned(err) != missing || !missing && err != nil {
+				t.Errorf("height %d: got %v, want it pruned: %v", height, err, missing)
+			}
+		}
+	}
+}
+
+func (g *gappedNode) checkPages(t *testing.T) {
 	wallet := "/api/wallets/" + g.shop.Public.String()
 
-	t.Run("history", func(t *testing.T) {
-		h, err := be.History(ctx, g.shop.Public, api.HistoryFilter{Kind: "pay"}, api.Page{Limit: 50})
-		if err != nil {
-			t.Fatal(err)
+	for _, path := range []string{
+		"/wallet/" + g.shop.Public.String(), "/rounds", wallet + "/history?format=csv",
+		wallet + "/history?" + url.Values{"format": {"csv"}, "all": {"true"}, "limit": {"1"}}.Encode(),
+	} {
+		if got := g.page(path); strings.Count(got, "does not keep heights 4 to 7") != 1 {
+			t.Errorf("%s: got %s, want it to name heights 4 to 7 once", path, got)
 		}
+	}
+}
 
-		var got []string
-		for _, x := range h.History {
-			if got = append(got, x.Memo); x.Balance == nil || uint64(*x.Balance) != 10*x.Height {
-				t.Errorf("the balance after height %d: got %v, want %d", x.Height, x.Balance, 10*x.Height)
-			}
-		}
-		want := []string{"order 10", "order 9", "order 8", "order 3", "order 2", "order 1"}
-		if !slices.Equal(got, want) || !slices.Equal(h.Missing, hole) || h.First != 8 {
-			t.Errorf("got %q without %v, want %q without %v", got, h.Missing, want, hole)
-		}
-	})
+func (g *gappedNode) checkResubmission(t *testing.T) {
+	other := g.orders[5].Intent
+	other.Created, other.Expires = time.Now().Unix()+20, time.Now().Unix()+600
+	unpaid := other
+	unpaid.Nonce, unpaid.Created, unpaid.Expires = 99, time.Now().Unix()-300, time.Now().Unix()-1
 
-	t.Run("events before the hole", func(t *testing.T) {
-		h, err := be.History(ctx, g.payer.Public, api.HistoryFilter{Kind: "deposit"}, api.Page{Limit: 50})
-		if err != nil || len(h.History) != 1 || h.History[0].Height != 1 || h.Missing != nil {
-			t.Errorf("got %+v, %v; want one deposit of height 1, and nothing missing", h, err)
+	list := []*intent.Signed{g.orders[5], g.orders[2], g.signAs(g.payer.Key, other), g.signAs(g.payer.Key, unpaid)}
+	got, err := g.client.Submit(t.Context(), list)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, want := range []string{"pruned", "settled", "nonce_used", "expired"} {
+		if string(got[i].Code)+string(got[i].State) != want {
+			t.Errorf("intent %d: got %+v, want %s", i, got[i], want)
 		}
-	})
-
-	t.Run("references", func(t *testing.T) {
-		for name, c := range map[string]struct {
-			to         intent.Key
-			memo       string
-			since      time.Time
-			found      int
-			incomplete bool
-		}{
-			"in the hole":               {g.shop.Public, "order 5", time.Time{}, 0, true},
-			"before it":                 {g.shop.Public, "order 2", time.Time{}, 1, true},
-			"a later order":             {g.shop.Public, "order 11", time.Now().Add(time.Hour), 0, false},
-			"a wallet without an entry": {intent.Key{9}, "order 5", time.Time{}, 0, false},
-		} {
-			found, incomplete := 0, false
-
-			for _, err := range g.client.PaymentsSince(ctx, g.file, c.to, c.memo, c.since) {
-				if _, incomplete = errors.AsType[*client.IncompleteError](err); err == nil {
-					found++
-				} else if !incomplete {
-					t.Fatal(err)
-				}
-			}
-			if found != c.found || incomplete != c.incomplete {
-				t.Errorf("%s: got %d payments, incomplete: %v; want %d, %v", name, found, incomplete, c.found, c.incomplete)
-			}
-		}
-	})
-
-	t.Run("rounds, receipts and statements", func(t *testing.T) {
-		list, err := be.Rounds(ctx, api.Page{Limit: 50})
-		if err != nil || len(list.Rounds) != 6 || !slices.Equal(list.Missing, hole) {
-			t.Errorf("got the rounds %+v, %v; want six, without %v", list, err, hole)
-		}
-
-		for height := uint64(1); height <= 10; height++ {
-			id, err := g.orders[height].ID(g.net)
-			g.past.must(err)
-			_, receipt := be.Proof(ctx, height, id)
-			_, statement := be.Statement(ctx, height, g.shop.Public, api.Page{Limit: 1})
-			missing := height >= 4 && height <= 7
-			for _, err := range []error{receipt, statement} {
-				if pruned(err) != missing || !missing && err != nil {
-					t.Errorf("height %d: got %v, want it pruned: %v", height, err, missing)
-				}
-			}
-		}
-	})
-
-	t.Run("pages and tables", func(t *testing.T) {
-		for _, path := range []string{
-			"/wallet/" + g.shop.Public.String(), "/rounds", wallet + "/history?format=csv",
-			wallet + "/history?" + url.Values{"format": {"csv"}, "all": {"true"}, "limit": {"1"}}.Encode(),
-		} {
-			if got := g.page(path); strings.Count(got, "does not keep heights 4 to 7") != 1 {
-				t.Errorf("%s: got %s, want it to name heights 4 to 7 once", path, got)
-			}
-		}
-	})
-
-	t.Run("a payment that is sent again", func(t *testing.T) {
-		other := g.orders[5].Intent
-		other.Created, other.Expires = time.Now().Unix()+20, time.Now().Unix()+600
-		unpaid := other
-		unpaid.Nonce, unpaid.Created, unpaid.Expires = 99, time.Now().Unix()-300, time.Now().Unix()-1
-
-		list := []*intent.Signed{g.orders[5], g.orders[2], g.signAs(g.payer.Key, other), g.signAs(g.payer.Key, unpaid)}
-		got, err := g.client.Submit(ctx, list)
-		if err != nil {
-			t.Fatal(err)
-		}
-		for i, want := range []string{"pruned", "settled", "nonce_used", "expired"} {
-			if string(got[i].Code)+string(got[i].State) != want {
-				t.Errorf("intent %d: got %+v, want %s", i, got[i], want)
-			}
-		}
-		if !strings.Contains(got[0].Detail, "archive") || strings.Contains(got[0].Detail, "next free") {
-			t.Errorf("got the advice %q, want it to ask an archive", got[0].Detail)
-		}
-	})
+	}
+	if !strings.Contains(got[0].Detail, "archive") || strings.Contains(got[0].Detail, "next free") {
+		t.Errorf("got the advice %q, want it to ask an archive", got[0].Detail)
+	}
 }
 
 // A shopService records the heights that a webhook delivers while it is up.

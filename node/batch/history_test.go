@@ -88,18 +88,8 @@ func (m *history) step() {
 	switch n := r.IntN(30); {
 	case n < 10:
 		i.Kind, i.To, i.Signer = intent.Pay, &to, signer
-	case n < 12:
-		m.emit(ledger.Event{Tag: ledger.EventDeposit, Mint: *m.mint(mint), Entry: uint32(from), Amount: amount})
-	case n == 12:
-		if r.IntN(2) == 0 {
-			m.emit(ledger.Event{Tag: ledger.EventRequest, Mint: *m.mint(mint), Entry: uint32(from), Amount: amount})
-		} else {
-			m.emit(ledger.Event{Tag: ledger.EventCancel, Mint: *m.mint(mint), Entry: uint32(from)})
-		}
-	case n == 13:
-		m.emit(ledger.Event{Tag: ledger.EventDelegated, Mint: *m.mint(mint), Entry: uint32(from),
-			Delegation: ledger.Delegation{Key: key, Actions: uint8(7 * min(1, r.IntN(5))), Volume: 2 * amount,
-				End: uint64(m.now/1000) + uint64(2+r.IntN(60))}})
+	case n < 14:
+		m.emit(m.drawEvent(n, from, mint, amount, key))
 	case n == 14:
 		i.Kind, i.Mint, i.Amount, i.Nonce, i.Signer = intent.Cancel, nil, 0, uint64(1+r.IntN(8)), signer
 	case n == 15 && r.IntN(2) == 0:
@@ -114,24 +104,9 @@ func (m *history) step() {
 
 		_, m.late = m.dryRun()
 	case n == 20 || n == 21:
-		m.late()
-
-		m.late = func() {}
-		if sel, res := m.lead(); res != nil && r.IntN(4) == 0 { // the chain undoes it
-			m.pool.Reserve(res.Accepted, res.Height(), m.now)
-			m.gen++
-			m.emit(ledger.Event{Tag: ledger.EventDropped, Height: res.Height(), Generation: m.gen})
-
-			m.pool.Release(res.Height())
-		} else if res != nil {
-			m.settle(sel, res)
-		}
-	case n == 22: // another leader, who has some of the intents
-		if sel := m.naive(slices.DeleteFunc(m.everything(), func(ledger.Candidate) bool { return r.IntN(2) == 0 }),
-			1); len(sel.Taken) > 0 {
-			m.late = func() {} // the round's workers end with it
-			m.settle(sel, m.both(sel))
-		}
+		m.leadHeight()
+	case n == 22:
+		m.followHeight()
 	case !m.sales:
 		i.Kind, i.To = intent.Pay, &to
 	case n == 23:
@@ -154,6 +129,51 @@ func (m *history) step() {
 		if id, err := m.add(from, i); err == nil && i.Kind == intent.Ask {
 			m.asks = append(m.asks, id)
 		}
+	}
+}
+
+// drawEvent returns an event of the vault about a wallet's entry, for a draw n of 10 to 13.
+func (m *history) drawEvent(n, from, mint int, amount uint64, key intent.Key) ledger.Event {
+	e := ledger.Event{Mint: *m.mint(mint), Entry: uint32(from)}
+
+	switch {
+	case n < 12:
+		e.Tag, e.Amount = ledger.EventDeposit, amount
+	case n == 13:
+		e.Tag = ledger.EventDelegated
+		e.Delegation = ledger.Delegation{Key: key, Actions: uint8(7 * min(1, m.r.IntN(5))), Volume: 2 * amount,
+			End: uint64(m.now/1000) + uint64(2+m.r.IntN(60))}
+	case m.r.IntN(2) == 0:
+		e.Tag, e.Amount = ledger.EventRequest, amount
+	default:
+		e.Tag = ledger.EventCancel
+	}
+	return e
+}
+
+// leadHeight proposes a height, which the chain settles or now and then undoes.
+func (m *history) leadHeight() {
+	m.late()
+	m.late = func() {}
+
+	switch sel, res := m.lead(); {
+	case res == nil:
+	case m.r.IntN(4) == 0:
+		m.pool.Reserve(res.Accepted, res.Height(), m.now)
+		m.gen++
+		m.emit(ledger.Event{Tag: ledger.EventDropped, Height: res.Height(), Generation: m.gen})
+		m.pool.Release(res.Height())
+	default:
+		m.settle(sel, res)
+	}
+}
+
+// followHeight settles the height of another leader, who has some of the intents.
+func (m *history) followHeight() {
+	some := slices.DeleteFunc(m.everything(), func(ledger.Candidate) bool { return m.r.IntN(2) == 0 })
+	if sel := m.naive(some, 1); len(sel.Taken) > 0 {
+		m.late = func() {} // the round's workers end with it
+		m.settle(sel, m.both(sel))
 	}
 }
 
