@@ -184,6 +184,36 @@ async function steady (home, duration) {
   return { ...r, lamports: share * (before - await lamports(home)), changes: share * r.heights * r.changes_per_height }
 }
 
+// openSessions lets a new wallet open a session every 15 s during use.
+async function openSessions (home, use) {
+  const key = join(home, 'player.json')
+  const wallet = (...args) => run(generator, [...args, '--home', join(home, 'you'), '--key', key, '--yes'])
+  const newAddress = async (file) => {
+    await run(generator, ['wallet', 'new', '--key', file])
+    return (await run(generator, ['wallet', 'address', '--key', file])).stdout.trim()
+  }
+  await run(generator, ['testnet', 'fund', await newAddress(key), '--home', home])
+  await wallet('wallet', 'deposit', 50, 'TUSD')
+
+  const result = use()
+  const ended = result.then(() => true, () => true)
+  for (let n = 0; !await Promise.race([ended, setTimeout(15_000, false, { ref: false })]); n++) {
+    await wallet('session', 'open', await newAddress(join(home, `session-${n}.json`)), 1, 'TUSD', '--action', 'pay', '--life', '5m')
+  }
+  return result
+}
+
+// pauses submits ten payments a second to a network with a window of 30 s, for five minutes and so over several heights.
+function pauses (home, pace, around = (_, use) => use()) {
+  const few = { wallets: 100, weights: 'uniform', list: 1 }
+  return whileUp(home, ['--observers', 0, ...founding(pace), '--window', '30s'], async () => {
+    await load(home, { ...few, rate: 1, duration: '1s', settle: '2m' }) // funds the wallets
+    const r = await around(home, () => load(home, { ...few, rate: 10, duration: '5m', settle: '0s' }))
+    if (r.confirmed.count !== r.intents) throw new Error(`not all payments were confirmed: ${JSON.stringify(r)}`)
+    return r
+  })
+}
+
 // waitUntil polls a condition for at most two minutes.
 async function waitUntil (what, holds) {
   for (const end = Date.now() + 2 * minutes; !await holds().catch(() => false); await setTimeout(100)) {
@@ -264,6 +294,16 @@ const limitedRow = (pace, count) => ({
   text: (m) => [
     `${number(m((r) => r.rate))} a second`,
     `a height every ${number(m((r) => r.seconds), 1)} s has ${number(m((r) => r.payments))} payments and ${number(m((r) => r.changes))} balance changes`
+  ]
+})
+
+const pauseRow = (title, pace, around) => ({
+  title: `with a window: the pause ${title}`,
+  measure: (home) => pauses(home, pace, around),
+  text: (m) => [
+    `${number(100 * m((r) => r.confirmed_late / r.intents))} % of payments wait for over a second`,
+    `the longest wait is ${number(m((r) => r.confirmed.max_ms) / 1000, 1)} s`,
+    `${m((r) => r.heights)} heights`
   ]
 })
 
@@ -351,6 +391,9 @@ const rows = {
       `they change ${number(m((r) => r.window.changes))} balances against ${number(m((r) => r.tick.changes))}`
     ]
   },
+  'pause-alpenglow': pauseRow("at Alpenglow's pace", 'alpenglow'),
+  'pause-towerbft': pauseRow('at 13 s of finality', 'towerbft'),
+  'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
   down: {
     title: 'with a window: 20 payments a second while one member of four is down',
     measure: oneDown,
