@@ -295,8 +295,7 @@ func (r *followedRound) receipt(ctx context.Context, d *clearing.Debt) ([]byte, 
 		return nil, err
 	}
 
-	if s.ID != *d.ID || i.Kind != intent.Pay || i.From != d.Debtor || *i.To != d.Creditor || *i.Mint != d.Mint ||
-		i.Amount != d.Amount || !d.Earlier && i.Memo != d.Reference {
+	if s.ID != *d.ID || !d.PaidBy(&i.Intent) {
 		return nil, fmt.Errorf("%w: the node lists %s for it, which pays something else", errMismatch, d.ID)
 	}
 	if _, err := s.Verify(r.file); err != nil {

@@ -14,9 +14,8 @@ import (
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/proof"
 	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/network"
 )
 
 type vaultSettleCmd struct {
@@ -105,38 +104,11 @@ func (v vaultSettleCmd) nextJob(ctx context.Context, t *vaultClient, account *va
 		return job, address.explainUnreachable(err)
 	}
 
-	for _, chunk := range answer.Chunks {
-		job.Chunks = append(job.Chunks, chunk)
-	}
-	if job.Certificate, err = ledger.ParseCertificate(answer.Certificate); err == nil {
-		job.Header, err = t.verifyNext(account, job.Certificate)
-	}
-	if err == nil && vault.Heads(job.Chunks)[0] != job.Header.SettlementHead {
-		err = settle.ErrJob
-	}
+	job, err = proof.NextHeight(t.file, account, answer)
 	if err != nil {
 		return job, fmt.Errorf("%w: the node's height %d: %w; ask another node with --node", errMismatch, height, err)
 	}
 	return job, nil
-}
-
-// verifyNext returns the header of a certificate if the vault would take it as its next height.
-func (t *vaultClient) verifyNext(account *vault.Vault, c *ledger.Certificate) (*ledger.Header, error) {
-	members := make([]network.Member, len(account.Members))
-	for i, m := range account.Members {
-		members[i] = network.Member{Key: m.Key, Weight: m.Weight}
-	}
-	h, err := c.Verify(t.file.Hash(), members)
-	if err != nil {
-		return nil, err
-	}
-
-	want := ledger.Instance{Epoch: account.Epoch, Height: account.Height + 1, Generation: account.Generation}
-	if h.Instance != want {
-		return nil, fmt.Errorf("it is height %d of generation %d, and the vault is in generation %d",
-			h.Height, h.Generation, want.Generation)
-	}
-	return h, nil
 }
 
 // approve shows what settling can cost, and asks.

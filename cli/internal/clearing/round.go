@@ -59,6 +59,12 @@ type Debt struct {
 	Earlier bool `json:"earlier,omitempty"`
 }
 
+// PaidBy reports whether a valid intent is the payment of the debt.
+func (d *Debt) PaidBy(i *intent.Intent) bool {
+	return i.Kind == intent.Pay && i.From == d.Debtor && *i.To == d.Creditor && *i.Mint == d.Mint &&
+		i.Amount == d.Amount && (d.Earlier || i.Memo == d.Reference)
+}
+
 // A Round is a list of debts.
 type Round struct {
 	// ID depends on the debts and the round's name, but not on their order or on how parties are spelled.
