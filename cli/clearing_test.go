@@ -291,5 +291,6 @@ func (n *payingNetwork) testRestElsewhere(t *testing.T) {
 	})
 	n.fund("incoming", map[intent.Key]uint64{debtor.address: 20e6})
 	p.until("2 paid")
+	p.awaitEnd()
 	n.wantBalance(creditor, 5e6+1)
 }

@@ -95,7 +95,9 @@ func (p *process) until(text string) string {
 		select {
 		case <-p.said.news:
 		case <-p.done:
-			p.t.Fatalf("it ended (%v), want it to say %q first:\n%s", p.err, text, p.said)
+			if !strings.Contains(p.said.String(), text) { // It can be in the last words.
+				p.t.Fatalf("it ended (%v), want it to say %q first:\n%s", p.err, text, p.said)
+			}
 		case <-late.C:
 			p.t.Fatalf("it did not say %q:\n%s", text, p.said)
 		}
@@ -113,7 +115,12 @@ func (p *process) stop() {
 	if err := p.cmd.Process.Signal(syscall.SIGINT); err != nil && !errors.Is(err, os.ErrProcessDone) {
 		p.t.Errorf("interrupting it: got %v, want no error", err)
 	}
+	p.awaitEnd()
+}
 
+// awaitEnd waits for its end, which must be a good one. An interrupt would kill a command that is already exiting.
+func (p *process) awaitEnd() {
+	p.t.Helper()
 	late := time.NewTimer(patience)
 	defer late.Stop()
 	select {
