@@ -234,6 +234,14 @@ func audited(t *testing.T, node *client.Client, networkFile string) {
 	if report.Height != 2 || report.StateDigest != round.Header.StateDigest || len(report.Signers) < 3 {
 		t.Fatalf("got %+v, want height 2, state digest %s and 3 signers or more", report, round.Header.StateDigest)
 	}
+
+	// On a terminal, the report must not continue the line that showed the progress.
+	var screen bytes.Buffer
+	a := &app{out: &screen, err: &screen, tty: true, userDir: t.TempDir(), now: time.Now}
+	code := execute(t.Context(), a, []string{"batch", "verify", round.Header.Batch, "--network", networkFile})
+	if code != 0 || !strings.Contains("\n"+screen.String(), "\nbatch ") {
+		t.Fatalf("got exit code %d and %q, want 0 and a report that begins a line", code, screen.String())
+	}
 }
 
 // join runs the command of deploy.sdl.yaml with its environment, except for the differences between a container and a test.
