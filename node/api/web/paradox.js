@@ -107,7 +107,7 @@ function show(value) {
     return value.map(show).join(", ");
   }
   if (typeof value === "object" && value !== null) {
-    return Object.values(value).map(show).join(": ");
+    return Object.values(value).map(show).filter((part) => part !== "").join(": ");
   }
   const text3 = String(value);
   return text3.length > longestValue ? `${text3.slice(0, longestValue)}…` : text3;

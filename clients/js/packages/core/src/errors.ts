@@ -162,7 +162,7 @@ function show(value: unknown): string {
     return value.map(show).join(', ');
   }
   if (typeof value === 'object' && value !== null) {
-    return Object.values(value).map(show).join(': ');
+    return Object.values(value).map(show).filter((part) => part !== '').join(': ');
   }
   const text = String(value);
   return text.length > longestValue ? `${text.slice(0, longestValue)}…` : text;

@@ -24,3 +24,9 @@ test('an error tells its number, is narrowed by it, and cuts what came from outs
   assert.ok(!core.isParadoxError(new Error('x')) && !core.isParadoxError(undefined));
   assert.throws(() => { error.context.text = 'y'; }, TypeError);
 });
+
+test('an attempt that names no node is told by its reason alone', () => {
+  const attempts = [{ node: '', reason: 'no node answered' }];
+  const message = core.getErrorMessage(core.PARADOX_ERROR__CLIENT__UNCERTAIN, { id: 'x', reference: 'order 1', attempts });
+  assert.match(message, /is unknown: no node answered;/);
+});
