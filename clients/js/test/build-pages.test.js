@@ -99,6 +99,18 @@ test('each page of docs/build is followed', () => {
   assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'x402.md'].sort());
 });
 
+test('a page names each file that the reader has to save', () => {
+  for (const page of readdirSync(pages)) {
+    // A rendered page shows no comments.
+    const shown = readFileSync(join(pages, page), 'utf8').replace(/<!--.*-->/g, '');
+    for (const { mark, text } of blocksOf(page).filter((block) => block.mark.startsWith('file: '))) {
+      const name = mark.replace('file: ', '');
+      const paragraph = shown.slice(0, shown.indexOf(text)).split('\n\n').findLast((part) => !part.trim().startsWith('```'));
+      assert.ok(paragraph.includes(`\`${name}\``), `${page}: got "${paragraph}" before the file, want its name, ${name}`);
+    }
+  }
+});
+
 for (const [page, check] of Object.entries(followed)) {
   test(`docs/build/${page}`, bounded, async () => { check(await follow(page)); });
 }
