@@ -77,6 +77,9 @@ type intentSubmitter struct {
 
 	key   ed25519.PrivateKey // only for commands that sign
 	frame draft.Builder
+
+	// askIsOver is set if the ask of a buy is sold or dropped, so that a refusal will not pass.
+	askIsOver bool
 }
 
 // payee returns the key of a wallet that gets something, which can be given as a contact's name; "" stays so.
@@ -305,7 +308,7 @@ func (k *intentSubmitter) explainLostAnswer(err error, list []*intent.Signed) er
 
 // submit submits intents. With --wait it retries while the node may accept the refused ones soon.
 func (h submitFlags) submit(ctx context.Context, k *intentSubmitter, list []*intent.Signed) ([]client.Result, error) {
-	if h.Wait == "" {
+	if h.Wait == "" || k.askIsOver {
 		return k.node.Submit(ctx, list)
 	}
 	return k.node.SubmitRetrying(ctx, list, func(results []client.Result) {

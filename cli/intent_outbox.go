@@ -128,7 +128,7 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 				last.Signed, last.Err = sent.Signed, client.ErrUncertain
 			}
 			return last, nil // the earlier refusal says more than the end of the time
-		case s.Wait == "" || !sent.Retryable():
+		case s.Wait == "" || k.askIsOver || !sent.Retryable():
 			return sent, nil
 		case last.Code == "":
 			k.a.note("%s: %s; submitting it again for up to %s\n", sent.Code, k.inSymbols(sent.Detail), s.Timeout)

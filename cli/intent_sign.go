@@ -116,11 +116,16 @@ func (b intentBuyCmd) Run(ctx context.Context, a *app) error {
 			return k.frame.Buy(k.net, id, mint, price)
 		}
 
-		ask, err := k.fetchIntent(ctx, id)
+		status, err := k.node.Intent(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		ask, err := k.verifyIntent(status, id)
 		if err != nil {
 			return nil, err
 		}
 
+		k.askIsOver = status.State == client.Settled || status.State == client.Dropped
 		if err := checkBuyable(ask, id, k.frame.From); err != nil {
 			return nil, err
 		}

@@ -298,6 +298,36 @@ func TestANodeThatLiesAboutAnAsk(t *testing.T) {
 	}
 }
 
+func TestOnlyTheBuyOfARestingAskIsSubmittedAgain(t *testing.T) {
+	d := newScriptedNode(t)
+	ask := d.says(0, `"kind":"ask"`, "intent", "ask", "sword", "90", "USD", "--nonce", "2", "--offline", "-y")
+	signed, err := intent.ParseJSON([]byte(ask), d.net)
+	if err != nil {
+		t.Fatal(err)
+	}
+	id, err := signed.ID(d.net)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	d.key = filepath.Join(d.home, "buyer.json")
+	d.expect(0, "", "wallet", "new", "--key", d.key)
+	d.answer = func(n int32) string {
+		if n > 1 {
+			return `{"results":[{"id":null,"code":"ask_taken","detail":"another was faster"}]}`
+		}
+		return `{"results":[{"id":null,"code":"unknown_ask","detail":"no such ask rests here"}]}`
+	}
+
+	for state, want := range map[string]string{"settled": "unknown_ask", "dropped": "unknown_ask", "pending": "ask_taken"} {
+		d.status = fmt.Sprintf(`{"id":"ID","state":%q,"intent":%s}`, state, ask)
+		for _, nonce := range []string{"--nonce=0", "--nonce=7"} { // with the outbox and without
+			d.taken.Store(0)
+			d.says(1, `"code":"`+want, "intent", "buy", id.String(), nonce, "-y", "--wait", "settled", "--json")
+		}
+	}
+}
+
 // TestTheWaitEndsWhileANodeHangs: what the node said before is the reason, and not that it does not answer.
 func TestTheWaitEndsWhileANodeHangs(t *testing.T) {
 	d := newScriptedNode(t)
