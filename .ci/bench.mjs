@@ -184,7 +184,7 @@ async function steady (home, duration) {
   return { ...r, lamports: share * (before - await lamports(home)), changes: share * r.heights * r.changes_per_height }
 }
 
-// openSessions lets a new wallet open a session every 15 s during use.
+// openSessions lets a new wallet open a session every 15 s during use. Each ends soon, since a wallet can have only 16.
 async function openSessions (home, use) {
   const key = join(home, 'player.json')
   const wallet = (...args) => run(generator, [...args, '--home', join(home, 'you'), '--key', key, '--yes'])
@@ -198,7 +198,7 @@ async function openSessions (home, use) {
   const result = use()
   const ended = result.then(() => true, () => true)
   for (let n = 0; !await Promise.race([ended, setTimeout(15_000, false, { ref: false })]); n++) {
-    await wallet('session', 'open', await newAddress(join(home, `session-${n}.json`)), 1, 'TUSD', '--action', 'pay', '--life', '5m')
+    await wallet('session', 'open', await newAddress(join(home, `session-${n}.json`)), 1, 'TUSD', '--action', 'pay', '--life', '2m')
   }
   return result
 }
