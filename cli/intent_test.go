@@ -319,7 +319,8 @@ func TestOnlyTheBuyOfARestingAskIsSubmittedAgain(t *testing.T) {
 		return `{"results":[{"id":null,"code":"unknown_ask","detail":"no such ask rests here"}]}`
 	}
 
-	for state, want := range map[string]string{"settled": "unknown_ask", "dropped": "unknown_ask", "pending": "ask_taken"} {
+	codes := map[string]string{"settled": "unknown_ask", "dropped": "unknown_ask", "pending": "ask_taken"}
+	for state, want := range codes {
 		d.status = fmt.Sprintf(`{"id":"ID","state":%q,"intent":%s}`, state, ask)
 		for _, nonce := range []string{"--nonce=0", "--nonce=7"} { // with the outbox and without
 			d.taken.Store(0)

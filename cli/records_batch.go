@@ -121,14 +121,11 @@ func (b batchVerifyCmd) Run(ctx context.Context, a *app) error {
 	if a.quiet {
 		log = io.Discard
 	}
-
-	progress, endProgress := a.printProgress()
-	reexecution := setup.Audit{
-		Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch,
-		Version: a.version, Log: log, Progress: progress, Patience: b.Timeout,
-	}
+	reexecution := setup.Audit{Network: file, Bootstrap: b.Bootstrap, RPC: b.RPC, Gateways: b.Gateway, Batch: batch, Version: a.version, Log: log, Progress: a.printProgress(), Patience: b.Timeout}
 	r, err := reexecution.Run(ctx)
-	endProgress()
+	if a.tty {
+		fmt.Fprintln(a.err) // ends the line of progress
+	}
 
 	switch {
 	case errors.Is(err, audit.ErrNoSuchBatch):
@@ -153,23 +150,12 @@ func checkGateways(list []string) error {
 	return nil
 }
 
-// printProgress returns a function that shows the progress of a re-execution in one line of a terminal,
-// and one that ends that line. Without a terminal they do nothing.
-func (a *app) printProgress() (show func(uint64), end func()) {
-	shown := false
-	show = func(h uint64) {
-		if a.tty {
-			shown = true
-			fmt.Fprintf(a.err, "\rheight %d re-executed", h)
-		}
+// printProgress returns a function that shows the progress of a re-execution on a terminal, and does nothing elsewhere.
+func (a *app) printProgress() func(uint64) {
+	if !a.tty {
+		return func(uint64) {}
 	}
-	end = func() {
-		if shown {
-			fmt.Fprintln(a.err)
-		}
-	}
-
-	return show, end
+	return func(h uint64) { fmt.Fprintf(a.err, "\rheight %d re-executed", h) }
 }
 
 type evidenceCmd struct {
