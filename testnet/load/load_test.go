@@ -117,8 +117,8 @@ func TestProgressComesWhileNothingIsAnswered(t *testing.T) {
 
 func TestLateConfirmationsAreCounted(t *testing.T) {
 	r := &run{answered: newHistogram(), settled: newHistogram(), confirmed: newHistogram()}
-	for _, ms := range []time.Duration{20, 999, 1000, 1002, 13_000, 13_000} {
-		record(r.confirmed, ms*time.Millisecond)
+	for _, ms := range []int{20, 999, 1000, 1002, 13_000, 13_000} {
+		record(r.confirmed, time.Duration(ms)*time.Millisecond)
 	}
 
 	if got := r.finish(0, 0).ConfirmedLate; got != 3 {
