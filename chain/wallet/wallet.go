@@ -35,7 +35,7 @@ type Config struct {
 
 	// SignAgain is the user's consent to sign any expired transaction anew, with a higher fee. Without
 	// it, a call returns [ErrExpired] for one that would take effect twice if the endpoints had only
-	// forgotten it: a deposit, a transfer, a minting, a delegation, or a call of an unknown program.
+	// forgotten it, such as a deposit or a transfer. docs/spec/vault.md lists them.
 	SignAgain bool
 }
 
