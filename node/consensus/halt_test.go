@@ -15,9 +15,9 @@ import (
 
 // certifiedBy returns the commits of members on a header, in view 0.
 func (x *traitor) certifiedBy(members []consensustest.Member, h *ledger.Header) *ledger.Certificate {
-	c := &ledger.Certificate{Body: h.Body()}
+	c := &ledger.Certificate{Body: h.Body(), View: h.View}
 	for _, m := range members {
-		sig := intent.Signature(ed25519.Sign(m.Key, ledger.CommitMessage(x.Network, h.Instance, 0, h.Digest())))
+		sig := intent.Signature(ed25519.Sign(m.Key, ledger.CommitMessage(x.Network, h.Instance, h.View, h.Digest())))
 		c.Signatures = append(c.Signatures, ledger.MemberSignature{Member: consensustest.Public(m.Key), Sig: sig})
 	}
 	return c

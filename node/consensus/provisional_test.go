@@ -1,9 +1,11 @@
 package consensus
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/agreement"
+	"github.com/phantom-paradox/paradox/node/batch"
 )
 
 // The API names a provisional height as the last decided one, and reads its record for histories.
@@ -11,7 +13,14 @@ func TestAHeightIsProvisionalOnlyWithItsRecord(t *testing.T) {
 	x := newTraitor(t)
 	x.vault.Refuse(true)
 
-	h := x.good.Header
+	// The header is another member's. This one may lead the first view, and has executed what it proposes.
+	other, _, err := x.Executor.Build(t.Context(), batch.BuildRequest{
+		Opening: x.Status.Status().Opening, View: uint32(slices.Index(x.order, 1)),
+		Prover: x.keys[1].VRF, Self: x.File.Members[1].Key,
+	})
+	x.must(err)
+
+	h := other.Header
 	decided := agreement.NewDecided(h.Instance, h.Digest(), x.certifiedBy(x.keys[1:], h))
 
 	x.do(func() {
