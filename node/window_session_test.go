@@ -5,11 +5,20 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 func TestASessionShowsItsConfirmedPayments(t *testing.T) {
-	c := newWindowCluster(t, 5*time.Minute)
+	c := newClusterWith(t, 4, func(f *network.File) {
+		f.WithdrawDelay, f.DropTime = 36_000, 36_000
+		f.Params.SetWindow(5*time.Minute, 4)
+		f.Params.Tick = 1000 // A session closes its height after a tick, and a payment does not.
+	})
+	for i := range 4 {
+		c.start(i)
+	}
+
 	a, b, key := c.wallet(0, 1_000_000), c.wallet(1, 0), c.wallet(2, 0)
 	c.seen()
 
