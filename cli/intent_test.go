@@ -273,18 +273,25 @@ func TestWhatIsWrongWithAnIntent(t *testing.T) {
 	}
 }
 
+// signAsk returns an ask of the wallet as JSON, and its id.
+func (d *scriptedNode) signAsk() (string, intent.ID) {
+	d.t.Helper()
+	ask := d.says(0, `"kind":"ask"`, "intent", "ask", "sword", "90", "USD", "--nonce", "2", "--offline", "-y")
+	signed, err := intent.ParseJSON([]byte(ask), d.net)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	id, err := signed.ID(d.net)
+	if err != nil {
+		d.t.Fatal(err)
+	}
+	return strings.TrimSpace(ask), id
+}
+
 // TestANodeThatLiesAboutAnAsk: the price is the ask's own, or nothing is signed.
 func TestANodeThatLiesAboutAnAsk(t *testing.T) {
 	d := newScriptedNode(t)
-	ask := strings.TrimSpace(d.says(0, `"kind":"ask"`, "intent", "ask", "sword", "90", "USD", "--nonce", "2", "--offline", "-y"))
-	s, err := intent.ParseJSON([]byte(ask), d.net)
-	if err != nil {
-		t.Fatal(err)
-	}
-	id, err := s.ID(d.net)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ask, id := d.signAsk()
 
 	d.status = fmt.Sprintf(`{"id":"ID","state":"pending","intent":%s}`, ask)
 	d.says(4, "another intent", "intent", "buy", intent.ID{1}.String(), "-y")
@@ -300,15 +307,7 @@ func TestANodeThatLiesAboutAnAsk(t *testing.T) {
 
 func TestOnlyTheBuyOfARestingAskIsSubmittedAgain(t *testing.T) {
 	d := newScriptedNode(t)
-	ask := d.says(0, `"kind":"ask"`, "intent", "ask", "sword", "90", "USD", "--nonce", "2", "--offline", "-y")
-	signed, err := intent.ParseJSON([]byte(ask), d.net)
-	if err != nil {
-		t.Fatal(err)
-	}
-	id, err := signed.ID(d.net)
-	if err != nil {
-		t.Fatal(err)
-	}
+	ask, id := d.signAsk()
 
 	d.key = filepath.Join(d.home, "buyer.json")
 	d.expect(0, "", "wallet", "new", "--key", d.key)
