@@ -1,5 +1,6 @@
 // Package proof checks a receipt or an exported batch with nothing but the network file, and reports
-// what it proves and what it does not. docs/spec/receipt.md specifies the formats.
+// what it proves and what it does not. docs/spec/receipt.md specifies the formats. It also checks
+// a decided height against the vault's account.
 package proof
 
 import (
