@@ -12,19 +12,19 @@ import (
 
 // offCurveFlag is the flag of commands that give something to an address.
 type offCurveFlag struct {
-	AllowOffCurve bool `help:"Allow an address without key and account, such as a new multisig's."`
+	AllowOffCurve bool `help:"Allow an address without key, account or entry, as of a new multisig."`
 }
 
 // recipientWait bounds the question to the cluster about an intent's recipient.
 const recipientWait = 15 * time.Second
 
-// check returns an error if an address may have no signer.
+// check returns an error if an address may have no signer, and has no entry.
 func (f offCurveFlag) check(ctx context.Context, t *vaultClient, address intent.Key) error {
 	if f.AllowOffCurve {
 		return nil
 	}
 
-	unfit, err := t.wallet.CheckSigners(ctx, []intent.Key{address})
+	unfit, err := t.wallet.CheckPayees(ctx, []intent.Key{address}, t.net.Mints)
 	if errors.Is(unfit[address], wallet.ErrOffCurve) {
 		return fmt.Errorf("%w; if it belongs to a program, such as a multisig, pass --allow-off-curve", unfit[address])
 	}

@@ -155,10 +155,18 @@ func (n *payingNetwork) testOffCurve(t *testing.T) {
 	n.says(t, 2, refusal, "wallet", "open", to, "TUSD", "--yes")
 	n.says(t, 0, []string{"1 paid"}, "payout", filepath.Join(n.dir, "keyless.csv"), "--yes", "--allow-off-curve")
 
-	// The entry that it now has proves nothing.
-	n.says(t, 2, refusal, "payout", n.sheet("keyless.csv", to+",1,again"), "--yes")
+	// The entry that it now has shows that the address is meant, also for other mints and for items.
+	n.says(t, 0, []string{"1 paid"}, "payout", n.sheet("keyless.csv", to+",1,again"), "--yes")
+	n.must("intent", "pay", "1", "TUSD", to, "--yes")
+	n.must("intent", "issue", "sword", "--to", to, "--yes")
+	n.must("wallet", "open", to, n.file.Mints[1].Symbol, "--yes")
+	n.wantBalance(intent.Key(derived), 3e6)
+
+	other, _, err := solana.FindProgramAddress([][]byte{[]byte("mistyped")}, solana.TokenProgramID)
+	n.good(err)
+	to = other.String()
 	n.says(t, 2, refusal, "intent", "pay", "1", "TUSD", to, "--yes")
-	n.says(t, 2, refusal, "intent", "issue", "sword", "--to", to, "--yes")
+	n.says(t, 2, refusal, "intent", "issue", "shield", "--to", to, "--yes")
 
 	var signed, warning bytes.Buffer
 	offline := n.command("intent", "pay", "1", "TUSD", to, "--yes", "--offline", "--nonce=9000")
@@ -169,9 +177,7 @@ func (n *payingNetwork) testOffCurve(t *testing.T) {
 	file := filepath.Join(n.dir, "signed.json")
 	n.good(os.WriteFile(file, signed.Bytes(), 0o600))
 	n.says(t, 2, refusal, "intent", "send", file, "--yes")
-
-	n.must("intent", "pay", "2", "TUSD", to, "--yes", "--allow-off-curve", "--wait=settled")
-	n.wantBalance(intent.Key(derived), 3e6)
+	n.must("intent", "issue", "shield", "--to", to, "--yes", "--allow-off-curve")
 }
 
 func (n *payingNetwork) testDepositDate(t *testing.T) {

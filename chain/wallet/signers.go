@@ -20,6 +20,37 @@ var ErrOffCurve = usererr.Input.Errorf("no key can sign for this address")
 // HasKey reports whether an address can be that of a key.
 func HasKey(address intent.Key) bool { return intent.OnCurve(address) && !intent.SmallOrder(address) }
 
+// CheckPayees is [Client.CheckSigners], but takes an entry in one of the mints as evidence that an
+// address without key and account is meant.
+func (c *Client) CheckPayees(
+	ctx context.Context, owners []intent.Key, mints []intent.Mint,
+) (map[intent.Key]error, error) {
+	unfit, err := c.CheckSigners(ctx, owners)
+	if err != nil || len(unfit) == 0 {
+		return unfit, err
+	}
+
+	for _, m := range mints {
+		purse, _ := c.cfg.Addresses.Purse(m.Mint)
+		if there, err := c.exists(ctx, purse); err != nil {
+			return nil, err
+		} else if !there {
+			continue
+		}
+
+		entries, err := c.Entries(ctx, m.Mint)
+		if err != nil {
+			return nil, err
+		}
+		for _, e := range entries {
+			if errors.Is(unfit[e.Owner], ErrOffCurve) {
+				delete(unfit, e.Owner)
+			}
+		}
+	}
+	return unfit, nil
+}
+
 // CheckSigners returns an error for each address that may have no signer: [ErrOffCurve],
 // or that of [Client.CheckOwner]. It asks the cluster only about the addresses that have no key.
 func (c *Client) CheckSigners(ctx context.Context, owners []intent.Key) (map[intent.Key]error, error) {

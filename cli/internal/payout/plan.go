@@ -56,7 +56,7 @@ type Allow struct {
 	Similar bool
 	// Incomplete pays rows although the wallet has made payments that neither node nor outbox shows.
 	Incomplete bool
-	// OffCurve pays addresses for which no key can sign, and which have no account.
+	// OffCurve pays addresses for which no key can sign, and which have neither account nor entry.
 	OffCurve bool
 }
 
@@ -277,8 +277,7 @@ func (p *Payout) checkPayees(ctx context.Context, m intent.Mint, rows []*Row) ([
 	return slices.DeleteFunc(missing, func(k intent.Key) bool { return unfit[k] != nil }), nil
 }
 
-// addKeyless adds to unfit the payees that may have no signer. An entry proves nothing,
-// because anyone can open one.
+// addKeyless adds to unfit the payees that may have no signer, and have no entry.
 func (p *Payout) addKeyless(ctx context.Context, rows []*Row, unfit map[intent.Key]error) error {
 	if p.Allow.OffCurve {
 		return nil
@@ -288,7 +287,7 @@ func (p *Payout) addKeyless(ctx context.Context, rows []*Row, unfit map[intent.K
 		payees[r.To] = true
 	}
 
-	keyless, err := p.Chain.CheckSigners(ctx, slices.Collect(maps.Keys(payees)))
+	keyless, err := p.Chain.CheckPayees(ctx, slices.Collect(maps.Keys(payees)), p.Network.Mints)
 	for payee, why := range keyless {
 		if errors.Is(why, wallet.ErrOffCurve) {
 			why = fmt.Errorf("%w; if it belongs to a program, such as a multisig, pass --allow-off-curve", why)
