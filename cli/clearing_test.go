@@ -244,7 +244,7 @@ func (n *payingNetwork) testRenewal(t *testing.T) {
 		Sheet: sheet, Network: net, Node: n.node, Outbox: box, Key: key, RentPayer: key, Timeout: patience, Now: time.Now,
 		Chain:    wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.file)}),
 		Wait:     &payout.Wait{Deadline: time.Now().Add(patience), Grace: time.Minute, Reason: seen},
-		Progress: func(string, int, int) {}, Save: func() error { return nil },
+		Progress: func(string, int, int) {}, Save: func() error { return nil }, Dir: t.TempDir(),
 	}
 	plan, err := p.Plan(t.Context())
 	n.good(err)

@@ -277,9 +277,11 @@ func (h submitFlags) waitAndPrint(
 			continue
 		}
 
+		k.noteSubmitted(list[n])
 		if h.Wait != "" {
 			failed = errors.Join(failed, k.await(ctx, &out[n], client.State(h.Wait)))
 		}
+		k.noteIfDropped(list[n].From, &out[n])
 	}
 
 	return errors.Join(k.print(out), failed)
@@ -296,6 +298,7 @@ func (k *intentSubmitter) explainLostAnswer(err error, list []*intent.Signed) er
 		return k.explainUnreachable(fmt.Errorf("%w; nothing was sent", err))
 	}
 
+	k.noteSubmitted(list...)
 	id, idErr := list[0].ID(k.net)
 	if idErr != nil {
 		return errors.Join(err, idErr)

@@ -197,6 +197,7 @@ func (s signFlags) submitWithoutOutbox(ctx context.Context, k *intentSubmitter, 
 
 // explainUncertain returns the error for an intent whose fate is not known, and prints a refusal.
 func (k *intentSubmitter) explainUncertain(sent client.Sent) error {
+	k.noteSubmitted(sent.Signed)
 	id, err := sent.Signed.ID(k.net)
 	if err == nil && sent.Code != "" {
 		err = k.print([]submitResult{{ID: id, Code: sent.Code, Detail: sent.Detail}})

@@ -102,7 +102,8 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		return c.explainUnreachable(err)
 	}
 
-	if p.Outbox, err = a.openOutbox(ctx, p.Node, outboxDir(t.config.Home, t.net, p.Wallet()), c.Timeout); err != nil {
+	p.Dir = outboxDir(t.config.Home, t.net, p.Wallet())
+	if p.Outbox, err = a.openOutbox(ctx, p.Node, p.Dir, c.Timeout); err != nil {
 		return err
 	}
 	defer p.Outbox.Close()

@@ -41,7 +41,11 @@ func TestPayingAndBeingPaid(t *testing.T) {
 	run("a payout from another home pays no row again", n.testOtherHome)
 	run("a payout notices a run elsewhere before it signs", n.testRunElsewhere)
 	run("a payout says that the history is incomplete", n.testIncompleteHistory)
-	run("an address without a key is paid only on request", n.testOffCurve)
+	run("a home that made all payouts is not asked", n.testOwnHistoryPruned)
+	run("a home is asked once about what it has not seen", n.testAskedOnce)
+	run("a home remembers the payouts of another", n.testRememberedPayments)
+	run("a home without a journal goes on paying", n.testHomeWithoutJournal)
+	run("an address without key and entry is paid only on request", n.testOffCurve)
 	run("a deposit keeps its date", n.testDepositDate)
 
 	run("a row that waits for funds outlives its lifetime", n.testRenewal)

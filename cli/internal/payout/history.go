@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"math"
 	"net/url"
 	"slices"
 	"strings"
@@ -13,7 +14,6 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
-	"github.com/phantom-paradox/paradox/ledger"
 )
 
 const (
@@ -61,15 +61,20 @@ type history struct {
 	node   *client.Client
 	wallet intent.Key
 
-	// listed has the settled and unsettled payments that the node lists, and own those of the outbox.
+	// listed has the settled and unsettled payments that the node lists, or that a node has listed for
+	// heights which this one lacks. own has those of the outbox.
 	listed, own map[intent.ID]*payment
 	// height is the newest settled one that has been read.
 	height uint64
 
 	// incomplete is the reason why listed may lack payments, or empty.
 	incomplete string
-	// blind reports whether there may be payments that own lacks too.
+	// lastMissing is the newest height whose payments the node may not have listed, or 0.
+	lastMissing uint64
+	// blind reports whether there may be payments that the home does not know either.
 	blind bool
+	// doubted is the account that the user's word would advance, or nil.
+	doubted *account
 }
 
 // readHistory reads all that the wallet has paid.
@@ -79,28 +84,31 @@ func (p *Payout) readHistory(ctx context.Context) (*history, error) {
 	if err != nil {
 		return nil, err
 	}
-	nonces, err := p.Node.Nonce(ctx, h.wallet, h.wallet)
+	a, err := p.openAccount(ctx, h)
 	if err != nil {
 		return nil, err
 	}
 	if _, err := h.update(ctx); err != nil {
 		return nil, err
 	}
+	if err := a.readOwn(); err != nil {
+		return nil, err
+	}
 
-	explained := map[uint64]bool{}
-	err = p.Outbox.Each(func(s *intent.Signed, settled bool) {
-		e := paymentOf(p.Network, s)
-		if h.own[e.id] = e; settled {
-			e.state = client.Settled
-		}
-		if s.Signer == nil && (settled || h.listed[e.id] != nil || s.Expires > p.Now().Unix()) {
-			explained[s.Nonce] = true
-		}
-	})
-
-	h.blind = behind != "" || h.incomplete != "" && h.unexplained(nonces, explained) > 0
-	h.incomplete = cmp.Or(behind, h.incomplete)
-	return h, err
+	a.memory.exchange(h)
+	if h.blind, err = a.isBlind(ctx); err != nil {
+		return nil, err
+	}
+	switch {
+	case behind != "":
+		h.blind = true
+		h.incomplete = behind
+	case h.blind:
+		h.doubted = a
+	default:
+		a.advance()
+	}
+	return h, a.memory.write(p.Dir)
 }
 
 // awaitSynced gives the node time to catch up. It returns the reason if the node has not.
@@ -122,24 +130,6 @@ func (p *Payout) awaitSynced(ctx context.Context) (string, error) {
 	}
 }
 
-// unexplained returns how many intents the wallet's key has signed beyond those in the outbox and in
-// the node's list. Each has used one nonce, and explained has those of the outbox.
-func (h *history) unexplained(w *client.Nonce, explained map[uint64]bool) uint64 {
-	next := cmp.Or(w.Next, w.Floor+ledger.NonceWindow+1)
-	used, known := next-1+uint64(strings.Count(w.Taken, "1")), uint64(0)
-	for n := range explained {
-		if n < next || n-next < uint64(len(w.Taken)) && w.Taken[n-next] == '1' {
-			known++
-		}
-	}
-	for id := range h.listed {
-		if h.own[id] == nil {
-			known++
-		}
-	}
-	return used - min(used, known)
-}
-
 // update reads what the node lists beyond the last reading, and returns the payments that are new.
 func (h *history) update(ctx context.Context) (fresh []*payment, err error) {
 	// A payment that settles while a page is made can be in neither of its lists. So the unsettled
@@ -151,6 +141,7 @@ func (h *history) update(ctx context.Context) (fresh []*payment, err error) {
 	}
 	if fresh = h.add(nil, page.Unsettled); len(page.Unsettled) == unsettledOfOlderNodes {
 		h.incomplete = fmt.Sprintf("the node may list only %d of the unsettled payments", unsettledOfOlderNodes)
+		h.lastMissing = math.MaxUint64
 	}
 
 	top, after := h.height, ""
@@ -160,6 +151,9 @@ func (h *history) update(ctx context.Context) (fresh []*payment, err error) {
 		}
 		if err := page.Incomplete(); err != nil {
 			h.incomplete = strings.TrimSuffix(err.Error(), ".")
+		}
+		for _, gap := range page.Missing {
+			h.lastMissing = max(h.lastMissing, gap.Last)
 		}
 
 		fresh = h.add(h.add(fresh, page.Unsettled), page.History)
@@ -174,6 +168,7 @@ func (h *history) update(ctx context.Context) (fresh []*payment, err error) {
 	}
 
 	h.height, h.incomplete = top, fmt.Sprintf("only its newest %d pages are read", maxHistoryPages)
+	h.lastMissing = math.MaxUint64
 	return fresh, nil
 }
 

@@ -9,12 +9,24 @@ import (
 
 // A Payment is a settled or unsettled payment in a wallet's history.
 type Payment struct {
-	ID       intent.ID
-	To, Mint intent.Key
-	Amount   uint64 // Amount is in base units.
-	Memo     string
-	State    client.State
-	Height   uint64 // Height is 0 until one has accepted the payment.
+	ID     intent.ID    `json:"id"`
+	To     intent.Key   `json:"to"`
+	Mint   intent.Key   `json:"mint"`
+	Amount uint64       `json:"amount,string"` // Amount is in base units.
+	Memo   string       `json:"memo,omitempty"`
+	State  client.State `json:"state"`
+	Height uint64       `json:"height"` // Height is 0 until one has accepted the payment.
+	Time   int64        `json:"time"`   // Time is in Unix seconds.
+}
+
+func (e *payment) exported() Payment {
+	return Payment{e.id, e.to, e.mint, e.amount, e.memo, e.state, e.height, e.time}
+}
+
+func (x Payment) payment() *payment {
+	return &payment{
+		id: x.ID, transfer: transfer{x.To, x.Mint, x.Amount}, memo: x.Memo, state: x.State, time: x.Time, height: x.Height,
+	}
 }
 
 // Payments returns what a node lists of a wallet's payments, the settled ones first. incomplete is
@@ -27,7 +39,7 @@ func Payments(ctx context.Context, node *client.Client, wallet intent.Key) (_ []
 
 	var list []Payment
 	for _, e := range h.all() {
-		list = append(list, Payment{e.id, e.to, e.mint, e.amount, e.memo, e.state, e.height})
+		list = append(list, e.exported())
 	}
 	return list, h.incomplete, nil
 }

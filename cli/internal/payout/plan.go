@@ -29,6 +29,8 @@ type Payout struct {
 	Node    *client.Client
 	Outbox  *client.Outbox
 	Chain   *wallet.Client
+	// Dir is the outbox's directory, in which the home also keeps what else it knows of the wallet.
+	Dir string
 	// Key is the wallet's. RentPayer pays for the entries that are opened.
 	Key, RentPayer solana.PrivateKey
 
@@ -303,7 +305,7 @@ func (plan *Plan) Doubt() error {
 		return nil
 	}
 	return fmt.Errorf("the wallet's history is incomplete, so rows may have been paid before: %s; "+
-		"ask another node with --node or, if you know that they were not, pass --allow-incomplete", plan.Incomplete)
+		"ask another node with --node or, if you know that they were not, pass --allow-incomplete once", plan.Incomplete)
 }
 
 // Shortfall returns an error if the wallet cannot pay all that is left.

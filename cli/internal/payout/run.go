@@ -45,6 +45,9 @@ type run struct {
 // Run opens the missing entries of a plan and pays the rows. It returns when each has ended; their
 // states tell how. After an error, another run goes on where this one stopped.
 func (p *Payout) Run(ctx context.Context, plan *Plan) error {
+	if err := p.acceptIncomplete(); err != nil {
+		return err
+	}
 	if err := p.openEntries(ctx, plan); err != nil {
 		return err
 	}

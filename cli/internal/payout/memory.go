@@ -1,0 +1,91 @@
+package payout
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+)
+
+const (
+	// memoryFile is the memory's name in the directory of the wallet's outbox.
+	memoryFile = "accounted.json"
+	// maxRemembered bounds the payments of a memory to as many as one reading of a history can have.
+	maxRemembered = maxHistoryPages * historyPage
+)
+
+// A memory records how far a home has accounted for its wallet, so that nodes may delete those heights.
+type memory struct {
+	// Height is the height up to which the home has seen all payments, or the user has ruled out the rest.
+	Height uint64 `json:"height"`
+	// Floor is the nonce of the wallet's key up to which all are accounted for. Above lists higher ones.
+	Floor uint64   `json:"floor"`
+	Above []uint64 `json:"above,omitempty"`
+	// Payments are the settled ones that a node has listed and the outbox lacks, the newest first.
+	Payments []Payment `json:"payments,omitempty"`
+
+	// absent reports whether the home has never stored a memory.
+	absent bool
+}
+
+// readMemory reads the memory in a directory. A damaged one accounts for nothing.
+func readMemory(dir string) (*memory, error) {
+	text, err := os.ReadFile(filepath.Join(dir, memoryFile))
+	if errors.Is(err, fs.ErrNotExist) {
+		return &memory{absent: true}, nil
+	}
+
+	if err != nil {
+		return nil, fmt.Errorf("reading what the home knows of the wallet: %w", err)
+	}
+
+	m := new(memory)
+	if damaged := json.Unmarshal(text, m) != nil; damaged {
+		m = new(memory)
+	}
+
+	return m, nil
+}
+
+func (m *memory) write(dir string) error {
+	text, err := json.Marshal(m)
+	if err == nil {
+		err = atomicfile.Write(filepath.Join(dir, memoryFile), text, 0o600)
+	}
+
+	if err != nil {
+		return fmt.Errorf("storing what the home knows of the wallet: %w", err)
+	}
+
+	return nil
+}
+
+// exchange adds to a history the remembered payments of heights that its node lacks, and remembers
+// those that the node lists.
+func (m *memory) exchange(h *history) {
+	kept := map[intent.ID]bool{}
+
+	for _, x := range m.Payments {
+		kept[x.ID] = true
+		if h.listed[x.ID] == nil && x.Height <= h.lastMissing {
+			h.listed[x.ID] = x.payment()
+		}
+	}
+
+	for id, e := range h.listed {
+		if e.state == client.Settled && h.own[id] == nil && !kept[id] {
+			m.Payments = append(m.Payments, e.exported())
+		}
+	}
+
+	slices.SortFunc(m.Payments, func(a, b Payment) int { return cmp.Compare(b.Height, a.Height) })
+	m.Payments = m.Payments[:min(len(m.Payments), maxRemembered)]
+}
