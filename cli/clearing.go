@@ -18,6 +18,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 	"github.com/phantom-paradox/paradox/netting/picture"
 )
 
@@ -32,6 +33,8 @@ type roundFlags struct {
 	Mint    string   `help:"The mint of rows that name none; default: the network's only one." placeholder:"SYMBOL"`
 	Round   string   `help:"A name that tells this round from an earlier one with equal debts." placeholder:"NAME"`
 	Without []string `help:"Parties to leave out, with all debts from and to them." placeholder:"PARTY"`
+
+	IgnoreColumn []string `sep:"none" help:"A column that is neither read nor checked." placeholder:"TITLE"`
 
 	nodeAddress `embed:""`
 	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
@@ -90,7 +93,9 @@ func (f roundFlags) read(n *intent.Network, book addressbook.Book) (*clearing.Ro
 	if f.Mint == "" && len(n.Mints) == 1 {
 		f.Mint = n.Mints[0].Symbol
 	}
-	r, err := clearing.Read(in, clearing.Options{Network: n, Contacts: book, Mint: f.Mint, Name: f.Round})
+	r, err := clearing.Read(in, clearing.Options{
+		Network: n, Contacts: book, Mint: f.Mint, Name: f.Round, Mapping: userfile.Mapping{Ignore: f.IgnoreColumn},
+	})
 	if err != nil {
 		return nil, badInput("%s: %w", f.File, err)
 	}

@@ -40,6 +40,8 @@ type payoutCmd struct {
 	SkipProblems bool   `help:"Pay the other rows although some have problems."`
 	RetryFailed  bool   `help:"Pay the rows anew that the node reports as failed."`
 
+	IgnoreColumn []string `sep:"none" help:"A column that is neither read nor checked." placeholder:"TITLE"`
+
 	AllowSimilar    bool `help:"Pay rows that resemble an earlier payment of the wallet."`
 	AllowIncomplete bool `help:"Pay although the node's history lacks payments of the wallet."`
 	offCurveFlag    `embed:""`
@@ -138,7 +140,7 @@ func (c payoutCmd) read(ctx context.Context, p *payout.Payout) (*payout.Sheet, e
 		return nil, err
 	}
 
-	sheet, err := payout.Read(f, p.Network, mint)
+	sheet, err := payout.ReadMapped(f, p.Network, mint, userfile.Mapping{Ignore: c.IgnoreColumn})
 	if err != nil {
 		return nil, badInput("%s: %w", c.File, err)
 	}

@@ -94,6 +94,9 @@ type obligations struct {
 	// without a unit.
 	scale string
 	bare  int
+	// guess is the first word that may be a unit, and guessesDiffer reports whether there was another.
+	guess         string
+	guessesDiffer bool
 }
 
 // newObligations returns the reader of a list of whole amounts.

@@ -15,6 +15,11 @@ const shortestAddress = 32
 
 // checkUnits returns an error unless a row's amount has the unit of all rows before it.
 func (o *obligations) checkUnits(units []userfile.Unit, line int) error {
+	if k := slices.IndexFunc(units, func(u userfile.Unit) bool { return u.Guess }); k >= 0 {
+		o.noteGuess(units[k], line)
+		units = units[:k]
+	}
+
 	scale := ""
 	for _, u := range units {
 		other := ""
@@ -52,6 +57,16 @@ func (o *obligations) checkUnits(units []userfile.Unit, line int) error {
 		return mixedUnits(userfile.Unit{Name: scale}, o.scale)
 	}
 	return nil
+}
+
+// noteGuess keeps the first word that may be the list's unit, and warns once if another contradicts it.
+func (o *obligations) noteGuess(u userfile.Unit, line int) {
+	o.guess = cmp.Or(o.guess, u.Name)
+	if !o.guessesDiffer && !userfile.SameUnit(o.guess, u.Name) {
+		o.guessesDiffer = true
+		o.warn("line %d has %s in the column %s, and an earlier one has %s; all count as one currency",
+			line, userfile.Quote(u.Name), userfile.Quote(u.Column), userfile.Quote(o.guess))
+	}
 }
 
 // addSpelling notes a name of the list's currency, or returns an earlier name that contradicts it.
@@ -93,6 +108,9 @@ func (o *obligations) nameUnit() {
 	o.Unit = strings.TrimSpace(append(o.units, o.token)[0] + " " + o.scale)
 	if o.Unit != "" && o.bare > 0 {
 		o.warn("line %d names no unit, and counts as %s", o.bare, userfile.Quote(o.Unit))
+	}
+	if o.Unit == "" && !o.guessesDiffer {
+		o.Unit = o.guess
 	}
 
 	isOther := func(name string) bool {

@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-
-	"golang.org/x/text/currency"
 )
 
 // These lists give a title's words their meaning for unitsByPlace.
@@ -30,14 +28,41 @@ const (
 var factor = regexp.MustCompile(`(?i)(?:^|[^\pL\d])(?:(?:x|in|en|per|times|of|by|[×*/÷]) ?1(?:[ ,.'’]?0){2,}s?\b|` +
 	`1(?:[,.'’]?0){2,}['’]?s\b|10\^\d|1e\d\b)|×\s*10+|(?:^|[^\d,. '’]|(?:^|\D)[,. '’])(000s?)\b`)
 
-// unitsByPlace returns the words of a title that stand where a unit does, also those that no list has.
-// A title that speaks of the amounts must have only units and harmless words after its "in".
-func unitsByPlace(text string) (units []string) {
+// UnitsIn returns the currencies and scales that a free text, such as a title above the header, names
+// in a place where units stand.
+func (t *Table) UnitsIn(text string) (units []string) {
+	if strings.Contains(strings.ToLower(text), "base units") {
+		units = append(units, "base units")
+	}
 	if found := factor.FindStringSubmatch(text); found != nil {
 		units = append(units, strings.Trim(cmp.Or(found[1], found[0]), " ([,;:#"))
 	}
 
-	words := strings.FieldsFunc(text, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
+	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) && !isSign(r) }
+	words := strings.FieldsFunc(text, isSeparator)
+	for k, word := range words {
+		endsPhrase := k+1 == len(words) || isAmong(amountWords+"payroll payout payouts payments ", words[k+1]) ||
+			strings.Contains(text, word+")") || strings.Contains(text, word+"]") || strings.Contains(text, word+",") ||
+			strings.Contains(text, word+";")
+		followsIn := k > 0 && isAmong(" in en em ", words[k-1])
+
+		if isScaleInText(word) || (endsPhrase && t.isCode(word)) || (followsIn && t.isCurrency(word)) ||
+			(followsIn && endsPhrase && isAmong(currencyNames, word)) {
+			units = append(units, word)
+		}
+	}
+
+	hasCase := text != strings.ToUpper(text)
+	for _, word := range unitsByPlace(text, words) {
+		if t.isKnownUnit(word) || (hasCase && looksLikeCode(word)) || isAddress(word) {
+			units = append(units, word)
+		}
+	}
+	return units
+}
+
+// unitsByPlace returns the words of a title that stand where a unit does, whatever they mean.
+func unitsByPlace(text string, words []string) (units []string) {
 	speaks, opening := false, true
 	for k, word := range words {
 		switch rest := words[k+1:]; {
@@ -73,10 +98,4 @@ func unitPhrase(words []string) []string {
 		return words[at : at+2]
 	}
 	return words[at : at+1]
-}
-
-// isCurrencyCode reports whether a word is a code of ISO 4217, in capitals.
-func isCurrencyCode(word string) bool {
-	_, err := currency.ParseISO(word)
-	return err == nil && word == strings.ToUpper(word) && word != "ALL"
 }

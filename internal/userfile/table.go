@@ -52,6 +52,7 @@ type Row struct {
 // there are no others. Empty rows are skipped. Lines that are not UTF-8 are read as Windows-1252.
 type Table struct {
 	columns []Column
+	mapping Mapping
 	rows    *rowReader
 	cells   []string
 
@@ -62,7 +63,7 @@ type Table struct {
 
 	titles []string // titles are the cells of the latest header.
 	roles  []role   // roles has one entry per title.
-	unit   string   // unit is that in the amount's title.
+	unit   Unit     // unit is that in the amount's title.
 	units  []Unit
 
 	ragged   bool // ragged and shortest are what learnShape has found.
@@ -87,6 +88,11 @@ const (
 
 // NewTable finds the separator and the header at the start of r. The caller bounds the size of r.
 func NewTable(r io.Reader, columns ...Column) (*Table, error) {
+	return Mapping{}.NewTable(r, columns...)
+}
+
+// NewTable is [NewTable] for a table that is read as the mapping says.
+func (m Mapping) NewTable(r io.Reader, columns ...Column) (*Table, error) {
 	r = NewReader(r)
 	head := make([]byte, MaxRow)
 	n, err := Fill(r, head)
@@ -100,7 +106,7 @@ func NewTable(r io.Reader, columns ...Column) (*Table, error) {
 		return nil, err
 	}
 
-	t, err := layout(head, columns)
+	t, err := m.layout(head, columns)
 	if err != nil {
 		return nil, err
 	}
@@ -134,12 +140,12 @@ func (t *Table) learn(whole bool, head []byte) {
 }
 
 // layout returns a table with the separator and the columns of a file that begins with head.
-func layout(head []byte, columns []Column) (*Table, error) {
+func (m Mapping) layout(head []byte, columns []Column) (*Table, error) {
 	var best *Table
 	var partial error
 	bestScore := -1
 	for _, separator := range []byte("\t;,|") {
-		t := &Table{columns: columns, rows: newRowReader(bytes.NewReader(head), separator)}
+		t := &Table{columns: columns, mapping: m, rows: newRowReader(bytes.NewReader(head), separator)}
 		t.cells = make([]string, len(columns))
 		first, err := t.findHeader()
 		if t.header > 0 {
@@ -255,9 +261,12 @@ func (t *Table) takeTitles(cells []string) {
 	t.titles, t.roles = slices.Clone(cells), make([]role, len(cells))
 	for k, cell := range cells {
 		t.roles[k] = roleOf(title(cell))
+		if t.mapping.ignores(cell) {
+			t.roles[k] = hidden
+		}
 	}
 	if at := t.amountAt(); at >= 0 {
-		t.unit = titleUnit(cells[at])
+		t.unit = t.titleUnit(cells[at])
 	}
 }
 
@@ -328,7 +337,7 @@ func (t *Table) readHeader(cells []string) (bool, error) {
 		var found []int
 		for k, cell := range cells {
 			switch rank := slices.Index(c.Names, title(cell)); {
-			case rank < 0:
+			case rank < 0 || t.mapping.ignores(cell):
 			case len(found) > 0 && rank == 0 && title(cells[found[0]]) != c.Names[0]:
 				found = []int{k}
 			case len(found) == 0 || rank == 0 || title(cells[found[0]]) != c.Names[0]:

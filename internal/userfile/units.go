@@ -1,10 +1,11 @@
 package userfile
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"unicode"
+
+	"golang.org/x/text/currency"
 )
 
 // A Unit is what a table says, in one place, that an amount counts: a currency, a token or a scale.
@@ -12,17 +13,26 @@ type Unit struct {
 	Name string
 	// Column is the title of the column that has it. It is empty for a unit beside the number.
 	Column string
+	// Guess means that the word or its place may mean something else. It is no reason to refuse a row.
+	Guess bool
 }
 
-// currencies are the common currencies and tokens. Codes that are also words or names, such as ALL,
-// TRY and BOB, are left out, because the list is searched in free text.
+// currencies are the codes of common currencies and tokens, which count in any case. Codes that are
+// also words or names, such as ALL, TRY and BOB, are left out.
 const currencies = " usd eur jpy gbp chf cad aud nzd cny rmb hkd sgd inr krw brl mxn ars clp sek nok dkk pln czk huf" +
-	" rub uah zar ngn kes aed sar ils thb idr myr vnd twd usdc usdt eurc pyusd wsol btc eth" +
-	" dollar dollars euro euros francs rupees pesos yen yuan sterling rubles roubles baht "
+	" rub uah zar ngn kes aed sar ils thb idr myr vnd twd usdc usdt eurc pyusd wsol btc eth "
+
+// currencyNames are also the names of people and companies, so they count only where a unit must stand.
+const currencyNames = " dollar dollars euro euros francs rupees pesos yen yuan sterling rubles roubles baht pounds" +
+	" rand naira shillings kwacha quetzales lira zloty kronor kroner ringgit rupiah dirhams reais bitcoin ether "
+
+// notCodes are words in capitals that stand where codes do, and mean something else.
+const notCodes = " all top cup kgs pen ytd mtd qtd gst hst pst ttc est tbd tbc final open new old bonus paid owed" +
+	" net gross due vat tax incl excl fee fees rent usa spl nft "
 
 // scales are the words by which a number counts parts or multiples of a currency.
 const scales = " cent cents ct ¢ pence lamport lamports sats satoshi satoshis wei gwei raw atomic micro k m mn bn" +
-	" hundreds lakh lakhs crore crores tausend millionen milliers miles" +
+	" dozens hundreds lakh lakhs crore crores tausend millionen milliers miles" +
 	" tsd mio mrd thousand thousands million millions billion billions 000 000s teur keur kusd meur musd "
 
 // codesOfSigns lists the currencies for which a sign can stand.
@@ -72,116 +82,39 @@ func hasSuffixFold(s, suffix string) bool {
 	return len(s) >= len(suffix) && strings.EqualFold(s[len(s)-len(suffix):], suffix)
 }
 
-// isCurrency reports whether a whole word is a currency, or one of the table's own tokens.
+// isCurrency reports whether a whole word is a common currency's code or sign, or one of the table's own tokens.
 func (t *Table) isCurrency(word string) bool {
-	isSign := func(r rune) bool { return unicode.Is(unicode.Sc, r) }
 	return isAmong(currencies, word) || word == "SOL" || word != "" && strings.TrimFunc(word, isSign) == "" ||
 		slices.Contains(t.amountColumn().Tokens, word)
 }
 
-// UnitsIn returns the currencies and scales that a free text names, such as a title above the header.
-func (t *Table) UnitsIn(text string) (units []string) {
-	if strings.Contains(strings.ToLower(text), "base units") {
-		units = append(units, "base units")
-	}
-	for _, r := range text {
-		if unicode.Is(unicode.Sc, r) {
-			units = append(units, string(r))
-		}
-	}
+// isKnownUnit reports whether a word that stands where units do is a currency, a token or a scale.
+func (t *Table) isKnownUnit(word string) bool {
+	isToken := func(token string) bool { return strings.EqualFold(token, word) }
 
-	isSeparator := func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }
-	for word := range strings.FieldsFuncSeq(text, isSeparator) {
-		if t.isCurrency(word) || isScaleInText(word) {
-			units = append(units, word)
-		}
-	}
-	return append(units, unitsByPlace(text)...)
+	return t.isCurrency(word) || isCurrencyCode(word) || isAmong(currencyNames, word) || IsScale(word) ||
+		codesOfSigns(strings.ToLower(word)) != "" || slices.ContainsFunc(t.amountColumn().Tokens, isToken)
 }
 
-// titleUnit returns the unit in the brackets of the amount's title, or "".
-func titleUnit(cell string) string {
-	at := strings.IndexAny(cell, "([")
-	if at <= 0 {
-		return ""
+// isCurrencyCode reports whether a word is a code of ISO 4217, in capitals.
+func isCurrencyCode(word string) bool {
+	if len(word) != len("USD") || word != strings.ToUpper(word) || isAmong(notCodes, word) {
+		return false
 	}
 
-	words := strings.FieldsFunc(cell[at:], func(r rune) bool { return IsBlank(r) || strings.ContainsRune("()[]*:,_", r) })
-	return strings.Join(slices.DeleteFunc(words, func(word string) bool {
-		return isAmong(" in net gross total due required incl. incl excl. excl vat tax ", word)
-	}), " ")
+	_, err := currency.ParseISO(word)
+
+	return err == nil
 }
 
-// A role is what the title of a column that is not read suggests about its cells.
-type role uint8
+// looksLikeCode reports whether a word has the form of a token's symbol, as BONK and mSOL do.
+func looksLikeCode(word string) bool {
+	const shortest, longest = 3, 6
 
-const (
-	// unrelated cells count only if they are a currency, a scale or an address.
-	unrelated role = iota
-	// party cells are like unrelated ones, and an address in them is not that of a mint.
-	party
-	// mayBeUnit cells count unless the row states its unit elsewhere, as beside "invoice currency".
-	mayBeUnit
-	// isUnitOfAmount cells always count.
-	isUnitOfAmount
-)
+	capitals := strings.TrimLeftFunc(word, unicode.IsLower)
 
-// roleOf returns the role of a column with a title.
-func roleOf(title string) role {
-	const units = " currency ccy curr cur mint token asset coin symbol ticker unit denomination denom cents" +
-		" währung waehrung devise moneda moeda valuta "
-	words := strings.FieldsFunc(title, func(r rune) bool { return !unicode.IsLetter(r) })
-	joined := strings.Join(words, "")
-	for _, suffix := range []string{"address", "symbol", "code", "mint"} {
-		if isAmong(units, strings.TrimSuffix(joined, suffix)) || isAmong(units, joined) {
-			return isUnitOfAmount
-		}
-	}
-
-	names := func(word string) bool { return word != "unit" && isAmong(units+"decimals ", word) }
-	if slices.ContainsFunc(words, names) && !isAmong(" price rate balance account ", words[len(words)-1]) {
-		return mayBeUnit
-	}
-
-	const parties = " wallet account from to sender payer payee recipient receiver owner debtor creditor lender borrower" +
-		" signer authority user customer vendor supplier employee source destination multisig treasury ata "
-	isParty := func(word string) bool { return isAmong(parties, word) }
-	if slices.ContainsFunc(words, isParty) || isAmong(" address pubkey publickey key ", joined) {
-		return party
-	}
-	return unrelated
-}
-
-// TitleUnit returns the unit in the title of the amount in the latest header, as in "Amount (EUR)".
-func (t *Table) TitleUnit() string { return t.unit }
-
-// Units returns everything that the latest row and its header say about the unit of its amount, also
-// in columns that are not read. The caller must check that each is the unit it means. The slice is
-// valid until the next call.
-func (t *Table) Units(a Amount) []Unit {
-	t.units = t.units[:0]
-	if a.Unit != "" {
-		t.units = append(t.units, Unit{Name: a.Unit})
-	}
-	for i, c := range t.columns {
-		switch {
-		case c.Amount && t.unit != "":
-			t.units = append(t.units, Unit{t.unit, t.titles[t.at[i]]})
-		case c.Unit && t.cells[i] != "":
-			t.units = append(t.units, Unit{t.cells[i], t.titles[t.at[i]]})
-		}
-	}
-
-	t.addIgnored(func(r role, cell string) bool {
-		return r == isUnitOfAmount || isScaleInText(cell) ||
-			r != party && isAddress(cell) && !slices.Contains(t.cells, cell)
-	})
-	if len(t.units) == 0 {
-		t.addIgnored(func(r role, cell string) bool {
-			return r == mayBeUnit && !isAmong(" spl spl-token token token-2022 fungible ", cell) || t.isCurrency(cell)
-		})
-	}
-	return t.units
+	return len(capitals) >= shortest && len(capitals) <= longest && !isAmong(notCodes, word) &&
+		!isAmong(notUnits, word) && strings.Trim(capitals, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }
 
 // isAddress reports whether a cell looks like an address of Solana or of Ethereum.
@@ -194,13 +127,4 @@ func isAddress(cell string) bool {
 		return strings.Trim(digits, "0123456789abcdefABCDEF") == ""
 	}
 	return strings.Trim(cell, "123456789ABCDEFGHJKLMNPQRSTUVWXYZabcdefghijkmnopqrstuvwxyz") == ""
-}
-
-// addIgnored adds the cells of the latest row that are not read, and count as its unit.
-func (t *Table) addIgnored(counts func(r role, cell string) bool) {
-	for k, cell := range t.rows.cells {
-		if k < len(t.roles) && cell != "" && !slices.Contains(t.at, k) && counts(t.roles[k], cell) {
-			t.units = append(t.units, Unit{cell, cmp.Or(t.titles[k], "without a title")})
-		}
-	}
 }

@@ -84,6 +84,8 @@ type Options struct {
 	Mint string
 	// Name tells rounds with equal debts apart, and may be empty.
 	Name string
+	// Mapping is what the user says about the columns.
+	Mapping userfile.Mapping
 }
 
 // A reader reads one list.
@@ -95,7 +97,7 @@ type reader struct {
 
 // Read reads a CSV file of debtors, creditors and amounts.
 func Read(in io.Reader, o Options) (*Round, error) {
-	t, err := userfile.NewTable(userfile.Limit(in, maxBytes),
+	t, err := o.Mapping.NewTable(userfile.Limit(in, maxBytes),
 		userfile.Column{Names: []string{"debtor", "from", "payer", "borrower", "sender"}},
 		userfile.Column{Names: []string{"creditor", "to", "payee", "lender", "receiver", "recipient"}},
 		userfile.Column{Names: []string{"amount", "sum", "value", "debt"}, Amount: true, Tokens: payout.Tokens(o.Network)},

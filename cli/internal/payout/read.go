@@ -39,11 +39,18 @@ type reader struct {
 	mint string
 	// texts are the rows that have only words, such as a row of units below the header.
 	texts []userfile.Remark
+	// guess is the note on the first word that may be another unit than its row's.
+	guess string
 }
 
 // Read reads a CSV file of addresses, amounts and references. mint is that of rows that name none, or
 // empty. A row with a problem is [Invalid]; an error is a problem of the whole file.
-func Read(r io.Reader, n *intent.Network, mint string) (_ *Sheet, err error) {
+func Read(r io.Reader, n *intent.Network, mint string) (*Sheet, error) {
+	return ReadMapped(r, n, mint, userfile.Mapping{})
+}
+
+// ReadMapped is [Read] for a file whose columns the user has explained.
+func ReadMapped(r io.Reader, n *intent.Network, mint string, m userfile.Mapping) (_ *Sheet, err error) {
 	rd := &reader{net: n, mint: mint, columns: []userfile.Column{
 		{Names: []string{"address", "wallet", "to", "payee", "recipient"}},
 		{Names: []string{"amount"}, Amount: true, Tokens: Tokens(n)},
@@ -53,7 +60,7 @@ func Read(r io.Reader, n *intent.Network, mint string) (_ *Sheet, err error) {
 		{Names: []string{"intent"}, Optional: true, ByTitle: true},
 		{Names: []string{"debtor"}, Optional: true, ByTitle: true},
 	}}
-	if rd.Table, err = userfile.NewTable(userfile.Limit(r, maxBytes), rd.columns...); err != nil {
+	if rd.Table, err = m.NewTable(userfile.Limit(r, maxBytes), rd.columns...); err != nil {
 		return nil, err
 	}
 
@@ -62,7 +69,7 @@ func Read(r io.Reader, n *intent.Network, mint string) (_ *Sheet, err error) {
 		cells, err := rd.Next()
 		switch {
 		case errors.Is(err, io.EOF):
-			s.Warning, s.Skipped = rd.Warning(), rd.Remarks()
+			s.Warning, s.Skipped = strings.Trim(rd.Warning()+"; "+rd.guess, "; "), rd.Remarks()
 			return s, cmp.Or(s.check(), rd.checkSkipped(s))
 		case err != nil:
 			return nil, err
@@ -207,6 +214,9 @@ func (rd *reader) read(r *Row, row userfile.Row) error {
 	if r.Mint, err = MintOf(rd.net, cmp.Or(row.Cells[mintColumn], rd.mint), rd.Units(amount)); err != nil {
 		return err
 	}
+	if rd.guess == "" {
+		rd.guess = GuessedUnit(rd.net, r.Mint, rd.Units(amount), row.Line)
+	}
 	if r.Amount, err = amount.BaseUnits(int(r.Mint.Decimals)); err != nil {
 		return err
 	}
@@ -236,10 +246,12 @@ func Tokens(n *intent.Network) (names []string) {
 }
 
 // MintOf returns the mint of a row: that of a name or, without one, of its first unit. Every unit that
-// the row names must be that mint.
+// the row names must be that mint, unless it is a guess.
 func MintOf(n *intent.Network, name string, units []userfile.Unit) (intent.Mint, error) {
 	if name == "" && len(units) > 0 {
-		name = units[0].Name
+		if _, known := mintNamed(n, units[0].Name); known || !units[0].Guess {
+			name = units[0].Name
+		}
 	}
 	if name == "" {
 		return intent.Mint{}, errors.New("it names no mint; add a column mint, or give --mint")
@@ -250,16 +262,27 @@ func MintOf(n *intent.Network, name string, units []userfile.Unit) (intent.Mint,
 	}
 
 	for _, u := range units {
-		if named, _ := mintNamed(n, u.Name); named.Mint == m.Mint {
+		if named, _ := mintNamed(n, u.Name); named.Mint == m.Mint || u.Guess {
 			continue
 		}
 		if u.Column == "" {
 			return m, fmt.Errorf("its amount is in %s, and it would be paid in %s", userfile.Quote(u.Name), m.Symbol)
 		}
-		return m, fmt.Errorf("the column %s names %s, and it would be paid in %s; correct the mint, or remove the column",
-			userfile.Quote(u.Column), userfile.Quote(u.Name), m.Symbol)
+		return m, fmt.Errorf("the column %s names %s, and it would be paid in %s; correct the mint, "+
+			"or pass --ignore-column %[1]s", userfile.Quote(u.Column), userfile.Quote(u.Name), m.Symbol)
 	}
 	return m, nil
+}
+
+// GuessedUnit returns a note if a word of a row may be another unit than its mint, or else "".
+func GuessedUnit(n *intent.Network, m intent.Mint, units []userfile.Unit, line int) string {
+	for _, u := range units {
+		if named, _ := mintNamed(n, u.Name); u.Guess && named.Mint != m.Mint {
+			return fmt.Sprintf("line %d is paid in %s; %s in the column %s is not taken for a unit",
+				line, m.Symbol, userfile.Quote(u.Name), userfile.Quote(u.Column))
+		}
+	}
+	return ""
 }
 
 // mintNamed returns the mint with a symbol or an address. A symbol may be in another case, unless

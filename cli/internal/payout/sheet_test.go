@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 func testNetwork() *intent.Network {
@@ -120,6 +121,8 @@ func TestTitlesAboutAmountsMustBeUnderstood(t *testing.T) {
 		"Payroll March 2026": false, "Staff in Berlin": false, "Amounts due in March": false, "Batch 3/100": false,
 		"Amounts in USD": false, "Total amount: 5,000": false, "Amounts owed to suppliers": false, "Box 1000": false,
 		"All amounts are in whole USD (net)": false, "Amounts paid in 2026": false, "Business unit: Sales": false,
+		"Sterling Ltd": false, "Bonus for Li Yuan": false, "Euro Logistics GmbH": false, "CAD team, March": false,
+		"Unit: Sales": false, "In progress": false, "Total: Engineering": false, "# the $5 fee is included": false,
 	} {
 		if _, err := read(title+"\nto,amount,ref\n@,5,a", "USD"); (err != nil) != refused {
 			t.Errorf("%q: got %v, want refused: %t", title, err, refused)
@@ -127,11 +130,46 @@ func TestTitlesAboutAmountsMustBeUnderstood(t *testing.T) {
 	}
 }
 
+func TestAWordIsAUnitOnlyWhereUnitsStand(t *testing.T) {
+	for text, note := range map[string]string{
+		"name,to,amount,ref\nYuan,@,5,a":           "",
+		"name,to,amount,ref\nSterling,@,5,a":       "",
+		"to,amount,ref,\n@,5,a,Yen":                "",
+		"to,amount,ref,unit\n@,5,a,4B":             "",
+		"to,amount,ref,unit\n@,5,a,M":              "",
+		"to,amount,ref,asset\n@,5,a,Forklift":      "",
+		"to,amount,ref,token id\n@,5,a,17":         "",
+		"to,amount (May; USD),ref\n@,5,a":          "",
+		"to,amount (May),ref\n@,5,a":               `"May" in the column "amount (May)" is not taken for a unit`,
+		"to,Amount (YTD),ref\n@,5,a":               `"YTD"`,
+		"to,amount,department,ref\n@,5,CAD,a":      `"CAD" in the column "department"`,
+		"to,amount,ref,project\n@,5,a,GEM\n@,1,b,": `line 2 is paid in USD; "GEM"`,
+	} {
+		s, err := read(text, "USD")
+		if err != nil {
+			t.Errorf("%q: got %v, want it read", text, err)
+		} else if len(s.Problems()) > 0 || !strings.Contains(s.Warning, note) || (note == "") != (s.Warning == "") {
+			t.Errorf("%q: got %q and the note %q, want no problem and %q", text, s.Rows[0].Detail, s.Warning, note)
+		}
+	}
+}
+
+func TestAColumnCanBeIgnored(t *testing.T) {
+	text := "to,amount,ref,Asset,token\n" + intent.Key{8}.String() + ",5,a,BONK,abc"
+	m := userfile.Mapping{Ignore: []string{"asset", "token"}}
+
+	s, err := ReadMapped(strings.NewReader(text), testNetwork(), "USD", m)
+	if err != nil || len(s.Problems()) > 0 || len(s.Columns.Ignored) != 2 {
+		t.Errorf("got %+v, %v, want no problem and two ignored columns", s, err)
+	}
+}
+
 func TestAnIgnoredAddressMayBeAMint(t *testing.T) {
 	for title, cells := range map[string]map[string]State{
 		"contract":         {intent.Key{9}.String(): Invalid, intent.Key{1}.String(): Unpaid, "C-17": Unpaid},
 		"contract address": {intent.Key{2}.String(): Invalid, "0x" + strings.Repeat("a0", 20): Invalid},
-		"x":                {intent.Key{9}.String(): Invalid, "@": Unpaid},
+		"x":                {intent.Key{2}.String(): Invalid, intent.Key{9}.String(): Unpaid, "@": Unpaid},
+		"validator":        {intent.Key{9}.String(): Unpaid},
 		"from wallet":      {intent.Key{9}.String(): Unpaid},
 	} {
 		for cell, want := range cells {
