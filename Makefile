@@ -197,6 +197,7 @@ clients/python/.venv/made: clients/python/requirements.txt
 
 # The linter reads the packages that `go list` compiles, so formatting and the other languages come first: they answer in seconds.
 lint: formatted lint-new ## formatting, linters and type checkers of every language but Rust (needs Python 3.11, shellcheck and the git history)
+	.ci/dense
 	.ci/wsl
 	$(LINT) run --config .golangci.new.yml
 	$(LINT) run --build-tags compat,hostile,soak,upgrade,validator
