@@ -12,6 +12,10 @@ import (
 // ErrEncoding is wrapped by the errors of the decoders.
 var ErrEncoding = errors.New("not a canonical message")
 
+// ErrUnsignedLock is wrapped, beside ErrEncoding, by the refusal of a lock on a message that does not sign one.
+// Nodes of earlier releases relay such messages, so the peer that delivers one is not at fault.
+var ErrUnsignedLock = errors.New("only a round change signs a lock")
+
 // wireVote is a vote as a dag-cbor map. Inside a proposal, kind, instance and view are the proposal's and left out.
 type wireVote struct {
 	Digest []byte  `cbor:"digest,omitempty"`
@@ -87,8 +91,37 @@ func (m *Message) Encode() []byte {
 	return encode(w)
 }
 
-// DecodeMessage reads a message: canonical bytes within the bounds, or an error. It checks no signature.
+// DecodeMessage reads a message: canonical bytes within the bounds, with only the fields of its kind. It checks no
+// signature.
 func DecodeMessage(b []byte) (*Message, error) {
+	m, err := decodeAnyFields(b)
+	switch {
+	case err != nil:
+		return nil, err
+	case m.hasUnsignedLock():
+		return nil, fmt.Errorf("%w: %w, and this is a %v", ErrEncoding, ErrUnsignedLock, m.Kind)
+	case m.hasStrayParts():
+		return nil, fmt.Errorf("%w: parts that a %v does not have", ErrEncoding, m.Kind)
+	}
+	return m, nil
+}
+
+func (v *Vote) hasUnsignedLock() bool { return v.Locked && v.Kind != RoundChange }
+
+// hasStrayParts reports whether the message carries a header or a proof that its vote does not refer to.
+func (m *Message) hasStrayParts() bool {
+	switch {
+	case m.Kind == Propose:
+		return false
+	case m.Kind == RoundChange && m.Locked:
+		return m.Changes != nil
+	default:
+		return m.Body != nil || m.Prepared != nil || m.Changes != nil
+	}
+}
+
+// decodeAnyFields is DecodeMessage without the check that the fields belong to the kind.
+func decodeAnyFields(b []byte) (*Message, error) {
 	if len(b) > MaxMessageBytes {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d are possible", ErrEncoding, len(b), MaxMessageBytes)
 	}
@@ -205,13 +238,32 @@ func (e *Evidence) Encode() []byte {
 }
 
 // DecodeEvidence reads evidence; Verify checks it.
-func DecodeEvidence(b []byte) (*Evidence, error) {
+func DecodeEvidence(b []byte) (*Evidence, error) { return decodeEvidence(b, DecodeMessage) }
+
+// DecodeStoredEvidence is DecodeEvidence for what any release has stored. It leaves out a lock that a vote does not
+// sign, so that Verify judges the rest.
+func DecodeStoredEvidence(b []byte) (*Evidence, error) {
+	e, err := decodeEvidence(b, decodeAnyFields)
+	if err != nil {
+		return nil, err
+	}
+
+	for _, v := range []*Vote{&e.A, &e.B} {
+		if v.hasUnsignedLock() {
+			v.Locked = false
+			v.LockView = 0
+		}
+	}
+	return new(NewEvidence(&e.A, &e.B)), nil
+}
+
+func decodeEvidence(b []byte, decodeMessage func([]byte) (*Message, error)) (*Evidence, error) {
 	var w wireEvidence
 	if err := decode(b, &w); err != nil {
 		return nil, err
 	}
-	x, errA := DecodeMessage(w.A)
-	y, errB := DecodeMessage(w.B)
+	x, errA := decodeMessage(w.A)
+	y, errB := decodeMessage(w.B)
 	if err := errors.Join(errA, errB); err != nil {
 		return nil, err
 	}

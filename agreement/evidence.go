@@ -8,7 +8,7 @@ import (
 )
 
 // Evidence is two votes of one member that no honest member casts together: the same kind and view with different
-// contents, or a commit and a later round change that hides the lock it made.
+// signed bytes, or a commit and a later round change that hides the lock it made.
 type Evidence struct{ A, B Vote }
 
 // NewEvidence returns the evidence of two votes in its one order.
@@ -61,6 +61,8 @@ func hidesLock(commit, change *Vote) bool {
 		(!change.Locked || change.LockView < commit.View || change.LockView == commit.View && change.Digest != commit.Digest)
 }
 
+// sameContent reports whether two votes sign the same bytes. Anyone can change what is outside of them.
 func sameContent(a, b *Vote) bool {
-	return a.Digest == b.Digest && a.Locked == b.Locked && a.LockView == b.LockView
+	var anyNetwork intent.Hash
+	return bytes.Equal(a.SigningBytes(anyNetwork), b.SigningBytes(anyNetwork))
 }

@@ -75,10 +75,12 @@ func NewRoundFilter(cfg FilterConfig) *RoundFilter {
 func (f *RoundFilter) Admit(data []byte) (value any, verdict p2p.ValidationResult) {
 	env, err := agreement.DecodeEnvelope(data)
 	if err != nil {
-		ev, err := agreement.DecodeEvidence(data)
+		ev, notEvidence := agreement.DecodeEvidence(data)
 		switch {
-		case err == nil:
+		case notEvidence == nil:
 			return ev, f.evidence(ev)
+		case errors.Is(errors.Join(err, notEvidence), agreement.ErrUnsignedLock):
+			return nil, p2p.Ignore // nodes of earlier releases relay these
 		case agreement.IsUnknownForm(data):
 			return nil, p2p.Unknown
 		}
