@@ -2,6 +2,7 @@ package height
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -34,6 +35,9 @@ func ParseHeader(body []byte) (agreement.HeaderView, error) {
 	h, err := ledger.ParseHeader(body)
 	if err != nil {
 		return agreement.HeaderView{}, err
+	}
+	if h.VRFProof == nil { // The digest does not tell null from an empty proof, so two bodies would share one.
+		return agreement.HeaderView{}, fmt.Errorf("%w: the header has no VRF proof", agreement.ErrLeader)
 	}
 	return agreement.HeaderView{
 		Digest: h.Digest(), Network: h.Network, Instance: h.Instance, View: h.View, Leader: h.Leader, Bytes: h.Bytes,
