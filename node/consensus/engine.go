@@ -37,6 +37,8 @@ type Engine struct {
 
 	// alarm is when the loop wakes by itself; zero means never.
 	alarm time.Time
+	// liableFrom is the first height of which evidence stops this key. It is 0 until a height begins.
+	liableFrom uint64
 	// swept is the second of the last chores, in unix seconds.
 	swept int64
 	// accepted is set if a header was decided since the last look at the vault, which may show it settled.
@@ -51,6 +53,9 @@ type Engine struct {
 func New(cfg Config) (*Engine, error) {
 	if cfg.Verify == nil {
 		cfg.Verify = intent.VerifySignature
+	}
+	if err := reviewEvidence(&cfg); err != nil {
+		cfg.Logger.Warn("the stored evidence could not be checked; the next start tries again", "err", err)
 	}
 	if halt := cfg.VoteLog.HaltState(); halt.Reason != "" && !halt.Moved {
 		cfg.Logger.Error("this node stopped voting and does not begin again by itself; "+

@@ -65,6 +65,7 @@ type VoteLog interface {
 	Committed(inst ledger.Instance, view uint32, digest intent.Hash) (bool, error)
 
 	// Halt notes durably why the key must not vote until its operator resumes it; Halted returns that, "" if it may vote.
+	// An empty reason ends a halt.
 	Halt(why string) error
 	Halted() string
 	HaltState() records.Halt

@@ -50,6 +50,7 @@ func (e *Engine) performOne(effect height.Effect) (more []height.Effect, err err
 		e.silence.roll = roll{}
 	case height.BeginHeight:
 		e.pins.at = x.Height
+		e.excusePast(x.Height)
 	case height.EndHeight:
 		e.pins.release()
 	case height.RestoreHeader:
@@ -127,27 +128,6 @@ func (e *Engine) confirm(c height.Confirm) error {
 func (e *Engine) noteHeldBack() {
 	if s := e.machine.Status(); s.Confirming() && e.Pool.HoldsBack(s.Instance.Height) {
 		e.machine.AwaitHeight()
-	}
-}
-
-// addEvidence keeps evidence of a member that contradicted itself, and gossips it if it is new.
-func (e *Engine) addEvidence(ev agreement.Evidence) {
-	fresh, err := e.Records.AddEvidence(&ev)
-	if err != nil {
-		e.Logger.Warn("evidence could not be kept", "err", err)
-	}
-	if err != nil || !fresh {
-		return
-	}
-
-	v := &ev.A
-	e.Metrics.Evidence.Inc()
-	e.Logger.Warn("a member contradicted itself",
-		"member", v.From, "height", v.Instance.Height, "view", v.View, "kind", v.Kind)
-	e.BroadcastEvidence(ev)
-	if e.Key != nil && v.From == e.Self {
-		e.halt(fmt.Sprintf("this node's key has contradicted itself (%s at height %d view %d): "+
-			"another process has the key, or had it", v.Kind, v.Instance.Height, v.View))
 	}
 }
 

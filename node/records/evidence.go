@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/agreement"
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -51,6 +52,46 @@ func (s *Store) AddEvidence(ev *agreement.Evidence) (fresh bool, err error) {
 		return false, err
 	}
 	return true, s.bucket.Set(evidenceKey(ev), ev.Encode(), storage.Durable)
+}
+
+// An EvidenceReview sorts the stored evidence by whether it verifies. Earlier releases stored one vote and its copy
+// with an unsigned field as a contradiction.
+type EvidenceReview struct {
+	// Proved and Slandered are the members with true evidence against them, and those with false evidence.
+	Proved, Slandered map[intent.Key]bool
+
+	repairs *storage.Batch
+}
+
+// ReviewEvidence checks all stored evidence with verify. It changes nothing until Apply is called.
+func (s *Store) ReviewEvidence(verify func(*agreement.Evidence) error) (*EvidenceReview, error) {
+	r := &EvidenceReview{Proved: map[intent.Key]bool{}, Slandered: map[intent.Key]bool{}, repairs: s.store.FreeingBatch()}
+	err := s.bucket.Iterate([]byte{evidencePrefix}, func(key, stored []byte) bool {
+		ev, err := agreement.DecodeStoredEvidence(stored)
+		switch {
+		case err != nil:
+			r.repairs.Delete(s.bucket, key)
+		case verify(ev) != nil:
+			r.Slandered[ev.A.From] = true
+			r.repairs.Delete(s.bucket, key)
+		default:
+			r.Proved[ev.A.From] = true
+			if signed := ev.Encode(); !bytes.Equal(signed, stored) {
+				r.repairs.Delete(s.bucket, key)
+				r.repairs.Set(s.bucket, evidenceKey(ev), signed)
+			}
+		}
+		return true
+	})
+	return r, err
+}
+
+// Apply deletes the false evidence, and takes the unsigned fields out of the true.
+func (r *EvidenceReview) Apply() error {
+	if r.repairs.Len() == 0 {
+		return nil
+	}
+	return r.repairs.Commit(storage.Durable)
 }
 
 // Evidence returns all stored evidence.
