@@ -1,0 +1,46 @@
+package signed
+
+// exempt has patterns of the types that are not walked, each with the reason.
+var exempt = map[string]string{
+	`agreement\.wireRecord`:                           ownDisk,
+	`chain/settle\.(keptJob|keptSent|sent)`:           ownDisk,
+	`chain/vault\.(followState|kept\w+)`:              ownDisk,
+	`chain/watch\.kept\w+`:                            ownDisk,
+	`node/archive\.Published`:                         ownDisk,
+	`node/(mempool|records|internal/unsettled)\.\w+`:  ownDisk,
+	`storage/pinning\.remotePin`:                      ownDisk,
+	`chain/settle\.Settler`:                           computes,
+	`cli/internal/clearing\.\w+`:                      computes,
+	`intent\.KeyCache`:                                computes,
+	`leader\.SecretKey`:                               computes,
+	`ledger\.(Tree|batchEvaluation|lattice)`:          computes,
+	`netting\.Engine`:                                 computes,
+	`network\.rest\w*`:                                computes,
+	`node/consensus\.catchUp`:                         computes,
+	`node/internal/sigcache\.Cache`:                   computes,
+	`storage/pinning\.client`:                         computes,
+	`node/archive\.(Info|Peer)`:                       hints,
+	`node/backend/internal/health\.paysAnswer`:        hints,
+	`node/gossip\.(\w+Request|(has|pool)Response)`:    hints,
+	`p2p\.(Versions|handshake)`:                       hints,
+	`wire\.(Round|CertifiedSlice|Vote)`:               hints,
+	`(clients/go|wire)\.(Acceptance|Evidence)`:        carries,
+	`node/archive\.encodedRoot`:                       carries,
+	`node/gossip\.(SyncResponse|wireEvent)`:           carries,
+	`node/membership\.wireApprovals`:                  carries,
+	`node/succession\.wireStatements`:                 carries,
+	`node/api/internal/signin\.\w+|wire\.SignIn`:      "the node compares the signed text as a whole with one of its own",
+	`akash(/practice)?\.\w+`:                          "Akash's formats, which are not those of a network",
+	`agreement/(agreementtest|sim)\.\w+`:              forTests,
+	`chain/localnet(/bank)?\.\w+`:                     forTests,
+	`node/(consensus/internal/sim|roundbench)\.\w+`:   forTests,
+	`(internal/release|testnet/tour|tools/peer)\.\w+`: forTests,
+}
+
+const (
+	ownDisk  = "it is read only from the operator's own files"
+	computes = "it hashes or verifies, and is never decoded"
+	hints    = "all its fields are hints; docs/spec/streams.md and answers.md list them"
+	carries  = "it carries a type that is walked; docs/spec/streams.md and answers.md list its other fields as hints"
+	forTests = "it belongs to a test or a tool"
+)
