@@ -22,6 +22,9 @@ var ErrWebhook = errors.New("not a valid webhook call")
 // webhookTolerance is how far the time of a call may be from the clock, which bounds replays.
 const webhookTolerance = 5 * time.Minute
 
+// maxWebhookBody bounds a body in bytes. A node sends at most 64 kB, but older ones send a whole height in one call.
+const maxWebhookBody = 16 << 20
+
 // The types of webhook calls.
 const (
 	WalletSettled   = "wallet.settled"
@@ -55,8 +58,9 @@ func (p WebhookPayment) Pays(r *Request) bool {
 }
 
 // ReadWebhook checks the signature and the time of a call with the node's webhook.secret, and reads it.
+// It refuses a body of more than 16 MiB.
 func ReadWebhook(n *intent.Network, secret string, r *http.Request) (*WebhookEvent, error) {
-	body, err := io.ReadAll(io.LimitReader(r.Body, maxAnswer))
+	body, err := readWebhookBody(r)
 	if err == nil {
 		err = verifyWebhook(secret, r.Header, body, time.Now())
 	}
@@ -70,6 +74,16 @@ func ReadWebhook(n *intent.Network, secret string, r *http.Request) (*WebhookEve
 	}
 	e.ID = r.Header.Get(standardwebhooks.HeaderWebhookID)
 	return e, nil
+}
+
+func readWebhookBody(r *http.Request) ([]byte, error) {
+	if r.ContentLength <= maxWebhookBody {
+		body, err := io.ReadAll(io.LimitReader(r.Body, maxWebhookBody+1))
+		if len(body) <= maxWebhookBody {
+			return body, err
+		}
+	}
+	return nil, errors.New("its body has more than 16 MiB")
 }
 
 func verifyWebhook(secret string, h http.Header, body []byte, now time.Time) error {

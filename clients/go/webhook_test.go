@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -64,6 +65,20 @@ func TestWebhookCalls(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestAWebhookBodyIsBounded(t *testing.T) {
+	n, secret := vectorNetwork(t).Intents(), readWebhookCalls(t).Secret
+	for declared, mostRead := range map[int64]int{-1: maxWebhookBody + 1, maxWebhookBody + 2: 0} {
+		body := strings.NewReader(strings.Repeat(" ", maxWebhookBody+2))
+		r := httptest.NewRequest(http.MethodPost, "/", body)
+		r.ContentLength = declared
+
+		_, err := ReadWebhook(n, secret, r)
+		if read := int(body.Size()) - body.Len(); read > mostRead || !strings.Contains(fmt.Sprint(err), "16 MiB") {
+			t.Errorf("length %d: got %v after %d bytes, want the bound after at most %d", declared, err, read, mostRead)
+		}
+	}
 }
 
 func TestAWebhookPaymentPaysOnlyItsRequest(t *testing.T) {

@@ -14,6 +14,7 @@ from .errors import EncodingError, IntentError, WebhookError
 from .request import Request
 
 _TOLERANCE = 300  # seconds by which the time of a call may differ from the clock; it bounds replays
+_LONGEST_BODY = 16 << 20  # bytes; a node sends at most 64 kB, but older ones send a whole height in one call
 _TYPES = ("wallet.settled", "wallet.confirmed", "wallet.voided")
 
 
@@ -57,10 +58,14 @@ class WebhookEvent:
 
 
 def read_webhook(network: intent.Network, secret: str, headers: Headers, body: bytes | str) -> WebhookEvent:
-    """Checks the signature and the time of a call, and reads it. `body` is as it came, not parsed."""
+    """Checks the signature and the time of a call, and reads it. `body` is as it came, not parsed, of at most 16 MiB."""
     if not isinstance(body, bytes | bytearray | str):
         raise WebhookError("webhook: the body must be the text or the bytes that came, not parsed JSON")
-    call = _verify(secret, headers, body.encode() if isinstance(body, str) else body)
+    if isinstance(body, str):
+        body = body[: _LONGEST_BODY + 1].encode(errors="replace")
+    if len(body) > _LONGEST_BODY:
+        raise WebhookError("webhook: its body has more than 16 MiB")
+    call = _verify(secret, headers, body)
 
     try:
         message = json.loads(body)
@@ -89,8 +94,9 @@ def _verify(secret: str, headers: Headers, body: bytes) -> str:
 
     found = {name.lower(): str(value) for name, value in headers.items()}
     call, seconds, signatures = (found.get(f"webhook-{name}", "") for name in ("id", "timestamp", "signature"))
-    signed = f"{call}.{seconds}.".encode(errors="replace") + body
-    want = b"v1," + base64.b64encode(hmac.digest(key, signed, "sha256"))
+    mac = hmac.new(key, f"{call}.{seconds}.".encode(errors="replace"), "sha256")
+    mac.update(body)
+    want = b"v1," + base64.b64encode(mac.digest())
     if not any(hmac.compare_digest(s, want) for s in signatures.encode(errors="replace").split()):
         raise WebhookError("webhook: no signature holds; compare the secret, and pass the body as it came")
     if not re.fullmatch(r"[0-9]{1,11}", seconds) or abs(time.time() - int(seconds)) > _TOLERANCE:

@@ -29,6 +29,10 @@ class Webhooks(unittest.TestCase):
             with self.subTest(call["why"]):
                 self.assertRaises(WebhookError, read, call)
 
+    def test_a_body_is_bounded(self):
+        for body, error in ((bytes(16 << 20), "no signature"), (bytes(2**24 + 1), "16 MiB"), ("é" * (9 << 20), "16 MiB")):
+            self.assertRaisesRegex(WebhookError, error, CLIENT.read_webhook, CALLS["secret"], {}, body)
+
     def test_a_payment_pays_only_its_request(self):
         request = CLIENT.request(WANT.to, WANT.mint, WANT.amount, WANT.memo)
         changes = [{}, {"amount": 51}, {"reference": "order 8"}, {"to": WANT.payer}, {"mint": WANT.payer}]

@@ -8,6 +8,8 @@ import type { RequestInput } from './request.js';
 
 // How far the time of a call may be from the clock, in milliseconds. It bounds replays.
 const tolerance = 300_000;
+// The most bytes of a body. A node sends at most 64 kB, but older ones send a whole height in one call.
+const longestBody = 16 << 20;
 const types: readonly string[] = ['wallet.settled', 'wallet.confirmed', 'wallet.voided'];
 
 /** A request to the shop's service. */
@@ -15,7 +17,7 @@ export interface WebhookCall {
   /** The node's `webhook.secret`. */
   readonly secret: string;
   readonly headers: Pick<Headers, 'get'> | Readonly<Record<string, string | readonly string[] | undefined>>;
-  /** The body as it came, not parsed. */
+  /** The body as it came, not parsed, of at most 16 MiB. Bound it while you read it, too. */
   readonly body: string | Uint8Array;
 }
 
@@ -66,6 +68,31 @@ function header({ headers }: WebhookCall, name: string): string {
   return value;
 }
 
+/** Returns the bytes of a body within the bound. A text has at least as many bytes as characters. */
+function bytesOf(body: string | Uint8Array): Uint8Array {
+  const bytes =
+    typeof body === 'string'
+      ? new TextEncoder().encode(body.slice(0, longestBody + 1))
+      : new Uint8Array(body.buffer, body.byteOffset, body.byteLength);
+  if (bytes.length > longestBody) {
+    throw invalid('its body has more than 16 MiB');
+  }
+  return bytes;
+}
+
+async function signatureOf(secret: Uint8Array<ArrayBuffer>, prefix: string, body: Uint8Array): Promise<Uint8Array> {
+  const head = new TextEncoder().encode(prefix);
+  const signed = new Uint8Array(head.length + body.length);
+  signed.set(head);
+  signed.set(body, head.length);
+  const key = await crypto.subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, ['sign']);
+  return new Uint8Array(await crypto.subtle.sign('HMAC', key, signed));
+}
+
+/** Compares in a time that does not depend on where the bytes differ. */
+const equal = (got: Uint8Array, want: Uint8Array): boolean =>
+  got.length === want.length && want.reduce((difference, byte, k) => difference | (byte ^ got[k]!), 0) === 0;
+
 /** Returns the body of a call whose signature and time hold. */
 async function verified(call: WebhookCall, now: number): Promise<string> {
   const secret = fromBase64(`${call.secret ?? ''}`.trim().replace(/^whsec_/, ''));
@@ -76,19 +103,17 @@ async function verified(call: WebhookCall, now: number): Promise<string> {
     throw invalid('the body must be the text or the bytes that came, not parsed JSON');
   }
 
-  const body = typeof call.body === 'string' ? call.body : new TextDecoder().decode(call.body);
+  const body = bytesOf(call.body);
   const time = header(call, 'webhook-timestamp');
-  const signed = new TextEncoder().encode(`${header(call, 'webhook-id')}.${time}.${body}`);
-  const key = await crypto.subtle.importKey('raw', secret, { name: 'HMAC', hash: 'SHA-256' }, false, ['verify']);
   const signatures = header(call, 'webhook-signature').split(' ', 16).filter((s) => s.startsWith('v1,'));
-  const holds = await Promise.all(signatures.map((s) => crypto.subtle.verify('HMAC', key, fromBase64(s.slice(3)), signed)));
-  if (!holds.includes(true)) {
+  const want = await signatureOf(secret, `${header(call, 'webhook-id')}.${time}.`, body);
+  if (!signatures.some((s) => equal(fromBase64(s.slice(3)), want))) {
     throw invalid('no signature holds; compare the secret, and pass the body as it came');
   }
   if (!(Math.abs(now - Number(time) * 1000) <= tolerance)) {
     throw invalid('its time is more than five minutes from this clock');
   }
-  return body;
+  return new TextDecoder().decode(body);
 }
 
 function readPayment(network: Network, to: Key, a: Answer): WebhookPayment {

@@ -24,6 +24,16 @@ test('webhook calls are read as every client reads them', async () => {
   }
 });
 
+test('a body is hashed once, and not at all if it is too large', async (t) => {
+  const hashings = ['sign', 'verify'].map((name) => t.mock.method(crypto.subtle, name).mock);
+  const headers = { ...valid[0].headers, 'webhook-signature': Array(16).fill(`v1,${Buffer.alloc(32).toString('base64')}`).join(' ') };
+  await assert.rejects(readWebhook({ secret, headers, body: Buffer.alloc(16 << 20) }), /no signature holds/);
+  for (const body of [Buffer.alloc((16 << 20) + 1), 'é'.repeat(9 << 20)]) {
+    await assert.rejects(readWebhook({ secret, headers, body }), /more than 16 MiB/);
+  }
+  assert.equal(hashings[0].callCount() + hashings[1].callCount(), 1);
+});
+
 test('a payment of a webhook call pays only its request', async () => {
   const [{ pays }] = (await readWebhook({ secret, ...valid[0] })).payments;
   const request = { to: payment.to, mint: payment.mint, amount: payment.amount, reference: payment.memo };
