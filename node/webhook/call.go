@@ -80,6 +80,9 @@ func (c *Caller) call(ctx context.Context, id string, event wire.WalletEvent) er
 	c.calling.Lock()
 	defer c.calling.Unlock()
 
+	if c.cfg.Progress.Status().Gone {
+		return statusError(http.StatusGone)
+	}
 	if wait := c.notBefore.Sub(c.cfg.Clock()); wait > 0 {
 		if err := backoff.Sleep(ctx, wait); err != nil {
 			return err
@@ -111,6 +114,10 @@ func (c *Caller) call(ctx context.Context, id string, event wire.WalletEvent) er
 	}
 	if err := answer.Body.Close(); err != nil {
 		return err
+	}
+	if answer.StatusCode == http.StatusGone {
+		c.cfg.Logger.Warn("the webhook's service answered with status 410, so it gets no calls until the node restarts")
+		c.cfg.Progress.disable(c.cfg.Clock())
 	}
 	if answer.StatusCode/100 != 2 {
 		c.notBefore = retryAt(answer.Header.Get("Retry-After"), c.cfg.Clock())

@@ -167,6 +167,29 @@ func TestALargeHeightComesInParts(t *testing.T) {
 	}
 }
 
+func TestAServiceThatIsGoneIsNotCalledUntilARestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, calls := newStory(t), 0
+		s.refuse = func(w http.ResponseWriter, _ int) bool {
+			calls++
+			w.WriteHeader(http.StatusGone)
+			return true
+		}
+		stop := s.start()
+		s.after(24*time.Hour, func() { s.settled = append(s.settled, payments(1, 1), payments(2, 2)) })
+		stop()
+		if calls != 1 {
+			t.Errorf("got %d calls, want 1", calls)
+		}
+
+		s.refuse = nil
+		defer s.start()()
+		if got, want := strings.Join(s.told, ", "), "settled 1, settled 2"; got != want {
+			t.Errorf("after a restart the service learned %q, want %q", got, want)
+		}
+	})
+}
+
 func TestRetryAfterIsHonoured(t *testing.T) {
 	for header, want := range map[string]time.Duration{
 		"120": 2 * time.Minute, "Sat, 01 Jan 2000 00:10:00 GMT": 10 * time.Minute, "99999999999": time.Hour, "soon": 0,

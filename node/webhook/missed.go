@@ -31,7 +31,7 @@ func missing(err error, height, settled uint64) (gap wire.Gap, ok bool) {
 func (c *Caller) recoverMissed(ctx context.Context) {
 	pause := backoff.Pause{First: c.cfg.Poll, Longest: longestPause}
 	known := map[uint64]answers{} // of the heights that are delivered in part
-	for backoff.Sleep(ctx, pause.Peek()) == nil {
+	for backoff.Sleep(ctx, pause.Peek()) == nil && !c.cfg.Progress.Status().Gone {
 		stuck := false
 		for _, gap := range slices.Backward(c.cfg.Progress.Status().Missed) {
 			for height := gap.Last; height >= gap.First; height-- {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"log/slog"
 	"math"
+	"net/http"
 	"os"
 	"slices"
 	"strconv"
@@ -51,6 +52,8 @@ type Status struct {
 	Problem string
 	// Failures counts the failed attempts since the start.
 	Failures uint64
+	// Gone reports whether the service has answered with 410, which ends the calls until a restart.
+	Gone bool
 }
 
 // MissedHeights returns the number of missed heights.
@@ -132,8 +135,9 @@ func (p *Progress) begin(settled uint64) (last uint64, first bool) {
 // here or in the node: some calls come twice then.
 func (p *Progress) advance(height uint64) {
 	p.mu.Lock()
-	p.begun, p.status.Height, p.status.Failing, p.status.Problem = true, height, time.Time{}, ""
+	p.begun, p.status.Height = true, height
 	p.mu.Unlock()
+	p.passed()
 
 	if err := atomicfile.Write(p.file, []byte(strconv.FormatUint(height, 10)+"\n"), 0o600); err != nil {
 		p.log.Warn("the last height that the webhook took cannot be stored; after a restart its calls come again",
@@ -156,7 +160,17 @@ func (p *Progress) failed(now time.Time, problem string) {
 func (p *Progress) passed() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.status.Failing, p.status.Problem = time.Time{}, ""
+	if !p.status.Gone {
+		p.status.Failing, p.status.Problem = time.Time{}, ""
+	}
+}
+
+// disable notes that the service wants no more calls.
+func (p *Progress) disable(now time.Time) {
+	p.mu.Lock()
+	p.status.Gone = true
+	p.mu.Unlock()
+	p.failed(now, statusError(http.StatusGone).Error())
 }
 
 // miss adds heights to the missed ones. They must be stored before the last height passes them.

@@ -2,6 +2,7 @@
 //
 // Calls are signed as Standard Webhooks describes (standardwebhooks.com). They come in the order of the heights, and each is repeated until the
 // service takes it: none is lost while the service or the node is down, and one may come twice, with the same id.
+// The status 410 ends the calls until the node starts again.
 //
 // A height that the node does not hold when its turn comes is missed, and does not delay later ones.
 // It is delivered out of order once its batch can be fetched; until then the [Progress] lists it.
@@ -204,7 +205,7 @@ func (c *Caller) step(ctx context.Context, height, settled, older uint64, known 
 }
 
 func (c *Caller) report(ctx context.Context, height uint64, err error) {
-	if ctx.Err() != nil {
+	if ctx.Err() != nil || c.cfg.Progress.Status().Gone {
 		return
 	}
 

@@ -31,5 +31,8 @@ func (hm *Monitor) webhookChecks(now time.Time) []wire.Check {
 	if !s.Failing.IsZero() && now.Sub(s.Failing) >= webhookLate {
 		state, remedy = wire.Degraded, "Check the service at webhook.url; the node repeats the call until it answers 2xx."
 	}
+	if s.Gone {
+		state, remedy = wire.Degraded, "The service wants no more calls. Unset webhook.url, or fix the service; then restart."
+	}
 	return []wire.Check{check(name, state, detail, remedy)}
 }

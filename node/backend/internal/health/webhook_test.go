@@ -65,6 +65,20 @@ func awaitStatus(t *testing.T, p *webhook.Progress, ok func(webhook.Status) bool
 	}
 }
 
+func TestAServiceThatIsGoneDegradesHealthAtOnce(t *testing.T) {
+	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusGone)
+	}))
+	t.Cleanup(service.Close)
+
+	hm := &Monitor{Config: Config{Webhook: callService(t, service.URL)}}
+	since := awaitStatus(t, hm.Webhook, func(s webhook.Status) bool { return s.Failures > 0 }).Failing
+	got := hm.webhookChecks(since)[0]
+	if got.Status != wire.Degraded || !strings.Contains(got.Detail, "410") || !strings.Contains(got.Remedy, "restart") {
+		t.Errorf("got %+v, want it degraded with the status 410 and a restart as the remedy", got)
+	}
+}
+
 func TestAWebhookThatKeepsFailingDegradesHealth(t *testing.T) {
 	var up atomic.Bool
 	service := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
