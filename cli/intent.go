@@ -233,6 +233,9 @@ type submitResult struct {
 	Unverified   bool              `json:"unverified,omitempty"`
 	Progress     *client.Progress  `json:"progress,omitempty"`
 
+	// Resumed reports whether the intent is that of an earlier command, so that this one has made none.
+	Resumed bool `json:"resumed,omitempty"`
+
 	// Intent and Accepted are the node's, and make the output a file for receipt verify.
 	Intent   json.RawMessage    `json:"intent,omitempty"`
 	Accepted *client.Acceptance `json:"accepted,omitempty"`
@@ -261,13 +264,14 @@ func (h submitFlags) waitAndPrint(
 	ctx context.Context, k *intentSubmitter, list []*intent.Signed, results []client.Result,
 ) error {
 	out, failed := make([]submitResult, len(list)), error(nil)
+	shown := ends{}
 	for n, r := range results {
 		id, err := list[n].ID(k.net)
 		if err != nil {
 			return err
 		}
 
-		out[n] = submitResult{ID: id, State: r.State, Code: r.Code, Detail: r.Detail}
+		out[n] = submitResult{ID: id, State: r.State, Code: r.Code, Detail: r.Detail, Resumed: r.Resumed}
 		out[n].Text, _ = list[n].Text(k.net) // cannot fail: the id is the hash of the text
 		if why := r.Pending; why != nil && r.Code == "" {
 			out[n].Code, out[n].Detail, out[n].BlockedBy = why.Code, why.Detail, why.BlockedBy
@@ -282,8 +286,13 @@ func (h submitFlags) waitAndPrint(
 			failed = errors.Join(failed, k.await(ctx, &out[n], client.State(h.Wait)))
 		}
 		k.noteIfDropped(list[n].From, &out[n])
+		shown[id] = out[n].State
+		if list[n].Kind == intent.Cancel && out[n].State != client.Dropped {
+			k.concludeCancelled(ctx, list[n])
+		}
 	}
 
+	k.concludeShown(ctx, shown)
 	return errors.Join(k.print(out), failed)
 }
 
@@ -434,6 +443,9 @@ func (h *submitResult) text(w io.Writer) {
 		return // the error has the reason
 	}
 	fmt.Fprintf(w, "%s is %s\n", h.ID, h.stateText())
+	if h.Resumed {
+		fmt.Fprintln(w, "an earlier command has signed it, and this one has made no other")
+	}
 	if h.Voided != nil && !strings.Contains(h.Detail, voidText(h.Voided)) { // the node's reason can have it
 		fmt.Fprintln(w, voidText(h.Voided))
 	}

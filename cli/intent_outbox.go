@@ -57,7 +57,7 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	case err != nil:
 		return err
 	case errors.Is(sent.Err, client.ErrUncertain):
-		return k.explainUncertain(sent)
+		return k.explainUncertain(sent, s.retryLimit(sent.Signed))
 	case sent.Err != nil:
 		return k.explainUnreachable(sent.Err)
 	}
@@ -102,7 +102,17 @@ func (s signFlags) reopen(ctx context.Context, k *intentSubmitter, signed *inten
 			return usererr.Remedy(cause, "do not repeat the command, which would make a second intent (%v)", err)
 		}
 	}
-	return usererr.Remedy(cause, "repeating this very command continues it, and makes no second intent")
+	return usererr.Remedy(cause, "repeating this very command continues it, and makes no second intent%s",
+		s.retryLimit(signed))
+}
+
+// retryLimit returns the end of a sentence which says that a command can be repeated.
+func (s signFlags) retryLimit(signed *intent.Signed) string {
+	if s.reference != "" {
+		return ""
+	}
+	expiry := time.Unix(signed.Expires, 0).UTC().Format(time.DateTime)
+	return ", until " + expiry + " UTC or until a command has shown its end"
 }
 
 // sendRetrying sends a wish. With --wait it does so again while the node may soon take what it refuses,
@@ -120,7 +130,11 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			return last, err
 		}
 		sent := box.SubmitAll(limited, k.net, []client.Wish{wish})[0]
-		_ = box.Close() // it only releases a lock
+		_ = box.Close()                       // it only releases a lock
+		if last.Code != "" && !last.Resumed { // the earlier call was this command's
+			sent.Resumed = false
+			sent.Result.Resumed = false
+		}
 
 		switch {
 		case sent.Err != nil && limited.Err() != nil && last.Code != "":
@@ -196,16 +210,16 @@ func (s signFlags) submitWithoutOutbox(ctx context.Context, k *intentSubmitter, 
 }
 
 // explainUncertain returns the error for an intent whose fate is not known, and prints a refusal.
-func (k *intentSubmitter) explainUncertain(sent client.Sent) error {
+func (k *intentSubmitter) explainUncertain(sent client.Sent, retryLimit string) error {
 	k.noteSubmitted(sent.Signed)
 	id, err := sent.Signed.ID(k.net)
 	if err == nil && sent.Code != "" {
-		err = k.print([]submitResult{{ID: id, Code: sent.Code, Detail: sent.Detail}})
+		err = k.print([]submitResult{{ID: id, Code: sent.Code, Detail: sent.Detail, Resumed: sent.Resumed}})
 	}
 	if sent.Code == "" { // no answer has come from a node, whatever a proxy said
 		sent.Err = usererr.Unreachable.Wrap(sent.Err)
 	}
 	doubt := fmt.Errorf("%w: paradox intent show %s tells. "+
-		"Repeating this very command is safe; any other would be a second intent", sent.Err, id)
+		"Repeating this very command is safe%s; any other would be a second intent", sent.Err, id, retryLimit)
 	return errors.Join(err, k.explainUnreachable(doubt))
 }

@@ -2,6 +2,8 @@ package cli
 
 import (
 	"net/http"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -26,6 +28,39 @@ func TestARepeatedCommandContinuesAWaitThatEnded(t *testing.T) {
 		if said := d.says(0, "is pending", pay...); strings.Contains(said, note) {
 			t.Errorf("%s: the third command says %q, want a payment of its own", c.why, said)
 		}
+	}
+}
+
+func TestAWaitIsNotContinuedOnceItsEndWasShown(t *testing.T) {
+	const pending, settled = `{"id":"ID","state":"pending"}`, `{"id":"ID",SETTLED}`
+	for name, c := range map[string]struct {
+		status  string
+		command []string
+		resumed bool
+	}{
+		"shown as pending": {pending, []string{"show"}, true},
+		"shown as settled": {settled, []string{"show"}, false},
+		"shown as dropped": {`{"id":"ID","state":"dropped"}`, []string{"show"}, false},
+		"cancelled":        {pending, []string{"cancel", "--nonce=5", "-y"}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			d := newScriptedNode(t)
+			d.status = pending
+			pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--json"}
+			said := d.says(exitFailed, "until a command has shown its end", append(pay, "--wait=settled", "--timeout=2s")...)
+
+			d.status = c.status
+			if c.command[0] == "show" {
+				d.expect(0, "", "intent", "show", regexp.MustCompile(`bafkrei\w+`).FindString(said),
+					"--network", filepath.Join(d.home, "net.json"), "--node", d.node.URL)
+			} else {
+				d.says(0, "", append([]string{"intent"}, c.command...)...)
+			}
+			if said := d.says(0, "", pay...); strings.Contains(said, `"resumed":true`) != c.resumed {
+				t.Errorf("got %s, want resumed: %t", said, c.resumed)
+			}
+		})
 	}
 }
 

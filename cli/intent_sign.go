@@ -28,7 +28,8 @@ func (intentPayCmd) Help() string {
 covered waits until it is, or until it expires.
 
 Each command is one payment. If its answer is lost, or --wait ends before the payment does, the next equal command
-continues it. A script gives --reference, with which it can repeat the command at any time. A blank one is none.`
+continues it and says so, until the payment expires or a command has shown its end. A script gives --reference, with
+which it can repeat the command at any time. A blank one is none.`
 }
 
 func (p intentPayCmd) Run(ctx context.Context, a *app) error {

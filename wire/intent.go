@@ -32,6 +32,9 @@ type Result struct {
 
 	Confirmed *Confirmation `json:"confirmed,omitempty"`
 	Voided    *Void         `json:"voided,omitempty"`
+
+	// Resumed is set by the Go client's outbox if an earlier call has signed the intent. No node sends it.
+	Resumed bool `json:"-"`
 }
 
 // Results are in the order of the submitted intents.

@@ -62,7 +62,8 @@ type outboxState struct {
 // A Wish is one intent that the caller wants, apart from its nonce and times.
 type Wish struct {
 	// Reference names the wish, such as by the number of an invoice. All calls with it are one payment.
-	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain].
+	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain]
+	// within the lifetime of its intent. A retry that is also uncertain begins that time anew.
 	// A reference that is empty or only white space is none.
 	Reference string
 	// Wallet pays, and Signer is the key that signs: the wallet's own or a session key.
@@ -130,6 +131,7 @@ func (o *Outbox) Close() error { return filelock.Release(o.lock) }
 // Submit signs an intent and submits it, as [Outbox.SubmitAll] does with a [Wish]. sign gets the nonce.
 // It is also called for a known reference: other content is [ErrReferenceConflict], and of equal
 // content the first intent is sent. With [ErrUncertain], the result has the node's answer, if any.
+// Its field Resumed reports whether it is the result of an earlier call.
 func (o *Outbox) Submit(
 	ctx context.Context, reference string, wallet, signer intent.Key, sign func(nonce uint64) (*intent.Signed, error),
 ) (*Result, error) {
@@ -168,6 +170,8 @@ func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish
 	out := make([]Sent, len(wishes))
 	for k, j := range c.jobs {
 		out[k] = j.Sent
+		out[k].Resumed = j.Resumed && (!j.lapsed || !j.renewed)
+		out[k].Result.Resumed = out[k].Resumed
 	}
 	return out
 }
@@ -208,8 +212,9 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	return out, nil
 }
 
-// Reopen makes the next equal wish continue an intent without a reference, as after [ErrUncertain].
-// Call it if the wait for the intent has ended without a result, and the user may repeat the call.
+// Reopen makes the next equal wish continue an intent without a reference, as after [ErrUncertain],
+// until it expires or [Outbox.Conclude] ends it. Call it if the wait for the intent has ended without a
+// result, and the user may repeat the call.
 func (o *Outbox) Reopen(s *intent.Signed) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()

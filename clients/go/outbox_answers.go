@@ -150,14 +150,14 @@ func (c *call) keep(j *job, f fate) {
 		if j.State == Settled && c.net != nil {
 			_ = c.markSettled(r, j.Signed) // without the mark, a node is asked again
 		}
-	case f == mayArrive:
+	case f == mayArrive, j.lapsed && j.hasOutlived():
 		c.open[r.name] = r
+		if j.retriedAt != 0 {
+			c.prolong(r, j.retriedAt)
+		}
 
 	case f == known, j.Code == intent.NonceUsed, j.Code == intent.Equivocation:
-		if err = c.markSent(r); err == nil {
-			r.suffix = sentSuffix
-			delete(c.open, r.name)
-		}
+		err = c.closeRecord(r)
 	default:
 		// The next wish gets the nonce, so the network can take at most one of the two.
 		err = c.remove(r.name)

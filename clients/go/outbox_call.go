@@ -34,6 +34,12 @@ type job struct {
 	unwritten bool
 	// renew reports whether an answer has called for a new attempt. A call makes at most one.
 	renew bool
+	// renewed reports whether this call has made that attempt.
+	renewed bool
+	// retriedAt is the time of the draft, in Unix seconds, if the job continues an open record in time.
+	retriedAt int64
+	// lapsed reports whether the job is a new payment under the nonce of an open record that has paid nothing.
+	lapsed bool
 }
 
 func (c *call) run(ctx context.Context) {
@@ -174,8 +180,12 @@ func (c *call) withoutNonce(j *job, cause error) error {
 	}
 
 	for _, open := range c.open {
-		if draft, err := j.Draft(open.last().Nonce); err == nil && sameWish(open.last().Intent, *draft) {
+		draft, err := j.Draft(open.last().Nonce)
+		if err == nil && sameWish(open.last().Intent, *draft) && !open.hasLapsed(draft) {
 			j.Signed, j.Resumed = open.last(), true
+			if c.busy[open.name] == nil {
+				c.prolong(open, draft.Created)
+			}
 			return uncertain(cause)
 		}
 	}
@@ -195,20 +205,28 @@ func (c *call) signFirst(j *job, w *Nonce) error {
 
 	r := &record{name: nameOf(j.Reference), suffix: keptSuffix}
 	if j.Reference == "" {
-		for name, open := range c.open {
-			if c.busy[name] == nil && sameWish(open.last().Intent, *draft) {
-				j.record, j.Signed, j.Resumed, c.busy[name] = open, open.last(), true, c.done
-				c.hold(open, false)
-				return nil
+		open, err := c.repeated(draft, w)
+		if err != nil {
+			return err
+		}
+		if open != nil {
+			j.record, j.Signed, j.Resumed, c.busy[open.name] = open, open.last(), true, c.done
+			if j.lapsed = open.hasLapsed(draft); !j.lapsed {
+				j.retriedAt = draft.Created
 			}
+			c.hold(open, false)
+			return nil
 		}
 		r = &record{name: rand.Text(), suffix: openSuffix}
 	}
 	return c.sign(j, r, draft, nonce)
 }
 
-// hasOutlived reports whether a job asks to be renewed, and its last attempt was dropped and has expired.
+// hasOutlived reports whether a job is to be renewed, and its last attempt was dropped and has expired.
 func (j *job) hasOutlived() bool {
+	if j.lapsed {
+		return j.State == Dropped && !j.renewed
+	}
 	return j.Renew && j.Resumed && j.State == Dropped && time.Now().Unix() >= j.record.last().Expires
 }
 
@@ -223,10 +241,11 @@ func (c *call) signAnew(j *job) error {
 		return uncertain(errors.New("the node refuses it as expired; are both clocks right?"))
 	}
 
-	if err := c.sign(j, j.record, draft, old.Nonce); err != nil {
-		return uncertain(err)
+	err = c.sign(j, j.record, draft, old.Nonce)
+	if j.renewed = err == nil; j.renewed || j.lapsed {
+		return err
 	}
-	return nil
+	return uncertain(err)
 }
 
 // sign signs a draft, and makes it the last attempt of the job's record r.

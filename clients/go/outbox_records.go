@@ -24,6 +24,7 @@ const (
 	sentSuffix    = ".sent"    // of one without, which only holds its nonce
 	earlierSuffix = ".earlier" // beside one of the first two: the list of its expired predecessors
 	foreignSuffix = ".foreign" // beside the first, and empty: its intent pays another outbox's wish
+	retrySuffix   = ".retry"   // beside the second: until when an equal wish is its retry, in Unix seconds
 
 	// settledDir has the settled references, so that reading the outbox does not take longer with each.
 	settledDir = "settled"
@@ -39,6 +40,8 @@ type record struct {
 	settled bool
 	// foreign reports whether the intent stands for a wish of another outbox.
 	foreign bool
+	// retryUntil is the time in Unix seconds up to which retries have kept the record open, or 0.
+	retryUntil int64
 }
 
 func (r *record) last() *intent.Signed { return r.attempts[len(r.attempts)-1] }
@@ -131,6 +134,9 @@ func readRecord(dir, name, suffix string) (*record, error) {
 	// A crash can leave the last attempt in the list, and an older release the list of a forgotten wish.
 	earlier = slices.DeleteFunc(earlier, func(s *intent.Signed) bool { return s.Sig == last.Sig || s.Nonce != last.Nonce })
 	r := &record{name: name, suffix: suffix, attempts: append(earlier, last), written: info.ModTime()}
+	if suffix == openSuffix {
+		r.retryUntil = readRetryUntil(dir, name)
+	}
 	_, err = os.Stat(filepath.Join(dir, name+foreignSuffix))
 	r.foreign = err == nil
 	return r, unlessMissing(err)
@@ -145,12 +151,6 @@ func (o *Outbox) write(r *record) error {
 		}
 	}
 	return atomicfile.Write(path+r.suffix, r.last().Encode(), 0o600)
-}
-
-// markSent notes that a record without a reference has ended its call, so that an equal wish is a new one.
-func (o *Outbox) markSent(r *record) error {
-	path := filepath.Join(o.dir, r.name)
-	return os.Rename(path+openSuffix, path+sentSuffix)
 }
 
 // markForeign notes that a reference's intent pays another wish. The reference stays with it, because
@@ -185,7 +185,7 @@ func (o *Outbox) markSettled(r *record, settled *intent.Signed) error {
 // remove deletes the files of a name.
 func (o *Outbox) remove(name string) error {
 	files := []string{name + keptSuffix, name + openSuffix, name + sentSuffix, name + earlierSuffix, name + foreignSuffix}
-	for _, file := range append(files, filepath.Join(settledDir, name+keptSuffix)) {
+	for _, file := range append(files, name+retrySuffix, filepath.Join(settledDir, name+keptSuffix)) {
 		if err := unlessMissing(os.Remove(filepath.Join(o.dir, file))); err != nil {
 			return err
 		}

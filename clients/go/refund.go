@@ -163,5 +163,5 @@ func (c *Client) refundOf(ctx context.Context, f *network.File, p *Payment, id *
 			return nil, err
 		}
 	}
-	return &Sent{Result: Result{ID: id, State: status.State}, Signed: s, Resumed: true}, nil
+	return &Sent{Result: Result{ID: id, State: status.State, Resumed: true}, Signed: s, Resumed: true}, nil
 }

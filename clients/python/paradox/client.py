@@ -8,7 +8,7 @@ import urllib.error
 import urllib.parse
 import urllib.request
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from typing import Any, Literal, overload
 
 from . import intent
@@ -56,7 +56,9 @@ class Status:
     """What became of an intent: pending, accepted, settled or dropped. `header` is that of the height that accepted it, proven by `receipt`.
 
     `confirmed` is set while the intent has a confirmation that counts, proven by `confirmation`. `voided` is set if one has become void, also
-    when the intent is confirmed again or has ended. `void` is the node's claim about that, with `height`, `generation` and `cause`."""
+    when the intent is confirmed again or has ended. `void` is the node's claim about that, with `height`, `generation` and `cause`.
+
+    `resumed` is set by `send` if an earlier call has signed the payment, so that this one has made none."""
 
     id: str
     state: str
@@ -68,6 +70,7 @@ class Status:
     confirmation: dict[str, Any] | None = None
     voided: bool = False
     void: dict[str, Any] | None = None
+    resumed: bool = field(default=False, compare=False)
 
     def voids(self, earlier: Slice | None) -> bool:
         """Reports whether an earlier confirmation is void. The intent may still settle. A node that is only behind voids nothing."""
@@ -147,10 +150,11 @@ class Client:
         self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
     ) -> Status:
         """Signs a payment as `pay` does, and submits it. It is paid once `wait` finds it settled. After UncertainError, repeat the call: all calls with
-        one reference are one payment, and so is a call without one that repeats an uncertain one. A blank reference is none."""
+        one reference are one payment, and so is a call without one that repeats an uncertain one within its lifetime, unless `status` or
+        `wait` has shown its end. A blank reference is none."""
         reference = _named(reference)
         draft = self._draft(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime)
-        record = (reference is None and self.outbox.claim(draft)) or self._begin(key, draft, reference)
+        record = (reference is None and self._repeated(draft)) or self._begin(key, draft, reference)
         id = intent.intent_id(self.network, record.attempts[0])
         try:
             result = self._deliver(record, key, draft)
@@ -162,7 +166,24 @@ class Client:
             raise
         if record.resumed:
             self.outbox.mark(id, "sent")
-        return result
+        earlier = record.resumed and any(intent.intent_id(self.network, a) == result.id for a in record.attempts)
+        return replace(result, resumed=earlier)
+
+    def _repeated(self, draft: intent.Intent) -> Record | None:
+        """Returns the uncertain wish that a draft continues. A lapsed one is continued only if it has paid nothing and can be signed anew."""
+        while (record := self.outbox.claim(draft)) and record.lapsed:
+            id = intent.intent_id(self.network, record.attempts[0])
+            try:
+                results = self._submit(list(record.attempts))
+            except BaseException as error:
+                self.outbox.mark(id, "open")
+                if isinstance(error, (NodeError, *_NO_ANSWER)):
+                    raise UncertainError(id, str(error)) from error
+                raise
+            if "signer" not in draft and all(r.get("code") == "expired" for r in results):
+                break
+            self.outbox.mark(id, "sent")
+        return record
 
     def _payment(self, payer: str, to: str, mint: str, amount: str, memo: str | None) -> intent.Intent:
         m = self.network.mint(mint)
@@ -481,7 +502,9 @@ class Client:
 
     def status(self, id: str) -> Status:
         """Returns what became of an intent. An acceptance is checked by its receipt."""
-        return self._status(id, self._ask(f"/api/intents/{id}"))
+        status = self._status(id, self._ask(f"/api/intents/{id}"))
+        self.outbox.conclude(id, status.state)
+        return status
 
     def _status(self, id: str, answer: dict[str, Any]) -> Status:
         status, proof = self._state(id, answer), answer.get("confirmed")
@@ -532,6 +555,7 @@ class Client:
             known = True
             voided, confirmed = voided or status.voided or status.voids(confirmed), status.confirmed or confirmed
             if status.state in (state, "settled", "dropped") or (state == "confirmed" and (status.confirmed or status.header)):
+                self.outbox.conclude(id, status.state)
                 return replace(status, voided=voided)
             if time.monotonic() > end:
                 raise TimeoutError(f"{id} is {status.state} after {timeout} s: {status.code} {status.detail}; it goes on by itself, ask for its status later")

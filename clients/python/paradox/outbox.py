@@ -1,5 +1,6 @@
 """The outbox: what was signed for each wish, and the nonces that it holds."""
 
+import contextlib
 import functools
 import hashlib
 import json
@@ -10,8 +11,7 @@ import time
 import uuid
 import weakref
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from . import intent
 from .errors import NodeError, ReferenceConflictError
@@ -23,6 +23,7 @@ _MARGIN = 60  # seconds for which a nonce is held after its intent's expiry, bec
 # A row is one signed intent. The rows of a wish share its name and one nonce. The state is one of:
 # signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost),
 # claimed (it was open, and a call sends it again), foreign (another outbox signed the same bytes for another wish).
+# Retries of an open wish move `expires` beyond the intent's own expiry.
 _SCHEMA = """
 CREATE TABLE IF NOT EXISTS intents (
     id TEXT PRIMARY KEY, name TEXT NOT NULL, named INTEGER NOT NULL, wish TEXT NOT NULL, key TEXT NOT NULL,
@@ -44,11 +45,13 @@ class Nonces:
 
 @dataclass(frozen=True)
 class Record:
-    """Everything that was signed for a wish, the newest last. `resumed` tells that an earlier call signed it."""
+    """Everything that was signed for a wish, the newest last. `resumed` tells that an earlier call signed it,
+    and `lapsed` that this call comes too late to be its retry."""
 
     name: str
     attempts: tuple[Intent, ...]
     resumed: bool
+    lapsed: bool = False
 
 
 def _wish(i: Intent) -> str:
@@ -144,13 +147,32 @@ class Outbox:
             return Record(name, (signed,), False)
 
     def claim(self, draft: Intent) -> Record | None:
-        """Takes over an equal wish without a reference whose answer was lost."""
+        """Takes over an equal wish without a reference whose answer was lost. A retry that comes within the wish's
+        lifetime begins that time anew, so that retries outlast an outage."""
         with self._transaction() as db:
-            query = "SELECT name FROM intents WHERE named = 0 AND state = 'open' AND wish = ?"
+            query = (
+                "SELECT name, expires FROM intents WHERE named = 0 AND state = 'open' AND wish = ?"
+                " ORDER BY expires DESC"
+            )
             if (row := db.execute(query, (_wish(draft),)).fetchone()) is None:
                 return None
-            db.execute("UPDATE intents SET state = 'claimed' WHERE name = ?", row)
-            return self._record(row[0], draft)
+
+            name, lapsed = row[0], draft["created"] >= row[1]
+            query = "UPDATE intents SET state = 'claimed', expires = MAX(expires, ?) WHERE name = ?"
+            db.execute(query, (0 if lapsed else draft["expires"], name))
+            record = self._record(name, draft)
+            return record and replace(record, lapsed=lapsed)
+
+    def conclude(self, id: str, state: str) -> None:
+        """Makes the next equal wish a new one if the caller has seen the end of an intent whose answer was lost. A
+        dropped intent ends its wish only if nothing else was signed for that."""
+        if state not in ("settled", "dropped"):
+            return
+        with contextlib.suppress(sqlite3.Error), self._transaction() as db:  # a closed outbox must not fail a query
+            query = "SELECT name FROM intents WHERE name = (SELECT name FROM intents WHERE id = ? AND state = 'open')"
+            rows = db.execute(query, (id,)).fetchall()
+            if len(rows) == 1 or (rows and state == "settled"):
+                db.execute("UPDATE intents SET state = 'sent' WHERE name = ?", rows[0])
 
     def renew(self, network: Network, record: Record, signed: Intent) -> Record:
         """Adds an attempt to an expired record, unless another call has just done so."""
@@ -185,7 +207,7 @@ class Outbox:
         with self._transaction() as db:
             db.execute("UPDATE intents SET state = ? WHERE name = (SELECT name FROM intents WHERE id = ?)", (state, id))
 
-    @contextmanager
+    @contextlib.contextmanager
     def _transaction(self) -> Iterator[sqlite3.Connection]:
         with self._lock:
             if self._inherited:

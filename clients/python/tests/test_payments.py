@@ -69,6 +69,41 @@ class Paying(unittest.TestCase):
             renewed = intent.from_json(FILE.network, json.dumps(self.client.sent[1]))
             self.assertEqual(status.id, intent.verify(FILE.network, renewed))
 
+    def pay_later(self, seconds):
+        with mock.patch("time.time", return_value=time.time() + seconds):
+            return self.client.send(KEY, PAYEE, "USDC", "1")
+
+    def lose_an_answer(self):
+        """Makes a payment whose answer is lost, and returns its id. The node then takes everything."""
+        self.client.result = reset
+        with self.assertRaises(UncertainError) as lost:
+            self.pay_later(0)
+        self.client.next += 1
+        self.client.result = lambda signed: {"state": "pending"}
+        return lost.exception.id
+
+    def test_a_lost_answer_is_continued_only_within_its_lifetime(self):
+        for seconds, resumed in ((1700, True), (1801, False), (7 * 86_400, False)):
+            self.setUp()
+            first = self.lose_an_answer()
+            status = self.pay_later(seconds)
+            self.assertEqual((status.resumed, status.id == first), (resumed, resumed), seconds)
+
+    def test_retries_outlast_an_outage_that_is_longer_than_the_lifetime(self):
+        first = self.lose_an_answer()
+        with mock.patch.object(self.client, "result", reset):
+            for seconds in range(1200, 6000, 1200):
+                self.assertRaises(UncertainError, self.pay_later, seconds)
+        self.assertEqual(self.pay_later(6000).id, first)
+
+    def test_a_payment_is_not_continued_once_its_end_was_shown(self):
+        for state, resumed in (("pending", True), ("dropped", False)):
+            self.setUp()
+            first = self.lose_an_answer()
+            with mock.patch.object(self.client, "_ask_once", return_value={"state": state}):
+                self.client.status(first)
+            self.assertEqual(self.pay_later(0).resumed, resumed, state)
+
     def test_a_used_nonce_is_a_failure_only_with_the_whole_history(self):
         self.client.send(KEY, PAYEE, "USDC", "1", reference="order 7")
         self.client.result = lambda signed: {"code": "nonce_used"}

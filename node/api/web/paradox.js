@@ -5371,10 +5371,12 @@ function gist(status) {
 var Follower = class {
   settings;
   nodes;
+  onEnd;
   streams = 0;
-  constructor(settings, nodes) {
+  constructor(settings, nodes, onEnd) {
     this.settings = settings;
     this.nodes = nodes;
+    this.onEnd = onEnd;
   }
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
   async *follow(id, { signal, members = false, wait = false }) {
@@ -5386,11 +5388,15 @@ var Follower = class {
       const [now, voided] = [gist(status), news || voids(status, confirmed)];
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? void 0 : confirmed);
+      const ended = status.state === "settled" || status.state === "dropped";
+      if (ended) {
+        await this.onEnd(status);
+      }
       if (now !== last) {
         last = now;
         yield voided ? { ...status, voided } : status;
       }
-      if (status.state === "settled" || status.state === "dropped") {
+      if (ended) {
         return;
       }
     }
@@ -6611,6 +6617,7 @@ var Vault = class {
 
 // packages/client/dist/webhook.js
 var tolerance = 3e5;
+var longestBody = 16 << 20;
 var types = ["wallet.settled", "wallet.confirmed", "wallet.voided"];
 var invalid4 = (detail, cause) => new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_WEBHOOK, { detail }, { cause });
 function fromBase64(text3) {
@@ -6627,6 +6634,22 @@ function header({ headers }, name) {
   }
   return value;
 }
+function bytesOf(body) {
+  const bytes = typeof body === "string" ? new TextEncoder().encode(body.slice(0, longestBody + 1)) : new Uint8Array(body.buffer, body.byteOffset, body.byteLength);
+  if (bytes.length > longestBody) {
+    throw invalid4("its body has more than 16 MiB");
+  }
+  return bytes;
+}
+async function signatureOf(secret, prefix2, body) {
+  const head = new TextEncoder().encode(prefix2);
+  const signed = new Uint8Array(head.length + body.length);
+  signed.set(head);
+  signed.set(body, head.length);
+  const key = await crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, ["sign"]);
+  return new Uint8Array(await crypto.subtle.sign("HMAC", key, signed));
+}
+var equal = (got, want) => got.length === want.length && want.reduce((difference, byte, k) => difference | byte ^ got[k], 0) === 0;
 async function verified(call, now) {
   const secret = fromBase64(`${call.secret ?? ""}`.trim().replace(/^whsec_/, ""));
   if (secret.length === 0) {
@@ -6635,19 +6658,17 @@ async function verified(call, now) {
   if (typeof call.body !== "string" && !ArrayBuffer.isView(call.body)) {
     throw invalid4("the body must be the text or the bytes that came, not parsed JSON");
   }
-  const body = typeof call.body === "string" ? call.body : new TextDecoder().decode(call.body);
+  const body = bytesOf(call.body);
   const time = header(call, "webhook-timestamp");
-  const signed = new TextEncoder().encode(`${header(call, "webhook-id")}.${time}.${body}`);
-  const key = await crypto.subtle.importKey("raw", secret, { name: "HMAC", hash: "SHA-256" }, false, ["verify"]);
   const signatures = header(call, "webhook-signature").split(" ", 16).filter((s) => s.startsWith("v1,"));
-  const holds2 = await Promise.all(signatures.map((s) => crypto.subtle.verify("HMAC", key, fromBase64(s.slice(3)), signed)));
-  if (!holds2.includes(true)) {
+  const want = await signatureOf(secret, `${header(call, "webhook-id")}.${time}.`, body);
+  if (!signatures.some((s) => equal(fromBase64(s.slice(3)), want))) {
     throw invalid4("no signature holds; compare the secret, and pass the body as it came");
   }
   if (!(Math.abs(now - Number(time) * 1e3) <= tolerance)) {
     throw invalid4("its time is more than five minutes from this clock");
   }
-  return body;
+  return new TextDecoder().decode(body);
 }
 function readPayment(network, to, a) {
   const [amount, memo] = [a.amount("amount"), a.has("memo") ? a.text("memo") : void 0];
@@ -6894,6 +6915,9 @@ var Wishes = class {
   lock = new Lock();
   // The references that a call is working on. An equal wish is not a retry of those.
   active = /* @__PURE__ */ new Set();
+  // Only a failed call leaves an open record, so the store is not read for a status until the count has changed.
+  failures = 0;
+  noneOpenAt;
   constructor(settings, nodes, time) {
     this.settings = settings;
     this.nodes = nodes;
@@ -6905,9 +6929,9 @@ var Wishes = class {
   async submit(plan, signal) {
     signal?.throwIfAborted();
     const { store } = this.settings;
-    const open = (r) => (!r.named || r.reference.trim() === "") && !r.known && maybeSent(r) && !this.active.has(r.reference) && this.isOf(r, plan);
+    const open = (r) => isOpen(r) && !this.active.has(r.reference) && this.isOf(r, plan);
     const reference = plan.reference ?? (await store.list()).find(open)?.reference ?? encodeHex(crypto.getRandomValues(new Uint8Array(16)));
-    return this.exclusive(reference, async () => {
+    const sent = await this.exclusive(reference, async () => {
       signal?.throwIfAborted();
       const kept = await store.get(reference);
       if (kept === void 0) {
@@ -6919,11 +6943,51 @@ var Wishes = class {
       if (kept.foreign) {
         throw foreignError("", kept.id);
       }
-      return this.resume({ ...kept, named: kept.named || plan.reference !== void 0 }, plan, signal).catch((error) => {
+      return this.resume({ ...kept, named: kept.named || plan.reference !== void 0 }, plan, signal).catch(async (error) => {
+        await this.prolong(reference, signal).catch(() => void 0);
         const silent = isParadoxError(error) && silences.includes(error.code);
         throw silent && maybeSent(kept) ? uncertainError(kept, [{ node: "", reason: error.message }], error) : error;
       });
+    }).catch((error) => {
+      this.failures++;
+      throw error;
     });
+    return sent ?? this.submit(plan, signal);
+  }
+  /** Makes the next equal wish a new one if the caller is shown the end of an intent whose answer was lost. */
+  async conclude(id, state) {
+    if (this.noneOpenAt === this.failures || state !== "settled" && state !== "dropped") {
+      return;
+    }
+    const failures = this.failures;
+    const records = (await this.settings.store.list().catch(() => void 0))?.filter(isOpen);
+    if (records?.length === 0) {
+      this.noneOpenAt = failures;
+    }
+    for (const record of records ?? []) {
+      const attempts = attemptsOf(record);
+      const ended = attempts.some((a) => a.id === id) && (state === "settled" || attempts.length === 1);
+      if (ended && !this.active.has(record.reference)) {
+        await this.close(record).catch(() => void 0);
+      }
+    }
+  }
+  /** Stops equal wishes from continuing a record. It stays, because an error has given its reference to the caller. */
+  close(record) {
+    return this.settings.store.set({ ...record, named: true, known: true });
+  }
+  /** Keeps an open record for another lifetime after a retry that was in time and has failed, so that retries outlast an outage. */
+  async prolong(reference, signal) {
+    const { store, network, clock } = this.settings;
+    const record = await store.get(reference);
+    if (record === void 0 || !isOpen(record)) {
+      return;
+    }
+    const intent = parseIntentText(network, record.text);
+    const now = await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1e3)));
+    if (!hasLapsed(record, intent, now)) {
+      await store.set({ ...record, retryUntil: Number(now + intent.expires - intent.created) });
+    }
   }
   /** Returns the error that names the attempt of a record which has come furthest. */
   async conflict(record, signal) {
@@ -6998,11 +7062,16 @@ var Wishes = class {
     const sent = await this.deliver(record, expired !== void 0, signal);
     return { ...sent, resumed: sent.id !== record.id };
   }
+  /** Continues a record. It returns nothing if the wish comes too late to be the retry of what that has paid. */
   async resume(record, plan, signal) {
     const intent = parseIntentText(this.settings.network, record.text);
     const now = await this.time.now(signal);
     const over = intent.expires <= now;
     const statuses = record.known || over || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
+    if (plan.reference === void 0 && hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s)) {
+      await this.close(record);
+      return void 0;
+    }
     const found = await this.found(record, statuses, (s) => s.state === "pending" || !over && s.id === record.id);
     if (found !== void 0) {
       return found;
@@ -7111,6 +7180,8 @@ function attemptsOf({ earlier = [], id, text: text3, sig, form }) {
   return sig === void 0 ? earlier : [...earlier, { id, text: text3, sig, ...form && { form } }];
 }
 var maybeSent = (record) => attemptsOf(record).length > 0;
+var isOpen = (r) => (!r.named || r.reference.trim() === "") && !r.known && maybeSent(r);
+var hasLapsed = (record, intent, now) => now >= intent.expires && now >= (record.retryUntil ?? 0);
 var lacksHeights = (s) => s.state === "unknown" && s.first !== void 0;
 var uncertainError = ({ id, reference }, attempts, cause) => new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause });
 function foreignError(node, id) {
@@ -7135,7 +7206,8 @@ function createParadoxClient(config) {
     const build = (nonce, created) => create(network, { ...rest, from, signer: signer.address, nonce, created });
     return wishes.submit({ signer, from, reference: `${reference ?? ""}`.trim() === "" ? void 0 : reference, renew, nonce: fixed2, build, check, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
   };
-  const follower = new Follower(settings, nodes);
+  const show2 = (status) => wishes.conclude(status.id, status.state).then(() => status);
+  const follower = new Follower(settings, nodes, show2);
   const vault = new Vault(settings, nodes);
   const cancel = wish("cancel", createCancelIntent);
   const pay = wish("pay", createPayIntent);
@@ -7166,7 +7238,7 @@ function createParadoxClient(config) {
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, parseIntentId(id), options?.signal, { members: options?.members ?? false }),
+    status: (id, options) => fetchStatus(settings, nodes, parseIntentId(id), options?.signal, { members: options?.members ?? false }).then(show2),
     follow: (id, options) => follower.follow(parseIntentId(id), options ?? {}),
     waitFor: (id, state, options) => follower.waitFor(parseIntentId(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),

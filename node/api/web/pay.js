@@ -8,6 +8,8 @@ import { client, mintNamed, money, sol } from "./network.js";
 import { attempt, onSubmit } from "./notice.js";
 import {
   PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
+  PARADOX_ERROR__CLIENT__REFUSED,
+  PARADOX_ERROR__CLIENT__UNCERTAIN,
   formatDecimal,
   isOnCurve,
   isParadoxError,
@@ -120,13 +122,39 @@ export function fillRefund({ id, from, intent }) {
 }
 
 /**
+ * The references of the payments whose answers were lost, by their content.
+ * @type {Map<string, string>}
+ */
+const uncertain = new Map();
+
+/**
+ * Sends a payment, or continues an equal one whose answer was lost. The person was told to press the button
+ * again, which must be safe at any time, also once Activity has seen the first one settled.
+ * @param {Payment} payment
+ * @param {{ signal: AbortSignal }} options
+ */
+async function payOnce(payment, options) {
+  const content = [payment.signer.address, payment.to, payment.mint, payment.amount, payment.memo].join(" ");
+  const reference = uncertain.get(content);
+  try {
+    const sent = await client.pay(reference === undefined ? payment : { ...payment, reference, renew: true }, options);
+    uncertain.delete(content);
+    return sent;
+  } catch (error) {
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) uncertain.set(content, error.context.reference);
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.unanimous) uncertain.delete(content);
+    throw error;
+  }
+}
+
+/**
  * Sends a payment of the form. One with the memo of a refund is sent as that, so at most once.
  * @param {Payment} payment
  * @param {{ signal: AbortSignal }} options
  */
 async function payOrRefund(payment, options) {
   const [, digest] = refundMemo.exec(payment.memo ?? "") ?? [];
-  if (digest === undefined) return client.pay(payment, options);
+  if (digest === undefined) return payOnce(payment, options);
 
   const { id, intent } = await client.status(`bafkrei${digest}`, options);
   const { signer: payer, to, mint, amount } = payment;

@@ -203,7 +203,8 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
       );
     };
 
-  const follower = new Follower(settings, nodes);
+  const show = (status: IntentStatus): Promise<IntentStatus> => wishes.conclude(status.id, status.state).then(() => status);
+  const follower = new Follower(settings, nodes, show);
   const vault = new Vault(settings, nodes);
   const cancel = wish<CancelInput, Intent>('cancel', createCancelIntent);
   const pay = wish('pay', createPayIntent);
@@ -234,7 +235,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, parseIntentId(id), options?.signal, { members: options?.members ?? false }),
+    status: (id, options) => fetchStatus(settings, nodes, parseIntentId(id), options?.signal, { members: options?.members ?? false }).then(show),
     follow: (id, options) => follower.follow(parseIntentId(id), options ?? {}),
     waitFor: (id, state, options) => follower.waitFor(parseIntentId(id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),

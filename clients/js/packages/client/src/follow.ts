@@ -45,6 +45,7 @@ export class Follower {
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
+    private readonly onEnd: (status: IntentStatus) => Promise<unknown>,
   ) {}
 
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
@@ -57,11 +58,15 @@ export class Follower {
       const [now, voided] = [gist(status), news || voids(status, confirmed)];
       reported = status.void ?? reported;
       confirmed = status.confirmed ?? (voided ? undefined : confirmed);
+      const ended = status.state === 'settled' || status.state === 'dropped';
+      if (ended) {
+        await this.onEnd(status);
+      }
       if (now !== last) {
         last = now;
         yield voided ? { ...status, voided } : status;
       }
-      if (status.state === 'settled' || status.state === 'dropped') {
+      if (ended) {
         return;
       }
     }

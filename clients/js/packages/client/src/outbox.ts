@@ -23,6 +23,8 @@ export interface OutboxRecord {
   readonly refused?: boolean;
   /** A node said that another outbox signed the same intent for another wish. */
   readonly foreign?: boolean;
+  /** Until when, in Unix seconds, retries have kept a wish without a reference open. */
+  readonly retryUntil?: number;
   /** What was signed for the wish before, under the same nonce, and has expired. */
   readonly earlier?: readonly Attempt[];
 }

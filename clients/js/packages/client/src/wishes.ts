@@ -62,6 +62,9 @@ export class Wishes {
   private readonly lock = new Lock();
   // The references that a call is working on. An equal wish is not a retry of those.
   private readonly active = new Set<string>();
+  // Only a failed call leaves an open record, so the store is not read for a status until the count has changed.
+  private failures = 0;
+  private noneOpenAt: number | undefined;
 
   constructor(
     private readonly settings: Settings,
@@ -78,11 +81,11 @@ export class Wishes {
     const { store } = this.settings;
 
     // Without a reference, a wish continues an equal one whose fate is unknown, so that a plain retry does not pay twice.
-    const open = (r: OutboxRecord): boolean => (!r.named || r.reference.trim() === '') && !r.known && maybeSent(r) && !this.active.has(r.reference) && this.isOf(r, plan);
+    const open = (r: OutboxRecord): boolean => isOpen(r) && !this.active.has(r.reference) && this.isOf(r, plan);
     const reference =
       plan.reference ?? (await store.list()).find(open)?.reference ?? encodeHex(crypto.getRandomValues(new Uint8Array(16)));
 
-    return this.exclusive(reference, async () => {
+    const sent = await this.exclusive(reference, async () => {
       signal?.throwIfAborted();
       const kept = await store.get(reference);
       if (kept === undefined) {
@@ -94,11 +97,54 @@ export class Wishes {
       if (kept.foreign) {
         throw foreignError('', kept.id);
       }
-      return this.resume({ ...kept, named: kept.named || plan.reference !== undefined }, plan, signal).catch((error: unknown) => {
+      return this.resume({ ...kept, named: kept.named || plan.reference !== undefined }, plan, signal).catch(async (error: unknown) => {
+        await this.prolong(reference, signal).catch(() => undefined); // the caller needs the first error
         const silent = isParadoxError(error) && silences.includes(error.code);
         throw silent && maybeSent(kept) ? uncertainError(kept, [{ node: '', reason: error.message }], error) : error;
       });
+    }).catch((error: unknown) => {
+      this.failures++;
+      throw error;
     });
+    return sent ?? this.submit(plan, signal);
+  }
+
+  /** Makes the next equal wish a new one if the caller is shown the end of an intent whose answer was lost. */
+  async conclude(id: IntentId, state: string): Promise<void> {
+    if (this.noneOpenAt === this.failures || (state !== 'settled' && state !== 'dropped')) {
+      return;
+    }
+    const failures = this.failures;
+    const records = (await this.settings.store.list().catch(() => undefined))?.filter(isOpen);
+    if (records?.length === 0) {
+      this.noneOpenAt = failures;
+    }
+    for (const record of records ?? []) {
+      const attempts = attemptsOf(record);
+      const ended = attempts.some((a) => a.id === id) && (state === 'settled' || attempts.length === 1);
+      if (ended && !this.active.has(record.reference)) {
+        await this.close(record).catch(() => undefined); // the status holds all the same
+      }
+    }
+  }
+
+  /** Stops equal wishes from continuing a record. It stays, because an error has given its reference to the caller. */
+  private close(record: OutboxRecord): Promise<void> {
+    return this.settings.store.set({ ...record, named: true, known: true });
+  }
+
+  /** Keeps an open record for another lifetime after a retry that was in time and has failed, so that retries outlast an outage. */
+  private async prolong(reference: string, signal?: AbortSignal): Promise<void> {
+    const { store, network, clock } = this.settings;
+    const record = await store.get(reference);
+    if (record === undefined || !isOpen(record)) {
+      return;
+    }
+    const intent = parseIntentText(network, record.text);
+    const now = await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1000)));
+    if (!hasLapsed(record, intent, now)) {
+      await store.set({ ...record, retryUntil: Number(now + intent.expires - intent.created) });
+    }
   }
 
   /** Returns the error that names the attempt of a record which has come furthest. */
@@ -179,11 +225,17 @@ export class Wishes {
     return { ...sent, resumed: sent.id !== record.id };
   }
 
-  private async resume(record: OutboxRecord, plan: WishPlan, signal?: AbortSignal): Promise<SentIntent> {
+  /** Continues a record. It returns nothing if the wish comes too late to be the retry of what that has paid. */
+  private async resume(record: OutboxRecord, plan: WishPlan, signal?: AbortSignal): Promise<SentIntent | undefined> {
     const intent = parseIntentText(this.settings.network, record.text);
     const now = await this.time.now(signal);
     const over = intent.expires <= now;
     const statuses = record.known || over || record.earlier !== undefined ? await this.statuses(record, signal) : [];
+
+    if (plan.reference === undefined && hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s)) {
+      await this.close(record);
+      return undefined;
+    }
 
     // No clock ends a pending intent: a height that is under way may hold it.
     const found = await this.found(record, statuses, (s) => s.state === 'pending' || (!over && s.id === record.id));
@@ -310,6 +362,11 @@ function attemptsOf({ earlier = [], id, text, sig, form }: OutboxRecord): readon
 }
 
 const maybeSent = (record: OutboxRecord): boolean => attemptsOf(record).length > 0;
+
+/** Reports whether an equal wish without a reference may be the retry of a record. */
+const isOpen = (r: OutboxRecord): boolean => (!r.named || r.reference.trim() === '') && !r.known && maybeSent(r);
+
+const hasLapsed = (record: OutboxRecord, intent: Intent, now: bigint): boolean => now >= intent.expires && now >= (record.retryUntil ?? 0);
 
 const lacksHeights = (s: IntentStatus): s is IntentStatus & { state: 'unknown' } => s.state === 'unknown' && s.first !== undefined;
 

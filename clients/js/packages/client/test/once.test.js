@@ -58,6 +58,50 @@ test('an expired intent that the node does not know is signed anew only under it
   }
 });
 
+test('a payment whose answer was lost is continued only within its lifetime', async () => {
+  for (const [later, resumed] of [[1_700_000, true], [1_800_000, false], [7 * 86_400_000, false]]) {
+    const { client, node, clock, lose } = setup();
+    const first = await lose(payment);
+    node.intents.set(first.id, first.signed);
+    node.settle(first.id, 4);
+    node.floor = 1n;
+
+    clock.time += later;
+    const sent = await client.pay(payment);
+    assert.deepEqual([sent.resumed, sent.id === first.id], [resumed, resumed], `${later} ms later`);
+  }
+});
+
+test('retries outlast an outage that is longer than the lifetime', async () => {
+  const { client, node, clock, lose } = setup();
+  const first = await lose(payment);
+  node.intents.set(first.id, first.signed);
+  node.settle(first.id, 4);
+  node.floor = 1n;
+
+  node.handle = () => { throw new TypeError('connection refused'); };
+  for (let retries = 0; retries < 5; retries++) {
+    clock.time += 1_200_000;
+    await assert.rejects(client.pay(payment), uncertain);
+  }
+  delete node.handle;
+  assert.equal((await client.pay(payment)).id, first.id);
+});
+
+test('a payment that was shown as settled is continued only by its reference', async () => {
+  for (const show of [(client, id) => client.status(id), (client, id) => client.waitFor(id, 'settled')]) {
+    const { client, node, lose } = setup();
+    const first = await lose(payment);
+    node.intents.set(first.id, first.signed);
+    node.settle(first.id, 4);
+    node.floor = 1n;
+
+    await show(client, first.id);
+    assert.notEqual((await client.pay(payment)).id, first.id);
+    assert.equal((await client.pay({ ...payment, reference: first.reference })).id, first.id);
+  }
+});
+
 test('the reference that an error names stays one payment', async () => {
   const { client, lose } = setup();
   const { id, reference } = await lose(payment);

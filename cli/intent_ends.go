@@ -1,0 +1,86 @@
+package cli
+
+import (
+	"context"
+	"errors"
+	"io/fs"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// openRecords matches, below a network's outboxes, the intents that an equal command would continue.
+const openRecords = "*/*.open"
+
+// ends has the states of intents that a command has shown, by their ids.
+type ends map[intent.ID]client.State
+
+// concludeShown stops equal commands from continuing the intents that a command has shown to be settled
+// or dropped. Commands that need no network file call it too, so it does nothing without one.
+func (a *app) concludeShown(ctx context.Context, node *client.Client, shown ends) {
+	c, err := a.load()
+	if err != nil {
+		return
+	}
+
+	file, err := readNetwork(c.NetworkFile())
+	if err != nil {
+		return
+	}
+
+	k := &intentSubmitter{a: a, config: c, net: file.Intents(), node: node}
+	k.concludeShown(ctx, shown)
+}
+
+// concludeShown is [app.concludeShown] for a command that has read the network file.
+func (k *intentSubmitter) concludeShown(ctx context.Context, shown ends) {
+	for _, state := range shown {
+		if state != client.Settled && state != client.Dropped {
+			continue
+		}
+
+		k.conclude(ctx, func(s *intent.Signed) client.State {
+			id, _ := s.ID(k.net) // it was signed over its text
+			return shown[id]
+		})
+
+		return
+	}
+}
+
+// concludeCancelled stops equal commands from continuing what a cancel withdraws.
+func (k *intentSubmitter) concludeCancelled(ctx context.Context, cancel *intent.Signed) {
+	k.conclude(ctx, func(s *intent.Signed) client.State {
+		if s.From == cancel.From && s.SigningKey() == cancel.SigningKey() && s.Nonce == cancel.Nonce {
+			return client.Dropped
+		}
+
+		return ""
+	})
+}
+
+// conclude calls [client.Outbox.Conclude] for the home's outboxes. It waits for the lock only of those
+// that have an open record.
+func (k *intentSubmitter) conclude(ctx context.Context, state func(*intent.Signed) client.State) {
+	root := filepath.Dir(outboxDir(k.config.Home, k.net, intent.Key{}))
+	wallets, _ := fs.Glob(os.DirFS(root), openRecords) // the pattern is valid
+
+	for n, file := range wallets {
+		wallets[n] = path.Dir(file)
+	}
+
+	for _, wallet := range slices.Compact(wallets) {
+		box, err := k.a.openOutbox(context.WithoutCancel(ctx), k.node, filepath.Join(root, wallet), reopenWait)
+		if err == nil {
+			err = errors.Join(box.Conclude(state), box.Close())
+		}
+
+		if err != nil {
+			k.a.note("An equal command of %s may still continue an earlier one: %v\n", wallet, err)
+		}
+	}
+}
