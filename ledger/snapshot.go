@@ -73,7 +73,8 @@ func (s *State) Export(w io.Writer, c *Certificate) error {
 
 // Import fills an empty store from a snapshot and checks all of it against the state digest in its certificate, which the
 // members of the last epoch must have signed. After an error the store must be discarded; Load refuses it. The certificate
-// proves that the height was decided. That it was settled is proven by Open, from the vault's events.
+// proves that the height was decided. That it was settled is proven by Open, from the vault's events. Only those events
+// prove the epochs too: a past committee can sign changes of its own.
 func Import(f *network.File, epochs Epochs, r io.Reader, to WritableStore) (*Certificate, error) {
 	return importSnapshot(f, epochs, r, to, true)
 }
@@ -228,7 +229,24 @@ func importCertificate(f *network.File, epochs Epochs, in io.Reader) (*Certifica
 	if h.Epoch != epoch {
 		return nil, nil, fmt.Errorf("%w: its certificate is of epoch %d, the members known are of %d", ErrSnapshot, h.Epoch, epoch)
 	}
+	if err := checkLastChange(epochs, h); err != nil {
+		return nil, nil, err
+	}
 	return c, h, nil
+}
+
+// checkLastChange checks that the changes, whose heights ascend, lie below the height of a snapshot.
+func checkLastChange(epochs Epochs, h *Header) error {
+	if len(epochs) == 0 {
+		return nil
+	}
+
+	last, err := ParseHeader(epochs[len(epochs)-1].Body)
+	if err == nil && last.Height >= h.Height {
+		return fmt.Errorf("%w: it is of height %d, and has a change of members at height %d",
+			ErrSnapshot, h.Height, last.Height)
+	}
+	return err
 }
 
 // An importer reads elements, checks their form and order, and writes them with the keys that are derived from them.

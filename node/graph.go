@@ -5,7 +5,6 @@ import (
 	"crypto/ed25519"
 	"crypto/tls"
 	"fmt"
-	"io"
 	"log/slog"
 	"net"
 	"path/filepath"
@@ -36,6 +35,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/errorreport"
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/gossip"
+	"github.com/phantom-paradox/paradox/node/internal/changes"
 	"github.com/phantom-paradox/paradox/node/internal/sigcache"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -310,6 +310,7 @@ type chainLayer struct {
 	vault    vaultView
 	settler  settler
 	watcher  *watch.Watcher // nil in tests with a vault in memory
+	changes  *changes.Keeper
 	gossip   *gossip.Gossip
 	archives *archive.Finder
 	states   *archive.States // nil: every height is re-executed
@@ -326,7 +327,12 @@ func openChainLayer(i intake) (v chainLayer, err error) {
 		v.vault = v.watcher
 	}
 
-	if v.gossip, err = joinGossip(i, v.vault); err != nil {
+	v.changes = changes.New(changes.Config{File: i.cfg.File, Store: i.store, Records: i.records, Vault: v.vault,
+		Peers: i.peers, Logger: i.log.With("part", "committee")})
+	v.archives.ServeStates(v.changes.Export)
+	i.life.task(v.changes.Run)
+
+	if v.gossip, err = joinGossip(i, v.vault, v.changes); err != nil {
 		return v, fmt.Errorf("gossip: %w", err)
 	}
 	i.life.task(admission.NewBundler(bundlerConfigOf(v)).Run, newHeartbeat(v).Run)
@@ -346,7 +352,7 @@ func bundlerConfigOf(v chainLayer) admission.BundlerConfig {
 func openArchives(i intake) (*archive.Finder, *archive.States) {
 	h, log := i.cfg.Settings.History, i.log.With("part", "archives")
 	finder := archive.New(archive.Config{Host: i.host, Store: i.store, File: i.cfg.File, Records: i.records, Status: i.status,
-		Archive: h.Archive, URL: h.URL, Logger: log})
+		Archive: h.Archive, URL: h.URL, Logger: log, NoStates: true})
 	i.life.task(finder.Run)
 	if i.cfg.replay || h.Archive {
 		return finder, nil
@@ -402,13 +408,13 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 	return watcher, settler, nil
 }
 
-func joinGossip(i intake, vault gossip.Vault) (*gossip.Gossip, error) {
+func joinGossip(i intake, vault gossip.Vault, proved *changes.Keeper) (*gossip.Gossip, error) {
 	filter := gossip.NewRoundFilter(gossip.FilterConfig{Network: i.hash, MaxBatchBytes: uint64(i.cfg.File.Params.MaxBatchBytes), Status: i.status.Status,
 		Known: i.records.IgnoresEvidence, Clock: time.Now, Verify: i.votes.Verify})
 	cfg := gossip.Config{
 		Network: i.hash, Key: i.cfg.Keys.Member, Self: i.self, Host: i.host, Peers: i.peers, Filter: filter, Inbox: i.inbox,
 		Admitter: i.admitter, Pins: i.pins, Pool: i.pool, Records: i.records, Vault: vault, Blocks: i.blocks,
-		Metrics: i.metrics.Gossip, Logger: i.log.With("part", "gossip"), Clock: time.Now,
+		Metrics: i.metrics.Gossip, Logger: i.log.With("part", "gossip"), Clock: time.Now, Serves: proved.Serves,
 	}
 	if i.cfg.gossip != nil {
 		i.cfg.gossip(&cfg)
@@ -462,7 +468,7 @@ func openRounds(v chainLayer) (r rounds, err error) {
 	v.life.task(r.pruner.Run)
 
 	r.publisher, err = archive.NewPublisher(archive.PublisherConfig{Store: v.store, IPFS: v.ipfs, Status: v.status.Status, Archive: v.cfg.Settings.History.Archive,
-		Export: func(w io.Writer) (*snapshot.Info, error) { return snapshot.Export(v.store, v.cfg.File, w) }, Logger: v.log.With("part", "archives")})
+		Export: v.changes.Export, Logger: v.log.With("part", "archives")})
 	if err != nil {
 		return r, fmt.Errorf("snapshots: %w", err)
 	}
@@ -498,7 +504,9 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 	}
 
 	if v.states != nil {
-		cfg.NewerState = v.states.Newer
+		cfg.NewerState = func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error) {
+			return v.states.NewerWith(ctx, height, check, v.changes.Compare)
+		}
 	}
 	if v.cfg.engine != nil {
 		v.cfg.engine(&cfg)

@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/canonical"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/internal/changes"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/node/snapshot"
@@ -51,6 +52,8 @@ type Config struct {
 	Archive bool   // this node means to keep all heights
 	URL     string // of its HTTP API, for wallets that look for an archive; "": it names none
 	Logger  *slog.Logger
+	// NoStates is set if peers get no state until ServeStates is called. Otherwise they get it as it is stored.
+	NoStates bool
 }
 
 // A Peer is a connected node and what it keeps.
@@ -77,7 +80,9 @@ func New(cfg Config) *Finder {
 		}
 		return canonical.Encode(info)
 	})
-	cfg.Host.HandleDownload(snapshotProtocol(), func(_ context.Context, w io.Writer) error { return d.export(w) })
+	if !cfg.NoStates {
+		d.ServeStates(func(w io.Writer) (*snapshot.Info, error) { return snapshot.Export(d.Store, d.File, w) })
+	}
 	return d
 }
 
@@ -91,13 +96,15 @@ func (d *Finder) info() (Info, error) {
 	return info, err
 }
 
-// export writes this node's settled state as a snapshot.
-func (d *Finder) export(w io.Writer) error {
-	_, err := snapshot.Export(d.Store, d.File, w)
-	if errors.Is(err, snapshot.ErrNothingSettled) {
-		return &p2p.Refusal{Text: err.Error()}
-	}
-	return err
+// ServeStates answers peers that ask for a state with the snapshot that export writes.
+func (d *Finder) ServeStates(export func(io.Writer) (*snapshot.Info, error)) {
+	d.Host.HandleDownload(snapshotProtocol(), func(_ context.Context, w io.Writer) error {
+		_, err := export(w)
+		if errors.Is(err, snapshot.ErrNothingSettled) || errors.Is(err, changes.ErrUnproved) {
+			return &p2p.Refusal{Text: err.Error()}
+		}
+		return err
+	})
 }
 
 // member reports whether a peer is a member. Members are asked first, since anyone can be a peer many times over.

@@ -88,11 +88,17 @@ func (s *States) Settled(ctx context.Context, height, events uint64, try func(*l
 	}
 
 	least := max(height, maxLag+1) - maxLag
-	return true, s.fromPeers(ctx, least, try, &s.proven)
+	return true, s.fromPeers(ctx, least, checks{state: try}, &s.proven)
+}
+
+// checks are what a peer's snapshot must pass. epochs can be nil.
+type checks struct {
+	state  func(*ledger.State) error
+	epochs func(ledger.Epochs) error
 }
 
 // fromPeers stages the states of peers until one passes check, and puts that one into to.
-func (s *States) fromPeers(ctx context.Context, height uint64, check func(*ledger.State) error, to **snapshot.Staged) error {
+func (s *States) fromPeers(ctx context.Context, height uint64, check checks, to **snapshot.Staged) error {
 	return s.Directory.State(ctx, height, func(r io.Reader) error {
 		staged, err := s.stage(height, r, check)
 		if err != nil {
@@ -105,6 +111,13 @@ func (s *States) fromPeers(ctx context.Context, height uint64, check func(*ledge
 
 // Newer returns a staged state of at least the height that passes check, and nil if the height can be re-executed.
 func (s *States) Newer(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error) {
+	return s.NewerWith(ctx, height, check, nil)
+}
+
+// NewerWith is Newer for a state whose changes of members must pass compare too, unless that is nil.
+func (s *States) NewerWith(
+	ctx context.Context, height uint64, check func(*ledger.State) error, compare func(ledger.Epochs) error,
+) (*snapshot.Staged, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if staged := s.proven; staged != nil && staged.Height >= height {
@@ -135,7 +148,7 @@ func (s *States) Newer(ctx context.Context, height uint64, check func(*ledger.St
 	}
 
 	var out *snapshot.Staged
-	err := s.fromPeers(ctx, height, check, &out)
+	err := s.fromPeers(ctx, height, checks{check, compare}, &out)
 	s.failed = err != nil
 	if err != nil && ctx.Err() == nil {
 		if level, news := s.failures.Record(time.Now(), fmt.Sprint(height)); news {
@@ -186,7 +199,7 @@ func needsNewerState(peers []Peer, height uint64, tries int, most uint64) bool {
 
 // stage imports a peer's state beside this node's own, and checks it. A peer could send without end,
 // so half of the free disk is the most that it may fill.
-func (s *States) stage(height uint64, r io.Reader, check func(*ledger.State) error) (*snapshot.Staged, error) {
+func (s *States) stage(height uint64, r io.Reader, check checks) (*snapshot.Staged, error) {
 	u, err := s.Store.Usage()
 	if err != nil {
 		return nil, err
@@ -203,5 +216,8 @@ func (s *States) stage(height uint64, r io.Reader, check func(*ledger.State) err
 	if err != nil {
 		return nil, err
 	}
-	return staged, check(state)
+	if err := check.state(state); err != nil || check.epochs == nil {
+		return staged, err
+	}
+	return staged, check.epochs(staged.Epochs())
 }

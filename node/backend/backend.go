@@ -24,6 +24,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/events"
+	"github.com/phantom-paradox/paradox/node/internal/changes"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -119,7 +120,8 @@ var (
 
 // New makes a backend and registers the metrics that are read on demand.
 func New(c Config) *Backend {
-	n := &view.Node{File: c.File, Net: c.File.Intents(), Self: c.Self, Engine: c.Engine, Records: c.Records}
+	n := &view.Node{File: c.File, Net: c.File.Intents(), Self: c.Self, Engine: c.Engine, Records: c.Records,
+		Changes: changes.New(changes.Config{File: c.File, Store: c.Store, Records: c.Records, Vault: c.Vault})}
 	monitor := health.New(health.Config{Node: n, Settings: c.Settings, Keys: c.Keys, Version: c.Version, Clock: c.Clock,
 		Logger: c.Logger, Vault: c.Vault, Settler: c.Settler, Watcher: c.Watcher, RPC: c.RPC, Host: c.Host, Store: c.Store,
 		Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,

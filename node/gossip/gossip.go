@@ -52,6 +52,8 @@ type Config struct {
 	Metrics  metrics.Gossip
 	Logger   *slog.Logger
 	Clock    func() time.Time
+	// Serves reports whether an encoded certificate of Records may go to peers. If it is nil, all may.
+	Serves func(certificate []byte) bool
 }
 
 // A Filter decides which round messages are processed and passed on. RoundFilter implements it. The value is an *agreement.Message or an

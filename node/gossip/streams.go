@@ -85,7 +85,7 @@ func (g *Gossip) serveSync(_ context.Context, _ peer.ID, request []byte) ([]byte
 		if err != nil {
 			return nil, err
 		}
-		if c == nil {
+		if c == nil || (g.Serves != nil && !g.Serves(c)) {
 			break
 		}
 		out.Certificates = append(out.Certificates, c)

@@ -140,10 +140,11 @@ func (s *Store) complete(first, last uint64) error {
 
 // skipThrough adds the gap between the last settled round and a height to a write batch. It deletes
 // a round that is decided and not settled, since the vault may have settled another header there.
-func (s *Store) skipThrough(batch *storage.Batch, height uint64) error {
+// It returns the first height of the gap.
+func (s *Store) skipThrough(batch *storage.Batch, height uint64) (skipped uint64, err error) {
 	gaps, err := s.Gaps()
 	if err != nil {
-		return err
+		return 0, err
 	}
 
 	var own uint64
@@ -152,13 +153,13 @@ func (s *Store) skipThrough(batch *storage.Batch, height uint64) error {
 		return false
 	})
 	if err != nil {
-		return err
+		return 0, err
 	}
 
 	var newest storedRound // without its body, which may be lost
 	has, err := s.get(heightKey(roundPrefix, own), &newest)
 	if err != nil {
-		return err
+		return 0, err
 	}
 	if has && !newest.Settlement.Settled {
 		batch.Delete(s.bucket, heightKey(roundPrefix, own))
@@ -167,11 +168,11 @@ func (s *Store) skipThrough(batch *storage.Batch, height uint64) error {
 	}
 
 	// A crash can leave pages and a round's body of the first skipped height, which nothing would prune.
-	skipped := max(own, gaps.end()) + 1
+	skipped = max(own, gaps.end()) + 1
 	if err := errors.Join(s.deleteTables(batch, skipped), s.deleteRound(batch, skipped)); err != nil {
-		return err
+		return 0, err
 	}
 
 	batch.Set(s.bucket, []byte{gapsPrefix}, gaps.with(Gap{skipped, height}).encode())
-	return nil
+	return skipped, nil
 }

@@ -173,6 +173,7 @@ func (s *Store) Certificate(height uint64) (*ledger.Certificate, error) {
 }
 
 // Epochs returns the certificates that changed the members, up to the height settled. It returns an error unless their number is epoch.
+// Those that came with a snapshot can be false.
 func (s *Store) Epochs(epoch uint32, settled uint64) (ledger.Epochs, error) {
 	var list ledger.Epochs
 	for height := uint64(1); uint32(len(list)) < epoch && height <= settled; height++ {
@@ -237,7 +238,8 @@ func (s *Store) FinishImport(epochs ledger.Epochs, last *ledger.Certificate, buc
 		return err
 	}
 	batch := s.store.Batch()
-	if err := s.skipThrough(batch, h.Height); err != nil {
+	skipped, err := s.skipThrough(batch, h.Height)
+	if err != nil {
 		return err
 	}
 
@@ -246,7 +248,9 @@ func (s *Store) FinishImport(epochs ledger.Epochs, last *ledger.Certificate, buc
 		if err != nil {
 			return err
 		}
-		s.setCertificate(batch, h.Height, &epochs[i])
+		if h.Height >= skipped { // The changes are not proved, so they replace no certificate of an older height.
+			s.setCertificate(batch, h.Height, &epochs[i])
+		}
 	}
 
 	s.setCertificate(batch, h.Height, last)

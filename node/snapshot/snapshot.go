@@ -72,8 +72,19 @@ func ExportDir(dir string, f *network.File, w io.Writer) (info *Info, err error)
 	return Export(store, f, w)
 }
 
-// Export writes a consistent snapshot of the state. The node may run meanwhile.
+// Export writes a consistent snapshot of the state, with the changes of members as they are stored. The node may run meanwhile.
 func Export(store *storage.Store, f *network.File, w io.Writer) (*Info, error) {
+	recs, err := records.Open(store)
+	if err != nil {
+		return nil, err
+	}
+	return ExportWith(store, f, w, func(h *ledger.Header) (ledger.Epochs, error) { return recs.Epochs(h.Epoch, h.Height) })
+}
+
+// ExportWith is [Export] with the changes that epochsOf returns for the state's header.
+func ExportWith(
+	store *storage.Store, f *network.File, w io.Writer, epochsOf func(*ledger.Header) (ledger.Epochs, error),
+) (*Info, error) {
 	states, recs, err := OpenState(store)
 	if err != nil {
 		return nil, err
@@ -104,9 +115,12 @@ func Export(store *storage.Store, f *network.File, w io.Writer) (*Info, error) {
 		return nil, fmt.Errorf("the certificate of height %d: %w", state.Height(), err)
 	}
 
-	epochs, err := recs.Epochs(h.Epoch, state.Height())
+	epochs, err := epochsOf(h)
 	if err != nil {
 		return nil, err
+	}
+	if len(epochs) != int(h.Epoch) {
+		return nil, fmt.Errorf("%d changes of members are here, the state is of epoch %d", len(epochs), h.Epoch)
 	}
 	if len(epochs) > maxEpochs {
 		return nil, fmt.Errorf("%d changes of members, a snapshot holds at most %d", len(epochs), maxEpochs)

@@ -42,6 +42,9 @@ func Stage(store *storage.Store, f *network.File, r io.Reader) (*Staged, error) 
 // State returns the staged state.
 func (s *Staged) State(f *network.File) (*ledger.State, error) { return ledger.Load(f, s.states) }
 
+// Epochs returns the snapshot's changes of members. Only their signatures are verified.
+func (s *Staged) Epochs() ledger.Epochs { return s.epochs }
+
 // Commit makes the staged state the node's, durably. It returns the bucket of the state and the certificate of its height. The caller must
 // write the old state no more.
 func (s *Staged) Commit() (*storage.Bucket, *ledger.Certificate, error) {

@@ -11,7 +11,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/node/internal/unsettled"
 	"github.com/phantom-paradox/paradox/node/records"
-	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -85,7 +84,7 @@ func (op *Operator) serveSnapshot(w http.ResponseWriter, _ *http.Request) {
 	}
 	w.Header().Set("Content-Type", "application/octet-stream")
 	out := &countingWriter{ResponseWriter: w}
-	if _, err := snapshot.Export(op.Store, op.File, out); err != nil {
+	if _, err := op.Changes.Export(out); err != nil {
 		op.Logger.Warn("a snapshot was not written", "err", err)
 		if out.n > 0 {
 			panic(http.ErrAbortHandler)

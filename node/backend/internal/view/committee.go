@@ -1,7 +1,9 @@
 package view
 
 import (
+	"errors"
 	"fmt"
+	"slices"
 	"sync"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -9,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/internal/changes"
 	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -77,40 +80,36 @@ func (n *Node) MemberOf(id peer.ID) string {
 	return n.NameOf(intent.Key(raw))
 }
 
-// epochChain caches the certificates that changed the members, up to the highest epoch that was asked for.
+// epochChain caches the wire forms of the changes of members, up to the highest epoch that was asked for.
 type epochChain struct {
-	mu      sync.Mutex
-	scanned uint64 // heights looked at
-	list    []wire.Epoch
+	mu   sync.Mutex
+	list []wire.Epoch
 }
 
-// Epochs returns the certificates of changes up to an epoch. It reads each height once.
+// Epochs returns the certificates of changes up to an epoch, or wire.ErrNotReady while one is not proved.
 func (n *Node) Epochs(epoch uint32, settled uint64) ([]wire.Epoch, error) {
 	if epoch == 0 {
 		return nil, nil
 	}
 
+	proved, err := n.Changes.Through(epoch, settled)
+	if errors.Is(err, changes.ErrUnproved) {
+		return nil, fmt.Errorf("%w: %w", wire.ErrNotReady, err)
+	}
+	if err != nil {
+		return nil, err
+	}
+
 	c := &n.epochs
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for uint32(len(c.list)) < epoch && c.scanned < settled {
-		cert, err := n.Records.Certificate(c.scanned + 1)
+	for i := len(c.list); i < len(proved); i++ {
+		h, err := ledger.ParseHeader(proved[i].Body)
 		if err != nil {
-			return nil, err
+			return nil, fmt.Errorf("change %d of the members: %w", i+1, err)
 		}
-
-		c.scanned++
-		if cert == nil {
-			continue // from before this node's snapshot, which has only certificates that change the members
-		}
-		h, err := ledger.ParseHeader(cert.Body)
-		if err != nil {
-			return nil, fmt.Errorf("the certificate of height %d: %w", c.scanned, err)
-		}
-		if h.Members != nil {
-			c.list = append(c.list,
-				wire.Epoch{Members: Members(h.Members), HeaderBody: cert.Body, Certificate: Certificate(cert)})
-		}
+		c.list = append(c.list,
+			wire.Epoch{Members: Members(h.Members), HeaderBody: proved[i].Body, Certificate: Certificate(&proved[i])})
 	}
-	return c.list[:min(int(epoch), len(c.list)):len(c.list)], nil
+	return slices.Clip(c.list[:len(proved)]), nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/internal/changes"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -48,6 +49,7 @@ type Node struct {
 	Self    intent.Key
 	Engine  Engine
 	Records *records.Store
+	Changes *changes.Keeper
 
 	epochs epochChain
 }
