@@ -7,7 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"time"
+	"slices"
 
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -16,19 +16,21 @@ import (
 // A download is a response of any size, which the peer writes while the requester reads. It does not tell whether it is whole: its content
 // must have an end that a reader can recognise.
 
-const (
-	// downloadStall is how long one write may wait for a reader, so that a slow one does not keep the place of others.
-	downloadStall = 10 * time.Second
-	// maxDownloads bounds the downloads of one protocol that are served at once.
-	maxDownloads = 2
-)
+// maxDownloads bounds the downloads of one protocol that are served at once to members, and those to all others.
+const maxDownloads = 2
 
 // HandleDownload registers a protocol whose responses fn writes. If fn returns an error before it has written anything, the peer learns it as
 // with Handle; later the stream breaks.
 func (h *Host) HandleDownload(p Protocol, fn func(ctx context.Context, w io.Writer) error) {
 	p = p.withDefaults()
-	places := make(chan struct{}, maxDownloads)
+	ofMembers := make(chan struct{}, maxDownloads)
+	ofOthers := make(chan struct{}, maxDownloads)
 	h.host.SetStreamHandler(h.protocolID(p.Name), func(s network.Stream) {
+		places := ofOthers
+		if h.reconnect.contains(s.Conn().RemotePeer()) {
+			places = ofMembers
+		}
+
 		if err := h.serveDownload(s, p, places, fn); err != nil {
 			h.log.Debug("cannot serve a download", "protocol", p.Name, "peer", s.Conn().RemotePeer(), "error", err)
 			_ = s.Reset() // if it fails the stream has ended anyway
@@ -40,7 +42,7 @@ func (h *Host) HandleDownload(p Protocol, fn func(ctx context.Context, w io.Writ
 
 func (h *Host) serveDownload(s network.Stream, p Protocol, places chan struct{}, fn func(context.Context, io.Writer) error) error {
 	defer context.AfterFunc(h.ctx, func() { _ = s.Reset() })()
-	w := &downloadWriter{stream: s}
+	w := &downloadWriter{stream: s, pace: paceOf(s)}
 	leave, err := h.enterDownload(s.Conn().RemotePeer(), p, places)
 	if errors.Is(err, ErrBusy) {
 		return w.refuse(statusBusy, "")
@@ -79,23 +81,31 @@ func (h *Host) enterDownload(from peer.ID, p Protocol, places chan struct{}) (le
 	}
 }
 
-// downloadWriter writes the status before the first byte.
+func paceOf(s network.Stream) pace { return pace{abort: func() { _ = s.Reset() }} }
+
+// downloadWriter writes the status before the first byte, and gives up a reader that is too slow.
 type downloadWriter struct {
 	stream network.Stream
+	pace   pace
 	begun  bool
 }
 
-func (w *downloadWriter) Write(b []byte) (int, error) {
-	if err := w.stream.SetWriteDeadline(now().Add(downloadStall)); err != nil {
-		return 0, err
-	}
+func (w *downloadWriter) Write(b []byte) (written int, err error) {
 	if !w.begun {
 		w.begun = true
-		if _, err := w.stream.Write([]byte{statusOK}); err != nil {
+		if _, err := w.pace.move(w.stream.Write, []byte{statusOK}); err != nil {
 			return 0, err
 		}
 	}
-	return w.stream.Write(b)
+
+	for piece := range slices.Chunk(b, leastRate) { // A write earns its time only when it has ended.
+		n, err := w.pace.move(w.stream.Write, piece)
+		written += n
+		if err != nil {
+			return written, err
+		}
+	}
+	return written, nil
 }
 
 func (w *downloadWriter) refuse(status byte, text string) error {
@@ -106,7 +116,7 @@ func (w *downloadWriter) refuse(status byte, text string) error {
 }
 
 // Download opens a peer's response for reading. The caller closes it. Errors are those of Request; a read fails when ctx ends, after the
-// protocol's timeout, and after MaxResponse bytes.
+// protocol's timeout, after MaxResponse bytes, and with ErrTooSlow if the peer is silent or slow.
 func (h *Host) Download(ctx context.Context, from peer.ID, p Protocol) (io.ReadCloser, error) {
 	p = p.withDefaults()
 	if h.ctx.Err() != nil {
@@ -115,25 +125,31 @@ func (h *Host) Download(ctx context.Context, from peer.ID, p Protocol) (io.ReadC
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	stop := context.AfterFunc(h.ctx, cancel)
 	end := func() { stop(); cancel() }
-	s, err := h.host.NewStream(ctx, from, h.protocolID(p.Name))
+	opening, opened := context.WithTimeout(ctx, downloadStall)
+	defer opened()
+	s, err := h.host.NewStream(opening, from, h.protocolID(p.Name))
 	if err != nil {
 		end()
 		return nil, fmt.Errorf("download %s of %s: %w", p.Name, from, h.explainUnsupported(from, err))
 	}
 
-	d := &download{Reader: io.LimitReader(s, int64(p.MaxResponse)), stream: s, end: end}
+	d := &download{stream: s, body: s, pace: paceOf(s), end: end}
 	context.AfterFunc(ctx, func() { _ = s.Reset() })
 	if err := d.begin(p); err != nil {
 		return nil, errors.Join(fmt.Errorf("download %s of %s: %w", p.Name, from, err), d.Close())
 	}
+	d.body = io.LimitReader(s, int64(p.MaxResponse))
 	return d, nil
 }
 
 type download struct {
-	io.Reader
 	stream network.Stream
+	body   io.Reader // body is the stream, and after the status the part of it that may be read.
+	pace   pace
 	end    func()
 }
+
+func (d *download) Read(b []byte) (int, error) { return d.pace.move(d.body.Read, b) }
 
 // begin ends the request, which is empty, and reads the status.
 func (d *download) begin(p Protocol) error {
@@ -141,13 +157,13 @@ func (d *download) begin(p Protocol) error {
 		return err
 	}
 	var status [1]byte
-	if _, err := io.ReadFull(d.stream, status[:]); err != nil {
+	if _, err := io.ReadFull(d, status[:]); err != nil {
 		return fmt.Errorf("%w: no status: %w", ErrBadFrame, err)
 	}
 	if status[0] == statusOK {
 		return nil
 	}
-	_, err := readResponse(bufio.NewReader(io.MultiReader(bytes.NewReader(status[:]), d.stream)), p)
+	_, err := readResponse(bufio.NewReader(io.MultiReader(bytes.NewReader(status[:]), d)), p)
 	return err
 }
 

@@ -79,8 +79,9 @@ func New(ctx context.Context, c Config) (*Host, error) {
 
 	h := &Host{
 		cfg: cfg, log: cfg.Logger, rates: newRateLimits(cfg.Limits), gater: newConnGater(), refusals: &refusals{log: cfg.Logger, count: map[RefusalReason]uint64{}}, peers: newPeerTable(), events: newEventBus(),
-		requests: newRequestSlots(), maintenanceWake: notify.New(), bandwidth: metrics.NewBandwidthCounter(),
+		maintenanceWake: notify.New(), bandwidth: metrics.NewBandwidthCounter(),
 	}
+	h.requests = newRequestSlots(h.reconnect.contains)
 
 	if h.process, err = newProcessIdentity(); err != nil {
 		return nil, fmt.Errorf("start the p2p host: %w", err)
@@ -117,7 +118,7 @@ func (h *Host) startHost() error {
 		libp2p.Identity(h.cfg.key),
 		libp2p.NoListenAddrs, // listen opens them: libp2p leaks what it started when listening fails
 		libp2p.UserAgent(h.cfg.Agent),
-		libp2p.ResourceManager(newCountingManager(limiter, h.cfg.Limits, h.refusals)),
+		libp2p.ResourceManager(newCountingManager(newStreamLimiter(limiter, h.reconnect.contains), h.cfg.Limits, h.refusals)),
 		libp2p.ConnectionManager(manager),
 		libp2p.ConnectionGater(h.inboundGater()),
 		libp2p.BandwidthReporter(h.bandwidth),

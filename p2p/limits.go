@@ -36,7 +36,7 @@ const (
 	systemConns   = 480       // the two below, and outbound ones
 	systemIn      = 352       // ConnHigh of strangers, transientIn, and 64 of members
 	systemStreams = 8192      // 21 members and 140 others with gossip, bitswap, DHT and requests
-	systemMemory  = 512 << 20 // buffers of muxers and streams, as libp2p counts them
+	systemMemory  = 768 << 20 // buffers of muxers and streams, as libp2p counts them: 256 KiB for each open stream
 	systemFDs     = 448       // sockets; a process may usually open 1,024 files, and Badger needs some
 	peerConns     = 8         // both sides may dial at the same time, over several transports
 	peerStreams   = 512       // bitswap opens many
@@ -88,7 +88,9 @@ func newResourceManager(l Limits) (network.ResourceManager, error) {
 			Conns: systemConns, ConnsInbound: systemIn, ConnsOutbound: systemConns / 2, FD: systemFDs,
 			Streams: systemStreams, StreamsInbound: systemStreams * 3 / 4, StreamsOutbound: systemStreams * 3 / 4, Memory: systemMemory,
 		},
-		Transient: rcmgr.ResourceLimits{Conns: transientConn, ConnsInbound: transientIn, ConnsOutbound: transientConn - transientIn},
+		Transient: rcmgr.ResourceLimits{Conns: transientConn, ConnsInbound: transientIn, ConnsOutbound: transientConn - transientIn,
+			Streams: systemStreams, StreamsInbound: systemStreams}, // a streamLimiter bounds those of strangers
+		ProtocolDefault: rcmgr.ResourceLimits{Streams: systemStreams, StreamsInbound: systemStreams},
 		PeerDefault: rcmgr.ResourceLimits{
 			Conns: peerConns, ConnsInbound: peerConns, ConnsOutbound: peerConns,
 			Streams: peerStreams, StreamsInbound: peerStreams, StreamsOutbound: peerStreams, Memory: peerMemory,

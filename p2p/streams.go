@@ -27,7 +27,7 @@ const (
 	defaultMaxResponse = 1 << 20
 	defaultTimeout     = 10 * time.Second
 	defaultPerPeer     = 4   // enough to hide latency, too few to hold the node
-	maxServing         = 128 // requests served at once, over all peers and protocols: each may hold a response in memory
+	maxServing         = 128 // requests of strangers served at once, beside the first of each: each may hold a response in memory
 	maxErrorText       = 512 // bytes of a refusal's text
 )
 
@@ -214,11 +214,15 @@ func readResponse(r *bufio.Reader, p Protocol) ([]byte, error) {
 	return nil, fmt.Errorf("%w: status %d", ErrBadFrame, status)
 }
 
-// requestSlots counts the requests being served, and lets Close wait for them.
+// requestSlots counts the requests being served, and lets Close wait for them. Strangers can hold their slots by saying nothing, so
+// the requests of members, and the first of every other peer, do not count against maxServing.
 type requestSlots struct {
+	member func(peer.ID) bool
+
 	mu      sync.Mutex
 	closed  bool
-	total   int
+	shared  int              // shared counts the requests that maxServing bounds.
+	first   map[peer.ID]bool // first has the strangers that use their own slot.
 	perPeer map[requestSlotKey]int
 	all     sync.WaitGroup
 }
@@ -228,7 +232,9 @@ type requestSlotKey struct {
 	name string
 }
 
-func newRequestSlots() *requestSlots { return &requestSlots{perPeer: map[requestSlotKey]int{}} }
+func newRequestSlots(member func(peer.ID) bool) *requestSlots {
+	return &requestSlots{member: member, first: map[peer.ID]bool{}, perPeer: map[requestSlotKey]int{}}
+}
 
 func (v *requestSlots) acquire(from peer.ID, p Protocol) (leave func(), err error) {
 	v.mu.Lock()
@@ -237,24 +243,42 @@ func (v *requestSlots) acquire(from peer.ID, p Protocol) (leave func(), err erro
 	switch {
 	case v.closed:
 		return nil, ErrClosed
-	case v.total >= maxServing || v.perPeer[key] >= p.PerPeer:
+	case v.perPeer[key] >= p.PerPeer:
 		return nil, ErrBusy
 	}
 
-	v.total++
+	release, ok := v.take(from)
+	if !ok {
+		return nil, ErrBusy
+	}
 	v.perPeer[key]++
 	v.all.Add(1)
 
 	return func() {
 		v.mu.Lock()
 		defer v.mu.Unlock()
-		v.total--
+		release()
 		if v.perPeer[key]--; v.perPeer[key] == 0 {
 			delete(v.perPeer, key)
 		}
 
 		v.all.Done()
 	}, nil
+}
+
+// take takes the slot of a peer, or else a shared one. It and release are called with mu held.
+func (v *requestSlots) take(from peer.ID) (release func(), ok bool) {
+	switch {
+	case v.member(from):
+		return func() {}, true
+	case !v.first[from]:
+		v.first[from] = true
+		return func() { delete(v.first, from) }, true
+	case v.shared < maxServing:
+		v.shared++
+		return func() { v.shared-- }, true
+	}
+	return nil, false
 }
 
 func (v *requestSlots) close() {
