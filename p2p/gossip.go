@@ -48,6 +48,9 @@ type TopicConfig struct {
 	// Rate limits a peer's traffic on this topic, apart from all other topics; nil: the topic shares the peer's Limits with them.
 	Rate    *Rate
 	Timeout time.Duration // of a validation, after which the message is ignored; 0: 5 s
+	// Foreign reports whether data has the form of another topic's messages. It must be quick, and can be nil. Message ids are shared by
+	// all topics, so a copy on the wrong topic would otherwise make the true message count as seen.
+	Foreign func(data []byte) bool
 }
 
 const (
@@ -122,6 +125,14 @@ func messageID(m *pb.Message) string {
 	return string(sum[:])
 }
 
+// messageID gives a message that belongs to another topic an id that no true message has.
+func (t *Topic) messageID(m *pb.Message) string {
+	if t.cfg.Foreign != nil && t.cfg.Foreign(m.GetData()) {
+		return "foreign " + messageID(m)
+	}
+	return messageID(m)
+}
+
 // inspect removes messages from the RPC of a peer that exceeds its rate. Subscriptions and control messages stay: they have bounds of
 // their own, and losing one could cut the peer off for good. The peers that a peer suggests when it leaves a mesh (peer exchange) are
 // removed: no peer can make this host dial others. It asks the DHT for them.
@@ -133,6 +144,9 @@ func (h *Host) inspect(from peer.ID, rpc *pubsub.RPC) error {
 	messages := rpc.GetPublish()
 	if len(messages) == 0 {
 		return nil
+	}
+	for _, m := range messages {
+		m.ProtoReflect().SetUnknown(nil) // No id, rate or validator sees such padding, and it would be relayed.
 	}
 	rpc.Publish = h.rates.filter(from, h.chargedAddress(from, h.peers.ip(from)), messages)
 	return nil
@@ -237,7 +251,7 @@ func (t *Topic) join() (err error) {
 		return err
 	}
 
-	if t.topic, err = ps.Join(t.name); err != nil {
+	if t.topic, err = ps.Join(t.name, pubsub.WithTopicMessageIdFn(t.messageID)); err != nil {
 		return errors.Join(err, ps.UnregisterTopicValidator(t.name))
 	}
 
