@@ -85,16 +85,27 @@ type Gossip struct {
 func Join(cfg Config) (*Gossip, error) {
 	g := &Gossip{Config: cfg, out: make(chan []byte, outboxSize)}
 	var err error
-	if g.intents, err = g.Host.Join(TopicIntents, p2p.TopicConfig{Validate: g.validateBundle, MaxBytes: intent.MaxListBytes}); err != nil {
+	if g.intents, err = g.Host.Join(TopicIntents, p2p.TopicConfig{Validate: g.validateBundle, MaxBytes: intent.MaxListBytes,
+		Foreign: hasMajorType(cborMap)}); err != nil {
 		return nil, err
 	}
 	g.round, err = g.Host.Join(TopicRound, p2p.TopicConfig{Validate: g.validateRound, Inline: true, Rate: roundRate(), MaxBytes: agreement.MaxEnvelopeBytes,
-		Buffer: consensus.InboxSize})
+		Buffer: consensus.InboxSize, Foreign: hasMajorType(cborList)})
 	if err != nil {
 		return nil, errors.Join(err, g.intents.Close())
 	}
 	g.serve()
 	return g, nil
+}
+
+// The major types of CBOR that tell the topics apart: a bundle is a list, and a round message is a map.
+const (
+	cborList = 4
+	cborMap  = 5
+)
+
+func hasMajorType(major byte) func([]byte) bool {
+	return func(data []byte) bool { return len(data) > 0 && data[0]>>5 == major }
 }
 
 // Close leaves the topics.
@@ -103,7 +114,7 @@ func (g *Gossip) Close() error { return errors.Join(g.round.Close(), g.intents.C
 // Tasks returns the functions that have to run concurrently until ctx ends. They process the messages of topics and peers, and publish those of
 // this node.
 func (g *Gossip) Tasks() []func(ctx context.Context) error {
-	tasks := []func(context.Context) error{g.runRound, g.runOutbox, g.runPool}
+	tasks := []func(context.Context) error{g.runRound, g.runOutbox, g.runPool(true), g.runPool(false)}
 	for range bundlesAtOnce {
 		tasks = append(tasks, g.runIntents)
 	}

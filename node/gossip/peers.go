@@ -44,6 +44,11 @@ func NewPeers(cfg PeersConfig) *Peers { return &Peers{PeersConfig: cfg} }
 // members are those of the epoch as far as the node knows.
 func (s *Peers) members() []network.Member { return s.Status.Status().Members(s.File) }
 
+func (s *Peers) isMember(id peer.ID) bool {
+	key, err := p2p.PublicKey(id)
+	return err == nil && len(key) == len(intent.Key{}) && network.IndexOf(s.members(), intent.Key(key)) >= 0
+}
+
 // Certificates asks connected peers until take is satisfied: first one whose certificates were all good, then the others in random
 // order, the next when one fails, or is slow.
 func (s *Peers) Certificates(ctx context.Context, height uint64, take func([]*ledger.Certificate) (enough, good bool)) error {

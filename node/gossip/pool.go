@@ -3,7 +3,7 @@ package gossip
 import (
 	"context"
 	"errors"
-	"math/rand/v2"
+	"slices"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -14,30 +14,30 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// runPool asks a random peer, now and then, which bundles carry pooled intents, and gets those that the gossip did not
-// bring: after a partition, a restart, or for a newcomer.
-func (g *Gossip) runPool(ctx context.Context) error {
-	events, cancel := g.Host.Events(16)
-	defer cancel()
-	ticker := time.NewTicker(poolEvery)
-	defer ticker.Stop()
+// runPool returns the task that asks a random peer, now and then, which bundles carry pooled intents, and gets those that the gossip
+// did not bring: after a partition, a restart, or for a newcomer. One task asks the members and one all others, so that silent
+// strangers delay no exchange with a member.
+func (g *Gossip) runPool(members bool) func(context.Context) error {
+	isOther := func(id peer.ID) bool { return g.Peers.isMember(id) != members }
 
-	for {
-		select {
-		case <-ctx.Done():
-			return nil
-		case ev, ok := <-events:
-			if ok && ev.Kind == p2p.PeerReady {
-				g.FetchPool(ctx, ev.Peer)
-			}
-		case <-ticker.C:
-			peers := g.Peers.shuffled()
-			if rand.IntN(2) == 0 { // every other time a member, whatever crowd is connected
-				peers = membersFirst(peers, g.Peers.members())
-			}
+	return func(ctx context.Context) error {
+		events, cancel := g.Host.Events(16)
+		defer cancel()
+		ticker := time.NewTicker(poolEvery)
+		defer ticker.Stop()
 
-			if len(peers) > 0 {
-				g.FetchPool(ctx, peers[0])
+		for {
+			select {
+			case <-ctx.Done():
+				return nil
+			case ev, ok := <-events:
+				if ok && ev.Kind == p2p.PeerReady && !isOther(ev.Peer) {
+					g.FetchPool(ctx, ev.Peer)
+				}
+			case <-ticker.C:
+				if peers := slices.DeleteFunc(g.Peers.shuffled(), isOther); len(peers) > 0 {
+					g.FetchPool(ctx, peers[0])
+				}
 			}
 		}
 	}

@@ -73,7 +73,7 @@ func NewSyncer(cfg SyncerConfig) *Syncer {
 	x := &Syncer{SyncerConfig: cfg}
 	x.exchange = exchange.Exchange{Host: cfg.Host, Protocol: protocolMembers(), Logger: cfg.Logger,
 		Own: x.encodeOwn, Receive: x.receive, Malformed: p2p.ErrUndecodable,
-		Fresh: notify.New(), Push: x.isMember, Every: exchangeEvery}
+		Fresh: notify.New(), Push: x.isMember, Member: x.isMember, Every: exchangeEvery}
 	cfg.Host.Handle(protocolMembers(), x.exchange.Serve)
 	return x
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/internal/exchange"
+	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
@@ -54,9 +55,14 @@ func NewSyncer(cfg SyncerConfig) *Syncer {
 	x := &Syncer{SyncerConfig: cfg}
 	x.exchange = exchange.Exchange{Host: cfg.Host, Protocol: protocol(), Logger: cfg.Logger,
 		Own: x.encodeOwn, Receive: x.receive, Malformed: &p2p.Refusal{Text: "the request does not decode"},
-		Fresh: notify.New(), Push: func(peer.ID) bool { return true }, Every: askEvery}
+		Fresh: notify.New(), Push: func(peer.ID) bool { return true }, Member: x.isMember, Every: askEvery}
 	cfg.Host.Handle(protocol(), x.exchange.Serve)
 	return x
+}
+
+func (x *Syncer) isMember(id peer.ID) bool {
+	members, _ := x.Members()
+	return network.IndexOf(members, membership.PeerKey(id)) >= 0
 }
 
 // Announced returns the successor that the committee has announced, nil if there is none.

@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"math/rand/v2"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/libp2p/go-libp2p/core/peer"
@@ -40,6 +41,8 @@ type Exchange struct {
 	// Fresh is notified when the set has grown, and Push selects the peers that then get it at once.
 	Fresh notify.Notifier
 	Push  func(peer.ID) bool
+	// Member reports whether a peer is a member.
+	Member func(peer.ID) bool
 	// Every is how often a random peer is asked for what this node has missed.
 	Every time.Duration
 }
@@ -53,8 +56,19 @@ func (x *Exchange) Serve(_ context.Context, _ peer.ID, request []byte) ([]byte, 
 }
 
 // Run exchanges the set until ctx ends: with the peers that Push selects when it has grown, with a
-// peer when it connects, and with a random peer now and then.
+// peer when it connects, and with a random peer now and then. Members and other peers have a loop each,
+// so that silent strangers delay no exchange with a member.
 func (x *Exchange) Run(ctx context.Context) {
+	var others sync.WaitGroup
+	defer others.Wait()
+
+	forOthers := notify.New()
+	others.Go(func() { x.loop(ctx, func(id peer.ID) bool { return !x.Member(id) }, forOthers, func() {}) })
+	x.loop(ctx, x.Member, x.Fresh, forOthers.Notify)
+}
+
+// loop is Run for the peers that own selects. It calls pass whenever fresh was notified.
+func (x *Exchange) loop(ctx context.Context, own func(peer.ID) bool, fresh notify.Notifier, pass func()) {
 	events, cancel := x.Host.Events(eventBuffer)
 	defer cancel()
 	ticker := time.NewTicker(x.Every)
@@ -64,29 +78,30 @@ func (x *Exchange) Run(ctx context.Context) {
 		select {
 		case <-ctx.Done():
 			return
-		case <-x.Fresh:
-			x.push(ctx)
+		case <-fresh:
+			pass()
+			x.push(ctx, x.peers(own))
 
 		case ev, ok := <-events:
 			if !ok {
 				return
 			}
-			if ev.Kind == p2p.PeerReady {
+			if ev.Kind == p2p.PeerReady && own(ev.Peer) {
 				x.with(ctx, ev.Peer)
 			}
 		case <-ticker.C:
-			if p := x.peers(); len(p) > 0 {
+			if p := x.peers(own); len(p) > 0 {
 				x.with(ctx, p[rand.IntN(len(p))].ID)
 			}
 		}
 	}
 }
 
-// push exchanges the set with all peers that Push selects.
-func (x *Exchange) push(ctx context.Context) {
+// push exchanges the set with those of the peers that Push selects.
+func (x *Exchange) push(ctx context.Context, peers []p2p.PeerInfo) {
 	var g errgroup.Group
 	g.SetLimit(atOnce)
-	for _, p := range x.peers() {
+	for _, p := range peers {
 		if x.Push(p.ID) {
 			g.Go(func() error { x.with(ctx, p.ID); return nil })
 		}
@@ -108,7 +123,7 @@ func (x *Exchange) with(ctx context.Context, to peer.ID) {
 	}
 }
 
-// peers returns the connected nodes of this network.
-func (x *Exchange) peers() []p2p.PeerInfo {
-	return slices.DeleteFunc(x.Host.Peers(), func(p p2p.PeerInfo) bool { return p.Version == 0 })
+// peers returns the connected nodes of this network that own selects.
+func (x *Exchange) peers(own func(peer.ID) bool) []p2p.PeerInfo {
+	return slices.DeleteFunc(x.Host.Peers(), func(p p2p.PeerInfo) bool { return p.Version == 0 || !own(p.ID) })
 }
