@@ -3,7 +3,6 @@ package archive
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"slices"
@@ -137,12 +136,18 @@ func key() cid.Cid { return storage.CIDOf([]byte("\x6fparadox/archive")) }
 func (d *Finder) Run(ctx context.Context) error {
 	events, cancel := d.Host.Events(eventBuffer)
 	defer cancel()
+	trusted, stop := d.Host.Events(eventBuffer)
+	defer stop()
 	next := time.NewTimer(searchEvery)
 	defer next.Stop()
 	hadPeer := len(d.connected()) > 0
 	if hadPeer {
 		next.Reset(0)
 	}
+
+	var greeting sync.WaitGroup
+	defer greeting.Wait()
+	greeting.Go(func() { d.greetTrusted(ctx, trusted) })
 
 	var announced time.Time
 	for pause := (backoff.Pause{First: firstPause, Longest: searchEvery}); ; {
@@ -154,7 +159,9 @@ func (d *Finder) Run(ctx context.Context) error {
 				continue
 			}
 
-			d.add(d.askAll(ctx, []peer.ID{e.Peer}))
+			if d.rank(e.Peer) == rankStranger {
+				d.add(d.askAll(ctx, []peer.ID{e.Peer}))
+			}
 			if hadPeer {
 				continue
 			}
@@ -168,6 +175,20 @@ func (d *Finder) Run(ctx context.Context) error {
 			announced = time.Now()
 		}
 		next.Reset(pause.Next())
+	}
+}
+
+// greetTrusted asks each member and bootstrap peer that connects what it keeps. Run can be waiting for silent strangers.
+func (d *Finder) greetTrusted(ctx context.Context, events <-chan p2p.Event) {
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case e := <-events:
+			if e.Kind == p2p.PeerReady && d.rank(e.Peer) != rankStranger {
+				d.add(d.askAll(ctx, []peer.ID{e.Peer}))
+			}
+		}
 	}
 }
 
@@ -194,13 +215,17 @@ func (d *Finder) Peers(ctx context.Context) []Peer {
 
 // search asks all connected nodes again, and looks for archives unless a member or bootstrap peer is one.
 func (d *Finder) search(ctx context.Context) {
-	list := d.askAll(ctx, d.connected())
+	asked := d.connected()
+	list := d.askAll(ctx, asked)
 	if !hasTrustedArchive(list, d.rank) {
 		list = append(list, d.askAll(ctx, d.findArchives(ctx))...)
 	}
+	since := slices.DeleteFunc(d.connected(), func(id peer.ID) bool { return slices.Contains(asked, id) })
+
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	d.peers = ranked(list, d.rank)
+	greeted := slices.DeleteFunc(slices.Clone(d.peers), func(p Peer) bool { return !slices.Contains(since, p.ID) })
+	d.peers = ranked(append(greeted, list...), d.rank)
 }
 
 func hasTrustedArchive(list []Peer, rank func(peer.ID) int) bool {
@@ -328,34 +353,4 @@ func (d *Finder) ask(ctx context.Context, id peer.ID) (*Info, error) {
 		return nil, err
 	}
 	return ParseInfo(answer)
-}
-
-// ErrNoState means that no peer gave a state that is new enough.
-var ErrNoState = errors.New("no peer gives a newer state")
-
-// State passes the settled states of peers to take, one after the other, until it takes one. It asks those that have settled at least a height,
-// members first.
-func (d *Finder) State(ctx context.Context, height uint64, take func(io.Reader) error) error {
-	d.add(d.askAll(ctx, d.connected())) // a peer that has just started had settled nothing when it was asked last
-
-	err := fmt.Errorf("%w of height %d or above", ErrNoState, height)
-	for _, p := range d.known() {
-		if p.Height < height {
-			continue
-		}
-		fault := d.stateOf(ctx, p.ID, take)
-		if fault == nil || ctx.Err() != nil {
-			return fault
-		}
-		err = errors.Join(err, fmt.Errorf("peer %s: %w", p.ID, fault))
-	}
-	return err
-}
-
-func (d *Finder) stateOf(ctx context.Context, id peer.ID, take func(io.Reader) error) error {
-	r, err := d.Host.Download(ctx, id, snapshotProtocol())
-	if err != nil {
-		return err
-	}
-	return errors.Join(take(r), r.Close())
 }

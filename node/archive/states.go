@@ -33,6 +33,8 @@ const (
 	newerPause = time.Minute
 	// maxTries is how often a height is tried that some peer claims to keep. Anyone can claim it.
 	maxTries = 3
+	// strangersTime is for how long Settled asks strangers. The vault is not read while it runs, and Newer can still get their state.
+	strangersTime = time.Minute
 )
 
 // StatesConfig has the parts that States works with.
@@ -54,6 +56,7 @@ type States struct {
 	mu       sync.Mutex
 	proven   *snapshot.Staged // the vault's events begin at it: the node takes it next
 	failures grace.Failures
+	sought   time.Time // when Settled first asked peers
 
 	height uint64 // of the newest call
 	tries  int    // one more than the attempts at it that failed although a peer that claims it was connected
@@ -87,19 +90,25 @@ func (s *States) Settled(ctx context.Context, height, events uint64, try func(*l
 		return false, nil
 	}
 
+	if s.sought.IsZero() {
+		s.sought = time.Now()
+	}
+	s.Directory.refresh(ctx)
 	least := max(height, maxLag+1) - maxLag
-	return true, s.fromPeers(ctx, least, checks{state: try}, &s.proven)
+	return true, s.fromPeers(ctx, least, checks{state: try, strangersUntil: s.sought.Add(strangersTime)}, &s.proven)
 }
 
 // checks are what a peer's snapshot must pass. epochs can be nil.
 type checks struct {
 	state  func(*ledger.State) error
 	epochs func(ledger.Epochs) error
+	// strangersUntil is when a stranger's must have come, or zero.
+	strangersUntil time.Time
 }
 
 // fromPeers stages the states of peers until one passes check, and puts that one into to.
 func (s *States) fromPeers(ctx context.Context, height uint64, check checks, to **snapshot.Staged) error {
-	return s.Directory.State(ctx, height, func(r io.Reader) error {
+	return s.Directory.stateUntil(ctx, height, check.strangersUntil, func(r io.Reader) error {
 		staged, err := s.stage(height, r, check)
 		if err != nil {
 			return errors.Join(err, snapshot.DeleteUnusedState(s.Store))
@@ -142,13 +151,13 @@ func (s *States) NewerWith(
 	if !needsNewerState(peers, height, s.tries, s.Heights) {
 		return nil, nil
 	}
-	s.Directory.add(s.Directory.askAll(ctx, s.Directory.connected())) // what they told can be a minute old
+	s.Directory.refresh(ctx)
 	if !needsNewerState(s.Directory.reachable(ctx), height, s.tries, s.Heights) {
 		return nil, nil
 	}
 
 	var out *snapshot.Staged
-	err := s.fromPeers(ctx, height, checks{check, compare}, &out)
+	err := s.fromPeers(ctx, height, checks{state: check, epochs: compare}, &out)
 	s.failed = err != nil
 	if err != nil && ctx.Err() == nil {
 		if level, news := s.failures.Record(time.Now(), fmt.Sprint(height)); news {
@@ -198,13 +207,9 @@ func needsNewerState(peers []Peer, height uint64, tries int, most uint64) bool {
 }
 
 // stage imports a peer's state beside this node's own, and checks it. A peer could send without end,
-// so half of the free disk is the most that it may fill.
+// so half of what the store can still write is the most that it may fill.
 func (s *States) stage(height uint64, r io.Reader, check checks) (*snapshot.Staged, error) {
-	u, err := s.Store.Usage()
-	if err != nil {
-		return nil, err
-	}
-	staged, err := snapshot.Stage(s.Store, s.File, io.LimitReader(r, int64(u.Free/2)))
+	staged, err := snapshot.StageWithin(s.Store, s.File, r, s.Store.Spare()/2)
 	if err != nil {
 		return nil, err
 	}

@@ -27,6 +27,9 @@ type catchUp struct {
 	// certificates has headers above the settled height only, each of which the vault shows.
 	certificates map[uint64]*ledger.Certificate
 	prefetcher   batch.Prefetcher
+	// search is the newest search for a state, or nil. waited is how much of headStart is used up.
+	search *stateSearch
+	waited time.Duration
 }
 
 const (
@@ -60,6 +63,9 @@ type progress struct {
 	decision *height.Decision
 	// found has a peer's certificates from the next height on.
 	found []*ledger.Certificate
+
+	// waited is how long the attempt has waited for a search.
+	waited time.Duration
 }
 
 func (c *catchUp) isReady() bool { return !c.worker.isActive() && !c.Clock().Before(c.after) }
@@ -74,13 +80,8 @@ func (c *catchUp) plan(ctx context.Context, base settledState, shown *ledger.Eve
 		c.prefetch(ctx, next+1)
 	}
 
-	return func(ctx context.Context) progress {
-		switch state, err := c.newerState(ctx, next); {
-		case err != nil:
-			return progress{doing: "cannot take a newer state yet; it is tried again", err: err}
-		case state != nil:
-			return progress{state: state, own: c.ownCommits(ctx, next, state.Height)}
-		case shown == nil:
+	replay := func(ctx context.Context) progress {
+		if shown == nil {
 			return progress{doing: "the vault's events begin at a newer state; it is asked for again", err: errNoState}
 		}
 
@@ -90,12 +91,43 @@ func (c *catchUp) plan(ctx context.Context, base settledState, shown *ledger.Eve
 			decision: d, found: found,
 		}
 	}
+
+	search := c.searchFrom(ctx, next)
+	if search == nil {
+		return replay
+	}
+	limit := headStart - c.waited
+	if shown == nil {
+		limit = headStart
+	}
+
+	return func(ctx context.Context) progress {
+		var p progress
+		waited := search.wait(ctx, limit)
+		if !search.covers(next) {
+			search.runBeside(ctx, next, func(ctx context.Context) { p = replay(ctx) })
+		}
+
+		switch {
+		case search.covers(next):
+			p = progress{state: search.state, own: c.ownCommits(ctx, next, search.state.Height)}
+		case p.err != nil && isClosed(search.found) && search.err != nil:
+			p.err = errors.Join(p.err, fmt.Errorf("taking a newer state: %w", search.err))
+		}
+		p.waited = waited
+		return p
+	}
 }
 
 // end notes the result of the attempt at a height. A failure is logged once, and again as a warning if it
 // lasts: a node that has just started waits for its peers.
 func (c *catchUp) end(ctx context.Context, at uint64, p progress) {
 	c.worker.stop()
+	c.waited += p.waited
+	if p.state != nil {
+		c.search.end(true)
+	}
+
 	for i, cert := range p.found {
 		if len(c.certificates) < maxCertificatesAhead {
 			c.certificates[at+uint64(i)] = cert
@@ -235,7 +267,21 @@ func (c *catchUp) prefetch(ctx context.Context, from uint64) {
 	}
 }
 
-func (c *catchUp) stopPrefetching() { c.prefetcher.Stop() }
+// rest ends all work, because the node lacks no height.
+func (c *catchUp) rest() {
+	c.prefetcher.Stop()
+	c.worker.stop() // before the search ends, whose state it may be about to deliver
+	c.search.end(false)
+	c.waited = 0
+}
+
+// close ends all work and waits for it.
+func (c *catchUp) close() {
+	c.rest()
+	if c.search != nil {
+		<-c.search.over
+	}
+}
 
 // forget drops what it has of a height that is merged.
 func (c *catchUp) forget(merged uint64) {
@@ -245,7 +291,7 @@ func (c *catchUp) forget(merged uint64) {
 
 // reset drops what it has of all heights.
 func (c *catchUp) reset() {
-	c.stopPrefetching()
+	c.prefetcher.Stop()
 	clear(c.certificates)
 }
 

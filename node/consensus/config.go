@@ -64,6 +64,7 @@ type Config struct {
 	Connected func(member intent.Key) bool
 	// NewerState returns a state that a peer has settled and that passes check, at least of a height that this
 	// node lacks, and nil if the height can be re-executed. nil: all heights are re-executed.
+	// One call runs at a time, and heights are re-executed meanwhile.
 	NewerState func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error)
 	// Standings asks the other members for their part in an instance. nil: none answers.
 	Standings func(context.Context, ledger.Instance, []network.Member) map[intent.Key]agreement.Standing

@@ -123,8 +123,7 @@ func (e *Engine) begin(ctx context.Context) {
 
 // end waits for all workers.
 func (e *Engine) end() {
-	e.catchUp.stopPrefetching()
-	e.catchUp.worker.stop()
+	e.catchUp.close()
 	e.round.stop()
 }
 

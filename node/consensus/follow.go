@@ -47,7 +47,7 @@ func (e *Engine) followOnce() bool {
 	switch d := status.Decision; {
 	case shown == nil:
 		f.behind = false
-		e.catchUp.stopPrefetching()
+		e.catchUp.rest()
 		e.open(list, newer)
 	case d == nil || d.Digest != shown.Digest:
 		f.behind = true

@@ -29,9 +29,6 @@ var errNoState = errors.New("no peer has sent it yet")
 
 // newerState returns a state of at least a height, or nil if that height is to be re-executed.
 func (c *catchUp) newerState(ctx context.Context, next uint64) (*snapshot.Staged, error) {
-	if c.NewerState == nil {
-		return nil, nil
-	}
 	return c.NewerState(ctx, next, func(s *ledger.State) error { return checkSettled(ctx, c.Vault, s) })
 }
 

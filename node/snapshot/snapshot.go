@@ -270,9 +270,11 @@ func read(f *network.File, r io.Reader, to ledger.WritableStore) (*Staged, error
 
 // clearState empties a state's bucket. It is done in steps, since a state can be larger than the memory for one write.
 func clearState(store *storage.Store, states *storage.Bucket) error {
+	var last []byte // A scan from the first key would pass all deleted ones again.
 	for {
 		batch := store.Batch()
-		err := states.Scan(storage.Range{KeysOnly: true}, func(key, _ []byte) bool {
+		err := states.Scan(storage.Range{From: last, KeysOnly: true}, func(key, _ []byte) bool {
+			last = bytes.Clone(key)
 			batch.Delete(states, key)
 			return batch.Len() < clearAtOnce
 		})

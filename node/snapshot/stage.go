@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -24,6 +25,18 @@ type Staged struct {
 
 // Stage imports a snapshot beside the settled state. It replaces what an earlier call has staged.
 func Stage(store *storage.Store, f *network.File, r io.Reader) (*Staged, error) {
+	return StageWithin(store, f, r, math.MaxUint64)
+}
+
+// ErrNoRoom means that a state takes more of the disk than it may.
+var ErrNoRoom = errors.New("the state does not fit on the disk")
+
+// keyOverhead is about what the database stores with a key, beside the key and its value: the bucket's name, a version and lengths.
+const keyOverhead = 32
+
+// StageWithin is Stage for a state that may take at most room bytes. It counts what is stored, which with the
+// derived keys can be several times what is read.
+func StageWithin(store *storage.Store, f *network.File, r io.Reader, room uint64) (*Staged, error) {
 	spare, err := spareBucket(store)
 	if err != nil {
 		return nil, err
@@ -31,12 +44,28 @@ func Stage(store *storage.Store, f *network.File, r io.Reader) (*Staged, error) 
 	if err := clearState(store, spare); err != nil {
 		return nil, fmt.Errorf("clearing an earlier state: %w", err)
 	}
-	s, err := read(f, r, filling{store, spare})
+	s, err := read(f, r, &bounded{filling: filling{store, spare}, room: room})
 	if err != nil {
 		return nil, errors.Join(err, clearState(store, spare))
 	}
 	s.store, s.states = store, spare
 	return s, nil
+}
+
+// bounded is a filling that refuses the write which would exceed its room.
+type bounded struct {
+	filling
+	room, used uint64
+}
+
+func (b *bounded) Apply(list []ledger.Change) error {
+	for _, c := range list {
+		b.used += uint64(len(c.Key) + len(c.Value) + keyOverhead)
+	}
+	if b.used > b.room {
+		return fmt.Errorf("%w: it may take %d bytes", ErrNoRoom, b.room)
+	}
+	return b.filling.Apply(list)
 }
 
 // State returns the staged state.
