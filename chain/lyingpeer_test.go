@@ -125,6 +125,21 @@ func copyOf(t *testing.T, s *memStore) *memStore {
 	return out
 }
 
+// A stagingStore counts the events of peers that are staged on disk.
+type stagingStore struct {
+	*memStore
+	staged *atomic.Int32
+}
+
+func (s stagingStore) Write(changes []ledger.Change) error {
+	for _, c := range changes {
+		if c.Value != nil && bytes.HasPrefix(c.Key, []byte("w/qp")) {
+			s.staged.Add(1)
+		}
+	}
+	return s.memStore.Write(changes)
+}
+
 // follow runs a watcher up to the head of another, and reports every way in which it differs.
 func (w *world) follow(x, truth *watch.Watcher) error {
 	w.t.Helper()
@@ -214,10 +229,13 @@ func TestALyingPeerChangesNoEventAndStopsNoWatcher(t *testing.T) {
 	pruned := w.sources(w.proxy(rpctest.Faults{Pruned: w.net.Slot() + 1}))[0].RPC
 
 	stores := map[string]*memStore{}
+	var staged atomic.Int32
 	for _, l := range liesAboutEvents(rand.New(rand.NewPCG(seed, 0))) {
 		for when, before := range map[string]*memStore{"at rest": atRest, "in a long replay": inReplay, "pruned": atRest} {
 			name, store, peer := l.name+", "+when, copyOf(t, before), &lyingPeer{of: truth, lie: l}
-			cfg := watch.Config{Store: store, RPC: w.rpc, History: peer, ReplayPage: page, ReadBurst: page, ReadRate: 1e6}
+			cfg := watch.Config{
+				Store: stagingStore{store, &staged}, RPC: w.rpc, History: peer, ReplayPage: page, ReadBurst: page, ReadRate: 1e6,
+			}
 			if when == "pruned" {
 				cfg.RPC, cfg.History = pruned, thenHonest{peer}
 			}
@@ -231,6 +249,10 @@ func TestALyingPeerChangesNoEventAndStopsNoWatcher(t *testing.T) {
 			}
 			stores[name] = store
 		}
+	}
+
+	if got := int(staged.Load()); got < len(stores) {
+		t.Errorf("got %d events staged on disk in %d runs, want one for each run at least", got, len(stores))
 	}
 
 	w.settleInPieces(truth)

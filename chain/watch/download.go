@@ -15,8 +15,6 @@ const (
 	hintsPerEvent = 4
 	// spareHints lets a short run include heights that took many transactions.
 	spareHints = 1024
-	// stagePage is how many of a peer's events wait in memory before they are staged on disk.
-	stagePage = 1024
 )
 
 // errHistory is returned for a peer's events that do not lead to what the accounts show.
@@ -36,7 +34,7 @@ type download struct {
 // area afterwards, whatever the result.
 func (w *Watcher) download(ctx context.Context, d *download) error {
 	err := w.cfg.History.Events(ctx, d.base.Number, d.target.Number, func(page []ledger.Event) error {
-		if err := d.addPage(page); err != nil || len(d.unsaved) < stagePage {
+		if err := d.addPage(page); err != nil || len(d.unsaved) < w.cfg.ReplayPage {
 			return err
 		}
 		return d.save(w.cfg.Store)

@@ -67,7 +67,7 @@ type Config struct {
 	// something is expected (see Watcher.Expect), and every 20 s while the vault is idle.
 	Subscription *AccountSubscription
 
-	ReplayPage int           // transactions of a long replay between two writes; default 512
+	ReplayPage int           // transactions of a long replay, or events of a peer, between two writes; default 512
 	StateWait  time.Duration // for a state to begin at, before an empty log is read from the first event; default 30 s
 	RetryPause time.Duration // between attempts to read what was set aside or left out; default 30 s
 	ReadRate   float64       // transactions read a second and source, behind the first ReadBurst; default 50
