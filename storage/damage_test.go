@@ -86,11 +86,9 @@ func crashedStore(t *testing.T) string {
 }
 
 func TestALogThatLostAcknowledgedWritesIsNamed(t *testing.T) {
-	for _, name := range []string{"00001.mem", "000001.vlog"} {
-		dir := crashedStore(t)
-		check(t, os.Truncate(filepath.Join(dir, dbName, name), 0))
-		expectDamage(t, "empty "+name, dir, true)
-	}
+	dir := crashedStore(t)
+	check(t, os.Truncate(filepath.Join(dir, dbName, "00001.mem"), 0))
+	expectDamage(t, "an empty write-ahead log", dir, true)
 }
 
 // Badger creates a log as an empty file and sizes it then. A crash between the two loses nothing.

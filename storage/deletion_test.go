@@ -13,12 +13,13 @@ func TestAKillWhileALogIsDeleted(t *testing.T) {
 		name, emptied string
 		closed        bool
 		want          error
+		reported      bool // it opens, and reports damage
 	}{
-		{"a replaced write-ahead log", "00000.mem", false, nil},
-		{"a collected value log", "000000.vlog", false, nil},
-		{"the write-ahead log in use", "00001.mem", false, ErrCorrupted},
-		{"the value log in use", "000001.vlog", false, ErrCorrupted},
-		{"an old value log of a closed database", "000000.vlog", true, ErrCorrupted},
+		{"a replaced write-ahead log", "00000.mem", false, nil, false},
+		{"a collected value log", "000000.vlog", false, nil, false},
+		{"the write-ahead log in use", "00001.mem", false, ErrCorrupted, false},
+		{"the value log in use", "000001.vlog", false, nil, true},
+		{"an old value log of a closed database", "000000.vlog", true, nil, true},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			dir := copyOfAStore(t, c.closed)
@@ -28,6 +29,9 @@ func TestAKillWhileALogIsDeleted(t *testing.T) {
 			s, err := Open(dir, Options{})
 			if err == nil {
 				defer func() { check(t, s.Close()) }()
+				if got := s.Damage(); (got != nil) != c.reported {
+					t.Errorf("got the damage %q, want some: %v", got, c.reported)
+				}
 				b, err := s.Bucket("b")
 				check(t, err)
 				if got, err := b.Get([]byte("key")); string(got) != "value" {
@@ -44,11 +48,11 @@ func TestAKillWhileALogIsDeleted(t *testing.T) {
 // Badger deletes the newest write-ahead log too: when it closes, and when it opens and finds nothing in it.
 func TestAKillWhileTheNewestLogIsDeleted(t *testing.T) {
 	opening := copyOfAStore(t, false)
-	check(t, verifyFiles(filepath.Join(opening, dbName)))
+	check(t, verifyFiles(filepath.Join(opening, dbName), func(string) {}))
 
 	for when, dir := range map[string]string{"opening": opening, "closing": copyOfAStore(t, true)} {
 		check(t, os.WriteFile(filepath.Join(dir, dbName, "00001.mem"), nil, 0o600))
-		if err := verifyFiles(filepath.Join(dir, dbName)); err != nil {
+		if err := verifyFiles(filepath.Join(dir, dbName), func(string) {}); err != nil {
 			t.Errorf("killed while %s: got %v, want no error", when, err)
 		}
 	}

@@ -44,9 +44,8 @@ func explainOpenError(path string, err error) error {
 		return fmt.Errorf("open %s: %w; nothing that was acknowledged is lost; free some space or move the directory to a larger volume (%w)", path, ErrDiskFull, err)
 	case isDamaged(err):
 		return fmt.Errorf("open %s: %w: what the network has settled is not lost, since the chain and other "+
-			"nodes have it, and what only this node had may be, such as its votes and its pool; move the directory away "+
-			"and start from a snapshot (docs/history.md), never from an older copy (%w)",
-			path, ErrCorrupted, err)
+			"nodes have it, and what only this node had may be, such as its votes and its pool; %s (%w)",
+			path, ErrCorrupted, DamageRemedy, err)
 	}
 
 	return fmt.Errorf("open %s: %w", path, err)

@@ -114,7 +114,7 @@ func NewIPFS(cfg IPFSConfig) (*IPFS, error) {
 	f.bitswap = bitswap.New(ctx, exchange, finder, f.blocks, bitswap.WithTracer(f.direct),
 		bitswap.ProviderSearchDelay(providerDelay), bitswap.WithoutDuplicatedBlockStats())
 
-	f.announcer = newAnnouncer(ctx, cfg.Routing, f.eachPinned, cfg.Logger)
+	f.announcer = newAnnouncer(ctx, cfg.Routing, f.announcePinned, cfg.Logger)
 	f.tasks.Go(f.refetch)
 	return f, nil
 }

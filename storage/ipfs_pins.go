@@ -97,6 +97,11 @@ func (f *IPFS) eachPinned(fn func(cid.Cid) bool) error {
 	})
 }
 
+// announcePinned is eachPinned as a background job.
+func (f *IPFS) announcePinned(fn func(cid.Cid) bool) error {
+	return f.cfg.Store.jobs.Report("announcing pinned blocks", f.eachPinned(fn))
+}
+
 // GCResult is the result of a garbage collection, in blocks.
 type GCResult struct{ Kept, Removed int }
 

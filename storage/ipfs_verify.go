@@ -30,7 +30,7 @@ func (g *trackedBlocks) Get(ctx context.Context, id cid.Cid) (blocks.Block, erro
 	if b, err = g.Blockstore.Get(ctx, id); err != nil || intact(b) { // another reader has dealt with it
 		return b, err
 	}
-	g.store.log.Warn("a stored block is damaged; it is deleted and fetched again", "cid", id)
+	g.store.damage.add(g.store.log, "unreadable blocks are deleted, and fetched again if a peer has them", "cid", id)
 	if err := g.DeleteBlock(ctx, id); err != nil {
 		return nil, err
 	}
@@ -71,9 +71,10 @@ func (f *IPFS) refetch() {
 		}
 
 		if owners, err := f.Pinned(id); err != nil || len(owners) == 0 {
+			_ = f.cfg.Store.jobs.Report("fetching damaged blocks", err)
 			continue
 		}
-		if _, err := f.Fetch(f.ctx, id, FetchOptions{}); err == nil {
+		if _, err := f.Fetch(f.ctx, id, FetchOptions{}); f.cfg.Store.jobs.Report("fetching damaged blocks", err) == nil {
 			continue
 		}
 

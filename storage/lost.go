@@ -1,7 +1,9 @@
 package storage
 
 import (
+	"context"
 	"fmt"
+	"strings"
 
 	"github.com/dgraph-io/badger/v4"
 )
@@ -23,28 +25,51 @@ func valueOf(item *badger.Item) ([]byte, error) {
 	return value, err
 }
 
-// dropLostTail deletes the keys of the last commits whose values did not reach the disk, so that the
-// node does not fail on them at every start. The journal's are left to replay.
-func (s *Store) dropLostTail() error {
-	var lost []op
-	err := s.db.View(func(txn *badger.Txn) error {
-		it := txn.NewIterator(badger.IteratorOptions{SinceTs: max(txn.ReadTs(), tailCommits) - tailCommits})
+// DropLost deletes the keys of a bucket whose values cannot be read. It is for a bucket that a start
+// reads whole, and whose owner can do without any record. Open does the same to the last commits
+// before a crash.
+func (s *Store) DropLost(bucket string) error {
+	if err := s.acquireFreeing(); err != nil {
+		return err
+	}
+	defer s.users.Done()
+	return s.dropLost(badger.IteratorOptions{Prefix: []byte(bucket + separator)})
+}
+
+func (s *Store) dropLost(keys badger.IteratorOptions) error {
+	lost, err := findLost(context.Background(), s.db, keys)
+	if err != nil {
+		return err
+	}
+
+	deletions := make([]op, len(lost))
+	for i, key := range lost {
+		owner := "blocks"
+		if key[0] != '/' {
+			owner, _, _ = strings.Cut(string(key), separator)
+		}
+		s.damage.add(s.log, fmt.Sprintf("unreadable records of %q are deleted", owner), "key", fmt.Sprintf("%q", key))
+		deletions[i] = op{key: key}
+	}
+	return s.commitEach(deletions)
+}
+
+// findLost returns the keys whose values cannot be read. The journal's are left to replay.
+func findLost(ctx context.Context, db *badger.DB, keys badger.IteratorOptions) (lost [][]byte, err error) {
+	err = db.View(func(txn *badger.Txn) error {
+		it := txn.NewIterator(keys)
 		defer it.Close()
-		for it.Rewind(); it.Valid(); it.Next() {
+		for it.Rewind(); it.Valid() && ctx.Err() == nil; it.Next() {
 			item := it.Item()
 			if item.ValueSize() < valueThreshold/2 || item.Key()[0] == systemMark {
 				continue
 			}
 
 			if _, err := valueOf(item); err != nil {
-				s.log.Warn("a value was lost in a crash, and its key is deleted", "key", fmt.Sprintf("%q", item.Key()))
-				lost = append(lost, op{key: item.KeyCopy(nil)})
+				lost = append(lost, item.KeyCopy(nil))
 			}
 		}
-		return nil
+		return ctx.Err()
 	})
-	if err != nil {
-		return err
-	}
-	return s.commitEach(lost)
+	return lost, err
 }

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -21,6 +22,9 @@ const (
 
 	// DefaultGCInterval suits a node whose bundles live for minutes.
 	DefaultGCInterval = 5 * time.Minute
+
+	// tableCheckInterval is the time between two checks of all tables. Each reads them from the disk.
+	tableCheckInterval = 24 * time.Hour
 
 	gcDiscard          = 0.5 // share of dead data from which a log is rewritten
 	gcRounds           = 8   // logs rewritten per collection, so that one does not run for an hour
@@ -71,13 +75,15 @@ func (r *freeSpace) available() uint64 {
 	return r.lastFree
 }
 
-// maintain collects garbage in the value log and watches free space until Close.
-func (s *Store) maintain() {
+// maintain collects garbage in the value log, watches free space and checks the tables until Close, which ends ctx.
+func (s *Store) maintain(ctx context.Context) {
 	defer s.background.Done()
 	gc := time.NewTicker(s.opts.GCInterval)
 	defer gc.Stop()
 	disk := time.NewTicker(spaceCheckInterval)
 	defer disk.Stop()
+	tables := time.NewTicker(tableCheckInterval)
+	defer tables.Stop()
 	warned := false
 
 	for {
@@ -95,8 +101,13 @@ func (s *Store) maintain() {
 
 			warned = err != nil
 		case <-gc.C:
-			if _, err := s.CollectValueLog(); err != nil && !errors.Is(err, ErrDiskFull) { // which is logged already
+			_, err := s.CollectValueLog()
+			if s.jobs.Report("collecting garbage in the value log", err) != nil && !errors.Is(err, ErrDiskFull) { // which is logged already
 				s.log.Warn("cannot collect garbage in the value log", "error", err)
+			}
+		case <-tables.C:
+			if err := s.jobs.Report("checking the database", s.checkTables(ctx)); err != nil {
+				s.log.Error("a table of the database is damaged", "error", err)
 			}
 		}
 	}
@@ -131,6 +142,12 @@ func (s *Store) CollectValueLog() (int, error) {
 // rewriteValueLog moves the live values of one log, and deletes the log once they are durable. Badger
 // postpones the deletion while an iterator is open.
 func (s *Store) rewriteValueLog() error {
+	s.collecting.Lock()
+	defer s.collecting.Unlock()
+	if err := s.bridgeNextLog(); err != nil {
+		return err
+	}
+
 	txn := s.db.NewTransaction(false)
 	iterator := txn.NewIterator(badger.IteratorOptions{})
 	err := s.db.RunValueLogGC(gcDiscard)

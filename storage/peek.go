@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"context"
 	"errors"
 	"io/fs"
 	"os"
@@ -27,7 +28,10 @@ func Peek(dir string, read func(Reader) error) (err error) {
 		return nil
 	}
 
-	db := openReadOnly(path)
+	db, err := peekReadOnly(dir)
+	if err != nil {
+		return explainOpenError(dir, err)
+	}
 	if db == nil {
 		var lock *dirLock
 		if db, lock, err = openRecovering(dir); err != nil {
@@ -50,28 +54,35 @@ func (s *Store) Peek(read func(Reader) error) error {
 	return read(Reader{snap})
 }
 
+// peekReadOnly returns nil if only openRecovering can open the database, or report why it cannot.
+func peekReadOnly(dir string) (db *badger.DB, err error) {
+	if isLocked(dir) {
+		return nil, nil //nolint:nilnil // its files are changing
+	}
+	e, err := examine(context.Background(), filepath.Join(dir, dbName))
+	if err != nil {
+		return nil, err
+	}
+	return e.openReadOnly(), nil
+}
+
 // openReadOnly opens a database that was closed and is intact. It returns nil for any other, and on systems where
-// Badger has no read-only mode: openRecovering then opens the database or reports why it cannot.
-func openReadOnly(path string) (db *badger.DB) {
+// Badger has no read-only mode. Even in that mode Badger deletes the tables that are not listed.
+func (e *examination) openReadOnly() (db *badger.DB) {
 	defer func() {
 		if recover() != nil {
 			db = nil
 		}
 	}()
 
-	files, err := os.ReadDir(path)
-	if err != nil {
+	path := e.dir
+	logs, err := numbered(path, ".mem")
+	if err != nil || len(logs) > 0 || len(e.flaws) > 0 || e.unlisted {
 		return nil
-	}
-	for _, f := range files {
-		kind := filepath.Ext(f.Name())
-		if kind == ".mem" || kind == ".sst" && verifyTable(filepath.Join(path, f.Name())) != nil {
-			return nil
-		}
 	}
 
 	db, err = badger.Open(badger.DefaultOptions(path).WithReadOnly(true).WithLogger(nil).WithMetricsEnabled(false).
-		WithCompression(options.None).WithBlockCacheSize(0))
+		WithCompression(options.None).WithBlockCacheSize(0).WithVerifyValueChecksum(true))
 	if err != nil {
 		return nil
 	}
@@ -90,7 +101,7 @@ func openRecovering(dir string) (*badger.DB, *dirLock, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	ds, err := openBadger(filepath.Join(dir, dbName), o)
+	ds, err := openBadger(filepath.Join(dir, dbName), o, func(string) {})
 	if err != nil {
 		return nil, nil, errors.Join(err, lock.release())
 	}

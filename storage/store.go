@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -15,6 +16,7 @@ import (
 	badgerds "github.com/ipfs/go-ds-badger4"
 
 	"github.com/phantom-paradox/paradox/internal/groupcommit"
+	"github.com/phantom-paradox/paradox/internal/jobs"
 )
 
 const (
@@ -83,20 +85,24 @@ type Store struct {
 	view    sync.RWMutex
 	journal sync.Mutex // one large batch at a time
 
-	deferred deferred
+	deferred   deferred
+	collecting sync.Mutex // collecting is held while a value log is checked and rewritten.
 
 	failures atomic.Uint64 // writes that failed
 	commits  atomic.Uint64 // transactions that began
 	flushed  atomic.Uint64 // flushes that began
 	traffic  trafficCounters
 	shared   sync.Map // shared has the values of Shared.
+	damage   damageNotes
+	jobs     *jobs.Board
 
 	mu     sync.Mutex // guards closed and failed, and users.Add against users.Wait
 	closed bool
 	failed error
 	users  sync.WaitGroup
 
-	stop       chan struct{}
+	stop       <-chan struct{} // stop is closed by cancel.
+	cancel     context.CancelFunc
 	background sync.WaitGroup
 }
 
@@ -119,12 +125,14 @@ func Open(dir string, o Options) (*Store, error) {
 	}
 
 	unclosed, _ := filepath.Glob(filepath.Join(dir, dbName, "*.mem")) // a pattern that is refused matches nothing
-	ds, err := openBadger(filepath.Join(dir, dbName), o)
+	s := &Store{dir: dir, opts: o, log: o.Logger, lock: lock, space: room, jobs: new(jobs.Board)}
+	ds, err := openBadger(filepath.Join(dir, dbName), o, s.noteDamage)
 	if err != nil {
 		return nil, errors.Join(explainOpenError(dir, err), lock.release())
 	}
 
-	s := &Store{dir: dir, opts: o, log: o.Logger, lock: lock, ds: ds, db: ds.DB, space: room, stop: make(chan struct{})}
+	s.ds = ds
+	s.db = ds.DB
 	logs := newLogFlusher(s.db, filepath.Join(dir, dbName))
 	s.flushes = groupcommit.New(func([]struct{}) error {
 		s.flushed.Add(1)
@@ -134,8 +142,11 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, errors.Join(explainOpenError(dir, err), ds.Close(), lock.release())
 	}
 
+	ctx, cancel := context.WithCancel(context.Background())
+	s.stop = ctx.Done()
+	s.cancel = cancel
 	s.background.Add(1)
-	go s.maintain()
+	go s.maintain(ctx)
 	return s, nil
 }
 
@@ -177,8 +188,8 @@ func prepareDir(dir string) error {
 	return nil
 }
 
-// openBadger opens the database. A panic of Badger over damaged files is an error, ErrCorrupted.
-func openBadger(path string, o Options) (ds *badgerds.Datastore, err error) {
+// openBadger opens the database, and reports the damage that it has repaired. A panic of Badger over damaged files is an error, ErrCorrupted.
+func openBadger(path string, o Options, report func(problem string)) (ds *badgerds.Datastore, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			ds, err = nil, fmt.Errorf("%w: %v", ErrCorrupted, r)
@@ -210,7 +221,7 @@ func openBadger(path string, o Options) (ds *badgerds.Datastore, err error) {
 		return nil, fmt.Errorf("create the database directory: %w", err)
 	}
 
-	if err := verifyFiles(path); err != nil {
+	if err := verifyFiles(path, report); err != nil {
 		return nil, err
 	}
 	return badgerds.NewDatastore(path, &badgerds.Options{Options: opt})
@@ -224,11 +235,14 @@ func (s *Store) start(crashed bool) error {
 	if err := s.checkLayout(); err != nil || !crashed {
 		return err
 	}
-	return s.dropLostTail()
+	return s.dropLost(badger.IteratorOptions{SinceTs: max(s.db.MaxVersion(), tailCommits) - tailCommits})
 }
 
 // Dir returns the store's directory.
 func (s *Store) Dir() string { return s.dir }
+
+// Jobs returns the board to which the store, and the parts that work on it, report their background jobs. A store on a Medium has none.
+func (s *Store) Jobs() *jobs.Board { return s.jobs }
 
 // Failures returns the number of writes that failed since the store was opened, because of a full or broken disk.
 func (s *Store) Failures() uint64 { return s.failures.Load() }
@@ -323,7 +337,7 @@ func (s *Store) Close() error {
 	}
 	s.closed = true
 	s.mu.Unlock()
-	close(s.stop)
+	s.cancel()
 	s.background.Wait()
 	s.users.Wait()
 	if err := s.closeDeferred(); err != nil {

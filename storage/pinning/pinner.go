@@ -174,7 +174,7 @@ func (p *Pinner) runService(ctx context.Context, w *serviceQueue) {
 	for ctx.Err() == nil {
 		sweep := p.sweep(ctx, w)
 		v, r, again, err := p.startStep(w)
-		if err != nil {
+		if p.cfg.Store.Jobs().Report("storing the queue of a pinning service", err) != nil {
 			p.log.Warn("cannot write the pinning queue; retrying later", "service", w.host, "error", err)
 			again = time.Now().Add(p.cfg.Intervals.withDefaults().PollMax)
 			v = actionNone
@@ -198,7 +198,7 @@ func (p *Pinner) runService(ctx context.Context, w *serviceQueue) {
 			return // the stored pin is marked as requested: the next process looks for it
 		}
 
-		if err := p.finishStep(w, v, r, a); err != nil {
+		if err := p.finishStep(w, v, r, a); p.cfg.Store.Jobs().Report("storing the answer of a pinning service", err) != nil {
 			p.log.Warn("cannot write the pinning queue", "service", w.host, "error", err)
 		}
 
