@@ -15,14 +15,17 @@ import (
 
 type downgradeCmd struct {
 	Home string `help:"The node's home; the node must not be running." placeholder:"DIR"`
+
+	IgnoreEstimate bool `help:"Begin even if the volume seems too small. The command then stops if the volume fills up."`
 }
 
 func (downgradeCmd) Help() string {
 	return `Earlier releases refuse a home in which this release has stored a height. This command rewrites the history
-in their layout, and loses nothing. It can be interrupted and run again, and this release still opens the home.`
+in their layout, and loses nothing. It first estimates the disk space that this takes. It can be interrupted and run again,
+and this release still opens the home.`
 }
 
-func (downgradeCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
+func (d downgradeCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	if _, err := os.Stat(c.DataDir()); err != nil {
 		return badInput("--home: %w: no node has run in %s; --home names another", err, c.Home)
 	}
@@ -30,7 +33,15 @@ func (downgradeCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return err
 	}
 
-	heights, err := records.Downgrade(ctx, c.DataDir())
+	downgrade := records.Downgrade
+	if d.IgnoreEstimate {
+		downgrade = records.DowngradeUnchecked
+	}
+
+	heights, err := downgrade(ctx, c.DataDir())
+	if _, ok := errors.AsType[*records.SpaceError](err); ok {
+		return fmt.Errorf("%w; --ignore-estimate begins anyway", err)
+	}
 	if errors.Is(err, storage.ErrLocked) {
 		return fmt.Errorf("%s: %w: stop its node first", c.Home, storage.ErrLocked)
 	}

@@ -17,5 +17,5 @@ func TestDowngradeRewritesTheHomeOfAStoppedNode(t *testing.T) {
 	nodes.stop()
 
 	p.does(exitOK, "An earlier release can now open", "downgrade", "--home", home)
-	p.does(exitOK, "Rewrote 0 heights", "downgrade", "--home", home)
+	p.does(exitOK, "Rewrote 0 heights", "downgrade", "--home", home, "--ignore-estimate")
 }

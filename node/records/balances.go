@@ -157,7 +157,7 @@ func (s *Store) Balance(mint intent.Key, entry uint32, height, now uint64) (*Bal
 	return &BalanceChange{Opening: now, Closing: now}, nil
 }
 
-// Earned returns what the heights above one and up to another paid an entry for landing settlements.
+// Earned returns what the heights above one and up to another paid an entry for landing settlements. Gaps may be left out.
 func (s *Store) Earned(mint intent.Key, entry uint32, after, through uint64) (sum netting.Int128, err error) {
 	key := balanceKey(mint, entry, after+1)
 
@@ -181,9 +181,7 @@ func (s *Store) Earned(mint intent.Key, entry uint32, after, through uint64) (su
 			}
 			return true, err
 		}
-		if err = s.index.ascend(entrySubject(row), after+1, through, add); err == nil {
-			err = s.index.visitUnindexed(after+1, through, add)
-		}
+		err = s.index.ascend(entrySubject(row), after+1, through, add)
 	}
 	if err != nil {
 		return sum, fmt.Errorf("what entry %d of %s earned after height %d: %w", entry, mint, after, err)
@@ -218,15 +216,10 @@ func (s *Store) nearestBalance(mint intent.Key, entry uint32, height uint64, bel
 		}
 		return found == nil, err
 	}
-	first, last := height, uint64(math.MaxUint64)
 	if err = errors.Join(err, bad); err == nil && below {
-		first, last = 0, height
 		err = s.index.descend(entrySubject(row), height, search)
 	} else if err == nil {
-		err = s.index.ascend(entrySubject(row), first, last, search)
-	}
-	if err == nil {
-		err = s.index.visitUnindexed(first, last, search)
+		err = s.index.ascend(entrySubject(row), height, math.MaxUint64, search)
 	}
 	if err != nil {
 		return nil, 0, fmt.Errorf("the balances of entry %d of %s about height %d: %w", entry, mint, height, err)

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/fxamacker/cbor/v2"
@@ -31,7 +32,18 @@ func openBucket(store *storage.Store) (*storage.Bucket, error) {
 
 // Downgrade rewrites the records of a data directory in the layout of the releases without tables, which then open it
 // again. It returns the number of heights whose tables it has rewritten. It can be interrupted and repeated.
+//
+// It returns a *SpaceError, before it rewrites anything, if it estimates that the volume is too small.
 func Downgrade(ctx context.Context, dir string) (heights int, err error) {
+	return downgrade(ctx, dir, (*storage.Store).Spare)
+}
+
+// DowngradeUnchecked is Downgrade without the estimate. It stops when the volume is full.
+func DowngradeUnchecked(ctx context.Context, dir string) (heights int, err error) {
+	return downgrade(ctx, dir, func(*storage.Store) uint64 { return math.MaxUint64 })
+}
+
+func downgrade(ctx context.Context, dir string, spare func(*storage.Store) uint64) (heights int, err error) {
 	store, err := storage.Open(dir, storage.Options{})
 	if err != nil {
 		return 0, err
@@ -43,15 +55,25 @@ func Downgrade(ctx context.Context, dir string) (heights int, err error) {
 		return 0, err
 	}
 
+	if err := s.checkSpace(ctx, spare(store)); err != nil {
+		return 0, err
+	}
+
 	err = s.rewriteEach(ctx, headPrefix, func(batch *storage.Batch, height uint64) error {
 		heights++
-		return s.tablesToKeys(batch, height)
+		if err := s.tablesToKeys(batch, height); !isDamage(err) {
+			return err
+		}
+		return errors.Join(s.markDamaged(height), s.deleteTables(batch, height))
 	})
 	if err == nil {
 		err = s.rewriteEach(ctx, roundBodyPrefix, s.joinRound)
 	}
 	if err == nil {
 		err = s.deleteLeftovers()
+	}
+	if err == nil {
+		err = s.damageToGaps()
 	}
 	if err == nil {
 		err = store.Sync()
@@ -144,4 +166,21 @@ func (s *Store) deleteLeftovers() error {
 	return s.deleteAll([]byte{balancePrefix}, func(key []byte) bool {
 		return binary.BigEndian.Uint64(key[len(key)-8:]) < binary.BigEndian.Uint64(kept)
 	})
+}
+
+// damageToGaps lists the damaged heights as earlier releases list skipped ones.
+func (s *Store) damageToGaps() error {
+	damaged, err := s.Damaged()
+	if err != nil || len(damaged) == 0 {
+		return err
+	}
+
+	gaps, err := s.Gaps()
+	if err != nil {
+		return err
+	}
+
+	batch := s.store.Batch()
+	batch.Set(s.bucket, []byte{gapsPrefix}, gaps.encode())
+	return batch.Commit(storage.Buffered)
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// A Gap is a run of settled heights of which a node has no records: it has pruned them, or it took
-// a newer state instead of re-executing them.
+// A Gap is a run of settled heights of which a node has no records: it has pruned them, it took
+// a newer state instead of re-executing them, or they are damaged.
 type Gap struct {
 	// First and Last are the ends of the gap, and both are part of it.
 	First, Last uint64
@@ -94,6 +94,30 @@ func (g Gaps) encode() []byte {
 
 // Gaps returns the settled heights of which this node has no records.
 func (s *Store) Gaps() (Gaps, error) {
+	damaged, err := s.damaged()
+	if err != nil {
+		return nil, err
+	}
+	deleted, err := s.Deleted()
+	if err != nil {
+		return nil, err
+	}
+
+	var gaps Gaps
+	for _, height := range damaged {
+		for ; len(deleted) > 0 && deleted[0].First <= height; deleted = deleted[1:] {
+			gaps = gaps.with(deleted[0])
+		}
+		gaps = gaps.with(Gap{height, height})
+	}
+	for _, gap := range deleted {
+		gaps = gaps.with(gap)
+	}
+	return gaps, nil
+}
+
+// Deleted returns the gaps that hold nothing to prune: those of Gaps without the damaged heights.
+func (s *Store) Deleted() (Gaps, error) {
 	// A jump writes the origin and the list at once. Read in this order, the list is never the older.
 	origin, err := s.SnapshotHeight()
 	if err != nil {
@@ -142,7 +166,7 @@ func (s *Store) complete(first, last uint64) error {
 // a round that is decided and not settled, since the vault may have settled another header there.
 // It returns the first height of the gap.
 func (s *Store) skipThrough(batch *storage.Batch, height uint64) (skipped uint64, err error) {
-	gaps, err := s.Gaps()
+	gaps, err := s.Deleted()
 	if err != nil {
 		return 0, err
 	}
@@ -158,6 +182,10 @@ func (s *Store) skipThrough(batch *storage.Batch, height uint64) (skipped uint64
 
 	var newest storedRound // without its body, which may be lost
 	has, err := s.get(heightKey(roundPrefix, own), &newest)
+	if isDamage(err) { // it joins the gap
+		has = true
+		err = nil
+	}
 	if err != nil {
 		return 0, err
 	}

@@ -559,16 +559,6 @@ func TestTheRoundOfAnotherHeaderReplacesAllOfTheFirst(t *testing.T) {
 	}
 }
 
-func TestAMissingPageOfATableIsAnError(t *testing.T) {
-	h, height := openHome(t, t.TempDir()), newSample(1, 1000)
-	h.write((*sample).asTables, height)
-	check(t, h.bucket.Delete(pageID{1, outcomeTable, 0}.key(), storage.Buffered))
-
-	if _, ok, err := h.Outcome(height.ids[0]); !errors.Is(err, storage.ErrCorrupted) {
-		t.Errorf("got %v, %v; want %v", ok, err, storage.ErrCorrupted)
-	}
-}
-
 func FuzzHead(f *testing.F) {
 	f.Add([]byte{0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0})
 	f.Add(append([]byte{0, 0, 0, 33}, make([]byte, 40)...))

@@ -95,7 +95,9 @@ type index struct {
 	appending sync.Mutex // appending is held while the index is loaded, and while a height is written.
 	newest    uint64     // newest is the last height with tables; appending guards it.
 	loaded    atomic.Bool
-	unindexed []uint64 // unindexed has the heights whose balances the index lacks. Only load changes it.
+
+	damaged  damagedHeights
+	lostBody atomic.Uint64 // lostBody is an unsettled height whose stored round cannot be read.
 
 	merging sync.Mutex
 	numbers atomic.Uint64 // numbers is the highest number that a run has got.
@@ -103,6 +105,8 @@ type index struct {
 	mu      sync.RWMutex // mu guards the fields below.
 	state   indexState
 	garbage []uint64 // garbage has the numbers of runs that are to be deleted.
+	// condemned has the runs that were found damaged.
+	condemned []run
 }
 
 // indexKey is the key of the index among the shared values of a storage.Store.

@@ -198,21 +198,32 @@ func TestAStartRebuildsTheIndex(t *testing.T) {
 
 			check(t, c.damage(h))
 
-			if c.noticed {
-				_, _, err := h.Outcome(list[3].ids[0])
-				_, other := h.Earned(sampleMint(0), 0, 0, 9)
-				merge := h.MergeIndex(t.Context())
+			if c.noticed { // The run is searched without its pages, and then rebuilt, without a further restart.
+				h.restart() // which forgets the newest heights' copy in memory
+				wantWhole(t, h.Store, list[3])
+				readAll(t, h.Store, list[3])
 
-				if !errors.Is(errors.Join(err, other, merge), storage.ErrCorrupted) || merge == nil {
-					t.Errorf("got %v, %v and %v; want %v", err, other, merge, storage.ErrCorrupted)
+				if _, err := h.Earned(sampleMint(0), 0, 0, 9); err != nil || len(h.index.condemned) != 1 {
+					t.Fatalf("got %v and the damaged runs %v, want one", err, h.index.condemned)
+				}
+
+				check(t, h.MergeIndex(t.Context()))
+
+				if runs := h.index.state.runs; slices.Contains(runs, h.index.condemned[0]) {
+					t.Errorf("after a merge: got the runs %v, want the damaged one replaced", runs)
 				}
 			}
 
-			h.restart()
-			check(t, h.MergeIndex(t.Context()))
+			for _, restart := range []bool{!c.noticed, true} {
+				if restart {
+					h.restart()
+				}
 
-			for _, height := range list {
-				wantWhole(t, h.Store, height)
+				check(t, h.MergeIndex(t.Context()))
+
+				for _, height := range list {
+					wantWhole(t, h.Store, height)
+				}
 			}
 
 			h.wantNoGarbage()

@@ -25,9 +25,9 @@ const (
 	mergePages = 64
 )
 
-// MergeIndex merges the runs of the index until a look-up reads few of them, and deletes those of pruned heights. It
-// reads and writes nothing if no merge is due. Other calls go on meanwhile, and a crash or the end of ctx loses only
-// the work of one merge. With little disk space to spare, it merges only small runs.
+// MergeIndex merges the runs of the index until a look-up reads few of them, rebuilds damaged ones, and deletes those
+// of pruned heights. It reads and writes nothing if no merge is due. Other calls go on meanwhile, and a crash or the
+// end of ctx loses only the work of one merge. With little disk space to spare, it merges only small runs.
 func (s *Store) MergeIndex(ctx context.Context) error {
 	x := s.index
 
@@ -35,6 +35,10 @@ func (s *Store) MergeIndex(ctx context.Context) error {
 	defer x.merging.Unlock()
 
 	for {
+		if err := x.rebuildCondemned(); err != nil {
+			return err
+		}
+
 		st, err := x.current()
 		if err != nil {
 			return err
@@ -54,7 +58,7 @@ func (s *Store) MergeIndex(ctx context.Context) error {
 		if runs == nil {
 			return nil
 		}
-		if err := x.merge(ctx, runs); err != nil {
+		if err := x.merge(ctx, runs); err != nil && !errors.Is(err, errDamagedRun) {
 			return fmt.Errorf("merging the index of heights %d to %d: %w", runs[0].first, runs[len(runs)-1].last, err)
 		}
 	}
@@ -101,9 +105,7 @@ func (x *index) merge(ctx context.Context, runs []run) error {
 	}
 
 	if err != nil {
-		x.mu.Lock()
-		x.garbage = append(x.garbage, merged.number)
-		x.mu.Unlock()
+		x.discard(merged)
 		return err
 	}
 

@@ -63,6 +63,11 @@ func CheckNetwork(dir string, f *network.File) error {
 		if err := storage.Peek(dir, found.read); err != nil {
 			return err
 		}
+	} else if f != nil && found.network != f.Hash() { // the mark has no checksum, so a certificate overrules it
+		var stored contents
+		if storage.Peek(dir, stored.read) == nil && stored.network == f.Hash() {
+			return nil
+		}
 	}
 
 	switch {
@@ -80,8 +85,11 @@ func BindNetwork(store *storage.Store, hash intent.Hash) error {
 	if marked == hash {
 		return nil
 	}
-	if marked != (intent.Hash{}) { // another process has bound it since the check
-		return &NetworkError{Dir: store.Dir(), Stored: marked, Given: hash}
+	if marked != (intent.Hash{}) { // it is damaged, or another process has bound it since the check
+		var stored contents
+		if store.Peek(stored.read) != nil || stored.network != hash {
+			return &NetworkError{Dir: store.Dir(), Stored: marked, Given: hash}
+		}
 	}
 
 	if err := atomicfile.Write(filepath.Join(store.Dir(), networkMark), []byte(hash.String()+"\n"), 0o600); err != nil {

@@ -40,7 +40,13 @@ func (s *Store) PruneHeight(height uint64, wallets []intent.Key) error {
 	}
 
 	batch := s.store.FreeingBatch()
-	batch.Set(s.bucket, []byte{keptPrefix}, binary.BigEndian.AppendUint64(nil, height+1))
+	kept, err := s.bucket.Get([]byte{keptPrefix})
+	if err != nil {
+		return err
+	}
+	if len(kept) != 8 || binary.BigEndian.Uint64(kept) <= height { // what is left in a gap goes after later heights
+		batch.Set(s.bucket, []byte{keptPrefix}, binary.BigEndian.AppendUint64(nil, height+1))
+	}
 	if r != nil {
 		s.setCertificate(batch, height, &r.Certificate) // rounds of older versions contain it
 	}
@@ -51,8 +57,8 @@ func (s *Store) PruneHeight(height uint64, wallets []intent.Key) error {
 		return fmt.Errorf("noting that height %d is pruned: %w", height, err)
 	}
 	s.index.pruneBelow(height + 1)
-	if r == nil {
-		return nil
+	if r == nil { // The keys that only its outcome names stay, and lie in a gap.
+		r = new(Round)
 	}
 
 	if tables { // then only the owners have keys
@@ -123,6 +129,7 @@ func (s *Store) PruneRound(height uint64) error {
 	if err := s.deleteRound(batch, height); err != nil {
 		return err
 	}
+	batch.Delete(s.bucket, heightKey(damagedPrefix, height))
 	return batch.Commit(storage.Buffered)
 }
 

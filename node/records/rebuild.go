@@ -40,10 +40,6 @@ func (x *index) read() error {
 		x.pruneBelow(binary.BigEndian.Uint64(kept))
 	}
 
-	if err := x.readUnindexed(); err != nil {
-		return err
-	}
-
 	stored, garbage, err := x.storedRuns()
 	if err != nil {
 		return err
@@ -139,13 +135,12 @@ func (x *index) rebuild(st *indexState, last uint64) error {
 			return false
 		}
 
-		var subjects []uint64
-		if subjects, bad = x.storedSubjects(height); bad != nil {
-			bad = unlessPruned(bad)
-			return bad == nil
+		rows, err := x.store.rowsOf(height, outcomeTable, balanceTable)
+		if bad = x.store.orGap(height, err); bad != nil {
+			return false
 		}
 
-		st.recent = append(st.recent, indexedHeight{height, subjects})
+		st.recent = append(st.recent, indexedHeight{height, subjectsOf(rows[outcomeTable], rows[balanceTable])})
 		if x.fillsRun(st.recent) {
 			bad = x.flush(st)
 		}

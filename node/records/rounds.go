@@ -44,8 +44,24 @@ type roundBody struct {
 	Chunks  [][]byte
 }
 
-// Round returns the record of a decided height, nil if there is none.
+// Round returns the record of a decided height, nil if there is none. One that cannot be read counts as none: a
+// settled height is a gap from then on, and any other is decided or fetched again.
 func (s *Store) Round(height uint64) (*Round, error) {
+	r, err := s.readRound(height)
+	if !isDamage(err) {
+		return r, err
+	}
+
+	settled, err := s.lastSettled()
+	if err == nil && (height <= settled || (r != nil && r.Settlement.Settled)) {
+		return nil, s.markDamaged(height)
+	}
+	s.index.lostBody.Store(height)
+	return nil, err
+}
+
+// readRound returns a round, or nil. If only its body cannot be read, it returns the rest with the error.
+func (s *Store) readRound(height uint64) (*Round, error) {
 	snap, err := s.store.Snapshot()
 	if err != nil {
 		return nil, fmt.Errorf("reading round %d: %w", height, err)
@@ -61,11 +77,29 @@ func (s *Store) Round(height uint64) (*Round, error) {
 	}
 
 	var body roundBody
-	if ok, err := s.getIn(snap, r.Body, &body); err != nil || !ok {
+	ok, err := s.getIn(snap, r.Body, &body)
+	if err == nil && !ok {
+		err = fmt.Errorf("%w: the body of round %d is missing", storage.ErrCorrupted, height)
+	}
+	if err != nil && !isDamage(err) {
 		return nil, err
 	}
 	r.Outcome, r.Chunks = body.Outcome, body.Chunks
-	return &r.Round, nil
+	return &r.Round, err
+}
+
+// Settlement returns the settlement of a decided height without reading its body. It returns nil if there is none, or
+// if it cannot be read.
+func (s *Store) Settlement(height uint64) (*Settlement, error) {
+	var r storedRound
+	ok, err := s.get(heightKey(roundPrefix, height), &r)
+	if err != nil && !isDamage(err) {
+		return nil, err
+	}
+	if !ok {
+		return nil, nil
+	}
+	return &r.Settlement, nil
 }
 
 // PutRound stores a decided round durably.
@@ -102,7 +136,7 @@ func (s *Store) SetRound(batch *storage.Batch, height uint64, r *Round) error {
 		return fmt.Errorf("looking for round %d: %w", height, err)
 	}
 
-	if !stored || !r.Settlement.Settled {
+	if !stored || !r.Settlement.Settled || s.index.lostBody.Load() == height {
 		body, err := cbor.Marshal(&roundBody{r.Outcome, r.Chunks})
 		if err != nil {
 			return fmt.Errorf("encoding round %d: %w", height, err)

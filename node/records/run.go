@@ -22,6 +22,9 @@ const (
 	max48          = 1<<48 - 1
 )
 
+// errDamagedRun means that a page of a run cannot be read, and that the run is to be rebuilt.
+var errDamagedRun = errors.New("the index is damaged")
+
 // A run describes the part of the index that has the heights from first through last.
 type run struct {
 	number      uint64 // number is at least 1.
@@ -136,12 +139,12 @@ func (x *index) setRun(batch *storage.Batch, list []indexedHeight) run {
 // A runReader reads a run in a snapshot.
 type runReader struct {
 	run
-	bucket *storage.Bucket
-	snap   *storage.Snapshot
+	index *index
+	snap  *storage.Snapshot
 }
 
 func (x *index) reader(snap *storage.Snapshot, r run) runReader {
-	return runReader{r, x.store.bucket, snap}
+	return runReader{r, x, snap}
 }
 
 // seek returns a page, cut before its first row that is not below a target. The lower part is not empty. The upper part
@@ -150,7 +153,7 @@ func (r runReader) seek(target runRow) (lower, upper []byte, last bool, err erro
 	var page []byte
 
 	pages := storage.Range{Prefix: heightKey(runPagePrefix, r.number), From: runPageKey(r.number, target)}
-	err = r.snap.Scan(r.bucket, pages, func(key, value []byte) bool {
+	err = r.snap.Scan(r.index.store.bucket, pages, func(key, value []byte) bool {
 		page, last = value, bytes.Equal(key, lastPageKey(r.number))
 		return false
 	})
@@ -160,9 +163,7 @@ func (r runReader) seek(target runRow) (lower, upper []byte, last bool, err erro
 		err = fmt.Errorf("%w: a page is missing or incomplete", storage.ErrCorrupted)
 	}
 	if errors.Is(err, storage.ErrCorrupted) {
-		err = errors.Join(
-			fmt.Errorf("the index of heights %d to %d is damaged, and a restart rebuilds it: %w", r.first, r.last, err),
-			r.bucket.Delete(heightKey(runPrefix, r.number), storage.Durable))
+		err = cmp.Or(r.index.condemn(r.run), errDamagedRun)
 	}
 	if err != nil {
 		return nil, nil, false, err
@@ -174,6 +175,9 @@ func (r runReader) seek(target runRow) (lower, upper []byte, last bool, err erro
 func (r runReader) ascend(subject, first uint64, visit visitor) (more bool, err error) {
 	for target := (runRow{subject, first}); ; {
 		_, rows, last, err := r.seek(target)
+		if errors.Is(err, errDamagedRun) {
+			return r.ascendAll(target.height, visit)
+		}
 		if err != nil {
 			return false, err
 		}
@@ -199,6 +203,9 @@ func (r runReader) ascend(subject, first uint64, visit visitor) (more bool, err 
 func (r runReader) descend(subject, last uint64, visit visitor) (more bool, err error) {
 	for target := (runRow{subject, last + 1}); ; {
 		rows, _, _, err := r.seek(target)
+		if errors.Is(err, errDamagedRun) {
+			return r.descendAll(target.height-1, visit)
+		}
 		if err != nil {
 			return false, err
 		}

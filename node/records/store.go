@@ -39,7 +39,7 @@ const (
 	runPrefix     = 'J' // number -> the descriptor of a run of the index
 	runPagePrefix = 'I' // number, last row -> rows of that run
 
-	unindexedPrefix = 'L' // height -> nothing: its table of balances is damaged, and not in the index
+	damagedPrefix = 'L' // height -> nothing: a record of it cannot be read, so it is a gap
 
 	voidPrefix         = 'v' // height, generation -> Void
 	voidIntentPrefix   = 'V' // height, generation, intent id -> VoidIntent

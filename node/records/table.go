@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"sort"
 
 	"github.com/phantom-paradox/paradox/storage"
@@ -105,7 +106,6 @@ func (s *Store) setTables(batch *storage.Batch, height uint64, tables [tableKind
 // deleteTables adds the deletion of a height's head and pages to a write batch.
 func (s *Store) deleteTables(batch *storage.Batch, height uint64) error {
 	batch.Delete(s.bucket, heightKey(headPrefix, height))
-	batch.Delete(s.bucket, heightKey(unindexedPrefix, height))
 	return s.deletePrefix(batch, heightKey(pagePrefix, height))
 }
 
@@ -145,10 +145,11 @@ type table struct {
 	head   []byte // head has the rows of a short table, and otherwise the first key of each page.
 }
 
-// table returns a table of a height. It is empty if the height has no tables.
+// table returns a table of a height. It is empty if the height has no tables, or is a gap.
 func (s *Store) table(height uint64, kind tableKind) (table, error) {
-	if height < s.index.floor.Load() {
-		return table{}, nil
+	damaged, err := s.damaged()
+	if _, marked := slices.BinarySearch(damaged, height); err != nil || marked || height < s.index.floor.Load() {
+		return table{}, err
 	}
 
 	head, err := s.page(pageID{height: height, kind: tableKinds})
@@ -251,7 +252,8 @@ func (t table) all() (all []byte, err error) {
 	return all, nil
 }
 
-// find returns the row of a height's table that has a key, and its position. The row is nil if there is none.
+// find returns the row of a height's table that has a key, and its position. The row is nil if there is none, or
+// if the height is a gap now.
 func (s *Store) find(height uint64, kind tableKind, key []byte) (row []byte, position int, err error) {
 	t, err := s.table(height, kind)
 	if err == nil {
@@ -261,16 +263,9 @@ func (s *Store) find(height uint64, kind tableKind, key []byte) (row []byte, pos
 		row, err = t.row(position)
 	}
 	if !bytes.HasPrefix(row, key) {
-		return nil, 0, unlessPruned(err)
+		return nil, 0, s.orGap(height, err)
 	}
 	return row, position, nil
-}
-
-func unlessPruned(err error) error {
-	if errors.Is(err, errPruned) {
-		return nil
-	}
-	return err
 }
 
 // lowerBound returns the number of sorted rows that begin with less than a key.

@@ -59,13 +59,14 @@ func sortedByIndex(list []byte) []byte {
 }
 
 // WalletIntents visits a wallet's intents of a height whose index is below a bound, the highest first, until fn returns false.
+// It can find that the height is damaged, so the caller reads the gaps afterwards.
 func (s *Store) WalletIntents(w intent.Key, height uint64, below uint32, fn func(index uint32, id intent.ID) bool) error {
 	list, err := s.bucket.Get(walletKey(w, height))
 	if err != nil {
-		return err
+		return s.orGap(height, err)
 	}
 	if list == nil {
-		return unlessPruned(s.walletRows(w, height, below, fn))
+		return s.orGap(height, s.walletRows(w, height, below, fn))
 	}
 	if len(list)%walletIntentSize != 0 {
 		return errDecode
