@@ -107,8 +107,12 @@ func (k *Pruner) spared(first, wanted uint64) (uint64, error) {
 		return first, nil
 	}
 	return k.search(first, min(wanted, s.Height+1-leastHeights), func(height uint64) (bool, error) {
-		r, err := k.Records.Round(height)
-		return r != nil && k.Vault.TimeAt(r.Settlement.Slot) > since, err
+		for ; height <= s.Height; height++ { // a round that is lost was settled no later than the next one
+			if r, err := k.Records.Settlement(height); r != nil || err != nil {
+				return r != nil && k.Vault.TimeAt(r.Slot) > since, err
+			}
+		}
+		return true, nil
 	})
 }
 
@@ -118,7 +122,7 @@ func (k *Pruner) search(from, to uint64, ok func(uint64) (bool, error)) (uint64,
 	if from >= to {
 		return from, nil
 	}
-	gaps, bad := k.Records.Gaps()
+	gaps, bad := k.Records.Deleted()
 	n := sort.Search(int(to-from), func(i int) bool {
 		height := from + uint64(i)
 		if gap, missing := gaps.Find(height); missing {

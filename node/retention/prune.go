@@ -35,7 +35,10 @@ func (k *Pruner) prune(ctx context.Context, height uint64) error {
 		return err
 	}
 	if c == nil {
-		return k.Records.PruneHeight(height, nil)
+		if err := k.Records.PruneHeight(height, nil); err != nil {
+			return err
+		}
+		return k.Records.PruneRound(height) // a round of an earlier release that was lost with its certificate
 	}
 	h, err := ledger.ParseHeader(c.Body)
 	if err != nil {

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/jobs"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -66,6 +67,7 @@ type Config struct {
 	Limits  Limits
 	Clock   func() time.Time
 	Logger  *slog.Logger
+	Jobs    *jobs.Board // Jobs gets the results of Run's work. It may be nil.
 
 	// Needed returns the first height that a reader such as the webhook still needs. Only the bound
 	// in bytes deletes it and later ones. It may be nil.
@@ -119,10 +121,10 @@ func (k *Pruner) SetLimits(l Limits) {
 // Run applies the bounds, and merges the index of the history, until ctx ends.
 func (k *Pruner) Run(ctx context.Context) error {
 	for {
-		if err := k.Apply(ctx); err != nil && ctx.Err() == nil {
+		if err := k.Jobs.Report("deleting old heights", k.Apply(ctx)); err != nil && ctx.Err() == nil {
 			k.Logger.Warn("old heights could not be deleted; this is tried again", "err", err)
 		}
-		if err := k.Records.MergeIndex(ctx); err != nil && ctx.Err() == nil {
+		if err := k.Jobs.Report("merging the index of the history", k.Records.MergeIndex(ctx)); err != nil && ctx.Err() == nil {
 			k.Logger.Warn("the index of the history could not be merged; this is tried again", "err", err)
 		}
 		select {
@@ -145,7 +147,7 @@ func passInterval(bound uint64) time.Duration {
 // Apply deletes the heights that exceed the bounds now.
 func (k *Pruner) Apply(ctx context.Context) error {
 	limits := k.Report().Limits
-	gaps, err := k.Records.Gaps()
+	gaps, err := k.Records.Deleted() // damaged heights go in their turn
 	if err != nil {
 		return err
 	}
