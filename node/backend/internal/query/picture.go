@@ -54,7 +54,7 @@ func (rd *Reader) batchIntents(ctx context.Context, h *ledger.Header) ([]ledger.
 	}
 	list, err := rd.readBatch(ctx, h)
 	if err != nil {
-		return nil, err
+		return nil, rd.explainLostBlock(h.Height, err)
 	}
 	c.of, c.list = h.Batch, list
 	return list, nil

@@ -1,19 +1,23 @@
 package query
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
+	"math"
+	"slices"
 	"sync"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/node/outcome"
 	"github.com/phantom-paradox/paradox/node/records"
+	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// A node lacks the heights that it has pruned, and those that a newer state skipped. Every answer
-// that depends on them names them, and the archives that have them.
+// A node lacks the heights that it has pruned, those that a newer state skipped, and damaged ones. Every
+// answer that depends on them names them, and the archives that have them.
 
 // incomplete describes a list that lacks the heights of some gaps.
 func (rd *Reader) incomplete(gaps records.Gaps) wire.Incomplete {
@@ -32,6 +36,22 @@ func (rd *Reader) pruned(height uint64) error {
 	return &wire.PrunedError{
 		Height: height, First: gaps[len(gaps)-1].Last + 1, Missing: view.Gaps(gaps), Archives: rd.Archives.URLsFor(height),
 	}
+}
+
+// explainLostBlock names a settled height as missing if an error says that a block of its batch is absent. That is no
+// gap of the records, because the block comes back if a peer has it.
+func (rd *Reader) explainLostBlock(height uint64, err error) error {
+	if !errors.Is(err, storage.ErrNotFound) || height == 0 || height > rd.Engine.Status().Height {
+		return err
+	}
+	gaps, unread := rd.Records.Gaps()
+	if unread != nil || !gaps.Holds(height) {
+		return cmp.Or(unread, err)
+	}
+
+	gaps = slices.Concat(gaps.Within(1, height), records.Gaps{{First: height, Last: height}}, gaps.Within(height, math.MaxUint64))
+	in := rd.incomplete(gaps)
+	return &wire.PrunedError{Height: height, First: in.First, Missing: in.Missing, Archives: in.Archives}
 }
 
 // notKept returns the error for an intent or a batch without a record. Anyone can ask for one, so

@@ -128,10 +128,12 @@ func (rd *Reader) Rounds(ctx context.Context, p wire.Page) (*wire.Rounds, error)
 		switch {
 		case errors.Is(err, wire.ErrNotFound) && h > s.Height:
 			continue // the height has just been undone
-		case isPruned(err): // just now, with all below it
-			gaps, err = rd.Records.Gaps()
+		case isPruned(err): // it was deleted or found damaged just now
+			if gaps, err = rd.Records.Gaps(); err != nil {
+				return nil, err
+			}
 			out.Incomplete = rd.incomplete(gaps)
-			return out, err
+			continue
 		case errors.Is(err, wire.ErrNotFound):
 			return out, nil
 		case err != nil:
@@ -295,7 +297,7 @@ func (rd *Reader) Batch(ctx context.Context, text string, p wire.Page) (*wire.Ba
 		taken = taken[max(from-first, 0):]
 		taken = taken[:min(len(taken), p.Limit-len(out.Intents))]
 		if out.Intents, err = rd.bundleIntents(ctx, out.Intents, b.Bundle, taken); err != nil {
-			return nil, err
+			return nil, rd.explainLostBlock(root.Height, err)
 		}
 	}
 	if end := from + len(out.Intents); end < out.Count && len(out.Intents) > 0 {
@@ -352,7 +354,7 @@ func (rd *Reader) BatchCAR(ctx context.Context, text string, w io.Writer) error 
 			return err
 		}
 		if has, err := rd.IPFS.Has(ctx, b); err != nil || !has {
-			return fmt.Errorf("%w: bundle %s: %w", rd.notKept(), b, storage.ErrNotFound)
+			return rd.explainLostBlock(root.Height, fmt.Errorf("%w: bundle %s: %w", rd.notKept(), b, storage.ErrNotFound))
 		}
 	}
 
