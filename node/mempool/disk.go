@@ -19,12 +19,15 @@ import (
 // bucketName is the bucket of the pool's records. It is part of the format of a data directory.
 const bucketName = "pool"
 
-// DiskConfig has the parts that a DiskStore needs. All fields are required.
+// DiskConfig has the parts that a DiskStore needs. All fields but WriteBundle are required.
 type DiskConfig struct {
 	Store *storage.Store
 	// ReadBundle returns a block of the same store, or storage.ErrNotFound. The block of a bundle stays there while the bundle carries a pooled intent.
 	ReadBundle func(ledger.CID) ([]byte, error)
 	Logger     *slog.Logger
+
+	// WriteBundle stores the block of a bundle that was lost, and that Load has restored.
+	WriteBundle func(block []byte) error
 }
 
 // A DiskStore is the Disk of a node. It stores intents that arrive together in pages, because the database's cost is mostly per key. A page

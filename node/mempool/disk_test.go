@@ -59,8 +59,12 @@ func (h *home) restart() map[intent.ID]Record {
 		}
 		return nil, storage.ErrNotFound
 	}
+	write := func(block []byte) error {
+		h.blocks[ledger.BlockCID(block)] = block
+		return nil
+	}
 	var err error
-	h.DiskStore, err = OpenDisk(DiskConfig{Store: h.store, ReadBundle: read, Logger: slog.New(slog.DiscardHandler)})
+	h.DiskStore, err = OpenDisk(DiskConfig{Store: h.store, ReadBundle: read, WriteBundle: write, Logger: slog.New(slog.DiscardHandler)})
 	must(h.t, err)
 
 	got := map[intent.ID]Record{}
@@ -230,6 +234,7 @@ func TestBundlesOfPooledIntents(t *testing.T) {
 	must(t, h.Put(t.Context(), list))
 	a, b := list[0], list[1]
 	first, second := Ref{Bundle: ledger.BlockCID([]byte("1")), Index: 3, Received: 9}, Ref{Bundle: ledger.BlockCID([]byte("2")), Received: 10}
+	h.blocks[first.Bundle], h.blocks[second.Bundle] = []byte("1"), []byte("2")
 	must(t, h.SetBundles([]Record{{ID: a.ID, Bundles: []Ref{first}}, {ID: b.ID, Bundles: []Ref{second}}}))
 
 	for range 2 {
@@ -245,6 +250,24 @@ func TestBundlesOfPooledIntents(t *testing.T) {
 	h.restart() // deletes the other bundle's record, which a crash left
 	if keys, _ := h.stored(); keys != 0 {
 		t.Errorf("%d keys are left, want none", keys)
+	}
+}
+
+func TestALostBundleIsRestoredFromThePoolOrForgotten(t *testing.T) {
+	for _, left := range []int{0, 1} {
+		h, list := newHome(t), records(1, 3, 10)
+		must(t, h.Put(t.Context(), list))
+		cid := h.bundle(list, 9)
+		must(t, h.SetBundles(list))
+		if left > 0 {
+			must(t, h.Delete([]Location{list[0].Location}, nil))
+		}
+		delete(h.blocks, cid)
+
+		got := h.restart()[list[2].ID]
+		if want := 1 - left; len(h.blocks) != want || len(got.Bundles) != want || got.Wire == nil {
+			t.Errorf("%d intents have left: got %d blocks and the record %+v, want it with %d bundles", left, len(h.blocks), got, want)
+		}
 	}
 }
 

@@ -27,8 +27,16 @@ func (d *DiskStore) Load(fn func(Record) error) error {
 		return fmt.Errorf("reading the bundles of the pool: %w", err)
 	}
 
+	lostBundles, err := d.restoreBundles(bundles)
+	if err != nil {
+		return fmt.Errorf("restoring the bundles of the pool: %w", err)
+	}
+
 	refs := map[intent.ID][]Ref{}
 	for _, b := range bundles {
+		if lostBundles[b.bundle] {
+			continue // its intents get a new bundle, and its record is stale
+		}
 		for i, id := range b.IDs {
 			refs[id] = append(refs[id], Ref{Bundle: b.bundle, Index: b.Indexes[i], Received: b.Received})
 		}
