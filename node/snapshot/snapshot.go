@@ -60,11 +60,13 @@ type Info struct {
 
 // ExportDir writes the settled state of a stopped node's data directory.
 func ExportDir(dir string, f *network.File, w io.Writer) (info *Info, err error) {
-	if err := records.CheckNetwork(dir, f); err != nil {
-		return nil, err
+	var store *storage.Store
+	if err = records.CheckNetwork(dir, f); err == nil {
+		store, err = storage.Open(dir, storage.Options{})
 	}
-
-	store, err := storage.Open(dir, storage.Options{})
+	if errors.Is(err, storage.ErrCorrupted) {
+		return salvage(dir, f, w)
+	}
 	if err != nil {
 		return nil, err
 	}
