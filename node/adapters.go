@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/explorer"
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/descriptors"
+	"github.com/phantom-paradox/paradox/internal/jobs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/retention"
@@ -41,10 +42,16 @@ func (c chainStore) Write(changes []ledger.Change) error {
 }
 
 // peerStorage keeps the peers from one start to the next. Losing the newest costs nothing.
-type peerStorage struct{ bucket *storage.Bucket }
+type peerStorage struct {
+	bucket *storage.Bucket
+	jobs   *jobs.Board
+}
 
 func (m peerStorage) Load() ([]byte, error) { return m.bucket.Get([]byte("last")) }
-func (m peerStorage) Save(b []byte) error   { return m.bucket.Set([]byte("last"), b, storage.Buffered) }
+
+func (m peerStorage) Save(b []byte) error {
+	return m.jobs.Report("saving the peers", m.bucket.Set([]byte("last"), b, storage.Buffered))
+}
 
 // storeOptionsOf returns the options of the database. It gets a quarter of the file descriptors, as the HTTP API does.
 func storeOptionsOf(cfg Config, log *slog.Logger) storage.Options {

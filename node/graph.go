@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/ed25519"
 	"crypto/tls"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net"
@@ -158,6 +159,10 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 		return g, fmt.Errorf("disk: %w", err)
 	}
 	c.life.closer(g.store.Close)
+	// A start reads these whole. The watcher reads the chain again, the engine submits its height again, and the bundler packs the pool again.
+	if err := errors.Join(g.store.DropLost("chain"), g.store.DropLost("pool")); err != nil {
+		return g, fmt.Errorf("disk: %w", err)
+	}
 	if g.records, err = records.Open(g.store); err != nil {
 		return g, fmt.Errorf("disk: %w", err)
 	}
@@ -199,8 +204,9 @@ func openLinks(ctx context.Context, g resources) (l links, err error) {
 	}
 	l.blocks = blocks.New(l.ipfs)
 	g.life.closer(l.ipfs.Close)
-	collector := &retention.Collector{IPFS: l.ipfs, Records: g.records, Logger: g.log}
-	g.life.task(collector.Run)
+	collector := &retention.Collector{IPFS: l.ipfs, Records: g.records, Logger: g.log, Jobs: g.store.Jobs()}
+	verifier := &retention.Verifier{Records: g.records, Logger: g.log.With("part", "history"), Jobs: g.store.Jobs()}
+	g.life.task(collector.Run, verifier.Run)
 
 	services, err := servicesOf(g.cfg)
 	if err != nil {
@@ -236,7 +242,7 @@ func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 	}
 	host, err := p2p.New(ctx, p2p.Config{TLS: certificate, AutoTLS: automatic, Key: g.cfg.Keys.Member, Prefix: g.cfg.File.Prefix(), Listen: s.Listen, Announce: s.Announce,
 		Bootstrap: append(slices.Clone(s.Bootstrap), g.cfg.File.Bootstrap...), Public: s.Public, MDNS: s.MDNS, Agent: "paradox/" + g.cfg.Version, Logger: g.log.With("part", "p2p"),
-		Limits: p2p.Limits{ConnsPerAddress: s.ConnsPerAddress}, PeerStorage: peerStorage{bucket}})
+		Limits: p2p.Limits{ConnsPerAddress: s.ConnsPerAddress}, PeerStorage: peerStorage{bucket, g.store.Jobs()}})
 	if err != nil {
 		return nil, err
 	}
@@ -263,7 +269,12 @@ type intake struct {
 func openIntake(ctx context.Context, l links) (i intake, err error) {
 	i.links, i.verifier = l, intent.NewVerifier(0, verifierIntents)
 	readBundle := func(c ledger.CID) ([]byte, error) { return l.blocks.Get(ctx, c) }
-	if i.poolDisk, err = mempool.OpenDisk(mempool.DiskConfig{Store: l.store, ReadBundle: readBundle, Logger: l.log.With("part", "pool")}); err != nil {
+	writeBundle := func(block []byte) error {
+		_, err := l.blocks.PutUnannounced(ctx, admission.PinOwner, block)
+		return err
+	}
+	i.poolDisk, err = mempool.OpenDisk(mempool.DiskConfig{Store: l.store, ReadBundle: readBundle, WriteBundle: writeBundle, Logger: l.log.With("part", "pool")})
+	if err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}
 	if i.pool, err = mempool.New(l.cfg.File.Intents(), i.poolDisk, admission.ClosedGate{}); err != nil {
@@ -341,7 +352,7 @@ func openChainLayer(i intake) (v chainLayer, err error) {
 
 func bundlerConfigOf(v chainLayer) admission.BundlerConfig {
 	return admission.BundlerConfig{
-		Pool: v.pool, Pins: v.pins, Publisher: v.gossip, Wake: v.unbundled, Made: v.wake,
+		Pool: v.pool, Pins: v.pins, Publisher: v.gossip, Wake: v.unbundled, Made: v.wake, Jobs: v.store.Jobs(),
 		Metrics: v.metrics.Admission, Logger: v.log.With("part", "bundles"), Clock: time.Now,
 		Members: func() int { return len(v.status.Status().Members(v.cfg.File)) },
 		Grow:    v.admitter.Window.Length == 0,
@@ -447,7 +458,7 @@ func openRounds(v chainLayer) (r rounds, err error) {
 	}
 	r.exchange = membership.NewSyncer(membership.SyncerConfig{Approvals: v.approvals, Host: v.host, Self: v.self,
 		Committee: func() (membership.Committee, bool) { return v.status.Status().Committee(v.cfg.File) },
-		Changed:   v.wake, Clock: time.Now, Logger: v.log.With("part", "committee")})
+		Changed:   v.wake, Jobs: v.store.Jobs(), Clock: time.Now, Logger: v.log.With("part", "committee")})
 	r.successionSyncer = succession.NewSyncer(succession.SyncerConfig{Statements: v.successor, Host: v.host, Members: func() ([]network.Member, bool) {
 		c, ok := v.status.Status().Committee(v.cfg.File)
 		return c.Members, ok
@@ -460,7 +471,7 @@ func openRounds(v chainLayer) (r rounds, err error) {
 		needed = r.webhook.Needed
 	}
 	r.pruner, err = retention.New(retention.Config{File: v.cfg.File, Records: v.records, Blocks: v.blocks, Disk: v.store, Status: v.status.Status, Vault: v.vault,
-		Needed: needed,
+		Needed: needed, Jobs: v.store.Jobs(),
 		Limits: retention.LimitsOf(&v.cfg.Settings.History), Clock: time.Now, Logger: v.log.With("part", "history")})
 	if err != nil {
 		return r, fmt.Errorf("retention: %w", err)
@@ -498,7 +509,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Vault:    v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
 		Connected:   v.peers.Connected,
-		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log}).Pin,
+		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log, Jobs: v.store.Jobs()}).Pin,
 		Status:      v.status, HeightEvents: v.heights, Wake: v.wake, Standings: v.peers.Standings,
 		Slices: v.peers.Slices, Verify: v.votes.Verify,
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/jobs"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -55,7 +56,8 @@ type BundlerConfig struct {
 	Metrics   metrics.Admission
 	Logger    *slog.Logger
 	Clock     func() time.Time
-	Members   func() int // Members returns the size of the committee.
+	Members   func() int  // Members returns the size of the committee.
+	Jobs      *jobs.Board // Jobs gets the results of storing and gossiping. It may be nil.
 
 	// Grow lets bundles grow under a backlog. It is not for a network with a window, whose pool holds confirmed
 	// intents until the window ends, and whose next slice waits for the bundle.
@@ -153,7 +155,7 @@ func (b *Bundler) pack(ctx context.Context, entries []mempool.Entry) {
 		return b.Pool.SetBundle(cid, ids, b.Clock().UnixMilli())
 	})
 
-	if err != nil && ctx.Err() == nil {
+	if b.Jobs.Report("storing bundles", err) != nil && ctx.Err() == nil {
 		b.Logger.Error("a bundle could not be stored; its intents wait for the next try", "intents", len(ids), "err", err)
 	}
 	if !kept {
@@ -165,7 +167,7 @@ func (b *Bundler) pack(ctx context.Context, entries []mempool.Entry) {
 	}
 	b.Metrics.Bundles.Inc()
 	b.Metrics.BundleBytes.Add(float64(len(data)))
-	if err := b.Publisher.Publish(ctx, data); err != nil && ctx.Err() == nil {
+	if err := b.Jobs.Report("gossiping bundles", b.Publisher.Publish(ctx, data)); err != nil && ctx.Err() == nil {
 		b.Logger.Warn("a bundle could not be gossiped; peers will ask for it", "bundle", cid, "err", err)
 	}
 }

@@ -92,7 +92,7 @@ func (p *Publisher) Newest() Published {
 // Run publishes snapshots until ctx ends. On a node that is not an archive it deletes them and returns.
 func (p *Publisher) Run(ctx context.Context) error {
 	if !p.cfg.Archive {
-		if err := p.deleteAll(ctx); err != nil && ctx.Err() == nil {
+		if err := p.cfg.Store.Jobs().Report("deleting published snapshots", p.deleteAll(ctx)); err != nil && ctx.Err() == nil {
 			p.cfg.Logger.Warn("published snapshots stay on disk until the next start", "err", err)
 		}
 		return nil
@@ -131,7 +131,10 @@ func (p *Publisher) publishIfDue(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	p.due = now.Add(publishEvery)
+	return p.cfg.Store.Jobs().Report("publishing a snapshot", p.publishAndSweep(ctx))
+}
 
+func (p *Publisher) publishAndSweep(ctx context.Context) error {
 	if err := p.sweep(ctx); err != nil { // an interrupted attempt had the same number
 		return err
 	}

@@ -89,7 +89,7 @@ func (u *upkeep) forget(ids []intent.ID) {
 	if err == nil { // otherwise a record may still need its bundle
 		err = u.Pins.Release(empty...)
 	}
-	if err != nil {
+	if u.Store.Jobs().Report("unpinning bundles", err) != nil {
 		u.Logger.Warn("bundles stay pinned", "err", err)
 	}
 }

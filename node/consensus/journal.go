@@ -142,7 +142,7 @@ func (j *journal) endSettlements(through uint64) {
 	if j.Settler == nil {
 		return
 	}
-	if err := j.Settler.PruneThrough(through); err != nil {
+	if err := j.Settler.PruneThrough(through); j.Store.Jobs().Report("ending settlements", err) != nil {
 		j.Logger.Warn("the settler's journal keeps a height that is over", "height", through, "err", err)
 	}
 }

@@ -53,7 +53,7 @@ func (p *pins) keep(blocks []ledger.CID) error {
 // keepForGood pins a settled batch, which receipts and auditors need, and exempts it from release.
 func (p *pins) keepForGood(settled *batch.Proposal) {
 	at, blocks := settled.Header.Height, settled.Blocks()
-	if err := p.Blocks.Pin(batch.PinOwner(at), blocks...); err != nil {
+	if err := p.Blocks.Pin(batch.PinOwner(at), blocks...); p.Store.Jobs().Report("pinning batches", err) != nil {
 		p.Logger.Warn("the batch could not be pinned", "height", at, "err", err)
 	}
 	if at != p.at { // the node has skipped the height of its pins
@@ -69,7 +69,8 @@ func (p *pins) keepForGood(settled *batch.Proposal) {
 // release ends the pins of a height that is over. No worker of it may run.
 func (p *pins) release() {
 	if blocks := slices.AppendSeq(p.built, maps.Keys(p.held)); len(blocks) > 0 {
-		if err := p.Blocks.Unpin(batch.PinOwner(p.at), blocks...); err != nil {
+		err := p.Blocks.Unpin(batch.PinOwner(p.at), blocks...)
+		if p.Store.Jobs().Report("unpinning proposals", err) != nil {
 			p.Logger.Warn("blocks of proposals that were not settled stay pinned", "height", p.at, "err", err)
 		}
 	}
@@ -113,7 +114,8 @@ func (p *pins) deleteUnused(ctx context.Context) {
 	}
 
 	p.unused = nil
-	if err := p.Blocks.DeleteUnpinned(ctx, unused...); err != nil && ctx.Err() == nil {
+	err := p.Blocks.DeleteUnpinned(ctx, unused...)
+	if p.Store.Jobs().Report("deleting unused blocks", err) != nil && ctx.Err() == nil {
 		p.Logger.Warn("blocks of proposals that came to nothing stay until the next collection",
 			"blocks", len(unused), "err", err)
 	}

@@ -190,7 +190,7 @@ func (v *voids) deleteSlices() {
 	if v.File.Params.Slice == 0 || v.from > through {
 		return
 	}
-	if err := v.Records.DeleteSlices(v.from, through); err != nil {
+	if err := v.Records.DeleteSlices(v.from, through); v.Store.Jobs().Report("deleting slices", err) != nil {
 		v.Logger.Warn("slices of settled heights stay on disk", "err", err)
 		return
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/canonical"
+	"github.com/phantom-paradox/paradox/internal/jobs"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/internal/exchange"
@@ -58,6 +59,7 @@ type SyncerConfig struct {
 	Changed notify.Notifier
 	Clock   func() time.Time
 	Logger  *slog.Logger
+	Jobs    *jobs.Board // Jobs gets the result of deleting old approvals. It may be nil.
 }
 
 // A Syncer synchronises approvals with the other members, and keeps the host connected to the members of the epoch.
@@ -172,7 +174,7 @@ func (x *Syncer) follow() {
 		return
 	}
 
-	if err := x.Approvals.Prune(now.Epoch); err != nil {
+	if err := x.Approvals.Prune(now.Epoch); x.Jobs.Report("deleting old approvals", err) != nil {
 		x.Logger.Warn("approvals of an earlier epoch stay on disk", "err", err)
 	}
 	before, after := network.IndexOf(was.Members, x.Self) >= 0, network.IndexOf(now.Members, x.Self) >= 0

@@ -15,6 +15,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/jobs"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -32,6 +33,7 @@ const (
 type Progress struct {
 	file string
 	log  *slog.Logger
+	jobs jobs.Board // jobs has the results of storing the webhook's files.
 
 	writing sync.Mutex // writing is held while the missed heights are changed and stored.
 	mu      sync.Mutex // mu guards begun and status.
@@ -84,6 +86,9 @@ func OpenProgress(file string, log *slog.Logger) *Progress {
 	}
 	return p
 }
+
+// Jobs returns the results of storing the webhook's files, whose failure stops no calls.
+func (p *Progress) Jobs() *jobs.Board { return &p.jobs }
 
 // parseMissed returns the gaps up to the first line that is not one.
 func parseMissed(text string) (gaps []wire.Gap, err error) {
@@ -139,7 +144,8 @@ func (p *Progress) advance(height uint64) {
 	p.mu.Unlock()
 	p.passed()
 
-	if err := atomicfile.Write(p.file, []byte(strconv.FormatUint(height, 10)+"\n"), 0o600); err != nil {
+	err := atomicfile.Write(p.file, []byte(strconv.FormatUint(height, 10)+"\n"), 0o600)
+	if p.jobs.Report("storing the webhook's progress", err) != nil {
 		p.log.Warn("the last height that the webhook took cannot be stored; after a restart its calls come again",
 			"height", height, "err", err)
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/jobs"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -43,6 +44,7 @@ func (p promise) event(kind wire.EventKind) wire.WalletEvent {
 type promises struct {
 	file string
 	log  *slog.Logger
+	jobs *jobs.Board
 
 	mu   sync.Mutex
 	list []promise
@@ -121,7 +123,7 @@ func (s *promises) store() {
 	for _, p := range s.list {
 		_ = json.NewEncoder(&b).Encode(p) // it has only texts and numbers
 	}
-	if err := atomicfile.Write(s.file, b.Bytes(), 0o600); err != nil {
+	if err := s.jobs.Report("storing the webhook's confirmations", atomicfile.Write(s.file, b.Bytes(), 0o600)); err != nil {
 		s.log.Warn("the confirmations that the webhook tells cannot be stored; a restart may lose a void", "err", err)
 	}
 }

@@ -113,6 +113,7 @@ func New(cfg Config) (*Caller, error) {
 	c := &Caller{cfg: cfg, signer: signer, client: client}
 	if cfg.Window != nil {
 		c.promises.file, c.promises.log = cfg.Progress.file+promisesSuffix, cfg.Logger
+		c.promises.jobs = cfg.Progress.Jobs()
 		c.promises.load()
 	}
 	return c, nil

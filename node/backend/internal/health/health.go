@@ -155,6 +155,8 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		checks = append(append(checks, hm.archiveChecks()...), hm.webhookChecks(now)...)
 		checks = append(checks, hm.windowChecks(s, now)...)
 		checks = append(checks, hm.logChecks(now)...)
+		checks = append(checks, hm.damageChecks()...)
+		checks = append(checks, hm.jobChecks(now)...)
 		checks = append(checks, hm.payersChecks()...)
 		checks = append(checks, endpointChecks(hm.Settings, hm.File, s.Member)...)
 		hm.last = wire.NewHealth(append(checks, hm.pace.checks(hm.File)...)...)
