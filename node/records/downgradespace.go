@@ -17,8 +17,8 @@ const (
 	outcomeGrowth = 150
 	walletGrowth  = 75
 	balanceGrowth = 170
-	// journalFrom is the size from which a write goes through the store's journal. That adds a copy of three quarters of
-	// the size, which stays until its log is collected.
+	// journalFrom is the size from which a write goes through the store's journal. That adds a copy of three quarters
+	// of the size, which stays until its log is collected.
 	journalFrom = 1 << 20
 )
 

@@ -35,7 +35,7 @@ func TestTheEstimateOfADowngrade(t *testing.T) {
 			h.restart()
 
 			if _, ok := errors.AsType[*SpaceError](err); !ok || h.keys(headPrefix) != c.heights {
-				t.Fatalf("a byte short: got %v and %d heights with tables, want a refusal and all", err, h.keys(headPrefix))
+				t.Fatalf("a byte short: got %v and %d heads, want a refusal and all", err, h.keys(headPrefix))
 			}
 
 			check(t, h.store.Close())

@@ -16,7 +16,8 @@ func (hm *Monitor) damageChecks() []wire.Check {
 		found = append(found, err.Error())
 	}
 	if len(heights) > 0 {
-		found = append(found, "answers name "+wire.DescribeGaps(view.Gaps(heights))+" as missing, whose records are damaged")
+		missing := wire.DescribeGaps(view.Gaps(heights))
+		found = append(found, "answers name as missing "+missing+", whose records are damaged")
 	}
 	if len(found) == 0 {
 		return nil
