@@ -159,7 +159,8 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 		return g, fmt.Errorf("disk: %w", err)
 	}
 	c.life.closer(g.store.Close)
-	// A start reads these whole. The watcher reads the chain again, the engine submits its height again, and the bundler packs the pool again.
+	// A start reads these whole. The watcher reads the chain again, the engine submits its height again, and the
+	// bundler packs the pool again.
 	if err := errors.Join(g.store.DropLost("chain"), g.store.DropLost("pool")); err != nil {
 		return g, fmt.Errorf("disk: %w", err)
 	}

@@ -230,7 +230,8 @@ func flipAt(at int) func([]byte) []byte {
 func TestDamageCostsOnlyTheValuesThatItHits(t *testing.T) {
 	t.Parallel()
 
-	old, last := sessionValues(0), sessionValues(1)
+	old := sessionValues(0)
+	last := sessionValues(1)
 	cut := func(size int) func([]byte) []byte { return func(b []byte) []byte { return b[:size] } }
 	wipe := func(b []byte) []byte { clear(b[largeSize+4096 : 3*largeSize]); return b }
 

@@ -10,8 +10,8 @@ import (
 	"slices"
 )
 
-// verifyFiles checks and repairs the files of a database before Badger opens it, and reports what it has repaired. If that is not possible it
-// changes nothing, and the error wraps ErrCorrupted.
+// verifyFiles checks and repairs the files of a database before Badger opens it, and reports what it has repaired. If
+// that is not possible it changes nothing, and the error wraps ErrCorrupted.
 func verifyFiles(dir string, report func(problem string)) error {
 	e, err := examine(context.Background(), dir)
 	if err != nil {
@@ -27,8 +27,9 @@ func verifyFiles(dir string, report func(problem string)) error {
 	return unmarkWriteAheadLogs(dir)
 }
 
-// isUnused reports whether a log is one that Badger was creating or deleting when a crash came. A log without a header that was never flushed
-// was being created. Badger empties a log before it removes it, and while it runs it deletes only logs that have a successor.
+// isUnused reports whether a log is one that Badger was creating or deleting when a crash came. A log without a
+// header that was never flushed was being created. Badger empties a log before it removes it, and while it runs it
+// deletes only logs that have a successor.
 func isUnused(path string, deletable bool) bool {
 	info, err := os.Stat(path)
 	if err != nil || info.Size() >= logHeader {

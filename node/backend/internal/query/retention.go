@@ -49,8 +49,8 @@ func (rd *Reader) explainLostBlock(height uint64, err error) error {
 		return cmp.Or(unread, err)
 	}
 
-	gaps = slices.Concat(gaps.Within(1, height), records.Gaps{{First: height, Last: height}}, gaps.Within(height, math.MaxUint64))
-	in := rd.incomplete(gaps)
+	lost := records.Gaps{{First: height, Last: height}}
+	in := rd.incomplete(slices.Concat(gaps.Within(1, height), lost, gaps.Within(height, math.MaxUint64)))
 	return &wire.PrunedError{Height: height, First: in.First, Missing: in.Missing, Archives: in.Archives}
 }
 
