@@ -55,7 +55,7 @@ func downgrade(ctx context.Context, dir string, spare func(*storage.Store) uint6
 		return 0, err
 	}
 
-	if err := s.checkSpace(ctx, spare(store)); err != nil {
+	if err := s.checkSpace(spare(store)); err != nil {
 		return 0, err
 	}
 

@@ -1,7 +1,6 @@
 package records
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/dustin/go-humanize"
@@ -45,8 +44,8 @@ func (e *SpaceError) fittingSize() uint64 {
 }
 
 // checkSpace returns a *SpaceError unless a downgrade fits into spare bytes.
-func (s *Store) checkSpace(ctx context.Context, spare uint64) error {
-	need, err := s.downgradeGrowth(ctx)
+func (s *Store) checkSpace(spare uint64) error {
+	need, err := s.downgradeGrowth()
 	if err != nil || need <= spare {
 		return err
 	}
@@ -59,7 +58,7 @@ func (s *Store) checkSpace(ctx context.Context, spare uint64) error {
 }
 
 // downgradeGrowth estimates the bytes that a downgrade adds to the database. It reads only the heads of the tables.
-func (s *Store) downgradeGrowth(ctx context.Context) (bytes uint64, err error) {
+func (s *Store) downgradeGrowth() (bytes uint64, err error) {
 	heights, err := s.heightsOf(headPrefix)
 	if err != nil {
 		return 0, err
@@ -82,10 +81,6 @@ func (s *Store) downgradeGrowth(ctx context.Context) (bytes uint64, err error) {
 		}
 
 		bytes += size
-
-		if err := ctx.Err(); err != nil {
-			return 0, err
-		}
 	}
 	return bytes, nil
 }
