@@ -82,6 +82,10 @@ func newSpecimen(t *testing.T, crashed bool) specimen {
 
 		check(t, s.Close())
 	}
+
+	if _, err := os.Stat(x.path("000001.sst")); err != nil { // Badger has compacted the two while it closed.
+		return newSpecimen(t, crashed)
+	}
 	return x
 }
 
@@ -351,7 +355,7 @@ func TestAStoreThatIsRefusedStaysAsItIsAndCanBeSalvaged(t *testing.T) {
 func TestARunningStoreFindsADamagedTable(t *testing.T) {
 	t.Parallel()
 
-	x := newSpecimen(t, false)
+	x := specimen{dir: filledStore(t)} // it has one table, which Badger leaves alone
 	s := open(t, x.dir)
 	check(t, s.checkTables(t.Context()))
 	check(t, editFile(x.path("000001.sst"), func(f *os.File) error { return flipBits(f, []int64{5000}) }))
