@@ -25,11 +25,12 @@ export class Askers {
 
   constructor(private readonly network: string) {}
 
-  note(request: Request, response: Response): void {
+  /** Notes the offer of a response, and returns its realm. */
+  note(request: Request, response: Response): string | undefined {
     const offers = response.status === 402 ? decodeHeader<PaymentRequired>(response.headers.get('payment-required'))?.accepts : undefined;
     const realm = Array.isArray(offers) ? offers.find((offer) => offer?.network === this.network)?.extra?.['realm'] : undefined;
     if (!isBytes(realm, 16)) {
-      return;
+      return undefined;
     }
 
     const name = `${realm} ${request.url}`;
@@ -40,6 +41,7 @@ export class Askers {
     if (this.origins.size > remembered) {
       this.origins.delete(this.origins.keys().next().value!);
     }
+    return realm;
   }
 
   of(request: Request, offer: PaymentRequirements | undefined): string {
@@ -47,31 +49,31 @@ export class Askers {
   }
 }
 
-/** A Delivery can be sent several times. It then begins where free redirects have led it, because the answer is kept for that URL. */
+/**
+ * A Delivery can be sent several times. It then begins where free redirects have led it the first time, because the answer is kept for
+ * that URL. A later redirect may lead to a page that only reports an outage.
+ */
 export class Delivery {
-  private readonly signal: AbortSignal;
-  private hops = 0;
+  private sendings = 0;
 
   constructor(
     private readonly fetch: typeof globalThis.fetch,
     private request: Request,
     /** The only origin that is shown the payment, with whose secret another could take the answer. */
-    private readonly asker: string,
+    readonly asker: string,
     private readonly seconds: number,
-  ) {
-    this.signal = request.signal;
-  }
+  ) {}
 
   /** Reads all of the response, because a body that breaks off is no answer. */
-  async send(): Promise<Reply> {
+  async send(signal: AbortSignal | undefined): Promise<Reply> {
     const stop = new AbortController();
     const timer = setTimeout(() => stop.abort(new Error(`no answer within ${this.seconds} s`)), this.seconds * 1000);
 
     // The caller's signal is let go with the last byte, because a later abort would destroy the body that is paid for.
-    const abort = (): void => stop.abort(this.signal.reason);
-    this.signal.addEventListener('abort', abort);
+    const abort = (): void => stop.abort(signal?.reason);
+    signal?.addEventListener('abort', abort);
     try {
-      this.signal.throwIfAborted();
+      signal?.throwIfAborted();
       const response = await this.follow(stop.signal);
       const reader = response.clone().body?.getReader();
       for (let size = 0, part = await reader?.read(); part?.done === false; part = await reader!.read()) {
@@ -85,14 +87,15 @@ export class Delivery {
       return { error };
     } finally {
       clearTimeout(timer);
-      this.signal.removeEventListener('abort', abort);
+      signal?.removeEventListener('abort', abort);
     }
   }
 
   /** Follows free redirects. One that the payment has bought is the answer: its target would refuse the used payment, or learn its secret. */
   private async follow(signal: AbortSignal): Promise<Response> {
-    for (; ; this.hops++) {
-      const { request, fetch } = this;
+    const { fetch } = this;
+    const first = this.sendings++ === 0;
+    for (let hops = 0, { request } = this; ; hops++) {
       const copy = request.body === null ? request : request.clone();
       const response = await fetch(new URL(request.url).origin === this.asker ? copy : withoutPayment(copy), { signal, redirect: 'manual' });
       const location = response.headers.get('location');
@@ -102,10 +105,13 @@ export class Delivery {
 
       await response.body?.cancel();
       const target = new URL(location, request.url);
-      if (this.hops === mostRedirects || request.redirect === 'error' || !/^https?:$/.test(target.protocol)) {
+      if (hops === mostRedirects || request.redirect === 'error' || !/^https?:$/.test(target.protocol)) {
         throw new TypeError(`the redirect of ${request.url} is not followed`);
       }
-      this.request = await redirected(request, response.status, target);
+      request = await redirected(request, response.status, target);
+      if (first) {
+        this.request = request;
+      }
     }
   }
 }
@@ -126,5 +132,5 @@ async function redirected(request: Request, status: number, target: URL): Promis
     ['encoding', 'language', 'length', 'location', 'type'].forEach((name) => headers.delete(`content-${name}`));
     return new Request(target, { headers });
   }
-  return new Request(target, { method: request.method, headers, body: request.body && (await request.arrayBuffer()) });
+  return new Request(target, { method: request.method, headers, body: request.body && (await request.clone().arrayBuffer()) });
 }

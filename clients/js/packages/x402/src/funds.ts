@@ -1,6 +1,7 @@
 // Keeps the open payments of a wallet within its confirmed funds and its session's limit.
 import type { Action, IntentId, Key } from '@phantom-paradox/core';
 
+import { provenBy } from './link.js';
 import type { Link } from './link.js';
 import { PaymentError } from './wire.js';
 
@@ -11,13 +12,15 @@ export interface Charge {
   readonly mint: Key;
   /** Amount and fee, in base units. */
   readonly cost: bigint;
-  /** The nonce and the id, if the intent is signed already. */
-  readonly nonce?: bigint;
-  readonly id?: IntentId;
+  /** The nonce and the id, which a payer adds once it has them. */
+  nonce?: bigint;
+  id?: IntentId;
 }
 
-interface Hold extends Charge {
+interface Hold {
+  readonly charge: Charge;
   readonly released: Promise<void>;
+  readonly release: () => void;
 }
 
 /** What a node reports of a wallet's mint, in base units. */
@@ -31,11 +34,15 @@ export class Funds {
   private readonly holds = new Set<Hold>();
   /** For each request to a node, the holds that were open at some time since it began. Its answer may lack their payments. */
   private readonly readers = new Set<Set<Hold>>();
+  /** The reviews that are under way, by wallet. */
+  private readonly reviews = new Map<Key, Promise<void>>();
 
   constructor(
     private readonly link: Link,
     /** What a session must allow. */
     private readonly actions: readonly Action[],
+    /** Called at each poll while open payments keep a charge back. */
+    private readonly makeRoom?: (charge: Charge) => Promise<void>,
   ) {}
 
   /**
@@ -55,13 +62,14 @@ export class Funds {
         this.readers.delete(seen);
       }
 
-      const all = [...seen].filter((h) => h.from === charge.from);
-      const rival = all.find((h) => h.id !== undefined && h.signer === charge.signer && h.nonce === charge.nonce && this.holds.has(h));
+      const all = [...seen].filter((h) => h.charge.from === charge.from);
+      const rival = all.filter((h) => this.holds.has(h)).map((h) => h.charge)
+        .find((c) => c.id !== undefined && c.signer === charge.signer && c.nonce === charge.nonce);
       if (rival !== undefined) {
         throw new PaymentError(rival.id === charge.id ? 'duplicate_payment' : 'equivocation', `an open payment has the nonce ${charge.nonce}`);
       }
 
-      const open = all.filter((h) => h.mint === charge.mint);
+      const open = all.filter((h) => h.charge.mint === charge.mint);
       const shortage = this.shortage(charge, reading, open);
       if (shortage === undefined) {
         return this.hold(charge, lifetime);
@@ -69,9 +77,7 @@ export class Funds {
       if (clock.now() >= end || this.shortage(charge, reading, []) !== undefined) {
         throw shortage;
       }
-
-      const woken = new AbortController();
-      await Promise.race([...open.map((h) => h.released), clock.sleep(end - clock.now(), woken.signal)]).finally(() => woken.abort());
+      await this.awaitRelease(charge, open, end);
     }
   }
 
@@ -91,8 +97,46 @@ export class Funds {
     });
   }
 
+  /** Waits until one of the holds is released, or until `end`, in milliseconds. */
+  private async awaitRelease(charge: Charge, open: readonly Hold[], end: number): Promise<void> {
+    const { clock, pollInterval } = this.link.settings;
+    const released = Promise.race(open.map((h) => h.released));
+    const stuck = (): boolean => clock.now() < end && open.every((h) => this.holds.has(h));
+    while (stuck()) {
+      await Promise.race([released, clock.sleep(pollInterval)]);
+      if (stuck()) {
+        await Promise.race([released, this.review(charge.from)]);
+      }
+      if (stuck()) {
+        await this.makeRoom?.(charge);
+      }
+    }
+  }
+
+  /** Releases the holds of a wallet that the network has decided. Their calls may be slow, or may never report their end. */
+  private review(from: Key): Promise<void> {
+    const holds = [...this.holds].filter((h) => h.charge.from === from);
+    const ofKey = async (signer: Key): Promise<void> => {
+      const { isTaken } = await this.link.nonces(from, signer);
+      for (const { charge: { id, nonce }, release } of holds.filter((h) => h.charge.signer === signer)) {
+        if (id !== undefined && nonce !== undefined && isTaken(nonce)) {
+          const status = await this.link.status(id, AbortSignal.timeout(Math.ceil(this.link.proofWait * 1000)));
+          if (status.state !== 'pending' || provenBy(status) !== undefined) {
+            release();
+          }
+        }
+      }
+    };
+
+    const review = this.reviews.get(from) ?? Promise.all([...new Set(holds.map((h) => h.charge.signer))].map(ofKey))
+      .then(() => undefined, (error: unknown) => this.link.notice(error))
+      .finally(() => this.reviews.delete(from));
+    this.reviews.set(from, review);
+    return review;
+  }
+
   private shortage({ from, signer, cost }: Charge, { funds, session }: Reading, open: readonly Hold[]): PaymentError | undefined {
-    const sum = (holds: readonly Hold[]): bigint => holds.reduce((total, h) => total + h.cost, 0n);
+    const sum = (holds: readonly Hold[]): bigint => holds.reduce((total, h) => total + h.charge.cost, 0n);
     if (funds === undefined) {
       return new PaymentError('no_entry', `${from} has no entry for this mint; deposit first`);
     }
@@ -107,7 +151,7 @@ export class Funds {
       if (session.expires <= this.link.settings.clock.now() / 1000 + this.link.window) {
         return new PaymentError('session_expired', 'the session ends within the window; open another one');
       }
-      const rest = session.rest - sum(open.filter((h) => h.signer === signer));
+      const rest = session.rest - sum(open.filter((h) => h.charge.signer === signer));
       if (cost > rest) {
         return new PaymentError('session_volume', `the payment takes ${cost} base units, and the session has ${rest} left`);
       }
@@ -119,14 +163,14 @@ export class Funds {
 
   private hold(charge: Charge, lifetime: number): () => void {
     let wake!: () => void;
-    const hold: Hold = { ...charge, released: new Promise((resolve) => (wake = resolve)) };
-    [this.holds, ...this.readers].forEach((holds) => holds.add(hold));
-
     const release = (): void => {
       clearTimeout(timer);
       this.holds.delete(hold);
       wake();
     };
+    const hold: Hold = { charge, release, released: new Promise((resolve) => (wake = resolve)) };
+    [this.holds, ...this.readers].forEach((holds) => holds.add(hold));
+
     const timer = setTimeout(release, lifetime * 1000).unref();
     return release;
   }

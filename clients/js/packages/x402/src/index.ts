@@ -1,3 +1,4 @@
+export type { UnansweredCall } from './answers.js';
 export { createPayer } from './payer.js';
 export type { Payer, PayerConfig } from './payer.js';
 export { createSeller } from './seller.js';
@@ -7,3 +8,4 @@ export { createMemorySellerStore, openSellerStore } from './store.js';
 export type { SellerStore } from './store.js';
 export type { VoidSale } from './voids.js';
 export { PaymentError, maxAnswerBytes, maxHeaderBytes } from './wire.js';
+export type { AskAgain } from './wire.js';

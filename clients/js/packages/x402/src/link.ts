@@ -3,7 +3,7 @@ import type { IntentStatus, ParadoxClientConfig } from '@phantom-paradox/client'
 import { NetworkTime, Nodes, configError, exchangeNatively, fetchStatus, readConfirmed, readResult, sendingError, settle } from '@phantom-paradox/client/internal';
 import type { Answer, Settings } from '@phantom-paradox/client/internal';
 import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, encodeIntentList, isParadoxError } from '@phantom-paradox/core';
-import type { IntentId, RefusalCode, SignedIntent, Slice } from '@phantom-paradox/core';
+import type { IntentId, Key, RefusalCode, SignedIntent, Slice } from '@phantom-paradox/core';
 
 import { remembering, verifyNatively } from './signature.js';
 import { PaymentError } from './wire.js';
@@ -12,6 +12,15 @@ import { PaymentError } from './wire.js';
 export type Proven = Pick<Slice, 'height' | 'generation'>;
 
 export const provenBy = (status: IntentStatus): Proven | undefined => ('accepted' in status ? status.accepted.header : status.confirmed);
+
+/** The nonces above a key's floor that the network takes. */
+export const nonceWindow = 1024n;
+
+/** What a node reports of the nonces of a key. Its pending intents count. */
+export interface NonceReading {
+  readonly floor: bigint;
+  readonly isTaken: (nonce: bigint) => boolean;
+}
 
 /** A Link is the connection to the nodes of a network with a window. */
 export class Link {
@@ -22,6 +31,7 @@ export class Link {
   readonly window: number;
   /** How long a request waits for a proof, in seconds: 15 by default. */
   readonly proofWait: number;
+  private readonly warned = new Set<string>();
 
   constructor(config: ParadoxClientConfig) {
     this.settings = { ...settle(config), verify: remembering(verifyNatively), ...(config.fetch === undefined && { exchange: exchangeNatively }) };
@@ -39,6 +49,13 @@ export class Link {
   /** Asks one node for the confirmation of an intent, and waits a few seconds if the intent is pending there. */
   confirmation(id: IntentId, signal: AbortSignal): Promise<Proven | undefined> {
     return this.nodes.ask({ path: `/api/intents/${id}?wait=confirmed`, signal, accept: [404] }, (a) => this.read(a, id, signal));
+  }
+
+  nonces(from: Key, signer: Key): Promise<NonceReading> {
+    return this.nodes.ask({ path: `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}` }, (a) => {
+      const [next, taken] = [a.amount('next'), a.textOr('taken', '')];
+      return { floor: a.amount('floor'), isTaken: (nonce) => next === 0n || nonce < next || taken[Number(nonce - next)] === '1' };
+    });
   }
 
   /** Asks all nodes, until one has a confirmation or a receipt. */
@@ -87,6 +104,15 @@ export class Link {
 
   notice(error: unknown): undefined {
     this.settings.onNotice({ node: '', error: error instanceof Error ? error : new Error(String(error)) });
+  }
+
+  /** Reports a fault of the setup once, also on the console, because notices are silent by default. */
+  warn(text: string): void {
+    if (!this.warned.has(text)) {
+      this.warned.add(text);
+      console.warn(`x402: ${text}`);
+      this.notice(text);
+    }
   }
 
   private async read(a: Answer, id: IntentId, signal: AbortSignal): Promise<Proven | undefined> {

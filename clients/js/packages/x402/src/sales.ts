@@ -6,10 +6,11 @@ import type { Key } from '@phantom-paradox/core';
 import type { PaymentRequirements } from '@x402/core/types';
 
 import { Funds } from './funds.js';
+import { nonceWindow } from './link.js';
 import type { Link } from './link.js';
 import type { SellerStore } from './store.js';
 import type { VoidWatch } from './voids.js';
-import { PaymentError, maxAnswerBytes } from './wire.js';
+import { PaymentError, maxAnswerBytes, retention } from './wire.js';
 import type { Payment } from './wire.js';
 
 /** What makes two requests the same. */
@@ -27,26 +28,36 @@ export interface KeptAnswer {
   readonly body: Uint8Array;
 }
 
-/** A payment that is presented with a request. */
-export interface Sale extends Payment {
-  /** The digest of the request. */
+/** The digests of a request. */
+export interface Digests {
+  /** With the body as the framework parses it. Hono and Next parse only JSON. */
   readonly request: string;
+  /** With the bytes of the body, where the framework shows them. It lacks the origin, in which Next puts the port of its process. */
+  readonly raw?: string | undefined;
+}
+
+/** A payment that is presented with a request. */
+export interface Sale extends Payment, Digests {
   /** Ends the reservation of the payer's funds. */
   release?: () => void;
 }
 
-// All in seconds: how long records outlive their intent, how long a payee's entry is believed, and how far nodes let a signer's clock be ahead.
-const retention = 600n;
+// Both in seconds: how long a payee's entry is believed, and how far nodes let a signer's clock be ahead.
 const entryHolds = 60n;
 const clockTolerance = 30n;
 
-// The nonces above a key's floor that the network takes.
-const nonceWindow = 1024n;
-
-export function saleOf(payment: Payment, { method, url, body }: PaidRequest): Sale {
-  const bytes = body instanceof Uint8Array ? body : (JSON.stringify(body) ?? '');
-  return { ...payment, request: createHash('sha256').update(JSON.stringify([method, url])).update(bytes).digest('base64url') };
+/** `bytes` is the body as it was sent, if the framework has parsed it into something else. */
+export function digestsOf({ method, url, body }: PaidRequest, bytes = body): Digests {
+  const digest = (target: string, content: Uint8Array | string): string =>
+    createHash('sha256').update(JSON.stringify([method, target])).update(content).digest('base64url');
+  return {
+    request: digest(url, body instanceof Uint8Array ? body : (JSON.stringify(body) ?? '')),
+    raw: bytes instanceof Uint8Array ? digest(url.replace(/^\w+:\/\/[^/]*/, ''), bytes) : undefined,
+  };
 }
+
+/** Reports whether an answer only tells Next to go on to a route, which runs each time that it is told so. */
+export const goesOn = (headers: KeptAnswer['headers']): boolean => 'x-middleware-next' in headers || 'x-middleware-rewrite' in headers;
 
 /** Checks that a payment is the one that an offer asks for. */
 export function checkTerms({ id, intent }: Payment, offer: PaymentRequirements): void {
@@ -107,7 +118,7 @@ export class Sales {
     if (body.length > maxAnswerBytes) {
       throw new PaymentError('answer_too_large', `the answer has ${body.length} bytes, and at most ${maxAnswerBytes} are sold`, sale.id);
     }
-    const head = JSON.stringify({ request: sale.request, status, headers });
+    const head = JSON.stringify({ request: sale.request, raw: sale.raw, status, headers });
     await this.store.add(recordName(sale, 'answer'), Buffer.concat([Buffer.from(`${head}\n`), body]));
   }
 
@@ -118,8 +129,9 @@ export class Sales {
       return undefined;
     }
     const end = record.indexOf(0x0a);
-    const { request, ...head } = JSON.parse(Buffer.from(record.subarray(0, end)).toString()) as KeptAnswer & { request: string };
-    return request === sale.request ? { ...head, body: record.subarray(end + 1) } : undefined;
+    const { request, raw, ...head } = JSON.parse(Buffer.from(record.subarray(0, end)).toString()) as KeptAnswer & Digests;
+    const same = raw !== undefined && sale.raw !== undefined ? raw === sale.raw : request === sale.request;
+    return same && !goesOn(head.headers) ? { ...head, body: record.subarray(end + 1) } : undefined;
   }
 
   /** Submits a payment, and returns once its confirmation or its receipt is verified. */
@@ -168,15 +180,10 @@ export class Sales {
 
     const signer = signingKey(sale.intent);
     sale.release = await this.funds.reserve({ from, signer, mint, cost: amount + fee, nonce, id: sale.id }, offer.maxTimeoutSeconds, this.link.proofWait);
-    const code = await this.link.nodes.ask({ path: `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}` }, (a) => {
-      const next = a.amount('next');
-      if (nonce > a.amount('floor') + nonceWindow) {
-        return 'nonce_out_of_window';
-      }
-      return next === 0n || nonce < next || a.textOr('taken', '')[Number(nonce - next)] === '1' ? 'nonce_used' : undefined;
-    });
-    if (code !== undefined) {
-      throw new PaymentError(code, `the nonce ${nonce} of ${signer} is not free`);
+    const { floor, isTaken } = await this.link.nonces(from, signer);
+    const beyond = nonce > floor + nonceWindow;
+    if (beyond || isTaken(nonce)) {
+      throw new PaymentError(beyond ? 'nonce_out_of_window' : 'nonce_used', `the nonce ${nonce} of ${signer} is not free`);
     }
   }
 }

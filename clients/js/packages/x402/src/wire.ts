@@ -13,9 +13,17 @@ export const maxHeaderBytes = 12 << 10;
 /** The longest body that is sold or bought, in bytes. Both sides hold it in memory. */
 export const maxAnswerBytes = 32 << 20;
 
+/** How long a seller's records outlive their intent, and so how long a payer asks for a paid answer, in seconds. */
+export const retention = 600n;
+
+/** Asks again for a paid answer, until it comes, the seller's record ends, or the signal aborts. */
+export type AskAgain = (options?: { readonly signal?: AbortSignal }) => Promise<Response>;
+
 /** A PaymentError reports why a payment is refused, or why a call has no answer. */
 export class PaymentError extends Error {
   override readonly name = 'PaymentError';
+  /** Set on `paid_without_answer`. It pays nothing. */
+  declare readonly askAgain?: AskAgain;
 
   constructor(
     /** One of the reasons in docs/spec/x402.md, or a node's code. */

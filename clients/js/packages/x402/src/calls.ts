@@ -1,0 +1,277 @@
+// The payer's rules: a call signs once, and ends with its nonce used by the payment or by a cancel.
+import { randomBytes } from 'node:crypto';
+
+import type { OutboxRecord } from '@phantom-paradox/client';
+import { Nonces, margin } from '@phantom-paradox/client/internal';
+import {
+  PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, createCancelIntent, createPayIntent, intentId, intentText, intentToJson, isParadoxError, parseIntentText,
+  signIntent, signingKey,
+} from '@phantom-paradox/core';
+import type { Intent, IntentId, Key, SignedIntent, Signer } from '@phantom-paradox/core';
+import type { PaymentRequirements } from '@x402/core/types';
+
+import { Funds } from './funds.js';
+import type { Charge } from './funds.js';
+import { provenBy } from './link.js';
+import type { Link } from './link.js';
+import { PaymentError, isBytes, memoOf, networkName } from './wire.js';
+
+/** What a payer needs to ask for an answer after a restart. It has neither the body nor the caller's headers, which may be secret. */
+export interface Sent {
+  readonly method: string;
+  readonly url: string;
+  /** The digest of method, URL, headers and body. */
+  readonly digest: string;
+  /** The origin that is shown the payment, and the payment. */
+  readonly asker: string;
+  readonly header: string;
+}
+
+/** A payment that is in the outbox. */
+export interface Call {
+  readonly id: IntentId;
+  readonly intent: Intent;
+  /** How long the seller may take, in seconds. */
+  readonly timeout: number;
+  readonly release?: () => void;
+  sent?: Sent | undefined;
+}
+
+/** A call of this process whose nonce may be unused. */
+interface OpenCall extends Call {
+  readonly secret: string;
+  /** When it was signed, in milliseconds. */
+  readonly since: number;
+  /** Closes the call unless the payer's fetch takes it. */
+  timer: NodeJS.Timeout | undefined;
+}
+
+/** The most time that a seller gets for its handler, in seconds. */
+export const longestTimeout = 300;
+
+/** How long upstream may take from an offer to the sending of its payment, and how long any call may keep others back, in milliseconds. */
+export const grace = 10_000;
+
+/** The warning for a payment that does not pass the payer's fetch. */
+export const withoutFetch = 'a payment is not sent with payer.fetch, so a lost answer is charged, the seller can use a payment that bought nothing ' +
+  "for minutes, and errors have no code; pass payer.fetch to wrapFetchWithPayment, or give axios { adapter: 'fetch', env: { fetch: payer.fetch } }";
+
+// The wish of the payer's outbox records. They have no `sig`, so no client can send them.
+const wish = 'x402';
+
+/** Calls keeps the payments of one key, from their signature until their record is deleted. */
+export class Calls {
+  private readonly funds: Funds;
+  private readonly nonces: Nonces;
+  /** By their secret, the oldest first. */
+  private readonly undecided = new Map<unknown, OpenCall>();
+  /** The outbox records that this process is working on. */
+  private readonly active = new Set<IntentId>();
+  /** The run of `freeNonces` that all waiting calls share. */
+  private freeing: Promise<void> | undefined;
+
+  constructor(
+    private readonly link: Link,
+    private readonly signer: Signer,
+    private readonly from: Key,
+  ) {
+    this.funds = new Funds(link, ['pay', 'cancel'], (charge) => this.freeFunds(charge));
+    this.nonces = new Nonces(link.settings, link.nodes, link.time);
+  }
+
+  /** Reserves funds and a nonce for an offer, and signs its payment. */
+  async open(offer: PaymentRequirements): Promise<Record<string, unknown>> {
+    const { clock, network, store } = this.link.settings;
+    const { from, signer } = this;
+    const realm = offer.extra?.['realm'];
+    const known = offer.network === networkName(network) && network.mints.some((m) => m.mint === offer.asset);
+    if (!known || !isBytes(realm, 16) || !/^\d{1,19}$/.test(offer.amount) || !(offer.maxTimeoutSeconds > 0)) {
+      throw new PaymentError('invalid_offer', `an offer needs ${networkName(network)}, one of its mints, base units, maxTimeoutSeconds and extra.realm`);
+    }
+
+    const secret = randomBytes(32).toString('base64url');
+    const timeout = Math.ceil(Math.min(offer.maxTimeoutSeconds, longestTimeout));
+    const lifetime = Math.min(timeout + 2 * this.link.window, Number(network.maxAge.default));
+    const terms = { from, signer: signer.address, to: offer.payTo, mint: offer.asset, amount: BigInt(offer.amount), memo: memoOf(realm, secret), lifetime };
+    const draft = async (nonce: bigint) => createPayIntent(network, { ...terms, nonce, created: await this.link.time.now() });
+    const { mint, amount, fee = 0n } = await draft(1n);
+    const charge: Charge = { from, signer: signer.address, mint, cost: amount + fee };
+    const release = await this.funds.reserve(charge, lifetime + Number(margin), timeout);
+    const intent = await this.takeNonce(draft, timeout).catch((error: unknown) => {
+      release();
+      throw error;
+    });
+
+    const id = intentId(network, intent);
+    Object.assign(charge, { id, nonce: intent.nonce });
+    this.active.add(id);
+    try {
+      await store.set(this.record({ id, intent, timeout }));
+      const signed = await this.sign(intent);
+
+      // Upstream may fail before it sends the payment.
+      const timer = setTimeout(() => void this.cancel(call), timeout * 1000).unref();
+      const call: OpenCall = { id, intent, timeout, release, secret, timer, since: clock.now() };
+      this.undecided.set(secret, call);
+      return { intent: JSON.parse(intentToJson(network, signed)), secret };
+    } catch (error) {
+      release();
+      this.active.delete(id);
+      this.nonces.forget(intent); // nothing has left
+      await store.delete(id);
+      throw error;
+    }
+  }
+
+  /** Returns the call of a payment that nobody has sent or cancelled. The caller must close it. */
+  take(secret: unknown): Call | undefined {
+    const call = this.undecided.get(secret);
+    if (call?.timer === undefined) {
+      return undefined;
+    }
+    clearTimeout(call.timer);
+    call.timer = undefined;
+    return call;
+  }
+
+  /** Stores the request that a payment is about to leave with. */
+  async sending(call: Call, sent: Sent): Promise<void> {
+    call.sent = sent;
+    await this.link.settings.store.set(this.record(call));
+  }
+
+  /** Returns the calls that are stored and that nothing in this process is working on. The caller must close them. */
+  async left(): Promise<Call[]> {
+    const { network, store } = this.link.settings;
+    const calls = (await store.list())
+      .filter((record) => record.wish === wish && !this.active.has(record.id))
+      .map(({ id, text, sent }: OutboxRecord & { sent?: Sent }) => ({ id, intent: parseIntentText(network, text), timeout: 0, sent }))
+      .filter(({ intent }) => intent.from === this.from && signingKey(intent) === this.signer.address);
+    calls.forEach(({ id }) => this.active.add(id));
+    return calls;
+  }
+
+  /**
+   * Uses up the nonce of a call, and reports whether the payment did. Only then does the record stay, until `forget`. If no proof shows
+   * either, it throws and leaves the record to `left`.
+   */
+  async close(call: Call & { secret?: string }, seconds: number, expected = false): Promise<boolean> {
+    let cause: unknown;
+    const paid = await this.useNonce(call, seconds, expected).catch((error: unknown) => void (cause = error));
+    call.release?.();
+    if (paid === undefined) {
+      // Its nonce is held until it has expired, so `freeNonces` may have to try again.
+      setTimeout(() => this.undecided.delete(call.secret), (call.timeout + 2 * this.link.window + Number(margin)) * 1000).unref();
+      this.active.delete(call.id);
+      throw new PaymentError('settlement_pending', `neither ${call.id} nor its cancel is confirmed; call resume() later`, call.id, { cause });
+    }
+
+    this.undecided.delete(call.secret);
+    if (!paid) {
+      await this.forget(call);
+    }
+    return paid;
+  }
+
+  /** Deletes the record of a call whose nonce is used. */
+  async forget({ id }: Call): Promise<void> {
+    await this.link.settings.store.delete(id).catch((error: unknown) => this.link.notice(error));
+    this.active.delete(id);
+  }
+
+  /** A record with a request is `named`, because clients delete others a minute after their expiry, while the seller still has the answer. */
+  private record({ id, intent, sent }: Call): OutboxRecord {
+    return { reference: id, wish, named: sent !== undefined, known: false, id, text: intentText(this.link.settings.network, intent), ...(sent && { sent }) };
+  }
+
+  /** Drafts a payment under a free nonce. If there is none, it waits for up to `patience` seconds until a height has moved the key's window. */
+  private async takeNonce(draft: (nonce: bigint) => Promise<Intent>, patience: number): Promise<Intent> {
+    const { clock, pollInterval } = this.link.settings;
+    const end = clock.now() + patience * 1000;
+    for (;;) {
+      try {
+        // The nonce is noted at once and stored afterwards, so that concurrent calls do not wait for each other's disk writes.
+        return await this.nonces.take(this.from, this.signer.address, async (nonce) => {
+          const intent = await draft(nonce);
+          this.nonces.note(intent);
+          return intent;
+        });
+      } catch (error) {
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL) || clock.now() >= end) {
+          throw error;
+        }
+      }
+      await this.freeNonces();
+      await clock.sleep(pollInterval);
+    }
+  }
+
+  /** The window ends 1,024 nonces after the lowest unused one. This cancels the call that has that one, and all that are forgotten. */
+  private freeNonces(): Promise<void> {
+    return this.freeing ??= (async () => {
+      const { floor } = await this.link.nonces(this.from, this.signer.address);
+      await Promise.all(this.overdue().filter((c) => c.timer !== undefined || c.intent.nonce === floor + 1n).map((c) => this.cancel(c)));
+    })().catch((error: unknown) => this.link.notice(error)).finally(() => (this.freeing = undefined));
+  }
+
+  /** Cancels the oldest forgotten call that holds funds of a mint. One that the payer's fetch has sent needs its funds. */
+  private async freeFunds({ mint }: Charge): Promise<void> {
+    const call = this.overdue().find((c) => c.timer !== undefined && 'mint' in c.intent && c.intent.mint === mint);
+    await (call && this.cancel(call));
+  }
+
+  private overdue(): OpenCall[] {
+    return [...this.undecided.values()].filter(({ since }) => since + grace <= this.link.settings.clock.now());
+  }
+
+  /** Cancels a call from outside. The fetch that has taken one learns of that from the seller, and closes it. */
+  private async cancel(call: OpenCall): Promise<void> {
+    try {
+      if (this.take(call.secret) === undefined) {
+        await this.useNonce(call, this.link.proofWait, false);
+      } else if (await this.close(call, this.link.proofWait)) {
+        this.link.warn(withoutFetch);
+        await this.forget(call);
+      }
+    } catch (error) {
+      this.link.notice(error);
+    }
+  }
+
+  /** Reports whether the payment or its cancel has used a call's nonce, and gives undefined if no proof shows either in time. */
+  private useNonce({ id, intent }: Call, seconds: number, expected: boolean): Promise<boolean | undefined> {
+    const { link, from, signer } = this;
+    const { network } = link.settings;
+    let cancel: SignedIntent | undefined;
+    return link.persist(seconds, async (attempt, signal) => {
+      if (expected && attempt === 0 && (await link.confirmation(id, signal)) !== undefined) {
+        return true;
+      }
+      const before = await link.status(id, signal);
+      if (provenBy(before) !== undefined) {
+        return true;
+      }
+      if (before.state !== 'pending' && intent.expires + margin < (await link.time.now(signal))) {
+        return false; // no clock ends a pending intent, because a height that is under way may hold it
+      }
+
+      // With the payment's time, every run signs the same cancel, and so finds the proof of an earlier run's.
+      cancel ??= await this.sign(createCancelIntent(network, { from, signer: signer.address, nonce: intent.nonce, created: intent.created }));
+      try {
+        return (await link.submit(intentId(network, cancel), cancel, attempt, signal)) && false;
+      } catch (error) {
+        // The payment may have taken the nonce.
+        const status = await link.status(id, signal);
+        if (provenBy(status) !== undefined) {
+          return true;
+        }
+        return attempt === 0 || status.state === 'pending' ? link.notice(error) : Promise.reject(error as Error);
+      }
+    });
+  }
+
+  private sign(intent: Intent): Promise<SignedIntent> {
+    const { network, verify } = this.link.settings;
+    return signIntent(network, this.signer, intent, { verify });
+  }
+}
