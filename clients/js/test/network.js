@@ -16,7 +16,7 @@ const stopping = 20_000;
 
 export const binary = process.env.PARADOX ?? fileURLToPath(new URL('../../../bin/paradox', import.meta.url));
 
-/** Starts a command and waits for a text in its output; `stop` ends the command and its children. */
+/** Starts a command and waits for a text in its output; `stop` ends the command and its children, and `kill` does so as a crash. */
 export async function launch (command, says, options, ...args) {
   // A group of its own: the nodes end with their launcher, however it ends.
   const child = spawn(command, args, { ...options, detached: true, stdio: ['ignore', 'pipe', 'pipe'] });
@@ -24,16 +24,18 @@ export async function launch (command, says, options, ...args) {
   const signal = (name) => { try { process.kill(-child.pid, name); } catch { /* it is gone */ } };
   const last = () => signal('SIGKILL');
   process.once('exit', last);
-  const stop = async () => {
+  const end = async (name) => {
     const timer = setTimeout(last, stopping);
-    signal('SIGINT');
+    signal(name);
     await ended;
     clearTimeout(timer);
     process.off('exit', last);
     last();
   };
+  const stop = () => end('SIGINT');
+  let killed;
   try {
-    return { stop, said: await ready(child, ended, says) };
+    return { stop, kill: () => (killed ??= end('SIGKILL')), said: await ready(child, ended, says) };
   } catch (error) {
     await stop();
     throw error;

@@ -1,7 +1,7 @@
 // x402 with upstream's packages on a real network: one payment buys one run of the handler, and a payer gets the answer or is not charged.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
-import { createHash, randomBytes } from 'node:crypto';
+import { createHash, createPrivateKey, randomBytes, sign } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { createServer, get } from 'node:http';
@@ -14,9 +14,13 @@ import { promisify } from 'node:util';
 import { createMemoryStore, createParadoxClient, systemClock } from '@phantom-paradox/client';
 import { createKeypairSigner, createPayIntent, intentFromJson, intentId, intentToJson, networkOf, signIntent } from '@phantom-paradox/core';
 import { createMemorySellerStore, createPayer, createSeller, maxHeaderBytes, openSellerStore } from '@phantom-paradox/x402';
+import { wrapAxiosWithPayment } from '@x402/axios';
 import { paymentMiddleware, x402ResourceServer } from '@x402/express';
 import { wrapFetchWithPayment, x402Client } from '@x402/fetch';
+import { paymentMiddleware as honoMiddleware } from '@x402/hono';
+import axios from 'axios';
 import express from 'express';
+import { Hono } from 'hono';
 
 import { binary, deadline, launch, startNetwork } from './network.js';
 
@@ -30,6 +34,7 @@ const stranger = (k) => createKeypairSigner(new Uint8Array(32).fill(k));
 
 let net, client, config, alice, carol, poor, till;
 let nonce = 0n;
+let wallets = 0;
 const stops = [];
 
 before(async () => {
@@ -53,6 +58,21 @@ async function until (holds) {
 async function funds ({ signer }) {
   const [entry] = (await client.wallet(signer.address)).entries;
   return entry?.confirmed ?? entry?.spendable ?? 0n;
+}
+
+/** Returns a new wallet whose funds cover so many requests. */
+async function walletFor (requests) {
+  const wallet = await net.fundedWallet(`wallet${++wallets}`, (requests * 0.001001).toFixed(6));
+  await until(async () => await funds(wallet) > 0n);
+  return wallet;
+}
+
+const warningsOf = ({ mock }) => mock.calls.map((call) => call.arguments[0]).join('\n');
+
+/** A clock that a test can put ahead, in milliseconds. */
+function shiftedClock () {
+  const clock = { ...systemClock, ahead: 0, now: () => Date.now() + clock.ahead };
+  return clock;
 }
 
 async function listen (handler) {
@@ -85,8 +105,9 @@ async function shop ({ middleware = true, handler, ...changes } = {}) {
   const routes = { '/upfront/*': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } }, '/*': { accepts } };
   const { handle, ...rest } = service();
   const app = express().use(express.json(), ...(middleware ? [seller.middleware] : []));
-  app.use(paymentMiddleware(routes, new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)), handler ?? handle);
-  return { ...rest, seller, url: await listen(app) };
+  const server = new x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme);
+  app.use(paymentMiddleware(routes, server), handler ?? handle);
+  return { ...rest, seller, routes, server, url: await listen(app) };
 }
 
 /** Signs a payment by docs/spec/x402.md, without the package. */
@@ -296,6 +317,59 @@ describe('the seller', () => {
     await assertPaid(2, p, ...payer.seen);
   });
 
+  test('does not repeat an answer that tells Next to run a route, and refuses the proxy at its start', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    const { url, seller } = await shop({ handler: (request, response) => response.set(request.url.slice(1), '1').end() });
+    for (const name of ['x-middleware-next', 'x-middleware-rewrite']) {
+      const p = await payment(url);
+      assert.deepEqual([(await present(`${url}/${name}`, p)).status, (await present(`${url}/${name}`, p)).reason], [200, 'duplicate_payment']);
+    }
+    assert.match(warningsOf(warn), /^x402: Next's proxy is paid before the route runs[^\n]*$/);
+    assert.throws(() => seller.next(() => assert.fail('the proxy is made'))({ '/*': {} }), /Next's proxy.*pass withX402/);
+  });
+
+  test('on Hono without its wrapper, leaves an upload alone, repeats, and reports an outage', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    let down = false;
+    const { url, seller, routes, server } = await shop({ fetch: spoiling(() => down ? Promise.reject(new Error('down')) : undefined) });
+    const app = new Hono().use(honoMiddleware(routes, server)).post('/echo', async (c) => c.body(await c.req.arrayBuffer()));
+    const body = Uint8Array.of(255, 0, 128);
+    const send = (p) => app.request('/echo', { method: 'POST', body, headers: { 'payment-signature': encode(p) } });
+    const request = { method: 'POST', url: 'http://localhost/echo' };
+
+    const [p, q] = [await payment(url), await payment(url)];
+    assert.deepEqual(await (await send(p)).bytes(), body);
+    assert.match(warningsOf(warn), /none of seller.middleware, seller.hono and seller.next/);
+    for (const same of [request, { ...request, body }]) assert.deepEqual([...(await seller.repeat(encode(p), same)).body], [...body]);
+
+    down = true;
+    assert.deepEqual([(await send(q)).status, (await seller.repeat(encode(q), request)).status], [503, 503]);
+  });
+
+  test("gives the handler's headers back when the second settlement succeeds", async () => {
+    let late = 0;
+    const clock = { ...systemClock, now: () => Date.now() + late };
+    const node = spoiling((path, init) => {
+      if (init?.method !== 'POST' || late > 0) return undefined;
+      late = 15_000; // the first wait for a proof is over
+      return Promise.reject(new Error('reset'));
+    });
+    const { url } = await shop({ clock, fetch: node, answerTimeout: 10_000 });
+    const response = await fetch(`${url}/bytes`, { headers: { 'payment-signature': encode(await payment(url)) } });
+    assert.deepEqual([late, response.status, response.headers.get('content-type')], [15_000, 201, 'application/octet-stream']);
+  });
+
+  test('frees the funds of a cancelled payment whose handler has not ended', async () => {
+    const { signer } = await walletFor(1);
+    const { url, gate } = await shop();
+    const p = await payment(url, { signer, nonce: 1n });
+    const [held] = [present(`${url}/held`, p), await once(gate, 'held')];
+    await client.waitFor((await client.cancel({ signer, intent: intentOf(p) })).id, 'confirmed');
+    assert.equal((await present(url, await payment(url, { signer, nonce: 2n }))).status, 200);
+    gate.emit('open');
+    assert.equal((await held).status, 402);
+  });
+
   test('deletes its records ten minutes after their intent has expired', async () => {
     const directory = join(net.directory, 'swept');
     const store = await openSellerStore(directory);
@@ -328,13 +402,31 @@ function paying ({ signer }, { relay = fetch, ...changes } = {}) {
     return header ? relay(input, init, seen.push(decode(header))) : fetch(input, init);
   };
   const payer = createPayer({ ...config, signer, dollars: ['TUSD'], fetch: outer, ...changes });
-  return { payer, seen, fetch: wrapFetchWithPayment(payer.fetch, new x402Client().register(payer.network, payer.scheme)) };
+  const client = new x402Client().register(payer.network, payer.scheme);
+  return { payer, seen, client, fetch: wrapFetchWithPayment(payer.fetch, client) };
 }
 
 /** Asserts that a seller who kept payments can no longer use them. */
 async function assertSpent (...payments) {
   for (const { id, refused } of await client.sendAll(payments.map(intentOf))) {
     if (refused?.code !== 'nonce_used') await assert.rejects(client.waitFor(id, 'settled'), /nonce_used|cancelled/);
+  }
+}
+
+/** Uses the nonces 2 to 1,024 of a wallet for payments of one base unit. It signs natively, which takes a fraction of the time. */
+async function fillNonces ({ file, signer: { address } }) {
+  const bytes = Buffer.from(JSON.parse(readFileSync(file, 'utf8')));
+  const [d, x] = [bytes.subarray(0, 32), bytes.subarray(32)].map((half) => half.toString('base64url'));
+  const key = createPrivateKey({ format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', d, x } });
+  const signer = { address, sign: async ({ message }) => sign(null, message, key) };
+  const terms = { from: address, to: till.signer.address, mint: 'TUSD', amount: 1n, created: BigInt(Math.floor(Date.now() / 1000)) };
+
+  for (let first = 2; first < 1024; first += 93) {
+    const drafts = Array.from({ length: 93 }, (_, k) => createPayIntent(client.network, { ...terms, nonce: BigInt(first + k) }));
+    const signed = await Promise.all(drafts.map((draft) => signIntent(client.network, signer, draft, { verify: () => true })));
+    const body = `{"intents":[${signed.map((intent) => intentToJson(client.network, intent))}]}`;
+    const { results } = await (await fetch(`${net.nodes[0]}/api/intents`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json();
+    assert.deepEqual(results.filter(({ code }) => code), []);
   }
 }
 
@@ -449,11 +541,69 @@ describe('the payer', () => {
     assert.deepEqual(await paying(carol, { store, clock, fetch: node }).payer.resume(), [idOf(p)]);
   });
 
-  test('names the intent if a paid answer never comes', async () => {
+  test("asks for a paid answer until the seller's record ends, and then names the intent", async () => {
     const { url } = await shop();
-    const payer = paying(carol, { relay: (request, init) => fetch(request, init).then(() => Promise.reject(new Error('reset'))) });
+    const [store, clock] = [createMemoryStore(), shiftedClock()];
+    const relay = async (request, init, count) => {
+      await (count === 1 && fetch(request, init));
+      clock.ahead = (count - 1) * 200_000;
+      throw new Error('reset');
+    };
+    const payer = paying(carol, { store, clock, relay });
     await assert.rejects(payer.fetch(url), (error) => error.code === 'paid_without_answer' && error.id === idOf(payer.seen[0]));
-    assert.equal(payer.seen.length, 4);
+    assert.deepEqual([payer.seen.length, await store.list()], [6, []], 'the record ends after 904 s');
+  });
+
+  test('keeps what an aborted call is owed beyond the expiry of its payment, without the headers and the body', async () => {
+    const { url, runs } = await shop();
+    const [store, stop, clock] = [createMemoryStore(), new AbortController(), shiftedClock()];
+    const init = { method: 'POST', body: 'private question', headers: { authorization: 'private token' } };
+    const first = paying(carol, { store, relay: (request, options) => fetch(request, options).then(() => Promise.reject(stop.abort())) });
+    await assert.rejects(first.fetch(url, { ...init, signal: stop.signal }), { code: 'paid_without_answer' });
+    assert.doesNotMatch(JSON.stringify(await store.list()), /private/);
+
+    // Every client deletes old records when it looks for a nonce.
+    clock.ahead = 800_000;
+    const later = spoiling((path) => path === '/api/status' ? Response.json({ time: Math.floor(clock.now() / 1000) }) : undefined);
+    const { payer } = paying(alice, { store, clock, fetch: later });
+    await payer.scheme.createPaymentPayload(2, first.seen[0].accepted);
+
+    const second = paying(carol, { store });
+    assert.deepEqual(await second.payer.resume(), [idOf(first.seen[0])]);
+    assert.deepEqual([(await second.fetch(url, init)).status, runs.length, second.payer.unanswered()], [200, 1, []]);
+  });
+
+  test('without its fetch is warned once, and spends all of its funds', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    const { url } = await shop();
+    const { payer } = paying(await walletFor(4));
+    const plain = wrapAxiosWithPayment(axios.create({ proxy: false }), new x402Client().register(payer.network, payer.scheme));
+    for (let k = 0; k < 4; k++) assert.equal((await plain.get(url)).status, 200);
+    await assert.rejects(plain.get(url), /insufficient_funds/);
+    assert.match(warningsOf(warn), /^x402: a payment is not sent with payer.fetch, so a lost answer is charged[^\n]*$/);
+  });
+
+  test('cancels a forgotten payment whose funds another call needs', async () => {
+    const { url } = await shop();
+    const clock = shiftedClock();
+    const payer = paying(await walletFor(1), { clock });
+    const forgotten = await payer.payer.scheme.createPaymentPayload(2, (await payment(url)).accepted);
+    clock.ahead = 10_000;
+    assert.equal((await payer.fetch(url)).status, 200);
+    await assertSpent(forgotten);
+  });
+
+  test('cancels a slow call that keeps the window of nonces from moving', async () => {
+    const { url, gate } = await shop();
+    const [wallet, clock] = [await walletFor(4), shiftedClock()];
+    const payer = paying(wallet, { clock });
+    const [slow] = [payer.fetch(`${url}/held`), await once(gate, 'held')];
+
+    await fillNonces(wallet);
+    clock.ahead = 10_000;
+    assert.equal((await payer.fetch(url)).status, 200);
+    gate.emit('open');
+    assert.deepEqual([(await slow).status, await funds(wallet)], [402, 3n * 1001n - 1023n]);
   });
 
   test('ends every call with its nonce used, whatever the seller says', async () => {
@@ -532,7 +682,11 @@ describe('the payer', () => {
 
     // Another payer and another seller know the session's use only from the node.
     const other = await shop();
-    await assert.rejects(paying({ signer: stranger(3) }, { from }).fetch(other.url), /session_volume/);
+    const spent = paying({ signer: stranger(3) }, { from });
+    let hooked;
+    spent.client.onPaymentCreationFailure(async ({ error }) => { hooked = error.code; });
+    await assert.rejects(spent.fetch(other.url), { name: 'PaymentError', code: 'session_volume' });
+    assert.deepEqual([hooked, spent.seen], ['session_volume', []]);
     assert.equal((await present(other.url, await payment(other.url, { signer: stranger(3), from, nonce: 21n }))).reason, 'session_volume');
     assert.deepEqual([payer.seen.length, runs.length, other.runs], [20, 20, []]);
     await assertPaid(20, ...payer.seen);

@@ -1,0 +1,55 @@
+// A payer of the table, with fetch or axios. It takes one order per HTTP request, and answers with the outcome. clients/python has its twin.
+import { createServer } from 'node:http';
+import { Readable } from 'node:stream';
+import { json } from 'node:stream/consumers';
+
+import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-paradox/client/node';
+import { createPayer } from '@phantom-paradox/x402';
+import { x402Client } from '@x402/core/client';
+
+const { NETWORK, NODE, STORE, KEY } = process.env;
+const payer = createPayer({
+  network: await readNetworkFile(NETWORK), nodes: [NODE], pollInterval: 50, answerTimeout: Number(process.env.ANSWER_TIMEOUT),
+  store: createFileStore(STORE), signer: await readKeypairFile(KEY), dollars: ['TUSD'],
+});
+const client = new x402Client().register(payer.network, payer.scheme);
+
+const shown = (status, headers, body) => ({ status, headers: Object.fromEntries(headers), body: Buffer.from(body).toString('base64') });
+const show = async (response) => shown(response.status, response.headers, await response.arrayBuffer());
+
+const callers = {
+  async fetch () {
+    const paying = (await import('@x402/fetch')).wrapFetchWithPayment(payer.fetch, client);
+    return async (url, body, chunked, rest) => show(await paying(url, { ...rest, body: chunked ? Readable.from([body]) : body, duplex: 'half' }));
+  },
+  async axios () {
+    const [{ default: axios }, { wrapAxiosWithPayment }] = await Promise.all([import('axios'), import('@x402/axios')]);
+    const paying = wrapAxiosWithPayment(axios.create({ adapter: 'fetch', env: { fetch: payer.fetch }, responseType: 'arraybuffer' }), client);
+    return async (url, body, chunked, rest) => { // axios cannot send a stream twice, so it takes a Blob
+      const { status, headers, data } = await paying({ ...rest, url, data: chunked ? new Blob([body]) : body }).catch((error) => error.response ?? Promise.reject(error));
+      return shown(status, headers, data);
+    };
+  },
+};
+const call = await callers[process.argv[2]]();
+
+let stop, failure;
+const orders = {
+  call: ({ url, body, chunked, headers }) => {
+    stop = new AbortController();
+    const bytes = body && Buffer.from(body, 'base64');
+    const text = headers?.['content-type'] === 'text/plain'; // the fetch of Node.js 20 cannot send bytes again after a redirect
+    return call(url, text ? `${bytes}` : bytes, chunked, { method: body ? 'POST' : 'GET', headers, signal: stop.signal });
+  },
+  abort: async () => stop.abort() ?? {},
+  askAgain: async () => show(await failure.askAgain()),
+  resume: async () => ({ charged: await payer.resume(), unanswered: payer.unanswered().map(({ url }) => url) }),
+};
+
+const server = createServer(async (request, response) => {
+  const outcome = await orders[request.url.slice(1)](await json(request)).catch((error) => {
+    failure = error.cause?.name === 'PaymentError' ? error.cause : error; // axios wraps it
+    return { error: error.message, code: failure.code };
+  });
+  response.end(JSON.stringify(outcome));
+}).listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${server.address().port} Ready`));

@@ -1,0 +1,41 @@
+// What the table's sellers in JavaScript share. Each run of a handler first fetches its goods from BACKEND, which counts the runs.
+import { readNetworkFile } from '@phantom-paradox/client/node';
+import { createSeller, openSellerStore } from '@phantom-paradox/x402';
+
+const { NETWORK, NODE, STORE, PAY_TO, BACKEND } = process.env;
+
+/** Returns the seller, and upstream's server and routes for it. */
+export async function openShop (ResourceServer) {
+  const config = { network: await readNetworkFile(NETWORK), nodes: [NODE], pollInterval: 50, answerTimeout: Number(process.env.ANSWER_TIMEOUT) };
+  const seller = await createSeller({ ...config, payTo: PAY_TO, store: await openSellerStore(STORE) });
+  const accepts = { scheme: 'exact', network: seller.network, payTo: PAY_TO, price: '0.001 TUSD' };
+  const routes = {
+    '/dear': { accepts: { ...accepts, price: '0.9 TUSD' } },
+    '/upfront': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } },
+    '/*': { accepts },
+  };
+  return { seller, routes, server: new ResourceServer(seller.facilitator).register(seller.network, seller.scheme) };
+}
+
+export const goodsOf = async (path) => (await fetch(BACKEND + path)).text();
+
+export async function * parts (goods, path) {
+  yield Buffer.from(goods);
+  if (path === '/broken') throw new Error('the stream breaks off, as the test wants');
+  yield Buffer.of(255, 0);
+}
+
+/** The handler for Hono and Next. `body` reads the upload in the framework's way. */
+export async function answer (path, body) {
+  const goods = await goodsOf(path);
+  const headers = { 'x-goods': goods };
+  switch (path) {
+    case '/echo': return new Response(Buffer.concat([Buffer.from(goods), Buffer.from(await body())]), { status: 201, headers });
+    case '/stream': case '/broken': return new Response(ReadableStream.from(parts(goods, path)), { headers });
+    case '/moved': return Response.redirect(`${BACKEND}/${goods}`, 303);
+    case '/empty': return new Response(null, { status: 204, headers });
+    case '/fail': return new Response('', { status: 500 });
+    case '/throw': throw new Error('the handler fails, as the test wants');
+    default: return Response.json(goods, { headers });
+  }
+}

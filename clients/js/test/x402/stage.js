@@ -1,0 +1,117 @@
+// A seller and a payer of the table as processes, with a gateway between them and another before the seller's node.
+import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer, request as send } from 'node:http';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+
+import { createParadoxClient } from '@phantom-paradox/client';
+
+import { launch } from '../network.js';
+
+const path = (name) => fileURLToPath(new URL(name, import.meta.url));
+const python = (name) => [path('../../../python/.venv/bin/python'), '-B', path(`../../../python/tests/${name}.py`)];
+
+const commands = {
+  express: [process.execPath, path('express.js')],
+  hono: [process.execPath, path('hono.js')],
+  'hono with the standard Response': [process.execPath, path('hono.js'), 'standard'],
+  next: [process.execPath, path('next/node_modules/next/dist/bin/next'), 'start', path('next'), '--hostname', '127.0.0.1', '--port', '0'],
+  fastapi: python('x402_seller'),
+  fetch: [process.execPath, path('payer.js'), 'fetch'],
+  axios: [process.execPath, path('payer.js'), 'axios'],
+  httpx: python('x402_payer'),
+};
+
+// In milliseconds. A seller whose node is down waits three times as long for a proof.
+const answerTimeout = 6000;
+
+/** Passes a request on, and returns all of the response. It rejects if the connection breaks. */
+async function forward (origin, { method, url, headers, body }) {
+  const [response] = await once(send(origin + url, { method, headers, agent: false }).end(body), 'response');
+  return { status: response.statusCode, headers: response.headers, body: await buffer(response) };
+}
+
+/** A Stage runs one pair. A scenario can replace `relay` and `work`, and set `nodeIsDown`. */
+export class Stage {
+  #stops = [];
+  #processes = {};
+
+  static async open (net, payTo, pair, wallet) {
+    const stage = Object.assign(new Stage(), { net, payTo, pair, wallet, client: createParadoxClient({ network: net.file, nodes: net.nodes }) });
+    stage.reset();
+    stage.backend = await stage.#listen(async ({ url }) => {
+      const goods = randomBytes(8).toString('hex');
+      stage.runs.push(goods);
+      await stage.work(url);
+      return { status: 200, body: goods };
+    });
+    stage.node = await stage.#listen((request) => stage.nodeIsDown ? Promise.reject(new Error('down')) : forward(net.nodes[0], request));
+    stage.url = await stage.#listen((request) => {
+      const payment = request.headers['payment-signature'];
+      const pass = (changes) => forward(stage.#processes.seller.url, { ...request, ...changes });
+      return payment === undefined ? pass() : stage.relay(pass, stage.payments.push(payment));
+    });
+    stage.front = await stage.#listen(async ({ url }) => ({ status: 307, headers: { location: stage.url + url } }));
+    return stage;
+  }
+
+  /** `runs` lists the goods of each run of the handler, and `payments` the header of each request that has one. */
+  reset () {
+    Object.assign(this, { runs: [], payments: [], relay: (pass) => pass(), work: () => {}, nodeIsDown: false });
+  }
+
+  /** Starts the seller or the payer, after it has killed the one that runs. */
+  async start (role, store = role) {
+    await this.kill(role);
+    const [command, ...args] = commands[this.pair[role]];
+    const env = {
+      ...process.env, NEXT_TELEMETRY_DISABLED: '1', PYTHONPATH: path('../../../python'), ANSWER_TIMEOUT: `${answerTimeout}`,
+      NETWORK: join(this.net.home, 'network.json'), NODE: role === 'seller' ? this.node : this.net.nodes[0], STORE: `${this.wallet.file}.${store}`,
+      KEY: this.wallet.file, PAY_TO: this.payTo, BACKEND: this.backend,
+    };
+    const { said, kill } = await launch(command, 'Ready', { env }, ...args);
+    this.#processes[role] = { kill, url: /http:\/\/127\.0\.0\.1:\d+/.exec(said)[0] };
+  }
+
+  async kill (role) {
+    await this.#processes[role]?.kill();
+  }
+
+  /** Gives the payer an order. The outcome has `status`, `headers` and `body`, or `error` and `code`. */
+  async order (name, details = {}) {
+    const outcome = JSON.parse((await forward(this.#processes.payer.url, { method: 'POST', url: `/${name}`, body: JSON.stringify(details) })).body);
+    return { ...outcome, body: Buffer.from(outcome.body ?? '', 'base64') };
+  }
+
+  call (path, { origin = this.url, body, ...details } = {}) {
+    return this.order('call', { ...details, url: origin + path, body: body?.toString('base64') });
+  }
+
+  async funds () {
+    return (await this.client.wallet(this.wallet.signer.address)).entries[0]?.confirmed ?? 0n;
+  }
+
+  async close () {
+    await Promise.all([this.kill('seller'), this.kill('payer')]);
+    this.#stops.forEach((stop) => stop());
+  }
+
+  /** Serves what `respond` returns. A rejection breaks the connection, and `cut` breaks it within the body. */
+  async #listen (respond) {
+    const server = createServer({ keepAliveTimeout: 0 }, async (request, response) => {
+      try {
+        const { method, url } = request;
+        const { status, headers, body, cut } = await respond({ method, url, headers: request.headers, body: await buffer(request) });
+        response.writeHead(status, headers);
+        return cut ? response.write(body.subarray(0, 1), () => response.destroy()) : response.end(body);
+      } catch {
+        return response.destroy();
+      }
+    }).listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    this.#stops.push(() => server.close().closeAllConnections());
+    return `http://127.0.0.1:${server.address().port}`;
+  }
+}
