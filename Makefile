@@ -20,7 +20,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench peer benchmarks sim sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick nightly
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench peer benchmarks sim sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -172,7 +172,15 @@ SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
 
 js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page, x402 and the payment scenarios on a real network
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/wallet-page.test.js test/x402.test.js
+	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
 	SCENARIO_CLIENTS=js $(SCENARIOS)
+
+NEXT = clients/js/test/x402/next
+x402: build js-build $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
+	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
+	node --test --test-reporter=spec clients/js/test/x402/table.js
+$(NEXT)/node_modules/.package-lock.json: $(NEXT)/package-lock.json
+	npm ci --prefix $(NEXT) --no-fund --no-audit
 
 js-checks: build js-packages
 	npm run types --prefix clients/js
@@ -224,7 +232,7 @@ compat: tools js-packages ## programs and data of every release in internal/comp
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
 
-nightly: ## the checks that CI runs each night: race, js, install-test, cross, fuzz-api, autotls, netns, hostile and peer
+nightly: ## the checks that CI runs each night: race, js, x402, install-test, cross, fuzz-api, autotls, netns, hostile and peer
 	.ci/run --nightly
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
