@@ -41,7 +41,11 @@ const orders = {
     const text = headers?.['content-type'] === 'text/plain'; // the fetch of Node.js 20 cannot send bytes again after a redirect
     return call(url, text ? `${bytes}` : bytes, chunked, { method: body ? 'POST' : 'GET', headers, signal: stop.signal });
   },
-  abort: async () => stop.abort() ?? {},
+  abort: async () => {
+    globalThis.gc(); // which cuts clones of a request off from their signal
+    stop.abort();
+    return {};
+  },
   askAgain: async () => show(await failure.askAgain()),
   resume: async () => ({ charged: await payer.resume(), unanswered: payer.unanswered().map(({ url }) => url) }),
 };

@@ -19,8 +19,8 @@ const commands = {
   'hono with the standard Response': [process.execPath, path('hono.js'), 'standard'],
   next: [process.execPath, path('next/node_modules/next/dist/bin/next'), 'start', path('next'), '--hostname', '127.0.0.1', '--port', '0'],
   fastapi: python('x402_seller'),
-  fetch: [process.execPath, path('payer.js'), 'fetch'],
-  axios: [process.execPath, path('payer.js'), 'axios'],
+  fetch: [process.execPath, '--expose-gc', path('payer.js'), 'fetch'],
+  axios: [process.execPath, '--expose-gc', path('payer.js'), 'axios'],
   httpx: python('x402_payer'),
 };
 

@@ -44,10 +44,10 @@ export class Answers {
   ) {}
 
   /** Sends a payment for the first time. It returns the answer, or the reply for which nothing is charged. */
-  async buy(call: Call, request: Request, asker: string): Promise<Response> {
+  async buy(call: Call, request: Request, asker: string, signal: AbortSignal): Promise<Response> {
     const { proofWait, settings: { clock } } = this.link;
-    const { method, url, headers, signal } = request;
-    await digestOf(request)
+    const { method, url, headers } = request;
+    await digestOf(request, signal)
       .then((digest) => this.calls.sending(call, { method, url, digest, asker, header: headers.get('payment-signature')! }))
       .catch((error: unknown) => this.link.notice(error)); // Only a restart would miss the record.
 
@@ -64,8 +64,8 @@ export class Answers {
   }
 
   /** Sends a payment whose call has ended, once. */
-  async resend(request: Request, asker: string): Promise<Response> {
-    const reply = await this.delivery(request, asker, longestTimeout).send(request.signal);
+  async resend(request: Request, asker: string, signal: AbortSignal): Promise<Response> {
+    const reply = await this.delivery(request, asker, longestTimeout).send(signal);
     const call = [...this.owed].find(({ sent }) => sent?.header === request.headers.get('payment-signature'));
     if (call !== undefined && isAnswer(reply)) {
       await this.forget(call);
@@ -76,7 +76,7 @@ export class Answers {
   /** Returns the answer that an earlier call with the same request is owed. Without one, the request must be paid for. */
   async recover(request: Request): Promise<Response | undefined> {
     const similar = this.stillOwed().filter(({ sent }) => sent?.method === request.method && sent.url === request.url);
-    const digest = similar.length > 0 ? await digestOf(request) : undefined;
+    const digest = similar.length > 0 ? await digestOf(request, request.signal) : undefined;
     const call = similar.find((c) => c.sent!.digest === digest && this.owed.has(c));
     if (call === undefined) {
       return undefined;
@@ -158,10 +158,10 @@ function isDenial(reply: Reply): boolean {
 }
 
 /** Returns a digest of all that the caller has put into a request. With the headers in it, one user of a payer cannot get another's answer. */
-async function digestOf(request: Request): Promise<string> {
+async function digestOf(request: Request, signal: AbortSignal): Promise<string> {
   const headers = [...request.headers].filter(([name]) => name !== 'payment-signature' && name !== 'access-control-expose-headers');
   const hash = createHash('sha256').update(JSON.stringify([request.method, request.url, headers]));
   const sink = new WritableStream<Uint8Array>({ write: (part) => void hash.update(part) });
-  await (request.body && request.clone().body?.pipeTo(sink, { signal: request.signal, preventCancel: true }));
+  await (request.body && request.clone().body?.pipeTo(sink, { signal, preventCancel: true }));
   return hash.digest('base64url');
 }

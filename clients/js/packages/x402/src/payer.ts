@@ -4,6 +4,7 @@ import { mintOf, parseKey } from '@phantom-paradox/core';
 import type { IntentId, Signer } from '@phantom-paradox/core';
 import type { PaymentPayload, PaymentRequirements, SchemeNetworkClient } from '@x402/core/types';
 
+import { Aborts } from './aborts.js';
 import { Answers } from './answers.js';
 import type { UnansweredCall } from './answers.js';
 import { Calls, grace, withoutFetch } from './calls.js';
@@ -59,6 +60,7 @@ export function createPayer({ signer, from, dollars = [], ...config }: PayerConf
 /** Front is what upstream calls: first the fetch that meets an offer, then the scheme, and then the fetch with the payment. */
 class Front {
   private readonly askers: Askers;
+  private readonly aborts = new Aborts();
   /** The offers that the fetch has met within `grace`, and that the scheme has not seen yet. */
   private offers: { readonly realm: string; readonly until: number }[] = [];
   private hasMetOffer = false;
@@ -104,6 +106,7 @@ class Front {
     const { secret, refusal, detail } = payment?.payload ?? {};
     const call = this.calls.take(secret);
     if (call === undefined && payment?.accepted?.network !== networkName(this.link.settings.network)) {
+      this.aborts.note(request);
       return (await this.answers.recover(request)) ?? this.fetchFree(request);
     }
     if (typeof refusal === 'string') {
@@ -111,7 +114,8 @@ class Front {
     }
 
     const asker = this.askers.of(request, payment?.accepted);
-    return call === undefined ? this.answers.resend(request, asker) : this.answers.buy(call, request, asker);
+    const signal = this.aborts.signalOf(request);
+    return call === undefined ? this.answers.resend(request, asker, signal) : this.answers.buy(call, request, asker, signal);
   }
 
   private async fetchFree(request: Request): Promise<Response> {
