@@ -79,7 +79,8 @@ func TestRetriesOutlastAnOutageThatIsLongerThanTheLifetime(t *testing.T) {
 	for retry := range 4 {
 		p.now = p.now.Add(20 * time.Minute)
 
-		if p.lose = retry%2 == 0; !p.lose {
+		p.lose = retry%2 == 0
+		if !p.lose {
 			p.box.node = down
 		}
 

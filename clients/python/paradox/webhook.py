@@ -58,7 +58,7 @@ class WebhookEvent:
 
 
 def read_webhook(network: intent.Network, secret: str, headers: Headers, body: bytes | str) -> WebhookEvent:
-    """Checks the signature and the time of a call, and reads it. `body` is as it came, not parsed, of at most 16 MiB."""
+    """Checks the signature and the time of a call, and reads it. `body` is unparsed, and at most 16 MiB."""
     if not isinstance(body, bytes | bytearray | str):
         raise WebhookError("webhook: the body must be the text or the bytes that came, not parsed JSON")
     if isinstance(body, str):

@@ -30,7 +30,8 @@ class Webhooks(unittest.TestCase):
                 self.assertRaises(WebhookError, read, call)
 
     def test_a_body_is_bounded(self):
-        for body, error in ((bytes(16 << 20), "no signature"), (bytes(2**24 + 1), "16 MiB"), ("é" * (9 << 20), "16 MiB")):
+        most = 16 << 20
+        for body, error in ((bytes(most), "no signature"), (bytes(most + 1), "16 MiB"), ("é" * most, "16 MiB")):
             self.assertRaisesRegex(WebhookError, error, CLIENT.read_webhook, CALLS["secret"], {}, body)
 
     def test_a_payment_pays_only_its_request(self):
