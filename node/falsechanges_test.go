@@ -172,9 +172,11 @@ func (h *archived) wantTrueChange(n *running) {
 	var shown *wire.Network
 
 	h.c.wait("the node shows its committee", func() bool {
-		shown, _ = n.backend.Network(t.Context())
+		var err error
 
-		return shown != nil
+		shown, err = n.backend.Network(t.Context())
+
+		return err == nil
 	})
 
 	if len(shown.Epochs) != 1 || !bytes.Equal(shown.Epochs[0].HeaderBody, h.epochs[0].Body) {
@@ -184,7 +186,8 @@ func (h *archived) wantTrueChange(n *running) {
 	client := h.c.offerState(seedKey("client", 1), sending(nil))
 	h.must(client.Connect(t.Context(), n.host.Info()))
 
-	if got, want := h.servedAt(client, n, changeHeight), h.epochs[0].Encode(); !bytes.Equal(got, want) {
+	want := h.epochs[0].Encode()
+	if got := h.servedAt(client, n, changeHeight); !bytes.Equal(got, want) {
 		t.Errorf("sync/1: got the certificate %x, want %x", got, want)
 	}
 

@@ -48,8 +48,8 @@ type TopicConfig struct {
 	// Rate limits a peer's traffic on this topic, apart from all other topics; nil: the topic shares the peer's Limits with them.
 	Rate    *Rate
 	Timeout time.Duration // of a validation, after which the message is ignored; 0: 5 s
-	// Foreign reports whether data has the form of another topic's messages. It must be quick, and can be nil. Message ids are shared by
-	// all topics, so a copy on the wrong topic would otherwise make the true message count as seen.
+	// Foreign reports whether data has the form of another topic's messages. It must be quick, and can be nil. Message
+	// ids are shared by all topics, so a copy on the wrong topic would otherwise make the true message count as seen.
 	Foreign func(data []byte) bool
 }
 

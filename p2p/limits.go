@@ -88,8 +88,10 @@ func newResourceManager(l Limits) (network.ResourceManager, error) {
 			Conns: systemConns, ConnsInbound: systemIn, ConnsOutbound: systemConns / 2, FD: systemFDs,
 			Streams: systemStreams, StreamsInbound: systemStreams * 3 / 4, StreamsOutbound: systemStreams * 3 / 4, Memory: systemMemory,
 		},
-		Transient: rcmgr.ResourceLimits{Conns: transientConn, ConnsInbound: transientIn, ConnsOutbound: transientConn - transientIn,
-			Streams: systemStreams, StreamsInbound: systemStreams}, // a streamLimiter bounds those of strangers
+		Transient: rcmgr.ResourceLimits{
+			Conns: transientConn, ConnsInbound: transientIn, ConnsOutbound: transientConn - transientIn,
+			Streams: systemStreams, StreamsInbound: systemStreams, // a streamLimiter bounds those of strangers
+		},
 		ProtocolDefault: rcmgr.ResourceLimits{Streams: systemStreams, StreamsInbound: systemStreams},
 		PeerDefault: rcmgr.ResourceLimits{
 			Conns: peerConns, ConnsInbound: peerConns, ConnsOutbound: peerConns,

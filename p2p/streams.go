@@ -27,7 +27,7 @@ const (
 	defaultMaxResponse = 1 << 20
 	defaultTimeout     = 10 * time.Second
 	defaultPerPeer     = 4   // enough to hide latency, too few to hold the node
-	maxServing         = 128 // requests of strangers served at once, beside the first of each: each may hold a response in memory
+	maxServing         = 128 // requests that strangers share: each may hold a response in memory
 	maxErrorText       = 512 // bytes of a refusal's text
 )
 
@@ -214,8 +214,8 @@ func readResponse(r *bufio.Reader, p Protocol) ([]byte, error) {
 	return nil, fmt.Errorf("%w: status %d", ErrBadFrame, status)
 }
 
-// requestSlots counts the requests being served, and lets Close wait for them. Strangers can hold their slots by saying nothing, so
-// the requests of members, and the first of every other peer, do not count against maxServing.
+// requestSlots counts the requests being served, and lets Close wait for them. Strangers can hold their slots by saying
+// nothing, so the requests of members, and the first of every other peer, do not count against maxServing.
 type requestSlots struct {
 	member func(peer.ID) bool
 

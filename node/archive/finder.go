@@ -178,7 +178,8 @@ func (d *Finder) Run(ctx context.Context) error {
 	}
 }
 
-// greetTrusted asks each member and bootstrap peer that connects what it keeps. Run can be waiting for silent strangers.
+// greetTrusted asks each member and bootstrap peer that connects what it keeps.
+// Run can be waiting for silent strangers.
 func (d *Finder) greetTrusted(ctx context.Context, events <-chan p2p.Event) {
 	for {
 		select {

@@ -33,7 +33,8 @@ const (
 	newerPause = time.Minute
 	// maxTries is how often a height is tried that some peer claims to keep. Anyone can claim it.
 	maxTries = 3
-	// strangersTime is for how long Settled asks strangers. The vault is not read while it runs, and Newer can still get their state.
+	// strangersTime is for how long Settled asks strangers. The vault is not read while it runs,
+	// and Newer can still get their state.
 	strangersTime = time.Minute
 )
 

@@ -85,8 +85,8 @@ type Gossip struct {
 func Join(cfg Config) (*Gossip, error) {
 	g := &Gossip{Config: cfg, out: make(chan []byte, outboxSize)}
 	var err error
-	if g.intents, err = g.Host.Join(TopicIntents, p2p.TopicConfig{Validate: g.validateBundle, MaxBytes: intent.MaxListBytes,
-		Foreign: hasMajorType(cborMap)}); err != nil {
+	bundles := p2p.TopicConfig{Validate: g.validateBundle, MaxBytes: intent.MaxListBytes, Foreign: hasMajorType(cborMap)}
+	if g.intents, err = g.Host.Join(TopicIntents, bundles); err != nil {
 		return nil, err
 	}
 	g.round, err = g.Host.Join(TopicRound, p2p.TopicConfig{Validate: g.validateRound, Inline: true, Rate: roundRate(), MaxBytes: agreement.MaxEnvelopeBytes,

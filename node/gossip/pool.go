@@ -14,9 +14,9 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// runPool returns the task that asks a random peer, now and then, which bundles carry pooled intents, and gets those that the gossip
-// did not bring: after a partition, a restart, or for a newcomer. One task asks the members and one all others, so that silent
-// strangers delay no exchange with a member.
+// runPool returns the task that asks a random peer, now and then, which bundles carry pooled intents, and gets those
+// that the gossip did not bring: after a partition, a restart, or for a newcomer. One task asks the members and one
+// all others, so that silent strangers delay no exchange with a member.
 func (g *Gossip) runPool(members bool) func(context.Context) error {
 	isOther := func(id peer.ID) bool { return g.Peers.isMember(id) != members }
 

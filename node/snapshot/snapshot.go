@@ -74,7 +74,8 @@ func ExportDir(dir string, f *network.File, w io.Writer) (info *Info, err error)
 	return Export(store, f, w)
 }
 
-// Export writes a consistent snapshot of the state, with the changes of members as they are stored. The node may run meanwhile.
+// Export writes a consistent snapshot of the state, with the changes of members as they are stored.
+// The node may run meanwhile.
 func Export(store *storage.Store, f *network.File, w io.Writer) (*Info, error) {
 	recs, err := records.Open(store)
 	if err != nil {

@@ -31,7 +31,7 @@ func Stage(store *storage.Store, f *network.File, r io.Reader) (*Staged, error) 
 // ErrNoRoom means that a state takes more of the disk than it may.
 var ErrNoRoom = errors.New("the state does not fit on the disk")
 
-// keyOverhead is about what the database stores with a key, beside the key and its value: the bucket's name, a version and lengths.
+// keyOverhead is about what the database stores with a key, beside its value: the bucket, a version and lengths.
 const keyOverhead = 32
 
 // StageWithin is Stage for a state that may take at most room bytes. It counts what is stored, which with the
