@@ -79,11 +79,16 @@ func (m *misleading) must(err error) {
 	}
 }
 
+// relayedProtocols are those that any peer answers.
+func relayedProtocols() []string {
+	return []string{"sync/1", "slices/1", "pool/1", "history/1", "members/1", "successor/1"}
+}
+
 // answerOn lets a host pass requests on to the member, and falsify the answers to the victim.
 func (m *misleading) answerOn(host *p2p.Host) {
 	member := m.nodes[trueMember].host.ID()
 	victim, _ := p2p.PeerID(m.keys[victimNode].Member[32:])
-	for _, name := range []string{"sync/1", "slices/1", "pool/1", "history/1", "members/1", "successor/1"} {
+	for _, name := range relayedProtocols() {
 		p := p2p.Protocol{Name: name, MaxRequest: 64 << 10, MaxResponse: 1 << 20}
 		host.Handle(p, func(ctx context.Context, from peer.ID, request []byte) ([]byte, error) {
 			answer, err := host.Request(ctx, member, p, request)
