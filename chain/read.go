@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
@@ -31,7 +32,8 @@ type Source struct {
 	RPC  Client
 }
 
-// SourcesOf returns the endpoints behind a client: each of a pool's, or else the client itself.
+// SourcesOf returns the endpoints behind a client: those of a pool that are not of another cluster, or else the
+// client itself.
 func SourcesOf(c Client) []Source {
 	pool, ok := c.(interface{ Witnesses() []endpoints.Endpoint })
 	if !ok {
@@ -42,7 +44,19 @@ func SourcesOf(c Client) []Source {
 	for _, e := range pool.Witnesses() {
 		sources = append(sources, Source{Name: e.Name, RPC: e})
 	}
-	return sources
+	return OfOwnCluster(sources)
+}
+
+// OfOwnCluster returns the sources that no pool has found to belong to another cluster, or all if none is left.
+func OfOwnCluster(sources []Source) []Source {
+	own := slices.DeleteFunc(slices.Clone(sources), func(s Source) bool {
+		e, ok := s.RPC.(endpoints.Endpoint)
+		return ok && e.WrongCluster()
+	})
+	if len(own) == 0 {
+		return sources
+	}
+	return own
 }
 
 // clockUnixTime is where the Clock sysvar has the time of its slot: after slot, epoch start, epoch and leader schedule epoch.

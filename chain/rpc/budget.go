@@ -11,8 +11,9 @@ import (
 )
 
 // Providers do not publish their limits in the protocol, so a budget learns them. Requests are
-// unlimited until one is refused. A refusal pauses its lane and doubles the interval between the
-// lane's requests, though not beyond what the lane has just achieved. Each answer shortens it again.
+// unlimited until one is refused, strays aside (stray.go). A refusal pauses its lane and doubles the
+// interval between the lane's requests, though not beyond what the lane has just achieved. Each answer
+// shortens it again.
 const (
 	firstInterval = 100 * time.Millisecond
 	maxInterval   = 4 * time.Second
@@ -72,6 +73,9 @@ type lane struct {
 	// answers counts those since a time, which is the first answer after a pause.
 	answers int
 	since   time.Time
+
+	owed    int  // owed is how many answers would make up for its stray refusals.
+	limited bool // limited is set while it follows a limit that has shown itself. No refusal is a stray then.
 }
 
 // A budget decides when a request may be sent to one endpoint. Its zero value is unlimited.
@@ -176,6 +180,7 @@ func (b *budget) accepted(k laneKey, began time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	l := b.lane(k)
+	l.owed = max(l.owed-1, 0)
 	if began.Before(l.refused) {
 		return
 	}
@@ -191,6 +196,7 @@ func (b *budget) accepted(k laneKey, began time.Time) {
 	l.answered, l.pause, l.interval = time.Now(), 0, l.interval-l.interval/recovery
 	if l.interval < leastInterval {
 		l.interval = 0
+		l.limited = false
 	}
 }
 
@@ -200,6 +206,9 @@ func (b *budget) refuse(k laneKey, began time.Time, r *limitError) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	l, now := b.lane(k), time.Now()
+	if r.strayPause = l.strayPause(r); r.strayPause > 0 {
+		return
+	}
 	b.refusal = r
 	if end := now.Add(r.retryAfter); !r.ofMethod && end.After(b.until) {
 		b.until = end

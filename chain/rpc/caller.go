@@ -26,7 +26,12 @@ const (
 type Endpoint struct {
 	*rpc.Client
 	Name string // its host only: paths and queries of RPC URLs hold keys
+
+	state *endpoint
 }
+
+// WrongCluster reports whether the endpoint is left out because it belongs to another cluster.
+func (e Endpoint) WrongCluster() bool { return e.state != nil && e.state.foreign.Load() }
 
 // Endpoints returns clients for the pool's endpoints, in their order. The pool closes them.
 func (p *Pool) Endpoints() []Endpoint { return p.clients(forWatching) }
@@ -38,7 +43,7 @@ func (p *Pool) Witnesses() []Endpoint { return p.clients(forOthers) }
 func (p *Pool) clients(use purpose) []Endpoint {
 	out := make([]Endpoint, len(p.c.endpoints))
 	for i, e := range p.c.endpoints {
-		out[i] = Endpoint{Client: rpc.NewWithCustomRPCClient(&caller{p.c, e, use}), Name: e.name}
+		out[i] = Endpoint{Client: rpc.NewWithCustomRPCClient(&caller{p.c, e, use}), Name: e.name, state: e}
 	}
 	return out
 }
@@ -97,12 +102,12 @@ func (c *caller) Close() error {
 // do sends a request until an endpoint answers it, or none is left to ask.
 func (c *caller) do(ctx context.Context, method string, send request) error {
 	k := laneKey{method: method}
+	k.purpose, _ = ctx.Value(purposeKey{}).(purpose)
 	if c.only != nil {
-		k.purpose = c.use
+		k.purpose = cmp.Or(k.purpose, c.use)
 		return c.ask(ctx, c.only, k, send)
 	}
 
-	k.purpose, _ = ctx.Value(purposeKey{}).(purpose)
 	c.requests.Add(1)
 	for retries := 0; ; retries++ {
 		err := c.each(ctx, k, send)
@@ -121,7 +126,8 @@ func (c *caller) ask(ctx context.Context, e *endpoint, k laneKey, send request) 
 	}
 
 	for began := time.Now(); e.budget.take(k, false) || e.budget.wait(ctx, k, began, patience); {
-		if err := c.attempt(ctx, e, k, send); !alone || !isRefusal(err) {
+		err := c.attempt(ctx, e, k, send)
+		if !alone || !isRefusal(err) || !outwaitStray(ctx, err, began.Add(patience)) {
 			return err
 		}
 	}
@@ -131,7 +137,7 @@ func (c *caller) ask(ctx context.Context, e *endpoint, k laneKey, send request) 
 // each asks the endpoints in order of preference until one answers. If only rate limits are in the
 // way, it waits for the endpoint that is free first, within Config.Patience.
 func (c *caller) each(ctx context.Context, k laneKey, send request) error {
-	began, order, errs := time.Now(), c.preferred(), map[*endpoint]error{}
+	began, order, errs := time.Now(), c.preferred(ctx), map[*endpoint]error{}
 
 	var ready *endpoint // Its budget has been taken.
 	for left := order; len(left) > 0; {
@@ -159,7 +165,8 @@ func (c *caller) each(ctx context.Context, k laneKey, send request) error {
 		}
 
 		slices.SortStableFunc(limited, func(a, b *endpoint) int { return cmp.Compare(a.budget.delay(k), b.budget.delay(k)) })
-		if len(limited) == 0 || !limited[0].budget.wait(ctx, k, began, c.cfg.Patience) {
+		if len(limited) == 0 || !outwaitStray(ctx, errs[limited[0]], began.Add(c.cfg.Patience)) ||
+			!limited[0].budget.wait(ctx, k, began, c.cfg.Patience) {
 			break
 		}
 		left, ready = limited, limited[0]
@@ -193,20 +200,6 @@ func failureOf(order []*endpoint, errs map[*endpoint]error) error {
 func isRefusal(err error) bool {
 	_, ok := errors.AsType[*limitError](err)
 	return ok && !errors.Is(err, ErrResting)
-}
-
-// preferred returns the endpoints in the order in which they are asked: those that lag come last.
-func (c *cluster) preferred() []*endpoint {
-	var current, lagging []*endpoint
-	best := c.bestSlot()
-	for _, e := range c.endpoints {
-		if e.lags(best) {
-			lagging = append(lagging, e)
-		} else {
-			current = append(current, e)
-		}
-	}
-	return append(current, lagging...)
 }
 
 // attempt calls one endpoint through its breaker, and reports the result to its budget.

@@ -19,6 +19,13 @@ import (
 // maxConnections bounds the connections to one endpoint.
 const maxConnections = 16
 
+// An endpoint that fails one request in ten fails three in a row once in a thousand, which is three times a minute
+// in a backlog. So its answers excuse some failures, except timeouts, which cost too much.
+const (
+	answersPerExcuse = 4
+	maxExcuses       = 3
+)
+
 // ErrResting is returned for an endpoint that is paused. No request was sent to it.
 var ErrResting = errors.New("left alone for now")
 
@@ -28,13 +35,15 @@ type endpoint struct {
 	client   jsonrpc.RPCClient
 	breaker  circuitbreaker.CircuitBreaker[any]
 	verified atomic.Bool
-	slot     atomic.Uint64
+	foreign  atomic.Bool // foreign is set while it shows the genesis hash of another cluster.
 	budget   budget
 	calls    meter
 
-	mu      sync.Mutex
-	latency time.Duration
-	last    error
+	mu       sync.Mutex
+	latency  time.Duration
+	last     error
+	position position
+	credit   int // credit counts the answers that no excused failure has used up.
 }
 
 func newEndpoint(text string, cfg Config) *endpoint {
@@ -113,10 +122,14 @@ func (e *endpoint) record(method string, err error) {
 	switch {
 	case err == nil, answered(err), lacks(err) && !errors.Is(err, errUnverified):
 		e.last = nil
+		e.credit = min(e.credit+1, maxExcuses*answersPerExcuse)
 		e.breaker.RecordSuccess()
 	case isRefusal(err), concernsOneRequest(method, err): // It works otherwise; its budget pauses it for a limit.
 		e.last = err
 		e.breaker.RecordSuccess()
+	case e.credit >= answersPerExcuse && e.breaker.IsClosed() && !errors.Is(err, context.DeadlineExceeded):
+		e.last = err
+		e.credit -= answersPerExcuse
 	default:
 		e.last = err
 		e.breaker.RecordFailure()
@@ -129,17 +142,12 @@ func (e *endpoint) took(d time.Duration) {
 	e.latency = d
 }
 
-func (e *endpoint) lags(best uint64) bool {
-	s := e.slot.Load()
-	return s != 0 && s+maxLagSlots < best
-}
-
-func (e *endpoint) health(best uint64) Health {
+func (e *endpoint) health(all []position) Health {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	h := Health{
-		Endpoint: e.name, Paused: e.breaker.IsOpen() || e.budget.paused(), Lagging: e.lags(best),
-		Slot: e.slot.Load(), Latency: e.latency, CallsPerDay: e.calls.perDay(),
+		Endpoint: e.name, Paused: e.breaker.IsOpen() || e.budget.paused(), Lagging: e.position.lags(all),
+		Slot: e.position.slot, Latency: e.latency, CallsPerDay: e.calls.perDay(), WrongCluster: e.foreign.Load(),
 	}
 	if e.last != nil {
 		h.Error, h.Limited = e.last.Error(), isRefusal(e.last)

@@ -28,7 +28,7 @@ const (
 	loneRest       = time.Second // of a pool's only endpoint: no other can be asked meanwhile
 	defaultProbe   = 5 * time.Second
 	failuresToOpen = 3
-	maxLagSlots    = 50 // an endpoint that is so far behind the best is used only if there is no other
+	firstProbeWait = time.Second // firstProbeWait bounds how long an endpoint that hangs adds to New.
 
 	// defaultPatience covers three windows of a limit that counts over 10 s.
 	defaultPatience = 30 * time.Second
@@ -73,8 +73,9 @@ type Pool struct {
 	c *cluster
 }
 
-// New checks that an endpoint answers and belongs to the cluster. Endpoints that do not answer yet are checked before they are
-// first used; one of another cluster is an error.
+// New checks that an endpoint answers and belongs to the cluster. Endpoints that do not answer yet are checked before
+// they are first used. One of another cluster is left out, and [Pool.Health] names it. New returns ErrWrongCluster if
+// all are, or if they differ and Config.Genesis does not say which is right.
 func New(ctx context.Context, cfg Config) (*Pool, error) {
 	if len(cfg.Endpoints) == 0 {
 		return nil, errors.New("rpc: no endpoints: name at least one Solana RPC URL")
@@ -114,6 +115,11 @@ func New(ctx context.Context, cfg Config) (*Pool, error) {
 	if err := c.open(ctx); err != nil {
 		return nil, errors.Join(err, p.Close())
 	}
+	if len(c.endpoints) > 2 { // A command does not call Run. Of fewer endpoints, one measurement shows none to lag.
+		brief, cancel := context.WithTimeout(ctx, firstProbeWait)
+		defer cancel()
+		c.measure(brief)
+	}
 
 	return p, nil
 }
@@ -124,13 +130,15 @@ func (p *Pool) Check(ctx context.Context) error { return p.c.open(ctx) }
 // open checks the genesis hash of each endpoint. If none answers and one has a rate limit, it waits.
 func (c *cluster) open(ctx context.Context) error {
 	k, nothing := laneKey{method: "getGenesisHash"}, func(context.Context, *endpoint) error { return nil }
-	failure := &noAnswerError{}
+	failure, foreign := &noAnswerError{}, 0
 	for _, e := range c.endpoints {
-		err := c.attempt(ctx, e, k, nothing)
-		if errors.Is(err, ErrWrongCluster) {
-			return err
-		}
-		if err != nil {
+		switch err := c.attempt(ctx, e, k, nothing); {
+		case errors.Is(err, ErrWrongCluster):
+			if foreign++; foreign == len(c.endpoints) || c.cfg.Genesis.IsZero() {
+				return err
+			}
+			failure.causes = append(failure.causes, errors.New(err.Error())) // A silent one may still be right.
+		case err != nil:
 			failure.causes = append(failure.causes, fmt.Errorf("%s: %w", e.name, err))
 		}
 	}
@@ -168,9 +176,7 @@ func (p *Pool) Run(ctx context.Context) error {
 		if busy := p.c.requests.Load() >= busyRequests && len(p.c.endpoints) > 1; busy || skipped >= idleProbes {
 			skipped = 0
 			p.c.requests.Store(0)
-			for _, e := range p.c.endpoints {
-				p.c.probe(ctx, e)
-			}
+			p.c.measure(ctx)
 		}
 		t.Reset(p.c.cfg.Probe)
 	}
@@ -190,16 +196,30 @@ type Health struct {
 
 	// Limited reports whether Error is a refusal for a rate limit or a quota.
 	Limited bool
+
+	// WrongCluster reports whether the endpoint is left out because it belongs to another cluster.
+	WrongCluster bool
 }
 
 // Health returns the states of the endpoints, in their order.
 func (p *Pool) Health() []Health {
 	var out []Health
-	best := p.c.bestSlot()
+	all := p.c.positions()
 	for _, e := range p.c.endpoints {
-		out = append(out, e.health(best))
+		out = append(out, e.health(all))
 	}
 	return out
+}
+
+// LeftOut returns a sentence for each endpoint that is left out because it belongs to another cluster.
+func (p *Pool) LeftOut() []string {
+	var list []string
+	for _, e := range p.c.endpoints {
+		if e.foreign.Load() {
+			list = append(list, "The RPC endpoint "+e.name+" belongs to another cluster, and is left out.")
+		}
+	}
+	return list
 }
 
 // Failovers returns how often a request was answered by an endpoint after another had failed it.
@@ -217,7 +237,7 @@ type cluster struct {
 	genesis solana.Hash
 }
 
-// verify checks an endpoint's genesis hash, once.
+// verify checks an endpoint's genesis hash, until it is the right one.
 func (c *cluster) verify(ctx context.Context, e *endpoint) error {
 	if e.verified.Load() {
 		return nil
@@ -237,38 +257,13 @@ func (c *cluster) verify(ctx context.Context, e *endpoint) error {
 		c.genesis = got
 	}
 
-	if got != c.genesis {
+	if was := e.foreign.Swap(got != c.genesis); got != c.genesis {
+		if !was {
+			c.cfg.Logger.Warn("rpc: an endpoint belongs to another cluster, and is left out", "endpoint", e.name)
+		}
 		return fmt.Errorf("%w: %s has genesis hash %s, the network is on %s", ErrWrongCluster, e.name, got, c.genesis)
 	}
 	e.verified.Store(true)
 
 	return nil
-}
-
-// probe measures an endpoint's slot and latency.
-func (c *cluster) probe(ctx context.Context, e *endpoint) {
-	k := laneKey{method: "getSlot"}
-	if !e.budget.take(k, false) {
-		return
-	}
-
-	var slot uint64
-	err := c.attempt(ctx, e, k, func(ctx context.Context, e *endpoint) error {
-		return e.client.CallForInto(ctx, &slot, "getSlot", []any{rpc.M{"commitment": rpc.CommitmentConfirmed}})
-	})
-	if err == nil {
-		e.slot.Store(slot)
-		return
-	}
-	if ctx.Err() == nil {
-		c.cfg.Logger.Debug("rpc: endpoint is not well", "endpoint", e.name, "err", err)
-	}
-}
-
-func (c *cluster) bestSlot() uint64 {
-	best := uint64(0)
-	for _, e := range c.endpoints {
-		best = max(best, e.slot.Load())
-	}
-	return best
 }

@@ -174,7 +174,7 @@ func TestAnUndecodedAnswerIsNoFailure(t *testing.T) {
 
 func TestWrongCluster(t *testing.T) {
 	a, b := newNode(t, solana.Hash{1}, 1), newNode(t, solana.Hash{2}, 2)
-	_, err := rpc.New(t.Context(), rpc.Config{Endpoints: []string{a.URL, b.URL}, Genesis: solana.Hash{1}})
+	_, err := rpc.New(t.Context(), rpc.Config{Endpoints: []string{a.URL, b.URL}, Genesis: solana.Hash{3}})
 	if !errors.Is(err, rpc.ErrWrongCluster) {
 		t.Fatalf("an endpoint of another cluster: got %v, want %v", err, rpc.ErrWrongCluster)
 	}

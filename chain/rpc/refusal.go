@@ -80,7 +80,7 @@ func IsUndelivered(err error) bool {
 	isOpen := func(cause error) bool {
 		dial, ok := errors.AsType[*net.OpError](cause)
 		return !limits(cause) && !hasCode(cause, codeBehind) && (!ok || dial.Op != "dial") &&
-			!errors.Is(cause, ErrResting) && !errors.Is(cause, errUnverified)
+			!errors.Is(cause, ErrResting) && !errors.Is(cause, errUnverified) && !errors.Is(cause, ErrWrongCluster)
 	}
 	return err != nil && !slices.ContainsFunc(causes(err), isOpen)
 }

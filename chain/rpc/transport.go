@@ -39,6 +39,7 @@ type limitError struct {
 	err        error
 	retryAfter time.Duration // retryAfter is 0 if the endpoint names no time.
 	ofMethod   bool          // ofMethod is set if the endpoint says that the limit is that of one method.
+	strayPause time.Duration // strayPause is set by the budget if only the refused request has to wait.
 }
 
 func (e *limitError) Error() string { return e.err.Error() }
