@@ -53,7 +53,7 @@ func key(n uint64) solana.PrivateKey {
 
 func pub(n uint64) intent.Key { return intent.Key(key(n).PublicKey()) }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)
@@ -67,7 +67,7 @@ const (
 
 // world is a founded network on a model of Solana, with money in the vault.
 type world struct {
-	t      *testing.T
+	t      testing.TB
 	dir    string
 	net    *localnet.Server
 	rpc    *rpc.Client
@@ -90,7 +90,7 @@ func founded(members int) *network.File {
 	return f
 }
 
-func newWorld(t *testing.T, members, wallets int, change ...func(*network.File)) *world {
+func newWorld(t testing.TB, members, wallets int, change ...func(*network.File)) *world {
 	t.Helper()
 	w := &world{t: t, dir: t.TempDir(), file: founded(members), mint: pub(keyMint)}
 	for _, c := range change {

@@ -43,6 +43,7 @@ type reading struct {
 	tx       *vault.Transaction // nil: it could not be read
 	borrowed bool               // from another source than was asked first
 	final    bool               // the form is the cause: the source would answer the same again
+	again    bool               // again is set if another attempt may succeed at once.
 	err      error
 }
 
@@ -54,42 +55,6 @@ type readError struct {
 
 func (e *readError) Error() string { return e.err.Error() }
 func (e *readError) Unwrap() error { return e.err }
-
-// readAnywhere reads a transaction from a source, or where that fails from another one: whose it is makes no difference, for the
-// events that come of it must meet the accounts.
-func (w *Watcher) readAnywhere(ctx context.Context, source int, l listed) reading {
-	r := reading{listed: l}
-	first, err := w.place(ctx, source)
-
-	var failures []error
-	for k := range w.cfg.Sources {
-		i := (first + k) % len(w.cfg.Sources)
-		if k > 0 {
-			err = w.limits[i].Wait(ctx)
-		}
-		if err != nil {
-			r.err = errors.Join(append(failures, err)...)
-			return r
-		}
-
-		tx, err := chain.FetchTransaction(ctx, w.cfg.Sources[i].RPC, l.sig)
-		if err == nil {
-			return reading{listed: l, tx: tx, borrowed: i != source}
-		}
-
-		failures = append(failures, &chain.SourceError{Name: w.cfg.Sources[i].Name, Err: err})
-		if ctx.Err() != nil {
-			break
-		}
-
-		if i == source {
-			r.final = errors.Is(err, chain.ErrUnsupportedTransaction)
-		}
-	}
-	r.err = errors.Join(failures...)
-
-	return r
-}
 
 // place returns the source that may read now, and takes a place of its rate: the one that is replayed, or where that has read as many as it may,
 // another. So a stranger who names the vault in many transactions must outrun all of them together. After a replay that came to nothing with the
@@ -108,9 +73,9 @@ func (w *Watcher) place(ctx context.Context, source int) (int, error) {
 	return source, w.limits[source].Wait(ctx)
 }
 
-// readPage reads transactions in their order. Those that cannot be read have no content; a failure that is of an endpoint's
-// health ends it, until it is the same transaction again and again. What has been read is kept for the next attempt: where one request in ten
-// fails, no page of hundreds would ever be read in one go, and a stranger fills pages for a few thousand lamports each.
+// readPage reads transactions in their order. Those that cannot be read have no content; one that fails in all its attempts
+// for an endpoint's health ends the page, until it is the same transaction again and again. What has been read is kept for
+// the next poll.
 func (w *Watcher) readPage(ctx context.Context, source int, page []listed) ([]reading, error) {
 	out := make([]reading, len(page))
 	began := time.Now()
@@ -123,7 +88,6 @@ func (w *Watcher) readPage(ctx context.Context, source int, page []listed) ([]re
 		g.Go(func() error {
 			if kept, ok := w.readings[source][l.sig]; ok {
 				out[i] = kept
-				w.backlog.Add(-1)
 				return nil
 			}
 			if failed.Load() {
@@ -132,14 +96,14 @@ func (w *Watcher) readPage(ctx context.Context, source int, page []listed) ([]re
 			if w.cfg.History != nil && time.Since(began) > pageWait {
 				return errSlow
 			}
-			out[i] = w.readAnywhere(ctx, source, l)
-			w.backlog.Add(-1)
+			out[i] = w.read(ctx, source, l)
 
 			if r := &out[i]; r.tx == nil && !r.final && !w.unreadable[l.sig] {
 				failed.Store(true)
 				return &readError{l, r.err}
 			}
 
+			w.backlog.shrink()
 			return nil
 		})
 	}

@@ -29,6 +29,7 @@ func (w *Watcher) poll(ctx context.Context) error {
 	defer w.publishUnread()
 	w.retryUnread(ctx, w.cfg.RetryPause)
 	w.forgive()
+	w.need = min(chain.AgreeingSources, len(chain.OfOwnCluster(w.cfg.Sources)))
 
 	observations, err := w.observe(ctx)
 	if len(observations) < w.need {
@@ -47,6 +48,7 @@ func (w *Watcher) poll(ctx context.Context) error {
 	}
 
 	w.gapsInRow, w.starts = 0, nil
+	w.backlog.set(0)
 	if !w.publishAgreed(good, nil) && conflict != "" {
 		return w.publishError(ErrMismatch, conflict)
 	}
@@ -274,6 +276,9 @@ func (w *Watcher) publishError(state error, text string) error {
 func (w *Watcher) publish(v *vault.Vault, now vault.Clock, err error) {
 	w.mu.Lock()
 	if v != nil {
+		if now.Slot != w.now.Slot {
+			w.moved = time.Now()
+		}
 		w.account, w.now = v, now
 		if w.first.Slot == 0 || now.Slot < w.first.Slot {
 			w.first = now

@@ -10,7 +10,6 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
-	"github.com/phantom-paradox/paradox/chain"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -179,7 +178,7 @@ func (w *Watcher) mayPass() bool {
 }
 
 // replayOrder returns the sources of good observations in their order: first the one that is being replayed, last those whose
-// transactions were contradicted.
+// transactions were contradicted or that have just failed to list them.
 func (w *Watcher) replayOrder(good []observation) []int {
 	w.mu.RLock()
 	defer w.mu.RUnlock()
@@ -188,7 +187,7 @@ func (w *Watcher) replayOrder(good []observation) []int {
 			return -1
 		}
 
-		if w.dissent[source].dissentKind == byTransactions {
+		if w.dissent[source].dissentKind == byTransactions || time.Since(w.unlisted[source]) < w.cfg.RetryPause {
 			return 1
 		}
 
@@ -204,13 +203,14 @@ func (w *Watcher) replayOrder(good []observation) []int {
 	return out
 }
 
-// replayFrom continues the replay with a source's transactions. A replay that another source began may be wrong: where it ends in a
-// mismatch it starts again at the verified event.
+// replayFrom continues the replay with a source's transactions, so that one failure does not undo hours of reading.
+// The replay may be wrong: it starts again at the verified event after a mismatch, or after a gap if it was another's.
 func (w *Watcher) replayFrom(ctx context.Context, source int, good []observation) error {
-	if w.replaying != nil && (w.replaying.source == source || w.replaying.source == noSource) {
-		w.replaying.source = source
-		err := w.replayTo(ctx, w.replaying, good)
-		if !errors.Is(err, ErrMismatch) {
+	if t := w.replaying; t != nil {
+		inherited := t.source != source && t.source != noSource
+		t.source = source
+		err := w.replayTo(ctx, t, good)
+		if !errors.Is(err, ErrMismatch) && (!inherited || !errors.Is(err, ErrGap)) {
 			return err
 		}
 	}
@@ -236,8 +236,7 @@ func (w *Watcher) replayTo(ctx context.Context, t *replay, good []observation) (
 		return err
 	}
 
-	w.backlog.Store(int64(len(sigs)))
-	defer w.backlog.Store(0)
+	w.backlog.set(w.countUnread(t.source, sigs))
 
 	// Anyone can name the vault in a flood of transactions. One member with a fast endpoint then serves all others.
 	if len(sigs) > w.cfg.ReadBurst {
@@ -356,6 +355,7 @@ func (w *Watcher) commit(t *replay, at *checkpoint) error {
 	}
 	w.verified, w.replaying, w.replayStored = now, nil, false
 	w.starts, w.kept, w.restartPause = nil, nil, 0
+	w.backlog.set(0)
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -383,12 +383,13 @@ func (w *Watcher) listTransactions(ctx context.Context, t *replay) ([]listed, er
 
 	var out []listed
 	for range maxSignaturePages {
-		page, more, err := chain.ListSignatures(ctx, w.cfg.Sources[t.source].RPC, w.addr.Vault, opts)
+		page, more, err := w.listPage(ctx, t.source, opts)
 		if endpoints.IsUnknownBound(err) && !opts.Until.IsZero() { // The slot ends the list as well.
 			opts.Until = solana.Signature{}
 			continue
 		}
 		if err != nil {
+			w.unlisted[t.source] = time.Now()
 			return nil, err
 		}
 

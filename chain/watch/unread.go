@@ -123,9 +123,6 @@ func (w *Watcher) UnreadCount() uint64 {
 	return w.unreadCount
 }
 
-// Backlog returns how many transactions that name the vault the running poll has still to read.
-func (w *Watcher) Backlog() uint64 { return uint64(max(w.backlog.Load(), 0)) }
-
 // current returns the replay that has everything that was set aside.
 func (w *Watcher) current() *replay {
 	if w.replaying != nil {
@@ -203,7 +200,7 @@ func (w *Watcher) readAgain(ctx context.Context, list []UnreadTransaction) []rea
 	for i := range out {
 		x := list[(w.retryFrom+i)%len(list)]
 		g.Go(func() error {
-			out[i] = w.readAnywhere(ctx, 0, listed{x.Signature, x.Slot})
+			out[i] = w.read(ctx, 0, listed{x.Signature, x.Slot})
 			return nil
 		})
 	}

@@ -53,7 +53,8 @@ type Config struct {
 	File *network.File
 	RPC  chain.Client // the only one that is asked, where Sources names none
 	// Sources are endpoints that are asked each by itself. Of two or more, two must agree before an event counts: one that
-	// lies can stop a watcher that has but one other, and deceive none.
+	// lies can stop a watcher that has but one other, and deceive none. One that a pool finds to belong to another
+	// cluster does not count as a source.
 	Sources    []chain.Source
 	History    History         // optional: where events come from that no source shows any more
 	States     States          // optional, with History: settled states at which an empty log can begin
@@ -90,9 +91,8 @@ type Watcher struct {
 	hurry   notify.Notifier // hurry is notified when something comes to be expected.
 	pace    pace
 
-	need int // sources that must agree
-
 	// of Run's goroutine
+	need         int         // need is how many sources must agree.
 	verified     *replay     // stands at the newest verified event
 	replaying    *replay     // a replay behind it that no account has met yet; nil: none
 	replayStored bool        // the log has a replay
@@ -104,9 +104,10 @@ type Watcher struct {
 	historyAsked time.Time   // when history was asked for last
 	restarted    time.Time   // when a replay that ended in a gap began again
 	restartPause time.Duration
-	starts       []*checkpoint // starts are where a stuck watcher's replays begin, the first one now (rewind.go).
-	kept         *checkpoint   // kept is the end of the stored replay of an empty log, such as a salvaged one.
-	spoiled      time.Time     // when a replay that had transactions from several sources came to nothing
+	starts       []*checkpoint     // starts are where a stuck watcher's replays begin, the first one now (rewind.go).
+	kept         *checkpoint       // kept is the end of the stored replay of an empty log, such as a salvaged one.
+	unlisted     map[int]time.Time // unlisted has, by source, when it last failed to list transactions.
+	spoiled      time.Time         // when a replay that had transactions from several sources came to nothing
 
 	limits     []*rate.Limiter           // of transactions read, by source
 	observed   map[uint64]bool           // the events at which some account stands
@@ -127,7 +128,8 @@ type Watcher struct {
 	retried      time.Time // when they were tried again last
 	retryFrom    int       // where in the list the next batch begins
 
-	backlog atomic.Int64
+	backlog  backlog
+	readTime atomic.Int64 // readTime is how long the last successful read took, in nanoseconds.
 
 	mu      sync.RWMutex
 	began   ledger.Cut        // the log has the events behind it; zero: all
@@ -140,6 +142,7 @@ type Watcher struct {
 	unreadCount uint64
 	now         vault.Clock // what is known of the vault is of this moment
 	first       vault.Clock // the first now since the start
+	moved       time.Time   // moved is when the slot of now last changed, by the local clock.
 	account     *vault.Vault
 	err         error
 }
@@ -184,7 +187,7 @@ func newWatcher(cfg Config) *Watcher {
 		cfg: cfg, addr: chain.Addresses(cfg.File), network: cfg.File.Hash(), updates: notify.New(), settled: map[uint64]uint64{},
 		need: min(chain.AgreeingSources, len(cfg.Sources)), dissentPolls: map[int]int{}, dissent: map[int]Dissent{}, err: chain.ErrNotReady,
 		failures: map[solana.Signature]int{}, unreadable: map[solana.Signature]bool{}, earlier: make(chan []point, 1),
-		hurry: notify.New(), readings: map[int]map[solana.Signature]reading{},
+		hurry: notify.New(), readings: map[int]map[solana.Signature]reading{}, unlisted: map[int]time.Time{},
 	}
 	w.noHistory = chain.FailureLog{Logger: cfg.Logger,
 		Message: "watcher: other nodes do not have the missing events either"}

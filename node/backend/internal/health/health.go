@@ -185,10 +185,17 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 		return check(name, wire.Degraded, text, "Nothing that it shows alone is believed. Take it out of chain.rpc, and "+
 			"name another: two endpoints must agree on every event.")
 	}
-	if still := now.Sub(hm.moved); still >= slotStale {
+	if c, stalled := hm.backlogCheck(); stalled {
+		return c
+	}
+	if still := max(now.Sub(hm.moved), hm.slotAge()); still >= slotStale {
 		return check(name, wire.Degraded,
-			fmt.Sprintf("the finalised slot has been %d for %s", s.Slot, still.Round(time.Second))+hm.limits(),
+			fmt.Sprintf("the finalised slot has been %d for %s", s.Slot, still.Round(time.Second))+hm.unread()+hm.limits(),
 			"The RPC endpoint lags or Solana has halted; name another endpoint in chain.rpc: "+hm.endpoints())
+	}
+
+	if c, found := hm.wrongClusterCheck(); found {
+		return c
 	}
 
 	detail := fmt.Sprintf("finalised slot %d, event %d", s.Slot, s.Events) + hm.unread()
@@ -240,6 +247,8 @@ func (hm *Monitor) endpoints() string {
 	for i, h := range hm.RPC.Health() {
 		state := "answers"
 		switch {
+		case h.WrongCluster:
+			state = "belongs to another cluster"
 		case h.Limited:
 			state = "is at its rate limit"
 		case h.Paused:

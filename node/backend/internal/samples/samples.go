@@ -180,7 +180,7 @@ func (s *samples) Collect(ch chan<- prometheus.Metric) {
 
 	if in.RPC != nil {
 		for i, e := range in.RPC.Health() {
-			put(s.endpoint, yes(!e.Paused && !e.Lagging && e.Error == ""), strconv.Itoa(i+1))
+			put(s.endpoint, yes(!e.Paused && !e.Lagging && !e.WrongCluster && e.Error == ""), strconv.Itoa(i+1))
 			put(s.liar, yes(slices.ContainsFunc(in.Watcher.Dissents(), func(d watch.Dissent) bool { return d.Source == i })),
 				strconv.Itoa(i+1))
 		}
