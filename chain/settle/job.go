@@ -35,6 +35,10 @@ type job struct {
 	// expired is set once a transaction of the job has expired.
 	expired bool
 
+	// turnEnds is when the next endpoint gets its turn, and overdue is set once one turn has passed.
+	turnEnds time.Time
+	overdue  bool
+
 	unconfirmed bool // unconfirmed is Job.Unconfirmed.
 	allowance   allowance
 

@@ -95,6 +95,10 @@ type Settler struct {
 	hash intent.Hash
 	kick notify.Notifier
 
+	// turn selects the endpoint that is asked first, and turned is when it last changed. Only work uses them.
+	turn   uint
+	turned time.Time
+
 	mu   sync.Mutex
 	jobs map[jobKey]*job
 }

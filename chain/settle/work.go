@@ -42,6 +42,7 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 	if j == nil {
 		return false, nil
 	}
+	ctx = endpoints.Turn(ctx, s.turnOf(j))
 
 	final, finalAt, err := s.final(ctx)
 	if err != nil {
@@ -49,11 +50,14 @@ func (s *Settler) work(ctx context.Context) (again bool, err error) {
 	}
 
 	if stage, over := s.outcome(j, final); over {
-		if err := s.track(ctx, j); err != nil {
-			return true, err
-		}
+		if s.othersConfirm(ctx, j, stage) {
+			if err := s.track(ctx, j); err != nil {
+				return true, err
+			}
 
-		return true, s.finish(j, stage)
+			return true, s.finish(j, stage)
+		}
+		final = nil
 	}
 	// Track the sent transactions before reading the vault. In the other order, one that lands in between would be sent again.
 	if err := s.track(ctx, j); err != nil {
@@ -118,6 +122,11 @@ func (s *Settler) sendAll(ctx context.Context, j *job, drafts []draft, calls int
 	raised, err := s.setAffordableFees(ctx, j, drafts, calls, j.price)
 	if err != nil {
 		return err
+	}
+
+	if j.expired {
+		earlier := len(j.sent)
+		defer func() { s.spread(ctx, j.sent[earlier:]) }()
 	}
 
 	for _, b := range drafts {
@@ -407,13 +416,14 @@ func (s *Settler) track(ctx context.Context, j *job) error {
 	var left []sent
 	for i := range j.sent {
 		t := j.sent[i]
-		if s.trackOne(ctx, j, &t, st.Value[i], height) {
+		if s.trackOne(j, &t, st.Value[i], height) {
 			left = append(left, t)
 		}
 	}
 
 	changed := len(left) != len(j.sent)
 	j.sent = left
+	s.resend(ctx, j)
 	if !changed {
 		return nil
 	}
@@ -422,8 +432,12 @@ func (s *Settler) track(ctx context.Context, j *job) error {
 
 // trackOne updates a transaction by its status, nil if it is in no block, and the finalised block height. It reports whether the
 // transaction is still under way.
-func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.SignatureStatusesResult, height uint64) bool {
+func (s *Settler) trackOne(j *job, t *sent, v *rpc.SignatureStatusesResult, height uint64) bool {
 	t.landed = v != nil
+	if j.overdue && t.Valid > height && t.Valid-height > longestLife {
+		t.Valid = height // The endpoint that named this height was wrong, and the step would wait for ever.
+	}
+
 	switch {
 	case v == nil && height > t.Valid:
 		j.expired = true
@@ -432,10 +446,6 @@ func (s *Settler) trackOne(ctx context.Context, j *job, t *sent, v *rpc.Signatur
 		return false
 
 	case v == nil:
-		if time.Now().After(t.again) {
-			t.again = time.Now().Add(resendAfter)
-			_ = s.deliver(ctx, t.Raw, t.Behind) // what the cluster thinks of it shows in its status
-		}
 		return true
 
 	case v.Err != nil:
@@ -478,7 +488,7 @@ func (s *Settler) send(ctx context.Context, j *job, b draft, hash *rpc.LatestBlo
 		return fmt.Errorf("journalling %s of height %d: %w", b.what, j.header.Height, err)
 	}
 
-	err = s.deliver(ctx, t.Raw, t.Behind)
+	err = deliver(ctx, s.cfg.RPC, t)
 	refused := refusal(err)
 	if refused != nil && !errors.Is(refused, errOthers) {
 		j.alone = true
@@ -520,15 +530,6 @@ func (s *Settler) sign(b draft, hash solana.Hash) (*sent, error) {
 		return nil, fmt.Errorf("building %s: %w", b.what, err)
 	}
 	return &sent{What: b.what, Raw: raw, Sig: tx.Signatures[0][:], Behind: b.behind}, nil
-}
-
-// deliver sends a transaction. If it depends on an earlier one (behind), preflight is skipped: the simulation would fail until that one is processed.
-func (s *Settler) deliver(ctx context.Context, raw []byte, behind bool) error {
-	_, err := s.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{PreflightCommitment: rpc.CommitmentProcessed, SkipPreflight: behind})
-	if chain.IsAlreadyProcessed(err) {
-		return nil
-	}
-	return err
 }
 
 // refusal returns why the cluster refused a transaction for its form or after simulating it; nil

@@ -142,6 +142,7 @@ func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rp
 	case s != nil:
 		return s.ConfirmationStatus, nil
 	case life != nil && seen.height > life.valid && seen.furthest-life.valid <= remembered:
+		c.drops.noteExpiry()
 		return "", expiredError(sig, "sign a new draft")
 	}
 	return "", nil

@@ -3,6 +3,7 @@ package wallet
 import (
 	"context"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -64,6 +65,9 @@ func (c *Client) race(ctx context.Context, u *unit) error {
 		return err
 	}
 
+	var sending sync.WaitGroup
+	defer sending.Wait()
+
 	var sent []underWay
 	for i := 0; i < raceCopies && (i%4 != 3 || !c.gotPast(ctx, sent)); i++ {
 		raw, sig, err := u.sign(hash.Blockhash, i)
@@ -73,7 +77,12 @@ func (c *Client) race(ctx context.Context, u *unit) error {
 		c.cfg.Sent(sig)
 		sent = append(sent, underWay{unit: u, sig: sig, lifetime: lifetimeOf(hash)})
 		// A copy whose answer is an error may have arrived too: its status decides.
-		_, _ = c.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, rpc.TransactionOpts{SkipPreflight: true})
+		options := rpc.TransactionOpts{SkipPreflight: true}
+		if len(c.sources) < 2 {
+			_, _ = c.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, options)
+		} else { // The next copy must not wait for a slow endpoint.
+			sending.Go(func() { c.sendToEach(ctx, raw, options) })
+		}
 		if err := backoff.Sleep(ctx, racePause); err != nil {
 			return err
 		}

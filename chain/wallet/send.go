@@ -173,7 +173,13 @@ func (c *Client) submit(ctx context.Context, units []*unit) ([]underWay, error) 
 		})
 	}
 
-	return out, g.Wait()
+	if err := g.Wait(); err != nil {
+		return out, err
+	}
+	if c.drops.recent() {
+		c.spread(ctx, out)
+	}
+	return out, nil
 }
 
 // setBudgets estimates the compute limits and priority fees of units. Many at once are simulated
@@ -281,10 +287,7 @@ func (c *Client) deliver(ctx context.Context, u *underWay) error {
 // have passed it on. It returns turnedAway if the rejection stands: none accepts the transaction or
 // lags too far to judge it, and two reject it unless it is safe to sign again.
 func (c *Client) secondOpinion(ctx context.Context, u *underWay, options rpc.TransactionOpts) delivery {
-	answers := askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) error {
-		_, err := at.SendRawTransactionWithOpts(ctx, u.raw, options)
-		return err
-	})
+	answers := c.sendToEach(ctx, u.raw, options)
 
 	further, rejections := turnedAway, 0
 	for _, err := range answers {
@@ -381,6 +384,7 @@ func (c *Client) sift(sent []underWay, seen sighting) (left, expired []underWay,
 			if u.delivery == accepted {
 				u.unit.expired++
 			}
+			c.drops.noteExpiry()
 			expired = append(expired, u)
 
 		case seen.furthest-u.valid > stragglers:
@@ -394,8 +398,10 @@ func (c *Client) sift(sent []underWay, seen sighting) (left, expired []underWay,
 	return left, expired, nil
 }
 
-// resend sends the same bytes again: endpoints and leaders drop transactions under load.
+// resend sends the same bytes again, to every endpoint: endpoints and leaders drop transactions under load.
 func (c *Client) resend(ctx context.Context, sent []underWay) error {
+	c.spread(ctx, sent)
+
 	g, ctx := group(ctx)
 	for i := range sent {
 		if u := &sent[i]; u.raw != nil && !u.seen {

@@ -299,7 +299,7 @@ func (c *Client) Relay(ctx context.Context, raw []byte) (solana.Signature, error
 		c.relayed.Add(u.sig, lifetime{tx.Message.RecentBlockhash, valid})
 	}
 
-	switch err := c.deliver(ctx, &u); {
+	switch err := c.relay(ctx, &u); {
 	case err != nil:
 		if state, _ := c.TransactionState(ctx, u.sig); state != "" { // An earlier send has landed.
 			return u.sig, nil

@@ -52,6 +52,8 @@ type Client struct {
 	// the signed drafts. Solana does not tell that height for a given blockhash.
 	drafted *lru.Cache[solana.Hash, uint64]
 	relayed *lru.Cache[solana.Signature, lifetime]
+
+	drops *drops
 }
 
 // recentDrafts bounds the drafts whose expiry a client can report. A node relays that many in seven
@@ -73,7 +75,7 @@ func New(cfg Config) *Client {
 		cfg.MaxPriorityFee = new(uint64(DefaultMaxPriorityFee))
 	}
 
-	c := &Client{cfg: cfg, sources: chain.SourcesOf(cfg.RPC)}
+	c := &Client{cfg: cfg, sources: chain.SourcesOf(cfg.RPC), drops: newDrops()}
 	c.drafted, _ = lru.New[solana.Hash, uint64](recentDrafts) // it fails only for a size of 0
 	c.relayed, _ = lru.New[solana.Signature, lifetime](recentDrafts)
 	return c

@@ -6246,6 +6246,7 @@ var resendEvery = 2e3;
 var witnesses = 2;
 var unseen = { state: "unseen", detail: "", expired: false };
 var readProgress2 = (a) => ({ state: a.text("state"), detail: a.textOr("detail", ""), expired: a.raw("expired") === true });
+var readSignature = (a) => a.text("signature");
 function causesOf(error) {
   const cause = error instanceof Error ? error.cause : void 0;
   return cause instanceof AggregateError ? cause.errors : [error];
@@ -6307,7 +6308,7 @@ var Relay = class {
     const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...this.transaction)) }));
     const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, signal: this.signal };
     try {
-      await this.nodes.ask(question, (a) => a.text("signature"));
+      await (this.out ? this.nodes.askAll(question, readSignature) : this.nodes.ask(question, readSignature));
       this.out = true;
       return false;
     } catch (error) {
@@ -6328,7 +6329,7 @@ var Relay = class {
    */
   async othersRefuse(question) {
     try {
-      await this.nodes.askAll(question, (a) => a.text("signature"));
+      await this.nodes.askAll(question, readSignature);
       return false;
     } catch (error) {
       this.signal?.throwIfAborted();

@@ -25,6 +25,8 @@ const unseen: Progress = { state: 'unseen', detail: '', expired: false };
 
 const readProgress = (a: Answer): Progress => ({ state: a.text('state'), detail: a.textOr('detail', ''), expired: a.raw('expired') === true });
 
+const readSignature = (a: Answer): string => a.text('signature');
+
 /** Returns the error of each node that was asked. */
 function causesOf(error: unknown): readonly unknown[] {
   const cause = error instanceof Error ? error.cause : undefined;
@@ -95,7 +97,8 @@ export class Relay {
     const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...this.transaction)) }));
     const question = { path: '/api/vault/transactions', body, contentType: 'application/json', first: this.builder, signal: this.signal };
     try {
-      await this.nodes.ask(question, (a) => a.text('signature'));
+      // A node, or its only endpoint, can accept a transaction and drop it.
+      await (this.out ? this.nodes.askAll(question, readSignature) : this.nodes.ask(question, readSignature));
       this.out = true;
       return false;
     } catch (error) {
@@ -118,7 +121,7 @@ export class Relay {
    */
   private async othersRefuse(question: Question): Promise<boolean> {
     try {
-      await this.nodes.askAll(question, (a) => a.text('signature'));
+      await this.nodes.askAll(question, readSignature);
       return false;
     } catch (error) {
       this.signal?.throwIfAborted();

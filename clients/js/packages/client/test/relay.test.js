@@ -47,6 +47,14 @@ test('a lost transaction is sent again as it is', async () => {
   assert.deepEqual([seen.signed, seen.sends.length, new Set(seen.sends).size], [1, 3, 1]);
 });
 
+test('a transaction that one node accepts and drops goes to the others', async () => {
+  const reached = new Set();
+  const send = (_, node) => { reached.add(node); return json({ signature: 'sent' }); };
+  const { seen, deposit } = setup({ nodes: ['one', 'two'], send, state: () => (reached.has('two') ? json({ state: 'confirmed' }) : unseen()) });
+  await deposit();
+  assert.deepEqual([seen.signed, seen.sends.length, new Set(seen.sends).size], [1, 3, 1]);
+});
+
 test('a slow signer reads at once that the draft expired', async () => {
   const { clock, seen, deposit } = setup({ send: () => problem(422, 'refused'), state: expired });
   await assert.rejects(deposit(), { code: core.PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED });
