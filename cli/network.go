@@ -278,6 +278,7 @@ func (n networkVerifyCmd) checkProgram(ctx context.Context, a *app, f *network.F
 		return nil, err
 	}
 	defer pool.Close()
+	a.noteLeftOut(pool.LeftOut())
 
 	if err := inspect.CheckProgram(ctx, f, chain.SourcesOf(pool)); err != nil {
 		return nil, err

@@ -58,7 +58,9 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	fetched := config.IsURL(c.Network)
 	_, needs := c.Endpoints(f)
 	if fetched || len(i.RPC) > 0 {
-		needs = setup.CheckEndpoints(ctx, &c.Config, f)
+		var leftOut []string
+		leftOut, needs = setup.EndpointsLeftOut(ctx, &c.Config, f)
+		a.noteLeftOut(leftOut)
 	}
 	if ctx.Err() != nil {
 		return errInterrupted

@@ -17,6 +17,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/explorer"
+	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/forwarded"
@@ -103,7 +104,8 @@ func (t testnetFaucetCmd) faucet(ctx context.Context, a *app, at *vaultClient) (
 		return nil, badInput("--proxy-trusted: %w", err)
 	}
 	if !t.FromKey {
-		c.Airdrops = at.pool.Endpoints()[0]
+		isOwn := func(h chainrpc.Health) bool { return !h.WrongCluster }
+		c.Airdrops = at.pool.Endpoints()[max(0, slices.IndexFunc(at.pool.Health(), isOwn))]
 	}
 
 	return faucet.Open(ctx, c)

@@ -131,8 +131,16 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 		return nil, fmt.Errorf("%w; --rpc URL names another endpoint of the cluster of %s", err, t.file.Name)
 	}
 
+	a.noteLeftOut(t.pool.LeftOut())
 	t.wallet = t.client(t.file)
 	return t, nil
+}
+
+// noteLeftOut names the endpoints of another cluster.
+func (a *app) noteLeftOut(sentences []string) {
+	for _, s := range sentences {
+		a.note("%s\n", s)
+	}
 }
 
 // client returns a client of the vault of a network on this cluster.

@@ -233,6 +233,10 @@ func TestWhatIsWrongWithWhatWasTyped(t *testing.T) {
 	c.good(err)
 	defer other.Close()
 	c.wallet(2, "another cluster", "balance", "--rpc", other.URL())
+	code, _, noted := c.run("wallet", "balance", "--home", c.home, "--rpc", other.URL(), "--rpc", c.net.URL())
+	if code != 0 || !strings.Contains(noted, "another cluster, and is left out") {
+		t.Errorf("another cluster beside the right one: got exit code %d and %q, want 0 and a note", code, noted)
+	}
 	_, _, said := c.run("wallet", "balance", "--home", c.home, "--rpc", "http://127.0.0.1:1/my-api-key")
 	if !strings.Contains(said, "nothing listens at http://127.0.0.1:1;") || strings.Contains(said, "my-api-key") {
 		t.Errorf("a provider's key is shown: %s", said)

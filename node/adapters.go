@@ -70,6 +70,16 @@ func endpointsOf(cfg Config) []string {
 	return cfg.File.RPC
 }
 
+// ownEndpoints is endpointsOf without those that the pool has found to belong to another cluster.
+func ownEndpoints(cfg Config, pool *rpc.Pool) (urls []string) {
+	for i, e := range pool.Endpoints() {
+		if !e.WrongCluster() {
+			urls = append(urls, endpointsOf(cfg)[i])
+		}
+	}
+	return urls
+}
+
 // sourcesOf returns the endpoints as package chain wants them.
 func sourcesOf(pool *rpc.Pool) (list []chain.Source) {
 	for _, e := range pool.Endpoints() {

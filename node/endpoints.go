@@ -10,6 +10,7 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/backoff"
@@ -55,10 +56,10 @@ func (g resources) checkEndpoints(ctx context.Context) error {
 	if err := g.rpc.Check(ctx); err != nil {
 		return err
 	}
-	return inspect.CheckProgram(ctx, g.cfg.File, sourcesOf(g.rpc))
+	return inspect.CheckProgram(ctx, g.cfg.File, chain.SourcesOf(g.rpc))
 }
 
-// isMismatch reports whether an endpoint has answered, and shows another cluster or program.
+// isMismatch reports whether all endpoints show another cluster, or too few show the network's program.
 func isMismatch(err error) bool {
 	return errors.Is(err, rpc.ErrWrongCluster) || errors.Is(err, inspect.ErrProgram)
 }
@@ -69,12 +70,22 @@ func (g resources) recheckEndpoints(ctx context.Context) error {
 	brief, cancel := context.WithTimeout(ctx, recheckWait)
 	defer cancel()
 	err := g.checkEndpoints(brief)
-	if err == nil || isMismatch(err) || ctx.Err() != nil {
+	if err == nil || ctx.Err() != nil {
+		return err
+	}
+	if isMismatch(err) && !g.isOneOfSeveral(err) {
 		return err
 	}
 
-	g.log.Warn("the node starts, and waits for a Solana RPC endpoint", "endpoints", describeEndpoints(g.rpc))
+	g.log.Warn("the node starts, and waits for a Solana RPC endpoint", "endpoints", describeEndpoints(g.rpc), "err", err)
 	return nil
+}
+
+// isOneOfSeveral reports whether a mismatch is the word of a single endpoint, and there are others. CheckProgram joins
+// one error for each endpoint that shows another program.
+func (g resources) isOneOfSeveral(mismatch error) bool {
+	each, ok := mismatch.(interface{ Unwrap() []error })
+	return ok && errors.Is(mismatch, inspect.ErrProgram) && len(each.Unwrap()) == 1 && len(chain.SourcesOf(g.rpc)) > 1
 }
 
 // awaitEndpoints is for a home that has not seen the network's program, and must before its node

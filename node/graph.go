@@ -391,7 +391,7 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 	if states != nil {
 		cfg.States = states
 	}
-	if urls := websocketsOf(endpointsOf(i.cfg)...); urls != nil {
+	if urls := websocketsOf(ownEndpoints(i.cfg, i.rpc)...); urls != nil {
 		cfg.Subscription = &watch.AccountSubscription{URLs: urls, Account: chain.Addresses(i.cfg.File).Vault, Logger: log}
 	}
 

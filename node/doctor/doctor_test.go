@@ -142,6 +142,18 @@ func TestAHomeThatIsWell(t *testing.T) {
 	p.expect(got, "mints", Warn, "USD cannot be read")
 }
 
+func TestAnEndpointOfAnotherClusterBesideAGoodOneIsAWarning(t *testing.T) {
+	p := newPatient(t)
+	p.found(solana.LAMPORTS_PER_SOL)
+	foreign := must(localnet.Start(context.Background(), localnet.Config{Dir: t.TempDir()}))
+	defer foreign.Close()
+
+	p.c.Chain.RPC = []string{foreign.URL(), p.chain.URL()}
+	got := p.look()
+	p.expect(got, "rpc", Warn, "leaves it out")
+	p.expect(got, "chain", OK, "vault at height 0")
+}
+
 func TestWhatIsWrongIsSaid(t *testing.T) {
 	p := newPatient(t)
 	taken := must(net.Listen("tcp", "127.0.0.1:0"))

@@ -41,6 +41,7 @@ func hostOf(text string) string {
 func (v *visit) rpc(ctx context.Context) []Finding {
 	const name = "rpc"
 	var out []Finding
+	var foreign []int // foreign has the indexes in out of the endpoints of another cluster.
 	for _, text := range v.endpoints() {
 		short, cancel := context.WithTimeout(ctx, rpcWait)
 		began := time.Now()
@@ -56,6 +57,7 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 			out = append(out, fail(name, "Check chain.rpc, the provider's key, and that outbound HTTPS is allowed.",
 				"%s: %w", hostOf(text), endpoints.Explain(err, text)))
 		case v.file != nil && intent.Hash(genesis) != v.file.Cluster:
+			foreign = append(foreign, len(out))
 			out = append(out, fail(name, "Name an endpoint of the network's own cluster in chain.rpc.", "%s belongs to the cluster %s, the network to %s", hostOf(text), genesis, v.file.Cluster))
 
 		default:
@@ -69,6 +71,13 @@ func (v *visit) rpc(ctx context.Context) []Finding {
 		}
 
 		cancel()
+	}
+
+	if slices.ContainsFunc(out, func(f Finding) bool { return f.Status != Fail }) {
+		for _, i := range foreign {
+			out[i].Status = Warn
+			out[i].Detail += "; a node leaves it out"
+		}
 	}
 
 	switch len(out) {
@@ -100,22 +109,38 @@ func (v *visit) chain(ctx context.Context) []Finding {
 		return nil
 	}
 
+	answer := []Finding{fail(name, "Look at the endpoints above.", "no endpoint shows the vault")}
+	for _, text := range list {
+		found, shown := v.chainAt(ctx, rpc.New(text))
+		if shown {
+			return found
+		}
+		if found != nil {
+			answer = found
+		}
+	}
+	return answer
+}
+
+// chainAt is chain at one endpoint, and reports whether that shows the vault. It has no finding if the endpoint fails or
+// belongs to another cluster, which the finding about the endpoint reports.
+func (v *visit) chainAt(ctx context.Context, c *rpc.Client) (found []Finding, shown bool) {
+	const name = "chain"
 	ctx, cancel := context.WithTimeout(ctx, rpcWait)
 	defer cancel()
-	for _, text := range list {
-		c := rpc.New(text)
-		got, _, err := chain.ReadVault(ctx, c, chain.Addresses(v.file).Vault, rpc.CommitmentFinalized)
-		if err != nil {
-			continue // reported by the finding about the endpoint
-		}
-		if got == nil {
-			return []Finding{fail(name, "Wait until the founders have opened it; or chain.rpc names another cluster than they use.", "the network has no vault on this cluster yet")}
-		}
-		out := []Finding{ok(name, "vault at height %d, event %d", got.Height, got.EventNumber)}
-		return append(append(out, v.feePayer(ctx, c, got.Members)...), v.mints(ctx, c)...)
+	if genesis, err := c.GetGenesisHash(ctx); err != nil || intent.Hash(genesis) != v.file.Cluster {
+		return nil, false
 	}
 
-	return []Finding{fail(name, "Look at the endpoints above.", "no endpoint shows the vault")}
+	got, _, err := chain.ReadVault(ctx, c, chain.Addresses(v.file).Vault, rpc.CommitmentFinalized)
+	if err != nil {
+		return nil, false
+	}
+	if got == nil {
+		return []Finding{fail(name, "Wait until the founders have opened it; or chain.rpc names another cluster than they use.", "the network has no vault on this cluster yet")}, false
+	}
+	out := []Finding{ok(name, "vault at height %d, event %d", got.Height, got.EventNumber)}
+	return append(append(out, v.feePayer(ctx, c, got.Members)...), v.mints(ctx, c)...), true
 }
 
 // The balances, in lamports, below which a fee payer is low or nearly empty. A height costs a few transactions of 5,000 to 20,000 each.

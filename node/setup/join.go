@@ -286,16 +286,22 @@ func refuseOtherServed(ctx context.Context, c *config.Config, kept *network.File
 // CheckEndpoints asks the Solana endpoints that a node would use for their cluster, as its start
 // does.
 func CheckEndpoints(ctx context.Context, c *config.Config, f *network.File) error {
+	_, err := EndpointsLeftOut(ctx, c, f)
+	return err
+}
+
+// EndpointsLeftOut is CheckEndpoints, and returns a sentence for each endpoint that a node would leave out.
+func EndpointsLeftOut(ctx context.Context, c *config.Config, f *network.File) ([]string, error) {
 	list, err := c.Endpoints(f)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
 	pool, err := chainrpc.New(ctx, chainrpc.Config{Endpoints: list, Genesis: solana.Hash(f.Cluster)})
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return pool.Close()
+	return pool.LeftOut(), pool.Close()
 }
 
 // Remember writes settings into the config.toml of a home, by their keys.

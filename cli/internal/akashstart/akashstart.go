@@ -147,8 +147,9 @@ func checkEndpointsOf(ctx context.Context, c *config.Config, f *network.File, pr
 	if err == nil && !practice && !slices.ContainsFunc(endpoints, func(e string) bool { return !onLoopback(e) }) {
 		err = errors.New("the network file has only loopback endpoints, which a provider cannot reach")
 	}
+	var leftOut []string
 	if err == nil {
-		err = setup.CheckEndpoints(ctx, c, f)
+		leftOut, err = setup.EndpointsLeftOut(ctx, c, f)
 	}
 
 	switch {
@@ -156,6 +157,8 @@ func checkEndpointsOf(ctx context.Context, c *config.Config, f *network.File, pr
 		return fmt.Sprintf("The node starts only if the provider reaches a Solana endpoint; from here, %v", err), nil
 	case err != nil:
 		return "", fmt.Errorf("env: PARADOX_CHAIN_RPC: %w", err)
+	case len(leftOut) > 0:
+		return strings.TrimSuffix(strings.Join(leftOut, " "), "."), nil
 	case practice:
 		return "The network is on this machine, so the file is for `paradox akash practice` only", nil
 	}

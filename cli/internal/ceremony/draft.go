@@ -248,6 +248,9 @@ func (o *Options) Measure(ctx context.Context, f *network.File) (*inspect.Pace, 
 		return nil, fmt.Errorf(failed+", or leave out --rpc", err)
 	}
 	defer pool.Close()
+	for _, sentence := range pool.LeftOut() {
+		o.Note("%s\n", sentence)
+	}
 
 	if err := inspect.CheckMints(ctx, pool, f.Mints); err != nil {
 		return nil, usererr.Input.Wrap(err)
