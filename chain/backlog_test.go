@@ -75,7 +75,8 @@ func TestABacklogIsReadInOnePollAtAFlakyEndpoint(t *testing.T) {
 			w.seen(x, 4)
 
 			// A second poll is needed if one transaction fails in every attempt.
-			if polls, reads := p.Calls(listSignatures), p.Calls(readTransactions); polls > 2 || reads > 2*named {
+			polls := p.Calls(listSignatures)
+			if reads := p.Calls(readTransactions); polls > 2 || reads > 2*named {
 				t.Errorf("got %d polls and %d reads, want at most 2 and %d", polls, reads, 2*named)
 			}
 		})
@@ -116,7 +117,8 @@ func TestAnotherEndpointContinuesABacklog(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	w.backlog(named)
 
-	first, second := &tiring{Client: w.rpc}, &tiring{Client: w.rpc}
+	second := &tiring{Client: w.rpc}
+	first := &tiring{Client: w.rpc}
 	first.left.Store(shown)
 
 	sources := []chain.Source{{Name: "first", RPC: first}, {Name: "second", RPC: second}}

@@ -26,14 +26,17 @@ func TestItTakesTwoEndpointsToMakeAThirdLag(t *testing.T) {
 		}
 
 		p := pool(t, rpc.Config{Endpoints: urls})
-		if got, h := slot(t, p), p.Health(); got != c.want || h[1].Lagging || h[2].Slot != c.slots[2] {
+		got := slot(t, p)
+
+		if h := p.Health(); got != c.want || h[1].Lagging || h[2].Slot != c.slots[2] {
 			t.Errorf("%s: got the answer %d and %+v, want %d and a current second endpoint", name, got, h, c.want)
 		}
 	}
 }
 
 func TestAnEndpointOfAnotherClusterIsLeftOut(t *testing.T) {
-	foreign, own := newNode(t, solana.Hash{2}, 2), proxied(t)
+	foreign := newNode(t, solana.Hash{2}, 2)
+	own := proxied(t)
 	p := pool(t, rpc.Config{Endpoints: []string{foreign.URL, own.URL()}, Genesis: solana.Hash{1}})
 
 	if got := slot(t, p); got != 1 || foreign.calls.Load() != 0 || p.Failovers() != 0 {
@@ -56,7 +59,8 @@ func TestAnEndpointOfAnotherClusterIsLeftOut(t *testing.T) {
 }
 
 func TestASilentEndpointMayStillBeOfTheRightCluster(t *testing.T) {
-	foreign, silent := newNode(t, solana.Hash{2}, 2), newNode(t, solana.Hash{1}, 1)
+	foreign := newNode(t, solana.Hash{2}, 2)
+	silent := newNode(t, solana.Hash{1}, 1)
 	silent.status.Store(http.StatusBadGateway)
 
 	_, err := rpc.New(t.Context(), rpc.Config{Endpoints: []string{foreign.URL, silent.URL}, Genesis: solana.Hash{1}})

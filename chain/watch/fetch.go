@@ -73,9 +73,9 @@ func (w *Watcher) place(ctx context.Context, source int) (int, error) {
 	return source, w.limits[source].Wait(ctx)
 }
 
-// readPage reads transactions in their order. Those that cannot be read have no content; one that fails in all its attempts
-// for an endpoint's health ends the page, until it is the same transaction again and again. What has been read is kept for
-// the next poll.
+// readPage reads transactions in their order. Those that cannot be read have no content. One that fails in all its
+// attempts for an endpoint's health ends the page, until it is the same transaction again and again. What has been
+// read is kept for the next poll.
 func (w *Watcher) readPage(ctx context.Context, source int, page []listed) ([]reading, error) {
 	out := make([]reading, len(page))
 	began := time.Now()

@@ -122,8 +122,8 @@ func (v *visit) chain(ctx context.Context) []Finding {
 	return answer
 }
 
-// chainAt is chain at one endpoint, and reports whether that shows the vault. It has no finding if the endpoint fails or
-// belongs to another cluster, which the finding about the endpoint reports.
+// chainAt is chain at one endpoint, and reports whether that shows the vault. It has no finding if the endpoint fails
+// or belongs to another cluster, which the finding about the endpoint reports.
 func (v *visit) chainAt(ctx context.Context, c *rpc.Client) (found []Finding, shown bool) {
 	const name = "chain"
 	ctx, cancel := context.WithTimeout(ctx, rpcWait)
@@ -137,7 +137,8 @@ func (v *visit) chainAt(ctx context.Context, c *rpc.Client) (found []Finding, sh
 		return nil, false
 	}
 	if got == nil {
-		return []Finding{fail(name, "Wait until the founders have opened it; or chain.rpc names another cluster than they use.", "the network has no vault on this cluster yet")}, false
+		const remedy = "Wait until the founders have opened it; or chain.rpc names another cluster than they use."
+		return []Finding{fail(name, remedy, "the network has no vault on this cluster yet")}, false
 	}
 	out := []Finding{ok(name, "vault at height %d, event %d", got.Height, got.EventNumber)}
 	return append(append(out, v.feePayer(ctx, c, got.Members)...), v.mints(ctx, c)...), true
