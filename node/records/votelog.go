@@ -63,7 +63,8 @@ func createVoteLog(b *storage.Bucket, key intent.Key) error {
 }
 
 // OpenVoteLog opens the vote log in the store of a data directory and finds its end. The log is lost if it is not the key's own, or
-// holds fewer votes than the mark beside the directory counts, or lacks one in between.
+// holds fewer votes than the mark beside the directory counts, or lacks one in between. It flushes the whole store, and raises the
+// mark to the log's end.
 func OpenVoteLog(store *storage.Store, key intent.Key) (*VoteLog, error) {
 	return openVoteLog(store, key, func() (*voteMark, uint64, error) { return openMark(store.Dir()) })
 }
@@ -94,7 +95,17 @@ func openVoteLog(store *storage.Store, key intent.Key, mark func() (*voteMark, u
 		return nil, fmt.Errorf("reading the vote log: %w", err)
 	}
 
+	// A process that was killed may have written what it did not flush. The node is about to send that again.
+	if err := store.Sync(); err != nil {
+		return nil, fmt.Errorf("flushing the vote log: %w", err)
+	}
+
 	l.mark, l.marked, err = mark()
+	if err == nil && l.marked < l.next {
+		l.marked = l.next
+		err = l.mark.set(l.next)
+	}
+
 	switch {
 	case errors.Is(err, errNoMark):
 		l.lose(err.Error())

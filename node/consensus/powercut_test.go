@@ -1,0 +1,30 @@
+package consensus_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
+)
+
+// A member is killed between the write of a vote and its flush, sends that vote after its restart, and loses power.
+func TestARestoredVoteSurvivesAPowerCut(t *testing.T) {
+	t.Parallel()
+
+	for seed := range uint64(400) {
+		kill := 500*time.Millisecond + time.Duration(seed%8)*50*time.Millisecond
+		s := sim.Scenario{
+			Seed: seed, Nodes: []sim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}},
+			Window: time.Second, MaxIntents: 100, Latency: 200 * time.Millisecond,
+			Acts: []sim.Act{
+				{Kind: sim.Pay, At: 500 * time.Millisecond},
+				{Kind: sim.Crash, At: kill, For: 300 * time.Millisecond, Who: 2},
+				{Kind: sim.PowerCut, At: kill + 310*time.Millisecond, For: 20 * time.Millisecond, Who: 2},
+			},
+		}
+
+		if r := simulate(t.Context(), s, nil); r.Err != nil {
+			t.Errorf("seed %d: got %v, want a member that keeps its votes", seed, r.Err)
+		}
+	}
+}
