@@ -28,12 +28,17 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 	defer ticker.Stop()
 	var pool wire.PoolStats
 	health := ""
+	voids := voidQueue{publish: be.publishVoid, logger: be.Logger}
 
 	for {
 		select {
 		case <-ctx.Done():
 			return nil
 		case n := <-heights:
+			if n.Void != nil {
+				voids.add(n.Void)
+				continue
+			}
 			if n.Kind == consensus.Confirmed || n.Kind == consensus.Voided {
 				be.publishWindow(n)
 				continue
@@ -55,6 +60,7 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 			be.Events.Publish(wire.Event{Kind: wire.EventPeer,
 				Data: wire.PeerEvent{ID: e.Peer.String(), State: e.Kind.String(), Detail: e.Detail, Peers: len(be.Host.Peers())}})
 		case <-ticker.C:
+			voids.flush()
 			if now := view.Pool(be.Engine.Status().Pool); now != pool {
 				pool = now
 				be.Events.Publish(wire.Event{Kind: wire.EventPool, Data: now})

@@ -44,16 +44,6 @@ func (be *Backend) AwaitConfirmed(ctx context.Context, ids []intent.ID) {
 // publishWindow publishes that intents were confirmed or voided. Confirmations come ten times a
 // second and each covers those before it, so they must not take a slow listener's last capacity.
 func (be *Backend) publishWindow(n consensus.HeightEvent) {
-	if n.Void != nil {
-		data, err := query.NewVoidEvent(be.queries, n.Void)
-		if err != nil {
-			be.Logger.Error("the event of a void could not be made", "height", n.Height, "err", err)
-			return
-		}
-		be.Events.Publish(wire.Event{Kind: wire.EventVoided, Data: data})
-		return
-	}
-
 	data := query.NewWindowEvent(be.queries, n.Union)
 	if n.Kind == consensus.Voided {
 		be.Events.Publish(wire.Event{Kind: wire.EventVoided, Data: data})

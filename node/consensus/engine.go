@@ -198,13 +198,15 @@ func (e *Engine) doChores(now time.Time) {
 		e.upkeep.markExpired(now, end, windowed)
 	}
 	e.noteHeldBack()
+	e.fail(e.voids.retry(e.ctx))
 	e.follow()
 
 	status := e.machine.Status()
 	if status.IsMember() && e.Connected != nil {
 		e.machine.Look(now, e.Connected, e.ConnectedToQuorum(status.Members))
 	}
-	if !e.catchUp.worker.isActive() && !e.follower.behind && status.Checks == 0 { // these pin only when they are done
+	fetches := e.catchUp.worker.isActive() || e.follower.behind || status.Checks > 0 // these pin only when they are done
+	if !fetches && len(e.voids.unread) == 0 {
 		e.pins.deleteUnused(e.ctx)
 	}
 	e.perform(e.machine.Retry(e.Clock()))
@@ -213,7 +215,7 @@ func (e *Engine) doChores(now time.Time) {
 // choresAt returns the next second if that can bring work although nothing arrives, and zero otherwise.
 func (e *Engine) choresAt(s *height.Status) time.Time {
 	f := e.follower
-	lags := !s.InRound || f.behind || f.unread || f.skipped() || e.VoteLog.Incomplete()
+	lags := !s.InRound || f.behind || f.unread || f.skipped() || e.VoteLog.Incomplete() || len(e.voids.unread) > 0
 	if lags || s.Held > 0 || len(e.pins.unused) > 0 || e.Pool.Stats().Intents > 0 || height.HasRequests(f.gate) {
 		return time.Unix(e.swept+1, 0)
 	}

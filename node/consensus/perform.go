@@ -52,6 +52,9 @@ func (e *Engine) performOne(effect height.Effect) (more []height.Effect, err err
 		e.pins.at = x.Height
 		e.excusePast(x.Height)
 	case height.EndHeight:
+		if len(e.voids.unread) > 0 {
+			e.pins.abandon()
+		}
 		e.pins.release()
 	case height.RestoreHeader:
 		return e.restore(e.journal.readHeader(x.Instance))

@@ -66,6 +66,9 @@ func (p *pins) keepForGood(settled *batch.Proposal) {
 	}
 }
 
+// abandon exempts the height's blocks from release. They stay pinned until the height is pruned.
+func (p *pins) abandon() { clear(p.held) }
+
 // release ends the pins of a height that is over. No worker of it may run.
 func (p *pins) release() {
 	if blocks := slices.AppendSeq(p.built, maps.Keys(p.held)); len(blocks) > 0 {

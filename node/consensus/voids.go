@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
@@ -22,6 +23,23 @@ type voids struct {
 	from uint64
 	// unannounced has the voids that are stored and not announced yet.
 	unannounced []HeightEvent
+	// unread has the suspects of which a slice could not be read. Their slices and bundles stay on disk meanwhile.
+	unread []*suspect
+}
+
+// maxVoidReads is how often a suspect is read, once a second, before its unreadable slices count as lost.
+const maxVoidReads = 60
+
+// A suspect is a generation of a height whose confirmations may be void.
+type suspect struct {
+	// last is its last slice, and union has its slices if the node still holds them in memory.
+	last    ledger.Instance
+	union   *ledger.Union
+	cause   records.VoidCause
+	settled settledTest
+
+	reads    int
+	failures grace.Failures
 }
 
 // A confirmedSlice is a decided slice with the intents that it adds.
@@ -96,6 +114,8 @@ func (v *voids) record(ctx context.Context, now ledger.Instance, settled *batch.
 
 		test := noneSettled
 		switch {
+		case slices.ContainsFunc(v.unread, func(x *suspect) bool { return x.last == last }):
+			continue // it has the test of the moment at which it ended
 		case last.Height < now.Height: // the state is past it, and its batch is unknown
 			test = func(b ledger.BatchIntent) (bool, error) { return v.settled.mayHaveUsed(v.File, b.Signed) }
 		case settled == nil && last.Generation >= now.Generation:
@@ -106,46 +126,64 @@ func (v *voids) record(ctx context.Context, now ledger.Instance, settled *batch.
 			test = func(b ledger.BatchIntent) (bool, error) { return hasID(settled.IDs(), b.ID), nil }
 		}
 
-		void, err := v.store(ctx, last, voidCause(last.Generation, now.Generation), test)
-		if err != nil {
+		x := &suspect{last: last, cause: voidCause(last.Generation, now.Generation), settled: test, union: union}
+		if err := v.examine(ctx, x); err != nil {
 			return err
-		}
-		if void != nil {
-			v.unannounced = append(v.unannounced,
-				HeightEvent{Height: void.Height, Generation: void.Generation, Kind: Voided, Union: union, Void: void})
 		}
 	}
 	return nil
 }
 
-// store stores the void of the slices up to last, and returns it. It is nil if all their intents have settled.
-func (v *voids) store(
-	ctx context.Context, last ledger.Instance, cause records.VoidCause, test settledTest,
-) (*records.Void, error) {
+// retry examines the slices again that could not be read.
+func (v *voids) retry(ctx context.Context) error {
+	unread := v.unread
+	v.unread = nil
+	for _, x := range unread {
+		if err := v.examine(ctx, x); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// examine stores the void of a suspect, unless all its intents have settled. If a slice cannot be read, the
+// suspect waits for retry. After maxVoidReads its void has the slices that can be read.
+func (v *voids) examine(ctx context.Context, x *suspect) error {
+	x.reads++
 	var intents []records.VoidIntent
-	for inst := last; inst.Slice > 0; inst.Slice-- {
+	for inst := x.last; inst.Slice > 0; inst.Slice-- {
 		s, err := v.readSlice(ctx, inst)
+		if err != nil && x.reads < maxVoidReads {
+			v.logRepeated(ctx, &x.failures, "a slice with void confirmations cannot be read; it is tried again", err)
+			v.unread = append(v.unread, x)
+			return nil
+		}
 		if err != nil {
 			v.Logger.Error("a slice cannot be read, so its void confirmations are not reported",
 				"height", inst.Height, "slice", inst.Slice, "err", err)
 			continue
 		}
 
-		more, err := s.voidIntents(test)
+		more, err := s.voidIntents(x.settled)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		intents = append(intents, more...)
 	}
 	if len(intents) == 0 {
-		return nil, nil
+		return nil
 	}
 
 	void := &records.Void{
-		Height: last.Height, Generation: last.Generation, Cause: cause, At: v.Clock().UnixMilli(),
-		Intents: len(intents), Slices: last.Slice,
+		Height: x.last.Height, Generation: x.last.Generation, Cause: x.cause, At: v.Clock().UnixMilli(),
+		Intents: len(intents), Slices: x.last.Slice,
 	}
-	return void, v.Records.PutVoid(void, intents)
+	if err := v.Records.PutVoid(void, intents); err != nil {
+		return err
+	}
+	v.unannounced = append(v.unannounced,
+		HeightEvent{Height: void.Height, Generation: void.Generation, Kind: Voided, Union: x.union, Void: void})
+	return nil
 }
 
 // readSlice reads a stored slice with its bundles, which are pinned until its window is closed.
@@ -187,6 +225,9 @@ func (v *voids) announce() {
 // deleteSlices deletes the slices of settled heights that are not void.
 func (v *voids) deleteSlices() {
 	through := v.settled.Height()
+	for _, x := range v.unread {
+		through = min(through, x.last.Height-1)
+	}
 	if v.File.Params.Slice == 0 || v.from > through {
 		return
 	}

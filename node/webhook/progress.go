@@ -7,7 +7,6 @@ import (
 	"log/slog"
 	"math"
 	"net/http"
-	"os"
 	"slices"
 	"strconv"
 	"strings"
@@ -70,7 +69,7 @@ func (s Status) MissedHeights() (n uint64) {
 // webhook is no reason to keep a node from starting.
 func OpenProgress(file string, log *slog.Logger) *Progress {
 	p := &Progress{file: file, log: log}
-	b, err := os.ReadFile(file)
+	b, err := readFile(file)
 	if err == nil {
 		p.status.Height, err = strconv.ParseUint(strings.TrimSpace(string(b)), 10, 64)
 	}
@@ -78,7 +77,7 @@ func OpenProgress(file string, log *slog.Logger) *Progress {
 		log.Warn("the last height that the webhook took cannot be read; calls begin with the next height", "err", err)
 	}
 
-	if b, err = os.ReadFile(file + missedSuffix); err == nil {
+	if b, err = readFile(file + missedSuffix); err == nil {
 		p.status.Missed, err = parseMissed(string(b))
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -52,7 +52,7 @@ type promises struct {
 
 // load reads the file.
 func (s *promises) load() {
-	b, err := os.ReadFile(s.file)
+	b, err := readFile(s.file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return
 	}
