@@ -86,6 +86,8 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 		switch {
 		case c.known:
 			verdicts[i].State = a.stateOf(c.id)
+		case errors.Is(c.err, ErrNotReady):
+			return nil, c.err
 		case c.err != nil:
 			verdicts[i] = a.refusal(c.id, c.err)
 		default:
@@ -99,7 +101,7 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 		case err == nil:
 			verdicts[at[k]].State = outcome.Pending
 			fresh++
-		case errors.Is(err, mempool.ErrDisk):
+		case errors.Is(err, mempool.ErrDisk), errors.Is(err, ErrNotReady):
 			return nil, err
 		default:
 			verdicts[at[k]] = a.refusal(checked[at[k]].id, err)

@@ -71,15 +71,38 @@ func (e *Engine) open(list []ledger.Event, newer bool) {
 		return
 	}
 
-	e.follower.gate = op
+	e.setGate(op)
 	e.fail(e.silence.observe(op.Instance(), newer))
-	e.Pool.SetGate(windowGate{gate{op}, e.Status})
 	e.upkeep.poolChanged()
 	e.catchUp.worker.stop()
 	if s := e.machine.Status(); !s.InRound || s.Instance != op.Instance() || s.State != e.settled.State {
 		e.fail(e.enter(op))
 	}
 	e.perform(e.machine.Retry(e.Clock()))
+}
+
+// setGate replaces the opening against which new intents are checked. The next status has it too.
+func (e *Engine) setGate(op *ledger.Opening) {
+	e.follower.gate = op
+	e.Pool.SetGate(windowGate{gate{op}, e.Status})
+}
+
+// moveGate puts a gate that stands on an older state onto the one that an event has settled. That is as far as a
+// node gets that is catching up. If the events cannot be read, the node has no gate until it opens a newer cut.
+func (e *Engine) moveGate(settledBy uint64) {
+	f := e.follower
+	if f.gate == nil || f.gate.SettledHeight() == e.settled.Height() {
+		return
+	}
+
+	f.gate = nil
+	list, err := f.readPage(e.settled.Cut().Number, settledBy)
+	if err != nil {
+		return
+	}
+	if op, err := e.settled.Open(list); err == nil {
+		e.setGate(op)
+	}
 }
 
 // enter makes the opening's height the current one. What an older generation decided is undone, and what
@@ -105,6 +128,9 @@ func (e *Engine) enter(op *ledger.Opening) error {
 type merged struct {
 	gone   []intent.ID
 	notice HeightEvent
+	// ids are those of its batch, sorted. settledBy is the number of the vault's event that settled it.
+	ids       []intent.ID
+	settledBy uint64
 }
 
 // merge makes a settled height part of the state. stored is set if the journal has this decision.
@@ -134,7 +160,7 @@ func (e *Engine) merge(shown *ledger.Event, d *height.Decision, stored bool) {
 	e.Logger.Info("settled", "height", shown.Height, "slot", shown.Slot, "state", e.settled.Digest().Hex()[:16])
 	e.merged = &merged{gone, HeightEvent{
 		Height: shown.Height, Generation: p.Header.Generation, Kind: Settled, Round: rec, Header: p.Header,
-	}}
+	}, p.IDs(), shown.Number}
 }
 
 // announce shows new voids and the merged height to everything that reads the pool or hears notices.
@@ -143,8 +169,8 @@ func (e *Engine) announce() {
 	if m == nil && len(e.voids.unannounced) == 0 {
 		return
 	}
-	e.merged = nil
 	e.publish()
+	e.merged = nil
 	if m == nil {
 		e.voids.announce()
 		return
@@ -215,6 +241,7 @@ func (e *Engine) jump(state *snapshot.Staged, own []*ledger.Certificate) error {
 	e.Logger.Info("took a newer state from a peer", "from", from, "height", to, "state", e.settled.Digest().Hex()[:16])
 	e.Metrics.Height.Set(float64(to))
 	e.follower.jumped()
+	e.publish() // the old state must not answer once the pool has lost the intents of the skipped heights
 	e.catchUp.reset()
 	e.Pool.UnparkAll()
 

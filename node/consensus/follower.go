@@ -40,7 +40,7 @@ type follower struct {
 	failures grace.Failures
 
 	// gate is what new intents are checked against, at the newest cut. It is nil before the vault has been
-	// read, and stands on an older state between a merge and the next opening.
+	// read, and stands on an older state between a merge and the next status.
 	gate *ledger.Opening
 	// aged is the state agedOf at the newest cut that is old enough to be proposed. stale is set if the last
 	// look could not bring it up to date.

@@ -60,6 +60,9 @@ func (j *journal) recordOf(ctx context.Context, d *height.Decision) (*records.Ro
 func (j *journal) write(height uint64, p *batch.Proposal, rec *records.Round, received []int64) ([]intent.ID, error) {
 	tx := j.Store.Batch()
 	changes := p.Result.Changes(p.Digest)
+	if err := j.settled.versions.prepare(changes); err != nil {
+		return nil, err
+	}
 	for _, c := range changes {
 		if c.Value == nil {
 			tx.Delete(j.settled.bucket, c.Key)

@@ -21,14 +21,21 @@ func (e *Engine) facts() height.Facts {
 	return facts
 }
 
-// publish refreshes what others see.
+// publish refreshes what others see. The state, the gate and the union of a status are of one height.
 func (e *Engine) publish() {
+	if e.merged != nil {
+		e.moveGate(e.merged.settledBy)
+	}
+
 	head, slot := e.Vault.Head()
 	state, f, halt, m := e.settled.State, e.follower, e.VoteLog.HaltState(), e.machine.Status()
 	s := &Status{
 		Height: state.Height(), Epoch: state.Epoch(), Generation: state.Generation(),
 		StateDigest: state.Digest(), Cut: state.Cut(), State: state, Events: head.Number, Slot: slot,
 		Pool: e.Pool.Stats(), Opening: f.gate, At: e.Clock(), Halted: halt.Reason, Moved: halt.Moved, Why: halt.Reason,
+	}
+	if e.merged != nil {
+		s.justSettled = e.merged.ids
 	}
 	if m.Union != nil && m.State == state {
 		s.Union, s.Objection = m.Union, f.reported

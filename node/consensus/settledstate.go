@@ -19,9 +19,10 @@ type settledState struct {
 	batch   ledger.CID
 	decided time.Time
 
-	// bucket holds the state on disk. cache is told of each write to it.
-	bucket *storage.Bucket
-	cache  *ledger.Cache
+	// bucket holds the state on disk. versions are told before each write to it, and cache afterwards.
+	bucket   *storage.Bucket
+	cache    *ledger.Cache
+	versions *stateVersions
 }
 
 func loadSettled(c *Config) (*settledState, error) {
@@ -43,11 +44,13 @@ func (s *settledState) load(file *network.File, bucket *storage.Bucket) error {
 	if err != nil {
 		return err
 	}
-	state, err := ledger.Load(file, cache)
+	versions := newStateVersions(cache)
+	state, err := ledger.Load(file, versions.newest)
 	if err != nil {
 		return fmt.Errorf("loading the settled state: %w", err)
 	}
 	s.State, s.bucket, s.cache = state, bucket, cache
+	s.versions = versions
 	return nil
 }
 
@@ -74,7 +77,7 @@ func (s *settledState) replace(file *network.File, staged *snapshot.Staged) (*le
 
 // reload reads the state after the changes of a header were written to the bucket.
 func (s *settledState) reload(file *network.File, h *ledger.Header, decided time.Time) error {
-	state, err := ledger.Load(file, s.cache)
+	state, err := ledger.Load(file, s.versions.newest)
 	if err != nil {
 		return fmt.Errorf("loading its state: %w", err)
 	}

@@ -36,7 +36,8 @@ func (v Voting) String() string {
 
 // A Status is a snapshot of the engine's state. It does not change once it is published.
 type Status struct {
-	// The settled state. State is never ahead of what the vault shows.
+	// The settled state. State is never ahead of what the vault shows. Later heights do not change what it,
+	// Opening and Union read; after keptVersions of them, reads fail with admission.ErrNotReady.
 	Epoch       uint32
 	Height      uint64
 	Generation  uint32
@@ -81,6 +82,9 @@ type Status struct {
 	Pool    mempool.Stats
 	Opening *ledger.Opening // at the newest cut; nil before the vault has been read
 	At      time.Time
+
+	// justSettled has the intents of Height, sorted, until they have left the pool.
+	justSettled []intent.ID
 }
 
 // Members returns the members of the epoch, or those of the network file before the vault has been read.
@@ -103,6 +107,9 @@ func (s *Status) Committee(f *network.File) (c membership.Committee, ok bool) {
 func (s *Status) Proposes(id intent.ID) bool {
 	return slices.ContainsFunc(s.Proposed, func(list []intent.ID) bool { return hasID(list, id) })
 }
+
+// JustSettled reports whether State includes an intent that may still be in the pool.
+func (s *Status) JustSettled(id intent.ID) bool { return hasID(s.justSettled, id) }
 
 // A HeightEventKind distinguishes decided, settled and undone heights.
 type HeightEventKind uint8

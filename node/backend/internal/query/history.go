@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/records"
@@ -95,48 +96,53 @@ func (p moment) below() uint32 {
 func (rd *Reader) History(
 	ctx context.Context, key intent.Key, f wire.HistoryFilter, p wire.Page,
 ) (*wire.History, error) {
-	v, s, err := rd.State()
+	h, err := steady(rd, func(v *ledger.StateReader, s *consensus.Status) (*history, error) {
+		h := &history{rd: rd, key: key, filter: f, limit: p.Limit, status: s, out: &wire.History{History: []wire.Happening{}}}
+		return h, h.begin(ctx, v, p.After)
+	})
+	if err == nil {
+		err = h.walk(ctx, h.from)
+	}
+	if errors.Is(err, admission.ErrNotReady) {
+		return nil, fmt.Errorf("%w: it is catching up with settled heights", wire.ErrNotReady)
+	}
 	if err != nil {
 		return nil, err
 	}
+	return h.out, h.noteMissing()
+}
 
-	at := moment{event: s.Events, whole: true}
-	if p.After != "" {
-		if at, err = parseMoment(p.After); err != nil {
-			return nil, err
+// begin reads what a page needs before its walk, and adds what is not settled unless the page has a cursor.
+func (h *history) begin(ctx context.Context, v *ledger.StateReader, cursor string) (err error) {
+	rd, s := h.rd, h.status
+	h.from = moment{event: s.Events, whole: true}
+	if cursor != "" {
+		if h.from, err = parseMoment(cursor); err != nil {
+			return err
 		}
-		if at.event > s.Events {
-			return nil, wire.ErrBadCursor
+		if h.from.event > s.Events {
+			return wire.ErrBadCursor
 		}
 	}
 
-	h := &history{rd: rd, key: key, filter: f, limit: p.Limit, status: s, out: &wire.History{History: []wire.Happening{}}}
-	if h.now, err = v.Accounts(key); err != nil {
-		return nil, fmt.Errorf("reading the entries of %s: %w", key, err)
+	if h.now, err = v.Accounts(h.key); err != nil {
+		return fmt.Errorf("reading the entries of %s: %w", h.key, err)
 	}
-	if h.tenures, err = rd.Vault.Tenures(key); err != nil {
-		return nil, notYet(err)
+	if h.tenures, err = rd.Vault.Tenures(h.key); err != nil {
+		return notYet(err)
 	}
 	h.balances = rd.balances(&s.State.StateReader, h.tenures)
 	if h.first, err = rd.Records.BalancesSince(); err != nil {
-		return nil, err
+		return err
 	}
-	if h.gaps, err = rd.Records.Gaps(); err != nil {
-		return nil, err
+	if h.gaps, err = rd.Records.Gaps(); err != nil || cursor != "" {
+		return err
 	}
 
-	if p.After == "" {
-		if err := h.addUnsettled(ctx); err != nil {
-			return nil, err
-		}
-		if err := h.addVoided(ctx); err != nil {
-			return nil, err
-		}
+	if err := h.addUnsettled(ctx); err != nil {
+		return err
 	}
-	if err := h.walk(ctx, at); err != nil {
-		return nil, err
-	}
-	return h.out, h.noteMissing()
+	return h.addVoided(ctx)
 }
 
 // history collects one page.
@@ -145,6 +151,7 @@ type history struct {
 	key      intent.Key
 	filter   wire.HistoryFilter
 	limit    int
+	from     moment // where the walk begins
 	status   *consensus.Status
 	now      []ledger.Entry // the wallet's, with all events of the vault
 	tenures  []ledger.Tenure
@@ -202,7 +209,7 @@ func (h *history) take(ctx context.Context, e *ledger.Event, at moment) (full bo
 				h.tooOld = max(h.tooOld, header.Cut.Number)
 			}
 		}
-		if !h.gaps.Holds(e.Height) {
+		if e.Height > h.status.Height || !h.gaps.Holds(e.Height) { // a newer one is among the unsettled entries
 			return false, nil
 		}
 
@@ -503,7 +510,7 @@ func (h *history) addUnsettled(ctx context.Context) error {
 		}
 	}
 
-	for _, e := range h.rd.Pool.OfWallet(h.key) {
+	for _, e := range h.rd.unsettledOf(h.key, h.status) {
 		x := wire.Happening{Type: "intent", State: wire.Pending, ID: &e.ID, Time: e.Received / 1000, Confirmed: e.Confirmed}
 		if e.Accepted() {
 			x.State, x.Height = wire.Accepted, e.ReservedBy

@@ -25,7 +25,7 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 		}
 	}
 
-	return steady(rd, func(v *ledger.StateReader, _ *consensus.Status) (*wire.Item, error) {
+	return steady(rd, func(v *ledger.StateReader, s *consensus.Status) (*wire.Item, error) {
 		owner, ok, err := v.Item(item)
 		if err != nil {
 			return nil, fmt.Errorf("reading item %s: %w", item, err)
@@ -44,7 +44,7 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 			History: []wire.ItemOwner{}}
 
 		err = rd.Records.ItemOwners(item, func(height uint64, owner intent.Key) bool {
-			if height >= below {
+			if height >= below || height > s.Height { // the records have a height before the status
 				return true
 			}
 			if n := len(out.History); n == p.Limit {

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"sync"
 	"time"
 
@@ -76,7 +77,8 @@ func New(c Config) *Reader {
 	}
 }
 
-// steady repeats a read until no height was settled during it, because settling changes the store that the state reads.
+// steady repeats a read until no height was announced during it. The state does not change under a read, but the
+// pool loses the intents of such a height.
 func steady[T any](rd *Reader, read func(*ledger.StateReader, *consensus.Status) (*T, error)) (*T, error) {
 	const tries = 3 // settling a height takes far longer than a read
 	for i := 0; ; i++ {
@@ -89,6 +91,12 @@ func steady[T any](rd *Reader, read func(*ledger.StateReader, *consensus.Status)
 			return out, err
 		}
 	}
+}
+
+// unsettledOf returns a wallet's pooled intents without those that the state of a status includes, which leave
+// the pool a moment after that is published.
+func (rd *Reader) unsettledOf(wallet intent.Key, s *consensus.Status) []mempool.Entry {
+	return slices.DeleteFunc(rd.Pool.OfWallet(wallet), func(e mempool.Entry) bool { return s.JustSettled(e.ID) })
 }
 
 // Ready returns an error while clients should ask another node: this one has not read the vault yet, or is catching up.

@@ -69,6 +69,9 @@ func (rd *Reader) round(height uint64) (*kept, error) {
 	if err != nil {
 		return nil, fmt.Errorf("the record of height %d: %w", height, err)
 	}
+	if s.State != nil && height > s.Height {
+		rec.Settlement = records.Settlement{} // it is being merged, and balances do not show it yet
+	}
 	k = &kept{height: height, header: h, rec: rec}
 	rd.rounds.Add(height, k)
 	return k, nil

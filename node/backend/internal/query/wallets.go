@@ -57,7 +57,7 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 		}
 
 		out.Items = append(out.Items, items...)
-		for i, e := range rd.Pool.OfWallet(key) {
+		for i, e := range rd.unsettledOf(key, s) {
 			if i == maxPendingShown {
 				break
 			}
