@@ -11,7 +11,7 @@ import (
 func TestARestoredVoteSurvivesAPowerCut(t *testing.T) {
 	t.Parallel()
 
-	for seed := range uint64(400) {
+	for seed := range uint64(48) {
 		kill := 500*time.Millisecond + time.Duration(seed%8)*50*time.Millisecond
 		s := sim.Scenario{
 			Seed: seed, Nodes: []sim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}},

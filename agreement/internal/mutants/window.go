@@ -65,7 +65,7 @@ func windowFaults() []windowMutant {
 	const oldest = "request = height.OldestRequest(list, f.gate.Floor())"
 
 	return []windowMutant{
-		{mutant{"void-not-stored", voids, "void, v.Records.PutVoid(void, intents)", "void, nil"}, aSeed()},
+		{mutant{"void-not-stored", voids, "v.Records.PutVoid(void, intents)", "error(nil)"}, aSeed()},
 		{mutant{"void-not-announced", voids, "v.HeightEvents.Publish(event)", ""}, aSeed()},
 		{mutant{"omission-is-no-void", voids, " && union.Fits(settled.Header):", ":"},
 			inEngine("TestAHeightThatSettlesWithoutAConfirmedIntentVoidsIt")},
