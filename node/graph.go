@@ -31,6 +31,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/backend"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/blocks"
+	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/errorreport"
@@ -139,6 +140,7 @@ type resources struct {
 	api, admin net.Listener // nil: not wanted
 	store      *storage.Store
 	records    *records.Store
+	clock      *clock.Guard
 	rpc        *rpc.Pool // nil in tests with a vault in memory
 }
 
@@ -167,6 +169,7 @@ func openResources(ctx context.Context, c *core) (g resources, err error) {
 	if g.records, err = records.Open(g.store); err != nil {
 		return g, fmt.Errorf("disk: %w", err)
 	}
+	g.clock = openGuard(c, g.store)
 
 	if c.cfg.vault == nil {
 		if g.rpc, err = openEndpoints(ctx, g); err != nil {
@@ -285,7 +288,7 @@ func openIntake(ctx context.Context, l links) (i intake, err error) {
 		return i, fmt.Errorf("pool: %w", err)
 	}
 	i.admitter = admission.New(admission.Config{Network: l.cfg.File.Intents(), Verifier: i.verifier, Pool: i.pool, Outcomes: l.records, Ready: l.status.Ready,
-		Added: []notify.Notifier{l.unbundled, l.wake}, Metrics: l.metrics.Admission, Clock: time.Now,
+		Added: []notify.Notifier{l.unbundled, l.wake}, Metrics: l.metrics.Admission, Clock: l.clock.Now, Witness: l.clock.Witness,
 		Window: windowOf(l.cfg.File, l.status)})
 
 	disk, err := membership.OpenDisk(l.store)
@@ -354,7 +357,7 @@ func openChainLayer(i intake) (v chainLayer, err error) {
 func bundlerConfigOf(v chainLayer) admission.BundlerConfig {
 	return admission.BundlerConfig{
 		Pool: v.pool, Pins: v.pins, Publisher: v.gossip, Wake: v.unbundled, Made: v.wake, Jobs: v.store.Jobs(),
-		Metrics: v.metrics.Admission, Logger: v.log.With("part", "bundles"), Clock: time.Now,
+		Metrics: v.metrics.Admission, Logger: v.log.With("part", "bundles"), Clock: v.clock.Now,
 		Members: func() int { return len(v.status.Status().Members(v.cfg.File)) },
 		Grow:    v.admitter.Window.Length == 0,
 	}
@@ -422,11 +425,11 @@ func openVault(i intake, states *archive.States) (*watch.Watcher, settler, error
 
 func joinGossip(i intake, vault gossip.Vault, proved *changes.Keeper) (*gossip.Gossip, error) {
 	filter := gossip.NewRoundFilter(gossip.FilterConfig{Network: i.hash, MaxBatchBytes: uint64(i.cfg.File.Params.MaxBatchBytes), Status: i.status.Status,
-		Known: i.records.IgnoresEvidence, Clock: time.Now, Verify: i.votes.Verify})
+		Known: i.records.IgnoresEvidence, Clock: i.clock.Now, Verify: i.votes.Verify})
 	cfg := gossip.Config{
 		Network: i.hash, Key: i.cfg.Keys.Member, Self: i.self, Host: i.host, Peers: i.peers, Filter: filter, Inbox: i.inbox,
 		Admitter: i.admitter, Pins: i.pins, Pool: i.pool, Records: i.records, Vault: vault, Blocks: i.blocks,
-		Metrics: i.metrics.Gossip, Logger: i.log.With("part", "gossip"), Clock: time.Now, Serves: proved.Serves,
+		Metrics: i.metrics.Gossip, Logger: i.log.With("part", "gossip"), Clock: i.clock.Now, Serves: proved.Serves,
 	}
 	if i.cfg.gossip != nil {
 		i.cfg.gossip(&cfg)
@@ -459,11 +462,11 @@ func openRounds(v chainLayer) (r rounds, err error) {
 	}
 	r.exchange = membership.NewSyncer(membership.SyncerConfig{Approvals: v.approvals, Host: v.host, Self: v.self,
 		Committee: func() (membership.Committee, bool) { return v.status.Status().Committee(v.cfg.File) },
-		Changed:   v.wake, Jobs: v.store.Jobs(), Clock: time.Now, Logger: v.log.With("part", "committee")})
+		Changed:   v.wake, Jobs: v.store.Jobs(), Clock: v.clock.Now, Logger: v.log.With("part", "committee")})
 	r.successionSyncer = succession.NewSyncer(succession.SyncerConfig{Statements: v.successor, Host: v.host, Members: func() ([]network.Member, bool) {
 		c, ok := v.status.Status().Committee(v.cfg.File)
 		return c.Members, ok
-	}, Clock: time.Now, Logger: v.log.With("part", "committee")})
+	}, Clock: v.clock.Now, Logger: v.log.With("part", "committee")})
 	v.life.task(r.exchange.Run, r.successionSyncer.Run)
 
 	var needed func() uint64
@@ -473,7 +476,7 @@ func openRounds(v chainLayer) (r rounds, err error) {
 	}
 	r.pruner, err = retention.New(retention.Config{File: v.cfg.File, Records: v.records, Blocks: v.blocks, Disk: v.store, Status: v.status.Status, Vault: v.vault,
 		Needed: needed, Jobs: v.store.Jobs(),
-		Limits: retention.LimitsOf(&v.cfg.Settings.History), Clock: time.Now, Logger: v.log.With("part", "history")})
+		Limits: retention.LimitsOf(&v.cfg.Settings.History), Clock: v.clock.Earliest, Logger: v.log.With("part", "history")})
 	if err != nil {
 		return r, fmt.Errorf("retention: %w", err)
 	}
@@ -504,9 +507,9 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 
 	cfg := consensus.Config{
 		File: v.cfg.File, Network: v.hash, Key: v.cfg.Keys.Member, Self: v.self, Prover: v.cfg.Keys.VRF,
-		Clock: time.Now, Logger: v.log.With("part", "round"), Metrics: v.metrics.Consensus,
+		Clock: v.clock.Now, Guard: v.clock, Logger: v.log.With("part", "round"), Metrics: v.metrics.Consensus,
 		Store: v.store, InitialStates: states, VoteLog: votes, Records: v.records, PoolDisk: v.poolDisk, Pool: v.pool, Blocks: v.blocks, Pins: v.pins,
-		Executor: batch.New(batch.Config{File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals, Metrics: v.metrics.Batch, Clock: time.Now}),
+		Executor: batch.New(batch.Config{File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals, Metrics: v.metrics.Batch, Clock: v.clock.Now}),
 		Vault:    v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
 		Connected:   v.peers.Connected,
@@ -571,7 +574,8 @@ func callWebhook(r rounds, b *backend.Backend) error {
 // serve answers wallets and people, and the operator alone where that is wanted.
 func serve(r rounds) (*backend.Backend, error) {
 	b := backend.New(backend.Config{
-		File: r.cfg.File, Settings: r.cfg.Settings, Keys: r.cfg.Keys, Self: r.self, Version: r.cfg.Version, Started: r.started, Clock: time.Now,
+		File: r.cfg.File, Settings: r.cfg.Settings, Keys: r.cfg.Keys, Self: r.self, Version: r.cfg.Version, Started: r.started,
+		Clock: r.clock.Now, Guard: r.clock,
 		Logger: r.log, LogLevel: r.cfg.LogLevel, Metrics: r.metrics,
 		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[api.Event](),
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,

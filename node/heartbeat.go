@@ -24,7 +24,7 @@ func newHeartbeat(v chainLayer) *admission.Heartbeat {
 		File: v.cfg.File, Key: v.cfg.Keys.Member, Admitter: v.admitter, Logger: v.log.With("part", "pool"),
 		OpenEntry: opener.OpenEntry,
 		Opening: func() *ledger.Opening {
-			if s := v.status.Status(); s.Synced && !s.Provisional {
+			if s := v.status.Status(); s.Synced && !s.Provisional && v.clock.Unconfirmed() == nil {
 				return s.Opening
 			}
 			return nil

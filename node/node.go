@@ -36,6 +36,8 @@ type Config struct {
 	engine func(*consensus.Config)     // in tests: changes what the engine works with
 	gossip func(*gossip.Config)        // in tests: changes what gossip works with
 	states func(*archive.StatesConfig) // in tests: changes when the node begins at a newer state
+
+	clocks func() (time.Time, time.Duration) // in tests: instead of clock.System
 }
 
 // A settler brings decided heights on chain and reports their progress.

@@ -15,7 +15,9 @@ import (
 func (c *cluster) answersAbout(payer *testWallet, funds uint64, id intent.ID) map[string][2]int {
 	c.t.Helper()
 
-	ctx, b, page := c.t.Context(), c.nodes[0].backend, wire.Page{Limit: 50}
+	ctx := c.t.Context()
+	b := c.nodes[0].backend
+	page := wire.Page{Limit: 50}
 
 	wallet, err := b.Wallet(ctx, payer.Public, page)
 	if err != nil {
@@ -48,7 +50,8 @@ func TestAnswersDuringAMergeAreOfOneHeight(t *testing.T) {
 	const funds = 1000
 
 	c := newCluster(t, 1)
-	written, resume := make(chan struct{}), make(chan struct{})
+	written := make(chan struct{})
+	resume := make(chan struct{})
 	c.engine = func(cfg *consensus.Config) {
 		cfg.PinRemotely = func(uint64, ledger.CID) { // it comes between the write of a height and its status
 			close(written)
@@ -59,7 +62,8 @@ func TestAnswersDuringAMergeAreOfOneHeight(t *testing.T) {
 	goOn := sync.OnceFunc(func() { close(resume) })
 	defer goOn()
 
-	payer, payee := c.wallet(0, funds), c.wallet(1, 0)
+	payer := c.wallet(0, funds)
+	payee := c.wallet(1, 0)
 	c.start(0)
 	c.seen()
 

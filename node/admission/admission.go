@@ -25,7 +25,7 @@ type Outcomes interface {
 	Outcome(id intent.ID) (o records.IntentOutcome, ok bool, err error)
 }
 
-// Config has the parts that an Admitter needs. All fields are required.
+// Config has the parts that an Admitter needs. All fields but Witness are required.
 type Config struct {
 	Network  *intent.Network
 	Verifier *intent.Verifier // shared with the checks of proposals
@@ -36,6 +36,9 @@ type Config struct {
 	Metrics  metrics.Admission
 	Clock    func() time.Time
 	Window   Window // zero on a network without one
+
+	// Witness is given the time at which each new intent was created, in unix seconds. It can be nil.
+	Witness func(created int64)
 }
 
 // An Admitter checks intents and adds them to the pool. It checks each intent once, whether it came over HTTP or by gossip. It is safe for
@@ -100,6 +103,7 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 		switch {
 		case err == nil:
 			verdicts[at[k]].State = outcome.Pending
+			a.witness(candidates[k].Signed)
 			fresh++
 		case errors.Is(err, mempool.ErrDisk), errors.Is(err, ErrNotReady):
 			return nil, err
@@ -145,6 +149,12 @@ func (a *Admitter) refusal(id intent.ID, err error) outcome.Verdict {
 
 // isKnown reports whether the pool or the records have an intent.
 func (a *Admitter) isKnown(id intent.ID) bool { return a.Pool.Known(id) || a.Outcomes.HasOutcome(id) }
+
+func (a *Admitter) witness(s *intent.Signed) {
+	if a.Witness != nil {
+		a.Witness(s.Created)
+	}
+}
 
 func (a *Admitter) notify() {
 	a.arrived.Notify()

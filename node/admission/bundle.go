@@ -148,9 +148,10 @@ func (a *Admitter) candidates(list []Checked, bundle ledger.CID) []mempool.Candi
 // addGossiped pools candidates that came by gossip. This node packs those without a bundle into one of its own.
 func (a *Admitter) addGossiped(ctx context.Context, candidates []mempool.Candidate) error {
 	fresh := 0
-	for _, err := range a.Pool.Add(ctx, candidates, a.Clock().UnixMilli()) {
+	for k, err := range a.Pool.Add(ctx, candidates, a.Clock().UnixMilli()) {
 		switch {
 		case err == nil:
+			a.witness(candidates[k].Signed)
 			fresh++
 		case errors.Is(err, mempool.ErrDisk):
 			return err

@@ -34,8 +34,8 @@ type HeartbeatConfig struct {
 	Admitter *Admitter
 	Logger   *slog.Logger
 
-	// Opening returns the state at the newest cut. It returns nil while the node is behind, and while a
-	// decided height waits for the chain.
+	// Opening returns the state at the newest cut. It returns nil while the node is behind or its clock
+	// is unconfirmed, and while a decided height waits for the chain.
 	Opening func() *ledger.Opening
 	// OpenEntry opens an entry in the vault for an owner that has none.
 	OpenEntry func(ctx context.Context, owner intent.Key) error
@@ -187,6 +187,9 @@ func (h *Heartbeat) submit(ctx context.Context, op *ledger.Opening, now time.Tim
 // awaitsHeight reports whether an intent here or at a peer has expired by now, but not by the time of
 // the settled header. Times are unix seconds.
 func (a *Admitter) awaitsHeight(settled, now int64) bool {
+	if noted := a.peerExpiry.Load(); noted > now { // by a clock that was ahead; it would cause heights until then
+		a.peerExpiry.CompareAndSwap(noted, now)
+	}
 	return a.peerExpiry.Load() > settled || a.Pool.HasExpiring(settled+1, now+1)
 }
 

@@ -21,6 +21,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/backend/internal/samples"
 	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/node/blocks"
+	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/events"
@@ -48,6 +49,7 @@ type Config struct {
 	Version  string
 	Started  time.Time
 	Clock    func() time.Time
+	Guard    *clock.Guard // of Clock; nil: it has none
 	Logger   *slog.Logger
 	LogLevel *slog.LevelVar // for the operator to change; nil: it cannot be changed
 	Metrics  *metrics.Metrics
@@ -124,7 +126,7 @@ func New(c Config) *Backend {
 		Changes: changes.New(changes.Config{File: c.File, Store: c.Store, Records: c.Records, Vault: c.Vault})}
 	monitor := health.New(health.Config{Node: n, Settings: c.Settings, Keys: c.Keys, Version: c.Version, Clock: c.Clock,
 		Logger: c.Logger, Vault: c.Vault, Settler: c.Settler, Watcher: c.Watcher, RPC: c.RPC, Host: c.Host, Store: c.Store,
-		Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,
+		Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook, Guard: c.Guard,
 		PingEngine: c.PingEngine, DroppedLogLines: c.DroppedLogLines})
 	samples.Register(&samples.Config{Node: n, Started: c.Started, Clock: c.Clock, Metrics: c.Metrics, Watcher: c.Watcher,
 		RPC: c.RPC, Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pinner: c.Pinner, Pruner: c.Pruner, Webhook: c.Webhook,
@@ -135,13 +137,18 @@ func New(c Config) *Backend {
 		cluster = c.RPC
 	}
 
+	wall := c.Clock // the status shows the machine's clock, so that others can see that it is wrong
+	if c.Guard != nil {
+		wall = c.Guard.Wall
+	}
+
 	return &Backend{
 		Config: c, monitor: monitor,
 		queries: query.New(query.Config{Node: n, Clock: c.Clock, Logger: c.Logger, Vault: c.Vault, Settler: c.Settler,
 			Pool: c.Pool, Admitter: c.Admitter, IPFS: c.IPFS, Blocks: c.Blocks, Archives: c.Archives,
 			PeerHolders: c.PeerHolders, Cluster: cluster}),
 		overviews: overview.New(overview.Config{Node: n, Settings: c.Settings, Version: c.Version, Started: c.Started,
-			Clock: c.Clock, Metrics: c.Metrics, Vault: c.Vault, Exchange: c.Exchange, SuccessionSyncer: c.SuccessionSyncer,
+			Clock: wall, Metrics: c.Metrics, Vault: c.Vault, Exchange: c.Exchange, SuccessionSyncer: c.SuccessionSyncer,
 			Host: c.Host, Store: c.Store, IPFS: c.IPFS, Pruner: c.Pruner, Snapshots: c.Snapshots,
 			ConnectedToQuorum: c.ConnectedToQuorum, Settling: monitor.Settling}),
 		drafts: draft.New(n, c.RPC, c.Logger),
@@ -177,5 +184,5 @@ func (be *Backend) WatchPace(ctx context.Context) error { return be.monitor.Watc
 // WatchPayers finds out whether any member can pay for settling, until ctx ends.
 func (be *Backend) WatchPayers(ctx context.Context) error { return be.monitor.WatchPayers(ctx) }
 
-// WatchClock compares the clock with time servers every 15 minutes, until ctx ends.
+// WatchClock compares the clock with time servers every 15 minutes or while it is wrong, until ctx ends.
 func (be *Backend) WatchClock(ctx context.Context) error { return be.monitor.WatchClock(ctx) }

@@ -1,4 +1,5 @@
-// Package clock asks time servers how far this machine's clock is off. It sets no clock and starts nothing.
+// Package clock asks time servers how far this machine's clock is off, and guards a node against a
+// clock that is far ahead. It sets no clock and starts nothing.
 package clock
 
 import (

@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/batch"
+	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -34,6 +35,8 @@ type Config struct {
 	Clock   func() time.Time
 	Logger  *slog.Logger
 	Metrics metrics.Consensus
+	// Guard is that of Clock. If it is nil, every reading is believed.
+	Guard *clock.Guard
 	// Verify checks the signatures of votes. If it is nil, the engine uses intent.VerifySignature.
 	Verify func(key intent.Key, message []byte, sig intent.Signature) bool
 

@@ -41,6 +41,8 @@ type Engine struct {
 	liableFrom uint64
 	// swept is the second of the last chores, in unix seconds.
 	swept int64
+	// clockConfirmed is set once the guard has confirmed the clock.
+	clockConfirmed bool
 	// accepted is set if a header was decided since the last look at the vault, which may show it settled.
 	accepted bool
 	// merged is a height that is in the settled state and not announced yet, or nil.
@@ -137,7 +139,7 @@ func (e *Engine) receive(a Arrival) {
 
 // step follows every input. It does what is due, shows the result, and sets the alarm.
 func (e *Engine) step() {
-	now := e.Clock()
+	now := e.watchClock()
 	if e.failed == nil && now.Unix() != e.swept {
 		e.swept = now.Unix()
 		e.doChores(now)
@@ -194,8 +196,10 @@ func (e *Engine) doChores(now time.Time) {
 	e.upkeep.recheckIfDue(now)
 	if gate := e.follower.gate; gate != nil {
 		e.fail(e.upkeep.dropExpired(gate, e.machine.Status().Proposals))
-		end, windowed := e.machine.WindowEnd(now)
-		e.upkeep.markExpired(now, end, windowed)
+		if e.clockConfirmed {
+			end, windowed := e.machine.WindowEnd(now)
+			e.upkeep.markExpired(now, end, windowed)
+		}
 	}
 	e.noteHeldBack()
 	e.fail(e.voids.retry(e.ctx))
@@ -229,9 +233,10 @@ type expecter interface {
 
 // waitsForChain reports whether the engine's next step depends on an event or on the cluster's
 // clock: a height is to be settled, a proposal counts events that this node lacks, a withdrawal
-// request becomes due, or a silent member needs a block from after its start.
+// request becomes due, a silent member needs a block from after its start, or this node's clock is in doubt.
 func (e *Engine) waitsForChain(s *height.Status) bool {
-	return s.Provisional() || s.Held > 0 || height.HasRequests(e.follower.gate) || e.silence.isUnbounded()
+	return s.Provisional() || s.Held > 0 || height.HasRequests(e.follower.gate) || e.silence.isUnbounded() ||
+		e.Guard.Doubt() != nil
 }
 
 // call runs fn on the loop, between two steps. It returns ctx.Err() if ctx ends first.

@@ -250,5 +250,5 @@ func (f *follower) findObjection(head ledger.Cut, shown int64) error {
 		request = height.OldestRequest(list, f.gate.Floor())
 		f.searched, f.request = at, request
 	}
-	return f.clock.Objection(f.Clock(), shown, int64(f.File.WithdrawDelay), request)
+	return f.clock.Objection(f.latestTime(), shown, int64(f.File.WithdrawDelay), request)
 }

@@ -59,6 +59,15 @@ func (u *upkeep) ripen(now time.Time) {
 	}
 }
 
+// rewind takes back what a clock that was ahead of now has left, in this process or an earlier one.
+func (u *upkeep) rewind(now time.Time) {
+	u.marked = 0
+	if found := u.Pool.Rewind(now.UnixMilli()); found || len(u.ripening) > 0 {
+		u.ripening = nil
+		u.poolChanged()
+	}
+}
+
 // recheckIfDue asks for another selection when a waiting intent becomes valid or expires. In a quiet market
 // nothing else would.
 func (u *upkeep) recheckIfDue(now time.Time) {

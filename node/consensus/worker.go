@@ -58,6 +58,7 @@ func (w *worker) buildSlice(q height.BuildSlice) (_ *batch.Proposal, _ []ledger.
 }
 
 func (w *worker) checkHeader(ctx context.Context, q height.CheckHeader) (*batch.Proposal, error) {
+	w.Guard.Witness(q.Header.Time)
 	op, err := w.open(q.Basis)
 	if err != nil {
 		return nil, err
@@ -69,6 +70,7 @@ func (w *worker) checkHeader(ctx context.Context, q height.CheckHeader) (*batch.
 }
 
 func (w *worker) checkSlice(ctx context.Context, q height.CheckSlice) (*batch.Proposal, error) {
+	w.Guard.Witness(q.Slice.Time - w.File.Params.MaxWait/1000)
 	op, err := w.open(q.Basis)
 	if err != nil {
 		return nil, err
@@ -78,8 +80,8 @@ func (w *worker) checkSlice(ctx context.Context, q height.CheckSlice) (*batch.Pr
 
 // open returns the settled state at a proposal's cut, once that is proved.
 func (w *worker) open(b height.Basis) (op *ledger.Opening, err error) {
-	if why := w.Vault.Err(); why != nil && b.NeedsVault {
-		return nil, fmt.Errorf("%w: the vault cannot be followed: %w", batch.ErrBehind, why)
+	if why := w.cannotJudge(); why != nil && b.NeedsVault {
+		return nil, fmt.Errorf("%w: %w", batch.ErrBehind, why)
 	}
 	if op = b.Opening; op == nil {
 		if op, err = openAt(w.Vault, w.base.State, b.Cut); err != nil {

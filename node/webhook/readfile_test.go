@@ -37,7 +37,8 @@ func TestOneFailedReadLosesNoCall(t *testing.T) {
 
 			synctest.Wait()
 
-			if err := errors.Join(os.Remove(file+c.suffix), os.WriteFile(file+c.suffix, []byte(c.text), 0o600)); err != nil {
+			err := errors.Join(os.Remove(file+c.suffix), os.WriteFile(file+c.suffix, []byte(c.text), 0o600))
+			if err != nil {
 				t.Fatal(err)
 			}
 

@@ -6,11 +6,15 @@ import (
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/node/clock"
+	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
 // clockEvery is how often time servers are asked: clocks drift by seconds a week.
 const clockEvery = 15 * time.Minute
+
+// wrongClockEvery is the same while the clock is wrong or in doubt. It is NTP's usual least interval.
+const wrongClockEvery = 64 * time.Second
 
 // WatchClock measures the clock's offset against time servers, every clockEvery, until ctx ends.
 func (hm *Monitor) WatchClock(ctx context.Context) error {
@@ -19,7 +23,7 @@ func (hm *Monitor) WatchClock(ctx context.Context) error {
 		return nil
 	}
 	for {
-		offset, err := clock.Offset(ctx, servers)
+		offset, err := hm.Guard.Measure(func() (time.Duration, error) { return clock.Offset(ctx, servers) })
 		if err != nil && ctx.Err() == nil {
 			hm.Logger.Debug("no time server answers", "err", err)
 		}
@@ -27,10 +31,31 @@ func (hm *Monitor) WatchClock(ctx context.Context) error {
 		hm.mu.Lock()
 		hm.offset, hm.clockKnown = offset, err == nil
 		hm.mu.Unlock()
-		if backoff.Sleep(ctx, clockEvery) != nil {
+		if hm.awaitMeasurement(ctx, offset) != nil {
 			return nil //nolint:nilerr // The node stops, which is no failure.
 		}
 	}
+}
+
+// awaitMeasurement returns when time servers are to be asked again, after they have shown an offset.
+func (hm *Monitor) awaitMeasurement(ctx context.Context, offset time.Duration) error {
+	for range clockEvery / wrongClockEvery {
+		err := backoff.Sleep(ctx, wrongClockEvery)
+		if err != nil || offset.Abs() >= clock.BrokenOffset || hm.Guard.Doubt() != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// timesCheck is the check `clock`: the worse of timeCheck and clockCheck. The caller holds hm.mu.
+func (hm *Monitor) timesCheck(s *consensus.Status, now time.Time) wire.Check {
+	own := hm.clockCheck()
+	c, ok := timeCheck(networkTime(s, &hm.File.Params), hm.Vault.Time(), now, hm.Guard.Doubt())
+	if ok && (c.Status == wire.Unhealthy || own.Status != wire.Unhealthy) {
+		return c
+	}
+	return own
 }
 
 // clockCheck rates the clock's offset. The caller holds hm.mu.

@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/backend/internal/view"
+	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -55,6 +56,7 @@ type Config struct {
 	Keys     *keys.Keys
 	Version  string
 	Clock    func() time.Time
+	Guard    *clock.Guard // of Clock; nil: it has none
 	Logger   *slog.Logger
 	Vault    view.Vault
 	Settler  view.Settler   // nil: this node does not submit
@@ -138,7 +140,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 	hm.mu.Lock()
 	defer hm.mu.Unlock()
 	now := hm.Clock()
-	if hm.last == nil || now.Sub(hm.at) >= healthFresh {
+	if hm.last == nil || now.Sub(hm.at).Abs() >= healthFresh {
 		s, committee := hm.Engine.Status(), hm.Members()
 		hm.at = now
 
@@ -146,7 +148,7 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 			hm.chainCheck(s, now), hm.peersCheck(), reachabilityCheck(hm.Host.Reachability(), s.Member), hm.diskCheck(),
 			descriptorsCheck(),
 			certificateCheck(hm.Host.Certificate(), now), hm.votingCheck(s), hm.roundsCheck(s, now), hm.syncCheck(s),
-			hm.settlerCheck(s), hm.clockCheck(),
+			hm.settlerCheck(s), hm.timesCheck(s, now),
 			hm.pinningCheck(now), hm.evidenceCheck(), spreadCheck(committee, hm.places()),
 			versionsCheck(committee, hm.speakers(committee), hm.Self, hm.Host.Versions()),
 			programCheck(hm.File),

@@ -15,8 +15,10 @@ type Facts struct {
 	Gate *ledger.Opening
 	// Proposable is the settled state at the newest cut that a leader may propose, or nil. See [OldEnough].
 	Proposable *ledger.Opening
-	// VaultErr is why the view of the vault cannot be trusted, or nil.
+	// VaultErr is why the view of the vault, or the clock, cannot be trusted, or nil.
 	VaultErr error
+	// ClusterTime is what the cluster's clock shows, in unix seconds.
+	ClusterTime int64
 	// Objection is why this node must not confirm intents, or nil. See [ChainClock.Objection].
 	Objection error
 	// Behind is set while the vault shows a height settled that this node has not executed.

@@ -97,7 +97,7 @@ func (h *header) check(v agreement.Validate) (Effect, error) {
 		Basis:  Basis{Digest: v.Header.Digest, Cut: proposed.Cut, Fresh: v.Fresh},
 		Header: proposed, Body: v.Body, Order: h.leaders, Arrived: v.Arrived,
 	}
-	if v.SkipClock {
+	if v.SkipClock && !h.isFarAhead(proposed.Time) {
 		c.Arrived = time.Unix(proposed.Time, 0).UnixMilli() // others had it in time
 	}
 

@@ -55,6 +55,16 @@ type env struct {
 	// now is the time of the current input, and out has its effects so far.
 	now time.Time
 	out []Effect
+	// clusterTime is that of the last facts.
+	clusterTime int64
+}
+
+// maxLead is how far a time that others have prepared may be ahead of this node's clock and of the cluster's.
+const maxLead = 30 * time.Second
+
+// isFarAhead reports whether a time, in unix seconds, is one that this node does not prepare on the word of others.
+func (e *env) isFarAhead(proposed int64) bool {
+	return proposed > max(e.now.Unix(), e.clusterTime)+int64(maxLead/time.Second)
 }
 
 func (e *env) emit(effect Effect) { e.out = append(e.out, effect) }
@@ -169,6 +179,7 @@ func (m *Machine) Restored(now time.Time, s Stored) ([]Effect, error) {
 // never. That time is valid only if there is no effect, because effects change the facts.
 func (m *Machine) Advance(f Facts) (effects []Effect, wake time.Time) {
 	m.now = f.Now
+	m.clusterTime = f.ClusterTime
 	r := m.round
 	if r == nil {
 		return nil, time.Time{}

@@ -162,7 +162,8 @@ func (s *slice) check(v agreement.Validate) (Effect, error) {
 
 // approve lets a fresh slice wait for prepare, unless an honest member has prepared it.
 func (s *slice) approve(v agreement.Validate, p *Proposal) {
-	if v.Fresh && !v.SkipClock {
+	skipsClock := v.SkipClock && !s.isFarAhead(p.Union.Time()-s.params.MaxWait/1000)
+	if v.Fresh && !skipsClock {
 		s.approval = &approval{v, p.Union}
 		return
 	}
