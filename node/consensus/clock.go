@@ -1,25 +1,33 @@
 package consensus
 
-import (
-	"time"
-)
+import "time"
 
-// watchClock tells the guard what the vault and the settled state show of the time, and returns the time of a step.
-// If that has gone back, it takes back what the earlier readings have left.
-func (e *Engine) watchClock() time.Time {
-	e.Guard.Observe(e.Vault.Time())
-	e.Guard.Witness(e.settled.Time())
+// A timekeeper tells the guard what the node learns of the time, and takes back what a wrong clock has left.
+type timekeeper struct {
+	*Config
+	settled *settledState
+	upkeep  *upkeep
+	silence *silence
 
-	now := e.Clock()
-	if e.swept == 0 || now.Unix() < e.swept {
-		e.upkeep.rewind(now)
+	// confirmed is set once the guard has confirmed the clock.
+	confirmed bool
+}
+
+// look returns the time of a step. swept is the second of the last chores, and 0 before the first.
+func (t *timekeeper) look(swept int64) time.Time {
+	t.Guard.Observe(t.Vault.Time())
+	t.Guard.Witness(t.settled.Time())
+
+	now := t.Clock()
+	if swept == 0 || now.Unix() < swept {
+		t.upkeep.rewind(now)
 	}
 
 	// Only the reading at the start can be too late. A later step back may be the wrong one.
-	if !e.clockConfirmed && e.Guard.Unconfirmed() == nil {
-		e.clockConfirmed = true
-		if e.silence.began.Unix() > now.Unix() {
-			e.silence.began = now
+	if !t.confirmed && t.Guard.Unconfirmed() == nil {
+		t.confirmed = true
+		if t.silence.began.Unix() > now.Unix() {
+			t.silence.began = now
 		}
 	}
 

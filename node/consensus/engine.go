@@ -27,6 +27,7 @@ type Engine struct {
 	journal  *journal
 	voids    *voids
 	pins     *pins
+	time     *timekeeper
 
 	ctx     context.Context // ctx ends with the loop.
 	results chan func()     // of workers
@@ -41,8 +42,6 @@ type Engine struct {
 	liableFrom uint64
 	// swept is the second of the last chores, in unix seconds.
 	swept int64
-	// clockConfirmed is set once the guard has confirmed the clock.
-	clockConfirmed bool
 	// accepted is set if a header was decided since the last look at the vault, which may show it settled.
 	accepted bool
 	// merged is a height that is in the settled state and not announced yet, or nil.
@@ -75,6 +74,7 @@ func New(cfg Config) (*Engine, error) {
 	e.catchUp = &catchUp{Config: c, certificates: map[uint64]*ledger.Certificate{}}
 	e.upkeep = &upkeep{Config: c, settled: settled, startHeight: settled.Height()}
 	e.silence = newSilence(c)
+	e.time = &timekeeper{Config: c, settled: settled, upkeep: e.upkeep, silence: e.silence}
 	e.pins = newPins(c)
 	e.journal = &journal{Config: c, settled: settled, pins: e.pins}
 	e.voids = &voids{Config: c, settled: settled}
@@ -139,7 +139,7 @@ func (e *Engine) receive(a Arrival) {
 
 // step follows every input. It does what is due, shows the result, and sets the alarm.
 func (e *Engine) step() {
-	now := e.watchClock()
+	now := e.time.look(e.swept)
 	if e.failed == nil && now.Unix() != e.swept {
 		e.swept = now.Unix()
 		e.doChores(now)
@@ -196,7 +196,7 @@ func (e *Engine) doChores(now time.Time) {
 	e.upkeep.recheckIfDue(now)
 	if gate := e.follower.gate; gate != nil {
 		e.fail(e.upkeep.dropExpired(gate, e.machine.Status().Proposals))
-		if e.clockConfirmed {
+		if e.time.confirmed {
 			end, windowed := e.machine.WindowEnd(now)
 			e.upkeep.markExpired(now, end, windowed)
 		}

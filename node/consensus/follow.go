@@ -71,7 +71,7 @@ func (e *Engine) open(list []ledger.Event, newer bool) {
 		return
 	}
 
-	e.setGate(op)
+	e.follower.setGate(op)
 	e.fail(e.silence.observe(op.Instance(), newer))
 	e.upkeep.poolChanged()
 	e.catchUp.worker.stop()
@@ -79,30 +79,6 @@ func (e *Engine) open(list []ledger.Event, newer bool) {
 		e.fail(e.enter(op))
 	}
 	e.perform(e.machine.Retry(e.Clock()))
-}
-
-// setGate replaces the opening against which new intents are checked. The next status has it too.
-func (e *Engine) setGate(op *ledger.Opening) {
-	e.follower.gate = op
-	e.Pool.SetGate(windowGate{gate{op}, e.Status})
-}
-
-// moveGate puts a gate that stands on an older state onto the one that an event has settled. That is as far as a
-// node gets that is catching up. If the events cannot be read, the node has no gate until it opens a newer cut.
-func (e *Engine) moveGate(settledBy uint64) {
-	f := e.follower
-	if f.gate == nil || f.gate.SettledHeight() == e.settled.Height() {
-		return
-	}
-
-	f.gate = nil
-	list, err := f.readPage(e.settled.Cut().Number, settledBy)
-	if err != nil {
-		return
-	}
-	if op, err := e.settled.Open(list); err == nil {
-		e.setGate(op)
-	}
 }
 
 // enter makes the opening's height the current one. What an older generation decided is undone, and what

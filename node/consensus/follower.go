@@ -139,6 +139,29 @@ func (f *follower) merged() {
 	f.recent.forget(f.settled.Cut().Number)
 }
 
+// setGate replaces the opening against which new intents are checked. The next status has it too.
+func (f *follower) setGate(op *ledger.Opening) {
+	f.gate = op
+	f.Pool.SetGate(windowGate{gate{op}, f.Status})
+}
+
+// moveGate puts a gate that stands on an older state onto the one that an event has settled. That is as far as a
+// node gets that is catching up. If the events cannot be read, the node has no gate until it opens a newer cut.
+func (f *follower) moveGate(settledBy uint64) {
+	if f.gate == nil || f.gate.SettledHeight() == f.settled.Height() {
+		return
+	}
+
+	f.gate = nil
+	list, err := f.readPage(f.settled.Cut().Number, settledBy)
+	if err != nil {
+		return
+	}
+	if op, err := f.settled.Open(list); err == nil {
+		f.setGate(op)
+	}
+}
+
 // jumped notes that a peer's state has replaced the settled one.
 func (f *follower) jumped() {
 	f.gate, f.aged, f.agedOf, f.searched = nil, nil, nil, search{}

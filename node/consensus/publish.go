@@ -25,7 +25,7 @@ func (e *Engine) facts() height.Facts {
 // publish refreshes what others see. The state, the gate and the union of a status are of one height.
 func (e *Engine) publish() {
 	if e.merged != nil {
-		e.moveGate(e.merged.settledBy)
+		e.follower.moveGate(e.merged.settledBy)
 	}
 
 	head, slot := e.Vault.Head()
