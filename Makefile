@@ -169,11 +169,14 @@ js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## the JavaScript p
 
 # make test runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
+# make test alters every signed field for Go. This gives the same variants to another client.
+SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
 
 js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page, x402 and the payment scenarios on a real network
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/wallet-page.test.js test/x402.test.js
 	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
 	SCENARIO_CLIENTS=js $(SCENARIOS)
+	SIGNED_CLIENT=js $(SIGNED)
 
 NEXT = clients/js/test/x402/next
 x402: build js-build $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
@@ -198,6 +201,7 @@ clients/js/node_modules/.package-lock.json: clients/js/package-lock.json
 python: build clients/python/.venv/made ## the Python package in clients/python: the golden vectors, and a payment on a real network (needs Python 3.11)
 	PYTHONPATH=clients/python PYTHONDONTWRITEBYTECODE=1 clients/python/.venv/bin/python -m unittest discover --start-directory clients/python/tests
 	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=python $(SCENARIOS)
+	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)
 clients/python/.venv/made: clients/python/requirements.txt
 	python3 -m venv --clear clients/python/.venv
 	clients/python/.venv/bin/pip install --quiet --disable-pip-version-check --requirement $<
