@@ -124,4 +124,5 @@ test('docs/build/shop.md and x402.md on a network with a window', bounded, async
   followed['shop.md'](await follow('shop.md', cwd));
   const said = await follow('x402.md', cwd);
   assert.match(said, /402 Payment Required[^]*200 \{"forecast":"sunny"\}/, said);
+  assert.match(said, /4020 200 \{"forecast":"sunny"\}\n4021 200 \{"forecast":"windy"\}/, said);
 });

@@ -1,0 +1,57 @@
+"""Reads requests and answers of ASGI. Upstream's middleware shows neither body to a facilitator."""
+
+import json
+import re
+from collections import deque
+from collections.abc import Callable
+
+from starlette.types import ASGIApp, Message, Receive, Scope, Send
+
+from ._sales import Answer
+from ._wire import MAX_ANSWER_BYTES, PaymentError, digest
+
+# How many bytes of an upload tell two requests apart. They stay in memory until the handler reads them.
+_MAX_COMPARED_BYTES = 32 << 20
+# The headers that belong to one connection or one client, and are not repeated.
+_LOCAL = re.compile("connection|content-length|date|set-cookie|transfer-encoding")
+
+
+async def read_request(scope: Scope, receive: Receive) -> tuple[str, Receive]:
+    """Returns the digest of a request, and a `receive` that still has all of its body."""
+    messages: deque[Message] = deque()
+    body = bytearray()
+    while len(body) < _MAX_COMPARED_BYTES and (not messages or messages[-1].get("more_body")):
+        messages.append(await receive())
+        if messages[-1]["type"] == "http.disconnect":
+            raise PaymentError("invalid_payload", "the body of the request has broken off")
+        body += messages[-1].get("body", b"")
+
+    async def replay() -> Message:
+        return messages.popleft() if messages else await receive()
+
+    target = (scope["raw_path"] + (scope["query_string"] and b"?" + scope["query_string"])).decode("latin-1")
+    head = json.dumps([scope["method"], target], separators=(",", ":"))
+    return digest(head.encode() + body[:_MAX_COMPARED_BYTES]), replay
+
+
+async def run_whole(app: ASGIApp, scope: Scope, receive: Receive, send: Send, see: Callable[[Answer], None]) -> None:
+    """Runs a handler, and passes its answer on only when it is whole. Upstream would sell a stream that breaks off."""
+    start: Message = {}
+    body = bytearray()
+
+    async def collect(message: Message) -> None:
+        if message["type"] == "http.response.start":
+            start.update(message)
+            return
+        if len(body) > MAX_ANSWER_BYTES:  # The refusal has left, and this ends an endless stream.
+            raise PaymentError("answer_too_large", f"at most {MAX_ANSWER_BYTES} bytes are sold")
+
+        body.extend(message.get("body", b""))
+        if not message.get("more_body") or len(body) > MAX_ANSWER_BYTES:
+            headers = {name.decode().lower(): value.decode("latin-1") for name, value in start.get("headers", ())}
+            answer = Answer(start["status"], {k: v for k, v in headers.items() if not _LOCAL.fullmatch(k)}, bytes(body))
+            see(answer)
+            await send(start)
+            await send({"type": "http.response.body", "body": answer.body})
+
+    await app({**scope, "extensions": {}}, receive, collect)  # With extensions, a file could leave by its path.

@@ -1,0 +1,162 @@
+"""The payer's rules: a call signs once, and ends with its nonce used by the payment or by a cancel."""
+
+import asyncio
+import json
+import os
+import re
+import time
+from collections.abc import Coroutine
+from dataclasses import asdict, dataclass
+from typing import Any, TypeVar
+
+from .. import intent
+from ..errors import NodeError
+from ..signature import Keypair
+from ._funds import Funds, Hold
+from ._link import MARGIN, Link, is_proven, log, signing_key
+from ._store import Store
+from ._wire import Payment, PaymentError, encode_header, is_bytes, memo_of
+
+T = TypeVar("T")
+
+# The most seconds that a seller gets for its handler.
+LONGEST_TIMEOUT = 300
+# The seconds for which a call may keep others from getting a nonce.
+_GRACE = 10
+
+
+@dataclass(frozen=True)
+class Call(Payment):
+    """A stored payment with its request. `digest` covers the caller's headers and the body, which are not stored."""
+
+    header: str
+    method: str
+    url: str
+    digest: str
+
+
+def timeout_of(offer: dict[str, Any]) -> int:
+    """Returns the seconds that the seller of an offer gets for its handler."""
+    return int(min(offer["maxTimeoutSeconds"], LONGEST_TIMEOUT))
+
+
+class Calls:
+    """Keeps the payments of one key, from their signature until their record is deleted."""
+
+    def __init__(self, link: Link, key: Keypair, wallet: str, store: Store) -> None:
+        self._link, self._key, self._wallet, self._store = link, key, wallet, store
+        self._funds = Funds(link, {"pay", "cancel"})
+        self._undecided: dict[str, Hold] = {}  # the calls of this process whose nonce may be unused
+        self._active: set[str] = set()  # the records that this process is working on
+        self.tasks: set[asyncio.Task[Any]] = set()  # the work that outlives a cancelled caller
+
+    def spawn(self, work: Coroutine[Any, Any, T]) -> asyncio.Task[T]:
+        """Starts work that must end even if its caller is cancelled."""
+        task = asyncio.create_task(work)
+        self.tasks.add(task)
+        task.add_done_callback(self.tasks.discard)
+        return task
+
+    async def reserve(self, offer: dict[str, Any], secret: str) -> Hold:
+        """Checks an offer, and reserves its funds. `open` must follow."""
+        network, realm = self._link.network, offer.get("extra", {}).get("realm")
+        known = any(m.mint == offer["asset"] for m in network.mints) and is_bytes(realm, 16)
+        if not known or not re.fullmatch("[0-9]{1,19}", offer["amount"]) or timeout_of(offer) <= 0:
+            raise PaymentError("invalid_offer", "an offer needs a known mint, base units, a timeout and extra.realm")
+
+        amount = int(offer["amount"])
+        terms = {"kind": "pay", "from": self._wallet, "to": offer["payTo"], "mint": offer["asset"], "amount": amount}
+        terms |= {"fee": network.fee(amount) or None, "memo": memo_of(realm, secret)}
+        hold = Hold(terms if self._wallet == self._key.address else terms | {"signer": self._key.address})
+        await self._funds.reserve(hold, timeout_of(offer))
+        return hold
+
+    async def open(self, hold: Hold, payment: dict[str, Any], request: tuple[str, str, str]) -> Call:
+        """Signs a reserved payment into upstream's payload, and stores it with the method, URL and digest."""
+        network = self._link.network
+        try:
+            hold.intent = await self._sign(hold.intent, timeout_of(payment["accepted"]))
+            hold.id = intent.intent_id(network, hold.intent)
+            self._undecided[hold.id] = hold
+            self._active.add(hold.id)
+
+            payload = payment["payload"] | {"intent": json.loads(intent.to_json(network, hold.intent))}
+            call = Call(hold.id, hold.intent, encode_header(payment | {"payload": payload}), *request)
+            await self._link.run(self._store.add, call.record("call"), json.dumps(asdict(call)).encode())
+            return call
+        except BaseException:
+            self._funds.release(hold)
+            raise
+
+    async def left(self) -> list[Call]:
+        """Returns the stored calls that nothing in this process is working on. The caller must close them."""
+        names = [name for name in await self._link.run(os.listdir, self._store.directory) if name.endswith(".call")]
+        records = [await self._link.run(self._store.get, name) for name in names]
+        calls = [Call(**json.loads(record)) for record in records if record]
+        mine = (self._link.network.hash, self._wallet, self._key.address)
+        calls = [c for c in calls if (c.intent["network"], c.intent["from"], signing_key(c.intent)) == mine]
+        calls = [c for c in calls if c.id not in self._active]
+        self._active.update(c.id for c in calls)
+        return calls
+
+    async def close(self, call: Call, seconds: float, *, expected: bool = False) -> bool:
+        """Uses up the nonce of a call, and reports whether the payment did. Only then does the record stay."""
+        paid = await self._use_nonce(call, seconds, expected)
+        if hold := self._undecided.get(call.id):
+            self._funds.release(hold)
+        if paid is None:
+            self._active.discard(call.id)
+            detail = f"neither {call.id} nor its cancel is confirmed; call resume() later"
+            raise PaymentError("settlement_pending", detail, call.id)
+
+        self._undecided.pop(call.id, None)
+        if not paid:
+            self.forget(call)
+        return paid
+
+    def forget(self, call: Call) -> None:
+        """Deletes the record of a call whose nonce is used. It does not await, so no cancellation loses an answer."""
+        try:
+            self._store.delete(call.record("call"))
+        except OSError as error:
+            log.warning("the record of %s is not deleted: %s", call.id, error)
+        self._active.discard(call.id)
+
+    async def _sign(self, terms: intent.Intent, timeout: int) -> intent.Intent:
+        """Signs under a free nonce. The window of nonces moves with a height, and only up to the lowest unused one."""
+        lifetime = min(timeout + 2 * self._link.window, self._link.network.max_age["default"])
+        end = time.monotonic() + timeout
+        while True:
+            try:
+                return await self._link.run(self._link.client.sign, self._key, terms, lifetime)
+            except NodeError as error:
+                if error.code != "nonce_out_of_window" or time.monotonic() >= end:
+                    raise
+
+            lowest = (await self._link.nonces(terms)).floor + 1
+            for hold in list(self._undecided.values()):
+                if hold.intent["nonce"] == lowest and hold.intent["created"] + _GRACE <= time.time():
+                    await self._use_nonce(Payment(hold.id, hold.intent), self._link.proof_wait, False)
+            await asyncio.sleep(self._link.poll_interval)
+
+    async def _use_nonce(self, payment: Payment, seconds: float, expected: bool) -> bool | None:
+        """Reports whether the payment or its cancel has used the nonce. None means that no proof shows either."""
+        link, i = self._link, payment.intent
+
+        async def step() -> bool | None:
+            before = await link.status(payment.id, wait=expected)
+            if is_proven(before):
+                return True
+            if before.state != "pending" and i["expires"] + MARGIN < time.time():
+                return False  # No clock ends a pending intent, because a height that is under way may hold it.
+
+            # With the payment's time, every run signs the same cancel, and so finds the proof of an earlier run's.
+            draft = {name: v for name, v in i.items() if name in ("network", "from", "signer", "nonce", "created")}
+            draft |= {"kind": "cancel", "expires": i["created"] + link.client.file.lifetime}
+            try:
+                return False if await link.submit(intent.sign(link.network, self._key, draft)) else None
+            except PaymentError as error:  # The payment may have taken the nonce, which the next step shows.
+                log.info("the cancel of %s is refused: %s", payment.id, error)
+                return None
+
+        return await link.persist(seconds, step)

@@ -1,0 +1,108 @@
+"""The format of a payment (docs/spec/x402.md)."""
+
+import base64
+import hashlib
+import json
+import re
+from collections.abc import Awaitable, Callable
+from dataclasses import dataclass
+from typing import Any
+
+import httpx
+from x402.http.clients.httpx import PaymentError as UpstreamError
+
+from .. import intent
+from ..errors import IntentError, ParadoxError
+
+# The longest PAYMENT-SIGNATURE header, and the longest body that is sold or bought, which both sides hold in memory.
+MAX_HEADER_BYTES = 12 << 10
+MAX_ANSWER_BYTES = 32 << 20
+# The seconds by which a seller's records outlive their intent, and so for which a payer asks for a paid answer.
+RETENTION = 600
+
+
+class PaymentError(ParadoxError, UpstreamError):  # Upstream would wrap an error of any other class.
+    """A payment is refused, or a call has no answer. `code` is a reason of docs/spec/x402.md, and `id` the intent.
+
+    With `paid_without_answer`, `await error.ask_again()` asks for the answer again, and pays nothing.
+    """
+
+    ask_again: Callable[[], Awaitable[httpx.Response]] | None = None
+
+    def __init__(self, code: str, detail: str, id: str = "") -> None:
+        super().__init__(f"{code}: {detail}")
+        self.code, self.detail, self.id = code, detail, id
+
+
+@dataclass(frozen=True)
+class Payment:
+    """A signed payment."""
+
+    id: str
+    intent: intent.Intent
+
+    @property
+    def until(self) -> int:
+        """Returns when its records are deleted, in unix seconds."""
+        return int(self.intent["expires"] + RETENTION)
+
+    def record(self, kind: str) -> str:
+        """Returns the name of one of its records."""
+        return f"{self.until}.{self.id}.{kind}"
+
+
+def network_name(network: intent.Network) -> str:
+    """Returns the name that x402 has for a network. CAIP-2 allows 32 characters after the colon."""
+    return f"paradox:{network.hash[:32]}"
+
+
+def is_bytes(value: object, length: int) -> bool:
+    """Reports whether a value is so many bytes in base64url without padding."""
+    return isinstance(value, str) and re.fullmatch(f"[A-Za-z0-9_-]{{{-(-length * 4 // 3)}}}", value) is not None
+
+
+def digest(data: bytes) -> str:
+    """Returns the SHA-256 of bytes, in base64url without padding."""
+    return base64.urlsafe_b64encode(hashlib.sha256(data).digest()).decode().rstrip("=")
+
+
+def memo_of(realm: str, secret: str) -> str:
+    """Returns the memo that binds a payment to a seller's store and to the holder of a secret."""
+    return "x402 " + digest(f"paradox/x402/1 {realm} {secret}".encode())
+
+
+def as_object(value: object) -> dict[str, Any]:
+    """Returns a JSON object as it is, and an empty one for any other value."""
+    return value if isinstance(value, dict) else {}
+
+
+def encode_header(value: object) -> str:
+    """Writes one of x402's headers, which are JSON objects in base64."""
+    return base64.b64encode(json.dumps(value, separators=(",", ":")).encode()).decode()
+
+
+def decode_header(header: str | None) -> dict[str, Any]:
+    """Reads one of x402's headers. A missing or malformed one is empty."""
+    try:
+        return as_object(json.loads(base64.b64decode(header or "", validate=True)))
+    except (ValueError, RecursionError):
+        return {}
+
+
+def read_payment(network: intent.Network, realm: str, payload: object) -> Payment:
+    """Checks all of a payload that needs neither an offer nor a node."""
+    fields = as_object(payload)
+    if not is_bytes(fields.get("secret"), 32):
+        raise PaymentError("invalid_payload", "payload.secret must be 32 bytes in base64url")
+
+    try:
+        signed = intent.from_json(network, json.dumps(fields.get("intent")))
+        id = intent.verify(network, signed)
+    except IntentError as error:
+        raise PaymentError(error.code, f"payload.intent: {str(error)[:300]}") from error
+
+    if signed["kind"] != "pay":
+        raise PaymentError("wrong_kind", f"the intent is of the kind {signed['kind']}, not a payment")
+    if signed.get("memo") != memo_of(realm, fields["secret"]):
+        raise PaymentError("wrong_memo", "the memo is not that of this seller's realm and the secret")
+    return Payment(id, signed)
