@@ -172,14 +172,14 @@ SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
 # make test alters every signed field for Go. This gives the same variants to another client.
 SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
 
-js-quick: js-checks $(CHROMIUM) $(CADDY) ## make js with only the wallet page, x402 and the payment scenarios on a real network
+js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js with only the wallet page, x402 and the payment scenarios on a real network
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/wallet-page.test.js test/x402.test.js
 	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
 	SCENARIO_CLIENTS=js $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)
 
 NEXT = clients/js/test/x402/next
-x402: build js-build $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
+x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
 	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
 	node --test --test-reporter=spec clients/js/test/x402/table.js
 $(NEXT)/node_modules/.package-lock.json: $(NEXT)/package-lock.json

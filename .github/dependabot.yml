@@ -10,7 +10,7 @@ updates:
         update-types: [minor, patch]
 
   - package-ecosystem: npm
-    directories: [/, /akash/sdl, /clients/js, /program/svm, /tools/js, /web/openapi, /web/solana, /web/test]
+    directories: [/, /akash/sdl, /clients/js, /clients/js/test/x402/next, /program/svm, /tools/js, /web/openapi, /web/solana, /web/test]
     schedule:
       interval: weekly
     groups:

@@ -1,7 +1,7 @@
 // x402 with upstream's packages on a real network: one payment buys one run of the handler, and a payer gets the answer or is not charged.
 import assert from 'node:assert/strict';
 import { execFile, spawn } from 'node:child_process';
-import { createHash, createPrivateKey, randomBytes, sign } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { createServer, get } from 'node:http';
@@ -413,23 +413,6 @@ async function assertSpent (...payments) {
   }
 }
 
-/** Uses the nonces 2 to 1,024 of a wallet for payments of one base unit. It signs natively, which takes a fraction of the time. */
-async function fillNonces ({ file, signer: { address } }) {
-  const bytes = Buffer.from(JSON.parse(readFileSync(file, 'utf8')));
-  const [d, x] = [bytes.subarray(0, 32), bytes.subarray(32)].map((half) => half.toString('base64url'));
-  const key = createPrivateKey({ format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', d, x } });
-  const signer = { address, sign: async ({ message }) => sign(null, message, key) };
-  const terms = { from: address, to: till.signer.address, mint: 'TUSD', amount: 1n, created: BigInt(Math.floor(Date.now() / 1000)) };
-
-  for (let first = 2; first < 1024; first += 93) {
-    const drafts = Array.from({ length: 93 }, (_, k) => createPayIntent(client.network, { ...terms, nonce: BigInt(first + k) }));
-    const signed = await Promise.all(drafts.map((draft) => signIntent(client.network, signer, draft, { verify: () => true })));
-    const body = `{"intents":[${signed.map((intent) => intentToJson(client.network, intent))}]}`;
-    const { results } = await (await fetch(`${net.nodes[0]}/api/intents`, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json();
-    assert.deepEqual(results.filter(({ code }) => code), []);
-  }
-}
-
 const goodsOf = async (calls) => (await Promise.allSettled(calls)).filter((c) => c.value?.ok).length;
 
 describe('the payer', () => {
@@ -591,19 +574,6 @@ describe('the payer', () => {
     clock.ahead = 10_000;
     assert.equal((await payer.fetch(url)).status, 200);
     await assertSpent(forgotten);
-  });
-
-  test('cancels a slow call that keeps the window of nonces from moving', async () => {
-    const { url, gate } = await shop();
-    const [wallet, clock] = [await walletFor(4), shiftedClock()];
-    const payer = paying(wallet, { clock });
-    const [slow] = [payer.fetch(`${url}/held`), await once(gate, 'held')];
-
-    await fillNonces(wallet);
-    clock.ahead = 10_000;
-    assert.equal((await payer.fetch(url)).status, 200);
-    gate.emit('open');
-    assert.deepEqual([(await slow).status, await funds(wallet)], [402, 3n * 1001n - 1023n]);
   });
 
   test('ends every call with its nonce used, whatever the seller says', async () => {

@@ -7,10 +7,10 @@ import { createFileStore, readKeypairFile, readNetworkFile } from '@phantom-para
 import { createPayer } from '@phantom-paradox/x402';
 import { x402Client } from '@x402/core/client';
 
-const { NETWORK, NODE, STORE, KEY } = process.env;
+const { NETWORK, NODE, STORE, KEY, FROM } = process.env;
 const payer = createPayer({
   network: await readNetworkFile(NETWORK), nodes: [NODE], pollInterval: 50, answerTimeout: Number(process.env.ANSWER_TIMEOUT),
-  store: createFileStore(STORE), signer: await readKeypairFile(KEY), dollars: ['TUSD'],
+  store: createFileStore(STORE), signer: await readKeypairFile(KEY), from: FROM, dollars: ['TUSD'],
 });
 const client = new x402Client().register(payer.network, payer.scheme);
 

@@ -1,12 +1,13 @@
 // The table. Each row says how many runs of the handler and how many charges its calls must cause, and checks what the payer gets.
 import assert from 'node:assert/strict';
+import { createPrivateKey, sign } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
+import { readFileSync } from 'node:fs';
 
-import { createCancelIntent, intentFromJson, signIntent } from '@phantom-paradox/core';
+import { createCancelIntent, createPayIntent, intentToJson, signIntent } from '@phantom-paradox/core';
 
 const decode = (header) => JSON.parse(atob(header ?? 'e30='));
 const reasonOf = ({ headers }) => decode(headers['payment-response']).errorReason ?? decode(headers['payment-required']).error;
-const intentOf = (stage) => intentFromJson(stage.client.network, JSON.stringify(decode(stage.payments[0]).payload.intent));
 
 const lost = () => Promise.reject(new Error('lost'));
 const unavailable = { status: 503 };
@@ -38,7 +39,7 @@ async function buy (stage, path, details) {
 
 /** Asserts that a seller who has kept the first payment can no longer use it. */
 async function assertCancelled (stage) {
-  const [{ id, refused }] = await stage.client.sendAll([intentOf(stage)]);
+  const [{ id, refused }] = await stage.client.sendAll([stage.intentOf()]);
   if (refused?.code !== 'nonce_used') await assert.rejects(stage.client.waitFor(id, 'settled'), /nonce_used|cancelled/);
 }
 
@@ -51,6 +52,30 @@ function outage (stage) {
     return unavailable;
   };
   return once(gateway, 'asked');
+}
+
+/** Returns the JSON of the first payment with other terms. It signs natively, which takes a fraction of the time. */
+async function altered (stage, changes) {
+  const { client: { network }, wallet: { file, signer: { address } } } = stage;
+  const bytes = Buffer.from(JSON.parse(readFileSync(file, 'utf8')));
+  const [d, x] = [bytes.subarray(0, 32), bytes.subarray(32)].map((half) => half.toString('base64url'));
+  const signer = { address, sign: async ({ message }) => sign(null, message, createPrivateKey({ format: 'jwk', key: { kty: 'OKP', crv: 'Ed25519', d, x } })) };
+  const { from, to, mint, amount, memo, nonce, created } = stage.intentOf();
+  const draft = createPayIntent(network, { from, to, mint, amount, memo, nonce, created, ...changes });
+  return JSON.parse(intentToJson(network, await signIntent(network, signer, draft, { verify: () => true })));
+}
+
+/** Uses the 1,023 nonces after that of the first payment, which fills the key's window. */
+async function fillNonces (stage) {
+  const { from, nonce } = stage.intentOf();
+  const ask = async (path, init) => (await fetch(stage.net.nodes[0] + path, init)).json();
+  while (BigInt((await ask(`/api/user/nonce?wallet=${from}`)).floor) + 1n < nonce) await stage.client.clocks();
+
+  for (let first = 1; first < 1024; first += 93) {
+    const intents = await Promise.all(Array.from({ length: 93 }, (_, k) => altered(stage, { amount: 1n, nonce: nonce + BigInt(first + k) })));
+    const { results } = await ask('/api/intents', { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify({ intents }) });
+    assert.deepEqual(results.filter(({ code }) => code), []);
+  }
 }
 
 const answers = {
@@ -110,6 +135,33 @@ export const scenarios = [
     },
   },
   {
+    name: 'a bad payment is refused before the handler', runs: 1, charges: 1,
+    play: async (stage) => {
+      const [got, want] = [[], []];
+      stage.relay = async (pass) => {
+        const good = decode(stage.payments[0]);
+        const { from, nonce, created } = stage.intentOf();
+        const having = (changes) => btoa(JSON.stringify({ ...good, payload: { ...good.payload, ...changes } }));
+        const terms = {
+          wrong_amount: { amount: 999n }, wrong_payee: { to: stage.net.file.feeOwner }, expired: { lifetime: 2 }, not_yet_valid: { created: created + 3600n },
+          nonce_used: { nonce: 1n }, nonce_out_of_window: { nonce: nonce + 5000n },
+        };
+        const bad = { invalid_payload: '%', wrong_memo: having({ secret: 'A'.repeat(43) }), bad_encoding: having({ intent: from }) };
+        bad.bad_signature = having({ intent: { ...good.payload.intent, sig: (await altered(stage, { amount: 1n })).sig } });
+        for (const [reason, changes] of Object.entries(terms)) bad[reason] = having({ intent: await altered(stage, changes) });
+
+        for (const [reason, header] of Object.entries(bad)) {
+          const refusal = await pass({ headers: { 'payment-signature': header } });
+          got.push(refusal.status === 400 ? JSON.parse(refusal.body).error : reasonOf(refusal));
+          want.push(reason);
+        }
+        return pass();
+      };
+      await buy(stage, '/json');
+      assert.deepEqual(got, want);
+    },
+  },
+  {
     name: 'a payment passes the proxy once', runs: 1, charges: 1, only: 'next',
     play: async (stage) => {
       let again;
@@ -121,7 +173,7 @@ export const scenarios = [
     name: 'a payer who cancels gets no part of the answer', runs: 1, charges: 0,
     play: async (stage) => {
       stage.work = async () => {
-        const { from, nonce, created } = intentOf(stage);
+        const { from, nonce, created } = stage.intentOf();
         const { client, wallet: { signer } } = stage;
         const [{ id }] = await client.sendAll([await signIntent(client.network, signer, createCancelIntent(client.network, { from, nonce, created }))]);
         await client.waitFor(id, 'confirmed');
@@ -141,6 +193,18 @@ export const scenarios = [
       const others = await Promise.all([1, 2, 3].map(() => stage.call('/json')));
       gate.emit('open');
       assert.deepEqual([...others, await slow].map(({ status }) => status), [200, 200, 200, 204]);
+    },
+  },
+  {
+    name: 'a slow call is cancelled if it holds up the window of nonces', runs: 2, charges: 1, slow: true, only: 'express',
+    play: async (stage) => {
+      const gate = new EventEmitter();
+      stage.work = (path) => path === '/empty' && Promise.all([once(gate, 'open'), gate.emit('held')]);
+      const [slow] = [stage.call('/empty'), await once(gate, 'held')];
+      await fillNonces(stage);
+      await buy(stage, '/json');
+      gate.emit('open');
+      assert.equal((await slow).status, 402);
     },
   },
   {
@@ -235,6 +299,18 @@ export const scenarios = [
     play: async (stage) => assert.deepEqual([(await stage.call('/dear')).code, stage.payments], ['insufficient_funds', []]),
   },
   {
+    name: 'a session pays up to its budget', runs: 2, charges: 2, slow: true,
+    play: async (stage) => {
+      const { client, net, wallet } = stage;
+      const { file, signer } = await net.fundedWallet(`session-${wallet.signer.address}`);
+      const { id } = await client.openSession({ signer: wallet.signer, key: signer.address, mint: 'TUSD', maxVolume: 2002n, actions: ['cancel', 'pay'] });
+      await Promise.all([client.waitFor(id, 'settled'), stage.start('payer', { KEY: file })]);
+      const outcomes = await Promise.all([1, 2, 3].map(() => stage.call('/json')));
+      await stage.start('payer');
+      assert.deepEqual(outcomes.map(({ status, code }) => status ?? code).sort(), [200, 200, 'session_volume']);
+    },
+  },
+  {
     name: 'a seller whose node is down answers 503', runs: 0, charges: 0,
     play: async (stage) => {
       stage.nodeIsDown = true;
@@ -252,7 +328,7 @@ export const scenarios = [
   {
     name: 'a process with a store of its own names the cause', runs: 0, charges: 0,
     play: async (stage) => {
-      stage.relay = (pass) => stage.start('seller', 'other').then(() => pass());
+      stage.relay = (pass) => stage.start('seller', { STORE: `${stage.wallet.file}.other` }).then(() => pass());
       assert.match(reasonOf(await stage.call('/json')), /^wrong_realm: .*must share one store/);
     },
   },

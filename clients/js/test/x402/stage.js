@@ -7,6 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
 import { createParadoxClient } from '@phantom-paradox/client';
+import { intentFromJson, intentId } from '@phantom-paradox/core';
 
 import { launch } from '../network.js';
 
@@ -62,14 +63,14 @@ export class Stage {
     Object.assign(this, { runs: [], payments: [], relay: (pass) => pass(), work: () => {}, nodeIsDown: false });
   }
 
-  /** Starts the seller or the payer, after it has killed the one that runs. */
-  async start (role, store = role) {
+  /** Starts the seller or the payer, after it has killed the one that runs. `changes` replace variables. */
+  async start (role, changes = {}) {
     await this.kill(role);
     const [command, ...args] = commands[this.pair[role]];
     const env = {
       ...process.env, NEXT_TELEMETRY_DISABLED: '1', PYTHONPATH: path('../../../python'), ANSWER_TIMEOUT: `${answerTimeout}`,
-      NETWORK: join(this.net.home, 'network.json'), NODE: role === 'seller' ? this.node : this.net.nodes[0], STORE: `${this.wallet.file}.${store}`,
-      KEY: this.wallet.file, PAY_TO: this.payTo, BACKEND: this.backend,
+      NETWORK: join(this.net.home, 'network.json'), NODE: role === 'seller' ? this.node : this.net.nodes[0], STORE: `${this.wallet.file}.${role}`,
+      KEY: this.wallet.file, FROM: this.wallet.signer.address, PAY_TO: this.payTo, BACKEND: this.backend, ...changes,
     };
     const { said, kill } = await launch(command, 'Ready', { env }, ...args);
     this.#processes[role] = { kill, url: /http:\/\/127\.0\.0\.1:\d+/.exec(said)[0] };
@@ -89,8 +90,16 @@ export class Stage {
     return this.order('call', { ...details, url: origin + path, body: body?.toString('base64') });
   }
 
-  async funds () {
-    return (await this.client.wallet(this.wallet.signer.address)).entries[0]?.confirmed ?? 0n;
+  /** Returns the intent of a payment that has passed the gateway. */
+  intentOf (header = this.payments[0]) {
+    return intentFromJson(this.client.network, JSON.stringify(JSON.parse(atob(header)).payload.intent));
+  }
+
+  /** Counts the payments that the network has taken, by their proofs. */
+  async charges () {
+    const ids = new Set(this.payments.map((header) => intentId(this.client.network, this.intentOf(header))));
+    const statuses = await Promise.all([...ids].map((id) => this.client.status(id)));
+    return statuses.filter((status) => status.confirmed ?? status.accepted).length;
   }
 
   async close () {

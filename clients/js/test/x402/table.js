@@ -8,12 +8,14 @@ import { scenarios } from './scenarios.js';
 import { Stage } from './stage.js';
 
 const { QUICK, PAIRS = '' } = process.env;
-const all = [['express', 'fetch'], ['express', 'axios'], ['hono', 'fetch'], ['hono with the standard Response', 'axios'], ['next', 'fetch'], ['next', 'axios']];
-const quick = [['express', 'axios'], ['hono', 'fetch']];
+const quick = [['express', 'axios'], ['hono', 'fetch'], ['fastapi', 'httpx']];
+const all = [
+  ...quick, ['express', 'fetch'], ['hono with the standard Response', 'axios'], ['next', 'fetch'], ['next', 'axios'],
+  ['fastapi', 'fetch'], ['fastapi', 'axios'], ['express', 'httpx'], ['hono', 'httpx'], ['next', 'httpx'],
+];
 const pairs = (QUICK ? quick : all).map(([seller, payer]) => ({ seller, payer, name: `${payer} pays ${seller}` })).filter(({ name }) => name.match(PAIRS));
 
 const bounded = { timeout: deadline };
-const cost = 1001n; // the price and the network's fee
 
 let net, till;
 
@@ -31,7 +33,9 @@ describe('x402', { concurrency: 3 }, () => {
 
       before(async () => {
         stage = await Stage.open(net, till.signer.address, pair, await net.fundedWallet(`payer${k}`, '0.5'));
-        while (await stage.funds() === 0n) await stage.client.clocks();
+        for (const { signer } of [till, stage.wallet]) {
+          while ((await stage.client.wallet(signer.address)).entries.length === 0) await stage.client.clocks();
+        }
         await Promise.all([stage.start('seller'), stage.start('payer')]);
       }, bounded);
 
@@ -40,9 +44,8 @@ describe('x402', { concurrency: 3 }, () => {
       for (const { name, runs, charges, play } of scenarios.filter(({ slow, only = pair.seller }) => only === pair.seller && !(QUICK && slow))) {
         test(name, bounded, async () => {
           stage.reset();
-          const had = await stage.funds();
           await play(stage);
-          assert.deepEqual({ runs: stage.runs.length, charged: had - await stage.funds() }, { runs, charged: BigInt(charges) * cost });
+          assert.deepEqual({ runs: stage.runs.length, charges: await stage.charges() }, { runs, charges });
         });
       }
     });

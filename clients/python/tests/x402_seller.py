@@ -1,0 +1,60 @@
+"""The seller on FastAPI for the table in clients/js/test/x402, which starts it. Its handlers are those of shop.js."""
+
+import os
+import socket
+from collections.abc import AsyncIterator
+
+import httpx
+import uvicorn
+from fastapi import FastAPI, Request, Response
+from fastapi.responses import JSONResponse, RedirectResponse, StreamingResponse
+from paradox import Client, read_network
+from paradox.x402 import Seller
+from x402 import x402ResourceServer
+from x402.http.types import PaymentOption, RouteConfig
+
+env = os.environ
+client = Client(env["NODE"], read_network(env["NETWORK"]), int(env["ANSWER_TIMEOUT"]) / 1000)
+seller = Seller(client, env["PAY_TO"], env["STORE"], poll_interval=0.05)
+backend = httpx.AsyncClient(base_url=env["BACKEND"], timeout=None, trust_env=False)
+
+
+def route(price: str = "0.001 TUSD", **extra: str) -> RouteConfig:
+    return RouteConfig(accepts=PaymentOption("exact", env["PAY_TO"], price, seller.network, extra=extra))
+
+
+app = FastAPI()
+routes = {"/dear": route("0.9 TUSD"), "/upfront": route(paymentFlow="upfront"), "/*": route()}
+seller.protect(app, routes, x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme))
+
+
+async def parts(goods: str, name: str) -> AsyncIterator[bytes]:
+    yield goods.encode()
+    if name == "broken":
+        raise RuntimeError("the stream breaks off, as the test wants")
+    yield bytes([255, 0])
+
+
+@app.api_route("/{name}", methods=["GET", "POST"])
+async def answer(name: str, request: Request) -> Response:
+    goods = (await backend.get(name)).text
+    headers = {"x-goods": goods}
+    match name:
+        case "echo":
+            return Response(goods.encode() + await request.body(), 201, headers)
+        case "stream" | "broken":
+            return StreamingResponse(parts(goods, name), headers=headers)
+        case "moved":
+            return RedirectResponse(f"{env['BACKEND']}/{goods}", 303)
+        case "empty":
+            return Response(None, 204, headers)
+        case "fail":
+            return Response(None, 500)
+        case "throw":
+            raise RuntimeError("the handler fails, as the test wants")
+    return JSONResponse(goods, headers=headers)
+
+
+listener = socket.create_server(("127.0.0.1", 0))
+print(f"http://127.0.0.1:{listener.getsockname()[1]} Ready", flush=True)
+uvicorn.Server(uvicorn.Config(app, log_level="warning")).run([listener])
