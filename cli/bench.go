@@ -33,12 +33,23 @@ type nettingRunCmd struct {
 	Wallet      string `help:"Also print the statement of this wallet." placeholder:"WALLET"`
 	SVG         string `name:"svg" help:"Draw gross against net into this file." placeholder:"FILE"`
 	Asset       string `help:"The mint to draw; default: the one with the largest gross volume." placeholder:"MINT"`
+
+	debtFlags `embed:""`
 }
 
 func (n nettingRunCmd) Run(ctx context.Context, a *app) error {
 	args := command.Args{
 		File: n.File, Obligations: n.Obligations, Explain: n.Explain, Wallet: n.Wallet, SVG: n.SVG,
 		Asset: n.Asset, JSON: a.json, Payments: true, CSV: n.CSV,
+	}
+	if n.isSet() {
+		options, err := n.options(n.Obligations)
+		if err != nil {
+			return err
+		}
+		args.List = &command.ListArgs{SetOff: n.SetOff, Funds: n.Funds}
+		args.List.File = options[0]
+		args.List.AllowSimilar = n.AllowSimilar
 	}
 	if err := args.Validate(); err != nil {
 		return errInput.Wrap(err)

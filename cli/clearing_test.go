@@ -29,7 +29,8 @@ func TestTheClearingGuide(t *testing.T) {
 	page{"clearing.md", "demo/you", nil, 5, []string{
 		"gross    390 TUSD", "net      70 TUSD", "In the worst case",
 		"0.12 TUSD  50.12 TUSD", "deposited 50.12 TUSD", "0.12 TUSD  20.12 TUSD", "deposited 20.12 TUSD",
-		"6, of which 6 are settled", "the committee accepted this intent",
+		"6, of which 6 are settled", "the committee accepted this intent", "withdrew 39.93 TUSD",
+		"280 is discharged, and 110 stays open", "330 TUSD is discharged, and 60 TUSD stays open",
 	}, nil}.run(t)
 }
 

@@ -17,7 +17,7 @@ func TestContacts(t *testing.T) {
 	s.expect(0, "alice is "+alice, "contacts", "add", "alice", alice)
 	s.expect(0, "", "contacts", "add", "alice", alice)
 	s.expect(2, "contacts remove alice", "contacts", "add", "alice", bob)
-	s.expect(2, "not a valid name", "contacts", "add", "a b", bob)
+	s.expect(2, "not a valid name", "contacts", "add", "=a", bob)
 	s.expect(2, "not a valid name", "contacts", "add", bob, bob)
 	s.expect(2, "key", "contacts", "add", "bob", "robert")
 	s.expect(2, "testnet up --home DIR founds one", "testnet", "fund", "alice", "--home", s.home)

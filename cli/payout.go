@@ -17,6 +17,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
@@ -40,9 +41,9 @@ type payoutCmd struct {
 	SkipProblems bool   `help:"Pay the other rows although some have problems."`
 	RetryFailed  bool   `help:"Pay the rows anew that the node reports as failed."`
 
-	IgnoreColumn []string `sep:"none" help:"A column that is neither read nor checked." placeholder:"TITLE"`
+	listFlags `embed:""`
 
-	AllowSimilar    bool `help:"Pay rows that resemble an earlier payment of the wallet."`
+	AllowSimilar    bool `help:"Pay rows that resemble each other or an earlier payment."`
 	AllowIncomplete bool `help:"Pay although the node's history lacks payments of the wallet."`
 	offCurveFlag    `embed:""`
 	waitFlags       `embed:""`
@@ -95,12 +96,16 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 	if err := c.loadKeys(ctx, t, p); err != nil {
 		return err
 	}
+	book, err := addressbook.Read(t.config.Home)
+	if err != nil {
+		a.note("warning: %v\n", err) // A sheet of addresses needs no contacts.
+	}
 
 	if p.Node, err = c.connect(ctx, a); err != nil {
 		return err
 	}
 	defer p.Node.Close()
-	if p.Sheet, err = c.read(ctx, p); err != nil {
+	if p.Sheet, err = c.read(ctx, p, book); err != nil {
 		return c.explainUnreachable(err)
 	}
 
@@ -109,7 +114,7 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 	defer p.Outbox.Close()
-	return c.explainUnreachable(c.pay(ctx, a, p))
+	return c.explainUnreachable(c.pay(ctx, a, p, book))
 }
 
 func (c payoutCmd) loadKeys(ctx context.Context, t *vaultClient, p *payout.Payout) error {
@@ -123,7 +128,11 @@ func (c payoutCmd) loadKeys(ctx context.Context, t *vaultClient, p *payout.Payou
 }
 
 // read reads the file.
-func (c payoutCmd) read(ctx context.Context, p *payout.Payout) (*payout.Sheet, error) {
+func (c payoutCmd) read(ctx context.Context, p *payout.Payout, book contacts) (*payout.Sheet, error) {
+	options, err := debtFlags{listFlags: c.listFlags}.options(c.File)
+	if err != nil {
+		return nil, err
+	}
 	f, err := os.Open(c.File)
 	if err != nil {
 		return nil, errInput.Wrap(err)
@@ -140,7 +149,7 @@ func (c payoutCmd) read(ctx context.Context, p *payout.Payout) (*payout.Sheet, e
 		return nil, err
 	}
 
-	sheet, err := payout.ReadMapped(f, p.Network, mint, userfile.Mapping{Ignore: c.IgnoreColumn})
+	sheet, err := payout.ReadMapped(f, p.Network, mint, options[0], book)
 	if err != nil {
 		return nil, badInput("%s: %w", c.File, err)
 	}
@@ -148,7 +157,7 @@ func (c payoutCmd) read(ctx context.Context, p *payout.Payout) (*payout.Sheet, e
 }
 
 // pay shows the plan and, unless something is in the way, carries it out.
-func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout) error {
+func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book contacts) error {
 	plan, err := p.Plan(ctx)
 	if err != nil {
 		return err
@@ -160,11 +169,12 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout) error {
 	}
 
 	show := func(w io.Writer) {
-		c.showPlan(w, p.Sheet, plan)
+		c.showPlan(w, p.Sheet, plan, book)
 		showWorstCase(w, p.Wait, plan)
 	}
 	if c.DryRun || obstacle != nil {
-		answer := map[string]any{"plan": plan, "columns": p.Sheet.Columns, "rows": p.Sheet.Rows}
+		answer := map[string]any{"plan": plan, "columns": p.Sheet.Reading.Columns, "rows": p.Sheet.Rows}
+		answer["reading"] = p.Sheet.Reading
 		if p.Sheet.Warning != "" {
 			answer["note"] = p.Sheet.Warning
 		}
@@ -203,14 +213,15 @@ func (c payoutCmd) writeResult(path string, s *payout.Sheet) error {
 	return nil
 }
 
-func (c payoutCmd) showPlan(w io.Writer, s *payout.Sheet, plan *payout.Plan) {
+func (c payoutCmd) showPlan(w io.Writer, s *payout.Sheet, plan *payout.Plan, book contacts) {
 	showReading(w, s)
 	if plan.Incomplete != "" {
 		fmt.Fprintf(w, "history  incomplete: %s\n", plan.Incomplete)
 	}
 	fmt.Fprintf(w, "rows     %d, of which %d were paid before\n", len(s.Rows), len(s.In(payout.Paid))+plan.Taken)
 	for _, r := range plan.Due[:min(len(plan.Due), shownRows)] {
-		fmt.Fprintf(w, "pays     %s to %s, memo %q (line %d)\n", formatAmount(r.Amount, r.Mint), r.To, r.Memo, r.Line)
+		fmt.Fprintf(w, "pays     %s to %s, memo %q (line %d)\n", formatAmount(r.Amount, r.Mint), payeeLabel(r, book),
+			r.Memo, r.Line)
 	}
 	if more := len(plan.Due) - shownRows; more > 0 {
 		fmt.Fprintf(w, "         and %d more\n", more)
@@ -237,27 +248,25 @@ func (c payoutCmd) showPlan(w io.Writer, s *payout.Sheet, plan *payout.Plan) {
 	}
 }
 
+// payeeLabel returns a row's address with a name. Whoever wrote the file can give any name to any address,
+// so the home's contacts come first.
+func payeeLabel(r *payout.Row, book contacts) string {
+	switch key, isContact := book[r.Name]; {
+	case book.Name(r.To) != "" || r.Name == "":
+		return sanitize.Line(book.Label(&r.To))
+	case isContact:
+		return fmt.Sprintf("%s (the file says %s, but that contact is %s)", r.To, userfile.Quote(r.Name), key)
+	}
+	return fmt.Sprintf("%s (the file says %s)", r.To, userfile.Quote(r.Name))
+}
+
 // showReading prints which parts of the file were read, and which were not.
 func showReading(w io.Writer, s *payout.Sheet) {
 	if s.Warning != "" {
 		fmt.Fprintf(w, "note     %s\n", s.Warning)
 	}
 
-	var read, ignored []string
-	for _, c := range s.Columns.Read {
-		if c.Title != "" && c.Title != c.Name {
-			c.Name += " from " + userfile.Quote(c.Title)
-		}
-		read = append(read, c.Name)
-	}
-	fmt.Fprintf(w, "columns  %s\n", strings.Join(read, ", "))
-
-	for _, title := range s.Columns.Ignored {
-		ignored = append(ignored, userfile.Quote(title))
-	}
-	if len(ignored) > 0 {
-		fmt.Fprintf(w, "ignored  %s\n", strings.Join(ignored, ", "))
-	}
+	s.Reading.Print(w)
 	for _, r := range s.Skipped {
 		fmt.Fprintf(w, "ignored  line %d, %s\n", r.Line, userfile.Quote(r.Text))
 	}
@@ -271,7 +280,8 @@ func (c payoutCmd) report(a *app, s *payout.Sheet, result string, stopped error)
 			counts = append(counts, fmt.Sprintf("%d %s", n, state))
 		}
 	}
-	printed := a.print(map[string]any{"result": result, "rows": s.Rows}, func(w io.Writer) {
+	answer := map[string]any{"result": result, "rows": s.Rows, "reading": s.Reading}
+	printed := a.print(answer, func(w io.Writer) {
 		fmt.Fprintf(w, "%s; the result is in %s\n", strings.Join(counts, ", "), result)
 	})
 

@@ -3,6 +3,7 @@ package cli
 import (
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
@@ -16,7 +17,7 @@ const deadlineGrace = 30 * time.Second
 // waitFlags let a payout wait for incoming payments.
 type waitFlags struct {
 	WaitForFunds bool   `help:"Sign rows that only incoming payments will cover. Needs --deadline."`
-	Deadline     string `help:"When to cancel what is left: 2h, or 2026-03-31T17:00:00Z." placeholder:"TIME"`
+	Deadline     string `help:"When to cancel what is left: 2h, 2d, or 2026-03-31T17:00:00Z." placeholder:"TIME"`
 }
 
 // wait returns what the flags say, or nil if the payout does not wait.
@@ -29,11 +30,12 @@ func (f waitFlags) wait(a *app, file *network.File) (*payout.Wait, error) {
 	}
 
 	deadline, err := time.Parse(time.RFC3339, f.Deadline)
-	if d, notDuration := time.ParseDuration(f.Deadline); notDuration == nil && d >= 0 {
+	if d, notDuration := parseDays(f.Deadline); notDuration == nil && d >= 0 {
 		deadline, err = a.now().Add(d), nil
 	}
 	if err != nil {
-		return nil, badInput("--deadline %q: give a duration such as 2h, or a time such as 2026-03-31T17:00:00Z", f.Deadline)
+		return nil, badInput("--deadline %q: give a duration such as 2h or 2d, or a time such as 2026-03-31T17:00:00Z",
+			f.Deadline)
 	}
 
 	w, last := &payout.Wait{Deadline: deadline, Grace: deadlineGrace}, ""
@@ -47,6 +49,15 @@ func (f waitFlags) wait(a *app, file *network.File) (*payout.Wait, error) {
 		}
 	}
 	return w, nil
+}
+
+// parseDays is [time.ParseDuration] for a duration that may begin with days of 24 hours, as 1d12h does.
+func parseDays(text string) (time.Duration, error) {
+	days, rest, found := strings.Cut(text, "d")
+	if !found || strings.Trim(days, "0123456789.") != "" {
+		return time.ParseDuration(text)
+	}
+	return time.ParseDuration(strings.Repeat(days+"h", 24) + rest) // It adds the terms, and refuses an overflow.
 }
 
 // showWorstCase prints what the wallet risks by signing rows before the others have signed theirs.

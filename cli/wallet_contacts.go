@@ -62,7 +62,7 @@ func (l contactsListCmd) Run(a *app, c *config.Loaded) error {
 
 type contactsAddCmd struct {
 	contactsFlags `embed:""`
-	Name          string `arg:"" help:"The name: up to 31 of a-z A-Z 0-9 . _ -."`
+	Name          string `arg:"" help:"The name, such as bob or a company's, in up to 100 bytes."`
 	Key           string `arg:"" help:"The wallet's key."`
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"golang.org/x/text/unicode/norm"
 
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -40,6 +41,20 @@ type Debts struct {
 	Unit string
 	// Warnings name what may have been meant otherwise, such as two spellings of a name.
 	Warnings []string
+	// Reading tells which columns and rows of the list were read.
+	Reading *openitems.Reading
+}
+
+// ListOptions say how [ReadList] reads a list.
+type ListOptions struct {
+	// File has what the user says about the columns and rows.
+	File openitems.Options
+	// AllowSimilar counts rows that seem to repeat another.
+	AllowSimilar bool
+	// Pairs keeps the sums by debtor and creditor, for a picture or a set-off.
+	Pairs bool
+	// Progress, if not nil, is called with the rows and bytes read now and then.
+	Progress func(rows, bytes int64)
 }
 
 // Format returns an amount of Flows as a decimal number.
@@ -55,12 +70,21 @@ func (d *Debts) Format(amount Int128) string {
 // ReadDebts adds up a CSV of debtor, creditor and amount, as spreadsheets save it; see
 // docs/spec/netting.md. Every debtor counts as having enough, so sums are all there is to netting.
 // With pairs, the flows can be drawn. progress, if not nil, is called with the rows and bytes read
-// now and then. Memory grows with the names, not with the rows.
+// now and then. Memory grows with the names and their pairs, and with up to a million references.
 func ReadDebts(r io.Reader, pairs bool, progress func(rows, bytes int64)) (*Debts, error) {
-	o := newObligations(r, pairs)
+	return ReadList(r, ListOptions{Pairs: pairs, Progress: progress})
+}
+
+// ReadList is [ReadDebts] with all options.
+func ReadList(r io.Reader, options ListOptions) (*Debts, error) {
+	o := newObligations(r, true) // A credit note needs the sum of its pair.
 	o.fractions = true
-	if _, err := o.read(progress); err != nil {
+	o.options = options
+	if _, err := o.read(options.Progress); err != nil {
 		return nil, err
+	}
+	if !options.Pairs {
+		o.Flows.pairs = nil
 	}
 
 	o.warnOfAlikeNames()
@@ -74,9 +98,9 @@ func ReadObligations(r io.Reader, pairs bool, progress func(rows, bytes int64)) 
 
 // The columns of a list of obligations.
 const (
-	debtorColumn = iota
-	creditorColumn
-	amountColumn
+	debtorColumn   = openitems.Debtor
+	creditorColumn = openitems.Creditor
+	amountColumn   = openitems.Amount
 )
 
 // An obligations reads one list.
@@ -85,7 +109,11 @@ type obligations struct {
 	in        io.Reader
 	bytes     int64
 	fractions bool
-	table     *userfile.Table
+	options   ListOptions
+	table     *openitems.Debts
+	seen      openitems.Seen
+	// credits are the sums of the credit notes, or nil.
+	credits *Flows
 
 	// units are the spellings of the list's unit so far, and token is the address that it names, if any.
 	units []string
@@ -118,10 +146,7 @@ func (o *obligations) read(progress func(rows, bytes int64)) (_ *Flows, err erro
 	if progress == nil {
 		progress = func(int64, int64) {}
 	}
-	o.table, err = userfile.NewTable(o,
-		userfile.Column{Names: []string{"debtor", "from", "payer", "borrower", "sender"}},
-		userfile.Column{Names: []string{"creditor", "to", "payee", "lender", "receiver", "recipient"}},
-		userfile.Column{Names: []string{"amount", "sum", "value", "debt"}, Amount: true},
+	o.table, err = openitems.NewDebts(o, o.options.File, nil,
 		userfile.Column{Names: []string{"currency", "mint", "asset", "token"}, Optional: true, ByTitle: true, Unit: true})
 
 	for err == nil {
@@ -130,10 +155,15 @@ func (o *obligations) read(progress func(rows, bytes int64)) (_ *Flows, err erro
 		}
 	}
 
+	if errors.Is(err, io.EOF) {
+		o.Reading = o.table.Reading
+		err = o.finish()
+	}
+
 	switch {
-	case !errors.Is(err, io.EOF):
+	case err != nil:
 		return nil, fmt.Errorf("%w: %w", ErrObligations, err)
-	case o.Rows == 0:
+	case o.Rows == 0 && len(o.Reading.Skipped) == 0:
 		return nil, fmt.Errorf("%w: no rows; want debtor,creditor,amount on each line", ErrObligations)
 	case o.table.Warning() != "":
 		o.Warnings = append(o.Warnings, o.table.Warning())
@@ -146,7 +176,7 @@ func (o *obligations) read(progress func(rows, bytes int64)) (_ *Flows, err erro
 // row reads and adds the next row.
 func (o *obligations) row() error {
 	row, err := o.table.Next()
-	if err = cmp.Or(err, row.Err); err != nil {
+	if err != nil {
 		return err
 	}
 
@@ -160,17 +190,18 @@ func (o *obligations) row() error {
 		}
 	}
 
-	amount, err := o.table.Amount(row, amountColumn)
-	if !o.fractions && (err != nil && strings.HasPrefix(row.Cells[amountColumn], "-") || amount.Places > 0) {
+	if !o.fractions && (row.Credit || row.Amount.Places > 0) {
 		problem := "amount " + userfile.Quote(row.Cells[amountColumn]) + " is not a whole number from 0 up"
 		return &userfile.Error{Line: row.Line, Problem: problem}
 	}
-	if err != nil {
-		return err
+	if row.BadAmount != nil {
+		return row.BadAmount
 	}
 
-	if err = o.checkUnits(o.table.Units(amount), row.Line); err == nil {
-		err = o.add(row.Cells, amount)
+	row.Cells[debtorColumn] = plainName(row.Cells[debtorColumn])
+	row.Cells[creditorColumn] = plainName(row.Cells[creditorColumn])
+	if err = o.checkUnits(o.table.Units(row.Amount), row.Line); err == nil {
+		err = cmp.Or(o.checkItem(&row), o.add(&row))
 	}
 	if err != nil {
 		return &userfile.Error{Line: row.Line, Problem: err.Error()}
@@ -178,27 +209,52 @@ func (o *obligations) row() error {
 	return nil
 }
 
-// add adds an obligation.
-func (o *obligations) add(cells []string, amount userfile.Amount) error {
-	// Sums stay below 2^122, so that neither ten times one of them nor one more amount overflows.
-	tooLarge := func() bool { return o.Flows.Gross.Hi >= 1<<58 }
-	for ; o.Decimals < amount.Places && !tooLarge(); o.Decimals++ {
-		o.Flows.timesTen()
-	}
-	units := FromUint64(amount.Digits)
-	for range o.Decimals - amount.Places {
-		units = units.timesTen()
+// add adds an obligation or a credit note.
+func (o *obligations) add(row *openitems.Item) error {
+	flows := o.Flows
+	if row.Credit {
+		if o.credits == nil {
+			o.credits = NewFlows("", true)
+		}
+		flows = o.credits
 	}
 
-	o.Rows++
-	o.Flows.add(plainName(cells[debtorColumn]), plainName(cells[creditorColumn]), units)
+	for ; o.Decimals < row.Amount.Places && !o.Flows.isTooLarge() && !o.credits.isTooLarge(); o.Decimals++ {
+		o.Flows.timesTen()
+		if o.credits != nil {
+			o.credits.timesTen()
+		}
+	}
+
+	units := o.scaled(row.Amount)
+	if o.Rows++; o.Rows <= openitems.ShownRows {
+		o.table.Reading.Show(row, row.Cells[debtorColumn], row.Cells[creditorColumn], o.Format(units))
+	}
+	flows.add(row.Cells[debtorColumn], row.Cells[creditorColumn], units)
+
 	switch {
-	case tooLarge():
-		return errors.New("the sum has more than 36 digits; round the amounts")
-	case o.Flows.Wallets() > MaxObligationWallets:
+	case o.Flows.isTooLarge() || o.credits.isTooLarge():
+		return errTooManyDigits
+	case flows.Wallets() > MaxObligationWallets:
 		return fmt.Errorf("more than %d different names", MaxObligationWallets)
 	}
 	return nil
+}
+
+// errTooManyDigits means that the sums of a list do not fit.
+var errTooManyDigits = errors.New("the sum has more than 36 digits; round the amounts")
+
+// isTooLarge reports whether the sums have reached 2^122. Below that, neither ten times one of them nor one
+// more amount overflows. f may be nil.
+func (f *Flows) isTooLarge() bool { return f != nil && f.Gross.Hi >= 1<<58 }
+
+// scaled returns an amount in units of the list's last decimal place, which must not be before its own.
+func (d *Debts) scaled(amount userfile.Amount) Int128 {
+	units := FromUint64(amount.Digits)
+	for range d.Decimals - amount.Places {
+		units = units.timesTen()
+	}
+	return units
 }
 
 // timesTen returns ten times an amount that is not negative.

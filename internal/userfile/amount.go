@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/width"
 )
@@ -53,7 +54,48 @@ func (a Amount) BaseUnits(decimals int) (uint64, error) {
 // grouped. 1,234 and 1.234 are read as the file's other amounts suggest. If those do not tell, they
 // are refused, except that 1.234 has a decimal point in a file that is separated by commas.
 func (t *Table) Amount(row Row, column int) (Amount, error) {
-	a, err := t.amount(row.Cells[column], row.Line)
+	return t.amountIn(row.Cells[column], row, column)
+}
+
+// SignedAmount is [Table.Amount] for a cell that may be negative, as -5, 5- and (5) are.
+func (t *Table) SignedAmount(row Row, column int) (_ Amount, negative bool, _ error) {
+	text, negative := cutSign(row.Cells[column])
+	a, err := t.amountIn(text, row, column)
+	return a, negative, err
+}
+
+// Peek reads any cell as [Table.SignedAmount] would, but learns no decimal mark from it.
+func (t *Table) Peek(cell string) (_ Amount, negative bool, _ error) {
+	mark := t.mark
+	text, negative := cutSign(cell)
+	a, err := t.amount(text, t.markLine)
+	t.mark = mark
+	return a, negative, err
+}
+
+// cutSign returns a cell without its minus sign or its brackets, and reports whether it had them.
+func cutSign(cell string) (string, bool) {
+	if cell == "" || (isDigit(cell[0]) && isDigit(cell[len(cell)-1])) {
+		return cell, false
+	}
+
+	first := strings.IndexAny(cell, "0123456789")
+	last := strings.LastIndexAny(cell, "0123456789")
+	if from, to := strings.Index(cell, "("), strings.Index(cell, ")"); 0 <= from && from < first && last < to {
+		return Trim(cell[:from] + cell[from+1:to] + cell[to+1:]), true
+	}
+
+	at := strings.IndexAny(cell, "-−–")
+	if at < 0 || first < 0 || (first < at && at < last) || (at > last && strings.ContainsAny(cell[last:at], ".,")) {
+		return cell, false // 12,- is twelve.
+	}
+	_, size := utf8.DecodeRuneInString(cell[at:])
+	return Trim(cell[:at] + cell[at+size:]), true
+}
+
+// amountIn reads the text of a row's amount.
+func (t *Table) amountIn(text string, row Row, column int) (Amount, error) {
+	a, err := t.amount(text, row.Line)
 	if err != nil {
 		problem := fmt.Sprintf("%s %s %v", t.columns[column].Names[0], Quote(row.Cells[column]), err)
 		return Amount{}, &Error{Line: row.Line, Problem: problem}
@@ -121,6 +163,8 @@ func cutUnit(cell string) (number, unit string, err error) {
 
 	before, after := Trim(cell[:from]), Trim(cell[to:])
 	switch unit = before + after; {
+	case strings.HasPrefix(after, ",") || strings.HasPrefix(after, "."):
+		return "", "", errNotAmount
 	case strings.ContainsAny(unit, "-−–("):
 		return "", "", errors.New("is negative")
 	case before != "" && after != "", unit != "" && !isUnit(unit):

@@ -46,7 +46,7 @@ func (t *Table) UnitsIn(text string) (units []string) {
 			strings.Contains(text, word+";")
 		followsIn := k > 0 && isAmong(" in en em ", words[k-1])
 
-		if isScaleInText(word) || (endsPhrase && t.isCode(word)) || (followsIn && t.isCurrency(word)) ||
+		if isScaleInText(word) || (endsPhrase && t.IsCode(word)) || (followsIn && t.isCurrency(word)) ||
 			(followsIn && endsPhrase && isAmong(currencyNames, word)) {
 			units = append(units, word)
 		}
@@ -57,6 +57,10 @@ func (t *Table) UnitsIn(text string) (units []string) {
 		if t.isKnownUnit(word) || (hasCase && looksLikeCode(word)) || isAddress(word) {
 			units = append(units, word)
 		}
+	}
+
+	for k, unit := range units {
+		units[k] = t.currency(unit)
 	}
 	return units
 }

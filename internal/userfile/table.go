@@ -17,6 +17,10 @@ type Column struct {
 	// Names are the titles that the column may have, in lower case. Errors use the first, and the
 	// first wins if a header has several.
 	Names []string
+	// Others are the titles, as [Squeeze] returns them, that count in a header without any of Names. The first wins.
+	Others []string
+	// Given means that a header may lack this required column, because the caller knows its value.
+	Given bool
 	// Optional means that a file may lack the column. Optional columns come last.
 	Optional bool
 	// ByTitle means that only a file with a header can have this optional column.
@@ -58,6 +62,7 @@ type Table struct {
 
 	at     []int // at has the index in a row of each column, or -1.
 	header int   // header is the line of the first header, or 0.
+	latest int   // latest is the line of the latest header, or 0.
 	width  int   // width is the most cells of a row.
 	titled int   // titled counts the cells up to the last one with a title.
 
@@ -132,7 +137,7 @@ func (t *Table) learn(whole bool, head []byte) {
 		}
 		for i, c := range t.columns {
 			if c.Amount && row.Err == nil && probe.mark == 0 {
-				_, _ = probe.Amount(row, i) // Errors are reported when the row is read.
+				_, _, _ = probe.SignedAmount(row, i) // Errors are reported when the row is read.
 			}
 		}
 	}
@@ -208,7 +213,7 @@ func (t *Table) readUnknownHeader(cells []string) bool {
 	found := false
 	for i, c := range t.columns {
 		at := slices.IndexFunc(cells, func(cell string) bool { return slices.Contains(c.Names, title(cell)) })
-		if at >= 0 && at != i {
+		if at >= 0 && (at != i || !t.mapping.isFree(cells[at])) {
 			return false
 		}
 		found = found || at == i && c.Amount
@@ -258,6 +263,7 @@ func (t *Table) Titles() (read, ignored []string) {
 
 // takeTitles keeps what a header says beside the places of the columns.
 func (t *Table) takeTitles(cells []string) {
+	t.latest = t.rows.start
 	t.titles, t.roles = slices.Clone(cells), make([]role, len(cells))
 	for k, cell := range cells {
 		t.roles[k] = roleOf(title(cell))
@@ -296,15 +302,16 @@ func (t *Table) checkPartialHeader(cells []string) error {
 	found := 0
 	for _, c := range t.columns {
 		switch {
-		case slices.ContainsFunc(cells, func(cell string) bool { return slices.Contains(c.Names, title(cell)) }):
+		case slices.ContainsFunc(cells, func(cell string) bool { return slices.Contains(c.Names, title(cell)) }),
+			t.mapping.chosen(c, cells) >= 0:
 			found++
-		case !c.Optional:
+		case !c.Optional && !c.Given && len(t.mapping.candidates(c, cells)) == 0:
 			missing = append(missing, c.Names[0])
 		}
 	}
 
 	hasNumber := slices.ContainsFunc(cells, func(cell string) bool { return cell != "" && isDigit(cell[0]) })
-	if found == 0 || len(cells) < 2 || hasNumber {
+	if found == 0 || len(missing) == 0 || len(cells) < 2 || hasNumber {
 		return nil
 	}
 	return t.rows.errorf("the header has no column %s; name the columns %s", strings.Join(missing, " or "), t.names())
@@ -334,23 +341,19 @@ func (t *Table) readHeader(cells []string) (bool, error) {
 	at := make([]int, len(t.columns))
 	var twice error
 	for i, c := range t.columns {
-		var found []int
-		for k, cell := range cells {
-			switch rank := slices.Index(c.Names, title(cell)); {
-			case rank < 0 || t.mapping.ignores(cell):
-			case len(found) > 0 && rank == 0 && title(cells[found[0]]) != c.Names[0]:
-				found = []int{k}
-			case len(found) == 0 || rank == 0 || title(cells[found[0]]) != c.Names[0]:
-				found = append(found, k)
-			}
-		}
-
-		if len(found) == 0 && !c.Optional {
+		found := t.mapping.candidates(c, cells)
+		if len(found) == 0 && !c.Optional && !c.Given {
 			return false, nil
 		}
 		if at[i] = append(found, -1)[0]; len(found) > 1 {
 			twice = t.rows.errorf("columns %d and %d could both be the %s; rename one", found[0]+1, found[1]+1, c.Names[0])
 		}
+	}
+
+	// With only the amount to go by, a row such as "Total,-5" must not pass for a header.
+	hasDigit := func(cell string) bool { return strings.ContainsFunc(cell, unicode.IsDigit) }
+	if t.columns[0].Given && slices.Max(at[:t.required()-1]) < 0 && slices.ContainsFunc(cells, hasDigit) {
+		return false, nil
 	}
 
 	t.at, t.width, t.titled = at, len(cells), len(withoutEmptyEnd(cells))
@@ -466,6 +469,9 @@ func (t *Table) pick(cells []string) error {
 	for i, at := range t.at {
 		if at >= 0 && at < len(cells) {
 			t.cells[i] = cells[at]
+		}
+		if t.columns[i].Unit {
+			t.cells[i] = t.currency(t.cells[i])
 		}
 		short = short || at >= len(cells) && !t.columns[i].Optional
 	}

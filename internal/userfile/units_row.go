@@ -100,7 +100,7 @@ func (t *Table) TitleUnit() string {
 		return ""
 	}
 
-	return t.unit.Name
+	return t.currency(t.unit.Name)
 }
 
 // Units returns everything that the latest row and its header say about the unit of its amount, also
@@ -109,13 +109,13 @@ func (t *Table) TitleUnit() string {
 func (t *Table) Units(a Amount) []Unit {
 	t.units = t.units[:0]
 	if a.Unit != "" {
-		t.units = append(t.units, Unit{Name: a.Unit})
+		t.units = append(t.units, Unit{Name: t.currency(a.Unit)})
 	}
 
 	for i, c := range t.columns {
 		switch {
 		case c.Amount && t.TitleUnit() != "":
-			t.units = append(t.units, t.unit)
+			t.units = append(t.units, Unit{Name: t.TitleUnit(), Column: t.unit.Column})
 		case c.Unit && t.cells[i] != "":
 			t.units = append(t.units, Unit{Name: t.cells[i], Column: t.titles[t.at[i]]})
 		}
@@ -148,7 +148,7 @@ func (t *Table) isUnitIn(r role, cell string) bool {
 	case measure:
 		return t.isCurrency(cell) || (!isAmong(" k m ct ft mn miles raw dozens pounds ", cell) && t.isKnownUnit(cell))
 	case untitled:
-		return isScaleInText(cell) || t.isCode(cell)
+		return isScaleInText(cell) || t.IsCode(cell)
 	case contract, secondUnit:
 		return isAddress(cell) && !slices.Contains(t.cells, cell)
 	default:
@@ -156,25 +156,22 @@ func (t *Table) isUnitIn(r role, cell string) bool {
 	}
 }
 
-// isCode reports whether a word is a currency as it is written in any place: a sign, or a code in capitals.
-func (t *Table) isCode(word string) bool {
+// IsCode reports whether a word is a currency as it is written in any place: a sign, or a code in capitals.
+func (t *Table) IsCode(word string) bool {
 	return t.isCurrency(word) && (word == strings.ToUpper(word) || slices.Contains(t.amountColumn().Tokens, word))
 }
 
 // mayBeUnitIn reports whether a cell looks like a unit, in a column that is not a place for one.
 func (t *Table) mayBeUnitIn(r role, cell string) bool {
-	return t.isCode(cell) || isScaleInText(cell) || (r == untitled && isAddress(cell) && !slices.Contains(t.cells, cell))
+	return t.IsCode(cell) || isScaleInText(cell) || (r == untitled && isAddress(cell) && !slices.Contains(t.cells, cell))
 }
 
 // addUnread adds the cells of the latest row that are not read, and count as its unit.
 func (t *Table) addUnread(guess bool, counts func(r role, cell string) bool) {
 	for k, cell := range t.rows.cells {
-		if k >= len(t.roles) || cell == "" || t.roles[k] == hidden || slices.Contains(t.at, k) {
-			continue
-		}
-
-		if counts(t.roles[k], cell) {
-			t.units = append(t.units, Unit{Name: cell, Column: cmp.Or(t.titles[k], "without a title"), Guess: guess})
+		if cell != "" && t.IsUnread(k) && counts(t.roles[k], cell) {
+			title := cmp.Or(t.titles[k], "without a title")
+			t.units = append(t.units, Unit{Name: t.currency(cell), Column: title, Guess: guess})
 		}
 	}
 }

@@ -2,6 +2,7 @@ package command
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"encoding/csv"
 	"encoding/json"
@@ -10,6 +11,7 @@ import (
 	"io"
 	"unicode/utf8"
 
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/netting"
@@ -25,10 +27,24 @@ func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr
 	defer func() { _ = in.Close() }() // read only
 
 	bar := newProgress(stderr, size)
-	d, err := netting.ReadDebts(in, a.SVG != "", bar.show)
+	list := *cmp.Or(a.List, new(ListArgs))
+	list.SetOff = list.SetOff || list.Funds != ""
+	list.Pairs = a.SVG != "" || list.SetOff
+	list.Progress = bar.show
+	d, err := netting.ReadList(in, list.ListOptions)
 	bar.done(err == nil)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name(a.Obligations), err)
+	}
+
+	paid := d.Flows
+	if list.SetOff {
+		if paid, err = setOff(ctx, d, list, stdin); err != nil {
+			return err
+		}
+	}
+	if a.CSV && !d.Reading.IsPlain() {
+		d.Reading.Print(stderr)
 	}
 	for _, w := range d.Warnings {
 		printf(stderr, "warning: %s: %s\n", name(a.Obligations), w)
@@ -38,13 +54,30 @@ func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr
 		printf(stderr, "note: the amounts are in %s\n", sanitize.Line(d.Unit))
 	}
 
-	if err := printDebts(stdout, d, a); err != nil {
+	if err := printDebts(stdout, d, paid, a); err != nil {
 		return fmt.Errorf("print the result: %w", err)
 	}
 	if a.SVG == "" {
 		return nil
 	}
-	return draw(a.SVG, d.Flows, picture.Labels{Title: name(a.Obligations), Decimals: d.Decimals})
+	return draw(a.SVG, paid, picture.Labels{Title: name(a.Obligations), Decimals: d.Decimals, NoFees: true})
+}
+
+// setOff returns the part of the debts that the funds can discharge.
+func setOff(ctx context.Context, d *netting.Debts, list ListArgs, stdin io.Reader) (*netting.Flows, error) {
+	var funds map[string]netting.Int128
+	if list.Funds != "" {
+		in, _, err := open(ctx, list.Funds, stdin, netting.MaxObligationBytes)
+		if err != nil {
+			return nil, fmt.Errorf("--funds: %w", err)
+		}
+		defer func() { _ = in.Close() }() // read only
+
+		if funds, err = d.ReadFunds(in, list.ListOptions); err != nil {
+			return nil, fmt.Errorf("%s: %w", name(list.Funds), err)
+		}
+	}
+	return d.Flows.SetOff(funds)
 }
 
 // A payment is a transfer as it is printed.
@@ -63,14 +96,30 @@ type debtSummary struct {
 	Saving   string    `json:"saving"`
 	Unit     string    `json:"unit,omitempty"`
 	Payments []payment `json:"payments,omitzero"`
+
+	// Discharged and Open are the two parts of the gross in a set-off.
+	Discharged string `json:"discharged,omitempty"`
+	Open       string `json:"open,omitempty"`
+	// Reading is nil if the list is plain.
+	Reading *openitems.Reading `json:"reading,omitempty"`
 }
 
-// printDebts prints the result in the form that the flags select.
-func printDebts(stdout io.Writer, d *netting.Debts, a Args) error {
+// printDebts prints the result in the form that the flags select. paid is d.Flows, or a set-off of them.
+func printDebts(stdout io.Writer, d *netting.Debts, paid *netting.Flows, a Args) error {
 	f := d.Flows
-	s := debtSummary{d.Rows, f.Wallets(), d.Format(f.Gross), d.Format(f.Net()), f.Saving(), d.Unit, nil}
+	s := debtSummary{
+		Rows: d.Rows, Wallets: f.Wallets(), Gross: d.Format(f.Gross), Net: d.Format(f.Net()), Saving: f.Saving(),
+		Unit: d.Unit,
+	}
+	if paid != f {
+		s.Discharged = d.Format(paid.Gross)
+		s.Open = d.Format(f.Gross.Sub(paid.Gross))
+	}
+	if !d.Reading.IsPlain() {
+		s.Reading = d.Reading
+	}
 	if a.Payments || a.CSV {
-		transfers := f.Transfers()
+		transfers := paid.Transfers()
 		s.Payments = make([]payment, len(transfers))
 		for i, t := range transfers {
 			s.Payments[i] = payment{t.From, t.To, d.Format(t.Amount)}
@@ -107,6 +156,12 @@ func (s *debtSummary) writeText(w io.Writer) {
 		s.Rows, s.Wallets, s.Gross, s.Net, s.Saving)
 	if s.Unit != "" {
 		printf(w, "unit     %s\n", sanitize.Line(s.Unit))
+	}
+	if s.Discharged != "" {
+		printf(w, "set-off  %s is discharged, and %s stays open\n", s.Discharged, s.Open)
+	}
+	if s.Reading != nil {
+		s.Reading.Print(w)
 	}
 	if len(s.Payments) > 0 {
 		printf(w, "\n")

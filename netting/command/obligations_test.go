@@ -61,7 +61,7 @@ func TestObligationsThatCannotBeAddedAreRefused(t *testing.T) {
 		"from,to,amount,cents\nA,B,12,50\n":                  `the column "cents" may be a part of the amount`,
 		"A,B,50¢\nB,A,5\n":                                   `in whole units, and others are in "¢"`,
 		"from,to,amount,note\nA,B,1,200.50\n":                "line 2: the amount may be 1,200.50",
-		"A,B,5\nTotal,,5\n":                                  "line 2: creditor has 0 bytes",
+		"A,B,5\nAnna,,5\n":                                   "line 2: creditor has 0 bytes",
 		"A,B,18446744073709551615\nA,B,0.000000000000000001": "line 2: the sum has more than 36 digits",
 	} {
 		if _, _, err := run(t, Args{Obligations: "-"}, text); err == nil || !strings.Contains(err.Error(), want) {

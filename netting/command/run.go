@@ -31,6 +31,17 @@ type Args struct {
 	JSON        bool   // of obligations: print one JSON line
 	Payments    bool   // Payments adds who pays whom to the result of obligations.
 	CSV         bool   // CSV prints only who pays whom, as CSV.
+
+	// List says how the obligations are read and set off, and may be nil.
+	List *ListArgs
+}
+
+// ListArgs are the flags for a list of obligations.
+type ListArgs struct {
+	netting.ListOptions
+	// SetOff discharges only what the file Funds allows or, without one, what needs no money.
+	SetOff bool
+	Funds  string
 }
 
 // Validate refuses flags that contradict each other.
@@ -42,6 +53,10 @@ func (a *Args) Validate() error {
 		return errors.New("--explain, --wallet and --asset are about a case; --obligations has nothing to refuse and one mint")
 	case a.CSV && (a.Obligations == "" || a.JSON):
 		return errors.New("--csv prints the payments of --obligations FILE, and excludes --json")
+	case a.List != nil && a.Obligations == "":
+		return errors.New("--funds, --set-off and the flags about columns and rows need --obligations FILE")
+	case a.List != nil && a.List.Funds == "-" && a.Obligations == "-":
+		return errors.New("--funds and --obligations cannot both be standard input")
 	case a.Asset != "" && a.SVG == "":
 		return errors.New("--asset selects what --svg draws: give --svg FILE as well")
 	}

@@ -133,7 +133,11 @@ func (d *drawing) stack(of func(*node) float64, room float64) side {
 }
 
 func (d *drawing) gross() {
-	d.panelTitle(d.grossLeft-bar, d.grossRight+bar, "All that is owed, with fees", d.amount(d.flows.Gross), ink())
+	title := "All that is owed, with fees"
+	if d.labels.NoFees {
+		title = "All that is owed"
+	}
+	d.panelTitle(d.grossLeft-bar, d.grossRight+bar, title, d.amount(d.flows.Gross), ink())
 	if d.flows.Gross == (netting.Int128{}) {
 		return
 	}

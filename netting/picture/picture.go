@@ -23,6 +23,7 @@ type Labels struct {
 	Decimals int                        // of the mint: amounts are base units
 	Name     func(wallet string) string // how a wallet is shown; default: itself, shortened
 	Link     func(wallet string) string // address of a wallet's page; nil: no links
+	NoFees   bool                       // the flows are debts, without the fees for paying them
 	Narrow   bool                       // for a phone: the payments above what is left to pay
 	Embedded bool                       // part of an HTML page whose style sheet has the colours of dark mode
 }

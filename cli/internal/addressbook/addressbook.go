@@ -11,7 +11,10 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+
+	"golang.org/x/text/unicode/norm"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
@@ -25,15 +28,29 @@ const File = "contacts.json"
 
 const (
 	maxContacts = 10_000
-	// maxFile holds that many contacts in UTF-16, which take 1.7 MB.
+	// maxName is the most bytes of a name, which is enough for that of a company.
+	maxName = 100
+	// maxFile holds that many contacts in UTF-16, which take 3.1 MB.
 	maxFile = 4 << 20
 	// alikeEnds is how many characters at both ends of a key people compare. Two keys do not agree in
 	// that many by chance.
 	alikeEnds = 4
 )
 
-// validName keeps names apart from keys, which are longer, and from flags.
-var validName = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9._-]{0,30}$`)
+// validName keeps names apart from flags and formulas, and free of characters that cannot be seen.
+var validName = regexp.MustCompile(`^[\pL\pN][\pL\pM\pN\pP\pS ]*$`)
+
+// keyLike matches a word that is as long as a key, and could be taken for one.
+var keyLike = regexp.MustCompile(`[A-Za-z0-9]{32}`)
+
+// isName reports whether a text can be the name of a contact.
+func isName(text string) bool {
+	return len(text) <= maxName && validName.MatchString(text) && !keyLike.MatchString(text)
+}
+
+// Plain returns the one spelling that is stored of a name: accents are composed, and words have one space
+// between them.
+func Plain(name string) string { return strings.Join(strings.Fields(norm.NFC.String(name)), " ") }
 
 // A Book maps the names of contacts to their keys.
 type Book map[string]intent.Key
@@ -92,20 +109,26 @@ func update(home string, change func(Book) error) error {
 		if err := change(book); err != nil {
 			return nil, usererr.Input.Wrap(err)
 		}
-		return json.MarshalIndent(book, "", "  ")
+
+		text, err := json.MarshalIndent(book, "", "  ")
+		if len(text) > maxFile {
+			return nil, usererr.Input.Errorf("the contacts would be too large to be read; remove some")
+		}
+		return text, err
 	})
 }
 
 // Add stores a contact. It refuses a name that stands for another key.
 func Add(home, name string, key intent.Key) error {
-	if !validName.MatchString(name) {
-		return usererr.Input.Errorf("%q is not a valid name; use 1 to 31 of a-z A-Z 0-9 . _ -, "+
-			"beginning with a letter or a digit", name)
+	if name = Plain(name); !isName(name) {
+		return usererr.Input.Errorf("%s is not a valid name; use up to %d bytes that begin with a letter or a digit, "+
+			"and do not look like a key", userfile.Quote(name), maxName)
 	}
 
 	return update(home, func(book Book) error {
 		if old, ok := book[name]; ok && old != key {
-			return fmt.Errorf("%s is %s already; `paradox contacts remove %[1]s` first, or use another name", name, old)
+			return fmt.Errorf("%s is %s already; `paradox contacts remove %s` first, or use another name",
+				name, old, asArgument(name))
 		}
 		if len(book) >= maxContacts {
 			return fmt.Errorf("there are %d contacts, which is the limit", maxContacts)
@@ -115,9 +138,20 @@ func Add(home, name string, key intent.Key) error {
 	})
 }
 
+// asArgument returns a name as it is typed in a shell.
+func asArgument(name string) string {
+	if strings.ContainsAny(name, " &'()") {
+		return strconv.Quote(name)
+	}
+	return name
+}
+
 // Remove deletes a contact and returns its key.
 func Remove(home, name string) (key intent.Key, err error) {
 	err = update(home, func(book Book) error {
+		if _, isExact := book[name]; !isExact {
+			name = Plain(name)
+		}
 		var ok bool
 		if key, ok = book[name]; !ok {
 			return fmt.Errorf("no contact is called %q; `paradox contacts` lists them", name)
@@ -137,7 +171,14 @@ func (b Book) Key(text string) (intent.Key, error) {
 		return key, nil
 	}
 	key, err := intent.ParseKey(text)
-	if err != nil && validName.MatchString(text) {
+	if err == nil {
+		return key, nil
+	}
+
+	if key, ok := b[Plain(text)]; ok {
+		return key, nil
+	}
+	if isName(text) && !userfile.MayBeSecret(text) {
 		err = fmt.Errorf("%s is neither a wallet's key nor a contact; `paradox contacts add NAME KEY` adds one", text)
 	}
 	return key, usererr.Input.Wrap(err)
@@ -147,7 +188,7 @@ func (b Book) Key(text string) (intent.Key, error) {
 // sends a small payment from such a key, and hopes that the victim copies it from the history.
 func (b Book) Payee(text string) (intent.Key, error) {
 	key, err := b.Key(text)
-	if err != nil || b.Name(key) != "" {
+	if _, isContact := b[text]; err != nil || isContact || b.Name(key) != "" {
 		return key, err
 	}
 
@@ -167,21 +208,22 @@ func alike(a, b string) bool {
 
 // Item replaces a contact's name in ISSUER/NAME by its key. Any other text stays as it is.
 func (b Book) Item(text string) string {
-	issuer, name, found := strings.Cut(text, "/")
-	if key, ok := b[issuer]; ok && found {
-		return key.String() + "/" + name
+	for at, c := range text { // A contact's name may have a slash too.
+		if key, ok := b[text[:at]]; ok && c == '/' {
+			return key.String() + text[at:]
+		}
 	}
 	return text
 }
 
 // Name returns the alphabetically first name of a key, or "" if it has none.
-func (b Book) Name(key intent.Key) string {
-	for _, name := range b.Names() {
-		if b[name] == key {
-			return name
+func (b Book) Name(key intent.Key) (first string) {
+	for name, other := range b {
+		if other == key && (first == "" || name < first) {
+			first = name
 		}
 	}
-	return ""
+	return first
 }
 
 // Label returns a key after its contact's name, or "" if key is nil.

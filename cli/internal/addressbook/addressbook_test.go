@@ -46,3 +46,19 @@ func FuzzContacts(f *testing.F) {
 		}
 	})
 }
+
+func TestACompanyCanBeAContact(t *testing.T) {
+	for name, valid := range map[string]bool{
+		"Müller Maschinenbau GmbH": true, "Smith & Sons, Inc.": true, "Nord A/S": true, "株式会社 青空": true,
+		"-x": false, "=1+1": false, "a\u202eb": false, "a\x1b[0m": false, "": false, strings.Repeat("a ", 60): false,
+		intent.Key{9}.String(): false, "Bob " + intent.Key{9}.String(): false,
+	} {
+		if err := Add(t.TempDir(), name, intent.Key{8}); (err == nil) != valid {
+			t.Errorf("%q: got %v, want valid: %t", name, err, valid)
+		}
+	}
+
+	if key, err := (Book{"Müller GmbH": {8}}).Key("Mu\u0308ller\u00a0 GmbH"); err != nil || key != (intent.Key{8}) {
+		t.Errorf("another spelling: got %s, %v, want the contact", key, err)
+	}
+}

@@ -105,16 +105,15 @@ func TestAnInvoiceThatAnotherRoundHasSettledIsInNoSheet(t *testing.T) {
 	}
 
 	r := mustRead(t, header+"A,B,1,7\nA,B,2,\nA,C,1,7\n", "")
-	err := match(party("A"), r.Debts, payments)
-	sheet := string(r.Sheets()[party("A")])
-	if err != nil || strings.Contains(sheet, r.Debts[0].Reference) || strings.Count(sheet, "clr-") != 2 {
-		t.Errorf("got %v and\n%s\nwant the last two debts", err, sheet)
-	}
-
-	if err := match(party("A"), mustRead(t, header+"A,B,5,7\n", "").Debts, payments); err == nil {
-		t.Error("a settled invoice with another amount: got no error, want one")
+	match(r.Debts, payments)
+	sheet := string(r.Sheets(noNames)[party("A")])
+	d := r.Debts[0]
+	if d.State != PaidEarlier || strings.Contains(sheet, d.Reference) || strings.Count(sheet, "clr-") != 2 {
+		t.Errorf("got %s and\n%s\nwant %s and the last two debts", r.Debts[0].State, sheet, PaidEarlier)
 	}
 }
+
+func noNames(intent.Key) string { return "" }
 
 func TestWhatARoundRefuses(t *testing.T) {
 	limits := network.Params{MaxIntents: 1100, MaxBatchBytes: 4 << 20, MaxWallets: 3}
@@ -150,7 +149,7 @@ func FuzzSheetsCanBePaid(f *testing.F) {
 			return
 		}
 
-		for _, sheet := range r.Sheets() {
+		for _, sheet := range r.Sheets(noNames) {
 			s, err := payout.Read(strings.NewReader(string(sheet)), r.net, "")
 			if err != nil || len(s.Problems()) > 0 {
 				t.Errorf("got %v for the sheet\n%s\nwant no problem", err, sheet)
@@ -176,6 +175,6 @@ func BenchmarkPlan100000Debts(b *testing.B) {
 		if err := r.Check(network.Params{MaxIntents: 100_000, MaxBatchBytes: 64 << 20, MaxWallets: 3000}); err != nil {
 			b.Fatal(err)
 		}
-		r.Sheets()
+		r.Sheets(noNames)
 	}
 }

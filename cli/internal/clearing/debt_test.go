@@ -3,6 +3,7 @@ package clearing
 import (
 	"testing"
 
+	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -20,13 +21,12 @@ func TestOnlyItsOwnPaymentPaysADebt(t *testing.T) {
 		"another mint":      {func(_ *Debt, i *intent.Intent) { i.Mint = &other }, false},
 		"another amount":    {func(_ *Debt, i *intent.Intent) { i.Amount-- }, false},
 		"another reference": {func(_ *Debt, i *intent.Intent) { i.Memo = "b" }, false},
-		"an earlier round":  {func(d *Debt, i *intent.Intent) { d.Earlier, i.Memo = true, "b" }, true},
 	} {
 		d := &Debt{Debtor: debtor, Creditor: creditor, Mint: mint, Amount: 5, Reference: "a"}
 		i := &intent.Intent{Kind: intent.Pay, From: debtor, To: &creditor, Mint: &mint, Amount: 5, Memo: "a"}
 		c.change(d, i)
 
-		if got := d.PaidBy(i); got != c.want {
+		if got := d.PaidBy(payout.Payment{Amount: 5, Memo: "a"}, i); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

@@ -2,7 +2,6 @@ package clearing
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"sync"
@@ -12,7 +11,6 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 const (
@@ -88,33 +86,6 @@ func readParty(
 	if err != nil {
 		return nil, "", err
 	}
-	return w, incomplete, match(party, debts, payments)
-}
-
-// match gives each debt of a debtor the payment that has its reference or, from another round, its invoice.
-func match(debtor intent.Key, debts []*Debt, payments []payout.Payment) error {
-	byMemo, byInvoice := map[string]payout.Payment{}, map[invoice]payout.Payment{}
-	for _, p := range slices.Backward(payments) { // the settled ones win
-		if text, isDebt := payout.InvoiceOf(p.Memo); isDebt {
-			byMemo[p.Memo], byInvoice[invoice{debtor, p.To, text}] = p, p
-		}
-	}
-
-	for _, d := range debts {
-		p, found := byMemo[d.Reference]
-		if !found && d.Invoice != "" {
-			p, found = byInvoice[d.invoice()]
-		}
-
-		switch {
-		case !found:
-			d.State, d.ID, d.Height, d.Earlier = Unsigned, nil, 0, false
-		case p.To != d.Creditor || p.Mint != d.Mint || p.Amount != d.Amount:
-			return usererr.Input.Wrap(fmt.Errorf("line %d: its reference belongs to the %s payment %s of %d base units to %s; "+
-				"list only what is still owed, under a new reference", d.Line, p.State, p.ID, p.Amount, p.To))
-		default:
-			d.State, d.ID, d.Height, d.Earlier = p.State, &p.ID, p.Height, p.Memo != d.Reference
-		}
-	}
-	return nil
+	match(debts, payments)
+	return w, incomplete, nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -19,22 +20,41 @@ const (
 	pendingWithoutBalance = 64
 	// paymentBytes is the most that a payment takes in a batch, apart from its memo.
 	paymentBytes = 330
+	// maxProblems bounds the problems that are listed. Most have one cause and one remedy.
+	maxProblems = 20
 )
+
+// due returns what earlier payments have left of a debt.
+func (d *Debt) due() uint64 { return d.Amount - min(sum(d.earlier), d.Amount) }
+
+// isDone reports whether the debt's payment in this round is settled.
+func (d *Debt) isDone() bool { return d.own != nil && d.own.State == client.Settled }
+
+// isLeft reports whether the round has a payment for the debt that is not settled.
+func (d *Debt) isLeft() bool { return d.Pays > 0 && !d.isDone() }
+
+// StaysOpen returns what is still owed once the round has settled.
+func (d *Debt) StaysOpen() uint64 { return d.due() - min(d.Pays, d.due()) }
 
 // A Position is what one party has to do in one mint. Amounts are in base units, and leave out what
 // is settled.
 type Position struct {
 	Party intent.Key `json:"party"`
 	Mint  intent.Key `json:"mint"`
-	// Debts counts the party's debts. Signed counts those with a payment, the Settled ones included.
+	// Debts counts the party's debts, without those of which a set-off pays nothing. Signed counts those with a
+	// payment, the Settled ones included.
 	Debts   int `json:"debts"`
 	Signed  int `json:"signed"`
 	Settled int `json:"settled"`
+	// Name is that of the party among the contacts, or empty.
+	Name string `json:"name,omitempty"`
 
 	Owes      uint64 `json:"owes,string"`
 	Owed      uint64 `json:"owed,string"`
 	Fees      uint64 `json:"fees,string"`
 	Spendable uint64 `json:"spendable,string"`
+	// StaysOpen is what the party still owes after the round.
+	StaysOpen uint64 `json:"stays_open,string"`
 	// Deposit is what the party lacks if all others pay.
 	Deposit uint64 `json:"deposit,string"`
 }
@@ -52,16 +72,22 @@ func (r *Round) Positions(v *View) []*Position {
 
 	for _, d := range r.Debts {
 		debtor, creditor := of(d.Debtor, d.Mint), of(d.Creditor, d.Mint)
-		if debtor.Debts++; d.State != Unsigned {
-			debtor.Signed++
-		}
-		if d.State == client.Settled {
-			debtor.Settled++
+		debtor.StaysOpen += d.StaysOpen()
+		if d.Pays == 0 && d.Rest > 0 {
 			continue
 		}
-		debtor.Owes += d.Amount
-		debtor.Fees += intent.Fee(d.Amount, r.net.FeeBps)
-		creditor.Owed += d.Amount
+
+		if debtor.Debts++; d.own != nil || d.Pays == 0 {
+			debtor.Signed++
+		}
+		if d.Rest == 0 {
+			debtor.Settled++
+		}
+		if d.isLeft() {
+			debtor.Owes += d.Pays
+			debtor.Fees += intent.Fee(d.Pays, r.net.FeeBps)
+			creditor.Owed += d.Pays
+		}
 	}
 
 	list, open := slices.Collect(maps.Values(all)), r.open()
@@ -94,23 +120,46 @@ func (p *Position) fund(w *client.Wallet, open int) {
 func (r *Round) open() map[intent.Key]int {
 	open := map[intent.Key]int{}
 	for _, d := range r.Debts {
-		if d.State != client.Settled {
+		if d.isLeft() {
 			open[d.Debtor]++
 		}
 	}
 	return open
 }
 
-// Check returns an error if the unsettled debts cannot all wait together and settle in one height.
+// Problems returns what speaks against paying the debts that are not settled, up to maxProblems.
+func (r *Round) Problems() []string {
+	problems := slices.Clone(r.problems)
+	for _, d := range r.Debts {
+		switch {
+		case d.Earlier && d.State != PaidEarlier && d.State != PaidInPart:
+			problems = append(problems, d.Place()+" is signed in another round, and may still settle there; "+
+				"wait until that round has ended")
+		case d.conflict != "" && d.Rest > 0:
+			problems = append(problems, d.Place()+": "+d.conflict)
+		case d.doubt != "" && d.Rest > 0 && d.own == nil:
+			problems = append(problems, d.doubt)
+		}
+	}
+
+	problems = slices.Compact(problems)
+	if more := len(problems) - maxProblems; more > 0 {
+		return append(problems[:maxProblems], fmt.Sprintf("and %d more", more))
+	}
+	return problems
+}
+
+// Check returns an error if the round has problems, or if the unsettled debts cannot all wait together and
+// settle in one height.
 func (r *Round) Check(limits network.Params) error {
+	if problems := r.Problems(); len(problems) > 0 {
+		return usererr.Input.Errorf("the plan would be wrong:\n%s", strings.Join(problems, "\n"))
+	}
+
 	debts, bytes, entries := 0, 0, map[[2]intent.Key]bool{}
 	for _, d := range r.Debts {
-		if d.State == client.Settled {
+		if !d.isLeft() {
 			continue
-		}
-		if d.Earlier {
-			return usererr.Input.Errorf("line %d is signed in another round, and may still settle there; "+
-				"wait until that round has ended", d.Line)
 		}
 		debts, bytes = debts+1, bytes+paymentBytes+len(d.Reference)
 		entries[[2]intent.Key{d.Debtor, d.Mint}], entries[[2]intent.Key{d.Creditor, d.Mint}] = true, true

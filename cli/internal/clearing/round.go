@@ -8,61 +8,95 @@ import (
 	"bytes"
 	"cmp"
 	"crypto/sha256"
-	"errors"
 	"fmt"
-	"io"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// These bound a file, whose debts are all held in memory.
+// These are the states of a debt beside those of its payment.
 const (
-	maxDebts = 1_000_000
-	maxBytes = 256 << 20
+	// Unsigned means that no payment is settled or on its way.
+	Unsigned client.State = "unsigned"
+	// PaidInPart means that settled payments cover only a part.
+	PaidInPart client.State = "paid in part"
+	// PaidEarlier means that payments outside the round cover it.
+	PaidEarlier client.State = "paid earlier"
 )
 
-// These are the indexes of the columns.
-const (
-	debtorColumn = iota
-	creditorColumn
-	amountColumn
-	mintColumn
-	referenceColumn
-)
-
-// Unsigned is the state of a debt for which no payment is settled or on its way.
-const Unsigned client.State = "unsigned"
-
-// A Debt is one row of a list.
+// A Debt is one row of a list. Its amounts are in base units.
 type Debt struct {
+	// File is empty if the round has only one.
+	File     string     `json:"file,omitempty"`
 	Line     int        `json:"line"`
 	Debtor   intent.Key `json:"debtor"`
 	Creditor intent.Key `json:"creditor"`
 	Mint     intent.Key `json:"mint"`
-	Amount   uint64     `json:"amount,string"` // Amount is in base units.
+	// Amount is what is owed after Credited, the share of credit notes, is taken off.
+	Amount   uint64 `json:"amount,string"`
+	Credited uint64 `json:"credited,string,omitempty"`
 	// Invoice is the list's own reference, or empty. Reference is that of the debt's payment.
 	Invoice   string `json:"invoice,omitempty"`
 	Reference string `json:"reference"`
+	// Number is the invoice's number in a column that is not published, or empty.
+	Number string `json:"number,omitempty"`
 
+	// Pays is the amount of the debt's payment in this round, which may be 0. Rest is what is not settled.
+	Pays uint64 `json:"pays,string"`
+	Rest uint64 `json:"rest,string"`
+
+	// State is that of the debt. ID, Height and Date are those of its latest payment.
 	State  client.State `json:"state"`
 	ID     *intent.ID   `json:"id,omitempty"`
 	Height uint64       `json:"height,omitempty"`
-	// Earlier reports whether the payment is of another round that had the same invoice.
+	Date   string       `json:"date,omitempty"`
+	// Earlier reports whether that payment was made outside the round.
 	Earlier bool `json:"earlier,omitempty"`
+
+	// own is the payment with the debt's reference, or nil. earlier are those outside the round that count.
+	own     *payout.Payment
+	earlier []payout.Payment
+	// onTopOf has the marks of earlier payments that the amount takes into account already.
+	onTopOf []string
+	// lacksPart reports whether the node lists no payment for one of those marks.
+	lacksPart bool
+	// booked is how much of the invoice the list shows as paid.
+	booked uint64
+	// doubt is what the list has against the debt, and conflict what the network has. Both may be empty.
+	doubt, conflict string
+
+	source *openitems.Reading
+	side   openitems.Side
+	credit bool
 }
 
-// PaidBy reports whether a valid intent is the payment of the debt.
-func (d *Debt) PaidBy(i *intent.Intent) bool {
+// Place returns where the debt is listed.
+func (d *Debt) Place() string { return strings.TrimSpace(d.File + " line " + strconv.Itoa(d.Line)) }
+
+// Name returns what the list calls the debt, or "".
+func (d *Debt) Name() string { return cmp.Or(d.Number, d.Invoice) }
+
+// Payments returns those that count for the debt, the latest first.
+func (d *Debt) Payments() []payout.Payment {
+	list := slices.Clone(d.earlier)
+	if d.own != nil {
+		list = append(list, *d.own)
+	}
+	slices.Reverse(list)
+	return list
+}
+
+// PaidBy reports whether a valid intent is one of the debt's payments, as the node has listed it.
+func (d *Debt) PaidBy(p payout.Payment, i *intent.Intent) bool {
 	return i.Kind == intent.Pay && i.From == d.Debtor && *i.To == d.Creditor && *i.Mint == d.Mint &&
-		i.Amount == d.Amount && (d.Earlier || i.Memo == d.Reference)
+		i.Amount == p.Amount && i.Memo == p.Memo
 }
 
 // A Round is a list of debts.
@@ -70,131 +104,17 @@ type Round struct {
 	// ID depends on the debts and the round's name, but not on their order or on how parties are spelled.
 	ID    string
 	Debts []*Debt
+	// Readings tell how each file was understood.
+	Readings []*openitems.Reading
 	// Warnings name what may have been meant otherwise.
 	Warnings []string
 
-	net *intent.Network
-}
-
-// Options are what a list is read with.
-type Options struct {
-	Network  *intent.Network
-	Contacts addressbook.Book
-	// Mint is that of rows that name none, or empty.
-	Mint string
-	// Name tells rounds with equal debts apart, and may be empty.
-	Name string
-	// Mapping is what the user says about the columns.
-	Mapping userfile.Mapping
-}
-
-// A reader reads one list.
-type reader struct {
-	Options
-	*userfile.Table
-	parties map[string]intent.Key
-}
-
-// Read reads a CSV file of debtors, creditors and amounts.
-func Read(in io.Reader, o Options) (*Round, error) {
-	t, err := o.Mapping.NewTable(userfile.Limit(in, maxBytes),
-		userfile.Column{Names: []string{"debtor", "from", "payer", "borrower", "sender"}},
-		userfile.Column{Names: []string{"creditor", "to", "payee", "lender", "receiver", "recipient"}},
-		userfile.Column{Names: []string{"amount", "sum", "value", "debt"}, Amount: true, Tokens: payout.Tokens(o.Network)},
-		userfile.Column{Names: []string{"mint", "currency", "asset", "token"}, Optional: true, ByTitle: true, Unit: true},
-		userfile.Column{Names: []string{"reference", "ref", "invoice"}, Optional: true, ByTitle: true})
-	if err != nil {
-		return nil, err
-	}
-
-	rd, r := &reader{o, t, map[string]intent.Key{}}, &Round{net: o.Network}
-	for {
-		row, err := t.Next()
-		switch err = cmp.Or(err, row.Err); {
-		case errors.Is(err, io.EOF):
-			r.warn(t)
-			return r, cmp.Or(r.name(o.Name), r.checkRemarks(t))
-		case err != nil:
-			return nil, err
-		case len(r.Debts) == maxDebts:
-			return nil, usererr.Input.Errorf("it has more than %d debts; split it", maxDebts)
-		}
-
-		d, err := rd.debt(row)
-		if _, placed := errors.AsType[*userfile.Error](err); err != nil && !placed {
-			err = &userfile.Error{Line: row.Line, Problem: err.Error()}
-		}
-		if err != nil {
-			return nil, err
-		}
-		r.Debts = append(r.Debts, d)
-	}
-}
-
-// warn notes how the table was read, if that is not plain.
-func (r *Round) warn(t *userfile.Table) {
-	if t.Warning() != "" {
-		r.Warnings = append(r.Warnings, t.Warning())
-	}
-	for _, line := range t.Remarks() {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("line %d is not read: %s", line.Line, userfile.Quote(line.Text)))
-	}
-}
-
-// checkRemarks returns an error if a line that is not read names a unit in which no debt is.
-func (r *Round) checkRemarks(t *userfile.Table) error {
-	if len(t.Remarks()) == 0 {
-		return nil
-	}
-	paidIn := map[intent.Key]bool{}
-	for _, d := range r.Debts {
-		paidIn[d.Mint] = true
-	}
-
-	for _, line := range t.Remarks() {
-		if err := payout.CheckRemark(t, r.net, line, paidIn); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-func (rd *reader) debt(row userfile.Row) (*Debt, error) {
-	debtor, badDebtor := rd.party(row.Cells[debtorColumn])
-	creditor, badCreditor := rd.party(row.Cells[creditorColumn])
-	amount, badAmount := rd.Amount(row, amountColumn)
-	if err := cmp.Or(badDebtor, badCreditor, badAmount); err != nil {
-		return nil, err
-	}
-	m, err := payout.MintOf(rd.Network, cmp.Or(row.Cells[mintColumn], rd.Mint), rd.Units(amount))
-	if err != nil {
-		return nil, err
-	}
-
-	base, err := amount.BaseUnits(int(m.Decimals))
-	switch {
-	case err != nil:
-		return nil, err
-	case base == 0 || debtor == creditor:
-		return nil, errors.New("it moves nothing between two parties; remove it")
-	}
-	return &Debt{
-		Line: row.Line, Debtor: debtor, Creditor: creditor, Mint: m.Mint, Amount: base,
-		Invoice: row.Cells[referenceColumn], State: Unsigned,
-	}, nil
-}
-
-func (rd *reader) party(text string) (intent.Key, error) {
-	if key, known := rd.parties[text]; known {
-		return key, nil
-	}
-
-	key, err := rd.Contacts.Payee(text)
-	if err == nil && !intent.OnCurve(key) {
-		err = fmt.Errorf("no key can sign for %s; is a character missing?", key)
-	}
-	rd.parties[text] = key
-	return key, err
+	// cancelled are the invoices that credit notes cover in full, and absent the debts of parties that stay away.
+	cancelled, absent []*Debt
+	// problems are the doubts about rows that are not among the debts.
+	problems []string
+	isNamed  bool
+	net      *intent.Network
 }
 
 // name gives the round its id and each debt its reference, and checks the debts as a whole.
@@ -203,7 +123,7 @@ func (r *Round) name(name string) error {
 		return usererr.Input.Errorf("it has no rows; each needs a debtor, a creditor and an amount")
 	}
 	sorted := slices.Clone(r.Debts)
-	slices.SortFunc(sorted, func(a, b *Debt) int {
+	slices.SortStableFunc(sorted, func(a, b *Debt) int {
 		switch {
 		case a.Debtor != b.Debtor:
 			return bytes.Compare(a.Debtor[:], b.Debtor[:])
@@ -218,13 +138,16 @@ func (r *Round) name(name string) error {
 	fmt.Fprintf(hash, "paradox/clearing/1 %q\n", name)
 	for k, d := range sorted {
 		if last := sorted[max(k-1, 0)]; k > 0 && d.Invoice != "" && last.invoice() == d.invoice() {
-			return usererr.Input.Errorf("lines %d and %d have the same parties and reference", last.Line, d.Line)
+			return usererr.Input.Errorf("%s have the same parties and reference", places(last, d))
 		}
 		// Half the range leaves room for fees.
 		if gross[d.Mint] += d.Amount; max(gross[d.Mint], d.Amount) > math.MaxInt64/2 {
-			return usererr.Input.Errorf("line %d: the debts add up to more than a wallet can hold", d.Line)
+			return usererr.Input.Errorf("%s: the debts add up to more than a wallet can hold", d.Place())
 		}
 		fmt.Fprintf(hash, "%s%s%s%d %q\n", d.Debtor[:], d.Creditor[:], d.Mint[:], d.Amount, d.Invoice)
+		if len(d.onTopOf) > 0 {
+			fmt.Fprintf(hash, "on top of %q\n", d.onTopOf)
+		}
 	}
 
 	r.ID = fmt.Sprintf("%x", hash.Sum(nil)[:8])
@@ -232,6 +155,14 @@ func (r *Round) name(name string) error {
 		d.Reference = strings.TrimSpace(fmt.Sprintf("clr-%s-%d %s", r.ID, k+1, d.invoice().text))
 	}
 	return nil
+}
+
+// places returns where two debts are listed.
+func places(a, b *Debt) string {
+	if a.File == "" {
+		return fmt.Sprintf("lines %d and %d", a.Line, b.Line)
+	}
+	return a.Place() + " and " + b.Place()
 }
 
 func compareKeys(a, b intent.Key) int { return bytes.Compare(a[:], b[:]) }
@@ -261,6 +192,12 @@ func (r *Round) Without(parties []intent.Key) (*Round, error) {
 		concerns := func(d *Debt) bool { return d.Debtor == party || d.Creditor == party }
 		if !slices.ContainsFunc(r.Debts, concerns) {
 			return nil, usererr.Input.Errorf("%s is not a party of the round", party)
+		}
+		for _, d := range rest.Debts {
+			if concerns(d) {
+				rest.absent = append(rest.absent, d)
+				d.source.Skip(d.Line, "a party stays away")
+			}
 		}
 		rest.Debts = slices.DeleteFunc(slices.Clone(rest.Debts), concerns)
 	}

@@ -3,7 +3,31 @@ package payout
 import (
 	"cmp"
 	"regexp"
+	"strconv"
+	"strings"
 )
+
+// These are the titles of the columns that a round of clearing can add to a sheet.
+const (
+	CreditorNameTitle = "creditor name"
+	DebtorNameTitle   = "debtor name"
+	// OnTopOfTitle names the column with the marks of earlier payments that an amount takes into account.
+	OnTopOfTitle = "on top of"
+)
+
+// DebtMark returns the mark of a payment for a debt's reference.
+func DebtMark(reference string, amount uint64) string {
+	debt, _, _ := strings.Cut(reference, " ")
+	return debt + "/" + strconv.FormatUint(amount, 10)
+}
+
+// Mark returns the word by which a list names the payment. That of a debt's payment is known before it is signed.
+func (x Payment) Mark() string {
+	if _, isDebt := InvoiceOf(x.Memo); isDebt {
+		return DebtMark(x.Memo, x.Amount)
+	}
+	return x.ID.String()
+}
 
 // debtText matches the reference that a round of clearing gives a debt, and captures its invoice.
 var debtText = regexp.MustCompile(`^clr-[0-9a-f]{16}-\d+(?: (.+))?$`)
@@ -34,7 +58,7 @@ func (t *twins) addDebt(e *payment) {
 	if invoice == "" {
 		t.unnamedDebt = e
 	} else {
-		t.memos.add(invoice, e)
+		t.memos.Add(invoice, e)
 	}
 }
 
@@ -49,6 +73,9 @@ func (t *twins) findDebt(reference string) *payment {
 		return t.debt
 	}
 
-	e, _ := t.memos.find(invoice)
+	e, _ := t.memos.Find(invoice)
+	if _, isCarried := InvoiceOf(invoice); isCarried { // Its reference of an earlier round tells it from the others.
+		return e
+	}
 	return cmp.Or(e, t.unnamedDebt)
 }

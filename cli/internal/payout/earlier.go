@@ -9,6 +9,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/lookalike"
 )
 
 // recall compares each row with what the outbox has for its reference.
@@ -32,7 +33,14 @@ func (p *Payout) recall(ctx context.Context) error {
 			e.state = client.Settled
 		}
 
+		if conflict && !settled {
+			if err := p.checkReplaced(ctx, r, e, signed.Expires); err != nil {
+				return err
+			}
+		}
+
 		switch {
+		case r.replaces:
 		case conflict || r.State == Invalid:
 			if err := p.askState(ctx, e); err != nil {
 				return err
@@ -118,11 +126,14 @@ func (p *Payout) conflict(r *Row, e *payment) {
 	r.object(e, fmt.Sprintf("%v: %s; %s", client.ErrReferenceConflict, p.describe(e), remedy))
 }
 
-// object keeps a row from being sent because of an earlier payment. A signed row keeps its state.
+// object keeps a row from being sent because of an earlier payment, if e is not nil. A signed row keeps its state.
 func (r *Row) object(e *payment, detail string) {
 	r.held, r.Detail = r.State != Unpaid, detail
-	if !r.held {
-		r.State, r.ID = Invalid, &e.id
+	if r.held {
+		return
+	}
+	if r.State = Invalid; e != nil {
+		r.ID = &e.id
 	}
 }
 
@@ -130,6 +141,7 @@ func (r *Row) object(e *payment, detail string) {
 func (r *Row) adopt(e *payment) {
 	r.State, r.ID, r.Detail = Paid, &e.id, ""
 	r.adopted, r.held, r.nonce = true, false, 0
+	r.replaces = false
 	if e.state != client.Settled {
 		r.State, r.Detail = Pending, "it was signed elsewhere, and is not settled yet"
 	}
@@ -150,7 +162,7 @@ type comparison struct {
 type twins struct {
 	// byMemo has one payment per memo, and one that is not in the outbox if there is such a one.
 	byMemo map[string]*payment
-	memos  lookalikes[*payment]
+	memos  lookalike.Set[*payment]
 	// debt is one that a round of clearing has made, and unnamedDebt such a one without an invoice.
 	debt, unnamedDebt *payment
 }
@@ -189,11 +201,39 @@ func (p *Payout) compare(earlier []*payment, rows []*Row) {
 		c.index(e)
 	}
 	for _, r := range rows {
-		if e := c.findSimilar(r); e != nil {
-			r.object(e, fmt.Sprintf("it resembles the payment of %s; remove the row if that was its payment, "+
-				"or else pass --allow-similar", p.describe(e)))
+		e := c.findSimilar(r)
+		if e != nil && r.isOnTopOf(e) {
+			p.Sheet.Reading.Notef("line %d comes on top of the payment of %s", r.Line, p.describe(e))
+			e = c.without(r, earlier).findSimilar(r)
+		}
+		if e != nil {
+			p.resembles(r, e)
 		}
 	}
+}
+
+// resembles keeps a row from being sent because an earlier payment may be its own.
+func (p *Payout) resembles(r *Row, e *payment) {
+	r.object(e, fmt.Sprintf("it resembles the payment of %s; remove the row if that was its payment, "+
+		"or else pass --allow-similar", p.describe(e)))
+}
+
+// isOnTopOf reports whether the row's amount takes an earlier payment into account.
+func (r *Row) isOnTopOf(e *payment) bool {
+	return len(r.onTopOf) > 0 && slices.Contains(r.onTopOf, e.exported().Mark())
+}
+
+// without returns a comparison with the payments to a row's payee that the row is not on top of.
+func (c *comparison) without(r *Row, earlier []*payment) *comparison {
+	rest := *c
+	rest.byTransfer = map[transfer]*twins{}
+	rest.bySpelling = map[spelling]*payment{}
+	for _, e := range earlier {
+		if e.to == r.To && !r.isOnTopOf(e) {
+			rest.index(e)
+		}
+	}
+	return &rest
 }
 
 // findSame looks for a payment that has a row's reference as its memo. It reports whether the row
@@ -220,7 +260,7 @@ func (c *comparison) findSame(r *Row) bool {
 
 // index adds a payment to those that findSimilar searches.
 func (c *comparison) index(e *payment) {
-	if key := (spelling{e.to, fold(userPart(e.memo))}); key.memo != "" && c.bySpelling[key] == nil {
+	if key := (spelling{e.to, lookalike.Fold(userPart(e.memo))}); key.memo != "" && c.bySpelling[key] == nil {
 		c.bySpelling[key] = e
 	}
 	if c.claimed[e.id] {
@@ -233,7 +273,7 @@ func (c *comparison) index(e *payment) {
 		c.byTransfer[e.transfer] = t
 	}
 	if t.byMemo[e.memo] == nil {
-		t.memos.add(e.memo, e)
+		t.memos.Add(e.memo, e)
 		t.addDebt(e)
 	}
 	if t.byMemo[e.memo] == nil || c.past.own[e.id] == nil {
@@ -255,7 +295,7 @@ func (c *comparison) findSimilar(r *Row) *payment {
 			return e // the row's address may have been corrected
 		}
 	}
-	if e := c.bySpelling[spelling{r.To, fold(userPart(r.Reference))}]; e != nil && e.memo != r.Reference {
+	if e := c.bySpelling[spelling{r.To, lookalike.Fold(userPart(r.Reference))}]; e != nil && e.memo != r.Reference {
 		return e
 	}
 	return nil
@@ -270,7 +310,7 @@ func (c *comparison) findTwin(r *Row) *payment {
 	if e := t.findDebt(r.Reference); e != nil {
 		return e
 	}
-	if e, found := t.memos.find(r.Reference); found || r.Memo == r.Reference {
+	if e, found := t.memos.Find(r.Reference); found || r.Memo == r.Reference {
 		return e
 	}
 
@@ -278,13 +318,13 @@ func (c *comparison) findTwin(r *Row) *payment {
 	// last month's salary, but not whether a spreadsheet has changed this one since.
 	e := t.byMemo[r.Memo]
 	if e == nil {
-		e, _ = t.memos.find(r.Memo)
+		e, _ = t.memos.Find(r.Memo)
 	}
-	if e == nil || c.past.own[e.id] == nil || looksDamaged(r.Reference) {
+	if e == nil || c.past.own[e.id] == nil || lookalike.LooksDamaged(r.Reference) {
 		return e
 	}
 
-	for _, original := range originals(r.Reference) {
+	for _, original := range lookalike.Originals(r.Reference) {
 		s, _, _ := c.Outbox.Lookup(original, nil) // readHistory has reported a file that cannot be read
 		if s == nil {
 			continue

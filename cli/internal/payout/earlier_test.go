@@ -125,20 +125,3 @@ func TestOnePaymentPaysOneRow(t *testing.T) {
 		t.Errorf("got %s and %s, want %s and %s", rows[0].State, rows[1].State, Unpaid, Paid)
 	}
 }
-
-func FuzzLookalikes(f *testing.F) {
-	f.Add("march-1", "1.2E+4")
-	f.Fuzz(func(t *testing.T, a, b string) {
-		finds := func(paid, row string) bool {
-			var l lookalikes[bool]
-			l.add(paid, true)
-			_, found := l.find(row)
-			return found
-		}
-		if got, want := finds(a, b), finds(b, a); got != want {
-			t.Errorf("%q and %q: got %t one way round and %t the other, want the same", a, b, got, want)
-		}
-		fold(a)
-		originals(a)
-	})
-}

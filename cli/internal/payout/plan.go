@@ -54,7 +54,7 @@ type Payout struct {
 
 // Allow has the doubts that the user has ruled out.
 type Allow struct {
-	// Similar pays rows that resemble an earlier payment.
+	// Similar pays rows that resemble an earlier payment, or each other.
 	Similar bool
 	// Incomplete pays rows although the wallet has made payments that neither node nor outbox shows.
 	Incomplete bool
@@ -128,6 +128,10 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 		return nil, err
 	}
 	p.compare(p.past.all(), p.Sheet.Rows)
+	if err := p.checkIdentities(ctx); err != nil {
+		return nil, err
+	}
+	p.notePaid()
 	covered = p.taken(covered)
 
 	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.incomplete, waits: p.Wait != nil}

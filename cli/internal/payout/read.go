@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -28,13 +30,16 @@ const (
 	memoColumn
 	intentColumn
 	debtorColumn
+	creditorNameColumn
+	debtorNameColumn
+	onTopOfColumn
 )
 
 // A reader reads the rows of one file.
 type reader struct {
-	*userfile.Table
-	net     *intent.Network
-	columns []userfile.Column
+	*openitems.Reader
+	net      *intent.Network
+	contacts addressbook.Book
 	// mint is that of rows that name none, or empty.
 	mint string
 	// texts are the rows that have only words, such as a row of units below the header.
@@ -46,12 +51,15 @@ type reader struct {
 // Read reads a CSV file of addresses, amounts and references. mint is that of rows that name none, or
 // empty. A row with a problem is [Invalid]; an error is a problem of the whole file.
 func Read(r io.Reader, n *intent.Network, mint string) (*Sheet, error) {
-	return ReadMapped(r, n, mint, userfile.Mapping{})
+	return ReadMapped(r, n, mint, openitems.Options{}, nil)
 }
 
-// ReadMapped is [Read] for a file whose columns the user has explained.
-func ReadMapped(r io.Reader, n *intent.Network, mint string, m userfile.Mapping) (_ *Sheet, err error) {
-	rd := &reader{net: n, mint: mint, columns: []userfile.Column{
+// ReadMapped is [Read] for a file whose columns the user has explained, and whose payees may be contacts.
+func ReadMapped(
+	r io.Reader, n *intent.Network, mint string, o openitems.Options, contacts addressbook.Book,
+) (_ *Sheet, err error) {
+	rd := &reader{net: n, mint: mint, contacts: contacts}
+	form := openitems.Form{Payments: true, Columns: []userfile.Column{
 		{Names: []string{"address", "wallet", "to", "payee", "recipient"}},
 		{Names: []string{"amount"}, Amount: true, Tokens: Tokens(n)},
 		{Names: []string{"reference", "ref", "invoice"}},
@@ -59,34 +67,36 @@ func ReadMapped(r io.Reader, n *intent.Network, mint string, m userfile.Mapping)
 		{Names: []string{"memo"}, Optional: true, ByTitle: true},
 		{Names: []string{"intent"}, Optional: true, ByTitle: true},
 		{Names: []string{"debtor"}, Optional: true, ByTitle: true},
+		{Names: []string{CreditorNameTitle}, Optional: true, ByTitle: true},
+		{Names: []string{DebtorNameTitle}, Optional: true, ByTitle: true},
+		{Names: []string{OnTopOfTitle}, Optional: true, ByTitle: true},
 	}}
-	if rd.Table, err = m.NewTable(userfile.Limit(r, maxBytes), rd.columns...); err != nil {
+	if rd.Reader, err = openitems.NewReader(userfile.Limit(r, maxBytes), form, o); err != nil {
 		return nil, err
 	}
 
-	s := new(Sheet)
+	s := &Sheet{Reading: rd.Reading}
 	for {
 		cells, err := rd.Next()
 		switch {
 		case errors.Is(err, io.EOF):
 			s.Warning, s.Skipped = strings.Trim(rd.Warning()+"; "+rd.guess, "; "), rd.Remarks()
-			return s, cmp.Or(s.check(), rd.checkSkipped(s))
+			return s, cmp.Or(openitems.CheckFlags(s.Reading), s.check(), rd.checkSkipped(s))
 		case err != nil:
 			return nil, err
 		case len(s.Rows) == maxRows:
 			return nil, usererr.Input.Errorf("it has more than %d rows; split it", maxRows)
 		}
-		if err := cmp.Or(rd.checkHeader(cells, s), rd.checkTitleUnit()); err != nil {
+		if err := cmp.Or(rd.checkHeader(cells.Row, s), rd.checkTitleUnit()); err != nil {
 			return nil, err
 		}
 
 		row := &Row{Line: cells.Line, State: Unpaid}
-		if err := rd.read(row, cells); err != nil {
+		if err := rd.read(row, &cells); err != nil {
 			row.invalid(err)
-			rd.noteText(cells)
+			rd.noteText(cells.Row)
 		}
 		s.Rows = append(s.Rows, row)
-		rd.noteColumns(&s.Columns)
 	}
 }
 
@@ -105,7 +115,7 @@ func (rd *reader) checkHeader(row userfile.Row, s *Sheet) error {
 		return nil
 	}
 	return usererr.Input.Errorf("line %d is neither a payment nor a header with known titles; "+
-		"name the columns address,amount,reference", row.Line)
+		"name the columns address,amount,reference, or map them with --column", row.Line)
 }
 
 // checkTitleUnit returns an error if the header names a unit in which no row below it can be paid.
@@ -167,33 +177,9 @@ func CheckRemark(t *userfile.Table, n *intent.Network, line userfile.Remark, pai
 	return nil
 }
 
-// noteColumns adds the columns under the latest header. Files that were joined have several.
-func (rd *reader) noteColumns(c *Columns) {
-	const most = 1000 // far more than anyone reads
-	titles, ignored := rd.Titles()
-	for i, column := range rd.columns {
-		read := Column{Name: column.Names[0]}
-		if titles != nil {
-			read.Title = titles[i]
-		}
-		if rd.Has(i) && len(c.Read) < most && !slices.Contains(c.Read, read) {
-			c.Read = append(c.Read, read)
-		}
-	}
-
-	if c.Ignored == nil {
-		c.Ignored = []string{}
-	}
-	for _, title := range ignored {
-		if len(c.Ignored) < most && !slices.Contains(c.Ignored, title) {
-			c.Ignored = append(c.Ignored, title)
-		}
-	}
-}
-
 // read fills in a row from its cells.
-func (rd *reader) read(r *Row, row userfile.Row) error {
-	to, notAddress := intent.ParseKey(row.Cells[addressColumn])
+func (rd *reader) read(r *Row, row *openitems.Item) error {
+	to, notAddress := rd.contacts.Key(row.Cells[addressColumn])
 	if notAddress == nil {
 		r.To = to
 	}
@@ -207,7 +193,10 @@ func (rd *reader) read(r *Row, row userfile.Row) error {
 		return fmt.Errorf("%s is not a valid address", userfile.Quote(row.Cells[addressColumn]))
 	}
 
-	amount, err := rd.Amount(row, amountColumn)
+	amount, err := row.Amount, row.BadAmount
+	if row.Credit {
+		err = errors.New("it is a credit note, which a payout cannot pay; take it off an invoice's amount")
+	}
 	if err != nil {
 		return err
 	}
@@ -227,6 +216,10 @@ func (rd *reader) read(r *Row, row userfile.Row) error {
 	if debtor, err := intent.ParseKey(row.Cells[debtorColumn]); err == nil {
 		r.debtor = &debtor
 	}
+	r.Name = row.Cells[creditorNameColumn]
+	r.number = row.Number
+	r.doubt = row.Doubt
+	r.onTopOf = slices.Collect(strings.FieldsSeq(row.Cells[onTopOfColumn]))
 	if r.Memo = r.Reference; rd.Has(memoColumn) {
 		r.Memo = row.Cells[memoColumn]
 	}
@@ -306,7 +299,7 @@ func mintNamed(n *intent.Network, name string) (intent.Mint, bool) {
 
 // check refuses an empty file, and marks all rows that share a reference.
 func (s *Sheet) check() error {
-	if len(s.Rows) == 0 {
+	if len(s.Rows) == 0 && len(s.Reading.Skipped) == 0 {
 		return usererr.Input.Errorf("it has no rows; each needs an address, an amount and a reference")
 	}
 

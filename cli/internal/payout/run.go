@@ -48,6 +48,9 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 	if err := p.acceptIncomplete(); err != nil {
 		return err
 	}
+	if err := p.storeNumbers(plan.Due); err != nil {
+		return err
+	}
 	if err := p.openEntries(ctx, plan); err != nil {
 		return err
 	}
@@ -56,6 +59,10 @@ func (p *Payout) Run(ctx context.Context, plan *Plan) error {
 	for _, row := range append(p.Sheet.In(Pending), p.Sheet.In(Failed)...) {
 		switch {
 		case !p.isDue(row):
+		case row.replaces:
+			if err := r.signAnew(row); err != nil {
+				return err
+			}
 		case row.adopted:
 			r.watched = append(r.watched, row)
 		default:
@@ -308,7 +315,11 @@ func (r *run) fail(row *Row, detail string) error {
 		row.Detail += "; the history is incomplete, so paying it anew also needs --allow-incomplete"
 		return nil
 	}
+	return r.signAnew(row)
+}
 
+// signAnew queues a failed row as a new payment.
+func (r *run) signAnew(row *Row) error {
 	if err := r.Outbox.Forget(row.Reference); err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -45,6 +46,8 @@ type Row struct {
 	Amount    uint64      `json:"amount,string,omitempty"` // Amount is in base units.
 	Reference string      `json:"reference,omitempty"`
 	Memo      string      `json:"-"`
+	// Name is what the file calls the payee, or empty. Only the address counts.
+	Name string `json:"name,omitempty"`
 
 	State State `json:"state"`
 	// ID is that of the row's payment or, of an invalid row, of the earlier payment that Detail names.
@@ -54,6 +57,14 @@ type Row struct {
 
 	// debtor is the wallet that the file expects to pay the row, or nil.
 	debtor *intent.Key
+	// number is the invoice's number in a column that is not published, or empty.
+	number string
+	// doubt is what another column has against the row, or empty.
+	doubt string
+	// onTopOf has the marks of earlier payments that the amount already takes into account.
+	onTopOf []string
+	// replaces reports whether the outbox has a failed payment of another part of the row's debt.
+	replaces bool
 	// nonce is that of the row's intent, once a run has sent it or learnt it, and otherwise 0.
 	nonce uint64
 	// recorded is the payment that the file itself names for the row, as a result file does.
@@ -90,22 +101,9 @@ type Sheet struct {
 	Rows []*Row
 	// Warning tells how an ambiguous file was read, or is empty.
 	Warning string
-	Columns Columns
+	Reading *openitems.Reading
 	// Skipped are the lines with text that are not rows: titles and comments.
 	Skipped []userfile.Remark
-}
-
-// Columns tells how the columns of a file were taken.
-type Columns struct {
-	Read []Column `json:"read"`
-	// Ignored has the titles of the other columns.
-	Ignored []string `json:"ignored"`
-}
-
-// A Column is a column that was read. Title is empty in a file without a header.
-type Column struct {
-	Name  string `json:"name"`
-	Title string `json:"title,omitempty"`
 }
 
 // Problems returns the rows that are not sent until the user corrects or allows them.

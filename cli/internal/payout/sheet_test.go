@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -156,10 +157,10 @@ func TestAWordIsAUnitOnlyWhereUnitsStand(t *testing.T) {
 
 func TestAColumnCanBeIgnored(t *testing.T) {
 	text := "to,amount,ref,Asset,token\n" + intent.Key{8}.String() + ",5,a,BONK,abc"
-	m := userfile.Mapping{Ignore: []string{"asset", "token"}}
+	m := openitems.Options{Mapping: userfile.Mapping{Ignore: []string{"asset", "token"}}}
 
-	s, err := ReadMapped(strings.NewReader(text), testNetwork(), "USD", m)
-	if err != nil || len(s.Problems()) > 0 || len(s.Columns.Ignored) != 2 {
+	s, err := ReadMapped(strings.NewReader(text), testNetwork(), "USD", m, nil)
+	if err != nil || len(s.Problems()) > 0 || len(s.Reading.Columns.Ignored) != 2 {
 		t.Errorf("got %+v, %v, want no problem and two ignored columns", s, err)
 	}
 }

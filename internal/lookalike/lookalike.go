@@ -1,7 +1,8 @@
-package payout
-
+// Package lookalike recognises the references that a spreadsheet has changed.
+//
 // A spreadsheet takes a reference for a number, a date or a formula if it can, and saves what it has
-// made of it: 00123 as 123, 123456789012 as 1.23457E+11, march-1 as 01-Mar. This file recognises such pairs.
+// made of it: 00123 as 123, 123456789012 as 1.23457E+11, march-1 as 01-Mar.
+package lookalike
 
 import (
 	"math"
@@ -22,8 +23,8 @@ var (
 // exactDigits is how many digits of a number a spreadsheet keeps.
 const exactDigits = 15
 
-// fold returns a reference without case, leading zeros and the kind of its punctuation.
-func fold(reference string) string {
+// Fold returns a reference without case, leading zeros and the kind of its punctuation.
+func Fold(reference string) string {
 	parts := wordOrDigits.FindAllString(strings.ToLower(reference), -1)
 	for i, part := range parts {
 		parts[i] = strings.TrimLeft(part[:len(part)-1], "0") + part[len(part)-1:]
@@ -160,8 +161,8 @@ func (r *reading) mayBecome(saved *reading) bool {
 	return true
 }
 
-// lookalikes finds the values of references that a spreadsheet may have made of another, or the other way round.
-type lookalikes[V any] struct {
+// Set finds the values of references that a spreadsheet may have made of another, or the other way round.
+type Set[V any] struct {
 	// bare has the references without punctuation, such as 1234 for 1,234. marked has those that had some.
 	bare, marked map[string]V
 	// plain and formatted are apart because two plain numbers are never alike, and most numbers are plain.
@@ -179,7 +180,8 @@ func squeeze(reference string) (string, bool) {
 	return text, len(text) < len(reference)
 }
 
-func (l *lookalikes[V]) add(reference string, value V) {
+// Add stores a value under a reference.
+func (l *Set[V]) Add(reference string, value V) {
 	if l.bare == nil {
 		l.bare, l.marked = map[string]V{}, map[string]V{}
 	}
@@ -196,7 +198,8 @@ func (l *lookalikes[V]) add(reference string, value V) {
 	}
 }
 
-func (l *lookalikes[V]) find(reference string) (value V, found bool) {
+// Find returns the value of a reference that looks like this one.
+func (l *Set[V]) Find(reference string) (value V, found bool) {
 	text, marked := squeeze(reference)
 	if value, found = l.bare[text]; !found && !marked {
 		value, found = l.marked[text]
@@ -220,17 +223,17 @@ func (l *lookalikes[V]) find(reference string) (value V, found bool) {
 	return none, false
 }
 
-// looksDamaged reports whether a reference is one that spreadsheets make, and people hardly write.
-func looksDamaged(reference string) bool {
+// LooksDamaged reports whether a reference is one that spreadsheets make, and people hardly write.
+func LooksDamaged(reference string) bool {
 	r := readingOf(reference)
 	rounded := r.digits > 0 && r.digits <= exactDigits && r.number >= math.Pow10(exactDigits)
 	return r.failure || r.scientific && strings.Contains(reference, "+") || rounded || r.shape == "d-m" ||
 		strings.ContainsAny(reference, "?\ufffdÃ")
 }
 
-// originals returns the references from which a spreadsheet or a result file can make this one, as
+// Originals returns the references from which a spreadsheet or a result file can make this one, as
 // far as they can be listed.
-func originals(reference string) []string {
+func Originals(reference string) []string {
 	list := []string{
 		strings.ReplaceAll(strings.TrimPrefix(reference, "'"), ";'", ";"), "'" + reference, "+" + reference,
 		strings.ToLower(reference), strings.ToUpper(reference),

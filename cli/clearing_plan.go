@@ -1,0 +1,194 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/cli/internal/clearing"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/openitems"
+)
+
+type clearingPlanCmd struct {
+	roundFlags `embed:""`
+
+	Out string `required:"" help:"The directory for the sheets, the statements and the picture." placeholder:"DIR"`
+	Yes bool   `short:"y" help:"Count earlier payments towards the debts with their references."`
+}
+
+// Help returns the text that --help adds.
+func (clearingPlanCmd) Help() string {
+	return `Parties are addresses or contacts. It needs no key. Each debtor deposits what the plan says, and pays its
+sheet with paradox payout SHEET --wait-for-funds --deadline TIME. The sums leave out what is settled.`
+}
+
+func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
+	return c.withRound(ctx, a, func(ctx context.Context, r *followedRound) error {
+		unanswered := c.ask(ctx, a, r)
+		if errors.Is(unanswered, errDeclined) || errors.Is(unanswered, errInterrupted) {
+			return unanswered
+		}
+
+		if err := r.decide(); err != nil {
+			return err
+		}
+
+		var written roundFiles
+
+		err := errors.Join(unanswered, r.Check(r.file.Params))
+		if err == nil {
+			written, err = r.writePlan(c.Out)
+		}
+
+		answer := map[string]any{
+			"round": r.ID, "parties": r.positions, "files": written.Sheets, "incomplete": r.view.Incomplete,
+			"warnings": r.Warnings, "statements": written.Statements, "next": written.Next, "totals": r.totals(),
+			"readings": r.Readings, "covered": r.covered(),
+		}
+
+		return cmp.Or(a.print(answer, func(w io.Writer) { c.show(w, r, written) }), err)
+	})
+}
+
+// ask finds out whether earlier payments have paid the debts with their references. Without a terminal it
+// takes them for that, except where the list suggests otherwise.
+func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) error {
+	var errs []error
+
+	for _, q := range r.Questions() {
+		switch {
+		case c.Yes:
+		case a.readSecret != nil:
+			if err := askAboutDebt(ctx, a, r, q.Debt); err != nil {
+				return err
+			}
+		case !q.MustAsk:
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is left out as paid; if it is a new debt, pass --pay-again %q",
+				q.Place(), q.Name()))
+		case len(errs) < shownProblems:
+			errs = append(errs, badInput("%s; pass --yes if that was for this debt, or else --pay-again %q",
+				r.describe(q.Debt), q.Name()))
+		}
+	}
+
+	return errors.Join(errs...)
+}
+
+func askAboutDebt(ctx context.Context, a *app, r *followedRound, d *clearing.Debt) error {
+	fmt.Fprintf(a.err, "%s\nWas that paid for this debt? If not, the debt is paid in full. [y/n] ", r.describe(d))
+
+	line, err := a.readAnswer(ctx)
+	if err != nil {
+		return err
+	}
+
+	switch strings.ToLower(strings.TrimSpace(line)) {
+	case "y", "yes":
+		return nil
+	case "n", "no":
+		d.PayAgain()
+		r.Warnings = append(r.Warnings, fmt.Sprintf("for the same plan, others pass --pay-again %q", d.Name()))
+
+		return nil
+	}
+
+	return errDeclined
+}
+
+// covered returns the debts for which something is settled or signed.
+func (r *followedRound) covered() []*clearing.Debt {
+	return slices.DeleteFunc(slices.Clone(r.Debts), func(d *clearing.Debt) bool { return d.State == clearing.Unsigned })
+}
+
+// A roundTotal has what a round is about in one mint, in base units and without what is settled.
+type roundTotal struct {
+	Mint       intent.Key `json:"mint"`
+	Gross      uint64     `json:"gross,string"`
+	Discharged uint64     `json:"discharged,string"`
+	Open       uint64     `json:"open,string"`
+}
+
+func (r *followedRound) totals() (list []roundTotal) {
+	for _, m := range r.net.Mints {
+		t := roundTotal{Mint: m.Mint}
+
+		for _, p := range r.positions {
+			if p.Mint == m.Mint {
+				t.Discharged += p.Owes
+				t.Open += p.StaysOpen
+			}
+		}
+
+		if t.Gross = t.Discharged + t.Open; t.Gross > 0 {
+			list = append(list, t)
+		}
+	}
+
+	return list
+}
+
+func (c clearingPlanCmd) show(w io.Writer, r *followedRound, written roundFiles) {
+	for _, reading := range r.Readings {
+		reading.Print(w)
+		fmt.Fprintln(w)
+	}
+
+	r.showHead(w)
+	r.showSettled(w)
+
+	for _, t := range r.totals() {
+		m, _ := r.net.MintOf(t.Mint) // The round has only the network's mints.
+		fmt.Fprintf(w, "gross    %s\n", formatAmount(t.Gross, m))
+
+		if t.Open > 0 || c.isSetOff() {
+			fmt.Fprintf(w, "set-off  %s is discharged, and %s stays open\n",
+				formatAmount(t.Discharged, m), formatAmount(t.Open, m))
+		}
+
+		f := r.Flows(m, r.name) // Read has bounded the sums to 64 bits.
+		fmt.Fprintf(w, "net      %s\nsaving   %s\n", formatAmount(f.Net().Lo, m), f.Saving())
+	}
+
+	fmt.Fprintln(w)
+	c.showPositions(w, r)
+	written.show(w, c.Out)
+}
+
+// showSettled prints the lines of the debts that the round has settled, by date.
+func (r *followedRound) showSettled(w io.Writer) {
+	var lines openitems.Reading
+
+	for _, d := range r.Debts {
+		if d.State == client.Settled {
+			lines.Skip(d.Line, strings.TrimSpace(d.File+" settled on "+d.Date))
+		}
+	}
+
+	lines.Print(w)
+}
+
+func (c clearingPlanCmd) showPositions(w io.Writer, r *followedRound) {
+	head := []string{"party", "owes", "is owed", "fees", "must deposit"}
+	if c.isSetOff() {
+		head = []string{"party", "pays", "receives", "fees", "must deposit", "still owes"}
+	}
+
+	var rows []row
+
+	for _, p := range r.positions {
+		var cells []string
+		for _, base := range []uint64{p.Owes, p.Owed, p.Fees, p.Deposit, p.StaysOpen}[:len(head)-1] {
+			cells = append(cells, r.Format(base, p.Mint))
+		}
+
+		rows = append(rows, r.partyRow(p.Party, cells...))
+	}
+
+	printRows(w, head, rows)
+}

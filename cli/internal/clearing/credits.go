@@ -1,0 +1,97 @@
+package clearing
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/openitems"
+)
+
+// applyCredits sets the credit notes among some rows against the invoices of their pairs, and makes what
+// is left the round's debts. A note goes first to an invoice of its own name, and then in the order of the list.
+func (r *Round) applyCredits(rows []*Debt, contacts addressbook.Book) error {
+	var notes []*Debt
+
+	invoices := map[pair][]*Debt{}
+	named := map[mirrorKey][]*Debt{}
+
+	for _, d := range rows {
+		if d.credit {
+			notes = append(notes, d)
+			invoices[d.pair()] = nil
+		}
+	}
+
+	for _, d := range rows {
+		if list, hasNotes := invoices[d.pair()]; hasNotes && !d.credit {
+			invoices[d.pair()] = append(list, d)
+			key := mirrorKey{pair: d.pair(), name: d.Name()}
+			named[key] = append(named[key], d)
+		}
+	}
+
+	for _, note := range notes {
+		r.keepDoubt(note)
+
+		if note.Name() != "" {
+			r.setAgainst(note, named[mirrorKey{pair: note.pair(), name: note.Name()}])
+		}
+	}
+
+	for _, note := range notes {
+		if invoices[note.pair()] = r.setAgainst(note, invoices[note.pair()]); note.Amount > 0 {
+			name := func(key intent.Key) string { return cmp.Or(contacts.Name(key), key.String()) }
+			excess := openitems.ExcessCredit(name(note.Debtor), name(note.Creditor), r.Format(note.Amount, note.Mint))
+
+			return fmt.Errorf("%s: %w", note.Place(), excess)
+		}
+	}
+
+	r.takeDebts(slices.DeleteFunc(rows, func(d *Debt) bool { return d.credit }))
+
+	return nil
+}
+
+// setAgainst takes a credit note off invoices, and returns those from the first that may have something left.
+func (r *Round) setAgainst(note *Debt, invoices []*Debt) []*Debt {
+	for ; len(invoices) > 0 && note.Amount > 0; invoices = invoices[1:] {
+		d := invoices[0]
+
+		share := min(note.Amount, d.Amount)
+		if share == 0 {
+			continue
+		}
+
+		note.Amount -= share
+		d.Amount -= share
+		d.Credited += share
+		note.source.Notef("line %d is a credit note, and takes %s off %s", note.Line, r.Format(share, d.Mint), d.Place())
+
+		if d.Amount > 0 {
+			break
+		}
+	}
+
+	return invoices
+}
+
+// takeDebts makes the invoices of which something is left the round's debts.
+func (r *Round) takeDebts(invoices []*Debt) {
+	for _, d := range invoices {
+		d.Pays = d.Amount
+		d.Rest = d.Amount
+
+		if d.Amount > 0 {
+			r.Debts = append(r.Debts, d)
+			continue
+		}
+
+		d.State = "credited"
+		d.source.Skip(d.Line, "credit notes cover it")
+		r.cancelled = append(r.cancelled, d)
+		r.keepDoubt(d)
+	}
+}

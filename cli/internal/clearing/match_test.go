@@ -1,0 +1,259 @@
+package clearing
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// books has the settled payments of each wallet.
+type books struct {
+	paid   map[intent.Key][]payout.Payment
+	count  int
+	height uint64
+}
+
+func newBooks() *books { return &books{paid: map[intent.Key][]payout.Payment{}, height: 1} }
+
+func (b *books) pay(from, to intent.Key, amount uint64, memo string) {
+	b.count++
+	b.paid[from] = append(b.paid[from], payout.Payment{
+		ID: intent.ID{byte(b.count), byte(b.count >> 8)}, To: to, Mint: intent.Key{1}, Amount: amount, Memo: memo,
+		State: client.Settled, Height: b.height, Time: 86400 * int64(b.height),
+	})
+}
+
+// follow reads a list, and matches it with the payments.
+func (b *books) follow(t *testing.T, text, name string) *Round {
+	t.Helper()
+
+	r := mustRead(t, text, name)
+	byDebtor := map[intent.Key][]*Debt{}
+
+	for _, d := range r.Debts {
+		byDebtor[d.Debtor] = append(byDebtor[d.Debtor], d)
+	}
+
+	for debtor, debts := range byDebtor {
+		match(debts, b.paid[debtor])
+	}
+
+	return r
+}
+
+// settle makes the payments that are left of a round, in one height.
+func (b *books) settle(r *Round) {
+	for _, d := range r.Debts {
+		if d.isLeft() {
+			b.pay(d.Debtor, d.Creditor, d.Pays, d.Reference)
+		}
+	}
+
+	b.height++
+}
+
+func setOff(t *testing.T, r *Round, funds string) *Round {
+	t.Helper()
+
+	f, err := r.ReadFunds(File{Reader: strings.NewReader("party,amount\n" + funds)}, options())
+	if err == nil {
+		err = r.SetOff(f)
+	}
+
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return r
+}
+
+func TestADebtThatEarlierPaymentsCover(t *testing.T) {
+	const ledger = "debtor,creditor,Total,Amount Due,reference\n"
+
+	b := newBooks()
+	b.settle(b.follow(t, header+"A,B,25,Management fee\nA,B,3,N1", "november"))
+	b.pay(party("A"), party("B"), 1300, "N2")
+	b.pay(party("A"), party("B"), 700, "rent")
+
+	for _, c := range []struct {
+		list, name string
+		state      client.State
+		rest       uint64
+		// question is "", "may" or "must".
+		question string
+	}{
+		{header + "A,B,25,Management fee", "december", PaidEarlier, 0, "must"},
+		{header + "A,B,25,Management fee", "", PaidEarlier, 0, ""},
+		{header + "A,B,3,N1", "december", PaidEarlier, 0, "may"},
+		{header + "A,B,5,N1", "", PaidInPart, 200, "must"},
+		{header + "A,B,2,N1", "", PaidEarlier, 0, "must"},
+		{header + "A,B,13,N2", "", PaidEarlier, 0, ""},
+		{"debtor,creditor,amount,Invoice No\nA,B,13,N2", "", PaidEarlier, 0, "must"},
+		{ledger + "A,B,6.0,3.0,N1", "", Unsigned, 300, ""},
+		{header + "A,B,7,rent", "", Unsigned, 700, ""},
+		{header + "A,C,3,N1", "", Unsigned, 300, ""},
+	} {
+		r := b.follow(t, c.list, c.name)
+		d := r.Debts[0]
+
+		question := ""
+		for _, q := range r.Questions() {
+			question = map[bool]string{false: "may", true: "must"}[q.MustAsk]
+		}
+
+		if d.State != c.state || d.Rest != c.rest || d.Pays != c.rest || question != c.question {
+			t.Errorf("%+v: got %s with a rest of %d, paying %d, and the question %q", c, d.State, d.Rest, d.Pays, question)
+		}
+
+		if text := r.Describe(d); d.State != Unsigned && !strings.Contains(text, " on 1970-01-0") {
+			t.Errorf("%+v: got %s, want the date of the payment", c, text)
+		}
+
+		if d.PayAgain(); d.State != Unsigned || d.Pays != d.Amount {
+			t.Errorf("%+v as a new debt: got %s, paying %d, want all of it paid", c, d.State, d.Pays)
+		}
+	}
+}
+
+func TestAPartPaymentIsAState(t *testing.T) {
+	const list = header + "A,B,9.5,D-1\nA,B,4,D-2"
+
+	b := newBooks()
+	r := b.follow(t, list, "")
+	r.Debts[0].Pays = 600
+	b.settle(r)
+
+	r = b.follow(t, list, "")
+	report := string(r.Report("node", noNames))
+
+	if !strings.Contains(report, "D-1,paid in part,1,") || !strings.Contains(report, ",3.5,1970-01-02") ||
+		!strings.Contains(report, "D-2,settled,1,") {
+		t.Errorf("got\n%s\nwant one debt paid in part with a rest of 3.5, and one settled", report)
+	}
+
+	if got := outcome(b.follow(t, string(r.Next(false, noNames)), ""), nil); got != "pays AB 3.5." {
+		t.Errorf("the next round: got %s, want the rest", got)
+	}
+}
+
+func TestAPairsShareGoesToItsInvoicesInOrder(t *testing.T) {
+	const list = header + "A,B,4,z\nA,B,4,y\nA,B,4,x\nB,A,5,w"
+
+	for funds, want := range map[string]string{
+		"":    "pays AB 4, AB 1, AB 0, BA 5.",
+		"A,4": "pays AB 4, AB 4, AB 1, BA 5.",
+		"B,4": "pays AB 4, AB 1, AB 0, BA 5.",
+	} {
+		if got := outcome(setOff(t, mustRead(t, list, ""), funds), nil); got != want {
+			t.Errorf("with %q: got %s, want %s", funds, got, want)
+		}
+	}
+}
+
+func TestASetOffAfterAnAttemptInFull(t *testing.T) {
+	const list = header + "A,B,10,1\nA,B,10,2\nB,C,8,3\nC,A,6,4"
+
+	b := newBooks()
+	b.pay(party("A"), party("B"), 1000, mustRead(t, list, "").Debts[0].Reference)
+	b.height++
+
+	const want = "pays AB 10, AB 6, BC 6, CA 6."
+
+	r := setOff(t, b.follow(t, list, ""), "")
+	if got := outcome(r, nil); got != want {
+		t.Fatalf("got %s, want %s", got, want)
+	}
+
+	b.pay(party("C"), party("A"), 600, r.Debts[3].Reference)
+
+	if got := outcome(setOff(t, b.follow(t, list, ""), ""), nil); got != want {
+		t.Errorf("while it settles: got %s, want %s", got, want)
+	}
+}
+
+func TestRoundsOfSetOffPayEachDebtExactlyOnce(t *testing.T) {
+	random := rand.New(rand.NewPCG(5, 9))
+	names := []string{"", "N%d", "=N%d", "Müller's invoice with a very long name, number %d"}
+
+	for range 100 {
+		list := header
+		owed := uint64(0)
+
+		for k := range 2 + random.IntN(8) {
+			from := random.IntN(3)
+			amount := 1 + random.IntN(4) // Small amounts make a rest equal to its part.
+			name, _, _ := strings.Cut(fmt.Sprintf(names[random.IntN(len(names))], k+1), "%!")
+			list += fmt.Sprintf("%c,%c,%d,%q\n", 'A'+from, 'A'+(from+1+random.IntN(2))%3, amount, name)
+			owed += uint64(amount) * 100
+		}
+
+		b := newBooks()
+
+		for next := list; next != ""; {
+			r := setOff(t, b.follow(t, next, ""), "A,1\nB,1\nC,1")
+			if len(r.Questions())+len(r.Problems())+len(r.Cautions()) > 0 {
+				t.Fatalf("%s\ngot %v, %v, %v, want nothing in the way", next, r.Questions(), r.Problems(), r.Cautions())
+			}
+
+			b.settle(r)
+			b.settle(setOff(t, b.follow(t, next, ""), "A,1\nB,1\nC,1")) // The same plan once more.
+			next = string(r.Next(true, noNames))
+		}
+
+		if got := sum(b.paid[party("A")]) + sum(b.paid[party("B")]) + sum(b.paid[party("C")]); got != owed {
+			t.Fatalf("%s\ngot %d paid, want %d", list, got, owed)
+		}
+	}
+}
+
+func TestARestSeesAPaymentThatItsPlanDidNotMake(t *testing.T) {
+	for _, name := range []string{"N1", ""} {
+		list := header + "A,B,10," + name + "\nB,A,4,"
+		b := newBooks()
+		next := string(setOff(t, b.follow(t, list, ""), "").Next(true, noNames))
+
+		if r := b.follow(t, next, ""); len(r.Cautions()) != 1 {
+			t.Errorf("%q before its part is paid: got %q, want a note", name, r.Cautions())
+		}
+
+		b.settle(b.follow(t, list, "")) // The parties pay in full after all.
+
+		if d := b.follow(t, next, "").Debts[0]; d.Pays != 0 {
+			t.Errorf("%q: got %d paid once more, want 0", name, d.Pays)
+		}
+	}
+}
+
+func TestAStatementKeepsNamesAsText(t *testing.T) {
+	r := setOff(t, mustRead(t, header+"A,B,10,=1+1\nA,B,-1,c\nB,A,4,<script>", ""), "")
+	name := func(intent.Key) string { return "=Müller <b>&" }
+	s := r.Statements(r.Positions(emptyWallets(r)), "http://node", name)[party("A")]
+
+	page, err := s.HTML()
+	if err != nil || strings.Contains(string(page), "<script") ||
+		!strings.Contains(string(page), "Müller &lt;b&gt;&amp;") {
+		t.Errorf("got %v and\n%s\nwant the names escaped", err, page)
+	}
+
+	for _, want := range []string{"'=Müller <b>&,", ",'=1+1,USD,10,,1,0,4,,5,unsigned,", ",<script>,USD,,4,0,0,,4,0,"} {
+		if got := string(s.CSV()); !strings.Contains(got, want) {
+			t.Errorf("got\n%s\nwant %q in it", got, want)
+		}
+	}
+}
+
+func TestAPrintedStatementAlignsItsAmounts(t *testing.T) {
+	r := mustRead(t, header+"A,B,1250000.5,a\nA,B,100,b", "")
+
+	page, err := r.Statements(r.Positions(emptyWallets(r)), "", noNames)[party("B")].HTML()
+	for _, want := range []string{">1,250,000.50<", ">100.00<", ">1,250,100.50<"} {
+		if err != nil || !strings.Contains(string(page), want) {
+			t.Errorf("got %v and\n%s\nwant %s in it", err, page, want)
+		}
+	}
+}

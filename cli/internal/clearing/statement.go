@@ -1,0 +1,238 @@
+package clearing
+
+import (
+	"bytes"
+	_ "embed" // for the page
+	"fmt"
+	"html/template"
+	"slices"
+	"strconv"
+	"strings"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+	"github.com/phantom-paradox/paradox/internal/spreadsheet"
+)
+
+//go:embed statement.html
+var statementPage string
+
+// A Statement is one company's view of a round.
+type Statement struct {
+	Round, Network string
+	Party          intent.Key
+	Name           string
+	Accounts       []*Account
+
+	page *template.Template
+}
+
+// An Account is the part of a statement in one mint. Its amounts are texts in the mint's own unit.
+type Account struct {
+	Symbol string
+	// Payable has what the company owes, and Receivable what it is owed.
+	Payable, Receivable Section
+	// Fees are those of all its payments in the round, and Deposit is what it must still deposit.
+	Fees, Deposit string
+}
+
+// A Section has invoices and their totals.
+type Section struct {
+	Lines []Line
+	Total Amounts
+
+	sums [5]uint64
+}
+
+// Amounts tell what becomes of an amount that is listed.
+type Amounts struct{ Listed, Credited, Before, Now, Open string }
+
+// A Line is one invoice.
+type Line struct {
+	Amounts
+	Other                intent.Key
+	Name, Invoice, State string
+	Receipts             []Receipt
+}
+
+// A Receipt names a settled payment. Link is where a node proves it.
+type Receipt struct{ ID, Date, Height, Link string }
+
+// Statements returns that of each party. node is the address of the node that has the receipts.
+func (r *Round) Statements(positions []*Position, node string, name Names) map[intent.Key]*Statement {
+	page := template.Must(template.New("").Parse(statementPage))
+	all := map[intent.Key]*Statement{}
+	accounts := map[[2]intent.Key]*Account{}
+	fees := map[[2]intent.Key]uint64{}
+
+	of := func(party, mint intent.Key) *Account {
+		if all[party] == nil {
+			all[party] = &Statement{Round: r.ID, Network: r.net.Name, Party: party, Name: name(party), page: page}
+		}
+
+		key := [2]intent.Key{party, mint}
+		if accounts[key] == nil {
+			_, symbol := r.cells(0, mint)
+			accounts[key] = &Account{Symbol: symbol, Fees: "0", Deposit: "0"}
+			all[party].Accounts = append(all[party].Accounts, accounts[key])
+		}
+
+		return accounts[key]
+	}
+
+	for _, d := range slices.Concat(r.Debts, r.cancelled, r.leftOut()) {
+		r.addLine(&of(d.Debtor, d.Mint).Payable, d, d.Creditor, node, name)
+		r.addLine(&of(d.Creditor, d.Mint).Receivable, d, d.Debtor, node, name)
+		fees[[2]intent.Key{d.Debtor, d.Mint}] += intent.Fee(d.Pays, r.net.FeeBps)
+	}
+
+	for _, p := range positions {
+		a := of(p.Party, p.Mint)
+		a.Fees, _ = r.cells(fees[[2]intent.Key{p.Party, p.Mint}], p.Mint)
+		a.Deposit, _ = r.cells(p.Deposit, p.Mint)
+	}
+
+	return all
+}
+
+// leftOut returns the debts of parties that stay away, as debts of which the round pays nothing.
+func (r *Round) leftOut() (list []*Debt) {
+	for _, d := range r.absent {
+		unpaid := *d
+		unpaid.Pays = 0
+		unpaid.State = "left out"
+		list = append(list, &unpaid)
+	}
+
+	return list
+}
+
+func (r *Round) addLine(s *Section, d *Debt, other intent.Key, node string, name Names) {
+	amounts := [...]uint64{d.Amount + d.Credited, d.Credited, d.Amount - d.due(), d.Pays, d.StaysOpen()}
+	for k, base := range amounts {
+		s.sums[k] += base
+	}
+
+	line := Line{
+		Amounts: r.amounts(amounts, d.Mint), Other: other, Name: name(other), Invoice: sanitize.Line(d.Name()),
+		State: string(d.State),
+	}
+	if d.State == Unsigned && d.Pays == 0 {
+		line.State = "open"
+	}
+
+	for _, p := range slices.Backward(d.Payments()) {
+		if id := p.ID.String(); p.State == client.Settled {
+			line.Receipts = append(line.Receipts,
+				Receipt{ID: id, Date: dateOf(p), Height: strconv.FormatUint(p.Height, 10), Link: node + "/api/intents/" + id})
+		}
+	}
+
+	s.Lines = append(s.Lines, line)
+	s.Total = r.amounts(s.sums, d.Mint)
+}
+
+func (r *Round) amounts(base [5]uint64, mint intent.Key) Amounts {
+	var text [len(base)]string
+	for k := range base {
+		text[k], _ = r.cells(base[k], mint)
+	}
+
+	return Amounts{text[0], text[1], text[2], text[3], text[4]}
+}
+
+// HTML returns the statement as a page that needs nothing else, and prints well.
+func (s *Statement) HTML() ([]byte, error) {
+	var b bytes.Buffer
+	if err := s.page.Execute(&b, s.forPrint()); err != nil {
+		return nil, fmt.Errorf("writing the statement of %s: %w", s.Party, err)
+	}
+
+	return b.Bytes(), nil
+}
+
+// forPrint returns a copy whose amounts can be read in columns: those of an account have grouped thousands,
+// and the same number of decimal places.
+func (s *Statement) forPrint() *Statement {
+	printed := *s
+	printed.Accounts = nil
+
+	for _, original := range s.Accounts {
+		a := *original
+
+		var texts []*string
+
+		for _, section := range []*Section{&a.Payable, &a.Receivable} {
+			section.Lines = slices.Clone(section.Lines)
+			texts = append(texts, section.Total.texts()...)
+
+			for k := range section.Lines {
+				texts = append(texts, section.Lines[k].texts()...)
+			}
+		}
+
+		align(texts)
+		align([]*string{&a.Fees})
+		align([]*string{&a.Deposit})
+		printed.Accounts = append(printed.Accounts, &a)
+	}
+
+	return &printed
+}
+
+func (a *Amounts) texts() []*string {
+	return []*string{&a.Listed, &a.Credited, &a.Before, &a.Now, &a.Open}
+}
+
+// align groups the thousands of amounts, and gives all as many decimal places as one has, and at least two.
+func align(amounts []*string) {
+	places := 2
+
+	for _, text := range amounts {
+		_, fraction, _ := strings.Cut(*text, ".")
+		places = max(places, len(fraction))
+	}
+
+	for _, text := range amounts {
+		whole, fraction, _ := strings.Cut(*text, ".")
+		for at := len(whole) - 3; at > 0; at -= 3 {
+			whole = whole[:at] + "," + whole[at:]
+		}
+
+		*text = whole + "." + fraction + strings.Repeat("0", places-len(fraction))
+	}
+}
+
+// CSV returns the statement with a row per invoice. No cell can become a formula.
+func (s *Statement) CSV() []byte {
+	var rows [][]string
+
+	for _, a := range s.Accounts {
+		for _, l := range a.Payable.Lines {
+			rows = append(rows, l.row(a.Symbol, []string{l.Listed, "", l.Credited, l.Before, l.Now, "", l.Open}))
+		}
+
+		for _, l := range a.Receivable.Lines {
+			rows = append(rows, l.row(a.Symbol, []string{"", l.Listed, l.Credited, l.Before, "", l.Now, l.Open}))
+		}
+	}
+
+	const header = "name,address,invoice,mint,owes,is owed,credit notes,paid earlier,pays,receives,stays open," +
+		"state,date,receipt"
+
+	return encode(strings.Split(header, ","), rows)
+}
+
+func (l Line) row(symbol string, amounts []string) []string {
+	var dates, links []string
+
+	for _, receipt := range l.Receipts {
+		dates = append(dates, receipt.Date)
+		links = append(links, receipt.Link)
+	}
+
+	return slices.Concat(
+		[]string{spreadsheet.Cell(l.Name), l.Other.String(), spreadsheet.Cell(l.Invoice), spreadsheet.Cell(symbol)}, amounts,
+		[]string{spreadsheet.Cell(l.State), strings.Join(dates, " "), spreadsheet.Cell(strings.Join(links, " "))})
+}

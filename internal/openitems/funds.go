@@ -1,0 +1,69 @@
+package openitems
+
+import (
+	"errors"
+	"io"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// maxFundsBytes bounds a funds file, which has a row for each of up to a million parties.
+const maxFundsBytes = 128 << 20
+
+// A Fund is the most that a party puts into a set-off.
+type Fund struct {
+	Line   int
+	Party  string
+	Amount userfile.Amount
+	// Units are what the row says about its currency, the column mint included. They are valid during one call.
+	Units []userfile.Unit
+}
+
+// ReadFunds calls take for each row of a file with the columns party, amount and, optionally, mint.
+// Of the options, only the currencies apply.
+func ReadFunds(in io.Reader, o Options, tokens []string, take func(Fund) error) error {
+	r, err := NewReader(userfile.Limit(in, maxFundsBytes), Form{Payments: true, Columns: []userfile.Column{
+		{Names: []string{"party"}, Others: []string{"company", "name", "wallet", "address", "debtor"}},
+		{Names: []string{"amount"}, Others: []string{"funds"}, Amount: true, Tokens: tokens},
+		{Names: []string{"mint", "currency", "asset", "token"}, Optional: true, ByTitle: true, Unit: true},
+	}}, Options{Mapping: userfile.Mapping{Currencies: o.Currencies}})
+
+	for err == nil {
+		err = takeFund(r, take)
+	}
+
+	if !errors.Is(err, io.EOF) {
+		return err
+	}
+
+	for _, line := range r.Remarks() {
+		for _, unit := range r.UnitsIn(line.Text) {
+			if userfile.IsScale(unit) {
+				return &userfile.Error{Line: line.Line, Problem: "it names " + userfile.Quote(unit) + "; give whole units"}
+			}
+		}
+	}
+
+	return nil
+}
+
+func takeFund(r *Reader, take func(Fund) error) error {
+	item, err := r.Next()
+
+	switch {
+	case err != nil:
+		return err
+	case item.Err != nil:
+		return item.Err
+	case item.BadAmount != nil:
+		return item.BadAmount
+	case item.Cells[0] == "":
+		return &userfile.Error{Line: item.Line, Problem: "it names no party"}
+	}
+
+	if err := take(Fund{item.Line, item.Cells[0], item.Amount, r.Units(item.Amount)}); err != nil {
+		return &userfile.Error{Line: item.Line, Problem: err.Error()}
+	}
+
+	return nil
+}

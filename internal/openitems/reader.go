@@ -1,0 +1,312 @@
+package openitems
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// A Form describes a kind of list.
+type Form struct {
+	// Columns begin with the parties, and then have the amount.
+	Columns []userfile.Column
+	// Payments means that the rows are payments to one party each, not debts between two. A payment may
+	// be a part of what is open, and is never negative.
+	Payments bool
+}
+
+// An Item is a row that counts.
+type Item struct {
+	userfile.Row
+	// Amount has no sign, and Credit means that it lowers a debt. BadAmount is an error in the amount alone.
+	Amount    userfile.Amount
+	Credit    bool
+	BadAmount error
+	// Invoiced is the amount before any payment, if the list has that beside what is open.
+	Invoiced userfile.Amount
+
+	// Reference is the cell of that name. Number is the invoice's number in a column that is not read.
+	Reference, Number string
+	// Doubt says why the amount is not what is owed and what to do, or is empty.
+	Doubt string
+}
+
+// Name returns what the list calls the row, or "".
+func (i *Item) Name() string { return cmp.Or(i.Number, i.Reference) }
+
+// A Reader reads the items of one file.
+type Reader struct {
+	*userfile.Table
+	Reading *Reading
+
+	form    Form
+	options Options
+	// amount and reference are indexes of columns; the latter may be -1. parties are those that the file has.
+	amount, reference int
+	parties           []int
+
+	// These belong to the latest header. where and credit have the place of each condition's column, or -1.
+	header        int
+	layout        *layout
+	where, credit []int
+	// isMapped reports whether the user has chosen the amount's column, and negates whether with a minus.
+	isMapped, negates bool
+	sides             map[int]string
+
+	all, selected sums
+	noted         map[string]bool
+	// last is the latest invoice in a file with a row per line.
+	last string
+}
+
+// NewReader finds the header of a list. The caller bounds the size of in.
+func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
+	r := &Reader{
+		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
+		form:    form, options: o, header: -1, noted: map[string]bool{},
+	}
+	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })
+	r.reference = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Names[0] == "reference" })
+
+	var err error
+
+	r.Table, err = o.NewTable(in, form.Columns...)
+
+	return r, err
+}
+
+// Next returns the next item, or io.EOF. Any other error ends the list too.
+func (r *Reader) Next() (Item, error) {
+	for {
+		row, err := r.Table.Next()
+		if err != nil {
+			return Item{}, err
+		}
+
+		if r.header != r.HeaderLine() {
+			r.takeHeader()
+		}
+
+		item := Item{Row: row}
+		if r.fill(&item) {
+			return item, nil
+		}
+	}
+}
+
+// takeHeader finds the columns that the options and the checks need.
+func (r *Reader) takeHeader() {
+	r.header = r.HeaderLine()
+	r.Reading.noteColumns(r.Table, r.form.Columns)
+
+	r.parties = r.parties[:0]
+	for i := range r.amount {
+		if r.Has(i) {
+			r.parties = append(r.parties, i)
+		}
+	}
+
+	r.layout = newLayout(r.Table, r.title(r.amount), r.Side() != BothSides)
+	r.sides = map[int]string{}
+	r.where = r.placeConditions("--where", r.options.Where)
+	r.credit = r.placeConditions("--credit", r.options.Credit)
+	r.takeChoices()
+
+	if len(r.layout.numbers) > 0 && !r.noted[""] {
+		r.noted[""] = true
+		r.Reading.Notef("the numbers in the column %s tell invoices apart, and are not published",
+			userfile.Quote(r.layout.titles[r.layout.numbers[0]]))
+	}
+}
+
+// title returns that of a column in the latest header, or "".
+func (r *Reader) title(column int) string {
+	if titles, _ := r.Titles(); titles != nil {
+		return titles[column]
+	}
+
+	return ""
+}
+
+func (r *Reader) placeConditions(flag string, conditions []Condition) (places []int) {
+	for _, c := range conditions {
+		at := r.layout.index(c.Title)
+		places = append(places, at)
+		r.Reading.noteFlag(flag+" "+userfile.Quote(c.Title), at >= 0)
+	}
+
+	return places
+}
+
+// takeChoices applies the choices of columns that the table does not read itself, and notes which fit.
+func (r *Reader) takeChoices() {
+	r.isMapped = false
+	r.negates = false
+
+	for _, c := range slices.Backward(r.options.Columns) { // The first wins.
+		at := r.layout.index(c.Title)
+		column := slices.IndexFunc(r.form.Columns, func(k userfile.Column) bool { return slices.Contains(k.Names, c.Name) })
+		isKnown := column >= 0 || c.Name == "number" || c.Name == "reference"
+		r.Reading.noteFlag("--column "+c.Name+"="+userfile.Quote(c.Title), at >= 0 && isKnown)
+
+		switch {
+		case at < 0:
+		case column == r.amount:
+			r.isMapped = true
+			r.negates = c.Negate
+		case c.Name == "number":
+			r.layout.numbers = []int{at}
+		case c.Name == "reference":
+			r.layout.reference = at
+		}
+	}
+}
+
+// cell returns one of the latest row, or "".
+func (r *Reader) cell(k int) string {
+	if cells := r.Cells(); k >= 0 && k < len(cells) {
+		return cells[k]
+	}
+
+	return ""
+}
+
+// fill completes an item, and reports whether it counts.
+func (r *Reader) fill(item *Item) bool {
+	r.name(item)
+
+	if r.skipTotal(item) || r.skipHeading(item) {
+		return false
+	}
+
+	if item.Err != nil {
+		return true
+	}
+
+	r.readAmount(item)
+
+	if r.skipLine(item) {
+		return false
+	}
+
+	r.all.add(item)
+
+	if reason := r.exclusion(); reason != "" {
+		r.Reading.Skip(item.Line, reason)
+		return false
+	}
+
+	if (r.layout.isOpen || r.isMapped) && item.BadAmount == nil && item.Amount.Digits == 0 {
+		r.Reading.Skip(item.Line, "nothing is open")
+		return false
+	}
+
+	r.selected.add(item)
+	item.Doubt = r.doubt(item)
+
+	return true
+}
+
+// name sets an item's reference and number. A number without a digit, such as n/a, is none.
+func (r *Reader) name(item *Item) {
+	item.Reference = r.cell(r.layout.reference)
+	if r.reference >= 0 {
+		item.Reference = item.Cells[r.reference]
+	}
+
+	for _, k := range r.layout.numbers {
+		if cell := r.cell(k); IsNumber(cell) && len(cell) <= userfile.MaxCell {
+			item.Number = cell
+			return
+		}
+	}
+}
+
+// IsNumber reports whether a text can be the number of an invoice, unlike "Management fee".
+func IsNumber(text string) bool { return strings.ContainsAny(text, "123456789") }
+
+func (r *Reader) readAmount(item *Item) {
+	if r.form.Payments && !r.negates {
+		item.Amount, item.BadAmount = r.Amount(item.Row, r.amount)
+	} else {
+		item.Amount, item.Credit, item.BadAmount = r.SignedAmount(item.Row, r.amount)
+	}
+
+	if r.layout.isOpen {
+		item.Invoiced, _, _ = r.number(r.cell(r.layout.gross))
+
+		if cell := item.Cells[r.amount]; cell != "" && strings.Trim(cell, "$€£ -–") == "" {
+			item.BadAmount = nil // A dash is zero.
+		}
+	}
+
+	item.Credit = item.Credit != r.negates
+
+	for k, c := range r.options.Credit {
+		item.Credit = item.Credit || (r.credit[k] >= 0 && c.holds(r.cell(r.credit[k])))
+	}
+
+	item.Credit = item.Credit && item.Amount.Digits > 0
+}
+
+func (c Condition) holds(cell string) bool { return strings.EqualFold(cell, c.Value) != c.Not }
+
+// exclusion returns why the user has not selected the latest row, or "". Values of one column are alternatives.
+func (r *Reader) exclusion() string {
+	for k, c := range r.options.Where {
+		if at := r.where[k]; at >= 0 && !c.holds(r.cell(at)) && (c.Not || !r.isSelected(at)) {
+			return fmt.Sprintf("%s is %s", userfile.Quote(r.layout.titles[at]), userfile.Quote(r.cell(at)))
+		}
+	}
+
+	return ""
+}
+
+// isSelected reports whether the user has asked for the value that a column has in the latest row.
+func (r *Reader) isSelected(column int) bool {
+	for k, c := range r.options.Where {
+		if r.where[k] == column && !c.Not && c.holds(r.cell(column)) {
+			return true
+		}
+	}
+
+	return false
+}
+
+// skipHeading reports whether a row of a report has only a text, such as "1 - 30 days past due".
+func (r *Reader) skipHeading(item *Item) bool {
+	if item.Cells[r.amount] != "" || (r.Side() == BothSides && !r.layout.isOpen) {
+		return false
+	}
+
+	texts := slices.DeleteFunc(slices.Clone(r.Cells()), func(cell string) bool { return cell == "" })
+	if len(texts) != 1 || !strings.ContainsFunc(texts[0], unicode.IsLetter) {
+		return false
+	}
+
+	r.Reading.Skip(item.Line, "only the text "+userfile.Quote(texts[0]))
+
+	return true
+}
+
+// skipLine reports whether a row is a further line of the invoice above it, whose amount it repeats.
+func (r *Reader) skipLine(item *Item) bool {
+	if !r.layout.hasLines {
+		return false
+	}
+
+	invoice := strings.Join(item.Cells, "\n") + "\n" + item.Number
+	repeats := invoice == r.last && item.Name() != ""
+	r.last = invoice
+
+	if repeats {
+		r.Reading.Skip(item.Line, "a further line of the invoice above, with the amount of the whole invoice")
+	}
+
+	return repeats
+}

@@ -1,0 +1,239 @@
+package openitems
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/usererr"
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// MaxRulesBytes bounds a mapping file, which has a few lines per company.
+const MaxRulesBytes = 1 << 20
+
+// Flags are what the user says about lists, as typed.
+type Flags struct {
+	Column, IgnoreColumn, Where, Credit, Currency, Debtor, Creditor []string
+}
+
+// Rules are the flags for all files, and those for some.
+type Rules struct {
+	Flags
+	sections []*section
+}
+
+// A section has the flags for the files whose names match a pattern.
+type section struct {
+	Flags
+	pattern string
+}
+
+// Load adds the rules of a mapping file: one flag per line. Those below a line [PATTERN] apply only to
+// files with such a name.
+func (r *Rules) Load(file []byte) error {
+	text, err := userfile.Text(file)
+	if err != nil {
+		return err
+	}
+
+	flags := &r.Flags
+
+	for k, line := range strings.Split(string(text), "\n") {
+		switch line = userfile.Trim(line); {
+		case line == "" || line[0] == '#':
+		case line[0] == '[' && strings.HasSuffix(line, "]"):
+			s := &section{pattern: unquote(line[1 : len(line)-1])}
+			r.sections = append(r.sections, s)
+			flags = &s.Flags
+		case !flags.add(line):
+			return &userfile.Error{Line: k + 1, Problem: userfile.Quote(line) + " is none of --column, --ignore-column, " +
+				"--where, --credit, --currency, --debtor and --creditor with a value; write one flag per line"}
+		}
+	}
+
+	return nil
+}
+
+// add takes a line with one flag, and reports whether it is one.
+func (f *Flags) add(line string) bool {
+	line = strings.TrimLeft(line, "-–—")
+
+	end := strings.IndexAny(line, " \t=")
+	if end < 0 || strings.Contains(line, " --") {
+		return false
+	}
+
+	list := map[string]*[]string{
+		"column": &f.Column, "ignore-column": &f.IgnoreColumn, "where": &f.Where, "credit": &f.Credit,
+		"currency": &f.Currency, "debtor": &f.Debtor, "creditor": &f.Creditor,
+	}[line[:end]]
+	if list != nil {
+		*list = append(*list, unquote(strings.TrimPrefix(userfile.Trim(line[end:]), "=")))
+	}
+
+	return list != nil
+}
+
+// unquote removes the quotes that a shell would.
+func unquote(text string) string {
+	text = userfile.Trim(strings.NewReplacer(`"`, "", "“", "", "”", "", "„", "").Replace(text))
+	if len(text) > 1 && text[0] == '\'' && text[len(text)-1] == '\'' {
+		return text[1 : len(text)-1]
+	}
+
+	return text
+}
+
+// Options say how one file is read.
+type Options struct {
+	userfile.Mapping
+	// Where selects the rows, and Credit those that are credit notes whatever their sign.
+	Where, Credit []Condition
+	// Debtor and Creditor name the company whose export lacks that column.
+	Debtor, Creditor string
+}
+
+// A Condition holds for the rows that have a value in a column or, with Not, for the others.
+type Condition struct {
+	Title, Value string
+	Not          bool
+}
+
+// For returns the options of each file.
+func (r *Rules) For(files ...string) ([]Options, error) {
+	all := make([]Options, len(files))
+
+	for k, file := range files {
+		for _, s := range r.sections {
+			if !matches(s.pattern, file) {
+				continue
+			}
+
+			if err := all[k].apply(s.Flags, files[k:k+1], 0); err != nil {
+				return nil, usererr.Input.Wrap(err)
+			}
+		}
+
+		if err := all[k].apply(r.Flags, files, k); err != nil {
+			return nil, usererr.Input.Wrap(err)
+		}
+	}
+
+	return all, nil
+}
+
+// matches reports whether a pattern fits the path or the name of a file.
+func matches(pattern, file string) bool {
+	name := path.Base(strings.ReplaceAll(file, `\`, "/"))
+	fits, _ := path.Match(pattern, name) // A malformed pattern can still be a name.
+
+	return fits || pattern == name || path.Clean(pattern) == path.Clean(file)
+}
+
+// apply adds flags to the options of the file with an index. What the options have already wins.
+func (o *Options) apply(f Flags, files []string, index int) (err error) {
+	o.Ignore = append(o.Ignore, f.IgnoreColumn...)
+
+	for _, text := range f.Column {
+		c, err := parsePair("--column", text, `amount="Open Balance"`)
+		if err != nil {
+			return err
+		}
+
+		title, negate := strings.CutPrefix(c.Value, "-")
+		o.Columns = append(o.Columns, userfile.Choice{Name: strings.ToLower(c.Title), Title: title, Negate: negate})
+	}
+
+	for _, text := range f.Currency {
+		c, err := parsePair("--currency", text, "USD=USDC")
+		if err != nil {
+			return err
+		}
+
+		o.Currencies = append(o.Currencies, [2]string{c.Title, c.Value})
+	}
+
+	if o.Where, err = addConditions(o.Where, "--where", f.Where); err != nil {
+		return err
+	}
+
+	if o.Credit, err = addConditions(o.Credit, "--credit", f.Credit); err != nil || o.Debtor+o.Creditor != "" {
+		return err
+	}
+
+	return o.nameCompany(f, files, index)
+}
+
+// parsePair reads NAME=VALUE, of which neither may be empty.
+func parsePair(flag, text, example string) (Condition, error) {
+	c, ok := parseCondition(text)
+	if !ok || c.Not || c.Value == "" {
+		return c, fmt.Errorf("%s %s: write it as in %[1]s %[3]s", flag, userfile.Quote(text), example)
+	}
+
+	return c, nil
+}
+
+func parseCondition(text string) (Condition, bool) {
+	title, value, found := strings.Cut(text, "=")
+	title, not := strings.CutSuffix(title, "!")
+	c := Condition{Title: unquote(title), Value: unquote(value), Not: not}
+
+	return c, found && c.Title != ""
+}
+
+func addConditions(list []Condition, flag string, texts []string) ([]Condition, error) {
+	for _, text := range texts {
+		c, ok := parseCondition(text)
+		if !ok {
+			return nil, fmt.Errorf("%s %s: write TITLE=VALUE or TITLE!=VALUE", flag, userfile.Quote(text))
+		}
+
+		list = append(list, c)
+	}
+
+	return list, nil
+}
+
+// nameCompany sets the debtor and the creditor. A value FILE=NAME is for one file. Any other is for all,
+// unless there is one per file.
+func (o *Options) nameCompany(f Flags, files []string, index int) error {
+	ownDebtor, debtors := companies(f.Debtor, files, index)
+	ownCreditor, creditors := companies(f.Creditor, files, index)
+
+	switch {
+	case ownDebtor+ownCreditor != "":
+		o.Debtor = ownDebtor
+		o.Creditor = ownCreditor
+	case len(debtors) <= 1 && len(creditors) <= 1:
+		o.Debtor = strings.Join(debtors, "")
+		o.Creditor = strings.Join(creditors, "")
+	case len(debtors) == len(files) && len(creditors) == 0:
+		o.Debtor = debtors[index]
+	case len(creditors) == len(files) && len(debtors) == 0:
+		o.Creditor = creditors[index]
+	default:
+		return fmt.Errorf("it is not clear whose export %s is; write --debtor FILE=NAME or --creditor FILE=NAME",
+			files[index])
+	}
+
+	return nil
+}
+
+// companies returns the name that is given for one of the files, and those that are given without a file.
+func companies(values, files []string, index int) (own string, general []string) {
+	for _, text := range values {
+		pattern, name, found := strings.Cut(text, "=")
+
+		switch {
+		case !found || !slices.ContainsFunc(files, func(file string) bool { return matches(pattern, file) }):
+			general = append(general, userfile.Trim(text))
+		case matches(pattern, files[index]):
+			own = unquote(name)
+		}
+	}
+
+	return own, general
+}
