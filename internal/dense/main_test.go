@@ -4,8 +4,8 @@ import "testing"
 
 func TestFindings(t *testing.T) {
 	for statement, want := range map[string]int{
-		"a, b = 1, 2":                                 1,
-		"a, b := 1, 2":                                1,
+		"a, b = 1, 2":  1,
+		"a, b := 1, 2": 1,
 		"if r.ID, r.State = &id, Pending; settled {}": 1,
 		"for { a, b = 1, 2 }":                         1,
 		"_ = a && b || c":                             1,
