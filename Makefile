@@ -229,7 +229,7 @@ tools/python/.venv/made: tools/python/requirements.txt clients/python/requiremen
 	touch $@
 
 # Routes and metrics are read from generated pages, so the tests that compare those with the code come first.
-compat: tools js-packages ## programs and data of every release in internal/compat/releases.txt still work (needs Python 3.11 and the git history)
+compat: tools js-packages clients/python/.venv/made ## programs and data of every release in internal/compat/releases.txt still work (needs Python 3.11 and the git history)
 	.ci/gotest -run '^(TestMetricsPage|TestOpenAPIFile)$$' ./node ./node/api
 	.ci/gotest -tags compat -count 1 -timeout 30m -run '$(RUN)' ./internal/compat
 

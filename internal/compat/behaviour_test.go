@@ -109,7 +109,7 @@ func pythonTests(t *testing.T, release, current tree) []*exec.Cmd {
 	return []*exec.Cmd{cmd}
 }
 
-// graft returns a tree with the tests, vectors and guides of a release, and the JavaScript packages of the checkout.
+// graft returns a tree with the tests, vectors and guides of a release, and the packages of the checkout.
 func graft(t *testing.T, release, current tree) tree {
 	g := tree{release.name, t.TempDir()}
 	for _, dir := range strings.Fields(`docs intent/testdata clients/js/test
@@ -117,7 +117,14 @@ func graft(t *testing.T, release, current tree) tree {
 		must(t, os.CopyFS(g.path(dir), os.DirFS(release.path(dir))))
 	}
 
-	for _, name := range []string{"clients/js/package.json", "clients/js/node_modules", "dist"} {
+	// Only later releases have these.
+	for _, dir := range []string{"clients/testdata", "clients/js/packages/x402/test"} {
+		if _, err := os.Stat(release.path(dir)); err == nil {
+			must(t, os.CopyFS(g.path(dir), os.DirFS(release.path(dir))))
+		}
+	}
+
+	for _, name := range []string{"clients/js/package.json", "clients/js/node_modules", "clients/python", "dist"} {
 		must(t, os.Symlink(current.path(name), g.path(name)))
 	}
 	return g
