@@ -13,7 +13,9 @@ import (
 
 // TestTheEngineIsSmallAndItsFilesCallOneWay holds what the package's comment says.
 func TestTheEngineIsSmallAndItsFilesCallOneWay(t *testing.T) {
-	order := []string{"engine.go", "follow.go", "rejoin.go", "perform.go", "work.go", "publish.go"}
+	order := []string{
+		"engine.go", "follow.go", "rejoin.go", "perform.go", "work.go", "evidence.go", "halt.go", "publish.go",
+	}
 	names, err := filepath.Glob("*.go")
 	if err != nil {
 		t.Fatal(err)
