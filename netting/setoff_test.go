@@ -127,7 +127,8 @@ func checkedSetOff(t *testing.T, debts []smallDebt, funds map[string]Int128) *Fl
 		}
 
 		for _, to := range paid.names {
-			if got, most := paid.Between(p.Wallet, to), owed.Between(p.Wallet, to); got.Cmp(most) > 0 {
+			most := owed.Between(p.Wallet, to)
+			if got := paid.Between(p.Wallet, to); got.Cmp(most) > 0 {
 				t.Fatalf("%v: got %s from %s to %s, want at most %s", debts, got, p.Wallet, to, most)
 			}
 		}

@@ -65,7 +65,8 @@ def unwalked():
         # An optional extra has libraries of its own, and reads intents with the functions above.
         if not found.name.startswith(("_", "x402")):
             for name, _ in inspect.getmembers(import_module(f"paradox.{found.name}"), inspect.isfunction):
-                if re.match("decode|parse|verify", name) and name not in {"parse_json", "parse_seed", *EXEMPT} and f".{name}(" not in used:
+                exempt = name in {"parse_json", "parse_seed", *EXEMPT}
+                if re.match("decode|parse|verify", name) and not exempt and f".{name}(" not in used:
                     yield name
 
 
