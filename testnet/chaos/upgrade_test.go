@@ -26,6 +26,7 @@ import (
 const (
 	secondRelease = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
 	thirdRelease  = "e5b45966f89361d6adbec88da362b77fca28ab4b"
+	fourthRelease = "d1757d8a082cc4160adda670ce091e87cf3ddb76"
 )
 
 // The releases of the test, by the version that they report.
@@ -227,6 +228,7 @@ func (w *world) shows(t *testing.T, node int, state client.HealthState, words ..
 func TestUpgrade(t *testing.T) {
 	t.Run("the second release", func(t *testing.T) { upgradeFrom(t, secondRelease) })
 	t.Run("the third release, with a window", func(t *testing.T) { upgradeFrom(t, thirdRelease, "--window=2s") })
+	t.Run("the fourth release, with a window", func(t *testing.T) { upgradeFrom(t, fourthRelease, "--window=2s") })
 }
 
 func upgradeFrom(t *testing.T, commit string, flags ...string) {
@@ -243,7 +245,9 @@ func upgradeFrom(t *testing.T, commit string, flags ...string) {
 		w.replace(t, s, n, releaseNew)
 		w.goesOn(t, "the upgrade of "+w.nodes[n].Name, w.all()...)
 	}
-	s.downgradeFirst(t)
+	if commit != fourthRelease { // it has today's layout of the history
+		s.downgradeFirst(t)
+	}
 	w.replace(t, s, 0, releaseOld)
 	w.goesOn(t, "the return of member1 to "+releaseOld, w.all()...)
 	w.replace(t, s, 0, releaseNew)
