@@ -137,7 +137,7 @@ $(VALIDATOR): # the last version that builds from the registry; compiled fast ra
 	CARGO_PROFILE_RELEASE_OPT_LEVEL=1 CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 CARGO_PROFILE_RELEASE_STRIP=debuginfo \
 	  cargo +1.98.1 install agave-validator --version 4.2.2 --locked --bin solana-test-validator --root program/validator
 
-validator-test: validator ## networks on the real validator: deployment, traffic, a faulty endpoint, strangers, and withdrawals without nodes
+validator-test: validator svm-deps ## networks on the real validator: deployment, traffic, a faulty endpoint, strangers, and withdrawals without nodes
 	.ci/gotest -race -tags validator -timeout 60m -run OnAValidator ./testnet
 
 sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment files under Akash's own chain-sdk, from npm

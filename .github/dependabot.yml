@@ -43,7 +43,7 @@ updates:
         update-types: [minor, patch]
 
   - package-ecosystem: github-actions
-    directories: [/]
+    directories: [/, /.github/actions/tools]
     schedule:
       interval: weekly
     groups:

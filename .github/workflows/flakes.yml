@@ -8,7 +8,7 @@ permissions:
   contents: read
 jobs:
   run:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 300
     strategy:
       fail-fast: false
@@ -17,41 +17,23 @@ jobs:
         race: ["", "-race"]
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
-          cache-dependency-path: |
-            go.sum
-            tools/alertcheck/go.sum
-      - uses: actions/setup-node@v6
-        with:
-          node-version: "24"
+      - uses: ./.github/actions/tools
       - run: make flakes RUNS=5 RACE=${{ matrix.race }}
 
   # Under the race detector, also the tests that make race leaves out.
   race:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
-          cache-dependency-path: |
-            go.sum
-            tools/alertcheck/go.sum
-      - uses: actions/setup-node@v6
-        with:
-          node-version: "24"
+      - uses: ./.github/actions/tools
       - run: make race-all
 
   # Compiles and links for the systems that are otherwise only type-checked.
   release:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
+      - uses: ./.github/actions/tools
       - run: make release

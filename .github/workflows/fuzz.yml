@@ -8,13 +8,11 @@ permissions:
   contents: read
 jobs:
   run:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 300
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
+      - uses: ./.github/actions/tools
       - run: make fuzz FUZZTIME=3m
       - uses: actions/upload-artifact@v6 # a finding is an input that the change which mends it adds to the tests
         if: failure()

@@ -8,18 +8,12 @@ permissions:
   contents: read
 jobs:
   run:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
         with:
-          go-version: "1.26"
-          cache-dependency-path: |
-            go.sum
-            tools/go.sum
-      - uses: actions/setup-node@v6
-        with:
-          node-version: "24"
+          fetch-depth: 0 # the test of installing pushes the history, and the linters tell new code from old by it
+      - uses: ./.github/actions/tools
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run --nightly

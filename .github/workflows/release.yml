@@ -7,24 +7,19 @@ permissions:
   contents: read
 jobs:
   check:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
-      - uses: actions/setup-node@v6
-        with:
-          node-version: "24"
+      - uses: ./.github/actions/tools
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - run: .ci/run
 
   publish:
     needs: check
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:
       contents: write
@@ -33,10 +28,9 @@ jobs:
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
-      - uses: actions/setup-go@v6
+      - uses: ./.github/actions/tools
         with:
-          go-version: "1.26"
-          cache: false # nothing that another run has stored goes into a release
+          cache: "false" # nothing that another run has stored goes into a release
       - run: echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
       - run: make image release
       - name: Publish the image
@@ -53,12 +47,13 @@ jobs:
           flags=(--verify-tag --title "Paradox $VERSION")
           if [[ $VERSION == *-* ]]; then flags+=(--prerelease); fi
           gh release create "$GITHUB_REF_NAME" dist/release/* dist/image.digest "${flags[@]}" \
-            --notes "Image: ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION@$(cat dist/image.digest), built with $(go env GOVERSION)."
+            --notes "Image: ghcr.io/${GITHUB_REPOSITORY,,}:$VERSION@$(cat dist/image.digest), built with $(go env GOVERSION).
+          Before you upgrade, read $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/docs/upgrade.md."
 
   # A new package on ghcr.io is private, and a provider that cannot pull an upgrade closes the lease.
   pull:
     needs: publish
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     permissions: {}
     steps:

@@ -8,13 +8,11 @@ permissions:
   contents: read
 jobs:
   run:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 300
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
+      - uses: ./.github/actions/tools
       - uses: actions/cache@v5
         with:
           path: program/validator

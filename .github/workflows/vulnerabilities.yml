@@ -8,20 +8,16 @@ permissions:
   contents: read
 jobs:
   go:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-go@v6
-        with:
-          go-version: "1.26"
-      - run: go run golang.org/x/vuln/cmd/govulncheck@v1.1.4 ./...
+      - uses: ./.github/actions/tools
+      - run: .ci/vulnerabilities
   npm:
-    runs-on: ubuntu-latest
+    runs-on: ubuntu-24.04
     timeout-minutes: 10
     steps:
       - uses: actions/checkout@v5
-      - uses: actions/setup-node@v6
-        with:
-          node-version: "24"
+      - uses: ./.github/actions/tools
       - run: for dir in $(git ls-files '*package-lock.json' | xargs -n 1 dirname); do npm audit --prefix "$dir" --package-lock-only --audit-level=high || exit 1; done

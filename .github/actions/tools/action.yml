@@ -1,0 +1,22 @@
+# The one place that pins the toolchains of the workflows. The runner's image pins shellcheck, systemd and the C compiler,
+# program/rust-toolchain.toml pins Rust, and the lock files under tools/ pin the linters.
+name: tools
+description: Installs Go, Node and Python.
+inputs:
+  cache:
+    description: Whether Go's caches are kept between runs.
+    default: "true"
+runs:
+  using: composite
+  steps:
+    - uses: actions/setup-go@v6
+      with:
+        go-version: "1.26.8"
+        cache: ${{ inputs.cache }}
+        cache-dependency-path: "**/go.sum"
+    - uses: actions/setup-node@v6
+      with:
+        node-version: "24.11.1"
+    - uses: actions/setup-python@v6
+      with:
+        python-version: "3.11.9"
