@@ -20,9 +20,9 @@ type downgradeCmd struct {
 }
 
 func (downgradeCmd) Help() string {
-	return `Earlier releases refuse a home in which this release has stored a height. This command rewrites the history
-in their layout, and loses nothing. It first estimates the disk space that this takes. It can be interrupted and run again,
-and this release still opens the home.`
+	return `Versions before 0.4.0 refuse a home in which a later one has stored a height. This command rewrites
+the history in their layout, and loses nothing. It first estimates the disk space that this takes. It can be
+interrupted and run again, and later versions still open the home.`
 }
 
 func (d downgradeCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {

@@ -45,8 +45,9 @@ type doctorCmd struct {
 }
 
 func (doctorCmd) Help() string {
-	return `Checks the home, the network file, keys, clock, disk, database, ports, every Solana endpoint and every bootstrap address,
-each separately, and the node if it runs. Every line is ok, warn or fail, and names the remedy. Nothing is changed.
+	return `Checks the home, the network file, keys, clock, disk, database, ports, every Solana endpoint and every
+bootstrap address, each separately, and the node if it runs. Every line is ok, warn or fail, and names the remedy.
+Nothing is changed.
 
 Run it before the first start, and whenever something seems wrong. It exits with 4 if a line is fail.`
 }

@@ -277,7 +277,9 @@ func openIntake(ctx context.Context, l links) (i intake, err error) {
 		_, err := l.blocks.PutUnannounced(ctx, admission.PinOwner, block)
 		return err
 	}
-	i.poolDisk, err = mempool.OpenDisk(mempool.DiskConfig{Store: l.store, ReadBundle: readBundle, WriteBundle: writeBundle, Logger: l.log.With("part", "pool")})
+	i.poolDisk, err = mempool.OpenDisk(mempool.DiskConfig{
+		Store: l.store, ReadBundle: readBundle, WriteBundle: writeBundle, Logger: l.log.With("part", "pool"),
+	})
 	if err != nil {
 		return i, fmt.Errorf("pool: %w", err)
 	}
@@ -288,8 +290,8 @@ func openIntake(ctx context.Context, l links) (i intake, err error) {
 		return i, fmt.Errorf("pool: %w", err)
 	}
 	i.admitter = admission.New(admission.Config{Network: l.cfg.File.Intents(), Verifier: i.verifier, Pool: i.pool, Outcomes: l.records, Ready: l.status.Ready,
-		Added: []notify.Notifier{l.unbundled, l.wake}, Metrics: l.metrics.Admission, Clock: l.clock.Now, Witness: l.clock.Witness,
-		Window: windowOf(l.cfg.File, l.status)})
+		Added: []notify.Notifier{l.unbundled, l.wake}, Metrics: l.metrics.Admission,
+		Clock: l.clock.Now, Witness: l.clock.Witness, Window: windowOf(l.cfg.File, l.status)})
 
 	disk, err := membership.OpenDisk(l.store)
 	if err != nil {
@@ -509,8 +511,11 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		File: v.cfg.File, Network: v.hash, Key: v.cfg.Keys.Member, Self: v.self, Prover: v.cfg.Keys.VRF,
 		Clock: v.clock.Now, Guard: v.clock, Logger: v.log.With("part", "round"), Metrics: v.metrics.Consensus,
 		Store: v.store, InitialStates: states, VoteLog: votes, Records: v.records, PoolDisk: v.poolDisk, Pool: v.pool, Blocks: v.blocks, Pins: v.pins,
-		Executor: batch.New(batch.Config{File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals, Metrics: v.metrics.Batch, Clock: v.clock.Now}),
-		Vault:    v.vault, Settler: v.settler,
+		Executor: batch.New(batch.Config{
+			File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals,
+			Metrics: v.metrics.Batch, Clock: v.clock.Now,
+		}),
+		Vault: v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,
 		Connected:   v.peers.Connected,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log, Jobs: v.store.Jobs()}).Pin,
@@ -574,8 +579,8 @@ func callWebhook(r rounds, b *backend.Backend) error {
 // serve answers wallets and people, and the operator alone where that is wanted.
 func serve(r rounds) (*backend.Backend, error) {
 	b := backend.New(backend.Config{
-		File: r.cfg.File, Settings: r.cfg.Settings, Keys: r.cfg.Keys, Self: r.self, Version: r.cfg.Version, Started: r.started,
-		Clock: r.clock.Now, Guard: r.clock,
+		File: r.cfg.File, Settings: r.cfg.Settings, Keys: r.cfg.Keys, Self: r.self, Version: r.cfg.Version,
+		Started: r.started, Clock: r.clock.Now, Guard: r.clock,
 		Logger: r.log, LogLevel: r.cfg.LogLevel, Metrics: r.metrics,
 		Engine: r.status, Retire: r.engine.Retire, HeightEvents: r.heights, Events: events.New[api.Event](),
 		Vault: r.vault, Settler: r.settler, Watcher: r.watcher, RPC: r.rpc,

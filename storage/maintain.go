@@ -102,7 +102,8 @@ func (s *Store) maintain(ctx context.Context) {
 			warned = err != nil
 		case <-gc.C:
 			_, err := s.CollectValueLog()
-			if s.jobs.Report("collecting garbage in the value log", err) != nil && !errors.Is(err, ErrDiskFull) { // which is logged already
+			// A full disk is logged already.
+			if s.jobs.Report("collecting garbage in the value log", err) != nil && !errors.Is(err, ErrDiskFull) {
 				s.log.Warn("cannot collect garbage in the value log", "error", err)
 			}
 		case <-tables.C:

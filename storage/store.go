@@ -188,7 +188,8 @@ func prepareDir(dir string) error {
 	return nil
 }
 
-// openBadger opens the database, and reports the damage that it has repaired. A panic of Badger over damaged files is an error, ErrCorrupted.
+// openBadger opens the database, and reports the damage that it has repaired.
+// A panic of Badger over damaged files is an error, ErrCorrupted.
 func openBadger(path string, o Options, report func(problem string)) (ds *badgerds.Datastore, err error) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -241,7 +242,8 @@ func (s *Store) start(crashed bool) error {
 // Dir returns the store's directory.
 func (s *Store) Dir() string { return s.dir }
 
-// Jobs returns the board to which the store, and the parts that work on it, report their background jobs. A store on a Medium has none.
+// Jobs returns the board to which the store, and the parts that work on it, report their background jobs.
+// A store on a Medium has none.
 func (s *Store) Jobs() *jobs.Board { return s.jobs }
 
 // Failures returns the number of writes that failed since the store was opened, because of a full or broken disk.

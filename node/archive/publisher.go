@@ -92,7 +92,8 @@ func (p *Publisher) Newest() Published {
 // Run publishes snapshots until ctx ends. On a node that is not an archive it deletes them and returns.
 func (p *Publisher) Run(ctx context.Context) error {
 	if !p.cfg.Archive {
-		if err := p.cfg.Store.Jobs().Report("deleting published snapshots", p.deleteAll(ctx)); err != nil && ctx.Err() == nil {
+		err := p.cfg.Store.Jobs().Report("deleting published snapshots", p.deleteAll(ctx))
+		if err != nil && ctx.Err() == nil {
 			p.cfg.Logger.Warn("published snapshots stay on disk until the next start", "err", err)
 		}
 		return nil

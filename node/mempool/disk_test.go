@@ -64,7 +64,9 @@ func (h *home) restart() map[intent.ID]Record {
 		return nil
 	}
 	var err error
-	h.DiskStore, err = OpenDisk(DiskConfig{Store: h.store, ReadBundle: read, WriteBundle: write, Logger: slog.New(slog.DiscardHandler)})
+	h.DiskStore, err = OpenDisk(DiskConfig{
+		Store: h.store, ReadBundle: read, WriteBundle: write, Logger: slog.New(slog.DiscardHandler),
+	})
 	must(h.t, err)
 
 	got := map[intent.ID]Record{}
@@ -266,7 +268,8 @@ func TestALostBundleIsRestoredFromThePoolOrForgotten(t *testing.T) {
 
 		got := h.restart()[list[2].ID]
 		if want := 1 - left; len(h.blocks) != want || len(got.Bundles) != want || got.Wire == nil {
-			t.Errorf("%d intents have left: got %d blocks and the record %+v, want it with %d bundles", left, len(h.blocks), got, want)
+			t.Errorf("%d intents have left: got %d blocks and the record %+v, want it with %d bundles",
+				left, len(h.blocks), got, want)
 		}
 	}
 }

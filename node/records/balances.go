@@ -157,7 +157,8 @@ func (s *Store) Balance(mint intent.Key, entry uint32, height, now uint64) (*Bal
 	return &BalanceChange{Opening: now, Closing: now}, nil
 }
 
-// Earned returns what the heights above one and up to another paid an entry for landing settlements. Gaps may be left out.
+// Earned returns what the heights above one and up to another paid an entry for landing settlements.
+// Gaps may be left out.
 func (s *Store) Earned(mint intent.Key, entry uint32, after, through uint64) (sum netting.Int128, err error) {
 	key := balanceKey(mint, entry, after+1)
 

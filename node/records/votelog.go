@@ -63,8 +63,8 @@ func createVoteLog(b *storage.Bucket, key intent.Key) error {
 }
 
 // OpenVoteLog opens the vote log in the store of a data directory and finds its end. The log is lost if it is not the key's own, or
-// holds fewer votes than the mark beside the directory counts, or lacks one in between. It flushes the whole store, and raises the
-// mark to the log's end.
+// holds fewer votes than the mark beside the directory counts, or lacks one in between. It flushes the whole store,
+// and raises the mark to the log's end.
 func OpenVoteLog(store *storage.Store, key intent.Key) (*VoteLog, error) {
 	return openVoteLog(store, key, func() (*voteMark, uint64, error) { return openMark(store.Dir()) })
 }

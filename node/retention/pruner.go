@@ -124,7 +124,8 @@ func (k *Pruner) Run(ctx context.Context) error {
 		if err := k.Jobs.Report("deleting old heights", k.Apply(ctx)); err != nil && ctx.Err() == nil {
 			k.Logger.Warn("old heights could not be deleted; this is tried again", "err", err)
 		}
-		if err := k.Jobs.Report("merging the index of the history", k.Records.MergeIndex(ctx)); err != nil && ctx.Err() == nil {
+		err := k.Jobs.Report("merging the index of the history", k.Records.MergeIndex(ctx))
+		if err != nil && ctx.Err() == nil {
 			k.Logger.Warn("the index of the history could not be merged; this is tried again", "err", err)
 		}
 		select {

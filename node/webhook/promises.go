@@ -123,7 +123,8 @@ func (s *promises) store() {
 	for _, p := range s.list {
 		_ = json.NewEncoder(&b).Encode(p) // it has only texts and numbers
 	}
-	if err := s.jobs.Report("storing the webhook's confirmations", atomicfile.Write(s.file, b.Bytes(), 0o600)); err != nil {
+	err := atomicfile.Write(s.file, b.Bytes(), 0o600)
+	if s.jobs.Report("storing the webhook's confirmations", err) != nil {
 		s.log.Warn("the confirmations that the webhook tells cannot be stored; a restart may lose a void", "err", err)
 	}
 }

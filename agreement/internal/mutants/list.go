@@ -44,7 +44,8 @@ var mutants = []mutant{
 	{"first-lock-stays", votes, "\tm.lock = &lock{body", "\tif m.lock != nil {\n\t\tm.cast(&Message{Vote: Vote{Kind: Commit, View: m.view, Digest: p.header.Digest}}, m.lock)\n\t\treturn true\n\t}\n\tm.lock = &lock{body"},
 	{"twin-unnoticed", receive, "\tm.silenced = true\n\tm.emit(KeyConflict{*v})", "\t_ = v"},
 	{"contradiction-unnoticed", receive, "\tm.emit(ReportEvidence{NewEvidence(a, b)})", "\t_, _ = a, b"},
-	{"unsigned-lock-compared", "agreement/evidence.go", "return bytes.Equal(a.Sign", "return a.Locked == b.Locked && bytes.Equal(a.Sign"},
+	{"unsigned-lock-compared", "agreement/evidence.go",
+		"return bytes.Equal(a.Sign", "return a.Locked == b.Locked && bytes.Equal(a.Sign"},
 	{"unsigned-lock-decoded", "agreement/codec.go", "case m.hasUnsignedLock():", "case m.hasUnsignedLock() && false:"},
 
 	// Views and time.

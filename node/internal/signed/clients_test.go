@@ -58,7 +58,9 @@ func TestNoClientBelievesAFieldOutsideASignature(t *testing.T) {
 		f := forms[slices.IndexFunc(forms, func(f form) bool { return f.name == name })]
 		f.read = func(_, data []byte) (any, error) {
 			var answer json.RawMessage
-			if requests.Encode(request{f.name, string(f.file), hex.EncodeToString(data)}) != nil || answers.Decode(&answer) != nil {
+
+			err := requests.Encode(request{f.name, string(f.file), hex.EncodeToString(data)})
+			if err != nil || answers.Decode(&answer) != nil {
 				t.Fatalf("%s %x: got no answer from the driver, want one", f.name, data)
 			}
 			if string(answer) == "null" {

@@ -19,7 +19,9 @@ func committeeForms(t *testing.T) []form {
 	request := must(membership.NewRequest(candidate.Key, candidate.VRF.Public(), c.net, "candidate"))
 
 	var approvals [][]byte
-	for _, change := range []membership.Change{*must(request.AdmissionChange(c.net, 1)), {Remove: &c.file.Members[1].Key}} {
+
+	changes := []membership.Change{*must(request.AdmissionChange(c.net, 1)), {Remove: &c.file.Members[1].Key}}
+	for _, change := range changes {
 		approval := membership.Approval{Change: change, Made: founded, Expires: founded + 60}
 		approvals = append(approvals, membership.Sign(operator, c.net, approval).Encode())
 	}
@@ -32,20 +34,22 @@ func committeeForms(t *testing.T) []form {
 
 	packages := []string{"node/membership", "node/succession"}
 	return append(c.foundingForms(t),
-		form{name: "an approval", codec: asCBOR, packages: packages, samples: approvals, read: func(_, data []byte) (any, error) {
-			a, err := membership.Parse(data)
-			if err != nil {
-				return nil, err
-			}
-			return map[string]any{"Approval": a, "ID": a.Change.ID()}, a.Verify(c.net)
-		}},
-		form{name: "a successor", codec: asCBOR, packages: packages, samples: statements, read: func(_, data []byte) (any, error) {
-			s, err := succession.Parse(data)
-			if err != nil {
-				return nil, err
-			}
-			return s, s.Verify(c.net)
-		}},
+		form{name: "an approval", codec: asCBOR, packages: packages, samples: approvals,
+			read: func(_, data []byte) (any, error) {
+				a, err := membership.Parse(data)
+				if err != nil {
+					return nil, err
+				}
+				return map[string]any{"Approval": a, "ID": a.Change.ID()}, a.Verify(c.net)
+			}},
+		form{name: "a successor", codec: asCBOR, packages: packages, samples: statements,
+			read: func(_, data []byte) (any, error) {
+				s, err := succession.Parse(data)
+				if err != nil {
+					return nil, err
+				}
+				return s, s.Verify(c.net)
+			}},
 		form{
 			name: "a request to join", codec: asJSON, packages: packages, samples: [][]byte{must(json.Marshal(request))},
 			read: func(_, data []byte) (any, error) {
@@ -75,9 +79,10 @@ func (c *committee) foundingForms(t *testing.T) []form {
 
 	packages := []string{"network", "intent"}
 	return []form{
-		{name: "a card", codec: asJSON, packages: packages, samples: [][]byte{card.JSON()}, read: func(_, data []byte) (any, error) {
-			return network.ParseCard(data)
-		}},
+		{name: "a card", codec: asJSON, packages: packages, samples: [][]byte{card.JSON()},
+			read: func(_, data []byte) (any, error) {
+				return network.ParseCard(data)
+			}},
 		{
 			name: "a founder's signature", codec: asJSON, packages: packages, samples: [][]byte{signed.Signatures[0].JSON()},
 			read: func(_, data []byte) (any, error) {

@@ -28,13 +28,14 @@ func stateForms(t *testing.T) []form {
 	batch := unhex(vector[struct{ Root string }](t, "docs/spec/vectors/batch.json").Root)
 	file := c.file.JSON()
 	return []form{
-		{name: "an event", codec: asBytes, samples: events, hashed: true, file: file, read: func(_, data []byte) (any, error) {
-			e, err := ledger.ParseEvent(data)
-			if err != nil {
-				return nil, err
-			}
-			return map[string]any{"Hash": e.Next(intent.Hash{}), "Event": e}, nil
-		}},
+		{name: "an event", codec: asBytes, samples: events, hashed: true, file: file,
+			read: func(_, data []byte) (any, error) {
+				e, err := ledger.ParseEvent(data)
+				if err != nil {
+					return nil, err
+				}
+				return map[string]any{"Hash": e.Next(intent.Hash{}), "Event": e}, nil
+			}},
 		{name: "a chunk", codec: asBytes, samples: chunks, hashed: true, file: file, read: func(_, data []byte) (any, error) {
 			chunk, err := ledger.ParseChunk(data)
 			if err != nil {
@@ -81,7 +82,9 @@ func (c *committee) snapshot(t *testing.T) []byte {
 	var out bytes.Buffer
 
 	commits := c.quorum(agreement.Vote{Kind: agreement.Commit, Instance: h.Instance, Digest: h.Digest()})
-	if err := must(ledger.Load(c.file, store)).Export(&out, &ledger.Certificate{Body: h.Body(), Signatures: commits}); err != nil {
+
+	certificate := &ledger.Certificate{Body: h.Body(), Signatures: commits}
+	if err := must(ledger.Load(c.file, store)).Export(&out, certificate); err != nil {
 		t.Fatal(err)
 	}
 	return out.Bytes()
