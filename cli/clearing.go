@@ -25,7 +25,7 @@ type clearingCmd struct {
 
 // roundFlags name a round. All parties must give the same files and flags.
 type roundFlags struct {
-	File     string   `arg:"" help:"A CSV file of debtor, creditor and amount; reference and mint are optional."`
+	File     string   `arg:"" help:"A CSV file of debtor, creditor and amount; reference (public) and mint are optional."`
 	More     []string `arg:"" optional:"" help:"More files of the same round."`
 	Mint     string   `help:"The mint of rows that name none; default: the network's only one." placeholder:"SYMBOL"`
 	Round    string   `help:"A name that tells this round from an earlier one with equal debts." placeholder:"NAME"`

@@ -145,7 +145,7 @@ const version1Notice = "only commit " + network.Version1Commit + " of Paradox ru
 
 func printDelays(w io.Writer, f *network.File) {
 	const delays = "delays     a withdrawal needs no consent after %s; " +
-		"a height that does not settle can be dropped after %s\n"
+		"a height that does not settle can be rolled back after %s\n"
 	if f.Version == 1 {
 		fmt.Fprintf(w, "version    1: %s\n", version1Notice)
 		fmt.Fprintf(w, delays, count(f.WithdrawDelay, "slot"), count(f.DropTime, "slot"))

@@ -28,7 +28,7 @@ type networkCreateCmd struct {
 	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 30s." placeholder:"TIME"`
 
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
-	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 30m." placeholder:"TIME"`
+	DropTime      delayFlag `help:"Time or slots before a stuck height's rollback; default: 30m." placeholder:"TIME"`
 
 	Gap       uint64 `help:"Slots that the vault stays free after a height; default: what the cluster of --rpc needs to finalise a slot." placeholder:"SLOTS"`
 	CutMargin uint64 `help:"Slots by which a leader's cut is older than its newest event; default: two seconds of the cluster of --rpc." placeholder:"SLOTS"`

@@ -34,7 +34,7 @@ const (
 )
 
 type payoutCmd struct {
-	File         string `arg:"" help:"A CSV file of address, amount and reference; mint and memo are optional."`
+	File         string `arg:"" help:"A CSV file of address, amount and reference (public); mint and memo are optional."`
 	Mint         string `help:"The mint of rows that name none; default: the wallet's only one." placeholder:"SYMBOL"`
 	DryRun       bool   `help:"Show columns, first rows, costs and problems, and send nothing."`
 	Result       string `help:"The result file; default: NAME.result.csv beside the file." placeholder:"FILE"`

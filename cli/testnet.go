@@ -49,7 +49,7 @@ type testnetUpCmd struct {
 	FoundingParams bool `help:"Use the parameters that network create proposes, instead of the shorter local ones."`
 
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no node; default: 2m." placeholder:"TIME"`
-	DropTime      delayFlag `help:"Time or slots until a stuck height can be dropped; default: 1m." placeholder:"TIME"`
+	DropTime      delayFlag `help:"Time or slots before a stuck height's rollback; default: 1m." placeholder:"TIME"`
 
 	LAN bool `name:"lan" help:"Also serve the pages to phones and other devices on this machine's private network."`
 

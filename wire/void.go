@@ -18,7 +18,7 @@ func (c VoidCause) Explain() string {
 	if c == VoidOmitted {
 		return "the committee broke its confirmation and settled another batch"
 	}
-	return "a forced withdrawal or a drop came before the settlement"
+	return "a forced withdrawal or a rollback came before the settlement"
 }
 
 // Void reports that intents which were confirmed in one height and generation did not settle in it.

@@ -345,7 +345,7 @@ schemas:
     cut_number: The number of the last vault event that the height counts.
     digest: The digest that commits sign.
     epoch: The number of changes of members so far.
-    generation: The vault's generation. When a forced withdrawal or a drop raises it, what was decided and not settled is undone.
+    generation: The vault's generation. When a forced withdrawal or a rollback raises it, what was decided and not settled is undone.
     height: The height, counted from 1.
     leader: The leader that first proposed the header.
     members: The new members, if they change.
@@ -477,7 +477,7 @@ schemas:
   NetworkChain:
     cluster: The cluster's genesis hash.
     code_hash: The SHA-256 of the vault program's code, in base58.
-    drop_time: The seconds after which an unfinished settlement can be dropped.
+    drop_time: The seconds after which an unfinished settlement can be rolled back.
     gap: The number of slots for which the vault stays free after a height.
     program_id: The address of the vault program.
     vault: The address of the vault's account.
@@ -717,7 +717,7 @@ schemas:
     changes: *changes
     deciding: The height that is being decided or waits to be settled.
     epoch: The number of changes of members so far.
-    generation: The vault's generation. When a forced withdrawal or a drop raises it, what was decided and not settled is undone.
+    generation: The vault's generation. When a forced withdrawal or a rollback raises it, what was decided and not settled is undone.
     height: The last decided height. It is provisional while the chain's height is lower.
     history: The settled heights that the node keeps, and their size.
     leader: The key of the view's leader, empty while there is none.
@@ -843,7 +843,7 @@ schemas:
     max: The newest version of the node protocol.
     min: The oldest version of the node protocol.
   Void:
-    cause: "`generation` means that a forced withdrawal or a drop came before the settlement. `omitted` means that the committee settled the height without the intents."
+    cause: "`generation` means that a forced withdrawal or a rollback came before the settlement. `omitted` means that the committee settled the height without the intents."
     confirmation: In the status of an intent, the confirmation that it had. It is evidence, and promises nothing.
     generation: The vault's generation in which the intents were confirmed.
     height: The height in which the intents were confirmed.
@@ -885,14 +885,14 @@ schemas:
   Window:
     closed: Whether the last slice is decided. Nothing more is confirmed until the height is settled.
     due: When the height closes at the latest, in unix seconds, omitted before its first slice.
-    generation: The vault's generation. When a forced withdrawal or a drop raises it, what was decided and not settled is undone.
+    generation: The vault's generation. When a forced withdrawal or a rollback raises it, what was decided and not settled is undone.
     height: The height that is being confirmed.
     intents: The number of intents confirmed so far.
     slices: The number of slices decided so far.
   Withdrawal:
     expected: The time by which it can normally be taken while the network runs, in unix seconds.
     amount: The amount that can be taken, in base units.
-    acknowledged: Whether a height has been settled or dropped after the request, so that no quorum can debit what is requested.
+    acknowledged: Whether a height has been settled or rolled back after the request, so that no quorum can debit what is requested.
     now: The cluster's time when the node read it, in unix seconds.
     ready: Whether the amount can be taken now.
     time: The time from which it can be taken even if the network does nothing, in unix seconds.

@@ -209,7 +209,7 @@ func (o *Options) fitDelays(f *network.File) {
 	fit("withdraw delay", o.WithdrawDelay, &f.WithdrawDelay)
 	fit("drop time", o.DropTime, &f.DropTime)
 	if holdsWindow := int64(least) <= f.MaxAge.Default; holdsWindow && f.FitMaxAge() {
-		o.Note("max_age.default is raised to %s, so that a payment can outlast a drop\n",
+		o.Note("max_age.default is raised to %s, so that a payment can outlast a rollback\n",
 			timetext.Seconds(uint64(f.MaxAge.Default)))
 	}
 }

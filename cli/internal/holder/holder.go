@@ -140,9 +140,10 @@ func (s Status) When() string {
 		return "from " + from + " whatever the nodes do, " +
 			"and before that as soon as the network settles a height that knows the request"
 	case wallet.StepPending:
-		return fmt.Sprintf("once height %d is settled; if it is not completed, it can be dropped from %s", s.Height, from)
+		return fmt.Sprintf("once height %d is settled; if it is not completed, it can be rolled back from %s",
+			s.Height, from)
 	case wallet.StepDrop:
-		return fmt.Sprintf("now, once height %d, which was not completed, is dropped", s.Height)
+		return fmt.Sprintf("now, once height %d, which was not completed, is rolled back", s.Height)
 	}
 	return "now"
 }

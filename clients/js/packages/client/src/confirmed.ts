@@ -16,7 +16,7 @@ export interface Void {
   /** The height and the vault's generation in which the intent was confirmed. */
   readonly height: number;
   readonly generation: number;
-  /** `generation` after a forced withdrawal or a drop; `omitted` if the committee settled the height without the intent. */
+  /** `generation` after a forced withdrawal or a rollback; `omitted` if the committee settled the height without the intent. */
   readonly cause: string;
 }
 
