@@ -92,7 +92,7 @@ func TestAColumnThatIsNotReadCanStopThePlan(t *testing.T) {
 		{h + "Open Balance\nA,B,100.0,40", "", `--column amount="Open Balance"`},
 		{h + "Open Balance\nA,B,100.0,40\nA,C,5.0,0", "--column amount=open balance", "pays AB 40."},
 		{h + "Open Balance\nA,B,100.0,40", "--ignore-column Open Balance", "pays AB 100."},
-		{h + "Open Balance\nA,B,100.0,40", "--column amount=Open Balanse", "fits no header"},
+		{h + "Open Balance\nA,B,100.0,40", "--column amount=Open Sum", "fits no header"},
 		{h + "Amount Paid\nA,B,100.0,60", "", `"Amount Paid" says "60"`},
 		{h + "Paid?\nA,B,1,yes", "", `says "yes"`},
 		{h + "Disputed\nA,B,1,TRUE", "", `says "TRUE"`},
