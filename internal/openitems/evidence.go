@@ -2,33 +2,16 @@ package openitems
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// These lists have whole cells as [userfile.Squeeze] returns them.
-const (
-	notOwed = "paid fullypaid paidinfull alreadypaid inpayment settled closed void voided cancel cancelled canceled" +
-		" deleted reversed rejected writtenoff writeoff disputed dispute indispute underdispute contested onhold hold" +
-		" blocked bezahlt ausgeglichen storniert storno strittig bestritten gesperrt payé payée annulé annulée pagado"
-	partlyOwed = "partial partiallypaid partlypaid partpaid paidinpart teilbezahlt teilweisebezahlt creditnoteissued" +
-		" debitnoteissued"
-	creditNotes = "creditnote creditmemo creditmemorandum cn vendorcredit suppliercredit billcreditnote salescreditnote" +
-		" purchasecreditnote vendorcreditnote customercreditnote accpaycredit accreccredit inrefund outrefund gutschrift" +
-		" rechnungskorrektur avoir"
-	// exportCredits lower a debt in a company's export. In another list they may be what is to be paid.
-	exportCredits = "credit payment billpayment paymententry prepayment overpayment refund return debitnote"
-
-	payables    = "bill vendorbill purchaseinvoice accpay ininvoice eingangsrechnung"
-	receivables = "salesinvoice customerinvoice accrec outinvoice ausgangsrechnung"
-
-	debits  = "s soll d dr debit dbit"
-	credits = "h haben c cr credit crdt"
-	yes     = "yes y true x ja j oui paid bezahlt disputed"
-)
+// datePattern matches a date in figures or with the name of its month, and a time after it.
+var datePattern = regexp.MustCompile(`^([-./\d]{6,}|\d{1,2}[-. ]+\pL{3,9}[-. ]+\d{2,4}|` +
+	`\pL{3,9}\.? \d{1,2},? \d{4})([ T]\d\d?:.*)?$`)
 
 // doubt returns what the columns that are not read have against a row's amount, or "".
 func (r *Reader) doubt(item *Item) string {
@@ -88,15 +71,24 @@ func (r *Reader) checkOpen(item *Item) (isOpen bool, doubt string) {
 
 	for _, k := range slices.Concat(r.layout.open, r.layout.balance) {
 		open, negative, ok := r.number(r.cell(k))
+		isOpenColumn := slices.Contains(r.layout.open, k)
+		isFlag := r.cell(k) == "1" && isIn("open offen", userfile.Squeeze(r.layout.titles[k]))
+
+		if !ok && isOpenColumn && !isYes(r.cell(k)) {
+			r.noteOnce(item, k, "is not an amount, so the row counts in full")
+		}
+
 		if !ok {
 			continue
 		}
 
 		order := compare(open, item.Amount)
-		isEvidence := slices.Contains(r.layout.open, k) && (order < 0 || negative || !r.form.Payments)
+		hasSameSign := !negative || item.Credit || r.negates
+		isRest := slices.Contains(r.layout.rests, k) && order < 0 && hasSameSign && !item.Credit
+		isEvidence := isRest || (isOpenColumn && !isFlag && (order < 0 || negative || !r.form.Payments))
 
 		switch {
-		case order == 0 && (!negative || item.Credit || r.negates):
+		case order == 0 && hasSameSign:
 			return true, ""
 		case isEvidence && doubt == "":
 			doubt = r.objection(k, "--column amount="+userfile.Quote(r.layout.titles[k])+" reads what is open")
@@ -124,21 +116,11 @@ func (r *Reader) checkState(item *Item, column int, isOpen bool) string {
 		return r.objection(column, "--column amount=TITLE reads what is open")
 	case r.Side() == DebtorSide && isIn(receivables, state), r.Side() == CreditorSide && isIn(payables, state):
 		return r.objection(column, "--debtor is for a company's bills and --creditor for its sales")
-	case state == "draft":
-		r.noteOnce(item, column, "does not keep the row from counting")
+	case state != "" && !item.Credit && !isIn(owed, state) && !isIn(partlyOwed, state):
+		r.noteState(item, column, state)
 	}
 
 	return r.checkSide(item, column)
-}
-
-// stateOf returns a cell without what may follow the state in it, as in "Paid on 3 May" or "Disputed: price".
-func stateOf(cell string) string {
-	cell = strings.ToLower(cell)
-	for _, separator := range []string{" on ", " by ", " am ", " - ", " – ", ":", ",", "("} {
-		cell, _, _ = strings.Cut(cell, separator)
-	}
-
-	return userfile.Squeeze(strings.TrimRightFunc(cell, func(c rune) bool { return !unicode.IsLetter(c) }))
 }
 
 func (r *Reader) creditObjection(column int) string {
@@ -164,14 +146,22 @@ func (r *Reader) checkSide(item *Item, column int) string {
 	cell := userfile.Squeeze(r.cell(column))
 
 	isAbbreviated := len(cell) == 1 && !slices.Contains(r.layout.signs, column)
-	if item.Credit || isAbbreviated || (!isIn(debits, cell) && !isIn(credits, cell)) {
+	if item.Credit || isAbbreviated {
+		return ""
+	}
+
+	isMethod := strings.HasPrefix(userfile.Squeeze(r.layout.titles[column]), "pay") // One pays by invoice or on credit.
+	isDebit := isIn(debits, cell) || (isIn(invoices, cell) && !isMethod)
+
+	isCredit := isIn(credits, cell)
+	if !isCredit && !isDebit {
 		return ""
 	}
 
 	first, known := r.sides[column]
 	if !known {
 		r.sides[column] = cell
-	} else if isIn(debits, first) != isIn(debits, cell) {
+	} else if isIn(credits, first) != isCredit {
 		return r.objection(column, "other rows are on the other side, so name the credit notes with --credit "+
 			userfile.Quote(r.layout.titles[column]+"=VALUE"))
 	}
@@ -184,7 +174,7 @@ func (r *Reader) checkPaid(item *Item) string {
 	for _, k := range r.layout.paid {
 		cell := r.cell(k)
 		paid, _, isNumber := r.number(cell)
-		isDate := !isNumber && cell != "" && strings.Trim(cell, "0123456789-./") == "" && len(cell) >= len("1.1.26")
+		isDate := !isNumber && datePattern.MatchString(cell)
 
 		switch {
 		case r.isSelected(k):

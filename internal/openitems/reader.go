@@ -60,6 +60,8 @@ type Reader struct {
 
 	all, selected sums
 	noted         map[string]bool
+	// unknown has, by title, the states that are neither evidence nor known to mean an open debt.
+	unknown map[string]*unknownStates
 	// last is the latest invoice in a file with a row per line.
 	last string
 }
@@ -68,7 +70,7 @@ type Reader struct {
 func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
 	r := &Reader{
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
-		form:    form, options: o, header: -1, noted: map[string]bool{},
+		form:    form, options: o, header: -1, noted: map[string]bool{}, unknown: map[string]*unknownStates{},
 	}
 	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })
 	r.reference = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Names[0] == "reference" })
@@ -111,7 +113,7 @@ func (r *Reader) takeHeader() {
 		}
 	}
 
-	r.layout = newLayout(r.Table, r.title(r.amount), r.Side() != BothSides)
+	r.layout = newLayout(r.Table, r.title(r.amount), r.Side() != BothSides, r.form.Payments)
 	r.sides = map[int]string{}
 	r.where = r.placeConditions("--where", r.options.Where)
 	r.credit = r.placeConditions("--credit", r.options.Credit)

@@ -93,7 +93,11 @@ func (s *Seen) addNumber(e *Entry) *Entry {
 	other := s.numbers[key]
 	if other == nil {
 		s.numbers[key] = e
-	} else if other.Reference != e.Reference && other.Amount != e.Amount {
+		return nil
+	}
+
+	haveOwnReferences := other.Reference != "" && e.Reference != "" && other.Reference != e.Reference
+	if haveOwnReferences && other.Amount != e.Amount {
 		return nil
 	}
 

@@ -13,7 +13,8 @@ import (
 )
 
 // totalLabels are what a row of sums begins with, as [userfile.Squeeze] returns it.
-const totalLabels = "total totals grandtotal subtotal sum summe summen gesamt gesamtsumme gesamtbetrag zwischensumme"
+const totalLabels = "total totals grandtotal subtotal sum summe summen gesamt gesamtsumme gesamtbetrag zwischensumme" +
+	" totale totaal totaux totales totalgénéral totalgeneral subtotaal suma summa somme"
 
 // A tally is a sum of amounts. It has 128 bits per sign and number of decimal places, so that adding a
 // row needs no allocation.
@@ -134,7 +135,7 @@ func (r *Reader) looksLikeTotal(item *Item) (is, may bool) {
 
 	for _, i := range r.parties {
 		switch cell := item.Cells[i]; {
-		case cell == "" || item.Err != nil: // The cells of a short row are out of place.
+		case isBlank(cell) || item.Err != nil: // The cells of a short row are out of place.
 			lacksParty = true
 		case !strings.ContainsRune("TtSsGgZz", rune(cell[0])) || !beginsWithTotal(cell):
 			return false, false
@@ -156,8 +157,13 @@ func (r *Reader) looksLikeTotal(item *Item) (is, may bool) {
 		return false, false
 	}
 
-	return len(r.parties) == 1 && isIn(totalLabels, userfile.Squeeze(texts[0])), isLabel(texts) || len(r.parties) == 1
+	label, _, _ := strings.Cut(texts[0], " for ")
+
+	return len(r.parties) == 1 && isIn(totalLabels, userfile.Squeeze(label)), isLabel(texts) || len(r.parties) == 1
 }
+
+// isBlank reports whether a cell is empty, or has a dash for that.
+func isBlank(cell string) bool { return cell == "" || cell == "-" || cell == "–" }
 
 // isLabel reports whether all texts are labels of a total, and nothing more.
 func isLabel(texts []string) bool {

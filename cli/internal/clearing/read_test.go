@@ -117,7 +117,36 @@ func TestAColumnThatIsNotReadCanStopThePlan(t *testing.T) {
 		{h + "reference\nA,B,5,INV-7\nA,B,5,inv 007", "", "resemble each other"},
 		{h + "reference\nA,B,5,123456789012\nA,B,5,1.23457E+11", "", "resemble each other"},
 
+		{h + "Remaining Amt. (LCY)\nA,B,100.0,40", "", `says "40"`},
+		{h + "Total due\nA,B,100.0,40", "", `says "40"`},
+		{h + "Reste à payer\nA,B,100.0,40", "", `says "40"`},
+		{h + "Open Amt,Status\nA,B,100.0,40,Partial", "--column amount=Open Amt", "pays AB 40."},
+		{h + "Status\nA,B,1,3 - Paid", "", "says"},
+		{h + "Unpaid\nA,B,100.0,40", "", `says "40"`},
+		{h + "Invoice No,Balance\nA,B,100.0,N1,40", "", `"Balance" says "40"`},
+		{h + "Paid to date\nA,B,100.0,60", "", `says "60"`},
+		{h + "Date paid\nA,B,1,3 May 2026", "", `says "3 May 2026"`},
+		{h + "Paid on\nA,B,1,2026-05-03 10:00", "", "says"},
+		{h + "Settled\nA,B,1,yes", "", `says "yes"`},
+		{h + "Statut\nA,B,1,Payée", "", "says"},
+		{h + "Status of payment\nA,B,1,Paid in full 3 May", "", "says"},
+		{h + "Status\nA,B,1,uncollectible", "", "says"},
+		{h + "Tipo\nA,B,1,Nota de crédito", "", "--credit"},
+		{h + "Type\nA,B,5,Invoice\nA,B,2,Credit", "", "on the other side"},
+		{h + "Bill #\nA,B,5,N7\nA,B,5,N7", "", "same parties and invoice number"},
+		{h + "Vendor Invoice No.\nA,B,5,N7\nA,B,5,N7", "", "same parties and invoice number"},
+		{h + "N° de facture\nA,B,5,N7\nA,B,5,N7", "", "same parties and invoice number"},
+		{h + "reference,Invoice No\nA,B,5,x,N7\nA,B,6,,N7", "", "same parties and invoice number"},
+
 		// None of these is evidence.
+		{h + "Status\nA,B,1,Paid on delivery", "", "pays AB 1."},
+		{h + "Payment type\nA,B,5,Invoice\nA,B,2,Credit", "", "pays AB 5, AB 2."},
+		{h + "Open\nA,B,5,1", "", "pays AB 5."},
+		{h + "Total due,Days outstanding\nA,B,5.0,11,3\nA,B,6.0,11,3", "", "pays AB 5, AB 6."},
+		{h + "Invoice No,Balance,Due\nA,B,50.0,N1,50,30\nA,B,60.0,N2,110,30", "", "pays AB 50, AB 60."},
+		{h + "Balance\nA,B,100.0,40", "", "pays AB 100."},
+		{h + "Bill\nA,B,5,12\nA,B,6,12", "", "pays AB 5, AB 6."},
+		{h + "Type\nA,B,5,Credit\nA,B,2,Rent", "", "pays AB 5, AB 2."},
 		{h + "note\nA,B,1,paid\nA,B,2,credit note", "", "pays AB 1, AB 2."},
 		{h + "Status,Leave type\nA,B,1,not paid,paid\nA,B,2,to be paid by May,", "", "pays AB 1, AB 2."},
 		{h + "Open Balance,Status,Paid\nA,B,40.0,40.00,Partially paid,60", "", "pays AB 40."},
@@ -132,6 +161,22 @@ func TestAColumnThatIsNotReadCanStopThePlan(t *testing.T) {
 	}
 }
 
+func TestWhatMayChangeADebtGetsANote(t *testing.T) {
+	const h = "debtor,creditor,amount,"
+
+	for list, want := range map[string]string{
+		h + "Status\nA,B,1,Open\nA,B,2,Maksettu\nA,B,3,Draft\nA,B,4,Draft": `the rows count although the column ` +
+			`"Status" says "Maksettu" (line 3), "Draft" (line 4); --where selects rows`,
+		h + "Open Balance\nA,B,1,1\nA,B,2,": `line 3: "" in the column "Open Balance" is not an amount, ` +
+			"so the row counts in full",
+		h + "Status,Type\nA,B,1,Overdue,Invoice\nA,B,2,,": "",
+	} {
+		if got := strings.Join(mustRead(t, list, "").Readings[0].Notes, "\n"); got != want {
+			t.Errorf("%q: got the notes %q, want %q", list, got, want)
+		}
+	}
+}
+
 func TestCreditNotesAndTotals(t *testing.T) {
 	for list, want := range map[string]string{
 		"A,B,5,a\nA,C,5,b\nA,B,4,c\nA,B,-6,d":  "pays AC 5, AB 3.",
@@ -142,6 +187,7 @@ func TestCreditNotesAndTotals(t *testing.T) {
 		"A,B,5,a\nB,C,1,b\nTotal,6":            "pays AB 5, BC 1.",
 		"A,B,5,a\n,Subtotal,5,\nB,C,1,b\n,,6,": "pays AB 5, BC 1.",
 		"A,B,5,a\nTotal,,6,":                   "the rows above it add up to 5",
+		"A,B,5,a\nTotale,-,5,":                 "pays AB 5.",
 		"A,B,5,a\nC,,5,":                       "line 3",
 		"A,B,5,a\nTotal,B,5,":                  "Total is neither a wallet's key nor a contact",
 	} {

@@ -1,0 +1,94 @@
+package openitems
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// These lists have whole cells as [userfile.Squeeze] returns them.
+const (
+	notOwed = "paid fullypaid paidinfull alreadypaid inpayment settled closed void voided cancel cancelled canceled" +
+		" deleted reversed rejected writtenoff writeoff disputed dispute indispute underdispute contested onhold hold" +
+		" blocked bezahlt ausgeglichen storniert storno strittig bestritten gesperrt payé payée annulé annulée pagado" +
+		" paidlate paidearly paidoff fullysettled refunded credited fullycredited duplicate uncollectible baddebt" +
+		" beglichen paye payee réglé réglée soldé soldée lettré litige enlitige pagada anulado anulada cancelado" +
+		" cancelada pagato pagata annullato annullata betaald voldaan geannuleerd betwist betald zapłacona"
+	partlyOwed = "partial partiallypaid partlypaid partpaid paidinpart teilbezahlt teilweisebezahlt creditnoteissued" +
+		" debitnoteissued"
+	creditNotes = "creditnote creditmemo creditmemorandum cn vendorcredit suppliercredit billcreditnote salescreditnote" +
+		" purchasecreditnote vendorcreditnote customercreditnote accpaycredit accreccredit inrefund outrefund gutschrift" +
+		" rechnungskorrektur avoir crn creditadjustment stornorechnung notedecrédit notadecrédito notadecredito" +
+		" notadicredito creditnota creditfactuur kreditnota"
+	// exportCredits lower a debt in a company's export. In another list they may be what is to be paid.
+	exportCredits = "credit payment billpayment paymententry prepayment overpayment refund return debitnote"
+
+	payables    = "bill vendorbill purchaseinvoice accpay ininvoice eingangsrechnung"
+	receivables = "salesinvoice customerinvoice accrec outinvoice ausgangsrechnung"
+
+	invoices = "invoice inv bill rechnung"
+	// owed need no note.
+	owed = invoices + " " + payables + " " + receivables + " open unpaid notpaid due notdue overdue pastdue current" +
+		" outstanding pending awaitingpayment approved authorised authorized posted sent submitted offen fällig"
+
+	debits  = "s soll d dr debit dbit"
+	credits = "h haben c cr credit crdt"
+	yes     = "yes y true x ja j oui paid bezahlt disputed"
+)
+
+// maxUnknownStates bounds the values that a note lists. A column with more does not hold states.
+const maxUnknownStates = 8
+
+// afterState matches what may follow the state in a cell, as in "Paid on 3 May" or "Disputed: price".
+// "Paid on delivery" is a term of payment.
+var afterState = regexp.MustCompile(`( (on|am) (\pL{3,9}\.? )?)?\d| by | [-–] |[:,(]`)
+
+// stateOf returns a cell without what follows the state in it, or numbers it.
+func stateOf(cell string) string {
+	cell = strings.TrimLeft(strings.ToLower(cell), "0123456789.-–:) ")
+	if at := afterState.FindStringIndex(cell); at != nil {
+		cell = cell[:at[0]]
+	}
+
+	return userfile.Squeeze(cell)
+}
+
+// unknownStates are the values of one column that its note lists.
+type unknownStates struct {
+	states, texts []string
+	// note is an index into the reading's notes.
+	note int
+}
+
+// noteState lists a state that may mean anything, because no list has all the words of all languages.
+func (r *Reader) noteState(item *Item, column int, state string) {
+	title := r.layout.titles[column]
+
+	u := r.unknown[title]
+	if u == nil {
+		if len(r.Reading.Notes) == maxListed {
+			return
+		}
+
+		u = &unknownStates{note: len(r.Reading.Notes)}
+		r.unknown[title] = u
+		r.Reading.Notes = append(r.Reading.Notes, "")
+	}
+
+	if len(u.states) > maxUnknownStates || slices.Contains(u.states, state) {
+		return
+	}
+
+	text := fmt.Sprintf("%s (line %d)", userfile.Quote(r.cell(column)), item.Line)
+	if len(u.states) == maxUnknownStates {
+		text = "and more"
+	}
+
+	u.states = append(u.states, state)
+	u.texts = append(u.texts, text)
+	r.Reading.Notes[u.note] = fmt.Sprintf("the rows count although the column %s says %s; --where selects rows",
+		userfile.Quote(title), strings.Join(u.texts, ", "))
+}
