@@ -34,6 +34,8 @@ type Item struct {
 	Reference, Number string
 	// Doubt says why the amount is not what is owed and what to do, or is empty.
 	Doubt string
+	// Skipped is why the row does not count. It is empty without [Options.WithSkipped].
+	Skipped string
 }
 
 // Name returns what the list calls the row, or "".
@@ -178,7 +180,7 @@ func (r *Reader) cell(k int) string {
 	return ""
 }
 
-// fill completes an item, and reports whether it counts.
+// fill completes an item, and reports whether the caller gets it.
 func (r *Reader) fill(item *Item) bool {
 	r.name(item)
 
@@ -198,14 +200,14 @@ func (r *Reader) fill(item *Item) bool {
 
 	r.all.add(item)
 
-	if reason := r.exclusion(); reason != "" {
-		r.Reading.Skip(item.Line, reason)
-		return false
+	item.Skipped = r.exclusion()
+	if (r.layout.isOpen || r.isMapped) && item.BadAmount == nil && item.Amount.Digits == 0 {
+		item.Skipped = cmp.Or(item.Skipped, "nothing is open")
 	}
 
-	if (r.layout.isOpen || r.isMapped) && item.BadAmount == nil && item.Amount.Digits == 0 {
-		r.Reading.Skip(item.Line, "nothing is open")
-		return false
+	if item.Skipped != "" {
+		r.Reading.Skip(item.Line, item.Skipped)
+		return r.options.WithSkipped && item.Name() != ""
 	}
 
 	r.selected.add(item)

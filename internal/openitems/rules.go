@@ -93,6 +93,8 @@ type Options struct {
 	Where, Credit []Condition
 	// Debtor and Creditor name the company whose export lacks that column.
 	Debtor, Creditor string
+	// WithSkipped also returns the invoices that are not selected or have nothing open, as [Item.Skipped].
+	WithSkipped bool
 }
 
 // A Condition holds for the rows that have a value in a column or, with Not, for the others.

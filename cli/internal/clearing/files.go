@@ -117,6 +117,7 @@ func (r *Round) Next(asPlanned bool, name Names) []byte {
 			invoice = d.serial()
 			number = d.Name()
 		}
+
 		rows = append(rows, []string{
 			text(d.Debtor), text(d.Creditor), amount, symbol, invoice, spreadsheet.Cell(name(d.Debtor)),
 			spreadsheet.Cell(name(d.Creditor)), spreadsheet.Cell(number), d.marks(part),
@@ -130,6 +131,7 @@ func (r *Round) Next(asPlanned bool, name Names) []byte {
 			add(d, 0)
 		}
 	}
+
 	for _, d := range r.absent {
 		if d.doubt == "" {
 			add(d, 0)
@@ -179,6 +181,7 @@ func encodeUsed(header []string, rows [][]string, required int) []byte {
 		if slices.ContainsFunc(rows, func(row []string) bool { return row[k] != "" }) {
 			continue
 		}
+
 		header = slices.Delete(header, k, k+1)
 		for i := range rows {
 			rows[i] = slices.Delete(rows[i], k, k+1)

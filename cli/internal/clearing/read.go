@@ -54,6 +54,8 @@ type reader struct {
 	parties map[string]intent.Key
 	// rows are the debts and credit notes so far.
 	rows []*Debt
+	// skipped has the invoices that a file shows as paid, or that the user has left out of it.
+	skipped map[invoice]skippedRow
 }
 
 // Read reads a CSV file of debtors, creditors and amounts.
@@ -62,12 +64,13 @@ func Read(in io.Reader, o Options) (*Round, error) { return ReadAll([]File{{Read
 // ReadAll reads several files as one round.
 func ReadAll(files []File, o Options) (*Round, error) {
 	r := &Round{net: o.Network, isNamed: o.Name != ""}
-	rd := &reader{Options: o, round: r, parties: map[string]intent.Key{}}
+	rd := &reader{Options: o, round: r, parties: map[string]intent.Key{}, skipped: map[invoice]skippedRow{}}
 
 	for _, f := range files {
 		label := ""
 		if len(files) > 1 {
 			label = f.Name
+			f.WithSkipped = true
 		}
 
 		if err := rd.readFile(f, label); err != nil && f.Name != "" {
@@ -84,6 +87,11 @@ func ReadAll(files []File, o Options) (*Round, error) {
 	rows := r.withoutMirrors(rd.rows, o.AllowSimilar)
 	if !o.AllowSimilar {
 		checkRepeats(rows)
+	}
+
+	if !o.AllowSimilar && len(files) > 1 {
+		rd.checkSkipped(rows)
+		checkOverlaps(rows)
 	}
 
 	err := r.applyCredits(rows, o.Contacts)
@@ -132,8 +140,11 @@ func (rd *reader) readFile(f File, label string) error {
 			return rd.finishFile(list, paidIn, guess)
 		case err != nil:
 			return err
-		case len(rd.rows) == maxDebts:
+		case len(rd.rows) == maxDebts || len(rd.skipped) >= maxDebts:
 			return usererr.Input.Errorf("it has more than %d debts; split it", maxDebts)
+		case item.Skipped != "":
+			rd.keepSkipped(list.Reading, &item)
+			continue
 		}
 
 		d, m, err := rd.debt(list, &item)
@@ -227,7 +238,9 @@ func (rd *reader) key(text string) (intent.Key, error) {
 		err = fmt.Errorf("no key can sign for %s; is a character missing?", key)
 	}
 
-	rd.parties[text] = key
+	if err == nil {
+		rd.parties[text] = key
+	}
 
 	return key, err
 }

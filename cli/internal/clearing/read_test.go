@@ -222,6 +222,32 @@ func TestARoundOfSeveralExports(t *testing.T) {
 	}
 }
 
+func TestADebtThatTwoFilesHave(t *testing.T) {
+	const (
+		bills = "Vendor,Invoice No,Amount Due,Status\nB,R1,0,Paid\nB,R2,9,Disputed\nC,R3,7,Open\n"
+		flags = "[1.csv]\n--debtor A\n--where Status!=Disputed\n"
+		sales = flags + "[2.csv]\n--creditor B"
+		plain = "debtor,creditor,amount\n"
+	)
+
+	for _, c := range []struct{ mapping, first, second, want string }{
+		{sales, bills, "Customer,Invoice No,Amount\nA,R1,5", "2.csv line 2 is the invoice of 1.csv line 2"},
+		{sales, bills, "Customer,reference,Amount\nA,r-2,9", `which is skipped ("Status" is "Disputed")`},
+		{flags, bills, header + "A,C,8,R3", "1.csv line 4 and 2.csv line 2 may be one debt"},
+		{flags, bills, plain + "A,C,7", "may be one debt"},
+		{"", plain + "A,B,5\nA,B,5", plain + "A,B,5", "may be one debt"},
+		{"", header + "A,B,5,clr-0123456789abcdef-1", header + "A,B,5,R1", "may be one debt"},
+
+		{sales, bills, "Customer,Invoice No,Amount\nC,R1,5\nA,R4,9", "pays AC 7, CB 5, AB 9."},
+		{flags, bills, header + "A,C,7,R4\nA,C,-1,R3", "pays AC 6, AC 7."},
+		{"", plain + "A,B,5\nA,B,5", plain + "A,B,6\nB,A,5", "pays AB 5, AB 5, AB 6, BA 5."},
+	} {
+		if got := outcome(readMapped(c.mapping, c.first, c.second)); !strings.Contains(got, c.want) {
+			t.Errorf("%q and %q: got %s, want %s", c.first, c.second, got, c.want)
+		}
+	}
+}
+
 func TestTheReadingNamesColumnsAndSkippedRows(t *testing.T) {
 	r, err := readMapped("--where Status=Open",
 		"from,creditor,amount,Status,Note\nA,B,1,Open,\nA,B,2,Paid,\nA,B,3,Paid,\nTotal,,6,,")

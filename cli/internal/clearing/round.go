@@ -122,6 +122,7 @@ func (r *Round) name(name string) error {
 	if len(r.Debts) == 0 {
 		return usererr.Input.Errorf("it has no rows; each needs a debtor, a creditor and an amount")
 	}
+
 	sorted := slices.Clone(r.Debts)
 	slices.SortStableFunc(sorted, func(a, b *Debt) int {
 		switch {
@@ -136,6 +137,7 @@ func (r *Round) name(name string) error {
 
 	hash, gross := sha256.New(), map[intent.Key]uint64{}
 	fmt.Fprintf(hash, "paradox/clearing/1 %q\n", name)
+
 	for k, d := range sorted {
 		if last := sorted[max(k-1, 0)]; k > 0 && d.Invoice != "" && last.invoice() == d.invoice() {
 			return usererr.Input.Errorf("%s have the same parties and reference", places(last, d))
@@ -193,12 +195,14 @@ func (r *Round) Without(parties []intent.Key) (*Round, error) {
 		if !slices.ContainsFunc(r.Debts, concerns) {
 			return nil, usererr.Input.Errorf("%s is not a party of the round", party)
 		}
+
 		for _, d := range rest.Debts {
 			if concerns(d) {
 				rest.absent = append(rest.absent, d)
 				d.source.Skip(d.Line, "a party stays away")
 			}
 		}
+
 		rest.Debts = slices.DeleteFunc(slices.Clone(rest.Debts), concerns)
 	}
 	return &rest, nil
