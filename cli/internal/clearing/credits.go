@@ -95,3 +95,16 @@ func (r *Round) takeDebts(invoices []*Debt) {
 		r.keepDoubt(d)
 	}
 }
+
+// lostCredits returns a problem for each invoice whose earlier payments leave less than its share of credit
+// notes. A note cannot move to another invoice, because the list alone decides amounts and references.
+func (r *Round) lostCredits() (problems []string) {
+	for _, d := range slices.Concat(r.Debts, r.cancelled) {
+		if d.Credited > 0 && sum(d.earlier) > d.Amount {
+			problems = append(problems, fmt.Sprintf("%s is paid already, so a credit note would be lost on it; "+
+				"list only what is still open, or pass --pay-again %q if it is a new debt", d.Place(), d.Name()))
+		}
+	}
+
+	return problems
+}

@@ -29,13 +29,7 @@ type View struct {
 
 // Follow sets the state of each debt from its debtor's history, and returns the parties' funds.
 func (r *Round) Follow(ctx context.Context, node *client.Client) (*View, error) {
-	owed := map[intent.Key][]*Debt{}
-	for _, d := range r.Debts {
-		owed[d.Debtor] = append(owed[d.Debtor], d)
-		if _, listed := owed[d.Creditor]; !listed {
-			owed[d.Creditor] = nil
-		}
-	}
+	owed := r.byParty()
 
 	// A height that settles meanwhile would be in some parties' balances, and not in others' payments.
 	for try := 1; ; try++ {
@@ -44,6 +38,18 @@ func (r *Round) Follow(ctx context.Context, node *client.Client) (*View, error) 
 			return v, err
 		}
 	}
+}
+
+// byParty returns what each party owes, which may be nothing.
+func (r *Round) byParty() map[intent.Key][]*Debt {
+	owed := map[intent.Key][]*Debt{}
+	for _, d := range slices.Concat(r.Debts, r.cancelled) {
+		owed[d.Debtor] = append(owed[d.Debtor], d)
+		if _, listed := owed[d.Creditor]; !listed {
+			owed[d.Creditor] = nil
+		}
+	}
+	return owed
 }
 
 // readParties reads each party once, and reports whether no height has settled meanwhile.

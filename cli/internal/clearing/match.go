@@ -33,7 +33,7 @@ func match(debts []*Debt, payments []payout.Payment) {
 	for _, p := range payments {
 		marks[p.Mark()] = true
 
-		if references[p.Memo] {
+		if p.Memo != "" && references[p.Memo] { // An invoice that credit notes cover has no reference.
 			own[p.Memo] = append(own[p.Memo], p)
 			continue
 		}
@@ -100,6 +100,10 @@ func (d *Debt) takeOwn(payments []payout.Payment) {
 // settle sets a debt's state and amounts from its payments.
 func (d *Debt) settle() {
 	d.selectEarlier()
+
+	if d.Amount == 0 { // Credit notes cover it.
+		return
+	}
 
 	before := sum(d.earlier)
 	d.Rest = d.Amount - min(before, d.Amount)

@@ -33,13 +33,8 @@ func (b *books) follow(t *testing.T, text, name string) *Round {
 	t.Helper()
 
 	r := mustRead(t, text, name)
-	byDebtor := map[intent.Key][]*Debt{}
 
-	for _, d := range r.Debts {
-		byDebtor[d.Debtor] = append(byDebtor[d.Debtor], d)
-	}
-
-	for debtor, debts := range byDebtor {
+	for debtor, debts := range r.byParty() {
 		match(debts, b.paid[debtor])
 	}
 
@@ -70,6 +65,32 @@ func setOff(t *testing.T, r *Round, funds string) *Round {
 	}
 
 	return r
+}
+
+func TestACreditNoteIsNotSpentOnAPaidInvoice(t *testing.T) {
+	const lost = "line 2 is paid already, so a credit note would be lost on it"
+
+	b := newBooks()
+	b.settle(b.follow(t, header+"A,B,50,N1", ""))
+	b.settle(b.follow(t, header+"A,C,50,N1\nA,C,-10,C1", ""))
+	b.pay(party("A"), party("B"), 100, "")
+
+	for list, want := range map[string]string{
+		"A,B,50,N1\nA,B,80,N2\nA,B,-50,C1": lost,
+		"A,B,50,N1\nA,B,80,N2\nA,B,-10,C1": lost,
+		"A,B,50,N1\nA,B,80,N2\nA,B,-10,N2": "pays AB 0, AB 70.",
+		"A,B,50,N3\nA,B,80,N2\nA,B,-50,C1": "pays AB 80.",
+		"A,C,50,N1\nA,C,80,N2\nA,C,-10,C1": "pays AC 0, AC 80.",
+	} {
+		if got := outcome(b.follow(t, header+list, ""), nil); !strings.HasPrefix(got, want) {
+			t.Errorf("%q: got %s, want %s", list, got, want)
+		}
+	}
+
+	r := b.follow(t, header+"A,B,50,N1\nA,B,80,N2\nA,B,-50,C1", "")
+	if got := outcome(r, r.PayAgain([]string{"N1"})); got != "pays AB 80." {
+		t.Errorf("as a new invoice: got %s, want the credit note set against it", got)
+	}
 }
 
 func TestADebtThatEarlierPaymentsCover(t *testing.T) {

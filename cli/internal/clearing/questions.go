@@ -21,7 +21,7 @@ func (r *Round) PayAgain(names []string) error {
 	for _, name := range names {
 		found := false
 
-		for _, d := range r.Debts {
+		for _, d := range slices.Concat(r.Debts, r.cancelled) {
 			if name != "" && (strings.EqualFold(name, d.Invoice) || strings.EqualFold(name, d.Number)) {
 				found = true
 
