@@ -60,7 +60,13 @@ func (n *payingNetwork) testPaidOutsideTheRound(t *testing.T) {
 
 	// The round has not published N-1, but the home knows it.
 	n.says(t, 2, []string{"resembles the payment of 1 TUSD"}, "payout", n.sheet("late.csv", to.String()+",1,N-1"), "--yes")
-	n.wantBalance(to, 29e6)
+
+	// Two spellings that would stop one list also stop a later one.
+	spelled := n.write("spelled.csv", "debtor,creditor,amount,reference\n%s,%s,6,Invoice 41", n.treasury, to)
+	n.must("pay", "6", "TUSD", to.String(), "--memo=INV-0041", "--wait=settled", "--yes")
+	n.must(planOf(spelled)...)
+	n.says(t, 2, []string{"resembles the payment of 6 TUSD"}, "payout", sheetOf(spelled, n.treasury), "--yes")
+	n.wantBalance(to, 35e6)
 }
 
 func (n *payingNetwork) testRecurringFee(t *testing.T) {

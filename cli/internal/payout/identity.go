@@ -97,6 +97,14 @@ func (p *Payout) checkInvoices(ctx context.Context) error {
 			earlier = append(earlier, numbers.payments(p, r.To, userPart(r.Reference))...)
 		}
 
+		if invoice := userPart(r.Reference); r.Memo == r.Reference && openitems.IsNumber(invoice) {
+			for _, e := range byMemo[invoiceKey(r.To, invoice)] {
+				if e.transfer == r.transfer() {
+					earlier = append(earlier, e)
+				}
+			}
+		}
+
 		mayBeOwn := func(e *payment) bool { return e.to == r.To && !claimed[e.id] && !r.isOnTopOf(e) }
 		if at := slices.IndexFunc(earlier, mayBeOwn); at >= 0 {
 			p.resembles(r, earlier[at])
@@ -106,9 +114,9 @@ func (p *Payout) checkInvoices(ctx context.Context) error {
 	return nil
 }
 
-// paymentsByMemo returns the wallet's payments by the [invoiceKey] of their memos, if the sheet has numbers.
+// paymentsByMemo returns the wallet's payments by the [invoiceKey] of their memos, if a row is open.
 func (p *Payout) paymentsByMemo() map[string][]*payment {
-	if !slices.ContainsFunc(p.Sheet.Rows, func(r *Row) bool { return r.number != "" }) {
+	if !slices.ContainsFunc(p.Sheet.Rows, (*Row).isOpen) {
 		return nil
 	}
 
