@@ -111,8 +111,8 @@ func (s signFlags) retryLimit(signed *intent.Signed) string {
 	if s.reference != "" {
 		return ""
 	}
-	expiry := time.Unix(signed.Expires, 0).UTC().Format(time.DateTime)
-	return ", until " + expiry + " UTC or until a command has shown its end"
+	until := client.RetryUntil(signed, time.Now()).UTC().Format(time.DateTime)
+	return ", until " + until + " UTC or until a command has shown its end"
 }
 
 // sendRetrying sends a wish. With --wait it does so again while the node may soon take what it refuses,

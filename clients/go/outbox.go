@@ -63,7 +63,7 @@ type outboxState struct {
 type Wish struct {
 	// Reference names the wish, such as by the number of an invoice. All calls with it are one payment.
 	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain]
-	// within the lifetime of its intent. A retry that is also uncertain begins that time anew.
+	// before [RetryUntil]. A retry that is also uncertain begins that time anew.
 	// A reference that is empty or only white space is none.
 	Reference string
 	// Wallet pays, and Signer is the key that signs: the wallet's own or a session key.
@@ -213,8 +213,8 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 }
 
 // Reopen makes the next equal wish continue an intent without a reference, as after [ErrUncertain],
-// until it expires or [Outbox.Conclude] ends it. Call it if the wait for the intent has ended without a
-// result, and the user may repeat the call.
+// until [RetryUntil] or until [Outbox.Conclude] ends it. Call it if the wait for the intent has ended
+// without a result, and the user may repeat the call.
 func (o *Outbox) Reopen(s *intent.Signed) error {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -231,6 +231,9 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 	}
 
 	o.held = nil // the next call reads the files again
+	if r.suffix != keptSuffix {
+		o.prolong(r, 0)
+	}
 	switch path := filepath.Join(o.dir, r.name); r.suffix {
 	case "":
 		r.suffix = openSuffix

@@ -152,7 +152,7 @@ func (c *call) keep(j *job, f fate) {
 		}
 	case f == mayArrive, j.lapsed && j.hasOutlived():
 		c.open[r.name] = r
-		if j.retriedAt != 0 {
+		if !j.lapsed || j.renewed {
 			c.prolong(r, j.retriedAt)
 		}
 

@@ -7,10 +7,26 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 )
+
+// lateShare is the last part of a lifetime, a tenth, in which a caller may have no time left to repeat a call.
+const lateShare = 10
+
+// RetryUntil returns the time up to which an equal wish without a reference continues an intent, after a
+// call that has ended without a result at now. That is its expiry, or one more lifetime if the call has
+// taken nearly all of the first.
+func RetryUntil(s *intent.Signed, now time.Time) time.Time {
+	lifetime := s.Expires - s.Created
+	if now.Unix() < s.Expires-lifetime/lateShare {
+		return time.Unix(s.Expires, 0)
+	}
+
+	return time.Unix(now.Unix()+lifetime, 0)
+}
 
 // hasLapsed reports whether a wish that is drafted now comes too late to be the retry of an open record.
 func (r *record) hasLapsed(draft *intent.Intent) bool {
@@ -39,10 +55,18 @@ func (c *call) repeated(draft *intent.Intent, w *Nonce) (*record, error) {
 	return lapsed, nil
 }
 
-// prolong keeps an open record for another lifetime after a retry that was in time and has had no
-// answer, so that retries outlast an outage. The caller holds o.mu.
-func (o *Outbox) prolong(r *record, now int64) {
-	r.retryUntil = now + r.last().Expires - r.last().Created
+// prolong keeps an open record after a call that has had no answer: as [RetryUntil] says, and for another
+// lifetime after a retry that was in time, so that retries outlast an outage. retriedAt is 0 unless the
+// call was such a retry. The caller holds o.mu.
+func (o *Outbox) prolong(r *record, retriedAt int64) {
+	last := r.last()
+
+	until := max(RetryUntil(last, time.Now()).Unix(), retriedAt+last.Expires-last.Created)
+	if until <= max(last.Expires, r.retryUntil) {
+		return
+	}
+
+	r.retryUntil = until
 	text := strconv.AppendInt(nil, r.retryUntil, 10)
 	_ = atomicfile.Write(filepath.Join(o.dir, r.name+retrySuffix), text, 0o600) // then only this process knows it
 }

@@ -96,6 +96,27 @@ func TestRetriesOutlastAnOutageThatIsLongerThanTheLifetime(t *testing.T) {
 	}
 }
 
+func TestACallThatOutlastsItsIntentCanBeRepeated(t *testing.T) {
+	for name, call := range map[string]func(*payer) *intent.Signed{
+		"a wait": func(p *payer) *intent.Signed { return p.payAndReopen(Accepted) },
+		"a lost answer": func(p *payer) *intent.Signed {
+			p.lose = true
+			return p.pay("").Signed
+		},
+	} {
+		p := newPayer(t)
+		p.now = p.now.Add(-time.Hour) // the call takes until now
+		first := call(p)
+		p.set(first, Settled)
+		p.restart()
+
+		p.now = time.Now().Add(time.Minute)
+		if got := p.pay(""); !got.Resumed || got.Signed.Sig != first.Sig {
+			t.Errorf("%s: got a %s intent with nonce %d, want the first one", name, got.State, got.Signed.Nonce)
+		}
+	}
+}
+
 func TestAWishIsConcludedOnlyByItsEnd(t *testing.T) {
 	for state, resumed := range map[State]bool{"": true, Accepted: true, Settled: false, Dropped: false} {
 		p := newPayer(t)

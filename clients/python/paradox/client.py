@@ -161,6 +161,7 @@ class Client:
         except BaseException as error:
             if reference is None and (record.resumed or not isinstance(error, IntentError)):
                 self.outbox.mark(id, "sent" if isinstance(error, IntentError) and error.code == "nonce_used" else "open")
+                self.outbox.prolong(id, draft)
             if isinstance(error, (NodeError, ProofError, *_NO_ANSWER)):
                 raise UncertainError(id, str(error)) from error
             raise

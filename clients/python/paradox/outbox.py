@@ -19,6 +19,7 @@ from .intent import Intent, Network
 
 _WINDOW = 1024  # the nonces of a key above its floor
 _MARGIN = 60  # seconds for which a nonce is held after its intent's expiry, because leaders' clocks differ
+_LATE_SHARE = 10  # in the last tenth of a lifetime, a caller may have no time left to repeat a call
 
 # A row is one signed intent. The rows of a wish share its name and one nonce. The state is one of:
 # signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost),
@@ -162,6 +163,16 @@ class Outbox:
             db.execute(query, (0 if lapsed else draft["expires"], name))
             record = self._record(name, draft)
             return record and replace(record, lapsed=lapsed)
+
+    def prolong(self, id: str, draft: Intent) -> None:
+        """Keeps an open wish for another lifetime if the call that drafted it has taken nearly all of the first."""
+        now = int(time.time())
+        lifetime = draft["expires"] - draft["created"]
+        if now < draft["expires"] - lifetime // _LATE_SHARE:
+            return
+        with self._transaction() as db:
+            query = "UPDATE intents SET expires = MAX(expires, ?) WHERE id = ? AND state = 'open'"
+            db.execute(query, (now + lifetime, id))
 
     def conclude(self, id: str, state: str) -> None:
         """Makes the next equal wish a new one if the caller has seen the end of an intent whose answer was lost. A

@@ -96,6 +96,20 @@ class Paying(unittest.TestCase):
                 self.assertRaises(UncertainError, self.pay_later, seconds)
         self.assertEqual(self.pay_later(6000).id, first)
 
+    def test_a_call_that_outlasts_its_intent_can_be_repeated(self):
+        with mock.patch("time.time", return_value=time.time()) as now:
+
+            def hang(signed):
+                now.return_value += 3600
+                return reset(signed)
+
+            self.client.result = hang
+            with self.assertRaises(UncertainError) as lost:
+                self.client.send(KEY, PAYEE, "USDC", "1")
+            self.client.next += 1
+            self.client.result = lambda signed: {"state": "pending"}
+            self.assertEqual(self.pay_later(60).id, lost.exception.id)
+
     def test_a_payment_is_not_continued_once_its_end_was_shown(self):
         for state, resumed in (("pending", True), ("dropped", False)):
             self.setUp()

@@ -6906,6 +6906,7 @@ function sendingError(error, id, reference) {
 }
 
 // packages/client/dist/wishes.js
+var lateShare = 10n;
 var silences = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
 var Wishes = class {
   settings;
@@ -6929,14 +6930,18 @@ var Wishes = class {
   /** Turns a wish into an intent that a node has. */
   async submit(plan, signal) {
     signal?.throwIfAborted();
-    const { store } = this.settings;
+    const { store, clock } = this.settings;
+    const started = clock.now();
     const open = (r) => isOpen(r) && !this.active.has(r.reference) && this.isOf(r, plan);
     const reference = plan.reference ?? (await store.list()).find(open)?.reference ?? encodeHex(crypto.getRandomValues(new Uint8Array(16)));
     const sent = await this.exclusive(reference, async () => {
       signal?.throwIfAborted();
       const kept = await store.get(reference);
       if (kept === void 0) {
-        return this.begin(plan, reference, void 0, signal);
+        return this.begin(plan, reference, void 0, signal).catch(async (error) => {
+          await this.prolong(reference, started, false).catch(() => void 0);
+          throw error;
+        });
       }
       if (!this.isOf(kept, plan)) {
         throw await this.conflict(kept, signal);
@@ -6945,7 +6950,7 @@ var Wishes = class {
         throw foreignError("", kept.id);
       }
       return this.resume({ ...kept, named: kept.named || plan.reference !== void 0 }, plan, signal).catch(async (error) => {
-        await this.prolong(reference, signal).catch(() => void 0);
+        await this.prolong(reference, started, true, signal).catch(() => void 0);
         const silent = isParadoxError(error) && silences.includes(error.code);
         throw silent && maybeSent(kept) ? uncertainError(kept, [{ node: "", reason: error.message }], error) : error;
       });
@@ -6977,17 +6982,22 @@ var Wishes = class {
   close(record) {
     return this.settings.store.set({ ...record, named: true, known: true });
   }
-  /** Keeps an open record for another lifetime after a retry that was in time and has failed, so that retries outlast an outage. */
-  async prolong(reference, signal) {
+  /**
+   * Keeps an open record for another lifetime after a failed call that began at `started`: a retry that was in time, so that retries
+   * outlast an outage, or a first call that has taken nearly all of the lifetime.
+   */
+  async prolong(reference, started, isRetry, signal) {
     const { store, network, clock } = this.settings;
     const record = await store.get(reference);
     if (record === void 0 || !isOpen(record)) {
       return;
     }
     const intent = parseIntentText(network, record.text);
-    const now = await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1e3)));
-    if (!hasLapsed(record, intent, now)) {
-      await store.set({ ...record, retryUntil: Number(now + intent.expires - intent.created) });
+    const lifetime = intent.expires - intent.created;
+    const took = BigInt(Math.floor((clock.now() - started) / 1e3));
+    const now = isRetry ? await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1e3))) : intent.created + took;
+    if (isRetry ? !hasLapsed(record, intent, now - took) : took >= lifetime - lifetime / lateShare) {
+      await store.set({ ...record, retryUntil: Number(now + lifetime) });
     }
   }
   /** Returns the error that names the attempt of a record which has come furthest. */

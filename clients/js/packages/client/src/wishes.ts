@@ -47,6 +47,9 @@ export interface WishPlan {
   readonly check?: (() => Promise<void>) | undefined;
 }
 
+// In the last tenth of a lifetime, a caller may have no time left to repeat a call.
+const lateShare = 10n;
+
 // The errors that say nothing about an intent.
 const silences: readonly number[] = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
 
@@ -78,7 +81,8 @@ export class Wishes {
   /** Turns a wish into an intent that a node has. */
   async submit(plan: WishPlan, signal?: AbortSignal): Promise<SentIntent> {
     signal?.throwIfAborted();
-    const { store } = this.settings;
+    const { store, clock } = this.settings;
+    const started = clock.now();
 
     // Without a reference, a wish continues an equal one whose fate is unknown, so that a plain retry does not pay twice.
     const open = (r: OutboxRecord): boolean => isOpen(r) && !this.active.has(r.reference) && this.isOf(r, plan);
@@ -89,7 +93,10 @@ export class Wishes {
       signal?.throwIfAborted();
       const kept = await store.get(reference);
       if (kept === undefined) {
-        return this.begin(plan, reference, undefined, signal);
+        return this.begin(plan, reference, undefined, signal).catch(async (error: unknown) => {
+          await this.prolong(reference, started, false).catch(() => undefined); // the caller needs the first error
+          throw error;
+        });
       }
       if (!this.isOf(kept, plan)) {
         throw await this.conflict(kept, signal);
@@ -98,7 +105,7 @@ export class Wishes {
         throw foreignError('', kept.id);
       }
       return this.resume({ ...kept, named: kept.named || plan.reference !== undefined }, plan, signal).catch(async (error: unknown) => {
-        await this.prolong(reference, signal).catch(() => undefined); // the caller needs the first error
+        await this.prolong(reference, started, true, signal).catch(() => undefined); // the caller needs the first error
         const silent = isParadoxError(error) && silences.includes(error.code);
         throw silent && maybeSent(kept) ? uncertainError(kept, [{ node: '', reason: error.message }], error) : error;
       });
@@ -133,17 +140,22 @@ export class Wishes {
     return this.settings.store.set({ ...record, named: true, known: true });
   }
 
-  /** Keeps an open record for another lifetime after a retry that was in time and has failed, so that retries outlast an outage. */
-  private async prolong(reference: string, signal?: AbortSignal): Promise<void> {
+  /**
+   * Keeps an open record for another lifetime after a failed call that began at `started`: a retry that was in time, so that retries
+   * outlast an outage, or a first call that has taken nearly all of the lifetime.
+   */
+  private async prolong(reference: string, started: number, isRetry: boolean, signal?: AbortSignal): Promise<void> {
     const { store, network, clock } = this.settings;
     const record = await store.get(reference);
     if (record === undefined || !isOpen(record)) {
       return;
     }
     const intent = parseIntentText(network, record.text);
-    const now = await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1000)));
-    if (!hasLapsed(record, intent, now)) {
-      await store.set({ ...record, retryUntil: Number(now + intent.expires - intent.created) });
+    const lifetime = intent.expires - intent.created;
+    const took = BigInt(Math.floor((clock.now() - started) / 1000));
+    const now = isRetry ? await this.time.now(signal).catch(() => BigInt(Math.floor(clock.now() / 1000))) : intent.created + took;
+    if (isRetry ? !hasLapsed(record, intent, now - took) : took >= lifetime - lifetime / lateShare) {
+      await store.set({ ...record, retryUntil: Number(now + lifetime) });
     }
   }
 

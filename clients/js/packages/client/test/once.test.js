@@ -88,6 +88,25 @@ test('retries outlast an outage that is longer than the lifetime', async () => {
   assert.equal((await client.pay(payment)).id, first.id);
 });
 
+test('a call that outlasts its intent can be repeated', async () => {
+  const { client, node, clock } = setup();
+  let signed;
+  node.submit = (list) => {
+    [signed] = list;
+    clock.time += 3_600_000;
+    throw new TypeError('connection reset');
+  };
+  await assert.rejects(client.pay(payment), uncertain);
+  delete node.submit;
+  const [{ id }] = await client.outbox();
+  node.intents.set(id, signed);
+  node.settle(id, 4);
+  node.floor = 1n;
+
+  clock.time += 60_000;
+  assert.equal((await client.pay(payment)).id, id);
+});
+
 test('a payment that was shown as settled is continued only by its reference', async () => {
   for (const show of [(client, id) => client.status(id), (client, id) => client.waitFor(id, 'settled')]) {
     const { client, node, lose } = setup();
