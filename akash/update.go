@@ -1,6 +1,7 @@
 package akash
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -163,13 +164,15 @@ func secretsOf(sdl *SDL, values map[string]string, held []string) (map[string]st
 	return out, nil
 }
 
-// patchable reports whether two files differ in nothing but images, commands, arguments and variables.
+// patchable reports whether two files differ in nothing but images, commands, arguments, variables and credentials.
+// A patch has no field for the credentials' e-mail address.
 func patchable(a, b *SDL) bool {
 	rest := func(s *SDL) []any {
 		out := []any{s.prices(), s.Profiles.Compute, s.Reclamation, s.Deployment}
 		for _, name := range sortedKeys(s.Services) {
 			svc := s.Services[name]
-			out = append(out, name, svc.Expose, svc.Params, svc.Credentials, svc.Dependencies)
+			email := cmp.Or(svc.Credentials, &Credentials{}).Email
+			out = append(out, name, svc.Expose, svc.Params, email, svc.Dependencies)
 		}
 
 		return out
@@ -195,7 +198,14 @@ func patchOf(stored, next *SDL) map[string]any {
 			}
 		}
 
-		out[name] = map[string]any{"image": svc.Image, "command": svc.Command, "args": svc.Args, "env": env}
+		var credentials map[string]string // A null removes them.
+		if c := svc.Credentials; c != nil {
+			credentials = map[string]string{"host": c.Host, "username": c.Username, "password": c.Password}
+		}
+
+		out[name] = map[string]any{
+			"image": svc.Image, "command": svc.Command, "args": svc.Args, "env": env, "credentials": credentials,
+		}
 	}
 
 	return out

@@ -63,6 +63,30 @@ func TestAnUpdateRemovesVariablesAndChangesArguments(t *testing.T) {
 	}
 }
 
+func TestAPatchAddsChangesAndRemovesCredentials(t *testing.T) {
+	w := newWorld(t)
+	w.must()
+
+	for _, password := range []string{"the-first", "the-second", ""} {
+		file := w.file()
+		if password != "" {
+			file = w.withImage(shippedImage + "\n    credentials: {host: ghcr.io, username: you, password: " + password + "}")
+		}
+		if _, _, err := w.deployer(file).Run(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		got := w.one().SDL
+		if !strings.Contains(got, password) || strings.Contains(got, "credentials:") != (password != "") {
+			t.Errorf("the provider has\n%s\nwant the password %q", got, password)
+		}
+	}
+
+	if n := w.server.Calls("PUT"); n != 0 {
+		t.Errorf("got %d deprecated updates, want none", n)
+	}
+}
+
 func TestWhatProvidersBidOnCannotChange(t *testing.T) {
 	w := newWorld(t)
 	w.must()

@@ -90,6 +90,8 @@ type servicePatch struct {
 	Command json.RawMessage    `json:"command"`
 	Args    json.RawMessage    `json:"args"`
 	Env     map[string]*string `json:"env"`
+
+	Credentials json.RawMessage `json:"credentials"`
 }
 
 // patch changes the stored file and keeps the stored secrets (console*: patchByUserIdAndDseq in
@@ -168,6 +170,10 @@ func patched(sdl string, patches map[string]servicePatch) (string, error) {
 			}
 		}
 
+		if err := patchCredentials(s.Rest, p.Credentials); err != nil {
+			return "", err
+		}
+
 		for _, key := range slices.Sorted(maps.Keys(p.Env)) {
 			s.Env = slices.DeleteFunc(s.Env, func(e string) bool { return e == key || strings.HasPrefix(e, key+"=") })
 			if value := p.Env[key]; value != nil {
@@ -180,6 +186,38 @@ func patched(sdl string, patches map[string]servicePatch) (string, error) {
 
 	b, err := yaml.Marshal(f)
 	return string(b), err
+}
+
+// patchCredentials merges credentials into those of a service, or removes them for a null (console*:
+// applyCredentials in deployment/services/sdl-patch/sdl-patch.service.ts).
+func patchCredentials(service map[string]any, patch json.RawMessage) error {
+	if patch == nil {
+		return nil
+	}
+
+	var fields map[string]string
+	if err := json.Unmarshal(patch, &fields); err != nil {
+		return err
+	}
+	if fields == nil {
+		delete(service, "credentials")
+		return nil
+	}
+
+	merged := map[string]any{}
+	if was, ok := service["credentials"].(map[string]any); ok {
+		merged = was
+	}
+	for _, key := range []string{"host", "username", "password"} {
+		value, ok := fields[key]
+		if !ok {
+			return fmt.Errorf("the credentials lack %s", key)
+		}
+		merged[key] = value
+	}
+	service["credentials"] = merged
+
+	return nil
 }
 
 // replace stores a deployment's new file and sends its manifest. It reports whether it has.
