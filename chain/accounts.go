@@ -15,13 +15,13 @@ import (
 const FewAccounts = 5
 
 // ReadAccounts returns at most 100 accounts in the order of their keys, with nil for those that do
-// not exist. If the endpoint's plan allows fewer in one request, it reads them in several, so only
-// up to FewAccounts are certain to be of the same slot.
+// not exist. Providers have no common error for a list that is longer than their plan allows. So after any
+// refusal it reads the accounts in several requests, and only up to FewAccounts are certain to be of the same slot.
 func ReadAccounts(
 	ctx context.Context, c Client, keys []solana.PublicKey, commitment rpc.CommitmentType,
 ) ([]*rpc.Account, error) {
 	all, err := readAtOnce(ctx, c, keys, commitment)
-	if !endpoints.IsTooManyAccounts(err) {
+	if len(keys) <= FewAccounts || !endpoints.IsRefusal(err) {
 		return all, err
 	}
 

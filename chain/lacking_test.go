@@ -108,8 +108,19 @@ func TestALastingFailureIsLoggedOnce(t *testing.T) {
 }
 
 func TestAPlanOfFiveAccountsIsEnough(t *testing.T) {
+	for name, answer := range map[string]rpctest.Answer{
+		"QuickNode": {},
+		// This is the answer under --rpc-max-multiple-accounts (rpc/src/rpc.rs, get_multiple_accounts).
+		"Agave":     {Status: 200, Code: -32602, Message: "Too many inputs provided; max 5"},
+		"a gateway": {Status: 403, Code: -32000, Message: "not in this plan"},
+	} {
+		t.Run(name, func(t *testing.T) { readWithinPlan(t, rpctest.Plan{Accounts: 5, TooMany: answer}) })
+	}
+}
+
+func readWithinPlan(t *testing.T, plan rpctest.Plan) {
 	w := newWorld(t, 4, 1)
-	pool := w.pool(w.proxy(rpctest.Faults{Plan: rpctest.Plan{Accounts: 5}}), endpoints.Config{})
+	pool := w.pool(w.proxy(rpctest.Faults{Plan: plan}), endpoints.Config{})
 	var keys []solana.PublicKey
 	var mints []intent.Mint
 	for i := range 12 {

@@ -73,6 +73,21 @@ func IsUnknownBound(err error) bool { return hasCode(err, codeUnknownBound) }
 // IsTooManyAccounts reports whether an endpoint's plan allows fewer accounts in one request.
 func IsTooManyAccounts(err error) bool { return hasCode(err, codeAccountLimit) }
 
+// IsRefusal reports whether an endpoint answered with an error that waiting will not end, so that a
+// smaller request is worth trying. A rate limit, a failure of its server and silence are not refusals.
+func IsRefusal(err error) bool {
+	return slices.ContainsFunc(causes(err), func(cause error) bool {
+		if IsTemporary(cause) {
+			return false
+		}
+		if status, ok := errors.AsType[*jsonrpc.HTTPError](cause); ok {
+			return status.Code < http.StatusInternalServerError
+		}
+		_, said := errors.AsType[*jsonrpc.RPCError](cause)
+		return said
+	})
+}
+
 // IsUndelivered reports whether it is certain that no endpoint processed a request: each was
 // paused, could not be connected to, or refused it for a rate limit or because it lags. After any
 // other failure, a transaction may have gone out.

@@ -1,6 +1,7 @@
 package rpctest
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -41,6 +42,8 @@ type Plan struct {
 	Window time.Duration
 	// Accounts is how many accounts one getMultipleAccounts may name. QuickNode's free plan allows 5.
 	Accounts int
+	// TooMany is the answer to more accounts than that. The zero value stands for QuickNode's.
+	TooMany Answer
 }
 
 // Total returns how many requests the proxy has received, and how many of them it refused.
@@ -71,7 +74,7 @@ func (p *Proxy) enforce(ctx context.Context, w http.ResponseWriter, c *call, f F
 	var keys []string
 	if most := f.Plan.Accounts; most > 0 && c.Method == "getMultipleAccounts" && c.param(0, &keys) && len(keys) > most {
 		text := fmt.Sprintf("getMultipleAccounts is limited to a %d range, upgrade from discover plan", most)
-		Answer{http.StatusRequestEntityTooLarge, -32615, text}.write(w, c)
+		cmp.Or(f.Plan.TooMany, Answer{http.StatusRequestEntityTooLarge, -32615, text}).write(w, c)
 		return true
 	}
 
