@@ -21,7 +21,7 @@ func TestDeveloperPage(t *testing.T) {
 	makefile, err := os.ReadFile("../Makefile")
 	must(t, err)
 	files := regexp.MustCompile("`([\\w./]+\\.go)`").FindAllStringSubmatch(page, -1)
-	targets := regexp.MustCompile("(?m)(?:^|`)make ([a-z-]+)").FindAllStringSubmatch(page, -1)
+	targets := regexp.MustCompile("(?m)(?:^|`)make ([a-z0-9-]+)").FindAllStringSubmatch(page, -1)
 	tests := regexp.MustCompile(`go test \./(\S+) -run (\w+)`).FindAllStringSubmatch(page, -1)
 	if len(files) < 5 || len(targets) < 4 || len(tests) < 4 {
 		t.Fatalf("the page names %d files, %d targets, %d tests, want 5, 4 and 4 or more", len(files), len(targets), len(tests))
