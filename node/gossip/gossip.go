@@ -78,6 +78,7 @@ type Gossip struct {
 
 	mu       sync.Mutex // guards the fields below
 	seq      agreement.Sequence
+	signed   uint64         // the latest slot in which seq was used
 	unstored grace.Failures // of gossiped bundles
 }
 
@@ -235,10 +236,23 @@ func (g *Gossip) Broadcast(m *agreement.Message) { g.queue(g.SignEnvelope(m)) }
 
 // SignEnvelope returns an envelope for a message, with the next sequence number.
 func (g *Gossip) SignEnvelope(m *agreement.Message) []byte {
+	return agreement.SignEnvelope(g.Network, g.Self, g.nextSequence(), m, g.sign).Encode()
+}
+
+// nextSequence returns the number of an envelope. It follows a clock that is set back, as it would after a restart:
+// peers throttle numbers that are ahead of their window.
+func (g *Gossip) nextSequence() uint64 {
 	g.mu.Lock()
-	seq := g.seq.Next(g.Clock())
-	g.mu.Unlock()
-	return agreement.SignEnvelope(g.Network, g.Self, seq, m, g.sign).Encode()
+	defer g.mu.Unlock()
+
+	now := g.Clock()
+	if g.signed > agreement.SequenceAt(now.Add(windowAhead)) {
+		g.seq = agreement.Sequence{}
+		g.signed = 0
+	}
+
+	g.signed = max(g.signed, agreement.SequenceAt(now))
+	return g.seq.Next(now)
 }
 
 // BroadcastEvidence queues evidence.
