@@ -17,6 +17,9 @@ const (
 	// UnknownLag is how far Solana's clock may lag for a node that has never measured that. It is below the
 	// hour by which a wrong time zone shifts a clock.
 	UnknownLag = 30 * time.Minute
+	// longestSlip is how long a step back to Solana's clock can be undone. Solana's clock may be the one that is
+	// wrong, so only a step that lasts counts as a correction.
+	longestSlip = 30 * time.Minute
 )
 
 // The reasons why a Guard doubts the wall clock.
@@ -55,6 +58,8 @@ type Guard struct {
 	mu sync.Mutex
 	// anchor is the last reading that a source has borne out. It is zero until the first.
 	anchor reading
+	// former is the time by the anchor before the last step back, at the moment of that step, or zero.
+	former reading
 	// cluster is the newest time that Solana has shown, or zero. lag is how far behind it was then, and
 	// remembered the same as it is stored.
 	cluster         time.Time
@@ -83,14 +88,14 @@ func (g *Guard) read() reading {
 }
 
 // judge returns the node's time at a reading, and the doubt about that reading. It anchors a reading that only
-// Solana's clock bears out. The caller holds g.mu.
+// Solana's clock or the former anchor bears out. The caller holds g.mu.
 func (g *Guard) judge(r reading) (time.Time, error) {
 	anchored := !g.anchor.wall.IsZero()
 
 	switch {
 	case anchored && lead(r.wall, g.anchor.at(r)) <= MaxLead:
 		return r.wall, nil
-	case !g.cluster.IsZero() && lead(r.wall, g.cluster.Add(g.lag)) <= MaxLead:
+	case g.undoesStep(r), !g.cluster.IsZero() && lead(r.wall, g.cluster.Add(g.lag)) <= MaxLead:
 		g.anchor = r
 		return r.wall, nil
 	case anchored:
@@ -98,6 +103,13 @@ func (g *Guard) judge(r reading) (time.Time, error) {
 	}
 
 	return r.wall, ErrUnconfirmed
+}
+
+// undoesStep reports whether the wall clock has returned to where it was before a recent step back.
+func (g *Guard) undoesStep(r reading) bool {
+	isRecent := !g.former.wall.IsZero() && r.uptime-g.former.uptime <= longestSlip
+
+	return isRecent && lead(r.wall, g.former.at(r)).Abs() <= MaxLead
 }
 
 // Now returns the wall clock, or the time by the monotonic clock while the wall clock has jumped ahead.
@@ -184,7 +196,11 @@ func (g *Guard) observe(shown time.Time) (lag time.Duration, changed bool) {
 	}
 
 	if lead(r.wall, shown) <= MaxLead {
-		g.anchor = r // also if that is a step back
+		if before := g.anchor.at(r); lead(before, r.wall) > MaxLead {
+			g.former = reading{before, r.uptime}
+		}
+
+		g.anchor = r
 	}
 
 	g.lag = max(0, lead(r.wall, shown))

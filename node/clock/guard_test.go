@@ -156,3 +156,32 @@ func TestALagThatHasGrownWhileTheNodeWasOffNeedsAnotherSource(t *testing.T) {
 		m.want("after "+name, 0, nil)
 	}
 }
+
+func TestAShortStepBackToSolanasClockIsNotKept(t *testing.T) {
+	const lag = 10 * time.Minute
+
+	m := newMachine(t, lag)
+	m.pass(time.Hour)
+
+	m.offset = -lag
+	m.pass(time.Minute)
+
+	m.offset = 0
+	m.pass(time.Second)
+	m.want("once the clock is back", 0, nil)
+}
+
+func TestAStepBackThatLastsIsACorrection(t *testing.T) {
+	m := newMachine(t, 0)
+	m.offset = clock.UnknownLag / 2
+	m.stored = clock.UnknownLag
+	m.restart()
+	m.pass(time.Minute)
+
+	m.offset = 0
+	m.pass(time.Second)
+	m.pass(time.Hour)
+
+	m.offset = clock.UnknownLag / 2
+	m.want("after a later jump to the old error", 0, clock.ErrJumped)
+}
