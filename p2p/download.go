@@ -16,15 +16,16 @@ import (
 // A download is a response of any size, which the peer writes while the requester reads. It does not tell whether it is whole: its content
 // must have an end that a reader can recognise.
 
-// maxDownloads bounds the downloads of one protocol that are served at once to members, and those to all others.
+// maxDownloads bounds the downloads of one protocol that are served at once to members, and those to one other machine.
+// It also bounds how many are being produced for all other peers.
 const maxDownloads = 2
 
 // HandleDownload registers a protocol whose responses fn writes. If fn returns an error before it has written anything, the peer learns it as
-// with Handle; later the stream breaks.
+// with Handle; later the stream breaks. fn must not write concurrently, nor after it has returned.
 func (h *Host) HandleDownload(p Protocol, fn func(ctx context.Context, w io.Writer) error) {
 	p = p.withDefaults()
-	ofMembers := make(chan struct{}, maxDownloads)
-	ofOthers := make(chan struct{}, maxDownloads)
+	ofMembers := newDownloadLimiter(maxDownloads)
+	ofOthers := newDownloadLimiter(maxStrangerDownloads)
 	h.host.SetStreamHandler(h.protocolID(p.Name), func(s network.Stream) {
 		places := ofOthers
 		if h.reconnect.contains(s.Conn().RemotePeer()) {
@@ -40,9 +41,11 @@ func (h *Host) HandleDownload(p Protocol, fn func(ctx context.Context, w io.Writ
 	})
 }
 
-func (h *Host) serveDownload(s network.Stream, p Protocol, places chan struct{}, fn func(context.Context, io.Writer) error) error {
+func (h *Host) serveDownload(
+	s network.Stream, p Protocol, places *downloadLimiter, fn func(context.Context, io.Writer) error,
+) error {
 	defer context.AfterFunc(h.ctx, func() { _ = s.Reset() })()
-	w := &downloadWriter{stream: s, pace: paceOf(s)}
+	w := &downloadWriter{stream: s, pace: paceOf(s), places: places}
 	leave, err := h.enterDownload(s.Conn().RemotePeer(), p, places)
 	if errors.Is(err, ErrBusy) {
 		return w.refuse(statusBusy, "")
@@ -55,7 +58,7 @@ func (h *Host) serveDownload(s network.Stream, p Protocol, places chan struct{},
 	ctx, cancel := context.WithTimeout(h.ctx, p.Timeout)
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = s.Reset() })()
-	err = fn(ctx, w)
+	err = places.work(func() error { return fn(ctx, w) })
 	refusal, refused := errors.AsType[*Refusal](err)
 	switch {
 	case err == nil || w.begun:
@@ -67,18 +70,17 @@ func (h *Host) serveDownload(s network.Stream, p Protocol, places chan struct{},
 }
 
 // enterDownload takes a place among the requests, and one among the downloads of the protocol. It returns ErrBusy if either is full.
-func (h *Host) enterDownload(from peer.ID, p Protocol, places chan struct{}) (leave func(), err error) {
+func (h *Host) enterDownload(from peer.ID, p Protocol, places *downloadLimiter) (leave func(), err error) {
 	leaveRequests, err := h.requests.acquire(from, p)
 	if err != nil {
 		return nil, err
 	}
-	select {
-	case places <- struct{}{}:
-		return func() { <-places; leaveRequests() }, nil
-	default:
+	leaveDownloads, ok := places.enter(h.peers.ip(from))
+	if !ok {
 		leaveRequests()
 		return nil, ErrBusy
 	}
+	return func() { leaveDownloads(); leaveRequests() }, nil
 }
 
 func paceOf(s network.Stream) pace { return pace{abort: func() { _ = s.Reset() }} }
@@ -87,10 +89,13 @@ func paceOf(s network.Stream) pace { return pace{abort: func() { _ = s.Reset() }
 type downloadWriter struct {
 	stream network.Stream
 	pace   pace
+	places *downloadLimiter
 	begun  bool
 }
 
 func (w *downloadWriter) Write(b []byte) (written int, err error) {
+	defer w.places.pause()()
+
 	if !w.begun {
 		w.begun = true
 		if _, err := w.pace.move(w.stream.Write, []byte{statusOK}); err != nil {
