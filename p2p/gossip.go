@@ -105,7 +105,7 @@ func (h *Host) startGossip() error {
 		pubsub.WithSubscriptionFilter(pubsub.WrapLimitSubscriptionFilter(pubsub.NewRegexpSubscriptionFilter(ours), maxTopics)),
 		pubsub.WithAppSpecificRpcInspector(h.inspect),
 		pubsub.WithPeerScore(h.scoreParams(), scoreThresholds()),
-		pubsub.WithPeerGater(pubsub.DefaultPeerGaterParams()), // while validation is overloaded, addresses that send little of use are heard less
+		pubsub.WithRawTracer(validationTracer{h.validations}),
 		pubsub.WithPeerScoreInspect(h.inspectScores, scoreInspect),
 		pubsub.WithLogger(slog.New(libraryLog{h.log.Handler()})),
 		pubsub.WithRPCLogger(slog.New(libraryLog{h.log.Handler()})),
@@ -127,6 +127,7 @@ func messageID(m *pb.Message) string {
 
 // messageID gives a message that belongs to another topic an id that no true message has.
 func (t *Topic) messageID(m *pb.Message) string {
+	t.host.validations.enter(m)
 	if t.cfg.Foreign != nil && t.cfg.Foreign(m.GetData()) {
 		return "foreign " + messageID(m)
 	}
@@ -149,6 +150,9 @@ func (h *Host) inspect(from peer.ID, rpc *pubsub.RPC) error {
 		m.ProtoReflect().SetUnknown(nil) // No id, rate or validator sees such padding, and it would be relayed.
 	}
 	rpc.Publish = h.rates.filter(from, h.chargedAddress(from, h.peers.ip(from)), messages)
+	if !h.reconnect.contains(from) {
+		rpc.Publish = h.validations.filter(from, rpc.GetPublish())
+	}
 	return nil
 }
 
@@ -273,6 +277,8 @@ func (t *Topic) join() (err error) {
 }
 
 func (t *Topic) validate(ctx context.Context, from peer.ID, m *pubsub.Message) pubsub.ValidationResult {
+	defer t.host.validations.leave(m)
+
 	if len(m.GetData()) > t.cfg.MaxBytes {
 		return pubsub.ValidationReject
 	}

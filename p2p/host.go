@@ -45,6 +45,7 @@ type Host struct {
 	pubsub        *pubsub.PubSub
 	bandwidth     *metrics.BandwidthCounter
 	rates         *rateLimits
+	validations   *validationLimiter
 	refusals      *refusals
 	gater         *connGater
 	peers         *peerTable
@@ -79,7 +80,7 @@ func New(ctx context.Context, c Config) (*Host, error) {
 
 	h := &Host{
 		cfg: cfg, log: cfg.Logger, rates: newRateLimits(cfg.Limits), gater: newConnGater(), refusals: &refusals{log: cfg.Logger, count: map[RefusalReason]uint64{}}, peers: newPeerTable(), events: newEventBus(),
-		maintenanceWake: notify.New(), bandwidth: metrics.NewBandwidthCounter(),
+		maintenanceWake: notify.New(), bandwidth: metrics.NewBandwidthCounter(), validations: newValidationLimiter(),
 	}
 	h.requests = newRequestSlots(h.reconnect.contains)
 

@@ -49,7 +49,7 @@ const (
 	maxTopics       = 16              // that a peer may subscribe to; the network has a few
 	maxGossip       = 1 << 20         // bytes per RPC; topics set less
 	maxControl      = 128 << 10       // bytes of the control part of an RPC
-	validationQueue = 512             // messages that wait for validation, over all topics
+	validationQueue = 1024            // messages that wait for validation, over all topics
 	seenTTL         = 2 * time.Minute // how long duplicates are recognised
 	outboundQueue   = 128             // RPCs that wait for a slow peer before they are dropped
 )
