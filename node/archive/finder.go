@@ -65,6 +65,9 @@ type Peer struct {
 type Finder struct {
 	Config
 
+	// turn replaces firstTurn in tests.
+	turn time.Duration
+
 	mu    sync.Mutex
 	peers []Peer // ordered by rank; replaced, never changed
 }
