@@ -49,14 +49,14 @@ func (s *Peers) isMember(id peer.ID) bool {
 	return err == nil && len(key) == len(intent.Key{}) && network.IndexOf(s.members(), intent.Key(key)) >= 0
 }
 
-// Certificates asks connected peers until take is satisfied: first one whose certificates were all good, then the others in random
-// order, the next when one fails, or is slow.
+// Certificates asks connected peers until take is satisfied, the next when one fails or is slow. Members come first.
+// Within each group, one whose certificates were all good leads, and the others follow in random order.
 func (s *Peers) Certificates(ctx context.Context, height uint64, take func([]*ledger.Certificate) (enough, good bool)) error {
 	request, err := canonical.Encode(SyncRequest{From: height, Max: maxCertificates})
 	if err != nil {
 		return fmt.Errorf("encoding a request: %w", err)
 	}
-	peers := membersFirst(s.shuffled(), s.members())
+	peers := s.shuffled()
 	if len(peers) == 0 {
 		return errors.New("there are no peers")
 	}
@@ -66,6 +66,8 @@ func (s *Peers) Certificates(ctx context.Context, height uint64, take func([]*le
 		peers[0], peers[i] = peers[i], peers[0]
 	}
 	s.mu.Unlock()
+	peers = membersFirst(peers, s.members())
+
 	ask := func(ctx context.Context, who peer.ID) ([]*ledger.Certificate, error) {
 		answer, err := s.Host.Request(ctx, who, SyncProtocol(), request)
 		if err != nil {
