@@ -352,7 +352,7 @@ func TestScoresGraylistAfterTwentyBadMessages(t *testing.T) {
 
 func TestBucketsRefillAndAreForgotten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newRateLimits(Limits{PeerMessages: 10, PeerBytes: 1 << 20, Burst: 1, IPFactor: 2}.withDefaults())
+		f := newRateLimits(Limits{PeerMessages: 10, PeerBytes: 1 << 20, Burst: 1, IPFactor: 2}.withDefaults(), noMember)
 		addr, loop := netip.MustParseAddr("203.0.113.7"), netip.MustParseAddr("127.0.0.1")
 		take := func(p string, a netip.Addr, n int) (ok int) {
 			for range n {
@@ -403,7 +403,7 @@ func TestBucketsRefillAndAreForgotten(t *testing.T) {
 // delivers is charged to no other peer.
 func TestATopicsOwnRateIsSpentByThatTopicAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		f := newRateLimits(Limits{PeerMessages: 10, PeerBytes: 1 << 20, Burst: 1, IPFactor: 4}.withDefaults())
+		f := newRateLimits(Limits{PeerMessages: 10, PeerBytes: 1 << 20, Burst: 1, IPFactor: 4}.withDefaults(), noMember)
 		f.setTopicRate("round", Rate{Messages: 5, Bytes: 1 << 20, Burst: 1, IPFactor: 2})
 		addr := netip.MustParseAddr("192.0.2.7")
 		deliver := func(p peer.ID, topic string, n int) int {

@@ -79,9 +79,11 @@ func New(ctx context.Context, c Config) (*Host, error) {
 	}
 
 	h := &Host{
-		cfg: cfg, log: cfg.Logger, rates: newRateLimits(cfg.Limits), gater: newConnGater(), refusals: &refusals{log: cfg.Logger, count: map[RefusalReason]uint64{}}, peers: newPeerTable(), events: newEventBus(),
+		cfg: cfg, log: cfg.Logger, gater: newConnGater(), peers: newPeerTable(), events: newEventBus(),
+		refusals:        &refusals{log: cfg.Logger, count: map[RefusalReason]uint64{}},
 		maintenanceWake: notify.New(), bandwidth: metrics.NewBandwidthCounter(), validations: newValidationLimiter(),
 	}
+	h.rates = newRateLimits(cfg.Limits, h.reconnect.contains)
 	h.requests = newRequestSlots(h.reconnect.contains)
 
 	if h.process, err = newProcessIdentity(); err != nil {

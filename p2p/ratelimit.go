@@ -12,7 +12,8 @@ import (
 	"golang.org/x/time/rate"
 )
 
-// maxTokenBuckets bounds the token buckets in memory. It is far above the connections that a host accepts; further peers share one.
+// maxTokenBuckets bounds the token buckets in memory. It is far above the connections that a host accepts;
+// further peers share one, except members.
 const maxTokenBuckets = 4096
 
 // Rate limits the traffic of one peer.
@@ -26,6 +27,8 @@ type Rate struct {
 // rateLimits limits what each peer and each address sends, separately for topics with a rate of their own. It charges the peer that
 // delivers a message, not the message's author.
 type rateLimits struct {
+	member func(peer.ID) bool
+
 	mu      sync.Mutex
 	shared  *rateTable
 	byTopic map[string]*rateTable
@@ -44,8 +47,9 @@ type tokenBuckets struct {
 	dropped         uint64
 }
 
-func newRateLimits(l Limits) *rateLimits {
+func newRateLimits(l Limits, member func(peer.ID) bool) *rateLimits {
 	return &rateLimits{
+		member:  member,
 		shared:  newRateTable(Rate{Bytes: l.PeerBytes, Messages: l.PeerMessages, Burst: l.Burst, IPFactor: l.IPFactor}),
 		byTopic: map[string]*rateTable{},
 	}
@@ -84,6 +88,8 @@ func (f *rateLimits) setTopicRate(name string, r Rate) {
 
 // filter removes from an RPC's messages those that exceed the peer's rate.
 func (f *rateLimits) filter(p peer.ID, addr netip.Addr, messages []*pb.Message) []*pb.Message {
+	member := f.member(p)
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.DeleteFunc(messages, func(m *pb.Message) bool {
@@ -91,19 +97,25 @@ func (f *rateLimits) filter(p peer.ID, addr netip.Addr, messages []*pb.Message) 
 		if !ok {
 			b = f.shared
 		}
-		return !b.allow(p, addr, len(m.GetData()), 1)
+		return !b.allow(p, member, addr, len(m.GetData()), 1)
 	})
 }
 
 // allow charges bytes and messages that do not belong to a topic with a rate of its own to a peer and its address, and reports whether
 // they are within the rate.
 func (f *rateLimits) allow(p peer.ID, addr netip.Addr, bytes, messages int) bool {
+	member := f.member(p)
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	return f.shared.allow(p, addr, bytes, messages)
+	return f.shared.allow(p, member, addr, bytes, messages)
 }
 
-func (b *rateTable) allow(p peer.ID, addr netip.Addr, bytes, messages int) bool {
+func (b *rateTable) allow(p peer.ID, member bool, addr netip.Addr, bytes, messages int) bool {
+	if member && b.peers[p] == nil {
+		b.peers[p] = b.newBuckets(1)
+	}
+
 	own := bucketsFor(b, b.peers, p, 1)
 	ok := own.allow(bytes, messages)
 	if ok && addr.IsValid() && !addr.IsLoopback() {
