@@ -215,6 +215,14 @@ export const scenarios = [
     },
   },
   {
+    name: 'a redirect to a status page is not the answer', runs: 1, charges: 1,
+    play: async (stage) => {
+      const away = { status: 302, headers: { location: stage.statusPage } };
+      stage.relay = (pass, count) => count === 1 ? pass().then(() => away) : count === 2 ? away : pass();
+      await buy(stage, '/json');
+    },
+  },
+  {
     name: 'the seller crashes after it is paid', runs: 1, charges: 1,
     play: async (stage) => {
       let restart;

@@ -55,6 +55,7 @@ export class Stage {
       return payment === undefined ? pass() : stage.relay(pass, stage.payments.push(payment));
     });
     stage.front = await stage.#listen(async ({ url }) => ({ status: 307, headers: { location: stage.url + url } }));
+    stage.statusPage = await stage.#listen(async () => ({ status: 200, body: 'back soon' }));
     return stage;
   }
 

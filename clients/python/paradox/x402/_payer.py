@@ -231,7 +231,9 @@ async def _read(response: httpx.Response) -> bytes:
 
 def _is_answer(response: httpx.Response) -> bool:
     """Reports whether a response is what the payment bought. On a route that is paid upfront, a failure is."""
-    return response.status_code < 400 or decode_header(response.headers.get("payment-response")).get("success") is True
+    if decode_header(response.headers.get("payment-response")).get("success") is True:
+        return True
+    return response.status_code < 400 and not response.has_redirect_location  # A gateway may lead to a status page.
 
 
 def _is_denial(reply: Reply) -> bool:

@@ -52,7 +52,7 @@ export class Answers {
       .catch((error: unknown) => this.link.notice(error)); // Only a restart would miss the record.
 
     const delivery = this.delivery(request, asker, call.timeout);
-    const reply = await delivery.send(signal);
+    const reply = await delivery.send(signal, { first: true });
     if (isAnswer(reply)) {
       await this.calls.close(call, proofWait, true)
         .then((paid) => (paid ? this.calls.forget(call) : undefined), (error: unknown) => this.link.notice(error));

@@ -14,8 +14,11 @@ const remembered = 4096;
 
 const isPaid = (response: Response): boolean => decodeHeader<SettleResponse>(response.headers.get('payment-response'))?.success === true;
 
+// The responses to which a redirect has led, and that name no payment. A gateway's status page is one.
+const detours = new WeakSet<Response>();
+
 /** Reports whether a reply is what the payment bought. On a route that is paid upfront, a failure is. */
-export const isAnswer = (reply: Reply): boolean => reply instanceof Response && (reply.status < 400 || isPaid(reply));
+export const isAnswer = (reply: Reply): boolean => reply instanceof Response && ((reply.status < 400 && !detours.has(reply)) || isPaid(reply));
 
 export const responseOf = async (reply: Reply): Promise<Response> => (reply instanceof Response ? reply : Promise.reject(reply.error as Error));
 
@@ -50,12 +53,10 @@ export class Askers {
 }
 
 /**
- * A Delivery can be sent several times. It then begins where free redirects have led it the first time, because the answer is kept for
- * that URL. A later redirect may lead to a page that only reports an outage.
+ * A Delivery can be sent several times. It then begins where free redirects have led the payment's first sending, because the answer is kept
+ * for that URL. A later redirect may lead to a page that only reports an outage.
  */
 export class Delivery {
-  private sendings = 0;
-
   constructor(
     private readonly fetch: typeof globalThis.fetch,
     private request: Request,
@@ -65,7 +66,7 @@ export class Delivery {
   ) {}
 
   /** Reads all of the response, because a body that breaks off is no answer. */
-  async send(signal: AbortSignal | undefined): Promise<Reply> {
+  async send(signal: AbortSignal | undefined, { first = false } = {}): Promise<Reply> {
     const stop = new AbortController();
     const timer = setTimeout(() => stop.abort(new Error(`no answer within ${this.seconds} s`)), this.seconds * 1000);
 
@@ -74,7 +75,7 @@ export class Delivery {
     signal?.addEventListener('abort', abort);
     try {
       signal?.throwIfAborted();
-      const response = await this.follow(stop.signal);
+      const response = await this.follow(stop.signal, first);
       const reader = response.clone().body?.getReader();
       for (let size = 0, part = await reader?.read(); part?.done === false; part = await reader!.read()) {
         if ((size += part.value.length) > maxAnswerBytes) {
@@ -92,14 +93,17 @@ export class Delivery {
   }
 
   /** Follows free redirects. One that the payment has bought is the answer: its target would refuse the used payment, or learn its secret. */
-  private async follow(signal: AbortSignal): Promise<Response> {
-    const { fetch } = this;
-    const first = this.sendings++ === 0;
-    for (let hops = 0, { request } = this; ; hops++) {
+  private async follow(signal: AbortSignal, first: boolean): Promise<Response> {
+    const { fetch, request: start } = this;
+    for (let hops = 0, request = start; ; hops++) {
       const copy = request.body === null ? request : request.clone();
       const response = await fetch(new URL(request.url).origin === this.asker ? copy : withoutPayment(copy), { signal, redirect: 'manual' });
       const location = response.headers.get('location');
       if (!redirects.includes(response.status) || location === null || isPaid(response) || request.redirect === 'manual') {
+        if ((hops > 0 || redirects.includes(response.status)) && response.status < 400 && !isPaid(response)) {
+          detours.add(response);
+          this.request = start;
+        }
         return response;
       }
 
