@@ -115,6 +115,10 @@ export const scenarios = [
     play: (stage) => buy(stage, '/echo', { ...upload('text', 'text/plain'), origin: stage.front }),
   },
   {
+    name: "the router's redirect for a trailing slash is free", runs: 1, charges: 1, only: 'fastapi',
+    play: async (stage) => assertAnswer(stage, await stage.call('/json/'), '/json'),
+  },
+  {
     name: 'a body that breaks off comes again', runs: 1, charges: 1,
     play: async (stage) => {
       stage.relay = async (pass, count) => ({ ...await pass(), cut: count === 1 });

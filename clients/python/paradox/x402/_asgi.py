@@ -5,6 +5,9 @@ import re
 from collections import deque
 from collections.abc import Callable
 
+from starlette.datastructures import URL
+from starlette.responses import RedirectResponse
+from starlette.routing import Match, Router
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from ._sales import Answer
@@ -14,6 +17,19 @@ from ._wire import MAX_ANSWER_BYTES, PaymentError, digest
 _MAX_COMPARED_BYTES = 32 << 20
 # The headers that belong to one connection or one client, and are not repeated.
 _LOCAL = re.compile("connection|content-length|date|set-cookie|transfer-encoding")
+
+
+def slash_redirect(router: Router, scope: Scope) -> RedirectResponse | None:
+    """Returns the redirect that a router gives if only a path's last slash is wrong. It would be sold as an answer."""
+
+    def is_routed(request: Scope) -> bool:
+        return any(route.matches(dict(request))[0] != Match.NONE for route in router.routes)
+
+    path = scope["path"]
+    other = {**scope, "path": path.rstrip("/") if path.endswith("/") else f"{path}/"}
+    if router.redirect_slashes and not is_routed(scope) and is_routed(other):
+        return RedirectResponse(URL(scope=other))
+    return None
 
 
 async def read_request(scope: Scope, receive: Receive) -> tuple[str, Receive]:

@@ -27,7 +27,7 @@ from x402.schemas import (
 )
 
 from ..client import Client
-from ._asgi import read_request, run_whole
+from ._asgi import read_request, run_whole, slash_redirect
 from ._funds import Hold
 from ._link import Link, log
 from ._offers import Offers
@@ -181,13 +181,13 @@ class Seller:
 
         def middleware(handler: ASGIApp) -> ASGIApp:
             paying = PaymentMiddlewareASGI(lambda *call: self._handle(handler, *call), routes, server, **options)
-            return lambda *call: self._admit(paying, *call)
+            return lambda *call: self._admit(app, paying, *call)
 
         self.scheme.protected = True
         app.add_middleware(middleware)
 
-    async def _admit(self, paying: ASGIApp, scope: Scope, receive: Receive, send: Send) -> None:
-        """Answers a payment that is malformed or has bought its answer already, and passes all else to upstream."""
+    async def _admit(self, app: Starlette, paying: ASGIApp, scope: Scope, receive: Receive, send: Send) -> None:
+        """Answers a payment that is malformed, misdirected or has bought its answer. All else goes to upstream."""
         if self._upkeep is None or self._upkeep.done():
             self._upkeep = asyncio.create_task(self._keep_up())
         header = Headers(scope=scope).get("payment-signature") if scope["type"] == "http" else None
@@ -199,7 +199,7 @@ class Seller:
             visit.sale, receive = await self._read(header, scope, receive)
         except PaymentError as error:
             return await _refused(400, error)(scope, receive, send)
-        if visit.sale and (response := await self._repeat(visit.sale)):
+        if visit.sale and (response := await self._repeat(visit.sale) or slash_redirect(app.router, scope)):
             return await response(scope, receive, send)
 
         async def correct(message: Message) -> None:
