@@ -6,6 +6,7 @@ import json
 import os
 import tempfile
 import unittest
+from dataclasses import asdict
 from pathlib import Path
 from types import SimpleNamespace
 from unittest import mock
@@ -14,6 +15,7 @@ import httpx
 from fastapi import FastAPI
 from paradox import Client, Keypair, Slice, Status, intent, parse_network
 from paradox.x402 import Payer, PaymentError, Seller
+from paradox.x402._calls import Call
 from paradox.x402._store import Store
 from paradox.x402._voids import VoidWatch
 from paradox.x402._wire import Payment, decode_header, encode_header, memo_of, read_payment
@@ -108,6 +110,24 @@ class Parts(unittest.IsolatedAsyncioTestCase):
         echo = httpx.MockTransport(lambda request: httpx.Response(402, text=request.headers["payment-signature"]))
         client = httpx.AsyncClient(transport=payer.transport(echo), headers={"payment-signature": header})
         self.assertEqual([(await client.get("http://127.0.0.1:1")).text for _ in range(2)], [header, header])
+
+    async def test_resume_does_not_report_an_unknown_outcome_as_not_charged(self):
+        signed = signed_payment()
+        call = Call(intent.intent_id(FILE.network, signed), signed, "", "GET", "", "")
+        Store(self.directory).add(call.record("call"), json.dumps(asdict(call)).encode())
+        payer = Payer(self.client, KEY, self.directory, poll_interval=0.01)
+        payer._link.proof_wait = 0.2
+        self.enterContext(mock.patch("time.time", return_value=signed["created"]))
+
+        self.enterContext(mock.patch.object(self.client, "_ask", side_effect=OSError("down")))
+        with self.assertRaisesRegex(PaymentError, "settlement_pending"):
+            await payer.resume()
+
+        # A cancel that the node refuses does not keep the payer from starting.
+        payer._link.status = mock.AsyncMock(return_value=Status(call.id, "unknown"))
+        payer._link.submit = mock.AsyncMock(side_effect=PaymentError("session_expired", "the session has ended"))
+        with self.assertLogs("paradox.x402", "WARNING"):
+            self.assertEqual((await payer.resume(), os.listdir(self.directory)), ([], [call.record("call")]))
 
     async def test_a_void_is_reported_once_also_after_the_node_has_shown_the_old_confirmation(self):
         confirmed = Status("sale", "pending", confirmed=Slice(7, 0, 0, 0, 0, b""))

@@ -104,10 +104,10 @@ class Calls:
         paid = await self._use_nonce(call, seconds, expected)
         if hold := self._undecided.get(call.id):
             self._funds.release(hold)
-        if paid is None:
+        if not isinstance(paid, bool):
             self._active.discard(call.id)
             detail = f"neither {call.id} nor its cancel is confirmed; call resume() later"
-            raise PaymentError("settlement_pending", detail, call.id)
+            raise PaymentError("settlement_pending", detail, call.id) from paid
 
         self._undecided.pop(call.id, None)
         if not paid:
@@ -139,11 +139,13 @@ class Calls:
                     await self._use_nonce(Payment(hold.id, hold.intent), self._link.proof_wait, False)
             await asyncio.sleep(self._link.poll_interval)
 
-    async def _use_nonce(self, payment: Payment, seconds: float, expected: bool) -> bool | None:
-        """Reports whether the payment or its cancel has used the nonce. None means that no proof shows either."""
+    async def _use_nonce(self, payment: Payment, seconds: float, expected: bool) -> bool | PaymentError | None:
+        """Reports whether the payment has used the nonce. Without a proof, it returns the cancel's refusal or None."""
         link, i = self._link, payment.intent
+        refusal: PaymentError | None = None
 
         async def step() -> bool | None:
+            nonlocal refusal
             before = await link.status(payment.id, wait=expected)
             if is_proven(before):
                 return True
@@ -157,6 +159,8 @@ class Calls:
                 return False if await link.submit(intent.sign(link.network, self._key, draft)) else None
             except PaymentError as error:  # The payment may have taken the nonce, which the next step shows.
                 log.info("the cancel of %s is refused: %s", payment.id, error)
+                refusal = None if before.state == "pending" else error
                 return None
 
-        return await link.persist(seconds, step)
+        paid = await link.persist(seconds, step)
+        return refusal if paid is None else paid

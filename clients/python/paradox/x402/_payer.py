@@ -90,9 +90,12 @@ class Payer:
         return _Transport(self, inner or httpx.AsyncHTTPTransport())
 
     async def resume(self) -> list[str]:
-        """Cancels the payments that earlier runs left open, and returns the ids of those that were charged."""
+        """Cancels the payments that earlier runs left open, and returns the ids of those that were charged.
+
+        It raises `settlement_pending` if the node does not show what became of one. It can then be called again.
+        """
         calls = await self._calls.left()
-        paid = await asyncio.gather(*(self._calls.spawn(self._abandon(call)) for call in calls))
+        paid = await asyncio.gather(*(self._calls.spawn(self._close_left(call)) for call in calls))
         return [call.id for call, charged in zip(calls, paid, strict=True) if charged]
 
     def unanswered(self) -> list[UnansweredCall]:
@@ -145,13 +148,21 @@ class Payer:
             raise reply
         return reply
 
-    async def _abandon(self, call: Call | asyncio.Task[Call]) -> bool:
-        """Closes a call that nobody waits for, and reports whether it is paid, and so is owed its answer."""
+    async def _abandon(self, opening: asyncio.Task[Call]) -> None:
+        """Closes the call of a caller that is cancelled."""
         try:
-            call = call if isinstance(call, Call) else await call
-            paid = await self._calls.close(call, self._link.proof_wait)
+            await self._close_left(await opening)
         except Exception as error:  # Nobody is left to catch it, and the record stays for resume.
             log.warning("a payment is left open: %s", error)
+
+    async def _close_left(self, call: Call) -> bool:
+        """Closes a call that nobody waits for, and reports whether it is paid, and so is owed its answer."""
+        try:
+            paid = await self._calls.close(call, self._link.proof_wait)
+        except PaymentError as error:
+            if error.__cause__ is None:
+                raise
+            log.warning("the cancel of %s is refused, so it stays open: %s", call.id, error.__cause__)
             return False
         if paid:
             self._owed[call.id] = call
