@@ -26,6 +26,9 @@ type Config struct {
 	// Revision is that of the vault program on a new ledger; default the latest. A ledger that is
 	// kept in Dir stays with the revision that it began with.
 	Revision vault.Revision
+
+	// Bounds limit the ledger, as a chain that strangers reach needs it. Set both fields or neither.
+	Bounds Bounds
 }
 
 // Lag is how many slots a commitment is behind the newest one. Zero fields: confirmed 1, finalized 2.
@@ -101,6 +104,10 @@ func (c Config) withDefaults() (Config, error) {
 
 	if c.Revision > vault.LatestRevision {
 		return c, fmt.Errorf("localnet: revision %d of the vault: the latest is %d", c.Revision, vault.LatestRevision)
+	}
+
+	if c.Bounds != (Bounds{}) && min(c.Bounds.Accounts, c.Bounds.History) <= 0 {
+		return c, fmt.Errorf("localnet: bounds %+v: both must be positive", c.Bounds)
 	}
 
 	if c.Logger == nil {

@@ -23,6 +23,8 @@ type rpcRequest struct {
 	ID     json.RawMessage   `json:"id"`
 	Method string            `json:"method"`
 	Params []json.RawMessage `json:"params"`
+
+	from *stranger // from is set at the public endpoint.
 }
 
 type rpcResponse struct {
@@ -151,7 +153,7 @@ func (s *Server) call(q *rpcRequest) *rpcResponse {
 	if !ok {
 		return failed(q.ID, &rpcError{Code: codeNoMethod, Message: "Method not found"})
 	}
-	result, err := m(&query{s: s, ledger: s.ledger, params: q.Params, stale: s.currentFaults().Stale})
+	result, err := m(&query{s: s, ledger: s.ledger, params: q.Params, stale: s.currentFaults().Stale, from: q.from})
 	if err != nil {
 		return failed(q.ID, err)
 	}

@@ -35,6 +35,10 @@ type replayer func(seed [32]byte, r vault.Revision) func(block) error
 
 type journal struct {
 	f *os.File // nil: in memory
+
+	programs  []byte // programs is the end of the header.
+	size      int64  // size is that of the file.
+	compacted int64  // compacted is the size after the last compaction of this process.
 }
 
 type block struct {
@@ -62,7 +66,7 @@ func openJournal(cfg Config, replay replayer) (*journal, error) {
 		return nil, fmt.Errorf("localnet: opening the journal: %w", err)
 	}
 
-	j := &journal{f: f}
+	j := &journal{f: f, programs: programs(cfg.VaultPrograms)}
 	if err := filelock.TryLock(f); err != nil {
 		f.Close()
 		return nil, fmt.Errorf("localnet: %s is in use by another process: %w", dir, err)
@@ -94,7 +98,8 @@ func (j *journal) load(cfg Config, replay replayer) error {
 	}
 
 	revision := vault.Revision(h[magicSize-2] - '0')
-	if revision == 0 || revision > vault.LatestRevision || string(h[:magicSize]) != journalMagic(revision) {
+	known := string(h[:magicSize]) == journalMagic(revision) || string(h[:magicSize]) == compactedMagic(revision)
+	if revision == 0 || revision > vault.LatestRevision || !known {
 		return errors.New("not a localnet journal, or one of a later release")
 	}
 
@@ -120,7 +125,7 @@ func (j *journal) load(cfg Config, replay replayer) error {
 	if err := j.f.Truncate(end); err != nil {
 		return err
 	}
-	_, err = j.f.Seek(end, io.SeekStart)
+	j.size, err = j.f.Seek(end, io.SeekStart)
 
 	return err
 }
@@ -211,15 +216,21 @@ func encodeBlock(b block) []byte {
 	return p
 }
 
+// appendRecord appends the record of a block.
+func appendRecord(to []byte, b block) []byte {
+	p := encodeBlock(b)
+	to = binary.LittleEndian.AppendUint32(to, uint32(len(p)))
+	return append(binary.LittleEndian.AppendUint32(to, crc32.ChecksumIEEE(p)), p...)
+}
+
 // write appends a block; it is on disk when write returns.
 func (j *journal) write(b block) error {
 	if j.f == nil {
 		return nil
 	}
-	p := encodeBlock(b)
-	h := binary.LittleEndian.AppendUint32(nil, uint32(len(p)))
-	h = binary.LittleEndian.AppendUint32(h, crc32.ChecksumIEEE(p))
-	if _, err := j.f.Write(append(h, p...)); err != nil {
+	n, err := j.f.Write(appendRecord(nil, b))
+	j.size += int64(n)
+	if err != nil {
 		return fmt.Errorf("localnet: writing the journal: %w", err)
 	}
 	if err := j.f.Sync(); err != nil {

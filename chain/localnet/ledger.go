@@ -65,6 +65,13 @@ type ledger struct {
 	byKey    map[solana.PublicKey][]*record
 	bySlot   map[uint64][]*record
 	hashes   map[solana.Hash]uint64
+
+	bounds Bounds
+	size   int    // size is that of the newest accounts, by sizeOf.
+	weight int    // weight is that of the transactions in order, by weightOf.
+	floor  uint64 // floor is the slot before which a bounded ledger has forgotten blocks.
+	// base has the accounts as they were before floor.
+	base map[solana.PublicKey]*bank.Account
 }
 
 func openLedger(cfg Config) (*ledger, error) {
@@ -72,6 +79,7 @@ func openLedger(cfg Config) (*ledger, error) {
 		lag: cfg.Lag, window: cfg.HashSlots, slotTime: cfg.slotLength(), slot: firstSlot,
 		versions: map[solana.PublicKey][]version{}, records: map[solana.Signature]*record{},
 		byKey: map[solana.PublicKey][]*record{}, bySlot: map[uint64][]*record{}, hashes: map[solana.Hash]uint64{},
+		bounds: cfg.Bounds, base: map[solana.PublicKey]*bank.Account{},
 	}
 
 	j, err := openJournal(cfg, func(seed [32]byte, r vault.Revision) func(block) error {
@@ -106,7 +114,7 @@ func (b *ledger) genesis(seed [32]byte) {
 	b.seed = seed
 	key := sha256.Sum256(append([]byte("paradox localnet faucet"), seed[:]...))
 	b.faucet = solana.PrivateKey(ed25519.NewKeyFromSeed(key[:]))
-	b.put(b.faucet.PublicKey(), 0, &bank.Account{Lamports: faucetLamports, Owner: solana.SystemProgramID})
+	b.putBase(b.faucet.PublicKey(), &bank.Account{Lamports: faucetLamports, Owner: solana.SystemProgramID})
 }
 
 // genesisHash identifies the cluster.
@@ -121,6 +129,10 @@ func (b *ledger) blockhash(slot uint64) solana.Hash {
 
 // replay executes a block of the journal again.
 func (b *ledger) replay(bl block) error {
+	if bl.slot == accountSlot {
+		return b.restore(bl)
+	}
+
 	b.slot, b.noted, b.now = max(bl.slot, b.slot), bl.slot, time.Unix(bl.time, 0)
 	for i, raw := range bl.txs {
 		tx, err := decodeTx(raw)
@@ -133,6 +145,7 @@ func (b *ledger) replay(bl block) error {
 		}
 		b.add(&record{sig: tx.Signatures[0], raw: raw, tx: tx, slot: bl.slot, time: bl.time, res: res})
 	}
+	b.forget()
 	return nil
 }
 
@@ -169,6 +182,7 @@ func (b *ledger) at(k solana.PublicKey, slot uint64) *bank.Account {
 
 // put adds a version, and forgets those that no commitment can show any more.
 func (b *ledger) put(k solana.PublicKey, slot uint64, a *bank.Account) {
+	b.size += sizeOf(a) - sizeOf(b.at(k, slot))
 	vs := b.versions[k]
 	if n := len(vs); n > 0 && vs[n-1].slot == slot {
 		vs[n-1].acc = a
@@ -194,7 +208,8 @@ func (b *ledger) add(r *record) {
 	for _, k := range r.tx.Message.AccountKeys {
 		b.byKey[k] = append(b.byKey[k], r)
 	}
-	if len(b.order) > maxHistory {
+	b.weight += weightOf(r.raw, r.res)
+	if len(b.order) > maxHistory && !b.bounded() {
 		b.prune(b.order[0])
 		b.order = b.order[1:]
 	}
@@ -220,7 +235,7 @@ var (
 )
 
 // submit executes a verified transaction into the open block. With preflight one that fails is left out.
-func (b *ledger) submit(raw []byte, tx *solana.Transaction, preflight bool) (*bank.Result, error) {
+func (b *ledger) submit(raw []byte, tx *solana.Transaction, preflight bool, from *stranger) (*bank.Result, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 
@@ -237,7 +252,11 @@ func (b *ledger) submit(raw []byte, tx *solana.Transaction, preflight bool) (*ba
 	}
 
 	res := b.bank.Execute(b.latest, tx, b.clock())
+	from.spend(historyByteCost * weightOf(raw, res))
 	if res.Charged && (res.Err == nil || !preflight) {
+		if err := b.admit(res, from); err != nil {
+			return nil, err
+		}
 		b.add(&record{sig: tx.Signatures[0], raw: raw, tx: tx, slot: b.slot, time: b.now.Unix(), res: res})
 	}
 
@@ -259,17 +278,18 @@ func (b *ledger) tick(early bool) error {
 
 	rs := b.bySlot[b.slot]
 	if len(rs) > 0 || b.slot-b.noted >= checkpointEvery {
-		bl := block{slot: b.slot, time: b.now.Unix()}
-		for _, r := range rs {
-			bl.txs = append(bl.txs, r.raw)
-		}
-
-		if err := b.journal.write(bl); err != nil {
+		if err := b.journal.write(block{slot: b.slot, time: b.now.Unix(), txs: rawOf(rs)}); err != nil {
 			b.broken = err
 			return err
 		}
 		b.noted = b.slot
 	}
+
+	b.forget()
+	if b.broken = b.compactIfDue(); b.broken != nil {
+		return b.broken
+	}
+
 	b.slot++
 	if early {
 		b.ahead += defaultSlotTime

@@ -63,10 +63,10 @@ func reading(m method) method {
 }
 
 func (b *ledger) firstBlock() uint64 {
-	if len(b.order) == maxHistory {
+	if len(b.order) == maxHistory && !b.bounded() {
 		return b.order[0].slot + 1
 	}
-	return firstSlot
+	return max(firstSlot, b.floor)
 }
 
 func getEpochInfo(q *query) (any, error) {
@@ -298,6 +298,10 @@ func getProgramAccounts(q *query) (any, error) {
 }
 
 func (q *query) owned(program solana.PublicKey, o options) ([]keyedAccount, error) {
+	if err := q.from.search(len(q.ledger.versions), o.Filters); err != nil {
+		return nil, err
+	}
+
 	slot, out := q.view(o.Commitment), []keyedAccount{}
 	for k := range q.ledger.versions {
 		a := q.ledger.at(k, slot)

@@ -18,6 +18,7 @@ type query struct {
 	ledger *ledger
 	params []json.RawMessage
 	stale  uint64
+	from   *stranger
 }
 
 // options is the configuration object of every method.
@@ -44,6 +45,8 @@ type options struct {
 	} `json:"accounts"`
 
 	decimals func(mint solana.PublicKey) uint8 // for jsonParsed
+
+	from *stranger
 }
 
 type slice struct {
@@ -77,7 +80,7 @@ func (q *query) param(i int, v any) error {
 
 // opts reads the configuration object at place i, which may also be just an encoding.
 func (q *query) opts(i int) (options, error) {
-	var o options
+	o := options{from: q.from}
 	if i < len(q.params) && len(q.params[i]) > 0 && q.params[i][0] == '"' {
 		return o, q.param(i, &o.Encoding)
 	}
@@ -157,6 +160,10 @@ func accountOf(a *bank.Account, o options) *accountJSON {
 	if s := o.DataSlice; s != nil {
 		from := min(s.Offset, uint64(len(d)))
 		d = d[from:min(from+min(s.Length, uint64(len(d))), uint64(len(d)))]
+	}
+
+	if !o.from.reserve(len(d), o.Encoding) {
+		return nil // The whole answer is refused.
 	}
 
 	out := &accountJSON{Executable: a.Executable, Lamports: a.Lamports, Owner: a.Owner, Space: len(a.Data)}

@@ -360,7 +360,10 @@ func sendTransaction(q *query) (any, error) {
 		return tx.Signatures[0], nil
 	}
 
-	res, err := q.ledger.submit(raw, tx, !o.SkipPreflight)
+	res, err := q.ledger.submit(raw, tx, !o.SkipPreflight, q.from)
+	if refusal, ok := errors.AsType[*rpcError](err); ok {
+		return nil, refusal
+	}
 	if err != nil {
 		if o.SkipPreflight && (errors.Is(err, errAlreadyProcessed) || errors.Is(err, errBlockhash)) {
 			return tx.Signatures[0], nil
@@ -413,6 +416,7 @@ func simulateTransaction(q *query) (any, error) {
 	}
 
 	res := q.ledger.bank.Execute(q.ledger.latest, tx, q.ledger.clock())
+	q.from.spend(weightOf(nil, res))
 	value["unitsConsumed"] = unitsOf(tx)
 	if res.Err != nil {
 		value["err"] = res.Err
@@ -434,7 +438,7 @@ func simulateTransaction(q *query) (any, error) {
 			if !ok {
 				a = q.at(k, slot)
 			}
-			out = append(out, accountOf(a, options{Encoding: "base64"}))
+			out = append(out, accountOf(a, options{Encoding: "base64", from: q.from}))
 		}
 		value["accounts"] = out
 	}
@@ -454,12 +458,16 @@ func requestAirdrop(q *query) (any, error) {
 		return nil, err
 	}
 
+	if err := q.from.takeAirdrop(lamports); err != nil {
+		return nil, err
+	}
+
 	raw, tx, err := q.ledger.airdrop(k, lamports)
 	if err != nil {
 		return nil, err
 	}
 
-	res, err := q.ledger.submit(raw, tx, true)
+	res, err := q.ledger.submit(raw, tx, true, q.from)
 	if err != nil {
 		return nil, err
 	}
