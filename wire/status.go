@@ -44,9 +44,18 @@ type Status struct {
 	Window   *Window         `json:"window,omitempty"`
 	Voided   *Void           `json:"voided,omitempty"`
 
+	Join *StatusJoin `json:"join,omitempty"`
+
 	StateDigest Digest `json:"state_digest"`
 	Started     int64  `json:"started"`
 	Time        int64  `json:"time"`
+}
+
+// StatusJoin has the ways to join the network that the node's operator offers.
+type StatusJoin struct {
+	Node   string `json:"node"`
+	Akash  string `json:"akash"`
+	Wallet string `json:"wallet"`
 }
 
 // StatusHistory has the settled heights that the node keeps, and the disk that they take.

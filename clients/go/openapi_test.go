@@ -77,6 +77,7 @@ func pairs() map[string]struct {
 		"Session":         {client.Session{}, nil},
 		"Status":          {client.Status{}, []string{"deciding", "epoch", "generation", "network_hash", "phase", "started", "time"}},
 		"StatusHistory":   {client.StatusHistory{}, nil},
+		"StatusJoin":      {client.StatusJoin{}, nil},
 		"StatusSettling":  {client.StatusSettling{}, nil},
 		"Earning":         {client.Earning{}, nil},
 		"Change":          {client.MemberChange{}, nil},

@@ -140,6 +140,8 @@ type Status struct {
 	StateDigest string        `json:"state_digest"`
 	// Settling has a member's costs and earnings from landing settlements; nil at other nodes.
 	Settling *StatusSettling `json:"settling,omitempty"`
+	// Join has the ways to join the network, if the node's operator offers some.
+	Join *StatusJoin `json:"join,omitempty"`
 	// Changes are changes of the members that operators have approved and the committee has not decided.
 	Changes []MemberChange `json:"changes,omitempty"`
 	// Successor is the network to which wallets should move; nil if none is announced.
@@ -163,6 +165,9 @@ type Successor struct {
 
 // Stated tells which operators have made the same statement on the successor.
 type Stated = wire.Stated
+
+// StatusJoin has the commands that run a node of the network, and the address of a wallet page.
+type StatusJoin = wire.StatusJoin
 
 // StatusSettling has a member's costs and earnings from landing settlements since a given time.
 type StatusSettling struct {

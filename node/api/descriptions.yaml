@@ -720,6 +720,7 @@ schemas:
     generation: The vault's generation. When a forced withdrawal or a rollback raises it, what was decided and not settled is undone.
     height: The last decided height. It is provisional while the chain's height is lower.
     history: The settled heights that the node keeps, and their size.
+    join: How to join the network, omitted unless the node's operator has set it.
     leader: The key of the view's leader, empty while there is none.
     leader_name: The name of the view's leader.
     member: This node's name, if it is a member.
@@ -754,6 +755,10 @@ schemas:
     snapshot: The CID of an archive's newest snapshot on IPFS, for `paradox snapshot import`.
     snapshot_height: The height of that snapshot.
     used: The size of the data directory in bytes.
+  StatusJoin:
+    akash: The command line that deploys a node of this network on Akash.
+    node: The command line that runs a node of this network.
+    wallet: The address of the page for a wallet.
   StatusSettling:
     earned: The earnings by mint, empty if the network pays nothing for settling.
     heights: The number of heights that any member has settled since `since`.

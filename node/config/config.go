@@ -40,6 +40,8 @@ type Config struct {
 
 	Webhook Webhook `koanf:"webhook" embed:"" prefix:"webhook-"`
 
+	Join Join `koanf:"join" kong:"-"`
+
 	Sentry Sentry `koanf:"sentry" kong:"-"`
 
 	Akash Akash `koanf:"akash" kong:"-"`

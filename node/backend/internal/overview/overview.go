@@ -58,6 +58,9 @@ func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 		Why:     s.Why,
 		Chain:   wire.StatusChain{Height: s.Height, Slot: s.Slot, Time: rp.Vault.Time(), Events: wire.Decimal(s.Events)},
 		History: rp.history(), StateDigest: wire.Digest(s.StateDigest), Started: rp.Started.Unix(), Time: rp.Clock().Unix()}
+	if join := wire.StatusJoin(rp.Settings.Join); join != (wire.StatusJoin{}) {
+		out.Join = &join
+	}
 	if s.RoundHeight != 0 {
 		out.Phase = wire.Phase(s.Phase.String())
 	}
