@@ -65,11 +65,13 @@ func flagRanges() []flagRange {
 		{"network", named("min-intents max-intents"), 0, network.MaxIntents, byParser},
 		{"network", named("tick"), 0, network.MaxMillis / 1000, byParser},
 		{"network", named("weight"), 1, math.MaxUint16, byCommand},
+		{"network", named("founders"), 1, network.MaxMembers, byParser},
 		{"network", named("for"), 60, membership.MaxLife, byCommand},
 
 		{"testnet", named("observers"), -1, 30, byParser},
 		{"testnet", named("intents"), -1, many, byParser},
 		{"testnet", named("rate"), 0, 1e6, byCommand},
+		{"testnet", named("port"), 1, math.MaxUint16, byParser},
 		{"testnet", named("decimals"), 0, 18, byCommand},
 		{"testnet", named("every"), 1, ages, byParser},
 

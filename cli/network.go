@@ -26,6 +26,9 @@ type networkCmd struct {
 	Show   networkShowCmd   `cmd:"" help:"Show the contents of a network file."`
 	Verify networkVerifyCmd `cmd:"" help:"Check a network file: its hash, which founders have signed it, the program on chain."`
 
+	Found  networkFoundCmd  `cmd:"" help:"Found a network: invite the other founders, sign, and create the vault."`
+	Accept networkAcceptCmd `cmd:"" help:"Take part in a founding to which you are invited."`
+
 	Create       networkCreateCmd       `cmd:"" help:"Founding, 1: create a draft, or the file of your own network."`
 	Card         networkCardCmd         `cmd:"" help:"Founding, 2: print a founder's card, signed by this home's key."`
 	AddMember    networkAddMemberCmd    `cmd:"" help:"Founding, 3: add founders' cards to the draft."`
@@ -42,6 +45,11 @@ type networkCmd struct {
 
 func (networkCmd) Help() string {
 	return `A network is founded by its members, and no private key leaves its home (docs/founding.md):
+
+  the first founder     paradox network found                                    prints an invitation
+  every other founder   paradox network accept INVITATION
+
+Founders who are offline exchange files instead:
 
   one, the coordinator  paradox network create --name N … -o network.json       a draft, without members
   every founder         paradox keys new && paradox network card NAME > NAME.card

@@ -10,8 +10,17 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// The environment names are those that the replaced service read.
 type networkCreateCmd struct {
+	draftFlags `embed:""`
+
+	//nolint:lll // A tag cannot be wrapped.
+	Member []string `sep:"none" help:"NAME:KEY:VRF:WEIGHT, once for each: makes an unsigned network file, for a network of your own. Without members it is a draft." placeholder:"MEMBER"`
+
+	Out string `required:"" short:"o" help:"The file to write; it must not exist." placeholder:"FILE"`
+}
+
+// draftFlags are the parameters of a new network. The environment names are those that the replaced service read.
+type draftFlags struct {
 	From      string   `help:"A template or network file to start from; flags override it." placeholder:"FILE"`
 	Name      string   `help:"The network's name: 3 to 32 of a-z 0-9 -."`
 	ProgramID string   `env:"PROGRAM_ID" help:"Address of the vault program." placeholder:"KEY"`
@@ -20,7 +29,6 @@ type networkCreateCmd struct {
 	FeeOwner  string   `help:"Wallet that fees belong to." placeholder:"KEY"`
 	FeeBps    *uint64  `help:"Fee in hundredths of a percent." placeholder:"N"`
 	Settlers  *int64   `name:"settler-share" help:"Part of the fees that goes to those who land settlements, in hundredths of a percent." placeholder:"N"`
-	Member    []string `sep:"none" help:"NAME:KEY:VRF:WEIGHT, once for each: makes an unsigned network file, for a network of your own. Without members it is a draft." placeholder:"MEMBER"`
 	Mint      []string `sep:"none" help:"SYMBOL:MINT:DECIMALS, once for each; :token-2022 follows for a mint of that program, and then the extensions that you accept, as in :token-2022,pausable." placeholder:"MINT"`
 	Bootstrap []string `help:"Multiaddrs of first peers, each with /p2p/ID, or /dnsaddr/DOMAIN; founders' cards bring their own." placeholder:"MULTIADDR"`
 	RPC       []string `name:"rpc" help:"Solana RPC endpoints." placeholder:"URL"`
@@ -38,20 +46,23 @@ type networkCreateCmd struct {
 	Tick       int64 `env:"BATCH_WINDOW_SECONDS" help:"Seconds between rounds of a busy network; default: until a height is final on the cluster of --rpc." placeholder:"SECONDS"`
 
 	Timeout time.Duration `default:"30s" help:"Time limit for measuring the cluster of --rpc."`
-
-	Out string `required:"" short:"o" help:"The file to write; it must not exist." placeholder:"FILE"`
 }
 
-func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
-	o := ceremony.Options{
+func (n draftFlags) options(a *app) ceremony.Options {
+	return ceremony.Options{
 		Template: n.From, Name: n.Name, ProgramID: n.ProgramID, CodeHash: n.CodeHash, Cluster: n.Cluster,
-		Members: n.Member, Mints: n.Mint, Bootstrap: n.Bootstrap, RPC: n.RPC,
+		Mints: n.Mint, Bootstrap: n.Bootstrap, RPC: n.RPC,
 		FeeOwner: n.FeeOwner, FeeBps: n.FeeBps, SettlerBps: n.Settlers,
 		WithdrawDelay: n.WithdrawDelay.duration(a, "--withdraw-delay", network.Version1Slot),
 		DropTime:      n.DropTime.duration(a, "--drop-time", network.Version1Slot),
 		Gap:           n.Gap, CutMargin: n.CutMargin, MinIntents: n.MinIntents, MaxIntents: n.MaxIntents, TickSeconds: n.Tick,
 		Window: n.Window, Now: a.now(), Note: a.note,
 	}
+}
+
+func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
+	o := n.options(a)
+	o.Members = n.Member
 	f, err := o.Draft()
 	if err != nil {
 		return errInput.Wrap(err)

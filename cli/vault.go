@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/timetext"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/program"
 )
 
@@ -59,15 +60,8 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		payer := solana.PrivateKey(t.payer)
-		if err := t.wallet.CreateVault(ctx, payer, chain.Founding(t.file)); err != nil {
-			return withTransaction(err)
-		}
-
-		for _, m := range t.file.Mints {
-			if err := t.wallet.AddPurse(ctx, payer, m.Mint); err != nil {
-				return withTransaction(fmt.Errorf("%s: %w", m.Symbol, err))
-			}
+		if err := t.createVault(ctx, t.file); err != nil {
+			return err
 		}
 
 		out := struct {
@@ -81,6 +75,22 @@ func (v vaultInitCmd) Run(ctx context.Context, a *app) error {
 			t.printTransactions(w)
 		})
 	})
+}
+
+// createVault creates the vault of a network and its purses, as far as they do not exist.
+func (t *vaultClient) createVault(ctx context.Context, f *network.File) error {
+	w := t.client(f)
+	payer := solana.PrivateKey(t.payer)
+	if err := w.CreateVault(ctx, payer, chain.Founding(f)); err != nil {
+		return withTransaction(err)
+	}
+
+	for _, m := range f.Mints {
+		if err := w.AddPurse(ctx, payer, m.Mint); err != nil {
+			return withTransaction(fmt.Errorf("%s: %w", m.Symbol, err))
+		}
+	}
+	return nil
 }
 
 // vaultInitCost is more than rent and fees of a vault with some purses: the vault takes 0.008 SOL, a purse 0.004.

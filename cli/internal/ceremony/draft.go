@@ -85,6 +85,15 @@ func checkDelay(flag string, d time.Duration) error {
 	return nil
 }
 
+// ReadTemplate reads a template, a draft or a network file without validating it.
+func ReadTemplate(path string) (*network.File, error) {
+	text, err := bounded.ReadFile(path, network.MaxFileBytes)
+	if err != nil {
+		return nil, err
+	}
+	return network.ParseTemplate(text)
+}
+
 // base returns the defaults or the template. It converts a template of version 1.
 func (o *Options) base() (*network.File, error) {
 	if o.Template == "" {
@@ -93,12 +102,8 @@ func (o *Options) base() (*network.File, error) {
 			Params: network.DefaultParams(), MaxAge: DefaultMaxAge(), CodeHash: program.Hash(),
 		}, nil
 	}
-	text, err := bounded.ReadFile(o.Template, network.MaxFileBytes)
-	if err != nil {
-		return nil, err
-	}
 
-	f, err := network.ParseTemplate(text)
+	f, err := ReadTemplate(o.Template)
 	switch {
 	case err != nil:
 		return nil, err

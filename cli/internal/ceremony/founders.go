@@ -74,17 +74,25 @@ func Founder(f *network.File, k *keys.Keys) (*network.Member, error) {
 func AddCards(path string, cards []string) (*network.File, error) {
 	f, err := merge(path, cards, func(f *network.File, text []byte) error {
 		card, err := network.ParseCard(text)
-		if err == nil {
-			err = f.Add(card)
+		if err != nil {
+			return usererr.Input.Wrap(err)
 		}
-		return usererr.Input.Wrap(err)
+		return AddCard(f, card)
 	})
 	if err != nil {
 		return nil, err
 	}
 
-	fitSlice(f)
 	return f, write(path, f.DraftJSON(DraftNotice))
+}
+
+// AddCard adds a card to a draft.
+func AddCard(f *network.File, card *network.Card) error {
+	if err := f.Add(card); err != nil {
+		return usererr.Input.Wrap(err)
+	}
+	fitSlice(f)
+	return nil
 }
 
 // AddSignatures adds the signatures in some files to the draft at path: all of them, or none. It
