@@ -107,7 +107,7 @@ func (d *Deployer) update(ctx context.Context, s *State, lot *DeploymentInfo) (s
 		return false, nil
 	}
 
-	want, addresses, err := d.announcing(s, lease.Status)
+	want, addresses, err := d.announcing(ctx, s, lease.Status)
 	if err != nil || !changed && storable(want) == s.Sent {
 		return false, err
 	}
@@ -168,13 +168,18 @@ func (d *Deployer) beforeUpdate(ctx context.Context, s *State, lot *DeploymentIn
 
 // announcing returns the operator's file with the addresses that the node is to announce. Addresses in
 // the file itself take precedence.
-func (d *Deployer) announcing(s *State, at *LeaseStatus) (file string, addresses []string, err error) {
+func (d *Deployer) announcing(
+	ctx context.Context, s *State, at *LeaseStatus,
+) (file string, addresses []string, err error) {
 	sdl, err := Parse([]byte(d.SDL))
 	if err != nil {
 		return "", nil, err
 	}
 	if file, err = withSuffix(d.SDL, s.Suffix); err != nil {
 		return "", nil, err
+	}
+	if sdl.testnet() != "" {
+		return d.publishing(ctx, s, file, at)
 	}
 	if sdl.Announces() {
 		return file, strings.Split(sdl.announced(), ","), nil

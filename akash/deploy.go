@@ -123,7 +123,8 @@ func (d *Deployer) Deploy(ctx context.Context) (*Result, error) {
 		return r, err
 	}
 
-	d.backupDue = d.Backup != nil && r.State.Stage == stageLeased
+	_, svc, _ := r.State.service() // A testnet's keys hold play money, and have no backup.
+	d.backupDue = d.Backup != nil && r.State.Stage == stageLeased && !svc.RunsTestnet()
 	for _, step := range []func(context.Context, *State) error{d.create, d.unchanged, d.lease} {
 		if err := step(ctx, r.State); err != nil {
 			return r, err

@@ -24,6 +24,8 @@ type akashCmd struct {
 	Backup   akashBackupCmd   `cmd:"" help:"Write the deployed node's keys to a file, sealed with a passphrase."`
 	Restore  akashRestoreCmd  `cmd:"" help:"Send a backup to a deployed node that waits for keys."`
 	Move     akashMoveCmd     `cmd:"" help:"Move a node's keys and state from one deployment to another."`
+	Ask      akashAskCmd      `cmd:"" help:"Ask a public testnet to make the deployed node a member."`
+	Admit    akashAdmitCmd    `cmd:"" help:"Make a friend's node a member of the deployed testnet."`
 	Close    akashCloseCmd    `cmd:"" help:"Close the deployment and delete its volume."`
 }
 

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/akash"
-	"github.com/phantom-paradox/paradox/cli/internal/akashstart"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -66,7 +65,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	warnings, err := akashstart.Check(ctx, sdl, parseDeployedRun, !console.Practice())
+	warnings, err := checkDeployed(ctx, sdl, !console.Practice())
 	if err != nil {
 		return fmt.Errorf("%s: %w", c.File, err)
 	}

@@ -8,8 +8,9 @@ import (
 	"strings"
 	"text/tabwriter"
 
+	"github.com/alecthomas/kong"
+
 	"github.com/phantom-paradox/paradox/akash"
-	"github.com/phantom-paradox/paradox/cli/internal/akashstart"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -28,11 +29,13 @@ type akashSDLCmd struct {
 	Price  float64 `help:"Price limit per block (six seconds); default: twice the usual price." placeholder:"AMOUNT"`
 	AKT    float64 `name:"akt-usd" help:"Price of an AKT in US dollars: with --denom uakt the default price needs it." placeholder:"USD"`
 
+	Testnet bool `help:"Deploy a whole public testnet instead of a node; by default with 2 CPUs and 2Gi."`
+
 	Prices       akash.Prices `embed:"" prefix:"usd-"`
 	settingFlags `embed:""`
 }
 
-func (c akashSDLCmd) Run(a *app, loaded *config.Loaded) error {
+func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 	if config.IsURL(loaded.Network) && loaded.Hash == "" {
 		return badInput("--network is an address, so the file needs --hash too")
 	}
@@ -45,6 +48,9 @@ func (c akashSDLCmd) Run(a *app, loaded *config.Loaded) error {
 	env, left := deployed(loaded, c.Secret)
 	node := akash.Node{Image: image, Env: env, AwaitKeys: c.Await, IP: c.IP, CPU: c.CPU, Memory: c.Memory, Disk: c.Disk, Class: c.Class,
 		MinWindow: c.Window, TEE: c.TEE, Denom: c.Denom, Amount: c.Price}
+	if c.Testnet {
+		return c.printTestnet(a, k, node)
+	}
 	if c.Price == 0 {
 		var err error
 		if node.Amount, err = priceLimit(node, c.Prices, usdPerUnit(c.AKT)[c.Denom]); err != nil {
@@ -85,6 +91,10 @@ func (c akashSDLCmd) warn(a *app, settings *config.Config, left []string) {
 		a.note("warning: the node needs an image that contains its network file, and the project's image does not; " +
 			"pass --network URL --hash HASH\n")
 	}
+	c.warnOfFlags(a)
+}
+
+func (c akashSDLCmd) warnOfFlags(a *app) {
 	if c.Image == "" {
 		a.note("warning: the default image is not published, so only practice can run it; pass --image\n")
 	}
@@ -179,7 +189,7 @@ func (v akashValidateCmd) Run(ctx context.Context, a *app) error {
 	if err != nil {
 		return err
 	}
-	warnings, err := akashstart.Check(ctx, s, parseDeployedRun, false)
+	warnings, err := checkDeployed(ctx, s, false)
 	if err != nil {
 		return err
 	}

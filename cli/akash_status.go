@@ -40,6 +40,8 @@ type akashNode struct {
 	Bootstrap []string           `json:"bootstrap"`
 	Findings  []string           `json:"findings,omitempty"` // Findings are the checks that are not healthy.
 	Error     string             `json:"error,omitempty"`
+
+	Join *client.StatusJoin `json:"join,omitempty"` // Join is set for a testnet.
 }
 
 func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
@@ -122,6 +124,10 @@ func (s *akashStatus) write(w io.Writer) {
 	for _, m := range n.Bootstrap {
 		fmt.Fprintf(w, "%-11s %s\n", "bootstrap", m)
 	}
+	if j := n.Join; j != nil {
+		fmt.Fprintf(w, "Others join with one of these lines:\n  node    %s\n  Akash   %s\n  wallet  %s\n",
+			sanitize.Line(j.Node), sanitize.Line(j.Akash), sanitize.Line(j.Wallet))
+	}
 }
 
 // nodeWait is how long the node may take to answer through the provider's ingress.
@@ -138,6 +144,7 @@ func (n *akashNode) query(ctx context.Context, v *akashView) error {
 	c = c.WithTimeout(nodeWait)
 	if s, err := c.Status(ctx); err == nil {
 		n.Height, n.Peers = s.Height, s.Peers
+		n.Join = s.Join
 	}
 
 	peers, err := c.Peers(ctx)

@@ -10,6 +10,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/alecthomas/kong"
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/explorer"
@@ -26,6 +27,9 @@ type testnetCmd struct {
 	Up    testnetUpCmd    `cmd:"" help:"Found a network on this machine, or continue one, and run traffic through it."`
 	Chain testnetChainCmd `cmd:"" help:"Run the chain of a testnet and none of its nodes."`
 	Fund  testnetFundCmd  `cmd:"" help:"Send test money of a running testnet to a wallet."`
+
+	Ask   testnetAskCmd   `cmd:"" help:"Ask a public testnet to make your node a member."`
+	Admit testnetAdmitCmd `cmd:"" help:"Make a friend's node a member of your public testnet."`
 
 	Mint   testnetMintCmd   `cmd:"" help:"Create a mint of test tokens, on any cluster but mainnet."`
 	Faucet testnetFaucetCmd `cmd:"" help:"Give out a network's test funds: to wallets now, or on request over HTTP."`
@@ -53,11 +57,19 @@ type testnetUpCmd struct {
 
 	LAN bool `name:"lan" help:"Also serve the pages to phones and other devices on this machine's private network."`
 
+	publicFlags `embed:""`
+
 	Once bool          `help:"Exit when all intents are settled or dropped."`
 	Wait time.Duration `default:"10m" help:"With --once: time limit for pending intents."`
 }
 
-func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
+func (t testnetUpCmd) Run(ctx context.Context, a *app, k *kong.Context) error {
+	public, err := t.public(k)
+	if err != nil {
+		return err
+	}
+
+	t.Intents = t.intents(k)
 	members := *cmp.Or(t.Members, new(int)) // For the launcher, 0 is the default.
 	if t.Members != nil && members == 0 {
 		return badInput("--members 0: a network needs at least one member; give 1 or more, or omit the flag for the default")
@@ -70,7 +82,7 @@ func (t testnetUpCmd) Run(ctx context.Context, a *app) error {
 
 	sum, err := testnet.Up(ctx, testnet.Options{
 		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator, Members: members, Observers: t.Observers, Intents: t.Intents, Rate: t.Rate, Seed: t.Seed,
-		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN,
+		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN, Public: public,
 		FoundingParams: t.FoundingParams,
 		WithdrawDelay:  t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
 		DropTime:       t.DropTime.duration(a, "--drop-time", testnetSlot),

@@ -103,7 +103,7 @@ func (r *running) startChain(ctx context.Context) (cluster, error) {
 	case Model:
 	}
 
-	s, err := localnet.Start(ctx, r.settings.Pace.chainConfig(dir, r.settings.RPC))
+	s, err := localnet.Start(ctx, r.chainConfig(dir))
 	if err != nil {
 		return nil, fmt.Errorf("starting the model of Solana: %w", err)
 	}

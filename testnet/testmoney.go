@@ -29,10 +29,10 @@ type testMoney struct {
 // startFaucet serves the gift of Fund on a free port of the loopback.
 func (r *running) startFaucet(ctx context.Context) (*testMoney, error) {
 	cluster := rpc.New(r.file.RPC[0])
-	f, err := faucet.Open(ctx, faucet.Config{
+	f, err := faucet.Open(ctx, r.limitFaucet(faucet.Config{
 		Network: r.file, Key: r.bank.payer, RPC: cluster, Airdrops: cluster, Lamports: giftLamports, Units: giftUnits,
 		Every: giftPause, State: filepath.Join(r.home, faucetFile), Now: r.o.Now,
-	})
+	}))
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("opening the faucet: %w", err), cluster.Close())
 	}

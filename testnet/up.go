@@ -57,6 +57,9 @@ type Options struct {
 	// LAN also serves the first node's pages and API at this machine's private IPv4 addresses.
 	LAN bool
 
+	// Public lets other machines join. It is nil for a testnet on the loopback.
+	Public *Public
+
 	Once bool // end when all intents have
 	Wait time.Duration
 
@@ -136,7 +139,7 @@ func (o *Options) Validate() error {
 		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)),
 			"give the number of intents per second; 0 is as fast as it goes"}
 	}
-	return cmp.Or(o.checkWindow(), o.checkIntents())
+	return cmp.Or(o.checkWindow(), o.checkPublic(), o.checkIntents())
 }
 
 // checkIntents reads the intents file as a run would, so that mistakes are reported before a network is founded.
@@ -171,6 +174,7 @@ type running struct {
 	bank       *bank
 	faucet     *testMoney
 	lan        *lanServer // lan is nil without Options.LAN.
+	gateway    *gateway   // gateway is nil without Options.Public.
 	nodes      []*client.Client
 	supervisor *supervise.Supervisor
 	deaths     []atomic.Int32 // of each node, so far
@@ -224,7 +228,7 @@ func Up(ctx context.Context, o Options) (sum *Summary, err error) {
 		return nil, r.interrupted(ctx, err)
 	}
 	defer func() { err = errors.Join(err, r.stop()) }()
-	if err := r.openToLAN(ctx, hosts); err != nil {
+	if err := cmp.Or(r.openToLAN(ctx, hosts), r.openToPublic()); err != nil {
 		return nil, err
 	}
 
@@ -263,17 +267,20 @@ func (r *running) open(ctx context.Context) (err error) {
 	if r.settings, err = loadSettings(r.home); err != nil {
 		return err
 	}
+	defer func() {
+		if err != nil {
+			err = errors.Join(err, r.stop())
+		}
+	}()
+	if err := r.planPublic(ctx); err != nil {
+		return err
+	}
 	if err := r.plan(ctx); err != nil {
 		return err
 	}
 	if err := r.settings.leaveTakenPorts(ctx, r.home, r.screen.say); err != nil {
 		return err
 	}
-	defer func() {
-		if err != nil {
-			err = errors.Join(err, r.stop())
-		}
-	}()
 
 	verb := "founding"
 	if r.settings.Founded {
@@ -370,6 +377,11 @@ func (r *running) found(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if r.gateway != nil {
+		for n := range members {
+			members[n].Weight = hostWeight(len(members))
+		}
+	}
 	g, err := r.ground(ctx, solana.PrivateKey(wallets["payer"]))
 	if err != nil {
 		return err
@@ -421,6 +433,7 @@ func (r *running) startNodes(ctx context.Context) error {
 			Env: append(environment(os.Environ()), unlimitedReads, "PARADOX_API_FAUCET="+r.faucet.address),
 			Log: r.logFile(node),
 		})
+		commands[n].Env = append(commands[n].Env, r.publicEnvironment(n)...)
 	}
 
 	if r.o.LAN {
@@ -444,6 +457,9 @@ func (r *running) startNodes(ctx context.Context) error {
 	r.screen.say("all nodes are ready: %s, %s; status page: %s", plural.Count(members, "member"), plural.Count(len(r.nodes)-members, "observer"), r.nodes[0].Address())
 	r.screen.say("try it in a browser, with a practice wallet and test money: %s", page)
 	r.screen.say("home: %s; a node of yours joins with its %s", r.home, networkFile)
+	if r.gateway != nil { // It names its public address once strangers can reach it.
+		return nil
+	}
 	r.screen.say("or by its address: paradox init --network %s --hash %s", r.nodes[0].Address(), r.file.Hash())
 	return nil
 }
@@ -523,6 +539,10 @@ func (r *running) notice(n supervise.Notice) {
 
 // stop stops the nodes, then the faucet and the chain.
 func (r *running) stop() error {
+	if r.gateway != nil {
+		r.gateway.close()
+		r.gateway = nil
+	}
 	if r.lan != nil {
 		r.lan.close()
 		r.lan = nil

@@ -56,6 +56,14 @@ for (const [name, { text, ip, window, tee, env }] of Object.entries(files)) {
   if (env) must(service.env.includes(env), `${name}: a reference to a secret is text to the schema`)
 }
 
+for (const flags of [['--testnet'], ['--testnet', '--no-ip']]) {
+  const { problems, groups } = check(made(...flags))
+  const name = `paradox akash sdl ${flags.join(' ')}`
+  must(!problems, `${name} is taken${problems ? `: ${JSON.stringify(problems)}` : ''}`)
+  const open = groups?.[0].services[0].expose.map((e) => `${e.proto} ${e.externalPort}`).sort().join(', ')
+  must(open === 'TCP 4001, TCP 4002, TCP 4003, TCP 4004, TCP 80', `${name}: opens ${open}`)
+}
+
 const options = check(read('akash/testdata/options.sdl.yaml')).problems
 must(!options, `the file with further options is taken${options ? `: ${JSON.stringify(options)}` : ''}`)
 

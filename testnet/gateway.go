@@ -1,0 +1,126 @@
+package testnet
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httputil"
+	"net/netip"
+	"net/url"
+	"sync"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/forwarded"
+)
+
+// The paths that the gateway serves itself. All others lead to the first node.
+const (
+	rpcPath     = "/rpc"
+	filePath    = "/network.json"
+	requestPath = "/testnet/requests"
+)
+
+const (
+	// gatewayConns bounds all connections, and addressConns those of one address that is not a
+	// proxy's. A browser opens six, and a node that catches up some dozens.
+	gatewayConns = 1024
+	addressConns = 64
+	// gatewayHeader bounds the header of a request.
+	gatewayHeader = 16 << 10
+)
+
+// A gateway is the one HTTP port of a public testnet.
+type gateway struct {
+	*publicAddresses
+
+	peerPorts []string
+	listener  net.Listener
+	server    *http.Server
+	transport *http.Transport
+	serving   sync.WaitGroup
+
+	mu    sync.Mutex
+	all   int
+	conns map[netip.Prefix]int // conns counts the connections of each address.
+}
+
+// newGateway takes the port, and checks that those for peers are free. It answers once serve is called.
+func newGateway(ctx context.Context, a *publicAddresses) (*gateway, error) {
+	ports, err := a.checkPeerPorts(ctx)
+	if err != nil {
+		return nil, err
+	}
+
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", a.listen)
+	if err != nil {
+		return nil, fmt.Errorf("--public: %w; --port chooses other ports", err)
+	}
+
+	g := &gateway{
+		publicAddresses: a, peerPorts: ports, listener: listener, conns: map[netip.Prefix]int{},
+		transport: &http.Transport{IdleConnTimeout: lanReadTime},
+	}
+	g.server = &http.Server{
+		ReadTimeout: lanReadTime, IdleTimeout: time.Minute, MaxHeaderBytes: gatewayHeader, ConnState: g.count,
+		ErrorLog: slog.NewLogLogger(slog.DiscardHandler, slog.LevelDebug), // Strangers must not fill the screen.
+	}
+	return g, nil
+}
+
+// serve begins to answer: with the network file, the chain's RPC, the requests to join, and the API at node.
+func (g *gateway) serve(node string, file []byte, rpc, requests http.Handler) {
+	mux := http.NewServeMux()
+	mux.Handle(rpcPath, rpc)
+	mux.Handle("POST "+requestPath, requests)
+	mux.HandleFunc("GET "+filePath, func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Access-Control-Allow-Origin", "*")
+		_, _ = w.Write(file) // The client has gone if this fails.
+	})
+
+	// The node applies its limits to the client that the header names.
+	rewrite := func(r *httputil.ProxyRequest) {
+		client, _ := g.proxies.Client(r.In)
+		r.SetURL(&url.URL{Scheme: "http", Host: node})
+		r.Out.Header.Set(forwarded.Header, client.String())
+		r.Out.Host = r.In.Host
+	}
+	mux.Handle("/", &httputil.ReverseProxy{Transport: g.transport, ErrorLog: g.server.ErrorLog, Rewrite: rewrite})
+
+	g.server.Handler = mux
+	g.serving.Go(func() { _ = g.server.Serve(g.listener) }) // It ends with close.
+}
+
+// count counts connections, and closes those beyond the bounds at once.
+func (g *gateway) count(c net.Conn, state http.ConnState) {
+	remote, _ := netip.ParseAddrPort(c.RemoteAddr().String())
+	who := forwarded.Household(remote.Addr().Unmap())
+
+	g.mu.Lock()
+	defer g.mu.Unlock()
+
+	switch state {
+	case http.StateNew:
+		g.all++
+		g.conns[who]++
+		if g.all > gatewayConns || (g.conns[who] > addressConns && !g.proxies.Has(remote.Addr())) {
+			_ = c.Close() // The server then reports it as closed.
+		}
+	case http.StateClosed, http.StateHijacked:
+		g.all--
+		if g.conns[who]--; g.conns[who] == 0 {
+			delete(g.conns, who)
+		}
+	case http.StateActive, http.StateIdle:
+	}
+}
+
+// close ends all connections, and returns when nothing listens any more.
+func (g *gateway) close() {
+	_ = g.server.Close()   // Nothing can be done about a listener that does not close.
+	_ = g.listener.Close() // The server knows it only if it has served.
+	g.serving.Wait()
+	g.transport.CloseIdleConnections()
+}
