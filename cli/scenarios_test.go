@@ -250,6 +250,8 @@ type scenario struct {
 		Fault     string
 		Elsewhere bool
 		Fund      int
+		Unordered bool
+		Other     bool
 		Pay       []scenarioPayment
 		Want      []string
 	}
@@ -321,7 +323,7 @@ func (r *trial) run() {
 		step.Pay = slices.Clone(step.Pay)
 		for i := range step.Pay {
 			if p := &step.Pay[i]; p.Refund && p.Lifetime > 0 && order != nil {
-				memo := client.RefundMemo(*order)
+				memo := client.RefundPartMemo(*order, p.reference())
 				p.Refund, p.Memo, p.Reference = false, memo, &memo
 			} else if p.Refund {
 				p.Order = order
@@ -337,7 +339,17 @@ func (r *trial) run() {
 			node = r.withRefundElsewhere(order)
 		}
 
-		got := r.step(node, step.Pay)
+		machine := *r
+		if step.Other {
+			machine.client = "go"
+			machine.own = filepath.Join(r.own, "other")
+		}
+
+		got := machine.step(node, step.Pay)
+		if step.Unordered {
+			slices.Sort(got)
+		}
+
 		for i := range got {
 			got[i] = conflict.ReplaceAllString(got[i], "conflict with $1, $2")
 		}
@@ -447,7 +459,7 @@ func (r *trial) goClient(c *client.Client, box *client.Outbox, p scenarioPayment
 	ctx, cancel := context.WithTimeout(r.t.Context(), patience)
 	defer cancel()
 	if p.Order != nil {
-		sent := box.Refund(ctx, r.file, r.key, *p.Order, uint64(p.Amount)*1e6)
+		sent := box.RefundPart(ctx, r.file, r.key, *p.Order, uint64(p.Amount)*1e6, p.reference())
 		return goEnd(ctx, c, &sent.Result, sent.Err)
 	}
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"crypto/sha256"
 	"fmt"
 	"net/url"
 	"strconv"
@@ -16,12 +17,31 @@ import (
 	"github.com/phantom-paradox/paradox/network"
 )
 
-// ErrRefund means that a payment is not settled, or that the amount is more than it paid.
+// ErrRefund means that a payment is not settled, that its refunds would be more than it paid, or that
+// another of its refunds has to be repeated first.
 var ErrRefund = usererr.Input.Errorf("the payment cannot be refunded")
+
+// refundStem is the length of the prefix that the memos of all refunds of a payment share.
+const refundStem = 47
 
 // RefundMemo returns the memo of a payment's refund (docs/spec/request.md), which is also its reference.
 func RefundMemo(payment intent.ID) string {
 	return "refund " + strings.TrimPrefix(payment.String(), "bafkrei")
+}
+
+// RefundPartMemo returns the memo of the refund with a reference. For a blank one it is [RefundMemo].
+func RefundPartMemo(payment intent.ID, reference string) string {
+	if strings.TrimSpace(reference) == "" {
+		return RefundMemo(payment)
+	}
+
+	tag := sha256.Sum256([]byte(payment.String() + " " + reference))
+	return fmt.Sprintf("%s %x", RefundMemo(payment)[:refundStem], tag[:8])
+}
+
+// isRefundMemo reports whether a memo is that of any refund of a payment.
+func isRefundMemo(memo string, payment intent.ID) bool {
+	return strings.HasPrefix(memo, RefundMemo(payment)[:refundStem])
 }
 
 // Refund pays a settled payment back to its payer, once. amount is in base units, and 0 means all. key is
@@ -33,33 +53,78 @@ func RefundMemo(payment intent.ID) string {
 func (o *Outbox) Refund(
 	ctx context.Context, f *network.File, key ed25519.PrivateKey, payment intent.ID, amount uint64,
 ) Sent {
-	n := f.Intents()
+	return o.RefundPart(ctx, f, key, payment, amount, "")
+}
+
+// RefundPart is [Outbox.Refund] for one of several refunds of a payment. It pays once for each reference,
+// and returns [ErrRefund] if all refunds together would be more than the payment.
+func (o *Outbox) RefundPart(
+	ctx context.Context, f *network.File, key ed25519.PrivateKey, payment intent.ID, amount uint64, reference string,
+) Sent {
 	p, err := o.node.refundable(ctx, f, payment)
 	if err != nil {
 		return Sent{Err: err}
 	}
-	paid := p.Intent
-	if amount = cmp.Or(amount, paid.Amount); amount > paid.Amount {
-		return Sent{Err: fmt.Errorf("%w: %s is more than the %s that it paid",
-			ErrRefund, formatAmount(n, amount, *paid.Mint), formatAmount(n, paid.Amount, *paid.Mint))}
+
+	r := refund{file: f, payment: p, memo: RefundPartMemo(payment, reference), amount: cmp.Or(amount, p.Intent.Amount)}
+	if r.amount > p.Intent.Amount {
+		return Sent{Err: r.tooMuch(p.Intent.Amount)}
 	}
 
-	earlier := o.node.earlierRefund(ctx, f, p, amount)
-	if earlier != nil {
+	release, err := o.claimRefunds(ctx, payment)
+	if err != nil {
+		return Sent{Err: err}
+	}
+	defer release()
+
+	if earlier := o.node.earlierRefund(ctx, r); earlier != nil {
 		return *earlier
 	}
 
+	return o.submitRefund(ctx, r, key)
+}
+
+// A refund is what one call is to pay back.
+type refund struct {
+	file    *network.File
+	payment *Payment
+	memo    string
+	amount  uint64
+}
+
+// tooMuch returns the error of a refund that exceeds what is left of its payment.
+func (r refund) tooMuch(left uint64) error {
+	paid := r.payment.Intent
+	money := func(base uint64) string { return formatAmount(r.file.Intents(), base, *paid.Mint) }
+
+	if left < paid.Amount {
+		return fmt.Errorf("%w: %s is more than the %s that its other refunds leave", ErrRefund, money(r.amount), money(left))
+	}
+
+	return fmt.Errorf("%w: %s is more than the %s that it paid", ErrRefund, money(r.amount), money(left))
+}
+
+// submitRefund signs a refund, or continues the one that the outbox has.
+func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.PrivateKey) Sent {
+	n := r.file.Intents()
+	paid := r.payment.Intent
 	m, _ := n.MintOf(*paid.Mint) // the payment has a text, so the network has its mint
-	units := strings.TrimSuffix(intent.FormatUnits(amount, m), " "+m.Symbol)
-	w := Wish{Reference: RefundMemo(payment), Wallet: *paid.To, Signer: intent.Key(key[ed25519.SeedSize:]), Renew: true}
+	units := strings.TrimSuffix(intent.FormatUnits(r.amount, m), " "+m.Symbol)
+	w := Wish{Reference: r.memo, Wallet: *paid.To, Signer: intent.Key(key[ed25519.SeedSize:]), Renew: true}
 	w.Draft = func(nonce uint64) (*intent.Intent, error) {
 		b := draft.Builder{From: w.Wallet, Signer: w.Signer, Nonce: nonce, Now: time.Now(), Memo: w.Reference}
 		return b.Pay(n, units, m.Mint.String(), paid.From.String())
 	}
 
 	// It looks again once the nonce is chosen: a refund elsewhere is then either seen, or competes for that nonce.
+	var earlier *Sent
 	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
-		if earlier = o.node.earlierRefund(ctx, f, p, amount); earlier != nil {
+		if err := o.checkOtherRefunds(ctx, r); err != nil {
+			earlier = &Sent{Err: err}
+			return nil, err
+		}
+
+		if earlier = o.node.earlierRefund(ctx, r); earlier != nil {
 			return nil, ErrRefund
 		}
 		return intent.Sign(key, n, *i)
@@ -72,6 +137,42 @@ func (o *Outbox) Refund(
 		sent = o.SubmitAll(ctx, n, []Wish{w})[0]
 	}
 	return *cmp.Or(earlier, &sent)
+}
+
+// claimRefunds waits until no other call refunds a payment, and keeps the others out until release.
+func (o *Outbox) claimRefunds(ctx context.Context, payment intent.ID) (release func(), err error) {
+	c := &call{Outbox: o, done: make(chan struct{})}
+	c.jobs = []*job{{Wish: Wish{Reference: "refunds of " + payment.String()}}}
+
+	if err := c.claim(ctx); err != nil {
+		c.release()
+		return nil, err
+	}
+
+	return c.release, nil
+}
+
+// checkOtherRefunds returns an error if the outbox has another refund of the payment that may still arrive,
+// which no history shows. The node then offers its nonce. The caller holds o.mu.
+func (o *Outbox) checkOtherRefunds(ctx context.Context, r refund) error {
+	for key, h := range o.held {
+		other := h.record.last()
+		if other.Memo == r.memo || !isRefundMemo(other.Memo, r.payment.ID) || time.Now().After(h.until) {
+			continue
+		}
+
+		w, err := o.node.Nonce(ctx, key.wallet, key.signer)
+		if err != nil {
+			return fmt.Errorf("looking for another refund of %s: %w", r.payment.ID, err)
+		}
+
+		if w.Next != 0 && key.nonce >= w.Next && !isTaken(w, key.nonce) {
+			return fmt.Errorf("%w yet: its refund of %s may still arrive; repeat that call first, or let it expire",
+				ErrRefund, formatAmount(r.file.Intents(), other.Amount, *r.payment.Intent.Mint))
+		}
+	}
+
+	return nil
 }
 
 // forgetNonce is [Outbox.Forget], unless another call has meanwhile signed the reference under another
@@ -89,15 +190,29 @@ func (o *Outbox) forgetNonce(reference string, lost *intent.Signed) error {
 }
 
 // earlierRefund returns the answer to a refund that must not be signed, or nil.
-func (c *Client) earlierRefund(ctx context.Context, f *network.File, p *Payment, amount uint64) *Sent {
-	earlier, err := c.findRefund(ctx, f, p)
+func (c *Client) earlierRefund(ctx context.Context, r refund) *Sent {
+	refunds, err := c.findRefunds(ctx, r.file, r.payment)
+	left := r.payment.Intent.Amount
+
+	for _, earlier := range refunds {
+		switch {
+		case earlier.Signed.Memo != r.memo:
+			left -= min(left, earlier.Signed.Amount)
+		case earlier.Signed.Amount != r.amount:
+			return &Sent{Err: &ConflictError{Earlier: earlier.Signed, State: earlier.State, net: r.file.Intents()}}
+		default:
+			return earlier
+		}
+	}
+
 	switch {
 	case err != nil:
-		return &Sent{Err: fmt.Errorf("looking for an earlier refund of %s: %w", p.ID, err)}
-	case earlier != nil && earlier.Signed.Amount != amount:
-		return &Sent{Err: &ConflictError{Earlier: earlier.Signed, State: earlier.State, net: f.Intents()}}
+		return &Sent{Err: fmt.Errorf("looking for an earlier refund of %s: %w", r.payment.ID, err)}
+	case r.amount > left:
+		return &Sent{Err: r.tooMuch(left)}
 	}
-	return earlier
+
+	return nil
 }
 
 // refundable returns a payment if its receipt holds and it is settled.
@@ -118,44 +233,51 @@ func (c *Client) refundable(ctx context.Context, f *network.File, id intent.ID) 
 	return p, err
 }
 
-// findRefund returns the refund of a payment that is settled or may settle, or nil.
-func (c *Client) findRefund(ctx context.Context, f *network.File, p *Payment) (*Sent, error) {
+// findRefunds returns the refunds of a payment that are settled or may settle. With an error, it returns
+// those that it has found so far.
+func (c *Client) findRefunds(ctx context.Context, f *network.File, p *Payment) (found []*Sent, incomplete error) {
 	// A height's time can be a window ahead of the clocks.
 	since := max(1, p.Header.Time-f.Params.MaxWait/1000-int64(clockMargin/time.Second))
-	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Outward}, "memo": {RefundMemo(p.ID)},
+	filter := url.Values{"kind": {string(intent.Pay)}, "direction": {Outward},
 		"with": {p.Intent.From.String()}, "since": {strconv.FormatInt(since, 10)}}
 
-	var incomplete error
+	seen := map[intent.ID]bool{}
 	for after := ""; ; {
 		page, err := c.History(ctx, *p.Intent.To, filter, 100, after)
 		if err != nil {
-			return nil, err
+			return found, err
 		}
 
 		for _, h := range append(page.History, page.Unsettled...) {
-			if refund, err := c.refundOf(ctx, f, p, h.ID); refund != nil || err != nil {
-				return refund, err
+			if h.ID == nil || seen[*h.ID] || !isRefundMemo(h.Memo, p.ID) {
+				continue
+			}
+
+			seen[*h.ID] = true
+			refund, err := c.refundOf(ctx, f, p, h.ID)
+			if err != nil {
+				return found, err
+			}
+			if refund != nil {
+				found = append(found, refund)
 			}
 		}
 		incomplete = cmp.Or(page.Incomplete(), incomplete)
 		if after = page.Next; after == "" {
-			return nil, incomplete
+			return found, incomplete
 		}
 	}
 }
 
 // refundOf returns an intent if it is a refund of the payment and not dropped, and otherwise nil.
 func (c *Client) refundOf(ctx context.Context, f *network.File, p *Payment, id *intent.ID) (*Sent, error) {
-	if id == nil {
-		return nil, nil
-	}
 	status, err := c.Intent(ctx, *id)
 	if err != nil || status.State == Dropped {
 		return nil, err
 	}
 
 	s, err := status.payment(f.Intents(), *id)
-	if err != nil || s.From != *p.Intent.To || *s.To != p.Intent.From || s.Memo != RefundMemo(p.ID) {
+	if err != nil || s.From != *p.Intent.To || *s.To != p.Intent.From || !isRefundMemo(s.Memo, p.ID) {
 		return nil, err
 	}
 	if status.State != Pending {

@@ -19,7 +19,7 @@ const ends = {
 async function pay ({ amount, order, ...rest }) {
   try {
     const { id } = await (order
-      ? client.refund(order, { signer, amount: amount ? `${amount}` : undefined })
+      ? client.refund(order, { signer, amount: amount ? `${amount}` : undefined, reference: rest.reference })
       : client.pay({ signer, to, mint: 'TUSD', amount: `${amount}`, ...rest }));
     await client.waitFor(id, 'settled', { signal: AbortSignal.timeout(bound) });
     return 'paid';

@@ -18,7 +18,7 @@ from .errors import EncodingError, IntentError, NodeError, ProofError, Reference
 from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, shared
 from .receipt import Committee, Header, verify_receipt
-from .request import Request, make_request
+from .request import REFUND_STEM, Request, make_request, refund_memo
 from .signature import Keypair
 from .webhook import Headers, WebhookEvent, WebhookPayment, read_webhook
 
@@ -366,11 +366,17 @@ class Client:
         """Checks the signature and the time of a call of a node's webhook, and returns its payments. `body` is as it came, not parsed."""
         return read_webhook(self.network, secret, headers, body)
 
-    def refund(self, key: Keypair, payment: str | Payment | ConfirmedPayment | WebhookPayment, amount: str | None = None) -> Status:
-        """Pays a settled payment back to its payer, once: an earlier refund from any machine is returned instead. `amount` is in the mint's own
-        unit, and at most what was received, which is the default. `key` is the payee's or one of its session keys. The fee comes on top.
-        A refund that has expired unpaid is signed anew."""
-        status, paid = self._proven(payment if isinstance(payment, str) else payment.id)
+    def refund(
+        self, key: Keypair, payment: str | Payment | ConfirmedPayment | WebhookPayment, amount: str | None = None, *, reference: str | None = None
+    ) -> Status:
+        """Pays a settled payment back to its payer, once for each `reference` and once without: an earlier refund from any machine is returned
+        instead. `amount` is in the mint's own unit, and by default all that was received. The refunds of a payment add up to at most that.
+        `key` is the payee's or one of its session keys. The fee comes on top. A refund that has expired unpaid is signed anew."""
+        with self.outbox.refunding():
+            return self._refund(key, payment if isinstance(payment, str) else payment.id, amount, _named(reference))
+
+    def _refund(self, key: Keypair, payment: str, amount: str | None, reference: str | None) -> Status:
+        status, paid = self._proven(payment)
         if status.state != "settled" or status.header is None or paid["kind"] != "pay":
             raise RefundError(f"{status.id} cannot be refunded: it is {status.state}, and must be a settled payment")
         m = self.network.mint(paid["mint"])
@@ -381,16 +387,23 @@ class Client:
             raise RefundError(f"{status.id} cannot be refunded: {amount} {m.symbol} is more than the {whole} {m.symbol} that it paid")
 
         # The nonces are asked for first: a refund elsewhere is then either seen, or competes for the same nonce.
-        nonces = self._nonces(paid["to"], key)
-        memo = f"refund {status.id.removeprefix('bafkrei')}"
-        window = self.file.fields["params"]["max_wait_ms"] // 1000  # a height's time can be so far ahead
-        only = {"direction": "out", "memo": memo, "with": paid["from"], "since": max(1, status.header.time - window - _CLOCK_MARGIN)}
-        for listed in self._history(paid["to"], only, True, f"a refund of {status.id}; ask an archive"):
-            earlier, signed = self._proven(listed["id"])
-            if {"kind": "pay", "from": paid["to"], "to": paid["from"], "memo": memo}.items() <= signed.items():
-                if signed["amount"] != base:
-                    raise self._conflict(memo, [signed])
+        nonces = self._nonces(paid["to"], key.address)
+        memo = refund_memo(status.id, reference)
+        unseen, left = self._unseen_refund(memo), paid["amount"]  # before the history, which then has all others
+        for earlier, signed in self._refunds(status.id, status.header, paid):
+            if signed["memo"] != memo:
+                left = max(0, left - signed["amount"])
+            elif signed["amount"] != base:
+                raise self._conflict(memo, [signed])
+            else:
                 return earlier
+
+        if base > left:
+            rest = f"{intent.units(left, m.decimals)} {m.symbol}"
+            raise RefundError(f"{status.id} cannot be refunded: {amount} {m.symbol} is more than the {rest} that its other refunds leave")
+        if unseen:
+            other = f"its refund of {intent.units(unseen, m.decimals)} {m.symbol}"
+            raise RefundError(f"{status.id} cannot be refunded yet: {other} may still arrive; repeat that call first, or let it expire")
 
         draft = self._draft(key, self._payment(paid["to"], paid["from"], m.mint, amount, memo), None)
         record = self._begin(key, draft, memo, nonces)
@@ -403,7 +416,28 @@ class Client:
             if error.code != "nonce_used" or not record.resumed:
                 raise
         self.outbox.forget_attempts(first)  # another intent has their nonce, so none can settle
-        return self.refund(key, payment, amount)
+        return self._refund(key, payment, amount, reference)
+
+    def _refunds(self, id: str, header: Header, paid: intent.Intent) -> Iterator[tuple[Status, intent.Intent]]:
+        """Yields the refunds of a payment that are settled or may settle."""
+        stem, seen = refund_memo(id, None)[:REFUND_STEM], set()
+        window = self.file.fields["params"]["max_wait_ms"] // 1000  # a height's time can be so far ahead
+        only = {"direction": "out", "with": paid["from"], "since": max(1, header.time - window - _CLOCK_MARGIN)}
+        for listed in self._history(paid["to"], only, True, f"a refund of {id}; ask an archive"):
+            if listed["id"] in seen or not listed.get("memo", "").startswith(stem):
+                continue
+            seen.add(listed["id"])
+            status, signed = self._proven(listed["id"])
+            if {"kind": "pay", "from": paid["to"], "to": paid["from"]}.items() <= signed.items() and signed.get("memo", "").startswith(stem):
+                yield status, signed
+
+    def _unseen_refund(self, memo: str) -> int:
+        """Returns the amount of another refund in the outbox that may still arrive, which no history shows, or 0. The node then offers its nonce."""
+        for other in self.outbox.unexpired(memo[:REFUND_STEM]):
+            if other["kind"] == "pay" and other.get("memo") != memo and other["network"] == self.network.hash:
+                if self._nonces(other["from"], other.get("signer", other["from"])).is_free(other["nonce"]):
+                    return int(other["amount"])
+        return 0
 
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.
@@ -422,15 +456,15 @@ class Client:
             i.pop("nonce", None)
         return i
 
-    def _nonces(self, wallet: str, key: Keypair) -> Nonces:
-        n = self._ask(f"/api/user/nonce?wallet={wallet}&signer={key.address}")
+    def _nonces(self, wallet: str, signer: str) -> Nonces:
+        n = self._ask(f"/api/user/nonce?wallet={wallet}&signer={signer}")
         return Nonces(int(n.get("floor", int(n["next"]) - 1)), int(n["next"]), n.get("taken", ""))
 
     def _begin(self, key: Keypair, draft: intent.Intent, reference: str | None, nonces: Nonces | None = None) -> Record:
         try:
             if reference is not None and (record := self.outbox.find(draft, reference)):
                 return record
-            nonces = nonces or self._nonces(draft["from"], key)
+            nonces = nonces or self._nonces(draft["from"], key.address)
             return self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
         except ReferenceConflictError as error:
             attempts = [a for a in self.outbox.attempts(error.reference) if a["network"] == self.network.hash]

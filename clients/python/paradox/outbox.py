@@ -20,6 +20,7 @@ from .intent import Intent, Network
 _WINDOW = 1024  # the nonces of a key above its floor
 _MARGIN = 60  # seconds for which a nonce is held after its intent's expiry, because leaders' clocks differ
 _LATE_SHARE = 10  # in the last tenth of a lifetime, a caller may have no time left to repeat a call
+_REFUND_WAIT = 600  # seconds for which a refund waits for those of other processes, each of which makes a few requests
 
 # A row is one signed intent. The rows of a wish share its name and one nonce. The state is one of:
 # signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost),
@@ -42,6 +43,10 @@ class Nonces:
     floor: int
     next: int
     taken: str
+
+    def is_free(self, nonce: int) -> bool:
+        """Reports whether the node knows no intent with a nonce."""
+        return 0 < self.next <= nonce and not self.taken.startswith("1", nonce - self.next)
 
 
 @dataclass(frozen=True)
@@ -83,6 +88,7 @@ class Outbox:
             os.close(os.open(path, os.O_CREAT | os.O_RDWR, 0o600))
             path = os.path.abspath(path)
         self._path, self._lock = path, threading.Lock()
+        self._refund_lock = threading.Lock()
         with _opening:
             self._connect()
             self._db.executescript(_SCHEMA)
@@ -105,6 +111,21 @@ class Outbox:
         with self._transaction() as db:
             rows = db.execute("SELECT signed FROM intents WHERE name = ? ORDER BY rowid", (f"reference {reference}",))
             return [json.loads(signed) for (signed,) in rows]
+
+    def unexpired(self, prefix: str) -> list[Intent]:
+        """Returns the intents that a height may still take, of the references that begin with a prefix."""
+        name, ended = f"reference {prefix}", int(time.time()) - _MARGIN
+        with self._transaction() as db:
+            query = "SELECT signed FROM intents WHERE name >= ? AND name < ? AND expires >= ?"
+            return [json.loads(signed) for (signed,) in db.execute(query, (name, name + "\U0010ffff", ended))]
+
+    @contextlib.contextmanager
+    def refunding(self) -> Iterator[None]:
+        """Lets one thread of one process at a time refund. Processes lock an empty database beside the outbox."""
+        path = self._path if self._path == ":memory:" else f"{os.fsdecode(self._path)}-refunds"
+        with self._refund_lock, contextlib.closing(sqlite3.connect(path, timeout=_REFUND_WAIT)) as db:
+            db.execute("BEGIN EXCLUSIVE")
+            yield
 
     def wishes(self, ids: list[str]) -> list[str | None]:
         """Returns for each intent the name by which a node tells its wish from another with equal bytes. It is empty
@@ -274,6 +295,8 @@ def _before_fork() -> None:
 
 def _after_fork(child: bool) -> None:
     for outbox in _forking:
+        if child:
+            outbox._refund_lock = threading.Lock()
         if child and outbox._path != ":memory:":
             outbox._db.close()
             outbox._inherited = True

@@ -1,5 +1,6 @@
 """Payment requests and their links (docs/spec/request.md)."""
 
+import hashlib
 import re
 import urllib.parse
 from dataclasses import dataclass
@@ -8,6 +9,8 @@ from . import encoding as enc
 from . import intent
 from .errors import EncodingError
 from .intent import Network
+
+REFUND_STEM = 47  # the length of the prefix that the memos of all refunds of a payment share
 
 
 @dataclass(frozen=True)
@@ -108,3 +111,10 @@ def parse_request(network: Network, link: str) -> Request:
         network, page, to, mint, get("amount"), get("memo"), time("since"), expires=time("expires"),
         label=shown("label", _LABEL), message=shown("message", _MESSAGE), return_url=shown("return", _RETURN),
     )
+
+
+def refund_memo(payment: str, reference: str | None) -> str:
+    """Returns the memo of a payment's refund, which is also its reference in the outbox."""
+    whole = f"refund {payment.removeprefix('bafkrei')}"
+    tag = hashlib.sha256(f"{payment} {reference}".encode()).hexdigest()[:16]
+    return whole if reference is None else f"{whole[:REFUND_STEM]} {tag}"

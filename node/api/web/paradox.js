@@ -5509,6 +5509,24 @@ var Follower = class {
   }
 };
 
+// packages/client/dist/lock.js
+var Lock = class {
+  tails = /* @__PURE__ */ new Map();
+  async run(name, task) {
+    const before = this.tails.get(name) ?? Promise.resolve();
+    const mine = before.then(task, task);
+    const tail = mine.catch(() => void 0);
+    this.tails.set(name, tail);
+    try {
+      return await mine;
+    } finally {
+      if (this.tails.get(name) === tail) {
+        this.tails.delete(name);
+      }
+    }
+  }
+};
+
 // packages/client/dist/committees.js
 var createdAhead = 30n;
 var Committees = class {
@@ -5994,61 +6012,196 @@ function conflictError(network, reference, id, earlier, state) {
   return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
 }
 
+// packages/client/dist/nonces.js
+var nonceWindow = 1024n;
+var margin = 60n;
+function askNonces(nodes, from, signer, signal) {
+  const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
+  return nodes.ask({ path: path2, signal }, (a) => {
+    const [floor, next, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
+    const fits = next === 0n || next > floor && next <= floor + nonceWindow;
+    if (a.key("wallet") !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
+      throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
+    }
+    return { floor, next, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next + BigInt(k)] : [])) };
+  });
+}
+var Nonces = class {
+  settings;
+  nodes;
+  time;
+  lock = new Lock();
+  windows = /* @__PURE__ */ new Map();
+  // The nonces that this client has sent, with their intents' expiry: a node that is behind would offer them again.
+  sent = /* @__PURE__ */ new Map();
+  calls = 0;
+  constructor(settings, nodes, time) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.time = time;
+  }
+  /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
+  take(from, signer, keep, signal) {
+    const name = `${from} ${signer}`;
+    const call = ++this.calls;
+    return this.lock.run(name, async () => {
+      signal?.throwIfAborted();
+      let window = this.windows.get(name);
+      if (window === void 0 || window.calls < call) {
+        window = await this.read(from, signer, signal);
+        this.windows.set(name, window);
+      }
+      while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
+        window.next++;
+      }
+      if (window.next === 0n || window.next > window.last) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
+      }
+      const kept = await keep(window.next);
+      window.next++;
+      return kept;
+    });
+  }
+  /** Notes that a node has an intent. */
+  note(intent) {
+    const name = `${intent.from} ${signingKey(intent)}`;
+    this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent.expires));
+  }
+  /** Frees the nonce of a noted intent that has never left. */
+  forget(intent) {
+    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
+  }
+  async read(from, signer, signal) {
+    const { network, store } = this.settings;
+    const { calls } = this;
+    const now = await this.time.now(signal);
+    const { floor, next, taken } = await askNonces(this.nodes, from, signer, signal);
+    const sent = this.sent.get(`${from} ${signer}`);
+    sent?.forEach((expires, nonce) => (nonce <= floor || expires + margin < now) && sent.delete(nonce));
+    for (const record of await store.list()) {
+      const intent = parseIntentText(network, record.text);
+      if (intent.expires + margin >= now) {
+        if (intent.from === from && signingKey(intent) === signer) {
+          taken.add(intent.nonce);
+        }
+      } else if (!record.named && record.sig === void 0 && record.earlier === void 0) {
+        await store.delete(record.reference);
+      }
+    }
+    return { calls, next, taken, last: floor + nonceWindow };
+  }
+};
+
 // packages/client/dist/refund.js
 var clockMargin = 300;
-var refundMemo = (id) => `refund ${id.slice("bafkrei".length)}`;
-async function findRefund(settings, nodes, payment, signal) {
-  const [wallet2, memo] = [payment.intent.to, refundMemo(payment.id)];
+var wholeMemo = (id) => `refund ${id.slice("bafkrei".length)}`;
+var stemOf = (id) => wholeMemo(id).slice(0, 47);
+function refundMemo(id, reference) {
+  const tag = encodeHex(idDigest(textId(new TextEncoder().encode(`${id} ${reference}`)))).slice(0, 16);
+  return reference.trim() === "" ? wholeMemo(id) : `${stemOf(id)} ${tag}`;
+}
+var refusal = (id, detail) => new ParadoxError(PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, { id, detail });
+function money({ network }, { intent }, base) {
+  const { decimals, symbol } = mintOf(network, intent.mint);
+  return `${formatDecimal(base, decimals)} ${symbol}`;
+}
+async function* findRefunds(settings, nodes, payment, signal) {
+  const [wallet2, stem, seen] = [payment.intent.to, stemOf(payment.id), /* @__PURE__ */ new Set()];
   const window = Math.ceil(Number(settings.file.params.max_wait_ms) / 1e3);
   const since = `${Math.max(1, Number(payment.accepted.header.time) - window - clockMargin)}`;
-  const query = new URLSearchParams({ kind: "pay", direction: "out", memo, with: payment.from, since });
+  const query = new URLSearchParams({ kind: "pay", direction: "out", with: payment.from, since });
   const doubt = `they may have a refund of ${payment.id}: ask an archive.`;
-  const search = { wallet: wallet2, query, unsettled: true, wanted: () => true, doubt };
+  const search = { wallet: wallet2, query, unsettled: true, wanted: (h) => h.textOr("memo", "").startsWith(stem), doubt };
   for await (const { id, node, state, intent } of searchHistory(settings, nodes, search, signal)) {
-    const alive = state !== "dropped" && state !== "unknown";
-    if (alive && intent?.kind === "pay" && intent.from === wallet2 && intent.to === payment.from && intent.memo === memo) {
-      return { id, node, state, signed: intent, reference: memo, resumed: true };
+    const alive = state !== "dropped" && state !== "unknown" && !seen.has(id);
+    if (alive && intent?.kind === "pay" && intent.from === wallet2 && intent.to === payment.from && intent.memo?.startsWith(stem)) {
+      seen.add(id);
+      yield { id, node, state, signed: intent, reference: intent.memo, resumed: true };
+    }
+  }
+}
+async function findRefund(settings, nodes, payment, signal) {
+  for await (const found of findRefunds(settings, nodes, payment, signal)) {
+    if (found.reference === wholeMemo(payment.id)) {
+      return found;
     }
   }
   return void 0;
 }
-async function refund(settings, nodes, payAfter, payment, { signer, amount: part, signal }) {
-  const id = parseIntentId(typeof payment === "string" ? payment : payment.id);
-  const refuse = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, { id, detail });
-  const status = await fetchStatus(settings, nodes, id, signal, { all: true });
-  const { intent } = status;
-  if (status.state !== "settled" || intent?.kind !== "pay") {
-    throw refuse(status.state === "settled" ? "it is not a payment" : `it is ${status.state}, not settled`);
+async function underWay({ settings, nodes, time }, id, memo, signal) {
+  for (const { reference, text: text3 } of await settings.store.list()) {
+    const other = reference !== memo && reference.startsWith(stemOf(id)) ? parseIntentText(settings.network, text3) : void 0;
+    if (other?.kind === "pay" && other.expires + margin >= await time.now(signal)) {
+      const { next, taken } = await askNonces(nodes, other.from, signingKey(other), signal);
+      if (next !== 0n && other.nonce >= next && !taken.has(other.nonce)) {
+        return other.amount;
+      }
+    }
   }
-  const mint = mintOf(settings.network, intent.mint);
-  const amount = part === void 0 ? intent.amount : parseAmount(part, mint);
-  if (amount > intent.amount) {
-    const money = (base) => `${formatDecimal(base, mint.decimals)} ${mint.symbol}`;
-    throw refuse(`${money(amount)} is more than the ${money(intent.amount)} that it paid`);
+  return void 0;
+}
+async function earlierRefund(r, paid, memo, amount, signal) {
+  const { settings, nodes } = r;
+  const unseen2 = await underWay(r, paid.id, memo, signal);
+  let left = paid.intent.amount;
+  for await (const earlier of findRefunds(settings, nodes, paid, signal)) {
+    if (earlier.reference !== memo) {
+      left -= earlier.signed.amount < left ? earlier.signed.amount : left;
+    } else if (earlier.signed.amount !== amount) {
+      throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
+    } else {
+      return earlier;
+    }
   }
-  const memo = refundMemo(id);
-  const paid = { id, from: intent.from, intent, accepted: status.accepted };
-  const found = new Error("the payment has a refund");
+  if (amount > left) {
+    throw refusal(paid.id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, left)} that its other refunds leave`);
+  }
+  if (unseen2 !== void 0) {
+    throw refusal(paid.id, `its refund of ${money(settings, paid, unseen2)} may still arrive; repeat that call first, or let it expire`);
+  }
+  return void 0;
+}
+async function submit(r, paid, memo, amount, { signer, signal }) {
+  const found = new Error("the payment has this refund");
   let earlier;
   const check = async () => {
-    earlier = await findRefund(settings, nodes, paid, signal);
-    if (earlier !== void 0 && earlier.signed.amount !== amount) {
-      throw conflictError(settings.network, memo, earlier.id, earlier.signed, earlier.state);
-    }
+    earlier = await earlierRefund(r, paid, memo, amount, signal);
     if (earlier !== void 0) {
       throw found;
     }
   };
+  const { intent } = paid;
   const wish = { signer, from: intent.to, to: intent.from, mint: intent.mint, amount, memo, reference: memo, renew: true };
   try {
     await check();
-    return await payAfter(check)(wish, { signal });
+    return await r.payAfter(check)(wish, { signal });
   } catch (error) {
-    if (error !== found) {
-      throw error;
+    if (error === found) {
+      return earlier;
     }
-    return earlier;
+    const { sig, earlier: attempts } = await r.settings.store.get(memo) ?? {};
+    if (hasLostNonce(error) || sig === void 0 && attempts === void 0) {
+      await r.settings.store.delete(memo);
+    }
+    throw error;
   }
+}
+var hasLostNonce = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.code === "nonce_used" && error.context.unanimous;
+async function refund(r, payment, options) {
+  const { settings, nodes } = r;
+  const id = parseIntentId(typeof payment === "string" ? payment : payment.id);
+  const status = await fetchStatus(settings, nodes, id, options.signal, { all: true });
+  const { intent } = status;
+  if (status.state !== "settled" || intent?.kind !== "pay") {
+    throw refusal(id, status.state === "settled" ? "it is not a payment" : `it is ${status.state}, not settled`);
+  }
+  const paid = { id, from: intent.from, intent, accepted: status.accepted };
+  const amount = options.amount === void 0 ? intent.amount : parseAmount(options.amount, mintOf(settings.network, intent.mint));
+  if (amount > intent.amount) {
+    throw refusal(id, `${money(settings, paid, amount)} is more than the ${money(settings, paid, intent.amount)} that it paid`);
+  }
+  const attempt = () => submit(r, paid, refundMemo(id, `${options.reference ?? ""}`), amount, options);
+  return r.lock.run(id, () => attempt().catch((error) => hasLostNonce(error) ? attempt() : Promise.reject(error)));
 }
 
 // packages/client/dist/request.js
@@ -6219,24 +6372,6 @@ var NetworkTime = class {
       this.nodes.clockOffset = offset;
     }
     return BigInt(Math.floor(clock.now() / 1e3 + this.read.offset));
-  }
-};
-
-// packages/client/dist/lock.js
-var Lock = class {
-  tails = /* @__PURE__ */ new Map();
-  async run(name, task) {
-    const before = this.tails.get(name) ?? Promise.resolve();
-    const mine = before.then(task, task);
-    const tail = mine.catch(() => void 0);
-    this.tails.set(name, tail);
-    try {
-      return await mine;
-    } finally {
-      if (this.tails.get(name) === tail) {
-        this.tails.delete(name);
-      }
-    }
   }
 };
 
@@ -6698,83 +6833,6 @@ async function readWebhook(network, call, now) {
   }
 }
 
-// packages/client/dist/nonces.js
-var nonceWindow = 1024n;
-var margin = 60n;
-var Nonces = class {
-  settings;
-  nodes;
-  time;
-  lock = new Lock();
-  windows = /* @__PURE__ */ new Map();
-  // The nonces that this client has sent, with their intents' expiry: a node that is behind would offer them again.
-  sent = /* @__PURE__ */ new Map();
-  calls = 0;
-  constructor(settings, nodes, time) {
-    this.settings = settings;
-    this.nodes = nodes;
-    this.time = time;
-  }
-  /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
-  take(from, signer, keep, signal) {
-    const name = `${from} ${signer}`;
-    const call = ++this.calls;
-    return this.lock.run(name, async () => {
-      signal?.throwIfAborted();
-      let window = this.windows.get(name);
-      if (window === void 0 || window.calls < call) {
-        window = await this.read(from, signer, signal);
-        this.windows.set(name, window);
-      }
-      while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
-        window.next++;
-      }
-      if (window.next === 0n || window.next > window.last) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
-      }
-      const kept = await keep(window.next);
-      window.next++;
-      return kept;
-    });
-  }
-  /** Notes that a node has an intent. */
-  note(intent) {
-    const name = `${intent.from} ${signingKey(intent)}`;
-    this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent.expires));
-  }
-  /** Frees the nonce of a noted intent that has never left. */
-  forget(intent) {
-    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
-  }
-  async read(from, signer, signal) {
-    const { network, store } = this.settings;
-    const { calls } = this;
-    const now = await this.time.now(signal);
-    const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
-    const { floor, next, taken } = await this.nodes.ask({ path: path2, signal }, (a) => {
-      const [floor2, next2, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
-      const fits = next2 === 0n || next2 > floor2 && next2 <= floor2 + nonceWindow;
-      if (a.key("wallet") !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
-        throw a.wrong(`next ${next2} does not fit floor ${floor2}, or it is of another wallet`);
-      }
-      return { floor: floor2, next: next2, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next2 + BigInt(k)] : [])) };
-    });
-    const sent = this.sent.get(`${from} ${signer}`);
-    sent?.forEach((expires, nonce) => (nonce <= floor || expires + margin < now) && sent.delete(nonce));
-    for (const record of await store.list()) {
-      const intent = parseIntentText(network, record.text);
-      if (intent.expires + margin >= now) {
-        if (intent.from === from && signingKey(intent) === signer) {
-          taken.add(intent.nonce);
-        }
-      } else if (!record.named && record.sig === void 0 && record.earlier === void 0) {
-        await store.delete(record.reference);
-      }
-    }
-    return { calls, next, taken, last: floor + nonceWindow };
-  }
-};
-
 // packages/client/dist/sender.js
 var lanes = 2;
 var Sender = class {
@@ -6896,10 +6954,10 @@ function sendingError(error, id, reference) {
   if (doubts.length > 0) {
     return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error });
   }
-  const [refusal] = refusals;
-  if (refusal !== void 0) {
+  const [refusal2] = refusals;
+  if (refusal2 !== void 0) {
     const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
-    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal.context, unanimous }, { cause: error });
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2.context, unanimous }, { cause: error });
   }
   const attempts = isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED) ? error.context.attempts : [{ node: "", reason: error instanceof Error ? error.message : String(error) }];
   return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause: error });
@@ -7222,6 +7280,7 @@ function createParadoxClient(config) {
   const vault = new Vault(settings, nodes);
   const cancel = wish("cancel", createCancelIntent);
   const pay = wish("pay", createPayIntent);
+  const refunder = { settings, nodes, time, lock: new Lock(), payAfter: (check) => wish("pay", createPayIntent, check) };
   return Object.freeze({
     network,
     file,
@@ -7262,7 +7321,8 @@ function createParadoxClient(config) {
     findPayment: (request, options) => findPayment(settings, nodes, request, options),
     waitForPayment: (request, options) => waitForPayment(settings, nodes, request, options),
     readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
-    refund: (payment, options) => refund(settings, nodes, (check) => wish("pay", createPayIntent, check), payment, options),
+    refund: (payment, options) => refund(refunder, payment, options),
+    refunds: (payment, options) => findRefunds(settings, nodes, payment, options?.signal),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),

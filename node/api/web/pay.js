@@ -108,13 +108,25 @@ async function whenOpen(below, { signer: payer, to, mint }, pay) {
 const refundMemo = /^refund ([a-z2-7]{52})$/;
 
 /**
- * Fills in the form with the refund of a payment, and shows it. The person can lower the amount.
- * @param {import("./paradox.js").Payment} payment
+ * The references of the refunds that follow others, by the ids of their payments.
+ * @type {Map<string, string>}
  */
-export function fillRefund({ id, from, intent }) {
+const parts = new Map();
+
+/**
+ * Fills in the form with the refund of what is left of a payment, and shows it. The person can lower the amount.
+ * @param {import("./paradox.js").Payment} payment
+ * @param {import("./paradox.js").Refund[]} earlier are its refunds. They name the next one, so that all presses and
+ * tabs which have seen the same ones make one refund.
+ * @param {bigint} left
+ */
+export function fillRefund({ id, from, intent }, earlier, left) {
   const { symbol, decimals } = mintNamed(intent.mint);
   const memo = `refund ${id.slice("bafkrei".length)}`;
-  const values = { to: from, mint: symbol, amount: formatDecimal(intent.amount, decimals), memo };
+  const values = { to: from, mint: symbol, amount: formatDecimal(left, decimals), memo };
+  const ids = earlier.map((refund) => refund.id);
+  parts.set(id, ids.sort().join(" "));
+
   at("tab-pay").click();
   for (const [name, value] of Object.entries(values)) field(form, name).value = value;
   form.dispatchEvent(new Event("input"));
@@ -161,10 +173,11 @@ async function payOrRefund(payment, options) {
   if (intent?.kind !== "pay" || intent.from !== to || intent.to !== payer.address || intent.mint !== mint) {
     throw new Error("A refund goes back to its payer, in the same token. Change the note to make another payment.");
   }
-  return client.refund(id, { signer: payer, amount, ...options }).catch((error) => {
+  return client.refund(id, { signer: payer, amount, reference: parts.get(id), ...options }).catch((error) => {
     if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT)) throw error;
     const { amount: earlier = 0n, state } = error.context;
-    throw new Error(`This payment already has a refund of ${money(earlier, mint)}, whose state is ${state}.`);
+    const has = `This payment already has a refund of ${money(earlier, mint)}, whose state is ${state}.`;
+    throw new Error(`${has} For another one, press Refund beside the payment again.`);
   });
 }
 

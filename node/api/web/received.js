@@ -23,31 +23,40 @@ const search = /** @type {HTMLInputElement} */ (at("reference"));
 /** The height up to which payments are known. @type {number | undefined} */
 let known;
 
-/** The settled refunds that are known, by the ids of their payments. @type {Map<string, Refund>} */
-const refunds = new Map();
+/** The refunds of the payments that are refunded in full and for good, by their ids. @type {Map<string, Refund[]>} */
+const refunded = new Map();
 
 /**
- * Returns the refund of a payment. Where the node cannot tell, the attempt to refund it says so.
+ * Returns the refunds of a payment. Where the node cannot tell, the attempt to refund it says so.
  * @param {Payment} payment
  */
-async function refundOf(payment) {
-  const refund = refunds.get(payment.id) ?? (await client.findRefund(payment).catch(() => undefined));
-  if (refund?.state === "settled") refunds.set(payment.id, refund);
-  return refund;
+async function refundsOf(payment) {
+  const found = [];
+  try {
+    for await (const refund of client.refunds(payment)) found.push(refund);
+  } catch {
+    // Those that were found are shown.
+  }
+  return found;
 }
 
 /** @param {Payment} payment */
 async function drawPayment(payment) {
   const { id, from, intent } = payment;
-  const refund = await refundOf(payment);
-  const part = refund && refund.signed.amount < intent.amount ? ` ${money(refund.signed.amount, intent.mint)}` : "";
-  const action = refund
-    ? link(`${refund.state === "settled" ? "Refunded" : "Refunding"}${part}`, `${node}/intent/${refund.id}`, "good")
-    : button("Refund", () => fillRefund(payment));
+  const refunds = refunded.get(id) ?? (await refundsOf(payment));
+  const left = refunds.reduce((rest, { signed }) => rest - signed.amount, intent.amount);
+  if (left <= 0n && refunds.every(({ state }) => state === "settled")) refunded.set(id, refunds);
+
+  /** @type {HTMLElement[]} */
+  const actions = refunds.map(({ id: refund, state, signed }) => {
+    const part = signed.amount < intent.amount ? ` ${money(signed.amount, intent.mint)}` : "";
+    return link(`${state === "settled" ? "Refunded" : "Refunding"}${part}`, `${node}/intent/${refund}`, "good");
+  });
+  if (left > 0n) actions.push(button("Refund", () => fillRefund(payment, refunds, left)));
 
   const amount = make("b", "", money(intent.amount, intent.mint));
   const what = make("div", "", amount, make("span", "soft", intent.memo ?? "no reference"));
-  return make("li", "", what, link(short(from), `${node}/intent/${id}`, "mono"), action);
+  return make("li", "", what, link(short(from), `${node}/intent/${id}`, "mono"), ...actions);
 }
 
 /** @param {{ first: number, archives: readonly string[] }} missing */
@@ -79,7 +88,8 @@ const list = poll(
 
     if (signer?.address === to)
       showRows(at("received"), rows, memo ? "No settled payment has this reference." : "Nothing yet.");
-    return rows.some((row) => row.querySelector(".good")?.textContent?.startsWith("Refunding")) ? refundPause : undefined;
+    const links = rows.flatMap((row) => [...row.querySelectorAll(".good")]);
+    return links.some(({ textContent }) => textContent?.startsWith("Refunding")) ? refundPause : undefined;
   },
   (error) => showRows(at("received"), [], explain(error)),
 );

@@ -13,13 +13,14 @@ import type { NetworkEvent } from './events.js';
 import { Follower } from './follow.js';
 import type { Awaitable, Reached } from './follow.js';
 import type { Answer } from './json.js';
+import { Lock } from './lock.js';
 import { Nodes } from './nodes.js';
 import type { NodeState } from './nodes.js';
 import type { OutboxRecord } from './outbox.js';
 import { pages } from './pages.js';
 import { findPayments } from './payments.js';
 import type { Payment, PaymentFilter } from './payments.js';
-import { findRefund, refund } from './refund.js';
+import { findRefund, findRefunds, refund } from './refund.js';
 import type { Refund, RefundOptions } from './refund.js';
 import { checkRequest, findPayment, formatRequestLink, waitForPayment } from './request.js';
 import type { OpenRequest, PaidOptions, PaidState, PaymentIn, RequestInput } from './request.js';
@@ -167,10 +168,12 @@ export interface ParadoxClient {
     ((request: RequestInput, options?: PaidOptions<'settled'>) => Promise<Payment>);
   /** Checks the signature and the time of a call of a node's webhook, and returns its payments. */
   readonly readWebhook: (call: WebhookCall) => Promise<WebhookEvent>;
-  /** Pays a settled payment back to its payer, once: an earlier refund from any machine is returned as `resumed`. The fee comes on top. */
+  /** Pays a settled payment back to its payer, once for each reference: an earlier refund from any machine is returned as `resumed`. The fee comes on top. */
   readonly refund: (payment: string | { readonly id: string }, options: RefundOptions) => Promise<Refund>;
-  /** The refund of a payment that is settled or may settle. */
+  /** The refund without a reference, if it is settled or may settle. */
   readonly findRefund: (payment: Payment, options?: Abortable) => Promise<Refund | undefined>;
+  /** All refunds of a payment that are settled or may settle. */
+  readonly refunds: (payment: Payment, options?: Abortable) => AsyncGenerator<Refund, void, void>;
   /** The open asks; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
   readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
   /** The newest committee that the client has verified, in a proof or in the answers of its nodes. */
@@ -208,6 +211,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const vault = new Vault(settings, nodes);
   const cancel = wish<CancelInput, Intent>('cancel', createCancelIntent);
   const pay = wish('pay', createPayIntent);
+  const refunder = { settings, nodes, time, lock: new Lock(), payAfter: (check: () => Promise<void>) => wish('pay', createPayIntent, check) };
   return Object.freeze<ParadoxClient>({
     network,
     file,
@@ -248,7 +252,8 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     findPayment: <S extends PaidState>(request: RequestInput, options?: PaidOptions<S>) => findPayment(settings, nodes, request, options),
     waitForPayment: <S extends PaidState>(request: RequestInput, options?: PaidOptions<S>) => waitForPayment(settings, nodes, request, options),
     readWebhook: (call) => readWebhook(network, call, settings.clock.now()),
-    refund: (payment, options) => refund(settings, nodes, (check) => wish('pay', createPayIntent, check), payment, options),
+    refund: (payment, options) => refund(refunder, payment, options),
+    refunds: (payment, options) => findRefunds(settings, nodes, payment, options?.signal),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),

@@ -21,6 +21,19 @@ interface Window {
   next: bigint;
 }
 
+/** Asks a node for the nonces of a key: `next` is the lowest free one, or 0, and `taken` has those above it that are in use. */
+export function askNonces(nodes: Nodes, from: Key, signer: Key, signal?: AbortSignal): Promise<{ floor: bigint; next: bigint; taken: Set<bigint> }> {
+  const path = `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}`;
+  return nodes.ask({ path, signal }, (a) => {
+    const [floor, next, above] = [a.amount('floor'), a.amount('next'), a.textOr('taken', '')];
+    const fits = next === 0n || (next > floor && next <= floor + nonceWindow);
+    if (a.key('wallet') !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
+      throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
+    }
+    return { floor, next, taken: new Set([...above].flatMap((c, k) => (c === '1' ? [next + BigInt(k)] : []))) };
+  });
+}
+
 /** Nonces gives each intent a nonce of its own. Concurrent calls share one request to a node. */
 export class Nonces {
   private readonly lock = new Lock();
@@ -74,15 +87,7 @@ export class Nonces {
     const { network, store } = this.settings;
     const { calls } = this;
     const now = await this.time.now(signal);
-    const path = `/api/user/nonce?wallet=${from}${signer === from ? '' : `&signer=${signer}`}`;
-    const { floor, next, taken } = await this.nodes.ask({ path, signal }, (a) => {
-      const [floor, next, above] = [a.amount('floor'), a.amount('next'), a.textOr('taken', '')];
-      const fits = next === 0n || (next > floor && next <= floor + nonceWindow);
-      if (a.key('wallet') !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
-        throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
-      }
-      return { floor, next, taken: new Set([...above].flatMap((c, k) => (c === '1' ? [next + BigInt(k)] : []))) };
-    });
+    const { floor, next, taken } = await askNonces(this.nodes, from, signer, signal);
 
     // Once no header can hold an intent, its nonce is free, unless the network has used it and does not offer it.
     const sent = this.sent.get(`${from} ${signer}`);
