@@ -3,6 +3,7 @@ package traffic
 import (
 	"crypto/ed25519"
 	"errors"
+	"math"
 	"math/rand/v2"
 	"strconv"
 
@@ -178,14 +179,36 @@ func (g *Generator) spend(w, mint intent.Key, amount uint64) bool {
 
 func (g *Generator) gain(w, mint intent.Key, amount uint64) { g.position[Account{w, mint}] += amount }
 
-// part returns a random share of a wallet's balance without the fee, at most one in n. It returns 0 if the balance is 0.
+// Amounts are like prices in a shop, in whole tokens. A large loop exceeds the funds of a trader in TUSD.
+const (
+	maxPrice     = 50
+	maxLargeLoop = 2000
+)
+
+// price returns a random amount of at most so many tokens and so many base units, in whole cents where one
+// fits. limit must be positive.
+func (g *Generator) price(mint intent.Key, tokens, limit uint64) uint64 {
+	m, _ := g.cfg.Network.MintOf(mint) // the generator takes its mints from the network
+	cent := uint64(math.Pow10(max(int(m.Decimals)-2, 0)))
+	cents := tokens * uint64(math.Pow10(min(int(m.Decimals), 2)))
+
+	if limit < cent {
+		return 1 + g.rng.Uint64N(limit)
+	}
+	return cent * (1 + g.rng.Uint64N(min(cents, limit/cent)))
+}
+
+// anyPrice returns a price that depends on no balance.
+func (g *Generator) anyPrice(mint intent.Key) uint64 { return g.price(mint, maxPrice, intent.MaxInt/2) }
+
+// part returns a price that is at most one n-th of a wallet's balance without the fee, or 0 if it has too little.
 func (g *Generator) part(w, mint intent.Key, n uint64) uint64 {
 	most := g.position[Account{w, mint}] / n
 	most -= g.fee(most)
 	if most < 2 {
 		return 0
 	}
-	return 1 + g.rng.Uint64N(most-1)
+	return g.price(mint, maxPrice, most-1)
 }
 
 func (g *Generator) sessionKey(trader int) ed25519.PrivateKey {

@@ -78,7 +78,12 @@ func (g *Generator) issue(scenario Scenario, issuer *Wallet) (name string, step 
 func (g *Generator) loop() {
 	ring := g.traders(3 + g.rng.IntN(4))
 	mint := g.mint()
-	amount := 1 + g.rng.Uint64N(4*g.position[Account{ring[0].Public(), mint}]+1)
+	tokens := uint64(maxPrice)
+	if g.rng.IntN(20) == 0 {
+		tokens = maxLargeLoop
+	}
+
+	amount := g.price(mint, tokens, 4*g.position[Account{ring[0].Public(), mint}]+1)
 	for _, w := range ring {
 		if g.position[Account{w.Public(), mint}] < g.fee(amount) {
 			return
@@ -172,21 +177,20 @@ func (g *Generator) session() {
 	at := g.rng.IntN(len(g.cfg.Wallets.Traders))
 	w := &g.cfg.Wallets.Traders[at]
 	owner, mint := w.Public(), g.mint()
-	volume := g.part(owner, mint, 8)
-	if g.sessions[at] || volume < 100 {
+	amount := g.part(owner, mint, 160)
+	if g.sessions[at] || amount == 0 {
 		return
 	}
 	g.sessions[at] = true
 	key := g.sessionKey(at)
 	session := public(key)
 	opened := g.add(Step{Scenario: "session", AskOf: -1, Key: w.Key, Intent: intent.Intent{
-		Kind: intent.Session, From: owner, To: &session, Mint: &mint, MaxVolume: volume,
+		Kind: intent.Session, From: owner, To: &session, Mint: &mint, MaxVolume: 20 * amount,
 		Actions: []intent.Action{"buy", "cancel", "pay"}, Nonce: g.nonce(owner, owner),
 	}})
 
 	var paid []Precondition
 	for range 2 + g.rng.IntN(6) {
-		amount := volume / 20
 		to := g.traders(2)
 		payee := to[0].Public()
 		if payee == owner {
@@ -235,7 +239,7 @@ func (g *Generator) moneyComes() {
 func (g *Generator) depositComes() {
 	w := g.traders(1)
 	mint := g.mint()
-	amount := 1 + g.rng.Uint64N(1000)
+	amount := g.anyPrice(mint)
 	poor := &g.cfg.Wallets.Poor[g.rng.IntN(len(g.cfg.Wallets.Poor))]
 	g.gain(w[0].Public(), mint, amount)
 	s := g.pay(poor, w[0].Public(), mint, amount)
@@ -256,7 +260,7 @@ func (g *Generator) expiry() {
 	g.expiries++
 	from, mint := w.Public(), g.mint()
 	to := g.traders(1)[0].Public()
-	s := g.pay(w, to, mint, 1+g.rng.Uint64N(1000))
+	s := g.pay(w, to, mint, g.anyPrice(mint))
 	g.nonces[Signer{from, from}]--
 	s.Scenario, s.Life, s.Outcome, s.Code = "expiry", expiryLife, Drop, intent.Expired
 	if last, ok := g.lastOf[from]; ok {
@@ -271,7 +275,7 @@ func (g *Generator) withdrawn() {
 	from, mint, other := w.Public(), g.cfg.Network.Mints[0].Mint, g.cfg.Network.Mints[1].Mint
 	nonce := g.nonce(from, from)
 	asked := g.add(Step{Scenario: "cancel", AskOf: -1, Key: w.Key, Outcome: Drop, Code: intent.Cancelled, Intent: intent.Intent{
-		Kind: intent.Ask, From: from, Mint: &mint, Amount: 1 + g.rng.Uint64N(1000), Item: other.String(), Quantity: 1, Nonce: nonce,
+		Kind: intent.Ask, From: from, Mint: &mint, Amount: g.anyPrice(mint), Item: other.String(), Quantity: 1, Nonce: nonce,
 	}})
 	g.add(Step{Scenario: "cancel", AskOf: -1, Key: w.Key, After: []Precondition{{asked, Pooled}}, Intent: intent.Intent{
 		Kind: intent.Cancel, From: from, Nonce: nonce,
