@@ -23,21 +23,22 @@ import (
 	"github.com/phantom-paradox/paradox/node/keys"
 )
 
-const description = `Paradox is a decentralised netting network on Solana: wallets sign intents, nodes gossip them,
-agree on one batch per round, net it, and settle the net on chain.
+const description = `Paradox is a payment network on Solana that sets payments off against each other.
 
-  paradox testnet up                      run a whole network on this machine
-  paradox init --network URL --hash HASH  join a network by the address of any of its nodes
-  paradox help COMMAND                    explain a command
+  paradox testnet up              run a whole network on this machine
+  paradox init --network URL      join a network by the address of a node
+  paradox wallet new              create a wallet
+  paradox wallet fund             get test money
+  paradox deposit 50 TUSD         move tokens into the vault
+  paradox pay 1.5 TUSD KEY        pay a wallet
+  paradox balance                 show what you have
+  paradox history                 list your payments
+  paradox withdraw 10 TUSD        take tokens out of the vault
+  paradox run                     run a node of your own
+  paradox status                  show what it is doing
+  paradox doctor                  find what is wrong, and what to do
 
-  paradox wallet new                      create a wallet
-  paradox deposit 50 TUSD                 move tokens into the vault
-  paradox pay 1.5 TUSD KEY                pay a wallet
-  paradox balance                         show what you have
-
-  paradox run                             run a node of your own
-  paradox status                          show what it is doing
-  paradox doctor                          find what is wrong, and what to do
+paradox help COMMAND explains a command. All of them are listed below.
 
 Exit codes: 0 done; 1 the operation failed; 2 bad input: a flag, a file or a setting that you can fix; 3 the node, or
 every RPC endpoint, does not answer; 4 unhealthy, or a check found a difference; 5 a home, key or port is in use.
@@ -52,7 +53,7 @@ type cli struct {
 	Pay      intentPayCmd      `cmd:"" group:"Money:" short-for:"intent pay" help:"Pay a wallet."`
 	Balance  walletBalanceCmd  `cmd:"" group:"Money:" short-for:"wallet balance" help:"Show a wallet's balances."`
 	Deposit  walletDepositCmd  `cmd:"" group:"Money:" short-for:"wallet deposit" help:"Move tokens into the vault."`
-	Withdraw walletWithdrawCmd `cmd:"" group:"Money:" short-for:"wallet withdraw" help:"Withdraw what was requested."`
+	Withdraw walletWithdrawCmd `cmd:"" group:"Money:" short-for:"wallet withdraw" help:"Take tokens out of the vault."`
 
 	Wallet   walletCmd   `cmd:"" group:"Money:" help:"Manage keys, deposits and withdrawals."`
 	Intent   intentCmd   `cmd:"" group:"Money:" help:"Sign intents and submit them to a node."`
@@ -101,6 +102,7 @@ type app struct {
 	environ         []string
 	userDir         string
 	tty             bool                         // standard error is a terminal
+	outTTY          bool                         // outTTY is set if standard output is a terminal.
 	readSecret      func(string) (string, error) // reads from the terminal at standard input without echo; nil: standard input is not a terminal
 	restoreTerminal func()                       // turns the echo of the terminal on again after an interrupted readSecret; nil: nothing to do
 	columns         func() int                   // width of the output terminal; nil: wordwrap.DefaultColumns
@@ -131,9 +133,10 @@ func newSystemApp(version string) *app {
 		tty: term.IsTerminal(int(os.Stderr.Fd())), columns: func() int { return columns(os.Stdout) }, self: self, version: version, now: time.Now, sealWork: keys.SealWork,
 	}
 
+	a.outTTY = term.IsTerminal(int(os.Stdout.Fd()))
 	if hyperlink.Supported(a.environ) {
 		a.logLinks = a.tty
-		if term.IsTerminal(int(os.Stdout.Fd())) {
+		if a.outTTY {
 			a.links = new(hyperlink.Links)
 		}
 	}

@@ -164,11 +164,6 @@ func usageText(err error, args []string) string {
 	}
 
 	text := err.Error()
-	if p, ok := errors.AsType[*kong.ParseError](err); ok && strings.HasPrefix(text, "unexpected argument") &&
-		strings.HasSuffix(p.Context.Command(), "withdraw <mint>") {
-		return text + "; a withdrawal has two steps: `paradox wallet request AMOUNT MINT`, " +
-			"and then `paradox withdraw MINT --wait`"
-	}
 	if flag, rest, ok := strings.Cut(text, ": expected "); ok && strings.HasSuffix(rest, "(<EOL>)") {
 		return flag + " needs a value"
 	}

@@ -133,6 +133,7 @@ func (q nodeAddress) explainUnreachable(err error) error {
 	case q.Node != "":
 		return fmt.Errorf("%w; is a node running there, and is --node its API?", err)
 	default:
-		return fmt.Errorf("%w; `paradox run` starts the home's own node, --home or --node names another", err)
+		return fmt.Errorf("%w; `paradox run` starts the home's own node, --home or --node names another, "+
+			"and so does the line `export PARADOX_HOME=…` that paradox testnet up prints", err)
 	}
 }

@@ -35,6 +35,8 @@ type shell struct {
 	secret func(string) (string, error) // of the terminal; nil: there is none
 	ctx    context.Context              // of the commands; nil: the test's
 	now    int64                        // of the commands, in unix seconds; 0: 1,800,000,000
+
+	terminal bool // terminal is set if both outputs are one.
 }
 
 // testVersion is the version of the program that the tests run.
@@ -50,6 +52,7 @@ func (s *shell) run(args ...string) (code int, out, err string) {
 	a := &app{
 		in: strings.NewReader(s.in), out: &o, err: &e, readSecret: s.secret, links: s.links, environ: s.env,
 		userDir: s.home, self: "/nowhere/paradox", version: testVersion, sealWork: quickWork, now: s.clock,
+		tty: s.terminal, outTTY: s.terminal,
 	}
 
 	ctx := s.ctx

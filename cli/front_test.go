@@ -34,8 +34,6 @@ func TestShortNamesAreTheSameCommands(t *testing.T) {
 	if got, want := strings.Join(found, " "), "pay balance deposit withdraw"; got != want {
 		t.Errorf("got the short names %q, want %q", got, want)
 	}
-
-	newShell(t).expect(exitUsage, "paradox wallet request AMOUNT MINT", "withdraw", "5", "TUSD")
 }
 
 func TestHelpIsACommand(t *testing.T) {
@@ -59,6 +57,7 @@ func frontOf(t *testing.T, d *scriptedNode, prefix string) *httptest.Server {
 	t.Helper()
 	mux := http.NewServeMux()
 	mux.HandleFunc("/api/", d.serve)
+	mux.HandleFunc("/api/faucet", http.NotFound)
 	mux.HandleFunc("/network.json", func(w http.ResponseWriter, _ *http.Request) { w.Write(d.founder.file.JSON()) })
 	mux.HandleFunc("/api/network", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprintf(w, `{"hash":%q}`, d.founder.file.Hash())

@@ -50,6 +50,8 @@ type submitFlags struct {
 	Timeout     time.Duration `default:"2m" help:"Time limit for submitting and waiting; a window adds to the default."`
 
 	Wait string `enum:",confirmed,accepted,settled" default:"" help:"${help_wait}" placeholder:"STATE"`
+
+	verboseFlag `embed:""`
 }
 
 // signFlags are the flags of commands that sign an intent.
@@ -80,6 +82,10 @@ type intentSubmitter struct {
 
 	// askIsOver is set if the ask of a buy is sold or dropped, so that a refusal will not pass.
 	askIsOver bool
+	// brief is set if the output leaves out what only programs and auditors need.
+	brief bool
+	// entries has the wallets whose entries the vault has and the node has not counted.
+	entries map[intent.Key]bool
 }
 
 // payee returns the key of a wallet that gets something, which can be given as a contact's name; "" stays so.
@@ -126,6 +132,9 @@ func (h submitFlags) open(ctx context.Context, a *app, offline bool) (*intentSub
 	}
 
 	k := &intentSubmitter{a: a, config: c, file: file, net: file.Intents(), flags: h.nodeAddress}
+	k.brief = h.brief(a)
+	k.entries = map[intent.Key]bool{}
+
 	endpoint := ""
 	if list := append(c.Chain.RPC, file.RPC...); len(list) > 0 {
 		endpoint = list[0]
@@ -320,8 +329,11 @@ func (k *intentSubmitter) explainLostAnswer(err error, list []*intent.Signed) er
 
 // submit submits intents. With --wait it retries while the node may accept the refused ones soon.
 func (h submitFlags) submit(ctx context.Context, k *intentSubmitter, list []*intent.Signed) ([]client.Result, error) {
-	if h.Wait == "" || k.askIsOver {
+	if k.askIsOver {
 		return k.node.Submit(ctx, list)
+	}
+	if h.Wait == "" {
+		return k.submitCounted(ctx, list)
 	}
 	return k.node.SubmitRetrying(ctx, list, func(results []client.Result) {
 		for _, r := range results {
@@ -433,12 +445,12 @@ func (k *intentSubmitter) print(list []submitResult) error {
 	}
 	return k.a.print(v, func(w io.Writer) {
 		for n := range list {
-			list[n].text(w)
+			list[n].text(w, k.brief)
 		}
 	})
 }
 
-func (h *submitResult) text(w io.Writer) {
+func (h *submitResult) text(w io.Writer, brief bool) {
 	if h.State == "" {
 		return // the error has the reason
 	}
@@ -456,6 +468,10 @@ func (h *submitResult) text(w io.Writer) {
 	if line := progressText(h.Progress); line != "" && h.Progress.Next != "" {
 		fmt.Fprintln(w, line)
 	}
+	if brief {
+		return
+	}
+
 	if h.Height > 0 {
 		fmt.Fprintf(w, "height %d, batch %s\n", h.Height, h.Batch)
 	}
@@ -494,6 +510,8 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 	case r.Closing:
 		remedy = "nothing was paid; pay again once the payee has done one of the two"
 
+	case r.Code == intent.NoEntry && k.entries[lackingEntry(r, i)]:
+		remedy = "the vault has the entry, and the node has not counted it yet; repeat the command later"
 	case r.Code == intent.NoEntry && r.Field == "to" && i.To != nil:
 		remedy = fmt.Sprintf("nothing was paid; open one with paradox wallet open %s %s, or let the payee deposit, and pay again", i.To, mint)
 	case r.Code == intent.NoEntry:

@@ -115,8 +115,9 @@ func (s signFlags) retryLimit(signed *intent.Signed) string {
 	return ", until " + until + " UTC or until a command has shown its end"
 }
 
-// sendRetrying sends a wish. With --wait it does so again while the node may soon take what it refuses,
-// and lets other commands have the outbox in between. The time limit begins anew after the question.
+// sendRetrying sends a wish. It does so again while a deposit is under way, or with --wait while the node may
+// soon take what it refuses. Other commands can have the outbox in between. The time limit begins anew after
+// the question.
 func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i intent.Intent) (client.Sent, error) {
 	limited, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -142,9 +143,12 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 				last.Signed, last.Err = sent.Signed, client.ErrUncertain
 			}
 			return last, nil // the earlier refusal says more than the end of the time
-		case s.Wait == "" || k.askIsOver || !sent.Retryable():
+		case k.askIsOver || !sent.Retryable():
 			return sent, nil
-		case last.Code == "":
+		case s.Wait == "" && !k.awaitsEntry(limited, sent.Result, &i):
+			return sent, nil
+		case s.Wait == "" || last.Code != "": // the user has been told
+		case !k.brief || !k.awaitsEntry(limited, sent.Result, &i):
 			k.a.note("%s: %s; submitting it again for up to %s\n", sent.Code, k.inSymbols(sent.Detail), s.Timeout)
 		}
 
@@ -187,7 +191,7 @@ func (k *intentSubmitter) confirmAndSign(ctx context.Context, yes bool, i *inten
 	if err != nil {
 		return nil, errInput.Wrap(err)
 	}
-	if err := k.a.confirm(ctx, yes, func(w io.Writer) { showText(w, text, i) }); err != nil {
+	if err := k.a.confirm(ctx, yes, func(w io.Writer) { k.show(w, text, i) }); err != nil {
 		return nil, err
 	}
 	return intent.Sign(k.key, k.net, *i)

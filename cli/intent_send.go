@@ -43,7 +43,7 @@ func (s intentSendCmd) Run(ctx context.Context, a *app) error {
 	show := func(w io.Writer) {
 		for _, i := range list {
 			text, _ := i.Text(k.net) // cannot fail: the signature was verified over the text
-			showText(w, text, &i.Intent)
+			k.show(w, text, &i.Intent)
 			fmt.Fprintln(w)
 		}
 	}
@@ -111,6 +111,8 @@ func (s intentShowCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 	defer k.close()
+	k.brief = false // this command is the request for details
+
 	st, err := k.node.IntentAtMembers(ctx, id)
 	if err != nil {
 		return k.explainUnreachable(err)

@@ -24,8 +24,9 @@ type intentPayCmd struct {
 }
 
 func (intentPayCmd) Help() string {
-	return `The text that is shown is what is signed, byte by byte. The network's fee comes on top. A payment that is not
-covered waits until it is, or until it expires.
+	return `A terminal shows a summary; with --verbose, and in a script, the text that is shown is what is signed, byte by
+byte. The network's fee comes on top. The command waits for a first deposit that the network has not counted yet. A
+payment that is not covered stays pending until it is, or until it expires.
 
 Each command is one payment. If its answer is lost, or --wait ends before the payment does, the next equal command
 continues it and says so, until the payment expires or a command has shown its end. A script gives --reference, with

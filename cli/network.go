@@ -68,7 +68,8 @@ func readFounded(path string, parse func([]byte) (*network.File, error)) (*netwo
 	b, err := bounded.ReadFile(path, network.MaxFileBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, badInput("there is no network file at %s; --network FILE names one, --home DIR a home that has one. "+
-			"To try it all without one: paradox testnet up", path)
+			"If paradox testnet up is running, enter the line `export PARADOX_HOME=…` that it has printed; "+
+			"otherwise paradox init --network URL joins a network, and paradox testnet up starts one", path)
 	}
 	if err != nil {
 		return nil, errInput.Wrap(err)

@@ -25,6 +25,8 @@ type initCmd struct {
 	Bootstrap []string `setting:"p2p.bootstrap" help:"Peers to dial besides the file's." placeholder:"MULTIADDR"`
 
 	RPC []string `name:"rpc" aliases:"chain-rpc" setting:"chain.rpc" help:"Solana RPC endpoints." placeholder:"URL"`
+
+	verboseFlag `embed:""`
 }
 
 func (initCmd) Help() string {
@@ -84,7 +86,7 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 			return err
 		}
 		answer := initAnswer{Home: home, RemoteNode: config.RedactNetwork(source.Node)}
-		return printInit(a, c, f, answer, needs, fetched)
+		return i.printInit(a, c, f, answer, needs, fetched)
 	})
 }
 
@@ -105,7 +107,9 @@ func (i initCmd) makeHome(
 }
 
 // printInit reports a new home. needs is why its node cannot reach Solana yet, or nil.
-func printInit(a *app, c *config.Loaded, f *network.File, answer initAnswer, needs error, fetched bool) error {
+func (i initCmd) printInit(
+	a *app, c *config.Loaded, f *network.File, answer initAnswer, needs error, fetched bool,
+) error {
 	if needs != nil {
 		answer.NeedsRPC = needs.Error()
 	}
@@ -115,6 +119,12 @@ func printInit(a *app, c *config.Loaded, f *network.File, answer initAnswer, nee
 
 	return a.print(answer, func(w io.Writer) {
 		printHome(w, answer.Home, c.Hash != "")
+		if i.brief(a) {
+			fmt.Fprintf(w, "\nThe node's own keys matter only to operators: paradox keys show --home %s\n\n", c.Home)
+		} else {
+			printNodeKeys(w, answer.Home)
+		}
+
 		if fetched && needs == nil && len(c.Chain.RPC) == 0 {
 			printFetchedEndpoints(w, f)
 		}
@@ -182,7 +192,9 @@ func printHome(w io.Writer, home *setup.Home, hashChecked bool) {
 		fmt.Fprintln(w, "No founder has signed the network file: the hash is all that tells it from another. "+
 			"Compare it with what others told you.")
 	}
+}
 
+func printNodeKeys(w io.Writer, home *setup.Home) {
 	fmt.Fprintf(w, "\nmember key  %s\nVRF key     %s\npeer        %s\nfee payer   %s\n\n",
 		home.Public.Member, home.VRF, home.Peer, home.FeePayer)
 }

@@ -39,11 +39,13 @@ func TestTheReadmesExample(t *testing.T) {
 	}
 }
 
-// The README's limits are those of a new network, and its costs are what `paradox bench settlement` prints without flags.
+// The README's limits are those of a new network, and the documented costs are what `paradox bench settlement` prints.
 func TestTheReadmesFigures(t *testing.T) {
 	readme, err := os.ReadFile("../README.md")
 	must(t, err)
-	text := strings.Join(strings.Fields(string(readme)), " ")
+	costs, err := os.ReadFile("../docs/performance.md")
+	must(t, err)
+	text := strings.Join(strings.Fields(string(readme)+string(costs)), " ")
 	var c settlementbench.Costs
 	must(t, json.Unmarshal([]byte(newShell(t).expect(0, "", "bench", "settlement", "--json")), &c))
 
@@ -58,7 +60,7 @@ func TestTheReadmesFigures(t *testing.T) {
 		strings.Join(strings.Fields(c.Table()), " "),
 	} {
 		if !strings.Contains(text, want) {
-			t.Errorf("README.md does not have %q, which is what the code has", want)
+			t.Errorf("neither README.md nor docs/performance.md has %q, which is what the code has", want)
 		}
 	}
 }

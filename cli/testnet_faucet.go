@@ -3,8 +3,6 @@ package cli
 import (
 	"cmp"
 	"context"
-	"crypto/rand"
-	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
@@ -168,46 +166,4 @@ func (t testnetFaucetCmd) serve(ctx context.Context, a *app, f *faucet.Faucet) e
 	}
 
 	return f.Serve(ctx, ln)
-}
-
-type walletFundCmd struct {
-	Faucet   string `arg:"" help:"The faucet's address: http://HOST:PORT"`
-	Home     string `help:"Directory of the key; default: ~/.paradox." placeholder:"DIR"`
-	keyFlags `embed:""`
-	Timeout  time.Duration `default:"5m" help:"Time limit for the command."`
-}
-
-func (walletFundCmd) Help() string {
-	return `Test funds only; the operators of a test network publish its faucet's address. Only your wallet's address is
-sent, and nothing is signed.`
-}
-
-func (w walletFundCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
-	if !isHTTP(w.Faucet) {
-		return badInput("%q is not the address of a faucet, which looks like http://HOST:PORT", w.Faucet)
-	}
-	to, err := w.address(ctx, a, c, "")
-	if err != nil {
-		return err
-	}
-
-	var id [16]byte
-	if _, err := rand.Read(id[:]); err != nil {
-		return fmt.Errorf("drawing an id: %w", err)
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, w.Timeout)
-	defer cancel()
-	g, err := faucet.Ask(ctx, w.Faucet, to, hex.EncodeToString(id[:]))
-	var no *faucet.Refusal
-	switch {
-	case errors.As(err, &no) && no.RetryAfter > 0:
-		return fmt.Errorf("the faucet gives nothing now (%s): %w; ask again in %s", no.Code, err, no.RetryAfter)
-	case errors.As(err, &no):
-		return fmt.Errorf("the faucet gives nothing (%s): %w", no.Code, err)
-	case err != nil:
-		return fmt.Errorf("%w; is it http://HOST:PORT of a paradox testnet faucet that runs?", err)
-	}
-
-	return a.print(g, func(out io.Writer) { printGift(out, g) })
 }

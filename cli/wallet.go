@@ -34,7 +34,7 @@ type walletCmd struct {
 	Open        walletOpenCmd        `cmd:"" help:"Open an entry in the vault for any wallet, so that it can be paid."`
 	Request     walletRequestCmd     `cmd:"" help:"Request a withdrawal."`
 	Cancel      walletCancelCmd      `cmd:"" help:"Cancel a withdrawal request."`
-	Withdraw    walletWithdrawCmd    `cmd:"" help:"Withdraw what was requested. This needs no node and no permission."`
+	Withdraw    walletWithdrawCmd    `cmd:"" help:"Take tokens out of the vault. This needs no node and no permission."`
 	Close       walletCloseCmd       `cmd:"" help:"Close an entry, and return its rent to the payer."`
 	ReceiveOnly walletReceiveOnlyCmd `cmd:"" help:"Let an entry only be paid, so that no quorum can debit it."`
 	Move        walletMoveCmd        `cmd:"" help:"Move everything to the network that succeeds this one."`
@@ -121,7 +121,7 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 		return nil, err
 	}
 
-	a.hidden = endpoints
+	a.hidden = append(a.hidden, endpoints...)
 	t.site = explorer.New(t.file.Cluster, endpoints[0])
 	t.pool, err = chainrpc.New(ctx, chainrpc.Config{Endpoints: endpoints, Genesis: solana.Hash(t.file.Cluster)})
 	switch {
@@ -298,7 +298,8 @@ func (t *vaultClient) faucetHint(to intent.Key) string {
 	case explorer.Public(t.file.Cluster):
 		return fmt.Sprintf(" (SOL: https://faucet.solana.com; both, where %s has a faucet: paradox wallet fund URL)", t.file.Name)
 	}
-	return fmt.Sprintf(" (on a network of paradox testnet up: paradox testnet fund %s --home DIR, with its home; where %s has a faucet: paradox wallet fund URL)", to, t.file.Name)
+	return fmt.Sprintf(" (paradox wallet fund asks the node's faucet, and paradox wallet fund URL another; "+
+		"on a network of paradox testnet up, paradox testnet fund %s --home DIR pays any wallet)", to)
 }
 
 // printTransactions prints the transactions that landed.

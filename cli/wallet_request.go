@@ -45,21 +45,9 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
-		if e.Requested == vault.ReceiveOnly {
-			return fmt.Errorf("entry %d is receive-only, so all of it is requested; paradox wallet withdraw %s takes it, "+
-				"and paradox wallet receive-only %[2]s --off ends that", e.Number, m.Symbol)
-		}
-
-		base := e.Available
-		if r.Amount != "all" {
-			if base, err = draft.Amount(r.Amount, m); err != nil {
-				return err
-			}
-		}
-
-		if base == 0 || base > e.Available {
-			return fmt.Errorf("%w: entry %d holds %s; request at most that, or all",
-				holder.ErrInsufficient, e.Number, formatAmount(e.Available, m))
+		base, err := requestable(r.Amount, m, e)
+		if err != nil {
+			return err
 		}
 
 		taken, err := t.request(ctx, r.holder(t, m), m, e, base, r.Yes, func(w io.Writer) {
@@ -71,6 +59,27 @@ func (r walletRequestCmd) Run(ctx context.Context, a *app) error {
 		}
 		return r.answer(ctx, t, m, e.Number, taken)
 	})
+}
+
+// requestable returns an amount, or all, in base units if it can be requested of an entry.
+func requestable(amount string, m intent.Mint, e *vault.Entry) (base uint64, err error) {
+	if e.Requested == vault.ReceiveOnly {
+		return 0, fmt.Errorf("entry %d is receive-only, so all of it is requested; paradox wallet withdraw %s takes it, "+
+			"and paradox wallet receive-only %[2]s --off ends that", e.Number, m.Symbol)
+	}
+
+	base = e.Available
+	if amount != "all" {
+		if base, err = draft.Amount(amount, m); err != nil {
+			return 0, err
+		}
+	}
+
+	if base == 0 || base > e.Available {
+		return 0, fmt.Errorf("%w: entry %d holds %s; request at most that, or all",
+			holder.ErrInsufficient, e.Number, formatAmount(e.Available, m))
+	}
+	return base, nil
 }
 
 // request asks for an amount of an entry, after the user has seen what becomes of an earlier request.

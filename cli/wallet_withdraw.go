@@ -15,6 +15,7 @@ import (
 )
 
 type walletWithdrawCmd struct {
+	Amount           string  `arg:"" optional:"" help:"In the mint's own unit, or all; default: what is requested."`
 	Mint             string  `arg:"" optional:"" help:"The mint's symbol or key."`
 	Entry            *uint32 `help:"The entry's number; default: the wallet's first." placeholder:"N"`
 	Wait             bool    `help:"Wait until it can be taken, for up to --timeout."`
@@ -24,13 +25,19 @@ type walletWithdrawCmd struct {
 }
 
 func (walletWithdrawCmd) Help() string {
-	return `Pays what was requested, or what is there of it, to the wallet's associated token account. It needs an RPC
-endpoint and the network file, and no node. An incomplete settlement that is in the way is taken back and dropped once
-its drop time has passed. For wrapped SOL it then closes the token account, which unwraps all that it holds.`
+	return `With an amount, it requests that as paradox wallet request does, waits for up to --timeout until the vault
+releases it, and withdraws it. With the mint alone, it withdraws what was requested, or what is there of it.
+
+The tokens go to the wallet's associated token account. It needs an RPC endpoint and the network file, and no node. An
+incomplete settlement that is in the way is taken back and dropped once its drop time has passed. For wrapped SOL it
+then closes the token account, which unwraps all that it holds.`
 }
 
 func (c walletWithdrawCmd) Run(ctx context.Context, a *app) error {
-	if err := c.check("MINT", c.Mint); err != nil {
+	if c.Mint == "" { // a single argument is the mint
+		c.Amount, c.Mint = c.Mint, c.Amount
+	}
+	if err := c.check("[AMOUNT] MINT", c.Mint); err != nil {
 		return err
 	}
 	return c.withKeys(ctx, a, func(ctx context.Context, t *vaultClient) error {
@@ -43,7 +50,15 @@ func (c walletWithdrawCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		if c.Amount != "" {
+			return c.requestAndWithdraw(ctx, t, m, e)
+		}
+
 		h := c.holder(t, m)
+		if a.tty {
+			h.Waiting = a.withdrawalProgress()
+		}
+
 		r, err := h.Withdrawable(ctx, m, e, c.Wait)
 		if err != nil {
 			return err
@@ -64,10 +79,14 @@ func (c walletWithdrawCmd) Run(ctx context.Context, a *app) error {
 			return withTransaction(err)
 		}
 
-		return a.print(t.transferView(m, paid, e.Number), func(w io.Writer) {
-			fmt.Fprintf(w, "withdrew %s to %s\n", formatAmount(paid, m), to)
-			t.printTransactions(w)
-		})
+		return t.printWithdrawn(h, m, paid, e.Number)
+	})
+}
+
+func (t *vaultClient) printWithdrawn(h *holder.Holder, m intent.Mint, paid uint64, entry uint32) error {
+	return t.a.print(t.transferView(m, paid, entry), func(w io.Writer) {
+		fmt.Fprintf(w, "withdrew %s to %s\n", formatAmount(paid, m), destination(h, m))
+		t.printTransactions(w)
 	})
 }
 

@@ -456,6 +456,7 @@ func (r *running) startNodes(ctx context.Context) error {
 	members := r.settings.members()
 	r.screen.say("all nodes are ready: %s, %s; status page: %s", plural.Count(members, "member"), plural.Count(len(r.nodes)-members, "observer"), r.nodes[0].Address())
 	r.screen.say("try it in a browser, with a practice wallet and test money: %s", page)
+	r.screen.say("to use it from the command line, enter this in another terminal:\n\n    %s\n", exportLine(r.home))
 	r.screen.say("home: %s; a node of yours joins with its %s", r.home, networkFile)
 	if r.gateway != nil { // It names its public address once strangers can reach it.
 		return nil

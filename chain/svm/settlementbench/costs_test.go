@@ -11,18 +11,18 @@ func defaults() Rates {
 	return Rates{Signature: 5000, Price: 1000, Units: 500_000, RentPerByte: 6960, Members: 7, Interval: 30, Wallets: []int{10, 100, 1000, 3000}}
 }
 
-// TestReadmeComparison: the README's figures are those that the command prints.
-func TestReadmeComparison(t *testing.T) {
+// TestDocumentedComparison holds the figures of docs/performance.md against those that the command prints.
+func TestDocumentedComparison(t *testing.T) {
 	c, err := defaults().Compute()
 	if err != nil {
 		t.Fatal(err)
 	}
-	b, err := os.ReadFile("../../../README.md")
+	b, err := os.ReadFile("../../../docs/performance.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(b), c.Table()) {
-		t.Fatalf("README.md does not have the table that `paradox bench settlement` prints:\n%s", c.Table())
+		t.Fatalf("docs/performance.md does not have the table that `paradox bench settlement` prints:\n%s", c.Table())
 	}
 }
 

@@ -41,6 +41,9 @@ type Holder struct {
 
 	// Unwrap makes withdrawals pay plain SOL. It is for entries of wrapped SOL only.
 	Unwrap bool
+
+	// Waiting is called before each pause of a withdrawal. It may be nil.
+	Waiting func(Status)
 }
 
 // Address returns the wallet's address.

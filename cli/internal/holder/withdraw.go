@@ -130,6 +130,9 @@ func (h *Holder) persist(ctx context.Context, poll func() (Status, error), take 
 			race.Lost()
 		}
 
+		if h.Waiting != nil {
+			h.Waiting(s)
+		}
 		if err := pause(ctx); err != nil {
 			return fmt.Errorf("%w, but %s: %w", ErrNotYet, s.When(), err)
 		}

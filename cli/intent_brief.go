@@ -1,0 +1,80 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// verboseFlag is the flag of commands that show less at a terminal than they print for a script.
+type verboseFlag struct {
+	Verbose bool `help:"At a terminal, also show the details that a script gets."`
+}
+
+// brief reports whether a person reads all of the command's output, and has not asked for details.
+func (f verboseFlag) brief(a *app) bool { return a.tty && a.outTTY && !f.Verbose }
+
+// show prints an intent that is about to be signed or submitted.
+func (k *intentSubmitter) show(w io.Writer, text string, i *intent.Intent) {
+	if !k.brief {
+		showText(w, text, i)
+		return
+	}
+
+	line := func(name, value string) { fmt.Fprintln(w, strings.TrimSpace(fmt.Sprintf("%-9s%s", name, value))) }
+	for n, field := range briefFields(k.net, i) {
+		if n == 0 || field[1] != "" {
+			line(field[0], field[1])
+		}
+	}
+
+	line("network", k.net.Name)
+	line("expires", formatMoment(i.Expires))
+	fmt.Fprintln(w, "--verbose shows the exact text that is signed.")
+}
+
+// briefFields returns the names and values of an intent's fields, its kind first. Those that it lacks are empty.
+func briefFields(n *intent.Network, i *intent.Intent) [][2]string {
+	money := func(base uint64) string {
+		if base == 0 || i.Mint == nil {
+			return ""
+		}
+
+		m, _ := n.MintOf(*i.Mint) // the intent has a text, so the network has its mint
+
+		return formatAmount(base, m)
+	}
+
+	item := i.Item
+	if key, err := intent.ParseKey(item); err == nil && i.Quantity > 0 {
+		m, _ := n.MintOf(key) // as above
+		item = formatAmount(i.Quantity, m)
+	}
+
+	what := money(i.Amount)
+	if i.Kind == intent.Cancel {
+		what = fmt.Sprintf("the intent with nonce %d", i.Nonce)
+	}
+
+	var actions []string
+	for _, action := range i.Actions {
+		actions = append(actions, string(action))
+	}
+
+	return [][2]string{
+		{string(i.Kind), what}, {"item", item}, {"ask", textOf(i.Ask)}, {"to", textOf(i.To)}, {"fee", money(i.Fee)},
+		{"limit", money(i.MaxVolume)}, {"actions", strings.Join(actions, ", ")}, {"memo", i.Memo},
+		{"from", i.From.String()}, {"signer", textOf(i.Signer)},
+	}
+}
+
+// textOf returns the text of an optional value, or "" if it is absent.
+func textOf[T fmt.Stringer](v *T) string {
+	if v == nil {
+		return ""
+	}
+
+	return (*v).String()
+}

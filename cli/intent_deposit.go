@@ -1,0 +1,79 @@
+package cli
+
+import (
+	"context"
+	"time"
+
+	"github.com/phantom-paradox/paradox/chain/vault"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// entryWait bounds the question to the cluster whether an entry exists.
+const entryWait = 5 * time.Second
+
+// lackingEntry returns the wallet that a refusal for want of an entry is about.
+func lackingEntry(r client.Result, i *intent.Intent) intent.Key {
+	if r.Field == "to" && i.To != nil {
+		return *i.To
+	}
+
+	return i.From
+}
+
+// awaitsEntry reports whether an intent is refused for want of an entry that the vault already has. The
+// network counts that entry, and the deposit that opened it, as soon as the cluster has finalised them.
+func (k *intentSubmitter) awaitsEntry(ctx context.Context, r client.Result, i *intent.Intent) bool {
+	if r.Code != intent.NoEntry || r.Closing || i.Mint == nil {
+		return false
+	}
+
+	owner := lackingEntry(r, i)
+	if k.entries[owner] {
+		return true
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, entryWait)
+	defer cancel()
+
+	t, err := (vaultFlags{}).open(ctx, k.a)
+	if err != nil {
+		return false // the node's refusal stands
+	}
+	defer t.pool.Close()
+
+	acc, err := t.wallet.Account(ctx, owner, *i.Mint)
+	if err != nil || !acc.Open || acc.Entry.Requested == vault.Everything {
+		return false
+	}
+
+	k.entries[owner] = true
+	k.a.note("waiting some seconds until the network has counted the deposit or the new entry of %s\n", owner)
+
+	return true
+}
+
+// submitCounted submits intents, and again while one of them awaits an entry.
+func (k *intentSubmitter) submitCounted(ctx context.Context, list []*intent.Signed) ([]client.Result, error) {
+	for {
+		results, err := k.node.Submit(ctx, list)
+		if err != nil {
+			return nil, err
+		}
+
+		waits := false
+		for n, r := range results {
+			waits = waits || k.awaitsEntry(ctx, r, &list[n].Intent)
+		}
+
+		if !waits {
+			return results, nil
+		}
+
+		select {
+		case <-time.After(resendPause):
+		case <-ctx.Done():
+			return results, nil
+		}
+	}
+}
