@@ -134,6 +134,8 @@ type Activity struct {
 	Changes uint64          `json:"changes"`
 	Mints   []Saving        `json:"mints"`
 	Heights []ActivityPoint `json:"heights"`
+
+	Confirmed int64 `json:"confirmed_ms,omitempty"`
 }
 
 // Saving compares the gross and net volume of a mint.

@@ -180,6 +180,7 @@ schemas:
     view: The certificate's view.
   Activity:
     changes: The number of balance changes that settled the intents.
+    confirmed_ms: The median time for which the last 256 confirmed intents waited at this node for their confirmation, in milliseconds. It is omitted until the node has seen one, and so without a window.
     height: The last height that is counted.
     heights: The last 60 settled heights, oldest first.
     intents: The number of settled intents.

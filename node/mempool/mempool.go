@@ -122,6 +122,7 @@ type Pool struct {
 	pending  map[intent.ID]writing // neither pooled nor unknown
 	replaced []Location            // records that no entry has any more; the next Forget returns them
 	arrivals uint64                // entries that were pooled so far
+	waits    recentWaits
 }
 
 // New makes a pool with the records on disk. A record that does not decode is an error, since the pool has written it.
@@ -253,6 +254,10 @@ func (p *Pool) hold(ids []intent.ID, height uint64, now int64, confirmed bool) {
 
 	slices.SortFunc(list, byArrival) // neighbours in the indexes follow each other, so their nodes are in the processor's cache
 	for _, e := range list {
+		if confirmed && !e.Confirmed && e.Received > 0 {
+			p.waits.add(now - e.Received)
+		}
+
 		p.touch(e.wallet)
 		p.indexes.remove(e)
 		p.setStuck(e, false)

@@ -30,7 +30,7 @@ func (rd *Reader) Activity(ctx context.Context) (*wire.Activity, error) {
 		return nil, err
 	}
 	out := &wire.Activity{Since: t.Since, Height: t.Height, Intents: t.Intents, Legs: t.Legs, Changes: t.Changes,
-		Mints: []wire.Saving{}, Heights: []wire.ActivityPoint{}}
+		Mints: []wire.Saving{}, Heights: []wire.ActivityPoint{}, Confirmed: rd.Pool.ConfirmationWait()}
 	for _, v := range t.Volumes {
 		m, _ := rd.Net.MintOf(v.Mint)
 		out.Mints = append(out.Mints,
