@@ -77,7 +77,7 @@ async function servedNetting (height) {
   return [...row.matchAll(/class="netting"><span>(.*?)</g)].map((m) => m[1]).join('\n') || 'no money'
 }
 
-const heightAbove = (page, height) => page.waitForFunction((h) => Number(document.getElementById('height').textContent) > h, height)
+const heightAbove = (page, height) => page.waitForFunction((h) => Number(document.querySelector('#height, #rounds a')?.textContent) > h, height)
 
 const settledAbove = (page, height) => page.waitForFunction((h) => [...document.querySelectorAll('#rounds tr')].some((tr) =>
   Number(tr.cells[0].textContent) > h && tr.cells[5]?.textContent === 'settled'), height)
@@ -93,9 +93,9 @@ test('rounds come in live, as the API has them', bounded, async (t) => {
       }
     }
   })
-  await page.goto(address)
+  await page.goto(address + '/rounds')
   await page.waitForFunction(() => window.streaming)
-  await page.waitForSelector('#charts .tile')
+  await page.waitForSelector('#rounds .bar') // only the script draws it
   await heightAbove(page, 0)
   const first = Math.max(...(await rows(page)).map((r) => r.height || 0))
 
@@ -121,13 +121,15 @@ test('rounds come in live, as the API has them', bounded, async (t) => {
   }
   assert.deepEqual(shown.map((r) => r.height), shown.map((r) => r.height).sort((a, b) => b - a), 'the newest is first')
   await picture(page, 'live')
+  const [last, older] = await page.evaluate(() => [document.querySelector('#rounds tr:last-child a').textContent, document.getElementById('older').search])
+  assert.equal(older, `?after=${last}`)
   assert.deepEqual(errors, [])
   assert.deepEqual(requests.filter((url) => new URL(url).origin !== address), [], 'requests to other origins')
 })
 
 test('health, peers and the node itself are shown', bounded, async (t) => {
   const { page, errors } = await look(t, { colorScheme: 'dark' })
-  await page.goto(address)
+  await page.goto(address + '/health')
   await live(page)
   await page.waitForFunction(() => document.querySelectorAll('#peer-list li:not(.empty)').length >= 4)
   const health = await api('/health')
@@ -136,10 +138,51 @@ test('health, peers and the node itself are shown', bounded, async (t) => {
   const [verdict, banner] = await page.evaluate(() => [document.getElementById('verdict').innerText, document.getElementById('banner').className])
   assert.match(verdict, /^(healthy|degraded: |unhealthy: )/i)
   assert.ok(banner.endsWith(' ' + verdict.split(':')[0].toLowerCase()))
-  assert.equal(await page.innerText('h1'), (await api('/api/network')).name)
+  const broken = await page.$$eval('#checks b', (all) => all.filter((b) => {
+    const name = document.createRange()
+    name.selectNodeContents(b)
+    return name.getClientRects().length > 1
+  }).map((b) => b.textContent))
+  assert.deepEqual(broken, [], 'names of checks on two lines')
   assert.equal(await page.innerText('#role'), (await api('/api/status')).member)
   await picture(page, 'dark')
   assert.deepEqual(errors, [])
+})
+
+test('the first page is for newcomers', bounded, async (t) => {
+  const { page, errors } = await look(t)
+  await page.goto(address)
+  const { name, hash } = await api('/api/network')
+  assert.equal(await page.innerText('h1'), name)
+  assert.equal(await page.locator('#checks, #peer-list, #pool, #rounds').count(), 0, "parts of the operator's tabs")
+  await page.locator('#savings li', { hasText: /never moved/ }).first().waitFor()
+  await page.locator('#charts .tile', { hasText: /Time to a confirmation[\d.]+ m?s/ }).waitFor()
+
+  await page.waitForSelector('#payments a')
+  const [path, text] = await page.$eval('#payments a', (a) => [a.pathname, a.textContent])
+  const { intent } = await api(path.replace('/intent/', '/api/intents/'))
+  const [amount, symbol] = text.replaceAll('\u202f', '').split(' ')
+  assert.deepEqual([intent.kind, Number(intent.amount)], ['pay', Math.round(amount * { TUSD: 1e6, GEM: 1 }[symbol])])
+  await page.waitForFunction((old) => document.querySelector('#payments a').pathname !== old, path)
+
+  assert.equal(await page.innerText('#join-node'), `paradox init --network ${address} --hash ${hash} && paradox run`)
+  assert.equal(await page.isVisible('#join-akash'), false)
+  await picture(page, 'first')
+  assert.deepEqual(errors, [])
+})
+
+test('a public testnet says how to join it, and a network with a window how soon it confirms', bounded, async (t) => {
+  const { page } = await look(t)
+  const join = { node: 'paradox run --init --network http://a.example', akash: 'paradox akash sdl', wallet: 'http://a.example/wallet' }
+  const window = { height: 1, intents: 0 }
+  for (const [path, more] of [['/api/status', { join, window }], ['/api/activity', { confirmed_ms: 21 }]]) {
+    const json = { ...await api(path), ...more }
+    await page.route(address + path, (route) => route.fulfill({ json }))
+  }
+  await page.goto(address)
+  await page.locator('#charts .tile', { hasText: 'Time to a confirmation21 ms' }).waitFor()
+  const shown = { node: await page.innerText('#join-node'), akash: await page.innerText('#join-akash:visible'), wallet: await page.getAttribute('#join-wallet a', 'href') }
+  assert.deepEqual(shown, join)
 })
 
 test('an answer that is lost is no end', bounded, async (t) => {
@@ -198,8 +241,8 @@ const ahead = 1_000_000
 
 // lie answers all that the page asks with the node's own answers, poisoned, and serves it without its policy: nothing
 // but the page's own care keeps the texts from being markup.
-async function lie (page) {
-  await page.route(address + '/', async (route) => {
+async function lie (page, document) {
+  await page.route(address + document, async (route) => {
     const response = await route.fetch()
     const headers = response.headers()
     delete headers[policy]
@@ -208,13 +251,15 @@ async function lie (page) {
   let loaded
   let lists = 0
   const asked = new Promise((resolve) => { loaded = resolve })
-  for (const path of ['/api/network', '/api/status', '/health', '/api/rounds?**', '/api/peers?**', '/api/stats', '/api/activity']) {
+  for (const path of ['/api/network', '/api/status', '/health', '/api/rounds?**', '/api/peers?**', '/api/stats', '/api/activity', '/api/batches/**']) {
     await page.route(address + path, async (route) => {
-      if (path === '/api/rounds?**') loaded()
+      if (route.request().isNavigationRequest()) return route.fallback()
+      if (path === '/api/batches/**') return route.fulfill({ json: { intents: [{ id: hostile, intent: { kind: 'pay', from: hostile, to: hostile, mint: hostile, amount: hostile } }] } })
+      if (path === '/api/rounds?**' || path === '/api/peers?**') loaded()
       if (path === '/api/rounds?**' && ++lists > 2) return // the stream has ended, and a poll would correct its round
       const response = await route.fetch()
       const answer = await response.json()
-      if (path === '/api/status') answer.why = 'x'
+      if (path === '/api/status') Object.assign(answer, { why: 'x', join: { node: 'x', akash: 'x', wallet: 'x' } })
       if (path === '/health') answer.checks[0].remedy = 'x'
       if (answer.bootstrap) answer.bootstrap.push({ address: 'x', connected: false, attempts: 1, error: 'x' })
       await route.fulfill({ status: 200, contentType: 'application/json', body: JSON.stringify(poison(answer)) })
@@ -233,17 +278,24 @@ async function lie (page) {
 }
 
 test('what the network says is text, never markup', bounded, async (t) => {
-  for (const width of [1280, 320]) {
+  const pages = {
+    '/': ['#why', '#verdict', '#payments a', '#join-node', '#join-akash'],
+    '/rounds': ['#rounds td:nth-child(2)', '#rounds td:nth-child(6)'],
+    '/health': ['#leader', '#why', '#role', '#digest', '#verdict', '#checks b', '#checks em', '#peer-list .wide', '#peer-list .error']
+  }
+  for (const [width, [path, places]] of [1280, 320].flatMap((w) => Object.entries(pages).map((p) => [w, p]))) {
     const { page, requests } = await look(t, { viewport: { width, height: 800 } })
-    await lie(page)
-    await page.goto(address, { waitUntil: 'load' })
-    const places = ['#leader', '#why', '#role', '#digest', '#verdict', '#checks b', '#checks em', '#rounds td:nth-child(2)', '#rounds td:nth-child(6)', '#peer-list .wide', '#peer-list .error']
+    await lie(page, path)
+    await page.goto(address + path, { waitUntil: 'load' })
     for (const place of places) {
       await page.waitForFunction(([at, text]) => document.querySelector(at)?.textContent.includes(text), [place, markup])
     }
-    // The round of the stream stays when the list, which does not have it, comes after it.
-    await page.waitForFunction(() => document.querySelectorAll('#rounds tr').length > 1)
-    assert.equal((await rows(page))[0].height, ahead)
+    if (path === '/') assert.equal(await page.getAttribute('#join-wallet a', 'href'), address + '/wallet')
+    if (path === '/rounds') {
+      // The round of the stream stays when the list, which does not have it, comes after it.
+      await page.waitForFunction(() => document.querySelectorAll('#rounds tr').length > 1)
+      assert.equal((await rows(page))[0].height, ahead)
+    }
     assert.ok(!(await page.content()).includes(turned), 'a text turns the direction of its surroundings')
     const made = await page.evaluate(() => ({
       hostile: window.hostile,
@@ -253,9 +305,11 @@ test('what the network says is text, never markup', bounded, async (t) => {
       classes: [...document.querySelectorAll('[class]')].filter((e) => /[<>"]/.test(e.className)).length
     }))
     assert.deepEqual(made, { hostile: undefined, images: ['./assets/icon.svg'], scripts: ['./assets/app.js'], handlers: 0, classes: 0 })
-    assert.deepEqual(requests.filter((url) => url.includes('hostile')), [])
-    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth) <= width, `scrolls sideways at ${width}`)
-    await picture(page, 'hostile-' + width)
+    assert.deepEqual(requests.filter((url) => url.endsWith('/hostile.png')), [])
+    assert.ok(await page.evaluate(() => document.documentElement.scrollWidth) <= width, `${path} scrolls sideways at ${width}`)
+    await picture(page, `hostile-${path.slice(1)}-${width}`)
+    await page.unrouteAll({ behavior: 'ignoreErrors' })
+    await page.close()
   }
 })
 
@@ -280,7 +334,7 @@ async function moved () {
 test('a round shows its picture, its settlement and its intents; a wallet its receipts', bounded, async (t) => {
   for (const [width, colorScheme] of [[1280, 'light'], [390, 'dark']]) {
     const { page, errors, requests } = await look(t, { viewport: { width, height: 844 }, colorScheme })
-    await page.goto(address)
+    await page.goto(address + '/rounds')
     await live(page)
     await settledAbove(page, 0)
     const round = await moved()
@@ -419,7 +473,7 @@ test('a file that proves nothing is refused with a sentence', bounded, async (t)
 
 test('a new height leaves focus and selection where they are', bounded, async (t) => {
   const { page } = await look(t)
-  await page.goto(address)
+  await page.goto(address + '/rounds')
   await live(page)
   await heightAbove(page, 0)
   await page.waitForSelector('#rounds a')
@@ -476,7 +530,7 @@ test('a wallet page that cannot read the network file says so', bounded, async (
 test('a phone shows all of it without scrolling sideways', bounded, async (t) => {
   for (const width of [390, 320]) {
     const { page, errors } = await look(t, { viewport: { width, height: 844 }, isMobile: true, hasTouch: true, deviceScaleFactor: 2 })
-    await page.goto(address)
+    await page.goto(address + '/rounds')
     await live(page)
     await settledAbove(page, 0)
     const wide = await page.evaluate((w) => [...document.querySelectorAll('body *')].filter((e) => e.getBoundingClientRect().right > w + 0.5)
@@ -489,6 +543,12 @@ test('a phone shows all of it without scrolling sideways', bounded, async (t) =>
     assert.ok(counts.length > 0)
     for (const c of counts) assert.equal(c.after, `" ${c.word}${c.n === '1' ? '' : 's'}"`, c.n)
     await picture(page, 'phone-' + width)
+    for (const [path, ready] of [['/', '#payments a'], ['/health', '#peer-list .wide']]) {
+      await page.goto(address + path)
+      await page.waitForSelector(ready)
+      await fits(page, width)
+      await picture(page, `phone-${path.slice(1)}-${width}`)
+    }
     assert.deepEqual(errors, [])
   }
 })
@@ -514,9 +574,12 @@ test('without scripts the page shows the node too', bounded, async (t) => {
   await page.goto(address)
   assert.ok(Number(await page.innerText('#height')) >= before.height)
   assert.match(await page.innerText('#verdict'), /^(healthy|degraded|unhealthy)/i)
+  assert.match(await page.innerText('#join'), /address as URL:\s+paradox init --network URL --hash \w+/)
+  await page.goto(address + '/health')
   assert.ok(await page.locator('#checks li').count() > 0)
   assert.match(await page.innerText('#peer-list'), /needs scripts/)
   assert.notEqual(await page.innerText('#role'), await page.innerText('#role-more'))
+  await page.goto(address + '/rounds')
   const [row] = await rows(page)
   assert.ok(row.height >= before.height)
   assert.match(row.netting, /^(\d+ % of \d.* \w+|no money)/)

@@ -1,19 +1,22 @@
-// The status page: everything that the network says becomes a text node, never markup.
+// The pages Status, Heights and Health, each with the parts that it has. Everything that the network says becomes a text
+// node, never markup.
+import { newestPayments, showJoin } from "./front.js";
 import { poll } from "./poll.js";
 import { shareStream } from "./stream.js";
 
 (() => {
-  const shown = 12; // rounds
+  const shown = document.getElementById("rounds") ? 50 : 12; // rounds: a page of them, or those that may have the newest payments
   const rounds = new Map(); // by height
   const names = new Map(); // members by key
   const mints = new Map(); // by key
+  let windowed = false; // whether the network has a window
   let asked = 0; // how often the list of rounds was asked for
   const heard = new Map(); // by height: what asked was when the stream told of it
   const kept = 100; // heights in heard
   const at = (id) => document.getElementById(id);
   // What turns the direction of the text around it, or is no text at all, is shown as a mark: it could forge its surroundings.
   const plain = (text) => String(text).replace(/[\u0000-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g, "\ufffd");
-  const say = (id, text) => { const e = at(id), t = plain(text); if (e.textContent !== t) e.textContent = t; };
+  const say = (id, text) => { const e = at(id), t = plain(text); if (e && e.textContent !== t) e.textContent = t; };
   const make = (tag, cls, ...kids) => {
     const e = document.createElement(tag);
     if (cls) e.className = cls;
@@ -40,6 +43,7 @@ import { shareStream } from "./stream.js";
   };
   // list shows items by their keys. An item that is there already is patched and stays where it is; of two with one key only one is.
   const list = (parent, items) => {
+    if (!parent) return;
     const had = new Map([...parent.children].map((e) => [e.dataset.key, e]));
     const keys = new Set(items.map((e) => e.dataset.key));
     for (const e of [...parent.children]) if (had.get(e.dataset.key) !== e || !keys.has(e.dataset.key)) e.remove();
@@ -86,7 +90,9 @@ import { shareStream } from "./stream.js";
     say("role-more", s.voting === "observer" ? (s.synced ? "in sync" : "catching up") : s.voting);
     say("why", s.why || "");
     say("digest", s.state_digest);
+    windowed ||= Boolean(s.window);
     if (s.window) showWindow(s.window);
+    if (at("join")) showJoin(s);
   }
 
   function showWindow(w) {
@@ -101,7 +107,7 @@ import { shareStream } from "./stream.js";
   }
 
   function showHealth(h) {
-    if (!Array.isArray(h.checks)) return;
+    if (!Array.isArray(h.checks) || !at("banner")) return;
     at("banner").className = "banner " + known(h.status);
     const ill = h.checks.filter((c) => c.status !== "healthy").map((c) => c.name);
     say("verdict", ill.length ? h.status + ": " + ill.join(", ") : h.status);
@@ -145,8 +151,31 @@ import { shareStream } from "./stream.js";
   function showRounds(fresh) {
     const newest = [...rounds.values()].sort((a, b) => b.header.height - a.header.height).slice(0, shown);
     for (const h of rounds.keys()) if (!newest.some((r) => r.header.height === h)) rounds.delete(h);
-    if (newest.length) list(at("rounds"), newest.map((r) => row(r, r.header.height === fresh)));
+    showPayments();
+    if (!newest.length || !at("rounds")) return;
+    list(at("rounds"), newest.map((r) => row(r, r.header.height === fresh)));
+    const last = Number(newest.at(-1).header.height);
+    Object.assign(at("older"), { href: "?after=" + last, hidden: newest.length < shown || last <= 1 });
   }
+
+  function paymentRow({ id, intent, time }) {
+    const mint = mints.get(intent.mint);
+    const link = make("a", "", units(number(intent.amount), mint?.decimals || 0) + " " + (mint?.symbol ?? ""));
+    link.href = "intent/" + encodeURIComponent(id);
+    const when = make("span", "soft", ago(time));
+    when.dataset.time = Number(time);
+    return keyed(id, make("li", "", make("span", "", link), make("span", "mono", short(intent.from) + " → " + short(intent.to)), when));
+  }
+
+  // The list is read at most every two seconds, so that a person can follow it.
+  let listing = 0;
+  const showPayments = poll(async () => {
+    if (!at("payments")) return;
+    await new Promise((resume) => setTimeout(resume, Math.max(0, listing + 2000 - Date.now())));
+    listing = Date.now();
+    const payments = await newestPayments([...rounds.values()].sort((a, b) => b.header.height - a.header.height), ask);
+    list(at("payments"), payments.length ? payments.map(paymentRow) : [make("li", "empty", "The last heights have no payment.")]);
+  }, () => live(false));
 
   // A list is older than what the stream has said since it was asked for.
   function showList(answer, mine) {
@@ -240,10 +269,15 @@ import { shareStream } from "./stream.js";
     // A rate needs the height before; heights within one second share it.
     const rate = a.heights.map((p, i) => (i === 0 ? null : p.intents / Math.max(1, p.time - a.heights[i - 1].time)));
     const time = (field) => a.heights.map((p) => p[field] || null);
+    const final = a.heights.map((p) => (p.decided_ms && p.final_ms ? p.decided_ms + p.final_ms : null));
+    // Without a window, the decision of a height is what confirms its payments.
+    const title = "Time to a confirmation";
+    const confirmed = a.confirmed_ms &&
+      keyed("confirmed", make("div", "tile", make("h3", "", title), make("p", "big", seconds(a.confirmed_ms)), make("p", "more", "the median of the last payments")));
     list(at("charts"), [
-      chart("rate", "Intents a second", rate, (v) => (v < 10 ? v.toFixed(1) : String(Math.round(v)))),
-      chart("decided", "Time to decided", time("decided_ms"), seconds),
-      chart("final", "Decided to final", time("final_ms"), seconds)
+      windowed ? confirmed : chart("confirmed", title, time("decided_ms"), seconds),
+      chart("final", "Time to final on Solana", final, seconds),
+      chart("rate", "Intents a second", rate, (v) => (v < 10 ? v.toFixed(1) : String(Math.round(v))))
     ].filter(Boolean));
   }
 
@@ -265,6 +299,7 @@ import { shareStream } from "./stream.js";
     try { showStatus(await ask("/api/status")); } catch (e) { live(false); }
   }
   async function count() {
+    if (!at("charts")) return;
     try { showActivity(await ask("/api/activity")); } catch (e) { live(false); }
   }
   async function look() {
@@ -274,8 +309,9 @@ import { shareStream } from "./stream.js";
   async function all() {
     try {
       const mine = ++asked;
+      const own = at("peer-list") ? [null, "/api/peers?limit=200", "/api/stats"] : ["/api/rounds?limit=" + shown, null, null];
       const [network, status, health, newest, peers, stats] = await Promise.all(
-        ["/api/network", "/api/status", "/health", "/api/rounds?limit=" + shown, "/api/peers?limit=200", "/api/stats"].map(ask));
+        ["/api/network", "/api/status", "/health", ...own].map((path) => (path ? ask(path) : {})));
       for (const m of network.members || []) names.set(m.key, m.name);
       for (const m of network.mints || []) mints.set(m.mint, m);
       showStatus(status);
@@ -299,10 +335,10 @@ import { shareStream } from "./stream.js";
     const on = (kind, fn) => events.addEventListener(kind, (e) => { try { fn(JSON.parse(e.data)); } catch (err) { console.error(kind, err); } });
     on("round", onRound);
     on("settled", (e) => { onRound(e); later(); });
-    on("confirmed", showWindow);
+    on("confirmed", (w) => { showWindow(w); later(); });
     on("voided", (w) => say("window-void", "Confirmations of height " + w.height + " are void."));
     on("pool", (p) => { showPool(p); soon(); });
-    on("peer", async () => { try { showPeers(await ask("/api/peers?limit=200")); } catch (e) { live(false); } });
+    if (at("peer-list")) on("peer", async () => { try { showPeers(await ask("/api/peers?limit=200")); } catch (e) { live(false); } });
     on("health", showHealth);
   });
   poll(async () => {

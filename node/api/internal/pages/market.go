@@ -30,6 +30,7 @@ func (s *Site) roundsPage(ctx context.Context, r *http.Request, l *leaf) error {
 	}
 	l.Title, l.Raw, l.Rounds, l.Next = "Heights", "/api/rounds", list.Rounds, list.Next
 	l.Paged, l.Notice = cursor(r) != "", list.Notice
+	l.Live = !l.Paged
 	return nil
 }
 
@@ -124,6 +125,11 @@ func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	}
 	l := s.newLeaf()
 	l.Title, l.Raw, l.Health, l.Again = "Health", "/health", h, h.Status != wire.Healthy
+	l.Live = true
+	if l.Status, err = s.Source.Status(ctx); err != nil {
+		l.Status = nil // the checks say why
+	}
+
 	status := http.StatusOK
 	if h.Status == wire.Unhealthy {
 		status = http.StatusServiceUnavailable

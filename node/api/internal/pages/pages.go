@@ -30,6 +30,7 @@ type leaf struct {
 	Raw                  string // the same as JSON
 	Paged                bool   // not the first page of a list
 	Again                bool   // it will change soon
+	Live                 bool   // Live is set if the page's script keeps it up to date.
 	Problem, Remedy      string
 	Link                 string // where else to look
 	Notice               string // Notice names the heights that a list lacks.

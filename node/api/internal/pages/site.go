@@ -138,9 +138,6 @@ const Policy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src
 // pageTime bounds how long a page waits for the node's answers.
 const pageTime = 3 * time.Second
 
-// pageRounds is how many rounds the page shows.
-const pageRounds = 12
-
 func when(seconds int64) string { return time.Unix(seconds, 0).UTC().Format("2006-01-02 15:04:05 UTC") }
 
 // countOf returns a number with its noun, in the plural unless n is 1.
@@ -199,9 +196,6 @@ func (s *Site) showPage(w http.ResponseWriter, r *http.Request) {
 
 	if l.Activity, err = s.Source.Activity(ctx); err != nil {
 		l.Activity = nil
-	}
-	if rounds, err := s.Source.Rounds(ctx, wire.Page{Limit: pageRounds}); err == nil {
-		l.Rounds = rounds.Rounds
 	}
 
 	if n, err := s.Source.Network(ctx); err == nil {
