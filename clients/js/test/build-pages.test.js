@@ -85,13 +85,15 @@ const followed = {
     assert.match(said, /pass 2/, said);
     assert.match(said, /fail 0/, said);
   },
-  'shop.md': (said) => {
+  'shop.md': async (said) => {
     for (const order of ['order 21', 'order 22']) {
       assert.match(said, new RegExp(`${order} is served to \\w+`), said);
       assert.match(said, new RegExp(`${order}: wallet.settled`), said);
     }
     assert.match(said, /order 21 is refunded/, said);
     assert.match(said, /the refund of order 22 is settled/, said);
+    const [link] = /http\S+wallet#pay:/.exec(said);
+    assert.equal((await fetch(new URL('api/faucet', link))).status, 200, 'the faucet from which the checkout has its practice wallet');
   },
 };
 
@@ -112,7 +114,7 @@ test('a page names each file that the reader has to save', () => {
 });
 
 for (const [page, check] of Object.entries(followed)) {
-  test(`docs/build/${page}`, bounded, async () => { check(await follow(page)); });
+  test(`docs/build/${page}`, bounded, async () => { await check(await follow(page)); });
 }
 
 test('docs/build/shop.md and x402.md on a network with a window', bounded, async () => {
@@ -121,7 +123,7 @@ test('docs/build/shop.md and x402.md on a network with a window', bounded, async
   mkdirSync(cwd);
   writeFileSync(join(cwd, 'package.json'), '{}'); // or npm installs into the directory above
   await follow('first-payment.md', cwd, '--window 5s');
-  followed['shop.md'](await follow('shop.md', cwd));
+  await followed['shop.md'](await follow('shop.md', cwd));
   const said = await follow('x402.md', cwd);
   assert.match(said, /402 Payment Required[^]*200 \{"forecast":"sunny"\}/, said);
   assert.match(said, /4020 200 \{"forecast":"sunny"\}\n4021 200 \{"forecast":"windy"\}/, said);

@@ -373,12 +373,19 @@ test('a checkout says who and what for as text, expires, leads back, and ends wi
   };
   const link = linkTo(payee, request);
   const visitor = await onPhone(t, link);
-  await sees(visitor, '#checkout-label', 'Café <b>Rosa</b>');
-  await sees(visitor, '#checkout-to', payee.signer.address);
+  await sees(visitor, '#checkout-claim', "The link's own claim");
+  assert.equal(await visitor.getByRole('heading', { level: 1 }).innerText(), 'Café <b>Rosa</b>');
+  assert.doesNotMatch(await visitor.innerText('body'), /\w{32}/, 'a key or a hash in view');
   await sees(visitor, '#checkout-details', /Two coffees & a cake\ufffdPay by/);
   const app = new URL(await visitor.getByRole('link', { name: 'Open in Phantom' }).getAttribute('href'));
   assert.equal(decodeURIComponent(app.pathname), `/ul/browse/${link}`);
   await picture(visitor, 'checkout-labelled');
+  await visitor.locator('#checkout-summary', { hasText: payee.signer.address.slice(-4) }).click();
+  await sees(visitor, '#checkout-to', payee.signer.address);
+  await sees(visitor, '#checkout-keys', client.network.hash);
+  await picture(visitor, 'checkout-unfolded');
+  await visitor.evaluate(() => { location.hash = ''; });
+  await visitor.getByRole('heading', { name: client.network.name, exact: true }).waitFor();
 
   const late = await onPhone(t, linkTo(payee, { ...request, expires: new Date(Date.now() - 1000) }));
   await sees(late, '#checkout-title', 'This request has expired');
@@ -390,7 +397,8 @@ test('a checkout says who and what for as text, expires, leads back, and ends wi
   await picture(page, 'checkout-connected');
   await press(page, 'Pay');
   await page.locator('#checkout-title', { hasText: /^Paid$/ }).waitFor();
-  assert.match(await page.locator('#checkout-details').textContent(), new RegExp(`Paid0.1 TUSDNetwork fee0.0001 TUSDPaid by${payer.signer.address}Date.*Receiptbafkrei`));
+  assert.match(await page.locator('#checkout-details').textContent(), /Paid0.1 TUSDNetwork fee0.0001 TUSDDate/);
+  assert.match(await page.locator('#checkout-keys').textContent(), new RegExp(`Paid by${payer.signer.address}Receiptbafkrei`));
   assert.equal(await page.getByRole('link', { name: 'Back to shop.example' }).getAttribute('href'), request.returnUrl);
   await picture(page, 'checkout-receipt');
 });
@@ -444,8 +452,10 @@ test('a newcomer pays with the practice wallet and test money, and stays connect
   assert.equal(await page.innerText('#who'), 'not connected');
 });
 
-test('a newcomer who follows a link gets the test money in the checkout', bounded, async (t) => {
-  const page = await onPhone(t, linkTo(payee, { amount: '3', reference: 'order 10' }));
+test("a newcomer who follows the link of a shop's own node gets the test money in the checkout", bounded, async (t) => {
+  const { host } = await startNode(t, 'shop', '--api-faucet', `${net.nodes[0]}/api/faucet`); // as in docs/build/shop.md
+  while (!(await (await fetch(`http://${host}/api/status`, { signal: until() })).json()).synced);
+  const page = await onPhone(t, linkTo(payee, { amount: '3', reference: 'order 10' }).replace(net.nodes[0], `http://${host}`));
   await page.getByRole('button', { name: 'Practice wallet' }).click();
   await sees(page, '#checkout .warning', '3.003 TUSD short');
   await picture(page, 'checkout-short');
@@ -519,13 +529,23 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   await page.getByRole('tab', { name: 'Request' }).click();
   await page.getByLabel('Find by reference').fill('order 8');
   await picture(page, 'received');
-  await page.locator('#received li', { hasText: 'order 8' }).getByRole('button', { name: 'Refund' }).click();
-  assert.equal(await page.locator('#pay [name=to]').inputValue(), payer.signer.address);
-  await press(page, 'Pay');
-  await settled(page);
+  const row = page.locator('#received li', { hasText: 'order 8' });
+  for (const [left, part] of [['0.5', '0.2'], ['0.3', '0.25'], ['0.05', '0.05']]) {
+    await row.getByRole('button', { name: 'Refund' }).click();
+    assert.equal(await page.locator('#pay [name=to]').inputValue(), payer.signer.address);
+    assert.equal(await page.locator('#pay [name=amount]').inputValue(), left);
+    if (part === '0.25') {
+      await page.locator('#pay [name=amount]').fill('0.4');
+      await press(page, 'Pay');
+      await page.locator('#notice-text', { hasText: 'more than the 0.3 TUSD that its other refunds leave' }).waitFor();
+    }
+    await page.locator('#pay [name=amount]').fill(part);
+    await press(page, 'Pay');
+    await page.waitForFunction(() => document.querySelector('#pay [name=amount]').value === '');
 
-  await page.getByRole('tab', { name: 'Request' }).click();
-  await page.locator('#received li', { hasText: 'order 8' }).getByRole('link', { name: 'Refunded' }).waitFor();
+    await page.getByRole('tab', { name: 'Request' }).click();
+    await row.getByRole('link', { name: `Refunded ${part} TUSD` }).waitFor();
+  }
   assert.equal(await page.locator('#received button').count(), 0, 'buttons that refund');
   await picture(page, 'refunded');
 

@@ -1,7 +1,7 @@
 // What a checkout says about its request: who is paid and for what, the ways out of the page, and the receipt.
-import { drawCode, link, showRows } from "./controls.js";
+import { drawCode, link, short, showRows } from "./controls.js";
 import { at, make, plain } from "./dom.js";
-import { mintNamed, money, node } from "./network.js";
+import { client, mintNamed, money, node } from "./network.js";
 
 /** @import { ConfirmedPayment, PaymentRequest } from "./paradox.js" */
 
@@ -30,6 +30,18 @@ function drawReturn(address) {
 }
 
 /**
+ * Makes a request's label the heading. Without one, only the payee's address says who is paid, so it stays in view.
+ * @param {string} label
+ * @param {string} to
+ */
+function drawLabel(label, to) {
+  const name = plain(label).trim();
+  at("checkout-label").textContent = name;
+  at(name ? "checkout-folded" : "checkout-facts").prepend(at("checkout-payee"));
+  at("checkout-summary").textContent = name ? `To ${short(to)}, and details` : "Details";
+}
+
+/**
  * Shows what stays the same while a request is paid.
  * @param {PaymentRequest} request
  */
@@ -37,7 +49,7 @@ export function drawBill({ to, mint, amount, reference, label = "", returnUrl })
   const { symbol } = mintNamed(mint);
   at("checkout-amount").textContent = amount === undefined ? `Any amount of ${symbol}` : money(amount, mint);
   at("checkout-choice").hidden = amount !== undefined;
-  at("checkout-label").textContent = plain(label);
+  drawLabel(label, to);
   at("checkout-to").textContent = to;
   at("checkout-reference").textContent = reference ?? "none";
   drawReturn(returnUrl);
@@ -59,21 +71,27 @@ export function drawBill({ to, mint, amount, reference, label = "", returnUrl })
 export function drawDetails({ message, expires }, payment) {
   /** @type {[string, string, string?][]} */
   const facts = message === undefined ? [] : [["For", message]];
+  /** @type {typeof facts} */
+  const keys = [
+    ["Network", client.network.name],
+    ["Its hash", client.network.hash, "mono"],
+  ];
   if (payment) {
     const { amount, fee = 0n, mint, created } = payment.intent;
     facts.push(
       ["Paid", money(amount, mint)],
       ["Network fee", money(fee, mint)],
-      ["Paid by", payment.from, "mono"],
       ["Date", when(new Date(Number(created) * 1000))],
-      ["Receipt", payment.id, "mono"],
     );
+    keys.push(["Paid by", payment.from, "mono"], ["Receipt", payment.id, "mono"]);
   } else if (expires) {
     facts.push(["Pay by", when(expires)]);
   }
 
-  const rows = facts.flatMap(([term, value, style]) => [make("dt", "", term), make("dd", style, value)]);
-  showRows(at("checkout-details"), rows);
+  /** @param {typeof facts} list */
+  const rows = (list) => list.flatMap(([term, value, style]) => [make("dt", "", term), make("dd", style, value)]);
+  showRows(at("checkout-details"), rows(facts));
+  showRows(at("checkout-keys"), rows(keys));
   at("checkout-print").hidden = at("checkout-receipt").hidden = !payment;
   at("checkout-receipt").setAttribute("href", `${node}/intent/${payment?.id}`);
 }

@@ -298,6 +298,7 @@ function open() {
   current = undefined;
   dismiss();
   delete document.body.dataset.checkout;
+  at("checkout-label").textContent = "";
   try {
     const request = parseCheckoutLink(client.network, location.hash);
     if (request) show(request);
@@ -322,6 +323,7 @@ export function startCheckout() {
   });
   at("checkout-again").onclick = () => attempt(buttonAt("checkout-again"), payAgain);
   at("checkout-print").onclick = () => window.print();
+  window.addEventListener("beforeprint", () => at("checkout-more").setAttribute("open", ""));
   copies(at("checkout-copy"), () => current?.request.to ?? "");
   onAccount(draw);
   onState(draw);

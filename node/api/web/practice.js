@@ -82,7 +82,7 @@ async function getTestMoney() {
 function sampleLink(tokens) {
   const { mints } = client.network;
   const { mint } = state?.entries[0] ?? mints.find(({ symbol }) => symbol in tokens) ?? mints[0];
-  const request = { to: client.file.feeOwner, mint, amount: "5", reference: newReference() };
+  const request = { to: client.file.feeOwner, mint, amount: "5", reference: newReference(), label: "A sample shop" };
   return formatRequestLink(client.network, location.origin + location.pathname, request);
 }
 
