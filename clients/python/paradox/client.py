@@ -435,7 +435,7 @@ class Client:
         """Returns the amount of another refund in the outbox that may still arrive, which no history shows, or 0. The node then offers its nonce."""
         for other in self.outbox.unexpired(memo[:REFUND_STEM]):
             if other["kind"] == "pay" and other.get("memo") != memo and other["network"] == self.network.hash:
-                if self._nonces(other["from"], other.get("signer", other["from"])).is_free(other["nonce"]):
+                if self._nonces(other["from"], other.get("signer") or other["from"]).is_free(other["nonce"]):
                     return int(other["amount"])
         return 0
 

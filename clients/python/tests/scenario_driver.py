@@ -18,7 +18,8 @@ def pay(payment):
     signer, amount = paradox.Keypair.read(key), payment.pop("amount")
     try:
         if "order" in payment:
-            sent = client.refund(signer, payment["order"], str(amount) if amount else None, reference=payment.get("reference"))
+            part = str(amount) if amount else None
+            sent = client.refund(signer, payment["order"], part, reference=payment.get("reference"))
         else:
             sent = client.send(signer, payee, "TUSD", str(amount), **payment)
     except paradox.NodeError as error:
