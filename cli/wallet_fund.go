@@ -21,7 +21,7 @@ import (
 const faucetRoute = "/api/faucet"
 
 type walletFundCmd struct {
-	Faucet   string `arg:"" optional:"" help:"The address of a faucet, or of any page of a node; default: the home's node."`
+	Faucet   string `arg:"" optional:"" help:"Address of a faucet, or of any page of a node; default: the home's node."`
 	Home     string `help:"Directory of the key; default: ~/.paradox." placeholder:"DIR"`
 	keyFlags `embed:""`
 	Timeout  time.Duration `default:"5m" help:"Time limit for the command."`
