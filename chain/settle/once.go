@@ -3,7 +3,6 @@ package settle
 import (
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -12,7 +11,10 @@ import (
 // The vault holds the progress, so it can be called again after any failure.
 func Once(ctx context.Context, cfg Config, j Job) (Status, error) {
 	cfg.Store = noJournal{}
-	s, err := New(cfg)
+
+	var failure error
+
+	s, err := open(cfg, func(err error) { failure = err })
 	if err == nil {
 		err = s.Submit(j)
 	}
@@ -20,20 +22,12 @@ func Once(ctx context.Context, cfg Config, j Job) (Status, error) {
 		return Status{}, err
 	}
 
-	var failure error
-	for s.next() != nil && ctx.Err() == nil {
-		if _, err := s.work(ctx); ctx.Err() == nil {
-			failure = err
-		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(s.cfg.Poll):
-		}
-	}
+	s.machine.StartOnce()
+	s.drive(ctx)
 
 	status, _ := s.Status(j.Header.Height)
 	switch {
-	case s.next() == nil:
+	case s.allJobs()[0].Over():
 		return status, nil
 	case failure != nil:
 		return status, fmt.Errorf("%w; the last attempt: %w", ctx.Err(), failure)

@@ -1,6 +1,7 @@
 package settle
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,9 +12,10 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/internal/settling"
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/vault"
-	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/drive"
 	"github.com/phantom-paradox/paradox/internal/lifecycle"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -21,6 +23,19 @@ import (
 )
 
 const defaultPoll = 500 * time.Millisecond
+
+// The bounds of a priority price, in micro-lamports per compute unit.
+const (
+	// DefaultMaxPrice is the default of Config.MaxPrice. At 500,000 units it costs 0.0005 SOL a transaction.
+	DefaultMaxPrice = settling.DefaultMaxPrice
+	// DefaultRescuePrice is the default of Config.RescuePrice. At 500,000 units it costs 0.05 SOL a transaction.
+	DefaultRescuePrice = settling.DefaultRescuePrice
+	// HighestPrice bounds every setting, so that no fee overflows.
+	HighestPrice = settling.HighestPrice
+)
+
+// ErrJob is returned for a job whose parts do not fit together.
+var ErrJob = settling.ErrJob
 
 // Config is the vault to settle into and what the settler works with.
 type Config struct {
@@ -38,6 +53,9 @@ type Config struct {
 	MinPrice, MaxPrice uint64
 	// RescuePrice is what MaxPrice rises to as a void of confirmations nears; 0 is DefaultRescuePrice.
 	RescuePrice uint64
+
+	// Driver is for this module's simulator, which runs the settler in virtual time. Leave it nil.
+	Driver drive.Driver
 }
 
 // A Watcher knows the vault as it is finalised.
@@ -92,24 +110,31 @@ type Status struct {
 type Settler struct {
 	cfg  Config
 	addr vault.Addresses
-	hash intent.Hash
 	kick notify.Notifier
-
-	// turn selects the endpoint that is asked first, and turned is when it last changed. Only work uses them.
-	turn   uint
-	turned time.Time
+	// machine has the rules. Only Run uses it.
+	machine *settling.Machine
 
 	mu   sync.Mutex
-	jobs map[jobKey]*job
+	jobs map[settling.Key]*entry
 }
 
-type jobKey struct {
-	height     uint64
-	generation uint32
+// An entry is a job with its status after the machine's last step.
+type entry struct {
+	job    *settling.Job
+	status settling.Status
 }
 
 // New loads the journal.
 func New(cfg Config) (*Settler, error) {
+	failures := &chain.FailureLog{
+		Logger: cmp.Or(cfg.Logger, slog.New(slog.DiscardHandler)), Message: "settler: working failed",
+	}
+
+	return open(cfg, func(err error) { failures.Record(context.Background(), err) })
+}
+
+// open is New for a settler that passes the result of each pass to worked.
+func open(cfg Config, worked func(error)) (*Settler, error) {
 	if cfg.File == nil || cfg.RPC == nil || cfg.Store == nil {
 		return nil, errors.New("settler: network file, RPC and store are needed")
 	}
@@ -122,8 +147,21 @@ func New(cfg Config) (*Settler, error) {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
-	s := &Settler{cfg: cfg, addr: chain.Addresses(cfg.File), hash: cfg.File.Hash(), kick: notify.New(), jobs: map[jobKey]*job{}}
-	return s, s.load()
+	cfg.Driver = drive.OrReal(cfg.Driver)
+
+	s := &Settler{cfg: cfg, addr: chain.Addresses(cfg.File), kick: notify.New(), jobs: map[settling.Key]*entry{}}
+	s.machine = settling.New(settling.Config{
+		File: cfg.File, Payer: cfg.Payer, Disabled: cfg.Disabled, Poll: cfg.Poll,
+		MinPrice: cfg.MinPrice, MaxPrice: cfg.MaxPrice, RescuePrice: cfg.RescuePrice,
+		Jobs: s.allJobs, Endpoints: s.endpoints, Watcher: cfg.Watcher, Logger: cfg.Logger, Worked: worked,
+	})
+
+	jobs, err := settling.Load(cfg.Store, cfg.Driver.Now())
+	for _, j := range jobs {
+		s.jobs[j.Key()] = &entry{j, j.Status()}
+	}
+
+	return s, err
 }
 
 // Submit journals a job and wakes Run. The same job again changes nothing; a second header of an instance is refused.
@@ -132,28 +170,28 @@ func (s *Settler) Submit(j Job) error {
 		return errors.New("settler: a job needs header and certificate")
 	}
 
-	n, err := newJob(j.Certificate, j.Chunks)
+	n, err := settling.NewJob(j.Certificate, j.Chunks)
 	if err != nil {
 		return fmt.Errorf("settler: height %d: %w", j.Header.Height, err)
 	}
-	n.from = time.Now().Add(j.Delay)
-	n.delay = j.Delay
-	n.unconfirmed = j.Unconfirmed
+	n.Schedule(s.cfg.Driver.Now(), j.Delay, j.Unconfirmed)
+	key := n.Key()
+
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
-	if old, ok := s.jobs[n.key()]; ok {
-		if old.digest != n.digest {
-			return fmt.Errorf("settler: height %d generation %d already has another header", n.header.Height, n.header.Generation)
+	if old, ok := s.jobs[key]; ok {
+		if old.job.Digest() != n.Digest() {
+			return fmt.Errorf("settler: height %d generation %d already has another header", key.Height, key.Generation)
 		}
 		return nil
 	}
 
-	if err := s.cfg.Store.Write([]ledger.Change{{Key: n.journalKey(), Value: n.encode()}}); err != nil {
-		return fmt.Errorf("settler: journalling height %d: %w", n.header.Height, err)
+	if err := s.cfg.Store.Write([]ledger.Change{n.Record()}); err != nil {
+		return fmt.Errorf("settler: journalling height %d: %w", key.Height, err)
 	}
 
-	s.jobs[n.key()] = n
+	s.jobs[key] = &entry{n, n.Status()}
 	s.kick.Notify()
 
 	return nil
@@ -161,62 +199,26 @@ func (s *Settler) Submit(j Job) error {
 
 // Run works on the jobs until ctx ends.
 func (s *Settler) Run(ctx context.Context) error {
-	ctx = endpoints.Settling(ctx)
-	t := time.NewTimer(0)
-	defer t.Stop()
+	s.machine.Start()
+	s.drive(endpoints.Settling(ctx))
 
-	failures := chain.FailureLog{Logger: s.cfg.Logger, Message: "settler: working failed"}
-	for {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-s.kick:
-		case <-s.cfg.Wake:
-		case <-t.C:
-		}
-
-		again, err := s.work(ctx)
-		if errors.Is(err, errForgotten) {
-			err = nil
-		}
-
-		if errors.Is(err, errOthers) {
-			s.cfg.Logger.Debug("settler: another was quicker", "err", err)
-			again, err = true, nil
-		}
-		failures.Record(ctx, err)
-
-		switch {
-		case s.next() == nil: // Submit wakes it.
-			t.Stop()
-		case again && err == nil:
-			t.Reset(s.cfg.Poll / underWayShare)
-		default:
-			t.Reset(s.cfg.Poll)
-		}
-	}
+	return ctx.Err()
 }
-
-// underWayShare: while transactions are under way the settler looks so much more often.
-const underWayShare = 4
-
-// restingPolls is how many polls can pass between two reads of the vault while nothing is to be sent.
-const restingPolls = 8
 
 // Status returns the progress of the newest job of a height.
 func (s *Settler) Status(height uint64) (Status, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	var found *job
+	var found *entry
 	for k, j := range s.jobs {
-		if k.height == height && (found == nil || k.generation > found.header.Generation) {
+		if k.Height == height && (found == nil || k.Generation > found.status.Generation) {
 			found = j
 		}
 	}
 	if found == nil {
 		return Status{}, false
 	}
-	st := found.status
+	st := Status(found.status)
 	st.Signatures = append([]solana.Signature(nil), st.Signatures...)
 	return st, true
 }
@@ -228,8 +230,8 @@ func (s *Settler) PruneThrough(height uint64) error {
 
 	var changes []ledger.Change
 	for k, j := range s.jobs {
-		if k.height <= height {
-			changes = append(changes, ledger.Change{Key: j.journalKey()}, ledger.Change{Key: j.sentKey()})
+		if k.Height <= height {
+			changes = append(changes, j.job.Deletions()...)
 			delete(s.jobs, k)
 		}
 	}
@@ -243,47 +245,4 @@ func (s *Settler) PruneThrough(height uint64) error {
 	}
 
 	return nil
-}
-
-// write journals what belongs to a job, unless it was forgotten meanwhile: the record would never be read again.
-func (s *Settler) write(j *job, changes ...ledger.Change) error {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if s.jobs[j.key()] != j {
-		return errForgotten
-	}
-	return s.cfg.Store.Write(changes)
-}
-
-// errForgotten is returned for a job that the node no longer needs.
-var errForgotten = errors.New("the job was forgotten")
-
-// next is the job to work on: the lowest height that is not over, and of it the newest generation.
-func (s *Settler) next() *job {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	var found *job
-	for k, j := range s.jobs {
-		if j.over() {
-			continue
-		}
-		if found == nil || k.height < found.header.Height || k.height == found.header.Height && k.generation > found.header.Generation {
-			found = j
-		}
-	}
-	return found
-}
-
-// status reads a job's status under the lock.
-func (s *Settler) status(j *job) Status {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return j.status
-}
-
-// update changes a job's status under the lock.
-func (s *Settler) update(j *job, change func(*Status)) {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	change(&j.status)
 }

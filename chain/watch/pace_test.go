@@ -13,83 +13,15 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 const fastPoll = 250 * time.Millisecond
 
-// pacedWatcher returns a watcher that is at slot 1000, long after its only event, with a live subscription.
-func pacedWatcher(t *testing.T) *Watcher {
-	w := reopened(t, &memoryLog{})
-	w.cfg.Poll, w.cfg.Subscription = fastPoll, &AccountSubscription{}
-	w.cfg.File.WithdrawDelay, w.cfg.File.Params.CutMargin = 3600, 8
-	since := time.Now().Add(-time.Hour)
-	w.cfg.Subscription.since.Store(&since)
+// emptyLog is a store without keys.
+type emptyLog struct{ ledger.MemStore }
 
-	w.happen(t, 10)
-	w.at(1000)
-	w.notePoll(w.progress(), false)
-	return w
-}
-
-// happen lets a poll find an event in a slot.
-func (w *Watcher) happen(t *testing.T, slot uint64) {
-	r := requesting(w, 2, 1)
-	r.points[0].slot = slot
-	if err := w.commit(r, &checkpoint{follower: r.follower, slot: slot}); err != nil {
-		t.Fatal(err)
-	}
-	w.at(slot)
-}
-
-// at lets a poll find a slot.
-func (w *Watcher) at(slot uint64) { w.publish(&vault.Vault{}, vault.Clock{Slot: slot}, nil) }
-
-func TestThePaceFollowsWhatIsExpected(t *testing.T) {
-	const calm = calmPolls * fastPoll
-	hear := func(w *Watcher, slot uint64) { w.cfg.Subscription.heard.Store(slot) }
-
-	for name, c := range map[string]struct {
-		during func(*Watcher)
-		want   time.Duration
-	}{
-		"idle":                          {func(*Watcher) {}, idlePoll},
-		"the subscription ends":         {func(w *Watcher) { w.cfg.Subscription.since.Store(nil) }, calm},
-		"expected, nothing heard yet":   {func(w *Watcher) { w.Expect(true) }, fastPoll},
-		"expected, and it will be told": {func(w *Watcher) { w.Expect(true); hear(w, 900) }, calm},
-		"notified of a later slot":      {func(w *Watcher) { hear(w, 1001) }, fastPoll},
-		"one source is ahead": {func(w *Watcher) {
-			w.noteOpen(nil, []observation{{cut: ledger.Cut{Number: 9}}})
-		}, fastPoll},
-		"in a gap":              {func(w *Watcher) { _ = w.publishError(ErrGap, "") }, fastPoll},
-		"an event is too young": {func(w *Watcher) { hear(w, 1005); w.happen(t, 1005); w.at(1012) }, fastPoll},
-		"an event is young for a while": {func(w *Watcher) {
-			hear(w, 1005)
-			w.happen(t, 1005)
-
-			w.pace.slotLength = usualSlot
-		}, 2400 * time.Millisecond},
-		"an event is old enough":    {func(w *Watcher) { hear(w, 1005); w.happen(t, 1005); w.at(1013) }, idlePoll},
-		"an event came unannounced": {func(w *Watcher) { w.happen(t, 1005); w.at(1050) }, calm},
-		"a window needs a young view": {func(w *Watcher) {
-			w.cfg.File.WithdrawDelay, w.cfg.File.Params.Slice = 24, 100
-		}, 3 * time.Second},
-		"the time limits are seconds": {func(w *Watcher) {
-			w.cfg.File.WithdrawDelay = 4
-			hear(w, 1005)
-			w.happen(t, 1005)
-
-			w.at(1050)
-		}, calm},
-	} {
-		w := pacedWatcher(t)
-		before := w.progress()
-		c.during(w)
-		w.notePoll(before, false)
-		if got := w.pause(); got != c.want {
-			t.Errorf("%s: got a pause of %s, want %s", name, got, c.want)
-		}
-	}
-}
+func (s *emptyLog) Write(changes []ledger.Change) error { return s.Apply(changes) }
 
 // quiet is an endpoint of a cluster that has slots of 400 ms, and a vault in which nothing happens.
 type quiet struct {
@@ -109,15 +41,14 @@ func (q *quiet) GetMultipleAccountsWithOpts(
 
 func TestAnIdleWatcherPollsThreeTimesAMinute(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		founded := reopened(t, &memoryLog{})
-		account := &vault.Vault{Members: []vault.Member{{Weight: 1}}}
+		file := &network.File{Version: 2, Params: network.LocalParams(), Members: []network.Member{{Name: "m", Weight: 1}}}
+		account := &vault.Vault{Members: chain.Founding(file).Members}
 		q, s, now := &quiet{vault: account.Encode()}, &AccountSubscription{}, time.Now()
 		s.since.Store(&now)
-		w, err := New(Config{File: founded.cfg.File, RPC: q, Store: &memoryLog{}, Poll: fastPoll, Subscription: s})
+		w, err := New(Config{File: file, RPC: q, Store: &emptyLog{}, Poll: fastPoll, Subscription: s})
 		if err != nil {
 			t.Fatal(err)
 		}
-		w.verified.follower.Adopt(account, true)
 		go func() { _ = w.Run(t.Context()) }()
 
 		minute := func(what string, least, most int32) {

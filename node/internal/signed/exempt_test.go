@@ -3,13 +3,13 @@ package signed
 // exempt has patterns of the types that are not walked, each with the reason.
 var exempt = map[string]string{
 	`agreement\.wireRecord`:                           ownDisk,
-	`chain/settle\.(keptJob|keptSent|sent)`:           ownDisk,
+	`chain/internal/settling\.(kept\w+|sent)`:         ownDisk,
 	`chain/vault\.(followState|kept\w+)`:              ownDisk,
-	`chain/watch\.kept\w+`:                            ownDisk,
+	`chain/internal/watching\.kept\w+`:                ownDisk,
 	`node/archive\.Published`:                         ownDisk,
 	`node/(mempool|records|internal/unsettled)\.\w+`:  ownDisk,
 	`storage/pinning\.remotePin`:                      ownDisk,
-	`chain/settle\.Settler`:                           computes,
+	`chain/internal/settling\.planner`:                computes,
 	`cli/internal/clearing\.\w+`:                      computes,
 	`intent\.KeyCache`:                                computes,
 	`leader\.SecretKey`:                               computes,

@@ -1,0 +1,74 @@
+package watching
+
+import (
+	"slices"
+
+	"github.com/gagliardetto/solana-go"
+
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
+	"github.com/phantom-paradox/paradox/internal/routine"
+)
+
+// A listError is a source's failure to list transactions.
+type listError struct{ error }
+
+func (e *listError) Unwrap() error { return e.error }
+
+// list returns the successful transactions that name the vault, after the last one replayed, oldest first.
+func (r *reader) list(sc *routine.Scope, t *replay, in turn) ([]listed, error) {
+	request := ListTransactions{Source: in.source, Until: t.last, Limit: signaturePage}
+
+	var out []listed
+
+	for range maxSignaturePages {
+		if in.isOver(sc.Now()) {
+			return nil, errTurnOver
+		}
+
+		page, err := listPage(sc, request)
+		if endpoints.IsUnknownBound(err) && !request.Until.IsZero() { // The slot ends the list as well.
+			request.Until = solana.Signature{}
+
+			continue
+		}
+
+		if err != nil {
+			return nil, &listError{err}
+		}
+
+		end := false
+
+		for _, s := range page.List {
+			if end = s.Slot < t.slot || s.Signature == t.last; end { // the endpoint has pruned the last one
+				break
+			}
+
+			if s.Err == nil {
+				out = append(out, listed{s.Signature, s.Slot})
+			}
+		}
+
+		if end || !page.More {
+			break
+		}
+
+		request.Before = page.List[len(page.List)-1].Signature
+	}
+
+	slices.Reverse(out)
+
+	return out, nil
+}
+
+// listPage reads a page of a source's list of transactions. A page after the first has readAttempts, because its
+// failure loses all pages before it.
+func listPage(sc *routine.Scope, request ListTransactions) (page Page, err error) {
+	for range readAttempts {
+		page, err = routine.Ask[Page](sc, request)
+		if request.Before.IsZero() || !isWorthRepeating(err) {
+			break
+		}
+	}
+
+	return page, err
+}

@@ -1,0 +1,129 @@
+package watching
+
+import (
+	"encoding/binary"
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// Events that nothing has proved yet never share a key with the log. They wait in memory and, if there
+// are many, in a staging area on disk. Only promote moves them into the log.
+
+// An area is the prefix of the keys under which one run of events is staged.
+type area string
+
+const (
+	replayArea  area = "w/qr" // replayArea has the events of a long replay, which outlasts a restart.
+	peerArea    area = "w/qp" // peerArea has a peer's events after the newest verified one.
+	earlierArea area = "w/qe" // earlierArea has a peer's events before the beginning of the log.
+	// logArea has the verified events. Nothing is staged there.
+	logArea area = eventPrefix
+)
+
+func (a area) key(n uint64) []byte { return binary.BigEndian.AppendUint64([]byte(a), n) }
+
+// read returns an event of the area.
+func (a area) read(store Reader, n uint64) (ledger.Event, error) {
+	b, err := store.Get(a.key(n))
+	if err != nil {
+		return ledger.Event{}, fmt.Errorf("reading event %d: %w", n, err)
+	}
+	return decodeEvent(n, b)
+}
+
+// staged is a run of events that follow a cut and are not proved yet.
+type staged struct {
+	area    area
+	base    ledger.Cut
+	points  []point        // points has one element for each event after base.
+	unsaved []ledger.Event // unsaved are the newest of the events. The others are in the area.
+}
+
+// end returns the cut after the newest event.
+func (s *staged) end() ledger.Cut {
+	n := s.base.Number + uint64(len(s.points))
+	if n == s.base.Number {
+		return s.base
+	}
+	return ledger.Cut{Number: n, Hash: s.hashAt(n)}
+}
+
+// hashAt returns the hash after an event of the run, and the zero hash for any other number.
+func (s *staged) hashAt(n uint64) intent.Hash {
+	if n <= s.base.Number || n-s.base.Number > uint64(len(s.points)) {
+		return intent.Hash{}
+	}
+	return s.points[n-s.base.Number-1].hash
+}
+
+// add appends the next event.
+func (s *staged) add(e *ledger.Event) {
+	s.points = append(s.points, pointOf(e, s.end().Hash))
+	s.unsaved = append(s.unsaved, *e)
+}
+
+// save writes the unsaved events to the area, in one write with further changes.
+func (s *staged) save(store chain.Store, changes ...ledger.Change) error {
+	for i := range s.unsaved {
+		e := &s.unsaved[i]
+		changes = append(changes, ledger.Change{Key: s.area.key(e.Number), Value: encodeEvent(e)})
+	}
+	if err := store.Write(changes); err != nil {
+		return fmt.Errorf("staging events: %w", err)
+	}
+
+	s.unsaved = nil
+	return nil
+}
+
+// each passes the events up to a number to visit. It hashes those that come back from the disk again,
+// so visit sees no other events than were added.
+func (s *staged) each(store Reader, to uint64, visit func(*ledger.Event) error) error {
+	saved := s.end().Number - uint64(len(s.unsaved))
+	for at := s.base; at.Number < to; {
+		var e ledger.Event
+		var err error
+		if at.Number >= saved {
+			e = s.unsaved[at.Number-saved]
+		} else if e, err = s.area.read(store, at.Number+1); err != nil {
+			return err
+		}
+
+		at = at.After(&e)
+		if at.Hash != s.hashAt(at.Number) {
+			return fmt.Errorf("%w: staged event %d has changed", errDamaged, at.Number)
+		}
+		if err := visit(&e); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// promote copies the events up to a number into the log, once the hash there is proved. It returns the
+// last of the changes unwritten, for the write that makes the events count.
+func (s *staged) promote(store chain.Store, to uint64) ([]ledger.Change, error) {
+	var changes []ledger.Change
+	err := s.each(store, to, func(e *ledger.Event) error {
+		if len(changes) >= maxChanges {
+			if err := store.Write(changes); err != nil {
+				return fmt.Errorf("writing the event log: %w", err)
+			}
+			changes = nil
+		}
+
+		changes = append(changes, logged(e)...)
+		return nil
+	})
+	return changes, err
+}
+
+// discard empties a staging area. What a failing disk leaves there is deleted the next time.
+func (l *eventLog) discard(a area) {
+	if err := deleteKeys(l.store, string(a)); err != nil {
+		l.cfg.Logger.Warn("watcher: staged events could not be deleted", "err", err)
+	}
+}

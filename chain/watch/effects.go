@@ -1,0 +1,87 @@
+package watch
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gagliardetto/solana-go/rpc"
+
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/internal/watching"
+	"github.com/phantom-paradox/paradox/internal/routine"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// rules returns the settings of the watcher's machine.
+func (c *Config) rules() watching.Config {
+	failures := func(message string) func(error) {
+		log := &chain.FailureLog{Logger: c.Logger, Message: message}
+
+		return func(err error) { log.Record(context.Background(), err) }
+	}
+
+	rules := watching.Config{
+		File: c.File, Peers: c.History != nil, States: c.States != nil, SettledCut: c.SettledCut,
+		Poll: c.Poll, StateWait: c.StateWait, RetryPause: c.RetryPause,
+		ReplayPage: c.ReplayPage, ReadBurst: c.ReadBurst, ReadRate: c.ReadRate, Logger: c.Logger,
+
+		Polled:      failures("watcher: polling the vault failed"),
+		AskedPeers:  failures("watcher: other nodes do not have the missing events either"),
+		SoughtState: failures("watcher: no settled state to begin at yet"),
+	}
+	for _, s := range c.Sources {
+		rules.Sources = append(rules.Sources, s.Name)
+	}
+
+	return rules
+}
+
+// step steps the machine, and publishes its view.
+func (w *Watcher) step(in routine.Input) routine.Output {
+	facts := watching.Facts{OwnSources: len(chain.OfOwnCluster(w.cfg.Sources)), Expected: w.expected.Load()}
+	if s := w.cfg.Subscription; s != nil {
+		facts.Subscribed = true
+		facts.Live = s.isLive()
+		facts.Heard = s.heard.Load()
+	}
+
+	out, published := w.machine.Step(in, facts)
+	w.view.Store(w.machine.View())
+
+	if published {
+		w.updates.Notify()
+	}
+
+	return out
+}
+
+// perform answers a request of the machine.
+func (w *Watcher) perform(ctx context.Context, what any, report func(any) error) (any, error) {
+	switch r := what.(type) {
+	case watching.ReadVault:
+		v, at, err := chain.ReadVault(ctx, w.cfg.Sources[r.Source].RPC, w.addr.Vault, rpc.CommitmentFinalized)
+
+		return watching.Account{Vault: v, Clock: at}, err
+	case watching.ListTransactions:
+		options := &rpc.GetSignaturesForAddressOpts{
+			Limit: &r.Limit, Before: r.Before, Until: r.Until, Commitment: rpc.CommitmentFinalized,
+		}
+		list, more, err := chain.ListSignatures(ctx, w.cfg.Sources[r.Source].RPC, w.addr.Vault, options)
+
+		return watching.Page{List: list, More: more}, err
+	case watching.FetchTransaction:
+		return chain.FetchTransaction(ctx, w.cfg.Sources[r.Source].RPC, r.Signature)
+	case watching.ReadPurses:
+		at, entries, err := chain.ReadPurses(ctx, w.cfg.Sources[r.Source].RPC, w.addr, r.Mints)
+
+		return watching.Purses{At: at, Entries: entries}, err
+	case watching.PeerEvents:
+		return nil, w.cfg.History.Events(ctx, r.After, r.To, func(page []ledger.Event) error { return report(page) })
+	case watching.SettledStates:
+		return w.cfg.States.Settled(ctx, r.Height, r.Events, func(s *ledger.State) error { return report(s) })
+	case watching.Write:
+		return nil, w.cfg.Store.Write(r.Changes)
+	default:
+		return nil, fmt.Errorf("watcher: unknown request %T", what)
+	}
+}
