@@ -165,6 +165,12 @@ func (c *caller) each(ctx context.Context, k laneKey, send request) error {
 		}
 
 		slices.SortStableFunc(limited, func(a, b *endpoint) int { return cmp.Compare(a.budget.delay(k), b.budget.delay(k)) })
+		if failed := c.worthAskingMeanwhile(k, began, limited, errs); len(failed) > 0 && sleep(ctx, firstPause) {
+			left = append(failed, limited...)
+			ready = nil
+
+			continue
+		}
 		if len(limited) == 0 || !outwaitStray(ctx, errs[limited[0]], began.Add(c.cfg.Patience)) ||
 			!limited[0].budget.wait(ctx, k, began, c.cfg.Patience) {
 			break
