@@ -41,12 +41,13 @@ func (k Key) precedes(other Key) bool {
 // A Job is a decided height on its way to the chain. Once a machine has it, other goroutines can call only Key, Digest
 // and Deletions.
 type Job struct {
-	cert   *ledger.Certificate
-	header *ledger.Header
-	digest intent.Hash
-	chunks [][]byte
-	heads  []intent.Hash // before each chunk, zeros last
-	accs   []intent.Hash // accumulator after 0, 1, … chunks
+	cert    *ledger.Certificate
+	header  *ledger.Header
+	digest  intent.Hash
+	chunks  [][]byte
+	heads   []intent.Hash // before each chunk, zeros last
+	accs    []intent.Hash // accumulator after 0, 1, … chunks
+	applies []call        // applies has the call of each chunk, once they are needed.
 
 	delay     time.Duration
 	from      time.Time // not before: others may do it
@@ -65,6 +66,7 @@ type Job struct {
 
 	unconfirmed bool // unconfirmed is Job.Unconfirmed.
 	allowance   allowance
+	quota       quota
 
 	// alone is set once the cluster has refused a transaction of the job for a reason that others'
 	// work does not explain. From then on each call has a transaction of its own.
@@ -124,6 +126,7 @@ func NewJob(c *ledger.Certificate, chunks [][]byte) (*Job, error) {
 // Schedule leaves the job to others for a delay from now on. unconfirmed is set if its height has no confirmations.
 func (j *Job) Schedule(now time.Time, delay time.Duration, unconfirmed bool) {
 	j.from = now.Add(delay)
+	j.quota.began = now
 	j.delay = delay
 	j.unconfirmed = unconfirmed
 }

@@ -42,6 +42,11 @@ type draft struct {
 // landed. After any refusal it packs each call alone, so that neither a limit of the cluster nor a failing instruction
 // can block the calls before it. While the vault rejects a step, only that step is sent.
 func (pl *planner) pack(j *Job, calls []call) []draft {
+	waits := slices.ContainsFunc(j.sent, func(t sent) bool { return !t.landed })
+	if waits && len(calls) > 0 && j.sends(calls[0].what) { // The only one would be under way already.
+		return nil
+	}
+
 	if j.refused > 0 && len(calls) > 1 {
 		calls = calls[:1]
 	}
@@ -56,7 +61,7 @@ func (pl *planner) pack(j *Job, calls []call) []draft {
 	}
 
 	most := transactionsAtOnce
-	if slices.ContainsFunc(j.sent, func(t sent) bool { return !t.landed }) {
+	if waits {
 		most = 1
 	}
 	groups = groups[:min(len(groups), most)]
@@ -106,17 +111,18 @@ func (pl *planner) plan(local time.Time, j *Job, v *vault.Vault, now vault.Clock
 	return nil, fmt.Errorf("%w: height %d is pending at a head that is not the job's", ErrJob, j.header.Height)
 }
 
-// planApply returns the calls of the chunks from next on.
+// planApply returns the calls of the chunks from next on. It builds them once, since deriving their addresses is slow.
 func (pl *planner) planApply(j *Job, next int) ([]call, error) {
-	var out []call
-	for i := next; i < len(j.chunks); i++ {
+	for i := len(j.applies); i < len(j.chunks); i++ {
 		ix, err := pl.applyOne(j.chunks[i], j.heads[i+1])
 		if err != nil {
 			return nil, err
 		}
-		out = append(out, call{step{kind: stepApply, chunk: i}, ix})
+
+		j.applies = append(j.applies, call{step{kind: stepApply, chunk: i}, ix})
 	}
-	return out, nil
+
+	return j.applies[next:], nil
 }
 
 // applyOne applies a chunk. Where the network pays for it, the fee payer is named as the settler.

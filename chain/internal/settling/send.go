@@ -45,6 +45,8 @@ func (m *Machine) sendAll(sc *routine.Scope, j *Job, drafts []draft, calls int, 
 	}
 
 	for _, b := range drafts {
+		j.quota.signed++
+
 		if raised {
 			j.allowance.spend(b)
 		}

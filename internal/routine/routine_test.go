@@ -1,0 +1,98 @@
+package routine_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/routine"
+)
+
+var start = time.Unix(1_800_000_000, 0)
+
+// at returns the input of a step so many seconds after the start.
+func at(seconds time.Duration, answers ...routine.Answer) routine.Input {
+	return routine.Input{Now: start.Add(seconds * time.Second), Answers: answers}
+}
+
+func check(t *testing.T, got, want routine.Output) {
+	t.Helper()
+
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
+func TestEachKeepsItsLimitAndItsOrder(t *testing.T) {
+	var m routine.Machine
+
+	got := make([]string, 3)
+
+	m.Start(func(sc *routine.Scope) {
+		sc.Each(len(got), 2, func(i int) { got[i], _ = routine.Ask[string](sc, i) })
+	})
+
+	check(t, m.Step(at(0)), routine.Output{Requests: []routine.Request{{ID: 1, What: 0}, {ID: 2, What: 1}}})
+	check(t, m.Step(at(1, routine.Answer{ID: 2, Value: "b"})),
+		routine.Output{Requests: []routine.Request{{ID: 3, What: 2}}})
+	check(t, m.Step(at(2, routine.Answer{ID: 3, Value: "c"}, routine.Answer{ID: 1, Value: "a"})),
+		routine.Output{Done: true})
+
+	if want := []string{"a", "b", "c"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestATimeoutCancelsItsRequestAndALateAnswerIsIgnored(t *testing.T) {
+	var m routine.Machine
+
+	var first, second error
+
+	m.Start(func(sc *routine.Scope) {
+		_, first = routine.Ask[any](sc.WithTimeout(time.Second), "first")
+		_, second = routine.Ask[any](sc, "second")
+	})
+
+	deadline := at(1).Now
+	check(t, m.Step(at(0)),
+		routine.Output{Requests: []routine.Request{{ID: 1, What: "first", Deadline: deadline}}, Wake: deadline})
+	check(t, m.Step(at(1)), routine.Output{Requests: []routine.Request{{ID: 2, What: "second"}}, Cancelled: []uint64{1}})
+	check(t, m.Step(at(2, routine.Answer{ID: 1})), routine.Output{})
+	check(t, m.Step(routine.Input{Now: at(3).Now, Stop: true}), routine.Output{Cancelled: []uint64{2}, Done: true})
+
+	if !errors.Is(first, context.DeadlineExceeded) || !errors.Is(second, context.Canceled) {
+		t.Errorf("got %v and %v, want a timeout and a cancellation", first, second)
+	}
+}
+
+func TestAPartialAnswerGetsItsReplyAfterAWriteThatOutlastsAStop(t *testing.T) {
+	var m routine.Machine
+
+	m.Start(func(sc *routine.Scope) {
+		_, _ = routine.Converse[any](sc, "pages", func(page string) error { return m.Do(page) })
+	})
+	m.Step(at(0))
+
+	check(t, m.Step(at(1, routine.Answer{ID: 1, Value: "page", Partial: true})),
+		routine.Output{Requests: []routine.Request{{ID: 2, What: "page"}}})
+	check(t, m.Step(routine.Input{Now: at(2).Now, Stop: true}), routine.Output{})
+	check(t, m.Step(at(3, routine.Answer{ID: 2, Err: io.ErrShortWrite})),
+		routine.Output{Replies: []routine.Reply{{ID: 1, Err: io.ErrShortWrite}}, Cancelled: []uint64{1}, Done: true})
+}
+
+func TestAThrottleAdmitsABurstAndThenKeepsItsPace(t *testing.T) {
+	var throttle routine.Throttle
+
+	now := start
+	for range routine.WakeBurst + 10 {
+		now = throttle.Admit(now)
+	}
+
+	if got, want := now.Sub(start), 10*routine.WakeInterval; got != want {
+		t.Errorf("got the last wake-up after %v, want %v", got, want)
+	}
+}
