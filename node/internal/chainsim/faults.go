@@ -1,0 +1,55 @@
+package chainsim
+
+// A Fault is one way in which an endpoint fails. The empty one is none.
+type Fault string
+
+// Faults of an endpoint that tells the truth.
+const (
+	Down   Fault = "endpoint that is down"
+	Hangs  Fault = "endpoint that hangs"
+	Flaky  Fault = "endpoint that fails at times"
+	Limits Fault = "endpoint with a rate limit"
+	Lags   Fault = "endpoint that lags"
+	Stands Fault = "endpoint whose finalised slot stands still"
+	Prunes Fault = "endpoint that has pruned its history"
+	Hides  Fault = "endpoint that lists transactions and does not show them"
+	Drops  Fault = "endpoint that drops transactions"
+)
+
+// Lies to a watcher.
+const (
+	Garbles Fault = "endpoint with a false hash"
+	Forges  Fault = "endpoint that forges a deposit"
+	Hurries Fault = "endpoint that shows a slot of the future"
+	Omits   Fault = "endpoint that leaves transactions out"
+	Shifts  Fault = "endpoint that shows transactions in other slots"
+	Invents Fault = "endpoint that lists made-up transactions"
+	Endless Fault = "endpoint whose list has no end"
+)
+
+// Lies to a settler. An endpoint that tells one of them also names the highest prices, and keeps what it is sent. It
+// has all of that executed just before it expires, so that each transaction pays its fee.
+const (
+	Rejects  Fault = "endpoint that rejects good transactions"
+	Confirms Fault = "endpoint that calls every transaction confirmed"
+	Expires  Fault = "endpoint that calls every transaction expired"
+	Misleads Fault = "endpoint with a false blockhash"
+)
+
+func mishaps() []Fault {
+	return []Fault{Down, Hangs, Flaky, Limits, Lags, Stands, Prunes, Hides, Drops}
+}
+
+func liesToWatchers() []Fault {
+	return []Fault{Garbles, Forges, Hurries, Omits, Shifts, Invents, Endless}
+}
+
+func liesToSettlers() []Fault { return []Fault{Rejects, Confirms, Expires, Misleads} }
+
+// hoards reports whether an endpoint with the fault keeps transactions.
+func (f Fault) hoards() bool { return f == Rejects || f == Confirms || f == Expires || f == Misleads }
+
+// spoilsAccount reports whether an endpoint with the fault fails to show the newest finalised vault.
+func (f Fault) spoilsAccount() bool {
+	return f == Down || f == Hangs || f == Stands || f == Garbles || f == Forges
+}

@@ -1,0 +1,225 @@
+package chainsim
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/chain/localnet/bank"
+	"github.com/phantom-paradox/paradox/chain/settle"
+	"github.com/phantom-paradox/paradox/chain/watch"
+)
+
+const (
+	// settleTime is how long a height can take once the faults have ended: a turn of a minute at each of two endpoints
+	// that lie, the life of a blockhash, and a minute for the takeover and the transactions.
+	settleTime = 4 * time.Minute
+	// followTime is how long a watcher can take after that to have the newest event.
+	followTime = 2 * time.Minute
+
+	// mostPolls bounds the polls in pollWindow: a burst of 16, ten wake-ups a second, and those of the timer.
+	mostPolls  = 16 + 20 + 4
+	pollWindow = 2 * time.Second
+)
+
+// MostSigned returns how many transactions a settler can sign for a height of some chunks, from its start until some
+// time after the decision. It is the bound that docs/spec/endpoints.md states.
+func MostSigned(chunks int, after, poll time.Duration) int {
+	return 8*(chunks+2) + int(after/(4*poll))
+}
+
+// spending is what one node has signed for a height.
+type spending struct {
+	starts int
+	signed int
+	raised []*Transaction // raised has those at a price above the usual cap.
+}
+
+// CheckLog compares the events of a watcher after a number with the chain's, and returns the newest that it has.
+func (c *Cluster) CheckLog(w *watch.Watcher, after uint64) (uint64, error) {
+	head, _ := w.Head()
+	if final, _ := c.Final(); head.Number > final.Number {
+		return 0, fmt.Errorf("it has event %d, and the newest final one is %d", head.Number, final.Number)
+	}
+
+	events, err := w.Events(after, head.Number)
+	if err != nil {
+		return 0, fmt.Errorf("its log cannot be read: %w", err)
+	}
+
+	for i, got := range events {
+		if want := c.Events[after+uint64(i)]; got.Number != want.Number || !bytes.Equal(got.Encode(), want.Encode()) {
+			return 0, fmt.Errorf("its event %d is %+v, and the chain's is %+v", want.Number, got, want)
+		}
+	}
+
+	return head.Number, nil
+}
+
+// checkLog checks that the node's log is a prefix of the chain's.
+func (n *node) checkLog() {
+	checked, err := n.w.cluster.CheckLog(n.watcher, n.checked)
+	if err != nil {
+		n.w.fail("%s: %v", n.name, err)
+	}
+
+	if checked != n.checked {
+		n.w.note("%s has event %d", n.name, checked)
+	}
+
+	n.checked = checked
+
+	if err := n.watcher.Err(); errors.Is(err, watch.ErrGap) || errors.Is(err, watch.ErrMismatch) {
+		n.w.Reach(WatcherError)
+	}
+
+	if len(n.watcher.Dissents()) > 0 {
+		n.w.Reach(Dissent)
+	}
+
+	if n.watcher.UnreadCount() > 0 {
+		n.w.Reach(SetAside)
+	}
+}
+
+// checkPolls counts a poll.
+func (n *node) checkPolls() {
+	n.polls = append(n.polls, n.w.now)
+	if len(n.polls) <= mostPolls {
+		return
+	}
+
+	if n.w.now-n.polls[0] < pollWindow {
+		n.w.fail("%s polls more than %d times in %v", n.name, mostPolls, pollWindow)
+	}
+
+	n.polls = n.polls[1:]
+}
+
+// checkSigned counts a new transaction of a settler as spent, since an endpoint can have it executed at any time.
+func (w *world) checkSigned(t *Transaction) {
+	n := w.nodes[slices.IndexFunc(w.nodes, func(n *node) bool { return n.payer == t.payer() })]
+
+	// A settler works on its oldest job that is not over.
+	all := w.decisions()
+	i := slices.IndexFunc(all, n.worksOn)
+
+	if i < 0 {
+		return // Its job has been removed while the transaction was on its way.
+	}
+
+	d := all[i]
+	s := d.spent[n]
+
+	if s.signed++; s.signed > s.starts*MostSigned(len(d.Chunks), w.now-d.at, settlerPoll) {
+		w.fail("%s has signed %d transactions for height %d in %v", n.name, s.signed, d.Header.Height, w.now-d.at)
+	}
+
+	if t.isRaised() {
+		w.Reach(RaisedBid)
+
+		s.raised = append(s.raised, t)
+		w.checkRaised(n, s)
+	}
+}
+
+// isRaised reports whether a transaction bids more than the usual cap, and more than ranking it above others explains.
+func (t *Transaction) isRaised() bool {
+	price, _ := bank.Price(&t.tx.Message)
+
+	return price > 2*settle.DefaultMaxPrice
+}
+
+// worksOn reports whether a node's settler has a decision that is not over for it.
+func (n *node) worksOn(d *decision) bool {
+	status, _ := n.settler.Status(d.Header.Height)
+	over := []settle.Stage{settle.StageSettled, settle.StageDropped, settle.StagePassed}
+
+	return n.holds(d) && !slices.Contains(over, status.Stage)
+}
+
+// checkRaised checks that the raised fees which were paid, or can still be, are at most half of the payer's funds.
+func (w *world) checkRaised(n *node, s *spending) {
+	var fees uint64
+
+	for _, t := range s.raised {
+		if t.shown != nil || w.cluster.isValid(t) {
+			fees += bank.Fee(&t.tx.Message)
+		}
+	}
+
+	switch {
+	case w.file.Params.Slice == 0:
+		w.fail("%s raises its bid on a network without a window", n.name)
+	case s.starts == 1 && fees > payerFunds/2 && n.liarsToSettler() < 2:
+		w.fail("%s has signed raised fees of %d lamports, and had %d", n.name, fees, payerFunds)
+	}
+}
+
+// liarsToSettler counts the endpoints that lie to the node's settler now.
+func (n *node) liarsToSettler() (count int) {
+	for _, e := range n.endpoints {
+		if e.fault.hoards() {
+			count++
+		}
+	}
+
+	return count
+}
+
+// checkProgress ends the run when nothing is left that must happen, and fails it when that has taken too long.
+func (w *world) checkProgress() {
+	if d := w.decided; d != nil && w.isHeld(d) {
+		if w.busy = w.now; w.now > max(w.span, w.crowd, d.at)+followTime+settleTime {
+			w.fail("height %d has not settled", d.Header.Height)
+		}
+
+		return
+	}
+
+	for _, n := range w.nodes {
+		if lacks := n.lacks(); lacks != "" {
+			if w.now > max(w.span, w.busy)+followTime {
+				w.fail("%s %s", n.name, lacks)
+			}
+
+			return
+		}
+	}
+
+	for _, n := range w.nodes { // An event can have changed after it was compared.
+		n.checked = 0
+		n.checkLog()
+	}
+
+	w.done = w.done || len(w.waiting) == 0
+}
+
+// isHeld reports whether a node has a decision.
+func (w *world) isHeld(d *decision) bool {
+	return slices.ContainsFunc(w.nodes, func(n *node) bool { return n.process != nil && n.holds(d) })
+}
+
+// lacks describes what a node that can follow the vault has not done yet, or returns "".
+func (n *node) lacks() string {
+	switch {
+	case n.process == nil:
+		return "is down"
+	case !n.canFollow():
+		return ""
+	case n.checked < uint64(len(n.w.cluster.Events)) || n.watcher.Err() != nil:
+		return fmt.Sprintf("has event %d of %d: %v", n.checked, len(n.w.cluster.Events), n.watcher.Err())
+	case n.w.decided != nil:
+		return "has not taken the decided height"
+	}
+
+	for _, d := range n.w.concluded {
+		if n.worksOn(d) {
+			return fmt.Sprintf("still works on height %d", d.Header.Height)
+		}
+	}
+
+	return ""
+}

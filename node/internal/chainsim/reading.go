@@ -1,0 +1,158 @@
+package chainsim
+
+import (
+	"encoding/binary"
+	"slices"
+
+	"github.com/gagliardetto/solana-go"
+	"github.com/gagliardetto/solana-go/rpc"
+	"github.com/gagliardetto/solana-go/rpc/jsonrpc"
+
+	"github.com/phantom-paradox/paradox/chain/localnet/bank"
+	"github.com/phantom-paradox/paradox/chain/vault"
+)
+
+// inventedPages is the length of the list of an endpoint that Invents. Reading it would take many minutes.
+const inventedPages = 3
+
+// vaultAndClock answers the only getMultipleAccounts that watchers and settlers make here.
+func (e *Endpoint) vaultAndClock(finalized bool) *rpc.GetMultipleAccountsResult {
+	const clockSize, timeAt = 40, 32 // of the Clock sysvar
+
+	b := e.cluster.blocks[e.tip()]
+	if finalized {
+		b = e.finalBlock()
+	}
+
+	clock := make([]byte, clockSize)
+	binary.LittleEndian.PutUint64(clock[timeAt:], uint64(b.Time))
+
+	r := &rpc.GetMultipleAccountsResult{Value: []*rpc.Account{
+		{Data: rpc.DataBytesOrJSONFromBytes(b.vault)}, {Data: rpc.DataBytesOrJSONFromBytes(clock)},
+	}}
+	r.Context.Slot = b.Slot
+
+	return r
+}
+
+// finalBlock returns what the endpoint shows as the newest final block.
+func (e *Endpoint) finalBlock() block {
+	if e.Polled != nil {
+		e.Polled()
+	}
+
+	b := e.cluster.blocks[e.final()]
+
+	switch e.fault {
+	case Garbles:
+		v := sure(vault.DecodeVault(b.vault))
+		v.EventHash[0]++
+		b.vault = v.Encode()
+	case Forges:
+		b.vault = e.fork.vault
+		b.Slot = max(b.Slot, e.fork.Slot)
+	case Hurries:
+		b.Slot += 10_000
+		b.Time += 4_000
+	}
+
+	return b
+}
+
+// history returns the final transactions that the endpoint has, the oldest first.
+func (e *Endpoint) history() []*Transaction {
+	c := e.cluster
+
+	switch e.fault {
+	case Forges:
+		return e.fork.history
+	case Prunes:
+		return c.history[c.blocks[e.since].executed:c.blocks[c.final].executed]
+	default:
+		return c.history[:c.blocks[e.final()].executed]
+	}
+}
+
+// find returns the index of a transaction in a history, or -1.
+func find(history []*Transaction, sig solana.Signature) int {
+	for i, t := range slices.Backward(history) {
+		if t.signature() == sig {
+			return i
+		}
+	}
+
+	return -1
+}
+
+// list answers getSignaturesForAddress.
+func (e *Endpoint) list(options rpc.M) (out []*rpc.TransactionSignature, err error) {
+	limit := *options["limit"].(*int)
+	if e.fault == Endless || (e.fault == Invents && !e.env.oneIn(inventedPages)) {
+		return e.invent(limit), nil
+	}
+
+	history := e.history()
+
+	if until, ok := options["until"].(solana.Signature); ok {
+		i := find(history, until)
+		if i < 0 {
+			return nil, &jsonrpc.RPCError{Code: codeUnknownBound, Message: "Transaction not found"}
+		}
+
+		history = history[i+1:]
+	}
+
+	if before, ok := options["before"].(solana.Signature); ok {
+		history = history[:max(0, find(history, before))]
+	}
+
+	for _, t := range slices.Backward(history) {
+		if len(out) < limit && (e.fault != Omits || !e.env.oneIn(3)) {
+			out = append(out, &rpc.TransactionSignature{Signature: t.signature(), Slot: t.shown.Slot, Err: t.shown.Meta.Err})
+		}
+	}
+
+	return out, nil
+}
+
+// invent returns a page of transactions that have never been sent.
+func (e *Endpoint) invent(n int) []*rpc.TransactionSignature {
+	entries := make([]rpc.TransactionSignature, n)
+	page := make([]*rpc.TransactionSignature, n)
+
+	for i := range page {
+		entries[i].Signature = e.cluster.newSignature()
+		entries[i].Slot = e.cluster.Clock.Slot
+		page[i] = &entries[i]
+	}
+
+	return page
+}
+
+// transaction answers getTransaction.
+func (e *Endpoint) transaction(sig solana.Signature) (*rpc.GetTransactionResult, error) {
+	history := e.history()
+
+	i := find(history, sig)
+
+	switch {
+	case i < 0 && e.fault == Invents:
+		t := e.cluster.build(e.cluster.Naming())
+		t.tx.Signatures[0] = sig
+		t.raw = sure(t.tx.MarshalBinary())
+		t.land(e.cluster.Clock.Slot, &bank.Result{})
+
+		return t.shown, nil
+	case i < 0, e.fault == Hides && i%4 == 0:
+		return nil, rpc.ErrNotFound
+	case e.fault == Hides && i%4 == 1, history[i].unreadable:
+		return &rpc.GetTransactionResult{}, nil
+	case e.fault == Shifts:
+		shifted := *history[i].shown
+		shifted.Slot++
+
+		return &shifted, nil
+	default:
+		return history[i].shown, nil
+	}
+}

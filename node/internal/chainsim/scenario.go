@@ -1,0 +1,146 @@
+package chainsim
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/gagliardetto/solana-go"
+)
+
+// The situations that Result.Reached counts beside faults and lies.
+const (
+	Backfill     = "events from a peer"
+	SettledLong  = "settled height of several transactions"
+	Undone       = "height that was undone"
+	RaisedBid    = "raised bid"
+	Crash        = "crash"
+	LostDisk     = "lost disk"
+	DamagedLog   = "damaged log"
+	FailingDisk  = "writes that fail"
+	Flood        = "flood of wake-ups"
+	Strangers    = "strangers that name the vault"
+	Crowd        = "crowd that outbids the usual cap"
+	Dissent      = "endpoint that is named as contradicted"
+	SetAside     = "transaction that was set aside"
+	WatcherError = "watcher that reports an error"
+)
+
+// Situations returns the keys of Result.Reached.
+func Situations() []string {
+	all := []string{
+		Backfill, SettledLong, Undone, RaisedBid, Crash, LostDisk, DamagedLog, FailingDisk, Flood, Strangers,
+		Crowd, Dissent, SetAside, WatcherError,
+	}
+	for _, f := range slices.Concat(mishaps(), liesToWatchers(), liesToSettlers()) {
+		all = append(all, string(f))
+	}
+
+	for _, lie := range peerLies() {
+		all = append(all, string(lie))
+	}
+
+	return all
+}
+
+// drawActs schedules the traffic and the faults of a run.
+func (w *world) drawActs() {
+	for range 2 + w.IntN(8) {
+		w.After(w.between(0, w.span), w.traffic)
+	}
+
+	if w.file.Params.Slice != 0 && w.oneIn(10) { // The bid rises once a transaction has expired.
+		w.Reach(Crowd)
+		w.crowd = w.span + 2*blockhashLife*SlotTime
+	}
+
+	for _, n := range w.nodes {
+		for i := range n.endpoints {
+			w.drawFault(n, i)
+		}
+
+		for range w.IntN(3) {
+			w.After(w.between(0, w.span), func() { w.mishap(n) })
+		}
+	}
+}
+
+// drawFault draws what happens to an endpoint. One of each node never lies, and works once the faults have ended. The
+// fault of another can last for ever.
+func (w *world) drawFault(n *node, i int) {
+	choices := mishaps()
+	if i != n.sound {
+		choices = pick(w.Env, mishaps(), liesToWatchers(), liesToWatchers(), liesToSettlers())
+	}
+
+	f := pick(w.Env, choices...)
+	at := pick(w.Env, 0, w.between(0, w.span))
+
+	switch {
+	case i == n.sound && w.oneIn(2):
+		return
+	case i != n.sound && w.oneIn(2), f == Prunes && n.peers.Honest:
+		n.lasting[i] = f
+	default:
+		w.After(w.between(at, w.span), func() { w.setFault(n.endpoints[i], "") })
+	}
+
+	w.After(at, func() {
+		if n.lasting[i] == f || w.now < w.span {
+			w.setFault(n.endpoints[i], f)
+		}
+	})
+}
+
+func (w *world) setFault(e *Endpoint, f Fault) {
+	w.note("%s: %s", e.Name, cmp.Or(f, "no fault"))
+	w.Reach(string(f))
+	e.Set(f)
+}
+
+// traffic makes events, or transactions that only name the vault.
+func (w *world) traffic() {
+	c := w.cluster
+
+	for range 1 + w.IntN(6) {
+		switch w.IntN(4) {
+		case 0:
+			w.waiting = append(w.waiting, c.Addr.Deposit(c.Payer, c.Tokens, c.mint, payee, 1+w.Uint64N(100)))
+		case 1:
+			w.waiting = append(w.waiting, c.Addr.Request(ownerOf(saver), c.mint, saver, 1+w.Uint64N(100)))
+		case 2:
+			w.Reach(Strangers)
+			w.waiting = append(w.waiting, slices.Repeat([]solana.Instruction{c.Naming()}, 1+w.IntN(8))...)
+		}
+	}
+}
+
+// mishap lets something happen to a node's machine.
+func (w *world) mishap(n *node) {
+	kind := pick(w.Env, Crash, Crash, Crash, LostDisk, DamagedLog, FailingDisk, Flood)
+	lasts := w.between(0, 3*time.Second)
+
+	w.note("%s: %s for %v", n.name, kind, lasts.Round(time.Millisecond))
+	w.Reach(kind)
+
+	switch kind {
+	case FailingDisk:
+		n.diskFails = w.now + lasts
+	case Flood:
+		for at := time.Duration(0); at < lasts; at += 20 * time.Millisecond {
+			w.After(at, n.wake)
+		}
+	default:
+		n.stop()
+
+		if kind == LostDisk {
+			n.replaceDisk()
+		}
+
+		if kind == DamagedLog {
+			n.damageLog()
+		}
+
+		w.After(lasts, n.start)
+	}
+}

@@ -1,0 +1,93 @@
+package chainsim_test
+
+import (
+	"flag"
+	"io"
+	"runtime"
+	"runtime/debug"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"go.uber.org/goleak"
+
+	"github.com/phantom-paradox/paradox/node/internal/chainsim"
+)
+
+// defaultSeeds is the number of seeds that reach every situation.
+const defaultSeeds = 250
+
+var (
+	seeds     = flag.Uint64("seeds", defaultSeeds, "the number of seeds that the simulator runs")
+	firstSeed = flag.Uint64("first", 0, "the first of those seeds")
+	oneSeed   = flag.Int64("seed", -1, "run this seed only, and print its whole story")
+	maxFailed = flag.Int("failures", 1, "the number of failed seeds after which the simulator stops")
+)
+
+func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+
+func TestSeeds(t *testing.T) {
+	if *oneSeed >= 0 {
+		if r := chainsim.Run(t.Context(), uint64(*oneSeed), t.Output()); r.Err != nil {
+			t.Errorf("seed %d: %v", *oneSeed, r.Err)
+		}
+
+		return
+	}
+
+	defer debug.SetGCPercent(debug.SetGCPercent(1000)) // A run is small, and makes garbage all the time.
+
+	var (
+		next    atomic.Uint64
+		workers sync.WaitGroup
+		mu      sync.Mutex
+		failed  int
+	)
+
+	reached := map[string]int{}
+	count := func(seed uint64, r chainsim.Result) {
+		mu.Lock()
+		defer mu.Unlock()
+
+		for what := range r.Reached {
+			reached[what]++
+		}
+
+		if r.Err == nil {
+			return
+		}
+
+		t.Errorf("seed %d: %v\nreplay: make sim-chain SEED=%d", seed, r.Err, seed)
+
+		if failed++; failed >= *maxFailed {
+			next.Store(*seeds)
+		}
+	}
+
+	for range runtime.GOMAXPROCS(0) {
+		workers.Go(func() {
+			for i := next.Add(1) - 1; i < *seeds; i = next.Add(1) - 1 {
+				count(*firstSeed+i, chainsim.Run(t.Context(), *firstSeed+i, nil))
+			}
+		})
+	}
+
+	workers.Wait()
+
+	for _, what := range chainsim.Situations() {
+		t.Logf("%6d seeds: %s", reached[what], what)
+
+		if reached[what] == 0 && failed == 0 && *seeds >= defaultSeeds && *firstSeed == 0 {
+			t.Errorf("%s: got no seed that reaches it, want some", what)
+		}
+	}
+}
+
+func TestASeedReplaysItsRunExactly(t *testing.T) {
+	for seed := range uint64(10) {
+		first := chainsim.Run(t.Context(), seed, nil)
+		if again := chainsim.Run(t.Context(), seed, io.Discard); again.Trace != first.Trace {
+			t.Errorf("seed %d, run again with its story: got the trace %x, want %x", seed, again.Trace, first.Trace)
+		}
+	}
+}
