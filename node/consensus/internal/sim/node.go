@@ -6,6 +6,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/internal/chainsim"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
@@ -64,7 +65,7 @@ func (n *node) member(weight uint16) network.Member {
 
 // install gives the node a new home, with the vote log of a key that has never voted.
 func (n *node) install() {
-	n.view, n.mark = &view{node: n}, &markFile{}
+	n.view, n.mark = newView(n), &markFile{}
 	n.replaceDisk()
 	must(sure(records.OpenVoteLogOn(storage.OpenOn(n.disk), n.key.public, n.mark)).MarkComplete(n.key.public))
 }
@@ -73,7 +74,7 @@ func (n *node) install() {
 func (n *node) replaceDisk() {
 	n.disk, n.blocks, n.settler = newDisk(), newBlockStore(n), &settler{node: n}
 	n.disk.survives, n.mark.disk = n.survives, n.disk
-	n.view.shown = moment{}
+	n.view.log = &chainsim.Store{}
 }
 
 // start starts the node's process, unless it runs or is a Byzantine one after the end of the faults.
@@ -96,6 +97,7 @@ func (n *node) stop() {
 	if p := n.process; p != nil {
 		p.dead = true
 		p.engine.Stop()
+		n.view.stop()
 
 		n.process = nil
 	}

@@ -1,25 +1,37 @@
 package sim
 
 import (
-	"crypto/sha256"
 	"slices"
-	"time"
 
+	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/chain/localnet/bank"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/node/internal/chainsim"
 )
 
-// A settler stands in for a node's settler. Its jobs are on the node's disk.
+// feeFunds is what a node's fee payer has while it is not Unpaid, in lamports.
+const feeFunds = 100 * solana.LAMPORTS_PER_SOL
+
+// A settler is a node's real settler, with its journal. The engine's writes to it can be the last before a crash.
 type settler struct {
-	node *node
-	jobs []job
+	node    *node
+	journal chainsim.Store
+	// running is that of the present process.
+	running *settle.Settler
 }
 
-// A job is a decided height, and the time from which the node brings it on chain.
-type job struct {
-	settle.Job
-	from time.Duration
+// start makes the settler of a new process.
+func (s *settler) start(v *view) {
+	n := s.node
+	s.journal.Fails = v.failsWhenDying
+	s.running = sure(settle.New(settle.Config{
+		File: n.w.file, RPC: v.pool, Store: &s.journal, Payer: solana.PrivateKey(v.feePayer.private), Watcher: v.Watcher,
+		Poll: slotTime, Logger: n.logger(), Driver: v.driver,
+	}))
+	must(s.running.Run(n.w.ctx))
 }
 
 // Submit implements consensus.Settler.
@@ -28,8 +40,10 @@ func (s *settler) Submit(j settle.Job) error {
 		return errCrashed
 	}
 
-	s.jobs = append(s.jobs, job{j, s.node.w.now + j.Delay})
-	return nil
+	s.node.w.cluster.jobs[j.Header.Digest()] = j
+	defer s.node.view.driver.Poke()
+
+	return s.running.Submit(j)
 }
 
 // PruneThrough implements consensus.Settler.
@@ -38,85 +52,86 @@ func (s *settler) PruneThrough(height uint64) error {
 		return errCrashed
 	}
 
-	s.jobs = slices.DeleteFunc(s.jobs, func(j job) bool { return j.Header.Height <= height })
-	return nil
+	return s.running.PruneThrough(height)
 }
 
-// A settlement is a certified height on its way through the vault.
-type settlement struct {
-	settle.Job
-	// applied is the number of chunks that the vault has taken.
-	applied int
-}
-
-// settle lets a running node bring the vault's next height on, and a stranger drop one whose time is over.
+// settle executes what the settlers have sent, and lets a stranger drop a height whose time is over.
 func (c *cluster) settle() {
-	v := c.vault
-	if v.Pending != nil && uint64(c.clock.Time) > v.Pending.Since+v.DropTime {
-		c.drop()
-		return
-	}
-	if c.has(Unpaid) || c.clock.Slot < v.NextSlot {
-		return
+	if p := c.vault.Pending; p != nil && uint64(c.clock.Time) > p.Since+c.vault.DropTime {
+		c.drop(p)
 	}
 
 	for _, n := range c.w.nodes {
-		for _, j := range n.settler.jobs {
-			h := j.Header
-			if n.process != nil && j.from <= c.w.now && h.Height == v.Height+1 && h.Generation == v.Generation {
-				c.bringOn(j.Job)
-				return
-			}
+		c.pay(n.view)
+	}
+
+	c.Include(func(t *chainsim.Transaction, run func()) {
+		if !c.has(Crowd) {
+			c.checkDebits(run)
+
+			return
 		}
+
+		// A stranger sends all but the last chunk, and the crowd keeps the settlers out.
+		if list := t.Instructions(); c.vault.Pending == nil {
+			c.checkDebits(func() { _ = c.execute(list[:max(1, len(list)-1)]...) }) // It fails if it is outdated.
+		}
+	})
+}
+
+// pay gives a node's fee payer its funds, or takes them away.
+func (c *cluster) pay(v *view) {
+	lamports := uint64(feeFunds)
+	if c.has(Unpaid) {
+		lamports = 1
+	}
+
+	c.SetBalance(solana.PublicKey(v.feePayer.public), lamports)
+}
+
+// checkDebits runs a transaction, and checks what it takes from the entries.
+func (c *cluster) checkDebits(run func()) {
+	height := c.vault.Height
+	generation := c.vault.Generation
+	before := c.entries()
+
+	run()
+
+	c.vault = c.Vault
+
+	switch p := c.vault.Pending; {
+	case c.vault.Height > height:
+		c.w.oracle.checkDebits(c.jobs[c.vault.LastDigest].Header, before, c.entries())
+	case p != nil && !p.Reversing && c.vault.Generation == generation:
+		c.w.oracle.checkDebits(c.jobs[p.Digest].Header, before, c.entries())
 	}
 }
 
-// bringOn certifies a height and applies its chunks. A crowd keeps the last one out.
-func (c *cluster) bringOn(j settle.Job) {
-	if c.vault.Pending == nil {
-		c.pending = &settlement{Job: j}
-		if err := c.execute(c.addr.Certify(c.certificateOf(j))); err != nil {
-			c.w.fail("the vault refuses the certificate of height %d: %v", j.Header.Height, err)
-			return
-		}
+// checkRefusal fails the run if the vault refuses a settler's transaction, unless it has only moved on meanwhile.
+func (c *cluster) checkRefusal(_ *chainsim.Transaction, failure *bank.TxError) {
+	outdated := []error{
+		vault.WrongChunk, vault.HeightPending, vault.NothingPending, vault.Reversing, vault.WrongEpoch, vault.WrongHeight,
+		vault.WrongGeneration, vault.TooSoon,
 	}
-
-	s, heads := c.pending, vault.Heads(c.pending.Chunks)
-	for ; s.applied < len(s.Chunks) && (s.applied+1 < len(s.Chunks) || !c.has(Crowd)); s.applied++ {
-		before := c.entries()
-		if err := c.execute(sure(c.addr.Apply(s.Chunks[s.applied], heads[s.applied+1]))); err != nil {
-			c.w.fail("the vault refuses chunk %d of height %d: %v", s.applied, s.Header.Height, err)
-			return
-		}
-		c.w.oracle.checkDebits(s.Header, before, c.entries())
+	if failure.Index >= 0 && !slices.Contains(outdated, failure.Err) {
+		c.w.fail("the vault refuses a transaction of a settler: %v", failure.Err)
 	}
-}
-
-func (c *cluster) certificateOf(j settle.Job) *vault.Certificate {
-	h := j.Header
-	out := &vault.Certificate{
-		Instance: h.Instance, View: j.Certificate.View, Body: sha256.Sum256(j.Certificate.Body),
-		Cut: h.Cut.Number, Head: h.SettlementHead,
-	}
-	for _, s := range j.Certificate.Signatures {
-		member := uint8(c.vault.MemberIndex(s.Member))
-		out.Signed = append(out.Signed, vault.MemberSignature{Member: member, Signature: s.Sig})
-	}
-	return out
 }
 
 // drop gives the pending height up, and takes its chunks back.
-func (c *cluster) drop() {
-	chunks := c.pending.Chunks[:c.pending.applied]
+func (c *cluster) drop(p *vault.Pending) {
+	chunks := c.jobs[p.Digest].Chunks
 	accumulators := []intent.Hash{{}}
 
 	for i, chunk := range chunks {
 		accumulators = append(accumulators, vault.Accumulate(accumulators[i], chunk))
 	}
 
+	applied := slices.Index(accumulators, p.Accumulator)
+
 	must(c.execute(c.addr.Drop()))
 
-	for i, chunk := range slices.Backward(chunks) {
+	for i, chunk := range slices.Backward(chunks[:applied]) {
 		must(c.execute(sure(c.addr.Unapply(chunk, accumulators[i]))))
 	}
 }

@@ -1,85 +1,141 @@
 package sim
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/watch"
+	"github.com/phantom-paradox/paradox/internal/notify"
+	"github.com/phantom-paradox/paradox/node/internal/chainsim"
 )
 
-// idleSlots is the number of slots between two looks at a quiet vault. A look at every slot would hide an alarm
-// that the engine fails to set.
-const idleSlots = 4
+// idlePoll is the time between two polls of a quiet vault. A poll in every slot would hide an alarm that the engine
+// fails to set.
+const idlePoll = 4 * slotTime
 
-var errBlind = errors.New("the endpoints do not answer")
-
-// A view stands in for a node's watcher. It shows the final slots.
+// A view is a node's real watcher, with its endpoints and its log.
 type view struct {
-	node         *node
-	shown        moment
-	err          error
+	// Watcher and driver are those of the present process.
+	*watch.Watcher
+	driver *chainsim.Process
+
+	node     *node
+	log      *chainsim.Store
+	feePayer keyPair
+	wake     notify.Notifier
+	// checked is the newest event of the log that has been compared with the chain's.
+	checked uint64
+
+	endpoints []*chainsim.Endpoint
+	pool      *chainsim.Pool
+	// fault is that of the first of three endpoints, until the faults end.
+	fault        chainsim.Fault
 	blind, stale period
 }
 
-// restart forgets the cluster's time until the first look. The events are on disk.
-func (v *view) restart() { v.shown.Time, v.err = 0, errBlind }
+// newView gives most nodes one endpoint, and the others three of which one fails or lies.
+func newView(n *node) *view {
+	w := n.w
+	v := &view{node: n, feePayer: newKeyPair(n.String() + " fees"), wake: notify.New()}
+	count := 1
 
-// poll schedules a look at the vault within a time, if that would show something new.
+	if w.oneIn(8) {
+		count = 3
+		v.fault = pick(w.dice, chainsim.Down, chainsim.Flaky, chainsim.Limits, chainsim.Lags, chainsim.Prunes,
+			chainsim.Drops, chainsim.Forges, chainsim.Hurries, chainsim.Omits, chainsim.Shifts)
+	}
+
+	for i := range count {
+		name := fmt.Sprintf("%v/e%d", n, i)
+		v.endpoints = append(v.endpoints, chainsim.NewEndpoint(w.cluster.env, w.cluster.Cluster, name, w.scenario.Latency/4))
+	}
+
+	v.pool = chainsim.NewPool(v.endpoints...)
+	w.cluster.pay(v)
+
+	return v
+}
+
+// restart makes the watcher and the settler of a new process.
+func (v *view) restart() {
+	n := v.node
+	w := n.w
+
+	v.checked = 0
+	v.log.Fails = v.failsWhenDying
+	v.driver = &chainsim.Process{Env: w.cluster.env, Clock: n.clock, Stepped: v.stepped}
+	v.Watcher = sure(watch.New(watch.Config{
+		File: w.file, Sources: chain.SourcesOf(v.pool), Store: v.log, Wake: v.wake, Poll: idlePoll,
+		Logger: n.logger(), Driver: v.driver,
+	}))
+
+	must(v.Run(w.ctx))
+	n.settler.start(v)
+}
+
+// stop ends the watcher and the settler.
+func (v *view) stop() { v.driver.Kill() }
+
+func (v *view) failsWhenDying() error {
+	if v.node.dying() {
+		return errCrashed
+	}
+
+	return nil
+}
+
+// poll gives the endpoints their present faults, and wakes the watcher within a time if it would see something new.
 func (v *view) poll(within time.Duration) {
-	p, w := v.node.process, v.node.w
-	if p == nil {
+	v.setFaults()
+
+	if v.node.process == nil {
 		return
 	}
 
-	final, err := v.look()
-	young := final.cut.Number > 0 && w.cluster.events[final.cut.Number-1].Slot+w.file.Params.CutMargin > v.shown.Slot
-	changed := final != v.shown && (young || final.cut != v.shown.cut) || final.Slot >= v.shown.Slot+idleSlots
-	if changed || !errors.Is(err, v.err) {
-		p.later(w.between(0, within), func() {
-			v.shown, v.err = v.look()
-			p.engine.VaultChanged()
+	w := v.node.w
+	head, shown := v.Head()
+	final, slot := w.cluster.Final()
+	young := w.cluster.events[final.Number-1].Slot+w.file.Params.CutMargin > shown
+
+	if driver := v.driver; final != head || (young && slot > shown) || v.Err() != nil {
+		w.after(w.between(0, within), func() {
+			v.wake.Notify()
+			driver.Poke()
 		})
 	}
 }
 
-// look returns what the node's endpoints show now.
-func (v *view) look() (moment, error) {
-	switch w := v.node.w; {
-	case v.blind.covers(w.now):
-		return v.shown, errBlind
-	case v.stale.covers(w.now):
-		return v.shown, v.err
-	default:
-		return w.cluster.slots[w.cluster.final], nil
+func (v *view) setFaults() {
+	now := v.node.w.now
+
+	for i, e := range v.endpoints {
+		switch {
+		case v.blind.covers(now):
+			e.Set(chainsim.Garbles)
+		case v.stale.covers(now):
+			e.Set(chainsim.Stands)
+		case i == 0 && now < v.node.w.end:
+			e.Set(v.fault)
+		default:
+			e.Set("")
+		}
 	}
 }
 
-// Head implements consensus.Vault.
-func (v *view) Head() (ledger.Cut, uint64) { return v.shown.cut, v.shown.Slot }
-
-// Time implements consensus.Vault.
-func (v *view) Time() int64 { return v.shown.Time }
-
-// TimeAt implements consensus.Vault.
-func (v *view) TimeAt(slot uint64) int64 {
-	return v.shown.Time - int64(time.Duration(v.shown.Slot-min(slot, v.shown.Slot))*slotTime/time.Second)
-}
-
-// Events implements consensus.Vault.
-func (v *view) Events(after, to uint64) ([]ledger.Event, error) {
-	if after > to || to > v.shown.cut.Number {
-		return nil, fmt.Errorf("events after %d up to %d: the watcher has %d", after, to, v.shown.cut.Number)
+// stepped checks the log, and informs the engine, after the watcher has published something.
+func (v *view) stepped() {
+	if len(v.Updates()) == 0 {
+		return
 	}
-	return slices.Clone(v.node.w.cluster.events[after:to]), nil
+
+	<-v.Updates()
+
+	checked, err := v.node.w.cluster.CheckLog(v.Watcher, v.checked)
+	if err != nil {
+		v.node.w.fail("the watcher of %v: %v", v.node, err)
+	}
+
+	v.checked = checked
+	v.node.process.step(v.node.process.engine.VaultChanged)
 }
-
-// LogStart implements consensus.Vault.
-func (*view) LogStart() uint64 { return 0 }
-
-// Updates implements consensus.Vault. A Stepper is told of them by a call.
-func (*view) Updates() <-chan struct{} { return nil }
-
-// Err implements consensus.Vault.
-func (v *view) Err() error { return v.err }
