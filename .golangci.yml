@@ -93,6 +93,15 @@ linters:
             - github.com/phantom-paradox/paradox/ledger$
             - github.com/phantom-paradox/paradox/network$
             - github.com/phantom-paradox/paradox/node/internal/verdict$
+        machines:
+          files: ["${base-path}/chain/internal/*/*.go", "${base-path}/internal/routine/*.go", "!$test"]
+          deny:
+            - { pkg: sync, desc: "a machine runs one routine at a time" }
+            - { pkg: golang.org/x/sync, desc: "a machine runs one routine at a time" }
+            - { pkg: net, desc: "a machine asks by a request" }
+            - { pkg: os, desc: "a machine writes by a request" }
+            - { pkg: math/rand, desc: "a machine is a function of its inputs" }
+            - { pkg: github.com/phantom-paradox/paradox/internal/drive, desc: "a machine does not know its driver" }
         cli:
           files: ["$all", "!${base-path}/main.go", "!${base-path}/cmd/paradox/main.go"]
           deny:
@@ -168,7 +177,7 @@ linters:
       - path: ^testnet/hostile_test\.go$
         linters: [gochecknoinits]
       # Only the pure packages do without a clock; their commands and simulators may measure.
-      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict)/[^/]+\.go$
+      - path-except: ^(intent|network|netting|ledger|leader|agreement|node/consensus/internal/height|node/internal/verdict|chain/internal/\w+|internal/routine)/[^/]+\.go$
         linters: [forbidigo]
       - path: _test\.go
         linters: [forbidigo]

@@ -20,7 +20,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench peer benchmarks sim sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench peer benchmarks sim sim-chain sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -265,6 +265,10 @@ benchmarks: ## all Go benchmarks (PKG=./netting to choose)
 
 sim: ## committees of real engines in virtual time: SEEDS=1000 of them from FIRST=0 on, N=7 one size only, SEED=42 replays one seed
 	$(GO) test ./node/consensus -run '^TestSeeds$$' -v -count=1 -timeout 0 -seeds $(SEEDS) $(if $(FIRST),-first $(FIRST)) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))
+	$(if $(SEED)$(N),,@$(MAKE) --no-print-directory sim-chain)
+
+sim-chain: ## watchers and settlers alone, among endpoints and peers that fail and lie: SEEDS, FIRST and SEED as in make sim
+	$(GO) test ./node/internal/chainsim -run '^TestSeeds$$' -v -count=1 -timeout 0 -seeds $(SEEDS) $(if $(FIRST),-first $(FIRST)) $(if $(SEED),-seed $(SEED))
 
 sim-agreement: ## the agreement alone among many kinds of liars: SEEDS=1000 committees for each size, N and SEED as in make sim
 	$(GO) test ./agreement/sim -run 'TestSeeds' -v -count=1 -timeout 0 -seeds $(SEEDS) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))

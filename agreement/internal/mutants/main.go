@@ -96,11 +96,19 @@ func (m mutant) apply() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if n := bytes.Count(text, []byte(m.old)); n != 1 {
-		return nil, fmt.Errorf("%s has the text that it changes %d times, want once:\n%s", m.file, n, m.old)
+
+	replacements := strings.Split(m.new, also)
+	for i, old := range strings.Split(m.old, also) {
+		if n := bytes.Count(text, []byte(old)); n != 1 {
+			return nil, fmt.Errorf("%s has the text that it changes %d times, want once:\n%s", m.file, n, old)
+		}
+		text = bytes.Replace(text, []byte(old), []byte(replacements[i]), 1)
 	}
-	return bytes.Replace(text, []byte(m.old), []byte(m.new), 1), nil
+	return text, nil
 }
+
+// also separates the texts of a mutant that has to remove several checks of one file.
+const also = "\x00"
 
 // overlay writes the changed file and what tells the compiler of it into a directory, and returns the latter's path.
 func (m mutant) overlay(dir string) (string, error) {
@@ -134,6 +142,9 @@ type finder func(ctx context.Context, dir, overlay string, seeds uint64) (by str
 func trials() (all []trial) {
 	for _, m := range mutants {
 		all = append(all, trial{m, m.findInAgreement})
+	}
+	for _, m := range chainMutants() {
+		all = append(all, trial{m, aChainSeed().find})
 	}
 	for _, m := range windowMutants() {
 		all = append(all, trial{m.mutant, m.by.find})

@@ -24,7 +24,7 @@ func (w witness) find(ctx context.Context, dir, overlay string, seeds uint64) (s
 	}
 
 	args, failure := []string{"-test.run", "^" + w.test + "$"}, `--- FAIL: (\S+)`
-	if w == aSeed() {
+	if w == aSeed() || w == aChainSeed() {
 		args, failure = append(args, "-seeds", fmt.Sprint(seeds)), `(seed \d+: at .*)`
 	}
 

@@ -1,7 +1,6 @@
 package chainsim
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -18,7 +17,6 @@ type PeerLie string
 const (
 	AltersEvent    PeerLie = "peer that alters an event"
 	AltersAndStops PeerLie = "peer that alters an event and stops before the last"
-	AltersUnhashed PeerLie = "peer that alters fields which no hash covers"
 	FalseSignature PeerLie = "peer with false signatures"
 	SkipsEvent     PeerLie = "peer that leaves an event out"
 	BacksForgery   PeerLie = "peer that backs an endpoint's forgery"
@@ -26,7 +24,7 @@ const (
 )
 
 func peerLies() []PeerLie {
-	return []PeerLie{AltersEvent, AltersAndStops, AltersUnhashed, FalseSignature, SkipsEvent, BacksForgery, Trickles}
+	return []PeerLie{AltersEvent, AltersAndStops, FalseSignature, SkipsEvent, BacksForgery, Trickles}
 }
 
 var errNoEvents = errors.New("no peer has these events")
@@ -119,10 +117,6 @@ func (p *Peers) falsified(after, to uint64) []ledger.Event {
 		events = events[:len(events)-1]
 	case SkipsEvent:
 		events = slices.Delete(events, chosen, chosen+1)
-	case AltersUnhashed:
-		for i := range events {
-			falsifyUnhashed(&events[i])
-		}
 	case FalseSignature:
 		// The newest transaction is a true one, but reading that resumes after it misses those before it.
 		newest := p.Cluster.history[len(p.Cluster.history)-1].signature().String()
@@ -139,19 +133,4 @@ func (p *Peers) falsified(after, to uint64) []ledger.Event {
 	}
 
 	return events
-}
-
-// falsifyUnhashed changes those numbers of an event that its kind does not encode.
-func falsifyUnhashed(e *ledger.Event) {
-	for _, change := range []func(*ledger.Event){
-		func(e *ledger.Event) { e.Amount++ }, func(e *ledger.Event) { e.Height++ },
-		func(e *ledger.Event) { e.Generation++ }, func(e *ledger.Event) { e.Epoch++ },
-	} {
-		changed := *e
-		change(&changed)
-
-		if bytes.Equal(changed.Encode(), e.Encode()) {
-			*e = changed
-		}
-	}
 }

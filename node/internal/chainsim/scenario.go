@@ -59,6 +59,10 @@ func (w *world) drawActs() {
 			w.drawFault(n, i)
 		}
 
+		if !w.oneIn(4) { // Some lies come with true events, which would hide a watcher that is stuck.
+			w.After(w.span, func() { n.peers.Lie = "" })
+		}
+
 		for range w.IntN(3) {
 			w.After(w.between(0, w.span), func() { w.mishap(n) })
 		}

@@ -1,8 +1,8 @@
 // Package sim runs committees of real engines from a seed, in virtual time and on one goroutine.
 //
 // A simulated node has the product's engine, agreement, ledger, selection, admission, pool, records, vote log and
-// approvals. The vault is the program's model in the localnet's bank. The simulator stands in for what surrounds
-// them: clocks, disks, gossip, the exchange of blocks, the watcher and the settler. It holds no rule of a height, and
+// approvals. Its watcher and settler are real too, and package chainsim has their Solana. The simulator stands in for
+// what surrounds them: clocks, disks, gossip and the exchange of blocks. It holds no rule of a height, and
 // sees an engine only through consensus.Config, its status, its events and its records.
 //
 // [Generate] draws a [Scenario], and [Run] checks these invariants:

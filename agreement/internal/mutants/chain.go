@@ -1,0 +1,31 @@
+package main
+
+const (
+	watching = "chain/internal/watching/"
+	settling = "chain/internal/settling/"
+)
+
+// aChainSeed returns the simulator of watchers and settlers.
+func aChainSeed() witness { return witness{"node/internal/chainsim", "TestSeeds"} }
+
+// chainMutants weaken the watcher and the settler. A seed of their simulator must find each.
+func chainMutants() []mutant {
+	return []mutant{
+		// A peer's refused events overwrite those of a long replay.
+		{"backfill-theft", watching + "staged.go",
+			"AppendUint64([]byte(a), n)" + also + "if at.Hash != s.hashAt(at.Number) {",
+			"AppendUint64([]byte(eventPrefix), n)" + also + "if false {"},
+		// Reading resumes after a signature that no hash covers, and nowhere else.
+		{"halt-by-peers-signature", watching + "catchup.go",
+			"if len(r.starts) > 0 {\n\t\tfrom = r.starts[0]",
+			"if e, err := logArea.read(r.log.store, v.number()); err == nil && e.Unverified {\n" +
+				"_ = from.last.UnmarshalText([]byte(e.Signature))"},
+		{"one-endpoint-decides", watching + "trust.go", "min(chain.AgreeingSources, own)", "min(1, own)"},
+		{"endless-list", watching + "turn.go", "if t.need < 2 {", "if true {"},
+		{"flood-of-wake-ups", watching + "machine.go", "m.wakes.Admit(sc.Now())", "sc.Now()"},
+		// A settler sends to its first endpoint alone.
+		{"dropped-sends", settling + "endpoints.go",
+			"sources > 1" + also + "if len(sources) < 2 {", "sources < 0" + also + "if true {"},
+		{"no-quota", settling + "quota.go", "earned-q.signed", "earned"},
+	}
+}
