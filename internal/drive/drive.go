@@ -81,7 +81,8 @@ type run struct {
 // A call is a request under way.
 type call struct {
 	cancel  context.CancelFunc
-	replies chan error // replies has capacity for the only one that can be outstanding.
+	// replies has capacity for the only one that can be outstanding. It is closed when the call has ended.
+	replies chan error
 }
 
 // perform does what a step asks for.
@@ -92,10 +93,7 @@ func (r *run) perform(ctx context.Context, out *routine.Output) {
 
 	for _, reply := range out.Replies {
 		if c := r.calls[reply.ID]; c != nil {
-			select {
-			case c.replies <- reply.Err:
-			default: // The call has ended without taking the last one.
-			}
+			c.replies <- reply.Err
 		}
 	}
 
@@ -117,12 +115,12 @@ func (r *run) begin(ctx context.Context, request routine.Request) {
 
 		r.send(routine.Answer{ID: request.ID, Value: part, Partial: true})
 
-		select {
-		case err := <-c.replies:
+		// The machine may be reading the part, so the end of ctx alone does not end this wait.
+		if err, replied := <-c.replies; replied {
 			return err
-		case <-ctx.Done():
-			return ctx.Err()
 		}
+
+		return ctx.Err()
 	}
 
 	r.workers.Go(func() {
@@ -150,6 +148,7 @@ func (r *run) send(a routine.Answer) {
 func (r *run) end(id uint64) {
 	if c := r.calls[id]; c != nil {
 		c.cancel()
+		close(c.replies)
 		delete(r.calls, id)
 	}
 }

@@ -44,6 +44,7 @@ type trust struct {
 type standing struct {
 	disputedPolls int       // disputedPolls counts the polls in a row in which it was contradicted.
 	unlisted      time.Time // unlisted is when it last failed to list transactions.
+	overran       time.Time // overran is when one of its turns last ended.
 	overruns      int       // overruns counts its turns that have ended since the last verified event (turn.go).
 }
 
@@ -168,8 +169,8 @@ func (t *trust) forgive(now time.Time) {
 }
 
 // replayOrder returns the sources of good observations in their order: first the one that is being replayed, then by
-// how many turns they have used up, and among equals last those whose transactions were contradicted or that have just
-// failed to list them.
+// how many turns they have used up, and among equals last those whose transactions were contradicted, took too long
+// lately, or could not be listed just now.
 func (t *trust) replayOrder(now time.Time, good []observation, replayed int) []int {
 	rank := func(source int) int {
 		s := &t.sources[source]
@@ -177,7 +178,8 @@ func (t *trust) replayOrder(now time.Time, good []observation, replayed int) []i
 		switch {
 		case source == replayed:
 			return -1
-		case t.dissentsBy(source, byTransactions) || now.Sub(s.unlisted) < t.cfg.RetryPause:
+		case t.dissentsBy(source, byTransactions), now.Sub(s.unlisted) < t.cfg.RetryPause,
+			now.Sub(s.overran) < forgivePauses*t.cfg.RetryPause:
 			return 2*s.overruns + 1
 		default:
 			return 2 * s.overruns

@@ -42,6 +42,7 @@ func (t *trust) newTurn(now time.Time, source int) turn {
 func (t *trust) noteResult(now time.Time, source int, err error) {
 	if errors.Is(err, errTurnOver) {
 		t.sources[source].overruns++
+		t.sources[source].overran = now
 	}
 
 	if _, ok := errors.AsType[*listError](err); ok {

@@ -1,0 +1,52 @@
+package drive_test
+
+import (
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/phantom-paradox/paradox/internal/drive"
+	"github.com/phantom-paradox/paradox/internal/routine"
+)
+
+// The owner of a partial answer may free it as soon as report returns.
+func TestAPartialAnswerIsHeldUntilTheMachineIsDoneWithIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+
+		var m routine.Machine
+
+		m.Start(func(sc *routine.Scope) {
+			_, _ = routine.Converse[any](sc, "read", func(string) error { return m.Do("write") })
+		})
+
+		var got []string
+
+		perform := func(_ context.Context, what any, report func(any) error) (any, error) {
+			if what == "write" {
+				<-time.After(time.Minute) // The clock is synctest's.
+
+				got = append(got, "written")
+
+				return nil, io.ErrShortWrite
+			}
+
+			if err := report("part"); errors.Is(err, io.ErrShortWrite) {
+				got = append(got, "refused")
+			}
+
+			return nil, nil
+		}
+
+		drive.OrReal(nil).Drive(ctx, drive.Program{Step: m.Step, Perform: perform})
+
+		if want := []string{"written", "refused"}; !slices.Equal(got, want) {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+}
