@@ -103,7 +103,7 @@ func (p *Peers) falsified(after, to uint64) []ledger.Event {
 		return nil
 	}
 
-	chosen := p.Env.IntN(len(events))
+	chosen := pick(p.Env, 0, p.Env.IntN(len(events)))
 	deposit := ledger.Event{
 		Number: events[chosen].Number, Tag: ledger.EventDeposit, Slot: events[chosen].Slot,
 		Mint: p.Cluster.mint, Entry: 1, Amount: plenty,

@@ -49,6 +49,10 @@ func (w *world) drawActs() {
 		w.After(w.between(0, w.span), w.traffic)
 	}
 
+	if w.oneIn(4) {
+		w.drawBacklog()
+	}
+
 	if w.file.Params.Slice != 0 && w.oneIn(10) { // The bid rises once a transaction has expired.
 		w.Reach(Crowd)
 		w.crowd = w.span + 2*blockhashLife*SlotTime
@@ -66,6 +70,21 @@ func (w *world) drawActs() {
 		for range w.IntN(3) {
 			w.After(w.between(0, w.span), func() { w.mishap(n) })
 		}
+	}
+}
+
+// drawBacklog draws more events than a watcher reads at once, and a crash of each node while it replays them.
+func (w *world) drawBacklog() {
+	c := w.cluster
+	deposit := c.Addr.Deposit(c.Payer, c.Tokens, c.mint, payee, 1)
+	w.waiting = slices.Repeat([]solana.Instruction{deposit}, 20+w.IntN(30))
+
+	for _, n := range w.nodes {
+		w.After(time.Duration(w.finality+1)*SlotTime+w.between(0, 2*time.Second), func() {
+			w.note("%s: %s", n.name, Crash)
+			n.stop()
+			n.start()
+		})
 	}
 }
 
