@@ -31,6 +31,10 @@ func forgeAccounts(_ string, answer []byte) []byte {
 }
 
 func TestThePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
+	virtual(thePreferredEndpointAloneProvesNothingToAWallet)(t)
+}
+
+func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	want, err := w.wallet.Members(t.Context())
 	must(t, err)
@@ -38,7 +42,7 @@ func TestThePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 	urls := []string{w.proxy(rpctest.Faults{Rewrite: forgeAccounts}).URL()}
 	for _, wantErr := range []error{chain.ErrDisagreement, nil} { // with one honest endpoint, and with two
 		urls = append(urls, w.proxy(rpctest.Faults{}).URL())
-		pool, err := endpoints.New(t.Context(), endpoints.Config{Endpoints: urls})
+		pool, err := endpoints.New(w.context(), endpoints.Config{Endpoints: urls})
 		must(t, err)
 		defer pool.Close()
 		c := wallet.New(wallet.Config{RPC: pool, Addresses: w.addr})

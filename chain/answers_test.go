@@ -187,7 +187,9 @@ func reported() []shape {
 }
 
 // TestOddAnswersThatAreTrue: what proxies before an endpoint do to numbers and fields that this program does not need holds nothing up.
-func TestOddAnswersThatAreTrue(t *testing.T) {
+func TestOddAnswersThatAreTrue(t *testing.T) { virtual(oddAnswersThatAreTrue)(t) }
+
+func oddAnswersThatAreTrue(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	number := uint64(3)
 	p := w.proxy(rpctest.Faults{})
@@ -294,7 +296,7 @@ func (w *world) pooled(ps ...*rpctest.Proxy) (out []chain.Source) {
 	for _, p := range ps {
 		cfg.Endpoints = append(cfg.Endpoints, p.URL())
 	}
-	pool, err := endpoints.New(w.t.Context(), cfg)
+	pool, err := endpoints.New(w.context(), cfg)
 	must(w.t, err)
 	w.t.Cleanup(func() { must(w.t, pool.Close()) })
 	for _, e := range pool.Endpoints() {
@@ -310,7 +312,8 @@ const shapesPerWorld = 10
 // when the endpoint is well again, without a restart.
 func TestAnswersAreNotBelieved(t *testing.T) {
 	for some := range slices.Chunk(shapes(), shapesPerWorld) {
-		t.Run("from "+some[0].name, func(t *testing.T) { answersAreNotBelieved(t, some) })
+		t.Run("from "+some[0].name,
+			virtual(func(t *testing.T) { answersAreNotBelieved(t, some) }))
 	}
 }
 
@@ -361,7 +364,9 @@ func (w *world) believesNoLie(what string, x, full *watch.Watcher) {
 }
 
 // TestOneOfThreeAnswersAnything: the other two go on, whatever the first endpoint answers.
-func TestOneOfThreeAnswersAnything(t *testing.T) {
+func TestOneOfThreeAnswersAnything(t *testing.T) { virtual(oneOfThreeAnswersAnything)(t) }
+
+func oneOfThreeAnswersAnything(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	number := uint64(3)
 	bad := w.proxy(rpctest.Faults{})
@@ -386,7 +391,9 @@ func TestOneOfThreeAnswersAnything(t *testing.T) {
 
 // TestOneOfTwoAnswersAnything: with two endpoints nothing counts that one of them alone shows. The watcher waits for the other to be well
 // again, and then goes on by itself.
-func TestOneOfTwoAnswersAnything(t *testing.T) {
+func TestOneOfTwoAnswersAnything(t *testing.T) { virtual(oneOfTwoAnswersAnything)(t) }
+
+func oneOfTwoAnswersAnything(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	full := w.watcher(&memStore{})
 	w.run(full.Run)

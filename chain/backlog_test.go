@@ -60,18 +60,16 @@ func TestABacklogIsReadInOnePollAtAFlakyEndpoint(t *testing.T) {
 
 	const named = 80
 
-	w := newWorld(t, 4, 1)
-	w.backlog(named)
-
 	for name, faults := range oneInTen() {
-		faults.Methods = []string{readTransactions}
-		faults.Seed = 1
-		p := w.proxy(faults)
-		x := w.watcherOf(&memStore{}, nil, w.pooled(p)...)
-		w.run(x.Run)
+		t.Run(name, virtual(func(t *testing.T) {
+			w := newWorld(t, 4, 1)
+			w.backlog(named)
 
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
+			faults.Methods = []string{readTransactions}
+			faults.Seed = 1
+			p := w.proxy(faults)
+			x := w.watcherOf(&memStore{}, nil, w.pooled(p)...)
+			w.run(x.Run)
 			w.seen(x, 4)
 
 			// A second poll is needed if one transaction fails in every attempt.
@@ -79,7 +77,7 @@ func TestABacklogIsReadInOnePollAtAFlakyEndpoint(t *testing.T) {
 			if reads := p.Calls(readTransactions); polls > 2 || reads > 2*named {
 				t.Errorf("got %d polls and %d reads, want at most 2 and %d", polls, reads, 2*named)
 			}
-		})
+		}))
 	}
 }
 
@@ -109,9 +107,9 @@ func (c *tiring) GetSignaturesForAddressWithOpts(
 	return c.Client.GetSignaturesForAddressWithOpts(ctx, address, o)
 }
 
-func TestAnotherEndpointContinuesABacklog(t *testing.T) {
-	t.Parallel()
+func TestAnotherEndpointContinuesABacklog(t *testing.T) { virtual(anotherEndpointContinuesABacklog)(t) }
 
+func anotherEndpointContinuesABacklog(t *testing.T) {
 	const named, shown, page = 60, 40, 4
 
 	w := newWorld(t, 4, 1)

@@ -28,7 +28,9 @@ func (noEvents) Events(context.Context, uint64, uint64, func([]ledger.Event) err
 }
 
 // TestWithoutAStateAllEventsAreRead: a new node whose peers are of no help waits a while for a state, and then reads the vault from the first event.
-func TestWithoutAStateAllEventsAreRead(t *testing.T) {
+func TestWithoutAStateAllEventsAreRead(t *testing.T) { virtual(withoutAStateAllEventsAreRead)(t) }
+
+func withoutAStateAllEventsAreRead(t *testing.T) {
 	w := newWorld(t, 1, 2)
 	none := &noStates{}
 	x := w.watcherWith(watch.Config{Sources: []chain.Source{{Name: "a", RPC: w.rpc}}, States: none, History: noEvents{}, Store: &memStore{}, StateWait: 50 * time.Millisecond})

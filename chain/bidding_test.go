@@ -70,7 +70,7 @@ func TestSettlersBidAgainstACrowd(t *testing.T) {
 		"a low rescue price":  {Config: settle.Config{RescuePrice: 3_000_000}, slice: 100, lamports: 1e9, most: 3_000_000},
 		"a payer with little": {slice: 100, lamports: 2_000_000, most: crowdPrice - 1},
 	} {
-		t.Run(name, func(t *testing.T) {
+		t.Run(name, virtual(func(t *testing.T) {
 			w := newWorld(t, 4, 2, func(f *network.File) { f.Params.Slice = c.slice })
 
 			must(t, w.wallet.Airdrop(t.Context(), c.lamports, key(poorPayer).PublicKey()))
@@ -96,7 +96,7 @@ func TestSettlersBidAgainstACrowd(t *testing.T) {
 				cluster.price.Store(0)
 			}
 			w.until(x, "the height is settled", func() bool { _, ok := x.Settled(1); return ok })
-		})
+		}))
 	}
 }
 
@@ -133,6 +133,10 @@ func (w *world) bidder(endpoint chain.Client, lamports uint64) (*watch.Watcher, 
 }
 
 func TestAnEndpointsClockDoesNotRaiseTheBid(t *testing.T) {
+	virtual(anEndpointsClockDoesNotRaiseTheBid)(t)
+}
+
+func anEndpointsClockDoesNotRaiseTheBid(t *testing.T) {
 	w := newWorld(t, 4, 2, func(f *network.File) { f.Params.Slice, f.WithdrawDelay, f.DropTime = 100, 36_000, 18_000 })
 	cluster := &crowded{Client: w.rpc}
 	cluster.price.Store(math.MaxUint64)
@@ -170,6 +174,10 @@ func (c *passing) GetBlockHeight(ctx context.Context, commitment rpc.CommitmentT
 }
 
 func TestARaisedBidLeavesEnoughForTheRestOfTheHeight(t *testing.T) {
+	virtual(aRaisedBidLeavesEnoughForTheRestOfTheHeight)(t)
+}
+
+func aRaisedBidLeavesEnoughForTheRestOfTheHeight(t *testing.T) {
 	const lamports = 55_000_000 // At the default cap the height costs 48 million.
 	w := newWorld(t, 4, 2, func(f *network.File) { f.Params.Slice = 100 })
 	x, z := w.bidder(&passing{Client: w.rpc}, lamports)
@@ -230,6 +238,10 @@ func (s *scripted) CallForInto(_ context.Context, out any, method string, _ []an
 }
 
 func TestOneEndpointOfTwoCannotDrainTheFeePayer(t *testing.T) {
+	virtual(oneEndpointOfTwoCannotDrainTheFeePayer)(t)
+}
+
+func oneEndpointOfTwoCannotDrainTheFeePayer(t *testing.T) {
 	const lamports = 100_000_000
 	w := newWorld(t, 4, 2, func(f *network.File) { f.Params.Slice = 100 })
 	liar, honest, cluster := new(scripted), new(scripted), &hoarding{crowded: &crowded{Client: w.rpc}}

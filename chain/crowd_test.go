@@ -17,7 +17,9 @@ import (
 const never = 1e-6
 
 // TestACrowdIsReadByAllSources: what one endpoint may not be asked any more, the others are.
-func TestACrowdIsReadByAllSources(t *testing.T) {
+func TestACrowdIsReadByAllSources(t *testing.T) { virtual(aCrowdIsReadByAllSources)(t) }
+
+func aCrowdIsReadByAllSources(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	ps, store := []*rpctest.Proxy{w.proxy(rpctest.Faults{}), w.proxy(rpctest.Faults{}), w.proxy(rpctest.Faults{})}, &memStore{}
 	x := w.watcherOf(store, nil, w.sources(ps...)...)
@@ -47,7 +49,9 @@ func TestACrowdIsReadByAllSources(t *testing.T) {
 
 // TestACrowdIsOvertaken: a node that has the events already spares another one the crowd, in the midst of a height as well. The other follows
 // what comes afterwards.
-func TestACrowdIsOvertaken(t *testing.T) {
+func TestACrowdIsOvertaken(t *testing.T) { virtual(aCrowdIsOvertaken)(t) }
+
+func aCrowdIsOvertaken(t *testing.T) {
 	w := newWorld(t, 11, 2)
 	full, store := w.watcher(&memStore{}), &memStore{}
 	w.run(full.Run)
@@ -102,7 +106,9 @@ func (silentPeers) Events(ctx context.Context, _, _ uint64, _ func([]ledger.Even
 }
 
 // TestSilentPeersHoldUpNoReading: what other nodes do not answer, the endpoints show.
-func TestSilentPeersHoldUpNoReading(t *testing.T) {
+func TestSilentPeersHoldUpNoReading(t *testing.T) { virtual(silentPeersHoldUpNoReading)(t) }
+
+func silentPeersHoldUpNoReading(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	const burst = 4
 	x := w.watcherWith(watch.Config{Store: &memStore{}, Sources: w.sources(w.proxy(rpctest.Faults{})), History: silentPeers{}, ReadBurst: burst})

@@ -10,7 +10,9 @@ import (
 )
 
 // TestADamagedLogIsReadAgain: whatever record of the event log is lost, cut short or another's, the watcher starts and knows all events again.
-func TestADamagedLogIsReadAgain(t *testing.T) {
+func TestADamagedLogIsReadAgain(t *testing.T) { virtual(aDamagedLogIsReadAgain)(t) }
+
+func aDamagedLogIsReadAgain(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	store := &memStore{}
 	x := w.watcher(store)
@@ -45,7 +47,9 @@ func TestADamagedLogIsReadAgain(t *testing.T) {
 }
 
 // A disk that cannot be read is no damaged log: nothing is deleted.
-func TestALogThatCannotBeReadIsKept(t *testing.T) {
+func TestALogThatCannotBeReadIsKept(t *testing.T) { virtual(aLogThatCannotBeReadIsKept)(t) }
+
+func aLogThatCannotBeReadIsKept(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	bad := errors.New("input/output error")
 	_, err := watch.New(watch.Config{File: w.file, RPC: w.rpc, Store: &unreadable{err: bad}})

@@ -18,7 +18,7 @@ func (w *world) threeEndpoints(first rpctest.Faults) (*endpoints.Pool, []*rpctes
 
 	ps := []*rpctest.Proxy{w.proxy(first), w.proxy(rpctest.Faults{}), w.proxy(rpctest.Faults{})}
 	urls := []string{ps[0].URL(), ps[1].URL(), ps[2].URL()}
-	pool, err := endpoints.New(w.t.Context(), endpoints.Config{Endpoints: urls})
+	pool, err := endpoints.New(w.context(), endpoints.Config{Endpoints: urls})
 	must(w.t, err)
 	w.t.Cleanup(func() { must(w.t, pool.Close()) })
 
@@ -68,8 +68,10 @@ func (w *world) firstHeight() settle.Job {
 }
 
 func TestASettlerSendsToEveryEndpointAfterAnExpiry(t *testing.T) {
-	t.Parallel()
+	virtual(aSettlerSendsToEveryEndpointAfterAnExpiry)(t)
+}
 
+func aSettlerSendsToEveryEndpointAfterAnExpiry(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	pool, ps := w.threeEndpoints(rpctest.Faults{Forget: 1})
 	z, err := settle.New(settle.Config{
@@ -99,9 +101,7 @@ func TestOneEndpointOfThreeStopsNoSettler(t *testing.T) {
 		"its blockhash is false":           dropping("getLatestBlockhash", result(endless)),
 		"it shows no vault":                dropping(readAccounts, value(func(l []any) any { return []any{nil, l[1]} })),
 	} {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-
+		t.Run(name, virtual(func(t *testing.T) {
 			w := newWorld(t, 4, 2)
 			pool, _ := w.threeEndpoints(faults)
 			z, err := settle.New(settle.Config{
@@ -115,13 +115,15 @@ func TestOneEndpointOfThreeStopsNoSettler(t *testing.T) {
 				status, _ := z.Status(1)
 				t.Errorf("got the stage %q and the error %q, want the height settled", status.Stage, status.LastError)
 			}
-		})
+		}))
 	}
 }
 
 func TestOneEndpointCannotEndASettlementWithoutAWatcher(t *testing.T) {
-	t.Parallel()
+	virtual(oneEndpointCannotEndASettlementWithoutAWatcher)(t)
+}
 
+func oneEndpointCannotEndASettlementWithoutAWatcher(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	job := w.firstHeight()
 	pool, _ := w.threeEndpoints(dropping(readAccounts, data(0, func(b []byte) any {

@@ -82,7 +82,9 @@ func (m *mortalStore) Write(c []ledger.Change) error {
 }
 
 // TestKilledBetweenSteps kills the settler after one operation, after two, and so on, each time with the journal that it left.
-func TestKilledBetweenSteps(t *testing.T) {
+func TestKilledBetweenSteps(t *testing.T) { virtual(killedBetweenSteps)(t) }
+
+func killedBetweenSteps(t *testing.T) {
 	w := newWorld(t, 11, 2)
 	store := &memStore{}
 	x := w.watcher(store)
@@ -124,7 +126,9 @@ func (w *world) live(store chain.Store, x *watch.Watcher, n int) {
 }
 
 // TestFaultsMixed settles while sends are forgotten, requests refused and connections cut.
-func TestFaultsMixed(t *testing.T) {
+func TestFaultsMixed(t *testing.T) { virtual(faultsMixed)(t) }
+
+func faultsMixed(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	store := &memStore{}
 	x := w.watcher(store)
@@ -149,7 +153,9 @@ func TestFaultsMixed(t *testing.T) {
 
 // TestDropAndNextGeneration: a height whose last chunk cannot be applied is taken back, once its drop time is over, by any node that
 // holds its chunks, dropped, and decided again in the next generation; the old job is over.
-func TestDropAndNextGeneration(t *testing.T) {
+func TestDropAndNextGeneration(t *testing.T) { virtual(dropAndNextGeneration)(t) }
+
+func dropAndNextGeneration(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	store := &memStore{}
 	x := w.watcher(store)
@@ -205,7 +211,9 @@ func (l *liar) GetTransaction(ctx context.Context, sig solana.Signature, o *rpc.
 }
 
 // TestLiesStopTheWatcher: hidden and invented events are an error state, in which nothing new is known; the truth heals it.
-func TestLiesStopTheWatcher(t *testing.T) {
+func TestLiesStopTheWatcher(t *testing.T) { virtual(liesStopTheWatcher)(t) }
+
+func liesStopTheWatcher(t *testing.T) {
 	for _, c := range []struct {
 		lie  *liar
 		want error
@@ -230,7 +238,9 @@ func TestLiesStopTheWatcher(t *testing.T) {
 }
 
 // TestSecondPath: a withdrawal that no header acknowledged, after its delay, raises the generation; a job of the old one is over.
-func TestSecondPath(t *testing.T) {
+func TestSecondPath(t *testing.T) { virtual(secondPath)(t) }
+
+func secondPath(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	store := &memStore{}
 	x := w.watcher(store)
@@ -255,7 +265,7 @@ func TestSecondPath(t *testing.T) {
 
 // TestAccountSubscription wakes a watcher that would poll once an hour.
 func TestAccountSubscription(t *testing.T) {
-	w := newWorld(t, 4, 1)
+	w := newWorldOn(nil, t, 4, 1)
 	wake := make(chan struct{}, 1)
 	x, err := watch.New(watch.Config{File: w.file, RPC: w.rpc, Store: &memStore{}, Poll: time.Hour, Wake: wake})
 	must(t, err)

@@ -36,6 +36,10 @@ func (c charging) GetRecentPrioritizationFees(context.Context, solana.PublicKeyS
 
 // TestWalletsReserveWhatTheClusterCharges: a wallet's fee is the cluster's, and the usual one where an endpoint does not tell or lies.
 func TestWalletsReserveWhatTheClusterCharges(t *testing.T) {
+	virtual(walletsReserveWhatTheClusterCharges)(t)
+}
+
+func walletsReserveWhatTheClusterCharges(t *testing.T) {
 	w := newWorld(t, 1, 1)
 	fee := func(n uint64) *uint64 { return &n }
 
@@ -56,7 +60,9 @@ func TestWalletsReserveWhatTheClusterCharges(t *testing.T) {
 }
 
 // TestSettlersBeginWithWhatOthersPay: the first transaction of a height pays the priority price of the accounts that it writes.
-func TestSettlersBeginWithWhatOthersPay(t *testing.T) {
+func TestSettlersBeginWithWhatOthersPay(t *testing.T) { virtual(settlersBeginWithWhatOthersPay)(t) }
+
+func settlersBeginWithWhatOthersPay(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	x := w.watcher(&memStore{})
 	z, err := settle.New(settle.Config{File: w.file, RPC: charging{Client: w.rpc, price: 40_000}, Store: &memStore{}, Payer: key(keyPayer), Watcher: x})

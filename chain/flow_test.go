@@ -16,7 +16,7 @@ import (
 // sees every event, and takes money out again.
 func TestFromDepositToWithdrawal(t *testing.T) {
 	begin := time.Now().Unix()
-	w := newWorld(t, 11, 3)
+	w := newWorldOn(nil, t, 11, 3)
 	store := &memStore{}
 	x := w.watcher(store)
 	if x.Time() != 0 {
@@ -81,7 +81,9 @@ func TestFromDepositToWithdrawal(t *testing.T) {
 
 // TestRestarts stops settler and model at many points; every height is settled once. Each start lasts one poll longer: on a single
 // processor the watcher's first poll nearly always ends before the settler has sent anything.
-func TestRestarts(t *testing.T) {
+func TestRestarts(t *testing.T) { virtual(restarts)(t) }
+
+func restarts(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	store := &memStore{}
 	previous := w.file.Hash()
@@ -119,7 +121,9 @@ func TestRestarts(t *testing.T) {
 }
 
 // TestDisabledFollows: a settler that is switched off sends nothing and still follows the height's settlement.
-func TestDisabledFollows(t *testing.T) {
+func TestDisabledFollows(t *testing.T) { virtual(disabledFollows)(t) }
+
+func disabledFollows(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	storeA, storeB := &memStore{}, &memStore{}
 	x := w.watcher(storeA)
@@ -142,7 +146,9 @@ func TestDisabledFollows(t *testing.T) {
 }
 
 // TestTakeover: the first in the order is silent; the second, which waits for it, settles, and pays.
-func TestTakeover(t *testing.T) {
+func TestTakeover(t *testing.T) { virtual(takeover)(t) }
+
+func takeover(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	store := &memStore{}
 	x := w.watcher(store)
@@ -166,7 +172,9 @@ func TestTakeover(t *testing.T) {
 }
 
 // TestALateJobIsOver: what comes when the vault is past it holds nothing up, with and without a watcher to ask.
-func TestALateJobIsOver(t *testing.T) {
+func TestALateJobIsOver(t *testing.T) { virtual(aLateJobIsOver)(t) }
+
+func aLateJobIsOver(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	x := w.watcher(&memStore{})
 	w.run(x.Run)

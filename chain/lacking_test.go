@@ -22,13 +22,17 @@ import (
 func (w *world) pool(p *rpctest.Proxy, cfg endpoints.Config) *endpoints.Pool {
 	w.t.Helper()
 	cfg.Endpoints = []string{p.URL()}
-	pool, err := endpoints.New(w.t.Context(), cfg)
+	pool, err := endpoints.New(w.context(), cfg)
 	must(w.t, err)
 	w.t.Cleanup(func() { must(w.t, pool.Close()) })
 	return pool
 }
 
 func TestADepositIsSeenAfterTheLastTransactionWasPruned(t *testing.T) {
+	virtual(aDepositIsSeenAfterTheLastTransactionWasPruned)(t)
+}
+
+func aDepositIsSeenAfterTheLastTransactionWasPruned(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	p := w.proxy(rpctest.Faults{})
 	x := w.watcherOf(&memStore{}, nil, w.pooled(p)...)
@@ -40,7 +44,9 @@ func TestADepositIsSeenAfterTheLastTransactionWasPruned(t *testing.T) {
 	w.seen(x, 4)
 }
 
-func TestPeersGiveWhatNoEndpointDelivers(t *testing.T) {
+func TestPeersGiveWhatNoEndpointDelivers(t *testing.T) { virtual(peersGiveWhatNoEndpointDelivers)(t) }
+
+func peersGiveWhatNoEndpointDelivers(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	full := w.watcher(&memStore{})
 	w.run(full.Run)
@@ -82,6 +88,10 @@ func TestPeersGiveWhatNoEndpointDelivers(t *testing.T) {
 }
 
 func TestANewNodeWithoutPeersPassesAStrangersNullTransaction(t *testing.T) {
+	virtual(aNewNodeWithoutPeersPassesAStrangersNullTransaction)(t)
+}
+
+func aNewNodeWithoutPeersPassesAStrangersNullTransaction(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	c := &forgetful{Client: w.rpc, sig: w.stranger()}
 	w.more(1)
@@ -90,7 +100,9 @@ func TestANewNodeWithoutPeersPassesAStrangersNullTransaction(t *testing.T) {
 	w.seen(x, 4)
 }
 
-func TestALastingFailureIsLoggedOnce(t *testing.T) {
+func TestALastingFailureIsLoggedOnce(t *testing.T) { virtual(aLastingFailureIsLoggedOnce)(t) }
+
+func aLastingFailureIsLoggedOnce(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	p := w.proxy(rpctest.Faults{})
 	pool := w.pool(p, endpoints.Config{Rest: 25 * time.Millisecond}) // The breaker opens for some polls at a time.
@@ -114,7 +126,7 @@ func TestAPlanOfFiveAccountsIsEnough(t *testing.T) {
 		"Agave":     {Status: 200, Code: -32602, Message: "Too many inputs provided; max 5"},
 		"a gateway": {Status: 403, Code: -32000, Message: "not in this plan"},
 	} {
-		t.Run(name, func(t *testing.T) { readWithinPlan(t, rpctest.Plan{Accounts: 5, TooMany: answer}) })
+		t.Run(name, virtual(func(t *testing.T) { readWithinPlan(t, rpctest.Plan{Accounts: 5, TooMany: answer}) }))
 	}
 }
 

@@ -48,7 +48,9 @@ func (p *padding) GetTransaction(
 
 // A certificate and a chunk that is not the last make no event, so the hashes cannot refute them. If they
 // raised the epoch, no account would agree with the watcher again.
-func TestOneEndpointOfTwoInventsNoEpoch(t *testing.T) {
+func TestOneEndpointOfTwoInventsNoEpoch(t *testing.T) { virtual(oneEndpointOfTwoInventsNoEpoch)(t) }
+
+func oneEndpointOfTwoInventsNoEpoch(t *testing.T) {
 	w, truth, honest := settledWorld(t)
 	store := copyOf(t, honest)
 	w.request(truth)
@@ -70,6 +72,10 @@ func TestOneEndpointOfTwoInventsNoEpoch(t *testing.T) {
 
 // A release can have stored an invented epoch beside true events.
 func TestAnInventedEpochInTheLogIsRepaired(t *testing.T) {
+	virtual(anInventedEpochInTheLogIsRepaired)(t)
+}
+
+func anInventedEpochInTheLogIsRepaired(t *testing.T) {
 	w, truth, honest := settledWorld(t)
 	store := copyOf(t, honest)
 
@@ -116,6 +122,10 @@ func (m misquoting) GetMultipleAccountsWithOpts(
 }
 
 func TestOneEndpointOfTwoMakesNoSettledHeightLookDropped(t *testing.T) {
+	virtual(oneEndpointOfTwoMakesNoSettledHeightLookDropped)(t)
+}
+
+func oneEndpointOfTwoMakesNoSettledHeightLookDropped(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	sources := []chain.Source{{Name: "liar", RPC: misquoting{w.rpc}}, {Name: "honest", RPC: w.rpc}}
 	x := w.watcherOf(&memStore{}, nil, sources...)

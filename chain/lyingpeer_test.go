@@ -201,6 +201,10 @@ func (w *world) request(x *watch.Watcher) {
 // Whatever a peer makes of its answer, also in the middle of a long replay, the log has the chain's events
 // and nothing else, and the watcher follows later heights from its endpoint after a restart.
 func TestALyingPeerChangesNoEventAndStopsNoWatcher(t *testing.T) {
+	virtual(aLyingPeerChangesNoEventAndStopsNoWatcher)(t)
+}
+
+func aLyingPeerChangesNoEventAndStopsNoWatcher(t *testing.T) {
 	const seed, page = 1, 2
 	w := newWorld(t, 4, 2)
 	honest := &memStore{}
@@ -264,6 +268,10 @@ func TestALyingPeerChangesNoEventAndStopsNoWatcher(t *testing.T) {
 }
 
 func TestAPeersSignaturesAreMarkedAndBounded(t *testing.T) {
+	virtual(aPeersSignaturesAreMarkedAndBounded)(t)
+}
+
+func aPeersSignaturesAreMarkedAndBounded(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	truth := w.watcher(&memStore{})
 	w.run(truth.Run)
@@ -294,6 +302,10 @@ func TestAPeersSignaturesAreMarkedAndBounded(t *testing.T) {
 // A peer's events end at the account that two endpoints have reached. If one of them is further, it
 // proves the events only together with the transactions that follow.
 func TestAPeersEventsAreProvedByAccountsOfDifferentSlots(t *testing.T) {
+	virtual(aPeersEventsAreProvedByAccountsOfDifferentSlots)(t)
+}
+
+func aPeersEventsAreProvedByAccountsOfDifferentSlots(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	truth := w.watcher(&memStore{})
 	w.run(truth.Run)
@@ -316,6 +328,10 @@ func TestAPeersEventsAreProvedByAccountsOfDifferentSlots(t *testing.T) {
 
 // One endpoint of two and a peer that agree on an invented event prove nothing.
 func TestAPeerAndOneEndpointForgeNothingTogether(t *testing.T) {
+	virtual(aPeerAndOneEndpointForgeNothingTogether)(t)
+}
+
+func aPeerAndOneEndpointForgeNothingTogether(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	forger := w.proxy(rpctest.Faults{Forge: w.forgedDeposit()})
 	fooled := w.watcherOf(&memStore{}, nil, w.sources(forger)...)

@@ -32,7 +32,9 @@ func settledWorld(t *testing.T) (*world, *watch.Watcher, *memStore) {
 
 // A release can have stored a peer's signature as the place from which it reads on. Without peers, and
 // with an endpoint that has pruned everything before the newest event, the watcher finds its place again.
-func TestAWrongReadingPositionIsRepaired(t *testing.T) {
+func TestAWrongReadingPositionIsRepaired(t *testing.T) { virtual(aWrongReadingPositionIsRepaired)(t) }
+
+func aWrongReadingPositionIsRepaired(t *testing.T) {
 	w, truth, honest := settledWorld(t)
 	pruned := w.sources(w.proxy(rpctest.Faults{Pruned: w.net.Slot()}))
 	w.request(truth)
@@ -52,7 +54,8 @@ func TestAWrongReadingPositionIsRepaired(t *testing.T) {
 		"a later transaction": func(state []byte) { copy(state, later[:]) },
 		"a future slot":       func(state []byte) { binary.LittleEndian.PutUint64(state[slotAt:], 1<<40) },
 	} {
-		t.Run(name, func(t *testing.T) {
+		func() {
+			t.Log(name) // A test in virtual time can have no subtests.
 			store := copyOf(t, before)
 			state, _ := store.Get([]byte("w/s"))
 			damage(state)
@@ -62,7 +65,7 @@ func TestAWrongReadingPositionIsRepaired(t *testing.T) {
 			defer w.run(x.Run)()
 			w.seen(x, headOf(truth).Number)
 			must(t, sameEvents(x, truth))
-		})
+		}()
 	}
 }
 
@@ -81,7 +84,9 @@ func (h *hiding) GetSignaturesForAddressWithOpts(
 }
 
 // A certificate makes no event, so an endpoint can hide it, and the events after it still meet the account.
-func TestAHiddenCertificateIsFoundAgain(t *testing.T) {
+func TestAHiddenCertificateIsFoundAgain(t *testing.T) { virtual(aHiddenCertificateIsFoundAgain)(t) }
+
+func aHiddenCertificateIsFoundAgain(t *testing.T) {
 	w, truth, honest := settledWorld(t)
 	store := copyOf(t, honest)
 
@@ -120,6 +125,10 @@ func TestAHiddenCertificateIsFoundAgain(t *testing.T) {
 // A release can have stored a peer's invention in place of an event. The watcher repairs that without peers.
 // If it came after the node's settled state, the endpoint needs only the transactions of the last heights.
 func TestAnInventedEventInTheLogIsRepaired(t *testing.T) {
+	virtual(anInventedEventInTheLogIsRepaired)(t)
+}
+
+func anInventedEventInTheLogIsRepaired(t *testing.T) {
 	w, truth, honest := settledWorld(t)
 	w.request(truth)
 	settledCut := headOf(truth).Number
@@ -131,7 +140,8 @@ func TestAnInventedEventInTheLogIsRepaired(t *testing.T) {
 		"after the settled state":  {settledCut + 1, second.Slot},
 		"before the settled state": {2, 0},
 	} {
-		t.Run(name, func(t *testing.T) {
+		func() {
+			t.Log(name) // A test in virtual time can have no subtests.
 			store := copyOf(t, honest)
 			invented := (&ledger.Event{Tag: ledger.EventDeposit, Slot: 1, Mint: w.mint, Entry: 1, Amount: 1_000_000}).Encode()
 			key := binary.BigEndian.AppendUint64([]byte("w/e"), c.event)
@@ -143,12 +153,16 @@ func TestAnInventedEventInTheLogIsRepaired(t *testing.T) {
 			if got, want := keysOf(t, store, "w/"), keysOf(t, honest, "w/"); !slices.Equal(got, want) {
 				t.Errorf("got the keys %q, want %q", got, want)
 			}
-		})
+		}()
 	}
 }
 
 // What is kept of a damaged log is tried with every endpoint, since the first can have pruned too much.
 func TestADamagedLogIsRepairedFromTheSecondEndpoint(t *testing.T) {
+	virtual(aDamagedLogIsRepairedFromTheSecondEndpoint)(t)
+}
+
+func aDamagedLogIsRepairedFromTheSecondEndpoint(t *testing.T) {
 	w, truth, honest := settledWorld(t)
 	w.request(truth)
 	settledCut := headOf(truth).Number

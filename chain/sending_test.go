@@ -48,7 +48,9 @@ func priority(tx *solana.Transaction) uint64 {
 	return (*limits.PriorityFee + 2500) * 1_000_000 / (cost + uint64(data/4) + 1)
 }
 
-func TestWhatIsSentTogetherRanksInOrder(t *testing.T) {
+func TestWhatIsSentTogetherRanksInOrder(t *testing.T) { virtual(whatIsSentTogetherRanksInOrder)(t) }
+
+func whatIsSentTogetherRanksInOrder(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	r := &recording{Client: w.rpc}
 	z, err := settle.New(settle.Config{File: w.file, RPC: r, Store: &memStore{}, Payer: key(keyPayer), Poll: time.Hour})
@@ -78,6 +80,10 @@ func (w *world) cutNow() ledger.Cut {
 }
 
 func TestASettlerCountsNoSendThatWasRefused(t *testing.T) {
+	virtual(aSettlerCountsNoSendThatWasRefused)(t)
+}
+
+func aSettlerCountsNoSendThatWasRefused(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	p := w.proxy(rpctest.Faults{Refuse: 1, Refusal: rpctest.HeliusLimit(), Methods: []string{"sendTransaction"}})
 	pool := w.pool(p, endpoints.Config{Patience: time.Millisecond})
@@ -99,7 +105,9 @@ func TestASettlerCountsNoSendThatWasRefused(t *testing.T) {
 }
 
 // A node that restarts while the vault cannot be followed has a watcher that knows no account.
-func TestASettlerNeedsNoHealthyWatcher(t *testing.T) {
+func TestASettlerNeedsNoHealthyWatcher(t *testing.T) { virtual(aSettlerNeedsNoHealthyWatcher)(t) }
+
+func aSettlerNeedsNoHealthyWatcher(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	store := &memStore{}
 	z := w.settler(store, w.watcher(store))

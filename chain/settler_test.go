@@ -41,7 +41,9 @@ func (w *world) poll(what string, ok func() bool) {
 }
 
 // TestForgottenJobsLeaveNothing: whatever the settler does when a job is forgotten, its journal is empty then and stays so.
-func TestForgottenJobsLeaveNothing(t *testing.T) {
+func TestForgottenJobsLeaveNothing(t *testing.T) { virtual(forgottenJobsLeaveNothing)(t) }
+
+func forgottenJobsLeaveNothing(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	x := w.watcher(&memStore{})
 	w.run(x.Run)
@@ -130,7 +132,9 @@ func (l *lines) warnings(t *testing.T) (out []string) {
 }
 
 // TestManyWhoSubmit: members that bring the same height at the same time settle it once, and none warns of the others.
-func TestManyWhoSubmit(t *testing.T) {
+func TestManyWhoSubmit(t *testing.T) { virtual(manyWhoSubmit)(t) }
+
+func manyWhoSubmit(t *testing.T) {
 	w := newWorld(t, 11, 2)
 	x := w.watcher(&memStore{})
 	w.run(x.Run)
@@ -166,7 +170,9 @@ func TestManyWhoSubmit(t *testing.T) {
 }
 
 // TestPayerWithoutSOL: nothing can be sent, which is told, and once there is SOL the height settles without anything else.
-func TestPayerWithoutSOL(t *testing.T) {
+func TestPayerWithoutSOL(t *testing.T) { virtual(payerWithoutSOL)(t) }
+
+func payerWithoutSOL(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	x := w.watcher(&memStore{})
 	z, err := settle.New(settle.Config{File: w.file, RPC: w.rpc, Store: &memStore{}, Payer: key(60), Watcher: x, Poll: 2 * time.Millisecond})
@@ -185,7 +191,9 @@ func TestPayerWithoutSOL(t *testing.T) {
 }
 
 // TestSettlersAreNamed: where the network pays for settling, the events name the fee payer once for each chunk, before the height is settled.
-func TestSettlersAreNamed(t *testing.T) {
+func TestSettlersAreNamed(t *testing.T) { virtual(settlersAreNamed)(t) }
+
+func settlersAreNamed(t *testing.T) {
 	w := newWorld(t, 4, 2, func(f *network.File) { f.Params.SettlerBps = 5000 })
 	x := w.watcher(&memStore{})
 	z := w.settler(&memStore{}, x)

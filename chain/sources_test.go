@@ -25,7 +25,7 @@ import (
 // proxy stands before the world's cluster.
 func (w *world) proxy(f rpctest.Faults) *rpctest.Proxy {
 	w.t.Helper()
-	p, err := rpctest.Start(w.net.URL())
+	p, err := rpctest.StartContext(w.context(), w.net.URL())
 	must(w.t, err)
 	p.Set(f)
 	w.t.Cleanup(func() { must(w.t, p.Close()) })
@@ -35,7 +35,7 @@ func (w *world) proxy(f rpctest.Faults) *rpctest.Proxy {
 // sources are clients of proxies, one each.
 func (w *world) sources(ps ...*rpctest.Proxy) (out []chain.Source) {
 	for i, p := range ps {
-		c := rpc.New(p.URL())
+		c := w.client(p.URL())
 		w.t.Cleanup(func() { c.Close() })
 		out = append(out, chain.Source{Name: string(rune('a' + i)), RPC: c})
 	}
@@ -87,7 +87,9 @@ func (w *world) more(amount uint64) {
 
 // TestOneOfThreeForges: the other two go on, the liar is named and not believed, wherever in the list it stands; when it tells
 // the truth again, it is one of them.
-func TestOneOfThreeForges(t *testing.T) {
+func TestOneOfThreeForges(t *testing.T) { virtual(oneOfThreeForges)(t) }
+
+func oneOfThreeForges(t *testing.T) {
 	for place := range 3 {
 		w := newWorld(t, 4, 1)
 		ps := []*rpctest.Proxy{w.proxy(rpctest.Faults{}), w.proxy(rpctest.Faults{}), w.proxy(rpctest.Faults{})}
@@ -114,7 +116,9 @@ func TestOneOfThreeForges(t *testing.T) {
 }
 
 // TestOneOfTwoForges: nothing can be known, which is said, and nothing is believed; the event that was known stays.
-func TestOneOfTwoForges(t *testing.T) {
+func TestOneOfTwoForges(t *testing.T) { virtual(oneOfTwoForges)(t) }
+
+func oneOfTwoForges(t *testing.T) {
 	for place := range 2 {
 		w := newWorld(t, 4, 1)
 		ps := []*rpctest.Proxy{w.proxy(rpctest.Faults{}), w.proxy(rpctest.Faults{})}
@@ -137,7 +141,9 @@ func TestOneOfTwoForges(t *testing.T) {
 }
 
 // TestTwoOfThreeMustAnswer: one that is silent holds nothing up, two do, and nothing of the third counts meanwhile.
-func TestTwoOfThreeMustAnswer(t *testing.T) {
+func TestTwoOfThreeMustAnswer(t *testing.T) { virtual(twoOfThreeMustAnswer)(t) }
+
+func twoOfThreeMustAnswer(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	ps := []*rpctest.Proxy{w.proxy(rpctest.Faults{Hang: 1}), w.proxy(rpctest.Faults{}), w.proxy(rpctest.Faults{})}
 	x := w.watcherOf(&memStore{}, nil, w.sources(ps...)...)
@@ -205,7 +211,8 @@ func (p *peers) Events(_ context.Context, after, to uint64, take func([]ledger.E
 // and behind a settled height, after which the follower goes on from transactions and knows what is pending.
 func TestPrunedHistory(t *testing.T) {
 	for heights := range uint64(2) {
-		t.Run(fmt.Sprintf("behind %d heights", heights), func(t *testing.T) { prunedHistory(t, heights) })
+		t.Run(fmt.Sprintf("behind %d heights", heights),
+			virtual(func(t *testing.T) { prunedHistory(t, heights) }))
 	}
 }
 
@@ -275,7 +282,8 @@ func (f *few) SendRawTransactionWithOpts(ctx context.Context, raw []byte, o rpc.
 func TestPrunedInTheMidst(t *testing.T) {
 	for sends := range int32(inPieces) {
 		for _, late := range []bool{false, true} {
-			t.Run(fmt.Sprintf("after %d sends, late %v", sends+1, late), func(t *testing.T) { prunedInTheMidst(t, sends+1, late) })
+			t.Run(fmt.Sprintf("after %d sends, late %v", sends+1, late),
+				virtual(func(t *testing.T) { prunedInTheMidst(t, sends+1, late) }))
 		}
 	}
 }
@@ -336,7 +344,9 @@ func prunedInTheMidst(t *testing.T, sends int32, late bool) {
 }
 
 // TestPrunedHistoryAlone: with no peers to ask, the error names the cause.
-func TestPrunedHistoryAlone(t *testing.T) {
+func TestPrunedHistoryAlone(t *testing.T) { virtual(prunedHistoryAlone)(t) }
+
+func prunedHistoryAlone(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	p := w.proxy(rpctest.Faults{Pruned: w.net.Slot()})
 	w.more(1)
@@ -366,7 +376,9 @@ func (m *weary) GetTransaction(ctx context.Context, sig solana.Signature, o *rpc
 }
 
 // TestLongReplayGoesOn: a first sync that is killed again and again goes on where it was, and nothing counts before its end.
-func TestLongReplayGoesOn(t *testing.T) {
+func TestLongReplayGoesOn(t *testing.T) { virtual(longReplayGoesOn)(t) }
+
+func longReplayGoesOn(t *testing.T) {
 	w := newWorld(t, 4, 2)
 	const requests = 60
 	for n := range uint64(requests) {
@@ -416,7 +428,9 @@ func (w *world) until2(x *watch.Watcher, ctx context.Context, ok func() bool) {
 }
 
 // TestSourceNamesInErrors: an endpoint's errors name it by its host, not by the key in its URL.
-func TestSourceNamesInErrors(t *testing.T) {
+func TestSourceNamesInErrors(t *testing.T) { virtual(sourceNamesInErrors)(t) }
+
+func sourceNamesInErrors(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	p := w.proxy(rpctest.Faults{Forge: w.forgedDeposit()})
 	q := w.proxy(rpctest.Faults{})

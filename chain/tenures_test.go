@@ -17,21 +17,21 @@ func (w *world) closeEntry(n uint64) {
 	w.t.Helper()
 	ctx, payer, owner, entry := w.t.Context(), key(keyPayer), key(firstWallet+n), w.entry[pub(firstWallet+n)]
 	must(w.t, w.wallet.Request(ctx, payer, w.mint, []wallet.EntryAmount{{Owner: owner, Entry: entry, Amount: vault.Everything}}))
-	for {
+	w.poll("the request can be taken", func() bool {
 		e, err := w.wallet.EntryAt(ctx, w.mint, entry)
 		must(w.t, err)
 		v, now, err := w.wallet.Vault(ctx)
 		must(w.t, err)
-		if wallet.NextClosingStep(v, *e, now).Step == wallet.StepTake {
-			break
-		}
-	}
+		return wallet.NextClosingStep(v, *e, now).Step == wallet.StepTake
+	})
 
 	must(w.t, w.wallet.Close(ctx, payer, w.mint, owner, entry))
 }
 
 // TestTenures: the watcher knows from its log when the entries of a wallet were opened and closed, also from a log that an older version wrote without an index.
-func TestTenures(t *testing.T) {
+func TestTenures(t *testing.T) { virtual(tenures)(t) }
+
+func tenures(t *testing.T) {
 	w := newWorld(t, 4, 2, func(f *network.File) { f.WithdrawDelay = 1 })
 	w.closeEntry(0)
 	store := &memStore{}

@@ -77,7 +77,9 @@ func (w *world) seen(x *watch.Watcher, number uint64) {
 
 // TestStrangersVersion1: a version-1 memo that names the vault stops no watcher, and a deposit inside a version-1 transaction, whose
 // amount an inner instruction says, counts.
-func TestStrangersVersion1(t *testing.T) {
+func TestStrangersVersion1(t *testing.T) { virtual(strangersVersion1)(t) }
+
+func strangersVersion1(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	x := w.watcher(&memStore{})
 	w.run(x.Run)
@@ -97,7 +99,9 @@ func TestStrangersVersion1(t *testing.T) {
 
 // TestUnreadIsSetAside: a stranger's transaction that an endpoint can show in no form is set aside and named; the events go on, behind
 // a restart too, and with the next settled height it is forgotten.
-func TestUnreadIsSetAside(t *testing.T) {
+func TestUnreadIsSetAside(t *testing.T) { virtual(unreadIsSetAside)(t) }
+
+func unreadIsSetAside(t *testing.T) {
 	for what, faults := range map[string]func(solana.Signature) rpctest.Faults{
 		"malformed": func(s solana.Signature) rpctest.Faults {
 			return rpctest.Faults{Garbled: map[solana.Signature]bool{s: true}}
@@ -134,7 +138,9 @@ func TestUnreadIsSetAside(t *testing.T) {
 }
 
 // TestVersionOfTheFuture: a deposit in a version that this release does not decode counts, by the parts that the endpoint shows.
-func TestVersionOfTheFuture(t *testing.T) {
+func TestVersionOfTheFuture(t *testing.T) { virtual(versionOfTheFuture)(t) }
+
+func versionOfTheFuture(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	sig := w.deposit1(77)
 	p := w.proxy(rpctest.Faults{Versions: map[solana.Signature]int{sig: 2}})
@@ -148,7 +154,9 @@ func TestVersionOfTheFuture(t *testing.T) {
 
 // TestNeededAndUnread: what the events do not prove without the transaction is a gap, which names it; other nodes fill it, another
 // endpoint does, or the endpoint itself later.
-func TestNeededAndUnread(t *testing.T) {
+func TestNeededAndUnread(t *testing.T) { virtual(neededAndUnread)(t) }
+
+func neededAndUnread(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	sig := w.deposit1(77)
 	w.more(1)
@@ -184,7 +192,9 @@ func TestNeededAndUnread(t *testing.T) {
 }
 
 // TestEachShowsAnother: neither endpoint shows both of two deposits; together they do, and neither is held to lie.
-func TestEachShowsAnother(t *testing.T) {
+func TestEachShowsAnother(t *testing.T) { virtual(eachShowsAnother)(t) }
+
+func eachShowsAnother(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	one, two := w.deposit1(77), w.deposit1(78)
 	a := w.proxy(rpctest.Faults{Garbled: map[solana.Signature]bool{one: true}})
@@ -215,7 +225,9 @@ func (f *forgetful) GetTransaction(ctx context.Context, sig solana.Signature, o 
 
 // TestNotFoundIsSetAside: a transaction that is listed and never found is set aside, but not while the endpoint finds no transaction at
 // all: that is the endpoint's fault, and every transaction would be.
-func TestNotFoundIsSetAside(t *testing.T) {
+func TestNotFoundIsSetAside(t *testing.T) { virtual(notFoundIsSetAside)(t) }
+
+func notFoundIsSetAside(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	c := &forgetful{Client: w.rpc}
 	x := w.watcherOf(&memStore{}, nil, chain.Source{Name: "a", RPC: c})
@@ -245,7 +257,8 @@ func TestNotFoundIsSetAside(t *testing.T) {
 // goes on, it is missing, and following is mended as soon as it can be read, behind a restart too.
 func TestUnreadCertificate(t *testing.T) {
 	for _, restart := range []bool{false, true} {
-		t.Run(fmt.Sprintf("restart %v", restart), func(t *testing.T) { unreadCertificate(t, restart) })
+		t.Run(fmt.Sprintf("restart %v", restart),
+			virtual(func(t *testing.T) { unreadCertificate(t, restart) }))
 	}
 }
 
@@ -315,7 +328,9 @@ func (w *world) firstTransaction(x *watch.Watcher, j settle.Job) solana.Signatur
 
 // TestNamingCostsNothing: transactions that merely name the vault are not read while the account is at the event that is known; then
 // all are, so many at once, and what is left is shown.
-func TestNamingCostsNothing(t *testing.T) {
+func TestNamingCostsNothing(t *testing.T) { virtual(namingCostsNothing)(t) }
+
+func namingCostsNothing(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	p, store := w.proxy(rpctest.Faults{}), &memStore{}
 	x := w.watcherOf(store, nil, w.sources(p)...)
@@ -351,7 +366,9 @@ func TestNamingCostsNothing(t *testing.T) {
 
 // TestAPageIsReadInSeveralAttempts: strangers fill pages, and an endpoint fails one request in five. The watcher comes to the newest event all the same,
 // because it asks again only for what it lacks.
-func TestAPageIsReadInSeveralAttempts(t *testing.T) {
+func TestAPageIsReadInSeveralAttempts(t *testing.T) { virtual(aPageIsReadInSeveralAttempts)(t) }
+
+func aPageIsReadInSeveralAttempts(t *testing.T) {
 	w := newWorld(t, 4, 1)
 	p, store := w.proxy(rpctest.Faults{}), &memStore{}
 	x := w.watcherOf(store, nil, w.sources(p)...)

@@ -20,6 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -76,6 +77,8 @@ type world struct {
 	wallet *wallet.Client
 	mint   intent.Key
 	entry  map[intent.Key]uint32
+
+	network *memnet.Network // network is nil in a world on real sockets.
 }
 
 func founded(members int) *network.File {
@@ -90,9 +93,15 @@ func founded(members int) *network.File {
 	return f
 }
 
+// newWorld returns a world whose connections are in memory, so that its test can run in virtual time.
 func newWorld(t testing.TB, members, wallets int, change ...func(*network.File)) *world {
 	t.Helper()
-	w := &world{t: t, dir: t.TempDir(), file: founded(members), mint: pub(keyMint)}
+	return newWorldOn(&memnet.Network{}, t, members, wallets, change...)
+}
+
+func newWorldOn(n *memnet.Network, t testing.TB, members, wallets int, change ...func(*network.File)) *world {
+	t.Helper()
+	w := &world{t: t, network: n, dir: t.TempDir(), file: founded(members), mint: pub(keyMint)}
 	for _, c := range change {
 		c(w.file)
 	}
@@ -129,9 +138,9 @@ func newWorld(t testing.TB, members, wallets int, change ...func(*network.File))
 func (w *world) start() {
 	w.t.Helper()
 	var err error
-	w.net, err = localnet.Start(context.Background(), localnet.Config{Dir: w.dir, SlotTime: 4 * time.Millisecond})
+	w.net, err = localnet.Start(w.context(), localnet.Config{Dir: w.dir, SlotTime: 4 * time.Millisecond})
 	must(w.t, err)
-	w.rpc = rpc.New(w.net.URL())
+	w.rpc = w.client(w.net.URL())
 	w.wallet = wallet.New(wallet.Config{SignAgain: true, RPC: w.rpc, Addresses: w.addr})
 }
 

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/gagliardetto/solana-go"
+
+	"github.com/phantom-paradox/paradox/internal/memnet"
 )
 
 // shutdownTime is how long Close waits for answers under way.
@@ -86,9 +88,9 @@ const portAttempts = 8
 // listen listens on an address and on the port above it, where Solana's clients look for subscriptions. sockets is nil where that port
 // is taken.
 func listen(ctx context.Context, address string) (ln, sockets net.Listener, err error) {
-	var lc net.ListenConfig
+	network := memnet.From(ctx)
 	for range portAttempts {
-		if ln, err = lc.Listen(ctx, "tcp", address); err != nil {
+		if ln, err = network.Listen(ctx, address); err != nil {
 			return nil, nil, err
 		}
 
@@ -102,7 +104,7 @@ func listen(ctx context.Context, address string) (ln, sockets net.Listener, err 
 			return nil, nil, errors.Join(err, ln.Close())
 		}
 
-		above, err := lc.Listen(ctx, "tcp", net.JoinHostPort(host, strconv.Itoa(at.Port+1)))
+		above, err := network.Listen(ctx, net.JoinHostPort(host, strconv.Itoa(at.Port+1)))
 		if err == nil {
 			return ln, above, nil
 		}
@@ -115,7 +117,7 @@ func listen(ctx context.Context, address string) (ln, sockets net.Listener, err 
 			return nil, nil, err
 		}
 	}
-	ln, err = lc.Listen(ctx, "tcp", address)
+	ln, err = network.Listen(ctx, address)
 
 	return ln, nil, err
 }

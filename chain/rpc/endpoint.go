@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"net/http"
 	"net/url"
 	"sync"
@@ -53,7 +52,7 @@ func newEndpoint(text string, cfg Config) *endpoint {
 	}
 	e.breaker = circuitbreaker.NewBuilder[any]().WithFailureThreshold(failuresToOpen).WithDelay(cfg.Rest).WithSuccessThreshold(1).Build()
 	connections := &http.Transport{
-		Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: cfg.Timeout}).DialContext, MaxIdleConnsPerHost: maxConnections,
+		Proxy: http.ProxyFromEnvironment, DialContext: cfg.network.Dialer(cfg.Timeout), MaxIdleConnsPerHost: maxConnections,
 		MaxConnsPerHost: maxConnections, IdleConnTimeout: time.Minute, TLSHandshakeTimeout: cfg.Timeout, ForceAttemptHTTP2: true,
 	}
 	client := &transport{client: &http.Client{Transport: connections}, calls: &e.calls}

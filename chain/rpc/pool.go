@@ -18,6 +18,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/rpc"
 
+	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -53,6 +54,8 @@ type Config struct {
 
 	// Lazy makes New ask no endpoint. Each is still checked before its first use, or by Check.
 	Lazy bool
+
+	network *memnet.Network // network is nil except in tests.
 }
 
 // ErrWrongCluster is returned if an endpoint belongs to another cluster than the network.
@@ -104,6 +107,7 @@ func New(ctx context.Context, cfg Config) (*Pool, error) {
 		cfg.Logger = slog.New(slog.DiscardHandler)
 	}
 
+	cfg.network = memnet.From(ctx)
 	c := &cluster{cfg: cfg, genesis: cfg.Genesis}
 	for _, url := range cfg.Endpoints {
 		c.endpoints = append(c.endpoints, newEndpoint(url, cfg))

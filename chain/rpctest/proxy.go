@@ -21,6 +21,8 @@ import (
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gorilla/websocket"
+
+	"github.com/phantom-paradox/paradox/internal/memnet"
 )
 
 // Faults are the failures to inject, from the next request on. Shares are from 0 to 1.
@@ -77,13 +79,18 @@ type Proxy struct {
 }
 
 // Start listens on a free port of the loopback before target, an http:// address. Close must be called.
-func Start(target string) (*Proxy, error) {
-	ln, err := (&net.ListenConfig{}).Listen(context.Background(), "tcp", "127.0.0.1:0")
+func Start(target string) (*Proxy, error) { return StartContext(context.Background(), target) }
+
+// StartContext is Start for a proxy whose requests end with ctx.
+func StartContext(ctx context.Context, target string) (*Proxy, error) {
+	network := memnet.From(ctx)
+	ln, err := network.Listen(ctx, "127.0.0.1:0")
 	if err != nil {
 		return nil, fmt.Errorf("rpctest: %w", err)
 	}
-	ctx, cancel := context.WithCancel(context.Background())
-	p := &Proxy{target: target, addr: ln.Addr().String(), client: &http.Client{Transport: &http.Transport{}}, cancel: cancel,
+	ctx, cancel := context.WithCancel(ctx)
+	client := &http.Client{Transport: &http.Transport{DialContext: network.Dialer(0)}}
+	p := &Proxy{target: target, addr: ln.Addr().String(), client: client, cancel: cancel,
 		calls: map[string]int{}, sockets: map[*websocket.Conn]bool{}}
 	p.Set(Faults{})
 	p.http = &http.Server{Handler: http.HandlerFunc(p.serve), ReadHeaderTimeout: time.Minute, BaseContext: func(net.Listener) context.Context { return ctx }}
