@@ -64,7 +64,7 @@ func (v *view) restart() {
 
 	v.checked = 0
 	v.log.Fails = v.failsWhenDying
-	v.driver = &chainsim.Process{Env: w.cluster.env, Clock: n.clock, Stepped: v.stepped}
+	v.driver = &chainsim.Process{Env: w.cluster.env, Clock: v.steadyClock, Stepped: v.stepped}
 	v.Watcher = sure(watch.New(watch.Config{
 		File: w.file, Sources: chain.SourcesOf(v.pool), Store: v.log, Wake: v.wake, Poll: idlePoll,
 		Logger: n.logger(), Driver: v.driver,
@@ -73,6 +73,9 @@ func (v *view) restart() {
 	must(v.Run(w.ctx))
 	n.settler.start(v)
 }
+
+// steadyClock returns the node's time as its timers measure it, which no step of its clock changes.
+func (v *view) steadyClock() time.Time { return v.node.w.time().Add(v.node.role.Skew) }
 
 // stop ends the watcher and the settler.
 func (v *view) stop() { v.driver.Kill() }
