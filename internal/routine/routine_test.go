@@ -92,7 +92,8 @@ func TestAThrottleAdmitsABurstAndThenKeepsItsPace(t *testing.T) {
 		now = throttle.Admit(now)
 	}
 
-	if got, want := now.Sub(start), 10*routine.WakeInterval; got != want {
+	const want = 10 * routine.WakeInterval
+	if got := now.Sub(start); got != want {
 		t.Errorf("got the last wake-up after %v, want %v", got, want)
 	}
 }
