@@ -173,6 +173,7 @@ func (r *replayer) replayTo(sc *routine.Scope, t *replay, good []observation) (e
 	defer func() {
 		if t.borrowed && errors.Is(err, ErrGap) {
 			r.reader.spoiled = sc.Now()
+			r.reader.alone = true
 		}
 	}()
 	highest := r.aimAt(good)

@@ -46,6 +46,7 @@ type reader struct {
 
 	readTime time.Duration // readTime is how long the last successful read took.
 	spoiled  time.Time     // spoiled is when a replay with transactions from several sources came to nothing.
+	alone    bool          // alone is set from then until an event is verified, since a replay can outlast any pause.
 }
 
 func newReader(cfg *Config) *reader {
@@ -94,7 +95,7 @@ func (r *reader) place(sc *routine.Scope, source int) (int, error) {
 		return source, nil
 	}
 
-	if sc.Since(r.spoiled) >= r.cfg.RetryPause {
+	if !r.alone && sc.Since(r.spoiled) >= r.cfg.RetryPause {
 		for i, l := range r.limits {
 			if i != source && l.AllowN(sc.Now(), 1) {
 				return i, nil

@@ -115,6 +115,7 @@ func (r *replayer) commit(sc *routine.Scope, t *replay, at *checkpoint) error {
 	r.kept = nil
 	r.restartPause = 0
 	r.turn = turn{}
+	r.reader.alone = false
 
 	r.trust.resetTurns()
 	r.reader.backlog.set(sc.Now(), 0)
