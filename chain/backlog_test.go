@@ -162,6 +162,7 @@ func BenchmarkBacklog(b *testing.B) {
 				must(b, err)
 
 				p.Set(faults)
+
 				stop := w.run(x.Run)
 				w.seen(x, 4)
 				stop()

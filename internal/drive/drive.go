@@ -80,7 +80,7 @@ type run struct {
 
 // A call is a request under way.
 type call struct {
-	cancel  context.CancelFunc
+	cancel context.CancelFunc
 	// replies has capacity for the only one that can be outstanding. It is closed when the call has ended.
 	replies chan error
 }

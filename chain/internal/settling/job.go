@@ -116,8 +116,10 @@ func NewJob(c *ledger.Certificate, chunks [][]byte) (*Job, error) {
 		if _, err := vault.ParseChunk(b); err != nil {
 			return nil, fmt.Errorf("%w: chunk %d: %w", ErrJob, i, err)
 		}
+
 		j.accs = append(j.accs, vault.Accumulate(j.accs[i], b))
 	}
+
 	j.status = Status{Stage: lifecycle.StageWaiting, Height: h.Height, Generation: h.Generation, Chunks: len(chunks)}
 
 	return j, nil

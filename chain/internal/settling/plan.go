@@ -50,6 +50,7 @@ func (pl *planner) pack(j *Job, calls []call) []draft {
 	if j.refused > 0 && len(calls) > 1 {
 		calls = calls[:1]
 	}
+
 	ixs := make([]solana.Instruction, len(calls))
 	for i := range calls {
 		ixs[i] = calls[i].ix
@@ -64,6 +65,7 @@ func (pl *planner) pack(j *Job, calls []call) []draft {
 	if waits {
 		most = 1
 	}
+
 	groups = groups[:min(len(groups), most)]
 
 	var out []draft
@@ -215,6 +217,7 @@ func (pl *planner) planUndo(local time.Time, j *Job, p *vault.Pending) ([]call, 
 		if err != nil {
 			return nil, err
 		}
+
 		out = append(out, call{step{kind: stepUnapply, chunk: i}, ix})
 	}
 

@@ -50,6 +50,7 @@ func (m *Machine) sendAll(sc *routine.Scope, j *Job, drafts []draft, calls int, 
 		if raised {
 			j.allowance.spend(b)
 		}
+
 		switch err := m.send(sc, j, b, hash); {
 		case errors.Is(err, errOthers), errors.Is(err, ErrForgotten):
 			return err
@@ -114,6 +115,7 @@ func (m *Machine) sign(b draft, hash solana.Hash) (*sent, error) {
 	if _, err := tx.Sign(func(solana.PublicKey) *solana.PrivateKey { return &m.cfg.Payer }); err != nil {
 		return nil, fmt.Errorf("signing %s: %w", b.what, err)
 	}
+
 	raw, err := tx.MarshalBinary()
 	if err != nil {
 		return nil, fmt.Errorf("building %s: %w", b.what, err)

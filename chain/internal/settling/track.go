@@ -88,6 +88,7 @@ func (m *Machine) trackOne(j *Job, t *sent, v *rpc.SignatureStatusesResult, heig
 		if known {
 			cause += " (" + code.Error() + ")"
 		}
+
 		j.status.LastError = fmt.Sprintf("%s: %s", t.What, cause)
 		return false
 

@@ -48,6 +48,7 @@ func (m *Machine) work(sc *routine.Scope) (again bool, err error) {
 
 			return true, m.finish(j, stage)
 		}
+
 		final = nil
 	}
 	// Track the sent transactions before reading the vault. In the other order, one that lands in between would be sent

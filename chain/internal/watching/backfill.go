@@ -27,6 +27,7 @@ func (r *replayer) backfillWithin(sc *routine.Scope, good []observation, limit t
 	if !r.cfg.Peers || sc.Since(r.historyAsked) < historyPause {
 		return false, nil
 	}
+
 	r.historyAsked = sc.Now()
 	asking := sc.WithTimeout(limit)
 
@@ -35,6 +36,7 @@ func (r *replayer) backfillWithin(sc *routine.Scope, good []observation, limit t
 		target: r.trust.agreedAccount(good).cut,
 	}
 	defer r.log.discard(peerArea)
+
 	err := r.log.download(asking, d)
 	r.cfg.AskedPeers(asking.Unless(err))
 	if err != nil {

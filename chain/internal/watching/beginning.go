@@ -42,6 +42,7 @@ func (m *Machine) beginAtState(sc *routine.Scope, good []observation) bool {
 	if m.sought.IsZero() {
 		m.sought = sc.Now()
 	}
+
 	waits := sc.Since(m.sought) < m.cfg.StateWait
 	if sc.Since(m.asked) < statePause {
 		return waits
@@ -84,14 +85,17 @@ func (m *Machine) prove(sc *routine.Scope, s *ledger.State) error {
 	if s.Cut().Number == 0 {
 		return errors.New("the state counts no event of the vault")
 	}
+
 	counts, err := m.countEntries(sc, s)
 	if err != nil {
 		return err
 	}
+
 	observations, err := m.observe(sc)
 	if len(observations) < m.trust.need {
 		return err
 	}
+
 	good, conflict := m.sift(sc.Now(), observations)
 	if len(good) < m.trust.need {
 		return fmt.Errorf("%w: %s", ErrMismatch, conflict)
@@ -117,6 +121,7 @@ func (m *Machine) prove(sc *routine.Scope, s *ledger.State) error {
 	if err != nil {
 		return err
 	}
+
 	f, err := vault.FollowerAt(m.log.addr, chain.Founding(m.cfg.File), s, opened)
 	if err != nil {
 		return err
@@ -178,6 +183,7 @@ func (p *proof) inspect(e *ledger.Event, at ledger.Cut) error {
 		if e.Height != p.state.Height() || e.Digest != p.state.HeaderDigest() {
 			return fmt.Errorf("%w: the vault settled another header than that of height %d", errHistory, p.state.Height())
 		}
+
 		p.settled = true
 	}
 
@@ -198,10 +204,12 @@ func (p *proof) opened() (map[intent.Key]uint32, error) {
 		if !c.met {
 			return nil, errEarly
 		}
+
 		n, known := out[c.mint]
 		if c.later > c.entries || (known && n != c.entries-c.later) {
 			return nil, fmt.Errorf("%w: the endpoints contradict each other about the purse of %s", ErrMismatch, c.mint)
 		}
+
 		out[c.mint] = c.entries - c.later
 	}
 	return out, nil
@@ -228,6 +236,7 @@ func (m *Machine) countEntries(sc *routine.Scope, s *ledger.State) ([]entryCount
 			failures = append(failures, &chain.SourceError{Name: name, Err: err})
 			continue
 		}
+
 		out = append(out, counts...)
 		if len(out) == m.trust.need*len(mints) {
 			return out, nil
@@ -243,6 +252,7 @@ func countFrom(sc *routine.Scope, source int, mints []intent.Key) ([]entryCount,
 		if err != nil {
 			return nil, err
 		}
+
 		for i, m := range page {
 			out = append(out, entryCount{mint: m, entries: purses.Entries[i], at: purses.At})
 		}

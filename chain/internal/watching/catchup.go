@@ -82,6 +82,7 @@ func (r *replayer) catchUp(sc *routine.Scope, good []observation, conflict strin
 					r.trust.recordDissent(sc.Now(), i, byTransactions, e.Error())
 				}
 			}
+
 			r.gapsInRow = 0
 
 			return nil
@@ -159,6 +160,7 @@ func (r *replayer) replayFrom(sc *routine.Scope, source int, good []observation)
 			return err
 		}
 	}
+
 	r.replaying = r.newReplay(source)
 	err := r.replayTo(sc, r.replaying, good)
 	if errors.Is(err, ErrMismatch) {
@@ -176,6 +178,7 @@ func (r *replayer) replayTo(sc *routine.Scope, t *replay, good []observation) (e
 			r.reader.alone = true
 		}
 	}()
+
 	highest := r.aimAt(good)
 
 	sigs, err := r.reader.list(sc, t, r.turn)

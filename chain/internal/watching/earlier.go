@@ -79,6 +79,7 @@ func (l *eventLog) join() error {
 	for block := range slices.Chunk(earlier, markEvents) {
 		l.addMark(block)
 	}
+
 	for _, m := range later {
 		m.settled = max(m.settled, l.marks[len(l.marks)-1].settled)
 		l.marks = append(l.marks, m)

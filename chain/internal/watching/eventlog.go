@@ -119,6 +119,7 @@ func (l *eventLog) decodeReplay(b []byte, founding *vault.Founding) (*replay, er
 	if len(b) < 72 {
 		return nil, fmt.Errorf("watcher: %w: its state is cut short", errDamaged)
 	}
+
 	f, err := vault.DecodeFollower(b[72:], l.addr, founding)
 	if err != nil {
 		return nil, fmt.Errorf("watcher: %w: %w", errDamaged, err)
@@ -161,6 +162,7 @@ func (l *eventLog) commit(t *replay, at *checkpoint, events []ledger.Change) err
 	if l.replayStored {
 		changes = append(changes, ledger.Change{Key: []byte(replayKey)})
 	}
+
 	changes = append(append(changes, events...), indexed(n))
 
 	if err := l.store.Write(changes); err != nil {
@@ -183,6 +185,7 @@ func (l *eventLog) saveReplay(t *replay) error {
 	if err := t.save(l.store, ledger.Change{Key: []byte(replayKey), Value: encodeReplay(t, l.began)}); err != nil {
 		return err
 	}
+
 	l.replayStored = true
 	l.cfg.Logger.Info("watcher: a long replay goes on", "event", t.number(), "slot", t.slot)
 	return nil

@@ -70,6 +70,7 @@ func (x *Index) Cut(number uint64) (ledger.Cut, bool) {
 	if number < x.began.Number || number > x.newest() {
 		return ledger.Cut{}, false
 	}
+
 	c := x.cut(number)
 	return c, c.Number == number
 }
@@ -88,6 +89,7 @@ func (x *Index) Events(after, to uint64) ([]ledger.Event, error) {
 		if err != nil {
 			return nil, err
 		}
+
 		out = append(out, e)
 	}
 

@@ -19,6 +19,7 @@ func (l *eventLog) load() (*replay, error) {
 	if err := l.loadBeginning(); err != nil {
 		return nil, err
 	}
+
 	state, err := l.store.Get([]byte(stateKey))
 	if err != nil {
 		return nil, fmt.Errorf("watcher: reading the log: %w", err)
@@ -65,6 +66,7 @@ func (l *eventLog) loadReplay(founding *vault.Founding) (*replay, error) {
 		l.discard(replayArea)
 		return nil, nil
 	}
+
 	l.replayStored = true
 
 	t, err := l.decodeReplay(b, founding)
@@ -90,6 +92,7 @@ func (l *eventLog) restage(t *replay) error {
 		if n <= t.base.Number {
 			from = logArea
 		}
+
 		e, err := from.read(l.store, n)
 		if err != nil {
 			return err

@@ -25,6 +25,7 @@ func (r *replayer) retryUnread(sc *routine.Scope, pause time.Duration) bool {
 	if t.unread.count() == 0 || sc.Since(r.retried) < pause {
 		return false
 	}
+
 	r.retried = sc.Now()
 
 	var found, changed bool
@@ -40,6 +41,7 @@ func (r *replayer) retryUnread(sc *routine.Scope, pause time.Duration) bool {
 		default:
 			t.unread.drop(x.sig)
 			r.log.verified.unread.drop(x.sig)
+
 			changed = true
 		}
 	}
@@ -59,6 +61,7 @@ func (r *replayer) retryUnread(sc *routine.Scope, pause time.Duration) bool {
 			r.cfg.Logger.Info("watcher: what was set aside cannot be replayed yet", "kind", chain.FailureKind(err))
 			return changed || found
 		}
+
 		r.replaying = nil
 	}
 
@@ -89,6 +92,7 @@ func (r *replayer) repair(sc *routine.Scope) (err error) {
 	if v.unread.from == nil {
 		return nil
 	}
+
 	t := v.unread.from.replay(0, v.follower.Cut())
 
 	in := r.trust.newTurn(sc.Now(), t.source)
@@ -109,12 +113,14 @@ func (r *replayer) repair(sc *routine.Scope) (err error) {
 		if err := r.applyPage(sc, t, in, sigs[:n], v.number()); err != nil {
 			return err
 		}
+
 		sigs = sigs[n:]
 	}
 
 	if t.follower.Cut() != v.follower.Cut() {
 		return fmt.Errorf("%w: what was set aside does not lead to event %d", ErrGap, v.number())
 	}
+
 	r.log.verified = &replay{source: noSource, follower: t.follower, last: v.last, slot: v.slot, unread: t.unread}
 
 	return r.log.writeUnread()

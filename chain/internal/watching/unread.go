@@ -69,6 +69,7 @@ func (u *unread) String() string {
 	case len(u.list) == 0:
 		return fmt.Sprintf("; %d transactions that name the vault cannot be read", u.more)
 	}
+
 	x := u.list[0]
 	return fmt.Sprintf("; %d transactions that name the vault cannot be read, the first is %s of slot %d (%s)",
 		u.count(), x.Signature, x.Slot, x.Reason)
@@ -128,6 +129,7 @@ func (l *eventLog) unreadChange(u *unread, began ledger.Cut) []ledger.Change {
 	if !l.unreadStored {
 		return nil
 	}
+
 	l.unreadStored = false
 	return []ledger.Change{{Key: []byte(unreadKey)}}
 }
@@ -152,6 +154,7 @@ func encodeUnread(u *unread, began ledger.Cut) []byte {
 	for _, x := range u.list {
 		k.List = append(k.List, keptTx{x.Signature[:], x.Slot, x.Since.Unix(), x.Reason})
 	}
+
 	b, err := cbor.Marshal(k)
 	if err != nil {
 		panic("watcher: encoding what was set aside: " + err.Error()) // plain structs of bytes, texts and integers
@@ -181,6 +184,7 @@ func (l *eventLog) loadUnread(founding *vault.Founding) error {
 		if len(x.Signature) != len(solana.Signature{}) {
 			return fmt.Errorf("watcher: %w: what was set aside has a signature of a wrong length", errDamaged)
 		}
+
 		u.list = append(u.list, UnreadTransaction{solana.Signature(x.Signature), x.Slot, time.Unix(x.Since, 0), x.Reason})
 	}
 
