@@ -15,8 +15,8 @@ import (
 var start = time.Unix(1_800_000_000, 0)
 
 // at returns the input of a step so many seconds after the start.
-func at(seconds time.Duration, answers ...routine.Answer) routine.Input {
-	return routine.Input{Now: start.Add(seconds * time.Second), Answers: answers}
+func at(seconds int, answers ...routine.Answer) routine.Input {
+	return routine.Input{Now: start.Add(time.Duration(seconds) * time.Second), Answers: answers}
 }
 
 func check(t *testing.T, got, want routine.Output) {

@@ -15,6 +15,7 @@ import (
 
 // The journal: "s/j" height generation holds a job, "s/t" height generation what it has under way (integers
 // big-endian).
+
 func (j *Job) journalKey() []byte { return j.recordKey("s/j") }
 func (j *Job) sentKey() []byte    { return j.recordKey("s/t") }
 

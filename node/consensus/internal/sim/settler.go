@@ -81,7 +81,7 @@ func (c *cluster) settle() {
 
 // pay gives a node's fee payer its funds, or takes them away.
 func (c *cluster) pay(v *view) {
-	lamports := uint64(feeFunds)
+	lamports := feeFunds
 	if c.has(Unpaid) {
 		lamports = 1
 	}
