@@ -36,7 +36,8 @@ func TestTheEngineWakesWhenTheFirstBundleIsOldEnough(t *testing.T) {
 	file, _ := consensustest.NewNetwork(t, 4, func(*network.File) {})
 	first := time.Now()
 	now := first
-	u := &upkeep{Config: &Config{File: file, Clock: func() time.Time { return now }}}
+	cfg := Config{File: file, Clock: func() time.Time { return now }}
+	u := &upkeep{upkeepConfig: cfg.forUpkeep()}
 	for range 10 * maxRipening {
 		u.poolChanged()
 		now = now.Add(time.Microsecond)

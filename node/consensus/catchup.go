@@ -19,7 +19,7 @@ import (
 
 // A catchUp gets the heights that the vault shows settled and that this node did not decide itself.
 type catchUp struct {
-	*Config
+	catchUpConfig
 	// worker is active exactly while an attempt runs. The next begins no earlier than after.
 	worker   scope
 	after    time.Time

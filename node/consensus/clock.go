@@ -1,10 +1,14 @@
 package consensus
 
-import "time"
+import (
+	"time"
+
+	"github.com/phantom-paradox/paradox/node/clock"
+)
 
 // A timekeeper tells the guard what the node learns of the time, and takes back what a wrong clock has left.
 type timekeeper struct {
-	*Config
+	timekeeperConfig
 	settled *settledState
 	upkeep  *upkeep
 	silence *silence
@@ -34,21 +38,11 @@ func (t *timekeeper) look(swept int64) time.Time {
 	return now
 }
 
-// latestTime returns the latest that the time can be. The wall clock is right after a suspension of the machine,
-// although the guard doubts it until Solana's clock is read.
-func (c *Config) latestTime() time.Time {
-	if c.Guard == nil {
-		return c.Clock()
-	}
-
-	return c.Guard.Wall()
-}
-
 // cannotJudge returns why this node can neither make nor judge a fresh proposal, or nil.
-func (c *Config) cannotJudge() error {
-	if err := c.Vault.Err(); err != nil {
+func cannotJudge(vault Vault, guard *clock.Guard) error {
+	if err := vault.Err(); err != nil {
 		return err
 	}
 
-	return c.Guard.Unconfirmed()
+	return guard.Unconfirmed()
 }

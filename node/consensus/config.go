@@ -8,7 +8,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -78,18 +77,6 @@ type Config struct {
 	Status       *LatestStatus
 	HeightEvents *events.Bus[HeightEvent]
 	Wake         notify.Notifier
-}
-
-// logRepeated logs the result of an operation that can fail again and again: once, and as a warning if
-// the failure lasts.
-func (c *Config) logRepeated(ctx context.Context, f *grace.Failures, message string, err error) {
-	if err == nil {
-		f.Passed()
-		return
-	}
-	if level, news := f.Record(c.Clock(), message); news {
-		c.Logger.Log(ctx, level, message, "err", err)
-	}
 }
 
 // machine returns the configuration of the height machine.

@@ -70,14 +70,14 @@ func New(cfg Config) (*Engine, error) {
 	e := &Engine{Config: cfg, machine: height.New(cfg.machine()), settled: settled, results: make(chan func())}
 	c := &e.Config
 	e.spawn = goroutines(e.results)
-	e.follower = &follower{Config: c, settled: settled}
-	e.catchUp = &catchUp{Config: c, certificates: map[uint64]*ledger.Certificate{}}
-	e.upkeep = &upkeep{Config: c, settled: settled, startHeight: settled.Height()}
-	e.silence = newSilence(c)
-	e.time = &timekeeper{Config: c, settled: settled, upkeep: e.upkeep, silence: e.silence}
-	e.pins = newPins(c)
-	e.journal = &journal{Config: c, settled: settled, pins: e.pins}
-	e.voids = &voids{Config: c, settled: settled}
+	e.follower = &follower{followerConfig: c.forFollower(), settled: settled}
+	e.catchUp = &catchUp{catchUpConfig: c.forCatchUp(), certificates: map[uint64]*ledger.Certificate{}}
+	e.upkeep = &upkeep{upkeepConfig: c.forUpkeep(), settled: settled, startHeight: settled.Height()}
+	e.silence = newSilence(c.forSilence())
+	e.time = &timekeeper{timekeeperConfig: c.forTimekeeper(), settled: settled, upkeep: e.upkeep, silence: e.silence}
+	e.pins = newPins(c.forPins())
+	e.journal = &journal{journalConfig: c.forJournal(), settled: settled, pins: e.pins}
+	e.voids = &voids{voidsConfig: c.forVoids(), settled: settled}
 
 	// A crash can come between the write of a state and that of the pool.
 	if err := e.upkeep.forgetSkipped(); err != nil {

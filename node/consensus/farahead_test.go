@@ -35,7 +35,7 @@ func TestAnUnconfirmedClockJudgesOnlyAProposalThatAgreesWithIt(t *testing.T) {
 			s.payment(1)
 			x := s.slice(true)
 
-			s.do(func() {
+			s.change(func() {
 				s.Guard = clock.NewGuard(clock.GuardConfig{
 					Read:     func() (time.Time, time.Duration) { return s.Clock().Add(ahead), 0 },
 					Remember: func(time.Duration) {},

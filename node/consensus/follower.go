@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -27,7 +28,7 @@ const pageEvents = 256
 
 // A follower reads the vault's events after the settled state, and keeps what the node concludes from them.
 type follower struct {
-	*Config
+	followerConfig
 	settled *settledState
 	recent  recentEvents
 
@@ -274,4 +275,14 @@ func (f *follower) findObjection(head ledger.Cut, shown int64) error {
 		f.searched, f.request = at, request
 	}
 	return f.clock.Objection(f.latestTime(), shown, int64(f.File.WithdrawDelay), request)
+}
+
+// latestTime returns the latest that the time can be. The wall clock is right after a suspension of the machine,
+// although the guard doubts it until Solana's clock is read.
+func (f *follower) latestTime() time.Time {
+	if f.Guard == nil {
+		return f.Clock()
+	}
+
+	return f.Guard.Wall()
 }

@@ -39,7 +39,7 @@ func TestALookReadsEventsOnlyWhenTheVaultHasNewOnes(t *testing.T) {
 
 	vault := &longVault{head: maxRecentEvents}
 	cfg := &Config{File: file, Vault: vault, Clock: time.Now, Logger: slog.New(slog.DiscardHandler)}
-	f := &follower{Config: cfg, settled: &settledState{State: state}}
+	f := &follower{followerConfig: cfg.forFollower(), settled: &settledState{State: state}}
 	if f.gate, err = state.Open(nil); err != nil {
 		t.Fatal(err)
 	}

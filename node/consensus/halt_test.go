@@ -53,7 +53,7 @@ func TestAHeightIsNotMergedUnlessItsVotesAreCompared(t *testing.T) {
 
 	x.do(func() {
 		x.perform(x.machine.Stop())
-		x.VoteLog = unreadableLog{x.VoteLog}
+		x.silence.VoteLog = unreadableLog{x.VoteLog}
 		x.caughtUp(&ledger.Event{Height: 1, Digest: d.Digest}, progress{decision: d})
 		if got := x.Engine.settled.Height(); got != 0 || !errors.Is(x.failed, errUnreadable) {
 			t.Errorf("got height %d and the failure %v, want 0 and %v", got, x.failed, errUnreadable)

@@ -123,7 +123,7 @@ func (m *member) approve(places ...int) {
 func TestARepeatedFailureMakesFewLines(t *testing.T) {
 	var log bytes.Buffer
 	var failures grace.Failures
-	c := Config{Clock: time.Now, Logger: slog.New(slog.NewTextHandler(&log, nil))}
+	c := timedLog{Clock: time.Now, Logger: slog.New(slog.NewTextHandler(&log, nil))}
 	for range 40 {
 		c.logRepeated(t.Context(), &failures, "no proposal could be built", errors.New("the disk cannot be read"))
 	}

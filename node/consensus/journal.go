@@ -14,7 +14,7 @@ import (
 
 // A journal stores decided headers, reads back what a round has stored, and undoes or merges heights.
 type journal struct {
-	*Config
+	journalConfig
 	settled *settledState
 	pins    *pins
 

@@ -150,6 +150,23 @@ func (m *member) do(fn func()) {
 	<-done
 }
 
+// change runs fn on the engine's goroutine, and gives the engine's parts what fn has changed in its Config.
+func (m *member) change(fn func()) {
+	m.t.Helper()
+	m.do(func() {
+		m.catchUp.close() // its workers read their configuration
+		fn()
+		m.follower.followerConfig = m.forFollower()
+		m.catchUp.catchUpConfig = m.forCatchUp()
+		m.upkeep.upkeepConfig = m.forUpkeep()
+		m.silence.silenceConfig = m.forSilence()
+		m.time.timekeeperConfig = m.forTimekeeper()
+		m.pins.pinsConfig = m.forPins()
+		m.journal.journalConfig = m.forJournal()
+		m.voids.voidsConfig = m.forVoids()
+	})
+}
+
 // wait polls until ok; what is waited for is named in the failure.
 func (m *member) wait(what string, ok func() bool) {
 	m.t.Helper()
@@ -247,6 +264,8 @@ func (m *member) sweep(now time.Time) {
 
 // worker returns what checks proposals of the current round.
 func (m *member) worker() (w *worker) {
-	m.do(func() { w = &worker{Config: &m.Config, base: *m.Engine.settled, members: m.File.Members, pins: m.pins} })
+	m.do(func() {
+		w = &worker{workerConfig: m.forWorker(), base: *m.Engine.settled, members: m.File.Members, pins: m.pins}
+	})
 	return w
 }

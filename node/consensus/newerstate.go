@@ -78,7 +78,7 @@ func settledBehind(v Vault, number uint64) (*ledger.Event, error) {
 // ownCommits returns the certificates with a commit of this key that peers have of skipped heights.
 // The signature proves the vote, so the peers are not trusted.
 func (c *catchUp) ownCommits(ctx context.Context, from, through uint64) (own []*ledger.Certificate) {
-	if c.Key == nil || network.IndexOf(c.Status.Status().Members(c.File), c.Self) < 0 {
+	if !c.HasKey || network.IndexOf(c.Status.Status().Members(c.File), c.Self) < 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, checkTime)

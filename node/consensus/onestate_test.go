@@ -62,7 +62,7 @@ func TestANodeThatIsBehindAnswersFromTheHeightThatItShows(t *testing.T) {
 
 	var shown *Status
 
-	s.do(func() {
+	s.change(func() {
 		s.Certificates = onePeer{rival.Certificate}
 		s.vault.Settle(rival)
 		s.Vault = oneAhead{s.vault}

@@ -159,6 +159,7 @@ func (e *Engine) report(n height.Note) {
 	case height.OwnProposalRefused:
 		e.Logger.Warn("the own proposal was not taken", "height", inst.Height, "view", n.View, "err", n.Err)
 	case height.UnionNotNetted:
-		e.logRepeated(e.ctx, &e.netting, "the confirmed intents could not be netted; it is tried again", n.Err)
+		const message = "the confirmed intents could not be netted; it is tried again"
+		e.timedLog().logRepeated(e.ctx, &e.netting, message, n.Err)
 	}
 }

@@ -17,7 +17,7 @@ const readTimeout = 5 * time.Second
 
 // pins keeps the blocks of the current height's proposals, and deletes those that came to nothing.
 type pins struct {
-	*Config
+	pinsConfig
 	// at is the current height, and held has the blocks that its rounds have pinned.
 	at   uint64
 	held map[ledger.CID]bool
@@ -30,8 +30,8 @@ type pins struct {
 	unused []ledger.CID
 }
 
-func newPins(c *Config) *pins {
-	return &pins{Config: c, held: map[ledger.CID]bool{}, quotas: &batch.Quotas{}}
+func newPins(c pinsConfig) *pins {
+	return &pins{pinsConfig: c, held: map[ledger.CID]bool{}, quotas: &batch.Quotas{}}
 }
 
 // keep pins blocks until their height is over.

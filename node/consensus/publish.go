@@ -11,8 +11,8 @@ func (e *Engine) facts() height.Facts {
 	f := e.follower
 	facts := height.Facts{
 		Now: e.Clock(), Pool: e.upkeep.describe(),
-		Gate: f.gate, Proposable: f.proposable(), VaultErr: e.cannotJudge(), Objection: f.objection, Behind: f.behind,
-		ClusterTime: e.Vault.Time(),
+		Gate: f.gate, Proposable: f.proposable(), Objection: f.objection, Behind: f.behind,
+		VaultErr: cannotJudge(e.Vault, e.Guard), ClusterTime: e.Vault.Time(),
 	}
 	if s := e.machine.Status(); s.InRound {
 		committee := membership.Committee{Epoch: s.Round.Epoch, Members: s.Members}

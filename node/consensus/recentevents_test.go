@@ -112,8 +112,8 @@ func TestManyEventsAreNotReadAtEveryWakeUp(t *testing.T) {
 		m.proposable()
 
 		counted := &countedVault{View: m.vault}
-		m.Vault = counted
-		defer func() { m.Vault = m.vault }()
+		m.follower.Vault = counted
+		defer func() { m.follower.Vault = m.vault }()
 		if m.follow(); m.proposable() == nil || counted.read > 0 {
 			t.Errorf("got %d events read again, want none, and an opening to propose on", counted.read)
 		}

@@ -31,7 +31,7 @@ const (
 
 // A silence finds out that a key's vote log lacks votes, and when the key may vote again.
 type silence struct {
-	*Config
+	silenceConfig
 	log lossLog
 	// began is when the loop started.
 	began time.Time
@@ -54,11 +54,11 @@ func (v *volatileLoss) SetLoss(loss records.Loss) error {
 	return nil
 }
 
-func newSilence(c *Config) *silence {
+func newSilence(c silenceConfig) *silence {
 	if log, ok := c.VoteLog.(lossLog); ok {
-		return &silence{Config: c, log: log}
+		return &silence{silenceConfig: c, log: log}
 	}
-	return &silence{Config: c, log: &volatileLoss{}}
+	return &silence{silenceConfig: c, log: &volatileLoss{}}
 }
 
 // A roll is the state of a round's polls of the members. At most one runs.
@@ -86,13 +86,13 @@ func (s *silence) seesPastStart() bool {
 
 // isUnbounded reports whether the vote log lacks votes, and it is not known up to which instance.
 func (s *silence) isUnbounded() bool {
-	return s.Key != nil && s.VoteLog.Incomplete() && s.log.Loss().Through.Height == 0
+	return s.HasKey && s.VoteLog.Incomplete() && s.log.Loss().Through.Height == 0
 }
 
 // observe bounds the lost votes by the first instance that the vault shows at a block later than the node's
 // start, and ends the silence when a later one begins. newer is seesPastStart from before that was read.
 func (s *silence) observe(now ledger.Instance, newer bool) error {
-	if !s.VoteLog.Incomplete() || s.Key == nil {
+	if !s.VoteLog.Incomplete() || !s.HasKey {
 		return nil
 	}
 
@@ -118,7 +118,7 @@ func (s *silence) compareVotes(c *ledger.Certificate) error {
 		return err
 	}
 	signed := func(sig ledger.MemberSignature) bool { return sig.Member == s.Self }
-	if s.Key == nil || s.covers(h.Instance) || !slices.ContainsFunc(c.Signatures, signed) {
+	if !s.HasKey || s.covers(h.Instance) || !slices.ContainsFunc(c.Signatures, signed) {
 		return nil
 	}
 

@@ -22,7 +22,7 @@ func TestTheSettlerIsToldWhetherAHeightHasConfirmations(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newSlicer(t, 1)
 			jobs := make(chan settle.Job, 1)
-			s.do(func() { s.Settler = jobTap{s.Settler, jobs} })
+			s.change(func() { s.Settler = jobTap{s.Settler, jobs} })
 			if confirmed {
 				s.confirmed(s.payment(1))
 			} else {

@@ -14,7 +14,7 @@ const maxRipening = 64
 // An upkeep tends the pool: it knows when a selection is out of date, records why intents wait, and drops
 // those that can never run.
 type upkeep struct {
-	*Config
+	upkeepConfig
 	settled *settledState
 	// startHeight is the settled height at the start. No intent that was pooled then had settled by it.
 	startHeight uint64

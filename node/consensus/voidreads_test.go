@@ -28,7 +28,7 @@ func (b *failingBlocks) Get(ctx context.Context, c ledger.CID) ([]byte, error) {
 }
 
 func (s *slicer) failReads(only ledger.CID, failures int64) {
-	s.do(func() {
+	s.change(func() {
 		b := &failingBlocks{Blocks: s.Blocks, only: only}
 		b.failures.Store(failures)
 		s.Blocks = b
@@ -57,7 +57,7 @@ func TestAVoidOutlastsFailedReads(t *testing.T) {
 			s := newSlicer(t, 4)
 			kept := s.payment(1)
 			rival := s.rivalHeader()
-			s.do(func() { s.Certificates = onePeer{rival.Certificate} })
+			s.change(func() { s.Certificates = onePeer{rival.Certificate} })
 			omitted := s.confirm(2)
 
 			s.failReads("", 5)
@@ -65,7 +65,7 @@ func TestAVoidOutlastsFailedReads(t *testing.T) {
 			s.settled(kept)
 
 			if restarts {
-				s.do(func() { *s.voids = voids{Config: s.voids.Config, settled: s.voids.settled} })
+				s.do(func() { *s.voids = voids{voidsConfig: s.forVoids(), settled: s.voids.settled} })
 				s.whileOff(func() {})
 			}
 

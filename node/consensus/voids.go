@@ -17,7 +17,7 @@ import (
 
 // voids finds, stores and announces them, and deletes the other slices of settled heights.
 type voids struct {
-	*Config
+	voidsConfig
 	settled *settledState
 	// from is the lowest height whose slices can be on disk.
 	from uint64

@@ -102,7 +102,7 @@ func TestAHeightThatSettlesWithoutAConfirmedIntentVoidsIt(t *testing.T) {
 
 			kept := s.payment(1)
 			rival := s.rivalHeader()
-			s.do(func() { s.Certificates = onePeer{rival.Certificate} })
+			s.change(func() { s.Certificates = onePeer{rival.Certificate} })
 			omitted, later := s.confirm(2), s.confirm(3)
 
 			land(s, rival)
@@ -119,7 +119,7 @@ func TestAnotherHeaderThatTakesAllConfirmedIntentsVoidsNothing(t *testing.T) {
 	s := newSlicer(t, 4)
 	id := s.payment(1)
 	rival := s.rivalHeader()
-	s.do(func() { s.Certificates = onePeer{rival.Certificate} })
+	s.change(func() { s.Certificates = onePeer{rival.Certificate} })
 	s.certify(s.slice(true))
 
 	s.vault.Settle(rival)

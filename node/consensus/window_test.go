@@ -64,7 +64,7 @@ func newSlicer(t *testing.T, members int, change ...func(*network.File)) *slicer
 	s := &slicer{member: newMemberOf(t, members, params)}
 	s.micros.Store(time.Now().Add(2 * time.Minute).UnixMicro()) // ahead of admission, so every bundle is old enough
 	clock := func() time.Time { return time.UnixMicro(s.micros.Add(1)) }
-	s.do(func() {
+	s.change(func() {
 		s.Clock, s.Executor.Clock = clock, clock
 		s.Broadcast = func(m *agreement.Message) { s.said = append(s.said, m) }
 	})

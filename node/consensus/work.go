@@ -26,7 +26,7 @@ func executed(p *height.Proposal) *batch.Proposal { return (*batch.Proposal)(p) 
 // taskFor returns the task of a slow effect, or nil if it needs none.
 func (e *Engine) taskFor(effect height.Effect) task {
 	status := e.machine.Status()
-	w := &worker{Config: &e.Config, base: *e.settled, members: status.Members, pins: e.pins}
+	w := &worker{workerConfig: e.forWorker(), base: *e.settled, members: status.Members, pins: e.pins}
 	version, began := e.Pool.Version(), e.Clock()
 
 	switch x := effect.(type) {
@@ -34,7 +34,7 @@ func (e *Engine) taskFor(effect height.Effect) task {
 		return func(context.Context) answer {
 			run, err := w.dryRun(x)
 			return func() ([]height.Effect, error) {
-				e.logRepeated(e.ctx, &e.netting, "the pool could not be netted; it is tried again", err)
+				e.timedLog().logRepeated(e.ctx, &e.netting, "the pool could not be netted; it is tried again", err)
 				failed := e.explain(run.Pending, run.Taken, version)
 				s := height.Selection{Selectable: run.Selectable, RestUntil: e.Executor.RestUntil(began), Err: err}
 				return e.machine.DryRan(e.Clock(), x, s), failed
@@ -45,7 +45,7 @@ func (e *Engine) taskFor(effect height.Effect) task {
 			p, pending, err := w.build(ctx, x)
 			return func() ([]height.Effect, error) {
 				if !errors.Is(err, batch.ErrNothing) {
-					e.logRepeated(e.ctx, &e.building, "no proposal could be built", err)
+					e.timedLog().logRepeated(e.ctx, &e.building, "no proposal could be built", err)
 				}
 
 				failed := e.explain(pending, cmp.Or(p, &batch.Proposal{}).Intents, version)

@@ -13,7 +13,7 @@ import (
 
 // A worker does the slow work of a round beside the loop. It has copies of what the loop may change.
 type worker struct {
-	*Config
+	workerConfig
 	base    settledState
 	members []network.Member
 	pins    *pins
@@ -80,7 +80,7 @@ func (w *worker) checkSlice(ctx context.Context, q height.CheckSlice) (*batch.Pr
 
 // open returns the settled state at a proposal's cut, once that is proved.
 func (w *worker) open(b height.Basis) (op *ledger.Opening, err error) {
-	if why := w.cannotJudge(); why != nil && b.NeedsVault {
+	if why := cannotJudge(w.Vault, w.Guard); why != nil && b.NeedsVault {
 		return nil, fmt.Errorf("%w: %w", batch.ErrBehind, why)
 	}
 	if op = b.Opening; op == nil {
