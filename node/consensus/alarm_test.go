@@ -6,12 +6,13 @@ import (
 
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 )
 
 func (m *member) waitUntilNoAlarm() {
 	m.t.Helper()
 	m.wait("the engine has no alarm", func() (none bool) {
-		m.do(func() { m.step(); none = m.alarm.IsZero() })
+		m.do(func() { m.step(); none = m.alarm.Equal(height.Never()) })
 		return none
 	})
 }
@@ -80,7 +81,7 @@ func TestTheTickCountsFromTheLastHeader(t *testing.T) {
 	var alarm time.Time
 	m.wait("the engine waits for the tick", func() bool {
 		m.do(func() { alarm = m.advance() })
-		return time.Until(alarm) > time.Minute
+		return time.Until(alarm) > time.Minute && !alarm.Equal(height.Never())
 	})
 	if got, want := alarm.UnixMilli(), rec.Decided+m.File.Params.Tick; got != want {
 		t.Errorf("got the next round at %d, want %d", got, want)

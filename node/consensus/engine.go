@@ -3,6 +3,7 @@ package consensus
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
@@ -36,7 +37,7 @@ type Engine struct {
 	round  scope
 	failed error // ends the loop
 
-	// alarm is when the loop wakes by itself; zero means never.
+	// alarm is when the loop wakes by itself, or height.Never.
 	alarm time.Time
 	// liableFrom is the first height of which evidence stops this key. It is 0 until a height begins.
 	liableFrom uint64
@@ -97,7 +98,7 @@ func (e *Engine) Run(ctx context.Context) error {
 	defer alarm.Stop()
 
 	for e.step(); e.failed == nil; e.step() {
-		if alarm.Stop(); !e.alarm.IsZero() {
+		if alarm.Stop(); !e.alarm.Equal(height.Never()) {
 			alarm.Reset(e.alarm.Sub(e.Clock()))
 		}
 
@@ -150,7 +151,7 @@ func (e *Engine) step() {
 	}
 
 	status := e.machine.Status()
-	if at := e.silence.pollAt(&status); !at.IsZero() && !now.Before(at) {
+	if !now.Before(e.silence.pollAt(&status)) {
 		e.poll(&status)
 	}
 	e.alarm = soonest(wake, e.upkeep.ripensAt(), e.silence.pollAt(&status), e.choresAt(&status))
@@ -178,18 +179,10 @@ func (e *Engine) advance() time.Time {
 		}
 		e.perform(effects)
 	}
-	return time.Time{}
+	return height.Never()
 }
 
-// soonest returns the earliest of the moments that are not zero, or zero.
-func soonest(moments ...time.Time) (first time.Time) {
-	for _, t := range moments {
-		if first.IsZero() || !t.IsZero() && t.Before(first) {
-			first = t
-		}
-	}
-	return first
-}
+func soonest(moments ...time.Time) time.Time { return slices.MinFunc(moments, time.Time.Compare) }
 
 // doChores does what depends on the times in intents, which are whole seconds, and retries what has failed.
 func (e *Engine) doChores(now time.Time) {
@@ -216,14 +209,14 @@ func (e *Engine) doChores(now time.Time) {
 	e.perform(e.machine.Retry(e.Clock()))
 }
 
-// choresAt returns the next second if that can bring work although nothing arrives, and zero otherwise.
+// choresAt returns the next second if that can bring work although nothing arrives, and Never otherwise.
 func (e *Engine) choresAt(s *height.Status) time.Time {
 	f := e.follower
 	lags := !s.InRound || f.behind || f.unread || f.skipped() || e.VoteLog.Incomplete() || len(e.voids.unread) > 0
 	if lags || s.Held > 0 || len(e.pins.unused) > 0 || e.Pool.Stats().Intents > 0 || height.HasRequests(f.gate) {
 		return time.Unix(e.swept+1, 0)
 	}
-	return time.Time{}
+	return height.Never()
 }
 
 // An expecter is a Vault that reads the chain rarely while nothing is expected. *watch.Watcher implements it.

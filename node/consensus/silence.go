@@ -1,7 +1,6 @@
 package consensus
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -147,13 +146,13 @@ func (s *silence) wantsToRejoin(m *height.Status) bool {
 		m.Silent && !m.Follows
 }
 
-// pollAt returns when the members are polled next, and zero if they are not.
+// pollAt returns when the members are polled next, and Never if they are not.
 func (s *silence) pollAt(m *height.Status) time.Time {
 	stalls := m.View > 0 && s.VoteLog.Halted() == ""
 	if !m.IsMember() || m.Decision != nil || s.roll.asking || !stalls && !s.wantsToRejoin(m) {
-		return time.Time{}
+		return height.Never()
 	}
-	return cmp.Or(s.roll.askAfter, time.Unix(0, 0))
+	return s.roll.askAfter
 }
 
 // beginPoll notes that a poll begins, and reports whether it is for a rejoin.

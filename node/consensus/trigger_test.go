@@ -8,6 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 )
 
 // A wallet's clock may be ahead. Its payment settles when its time has come, although nothing else happens.
@@ -46,7 +47,7 @@ func TestALaterTurnOfABacklogSettlesInAQuietMarket(t *testing.T) {
 // isNetted reports whether a dry run has seen the pool and the vault as they are now.
 func (m *member) isNetted() (ok bool) {
 	m.do(func() {
-		op, rests := m.proposable(), m.advance().IsZero()
+		op, rests := m.proposable(), m.advance().Equal(height.Never())
 		ok = op != nil && op.Cut() == m.vault.Cut() && len(m.Wake) == 0 && len(m.upkeep.ripening) == 0
 		ok = ok && rests && !m.isWorking()
 	})

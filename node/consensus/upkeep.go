@@ -44,10 +44,10 @@ func (u *upkeep) poolChanged() {
 // verdictsChanged notes that the last selection is out of date, although nothing has come that has to age first.
 func (u *upkeep) verdictsChanged() { u.version++ }
 
-// ripensAt returns when the next bundle becomes old enough to be proposed, and zero if none waits.
+// ripensAt returns when the next bundle becomes old enough to be proposed, and Never if none waits.
 func (u *upkeep) ripensAt() time.Time {
 	if len(u.ripening) == 0 {
-		return time.Time{}
+		return height.Never()
 	}
 	return u.ripening[0]
 }

@@ -175,19 +175,19 @@ func (m *Machine) Restored(now time.Time, s Stored) ([]Effect, error) {
 	return m.take(), nil
 }
 
-// Advance does what is due. It returns when it has to be called again although no input comes; zero means
-// never. That time is valid only if there is no effect, because effects change the facts.
+// Advance does what is due. It returns when it has to be called again although no input comes, or [Never].
+// That time is valid only if there is no effect, because effects change the facts.
 func (m *Machine) Advance(f Facts) (effects []Effect, wake time.Time) {
 	m.now = f.Now
 	m.clusterTime = f.ClusterTime
 	r := m.round
 	if r == nil {
-		return nil, time.Time{}
+		return nil, Never()
 	}
 	if r.isOver() {
 		m.endRound()
 		m.restore()
-		return m.take(), time.Time{}
+		return m.take(), Never()
 	}
 
 	if f.VaultErr != nil || f.Proposable != nil && f.Proposable.Instance() != r.height.inst {

@@ -92,7 +92,7 @@ func (r *round) leaderIsAbsent(now time.Time) bool {
 // whenToSkip returns when a view that has something to decide ends because its leader is absent.
 func (r *round) whenToSkip(f *Facts) time.Time {
 	if r.started.IsZero() || r.resting || !r.leaderIsAbsent(f.Now) {
-		return never()
+		return Never()
 	}
 	waits := r.agreement.Status().Phase == agreement.PhaseWaiting
 	return onlyIf(waits && (!r.last.staysEmpty(f) || r.closes(f)), always())

@@ -29,7 +29,7 @@ type build struct {
 func (r *round) whenToPropose(f *Facts) time.Time {
 	switch {
 	case r.wanted == nil || r.building != nil:
-		return never()
+		return Never()
 	case r.last.Err != nil:
 		return latest(r.subject.buildAt(f), r.last.began.Add(retryAfter))
 	case r.last.Selectable == 0:

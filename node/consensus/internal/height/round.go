@@ -104,9 +104,9 @@ func (r *round) advance(f *Facts) {
 	}
 }
 
-// wakeAt returns the next moment at which a duty is due or the round closes, and zero if there is none.
+// wakeAt returns the next moment at which a duty is due or the round closes, or Never.
 func (r *round) wakeAt(f *Facts) time.Time {
-	wake := never()
+	wake := Never()
 	await := func(at time.Time) {
 		if !f.has(at) {
 			wake = earliest(wake, at)
@@ -118,9 +118,6 @@ func (r *round) wakeAt(f *Facts) time.Time {
 		await(d.at(f))
 	}
 
-	if wake.Equal(never()) {
-		return time.Time{}
-	}
 	return wake
 }
 

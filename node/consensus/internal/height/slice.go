@@ -174,7 +174,7 @@ func (s *slice) approve(v agreement.Validate, p *Proposal) {
 // heights that are short and nearly empty.
 func (s *slice) prepareAt(*Facts) time.Time {
 	if s.approval == nil || s.decision != nil {
-		return never()
+		return Never()
 	}
 
 	u := s.approval.union

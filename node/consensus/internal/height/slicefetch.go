@@ -52,7 +52,7 @@ func (s *slice) planFirstFetch() {
 	case w.furthest.Height != 0 && agreement.CompareInstances(w.furthest, s.inst) > 0:
 		w.askAt = s.now.Add(ms(s.params.Slice))
 	case !w.replaying:
-		w.askAt = never()
+		w.askAt = Never()
 	}
 
 	w.replaying = s.replays
@@ -72,7 +72,7 @@ func (s *slice) fetchAt(*Facts) time.Time {
 
 func (s *slice) fetch(*Facts) {
 	s.asking = true
-	s.window.askAt = never()
+	s.window.askAt = Never()
 	s.emit(FetchSlices{From: s.inst})
 }
 

@@ -48,7 +48,7 @@ func (r *round) rest(f *Facts) {
 }
 
 func (r *round) whenToFire(*Facts) time.Time {
-	at := never()
+	at := Never()
 	for _, t := range r.running {
 		at = earliest(at, onlyIf(t.Kind != agreement.ViewTimer || !r.resting, t.at))
 	}

@@ -12,7 +12,7 @@ func TestAnIdleRoundStaysInItsViewWithoutAWakeUp(t *testing.T) {
 	n := newNode(t, 3)
 	n.start()
 	n.pass(time.Hour)
-	if s := n.Status(); s.Started.IsZero() || s.View != 0 || !n.wake.IsZero() {
+	if s := n.Status(); s.Started.IsZero() || s.View != 0 || !n.wake.Equal(Never()) {
 		t.Errorf("got view %d since %s and the wake-up %s, want view 0 and none", s.View, s.Started, n.wake)
 	}
 }

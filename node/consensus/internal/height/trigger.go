@@ -63,7 +63,7 @@ func (r *round) hasWork(f *Facts) bool { return !r.selecting && f.VaultErr == ni
 func (r *round) whenToStart(f *Facts) time.Time {
 	switch {
 	case r.decision != nil || !r.started.IsZero():
-		return never()
+		return Never()
 	case !r.hasWork(f):
 		return r.subject.closesAt(f)
 	}
@@ -85,7 +85,7 @@ func (r *round) start() {
 func (r *round) whenToDryRun(f *Facts) time.Time {
 	waits := r.started.IsZero() || r.place == agreement.Observer && r.awaitsProposal(r.view)
 	if r.decision != nil || !waits || !r.hasWork(f) || r.last.isCurrent(f) || r.closes(f) {
-		return never()
+		return Never()
 	}
 	return latest(r.last.RestUntil, r.subject.dryRunAt(f))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/admission"
 	"github.com/phantom-paradox/paradox/node/batch"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -47,7 +48,7 @@ type process struct {
 
 func newProcess(n *node) *process {
 	w, store := n.w, storage.OpenOn(n.disk)
-	p := &process{node: n}
+	p := &process{node: n, alarm: height.Never()}
 	p.Config = consensus.Config{
 		File: w.file, Network: w.net.Hash, Self: n.key.public, Prover: n.vrf,
 		Clock: n.clock, Logger: n.logger(), Metrics: w.metrics.Consensus, Verify: w.links.verify,
@@ -141,13 +142,13 @@ func (p *process) setAlarm() {
 	}
 
 	p.alarm = at
-	if at.IsZero() {
+	if at.Equal(height.Never()) {
 		return
 	}
 
 	p.w.after(max(0, at.Sub(p.clock())), func() {
 		if at.Equal(p.alarm) {
-			p.alarm = time.Time{}
+			p.alarm = height.Never()
 			p.step(p.engine.Tick)
 		}
 	})

@@ -35,7 +35,7 @@ type Stepper interface {
 	Receive(a consensus.Arrival)
 	VaultChanged()
 	PoolChanged()
-	// Tick is the first step, and the one at the time of Alarm, which is zero if the engine waits for no time.
+	// Tick is the first step, and the one at the time of Alarm, which is height.Never if the engine waits for no time.
 	Tick()
 	Alarm() time.Time
 	// Err returns why the engine has stopped.
