@@ -138,8 +138,7 @@ func get(txn *badger.Txn, key []byte) ([]byte, error) {
 // Scan is Bucket.Scan on the snapshot.
 func (n *Snapshot) Scan(b *Bucket, r Range, fn func(key, value []byte) bool) error {
 	if n.medium != nil {
-		n.scanMedium(b, r, fn)
-		return nil
+		return n.scanMedium(b, r, fn)
 	}
 
 	prefix := b.key(r.Prefix)

@@ -1,6 +1,7 @@
 package storage
 
 import (
+	"fmt"
 	"iter"
 	"math"
 
@@ -24,6 +25,13 @@ type MediumView interface {
 	Get(key []byte) []byte
 	// Scan visits the keys of a range until fn returns false. The range's keys include the name of the bucket.
 	Scan(r Range, fn func(key, value []byte) bool)
+}
+
+// A FallibleView is a MediumView whose reads can fail.
+type FallibleView interface {
+	MediumView
+	// BeforeRead is called before each Get and Scan. An error takes the place of that read.
+	BeforeRead() error
 }
 
 // OpenOn returns a store on a medium. It has buckets, batches and snapshots, starts no goroutine and needs no Close.
@@ -52,18 +60,37 @@ func pairsOf(ops []op) iter.Seq2[[]byte, []byte] {
 }
 
 // scanMedium is Scan for a store on a medium.
-func (n *Snapshot) scanMedium(b *Bucket, r Range, fn func(key, value []byte) bool) {
+func (n *Snapshot) scanMedium(b *Bucket, r Range, fn func(key, value []byte) bool) error {
+	if err := beforeRead(n.medium); err != nil {
+		return fmt.Errorf("read %s: %w", b.name, err)
+	}
+
 	r.Prefix = b.key(r.Prefix)
 	if r.From != nil {
 		r.From = b.key(r.From)
 	}
 	n.medium.Scan(r, func(key, value []byte) bool { return fn(key[len(b.prefix):], value) })
+
+	return nil
+}
+
+func beforeRead(v MediumView) error {
+	if fallible, ok := v.(FallibleView); ok {
+		return fallible.BeforeRead()
+	}
+
+	return nil
 }
 
 // value returns the value of a whole key, or nil.
 func (n *Snapshot) value(key []byte) ([]byte, error) {
-	if n.medium != nil {
-		return n.medium.Get(key), nil
+	if n.medium == nil {
+		return get(n.txn, key)
 	}
-	return get(n.txn, key)
+
+	if err := beforeRead(n.medium); err != nil {
+		return nil, err
+	}
+
+	return n.medium.Get(key), nil
 }

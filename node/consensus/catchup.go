@@ -30,6 +30,14 @@ type catchUp struct {
 	// search is the newest search for a state, or nil. waited is how much of headStart is used up.
 	search *stateSearch
 	waited time.Duration
+	// detach runs work that outlasts an attempt on a goroutine. The simulator has its own.
+	detach func(work func())
+}
+
+func newCatchUp(c catchUpConfig) *catchUp {
+	return &catchUp{
+		catchUpConfig: c, certificates: map[uint64]*ledger.Certificate{}, detach: func(work func()) { go work() },
+	}
 }
 
 const (
@@ -125,7 +133,7 @@ func (c *catchUp) end(ctx context.Context, at uint64, p progress) {
 	c.worker.stop()
 	c.waited += p.waited
 	if p.state != nil {
-		c.search.end(true)
+		c.endSearch(true)
 	}
 
 	for i, cert := range p.found {
@@ -271,7 +279,7 @@ func (c *catchUp) prefetch(ctx context.Context, from uint64) {
 func (c *catchUp) rest() {
 	c.prefetcher.Stop()
 	c.worker.stop() // before the search ends, whose state it may be about to deliver
-	c.search.end(false)
+	c.endSearch(false)
 	c.waited = 0
 }
 

@@ -72,7 +72,7 @@ func New(cfg Config) (*Engine, error) {
 	c := &e.Config
 	e.spawn = goroutines(e.results)
 	e.follower = &follower{followerConfig: c.forFollower(), settled: settled}
-	e.catchUp = &catchUp{catchUpConfig: c.forCatchUp(), certificates: map[uint64]*ledger.Certificate{}}
+	e.catchUp = newCatchUp(c.forCatchUp())
 	e.upkeep = &upkeep{upkeepConfig: c.forUpkeep(), settled: settled, startHeight: settled.Height()}
 	e.silence = newSilence(c.forSilence())
 	e.time = &timekeeper{timekeeperConfig: c.forTimekeeper(), settled: settled, upkeep: e.upkeep, silence: e.silence}

@@ -20,6 +20,7 @@ func NewStepper(ctx context.Context, cfg Config, spawn func(run func() (done fun
 	}
 
 	s := &Stepper{e}
+	e.catchUp.detach = func(work func()) { work() }
 	e.spawn = func(in *scope, work job) {
 		ctx := in.ctx
 		spawn(func() func() {

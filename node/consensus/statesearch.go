@@ -21,10 +21,9 @@ type stateSearch struct {
 	// over is closed when the search no longer writes to the disk.
 	over chan struct{}
 
-	// Only the loop uses cancel and ended, and sends on keep, once: whether the state becomes the node's.
+	// Only the loop uses cancel and ended.
 	cancel context.CancelFunc
 	ended  bool
-	keep   chan bool
 }
 
 // searchFrom returns the search for a state of at least a height, and begins one if none runs. It returns nil
@@ -36,7 +35,7 @@ func (c *catchUp) searchFrom(ctx context.Context, next uint64) *stateSearch {
 
 	if s := c.search; s != nil && !isClosed(s.over) {
 		if isClosed(s.found) && !s.covers(next) {
-			s.end(false) // Re-execution has overtaken its state.
+			c.endSearch(false) // Re-execution has overtaken its state.
 		}
 
 		if s.ended {
@@ -47,51 +46,51 @@ func (c *catchUp) searchFrom(ctx context.Context, next uint64) *stateSearch {
 	}
 
 	ctx, cancel := context.WithCancel(ctx)
-	s := &stateSearch{found: make(chan struct{}), over: make(chan struct{}), cancel: cancel, keep: make(chan bool, 1)}
+	s := &stateSearch{found: make(chan struct{}), over: make(chan struct{}), cancel: cancel}
 	c.search = s
 
-	go func() {
+	c.detach(func() {
 		defer cancel()
 
-		c.runSearch(ctx, s, next)
-	}()
+		s.state, s.err = c.newerState(ctx, next)
+		if s.state == nil {
+			close(s.over) // This comes first, so that the next attempt begins a new search.
+		}
+
+		close(s.found)
+	})
 
 	return s
 }
 
-// runSearch gets a state, and deletes it again unless the loop keeps it.
-func (c *catchUp) runSearch(ctx context.Context, s *stateSearch, next uint64) {
-	s.state, s.err = c.newerState(ctx, next)
-	if s.state == nil {
-		close(s.over) // This comes first, so that the next attempt begins a new search.
-		close(s.found)
-
-		return
-	}
-
-	defer close(s.over)
-
-	close(s.found)
-
-	if <-s.keep {
-		return
-	}
-
-	if err := snapshot.DeleteUnusedState(c.Store); err != nil {
-		c.Logger.Warn("a peer's state that is not needed stays on disk until the next start", "err", err)
-	}
-}
-
-// end cancels a search, which may be nil. It does not wait for it: a large state takes seconds to delete.
-func (s *stateSearch) end(keep bool) {
+// endSearch cancels the search, if there is one, and deletes its state unless that becomes the node's. It does not
+// wait: a large state takes seconds to delete.
+func (c *catchUp) endSearch(keep bool) {
+	s := c.search
 	if s == nil || s.ended {
 		return
 	}
 
 	s.ended = true
-	s.keep <- keep
-
 	s.cancel()
+
+	c.detach(func() {
+		<-s.found
+
+		if s.state == nil {
+			return
+		}
+
+		defer close(s.over)
+
+		if keep {
+			return
+		}
+
+		if err := snapshot.DeleteUnusedState(c.Store); err != nil {
+			c.Logger.Warn("a peer's state that is not needed stays on disk until the next start", "err", err)
+		}
+	})
 }
 
 // covers reports whether the search has found a state of at least a height.

@@ -100,7 +100,8 @@ func (l *VoteLog) restoreLoss(key intent.Key) error {
 }
 
 // openOwn opens a vote log for the key that its marker names, and closes it after use.
-func openOwn(store *storage.Store, use func(l *VoteLog, key intent.Key) error) error {
+// mark is nil for a store with a directory.
+func openOwn(store *storage.Store, mark MarkMedium, use func(l *VoteLog, key intent.Key) error) error {
 	bucket, err := store.Bucket(votesBucket)
 	if err != nil {
 		return err
@@ -112,7 +113,13 @@ func openOwn(store *storage.Store, use func(l *VoteLog, key intent.Key) error) e
 
 	var key intent.Key
 	copy(key[:], marker)
-	l, err := OpenVoteLog(store, key)
+
+	var l *VoteLog
+	if mark == nil {
+		l, err = OpenVoteLog(store, key)
+	} else {
+		l, err = OpenVoteLogOn(store, key, mark)
+	}
 	if err != nil {
 		return err
 	}
@@ -125,7 +132,7 @@ func openOwnIn(dir string, use func(l *VoteLog, key intent.Key) error) error {
 	if err != nil {
 		return fmt.Errorf("opening the vote log: %w", err)
 	}
-	return errors.Join(openOwn(store, use), store.Close())
+	return errors.Join(openOwn(store, nil, use), store.Close())
 }
 
 // Silence returns what keeps the key of a data directory from voting. The node must not run.
@@ -142,20 +149,34 @@ func Silence(dir string) (halt Halt, loss Loss, err error) {
 // may then contradict its lost votes. The node must not run.
 func Resume(dir string) (why string, err error) {
 	err = openOwnIn(dir, func(l *VoteLog, _ intent.Key) error {
-		halt, loss := l.HaltState(), l.Loss()
-		switch why = halt.Reason; {
-		case halt.Moved:
-			return ErrMoved
-		case why != "":
-			return l.bucket.Delete([]byte(votesHalt), storage.Durable)
-		case !l.Incomplete():
-			return nil
-		}
-
-		why, loss.Waiver = loss.Reason, Accepted
-		return l.SetLoss(loss)
+		why, err = l.resume()
+		return err
 	})
 	return why, err
+}
+
+// ResumeOn is Resume for a store without a directory, whose mark is on another medium.
+func ResumeOn(store *storage.Store, mark MarkMedium) (why string, err error) {
+	err = openOwn(store, mark, func(l *VoteLog, _ intent.Key) error {
+		why, err = l.resume()
+		return err
+	})
+	return why, err
+}
+
+func (l *VoteLog) resume() (why string, err error) {
+	switch halt := l.HaltState(); {
+	case halt.Moved:
+		return halt.Reason, ErrMoved
+	case halt.Reason != "":
+		return halt.Reason, l.bucket.Delete([]byte(votesHalt), storage.Durable)
+	case !l.Incomplete():
+		return "", nil
+	}
+
+	loss := l.Loss()
+	loss.Waiver = Accepted
+	return loss.Reason, l.SetLoss(loss)
 }
 
 // carriedVotes is a vote log on its way to another home.
@@ -166,7 +187,10 @@ type carriedVotes struct {
 }
 
 // ExportVotes returns the vote log of a retired key for ImportVotes, or nil if it is incomplete.
-func ExportVotes(store *storage.Store) (data []byte, err error) {
+func ExportVotes(store *storage.Store) (data []byte, err error) { return ExportVotesOn(store, nil) }
+
+// ExportVotesOn is ExportVotes for a store without a directory, whose mark is on another medium.
+func ExportVotesOn(store *storage.Store, mark MarkMedium) (data []byte, err error) {
 	bucket, err := store.Bucket(votesBucket)
 	if err != nil {
 		return nil, err
@@ -179,7 +203,7 @@ func ExportVotes(store *storage.Store) (data []byte, err error) {
 		return nil, errors.New("the vote log leaves a home only after its node has stopped voting for good")
 	}
 
-	err = openOwn(store, func(l *VoteLog, key intent.Key) error {
+	err = openOwn(store, mark, func(l *VoteLog, key intent.Key) error {
 		if loss := l.Loss(); loss.Waiver == Carried {
 			key = loss.Key
 		} else if l.Incomplete() {
@@ -220,15 +244,27 @@ func ImportVotes(dir string, data []byte) error {
 		return fmt.Errorf("reading the vote log that has moved: %w", err)
 	}
 
-	return openOwnIn(dir, func(l *VoteLog, key intent.Key) error {
-		if key != (intent.Key{}) || l.next > 0 || l.marked > 0 || l.Halted() != "" {
-			return l.compare(votes)
-		}
-		if err := l.carry(votes); err != nil {
-			return fmt.Errorf("storing the vote log that has moved: %w", err)
-		}
-		return nil
-	})
+	return openOwnIn(dir, votes.importInto)
+}
+
+// ImportVotesOn is ImportVotes for a store without a directory, whose mark is on another medium.
+func ImportVotesOn(store *storage.Store, mark MarkMedium, data []byte) error {
+	votes, err := parseVotes(data)
+	if err != nil {
+		return fmt.Errorf("reading the vote log that has moved: %w", err)
+	}
+
+	return openOwn(store, mark, votes.importInto)
+}
+
+func (votes *carriedVotes) importInto(l *VoteLog, key intent.Key) error {
+	if key != (intent.Key{}) || l.next > 0 || l.marked > 0 || l.Halted() != "" {
+		return l.compare(votes)
+	}
+	if err := l.carry(votes); err != nil {
+		return fmt.Errorf("storing the vote log that has moved: %w", err)
+	}
+	return nil
 }
 
 // CheckVotes returns an error if ImportVotes could not read data.

@@ -14,7 +14,7 @@ import (
 
 // pool adds the intents that the height has confirmed to the pool's records, so that they wait again after a void,
 // and those of earlier voids that still wait.
-func (h *Height) pool(store *storage.Store, f *network.File, slices []*ledger.Slice) error {
+func (h *Height) pool(store *storage.Store, f *network.File, slices []*ledger.Slice, now time.Time) error {
 	blocks := make(map[ledger.CID][]byte, len(h.Blocks))
 	for _, block := range h.Blocks {
 		blocks[ledger.BlockCID(block)] = block
@@ -37,10 +37,9 @@ func (h *Height) pool(store *storage.Store, f *network.File, slices []*ledger.Sl
 	}
 
 	var list []mempool.Record
-	now := time.Now().UnixMilli()
 	add := func(id intent.ID, wire []byte) {
 		if !pooled[id] {
-			pooled[id], list = true, append(list, mempool.Record{ID: id, Received: now, Wire: wire})
+			pooled[id], list = true, append(list, mempool.Record{ID: id, Received: now.UnixMilli(), Wire: wire})
 		}
 	}
 	for _, v := range h.Voids {

@@ -9,6 +9,7 @@ import (
 	"crypto/sha256"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/fxamacker/cbor/v2"
 
@@ -38,6 +39,17 @@ type Height struct {
 // Export returns the encoded height above the settled state, or nil if there is nothing to carry. The node may run.
 // A snapshot that is taken afterwards is either of the height before, or makes all but the voids unnecessary.
 func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte, error) {
+	return ExportFrom(ctx, store, store, f)
+}
+
+// Blocks has the pinned blocks of a home. *storage.Store implements it.
+type Blocks interface {
+	PinnedBlocks(ctx context.Context, owner string) ([][]byte, error)
+	AddPinnedBlock(owner string, data []byte) error
+}
+
+// ExportFrom is Export for a store that keeps its blocks elsewhere.
+func ExportFrom(ctx context.Context, store *storage.Store, blocks Blocks, f *network.File) ([]byte, error) {
 	settled, err := snapshot.SettledHeight(store, f)
 	if err != nil {
 		return nil, err
@@ -55,7 +67,7 @@ func Export(ctx context.Context, store *storage.Store, f *network.File) ([]byte,
 	if h.Slices, err = recs.EncodedSlicesOf(h.Number); err != nil {
 		return nil, err
 	}
-	if h.Blocks, err = store.PinnedBlocks(ctx, batch.PinOwner(h.Number)); err != nil {
+	if h.Blocks, err = blocks.PinnedBlocks(ctx, batch.PinOwner(h.Number)); err != nil {
 		return nil, err
 	}
 	if h.Voids, err = voidsOf(recs, h.Number); err != nil {
@@ -104,6 +116,11 @@ func (h *Height) Import(dir string, f *network.File) (err error) {
 	}
 	defer func() { err = errors.Join(err, store.Close()) }()
 
+	return h.ImportInto(store, store, f, time.Now())
+}
+
+// ImportInto is Import for an open store. The intents count as received at now.
+func (h *Height) ImportInto(store *storage.Store, blocks Blocks, f *network.File, now time.Time) error {
 	settled, err := snapshot.SettledHeight(store, f)
 	if err != nil {
 		return err
@@ -116,19 +133,25 @@ func (h *Height) Import(dir string, f *network.File) (err error) {
 	if err := writeVoids(recs, h.Voids); err != nil || h.Number <= settled {
 		return err
 	}
-	if err := h.write(store, recs, f); err != nil {
+	if err := h.pin(blocks); err != nil {
+		return fmt.Errorf("storing the blocks of the unsettled height %d: %w", h.Number, err)
+	}
+	if err := h.write(store, recs, f, now); err != nil {
 		return fmt.Errorf("storing the unsettled height %d: %w", h.Number, err)
 	}
 	return nil
 }
 
-func (h *Height) write(store *storage.Store, recs *records.Store, f *network.File) error {
+func (h *Height) pin(blocks Blocks) error {
 	for _, block := range h.Blocks {
-		if err := store.AddPinnedBlock(batch.PinOwner(h.Number), block); err != nil {
+		if err := blocks.AddPinnedBlock(batch.PinOwner(h.Number), block); err != nil {
 			return err
 		}
 	}
+	return nil
+}
 
+func (h *Height) write(store *storage.Store, recs *records.Store, f *network.File, now time.Time) error {
 	var slices []*ledger.Slice
 	for _, data := range h.Slices {
 		s, err := putSlice(recs, data)
@@ -138,7 +161,7 @@ func (h *Height) write(store *storage.Store, recs *records.Store, f *network.Fil
 		slices = append(slices, s)
 	}
 
-	if err := h.pool(store, f, slices); err != nil || h.Round == nil {
+	if err := h.pool(store, f, slices, now); err != nil || h.Round == nil {
 		return err
 	}
 	return recs.PutRound(h.Number, h.Round)
