@@ -34,6 +34,12 @@ func checkProved(v Vault, cut ledger.Cut) error {
 	return nil
 }
 
+// contradicts reports whether an opening has failed because the events do not fit the state, and not because of the
+// disk.
+func contradicts(err error) bool {
+	return errors.Is(err, ledger.ErrBehind) || errors.Is(err, ledger.ErrChain) || errors.Is(err, ledger.ErrConflict)
+}
+
 // openAt opens the state at a header's cut. batch.ErrBehind: the watcher has not seen it yet.
 func openAt(v Vault, base *ledger.State, cut ledger.Cut) (*ledger.Opening, error) {
 	head, _ := v.Head()
@@ -54,8 +60,7 @@ func openAt(v Vault, base *ledger.State, cut ledger.Cut) (*ledger.Opening, error
 
 	op, err := base.Open(events)
 	switch {
-	case errors.Is(err, ledger.ErrNotSettled), errors.Is(err, ledger.ErrBehind),
-		errors.Is(err, ledger.ErrChain), errors.Is(err, ledger.ErrConflict):
+	case errors.Is(err, ledger.ErrNotSettled), contradicts(err):
 		return nil, fmt.Errorf("%w: %w", batch.ErrInvalid, err)
 	case err != nil:
 		return nil, fmt.Errorf("opening the state at event %d: %w", cut.Number, err) // this node's own disk

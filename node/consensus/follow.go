@@ -66,8 +66,11 @@ func (e *Engine) open(list []ledger.Event, newer bool) {
 	switch {
 	case errors.Is(err, ledger.ErrNotSettled):
 		return // the watcher is behind the node's own state
-	case err != nil:
+	case contradicts(err):
 		e.halt("the vault's events contradict this node's state: " + err.Error())
+		return
+	}
+	if e.follower.noteOpening(e.ctx, err); err != nil {
 		return
 	}
 

@@ -36,9 +36,9 @@ type follower struct {
 	anchored bool
 	// behind is set while the vault shows a height settled that this node has not executed.
 	behind bool
-	// unread is set if the last attempt to read the events has failed.
-	unread   bool
-	failures grace.Failures
+	// unread is set if the last attempt to read the events, or the state that they change, has failed.
+	unread            bool
+	failures, opening grace.Failures
 
 	// gate is what new intents are checked against, at the newest cut. It is nil before the vault has been
 	// read, and stands on an older state between a merge and the next status.
@@ -89,6 +89,12 @@ func (f *follower) read(ctx context.Context) (list []ledger.Event, shown *ledger
 	f.logRepeated(ctx, &f.failures, "the vault's events cannot be read", err)
 	f.unread = err != nil
 	return list, shown, err == nil
+}
+
+// noteOpening notes whether the state could be read to open it at the events that read has returned.
+func (f *follower) noteOpening(ctx context.Context, err error) {
+	f.logRepeated(ctx, &f.opening, "the settled state cannot be read; it is tried again", err)
+	f.unread = err != nil
 }
 
 func (f *follower) readPage(after, to uint64) ([]ledger.Event, error) {
