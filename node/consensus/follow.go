@@ -128,7 +128,6 @@ func (e *Engine) merge(shown *ledger.Event, d *height.Decision, stored bool) {
 	}
 
 	e.Pool.Unpark(p.Result.ChangedWallets())
-	e.pins.keepForGood(p)
 	e.perform(e.machine.Close(p.Header))
 	e.voids.deleteSlices()
 	e.PinRemotely(shown.Height, p.Header.Batch)

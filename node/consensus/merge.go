@@ -30,6 +30,8 @@ func (j *journal) merge(
 	}
 
 	p := executed(d.Proposal)
+	j.pins.keepForGood(p) // The write below makes the pins durable. Nothing would pin the batch after a crash.
+
 	received := j.Pool.ReceivedAt(p.Intents)
 	if gone, err = j.write(shown.Height, p, rec, received); err != nil {
 		return nil, nil, err
@@ -63,6 +65,7 @@ func (j *journal) write(height uint64, p *batch.Proposal, rec *records.Round, re
 	if err := j.settled.versions.prepare(changes); err != nil {
 		return nil, err
 	}
+
 	for _, c := range changes {
 		if c.Value == nil {
 			tx.Delete(j.settled.bucket, c.Key)
