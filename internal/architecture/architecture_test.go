@@ -63,10 +63,14 @@ func top(elements []string) string {
 	return elements[0]
 }
 
-// inside groups the packages of a top directory by the next one.
+// inside groups the packages of a top directory by the next one. It leaves out the simulator of the engine, which
+// assembles nodes for tests.
 func inside(dir string) func([]string) string {
 	return func(elements []string) string {
 		if elements[0] != dir || len(elements) > 1 && elements[1] == "internal" {
+			return ""
+		}
+		if strings.HasPrefix(path.Join(elements...), "node/consensus/internal/sim") {
 			return ""
 		}
 		return path.Join(elements[:min(2, len(elements))]...)

@@ -125,7 +125,10 @@ func TestSeeds(t *testing.T) {
 
 	t.Logf("%d seeds from %d on, %d failed; the slowest recovery took %v of virtual time (seed %d)",
 		total.seeds, *firstSeed, total.failed, total.slowest.Round(time.Second/10), total.slowestSeed)
-	t.Logf("%6d seeds: %s", total.reached[sim.Resumed], sim.Resumed)
+
+	for _, what := range sim.RareSituations() {
+		t.Logf("%6d seeds: %s", total.reached[what], what)
+	}
 
 	for _, what := range sim.Situations() {
 		t.Logf("%6d seeds: %s", total.reached[what], what)
@@ -153,12 +156,19 @@ func TestASeedReplaysItsRunExactly(t *testing.T) {
 
 // Half of the weight can split a committee. The simulator must be able to show that.
 func TestTheSimulatorNoticesTooManyLiars(t *testing.T) {
-	for seed := range uint64(defaultSeeds) {
-		s := sim.Generate(seed, 4)
-		for i := range 4 {
-			s.Nodes[i] = sim.Role{Weight: 1, Lies: sim.Equivocate * sim.Lie(i/2)}
-		}
+	honest := sim.Role{Weight: 1}
+	liar := sim.Role{Weight: 1, Lies: sim.FalseStanding} // every liar votes for everything
 
+	for seed := range uint64(20) {
+		s := sim.Scenario{
+			Seed: seed, Nodes: []sim.Role{honest, honest, liar, liar}, MaxIntents: 100, Latency: 10 * time.Millisecond,
+			Acts: []sim.Act{ // the liars decide with one honest member, and then with the other
+				{Kind: sim.Unpaid, For: 25 * time.Second},
+				{Kind: sim.Partition, For: 5 * time.Second, Who: 1 << 1},
+				{Kind: sim.Burst, At: time.Second},
+				{Kind: sim.Partition, At: 5 * time.Second, For: 20 * time.Second, Who: 1 << 0},
+			},
+		}
 		if r := simulate(t.Context(), s, nil); r.Err != nil && strings.Contains(r.Err.Error(), "another node has decided") {
 			return
 		}

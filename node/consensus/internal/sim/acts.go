@@ -16,8 +16,18 @@ func (w *world) perform(a Act) {
 	}
 
 	switch a.Kind {
-	case Crash, PowerCut, LoseMark, LoseDisk:
+	case Crash, PowerCut, LoseMark, LoseDisk, OldDisk, OldHome, LoseSlices, Resume, Move:
 		w.nodes[a.Who].crashSoon(a)
+	case BackUp:
+		w.nodes[a.Who].backUp()
+	case FailReads:
+		w.nodes[a.Who].badReads.extend(w.now + a.For)
+	case FailWrites:
+		w.nodes[a.Who].badWrites.extend(w.now + a.For)
+	case StepClock, LeapClock:
+		w.nodes[a.Who].stepClock(a)
+	case Meddle:
+		w.strangers.meddle(a.For)
 	case Partition:
 		w.links.partitions = append(w.links.partitions, partition{side: a.Who, until: w.now + a.For})
 	case Outage:
@@ -55,7 +65,7 @@ func (w *world) approve(a Act) {
 
 	for _, n := range w.nodes {
 		if n.role.Weight > 0 && n.honest() {
-			now := n.clock().Unix()
+			now := w.time().Add(n.role.Skew).Unix()
 			n.approval = membership.Sign(n.key.private, w.net.Hash,
 				membership.Approval{Change: change, Made: now, Expires: now + lifetime})
 		}

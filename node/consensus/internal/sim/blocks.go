@@ -3,39 +3,57 @@ package sim
 import (
 	"context"
 	"fmt"
-	"maps"
-	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// A blockStore stands in for a node's IPFS node. A block that no reachable node has fails at once, where the real
-// search would take until its timeout.
+// A blockStore stands in for a node's IPFS node. As there, blocks and pins are buffered writes of the node's store. A
+// block that no reachable node has fails at once, where the real search would take until its timeout.
 type blockStore struct {
-	node   *node
-	blocks map[ledger.CID][]byte
-	pins   map[ledger.CID][]string
+	node  *node
+	store *storage.Store
+	// blocks has the blocks by CID, and pins has a key for each CID with each of its owners.
+	blocks, pins *storage.Bucket
 }
 
-func newBlockStore(n *node) *blockStore {
-	return &blockStore{node: n, blocks: map[ledger.CID][]byte{}, pins: map[ledger.CID][]string{}}
+func openBlocks(n *node, store *storage.Store) *blockStore {
+	return &blockStore{node: n, store: store, blocks: sure(store.Bucket("blocks")), pins: sure(store.Bucket("pins"))}
+}
+
+func pinKey(c ledger.CID, owner string) []byte { return []byte(string(c) + owner) }
+
+// held returns a block or nil, for a caller whose reads do not fail.
+func (s *blockStore) held(c ledger.CID) []byte { return sure(s.blocks.Get([]byte(c))) }
+
+// keeps reports whether a block is stored, and pinned by an owner.
+func (s *blockStore) keeps(owner string, c ledger.CID) bool {
+	return sure(s.pins.Has(pinKey(c, owner))) && s.held(c) != nil
 }
 
 // Get implements consensus.Blocks.
 func (s *blockStore) Get(_ context.Context, c ledger.CID) ([]byte, error) {
-	if data, ok := s.blocks[c]; ok {
-		return data, nil
+	data, err := s.blocks.Get([]byte(c))
+	if err == nil && data == nil {
+		err = fmt.Errorf("block %s: %w", c, storage.ErrNotFound)
 	}
-	return nil, fmt.Errorf("block %s: %w", c, storage.ErrNotFound)
+
+	return data, err
 }
 
 // Put implements batch.Blocks.
 func (s *blockStore) Put(_ context.Context, owner string, data []byte) (ledger.CID, error) {
 	c := ledger.BlockCID(data)
-	s.blocks[c] = data
-	return c, s.Pin(owner, c)
+	tx := s.store.Batch()
+	tx.Set(s.blocks, []byte(c), data)
+	tx.Set(s.pins, pinKey(c, owner), []byte(c))
+
+	if err := tx.Commit(storage.Buffered); err != nil {
+		return "", err
+	}
+
+	return c, nil
 }
 
 // PutUnannounced implements admission.Blocks.
@@ -48,77 +66,119 @@ func (s *blockStore) Fetch(
 	_ context.Context, _ intent.Key, admit func(ledger.CID, int) error, list ...ledger.CID,
 ) ([][]byte, error) {
 	out := make([][]byte, len(list))
+
 	for i, c := range list {
-		if out[i] = s.blocks[c]; out[i] != nil {
+		data, err := s.blocks.Get([]byte(c))
+		if err == nil && data == nil {
+			data, err = s.fetchFromPeer(c, admit)
+		}
+
+		if err != nil {
+			return nil, err
+		}
+
+		out[i] = data
+	}
+
+	return out, nil
+}
+
+func (s *blockStore) fetchFromPeer(c ledger.CID, admit func(ledger.CID, int) error) ([]byte, error) {
+	for _, peer := range s.node.peers() {
+		data := peer.process.blocks.held(c)
+		if data == nil {
 			continue
 		}
 
-		for _, peer := range s.node.peers() {
-			if data := peer.blocks.blocks[c]; data != nil {
-				out[i] = data
-			}
-		}
-		if out[i] == nil {
-			return nil, fmt.Errorf("no peer has block %s", c)
-		}
 		if admit != nil {
-			if err := admit(c, len(out[i])); err != nil {
+			if err := admit(c, len(data)); err != nil {
 				return nil, err
 			}
 		}
 
-		s.blocks[c] = out[i]
+		return data, s.blocks.Set([]byte(c), data, storage.Buffered)
 	}
-	return out, nil
+
+	return nil, fmt.Errorf("no peer has block %s", c)
 }
 
 // Pin implements consensus.Blocks.
 func (s *blockStore) Pin(owner string, list ...ledger.CID) error {
-	if s.node.dying() {
-		return errCrashed
+	tx := s.store.Batch()
+	for _, c := range list {
+		tx.Set(s.pins, pinKey(c, owner), []byte(c))
 	}
 
-	for _, c := range list {
-		if !slices.Contains(s.pins[c], owner) {
-			s.pins[c] = append(s.pins[c], owner)
-		}
-	}
-	return nil
+	return tx.Commit(storage.Buffered)
 }
 
 // Unpin implements consensus.Blocks.
 func (s *blockStore) Unpin(owner string, list ...ledger.CID) error {
-	if s.node.dying() {
-		return errCrashed
+	tx := s.store.FreeingBatch()
+	for _, c := range list {
+		tx.Delete(s.pins, pinKey(c, owner))
 	}
 
-	for _, c := range list {
-		s.pins[c] = slices.DeleteFunc(s.pins[c], func(o string) bool { return o == owner })
-	}
-	return nil
+	return tx.Commit(storage.Buffered)
 }
 
 // Pins implements admission.Blocks.
 func (s *blockStore) Pins(owner string, fn func(ledger.CID) bool) error {
-	for _, c := range slices.Sorted(maps.Keys(s.pins)) {
-		if slices.Contains(s.pins[c], owner) && !fn(c) {
-			break
-		}
-	}
-	return nil
+	return s.pins.Iterate(nil, func(key, c []byte) bool { return string(key[len(c):]) != owner || fn(ledger.CID(c)) })
 }
 
 // DeleteUnpinned implements consensus.Blocks.
 func (s *blockStore) DeleteUnpinned(_ context.Context, list ...ledger.CID) error {
+	tx := s.store.FreeingBatch()
+
 	for _, c := range list {
-		if len(s.pins[c]) == 0 {
-			delete(s.blocks, c)
+		pinned := false
+
+		err := s.pins.Iterate([]byte(c), func(_, _ []byte) bool {
+			pinned = true
+			return false
+		})
+		if err != nil {
+			return err
+		}
+
+		if !pinned {
+			tx.Delete(s.blocks, []byte(c))
 		}
 	}
-	return nil
+
+	return tx.Commit(storage.Buffered)
+}
+
+// PinnedBlocks implements unsettled.Blocks.
+func (s *blockStore) PinnedBlocks(_ context.Context, owner string) (list [][]byte, err error) {
+	err = s.Pins(owner, func(c ledger.CID) bool {
+		if data := s.held(c); data != nil {
+			list = append(list, data)
+		}
+
+		return true
+	})
+
+	return list, err
+}
+
+// AddPinnedBlock implements unsettled.Blocks.
+func (s *blockStore) AddPinnedBlock(owner string, data []byte) error {
+	if _, err := s.Put(s.node.w.ctx, owner, data); err != nil {
+		return err
+	}
+
+	return s.store.Sync()
 }
 
 // collect deletes all blocks that are not pinned, as a node does now and then.
 func (s *blockStore) collect() {
-	maps.DeleteFunc(s.blocks, func(c ledger.CID, _ []byte) bool { return len(s.pins[c]) == 0 })
+	var all []ledger.CID
+
+	must(s.blocks.Scan(storage.Range{KeysOnly: true}, func(c, _ []byte) bool {
+		all = append(all, ledger.CID(c))
+		return true
+	}))
+	must(s.DeleteUnpinned(s.node.w.ctx, all...))
 }

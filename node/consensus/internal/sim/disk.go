@@ -12,8 +12,12 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// errCrashed is the result of a write that the process did not live to make.
-var errCrashed = errors.New("the process has crashed")
+var (
+	// errCrashed is the result of a write that the process did not live to make.
+	errCrashed = errors.New("the process has crashed")
+	// errDisk is the result of a read, a write or a flush that fails while the process lives.
+	errDisk = errors.New("input/output error")
+)
 
 type pair struct{ key, value []byte }
 
@@ -24,19 +28,61 @@ type disk struct {
 	present, flushed diskView
 	// survives reports whether the process lives to make another write.
 	survives func() bool
+	failures
+}
+
+// failures let single operations of a disk fail.
+type failures struct {
+	// failRead and failWrite count down to the read, and to the write or flush, that fails. At 0 none does.
+	failRead, failWrite int
+	// failed is set once an operation of the running process has failed, and flushFailed if that was a flush.
+	failed, flushFailed bool
+}
+
+func (f *failures) hasFailed() bool { return f.failed }
+
+// count counts an operation, and returns errDisk if it is the one to fail.
+func (f *failures) count(left *int) error {
+	if *left == 0 {
+		return nil
+	}
+
+	if *left--; *left > 0 {
+		return nil
+	}
+
+	f.failed = true
+
+	return errDisk
 }
 
 func newDisk() *disk {
-	d := &disk{tree: btree.NewG(4, func(a, b pair) bool { return bytes.Compare(a.key, b.key) < 0 })}
-	d.present = diskView{d.tree.Clone()}
+	return diskOf(btree.NewG(4, func(a, b pair) bool { return bytes.Compare(a.key, b.key) < 0 }))
+}
+
+// diskOf returns a disk of no process, on which a tree is flushed.
+func diskOf(tree *btree.BTreeG[pair]) *disk {
+	d := &disk{tree: tree, survives: func() bool { return true }}
+	d.present = diskView{tree.Clone(), d}
 	d.flushed = d.present
 	return d
 }
 
-// Write implements storage.Medium.
-func (d *disk) Write(pairs iter.Seq2[[]byte, []byte]) error {
+// flushedCopy returns another disk with what would survive a power cut.
+func (d *disk) flushedCopy() *disk { return diskOf(d.flushed.tree.Clone()) }
+
+// beforeWrite returns why a write or a flush does not happen, or nil.
+func (d *disk) beforeWrite() error {
 	if !d.survives() {
 		return errCrashed
+	}
+	return d.count(&d.failWrite)
+}
+
+// Write implements storage.Medium.
+func (d *disk) Write(pairs iter.Seq2[[]byte, []byte]) error {
+	if err := d.beforeWrite(); err != nil {
+		return err
 	}
 
 	for key, value := range pairs {
@@ -47,14 +93,15 @@ func (d *disk) Write(pairs iter.Seq2[[]byte, []byte]) error {
 		}
 	}
 
-	d.present = diskView{d.tree.Clone()}
+	d.present = diskView{d.tree.Clone(), d}
 	return nil
 }
 
 // Flush implements storage.Medium.
 func (d *disk) Flush() error {
-	if !d.survives() {
-		return errCrashed
+	if err := d.beforeWrite(); err != nil {
+		d.flushFailed = true
+		return err
 	}
 
 	d.flushed = d.present
@@ -67,7 +114,22 @@ func (d *disk) View() storage.MediumView { return d.present }
 // cutPower loses the writes since the last flush.
 func (d *disk) cutPower() { d.tree, d.present = d.flushed.tree.Clone(), d.flushed }
 
-type diskView struct{ tree *btree.BTreeG[pair] }
+type diskView struct {
+	tree *btree.BTreeG[pair]
+	disk *disk
+}
+
+// BeforeRead implements storage.FallibleView.
+func (v diskView) BeforeRead() error { return v.disk.count(&v.disk.failRead) }
+
+// contains reports whether any value contains some bytes. It begins at the end, where the votes are.
+func (v diskView) contains(part []byte) (found bool) {
+	v.tree.Descend(func(p pair) bool {
+		found = bytes.Contains(p.value, part)
+		return !found
+	})
+	return found
+}
 
 // Get implements storage.MediumView.
 func (v diskView) Get(key []byte) []byte {
@@ -112,8 +174,8 @@ func (f *markFile) ReadAt(p []byte, _ int64) (int, error) {
 
 // WriteAt implements records.MarkMedium.
 func (f *markFile) WriteAt(p []byte, _ int64) (int, error) {
-	if !f.disk.survives() {
-		return 0, errCrashed
+	if err := f.disk.beforeWrite(); err != nil {
+		return 0, err
 	}
 
 	f.text = append(f.text[:0], p...)

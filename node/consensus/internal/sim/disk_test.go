@@ -1,18 +1,13 @@
 package sim
 
 import (
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/storage"
 )
-
-func soundDisk() *disk {
-	d := newDisk()
-	d.survives = func() bool { return true }
-	return d
-}
 
 // readAll returns what a bucket answers about a key and about a range.
 func readAll(b *storage.Bucket, key []byte, r storage.Range) string {
@@ -30,7 +25,8 @@ func TestAStoreOnADiskAnswersAsOneOnBadger(t *testing.T) {
 	badger := sure(storage.Open(t.TempDir(), storage.Options{}))
 	defer badger.Close()
 
-	d, simulated := dice{rand.New(rand.NewPCG(1, 1))}, storage.OpenOn(soundDisk())
+	d := dice{rand.New(rand.NewPCG(1, 1))}
+	simulated := storage.OpenOn(newDisk())
 	draw := func(length int) []byte {
 		out := make([]byte, length)
 		for i := range out {
@@ -65,7 +61,7 @@ func TestAStoreOnADiskAnswersAsOneOnBadger(t *testing.T) {
 }
 
 func TestAPowerCutKeepsOnlyWhatWasFlushed(t *testing.T) {
-	d := soundDisk()
+	d := newDisk()
 	b := sure(storage.OpenOn(d).Bucket("a"))
 	must(b.Set([]byte{1}, []byte{1}, storage.Buffered))
 	must(b.Set([]byte{2}, []byte{2}, storage.Durable))
@@ -75,5 +71,26 @@ func TestAPowerCutKeepsOnlyWhatWasFlushed(t *testing.T) {
 	const want = " (present: false), then 01=01 02=02"
 	if got := readAll(b, []byte{3}, storage.Range{}); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestAReadThatFailsReachesTheCallerOnce(t *testing.T) {
+	d := newDisk()
+	b := sure(storage.OpenOn(d).Bucket("a"))
+
+	for name, read := range map[string]func() error{
+		"scan": func() error { return b.Iterate(nil, func(_, _ []byte) bool { return true }) },
+		"get": func() error {
+			_, err := b.Get([]byte{1})
+			return err
+		},
+	} {
+		d.failRead = 2
+
+		for i, want := range []error{nil, errDisk, nil} {
+			if got := read(); !errors.Is(got, want) {
+				t.Errorf("%s %d: got %v, want %v", name, i, got, want)
+			}
+		}
 	}
 }

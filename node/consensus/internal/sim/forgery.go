@@ -142,7 +142,7 @@ func (f *forgery) freeHeader(candidates []ledger.Candidate, at int64) []body {
 		return nil
 	}
 
-	root, _ := f.blocks.Put(f.w.ctx, "liar", selection.Root.Encode())
+	root := f.store(selection.Root.Encode())
 	h := sure(selection.Execute(in)).Header(in, ledger.HeaderFields{
 		View: f.turn.view, Leader: f.Self, VRFProof: proof, Batch: root, Bytes: selection.Bytes,
 	})
@@ -172,6 +172,12 @@ func (f *forgery) theft() ledger.Candidate {
 
 // candidateOf stores a bundle with one intent, which the other nodes can fetch.
 func (f *forgery) candidateOf(o *order) ledger.Candidate {
-	bundle, _ := f.blocks.Put(f.w.ctx, "liar", intent.EncodeList([]*intent.Signed{o.Signed}))
+	bundle := f.store(intent.EncodeList([]*intent.Signed{o.Signed}))
 	return ledger.Candidate{ID: o.id, Signed: o.Signed, Size: len(o.Encode()), Bundle: bundle}
+}
+
+// store stores a block. If the liar crashes at that, it proposes what nobody can fetch.
+func (f *forgery) store(data []byte) ledger.CID {
+	_, _ = f.blocks.Put(f.w.ctx, "liar", data)
+	return ledger.BlockCID(data)
 }

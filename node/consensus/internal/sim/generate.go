@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/phantom-paradox/paradox/agreement"
 )
 
 // A generator draws one scenario.
@@ -15,6 +17,8 @@ type generator struct {
 	span time.Duration
 	// committees are the weights of the nodes before and after a change of the members.
 	committees [][]uint16
+	// faulty has the nodes that lie, are away for long, or have a wrong clock or a damaged home.
+	faulty []int
 }
 
 // dice are a seeded source of the choices of a run.
@@ -45,12 +49,8 @@ func Generate(seed uint64, members int) Scenario {
 	}
 
 	g.committee(cmp.Or(members, pick(g.dice, 1, 2, 3, 3, 4, 4, 4, 4, 4, 4, 4, 4, 4, 4, 5, 7)))
-	g.faultyMembers()
-	if long := g.IntN(16); long == 0 {
-		g.unseenRequest()
-	} else if long < 4 {
-		g.standstill()
-	}
+	g.s.SubmitsOnce = g.oneIn(2)
+	g.plot()
 
 	for range g.IntN(4) {
 		g.fault()
@@ -60,7 +60,14 @@ func Generate(seed uint64, members int) Scenario {
 		g.traffic(g.between(0, g.span))
 	}
 
-	g.add(Pay, g.s.End(), 0, g.IntN(fundedWallets)) // so that every run has to make progress after its faults
+	// A payment after the faults tests the recovery, but also wakes a node that has wrongly gone to sleep.
+	switch g.IntN(4) {
+	case 0:
+		g.add(Pay, g.s.End(), 0, g.IntN(fundedWallets))
+	case 1:
+		g.traffic(g.s.End())
+	}
+
 	slices.SortStableFunc(g.s.Acts, func(a, b Act) int { return cmp.Compare(a.At, b.At) })
 	return g.s
 }
@@ -117,34 +124,20 @@ func (g *generator) within(thirds int, nodes []int) bool {
 	return true
 }
 
-// faultyMembers draws liars, wrong clocks and lost logs below a third of the weight. If logs alone are lost, they
-// may weigh up to two thirds, so that the others need those members to rejoin.
+// faultyMembers draws liars, wrong clocks and damaged homes below a third of the weight, or a member that moves.
 func (g *generator) faultyMembers() {
-	mode, thirds := g.IntN(8), 1
-	switch {
-	case mode < 2:
+	switch g.IntN(12) {
+	case 0, 1:
 		return
-	case mode == 2:
-		thirds = 2
+	case 2:
+		g.add(Move, g.between(0, 2*g.span), g.between(0, 2*time.Second), g.IntN(len(g.s.Nodes)))
+		return
 	}
 
-	var faulty []int
 	for _, i := range g.Perm(len(g.s.Nodes)) {
-		if !g.within(thirds, append(faulty, i)) {
-			continue
-		}
-
-		faulty = append(faulty, i)
-		switch fault := g.IntN(10); {
-		case thirds == 2 || fault == 0:
-			g.add(pick(g.dice, LoseMark, LoseDisk), g.between(0, g.span), g.between(0, 2*time.Second), i)
-		case fault == 1:
-			g.s.Nodes[i].Skew = time.Duration(pick(g.dice, -30, -4, 4, 30)) * time.Second
-		default:
-			g.s.Nodes[i].Lies = Lie(g.Uint32())&(endOfLies-1)&^(Mute|Linger) | 1<<g.IntN(lies)
-			if g.oneIn(4) {
-				g.s.Nodes[i].Lies = pick(g.dice, Hurry, Linger) // other lies would cost it the lead
-			}
+		if !slices.Contains(g.faulty, i) && g.within(1, append(g.faulty, i)) {
+			g.faulty = append(g.faulty, i)
+			g.faultyMember(i)
 		}
 	}
 
@@ -153,6 +146,35 @@ func (g *generator) faultyMembers() {
 			begins := time.Duration(height) * (g.s.Window + time.Second)
 			g.add(Pay, begins+g.between(0, time.Second), 0, g.IntN(fundedWallets))
 		}
+	}
+}
+
+func (g *generator) faultyMember(who int) {
+	at := g.between(0, g.span)
+	lasts := g.between(0, 2*time.Second)
+
+	switch fault := g.IntN(18); {
+	case fault < 2:
+		g.add(BackUp, g.between(0, at), 0, who)
+		g.add(pick(g.dice, LoseMark, LoseDisk, OldDisk), at, lasts, who)
+
+		if !g.oneIn(3) {
+			g.add(Resume, at+lasts+g.between(0, 2*time.Second), g.between(0, time.Second), who)
+		}
+	case fault == 2:
+		g.s.Nodes[who].Skew = time.Duration(pick(g.dice, -30, -4, 4, 30)) * time.Second
+	case fault == 3:
+		g.add(StepClock, at, 2*lasts, who)
+	case fault == 4 && g.s.Window > 0:
+		g.lostSlices(who)
+	case fault == 5 || fault == 6:
+		g.add(BackUp, at, 0, who)
+		g.add(Pay, at, 0, g.IntN(fundedWallets))
+		g.add(OldHome, at+g.between(0, 4*time.Second), lasts, who)
+	case g.oneIn(4):
+		g.s.Nodes[who].Lies = pick(g.dice, Hurry, Linger) // other lies would cost it the lead
+	default:
+		g.s.Nodes[who].Lies = Lie(g.Uint32())&(endOfLies-1)&^(Mute|Linger) | 1<<g.IntN(lies)
 	}
 }
 
@@ -201,23 +223,42 @@ func (g *generator) unseenRequest() {
 
 // fault draws a short fault.
 func (g *generator) fault() {
-	kind := pick(g.dice, Crash, Crash, PowerCut, PowerCut, Partition, Partition, Loss, Loss, Blind, Stale,
-		Halt, SlowFinality, Unpaid)
-	at, lasts, nodes := g.between(0, g.span), g.between(100*time.Millisecond, 4*time.Second), len(g.s.Nodes)
+	kind := pick(g.dice, Crash, Crash, PowerCut, PowerCut, Partition, Partition, Loss, Loss, Blind, Blind, Stale,
+		Halt, SlowFinality, Unpaid, FailReads, FailReads, FailWrites, FailWrites, LeapClock, Meddle, Meddle)
+	at := g.between(0, g.span)
+	lasts := g.between(100*time.Millisecond, 4*time.Second)
+
+	if kind == Blind && g.oneIn(2) {
+		lasts += 3 * time.Second
+	}
+
+	g.strike(kind, at, lasts)
+
+	if g.oneIn(2) { // a fault matters most in the middle of a round
+		g.add(Pay, max(0, at+g.between(-4*g.s.Latency, 4*g.s.Latency)), 0, g.IntN(fundedWallets))
+	}
+}
+
+// strike draws whom a fault hits, and at times lets it wait for a vote of that node.
+func (g *generator) strike(kind ActKind, at, lasts time.Duration) {
+	first := len(g.s.Acts)
+	nodes := len(g.s.Nodes)
+	who := g.IntN(nodes)
 
 	switch {
 	case kind == Partition:
 		g.add(kind, at, lasts, g.IntN(1<<nodes))
-	case (kind == PowerCut || kind == Blind) && g.oneIn(3):
+	case (kind == PowerCut || kind == Blind || kind == LeapClock) && g.oneIn(3):
 		for i := range nodes {
 			g.add(kind, at, lasts, i)
 		}
 	default:
-		g.add(kind, at, lasts, g.IntN(nodes))
+		g.add(kind, at, lasts, who)
 	}
 
-	if g.oneIn(2) { // a fault matters most in the middle of a round
-		g.add(Pay, max(0, at-g.between(0, 4*g.s.Latency)), 0, g.IntN(fundedWallets))
+	if g.oneIn(4) {
+		vote := pick(g.dice, agreement.Propose, agreement.Prepare, agreement.Commit, agreement.Commit)
+		g.cueFrom(first, Cue{Node: who, Vote: vote, Within: time.Second})
 	}
 }
 
@@ -226,7 +267,8 @@ func (g *generator) traffic(at time.Duration) {
 	story := pick(g.dice,
 		[]ActKind{Pay}, []ActKind{Pay, Pay}, []ActKind{Burst}, []ActKind{PayBriefly}, []ActKind{PayOnward},
 		[]ActKind{Overdraw, Deposit}, []ActKind{PayTwice}, []ActKind{Pay, Cancel}, []ActKind{Pay, Request},
-		[]ActKind{Request, Pay}, []ActKind{Issue, Sell}, []ActKind{Open, PayByKey, PayByKey},
+		[]ActKind{Request, Pay}, []ActKind{Pay, Request, Burst}, []ActKind{Overdraw, Deposit},
+		[]ActKind{Issue, Sell}, []ActKind{Open, PayByKey, PayByKey},
 		[]ActKind{Open, PayByKey, Revoke, PayByKey})
 	who := g.IntN(fundedWallets)
 
@@ -234,8 +276,8 @@ func (g *generator) traffic(at time.Duration) {
 		g.add(kind, at, 0, who)
 
 		pause := pick(g.dice, 5*time.Millisecond, 200*time.Millisecond, 2*time.Second)
-		if kind == Open || kind == Issue {
-			at += 2 * time.Second // they count from the next height on
+		if kind == Open || kind == Issue || (kind == Overdraw && !g.oneIn(4)) {
+			at += 2 * time.Second // they count from the next height on, or a selection parks the wallet
 		}
 
 		at += g.between(0, pause)

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"crypto/ed25519"
+	"math"
 	"math/bits"
 	"slices"
 	"strings"
@@ -37,6 +38,8 @@ const (
 	Steal
 	// Linger adds a slice each second and never the last, so that its height stays open.
 	Linger
+	// FalseStanding answers polls of the members at random.
+	FalseStanding
 
 	endOfLies
 	lies = iota - 1
@@ -46,7 +49,7 @@ const (
 func (l Lie) String() string {
 	names := []string{
 		"mute", "whisper", "wrong time", "slices too fast", "early last slice", "header without the union",
-		"equivocation", "forged payment", "slices after the height is due",
+		"equivocation", "forged payment", "slices after the height is due", "false standing",
 	}
 
 	var out []string
@@ -129,13 +132,29 @@ func (l *liar) say(m *agreement.Message, chosen func(*node) bool) {
 
 	m.From = n.key.public
 	m.Sig = intent.Signature(ed25519.Sign(n.key.private, m.SigningBytes(w.net.Hash)))
-	w.links.broadcast(n, m, func(to *node) bool {
+	w.oracle.noteBody(m)
+	w.links.broadcast(n.process, m, func(to *node) bool {
 		if l.tells(Whisper) && w.oneIn(3) {
 			w.reach(Whisper.String())
 			return false
 		}
 		return chosen(to)
 	})
+}
+
+// standing returns the liar's answer to a poll. own is that of its engine, which observes.
+func (l *liar) standing(own agreement.Standing) agreement.Standing {
+	w := l.node.w
+	if !l.tells(FalseStanding) {
+		return own
+	}
+
+	w.reach(FalseStanding.String())
+
+	view := func() uint32 { return pick(w.dice, 0, own.View, own.View, own.View+1, own.View+2, math.MaxUint32) }
+	return agreement.Standing{
+		Voting: w.oneIn(2), Witness: w.oneIn(2), Decided: w.oneIn(8), View: view(), Prepared: view(), Locked: view(),
+	}
 }
 
 // isOver reports whether the liar has to stop. One that keeps a height open goes on after the end of the faults, for

@@ -7,11 +7,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/node/consensus"
 )
 
 // syncEvery is how often nodes get the bundles and approvals that gossip has not brought.
@@ -49,6 +47,13 @@ func (l *links) connected(from, to *node) bool {
 		to.process != nil && !l.outage.covers(l.w.now) && !slices.ContainsFunc(l.partitions, separates)
 }
 
+// isSound reports whether all running nodes reach each other in the usual time.
+func (l *links) isSound() bool {
+	now := l.w.now
+	lasts := func(p partition) bool { return now < p.until }
+	return !l.outage.covers(now) && !l.lossy.covers(now) && !slices.ContainsFunc(l.partitions, lasts)
+}
+
 // delay draws the time that a message takes.
 func (l *links) delay() time.Duration {
 	if l.lossy.covers(l.w.now) && l.w.oneIn(4) {
@@ -80,38 +85,16 @@ func (l *links) gossip(from *node, take func(to *process)) {
 	}
 }
 
-// broadcast sends a round message to the chosen nodes. A liar's own engine hears it too.
-func (l *links) broadcast(from *node, m *agreement.Message, chosen func(*node) bool) {
-	l.w.record(m.Sig[:])
-	if _, known := l.signed[m.Sig]; !known && m.Kind != agreement.Decided {
-		l.signed[m.Sig] = signedMessage{from.key.public, m.SigningBytes(l.w.net.Hash)}
-		if l.w.Story != nil {
-			l.w.note("%v sends %v of %s, view %d, %x", from, m.Kind, describe(m.Instance), m.View, m.Digest[:3])
-		}
-	}
-
-	sent := *m
-	take := func(to *process) {
-		received := sent
-		to.engine.Receive(consensus.Arrival{Message: &received, At: to.clock().UnixMilli()})
-		if to.liar != nil {
-			to.liar.hear(&received)
-		}
-	}
-
-	for _, to := range l.w.nodes {
-		if to == from && !from.honest() || to != from && chosen(to) {
-			l.send(from, to, take)
-		}
-	}
-}
-
 // sync gives each node the approvals of its peers' operators, and the bundles that one peer has pooled.
 func (l *links) sync() {
 	for _, n := range l.w.nodes {
 		p := n.process
 		if p == nil {
 			continue
+		}
+
+		if len(p.Pool.Unbundled()) > 0 { // a write has failed
+			p.later(0, p.bundle)
 		}
 
 		peers := n.peers()
@@ -123,7 +106,7 @@ func (l *links) sync() {
 		}
 
 		for _, c := range slices.Sorted(slices.Values(peers[0].process.Pool.Bundles(math.MaxInt))) {
-			if data := peers[0].blocks.blocks[c]; data != nil && !p.Pool.HasBundle(c) {
+			if data := peers[0].process.blocks.held(c); data != nil && !p.Pool.HasBundle(c) {
 				l.send(peers[0], n, func(to *process) { to.takeBundle(data) })
 			}
 		}
@@ -157,18 +140,6 @@ func (p *process) connectedToQuorum(members []network.Member) bool {
 		}
 	}
 	return network.IsQuorum(weight, members)
-}
-
-func (p *process) standings(
-	_ context.Context, inst ledger.Instance, members []network.Member,
-) map[intent.Key]agreement.Standing {
-	out := map[intent.Key]agreement.Standing{}
-	for _, peer := range p.peers() {
-		if at, s := peer.process.engine.Standing(); at == inst && network.IndexOf(members, peer.key.public) >= 0 {
-			out[peer.key.public] = s
-		}
-	}
-	return out
 }
 
 func (p *process) slices(_ context.Context, from ledger.Instance, take func([]*ledger.Certificate) bool) error {

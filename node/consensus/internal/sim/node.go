@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/leader"
+	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
@@ -28,13 +30,28 @@ type node struct {
 
 	disk    *disk
 	mark    *markFile
-	blocks  *blockStore
 	view    *view
 	settler *settler
 	// approval is its operator's consent to a change of the members, or nil.
 	approval *membership.Approval
-	// rejoined is set once it has voted in a round of which it had lost its votes.
-	rejoined bool
+	// backup is the copy that OldDisk and OldHome restore.
+	backup backup
+	// badReads and badWrites last while operations of the disk can fail. hadBadDisk is set once one has.
+	badReads, badWrites period
+	hadBadDisk          bool
+	stepped             clockStep
+	// clusterLag is what the guard of its clock has stored.
+	clusterLag time.Duration
+
+	// casts has all its votes, and lost is the instance of the newest that its disk has lost.
+	casts []cast
+	lost  ledger.Instance
+	// waived is set once its operator has let it vote without proof or from an old home, and contradicted once it has
+	// contradicted a lost vote.
+	waived, contradicted bool
+	// unaware is set from OldHome until the node has noticed that it lacks votes.
+	unaware, hadOldHome bool
+
 	// liar is nil for an honest node.
 	liar *liar
 
@@ -56,8 +73,6 @@ func (n *node) String() string { return fmt.Sprint("n", n.index) }
 
 func (n *node) honest() bool { return n.liar == nil }
 
-func (n *node) clock() time.Time { return n.w.time().Add(n.role.Skew) }
-
 func (n *node) member(weight uint16) network.Member {
 	return network.Member{Name: n.String(), Key: n.key.public, VRF: n.vrf.Public(), Weight: weight}
 }
@@ -65,13 +80,15 @@ func (n *node) member(weight uint16) network.Member {
 // install gives the node a new home, with the vote log of a key that has never voted.
 func (n *node) install() {
 	n.view, n.mark = &view{node: n}, &markFile{}
-	n.replaceDisk()
+	n.replaceDisk(newDisk())
 	must(sure(records.OpenVoteLogOn(storage.OpenOn(n.disk), n.key.public, n.mark)).MarkComplete(n.key.public))
 }
 
-// replaceDisk loses the data directory. The vote mark is outside of it.
-func (n *node) replaceDisk() {
-	n.disk, n.blocks, n.settler = newDisk(), newBlockStore(n), &settler{node: n}
+// replaceDisk replaces the data directory. The vote mark is outside of it.
+func (n *node) replaceDisk(d *disk) {
+	n.disk = d
+	n.settler = &settler{node: n}
+	n.clusterLag = clock.UnknownLag
 	n.disk.survives, n.mark.disk = n.survives, n.disk
 	n.view.shown = moment{}
 }
@@ -85,9 +102,10 @@ func (n *node) start() {
 	n.w.note("%v starts", n)
 	n.view.restart()
 
-	n.process = newProcess(n)
-	n.process.step(n.process.engine.Tick)
-	n.process.later(0, n.process.bundle) // the intents whose bundle a crash has lost
+	p := newProcess(n)
+	n.process = p
+	p.step(p.engine.Tick)
+	p.later(0, p.bundle) // the intents whose bundle a crash has lost
 	n.view.poll(n.w.scenario.Latency)
 }
 
@@ -98,13 +116,19 @@ func (n *node) stop() {
 		p.engine.Stop()
 
 		n.process = nil
+		n.hadBadDisk = n.hadBadDisk || n.disk.hasFailed()
+		n.disk.failures = failures{}
 	}
 }
 
-// crashSoon makes the process crash at one of its next writes or messages, so that a step can end anywhere.
+// crashSoon makes the process crash at one of its next writes or messages, so that a step can end anywhere. If it is
+// down or about to crash, an act that changes the home waits for the next one.
 func (n *node) crashSoon(a Act) {
 	p := n.process
 	if p == nil || p.crash != nil {
+		if a.Kind != Crash && a.Kind != PowerCut && n.w.now < n.w.end {
+			n.w.after(fuseTime, func() { n.crashSoon(a) })
+		}
 		return
 	}
 
@@ -133,33 +157,31 @@ func (n *node) survives() bool {
 // dying reports whether the process has crashed within the present step, whose other effects are then lost.
 func (n *node) dying() bool { return n.process != nil && n.process.dead }
 
-// crash ends the process, damages the disk, and starts the node again when the act is over.
+// crash ends the process, changes the home, and starts the node again when the act is over.
 func (n *node) crash(a Act) {
 	n.w.note("%v is down", n)
-	n.w.oracle.crashed(n, a.Kind == LoseDisk)
+	n.w.oracle.crashed(n)
 	n.stop()
-	n.blocks.collect()
-
-	switch a.Kind {
-	case PowerCut:
-		n.disk.cutPower()
-	case LoseMark:
-		n.mark.text = nil
-	case LoseDisk:
-		n.replaceDisk()
-	}
+	n.changeHome(a.Kind)
+	openBlocks(n, storage.OpenOn(n.disk)).collect()
 	n.w.after(max(0, a.At+a.For-n.w.now), n.start)
 }
 
-// resume does what `paradox resume` does for a node that has stopped voting, and starts it again.
-func (n *node) resume() {
-	n.w.note("the operator resumes %v", n)
-	n.w.reach(Resumed)
-
-	p := n.process
-	if p.check(p.VoteLog.Halt("")); !p.dead {
-		n.crash(Act{Kind: Crash, At: n.w.now, For: time.Second})
+// armDisk draws the operation of the next step that fails, if any.
+func (n *node) armDisk() {
+	w := n.w
+	if n.badReads.covers(w.now) && w.oneIn(2) {
+		n.disk.failRead = 1 + w.IntN(pick(w.dice, 2, 8, 32))
 	}
+	if n.badWrites.covers(w.now) && w.oneIn(2) {
+		n.disk.failWrite = 1 + w.IntN(pick(w.dice, 3, 8))
+	}
+}
+
+// disarmDisk lets the reads of peers and of the oracle succeed.
+func (n *node) disarmDisk() {
+	n.disk.failRead = 0
+	n.disk.failWrite = 0
 }
 
 // peers returns the running nodes that this one can reach, in a random order. The work that asks takes a round trip.

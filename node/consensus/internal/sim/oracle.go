@@ -3,7 +3,6 @@ package sim
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
@@ -14,12 +13,12 @@ import (
 )
 
 // An oracle sees what all nodes say and what the vault does, and checks the invariants. This file has those on
-// decisions and answers; debits.go, voids.go and progress.go have the others.
+// decisions and answers; the other files have the rest.
 type oracle struct {
 	w *world
-	// digests has what was decided in each instance, and votes what each honest member has said.
+	// digests has what was decided in each instance, and bodies what was proposed, by digest.
 	digests map[ledger.Instance]intent.Hash
-	votes   map[agreement.Vote]intent.Signature
+	bodies  map[intent.Hash][]byte
 	// decided has the decided headers by digest, and settled those that the vault has settled, from height 1 on.
 	decided map[intent.Hash]*decision
 	settled []*decision
@@ -28,12 +27,18 @@ type oracle struct {
 	// generations has the cluster's time at which each generation ended, and the event that ended it.
 	generations []generationEnd
 	sessions    map[intent.Key]*session
+
+	// probes counts the payments that have tried the recovered network, and probedAt is when the last was made.
+	probes   int
+	probedAt time.Duration
 }
 
 // A decision is a header with its intents.
 type decision struct {
 	*ledger.Header
 	orders []*order
+	// event is the number of the vault's event that has settled it, or 0.
+	event uint64
 }
 
 // observed is what the oracle has last seen of a process.
@@ -41,12 +46,19 @@ type observed struct {
 	union  *ledger.Union
 	pooled []*order
 
+	// height has the height and the generation of its last round.
+	height ledger.Instance
+	rejoin rejoin
+	// unexecuted is the instance of a decision that it could have executed since unexecutedSince.
+	unexecuted      ledger.Instance
+	unexecutedSince time.Duration
+
 	silent, halted bool
 }
 
 func newOracle(w *world) *oracle {
 	return &oracle{
-		w: w, digests: map[ledger.Instance]intent.Hash{}, votes: map[agreement.Vote]intent.Signature{},
+		w: w, digests: map[ledger.Instance]intent.Hash{}, bodies: map[intent.Hash][]byte{},
 		decided: map[intent.Hash]*decision{}, sessions: map[intent.Key]*session{},
 	}
 }
@@ -83,20 +95,16 @@ func (c *oracle) observe(p *process) {
 
 	p.seen.union, p.seen.silent = s.Union, s.Voting == consensus.Silent
 	c.readAnswers(p)
-}
+	c.checkSilence(p)
 
-// halted fails the run, unless a rejoined member's round change lacks the lock of a commit that it has lost. That is a
-// known cost of rejoining, for which the operator resumes the node (docs/decisions/0035-rejoining.md).
-func (c *oracle) halted(p *process, reason string) {
-	p.seen.halted = true
-	if !p.rejoined || !strings.Contains(reason, "contradicted itself ("+agreement.RoundChange.String()) {
-		c.w.fail("%v has stopped voting: %s", p.node, reason)
+	if p.engine.Err() == nil {
+		c.checkPool(p, s)
 	}
-	p.later(time.Second, p.resume)
 }
 
 func (c *oracle) heightEvent(p *process, e consensus.HeightEvent) {
 	c.w.record([]byte{byte(e.Kind), byte(e.Height)})
+	c.checkEventIsKept(p, e)
 
 	switch e.Kind {
 	case consensus.Confirmed:
@@ -108,6 +116,7 @@ func (c *oracle) heightEvent(p *process, e consensus.HeightEvent) {
 		if e.Height > uint64(len(c.settled)) || c.settled[e.Height-1].Digest() != e.Header.Digest() {
 			c.w.fail("%v calls a header of height %d settled that the vault has not settled", p.node, e.Height)
 		}
+		c.checkOwnCommit(p, &e.Round.Certificate)
 	case consensus.Undone:
 		c.w.reach(UndoneHeight)
 	case consensus.Voided:
@@ -121,7 +130,8 @@ func (c *oracle) decide(p *process, e consensus.HeightEvent) {
 		return
 	}
 
-	c.decided[digest] = &decision{e.Header, c.ordersOf(e.Round.Outcome.Accepted)}
+	c.decided[digest] = &decision{Header: e.Header, orders: c.ordersOf(e.Round.Outcome.Accepted)}
+	c.checkTime(describe(e.Header.Instance), e.Header.Time)
 	c.w.note("%s has %v", describe(e.Header.Instance), c.decided[digest].orders)
 	if e.Round.Certificate.View > 0 {
 		c.w.reach(LaterView)
@@ -145,19 +155,10 @@ func (c *oracle) agree(p *process, inst ledger.Instance, digest intent.Hash) {
 	c.digests[inst] = digest
 }
 
-// voted checks that an honest member casts one vote of a kind per view, whatever has become of its disk.
-func (c *oracle) voted(p *process, m *agreement.Message) {
-	if m.Kind == agreement.Decided {
-		return
-	}
-
-	place := agreement.Vote{Kind: m.Kind, Instance: m.Instance, View: m.View, From: m.From}
-	if earlier, ok := c.votes[place]; ok && earlier != m.Sig {
-		c.w.fail("%v contradicts its %v of %s, view %d", p.node, m.Kind, describe(m.Instance), m.View)
-	}
-	if c.votes[place] = m.Sig; p.VoteLog.Incomplete() {
-		p.rejoined = true
-		c.w.reach(Rejoin)
+// noteBody remembers what a member proposes.
+func (c *oracle) noteBody(m *agreement.Message) {
+	if m.Kind == agreement.Propose {
+		c.bodies[m.Digest] = m.Body
 	}
 }
 
@@ -166,6 +167,7 @@ func (c *oracle) vaultEvent(e *ledger.Event) {
 	switch forced := int(e.Generation) > len(c.generations); {
 	case e.Tag == ledger.EventSettled:
 		c.w.note("the vault settles height %d", e.Height)
+		c.decided[e.Digest].event = e.Number
 		c.settle(c.decided[e.Digest])
 	case e.Tag == ledger.EventDropped:
 		c.endGeneration(DroppedHeight)
@@ -255,6 +257,9 @@ func (c *oracle) readAnswer(p *process, o *order) {
 
 	if answer.State == outcome.Settled && answer.Height != o.settledIn {
 		c.w.fail("%v says that %v has settled in height %d, and the vault says %d", p.node, o, answer.Height, o.settledIn)
+	}
+	if answer.State == outcome.Dropped && p.status().Proposes(o.id) {
+		c.w.fail("%v calls %v dropped, and a proposal of its round takes it", p.node, o)
 	}
 	if answer.State == outcome.Dropped && o.droppedBy == nil {
 		c.w.note("%v drops %v: %s", p.node, o, answer.Code)

@@ -1,9 +1,9 @@
 package sim
 
 import (
-	"context"
 	"encoding/binary"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"time"
 
@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/events"
+	"github.com/phantom-paradox/paradox/node/gossip"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
@@ -23,6 +24,9 @@ import (
 	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
+
+// noAlarm is the alarm of a process that waits for no time.
+const noAlarm = time.Duration(math.MaxInt64)
 
 // A process is a node from one start until it crashes. Its parts are wired as in node/graph.go.
 type process struct {
@@ -32,9 +36,17 @@ type process struct {
 	admitter  *admission.Admitter
 	approvals *membership.Approvals
 	events    <-chan consensus.HeightEvent
+	blocks    *blockStore
+	votes     *records.VoteLog
+	filter    *gossip.RoundFilter
+	sequence  agreement.Sequence
+	// restored is the disk as it was at the start.
+	restored diskView
+	// testimony is the answer to its last poll of the members.
+	testimony testimony
 
-	// alarm is the time for which a tick is scheduled.
-	alarm time.Time
+	// alarm is the time of the run for which a tick is scheduled, or noAlarm.
+	alarm time.Duration
 	// asked is set when the work that runs asks a peer.
 	asked bool
 
@@ -48,11 +60,14 @@ type process struct {
 
 func newProcess(n *node) *process {
 	w, store := n.w, storage.OpenOn(n.disk)
-	p := &process{node: n, alarm: height.Never()}
+	must(snapshot.DeleteUnusedState(store))
+
+	p := &process{node: n, alarm: noAlarm, blocks: openBlocks(n, store), restored: n.disk.present}
+	p.votes = sure(records.OpenVoteLogOn(store, n.key.public, n.mark))
 	p.Config = consensus.Config{
 		File: w.file, Network: w.net.Hash, Self: n.key.public, Prover: n.vrf,
-		Clock: n.clock, Logger: n.logger(), Metrics: w.metrics.Consensus, Verify: w.links.verify,
-		Store: store, VoteLog: sure(records.OpenVoteLogOn(store, n.key.public, n.mark)), Blocks: n.blocks,
+		Clock: p.clock, Guard: n.newGuard(), Logger: n.logger(), Metrics: w.metrics.Consensus, Verify: w.links.verify,
+		Store: store, VoteLog: p.votes, Blocks: p.blocks,
 		Vault: n.view, Settler: n.settler, PinRemotely: func(uint64, ledger.CID) {},
 		Broadcast: p.broadcast, BroadcastEvidence: p.broadcastEvidence,
 		Certificates: certificateSource{p}, Standings: p.standings, Slices: p.slices,
@@ -68,9 +83,22 @@ func newProcess(n *node) *process {
 	p.InitialStates, p.Records, err = snapshot.OpenState(store)
 	must(err)
 	p.openIntake()
+	p.openFilter()
+
+	if w.scenario.Prunes || w.scenario.Jumps {
+		p.NewerState = p.newerState
+	}
+	if w.scenario.Prunes {
+		p.startPruner()
+	}
+
+	cfg := p.Config
+	if n.honest() {
+		cfg.Logger = slog.New(engineHandler{storyHandler{slog.DiscardHandler, n}})
+	}
 
 	p.events, _ = p.HeightEvents.Subscribe()
-	p.engine = sure(w.NewStepper(w.ctx, p.Config, p.spawn))
+	p.engine = sure(w.NewStepper(w.ctx, cfg, p.spawn))
 	return p
 }
 
@@ -83,7 +111,7 @@ func (p *process) openIntake() {
 	p.Pins = sure(admission.NewBundlePins(w.ctx, p.Pool, p.blocks))
 	p.admitter = admission.New(admission.Config{
 		Network: w.net, Verifier: w.verifier, Pool: p.Pool, Outcomes: p.Records, Ready: p.Status.Ready,
-		Added: []notify.Notifier{p.Wake}, Metrics: w.metrics.Admission, Clock: p.clock,
+		Added: []notify.Notifier{p.Wake}, Metrics: w.metrics.Admission, Clock: p.clock, Witness: p.Guard.Witness,
 		Window: admission.Window{Length: w.scenario.Window, Union: func() *ledger.Union { return p.status().Union }},
 	})
 
@@ -111,7 +139,10 @@ func (p *process) step(input func()) {
 	}
 
 	p.w.record(p.Self[:1])
+	p.armDisk()
 	input()
+	p.disarmDisk()
+
 	if len(p.Wake) > 0 && !p.dead {
 		<-p.Wake
 		p.later(0, p.engine.PoolChanged)
@@ -124,6 +155,8 @@ func (p *process) step(input func()) {
 	case p.dead:
 		p.w.reach(CrashWithinStep)
 		p.node.crash(*p.crash)
+	case p.disk.flushFailed || (p.engine.Err() != nil && p.disk.hasFailed()):
+		p.exit()
 	case p.engine.Err() != nil:
 		p.w.fail("%v has stopped: %v", p.node, p.engine.Err())
 	default:
@@ -134,21 +167,40 @@ func (p *process) step(input func()) {
 	}
 }
 
-// setAlarm schedules a tick for the engine's alarm. One for an alarm that has moved meanwhile does nothing.
+// exit ends a process that a failure of its disk has stopped. A supervisor starts it again. After a flush has failed,
+// the system may have dropped what was not flushed.
+func (p *process) exit() {
+	a := Act{Kind: Crash, At: p.w.now, For: p.w.between(0, time.Second)}
+	if p.disk.flushFailed {
+		a.Kind = PowerCut
+	}
+	if p.crash != nil && p.crash.Kind != Crash {
+		a = *p.crash
+	}
+
+	p.w.reach(StoppedByDisk)
+	p.node.crash(a)
+}
+
+// setAlarm schedules a tick for the engine's alarm. Like a timer, it does not follow a step of the clock. A tick for an
+// alarm that has moved meanwhile does nothing.
 func (p *process) setAlarm() {
-	at := p.engine.Alarm()
-	if at.Equal(p.alarm) {
+	due := noAlarm
+	if at := p.engine.Alarm(); !at.Equal(height.Never()) {
+		due = p.w.now + max(0, at.Sub(p.clock()))
+	}
+	if due == p.alarm {
 		return
 	}
 
-	p.alarm = at
-	if at.Equal(height.Never()) {
+	p.alarm = due
+	if due == noAlarm {
 		return
 	}
 
-	p.w.after(max(0, at.Sub(p.clock())), func() {
-		if at.Equal(p.alarm) {
-			p.alarm = height.Never()
+	p.w.after(due-p.w.now, func() {
+		if due == p.alarm {
+			p.alarm = noAlarm
 			p.step(p.engine.Tick)
 		}
 	})
@@ -180,6 +232,15 @@ func (p *process) workTime() time.Duration {
 func (p *process) submit(list ...*intent.Signed) (verdicts []outcome.Verdict) {
 	p.step(func() {
 		verdicts, _ = p.admitter.Submit(p.w.ctx, list)
+		p.disarmDisk()
+
+		for _, v := range verdicts {
+			if v.Err == nil && !p.dead {
+				p.w.oracle.acknowledged(p, p.w.wallets.byID[*v.ID])
+			}
+		}
+
+		p.armDisk()
 		p.bundle()
 	})
 	return verdicts
@@ -223,54 +284,9 @@ func (p *process) bundle() {
 	}
 }
 
-// check ends the run on an error that no crash explains.
+// check ends the run on an error that no fault explains.
 func (p *process) check(err error) {
-	if err != nil && !p.dead {
+	if err != nil && !p.dead && !p.disk.hasFailed() {
 		p.w.fail("%v: %v", p.node, err)
 	}
-}
-
-func (p *process) broadcast(m *agreement.Message) {
-	if p.honest() && p.survives() {
-		p.w.oracle.voted(p, m)
-		p.w.links.broadcast(p.node, m, func(*node) bool { return true })
-	}
-}
-
-func (p *process) broadcastEvidence(e agreement.Evidence) {
-	if p.survives() {
-		p.w.reach(Evidence)
-		p.w.links.gossip(p.node, func(to *process) { to.engine.Receive(consensus.Arrival{Evidence: &e}) })
-	}
-}
-
-// logger returns a logger that writes the node's lines into the story.
-func (n *node) logger() *slog.Logger {
-	if n.w.Story == nil || !n.honest() {
-		return slog.New(slog.DiscardHandler)
-	}
-	return slog.New(storyHandler{slog.DiscardHandler, n})
-}
-
-// A storyHandler adds log records to the story.
-type storyHandler struct {
-	slog.Handler
-	node *node
-}
-
-// Enabled implements slog.Handler.
-func (storyHandler) Enabled(_ context.Context, level slog.Level) bool { return level >= slog.LevelInfo }
-
-// Handle implements slog.Handler.
-func (h storyHandler) Handle(_ context.Context, r slog.Record) error {
-	if h.node.dying() {
-		return nil
-	}
-
-	line := r.Message
-	for a := range r.Attrs {
-		line += " " + a.String()
-	}
-	h.node.w.note("%v logs: %s", h.node, line)
-	return nil
 }

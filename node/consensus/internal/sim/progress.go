@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
@@ -10,13 +11,21 @@ import (
 // checkProgress ends the run when nothing is left that must happen, and fails it when the bound has passed.
 func (c *oracle) checkProgress() {
 	w := c.w
-	switch open, waited := c.unfinished(), w.now-w.end; {
-	case open == "":
-		w.done, w.result.Recovery = true, waited
-		c.checkVoidsReported()
-		c.checkAllAnswers()
-	case waited > w.scenario.Bound():
+	open := c.unfinished()
+	if open == "" {
+		w.result.Recovery = cmp.Or(w.result.Recovery, w.now-w.end)
+		open = c.unrecovered()
+	}
+
+	switch {
+	case open != "" && w.now-max(w.end, c.probedAt) > w.scenario.Bound():
 		w.fail("%v after the end of the faults, %s", w.scenario.Bound(), open)
+	case open != "":
+	case c.untried() != "":
+		c.probe(c.untried())
+	default:
+		w.done = true
+		c.checkAllAnswers()
 	}
 }
 
@@ -58,6 +67,9 @@ func (c *oracle) mustSettle(o *order, entries []vault.Entry) bool {
 	if o.settledIn != 0 || o.optional {
 		return false
 	}
+	if c.w.scenario.SubmitsOnce && o.acknowledged && len(o.keptBy) == 0 {
+		return false // the node that had it has lost its disk
+	}
 	if o.Kind == intent.Revoke {
 		return c.isLasting(*o.To)
 	}
@@ -89,17 +101,19 @@ func (c *oracle) isLasting(key intent.Key) bool {
 	return s != nil && s.expires > startTime+lifetime/2
 }
 
-// checkAllAnswers checks what each honest node has recorded of each intent. It must know those that have settled.
+// checkAllAnswers checks what each honest node has recorded of each intent. It must know those that have settled in a
+// height that it holds.
 func (c *oracle) checkAllAnswers() {
-	for _, n := range c.w.nodes {
-		if !n.honest() {
-			continue
-		}
+	for _, n := range c.w.honestNodes() {
+		p := n.process
+		gaps := sure(p.Records.Gaps())
 
 		for _, o := range c.w.wallets.orders {
-			if c.readAnswer(n.process, o); o.settledIn != 0 && !n.process.Records.HasOutcome(o.id) {
+			if c.readAnswer(p, o); o.settledIn != 0 && gaps.Holds(o.settledIn) && !p.Records.HasOutcome(o.id) {
 				c.w.fail("%v has no record of %v, which has settled", n, o)
 			}
 		}
+
+		c.checkHistory(p)
 	}
 }

@@ -20,6 +20,8 @@ const (
 	// rejoinTime is how much longer it may take if a vote log was lost. The member waits 15 s for the vault, and
 	// rejoins each round of a height a few views later.
 	rejoinTime = 120 * time.Second
+	// silenceTime is that wait for the vault.
+	silenceTime = 15 * time.Second
 )
 
 // A Scenario has all parameters of a run.
@@ -38,6 +40,11 @@ type Scenario struct {
 	Finality int
 	// ClusterLag is how far the cluster's clock is behind for the whole run. It is not a fault that ends.
 	ClusterLag time.Duration
+
+	// SubmitsOnce is set if wallets rely on the first node that acknowledges an intent.
+	SubmitsOnce bool
+	// Prunes is set if nodes keep as few heights as they may, and Jumps if they prefer a peer's state to its heights.
+	Prunes, Jumps bool
 
 	// Acts are what happens. The faults end with the last of them.
 	Acts []Act
@@ -60,6 +67,8 @@ type Act struct {
 	At, For time.Duration
 	// Who is a wallet or a node. For a partition it has one bit per node of one side.
 	Who int
+	// Cue can delay the act until a vote is sent.
+	Cue Cue
 }
 
 // An ActKind names an act.
@@ -96,6 +105,21 @@ const (
 	Stale     ActKind = "watcher that stands still"
 	Admit     ActKind = "approval of a new member"
 	Remove    ActKind = "approval of a removal"
+	Meddle    ActKind = "stranger that replays and alters messages"
+)
+
+// What happens to a node's machine and its home.
+const (
+	FailReads  ActKind = "reads that fail"
+	FailWrites ActKind = "writes that fail"
+	StepClock  ActKind = "step of a clock"
+	LeapClock  ActKind = "clock that leaps hours ahead"
+	BackUp     ActKind = "backup"
+	OldDisk    ActKind = "data directory from a backup"
+	OldHome    ActKind = "whole home from a backup"
+	LoseSlices ActKind = "lost slices"
+	Resume     ActKind = "paradox resume"
+	Move       ActKind = "paradox move"
 )
 
 // What happens to the cluster.
@@ -110,14 +134,15 @@ const (
 // End returns when the faults end.
 func (s *Scenario) End() (end time.Duration) {
 	for _, a := range s.Acts {
-		end = max(end, a.At+a.For)
+		end = max(end, a.At+a.Cue.Within+a.For)
 	}
 	return end
 }
 
 // Bound returns how long after End every covered payment must have settled.
 func (s *Scenario) Bound() time.Duration {
-	if slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Kind == LoseMark || a.Kind == LoseDisk }) {
+	silencing := []ActKind{LoseMark, LoseDisk, OldDisk, OldHome, Move}
+	if slices.ContainsFunc(s.Acts, func(a Act) bool { return slices.Contains(silencing, a.Kind) }) {
 		return recoveryTime + s.ClusterLag + rejoinTime
 	}
 	return recoveryTime + s.ClusterLag
@@ -128,6 +153,7 @@ func (s *Scenario) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "window %v, at most %d intents, cut margin %d, latency %v, finality %d slots, cluster clock -%v",
 		s.Window, s.MaxIntents, s.CutMargin, s.Latency, s.Finality, s.ClusterLag)
+	fmt.Fprintf(&b, "\nwallets submit once: %t, nodes prune: %t, nodes jump: %t", s.SubmitsOnce, s.Prunes, s.Jumps)
 
 	for i, n := range s.Nodes {
 		fmt.Fprintf(&b, "\nn%d: weight %d, clock %v", i, n.Weight, n.Skew)

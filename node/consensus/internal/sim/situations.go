@@ -27,10 +27,21 @@ const (
 	CatchUp          = "height from a peer"
 	FetchedSlice     = "slice from a peer"
 	Evidence         = "evidence"
+
+	StoppedByDisk        = "node that its disk has stopped"
+	OnCue                = "fault at the moment of a vote"
+	RejoinWithLock       = "rejoin with the lock of a witness"
+	ExcusedContradiction = "contradiction of a lost vote"
+	Resumed              = "member that its operator has resumed"
+	OldHomeNoticed       = "old home that its node has noticed"
+	Pruned               = "pruned height"
+	NewerState           = "state from a peer"
+	Replayed             = "replayed envelope"
+	ForgedEvidence       = "forged evidence"
 )
 
-// Resumed counts the nodes that an operator has resumed after a rejoin. Few seeds reach it.
-const Resumed = "member that was resumed after a rejoin"
+// RareSituations returns the keys of Result.Reached that a few hundred seeds may miss.
+func RareSituations() []string { return []string{ExcusedContradiction, Resumed} }
 
 // Situations returns the other keys of Result.Reached.
 func Situations() []string {
@@ -38,7 +49,8 @@ func Situations() []string {
 		SettledHeight, EmptyHeight, FullHeight, Confirmation, FallBack, LaterView, NewMembers, Withdrawal,
 		ForcedWithdrawal, DroppedHeight, UndoneHeight, Void, VoidAfterCrash, SettledAfterVoid, DroppedIntent,
 		SessionPayment, Revocation, Cancellation, Sale, CrashWithinStep, Silence, Rejoin, CatchUp, FetchedSlice,
-		Evidence,
+		Evidence, StoppedByDisk, OnCue, RejoinWithLock, OldHomeNoticed, Pruned, NewerState, Replayed,
+		ForgedEvidence,
 	}
 	for lie := Mute; lie < endOfLies; lie <<= 1 {
 		all = append(all, lie.String())
@@ -48,6 +60,7 @@ func Situations() []string {
 		Pay, Burst, PayBriefly, PayOnward, Overdraw, PayTwice, Cancel, Open, PayByKey, Revoke, Issue, Sell, Deposit,
 		Request, Crash, PowerCut, LoseMark, LoseDisk, Partition, Outage, Loss, Blind, Stale, Admit, Remove,
 		Halt, SlowFinality, SlowClock, Crowd, Unpaid,
+		Meddle, FailReads, FailWrites, StepClock, LeapClock, BackUp, OldDisk, OldHome, LoseSlices, Resume, Move,
 	} {
 		all = append(all, string(kind))
 	}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/ledger"
@@ -29,6 +30,7 @@ func (c *oracle) confirmed(p *process, u *ledger.Union) {
 	c.confirmations = append(c.confirmations, x)
 	c.w.note("%v confirms %v in %s", p.node, x.orders, describe(x.slice.Instance))
 	c.w.reach(Confirmation)
+	c.checkTime(describe(x.slice.Instance), x.slice.Time)
 	c.checkConfirmation(x)
 }
 
@@ -97,31 +99,43 @@ func (c *oracle) voided(p *process, e consensus.HeightEvent) {
 	}
 }
 
-// crashed notes that a node may have lost its events, or its disk as well.
-func (c *oracle) crashed(n *node, erased bool) {
+// crashed notes that a node may have lost its events.
+func (c *oracle) crashed(n *node) {
 	for _, x := range c.confirmations {
-		if x.node == n {
-			x.crashed, x.erased = true, x.erased || erased
-		}
+		x.crashed = x.crashed || x.node == n
 	}
 }
 
-// checkVoidsReported checks that each node has stored and announced the void of each intent that it has confirmed and
-// that did not settle in its height. The nodes have followed the vault to its end.
-func (c *oracle) checkVoidsReported() {
+// erased notes that a node may have lost its slices.
+func (c *oracle) erased(n *node) {
+	for _, x := range c.confirmations {
+		x.erased = x.erased || x.node == n
+	}
+}
+
+// unreportedVoid describes an intent that a node has confirmed, that did not settle in its height, and whose void the
+// node has not stored and announced. It returns "" if there is none. The nodes have followed the vault to its end.
+func (c *oracle) unreportedVoid() string {
 	for _, x := range c.confirmations {
 		s := x.slice
 		if x.erased || !c.isVoid(s.Height, s.Generation) {
 			continue
 		}
 
+		held := sure(x.node.process.Records.Gaps()).Holds(s.Height)
 		stored := x.storedVoids()
+
 		for _, o := range x.orders {
-			if o.settledIn != s.Height && (!slices.Contains(stored, o) || !x.announced && !x.crashed) {
-				c.w.fail("%v has confirmed %v in %s, and does not report the void", x.node, o, describe(s.Instance))
+			// Of a height that it has skipped, a node knows only the nonces. Pruning deletes the intents of a void.
+			unknown := !held && (c.w.scenario.Prunes || c.w.wallets.isNonceUsed(o))
+			reported := slices.Contains(stored, o) && (x.announced || x.crashed)
+
+			if o.settledIn != s.Height && !unknown && !reported {
+				return fmt.Sprintf("%v has confirmed %v in %s, and does not report the void", x.node, o, describe(s.Instance))
 			}
 		}
 	}
+	return ""
 }
 
 // storedVoids returns the intents that the node's records have as void in the confirmation's height and generation.

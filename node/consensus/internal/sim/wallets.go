@@ -3,6 +3,7 @@ package sim
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -11,7 +12,8 @@ import (
 )
 
 const (
-	// fundedWallets is the number of wallets that a scenario names. One more has no funds, and one is the liars'.
+	// fundedWallets is the number of wallets that a scenario names. One more has no funds, one is the liars', and one
+	// tries the recovered network.
 	fundedWallets = 3
 	// funds is the first deposit of a wallet, and sessionVolume what a session may spend, in base units.
 	funds         = 1_000_000
@@ -51,6 +53,11 @@ type order struct {
 	// optional is set if the intent need not settle: it has a rival or a short life, or it is a liar's.
 	optional bool
 
+	signedAt time.Duration
+	// acknowledged is set once a node has told its wallet that it has it. keptBy has those that did and kept their disks.
+	acknowledged bool
+	keptBy       []*node
+
 	// settledIn is the height that has settled it, or 0.
 	settledIn uint64
 	// droppedBy is a node that has called it dropped, or nil.
@@ -70,7 +77,7 @@ type wallets struct {
 
 func newWallets(w *world) *wallets {
 	u := &wallets{w: w, byID: map[intent.ID]*order{}}
-	for i := range fundedWallets + 2 {
+	for i := range fundedWallets + 3 {
 		u.all = append(u.all, &wallet{keyPair: newKeyPair(fmt.Sprint("wallet ", i)), entry: uint32(i + 1)})
 	}
 	return u
@@ -78,6 +85,7 @@ func newWallets(w *world) *wallets {
 
 func (u *wallets) poor() *wallet    { return u.all[fundedWallets] }
 func (u *wallets) ofLiars() *wallet { return u.all[fundedWallets+1] }
+func (u *wallets) prober() *wallet  { return u.all[fundedWallets+2] }
 
 // perform does an act of a wallet.
 func (u *wallets) perform(a Act) {
@@ -203,6 +211,8 @@ func (u *wallets) signBy(key keyPair, i intent.Intent) *order {
 
 	signed := sure(intent.Sign(key.private, u.w.net, i))
 	o := &order{Signed: signed, id: sure(signed.ID(u.w.net)), number: len(u.orders), optional: brief}
+	o.signedAt = u.w.now
+
 	if same := u.byID[o.id]; same != nil {
 		return same
 	}
@@ -230,9 +240,14 @@ func (u *wallets) submit(orders ...*order) {
 }
 
 // retry submits the intents again that have not settled and that an honest node lacks. Those that a node has called
-// dropped are among them, because anyone can submit them.
+// dropped are among them, because anyone can submit them. A wallet that submits once stops at the first
+// acknowledgement.
 func (u *wallets) retry() {
 	for _, o := range u.orders {
+		if o.acknowledged && u.w.scenario.SubmitsOnce {
+			continue
+		}
+
 		lacks := false
 		for _, n := range u.w.nodes {
 			lacks = lacks || n.process != nil && n.honest() && !n.process.Pool.Known(o.id)
@@ -242,6 +257,20 @@ func (u *wallets) retry() {
 			u.submit(o)
 		}
 	}
+}
+
+// forgottenBy notes that a node has lost its pool.
+func (u *wallets) forgottenBy(n *node) {
+	for _, o := range u.orders {
+		o.keptBy = slices.DeleteFunc(o.keptBy, func(keeper *node) bool { return keeper == n })
+	}
+}
+
+// isNonceUsed reports whether an intent has settled, or another with its nonce.
+func (u *wallets) isNonceUsed(o *order) bool {
+	return slices.ContainsFunc(u.orders, func(other *order) bool {
+		return other.settledIn != 0 && other.SigningKey() == o.SigningKey() && other.Nonce == o.Nonce
+	})
 }
 
 // withdraw lets each owner take what it has requested as soon as the vault allows it.

@@ -11,6 +11,7 @@ import (
 	"io"
 	"math/rand/v2"
 	"runtime/debug"
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
@@ -92,6 +93,10 @@ type world struct {
 	cluster *cluster
 	wallets *wallets
 	oracle  *oracle
+
+	strangers strangers
+	// cued has the acts that wait for their cues.
+	cued []*Act
 }
 
 // Run runs a scenario until its covered payments have settled or an invariant is broken.
@@ -142,6 +147,7 @@ func (w *world) found() {
 
 	w.net = w.file.Intents()
 	w.links = links{w: w, signed: map[intent.Signature]signedMessage{}}
+	w.strangers = strangers{w: w}
 	w.oracle = newOracle(w)
 	w.wallets = newWallets(w)
 	w.cluster = newCluster(w)
@@ -149,15 +155,17 @@ func (w *world) found() {
 
 	for _, n := range w.nodes {
 		n.install()
+		n.backUp()
 		n.start()
 	}
 
 	for _, a := range w.scenario.Acts {
-		w.after(a.At, func() { w.perform(a) })
+		w.schedule(a)
 	}
 
 	w.after(w.end, w.endFaults)
 	w.every(slotTime, w.cluster.tick)
+	w.every(slotTime, w.oracle.checkExecutions)
 	w.every(syncEvery, w.links.sync)
 	w.every(retryEvery, w.wallets.retry)
 }
@@ -182,6 +190,10 @@ func (w *world) networkFile() *network.File {
 		f.Params.SetWindow(s.Window, len(f.Members))
 	}
 	return f
+}
+
+func (w *world) honestNodes() []*node {
+	return slices.DeleteFunc(slices.Clone(w.nodes), func(n *node) bool { return !n.honest() })
 }
 
 // time returns the true time.
