@@ -263,8 +263,18 @@ clients/js/test/bench/node_modules/.package-lock.json: clients/js/test/bench/pac
 benchmarks: ## all Go benchmarks (PKG=./netting to choose)
 	$(GO) test -run '^$$' -bench . -benchmem $(PKG)
 
+# make sim reports the blocks of these packages that no seed reaches. It fails on one that SIM_LIST lacks, unless it has
+# not run the 1,000 seeds for which that list is written.
+SIM_COVERS  = ./agreement
+SIM_COVERS += ./node/consensus
+SIM_COVERS += ./node/consensus/internal/height
+SIM_LIST    = node/consensus/internal/sim/unreached.txt
+SIM_LENIENT = $(if $(FIRST)$(N)$(shell [ $(SEEDS) -ge 1000 ] || echo few),-lenient)
 sim: ## committees of real engines in virtual time: SEEDS=1000 of them from FIRST=0 on, N=7 one size only, SEED=42 replays one seed
-	$(GO) test ./node/consensus -run '^TestSeeds$$' -v -count=1 -timeout 0 -seeds $(SEEDS) $(if $(FIRST),-first $(FIRST)) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))
+	@mkdir -p bin
+	$(GO) test ./node/consensus -run '^TestSeeds$$' -v -count=1 -timeout 0 $(if $(SEED),,-coverprofile bin/sim.cover -coverpkg $$(echo $(SIM_COVERS) | tr ' ' ,)) \
+		-seeds $(SEEDS) $(if $(FIRST),-first $(FIRST)) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))
+	$(if $(SEED),,$(GO) run ./node/consensus/internal/sim/unreached -list $(SIM_LIST) $(SIM_LENIENT) bin/sim.cover)
 
 sim-agreement: ## the agreement alone among many kinds of liars: SEEDS=1000 committees for each size, N and SEED as in make sim
 	$(GO) test ./agreement/sim -run 'TestSeeds' -v -count=1 -timeout 0 -seeds $(SEEDS) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))
