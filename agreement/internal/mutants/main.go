@@ -102,29 +102,41 @@ func (m mutant) apply() ([]byte, error) {
 	return bytes.Replace(text, []byte(m.old), []byte(m.new), 1), nil
 }
 
-// overlay writes the changed file and what tells the compiler of it into a directory, and returns the latter's path.
-func (m mutant) overlay(dir string) (string, error) {
-	text, err := m.apply()
-	if err != nil {
-		return "", err
-	}
-	real, err := filepath.Abs(m.file)
-	if err != nil {
-		return "", err
-	}
-
-	changed, list := filepath.Join(dir, "changed.go"), filepath.Join(dir, "overlay.json")
-	replace, err := json.Marshal(map[string]map[string]string{"Replace": {real: changed}})
-	if err != nil {
-		return "", err
-	}
-	return list, errors.Join(os.WriteFile(changed, text, 0o600), os.WriteFile(list, replace, 0o600))
-}
-
 // A trial is a mutant with the search for it.
 type trial struct {
 	mutant
+	// also has the changes of other files that belong to it.
+	also []mutant
 	find finder
+}
+
+func (m trial) changes() []mutant { return append([]mutant{m.mutant}, m.also...) }
+
+// overlay writes the changed files and what tells the compiler of them into a directory, and returns the latter's path.
+func (m trial) overlay(dir string) (string, error) {
+	copies := map[string]string{}
+	for i, change := range m.changes() {
+		text, err := change.apply()
+		if err != nil {
+			return "", err
+		}
+		real, err := filepath.Abs(change.file)
+		if err != nil {
+			return "", err
+		}
+
+		copies[real] = filepath.Join(dir, fmt.Sprintf("changed%d.go", i))
+		if err := os.WriteFile(copies[real], text, 0o600); err != nil {
+			return "", err
+		}
+	}
+
+	replace, err := json.Marshal(map[string]map[string]string{"Replace": copies})
+	if err != nil {
+		return "", err
+	}
+	list := filepath.Join(dir, "overlay.json")
+	return list, os.WriteFile(list, replace, 0o600)
 }
 
 // A finder returns what finds a mutant, "" if nothing does. dir has its overlay, and takes other files.
@@ -133,12 +145,12 @@ type finder func(ctx context.Context, dir, overlay string, seeds uint64) (by str
 // trials returns all mutants.
 func trials() (all []trial) {
 	for _, m := range mutants {
-		all = append(all, trial{m, m.findInAgreement})
+		all = append(all, trial{mutant: m, find: m.findInAgreement})
 	}
 	for _, m := range windowMutants() {
-		all = append(all, trial{m.mutant, m.by.find})
+		all = append(all, trial{mutant: m.mutant, find: m.by.find})
 	}
-	return all
+	return append(all, strangerMutants()...)
 }
 
 // try returns what finds the mutant, "" if nothing does.

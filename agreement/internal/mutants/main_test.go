@@ -17,8 +17,10 @@ func TestMutantsApply(t *testing.T) {
 			t.Errorf("two mutants are called %s", m.name)
 		}
 		names[m.name] = true
-		if _, err := m.apply(); err != nil {
-			t.Errorf("%s: %v", m.name, err)
+		for _, change := range m.changes() {
+			if _, err := change.apply(); err != nil {
+				t.Errorf("%s: %v", m.name, err)
+			}
 		}
 	}
 }
