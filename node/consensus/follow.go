@@ -66,8 +66,11 @@ func (e *Engine) open(list []ledger.Event, newer bool) {
 	switch {
 	case errors.Is(err, ledger.ErrNotSettled):
 		return // the watcher is behind the node's own state
-	case err != nil:
+	case contradicts(err):
 		e.halt("the vault's events contradict this node's state: " + err.Error())
+		return
+	}
+	if e.follower.noteOpening(e.ctx, err); err != nil {
 		return
 	}
 
@@ -125,7 +128,6 @@ func (e *Engine) merge(shown *ledger.Event, d *height.Decision, stored bool) {
 	}
 
 	e.Pool.Unpark(p.Result.ChangedWallets())
-	e.pins.keepForGood(p)
 	e.perform(e.machine.Close(p.Header))
 	e.voids.deleteSlices()
 	e.PinRemotely(shown.Height, p.Header.Batch)

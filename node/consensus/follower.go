@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/phantom-paradox/paradox/internal/grace"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -27,7 +28,7 @@ const pageEvents = 256
 
 // A follower reads the vault's events after the settled state, and keeps what the node concludes from them.
 type follower struct {
-	*Config
+	followerConfig
 	settled *settledState
 	recent  recentEvents
 
@@ -35,9 +36,9 @@ type follower struct {
 	anchored bool
 	// behind is set while the vault shows a height settled that this node has not executed.
 	behind bool
-	// unread is set if the last attempt to read the events has failed.
-	unread   bool
-	failures grace.Failures
+	// unread is set if the last attempt to read the events, or the state that they change, has failed.
+	unread            bool
+	failures, opening grace.Failures
 
 	// gate is what new intents are checked against, at the newest cut. It is nil before the vault has been
 	// read, and stands on an older state between a merge and the next status.
@@ -88,6 +89,12 @@ func (f *follower) read(ctx context.Context) (list []ledger.Event, shown *ledger
 	f.logRepeated(ctx, &f.failures, "the vault's events cannot be read", err)
 	f.unread = err != nil
 	return list, shown, err == nil
+}
+
+// noteOpening notes whether the state could be read to open it at the events that read has returned.
+func (f *follower) noteOpening(ctx context.Context, err error) {
+	f.logRepeated(ctx, &f.opening, "the settled state cannot be read; it is tried again", err)
+	f.unread = err != nil
 }
 
 func (f *follower) readPage(after, to uint64) ([]ledger.Event, error) {
@@ -274,4 +281,14 @@ func (f *follower) findObjection(head ledger.Cut, shown int64) error {
 		f.searched, f.request = at, request
 	}
 	return f.clock.Objection(f.latestTime(), shown, int64(f.File.WithdrawDelay), request)
+}
+
+// latestTime returns the latest that the time can be. The wall clock is right after a suspension of the machine,
+// although the guard doubts it until Solana's clock is read.
+func (f *follower) latestTime() time.Time {
+	if f.Guard == nil {
+		return f.Clock()
+	}
+
+	return f.Guard.Wall()
 }
