@@ -129,10 +129,11 @@ func (p *publicEndpoint) call(from *stranger, body []byte) []byte {
 
 	q.from = from
 	room := from.room
+	began := p.now()
 	answer := encode(p.server.call(&q))
 
 	from.room = min(from.room, room-len(answer))
-	from.spend(room - from.room)
+	from.spend(max(room-from.room, timeCost(p.now().Sub(began))))
 	if from.room < 0 {
 		return encode(failed(q.ID, refused("the answer is too large; ask for less, and in base64")))
 	}

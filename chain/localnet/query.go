@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
+	"errors"
 
 	"github.com/gagliardetto/solana-go"
 	"github.com/gagliardetto/solana-go/base58"
@@ -106,8 +107,18 @@ func (q *query) key(i int) (solana.PublicKey, error) {
 	return parseKey(text)
 }
 
+// decodeBase58 decodes a text, unless it is too long for some bytes. Decoding takes quadratic time.
+func decodeBase58(text string, bytes int) ([]byte, error) {
+	if len(text) > 2*bytes {
+		return nil, errLongText
+	}
+	return base58.Decode(text)
+}
+
+var errLongText = errors.New("the text is too long")
+
 func parseKey(text string) (solana.PublicKey, error) {
-	b, err := base58.Decode(text)
+	b, err := decodeBase58(text, solana.PublicKeyLength)
 	if err != nil || len(b) != 32 {
 		return solana.PublicKey{}, badParams("not a public key: " + clip(text))
 	}
@@ -115,7 +126,7 @@ func parseKey(text string) (solana.PublicKey, error) {
 }
 
 func parseSignature(text string) (solana.Signature, error) {
-	b, err := base58.Decode(text)
+	b, err := decodeBase58(text, solana.SignatureLength)
 	if err != nil || len(b) != 64 {
 		return solana.Signature{}, badParams("not a signature: " + clip(text))
 	}

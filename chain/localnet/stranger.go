@@ -20,7 +20,14 @@ const (
 	zstdCost        = 64 << 10
 	// base58Share divides the square of a length, since encoding in base58 takes quadratic time.
 	base58Share = 64
+	// timeShare divides the endpoint's time: one address gets a quarter, whatever the estimates miss.
+	timeShare = 4
 )
+
+// timeCost returns the cost of a call that has taken some time.
+func timeCost(took time.Duration) int {
+	return int(min(took.Seconds()*timeShare*workRate, workBurst))
+}
 
 // What one address gets in a day.
 const (

@@ -314,11 +314,14 @@ func (q *query) wire(encoding string) ([]byte, *solana.Transaction, error) {
 	case "base64":
 		b, err = base64.StdEncoding.DecodeString(text)
 	case "", "base58":
-		b, err = base58.Decode(text)
+		b, err = decodeBase58(text, solana.MaxTransactionSizeV1)
 	default:
 		return nil, nil, badParams("unsupported encoding: " + clip(encoding))
 	}
 
+	if errors.Is(err, errLongText) {
+		return nil, nil, badParams(fmt.Sprintf("transaction too large: %d characters", len(text)))
+	}
 	if err != nil {
 		return nil, nil, badParams("invalid " + encoding + " encoding")
 	}
