@@ -98,13 +98,18 @@ func servicesOf(cfg Config) ([]pinning.Service, error) {
 	return out, err
 }
 
-// explorerOf returns the site with the pages of transactions for people.
-func explorerOf(cfg Config) explorer.Site {
+// explorerOf returns the function that links to the page of a transaction. It is nil if the node invites
+// visitors to a cluster that the explorer does not know, because the link would name their own machines.
+func explorerOf(cfg Config) func(signature string) string {
+	if cfg.Settings.Join.Wallet != "" && !explorer.Public(cfg.File.Cluster) {
+		return nil
+	}
+
 	endpoint := ""
 	if urls := endpointsOf(cfg); len(urls) > 0 {
 		endpoint = urls[0]
 	}
-	return explorer.New(cfg.File.Cluster, endpoint)
+	return explorer.New(cfg.File.Cluster, endpoint).Link
 }
 
 // chainPoll is how often the vault is read while something is expected: more often where heights are faster.
