@@ -46,7 +46,7 @@ func (realTime) Drive(ctx context.Context, p Program) {
 	r := &run{Program: p, calls: map[uint64]*call{}, answers: make(chan routine.Answer), over: make(chan struct{})}
 
 	defer r.workers.Wait()
-	defer close(r.over)
+	defer r.abandon()
 
 	for in := (routine.Input{}); ; {
 		in.Stop = ctx.Err() != nil
@@ -150,6 +150,16 @@ func (r *run) end(id uint64) {
 		c.cancel()
 		close(c.replies)
 		delete(r.calls, id)
+	}
+}
+
+// abandon takes no more answers, and ends the calls that are open. A step that panics leaves some, and waiting for them
+// would hide the panic.
+func (r *run) abandon() {
+	close(r.over)
+
+	for id := range r.calls {
+		r.end(id)
 	}
 }
 

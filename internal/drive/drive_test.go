@@ -50,3 +50,35 @@ func TestAPartialAnswerIsHeldUntilTheMachineIsDoneWithIt(t *testing.T) {
 		}
 	})
 }
+
+// A hidden panic would leave a node running, with a watcher that shows its last view for ever.
+func TestAPanicOfTheMachineDoesNotWaitForOpenRequests(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var m routine.Machine
+
+		m.Start(func(sc *routine.Scope) {
+			sc.Go(func() { _, _ = routine.Ask[any](sc, "hang") })
+			_, _ = routine.Converse[any](sc, "read", func(string) error { panic("a fault") })
+		})
+
+		perform := func(ctx context.Context, what any, report func(any) error) (any, error) {
+			if what == "read" {
+				return nil, report("part")
+			}
+
+			<-ctx.Done()
+
+			return nil, ctx.Err()
+		}
+
+		defer func() {
+			if got := recover(); got != "a fault" {
+				t.Errorf("got the panic %v, want a fault", got)
+			}
+
+			m.Step(routine.Input{Now: time.Now(), Stop: true})
+		}()
+
+		drive.OrReal(nil).Drive(t.Context(), drive.Program{Step: m.Step, Perform: perform})
+	})
+}
