@@ -45,6 +45,7 @@ func (r *rotation) advance(now time.Time, j *Job, poll time.Duration, sources in
 		j.turnEnds = now.Add(length)
 		j.overdue = true
 		j.refused = 0 // The refusals were the word of the last endpoint.
+		j.quota.turns++
 		r.turn++
 		r.turned = now
 	}

@@ -83,7 +83,7 @@ func (m *Machine) work(sc *routine.Scope) (again bool, err error) {
 	}
 
 	plan := slices.DeleteFunc(m.planner.pack(j, calls), func(b draft) bool { return j.sends(b.what) })
-	plan = plan[:min(len(plan), j.quota.left(sc.Now(), len(j.chunks), m.cfg.Poll))]
+	plan = plan[:min(len(plan), j.quota.left(sc.Now(), len(j.chunks), len(m.cfg.Endpoints()), m.cfg.Poll))]
 
 	if len(plan) == 0 {
 		awaitsGap := j.status.Stage == lifecycle.StageWaiting && v.Height+1 == j.header.Height // for some slots
