@@ -612,7 +612,8 @@ func serve(r rounds) (*backend.Backend, error) {
 
 	file := *r.cfg.File
 	file.RPC = clusters.Keyless(file.RPC)
-	server, err := api.New(api.Config{Backend: b, Explorer: explorerOf(r.cfg), Network: r.cfg.File.Intents(), File: file.JSON(),
+	server, err := api.New(api.Config{Backend: b, Explorer: explorerOf(r.cfg),
+		Network: r.cfg.File.Intents(), File: file.JSON(),
 		Version: r.cfg.Version, Rate: r.cfg.Settings.API.Rate, Proxies: proxies, Faucet: r.cfg.Settings.API.Faucet,
 		Registry: r.metrics.Registry, Logger: r.log.With("part", "api"), Operators: operators, Domains: r.cfg.Settings.Admin.Domains})
 	if err != nil {
