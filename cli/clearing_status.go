@@ -134,6 +134,7 @@ func (r *followedRound) receipt(ctx context.Context, d *clearing.Debt, p payout.
 	if err != nil {
 		return nil, err
 	}
+
 	i, err := r.verifyIntent(s, p.ID)
 	if err != nil {
 		return nil, err
@@ -156,12 +157,14 @@ func (clearingStatusCmd) show(w io.Writer, r *followedRound) {
 	}
 
 	r.showHead(w)
+
 	heights := map[uint64]int{}
 	for _, d := range r.Debts {
 		if d.State == client.Settled {
 			heights[d.Height]++
 		}
 	}
+
 	for _, height := range slices.Sorted(maps.Keys(heights)) {
 		fmt.Fprintf(w, "settled  %s in height %d\n", count(heights[height], "debt"), height)
 	}

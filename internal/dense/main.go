@@ -25,6 +25,7 @@ func main() {
 
 		for _, finding := range findings {
 			fmt.Println(finding)
+
 			failed = true
 		}
 	}

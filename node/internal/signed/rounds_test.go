@@ -157,6 +157,7 @@ func (c *committee) readMessage(sample, data []byte) (any, error) {
 // admit returns the reader of what any peer sends on the round topic, to a node at height 1.
 func (c *committee) admit(t *testing.T) func(_, data []byte) (any, error) {
 	t.Helper()
+
 	status := consensus.NewLatestStatus()
 	status.Publish(&consensus.Status{Opening: must(must(ledger.Load(c.file, &ledger.MemStore{})).Open(nil))})
 

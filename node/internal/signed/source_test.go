@@ -58,6 +58,7 @@ type source map[string]*structType
 
 func readSource(t *testing.T) source {
 	t.Helper()
+
 	src := source{}
 	err := filepath.WalkDir(root, func(file string, d fs.DirEntry, err error) error {
 		switch {

@@ -64,6 +64,7 @@ func stateForms(t *testing.T) []form {
 // snapshot returns the state after a first height, with an entry that has a deposit and a withdrawal request.
 func (c *committee) snapshot(t *testing.T) []byte {
 	t.Helper()
+
 	store := &ledger.MemStore{}
 	mint := c.file.Mints[0].Mint
 	opening := must(must(ledger.Load(c.file, store)).Open([]ledger.Event{

@@ -60,6 +60,7 @@ func (c *committee) standingForm(t *testing.T) form {
 		hashed: true,
 		read: func(_, data []byte) (any, error) {
 			answer.Store(&data)
+
 			standing, counted := peers.Standings(t.Context(), inst, c.file.Members[:1])[c.file.Members[0].Key]
 			if !counted {
 				return nil, errors.New("it is not counted")
@@ -94,6 +95,7 @@ func (c *committee) twinForm(t *testing.T) form {
 // greet sends a node a stranger's handshake with a twin, and returns when the node has dealt with it.
 func (c *committee) greet(t *testing.T, node *p2p.Host, twin []byte) {
 	t.Helper()
+
 	stranger := must(libp2p.New(libp2p.NoListenAddrs))
 	defer stranger.Close()
 

@@ -79,6 +79,7 @@ func exemption(name string) string {
 
 func (w *walk) check(t *testing.T, f form, sample []byte) {
 	t.Helper()
+
 	original, err := f.read(sample, sample)
 	if err != nil {
 		t.Errorf("%s: the true sample: got %v, want no error", f.name, err)
