@@ -560,6 +560,7 @@ test('a newcomer goes from the status page to a payment', bounded, async (t) => 
   await page.getByRole('link', { name: 'Try a payment' }).click()
   await page.waitForSelector('#checkout-amount:has-text("5")')
   await page.getByRole('button', { name: 'Practice wallet' }).click()
+  await page.waitForSelector('body[data-checkout=short]') // until the wallet has been read, the checkout counts as open
   await page.getByRole('button', { name: 'Get test money' }).click()
   await page.waitForSelector('body[data-checkout=open]')
   await page.waitForSelector('#signing', { state: 'hidden' }) // the node can see the deposit before the page does
