@@ -109,17 +109,17 @@ func (g *generator) drop() {
 func (g *generator) absence() {
 	at := g.between(0, g.span)
 	pace := g.s.Window + 2*time.Second
-	heights := time.Duration(2 + g.IntN(2))
+	heights := 2 + g.IntN(2)
 
 	g.s.Jumps = !g.oneIn(4)
 
 	for i := range heights {
-		g.add(Pay, at+i*pace, 0, g.IntN(fundedWallets))
+		g.add(Pay, at+time.Duration(i)*pace, 0, g.IntN(fundedWallets))
 	}
 
 	kind := pick(g.dice, Crash, PowerCut, Blind, Stale)
 	who, _ := g.absentee()
-	g.add(kind, at+g.between(0, time.Second), heights*pace+g.between(0, 2*time.Second), who)
+	g.add(kind, at+g.between(0, time.Second), time.Duration(heights)*pace+g.between(0, 2*time.Second), who)
 }
 
 // longHistory draws enough heights, and enough time after them, for nodes to prune the first. A node may need those.
@@ -135,8 +135,8 @@ func (g *generator) longHistory() {
 	g.s.Finality = min(g.s.Finality, 1)
 	pace := g.s.Window + 1600*time.Millisecond
 
-	for i := range time.Duration(heights) {
-		g.traffic(i * pace)
+	for i := range heights {
+		g.traffic(time.Duration(i) * pace)
 	}
 
 	end := max(heights*pace, spared+3*pace) + g.between(pruneEvery, 3*pruneEvery)
