@@ -112,7 +112,7 @@ func (d *driven) run(t *testing.T, beats int) {
 		}
 		d.net.beat(time.Second)
 	}
-	t.Fatalf("not at its end after %d beats: %s", beats, d.tally.String())
+	t.Fatalf("not at its end after %d beats: %s\n%q", beats, d.tally.String(), d.unfinished(t.Context()))
 }
 
 func TestEveryIntentIsFollowedToItsEnd(t *testing.T) {
@@ -208,7 +208,7 @@ func TestRateIsKept(t *testing.T) {
 func TestAnEndlessStreamForgets(t *testing.T) {
 	d := drive(t, -1)
 	d.window = 100
-	for range 12 {
+	for range 15 {
 		if _, err := d.step(t.Context()); err != nil {
 			t.Fatal(err)
 		}

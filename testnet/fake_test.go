@@ -245,7 +245,8 @@ func (f *fakeNetwork) beat(d time.Duration) {
 
 func (f *fakeNetwork) cancel(c *intent.Signed) {
 	for _, i := range f.known {
-		if i.state == client.Pending && i.s.From == c.From && i.s.Nonce == c.Nonce && i.s.Kind != intent.Cancel {
+		sameKey := i.s.From == c.From && i.s.Signer == nil // a session has nonces of its own
+		if i.state == client.Pending && sameKey && i.s.Nonce == c.Nonce && i.s.Kind != intent.Cancel {
 			i.state, i.code = client.Dropped, intent.Cancelled
 		}
 	}

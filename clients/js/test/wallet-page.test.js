@@ -909,6 +909,7 @@ test('behind the Caddyfile of the docs', bounded, async (t) => {
     await wallet.locator('dl a[href*="/round/"]').click();
     await wallet.locator('.drawing a >> visible=true').first().click();
     await Promise.all([wallet.waitForEvent('download'), wallet.getByRole('link', { name: /CSV/ }).click()]);
+    await status.getByRole('link', { name: 'all heights' }).click();
     await status.locator('#rounds a').first().click();
     await status.fill('.find input', payer.signer.address);
     await status.click('.find button');

@@ -63,8 +63,11 @@ func TestPageBeforeItsScript(t *testing.T) {
 		var out bytes.Buffer
 		v := leaf{network: &wire.Network{}, Status: &wire.Status{Voting: c.voting, Synced: c.synced},
 			Rounds: []wire.Round{one, many}}
-		if err := p.templates.ExecuteTemplate(&out, "index.html", &v); err != nil {
-			t.Fatal(err)
+		v.Health = &wire.Health{}
+		for _, name := range []string{"index.html", "rounds", "health"} {
+			if err := p.templates.ExecuteTemplate(&out, name, &v); err != nil {
+				t.Fatal(err)
+			}
 		}
 
 		for _, text := range []string{`class="more">` + c.more + `</p></div>`, `<td class="num one">1</td>`,
