@@ -2,6 +2,7 @@
 
 import hashlib
 from dataclasses import dataclass
+from operator import index
 from typing import Any
 
 from . import encoding as enc
@@ -82,7 +83,7 @@ def parse_network(source: str | bytes) -> NetworkFile:
     try:
         if f["version"] != 2:
             raise EncodingError(f"network file: version {f['version']} is unknown; use a newer release")
-        members = tuple(Member(m["name"], m["key"], m["vrf"], m["weight"]) for m in f["members"])
+        members = tuple(Member(m["name"], m["key"], m["vrf"], index(m["weight"])) for m in f["members"])
         parts = [b"paradox/network/2", enc.unbase58(f["program_id"], 32), bytes([len(members)])]
         parts += [enc.unbase58(m.key, 32) + m.weight.to_bytes(2, "little") for m in members]
         parts += [threshold(members).to_bytes(4, "little"), f["withdraw_delay"].to_bytes(8, "little"), f["drop_time"].to_bytes(8, "little")]
