@@ -14,9 +14,9 @@ import (
 // The disk has only the newest settled state, but a published status is read while later heights are merged.
 // So each state reads the disk through a version, which undoes the later writes.
 
-// keptVersions is for how many heights a state stays readable after its own. That is minutes on Solana, and it
-// bounds the memory that a forgotten status keeps alive.
-const keptVersions = 8
+// keptVersions is for how many heights a state stays readable after its own. That outlasts a slow page of a
+// history at two heights a second, and it bounds the memory that a forgotten status keeps alive.
+const keptVersions = 64
 
 // errOldVersion is the error of reading a state that is older than keptVersions.
 var errOldVersion = fmt.Errorf("%w: more than %d heights were merged during one read",
