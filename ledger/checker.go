@@ -40,6 +40,7 @@ type checker struct {
 	sessions     []liveSession
 	items        map[string]*itemState // nil: the item does not exist
 	inflated     map[intent.Key]bool   // by mint
+	prompt       promptSessions        // those that sign although the opening lacks them
 }
 
 type accountKey struct {
@@ -88,7 +89,7 @@ const maxPresized = 8192
 func newChecker(o *Opening, now int64, intents int) *checker {
 	n := min(intents, maxPresized)
 	return &checker{
-		o: o, now: now,
+		o: o, now: now, prompt: o.under.prompt,
 		keyIndex: make(map[intent.Key]uint32, n), keys: make([]intent.Key, 0, n),
 		accountIndex: make(map[accountKey]int32, n), accounts: make([]account, 0, n),
 		windowIndex: make(map[windowKey]int32, n/2), windows: make([]window, 0, n/2),
@@ -191,8 +192,10 @@ func (c *checker) session(wallet, signer uint32, mint intent.Key) int32 {
 			slot.Session, err = parseSession(key, v)
 			c.fail(err)
 			slot.ok = err == nil
-			slot.Used += c.o.under.spent[walletSession{c.keys[wallet], sessionID{c.keys[signer], mint}}]
+		} else {
+			slot.Session, slot.ok = c.prompt.find(c.keys[wallet], c.keys[signer], mint)
 		}
+		slot.Used += c.o.under.spent[walletSession{c.keys[wallet], sessionID{c.keys[signer], mint}}]
 
 		n = int32(len(c.sessions))
 		c.sessionIndex[k] = n
@@ -239,10 +242,11 @@ func (c *checker) checkAccess(i *intent.Intent, f *lookup) *intent.Error {
 	if e := c.checkEntries(i, f); e != nil {
 		return e
 	}
-	if i.Signer != nil {
+	if i.Signer != nil && c.prompt[keyPair{i.From, *i.Signer}] == nil {
 		return c.checkHasSession(i, *i.Signer, "signer")
 	}
-	if i.Kind == intent.Revoke {
+	// A batch cannot revoke a session that it opens. On top of a union, such a revoke passes and waits (rule 15).
+	if i.Kind == intent.Revoke && c.o.under.prompt[keyPair{i.From, *i.To}] == nil {
 		return c.checkHasSession(i, *i.To, "to")
 	}
 	return nil
@@ -388,6 +392,7 @@ func (c *checker) checkSession(i *intent.Intent, f *lookup) *intent.Error {
 func (c *checker) checkCancel(i *intent.Intent) *intent.Error {
 	list, err := c.o.sessionsOf(i.From, *i.Signer)
 	c.fail(err)
+	list = append(list, c.prompt[keyPair{i.From, *i.Signer}]...)
 	expired := true
 	for k := range list {
 		if list[k].Expires > c.now {

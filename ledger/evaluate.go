@@ -47,6 +47,9 @@ func newBatchEvaluation(o *Opening, now int64, seed *intent.Hash, ids []intent.I
 		lookups: make([]lookup, len(ids)), asks: make(map[intent.ID]int32), ranks: make(map[int32]intent.Hash),
 		refused: make([]*intent.Error, len(ids)), bought: make([]int32, len(ids)), sellerShort: make(map[int32]bool),
 	}
+	if seed == nil { // all of it must stand
+		ev.prompt = ev.promptSessions(intents)
+	}
 
 	fixed = make([]*intent.Error, len(ids))
 	for n, i := range intents {

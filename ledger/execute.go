@@ -108,7 +108,24 @@ func (ev *batchEvaluation) checkChanges() error {
 	if n, limit := ev.changes(), ev.o.file.Params.MaxWallets; n > limit {
 		return fmt.Errorf("%w: it changes %d entries and items of the vault, at most %d", ErrBatch, n, limit)
 	}
+	if n := ev.vaultAccounts(); n > network.MaxVaultAccounts {
+		return fmt.Errorf("%w: it changes %d pages and items, at most %d", ErrBatch, n, network.MaxVaultAccounts)
+	}
 	return nil
+}
+
+// page returns the page of an account's entry.
+func (a *account) page() entryRef { return entryRef{a.Mint, a.Number / PageEntries} }
+
+// vaultAccounts returns how many pages and items the outcome changes. It is never more than changes.
+func (ev *batchEvaluation) vaultAccounts() int {
+	pages := make(map[entryRef]bool)
+	for k := range ev.outcome.Deltas {
+		if a := &ev.accounts[ev.outcome.Deltas[k].Account]; !a.counted {
+			pages[a.page()] = true
+		}
+	}
+	return len(pages) + ev.deliveredItems()
 }
 
 // changes returns how many entries and items of the vault the outcome changes: what the settlement's chunks hold.
@@ -120,7 +137,11 @@ func (ev *batchEvaluation) changes() int {
 			n++
 		}
 	}
+	return n + ev.deliveredItems()
+}
 
+// deliveredItems returns how many items of the vault change hands.
+func (ev *batchEvaluation) deliveredItems() (n int) {
 	for k := range ev.outcome.Owners {
 		h := &ev.outcome.Owners[k]
 		if _, deposited := DepositedMint(ev.itemNames[h.Item]); deposited && h.Owner != h.Before {
@@ -311,7 +332,8 @@ func (ev *batchEvaluation) writeSession(w *writer, i *intent.Intent) error {
 		}
 		old = &s
 	}
-	w.putSession(i.From, old, &Session{Key: *i.To, Mint: *i.Mint, Max: i.MaxVolume, Expires: i.Expires, Actions: i.Actions})
+	opened := sessionOf(i)
+	w.putSession(i.From, old, &opened)
 	n := ev.window(ev.keyNumber(i.From), ev.keyNumber(*i.To))
 	ev.keepWindow(i, max(ev.windows[n].nonces.ForgetAt, i.Expires+ev.o.longestAge()))
 	return nil

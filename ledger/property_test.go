@@ -40,6 +40,7 @@ func newPlay(t *testing.T, r *rapid.T) *play {
 	f.Params.MaxItems = 3
 	f.FeeBps = []uint64{10, 2500}[rapid.IntRange(0, 1).Draw(r, "fee")]
 	f.Params.SettlerBps = []int64{0, 5000, 10_000}[rapid.IntRange(0, 2).Draw(r, "part of the settlers")]
+	f.Params.PromptSessions = int64(rapid.IntRange(0, 1).Draw(r, "prompt sessions"))
 	p := &play{world: newWorld(t, f), r: r}
 	for k := range 6 {
 		p.wallets = append(p.wallets, keyOf("wallet", k))

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // A Candidate is a pooled, verified intent and the location of its bytes.
@@ -208,8 +209,11 @@ func (s *selector) exceedsLimits(standing []int32) bool {
 	}
 	root := rootBase + rootBundle*len(bundles)
 	return len(standing) > s.params.MaxIntents || size+rootBundle*len(bundles) > s.params.MaxBatchBytes ||
-		root > s.o.rootLimit() || s.changes() > s.params.MaxDeltas
+		root > s.o.rootLimit() || s.changes() > s.params.MaxDeltas || s.vaultAccounts() > s.vaultRoom()
 }
+
+// vaultRoom returns how many pages and items a selection may change.
+func (s *selector) vaultRoom() int { return network.MaxVaultAccounts - s.o.under.vaultAccounts }
 
 // shrinkSteps is how many budgets of changing accounts are tried before the safe count. Each attempt nets once more.
 const shrinkSteps = 3
@@ -256,6 +260,7 @@ func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []in
 	var set []int32
 	size, root := rootBase, rootBase
 	touched, bundles, items := make(map[int32]bool), make(map[CID]bool), 0
+	pages := make(map[entryRef]bool)
 	for _, n := range standing {
 		if s.intents[n].Kind == intent.Ask {
 			continue // taken with its buy
@@ -266,6 +271,16 @@ func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []in
 		}
 
 		accounts := s.touchedAccounts(n)
+		var newPages []entryRef
+		for _, a := range accounts {
+			if p := s.accounts[a].page(); !pages[p] && !slices.Contains(newPages, p) {
+				newPages = append(newPages, p)
+			}
+		}
+		if len(pages)+len(newPages)+items+s.deliveries(n) > s.vaultRoom() {
+			continue
+		}
+
 		if counts != nil {
 			accounts = slices.DeleteFunc(accounts, func(a int32) bool { return !counts[a] })
 		}
@@ -291,6 +306,9 @@ func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []in
 		size, root, items = size+bytes, root+links*rootBundle, items+s.deliveries(n)
 		for _, a := range accounts {
 			touched[a] = true
+		}
+		for _, p := range newPages {
+			pages[p] = true
 		}
 		for _, u := range unit {
 			bundles[s.pool[u].Bundle] = true

@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // A Union is the slices of a height so far. Their intents together pass every check of a batch, at
@@ -294,12 +295,13 @@ func (u *Union) Full() bool { return u.reaches(7, 8) }
 func (u *Union) reaches(parts, of int) bool {
 	e, p := &u.effects, &u.opening.file.Params
 	return e.intents*of >= p.MaxIntents*parts || e.bytes*of >= p.MaxBatchBytes*parts ||
-		e.rootBytes*of >= MaxRootBytes*parts || e.changes*of >= p.MaxWallets*parts
+		e.rootBytes*of >= MaxRootBytes*parts || e.changes*of >= p.MaxWallets*parts ||
+		e.vaultAccounts*of >= network.MaxVaultAccounts*parts
 }
 
 // AwaitsHeight reports whether a wallet waits for the next height: the union opens or revokes a session
 // or issues an item, which count from then on, or holds nonces of a key whose window is nearly used up.
 func (u *Union) AwaitsHeight() bool {
 	e := &u.effects
-	return len(e.opened) > 0 || len(e.revoked) > 0 || len(e.issued) > 0 || e.lastNonces
+	return e.lateSession || len(e.revoked) > 0 || len(e.issued) > 0 || e.lastNonces
 }

@@ -22,8 +22,8 @@ type walletSession struct {
 
 // effects are what the intents of a union do. The zero value is that of an empty union.
 type effects struct {
-	// intents, bytes, rootBytes and changes count against the limits of the batch.
-	intents, bytes, rootBytes, changes int
+	// These count against the limits of the batch.
+	intents, bytes, rootBytes, changes, vaultAccounts int
 
 	// deltas has the accounts that change, by wallet and mint.
 	deltas map[keyPair]netting.Int128
@@ -43,12 +43,15 @@ type effects struct {
 	// opened and revoked have the keys that gain and lose sessions, and opening the wallets of opened.
 	opened, revoked map[keyPair]bool
 	opening         map[intent.Key]bool
+	// prompt has the opened sessions that sign at once, and lateSession is true if there is another.
+	prompt      promptSessions
+	lateSession bool
 }
 
 // effects returns the effects of an evaluation of which everything stands. It consumes the evaluation.
 func (ev *batchEvaluation) effects() effects {
 	e := effects{
-		intents: len(ev.intents), changes: ev.changes(),
+		intents: len(ev.intents), changes: ev.changes(), vaultAccounts: ev.vaultAccounts(), prompt: ev.prompt,
 		deltas: make(map[keyPair]netting.Int128, len(ev.outcome.Deltas)),
 		nonces: make(map[keyPair]*Nonces, len(ev.windows)), spent: map[walletSession]uint64{},
 		owners: map[string]intent.Key{}, moves: map[string]int{},
@@ -91,6 +94,8 @@ func (e *effects) add(ev *batchEvaluation, n int32) {
 		e.issues[i.From]++
 	case i.Kind == intent.Session:
 		e.opened[keyPair{i.From, *i.To}], e.opening[i.From] = true, true
+		_, prompt := e.prompt.find(i.From, *i.To, *i.Mint)
+		e.lateSession = e.lateSession || !prompt
 	case i.Kind == intent.Revoke:
 		e.revoked[keyPair{i.From, *i.To}] = true
 	}

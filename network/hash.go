@@ -91,6 +91,8 @@ type (
 
 		SettlerBps int64 `cbor:"settler_bps,omitempty"`
 		Slice      int64 `cbor:"slice_ms,omitempty"`
+
+		PromptSessions int64 `cbor:"prompt_sessions,omitempty"`
 	}
 )
 

@@ -10,8 +10,13 @@ const (
 	MaxBatchBytes = 32 << 20
 	// MinBatchBytes leaves room for a root and one list with one intent.
 	MinBatchBytes = 4 << 10
-	// MaxWallets lets the chunks of a height settle long before the drop time.
+	// MaxWallets is the default of max_wallets, and the largest value that every release accepts.
 	MaxWallets = 3_000
+	// MaxWalletsLimit is the largest value of max_wallets. With MaxVaultAccounts it keeps a settlement below the
+	// vault's 1,024 chunks.
+	MaxWalletsLimit = 60_000
+	// MaxVaultAccounts bounds the pages and items of the vault that a height changes.
+	MaxVaultAccounts = 3_000
 	// MaxItems bounds what one issuer may add to the state for the rent of a single entry.
 	MaxItems = 1 << 20
 	// MaxMillis bounds every duration: a network that does nothing for an hour has stopped.
@@ -77,9 +82,10 @@ func (p *Params) Validate() error {
 		{"params.view_timeout_ms", p.ViewTimeout, 1, MaxMillis},
 		{"params.view_timeout_max_ms", p.ViewTimeoutMax, 1, MaxMillis},
 		{"params.takeover_delay_ms", p.TakeoverDelay, 1, MaxMillis},
-		{"params.max_wallets", int64(p.MaxWallets), 2, MaxWallets},
+		{"params.max_wallets", int64(p.MaxWallets), 2, MaxWalletsLimit},
 		{"params.max_items", int64(p.MaxItems), 1, MaxItems},
 		{"params.settler_bps", p.SettlerBps, 0, MaxFeeBps},
+		{"params.prompt_sessions", p.PromptSessions, 0, min(p.Slice, 1)},
 	} {
 		if err := checkRange(b.field, b.value, b.least, b.most); err != nil {
 			return err

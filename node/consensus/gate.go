@@ -48,4 +48,14 @@ func (g windowGate) Funded(w intent.Key) bool {
 	return g.gate.Funded(w) || union != nil && slices.ContainsFunc(g.File().Mints, paid)
 }
 
+// AdmitCheap also counts the sessions that the union opens.
+func (g windowGate) AdmitCheap(i *intent.Intent) error {
+	return g.status.Status().Union.Admitting(g.Opening, i).AdmitCheap(i)
+}
+
+// Admit also counts the sessions that the union opens.
+func (g windowGate) Admit(i *intent.Intent, now int64, asks ledger.AskLookup) error {
+	return g.status.Status().Union.Admitting(g.Opening, i).Admit(i, now, asks)
+}
+
 var _ mempool.Gate = windowGate{}
