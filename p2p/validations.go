@@ -3,6 +3,7 @@ package p2p
 import (
 	"slices"
 	"sync"
+	"time"
 
 	pubsub "github.com/libp2p/go-libp2p-pubsub"
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
@@ -107,3 +108,5 @@ func (validationTracer) RecvRPC(*pubsub.RPC)                      {}
 func (validationTracer) SendRPC(*pubsub.RPC, peer.ID)             {}
 func (validationTracer) DropRPC(*pubsub.RPC, peer.ID)             {}
 func (validationTracer) UndeliverableMessage(*pubsub.Message)     {}
+
+func (validationTracer) SendRPCCompleted(*pubsub.RPC, peer.ID, time.Duration) {}
