@@ -35,6 +35,9 @@ type draftFlags struct {
 
 	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 30s." placeholder:"TIME"`
 
+	PromptSessions bool `help:"With a window: a session signs as soon as it is confirmed. Needs release 0.5.0."`
+	MaxWallets     int  `help:"Balances per height, up to 60000; default: 3000. More need release 0.5.0." placeholder:"N"`
+
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
 	DropTime      delayFlag `help:"Time or slots before a stuck height's rollback; default: 30m." placeholder:"TIME"`
 
@@ -56,6 +59,7 @@ func (n draftFlags) options(a *app) ceremony.Options {
 		WithdrawDelay: n.WithdrawDelay.duration(a, "--withdraw-delay", network.Version1Slot),
 		DropTime:      n.DropTime.duration(a, "--drop-time", network.Version1Slot),
 		Gap:           n.Gap, CutMargin: n.CutMargin, MinIntents: n.MinIntents, MaxIntents: n.MaxIntents, TickSeconds: n.Tick,
+		PromptSessions: n.PromptSessions, MaxWallets: n.MaxWallets,
 		Window: n.Window, Now: a.now(), Note: a.note,
 	}
 }
@@ -102,6 +106,9 @@ func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
 	a.note("%s\n", ceremony.Tolerance(f.Members))
 	if f.Params.Slice > 0 {
 		a.note("with a window, %s\n", ceremony.Pause)
+	}
+	if releases := ceremony.Releases(f); releases != "" {
+		a.note("%s\n", releases)
 	}
 
 	view := map[string]any{"name": f.Name, "hash": f.Hash().String(), "file": n.Out, "draft": len(f.Members) == 0}

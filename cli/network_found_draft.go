@@ -77,7 +77,60 @@ func (n *networkFoundCmd) interview(ctx context.Context, me *participant, founde
 	if n.Cluster == "" && template.Cluster != (intent.Hash{}) {
 		n.Cluster = template.Cluster.String()
 	}
-	return n.takeNumbers(cmp.Or(number, strconv.Itoa(founders)), window, fee)
+
+	founders, err := n.takeNumbers(cmp.Or(number, strconv.Itoa(founders)), window, fee)
+	if err != nil || !all {
+		return founders, err
+	}
+	if err := n.askForSessions(ctx, me, template.Params); err != nil {
+		return 0, err
+	}
+	return founders, n.askForMaxWallets(ctx, me, template.Params)
+}
+
+// askForSessions offers prompt sessions to a network with a window.
+func (n *networkFoundCmd) askForSessions(ctx context.Context, me *participant, template network.Params) error {
+	hasWindow := n.Window != 0 || template.Slice != 0
+	if !hasWindow || n.PromptSessions || template.PromptSessions != 0 {
+		return nil
+	}
+
+	var answer string
+
+	const question = "Sessions that sign as soon as they are confirmed, yes or no; yes needs release 0.5.0 [no]"
+	if err := me.askFor(ctx, &answer, question); err != nil {
+		return err
+	}
+
+	switch strings.ToLower(answer) {
+	case "y", "yes":
+		n.PromptSessions = true
+	case "", "n", "no":
+	default:
+		return badInput("the answer about sessions is %q; it must be yes or no", answer)
+	}
+	return nil
+}
+
+// askForMaxWallets offers larger heights.
+func (n *networkFoundCmd) askForMaxWallets(ctx context.Context, me *participant, template network.Params) (err error) {
+	if n.MaxWallets != 0 {
+		return nil
+	}
+
+	var answer string
+
+	question := fmt.Sprintf("The balances that a height may change; more than %d need release 0.5.0 [%d]",
+		network.MaxWallets, cmp.Or(template.MaxWallets, network.MaxWallets))
+	if err := me.askFor(ctx, &answer, question); err != nil || answer == "" {
+		return err
+	}
+
+	n.MaxWallets, err = strconv.Atoi(answer)
+	if err != nil {
+		return badInput("the number of balances is %q; it must be a whole number, such as 20000", answer)
+	}
+	return nil
 }
 
 // takeNumbers parses the answers that are numbers. window and fee may be empty.

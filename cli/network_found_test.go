@@ -128,7 +128,8 @@ func TestFourFoundersRunAfterTenCommands(t *testing.T) {
 
 	for _, step := range [][2]string{
 		{"network's name", "garden"}, {"The token", "TUSD"}, {"number of founders", ""}, {"The window", "2s"},
-		{"The fee", "25"}, {"Your name", "alice"}, {"others reach your node", freeAddress(t)},
+		{"The fee", "25"}, {"Sessions that sign", "yes"}, {"The balances", "20000"},
+		{"Your name", "alice"}, {"others reach your node", freeAddress(t)},
 	} {
 		alice.answers(step[0], step[1])
 	}
@@ -150,6 +151,12 @@ func TestFourFoundersRunAfterTenCommands(t *testing.T) {
 		if got := codeLine.FindStringSubmatch(shown)[1]; got != want || !strings.Contains(shown, "25/10000") {
 			t.Errorf("%s: got\n%s\nwant the fee, and the code %s", name, shown, want)
 		}
+		for _, line := range []string{"20000 entries", "sign as soon as they are confirmed", "0.5.0 or later"} {
+			if !strings.Contains(shown, line) {
+				t.Errorf("%s: got\n%s\nwant %q", name, shown, line)
+			}
+		}
+
 		founder.answers("Compare the code", "y")
 	}
 

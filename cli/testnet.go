@@ -38,7 +38,7 @@ type testnetCmd struct {
 type testnetUpCmd struct {
 	Home        string  `help:"Its directory, to continue it later; default: a temporary one." placeholder:"DIR"`
 	Chain       string  `enum:",localnet,svm,validator" default:"" help:"What it settles on: localnet, a model of Solana in this process and the default; svm, a real Solana virtual machine (needs Node; run it in the repository); or validator, a real validator (needs solana-test-validator)." placeholder:"CHAIN"`
-	Pace        string  `enum:",quick,alpenglow,towerbft" default:"" help:"Slots and finality of the chain: quick (40 ms, 2 slots; the default), or those of Solana: alpenglow (300 ms, 1 slot) since October 2026, towerbft (400 ms, 32 slots) before." placeholder:"PACE"`
+	Pace        string  `enum:",quick,solana,alpenglow,towerbft" default:"" help:"Slots and finality of the chain: quick (40 ms, 2 slots; the default), solana (200 ms, 1 slot, as on mainnet), alpenglow (300 ms, 1 slot) or towerbft (400 ms, 32 slots)." placeholder:"PACE"` //nolint:lll // A tag cannot be wrapped.
 	SVMDir      string  `type:"path" help:"The SVM server; default: the nearest program/svm." placeholder:"DIR"`
 	Validator   string  `type:"path" help:"The program solana-test-validator, for --chain validator; default: that of make validator, or the one in the PATH." placeholder:"FILE"`
 	Members     *int    `help:"Number of voting nodes; default: 4." placeholder:"N"`
@@ -49,6 +49,9 @@ type testnetUpCmd struct {
 	IntentsFile string  `type:"path" help:"Intents of your own, one JSON object per line, instead of generated ones; docs/testnet.md has the format." placeholder:"FILE"`
 
 	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 5s." placeholder:"TIME"`
+
+	PromptSessions bool `help:"With --window: a session signs as soon as it is confirmed."`
+	MaxWallets     int  `help:"Balances that a height may change, up to 60000; default: 3000." placeholder:"N"`
 
 	FoundingParams bool `help:"Use the parameters that network create proposes, instead of the shorter local ones."`
 
@@ -83,6 +86,8 @@ func (t testnetUpCmd) Run(ctx context.Context, a *app, k *kong.Context) error {
 	sum, err := testnet.Up(ctx, testnet.Options{
 		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator, Members: members, Observers: t.Observers, Intents: t.Intents, Rate: t.Rate, Seed: t.Seed,
 		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN, Public: public,
+		PromptSessions: t.PromptSessions, MaxWallets: t.MaxWallets,
+
 		FoundingParams: t.FoundingParams,
 		WithdrawDelay:  t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
 		DropTime:       t.DropTime.duration(a, "--drop-time", testnetSlot),

@@ -15,10 +15,17 @@ func TestABlockhashLastsAMinuteAtEachPace(t *testing.T) {
 	}
 }
 
+func TestABlockhashLastsHalfAMinuteAtSolanasPace(t *testing.T) {
+	c := Solana.chainConfig("", "")
+	if got := time.Duration(c.HashSlots) * c.SlotTime; got != 30*time.Second || c.SlotTime != 200*time.Millisecond {
+		t.Errorf("got %s in slots of %s, want 30s in slots of 200ms", got, c.SlotTime)
+	}
+}
+
 // The chains in which this program sets the pace run at each of them.
 func TestEachPaceOnModelAndVM(t *testing.T) {
 	for _, on := range []Chain{Model, SVM} {
-		for _, p := range []Pace{Quick, Alpenglow, TowerBFT} {
+		for _, p := range []Pace{Quick, Solana, Alpenglow, TowerBFT} {
 			if err := (&Options{Chain: on, Pace: p}).Validate(); err != nil {
 				t.Errorf("%s at the pace %s: got %v, want no error", on, p, err)
 			}

@@ -1,6 +1,9 @@
 package testnet
 
 import (
+	"cmp"
+	"fmt"
+
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -23,13 +26,26 @@ func (s *settings) params(measured *inspect.Pace) network.Params {
 	}
 
 	p.Tick = min(tick.Milliseconds(), p.MaxWait)
+	p.MaxWallets = cmp.Or(s.maxWallets, p.MaxWallets)
+	if s.promptSessions {
+		p.PromptSessions = 1
+	}
 	return p
 }
 
-// checkFoundedParams reports a request for the parameters of founding when the testnet to be continued has the
-// local ones.
+// checkMaxWallets reports a number of balances that a network file cannot have, before anything is founded.
+func (o *Options) checkMaxWallets() error {
+	if o.MaxWallets == 0 || (o.MaxWallets >= 2 && o.MaxWallets <= network.MaxWalletsLimit) {
+		return nil
+	}
+
+	problem := fmt.Sprintf("%d is not 2 to %d", o.MaxWallets, network.MaxWalletsLimit)
+	return &OptionError{"--max-wallets", problem, "try 20000"}
+}
+
+// checkFoundedParams reports a request for parameters that the testnet to be continued does not have.
 func (r *running) checkFoundedParams() error {
-	if !r.o.FoundingParams {
+	if !r.o.FoundingParams && !r.o.PromptSessions && r.o.MaxWallets == 0 {
 		return nil
 	}
 
@@ -38,10 +54,17 @@ func (r *running) checkFoundedParams() error {
 		return err
 	}
 
+	const remedy = "leave the flag out, or take another --home"
+
 	// Neither the pace nor a window changes the timeout of a view.
-	if f.Params.ViewTimeout == network.LocalParams().ViewTimeout {
-		return &OptionError{"--founding-params", "this testnet was founded with the local parameters",
-			"leave the flag out, or take another --home"}
+	switch p := f.Params; {
+	case r.o.FoundingParams && p.ViewTimeout == network.LocalParams().ViewTimeout:
+		return &OptionError{"--founding-params", "this testnet was founded with the local parameters", remedy}
+	case r.o.PromptSessions && p.PromptSessions == 0:
+		return &OptionError{"--prompt-sessions", "this testnet was founded without them", remedy}
+	case r.o.MaxWallets != 0 && r.o.MaxWallets != p.MaxWallets:
+		problem := fmt.Sprintf("%d, but this testnet was founded with %d", r.o.MaxWallets, p.MaxWallets)
+		return &OptionError{"--max-wallets", problem, remedy}
 	}
 	return nil
 }

@@ -53,3 +53,33 @@ func TestFoundingParamsAreRefusedForATestnetWithLocalOnes(t *testing.T) {
 		}
 	}
 }
+
+func TestATestnetKeepsItsSessionsAndBalances(t *testing.T) {
+	home, f := planned(t, Options{Window: 5 * time.Second, PromptSessions: true, MaxWallets: 20_000})
+	if p := f.Params; p.PromptSessions != 1 || p.MaxWallets != 20_000 {
+		t.Fatalf("got %+v, want prompt sessions and 20000 balances", p)
+	}
+
+	plain, _ := planned(t, Options{})
+	for _, c := range []struct {
+		home    string
+		options Options
+		refused string
+	}{
+		{home, Options{}, ""},
+		{home, Options{PromptSessions: true, MaxWallets: 20_000}, ""},
+		{home, Options{MaxWallets: 3000}, "--max-wallets"},
+		{plain, Options{PromptSessions: true}, "--prompt-sessions"},
+	} {
+		c.options.Observers = -1
+		r := &running{home: c.home, o: c.options, settings: &settings{Founded: true}}
+
+		refusal := new(OptionError)
+		if err := r.plan(t.Context()); err != nil && !errors.As(err, &refusal) {
+			t.Fatal(err)
+		}
+		if refusal.Flag != c.refused {
+			t.Errorf("%+v: got a refusal of %q, want of %q", c.options, refusal.Flag, c.refused)
+		}
+	}
+}

@@ -48,6 +48,9 @@ type settings struct {
 	window time.Duration
 	// foundingParams is Options.FoundingParams of a network that is being founded.
 	foundingParams bool
+	// maxWallets and promptSessions are the options of a network that is being founded.
+	maxWallets     int
+	promptSessions bool
 }
 
 // gap is the gap that the network needs at the chain's pace.

@@ -50,6 +50,12 @@ type Options struct {
 	// default delays grow to five windows. With 0, a new network has no window.
 	Window time.Duration
 
+	// PromptSessions lets a session of a new network sign in the height that opens it. It needs a Window.
+	PromptSessions bool
+
+	// MaxWallets is the number of balances that a height of a new network may change. 0 means network.MaxWallets.
+	MaxWallets int
+
 	// FoundingParams gives a new network the parameters that `network create` proposes at its pace,
 	// instead of the shorter local ones.
 	FoundingParams bool
@@ -130,16 +136,16 @@ func (o *Options) Validate() error {
 	case o.Chain != "" && o.Chain != Model && o.Chain != SVM && o.Chain != Validator:
 		return &OptionError{"--chain", fmt.Sprintf("%q is not a valid chain", string(o.Chain)),
 			"localnet is the model of Solana, svm a Solana VM with the vault program, validator a real validator"}
-	case o.Pace != "" && o.Pace != Quick && o.Pace != Alpenglow && o.Pace != TowerBFT:
+	case o.Pace != "" && o.Pace != Quick && !o.Pace.isCluster():
 		return &OptionError{"--pace", fmt.Sprintf("%q is not a valid pace", string(o.Pace)),
-			"use quick, alpenglow or towerbft"}
+			"use quick, solana, alpenglow or towerbft"}
 	case o.Pace == Quick && o.Chain == Validator:
 		return &OptionError{"--pace", "quick is not for a validator, which has Solana's own", "use alpenglow or towerbft"}
 	case o.Rate != 0 && !(o.Rate >= minRate && o.Rate <= maxRate): // written this way, it also rejects NaN
 		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)),
 			"give the number of intents per second; 0 is as fast as it goes"}
 	}
-	return cmp.Or(o.checkWindow(), o.checkPublic(), o.checkIntents())
+	return cmp.Or(o.checkWindow(), o.checkMaxWallets(), o.checkPublic(), o.checkIntents())
 }
 
 // checkIntents reads the intents file as a run would, so that mistakes are reported before a network is founded.
@@ -328,6 +334,9 @@ func (r *running) plan(ctx context.Context) (err error) {
 		}
 		return nil
 	}
+	if r.o.PromptSessions && r.o.Window == 0 {
+		return &OptionError{"--prompt-sessions", "it needs a window", "add --window 5s"}
+	}
 	if members == 0 {
 		members = DefaultMembers
 	}
@@ -349,6 +358,8 @@ func (r *running) plan(ctx context.Context) (err error) {
 	r.settings.delay, r.settings.drop = uint64(r.o.WithdrawDelay/time.Second), uint64(r.o.DropTime/time.Second)
 	r.settings.window = r.o.Window
 	r.settings.foundingParams = r.o.FoundingParams
+	r.settings.maxWallets = r.o.MaxWallets
+	r.settings.promptSessions = r.o.PromptSessions
 	return nil
 }
 

@@ -86,7 +86,7 @@ func (r *running) validatorArguments(ctx context.Context, dir string, programs m
 		"--ledger", filepath.Join(dir, "ledger"), "--rpc-port", port, "--faucet-port", strconv.Itoa(faucet[0]), "--bind-address", "127.0.0.1",
 		"--limit-ledger-size", strconv.Itoa(validatorShreds), "--quiet",
 	}
-	if r.settings.Pace == Alpenglow {
+	if r.settings.Pace == Solana || r.settings.Pace == Alpenglow {
 		args = append(args, "--alpenglow")
 	}
 	for id, file := range programs {

@@ -44,6 +44,11 @@ type Options struct {
 	// too, unless TickSeconds does.
 	Window time.Duration
 
+	// PromptSessions lets a session sign in the height that opens it. It needs a window.
+	PromptSessions bool
+	// MaxWallets is the number of balances that a height may change.
+	MaxWallets int
+
 	// Now is the time of the founding, and Note receives remarks for people.
 	Now  time.Time
 	Note func(format string, args ...any)
@@ -74,6 +79,9 @@ func (o *Options) Draft() (*network.File, error) {
 	}
 
 	o.applyNumbers(f)
+	if err := cmp.Or(o.applySessions(f), o.applyMaxWallets(f)); err != nil {
+		return nil, err
+	}
 	return f, f.ValidateDraft()
 }
 

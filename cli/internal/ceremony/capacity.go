@@ -1,0 +1,63 @@
+package ceremony
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/chain/vault/model"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/timetext"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// This file has the two parameters that releases before 0.5.0 refuse.
+
+// largeDropTime is the least drop time in seconds with more than network.MaxWallets balances. Such a height takes
+// up to 84 transactions, and anyone can roll it back if a congested cluster has not executed them by then.
+const largeDropTime = 600
+
+func (o *Options) applySessions(f *network.File) error {
+	if !o.PromptSessions {
+		return nil
+	}
+	if f.Params.Slice == 0 {
+		return errors.New("--prompt-sessions needs a window; add one, such as --window 30s")
+	}
+
+	f.Params.PromptSessions = 1
+	return nil
+}
+
+func (o *Options) applyMaxWallets(f *network.File) error {
+	if o.MaxWallets < 0 || o.MaxWallets == 1 || o.MaxWallets > network.MaxWalletsLimit {
+		return fmt.Errorf("--max-wallets is %d; it must be 2 to %d", o.MaxWallets, network.MaxWalletsLimit)
+	}
+
+	f.Params.MaxWallets = cmp.Or(o.MaxWallets, f.Params.MaxWallets)
+
+	onModel := f.CodeHash == intent.Hash(model.CodeHash())
+	if f.Params.MaxWallets <= network.MaxWallets || f.DropTime >= largeDropTime || onModel {
+		return nil
+	}
+	return fmt.Errorf("a height of %d balances may not settle within the drop time of %s; "+
+		"give a --drop-time of at least %s, or --max-wallets %d",
+		f.Params.MaxWallets, timetext.Seconds(f.DropTime), timetext.Seconds(largeDropTime), network.MaxWallets)
+}
+
+// Releases says which releases can join a network that 0.4.0 refuses. For other networks it returns "".
+func Releases(f *network.File) string {
+	var reasons []string
+	if f.Params.PromptSessions != 0 {
+		reasons = append(reasons, "prompt sessions")
+	}
+	if f.Params.MaxWallets > network.MaxWallets {
+		reasons = append(reasons, fmt.Sprintf("more than %d balances per height", network.MaxWallets))
+	}
+
+	if len(reasons) == 0 {
+		return ""
+	}
+	return "with " + strings.Join(reasons, " and ") + ", only nodes and clients of 0.5.0 or later can join"
+}

@@ -1,0 +1,70 @@
+package ceremony
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/chain/vault/model"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+func draftWith(o Options) (*network.File, error) {
+	key := func(b byte) string { return intent.Key{b}.String() }
+
+	o.Name = "game"
+	o.Cluster = "devnet"
+	o.ProgramID = key(1)
+	o.FeeOwner = key(2)
+	o.Mints = []string{"USD:" + key(3) + ":6"}
+	o.Now = time.Unix(1_800_000_000, 0)
+	return o.Draft()
+}
+
+func TestADraftSaysWhichReleasesCanJoin(t *testing.T) {
+	const window = 30 * time.Second
+
+	for _, c := range []struct {
+		options Options
+		want    string
+	}{
+		{Options{}, ""},
+		{Options{Window: window, MaxWallets: 3000}, ""},
+		{Options{Window: window, PromptSessions: true}, "with prompt sessions, only"},
+		{Options{MaxWallets: 3001}, "with more than 3000 balances per height, only"},
+		{Options{MaxWallets: 60_000, DropTime: 10 * time.Minute}, "with more than 3000"},
+	} {
+		f, err := draftWith(c.options)
+		if err != nil {
+			t.Fatalf("%+v: got %v, want a draft", c.options, err)
+		}
+		if got := Releases(f); !strings.HasPrefix(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%+v: got %q, want %q", c.options, got, c.want)
+		}
+	}
+}
+
+func TestADraftRefusesWhatCannotWork(t *testing.T) {
+	for want, o := range map[string]Options{
+		"needs a window":          {PromptSessions: true},
+		"--max-wallets is 60001":  {MaxWallets: 60_001},
+		"--max-wallets is -1":     {MaxWallets: -1},
+		"--drop-time of at least": {MaxWallets: 3001, DropTime: 599 * time.Second},
+	} {
+		if _, err := draftWith(o); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%+v: got %v, want an error with %q", o, err, want)
+		}
+	}
+}
+
+func TestAShortDropTimeIsAcceptedForSmallHeightsAndOnTheModel(t *testing.T) {
+	for _, o := range []Options{
+		{DropTime: time.Minute},
+		{DropTime: time.Minute, MaxWallets: 20_000, CodeHash: intent.Hash(model.CodeHash()).String()},
+	} {
+		if _, err := draftWith(o); err != nil {
+			t.Errorf("%+v: got %v, want a draft", o, err)
+		}
+	}
+}
