@@ -6,7 +6,9 @@
 package routine
 
 import (
+	"fmt"
 	"iter"
+	"runtime/debug"
 	"slices"
 	"time"
 )
@@ -141,11 +143,20 @@ func (m *Machine) reached(t time.Time) bool { return !t.IsZero() && !m.now.Befor
 func (m *Machine) spawn(run func()) {
 	t := &task{ready: func() bool { return true }}
 	t.resume, _ = iter.Pull(func(yield func(struct{}) bool) { // It needs no stop: a driver steps until Done.
+		defer keepStack()
+
 		t.yield = yield
 
 		run()
 	})
 	m.tasks = append(m.tasks, t)
+}
+
+// keepStack adds a routine's stack to its panic, which iter.Pull raises again on the stack of Step.
+func keepStack() {
+	if cause := recover(); cause != nil {
+		panic(fmt.Sprintf("%v\n\nroutine: %s", cause, debug.Stack()))
+	}
 }
 
 // wait suspends the current routine. The scope can be nil, and the time zero.

@@ -3,9 +3,11 @@ package routine_test
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"reflect"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -82,6 +84,21 @@ func TestAPartialAnswerGetsItsReplyAfterAWriteThatOutlastsAStop(t *testing.T) {
 	check(t, m.Step(routine.Input{Now: at(2).Now, Stop: true}), routine.Output{})
 	check(t, m.Step(at(3, routine.Answer{ID: 2, Err: io.ErrShortWrite})),
 		routine.Output{Replies: []routine.Reply{{ID: 1, Err: io.ErrShortWrite}}, Cancelled: []uint64{1}, Done: true})
+}
+
+func brokenRoutine(*routine.Scope) { panic("broken") }
+
+func TestAPanicNamesThePlaceInItsRoutine(t *testing.T) {
+	defer func() {
+		if got := fmt.Sprint(recover()); !strings.HasPrefix(got, "broken") || !strings.Contains(got, "brokenRoutine") {
+			t.Errorf("got the panic %q, want its cause and brokenRoutine", got)
+		}
+	}()
+
+	var m routine.Machine
+
+	m.Start(brokenRoutine)
+	m.Step(at(0))
 }
 
 func TestAThrottleAdmitsABurstAndThenKeepsItsPace(t *testing.T) {

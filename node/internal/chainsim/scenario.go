@@ -24,13 +24,14 @@ const (
 	Dissent      = "endpoint that is named as contradicted"
 	SetAside     = "transaction that was set aside"
 	WatcherError = "watcher that reports an error"
+	Obscured     = "settling transaction that no endpoint can show"
 )
 
 // Situations returns the keys of Result.Reached.
 func Situations() []string {
 	all := []string{
 		Backfill, SettledLong, Undone, RaisedBid, Crash, LostDisk, DamagedLog, FailingDisk, Flood, Strangers,
-		Crowd, Dissent, SetAside, WatcherError,
+		Crowd, Dissent, SetAside, WatcherError, Obscured,
 	}
 	for _, f := range slices.Concat(mishaps(), liesToWatchers(), liesToSettlers()) {
 		all = append(all, string(f))
@@ -52,6 +53,8 @@ func (w *world) drawActs() {
 	if w.oneIn(4) {
 		w.drawBacklog()
 	}
+
+	w.obscures = w.oneIn(4)
 
 	if w.file.Params.Slice != 0 && w.oneIn(10) { // The bid rises once a transaction has expired.
 		w.Reach(Crowd)
@@ -86,6 +89,20 @@ func (w *world) drawBacklog() {
 			n.start()
 		})
 	}
+}
+
+// obscure can make a settler's transaction unreadable for a while. The events of others pass it meanwhile.
+func (w *world) obscure(t *Transaction) {
+	if !w.obscures || w.now >= w.span || !w.oneIn(2) {
+		return
+	}
+
+	c := w.cluster
+	w.Reach(Obscured)
+	w.waiting = append(w.waiting, c.Addr.Deposit(c.Payer, c.Tokens, c.mint, payee, 1))
+
+	t.unreadable = true
+	w.After(w.between(0, w.span-w.now), func() { t.unreadable = false })
 }
 
 // drawFault draws what happens to an endpoint. One of each node never lies, and works once the faults have ended. The

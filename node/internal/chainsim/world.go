@@ -55,6 +55,8 @@ type world struct {
 	span, busy time.Duration
 	// crowd is until when only transactions with raised bids get into blocks.
 	crowd time.Duration
+	// obscures is set if no endpoint can show some transactions of settlers until the faults end.
+	obscures bool
 
 	file    *network.File
 	member  solana.PrivateKey
@@ -167,6 +169,7 @@ func (w *world) tick() {
 		// The others wait for a later leader, and can come out of order.
 		if !w.oneIn(8) && (w.now >= w.crowd || t.isRaised()) {
 			run()
+			w.obscure(t)
 		}
 	})
 	c.EndBlock(w.finality)
