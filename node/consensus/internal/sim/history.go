@@ -100,5 +100,9 @@ func (p *process) stage(peer *process, check func(*ledger.State) error) (*snapsh
 
 	p.w.reach(NewerState)
 
+	if p.w.now < p.w.end+fuseTime && p.w.oneIn(2) { // taking a state has several writes
+		p.crashSoon(Act{Kind: pick(p.w.dice, Crash, PowerCut), At: p.w.now, For: fuseTime})
+	}
+
 	return staged, nil
 }

@@ -49,6 +49,8 @@ type observed struct {
 	// height has the height and the generation of its last round.
 	height ledger.Instance
 	rejoin rejoin
+	// restored is set once its standing has been compared with its votes.
+	restored bool
 	// unexecuted is the instance of a decision that it could have executed since unexecutedSince.
 	unexecuted      ledger.Instance
 	unexecutedSince time.Duration
@@ -96,6 +98,7 @@ func (c *oracle) observe(p *process) {
 	p.seen.union, p.seen.silent = s.Union, s.Voting == consensus.Silent
 	c.readAnswers(p)
 	c.checkSilence(p)
+	c.checkRestored(p)
 
 	if p.engine.Err() == nil {
 		c.checkPool(p, s)

@@ -28,6 +28,8 @@ func (g *generator) plot() {
 		g.longHistory()
 	case n < 62:
 		g.absence()
+	case n < 66:
+		g.manyViews()
 	}
 
 	g.faultyMembers()
@@ -209,6 +211,24 @@ func (g *generator) ambush(at time.Duration, cue Cue, victims, others []int) {
 	}
 
 	g.cueFrom(first, cue)
+}
+
+// manyViews draws a member that commits in one view after another, each time just as all links fail, and then restarts.
+func (g *generator) manyViews() {
+	const wait = 12 * time.Second
+
+	at := g.between(time.Second, 2*time.Second)
+	who := g.IntN(len(g.s.Nodes))
+	g.add(Pay, at, 0, g.IntN(fundedWallets))
+
+	first := len(g.s.Acts)
+	g.add(Outage, at, g.between(2*time.Second, 4*time.Second), 0)
+	g.cueFrom(first, Cue{Node: who, Vote: agreement.Commit, Within: wait})
+
+	first = len(g.s.Acts)
+	g.add(Outage, at, g.between(time.Second/2, 2*time.Second), 0)
+	g.add(pick(g.dice, Crash, PowerCut), at, g.between(0, time.Second), who)
+	g.cueFrom(first, Cue{Node: who, Vote: agreement.Commit, View: 1, Within: wait})
 }
 
 // cueFrom gives a cue to the acts from one on.

@@ -161,12 +161,26 @@ func (c *oracle) checkStanding(n *node, inst ledger.Instance, s agreement.Standi
 	}
 
 	for _, x := range n.casts {
-		prepared := x.Kind == agreement.Prepare && s.Prepared <= x.View
+		// The log of a slice that was decided and then lost has only the commit, whose lock stands for the prepare.
+		prepared := x.Kind == agreement.Prepare && max(s.Prepared, s.Locked) <= x.View
 		locked := x.Kind == agreement.Commit && s.Locked <= x.View
 
 		if x.Instance == inst && (x.lost || prepared || locked || s.View < x.View) {
 			c.w.fail("%v testifies %+v on %s, which omits its %v of view %d", n, s, describe(inst), x.Kind, x.View)
 		}
+	}
+}
+
+// checkRestored checks that a member which has restarted stands where its votes have left it. Otherwise a lost lock
+// would show only in a later round change, and only if that comes before the decision.
+func (c *oracle) checkRestored(p *process) {
+	if p.seen.restored {
+		return
+	}
+
+	if inst, s := p.engine.Standing(); s.Witness {
+		p.seen.restored = true
+		c.checkStanding(p.node, inst, s)
 	}
 }
 

@@ -221,9 +221,21 @@ func (u *wallets) signBy(key keyPair, i intent.Intent) *order {
 	return o
 }
 
-// submit sends intents to an honest node. If that is down, they wait for retry.
+// submit sends intents to a node. At times it sends them to another one too, which may just have heard of them. That is
+// most telling if the other's disk fails.
 func (u *wallets) submit(orders ...*order) {
-	n := pick(u.w.dice, u.w.nodes...)
+	w := u.w
+	u.submitTo(pick(w.dice, w.nodes...), orders)
+
+	for _, n := range w.nodes {
+		if n.badWrites.covers(w.now) || (w.now < w.end && w.oneIn(16)) {
+			w.after(w.between(w.scenario.Latency/2, 2*w.scenario.Latency), func() { u.submitTo(n, orders) })
+		}
+	}
+}
+
+// submitTo sends intents to a node if that is honest. If it is down, they wait for retry.
+func (u *wallets) submitTo(n *node, orders []*order) {
 	if n.process == nil || !n.honest() {
 		return
 	}
