@@ -108,24 +108,7 @@ func (ev *batchEvaluation) checkChanges() error {
 	if n, limit := ev.changes(), ev.o.file.Params.MaxWallets; n > limit {
 		return fmt.Errorf("%w: it changes %d entries and items of the vault, at most %d", ErrBatch, n, limit)
 	}
-	if n := ev.vaultAccounts(); n > network.MaxVaultAccounts {
-		return fmt.Errorf("%w: it changes %d pages and items, at most %d", ErrBatch, n, network.MaxVaultAccounts)
-	}
-	return nil
-}
-
-// page returns the page of an account's entry.
-func (a *account) page() entryRef { return entryRef{a.Mint, a.Number / PageEntries} }
-
-// vaultAccounts returns how many pages and items the outcome changes. It is never more than changes.
-func (ev *batchEvaluation) vaultAccounts() int {
-	pages := make(map[entryRef]bool)
-	for k := range ev.outcome.Deltas {
-		if a := &ev.accounts[ev.outcome.Deltas[k].Account]; !a.counted {
-			pages[a.page()] = true
-		}
-	}
-	return len(pages) + ev.deliveredItems()
+	return ev.checkFootprint()
 }
 
 // changes returns how many entries and items of the vault the outcome changes: what the settlement's chunks hold.
@@ -411,7 +394,7 @@ func (ev *batchEvaluation) writeOutcome(w *writer, r *Result, members []network.
 		return err
 	}
 	ev.volumes(r)
-	r.Chunks = chunks(debits, credits, items, members)
+	r.Chunks = chunks(ev.o.geometry(), debits, credits, items, members)
 	return nil
 }
 

@@ -124,7 +124,7 @@ func FuzzReadBundle(f *testing.F) {
 }
 
 func FuzzParseChunk(f *testing.F) {
-	for _, c := range chunks([]purseChange{{alice, Pair{1, 5}}, {alice, Pair{2000, 1 << 60}}}, []purseChange{{bob, Pair{0, 1}}}, []ItemMove{{alice, bob, carol}}, testMembers(0, 2)) {
+	for _, c := range chunks(programGeometry(), []purseChange{{alice, Pair{1, 5}}, {alice, Pair{2000, 1 << 60}}}, []purseChange{{bob, Pair{0, 1}}}, []ItemMove{{alice, bob, carol}}, testMembers(0, 2)) {
 		f.Add(c)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {

@@ -270,7 +270,7 @@ func TestGoldenSettlement(t *testing.T) {
 		items = append(items, ItemMove{Mint: keyOf("item", k), Before: alice, After: bob})
 	}
 
-	goldenChunks(t, "settlement", chunks(debits, credits, items, testMembers(0, 2)))
+	goldenChunks(t, "settlement", chunks(programGeometry(), debits, credits, items, testMembers(0, 2)))
 }
 
 // goldenChunks compares a settlement, and the head before each of its chunks, with docs/spec/vectors/<name>.json.
@@ -323,7 +323,7 @@ func TestGoldenFullChunks(t *testing.T) {
 	debit(b, 415, 0)
 	credits = append(credits, purseChange{mint: b, Pair: Pair{Entry: 1, Amount: sum}})
 
-	list := chunks(debits, credits, nil, nil)
+	list := chunks(programGeometry(), debits, credits, nil, nil)
 	if len(list) != 8 {
 		t.Fatalf("got %d chunks, want 8", len(list))
 	}
@@ -347,7 +347,7 @@ func TestChunksAreGreedy(t *testing.T) {
 		}
 
 		at, room := 0, FirstChunkRoom
-		for _, raw := range chunks(slices.Clone(debits), nil, nil, nil) {
+		for _, raw := range chunks(programGeometry(), slices.Clone(debits), nil, nil, nil) {
 			c, err := ParseChunk(raw)
 			if err != nil {
 				t.Fatal(err)

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/network"
 )
 
 // A Candidate is a pooled, verified intent and the location of its bytes.
@@ -209,11 +208,8 @@ func (s *selector) exceedsLimits(standing []int32) bool {
 	}
 	root := rootBase + rootBundle*len(bundles)
 	return len(standing) > s.params.MaxIntents || size+rootBundle*len(bundles) > s.params.MaxBatchBytes ||
-		root > s.o.rootLimit() || s.changes() > s.params.MaxDeltas || s.vaultAccounts() > s.vaultRoom()
+		root > s.o.rootLimit() || s.changes() > s.params.MaxDeltas || s.footprint().size() > s.o.footprintLimit()
 }
-
-// vaultRoom returns how many pages and items a selection may change.
-func (s *selector) vaultRoom() int { return network.MaxVaultAccounts - s.o.under.vaultAccounts }
 
 // shrinkSteps is how many budgets of changing accounts are tried before the safe count. Each attempt nets once more.
 const shrinkSteps = 3
@@ -254,13 +250,13 @@ func (s *selector) attempt(standing []int32, changing []bool, budget int) (got [
 	return s.standing(set), s.changes() - s.params.MaxDeltas, nil
 }
 
-// pickFitting takes candidates in order as far as the limits on intents and bytes and the budget of accounts allow. Bytes are
-// overestimated. Only accounts marked in counts use the budget; with nil counts all do.
+// pickFitting takes candidates in order as far as the limits on intents, bytes and pages and the budget of accounts allow.
+// Bytes are overestimated. Only accounts marked in counts use the budget; with nil counts all do.
 func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []int32 {
 	var set []int32
 	size, root := rootBase, rootBase
 	touched, bundles, items := make(map[int32]bool), make(map[CID]bool), 0
-	pages := make(map[entryRef]bool)
+	pages := s.newPageBudget()
 	for _, n := range standing {
 		if s.intents[n].Kind == intent.Ask {
 			continue // taken with its buy
@@ -271,13 +267,8 @@ func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []in
 		}
 
 		accounts := s.touchedAccounts(n)
-		var newPages []entryRef
-		for _, a := range accounts {
-			if p := s.accounts[a].page(); !pages[p] && !slices.Contains(newPages, p) {
-				newPages = append(newPages, p)
-			}
-		}
-		if len(pages)+len(newPages)+items+s.deliveries(n) > s.vaultRoom() {
+		newPages := pages.newPages(accounts)
+		if !pages.allows(newPages, s.deliveries(n)) {
 			continue
 		}
 
@@ -307,9 +298,7 @@ func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []in
 		for _, a := range accounts {
 			touched[a] = true
 		}
-		for _, p := range newPages {
-			pages[p] = true
-		}
+		pages.spend(newPages, s.deliveries(n))
 		for _, u := range unit {
 			bundles[s.pool[u].Bundle] = true
 		}

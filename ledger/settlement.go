@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/geometry"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -27,6 +28,9 @@ const (
 	// MaxItems is the largest number of items that a chunk moves. With their accounts they also fit beside the signatures of 21 members.
 	MaxItems = 16
 )
+
+// MaxChunks is the largest number of chunks that the vault applies for one height.
+const MaxChunks = 1024
 
 // The kinds of a chunk: its first byte.
 const (
@@ -184,7 +188,7 @@ func Uvarint(b []byte) (v uint64, n int) {
 }
 
 // chunks divides an outcome into the settlement chunks that the vault applies. debits and credits are absolute amounts.
-func chunks(debits, credits []purseChange, items []ItemMove, members []network.Member) [][]byte {
+func chunks(g geometry.Vault, debits, credits []purseChange, items []ItemMove, members []network.Member) [][]byte {
 	var out [][]byte
 	for k, list := range [][]purseChange{debits, credits} {
 		slices.SortFunc(list, func(a, b purseChange) int {
@@ -200,7 +204,7 @@ func chunks(debits, credits []purseChange, items []ItemMove, members []network.M
 				room = FirstChunkRoom
 			}
 
-			c, n := fillChunk(list, []uint8{ChunkDebits, ChunkCredits}[k], room)
+			c, n := fillChunk(g, list, []uint8{ChunkDebits, ChunkCredits}[k], room)
 			out = append(out, c.Encode())
 			list = list[n:]
 		}
@@ -228,18 +232,18 @@ type purseChange struct {
 
 // fillChunk puts as many changes of one purse as fit into one chunk, from the first on, and returns their number. room bounds the chunk's
 // bytes plus PageCost for each page.
-func fillChunk(list []purseChange, kind uint8, room int) (c *Chunk, n int) {
+func fillChunk(g geometry.Vault, list []purseChange, kind uint8, room int) (c *Chunk, n int) {
 	c = &Chunk{Kind: kind, Mint: list[0].mint}
 	size, pages := chunkHead, 0
 	var last uint32
 	for n < len(list) && list[n].mint == c.Mint {
 		p := list[n].Pair
-		if n == 0 || p.Entry/PageEntries != last/PageEntries {
+		if n == 0 || p.Entry/g.PageEntries != last/g.PageEntries {
 			pages++
 		}
 
 		size += uvarintLen(uint64(p.Entry-last)) + uvarintLen(p.Amount)
-		if pages > MaxPages || size > room-PageCost*pages {
+		if pages > g.ChunkPages || size > room-PageCost*pages {
 			break
 		}
 		c.Pairs = append(c.Pairs, p)

@@ -8,7 +8,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
-	"github.com/phantom-paradox/paradox/network"
 )
 
 // A Union is the slices of a height so far. Their intents together pass every check of a batch, at
@@ -296,7 +295,7 @@ func (u *Union) reaches(parts, of int) bool {
 	e, p := &u.effects, &u.opening.file.Params
 	return e.intents*of >= p.MaxIntents*parts || e.bytes*of >= p.MaxBatchBytes*parts ||
 		e.rootBytes*of >= MaxRootBytes*parts || e.changes*of >= p.MaxWallets*parts ||
-		e.vaultAccounts*of >= network.MaxVaultAccounts*parts
+		e.footprint.size()*of >= u.opening.geometry().Accounts*parts
 }
 
 // AwaitsHeight reports whether a wallet waits for the next height: the union opens or revokes a session

@@ -23,7 +23,8 @@ type walletSession struct {
 // effects are what the intents of a union do. The zero value is that of an empty union.
 type effects struct {
 	// These count against the limits of the batch.
-	intents, bytes, rootBytes, changes, vaultAccounts int
+	intents, bytes, rootBytes, changes int
+	footprint                          footprint
 
 	// deltas has the accounts that change, by wallet and mint.
 	deltas map[keyPair]netting.Int128
@@ -51,7 +52,7 @@ type effects struct {
 // effects returns the effects of an evaluation of which everything stands. It consumes the evaluation.
 func (ev *batchEvaluation) effects() effects {
 	e := effects{
-		intents: len(ev.intents), changes: ev.changes(), vaultAccounts: ev.vaultAccounts(), prompt: ev.prompt,
+		intents: len(ev.intents), changes: ev.changes(), footprint: ev.footprint(), prompt: ev.prompt,
 		deltas: make(map[keyPair]netting.Int128, len(ev.outcome.Deltas)),
 		nonces: make(map[keyPair]*Nonces, len(ev.windows)), spent: map[walletSession]uint64{},
 		owners: map[string]intent.Key{}, moves: map[string]int{},

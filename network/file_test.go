@@ -148,7 +148,9 @@ func TestHashCovers(t *testing.T) {
 		switch v.Kind() {
 		case reflect.Struct:
 			for i := range v.NumField() {
-				walk(path+"."+v.Type().Field(i).Name, v.Field(i), f)
+				if field := v.Type().Field(i); field.Tag.Get("json") != "-" {
+					walk(path+"."+field.Name, v.Field(i), f)
+				}
 			}
 			return
 		case reflect.Slice:

@@ -100,7 +100,7 @@ func faultsOfParams() []fault {
 		{"params.view_timeout_max_ms", func(f *File) { f.Params.ViewTimeoutMax = 1 }},
 		{"params.takeover_delay_ms", func(f *File) { f.Params.TakeoverDelay = 0 }},
 		{"params.cut_margin_slots", func(f *File) { f.Params.CutMargin = 1 << 40 }},
-		{"params.max_wallets", func(f *File) { f.Params.MaxWallets = MaxWallets + 1 }},
+		{"params.max_wallets", func(f *File) { f.Params.MaxWallets = MaxWalletsLimit + 1 }},
 		{"params.max_items", func(f *File) { f.Params.MaxItems = 0 }},
 	}
 }

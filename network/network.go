@@ -7,7 +7,10 @@
 // The package is pure. The specification is docs/spec/network.md and docs/spec/founding.md.
 package network
 
-import "github.com/phantom-paradox/paradox/intent"
+import (
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/geometry"
+)
 
 // A Member is a node with a vote.
 type Member struct {
@@ -42,6 +45,9 @@ type File struct {
 	RPC       []string `json:"rpc,omitempty"`       // Solana RPC endpoints, not hashed
 
 	Signatures []Signature `json:"signatures,omitempty"` // founders' signatures of the hash, not hashed
+
+	// Geometry is nil, except in this module's tests and simulator. No file can set it.
+	Geometry *geometry.Vault `json:"-"`
 }
 
 // Params are the consensus parameters. Durations are milliseconds.

@@ -12,10 +12,11 @@ const (
 	MinBatchBytes = 4 << 10
 	// MaxWallets is the default of max_wallets, and the largest value that every release accepts.
 	MaxWallets = 3_000
-	// MaxWalletsLimit is the largest value of max_wallets. With MaxVaultAccounts it keeps a settlement below the
+	// MaxWalletsLimit is the largest value of max_wallets. With MaxVaultAccounts it keeps a settlement within the
 	// vault's 1,024 chunks.
 	MaxWalletsLimit = 60_000
-	// MaxVaultAccounts bounds the pages and items of the vault that a height changes.
+	// MaxVaultAccounts bounds the pages and items of the vault that a batch changes. It must not be less than
+	// MaxWallets: a batch that keeps that limit would become invalid.
 	MaxVaultAccounts = 3_000
 	// MaxItems bounds what one issuer may add to the state for the rent of a single entry.
 	MaxItems = 1 << 20

@@ -23,7 +23,7 @@ const (
 	MaxMembers     = 21                 // all of them can sign one transaction of version 1
 	PageEntries    = ledger.PageEntries // a page grows to 110,640 bytes
 	MaxPages       = ledger.MaxPages
-	MaxChunks      = 1024 // chunks of a height: what is certified can be undone in as many transactions
+	MaxChunks      = ledger.MaxChunks // chunks of a height: what is certified can be undone in as many transactions
 
 	// Everything is the amount of a request that stays until its owner closes the entry.
 	Everything = ledger.Everything
