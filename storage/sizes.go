@@ -63,6 +63,14 @@ func logsFit(path string, memTable int64) bool {
 	})
 }
 
+// MaxValue returns the size of the largest value that the store takes, in bytes. It is less on a small volume.
+func (s *Store) MaxValue() int {
+	if s.medium != nil {
+		return valueLogSize
+	}
+	return int(s.db.Opts().ValueLogFileSize)
+}
+
 // MinFreeOn returns the bytes that a store in dir leaves free by default.
 func MinFreeOn(dir string) uint64 { return minFree(volumeBytes(dir)) }
 

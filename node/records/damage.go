@@ -165,7 +165,7 @@ func (s *Store) verifyHeight(height uint64) error {
 	if whole && r.Body != nil {
 		var body []byte
 
-		body, err = snap.Get(s.bucket, r.Body)
+		body, err = s.encodedBody(snap, r.Body)
 		whole = body != nil
 	}
 	if err == nil && !whole {

@@ -76,11 +76,7 @@ func (s *Store) readRound(height uint64) (*Round, error) {
 		return &r.Round, nil
 	}
 
-	var body roundBody
-	ok, err := s.getIn(snap, r.Body, &body)
-	if err == nil && !ok {
-		err = fmt.Errorf("%w: the body of round %d is missing", storage.ErrCorrupted, height)
-	}
+	body, err := s.readBody(snap, height, r.Body)
 	if err != nil && !isDamage(err) {
 		return nil, err
 	}
@@ -127,7 +123,7 @@ func (s *Store) SetRound(batch *storage.Batch, height uint64, r *Round) error {
 	err := s.bucket.Scan(bodies, func(key, _ []byte) bool {
 		if bytes.Equal(key, short.Body) {
 			stored = true
-		} else {
+		} else if !bytes.HasPrefix(key, short.Body) {
 			batch.Delete(s.bucket, key)
 		}
 		return true
@@ -137,11 +133,9 @@ func (s *Store) SetRound(batch *storage.Batch, height uint64, r *Round) error {
 	}
 
 	if !stored || !r.Settlement.Settled || s.index.lostBody.Load() == height {
-		body, err := cbor.Marshal(&roundBody{r.Outcome, r.Chunks})
-		if err != nil {
+		if err := s.setBody(batch, short.Body, r); err != nil {
 			return fmt.Errorf("encoding round %d: %w", height, err)
 		}
-		batch.SetAhead(s.bucket, short.Body, body)
 	}
 
 	data, err := cbor.Marshal(&short)

@@ -17,7 +17,7 @@ const bucketName = "book"
 // The first byte of a key in the bucket, and what is stored under it. Integers in keys are big-endian.
 const (
 	roundPrefix       = 'r' // height -> storedRound
-	roundBodyPrefix   = 'R' // height, SHA-256 of the header -> roundBody
+	roundBodyPrefix   = 'R' // height, SHA-256 of the header -> roundBody, or its first part
 	certificatePrefix = 'c' // height -> the round's certificate
 	droppedPrefix     = 'd' // received, intent id -> nothing: dropped intents, the oldest first
 	outcomePrefix     = 's' // intent id -> IntentOutcome, unless a table has it
@@ -59,6 +59,8 @@ type Store struct {
 	bucket *storage.Bucket
 	filter func() *outcomeFilter // loaded at the first use: most users of a Store need none
 	index  *index
+
+	partBytes int // partBytes bounds a part of a round's body.
 }
 
 // Open opens the records of a data directory.
@@ -67,7 +69,7 @@ func Open(store *storage.Store) (*Store, error) {
 	if err != nil {
 		return nil, fmt.Errorf("opening the records: %w", err)
 	}
-	s := &Store{store: store, bucket: bucket}
+	s := &Store{store: store, bucket: bucket, partBytes: store.MaxValue()}
 	s.filter = sync.OnceValue(s.loadFilter)
 	s.index = sharedIndex(s)
 	return s, nil
