@@ -40,8 +40,9 @@ var (
 	ErrNoNode      = usererr.Unusable.Errorf("no Paradox node answers there, or one of another version")
 )
 
-// maxAnswer bounds an answer in bytes. The largest is a list of 200 rounds.
-const maxAnswer = 16 << 20
+// maxAnswer bounds an answer in bytes. The largest is a page of 200 rounds or events, each with up to two
+// transactions per chunk.
+const maxAnswer = 48 << 20
 
 // answerWait is the default bound on the time to answer. A node whose process is stopped keeps its sockets open and never
 // answers.

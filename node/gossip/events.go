@@ -19,7 +19,8 @@ const (
 	// maxEvents bounds one answer in number, maxEventBytes in size: half of what an answer may have.
 	maxEvents     = 1024
 	maxEventBytes = 512 << 10
-	// maxEventTransactions bounds the transactions of one event: a height of 3,000 wallets takes some forty.
+	// maxEventTransactions bounds the transactions of one event: a height of 60,000 balances on full pages takes 84.
+	// Of more, the newest are sent. No hash covers them.
 	maxEventTransactions = 256
 	// eventTime is how long a peer may take per event, beyond the time of one exchange. Its events cannot be
 	// checked before the last has come, so one that trickles them would hold up the node for hours.

@@ -2938,7 +2938,7 @@ var paramBounds = {
   view_timeout_max_ms: [1, 36e5],
   takeover_delay_ms: [1, 36e5],
   cut_margin_slots: [0, 1e3],
-  max_wallets: [2, 3e3],
+  max_wallets: [2, 6e4],
   max_items: [1, 1 << 20]
 };
 function invalid(field, problem2, remedy) {

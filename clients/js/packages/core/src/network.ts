@@ -29,7 +29,7 @@ const paramBounds = {
   view_timeout_max_ms: [1, 3_600_000],
   takeover_delay_ms: [1, 3_600_000],
   cut_margin_slots: [0, 1_000],
-  max_wallets: [2, 3_000],
+  max_wallets: [2, 60_000],
   max_items: [1, 1 << 20],
 } as const;
 

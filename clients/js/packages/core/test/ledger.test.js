@@ -42,6 +42,12 @@ test('network.json: mints of Token-2022, and what founders accept of them, are h
   }
 });
 
+test('a network file can allow 60,000 balances a height', () => {
+  const { file } = load('docs/spec/vectors/network.json');
+  const large = parseNetworkFile(JSON.stringify({ ...file, params: { ...file.params, max_wallets: 60_000 } }));
+  assert.equal(large.params.max_wallets, 60_000);
+});
+
 test('a network file with a fault is refused by the field', () => {
   const { file } = load('docs/spec/vectors/network.json');
   const faults = {
@@ -57,6 +63,7 @@ test('a network file with a fault is refused by the field', () => {
     'mints[1].symbol': (f) => { f.mints[1].symbol = f.mints[0].symbol; },
     'max_age.ask': (f) => { f.max_age.ask = 0; },
     'params.max_wait_ms': (f) => { f.params.max_wait_ms = f.params.tick_ms - 1; },
+    'params.max_wallets': (f) => { f.params.max_wallets = 60_001; },
     'params.more': (f) => { f.params.more = 1; },
     draft: (f) => { f.draft = 'not yet'; },
     more: (f) => { f.more = 1; },
