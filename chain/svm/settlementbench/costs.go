@@ -12,6 +12,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 // Rates are a cluster's prices and a network's settlement parameters.
@@ -92,8 +93,8 @@ func (r Rates) Compute() (*Costs, error) {
 	c.Rents.Entry = vault.EntrySize * r.RentPerByte
 
 	for _, n := range r.Wallets {
-		if n < 2 || n > network3000 {
-			return nil, fmt.Errorf("a height moves 2 to %d wallets, not %d", network3000, n)
+		if n < 2 || n > network.MaxWalletsLimit {
+			return nil, fmt.Errorf("a height moves 2 to %d wallets, not %d", network.MaxWalletsLimit, n)
 		}
 		line, err := r.height(n)
 		if err != nil {
@@ -103,9 +104,6 @@ func (r Rates) Compute() (*Costs, error) {
 	}
 	return c, nil
 }
-
-// network3000 is the most wallets a height.
-const network3000 = 3000
 
 // priority is the priority fee of a transaction.
 func (r Rates) priority() uint64 { return r.Units * r.Price / 1_000_000 }

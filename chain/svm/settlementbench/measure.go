@@ -7,6 +7,7 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
+	"sort"
 
 	"github.com/gagliardetto/solana-go"
 
@@ -242,26 +243,27 @@ func (f *Report) heights(l *lab) {
 // settlement moves funds from the first half of so many wallets to the second, the same amount each.
 func settlement(mint intent.Key, wallets int) (chunks [][]byte) {
 	const amount = 1 << 30 // 5 bytes
-	c := &vault.Chunk{Kind: vault.ChunkDebits, Mint: mint}
-	flush := func() {
-		if len(c.Pairs) > 0 {
-			chunks = append(chunks, c.Encode())
-		}
+	pairs := make([]vault.Pair, wallets)
+	for i := range pairs {
+		pairs[i] = vault.Pair{Entry: uint32(i), Amount: amount}
 	}
 
-	for i := range wallets {
-		kind := vault.ChunkDebits
-		if i >= wallets/2 {
-			kind = vault.ChunkCredits
-		}
-		pair := vault.Pair{Entry: uint32(i), Amount: amount}
-		grown := &vault.Chunk{Kind: kind, Mint: mint, Pairs: append(append([]vault.Pair(nil), c.Pairs...), pair)}
-		if kind != c.Kind || len(grown.Encode()) > maxChunk(len(grown.Pages()), len(chunks) == 0) {
-			flush()
-			grown = &vault.Chunk{Kind: kind, Mint: mint, Pairs: []vault.Pair{pair}}
-		}
-		c = grown
+	chunks = appendChunks(chunks, vault.ChunkDebits, mint, pairs[:wallets/2])
+	return appendChunks(chunks, vault.ChunkCredits, mint, pairs[wallets/2:])
+}
+
+// appendChunks adds the chunks of ascending pairs to a settlement, each as full as the format allows.
+func appendChunks(chunks [][]byte, kind uint8, mint intent.Key, pairs []vault.Pair) [][]byte {
+	for len(pairs) > 0 {
+		first := func(n int) *vault.Chunk { return &vault.Chunk{Kind: kind, Mint: mint, Pairs: pairs[:n]} }
+		n := sort.Search(min(len(pairs), ledger.ChunkRoom), func(last int) bool {
+			c := first(last + 1)
+			pages := len(c.Pages())
+			return pages > ledger.MaxPages || len(c.Encode()) > maxChunk(pages, len(chunks) == 0)
+		})
+
+		chunks = append(chunks, first(n).Encode())
+		pairs = pairs[n:]
 	}
-	flush()
 	return chunks
 }
