@@ -43,6 +43,7 @@ func Generate(seed uint64, members int) Scenario {
 		CutMargin:  pick[uint64](g.dice, 0, 2, 4),
 		Latency:    pick(g.dice, 2*time.Millisecond, 40*time.Millisecond, 200*time.Millisecond),
 		Finality:   pick(g.dice, 0, 1, 1, 4),
+		MaxPages:   drawMaxPages(seed),
 	}
 	if g.oneIn(12) {
 		g.s.ClusterLag = g.between(2*time.Second, withdrawDelay)

@@ -135,6 +135,7 @@ func (c *oracle) decide(p *process, e consensus.HeightEvent) {
 
 	c.decided[digest] = &decision{Header: e.Header, orders: c.ordersOf(e.Round.Outcome.Accepted)}
 	c.checkTime(describe(e.Header.Instance), e.Header.Time)
+	c.checkChunks(e.Header, len(e.Round.Chunks))
 	c.w.note("%s has %v", describe(e.Header.Instance), c.decided[digest].orders)
 	if e.Round.Certificate.View > 0 {
 		c.w.reach(LaterView)

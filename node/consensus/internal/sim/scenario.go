@@ -33,6 +33,8 @@ type Scenario struct {
 	// MaxIntents bounds a batch, and CutMargin is in slots.
 	MaxIntents int
 	CutMargin  uint64
+	// MaxPages bounds the pages of a batch, in a vault with one entry per page. It is zero for the program's vault.
+	MaxPages int
 
 	// Latency is the longest time that a message takes while the network is sound.
 	Latency time.Duration
@@ -154,6 +156,10 @@ func (s *Scenario) String() string {
 	fmt.Fprintf(&b, "window %v, at most %d intents, cut margin %d, latency %v, finality %d slots, cluster clock -%v",
 		s.Window, s.MaxIntents, s.CutMargin, s.Latency, s.Finality, s.ClusterLag)
 	fmt.Fprintf(&b, "\nwallets submit once: %t, nodes prune: %t, nodes jump: %t", s.SubmitsOnce, s.Prunes, s.Jumps)
+
+	if s.MaxPages > 0 {
+		fmt.Fprintf(&b, "\na batch changes at most %d pages of one entry", s.MaxPages)
+	}
 
 	for i, n := range s.Nodes {
 		fmt.Fprintf(&b, "\nn%d: weight %d, clock %v", i, n.Weight, n.Skew)

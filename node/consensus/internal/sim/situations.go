@@ -50,7 +50,7 @@ func Situations() []string {
 		ForcedWithdrawal, DroppedHeight, UndoneHeight, Void, VoidAfterCrash, SettledAfterVoid, DroppedIntent,
 		SessionPayment, Revocation, Cancellation, Sale, CrashWithinStep, Silence, Rejoin, CatchUp, FetchedSlice,
 		Evidence, StoppedByDisk, OnCue, RejoinWithLock, OldHomeNoticed, Pruned, NewerState, Replayed,
-		ForgedEvidence,
+		ForgedEvidence, FullOfPages,
 	}
 	for lie := Mute; lie < endOfLies; lie <<= 1 {
 		all = append(all, lie.String())

@@ -178,6 +178,7 @@ func (w *world) networkFile() *network.File {
 		WithdrawDelay: uint64(withdrawDelay.Seconds()), DropTime: uint64(dropTime.Seconds()), Gap: network.LocalGap,
 		FeeOwner: address("fees"), FeeBps: 10, Mints: []intent.Mint{{Mint: address("mint"), Symbol: "USDC"}},
 		MaxAge: intent.MaxAge{Default: lifetime, Ask: lifetime, Session: lifetime}, Params: network.LocalParams(),
+		Geometry: s.geometry(),
 	}
 	for _, n := range w.nodes {
 		if n.role.Weight > 0 {

@@ -1,0 +1,17 @@
+package main
+
+// pageMutants weaken the bound on the pages and items of a batch.
+func pageMutants() []trial {
+	const file = "ledger/pages.go"
+
+	// A leader's own execution makes the members' check, so only a test sees that check alone.
+	unbounded := mutant{"pages-unbounded", file, "return o.geometry().Accounts - ", "return 1<<20 - "}
+	unchecked := mutant{"pages-unchecked", file, "n > limit {", "n > limit && false {"}
+	uncounted := mutant{"pages-not-selected", file, "if s.params.MaxDeltas <= b.left {", "if true {"}
+
+	return []trial{
+		{mutant: unbounded, find: aSeed().find},
+		{mutant: uncounted, find: aSeed().find},
+		{mutant: unchecked, find: witness{"ledger", "TestWhatCountsAsAPageOrAnItem"}.find},
+	}
+}
