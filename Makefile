@@ -20,7 +20,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile upgrade lint fmt bench peer benchmarks sim sim-chain sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile large upgrade lint fmt bench peer benchmarks sim sim-chain sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -94,6 +94,9 @@ netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftable
 
 hostile: ## a network that forty hostile peers attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
 	HOSTILE_KINDS=$(KINDS) $(GO) test -tags hostile -count 1 -timeout 15m -run AmongHostilePeers -v ./testnet
+
+large: svm-deps ## four members drop and settle one large height on the Solana VM (BALANCES=20000)
+	.ci/gotest -tags large -timeout 20m -run TestALargeHeight ./node -args -balances $(or $(BALANCES),20000)
 
 upgrade: ## a network of an older release is upgraded while it runs, member by member; needs the git history
 	.ci/gotest -tags upgrade -timeout 15m -run TestUpgrade ./testnet/chaos
@@ -212,7 +215,7 @@ lint: formatted lint-new ## formatting, linters and type checkers of every langu
 	.ci/dense
 	.ci/wsl
 	$(LINT) run --config .golangci.new.yml
-	$(LINT) run --build-tags compat,hostile,soak,upgrade,validator
+	$(LINT) run --build-tags compat,hostile,large,soak,upgrade,validator
 
 formatted:
 	@out=$$(git ls-files '*.go' | xargs gofmt -l); if [ -n "$$out" ]; then echo "not gofmt'ed:"; echo "$$out"; exit 1; fi
@@ -236,7 +239,7 @@ compat: tools js-packages clients/python/.venv/made ## programs and data of ever
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
 
-nightly: ## the checks that CI runs each night: race, js, x402, install-test, cross, fuzz-api, autotls, netns, hostile and peer
+nightly: ## the checks that CI runs each night: race, js, x402, install-test, cross, fuzz-api, autotls, netns, hostile, large and peer
 	.ci/run --nightly
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there

@@ -41,6 +41,8 @@ type cluster struct {
 	nodes []*running
 	peers []string // more addresses to dial
 
+	longWait time.Duration // lengthens the bound of each wait
+
 	engine func(*consensus.Config) // changes what the engine of the next node works with
 	gossip func(*gossip.Config)    // changes what the gossip of the next node works with
 	made   func(*Node)             // is shown the next node before it runs
@@ -204,7 +206,7 @@ func (c *cluster) halt(i int) {
 // wait polls until ok; what is waited for is named in the failure.
 func (c *cluster) wait(what string, ok func() bool) {
 	c.t.Helper()
-	deadline := time.After(3 * time.Minute)
+	deadline := time.After(max(c.longWait, 3*time.Minute))
 	tick := time.NewTicker(10 * time.Millisecond)
 	defer tick.Stop()
 

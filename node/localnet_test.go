@@ -188,7 +188,7 @@ func (w *onChain) certify(rec *records.Round) {
 
 	first, err := w.addr.Apply(rec.Chunks[0], vault.Heads(rec.Chunks)[1])
 	w.must(err)
-	w.send(w.addr.Certify(c), first)
+	w.must(w.client.SendSigned(w.t.Context(), w.payer, nil, w.addr.Certify(c), first))
 }
 
 // state is what the API of a node says of an intent.
