@@ -70,6 +70,6 @@ type Params struct {
 	// Slice is the least time between two slices of a height. If it is not 0, the network has a window:
 	// it confirms intents at once, and settles them after at most MaxWait (docs/spec/slices.md).
 	Slice int64 `json:"slice_ms,omitempty"`
-	// PromptSessions is 1 if a session signs in the height that opens it.
+	// PromptSessions is 1 if a session signs in the height that opens it, and otherwise 0. It needs Slice.
 	PromptSessions int64 `json:"prompt_sessions,omitempty"`
 }

@@ -86,7 +86,7 @@ func (p *Params) Validate() error {
 		{"params.max_wallets", int64(p.MaxWallets), 2, MaxWalletsLimit},
 		{"params.max_items", int64(p.MaxItems), 1, MaxItems},
 		{"params.settler_bps", p.SettlerBps, 0, MaxFeeBps},
-		{"params.prompt_sessions", p.PromptSessions, 0, min(p.Slice, 1)},
+		{"params.prompt_sessions", p.PromptSessions, 0, 1},
 	} {
 		if err := checkRange(b.field, b.value, b.least, b.most); err != nil {
 			return err
@@ -97,6 +97,8 @@ func (p *Params) Validate() error {
 		return &Error{"params.cut_margin_slots", "is " + strconv.FormatUint(p.CutMargin, 10), "set it to at most 1000"}
 	}
 	switch {
+	case p.PromptSessions != 0 && p.Slice == 0:
+		return &Error{"params.prompt_sessions", "is set without params.slice_ms", "give the network a window, or remove it"}
 	case p.MaxIntents < p.MinIntents:
 		return &Error{"params.max_intents", "is less than params.min_intents", "raise it, or lower min_intents"}
 	case p.MaxWait < p.Tick:
