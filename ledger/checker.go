@@ -242,11 +242,12 @@ func (c *checker) checkAccess(i *intent.Intent, f *lookup) *intent.Error {
 	if e := c.checkEntries(i, f); e != nil {
 		return e
 	}
-	if i.Signer != nil && c.prompt[keyPair{i.From, *i.Signer}] == nil {
+	if i.Signer != nil && !c.prompt.has(i.From, *i.Signer) {
 		return c.checkHasSession(i, *i.Signer, "signer")
 	}
-	// A batch cannot revoke a session that it opens. On top of a union, such a revoke passes and waits (rule 15).
-	if i.Kind == intent.Revoke && c.o.under.prompt[keyPair{i.From, *i.To}] == nil {
+	// A batch cannot revoke a key whose only session it opens: revokes are written first, so the session would survive.
+	// On top of a union, such a revoke passes here and waits for the next height.
+	if i.Kind == intent.Revoke && !c.o.under.prompt.has(i.From, *i.To) {
 		return c.checkHasSession(i, *i.To, "to")
 	}
 	return nil

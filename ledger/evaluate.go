@@ -47,7 +47,7 @@ func newBatchEvaluation(o *Opening, now int64, seed *intent.Hash, ids []intent.I
 		lookups: make([]lookup, len(ids)), asks: make(map[intent.ID]int32), ranks: make(map[int32]intent.Hash),
 		refused: make([]*intent.Error, len(ids)), bought: make([]int32, len(ids)), sellerShort: make(map[int32]bool),
 	}
-	if seed == nil { // all of it must stand
+	if seed == nil { // a batch, of which every session opens; a selection may leave one out
 		ev.prompt = ev.promptSessions(intents)
 	}
 
@@ -309,7 +309,7 @@ func (ev *batchEvaluation) evaluateSessions(set []int32) {
 	quotas := make(map[uint32]*sessionQuota)
 	for _, n := range opens {
 		if from := ev.lookups[n].from; quotas[from] == nil {
-			quota, err := ev.sessionQuota(ev.keys[from])
+			quota, err := ev.quotaOnTop(ev.keys[from])
 			if ev.fail(err); err != nil {
 				return
 			}

@@ -19,7 +19,8 @@ type Skipped struct {
 func (s *selector) pending(n int) Skipped {
 	p := Skipped{Place: n, ID: s.ids[n], RecheckAt: s.recheckAt(n), NextHeight: s.nextHeight[int32(n)]}
 	e := s.ownRefusals[n]
-	p.Permanent = e != nil && isFinal(e.Code)
+	// A session of the union keeps its key's old nonces from being forgotten, but the union can become void.
+	p.Permanent = e != nil && isFinal(e.Code) && !s.signsPromptly(s.intents[n])
 	if e == nil {
 		e = s.firstRefusals[n]
 	}

@@ -298,8 +298,8 @@ func (u *Union) reaches(parts, of int) bool {
 		e.footprint.size()*of >= u.opening.geometry().Accounts*parts
 }
 
-// AwaitsHeight reports whether a wallet waits for the next height: the union opens or revokes a session
-// or issues an item, which count from then on, or holds nonces of a key whose window is nearly used up.
+// AwaitsHeight reports whether a wallet waits for the next height: the union revokes a key, opens a session
+// that does not sign in it, issues an item, or holds nonces of a key whose window is nearly used up.
 func (u *Union) AwaitsHeight() bool {
 	e := &u.effects
 	return e.lateSession || len(e.revoked) > 0 || len(e.issued) > 0 || e.lastNonces

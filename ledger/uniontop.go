@@ -44,6 +44,8 @@ type effects struct {
 	// opened and revoked have the keys that gain and lose sessions, and opening the wallets of opened.
 	opened, revoked map[keyPair]bool
 	opening         map[intent.Key]bool
+	// sessions has the intents that open sessions, by wallet.
+	sessions map[intent.Key][]*intent.Intent
 	// prompt has the opened sessions that sign at once, and lateSession is true if there is another.
 	prompt      promptSessions
 	lateSession bool
@@ -58,6 +60,7 @@ func (ev *batchEvaluation) effects() effects {
 		owners: map[string]intent.Key{}, moves: map[string]int{},
 		issued: map[string]bool{}, issues: map[intent.Key]uint64{},
 		opened: map[keyPair]bool{}, revoked: map[keyPair]bool{}, opening: map[intent.Key]bool{},
+		sessions: map[intent.Key][]*intent.Intent{},
 	}
 	for n := range ev.intents {
 		e.add(ev, int32(n))
@@ -95,6 +98,7 @@ func (e *effects) add(ev *batchEvaluation, n int32) {
 		e.issues[i.From]++
 	case i.Kind == intent.Session:
 		e.opened[keyPair{i.From, *i.To}], e.opening[i.From] = true, true
+		e.sessions[i.From] = append(e.sessions[i.From], i)
 		_, prompt := e.prompt.find(i.From, *i.To, *i.Mint)
 		e.lateSession = e.lateSession || !prompt
 	case i.Kind == intent.Revoke:
@@ -110,6 +114,9 @@ func (e *effects) spendable(entry Entry) uint64 {
 	}
 	return 0
 }
+
+// involves reports whether the union has an intent of a session key, or a session for it.
+func (e *effects) involves(key keyPair) bool { return e.nonces[key] != nil || e.opened[key] }
 
 // errTop is the error of executing a batch on top of a union.
 var errTop = errors.New("ledger: an opening on top of a union serves only for selecting")
@@ -147,11 +154,12 @@ func (o *Opening) Plain() *Opening {
 // withoutConflicts returns the candidates of a set that do not conflict with the union under the
 // opening. The refusals of the others are not final, because a union can become void.
 func (ev *batchEvaluation) withoutConflicts(set []int32) []int32 {
-	if ev.o.under.intents == 0 {
+	if ev.o.under.intents == 0 && !ev.o.isPrompt() {
 		return set
 	}
 
 	c := conflicts{batchEvaluation: ev, revoking: map[keyPair]bool{}, sales: map[string]int{}}
+	c.opens = ev.sessionsByKey(set)
 	ev.nextHeight = map[int32]bool{}
 	stages := []func(int32) *intent.Error{c.ofWallet, c.ofSigner, c.ofAsk}
 	for _, refusal := range stages {
@@ -172,6 +180,8 @@ type conflicts struct {
 	*batchEvaluation
 	// revoking has the keys whose revocation waits for the next height.
 	revoking map[keyPair]bool
+	// opens has the candidates that open sessions, by wallet and key.
+	opens map[keyPair][]*intent.Intent
 	// sales counts the buys of each item that have passed.
 	sales map[string]int
 }
@@ -186,10 +196,10 @@ func (c *conflicts) ofWallet(n int32) *intent.Error {
 	switch {
 	case i.Kind == intent.Issue && u.issued[i.Item]:
 		return refuse(intent.ItemExists, "item", "a confirmed intent creates %s", i.Item)
-	case i.Kind == intent.Session && u.opening[i.From]:
+	case i.Kind == intent.Session && c.sessionWaits(i):
 		c.nextHeight[n] = true
 		return refuse(intent.Deferred, "", "the wallet opens another session in this height; it waits for the next")
-	case i.Kind == intent.Revoke && (u.nonces[keyPair{i.From, *i.To}] != nil || u.opened[keyPair{i.From, *i.To}]):
+	case i.Kind == intent.Revoke && (u.involves(keyPair{i.From, *i.To}) || c.followsSession(i)):
 		c.nextHeight[n], c.revoking[keyPair{i.From, *i.To}] = true, true
 		return refuse(intent.Deferred, "", "the key has a part in this height; it signs no more and ends with the next")
 	}

@@ -71,6 +71,7 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 	checked := withWires(list)
 	defer a.inFlight.enter(ctx, checked)()
 	a.read(checked)
+	a.checkSubmitted(checked)
 	a.verify(checked)
 
 	verdicts, ids := make([]outcome.Verdict, len(list)), make([]intent.ID, len(list))
@@ -120,6 +121,15 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 	}
 	a.count(verdicts)
 	return verdicts, nil
+}
+
+// checkSubmitted makes the checks of new intents that gossip leaves out.
+func (a *Admitter) checkSubmitted(list []Checked) {
+	for i := range list {
+		if c := &list[i]; c.err == nil && !c.known {
+			c.err = a.Pool.CheckSubmitted(c.signed)
+		}
+	}
 }
 
 // acknowledged returns the ids of the intents that were not refused.

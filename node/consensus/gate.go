@@ -35,10 +35,11 @@ func (g gate) Spendable(wallet, mint intent.Key) uint64 {
 	return e.Spendable()
 }
 
-// A windowGate is a gate that also counts confirmed payments as funds.
+// A windowGate is a gate that also counts confirmed payments as funds, and sessions that have not settled.
 type windowGate struct {
 	gate
 	status *LatestStatus
+	pool   *mempool.Pool
 }
 
 // Funded reports whether the wallet has a balance in any mint, or will have one after the union.
@@ -46,16 +47,6 @@ func (g windowGate) Funded(w intent.Key) bool {
 	union := g.status.Status().Union
 	paid := func(m intent.Mint) bool { return union.Change(w, m.Mint).Sign() > 0 }
 	return g.gate.Funded(w) || union != nil && slices.ContainsFunc(g.File().Mints, paid)
-}
-
-// AdmitCheap also counts the sessions that the union opens.
-func (g windowGate) AdmitCheap(i *intent.Intent) error {
-	return g.status.Status().Union.Admitting(g.Opening, i).AdmitCheap(i)
-}
-
-// Admit also counts the sessions that the union opens.
-func (g windowGate) Admit(i *intent.Intent, now int64, asks ledger.AskLookup) error {
-	return g.status.Status().Union.Admitting(g.Opening, i).Admit(i, now, asks)
 }
 
 var _ mempool.Gate = windowGate{}

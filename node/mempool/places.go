@@ -105,6 +105,9 @@ func (g *cachingGate) fundsOf(s *intent.Signed) funds {
 func (p *Pool) room(s *intent.Signed, t *reservation, f funds) (victim *Entry, err error) {
 	have, more, l := p.wallets.of(s.From), t.wallets.of(s.From), laneOf(s)
 	limit, has := l.limit(f.any), have.places[l]+more.places[l]
+	if has >= limit && l == revocations {
+		limit += have.heldRevocations()
+	}
 	if has >= limit {
 		if !f.read {
 			return nil, errFunds

@@ -1,0 +1,50 @@
+package mempool
+
+import "github.com/phantom-paradox/paradox/intent"
+
+// A submissionGate is a Gate that admits less from wallets than from peers.
+type submissionGate interface {
+	// AdmitSubmitted makes the checks that only a wallet's submission needs. They come before the signature.
+	AdmitSubmitted(i *intent.Intent) error
+}
+
+// CheckSubmitted returns the gate's refusal of an intent that a wallet submits, although a peer could gossip it.
+func (p *Pool) CheckSubmitted(s *intent.Signed) error {
+	if g, ok := p.gate.Load().Gate.(submissionGate); ok {
+		return g.AdmitSubmitted(&s.Intent)
+	}
+
+	return nil
+}
+
+// PendingSessions returns the pooled intents that open a session for a wallet's key, in the order of their arrival.
+// Callers must not change them.
+func (p *Pool) PendingSessions(wallet, key intent.Key) (list []*intent.Intent) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+
+	w := p.wallets[wallet]
+	if w == nil || w.idle[own] == 0 {
+		return nil
+	}
+
+	for e := w.first; e != nil; e = e.next {
+		if i := &e.Signed.Intent; i.Kind == intent.Session && *i.To == key {
+			list = append(list, i)
+		}
+	}
+
+	return list
+}
+
+// heldRevocations returns how many of a wallet's revocations a height holds, up to MaxRevocationsPerWallet. They get
+// places of their own, because a session that opens in the place of a revoked one must be revocable too.
+func (w *wallet) heldRevocations() (n int) {
+	for e := w.first; e != nil && n < MaxRevocationsPerWallet; e = e.next {
+		if e.ReservedBy != 0 && e.Signed.Kind == intent.Revoke {
+			n++
+		}
+	}
+
+	return n
+}
