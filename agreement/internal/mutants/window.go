@@ -19,7 +19,7 @@ type windowMutant struct {
 }
 
 func windowMutants() []windowMutant {
-	return slices.Concat(weakerMembers(), weakerLeaders(), windowFaults(), weakerEngines())
+	return slices.Concat(weakerMembers(), weakerLeaders(), windowFaults(), weakerEngines(), weakerSessions())
 }
 
 // weakerMembers weaken rules 6 to 11 of docs/spec/slices.md.

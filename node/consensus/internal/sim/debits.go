@@ -6,13 +6,6 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// A session is what an owner has permitted a key, as the settled heights show it.
-type session struct {
-	owner   intent.Key
-	left    uint64
-	expires int64
-}
-
 // checkDebits checks that a chunk takes no more from an entry than the height's intents of its owner spend.
 func (c *oracle) checkDebits(h *ledger.Header, before, after []vault.Entry) {
 	for i, e := range before {
@@ -53,28 +46,8 @@ func (c *oracle) checkSigners(d *decision) {
 		}
 
 		o.settledIn = d.Height
-		if o.Signer == nil {
-			continue
-		}
-
-		if s := c.sessions[*o.Signer]; s.permits(o, d.Time) {
-			s.left -= o.spends()
-		} else {
-			c.w.fail("height %d has %v, which no live session permits", d.Height, o)
-		}
 	}
 
-	for _, o := range d.orders {
-		if o.Kind == intent.Session {
-			c.sessions[*o.To] = &session{owner: o.From, left: o.MaxVolume, expires: o.Expires}
-		}
-		if o.Kind == intent.Revoke {
-			delete(c.sessions, *o.To)
-		}
-	}
-}
-
-// permits reports whether the session covers an intent at a time, in unix seconds. The nil session covers none.
-func (s *session) permits(o *order, at int64) bool {
-	return s != nil && s.owner == o.From && at < s.expires && o.spends() <= s.left
+	c.countSessions(d)
+	c.sessions = c.sessionsAfter(describe(d.Instance), d.orders, d.Time)
 }

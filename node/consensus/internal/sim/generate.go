@@ -69,6 +69,8 @@ func Generate(seed uint64, members int) Scenario {
 		g.traffic(g.s.End())
 	}
 
+	g.players()
+
 	slices.SortStableFunc(g.s.Acts, func(a, b Act) int { return cmp.Compare(a.At, b.At) })
 	return g.s
 }

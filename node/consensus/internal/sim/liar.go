@@ -75,6 +75,8 @@ type liar struct {
 	hurried int
 	// lingered is the second of the last slice that it has added to keep a height open.
 	lingered int64
+	// opened is set once it has proposed a session of its own.
+	opened bool
 }
 
 // A turn is a view of an instance.

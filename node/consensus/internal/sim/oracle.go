@@ -26,7 +26,7 @@ type oracle struct {
 	confirmations []*confirmation
 	// generations has the cluster's time at which each generation ended, and the event that ended it.
 	generations []generationEnd
-	sessions    map[intent.Key]*session
+	sessions    sessions
 
 	// probes counts the payments that have tried the recovered network, and probedAt is when the last was made.
 	probes   int
@@ -45,6 +45,8 @@ type decision struct {
 type observed struct {
 	union  *ledger.Union
 	pooled []*order
+	// revokes has those that it could propose when the worker ran whose result it is taking.
+	revokes []*order
 
 	// height has the height and the generation of its last round.
 	height ledger.Instance
@@ -61,7 +63,7 @@ type observed struct {
 func newOracle(w *world) *oracle {
 	return &oracle{
 		w: w, digests: map[ledger.Instance]intent.Hash{}, bodies: map[intent.Hash][]byte{},
-		decided: map[intent.Hash]*decision{}, sessions: map[intent.Key]*session{},
+		decided: map[intent.Hash]*decision{}, sessions: sessions{},
 	}
 }
 
@@ -113,6 +115,7 @@ func (c *oracle) heightEvent(p *process, e consensus.HeightEvent) {
 	case consensus.Confirmed:
 		c.agree(p, e.Union.Newest().Instance, e.Union.Newest().Digest())
 		c.confirmed(p, e.Union)
+		c.confirmedSessions(p, e.Union)
 	case consensus.Decided:
 		c.decide(p, e)
 	case consensus.Settled:
@@ -124,6 +127,7 @@ func (c *oracle) heightEvent(p *process, e consensus.HeightEvent) {
 		c.w.reach(UndoneHeight)
 	case consensus.Voided:
 		c.voided(p, e)
+		c.checkSessionsReturn(p, e)
 	}
 }
 
@@ -137,6 +141,7 @@ func (c *oracle) decide(p *process, e consensus.HeightEvent) {
 	c.checkTime(describe(e.Header.Instance), e.Header.Time)
 	c.checkChunks(e.Header, len(e.Round.Chunks))
 	c.w.note("%s has %v", describe(e.Header.Instance), c.decided[digest].orders)
+	c.decidedSessions(c.decided[digest])
 	if e.Round.Certificate.View > 0 {
 		c.w.reach(LaterView)
 	}

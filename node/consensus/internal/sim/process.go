@@ -210,19 +210,24 @@ func (p *process) setAlarm() {
 func (p *process) spawn(run func() (done func())) {
 	p.later(p.workTime(), func() {
 		p.asked = false
+		revokes := p.proposableRevokes()
 		done := run()
 
 		takes := p.workTime()
 		if p.asked {
 			takes += p.w.links.delay() + p.w.links.delay()
 		}
-		p.later(takes, done)
+		p.later(takes, func() {
+			p.seen.revokes = revokes
+			done()
+			p.seen.revokes = nil
+		})
 	})
 }
 
 // workTime draws how long a worker waits or works. While faults last, a machine is at times overloaded.
 func (p *process) workTime() time.Duration {
-	if p.w.now < p.w.end && p.w.oneIn(32) {
+	if p.w.now < p.w.end && !p.w.scenario.Calm && p.w.oneIn(32) {
 		return p.w.between(0, 300*time.Millisecond)
 	}
 	return p.w.between(0, time.Millisecond)

@@ -30,6 +30,10 @@ type Scenario struct {
 	Nodes []Role
 	// Window is max_wait_ms of a network that confirms intents, and zero on one that does not.
 	Window time.Duration
+	// PromptSessions is set if a session signs in the height that opens it.
+	PromptSessions bool
+	// Calm is set if nothing goes wrong or is slow, and wallets only pay and open sessions.
+	Calm bool
 	// MaxIntents bounds a batch, and CutMargin is in slots.
 	MaxIntents int
 	CutMargin  uint64
@@ -156,6 +160,7 @@ func (s *Scenario) String() string {
 	fmt.Fprintf(&b, "window %v, at most %d intents, cut margin %d, latency %v, finality %d slots, cluster clock -%v",
 		s.Window, s.MaxIntents, s.CutMargin, s.Latency, s.Finality, s.ClusterLag)
 	fmt.Fprintf(&b, "\nwallets submit once: %t, nodes prune: %t, nodes jump: %t", s.SubmitsOnce, s.Prunes, s.Jumps)
+	fmt.Fprintf(&b, "\nprompt sessions: %t, calm: %t", s.PromptSessions, s.Calm)
 
 	if s.MaxPages > 0 {
 		fmt.Fprintf(&b, "\na batch changes at most %d pages of one entry", s.MaxPages)

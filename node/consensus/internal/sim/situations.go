@@ -52,6 +52,8 @@ func Situations() []string {
 		Evidence, StoppedByDisk, OnCue, RejoinWithLock, OldHomeNoticed, Pruned, NewerState, Replayed,
 		ForgedEvidence, FullOfPages,
 	}
+	all = append(all, sessionSituations()...)
+
 	for lie := Mute; lie < endOfLies; lie <<= 1 {
 		all = append(all, lie.String())
 	}

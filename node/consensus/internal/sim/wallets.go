@@ -58,6 +58,11 @@ type order struct {
 	acknowledged bool
 	keptBy       []*node
 
+	// onConfirmed is what its wallet does when a node first confirms it, or nil.
+	onConfirmed func(at *node, due int64)
+	// confirmBy is the height in which it has to be confirmed, or 0.
+	confirmBy uint64
+
 	// settledIn is the height that has settled it, or 0.
 	settledIn uint64
 	// droppedBy is a node that has called it dropped, or nil.
@@ -121,6 +126,8 @@ func (u *wallets) perform(a Act) {
 		}
 	case Open, PayByKey, Revoke:
 		u.useSession(a.Kind, x, u.payment(x, other, amount))
+	case Play, PlayAndRevoke, RevokeAtOnce, PlayAndRenew:
+		u.play(a.Kind, x, other)
 	case Issue:
 		x.item = fmt.Sprintf("%s/item-%d", x.public, len(u.orders))
 		u.submit(u.sign(x, intent.Intent{Kind: intent.Issue, To: &x.public, Item: x.item}))
@@ -151,9 +158,7 @@ func (u *wallets) useSession(kind ActKind, x *wallet, payment intent.Intent) {
 	case kind == Revoke:
 		u.submit(u.sign(x, intent.Intent{Kind: intent.Revoke, To: &key.public}))
 	default:
-		key.nonce++
-		payment.From, payment.Signer, payment.Nonce = x.public, &key.public, key.nonce
-		u.submit(u.signBy(key.keyPair, payment))
+		u.submit(u.payByKey(key, payment))
 	}
 }
 
@@ -236,7 +241,8 @@ func (u *wallets) submit(orders ...*order) {
 
 // submitTo sends intents to a node if that is honest. If it is down, they wait for retry.
 func (u *wallets) submitTo(n *node, orders []*order) {
-	if n.process == nil || !n.honest() {
+	p := n.process
+	if p == nil || !n.honest() {
 		return
 	}
 
@@ -245,9 +251,10 @@ func (u *wallets) submitTo(n *node, orders []*order) {
 		list[i] = o.Signed
 	}
 
-	for i, v := range n.process.submit(list...) {
+	for i, v := range p.submit(list...) {
 		u.w.note("%v answers %v (nonce %d): %s %v", n, orders[i], orders[i].Nonce, v.State, v.Err)
 		u.w.oracle.answered(n, orders[i], v.State)
+		u.w.oracle.checkRefusal(p, orders[i], v.Err)
 	}
 }
 

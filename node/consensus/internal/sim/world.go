@@ -190,6 +190,9 @@ func (w *world) networkFile() *network.File {
 	if s.Window > 0 {
 		f.Params.SetWindow(s.Window, len(f.Members))
 	}
+	if s.PromptSessions {
+		f.Params.PromptSessions = 1
+	}
 	return f
 }
 
