@@ -257,11 +257,15 @@ func (l *VoteLog) Append(_ ledger.Instance, record []byte) error {
 }
 
 // Restore returns the log's records of an instance. It deletes the records that isOver reports, up to
-// the first other one, except for the newest, which marks the end of the log.
+// the first other one, except for the newest, which marks the end of the log. If that is of a slice of
+// the same height, all votes on that slice stay: should its certificate get lost, no later vote would
+// keep the node from voting on it again.
 func (l *VoteLog) Restore(inst ledger.Instance) (*agreement.Restored, error) {
 	var records [][]byte
 	var old []uint64
 	var bad error
+	var last ledger.Instance // of the record before
+	begins := 0              // the index in old at which the records of last begin
 	err := l.bucket.Scan(storage.Range{Prefix: []byte(votesPrefix), From: voteKey(l.pruned)}, func(k, v []byte) bool {
 		vote, err := agreement.RecordedVote(v)
 		if err != nil {
@@ -269,9 +273,18 @@ func (l *VoteLog) Restore(inst ledger.Instance) (*agreement.Restored, error) {
 			return false
 		}
 
-		if n := voteNumber(k); len(records) == 0 && isOver(vote.Instance, inst) && n+1 != l.next {
+		if vote.Instance != last {
+			last = vote.Instance
+			begins = len(old)
+		}
+
+		switch n := voteNumber(k); {
+		case len(records) > 0 || !isOver(vote.Instance, inst):
+		case n+1 != l.next:
 			old = append(old, n)
 			return true
+		case vote.Instance.Height == inst.Height:
+			old = old[:begins]
 		}
 		records = append(records, append([]byte(nil), v...))
 		return true
