@@ -37,6 +37,7 @@ type Parameters struct {
 	MaxWallets     int    `json:"max_wallets"`
 	MaxItems       int    `json:"max_items"`
 	Slice          int64  `json:"slice_ms,omitempty"`
+	PromptSessions int64  `json:"prompt_sessions,omitempty"`
 }
 
 // NetworkChain identifies a network's vault on Solana.

@@ -37,8 +37,19 @@ type Session struct {
 	Expires   int64           `json:"expires"`
 	Actions   []intent.Action `json:"actions"`
 
-	ConfirmedUsed *Decimal `json:"confirmed_used,omitempty"`
+	ConfirmedUsed *Decimal    `json:"confirmed_used,omitempty"`
+	Confirmed     bool        `json:"confirmed,omitempty"`
+	Revoke        RevokeState `json:"revoke,omitempty" enum:"pending,confirmed"`
 }
+
+// RevokeState is how far an unsettled revoke of a session's key has come.
+type RevokeState string
+
+// The values of RevokeState.
+const (
+	RevokePending   RevokeState = "pending"
+	RevokeConfirmed RevokeState = "confirmed"
+)
 
 // Item is a unique item with its owner.
 type Item struct {

@@ -102,6 +102,10 @@ type Session struct {
 
 	// ConfirmedUsed is Used with the confirmed payments of the open window. It is nil without a window.
 	ConfirmedUsed *uint64 `json:"confirmed_used,string,omitempty"`
+	// Confirmed is true if the session signs although it is not settled yet, as it can with prompt_sessions.
+	Confirmed bool `json:"confirmed,omitempty"`
+	// Revoke is set while the wallet's revoke of the key is not settled.
+	Revoke wire.RevokeState `json:"revoke,omitempty"`
 }
 
 // Voting is a node's role in the committee's votes.

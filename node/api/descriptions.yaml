@@ -509,6 +509,7 @@ schemas:
     max_wait_ms: How long the oldest intent waits until a round starts, in milliseconds. On a network with a window, it is the window's length.
     max_wallets: The largest number of entries that one height can change.
     min_intents: The number of selectable intents that starts a round once `tick_ms` has passed.
+    prompt_sessions: 1 if a session signs as soon as it is confirmed. Otherwise it is omitted, and a session signs once it is settled.
     slice_ms: The least time between two slices, in milliseconds. It is omitted on a network without a window.
     takeover_delay_ms: How long other members leave the settlement to the leader, in milliseconds.
     tick_ms: The time from a decision until `min_intents` start the next round, in milliseconds.
@@ -626,11 +627,15 @@ schemas:
     symbol: The mint's symbol.
   Session:
     actions: The kinds of intent that the key can sign.
+    confirmed: >-
+      True if the session is confirmed and not yet settled. Only a network with `prompt_sessions` lists such sessions, and their keys can sign.
+      A void removes them until they are confirmed again. One that replaces a session of the same key and mint is listed once it is settled.
     confirmed_used: With a window, what the key has spent after all confirmed intents, in base units.
     expires: When the session ends, in unix seconds.
     key: The key that can sign for the wallet.
     max_volume: The most that the key can spend, in base units.
     mint: The mint in which the key can spend.
+    revoke: Set while the wallet's revoke of the key is `pending` or `confirmed`. The session leaves the list when the revoke settles.
     symbol: The mint's symbol.
     used: What the key has spent in settled heights, in base units.
   Settlement:

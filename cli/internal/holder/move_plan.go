@@ -171,7 +171,7 @@ func (m *Move) PlanSessions(has *client.Wallet, named []intent.Key) error {
 
 	for _, s := range has.Sessions {
 		i := slices.IndexFunc(m.Parts, func(p Part) bool { return p.token() == s.Mint })
-		if i < 0 || s.Used >= s.MaxVolume {
+		if i < 0 || s.Used >= s.MaxVolume || s.Confirmed { // the vault can end only a settled session
 			continue
 		}
 		e, isMoney := m.Parts[i].(*movingEntry)

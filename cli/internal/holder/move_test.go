@@ -149,12 +149,14 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 		}
 	}
 	phone, forged, overdrawn := session('h', 10), session('f', 0), session('d', 51)
+	unsettled := session('u', 0)
+	unsettled.Confirmed = true
 	has := &client.Wallet{
-		Sessions: []client.Session{phone, forged, overdrawn},
+		Sessions: []client.Session{phone, forged, overdrawn, unsettled},
 		Items:    []string{s.Address().String() + "/sword", ledger.DepositedItem(s.mint.Mint)},
 	}
 
-	for _, unknown := range []intent.Key{s.Address(), overdrawn.Key} {
+	for _, unknown := range []intent.Key{s.Address(), overdrawn.Key, unsettled.Key} {
 		err := s.plan(s.Holder, next).PlanSessions(has, []intent.Key{phone.Key, unknown})
 		wantError(t, err, usererr.Input, "lists no session of this key")
 	}

@@ -34,7 +34,7 @@ func (rp *Reporter) Network(context.Context) (*wire.Network, error) {
 			Tick: p.Tick, MaxWait: p.MaxWait,
 			BundleAge: p.BundleAge, ViewTimeout: p.ViewTimeout, ViewTimeoutMax: p.ViewTimeoutMax, TakeoverDelay: p.TakeoverDelay,
 			CutMargin:  p.CutMargin,
-			MaxWallets: p.MaxWallets, MaxItems: p.MaxItems, Slice: p.Slice},
+			MaxWallets: p.MaxWallets, MaxItems: p.MaxItems, Slice: p.Slice, PromptSessions: p.PromptSessions},
 		Chain: wire.NetworkChain{Cluster: file.Cluster, ProgramID: file.ProgramID, CodeHash: file.CodeHash,
 			Vault:         intent.Key(chain.Addresses(file).Vault),
 			WithdrawDelay: file.WithdrawDelay, DropTime: file.DropTime, Gap: file.Gap},

@@ -18,7 +18,7 @@ const (
 // Wallet returns a wallet's entry in the state and its pending intents.
 func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.Wallet, error) {
 	return steady(rd, func(v *ledger.StateReader, s *consensus.Status) (*wire.Wallet, error) {
-		out := &wire.Wallet{Wallet: key, Entries: []wire.Entry{}, Items: []string{}, Sessions: []wire.Session{},
+		out := &wire.Wallet{Wallet: key, Entries: []wire.Entry{}, Items: []string{},
 			Pending: []intent.ID{}, Height: s.Height}
 		entries, err := v.Accounts(key)
 		if err != nil {
@@ -33,18 +33,9 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 			}
 		}
 
-		sessions, err := v.Sessions(key)
-		if err != nil {
-			return nil, fmt.Errorf("reading the sessions of %s: %w", key, err)
-		}
-		for _, x := range sessions {
-			m, _ := rd.Net.MintOf(x.Mint)
-			out.Sessions = append(out.Sessions, wire.Session{Key: x.Key, Mint: x.Mint, Symbol: m.Symbol,
-				MaxVolume: wire.Decimal(x.Max), Used: wire.Decimal(x.Used),
-				Expires: x.Expires, Actions: append([]intent.Action{}, x.Actions...)})
-			if s.Union != nil {
-				out.Sessions[len(out.Sessions)-1].ConfirmedUsed = new(wire.Decimal(s.Union.Used(key, x)))
-			}
+		pending := rd.unsettledOf(key, s)
+		if out.Sessions, err = rd.sessions(v, s.Union, key, pending); err != nil {
+			return nil, err
 		}
 
 		items, err := v.ItemsOf(key, p.After, p.Limit+1)
@@ -57,7 +48,7 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 		}
 
 		out.Items = append(out.Items, items...)
-		for i, e := range rd.unsettledOf(key, s) {
+		for i, e := range pending {
 			if i == maxPendingShown {
 				break
 			}

@@ -1,0 +1,69 @@
+package query
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// sessions returns a wallet's sessions in a state, and then those that sign in the union on top of it. The union is
+// nil without a window. pending has the wallet's unsettled intents.
+func (rd *Reader) sessions(
+	v *ledger.StateReader, u *ledger.Union, wallet intent.Key, pending []mempool.Entry,
+) ([]wire.Session, error) {
+	list, err := v.Sessions(wallet)
+	if err != nil {
+		return nil, fmt.Errorf("reading the sessions of %s: %w", wallet, err)
+	}
+
+	settled := len(list)
+	if u != nil {
+		list = withOpened(list, u.Sessions(wallet))
+	}
+
+	out := make([]wire.Session, len(list))
+	for k, x := range list {
+		m, _ := rd.Net.MintOf(x.Mint)
+		out[k] = wire.Session{
+			Key: x.Key, Mint: x.Mint, Symbol: m.Symbol, MaxVolume: wire.Decimal(x.Max), Used: wire.Decimal(x.Used),
+			Expires: x.Expires, Actions: append([]intent.Action{}, x.Actions...),
+			Confirmed: k >= settled, Revoke: revokeOf(u, wallet, x.Key, pending),
+		}
+
+		if u != nil {
+			out[k].ConfirmedUsed = new(wire.Decimal(u.Used(wallet, x)))
+		}
+	}
+
+	return out, nil
+}
+
+// withOpened appends the sessions that a union opens. The state may be of a newer cut than the union. If a delegation
+// has given the key a session there, the union's will replace it, and so waits for the next height.
+func withOpened(list, opened []ledger.Session) []ledger.Session {
+	for _, x := range opened {
+		if !slices.ContainsFunc(list, func(y ledger.Session) bool { return y.Key == x.Key && y.Mint == x.Mint }) {
+			list = append(list, x)
+		}
+	}
+
+	return list
+}
+
+// revokeOf returns how far a wallet's revoke of a key has come, or "" if there is none.
+func revokeOf(u *ledger.Union, wallet, key intent.Key, pending []mempool.Entry) wire.RevokeState {
+	revokes := func(e mempool.Entry) bool { return e.Signed.Kind == intent.Revoke && *e.Signed.To == key }
+
+	switch {
+	case u != nil && u.Revokes(wallet, key):
+		return wire.RevokeConfirmed
+	case slices.ContainsFunc(pending, revokes):
+		return wire.RevokePending
+	}
+
+	return ""
+}
