@@ -292,7 +292,7 @@ func (h submitFlags) waitAndPrint(
 
 		k.noteSubmitted(list[n])
 		if h.Wait != "" {
-			failed = errors.Join(failed, k.await(ctx, &out[n], client.State(h.Wait)))
+			failed = errors.Join(failed, k.awaitSubmitted(ctx, &out[n], list[n].Kind, client.State(h.Wait)))
 		}
 		k.noteIfDropped(list[n].From, &out[n])
 		shown[id] = out[n].State
@@ -545,7 +545,7 @@ func remedyFor(c intent.Code) string {
 
 		intent.NotYetValid:    "is this machine's clock right?",
 		intent.Expired:        "sign it again",
-		intent.UnknownSession: "open it first: paradox session open; it holds from the next height on",
+		intent.UnknownSession: "open it first: paradox session open --wait settled",
 		intent.SessionVolume:  "open the session again with a larger volume",
 		intent.UnknownAsk:     "it may be sold, withdrawn or expired, or not have come to this node yet",
 		intent.RateLimited:    "wait a moment",

@@ -52,13 +52,17 @@ func (k *intentSubmitter) awaitState(
 
 		if proven == nil && k.confirmedUntil(ctx, s) > 0 {
 			proven = s
-			if state != confirmed {
+			if state != confirmed && state != usable {
 				k.a.note("confirmed\n")
 			}
 		}
 		seen(s)
 	}
 
+	if state == usable {
+		s, err := k.node.AwaitSession(ctx, k.file, id, watch)
+		return s, explainUnproven(err)
+	}
 	if state != confirmed {
 		s, err := k.node.AwaitProven(ctx, k.file, id, state, watch)
 		return s, explainUnproven(err)

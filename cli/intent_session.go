@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 type sessionOpenCmd struct {
@@ -22,8 +24,11 @@ type sessionOpenCmd struct {
 }
 
 func (sessionOpenCmd) Help() string {
-	return `From the next height on the key signs for the wallet: paradox intent pay … --from WALLET --key FILE. It can never withdraw, offer,
-issue or open sessions, and spends no more than the volume until the session expires (--life) or is revoked.`
+	return `The key signs for the wallet: paradox intent pay … --from WALLET --key FILE. It can never withdraw, offer,
+issue or open sessions, and spends no more than the volume until the session expires (--life) or is revoked.
+
+The key can sign once the session is settled. On a network with prompt_sessions, --wait confirmed is enough: it ends
+at the confirmation, or at the settlement if the session replaces one of the same key and mint.`
 }
 
 func (s sessionOpenCmd) Run(ctx context.Context, a *app) error {
@@ -34,6 +39,28 @@ func (s sessionOpenCmd) Run(ctx context.Context, a *app) error {
 		}
 		return k.frame.Session(k.net, key, s.Volume, s.Mint, s.Action)
 	})
+}
+
+// usable is the state of a session whose key can sign.
+const usable client.State = "usable"
+
+// awaitSubmitted waits until a submitted intent reaches a state. A confirmed session is waited for until its key can
+// sign, if the network has prompt_sessions.
+func (k *intentSubmitter) awaitSubmitted(
+	ctx context.Context, h *submitResult, kind intent.Kind, state client.State,
+) error {
+	if kind != intent.Session || state != confirmed {
+		return k.await(ctx, h, state)
+	}
+	if k.file.Params.PromptSessions != 0 {
+		return k.await(ctx, h, usable)
+	}
+
+	err := k.await(ctx, h, state)
+	if err == nil && h.State != client.Settled {
+		k.a.note("The key can sign once the session is settled: paradox intent show %s --wait settled\n", h.ID)
+	}
+	return err
 }
 
 type sessionRevokeCmd struct {
@@ -95,9 +122,24 @@ func (s sessionListCmd) Run(ctx context.Context, a *app) error {
 			}
 
 			until := time.Unix(x.Expires, 0).UTC().Format("2006-01-02 15:04:05")
-			fmt.Fprintf(tw, "%s\t%s\t%s\t%s\t%s\n", x.Key, formatAmount(x.Used, m), formatAmount(x.MaxVolume, m), strings.Join(may, " "), until)
+			used := formatAmount(*cmp.Or(x.ConfirmedUsed, &x.Used), m)
+			fmt.Fprintf(tw, "%s\t%s\t%s\t%s\t%s%s\n",
+				x.Key, used, formatAmount(x.MaxVolume, m), strings.Join(may, " "), until, sessionRemark(x))
 		}
 
 		tw.Flush()
 	})
+}
+
+// sessionRemark returns what is not settled about a session, as the end of its line.
+func sessionRemark(s client.Session) string {
+	switch {
+	case s.Revoke == wire.RevokeConfirmed:
+		return "  revoked, not settled yet"
+	case s.Revoke != "":
+		return "  its revoke is pending"
+	case s.Confirmed:
+		return "  confirmed, not settled yet"
+	}
+	return ""
 }

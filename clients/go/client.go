@@ -140,8 +140,11 @@ func (p *Problem) Is(target error) bool {
 //
 // After an error the intents may have arrived, and a refusal says nothing about an earlier sending.
 // Submit the same ones again, or let an [Outbox] do so.
+//
+// On a network with prompt_sessions, an intent whose session the node lacks is submitted again for
+// three seconds, because another node may have confirmed that session a moment ago.
 func (c *Client) Submit(ctx context.Context, list []*intent.Signed) ([]Result, error) {
-	s := c.submitJoined(ctx, list, nil)
+	s := c.submitPatiently(ctx, list, nil)
 	return s.results, s.err
 }
 

@@ -326,7 +326,7 @@ func (o *Outbox) send(ctx context.Context, records []*record) (answers []submitt
 
 		all := submitted{err: lastErr}
 		if lastErr == nil {
-			all = o.node.submitJoined(ctx, list, wishes)
+			all = o.node.submitPatiently(ctx, list, wishes)
 		}
 		for _, r := range records[:n] {
 			own := all
