@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/ipld/go-ipld-prime/codec/dagcbor"
 	"github.com/ipld/go-ipld-prime/node/basicnode"
@@ -30,6 +31,26 @@ type golden struct {
 	Prefix    string          `json:"prefix"`
 	Token2022 token2022Golden `json:"token_2022"`
 	Settlers  settlersGolden  `json:"settler_bps"`
+	Prompt    promptGolden    `json:"prompt_sessions"`
+}
+
+// promptGolden is the same file with a window, and with sessions that sign in the height that opens them.
+type promptGolden struct {
+	Params Params      `json:"params"`
+	Rest   string      `json:"rest"`
+	Hash   intent.Hash `json:"hash"`
+	// Without is the hash if prompt_sessions is 0 or absent.
+	Without intent.Hash `json:"hash_without"`
+}
+
+func newPromptGolden() promptGolden {
+	f := example()
+	f.Params.SetWindow(30*time.Second, len(f.Members))
+	without := f.Hash()
+
+	f.Params.PromptSessions = 1
+
+	return promptGolden{Params: f.Params, Rest: hexOf(f.Rest()), Hash: f.Hash(), Without: without}
 }
 
 // settlersGolden is the same file with a part of the fees for settlers.
@@ -75,6 +96,7 @@ func TestGoldenVectors(t *testing.T) {
 	f := example()
 	g := golden{File: f.JSON(), Rest: hexOf(f.Rest()), RestHash: f.RestHash().Hex(), Threshold: f.Threshold(),
 		Hash: f.Hash(), HashHex: f.Hash().Hex(), Prefix: f.Prefix(), Token2022: newToken2022Golden(), Settlers: newSettlersGolden()}
+	g.Prompt = newPromptGolden()
 	want, err := json.MarshalIndent(g, "", " ")
 	if err != nil {
 		t.Fatal(err)

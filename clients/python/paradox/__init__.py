@@ -10,12 +10,13 @@ from .network import Member, NetworkFile, parse_network, read_network
 from .outbox import Outbox
 from .receipt import Committee, Header, verify_receipt
 from .request import Request, parse_request
+from .sessions import Session
 from .signature import Keypair
 from .webhook import WebhookEvent, WebhookPayment
 
 __all__ = [
     "Balance", "Client", "EncodingError", "Header", "IntentError", "Keypair", "NetworkFile", "NodeError", "Outbox", "ParadoxError", "Payment", "ProofError",
     "ReferenceConflictError", "RefusalCode", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
-    "Committee", "Member", "Slice", "verify_confirmation",
+    "Committee", "Member", "Session", "Slice", "verify_confirmation",
     "ConfirmedPayment", "RefundError", "WebhookError", "WebhookEvent", "WebhookPayment",
 ]

@@ -7,7 +7,7 @@ import time
 import urllib.error
 import urllib.parse
 import urllib.request
-from collections.abc import Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal, overload
 
@@ -19,6 +19,7 @@ from .network import NetworkFile
 from .outbox import Nonces, Outbox, Record, shared
 from .receipt import Committee, Header, verify_receipt
 from .request import REFUND_STEM, Request, make_request, refund_memo
+from .sessions import Session, has_prompt_sessions, lag_pauses, may_lack_session, read_session
 from .signature import Keypair
 from .webhook import Headers, WebhookEvent, WebhookPayment, read_webhook
 
@@ -261,6 +262,10 @@ class Client:
             )
             for e in entries
         }
+
+    def sessions(self, wallet: str) -> list[Session]:
+        """Returns a wallet's sessions, as the node tells them."""
+        return [read_session(s) for s in self._ask(f"/api/wallets/{wallet}?limit=1")["sessions"]]
 
     def payments(self, to: str, *, memo: str | None = None, mint: str | None = None, since: int | None = None, least: int = 1) -> Iterator[Payment]:
         """Yields the settled payments to a wallet, the newest first, each checked by its signature and its receipt. `since` is in unix seconds, and
@@ -506,6 +511,26 @@ class Client:
         """Returns the node's result for each intent, with its id, and with `again` for whether it may have left before."""
         ids = [intent.verify(self.network, s) for s in signed]
         before, wishes = self.outbox.sending(ids), self.outbox.wishes(ids)
+        answers = self._post(signed, wishes)
+        for pause in lag_pauses(self.file):  # another node may have confirmed a session a moment ago
+            if not (lacking := [k for k, r in enumerate(answers) if may_lack_session(r)]):
+                break
+            time.sleep(pause)
+            for k, answer in zip(lacking, self._post([signed[k] for k in lacking], [wishes[k] for k in lacking])):
+                answers[k] = answer
+
+        results = [{**r, "id": id, "again": id in before} for r, id in zip(answers, ids)]
+        for r, wish in zip(results, wishes):
+            r["foreign"] = wish is None or (r.get("foreign") is True and not r["again"])
+            if r["foreign"]:
+                self.outbox.mark(r["id"], "foreign")
+                r.update(state=None, code="equivocation", detail=_FOREIGN)
+            if r.get("code") not in (None, "", "nonce_used", "equivocation") and not r["again"]:
+                self.outbox.refused(r["id"])
+        return results
+
+    def _post(self, signed: list[intent.Intent], wishes: list[str | None]) -> list[dict[str, Any]]:
+        """Sends intents in full lists, and returns the node's result for each."""
         results: list[dict[str, Any]] = []
         for k in range(0, len(signed), intent.MAX_LIST):
             part = signed[k : k + intent.MAX_LIST]
@@ -514,15 +539,7 @@ class Client:
             answer = self._ask("/api/intents", body).get("results")
             if not isinstance(answer, list) or len(answer) != len(part) or not all(r.get("state") or r.get("code") for r in answer):
                 raise EncodingError(f"{self.node}/api/intents: the answer does not have one result for each intent")
-            results += [{**r, "id": id, "again": id in before} for r, id in zip(answer, ids[k:])]
-
-        for r, wish in zip(results, wishes):
-            r["foreign"] = wish is None or (r.get("foreign") is True and not r["again"])
-            if r["foreign"]:
-                self.outbox.mark(r["id"], "foreign")
-                r.update(state=None, code="equivocation", detail=_FOREIGN)
-            if r.get("code") not in (None, "", "nonce_used", "equivocation") and not r["again"]:
-                self.outbox.refused(r["id"])
+            results += answer
         return results
 
     def committee(self) -> Committee:
@@ -569,6 +586,28 @@ class Client:
         """Waits until an intent is in the state, settled or dropped. "confirmed" ends with `confirmed` set, or with a later state; without a window it
         means accepted. The timeout is two minutes by default, plus the network's window. It outlasts a node or a proxy that fails.
         TimeoutError names the state that it was in last, and is no failure: the intent may still settle."""
+        def reached(status: Status) -> bool:
+            return status.state == state or (state == "confirmed" and bool(status.confirmed or status.header))
+
+        return self._wait(id, state, timeout, reached)
+
+    def wait_for_session(self, id: str, timeout: float | None = None) -> Status:
+        """Waits as `wait` does, until the key of a session intent can sign under it or the intent is dropped. With `prompt_sessions` that is
+        once it is confirmed, unless it replaces a session of the same key and mint. Otherwise it is once it is settled."""
+        if not has_prompt_sessions(self.file):
+            return self.wait(id, "settled", timeout)
+        return self._wait(id, "confirmed", timeout, self._signs_unsettled)
+
+    def _signs_unsettled(self, status: Status) -> bool:
+        """Reports whether a session intent is proven, and the node lists its session as one that signs before it settles."""
+        if not (status.confirmed or status.header):
+            return False
+        with contextlib.suppress(NodeError, KeyError, *_NO_ANSWER):  # the wait outlasts a node that fails
+            opened = self._signed(status.id, self._ask(f"/api/intents/{status.id}"))
+            return any(s.confirmed and s.is_of(opened) for s in self.sessions(opened["from"]))
+        return False
+
+    def _wait(self, id: str, state: str, timeout: float | None, reached: Callable[[Status], bool]) -> Status:
         params = self.file.fields["params"]
         window = params["max_wait_ms"] / 1000 if params.get("slice_ms") else 0
         timeout = 120 + window if timeout is None else timeout
@@ -589,7 +628,7 @@ class Client:
 
             known = True
             voided, confirmed = voided or status.voided or status.voids(confirmed), status.confirmed or confirmed
-            if status.state in (state, "settled", "dropped") or (state == "confirmed" and (status.confirmed or status.header)):
+            if status.state in ("settled", "dropped") or reached(status):
                 self.outbox.conclude(id, status.state)
                 return replace(status, voided=voided)
             if time.monotonic() > end:

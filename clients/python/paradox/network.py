@@ -58,6 +58,14 @@ def _mint(m: dict[str, Any]) -> dict[str, Any]:
             "token_2022": 1 if m.get("token_2022") else None, "accepts": m.get("accepts") or None}
 
 
+def _prompt_sessions(params: dict[str, Any]) -> int | None:
+    """Returns what the hash covers of `prompt_sessions`."""
+    value = params.get("prompt_sessions", 0)
+    if type(value) is not int or not 0 <= value <= min(params.get("slice_ms") or 0, 1):
+        raise EncodingError(f"network file: params.prompt_sessions is {value!r}; leave it out, or set it to 1 beside slice_ms")
+    return value or None
+
+
 def rest(f: dict[str, Any]) -> bytes:
     """Returns the canonical dag-cbor of the consensus fields that the vault does not read by itself."""
     return enc.encode_cbor({
@@ -66,7 +74,7 @@ def rest(f: dict[str, Any]) -> bytes:
         "time": f["time"],
         "mints": [_mint(m) for m in f["mints"]],
         "params": {**f["params"], "settler_bps": f["params"].get("settler_bps") or None,
-                   "slice_ms": f["params"].get("slice_ms") or None},
+                   "slice_ms": f["params"].get("slice_ms") or None, "prompt_sessions": _prompt_sessions(f["params"])},
         "cluster": enc.unbase58(f["cluster"], 32),
         "fee_bps": f["fee_bps"],
         "max_age": f["max_age"],

@@ -9,6 +9,7 @@ import tempfile
 import time
 import unittest
 from pathlib import Path
+from unittest import mock
 
 from paradox import Client, IntentError, Keypair, deposited_item, read_network
 
@@ -16,7 +17,9 @@ BINARY = Path(os.environ.get("PARADOX", Path(__file__).resolve().parents[3] / "b
 DEADLINE = 180  # seconds; a bound, not an expectation
 
 
-class Live(unittest.TestCase):
+class OnANetwork(unittest.TestCase):
+    flags: tuple[str, ...] = ()
+
     def setUp(self):
         directory = tempfile.TemporaryDirectory(prefix="paradox-python-", ignore_cleanup_errors=True)
         self.addCleanup(directory.cleanup)
@@ -24,7 +27,7 @@ class Live(unittest.TestCase):
         log = open(Path(directory.name) / "log", "w+b")
         self.addCleanup(log.close)
         # A group of its own: the nodes end with their launcher, however it ends.
-        network = subprocess.Popen([BINARY, "testnet", "up", "--home", self.home, "--intents", "0"], stdout=log, stderr=log, start_new_session=True)
+        network = subprocess.Popen([BINARY, "testnet", "up", "--home", self.home, "--intents", "0", *self.flags], stdout=log, stderr=log, start_new_session=True)
         self.addCleanup(self.stop, network)
         end = time.monotonic() + DEADLINE
         while b"nodes are ready" not in (said := Path(log.name).read_bytes()):
@@ -66,6 +69,50 @@ class Live(unittest.TestCase):
             self.assertLess(time.monotonic(), end, f"the wallet has {found}, want {items}")
             time.sleep(0.2)
 
+
+class PromptSessions(OnANetwork):
+    """No height closes within this test, so all that it sees is only confirmed."""
+
+    flags = ("--members", "1", "--observers", "0", "--window", "10m", "--prompt-sessions")
+
+    def open(self, owner, key, volume):
+        terms = {"to": key.address, "mint": self.client.network.mint("TUSD").mint, "max_volume": volume, "actions": ["pay"]}
+        return self.client.submit([self.client.sign(owner, {"kind": "session", "from": owner.address, **terms})])[0]
+
+    def test_a_confirmed_session_is_used_and_revoked(self):
+        owner, payee = self.wallet("owner", 20), self.wallet("payee", 1)
+        key, old = Keypair(bytes([1] * 32)), Keypair(bytes([2] * 32))
+
+        # The node learns of the session only after it has refused the payment.
+        game, post, opened = Client(self.client.node, self.client.file), Client._post, []
+
+        def behind(signed, wishes):
+            results = post(game, signed, wishes)
+            if not opened:
+                self.assertEqual(results[0]["code"], "unknown_session")
+                opened.append(self.client.wait_for_session(self.open(owner, key, 2_000_000), DEADLINE))
+            return results
+
+        with mock.patch.object(game, "_post", behind):
+            sent = game.send(key, payee.address, "TUSD", "1", wallet=owner.address)
+        paid = game.wait(sent.id, "confirmed", DEADLINE)
+        self.assertEqual((opened[0].state, paid.confirmed.height), ("pending", opened[0].confirmed.height))
+
+        self.client.submit([self.client.sign(owner, {"kind": "revoke", "from": owner.address, "to": key.address})])
+        [listed] = self.client.sessions(owner.address)
+        self.assertEqual((listed.key, listed.used, listed.confirmed, listed.revoke), (key.address, 1_001_000, True, "pending"))
+
+        # A session that replaces an expired one signs only once it is settled.
+        self.paradox("wallet", "delegate", old.address, "1", "TUSD", "--life", "2s", "--key", self.home / "payee.json", "--yes")
+        end = time.monotonic() + DEADLINE
+        while not any(s.expires < time.time() for s in self.client.sessions(payee.address)):
+            self.assertLess(time.monotonic(), end, "the delegation is not counted")
+            time.sleep(0.2)
+        replacing = self.client.wait(self.open(payee, old, 5_000_000), "confirmed", DEADLINE)
+        self.assertRaises(TimeoutError, self.client.wait_for_session, replacing.id, 0)
+
+
+class Live(OnANetwork):
     def test_a_payment_is_settled_once_and_proven(self):
         payer, payee = self.wallet("payer", 20), self.wallet("payee", 1)
         signed = self.client.pay(payer, payee.address, "TUSD", "2.5", memo="invoice 7")

@@ -131,6 +131,18 @@ class Receipts(unittest.TestCase):
             f = {**v["file"], "params": {**v["file"]["params"], "settler_bps": part}}
             self.assertEqual(network.parse_network(json.dumps(f)).hash, want)
 
+    def test_prompt_sessions_is_hashed_unless_it_is_0_and_is_1_only_with_a_window(self):
+        v = load("docs/spec/vectors/network.json")
+        want = v["prompt_sessions"]
+
+        def parse(**change):
+            return network.parse_network(json.dumps({**v["file"], "params": {**want["params"], **change}}))
+
+        self.assertEqual((network.rest(parse().fields).hex(), parse().hash), (want["rest"], want["hash"]))
+        self.assertEqual(parse(prompt_sessions=0).hash, want["hash_without"])
+        for change in ({"prompt_sessions": 2}, {"prompt_sessions": True}, {"slice_ms": 0}):
+            self.assertRaisesRegex(ParadoxError, "params.prompt_sessions", parse, **change)
+
     def test_mints_of_token_2022_are_hashed(self):
         v = load("docs/spec/vectors/network.json")
         f = {**v["file"], "mints": v["token_2022"]["mints"]}

@@ -1,5 +1,6 @@
 """The parts of paradox.x402 that need no network. The table in clients/js/test/x402 has the rules, on a real one."""
 
+import asyncio
 import base64
 import hashlib
 import json
@@ -16,6 +17,8 @@ from fastapi import FastAPI
 from paradox import Client, Keypair, Slice, Status, intent, parse_network
 from paradox.x402 import Payer, PaymentError, Seller
 from paradox.x402._calls import Call
+from paradox.x402._funds import Funds, Hold
+from paradox.x402._link import Link
 from paradox.x402._store import Store
 from paradox.x402._voids import VoidWatch
 from paradox.x402._wire import Payment, decode_header, encode_header, memo_of, read_payment
@@ -73,6 +76,26 @@ class Parts(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(store.get("100.babc.run"), b"1")
         store.sweep(10**10)
         self.assertEqual(os.listdir(self.directory), ["2026.txt"])
+
+    async def reserve_with(self, *listings, payments=1):
+        """Reserves a key's payments at a node that gives these sessions in turn. Returns codes and readings."""
+        params = {**VECTOR["network"]["params"], "prompt_sessions": 1}
+        link = Link(Client(self.client.node, parse_network(json.dumps({**VECTOR["network"], "params": params}))), 1)
+        entries = [{"mint": MINT.mint, "spendable": "10"}]
+        answers = [{"entries": entries, "sessions": sessions} for sessions in (*listings, *[[]] * 6 * payments)]
+        funds, pause = Funds(link, {"pay"}), asyncio.sleep
+        holds = [Hold({**signed_payment(), "signer": PAYEE}) for _ in range(payments)]
+        hurried = mock.patch("asyncio.sleep", lambda _: pause(0))
+        with mock.patch.object(link, "ask", side_effect=answers) as ask, hurried:
+            ends = await asyncio.gather(*(funds.reserve(hold, 0) for hold in holds), return_exceptions=True)
+        return {end and end.code for end in ends}, ask.call_count
+
+    async def test_a_lacking_session_is_waited_for_by_eight_payments_and_a_revoked_one_is_refused(self):
+        limits = {"max_volume": "10", "used": "0", "expires": 2**40, "actions": ["pay"]}
+        session = {"key": PAYEE, "mint": MINT.mint, **limits}
+        self.assertEqual(await self.reserve_with([], [], [session]), ({None}, 3))
+        self.assertEqual(await self.reserve_with([{**session, "revoke": "confirmed"}]), ({"unknown_session"}, 1))
+        self.assertEqual(await self.reserve_with(payments=20), ({"unknown_session"}, 20 + 8 * 5))
 
     def test_prices(self):
         scheme, want = self.seller(dollar=MINT.symbol).scheme, (MINT.mint, str(10**MINT.decimals // 2))

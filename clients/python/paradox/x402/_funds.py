@@ -7,8 +7,13 @@ from dataclasses import dataclass
 from typing import Any
 
 from .. import intent
+from ..sessions import Session, has_prompt_sessions, lag_pauses, read_session
 from ._link import Link, is_proven, is_taken, signing_key
 from ._wire import PaymentError
+
+# How many payments may wait at once for a session that the node lacks. Each costs five requests, and a stranger can
+# send any number.
+_MOST_LAGGING = 8
 
 
 @dataclass(eq=False)
@@ -24,6 +29,11 @@ def _cost(holds: Iterable[Hold]) -> int:
     return sum(h.intent["amount"] + (h.intent.get("fee") or 0) for h in holds)
 
 
+def _session_of(i: intent.Intent, wallet: dict[str, Any]) -> Session | None:
+    wanted = i["signer"], i["mint"]
+    return next((read_session(s) for s in wallet["sessions"] if (s["key"], s["mint"]) == wanted), None)
+
+
 class Funds:
     """Reserves payments. It believes the node, because a wrong answer costs only a refusal or a run of the handler."""
 
@@ -33,6 +43,7 @@ class Funds:
         self._holds: set[Hold] = set()
         # For each request to the node, the holds that were open at some time since it began. Its answer may lack them.
         self._readers: dict[object, set[Hold]] = {}
+        self._lagging = 0
 
     async def reserve(self, hold: Hold, patience: float) -> None:
         """Reserves a payment until `release`, or raises a PaymentError.
@@ -43,7 +54,7 @@ class Funds:
         while True:
             seen = self._readers[hold] = set(self._holds)
             try:
-                wallet = await self._link.ask(f"/api/wallets/{i['from']}?limit=1")
+                wallet = await self._read(i)
             finally:
                 del self._readers[hold]
 
@@ -64,6 +75,24 @@ class Funds:
     def release(self, hold: Hold) -> None:
         """Ends a reservation, if it is one."""
         self._holds.discard(hold)
+
+    async def _read(self, i: intent.Intent) -> dict[str, Any]:
+        """Reads a payment's wallet. Another node may have confirmed its session a moment ago, so that is waited for."""
+        path = f"/api/wallets/{i['from']}?limit=1"
+        wallet = await self._link.ask(path)
+        if signing_key(i) == i["from"] or not wallet["entries"] or self._lagging >= _MOST_LAGGING:
+            return wallet
+
+        self._lagging += 1
+        try:
+            for pause in lag_pauses(self._link.client.file):
+                if _session_of(i, wallet):
+                    break
+                await asyncio.sleep(pause)
+                wallet = await self._link.ask(path)
+        finally:
+            self._lagging -= 1
+        return wallet
 
     def _check_rivals(self, hold: Hold) -> None:
         def place(h: Hold) -> tuple[object, ...]:
@@ -95,15 +124,17 @@ class Funds:
             return PaymentError("no_entry", f"{payer} has no entry for this mint; deposit first")
 
         if key != payer:
-            session = next((s for s in wallet["sessions"] if (s["key"], s["mint"]) == (key, mint)), None)
+            session = _session_of(hold.intent, wallet)
             if session is None:
-                return PaymentError("unknown_session", f"{key} has no settled session of {payer} for this mint")
-            if not self._actions <= set(session["actions"]):
+                state = "confirmed" if has_prompt_sessions(self._link.client.file) else "settled"
+                return PaymentError("unknown_session", f"{key} has no {state} session of {payer} for this mint")
+            if session.revoke == "confirmed":
+                return PaymentError("unknown_session", f"{payer} has revoked {key}")
+            if not self._actions <= set(session.actions):
                 return PaymentError("action_not_allowed", f"the session must allow {', '.join(sorted(self._actions))}")
-            if session["expires"] <= time.time() + self._link.window:
+            if session.expires <= time.time() + self._link.window:
                 return PaymentError("session_expired", "the session ends within the window; open another one")
-            used = int(session.get("confirmed_used", session["used"]))
-            rest = int(session["max_volume"]) - used - _cost(h for h in others if signing_key(h.intent) == key)
+            rest = session.max_volume - session.used - _cost(h for h in others if signing_key(h.intent) == key)
             if cost > rest:
                 return PaymentError("session_volume", f"the payment takes {cost} base units; the session has {rest}")
 

@@ -12,6 +12,7 @@ from .. import intent
 from ..client import Client, Status
 from ..errors import NodeError
 from ..outbox import Nonces
+from ..sessions import lag_pauses, may_lack_session
 from ._wire import PaymentError
 
 T = TypeVar("T")
@@ -79,6 +80,12 @@ class Link:
         id = intent.intent_id(self.network, signed)
         body = f'{{"intents":[{intent.to_json(self.network, signed)}]}}'.encode()
         (result,) = (await self.ask("/api/intents?wait=confirmed", body))["results"]
+        for pause in lag_pauses(self.client.file):
+            if not may_lack_session(result):
+                break
+            await asyncio.sleep(pause)
+            (result,) = (await self.ask("/api/intents?wait=confirmed", body))["results"]
+
         if result.get("state") == "pending":
             status = await self.run(self.client._status, id, result)
         else:
