@@ -18,6 +18,7 @@ import { poll } from "./poll.js";
  * @property {Intent} [intent]
  * @property {IntentStatus} [status]
  * @property {Confirmed} [confirmed] is the last confirmation, until it is known to be void.
+ * @property {boolean} [signs] is set if the intent opens a session that signs before it is settled.
  * @property {number} due is the time of the next poll.
  * @property {number} [pause] is the last pause between two polls. It grows while nothing happens.
  * @property {boolean} [announce] is set if the person waits for the result.
@@ -219,17 +220,39 @@ function draw() {
 }
 
 /**
+ * Returns what a confirmed session means for its key, as a further sentence.
+ * @param {Row} row
+ */
+function whenKeySigns({ intent, signs }) {
+  if (intent?.kind !== "session") return "";
+  return signs ? " The key can spend now." : " The key can spend from then on.";
+}
+
+/**
+ * Reports whether a status is that of a session which signs before it is settled.
+ * @param {IntentStatus} status
+ */
+async function signsUnsettled({ intent, confirmed }) {
+  if (intent?.kind !== "session" || !confirmed || !client.file.params.prompt_sessions) return false;
+  const listed = await client.sessions(intent.from);
+  return listed.some((s) => s.confirmed && s.key === intent.to && s.mint === intent.mint);
+}
+
+/**
  * Tells the person the result of an intent, or why there is none yet.
  * @param {Row} row
  * @param {IntentStatus} status
  */
-function announce({ what, intent }, status) {
+function announce(row, status) {
+  const { what, intent } = row;
   if (status.state === "settled") {
     report(
       intent?.kind === "pay" ? `Paid ${money(intent.amount, intent.mint)} to ${short(intent.to)}.` : `Done: ${what}.`,
     );
   } else if (status.state === "pending" && status.confirmed) {
-    report(`Confirmed: ${what}. It settles with height ${status.confirmed.height}.`);
+    report(`Confirmed: ${what}. It settles with height ${status.confirmed.height}.${whenKeySigns(row)}`);
+  } else if (status.state === "pending" && intent?.kind === "revoke" && status.why?.code === "deferred") {
+    report(`${what}: ${explainStatus(status)}`);
   } else if (status.state === "dropped" && status.why.code === "cancelled" && !status.voided) {
     report(`Cancelled: ${what}.`);
   } else if (status.state === "dropped") {
@@ -247,6 +270,7 @@ const gist = (status) =>
 async function update(row) {
   const status = await client.status(row.id, { members: true });
   const changed = gist(status) !== gist(row.status);
+  if (changed) row.signs = await signsUnsettled(status);
   const voided = voids(status, row.confirmed);
   row.status = status;
   row.confirmed = status.confirmed ?? (voided ? undefined : row.confirmed);

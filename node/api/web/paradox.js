@@ -3150,6 +3150,7 @@ function readParams(s) {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)]));
   const settlers = s.has("settler_bps") ? s.integer("settler_bps", 0, 1e4) : 0;
   const slice = s.has("slice_ms") ? s.integer("slice_ms", 0, params.max_wait_ms) : 0;
+  const prompt = s.has("prompt_sessions") ? s.integer("prompt_sessions", 0, Math.min(slice, 1)) : 0;
   s.end();
   const atLeast = [["max_intents", "min_intents"], ["max_wait_ms", "tick_ms"], ["view_timeout_max_ms", "view_timeout_ms"]];
   for (const [larger, smaller] of atLeast) {
@@ -3157,7 +3158,7 @@ function readParams(s) {
       throw invalid(s.name(larger), `is ${params[larger]}`, `set it to at least ${smaller}, ${params[smaller]}`);
     }
   }
-  return { ...params, ...settlers > 0 && { settler_bps: settlers }, ...slice > 0 && { slice_ms: slice } };
+  return { ...params, ...settlers > 0 && { settler_bps: settlers }, ...slice > 0 && { slice_ms: slice }, ...prompt > 0 && { prompt_sessions: prompt } };
 }
 function checkWindow({ params, withdrawDelay, dropTime, maxAge }) {
   if (params.slice_ms === void 0) {
@@ -5340,12 +5341,16 @@ function describeStatus(status, network) {
 }
 function describeState(status, network) {
   if (status.state === "pending" && status.confirmed !== void 0) {
-    return `It is confirmed, and settles with height ${status.confirmed.height}. What it pays can be spent now.`;
+    const pays = status.intent?.kind === "session" || status.intent?.kind === "revoke" ? "" : " What it pays can be spent now.";
+    return `It is confirmed, and settles with height ${status.confirmed.height}.${pays}`;
   }
   switch (status.state) {
     case "unknown":
       return status.first === void 0 ? "No node has it: send it again." : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case "pending":
+      if (status.intent?.kind === "revoke" && status.why?.code === "deferred") {
+        return "The network takes nothing more from the key, and its sessions end with the next height.";
+      }
       if (status.why?.blockedBy !== void 0) {
         return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one with the key that signed it.`;
       }
@@ -6325,6 +6330,52 @@ async function waitForPayment(settings, nodes, input, options = {}) {
   }
 }
 
+// packages/client/dist/sessions.js
+function readSession(a) {
+  return {
+    key: a.key("key"),
+    mint: a.key("mint"),
+    maxVolume: a.amount("max_volume"),
+    used: a.amount(a.has("confirmed_used") ? "confirmed_used" : "used"),
+    expires: a.number("expires"),
+    actions: a.texts("actions"),
+    confirmed: a.raw("confirmed") === true,
+    revoke: a.textOr("revoke", "")
+  };
+}
+function fetchSessions(nodes, wallet2, signal) {
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("sessions").map(readSession));
+}
+async function waitForSession(settings, nodes, follower, id, signal) {
+  const state = settings.file.params.prompt_sessions === void 0 ? "settled" : "confirmed";
+  for (; ; ) {
+    const status = await follower.waitFor(id, state, signal);
+    if (status.state === "settled" || status.intent?.kind === "session" && await isListedAsConfirmed(nodes, status.intent, signal)) {
+      return status;
+    }
+    await settings.clock.sleep(settings.pollInterval, signal);
+  }
+}
+async function isListedAsConfirmed(nodes, i, signal) {
+  const listed = await fetchSessions(nodes, i.from, signal).catch(() => []);
+  return listed.some((s) => s.confirmed && s.key === i.to && s.mint === i.mint && s.maxVolume === i.maxVolume && BigInt(s.expires) === i.expires);
+}
+function mayLackSession(refusal2) {
+  return refusal2?.code === "unknown_session" || refusal2?.code === "action_not_allowed" && refusal2.field === "mint";
+}
+var lagPauses = [100, 200, 400, 800, 1600];
+async function outlastLag({ file, clock }, first, lags, repeat, signal) {
+  let result = first;
+  for (const pause of file.params.prompt_sessions === void 0 ? [] : lagPauses) {
+    if (!lags(result)) {
+      break;
+    }
+    await clock.sleep(pause, signal);
+    result = await repeat(result);
+  }
+  return result;
+}
+
 // packages/client/dist/time.js
 var tolerated = 20;
 var holds = 6e4;
@@ -6836,18 +6887,21 @@ async function readWebhook(network, call, now) {
 // packages/client/dist/sender.js
 var lanes = 2;
 var Sender = class {
-  network;
+  settings;
   nodes;
   queue = [];
   busy = 0;
-  constructor(network, nodes) {
-    this.network = network;
+  constructor(settings, nodes) {
+    this.settings = settings;
     this.nodes = nodes;
   }
   /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
   async send(signed, reference, signal) {
     signal?.throwIfAborted();
-    const id = verifyIntent(this.network, signed);
+    const id = verifyIntent(this.settings.network, signed);
+    return sendPatiently(this.settings, () => this.sendOnce(id, signed, reference, signal), signal);
+  }
+  async sendOnce(id, signed, reference, signal) {
     const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
     taken.catch(() => void 0);
     if (this.busy < lanes) {
@@ -6862,7 +6916,15 @@ var Sender = class {
   }
   /** Sends intents as full lists. A refused one keeps no other back. */
   async sendAll(list2, signal) {
-    const all = list2.map((signed) => ({ signed, id: verifyIntent(this.network, signed) }));
+    const all = list2.map((signed) => ({ signed, id: verifyIntent(this.settings.network, signed) }));
+    const lacks = (result) => mayLackSession(result.refused);
+    const repeat = async (last) => {
+      const again = await this.postAll(all.filter((_, n) => lacks(last[n])), signal);
+      return last.map((result) => lacks(result) ? again.shift() : result);
+    };
+    return outlastLag(this.settings, await this.postAll(all, signal), (results) => results.some(lacks), repeat, signal);
+  }
+  async postAll(all, signal) {
     const out = [];
     for (let k = 0; k < all.length; k += maxListLength) {
       out.push(...await this.post(all.slice(k, k + maxListLength), readListed2, signal));
@@ -6911,6 +6973,26 @@ var Sender = class {
     });
   }
 };
+async function sendPatiently(settings, send, signal) {
+  let unanimous = true;
+  const attempt = async () => {
+    try {
+      return { value: await send() };
+    } catch (error) {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+        throw error;
+      }
+      unanimous &&= error.context.unanimous;
+      return { refusal: error };
+    }
+  };
+  const last = await outlastLag(settings, await attempt(), ({ refusal: refusal2 }) => mayLackSession(refusal2?.context), attempt, signal);
+  if (last.refusal === void 0) {
+    return last.value;
+  }
+  const { context, cause } = last.refusal;
+  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...context, unanimous }, { cause });
+}
 var wishName = (reference) => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 var states = ["pending", "accepted", "settled", "dropped"];
 var decidedHere = ["bad_encoding", "too_large", "wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
@@ -6982,7 +7064,7 @@ var Wishes = class {
     this.settings = settings;
     this.nodes = nodes;
     this.time = time;
-    this.sender = new Sender(settings.network, nodes);
+    this.sender = new Sender(settings, nodes);
     this.nonces = new Nonces(settings, nodes, time);
   }
   /** Turns a wish into an intent that a node has. */
@@ -7291,6 +7373,8 @@ function createParadoxClient(config) {
     issue: wish("issue", createIssueIntent),
     openSession: wish("session", createSessionIntent),
     revokeSession: wish("revoke", createRevokeIntent),
+    waitForSession: (id, options) => waitForSession(settings, nodes, follower, parseIntentId(id), options?.signal),
+    sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
     send: (signed, options) => wishes.send(signed, "", options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2, options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),

@@ -25,6 +25,8 @@ import type { Refund, RefundOptions } from './refund.js';
 import { checkRequest, findPayment, formatRequestLink, waitForPayment } from './request.js';
 import type { OpenRequest, PaidOptions, PaidState, PaymentIn, RequestInput } from './request.js';
 import type { ListedIntent } from './sender.js';
+import { fetchSessions, waitForSession } from './sessions.js';
+import type { Session } from './sessions.js';
 import { fetchStatus, provenIntent } from './status.js';
 import type { IntentStatus } from './status.js';
 import { NetworkTime } from './time.js';
@@ -104,6 +106,13 @@ export interface ParadoxClient {
   readonly issue: (wish: Wish<IssueInput>, options?: Abortable) => Promise<SentIntent>;
   readonly openSession: (wish: Wish<SessionInput>, options?: Abortable) => Promise<SentIntent>;
   readonly revokeSession: (wish: Wish<RevokeInput>, options?: Abortable) => Promise<SentIntent>;
+  /**
+   * Waits until the key of a session intent can sign under it. With `prompt_sessions` that is once it is confirmed, unless it replaces a session of
+   * the same key and mint. Otherwise it is once it is settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped.
+   */
+  readonly waitForSession: (id: string, options?: Abortable) => Promise<Reached<'confirmed'>>;
+  /** The sessions of a wallet, as one node lists them. */
+  readonly sessions: (wallet: string, options?: Abortable) => Promise<readonly Session[]>;
 
   /** Hands in an intent that was signed elsewhere. */
   readonly send: (signed: SignedIntent, options?: Abortable) => Promise<SentIntent>;
@@ -222,6 +231,8 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     issue: wish('issue', createIssueIntent),
     openSession: wish('session', createSessionIntent),
     revokeSession: wish('revoke', createRevokeIntent),
+    waitForSession: (id, options) => waitForSession(settings, nodes, follower, parseIntentId(id), options?.signal),
+    sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
     send: (signed, options) => wishes.send(signed, '', options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list, options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),

@@ -25,4 +25,5 @@ export type { EntryWish, VaultAmountWish, VaultCost, VaultEntry, VaultFunds, Vau
 export { canSignIn, canSignIntents, connectWallet, createWalletSigner, signInWith, watchWallets } from './wallets.js';
 export type { SignInRequest, SignedIn, StandardWallet, WalletAccount } from './wallets.js';
 export type { ListedIntent } from './sender.js';
+export type { Session } from './sessions.js';
 export type { SentIntent } from './wishes.js';

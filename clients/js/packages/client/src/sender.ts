@@ -3,11 +3,13 @@ import {
   PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__REFUSED,
   PARADOX_ERROR__CLIENT__UNCERTAIN, ParadoxError, encodeHex, encodeIntentList, idDigest, isParadoxError, maxListLength, textId, verifyIntent,
 } from '@phantom-paradox/core';
-import type { IntentId, Network, NodeAttempt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
+import type { IntentId, NodeAttempt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
+import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
+import { mayLackSession, outlastLag } from './sessions.js';
 
 type State = 'pending' | 'accepted' | 'settled' | 'dropped';
 
@@ -47,14 +49,18 @@ export class Sender {
   private busy = 0;
 
   constructor(
-    private readonly network: Network,
+    private readonly settings: Settings,
     private readonly nodes: Nodes,
   ) {}
 
   /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
   async send(signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<Taken & { id: IntentId }> {
     signal?.throwIfAborted();
-    const id = verifyIntent(this.network, signed);
+    const id = verifyIntent(this.settings.network, signed);
+    return sendPatiently(this.settings, () => this.sendOnce(id, signed, reference, signal), signal);
+  }
+
+  private async sendOnce(id: IntentId, signed: SignedIntent, reference: string, signal?: AbortSignal): Promise<Taken & { id: IntentId }> {
     const taken = new Promise<Taken>((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
     taken.catch(() => undefined); // the caller may have given up by then
     if (this.busy < lanes) {
@@ -71,7 +77,16 @@ export class Sender {
 
   /** Sends intents as full lists. A refused one keeps no other back. */
   async sendAll(list: readonly SignedIntent[], signal?: AbortSignal): Promise<ListedIntent[]> {
-    const all = list.map((signed) => ({ signed, id: verifyIntent(this.network, signed) }));
+    const all = list.map((signed) => ({ signed, id: verifyIntent(this.settings.network, signed) }));
+    const lacks = (result: ListedIntent): boolean => mayLackSession(result.refused);
+    const repeat = async (last: ListedIntent[]): Promise<ListedIntent[]> => {
+      const again = await this.postAll(all.filter((_, n) => lacks(last[n]!)), signal);
+      return last.map((result) => (lacks(result) ? again.shift()! : result));
+    };
+    return outlastLag(this.settings, await this.postAll(all, signal), (results) => results.some(lacks), repeat, signal);
+  }
+
+  private async postAll(all: readonly Outgoing[], signal?: AbortSignal): Promise<ListedIntent[]> {
     const out: ListedIntent[] = [];
     for (let k = 0; k < all.length; k += maxListLength) {
       out.push(...(await this.post(all.slice(k, k + maxListLength), readListed, signal)));
@@ -125,6 +140,30 @@ export class Sender {
       return results.map((result, n) => read(result, list[n]!.id));
     });
   }
+}
+
+/** Repeats the sending of one intent while the nodes may lack only the slice of its session. A refusal is unanimous only if each one was. */
+export async function sendPatiently<T>(settings: Settings, send: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  type Outcome = { readonly value: T; readonly refusal?: undefined } | { readonly refusal: ParadoxError<typeof PARADOX_ERROR__CLIENT__REFUSED> };
+  let unanimous = true;
+  const attempt = async (): Promise<Outcome> => {
+    try {
+      return { value: await send() };
+    } catch (error) {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+        throw error;
+      }
+      unanimous &&= error.context.unanimous;
+      return { refusal: error };
+    }
+  };
+
+  const last = await outlastLag(settings, await attempt(), ({ refusal }) => mayLackSession(refusal?.context), attempt, signal);
+  if (last.refusal === undefined) {
+    return last.value;
+  }
+  const { context, cause } = last.refusal;
+  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...context, unanimous }, { cause });
 }
 
 const wishName = (reference: string): string => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);

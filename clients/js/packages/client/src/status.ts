@@ -220,7 +220,8 @@ export function describeStatus(status: IntentStatus, network?: Network): string 
 
 function describeState(status: IntentStatus, network?: Network): string {
   if (status.state === 'pending' && status.confirmed !== undefined) {
-    return `It is confirmed, and settles with height ${status.confirmed.height}. What it pays can be spent now.`;
+    const pays = status.intent?.kind === 'session' || status.intent?.kind === 'revoke' ? '' : ' What it pays can be spent now.';
+    return `It is confirmed, and settles with height ${status.confirmed.height}.${pays}`;
   }
   switch (status.state) {
     case 'unknown':
@@ -228,6 +229,9 @@ function describeState(status: IntentStatus, network?: Network): string {
         ? 'No node has it: send it again.'
         : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case 'pending':
+      if (status.intent?.kind === 'revoke' && status.why?.code === 'deferred') {
+        return 'The network takes nothing more from the key, and its sessions end with the next height.';
+      }
       if (status.why?.blockedBy !== undefined) {
         return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one with the key that signed it.`;
       }

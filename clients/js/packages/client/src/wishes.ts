@@ -74,7 +74,7 @@ export class Wishes {
     private readonly nodes: Nodes,
     private readonly time: NetworkTime,
   ) {
-    this.sender = new Sender(settings.network, nodes);
+    this.sender = new Sender(settings, nodes);
     this.nonces = new Nonces(settings, nodes, time);
   }
 

@@ -39,6 +39,8 @@ export type NetworkParams = { readonly [P in keyof typeof paramBounds]: number }
   readonly settler_bps?: number;
   /** The least time between two slices. With it, intents are confirmed at once and `max_wait_ms` is the window. Absent where it is 0. */
   readonly slice_ms?: number;
+  /** 1 if a session signs as soon as it is confirmed. It needs `slice_ms`. Absent where it is 0. */
+  readonly prompt_sessions?: number;
 };
 
 /** A network file: whom to believe. Integers that fit are numbers. */
@@ -300,6 +302,7 @@ function readParams(s: Section): NetworkParams {
   const params = Object.fromEntries(Object.entries(paramBounds).map(([name, [least, most]]) => [name, s.integer(name, least, most)])) as NetworkParams;
   const settlers = s.has('settler_bps') ? s.integer('settler_bps', 0, 10_000) : 0;
   const slice = s.has('slice_ms') ? s.integer('slice_ms', 0, params.max_wait_ms) : 0;
+  const prompt = s.has('prompt_sessions') ? s.integer('prompt_sessions', 0, Math.min(slice, 1)) : 0;
   s.end();
   const atLeast = [['max_intents', 'min_intents'], ['max_wait_ms', 'tick_ms'], ['view_timeout_max_ms', 'view_timeout_ms']] as const;
   for (const [larger, smaller] of atLeast) {
@@ -307,7 +310,7 @@ function readParams(s: Section): NetworkParams {
       throw invalid(s.name(larger), `is ${params[larger]}`, `set it to at least ${smaller}, ${params[smaller]}`);
     }
   }
-  return { ...params, ...(settlers > 0 && { settler_bps: settlers }), ...(slice > 0 && { slice_ms: slice }) };
+  return { ...params, ...(settlers > 0 && { settler_bps: settlers }), ...(slice > 0 && { slice_ms: slice }), ...(prompt > 0 && { prompt_sessions: prompt }) };
 }
 
 /** Checks the bounds of a window. A confirmation counts for two windows, and the vault's delays must outlast it. */

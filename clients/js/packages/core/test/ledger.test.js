@@ -48,6 +48,14 @@ test('a network file can allow 60,000 balances a height', () => {
   assert.equal(large.params.max_wallets, 60_000);
 });
 
+test('network.json: prompt_sessions is hashed unless it is 0, and is 1 only with a window', () => {
+  const { file, prompt_sessions: v } = load('docs/spec/vectors/network.json');
+  const parse = (change) => parseNetworkFile(JSON.stringify({ ...file, params: { ...v.params, ...change } }));
+  assert.deepEqual([encodeHex(networkRest(parse())), networkHash(parse())], [v.rest, v.hash]);
+  for (const absent of [0, undefined]) assert.equal(networkHash(parse({ prompt_sessions: absent })), v.hash_without);
+  for (const change of [{ prompt_sessions: 2 }, { prompt_sessions: true }, { slice_ms: 0 }]) assert.throws(() => parse(change), /params\.prompt_sessions/);
+});
+
 test('a network file with a fault is refused by the field', () => {
   const { file } = load('docs/spec/vectors/network.json');
   const faults = {

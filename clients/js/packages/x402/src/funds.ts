@@ -1,4 +1,6 @@
 // Keeps the open payments of a wallet within its confirmed funds and its session's limit.
+import { outlastLag, readSession } from '@phantom-paradox/client/internal';
+import type { Session } from '@phantom-paradox/client/internal';
 import type { Action, IntentId, Key } from '@phantom-paradox/core';
 
 import { provenBy } from './link.js';
@@ -26,8 +28,11 @@ interface Hold {
 /** What a node reports of a wallet's mint, in base units. */
 interface Reading {
   readonly funds: bigint | undefined;
-  readonly session: { readonly rest: bigint; readonly expires: number; readonly actions: readonly string[] } | undefined;
+  readonly session: Session | undefined;
 }
+
+// How many charges may wait at once for a session that the node lacks. Each costs five requests, and a stranger can send any number.
+const mostLagging = 8;
 
 /** Funds reserves payments. It believes one node, because a wrong answer costs only a refusal or a run of the handler. */
 export class Funds {
@@ -36,6 +41,7 @@ export class Funds {
   private readonly readers = new Set<Set<Hold>>();
   /** The reviews that are under way, by wallet. */
   private readonly reviews = new Map<Key, Promise<void>>();
+  private lagging = 0;
 
   constructor(
     private readonly link: Link,
@@ -57,7 +63,7 @@ export class Funds {
       this.readers.add(seen);
       let reading: Reading;
       try {
-        reading = await this.read(charge.from, charge.mint, charge.signer);
+        reading = await this.readFor(charge);
       } finally {
         this.readers.delete(seen);
       }
@@ -86,15 +92,21 @@ export class Funds {
     return this.link.nodes.ask({ path: `/api/wallets/${wallet}?limit=1` }, (a) => {
       const entry = a.objects('entries').find((e) => e.text('mint') === mint);
       const session = a.objects('sessions').find((s) => s.text('key') === signer && s.text('mint') === mint);
-      return {
-        funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'),
-        session: session && {
-          rest: session.amount('max_volume') - session.amount(session.has('confirmed_used') ? 'confirmed_used' : 'used'),
-          expires: session.number('expires'),
-          actions: session.texts('actions'),
-        },
-      };
+      return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), session: session && readSession(session) };
     });
+  }
+
+  /** Reads what a charge needs. Another node may have confirmed its session a moment ago, so one that is missing is waited for. */
+  private async readFor({ from, mint, signer }: Charge): Promise<Reading> {
+    const read = (): Promise<Reading> => this.read(from, mint, signer);
+    const lacks = ({ funds, session }: Reading): boolean => signer !== from && funds !== undefined && session === undefined;
+    const first = await read();
+    if (!lacks(first) || this.lagging >= mostLagging) {
+      return first;
+    }
+
+    this.lagging++;
+    return outlastLag(this.link.settings, first, lacks, read).finally(() => this.lagging--);
   }
 
   /** Waits until one of the holds is released, or until `end`, in milliseconds. */
@@ -143,7 +155,11 @@ export class Funds {
 
     if (signer !== from) {
       if (session === undefined) {
-        return new PaymentError('unknown_session', `${signer} has no settled session of ${from} for this mint`);
+        const state = this.link.settings.file.params.prompt_sessions === undefined ? 'settled' : 'confirmed';
+        return new PaymentError('unknown_session', `${signer} has no ${state} session of ${from} for this mint`);
+      }
+      if (session.revoke === 'confirmed') {
+        return new PaymentError('unknown_session', `${from} has revoked ${signer}`);
       }
       if (!this.actions.every((action) => session.actions.includes(action))) {
         return new PaymentError('action_not_allowed', `the session must allow ${this.actions.join(' and ')}`);
@@ -151,7 +167,7 @@ export class Funds {
       if (session.expires <= this.link.settings.clock.now() / 1000 + this.link.window) {
         return new PaymentError('session_expired', 'the session ends within the window; open another one');
       }
-      const rest = session.rest - sum(open.filter((h) => h.charge.signer === signer));
+      const rest = session.maxVolume - session.used - sum(open.filter((h) => h.charge.signer === signer));
       if (cost > rest) {
         return new PaymentError('session_volume', `the payment takes ${cost} base units, and the session has ${rest} left`);
       }

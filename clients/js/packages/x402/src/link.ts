@@ -1,6 +1,6 @@
 // What both sides ask of the nodes. Only a proof makes an intent count.
 import type { IntentStatus, ParadoxClientConfig } from '@phantom-paradox/client';
-import { NetworkTime, Nodes, configError, exchangeNatively, fetchStatus, readConfirmed, readResult, sendingError, settle } from '@phantom-paradox/client/internal';
+import { NetworkTime, Nodes, configError, exchangeNatively, fetchStatus, readConfirmed, readResult, sendPatiently, sendingError, settle } from '@phantom-paradox/client/internal';
 import type { Answer, Settings } from '@phantom-paradox/client/internal';
 import { PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, encodeIntentList, isParadoxError } from '@phantom-paradox/core';
 import type { IntentId, Key, RefusalCode, SignedIntent, Slice } from '@phantom-paradox/core';
@@ -74,8 +74,9 @@ export class Link {
       ...(attempt > 0 && { first: nodes[attempt % nodes.length]! }),
     };
     let failure: Error | undefined;
-    const confirmed = await this.nodes.ask(question, (a) => this.read(admitted(a, id), id, signal))
-      .catch((error: unknown) => void (failure = sendingError(error, id, id)));
+    const send = (): Promise<Proven | undefined> => this.nodes.ask(question, (a) => this.read(admitted(a, id), id, signal))
+      .catch((error: unknown) => Promise.reject(sendingError(error, id, id)));
+    const confirmed = await sendPatiently(this.settings, send, signal).catch((error: Error) => void (failure = error));
 
     const proven = confirmed ?? provenBy(await this.status(id, signal));
     if (proven !== undefined || failure === undefined) {

@@ -66,6 +66,29 @@ test('a payment that begins and ends while a wallet is read counts against that 
   await assert.rejects(slow, { code: 'insufficient_funds' });
 });
 
+/** Returns funds on a network with prompt_sessions whose node gives these sessions in turn, and a charge of their key. */
+function fundsOfSessions (...sessions) {
+  const clock = { now: Date.now, sleep: () => new Promise((resolve) => setImmediate(resolve)) };
+  const funds = new Funds(new Link({ nodes: ['http://127.0.0.1:1'], network: { ...file, params: { ...file.params, prompt_sessions: 1 } }, clock }), ['pay']);
+  const seen = { readings: 0 };
+  funds.read = async () => ({ funds: 10n, session: sessions[seen.readings++] });
+  return { seen, reserve: () => funds.reserve({ from: signer.address, signer: payee, mint: network.mints[0].mint, cost: 10n }, 60, 0) };
+}
+
+test('a session that the node lacks is waited for, and one with a confirmed revoke is refused', async () => {
+  const session = { maxVolume: 10n, used: 0n, expires: 2 ** 40, actions: ['pay'], revoke: '' };
+  const late = fundsOfSessions(undefined, undefined, session);
+  (await late.reserve())();
+  assert.equal(late.seen.readings, 3);
+  await assert.rejects(fundsOfSessions({ ...session, revoke: 'confirmed' }).reserve(), { code: 'unknown_session' });
+});
+
+test('of a flood of payments without a session, only eight are read again', async () => {
+  const { seen, reserve } = fundsOfSessions();
+  await Promise.all(Array.from({ length: 100 }, () => assert.rejects(reserve(), { code: 'unknown_session' })));
+  assert.equal(seen.readings, 100 + 8 * 5);
+});
+
 /** Watches one sale of height 7 at two nodes. Each round has the views of the nodes that answer, and the best status. It returns the reported ids. */
 async function voidsAfter (...rounds) {
   const link = new Link({ nodes: ['http://127.0.0.1:1', 'http://127.0.0.1:2'], network: file });
