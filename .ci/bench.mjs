@@ -10,6 +10,7 @@ import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { heightsDuring, sustained } from './bench-heights.mjs'
+import { sessionRows } from './bench-sessions.mjs'
 
 const generator = join(dirname(fileURLToPath(import.meta.url)), '..', 'bin', 'paradox')
 const paradox = resolve(process.env.PARADOX || generator)
@@ -394,6 +395,7 @@ const rows = {
   'pause-alpenglow': pauseRow("at Alpenglow's pace", 'alpenglow'),
   'pause-towerbft': pauseRow('at 13 s of finality', 'towerbft'),
   'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
+  ...sessionRows(generator, whileUp, founding('solana')),
   down: {
     title: 'with a window: 20 payments a second while one member of four is down',
     measure: oneDown,
