@@ -26,6 +26,7 @@ var ErrOtherMove = errors.New("do not sign this transaction")
 // It accepts what Move.Extended adds, within the bounds of docs/spec/vault.md. Set Extended to
 // require the check of a deposit's owner: without it, the node is trusted for the entry's number.
 // It accepts a priority fee only up to Move.MaxPriorityFee, and wrapping only with Move.Wrap.
+// With Move.FeePayer, that key must pay the fee and be the only other signer.
 func CheckMove(at vault.Addresses, m Move, raw []byte) error {
 	err := checkMove(at, m, raw)
 	if err != nil && m.ofItem() {
@@ -39,8 +40,8 @@ func CheckMove(at vault.Addresses, m Move, raw []byte) error {
 
 func checkMove(at vault.Addresses, m Move, raw []byte) error {
 	_, err := parseTransaction(raw, func(tx *solana.Transaction) error {
-		if payer, err := tx.Message.Account(0); err != nil || payer != solana.PublicKey(m.Wallet) {
-			return errors.New("another wallet signs it")
+		if err := m.checkSigners(&tx.Message); err != nil {
+			return err
 		}
 		got, err := instructionsOf(&tx.Message)
 		if err != nil {
@@ -53,7 +54,7 @@ func checkMove(at vault.Addresses, m Move, raw []byte) error {
 
 		x, payer := claimedExtras(at, m, got)
 		m.Payer = payer
-		want, err := m.build(at, solana.PublicKey(m.Wallet), x)
+		want, err := m.build(at, m.claimedRentPayer(got), x)
 		if err != nil {
 			return err
 		}
@@ -97,7 +98,17 @@ func instructionsOf(m *solana.Message) (out []vault.Instruction, err error) {
 
 // withoutBudget returns the instructions without those that set the compute limit and, if a
 // priority fee is allowed, the price. It fails if that fee is higher than allowed.
-func withoutBudget(ixs []vault.Instruction, most *uint64) (rest []vault.Instruction, err error) {
+func withoutBudget(ixs []vault.Instruction, most *uint64) ([]vault.Instruction, error) {
+	rest, fee := splitBudget(ixs, most != nil)
+	if most != nil && fee > *most {
+		return nil, fmt.Errorf("it pays a priority fee of %d lamports, at most %d are allowed", fee, *most)
+	}
+	return rest, nil
+}
+
+// splitBudget returns the instructions without those that set the compute limit and, if priced is
+// set, the price. It also returns the most that these make the transaction pay for its priority.
+func splitBudget(ixs []vault.Instruction, priced bool) (rest []vault.Instruction, fee uint64) {
 	const setUnitLimit, setUnitPrice = 2, 3
 
 	var units uint32
@@ -106,17 +117,14 @@ func withoutBudget(ixs []vault.Instruction, most *uint64) (rest []vault.Instruct
 		switch budget := ix.Program == solana.ComputeBudget; {
 		case budget && len(ix.Data) == 5 && ix.Data[0] == setUnitLimit:
 			units = max(units, binary.LittleEndian.Uint32(ix.Data[1:]))
-		case budget && len(ix.Data) == 9 && ix.Data[0] == setUnitPrice && most != nil:
+		case budget && len(ix.Data) == 9 && ix.Data[0] == setUnitPrice && priced:
 			price = max(price, binary.LittleEndian.Uint64(ix.Data[1:]))
 		default:
 			rest = append(rest, ix)
 		}
 	}
 
-	if fee := priorityFee(cmp.Or(units, hookUnits), price); most != nil && fee > *most {
-		return nil, fmt.Errorf("it pays a priority fee of %d lamports, at most %d are allowed", fee, *most)
-	}
-	return rest, nil
+	return rest, priorityFee(cmp.Or(units, hookUnits), price)
 }
 
 // equalInstructions compares a transaction's instruction with a wanted one. The page of an opening

@@ -25,7 +25,7 @@ const (
 	// their history, and a machine can sleep for longer than they keep it. It is at least half an hour.
 	remembered = 9_000
 	// stragglers is for how many blocks after an expiry a wallet waits for endpoints that are silent
-	// or lag. It is about a minute.
+	// or lag. It is 30 seconds with slots of 200 ms.
 	stragglers = 150
 	// lifetimeWait bounds how long an endpoint that hangs delays a signature.
 	lifetimeWait = time.Second
@@ -127,8 +127,9 @@ func hasFailed(s *rpc.SignatureStatusesResult) bool {
 // [ErrExpired] for an expired transaction that this client has built and relayed.
 func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rpc.ConfirmationStatusType, error) {
 	var life *lifetime
-	if l, known := c.relayed.Get(sig); known {
-		life = &l
+	f, known := c.relayed.Get(sig)
+	if known {
+		life = &f.lifetime
 	}
 	q := inquiry{sigs: []solana.Signature{sig}, life: life, history: true, wide: true, strict: true}
 	seen, err := c.survey(ctx, q)
@@ -142,8 +143,7 @@ func (c *Client) TransactionState(ctx context.Context, sig solana.Signature) (rp
 	case s != nil:
 		return s.ConfirmationStatus, nil
 	case life != nil && seen.height > life.valid && seen.furthest-life.valid <= remembered:
-		c.drops.noteExpiry()
-		return "", expiredError(sig, "sign a new draft")
+		return c.stateAfterExpiry(ctx, sig, f)
 	}
 	return "", nil
 }

@@ -44,3 +44,12 @@ func (m Move) WithExtras(at vault.Addresses, x Extras) ([]solana.Instruction, er
 	all := extras{owner: ownerCheckOf(at), hook: x.Hook, memo: x.Memo, topUp: x.TopUp}
 	return m.build(at, solana.PublicKey(m.Wallet), all)
 }
+
+// Sponsored returns a move as Unsigned drafts it for its fee payer, where pays funds a missing token account.
+func (m Move) Sponsored(at vault.Addresses, pays solana.PublicKey, x Extras) ([]solana.Instruction, error) {
+	all := extras{owner: ownerCheckOf(at), hook: x.Hook, memo: x.Memo, topUp: x.TopUp, itemRent: maxItemRent}
+	if m.wraps() {
+		all.wrap = wrapping{lamports: m.Amount, closes: true}
+	}
+	return m.build(at, pays, all)
+}

@@ -21,6 +21,8 @@ type extras struct {
 	memo  bool                  // memo is set if the destination of a withdrawal requires memos.
 	topUp uint64                // topUp is what a closing sends to the entry's payer, in lamports.
 	wrap  wrapping              // wrap is what a move of wrapped SOL does to take or pay plain SOL.
+
+	itemRent uint64 // itemRent is what a sponsor sends to the wallet for the deposit of an item, in lamports.
 }
 
 // An ownerCheck is a way to have the chain check the owner of an entry.
@@ -62,6 +64,9 @@ func (c *Client) extrasOf(ctx context.Context, m Move) (x extras, err error) {
 	switch at := m.addresses(c.cfg.Addresses); {
 	case m.Tag == vault.TagDeposit:
 		x.owner = ownerCheckOf(at)
+	case m.Tag == vault.TagDepositItem && m.sponsored():
+		x.itemRent, err = c.ItemRent(ctx)
+		return x, err
 	case m.Tag == vault.TagCloseEntry:
 		e, err := c.EntryAt(ctx, m.Mint, m.Entry)
 		if err != nil {
@@ -108,6 +113,14 @@ func (c *Client) TopUp(ctx context.Context, e *vault.Entry) (uint64, error) {
 // prepare returns the instructions of a move with all that it needs. Rent and top-up are the
 // payer's, or the wallet's if the payer is nil.
 func (c *Client) prepare(ctx context.Context, payer solana.PrivateKey, m Move) ([]solana.Instruction, error) {
+	if payer == nil {
+		return c.prepareFor(ctx, solana.PublicKey(m.Wallet), m)
+	}
+	return c.prepareFor(ctx, payer.PublicKey(), m)
+}
+
+// prepareFor is prepare for a payer whose key this process need not have.
+func (c *Client) prepareFor(ctx context.Context, pays solana.PublicKey, m Move) ([]solana.Instruction, error) {
 	x, err := c.extrasOf(ctx, m)
 	if err != nil {
 		return nil, err
@@ -117,11 +130,6 @@ func (c *Client) prepare(ctx context.Context, payer solana.PrivateKey, m Move) (
 		if x.wrap, err = c.wrappingOf(ctx, m); err != nil {
 			return nil, err
 		}
-	}
-
-	pays := solana.PublicKey(m.Wallet)
-	if payer != nil {
-		pays = payer.PublicKey()
 	}
 	return m.build(c.cfg.Addresses, pays, x)
 }
@@ -182,6 +190,8 @@ func claimedExtras(at vault.Addresses, m Move, ixs []vault.Instruction) (x extra
 
 		case ix.Program == solana.MemoProgramID:
 			x.memo = token2022
+		case m.Tag == vault.TagDepositItem && m.sponsored() && isItemRent(ix.Program, ix.Data):
+			x.itemRent = transferred(ix.Data)
 		case isTopUp(ix.Program, ix.Data):
 			x.topUp = transferred(ix.Data)
 		}
@@ -206,6 +216,10 @@ func transferred(data []byte) uint64 { return binary.LittleEndian.Uint64(data[4:
 // isExtra reports whether an instruction is of a kind that extras add to a move with this tag.
 func isExtra(vaultProgram solana.PublicKey, move vault.Tag, program solana.PublicKey, data []byte) bool {
 	switch move {
+	case vault.TagOpenEntry:
+		return program == solana.MemoProgramID && string(data) == openingMemo
+	case vault.TagDepositItem:
+		return isItemRent(program, data)
 	case vault.TagDeposit:
 		return program == vaultProgram && len(data) > 0 && vault.Tag(data[0]) == vault.TagDelegate
 	case vault.TagWithdraw, vault.TagWithdrawItem:

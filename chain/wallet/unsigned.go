@@ -15,9 +15,9 @@ import (
 
 // Transactions of wallets whose keys this process does not have, such as those in a browser: built here, signed there, and passed on.
 
-// An Unsigned is a transaction that its wallet has still to sign. The wallet pays for it and is its only signer.
+// An Unsigned is a transaction that its wallet has still to sign, and after it the fee payer if that is another key.
 type Unsigned struct {
-	Bytes []byte // with zeros instead of the signature
+	Bytes []byte // with zeros instead of the signatures
 	Valid uint64 // the last block height at which it can be in a block
 
 	PriorityFee uint64 // PriorityFee is what it pays for its priority, in lamports.
@@ -67,7 +67,7 @@ func encodeUnsigned(tx *solana.Transaction) ([]byte, error) {
 	return raw, nil
 }
 
-// A Move is a wallet's operation on the vault: one transaction, which the wallet signs and pays for.
+// A Move is a wallet's operation on the vault: one transaction, which the wallet signs.
 type Move struct {
 	Tag    vault.Tag // open or close entry; deposit, request, cancel or withdraw, also of an item
 	Wallet intent.Key
@@ -98,6 +98,10 @@ type Move struct {
 
 	// Renew makes a withdrawal end with a new request of so many base units.
 	Renew uint64
+
+	// FeePayer is a sponsor that pays the fee and the rent instead of the wallet, and signs after it.
+	// It implies Extended for Unsigned. With the zero key, the wallet pays.
+	FeePayer intent.Key
 }
 
 // addresses returns the addresses with the token program of an item, which is in no network file.
@@ -121,7 +125,7 @@ func (m Move) build(at vault.Addresses, pays solana.PublicKey, x extras) ([]sola
 
 	switch m.Tag {
 	case vault.TagOpenEntry:
-		return []solana.Instruction{at.OpenEntry(k, m.Mint, m.Owner, m.Entry)}, nil
+		return opening(at, m), nil
 	case vault.TagDeposit:
 		return x.wrap.around(at, pays, m, deposit(at, m, x.owner)), nil
 	case vault.TagRequest:
@@ -143,7 +147,11 @@ func (m Move) build(at vault.Addresses, pays solana.PublicKey, x extras) ([]sola
 		return []solana.Instruction{end}, nil
 
 	case vault.TagDepositItem:
-		return []solana.Instruction{at.DepositItem(k, own, at.TokenProgram(m.Mint), m.Mint, m.Wallet)}, nil
+		put := at.DepositItem(k, own, at.TokenProgram(m.Mint), m.Mint, m.Wallet)
+		if x.itemRent > 0 {
+			return []solana.Instruction{transfer(pays, k, x.itemRent), put}, nil
+		}
+		return []solana.Instruction{put}, nil
 	case vault.TagRequestItem:
 		return []solana.Instruction{at.RequestItem(k, m.Mint)}, nil
 	case vault.TagCancelItem:
@@ -172,7 +180,9 @@ func (c *Client) Unsigned(ctx context.Context, m Move) (*Unsigned, error) {
 	}
 
 	ixs, err := m.instructions(c.cfg.Addresses)
-	if m.Extended || m.wraps() {
+	if m.sponsored() {
+		ixs, err = c.prepareSponsored(ctx, m)
+	} else if m.Extended || m.wraps() {
 		ixs, err = c.prepare(ctx, nil, m)
 	}
 	if err != nil {
@@ -184,11 +194,14 @@ func (c *Client) Unsigned(ctx context.Context, m Move) (*Unsigned, error) {
 	if err != nil {
 		return nil, err
 	}
-	raw, err := legacyBytes(hash.Blockhash, solana.PublicKey(m.Wallet), b, ixs)
+	raw, err := legacyBytes(hash.Blockhash, m.feePayer(), b, ixs)
 	if err != nil {
 		return nil, err
 	}
 
+	if m.sponsored() {
+		c.draftSlots.ContainsOrAdd(hash.Blockhash, c.pastSlot(ctx))
+	}
 	c.drafted.Add(hash.Blockhash, c.checkedLifetime(ctx, hash).valid)
 	return &Unsigned{Bytes: raw, Valid: hash.LastValidBlockHeight, PriorityFee: priorityFee(b.units, b.price())}, nil
 }
@@ -207,7 +220,7 @@ func (c *Client) draftBudget(ctx context.Context, m Move, ixs []solana.Instructi
 	defer cancel()
 	offer := c.bid(ctx, *m.MaxPriorityFee, ixs).raised(m.Expired)
 	return c.estimate(ctx, offer, most, func(b budget) ([]byte, error) {
-		return legacyBytes(solana.Hash{}, solana.PublicKey(m.Wallet), b, ixs)
+		return legacyBytes(solana.Hash{}, m.feePayer(), b, ixs)
 	})
 }
 
@@ -288,6 +301,9 @@ const (
 // Relay sends a signed transaction of a wallet with the vault, and returns its signature. The error is ErrForeign for any other transaction, and a
 // *FailedError if the cluster refuses it or it has expired. After [ErrNotSent], send the same bytes
 // again. Nil does not mean that it has arrived: TransactionState tells.
+//
+// A transaction that lacks only its sponsor's signature is not sent. Relay then returns the wallet's
+// signature, by which TransactionState tells whether the sponsor has sent it before it expired.
 func (c *Client) Relay(ctx context.Context, raw []byte) (solana.Signature, error) {
 	tx, err := c.parseMove(raw)
 	if err != nil {
@@ -295,9 +311,11 @@ func (c *Client) Relay(ctx context.Context, raw []byte) (solana.Signature, error
 	}
 
 	u := underWay{sig: tx.Signatures[0], raw: raw}
-	if valid, ok := c.drafted.Get(tx.Message.RecentBlockhash); ok {
-		c.relayed.Add(u.sig, lifetime{tx.Message.RecentBlockhash, valid})
+	if u.sig.IsZero() {
+		c.follow(tx.Signatures[1], tx)
+		return tx.Signatures[1], nil
 	}
+	c.follow(u.sig, tx)
 
 	switch err := c.relay(ctx, &u); {
 	case err != nil:
@@ -325,8 +343,8 @@ var ErrUnknownBlockhash = errors.New("the endpoint does not know its blockhash: 
 // parseMove parses a transaction and checks that it is a signed one of a wallet with the vault.
 func (c *Client) parseMove(raw []byte) (*solana.Transaction, error) {
 	tx, err := parseTransaction(raw, func(tx *solana.Transaction) error {
-		if err := tx.VerifySignatures(); err != nil {
-			return errors.New("its signature does not hold")
+		if err := checkSignatures(tx); err != nil {
+			return err
 		}
 		return c.checkPrograms(&tx.Message)
 	})
@@ -336,7 +354,8 @@ func (c *Client) parseMove(raw []byte) (*solana.Transaction, error) {
 	return tx, nil
 }
 
-// parseTransaction parses a transaction with one signer that names all its accounts itself, and has check look at it.
+// parseTransaction parses a transaction that names all its accounts itself, and has check look at it.
+// Its signers are the wallet, or a sponsor and the wallet.
 func parseTransaction(raw []byte, check func(*solana.Transaction) error) (tx *solana.Transaction, err error) {
 	defer func() {
 		if r := recover(); r != nil { // the decoder's, on hostile lengths
@@ -353,8 +372,11 @@ func parseTransaction(raw []byte, check func(*solana.Transaction) error) (tx *so
 	switch m := &tx.Message; {
 	case len(m.AddressTableLookups) > 0:
 		return nil, errors.New("it names accounts in lookup tables")
-	case len(tx.Signatures) != 1 || m.Header.NumRequiredSignatures != 1:
-		return nil, fmt.Errorf("it needs %d signatures, want the wallet's alone", m.Header.NumRequiredSignatures)
+	case m.Header.NumRequiredSignatures < 1, m.Header.NumRequiredSignatures > signatures:
+		return nil, fmt.Errorf("it needs %d signatures, want the wallet's and at most a sponsor's",
+			m.Header.NumRequiredSignatures)
+	case len(tx.Signatures) != int(m.Header.NumRequiredSignatures), len(m.AccountKeys) < len(tx.Signatures):
+		return nil, errUndecodable
 	case len(m.Instructions) > maxRelayed:
 		return nil, fmt.Errorf("it has %d instructions, at most %d are allowed", len(m.Instructions), maxRelayed)
 	}

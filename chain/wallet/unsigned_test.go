@@ -186,8 +186,8 @@ func FuzzRelay(f *testing.F) {
 	}
 	f.Add(raw)
 	f.Fuzz(func(t *testing.T, raw []byte) {
-		if tx, err := c.ParseMove(raw); err == nil && len(tx.Signatures) != 1 {
-			t.Errorf("%x passes with %d signatures, want 1", raw, len(tx.Signatures))
+		if tx, err := c.ParseMove(raw); err == nil && len(tx.Signatures) > 2 {
+			t.Errorf("%x passes with %d signatures, want at most 2", raw, len(tx.Signatures))
 		}
 	})
 }

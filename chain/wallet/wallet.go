@@ -51,7 +51,9 @@ type Client struct {
 	// drafted has the last valid heights of the blockhashes of recent drafts, and relayed those of
 	// the signed drafts. Solana does not tell that height for a given blockhash.
 	drafted *lru.Cache[solana.Hash, uint64]
-	relayed *lru.Cache[solana.Signature, lifetime]
+	relayed *lru.Cache[solana.Signature, followed]
+	// draftSlots has, for the blockhashes of sponsored drafts, a slot before which none of them can land.
+	draftSlots *lru.Cache[solana.Hash, uint64]
 
 	drops *drops
 }
@@ -77,7 +79,8 @@ func New(cfg Config) *Client {
 
 	c := &Client{cfg: cfg, sources: chain.SourcesOf(cfg.RPC), drops: newDrops()}
 	c.drafted, _ = lru.New[solana.Hash, uint64](recentDrafts) // it fails only for a size of 0
-	c.relayed, _ = lru.New[solana.Signature, lifetime](recentDrafts)
+	c.relayed, _ = lru.New[solana.Signature, followed](recentDrafts)
+	c.draftSlots, _ = lru.New[solana.Hash, uint64](recentDrafts)
 	return c
 }
 

@@ -100,14 +100,14 @@ func claimedWrapping(m Move, ixs []vault.Instruction) (w wrapping) {
 	return w
 }
 
-// isWrapping reports whether an instruction wraps or unwraps SOL of a message's signer.
+// isWrapping reports whether an instruction wraps or unwraps SOL of a message's wallet.
 func isWrapping(at vault.Addresses, m *solana.Message, program solana.PublicKey, ix *solana.CompiledInstruction) bool {
 	isOwn := func(place int) bool {
 		if place >= len(ix.Accounts) {
 			return false
 		}
 		k, err := m.Account(ix.Accounts[place])
-		return err == nil && k == at.Associated(m.AccountKeys[0], intent.Key(solana.WrappedSol))
+		return err == nil && k == at.Associated(walletOf(m), intent.Key(solana.WrappedSol))
 	}
 
 	if program == solana.TokenProgramID && len(ix.Data) == 1 {
