@@ -32,9 +32,11 @@ type VaultMove struct {
 	MaxPriorityFee *uint64 `json:"-"`
 	Expired        uint8   `json:"-"`
 	Wrap           bool    `json:"-"`
+	// FeePayer is the query parameter fee_payer. It is the zero key without one.
+	FeePayer intent.Key `json:"-"`
 }
 
-// VaultDraft is a transaction for the wallet to sign. The wallet pays its fee and is its only signer.
+// VaultDraft is a transaction for the wallet to sign. A sponsor that pays for it signs after the wallet.
 type VaultDraft struct {
 	Move            string  `json:"move" enum:"open,deposit,request,cancel,withdraw,close"`
 	Transaction     []byte  `json:"transaction"`

@@ -21,7 +21,7 @@ const (
 	MoveClose    = "close" // closes the wallet's entry, of which it has requested 2^64-1 base units
 )
 
-// A VaultMove is a wallet's request for an operation on the vault. The wallet signs the transaction and pays for it.
+// A VaultMove is a wallet's request for an operation on the vault. The wallet signs the transaction.
 type VaultMove struct {
 	Move   string      `json:"move"`
 	Wallet intent.Key  `json:"wallet"`
@@ -34,9 +34,9 @@ type VaultMove struct {
 // A VaultDraft is a transaction for the wallet to sign.
 type VaultDraft struct {
 	Move        string  `json:"move"`        // MoveOpen also where a deposit needs an entry first
-	Transaction []byte  `json:"transaction"` // with zeros instead of the signature
+	Transaction []byte  `json:"transaction"` // with zeros instead of the signatures
 	Entry       *uint32 `json:"entry,omitempty"`
-	Cost        uint64  `json:"cost,string"` // the most that it costs the wallet, in lamports
+	Cost        uint64  `json:"cost,string"` // the most that it costs its payer, in lamports
 
 	// PriorityFee is the part of Cost that pays for priority.
 	PriorityFee uint64 `json:"priority_fee,string,omitempty"`
@@ -107,17 +107,26 @@ type DraftOptions struct {
 	Expired uint8
 	// Wrap makes a move of wrapped SOL take or pay plain SOL.
 	Wrap bool
+	// FeePayer is a sponsor that pays the fee and the rent. With the zero key, the wallet pays. The wallet
+	// signs first and the sponsor second, each with Sign of chain/wallet.
+	FeePayer intent.Key
 }
 
 // DraftMoveWith is like DraftMove, for a transaction that lands under load. Nodes of earlier releases
 // ignore the options.
 func (c *Client) DraftMoveWith(ctx context.Context, m VaultMove, o DraftOptions) (*VaultDraft, error) {
 	query := fmt.Sprintf("extended=true&max_priority_fee=%d&expired=%d&wrap=%t", o.MaxPriorityFee, o.Expired, o.Wrap)
+	if o.FeePayer != (intent.Key{}) {
+		query += "&fee_payer=" + o.FeePayer.String()
+	}
 	return post[VaultDraft](ctx, c, "/api/vault/drafts?"+query, m)
 }
 
 // SendMove has the node pass a signed transaction on to the chain. Repeat it with the same bytes
 // while MoveState is unseen. A deposit that is signed anew before it has failed can be paid twice.
+//
+// A sponsor that does not answer can still send what the wallet has signed. Give SendMove those bytes
+// then: the node sends nothing, and MoveState of the returned signature tells how they ended.
 func (c *Client) SendMove(ctx context.Context, signed []byte) (*VaultSent, error) {
 	return post[VaultSent](ctx, c, "/api/vault/transactions", map[string][]byte{"transaction": signed})
 }

@@ -49,12 +49,14 @@ operations:
       max_priority_fee: Estimate the compute limit, and a priority fee of at most this many lamports. With 0, both are left to the wallet.
       expired: How many drafts of this move were sent and have expired. Each doubles the price.
       wrap: If true, a move of wrapped SOL takes or pays plain SOL.
+      fee_payer: A sponsor that pays the fee and the rent instead of the wallet, and signs after it. It implies `extended`.
   listVaultEvents:
     summary: List the vault's finalised events, oldest first
     parameters:
       after: The number of the event after which the page begins, such as the `next` of the previous page.
   sendVaultTransaction:
     summary: Relay a signed vault transaction to the chain
+    description: A transaction that lacks only its sponsor's signature is not sent. The answer then has the wallet's signature, whose state shows whether the sponsor sent it before it expired.
   getVaultTransaction:
     summary: Get the state of a vault transaction
     parameters:
@@ -792,13 +794,13 @@ schemas:
     transactions: The signatures of the transactions that settled the height.
     unverified: Whether only a peer has named the transactions, and this node has not read them on Solana.
   VaultDraft:
-    last_valid_height: The last block height at which the transaction can land, 30 to 60 seconds from now.
+    last_valid_height: The last block height at which the transaction can land, about 30 seconds from now on Solana.
     priority_fee: The part of the cost that pays for priority, in lamports.
     requested: For a request, a cancellation or a withdrawal, the base units that are requested before this transaction; 1 for an item. A withdrawal that finds 9223372036854775807 ends receive-only, unless the wallet appends that request again (docs/spec/vault.md).
-    cost: The most that the wallet pays in fees and rent, in lamports.
+    cost: The most that the wallet or its sponsor pays in fees and rent, in lamports.
     entry: &entry The wallet's entry in the vault.
     move: What the transaction does. A deposit by a wallet without an entry first gets `open`; ask again once that transaction is finalised.
-    transaction: The transaction in base64, with zeros in place of the signature.
+    transaction: The transaction in base64, with zeros in place of the signatures. A sponsor's signature comes first.
   VaultEntry:
     closing: Whether the wallet has requested 18446744073709551615 base units. The entry can then neither pay nor be paid, unless the request is cancelled.
     holds: The balance in base units, as of the last settled height.
@@ -838,7 +840,7 @@ schemas:
     mint: One of the network's mints, or the mint of an item.
     move: "`open` opens the entry that a wallet needs to be paid. `request` asks for a withdrawal, `cancel` revokes the request, and `withdraw` takes what is available. `close` closes an empty entry after a request of 18446744073709551615 base units, and returns the rent."
     owner: The wallet whose entry `open` opens. The default is `wallet`.
-    wallet: The wallet that signs the transaction and pays for it.
+    wallet: The wallet that signs the transaction. It also pays for it, unless `fee_payer` is given.
   VaultSent:
     expired: The transaction never ran and never can, so a new draft is safe to sign. Only the node that built it can tell.
     detail: Why the transaction failed.

@@ -83,6 +83,13 @@ func (s *Server) registerVault(o operations) {
 				}
 				in.Body.MaxPriorityFee = &most
 			}
+			if in.FeePayer != "" {
+				payer, err := param.Key("fee_payer", in.FeePayer)
+				if err != nil {
+					return nil, err
+				}
+				in.Body.FeePayer = payer
+			}
 			in.Body.Extended, in.Body.Expired, in.Body.Wrap = in.Extended, in.Expired, in.Wrap
 			return b.DraftMove(ctx, &in.Body)
 		})
@@ -99,6 +106,7 @@ type draftIn struct {
 	MaxPriorityFee string `query:"max_priority_fee"`
 	Expired        uint8  `query:"expired"`
 	Wrap           bool   `query:"wrap"`
+	FeePayer       string `query:"fee_payer"`
 	Body           VaultMove
 }
 

@@ -82,6 +82,8 @@ func TestAMoveIsDraftedAndPassedOn(t *testing.T) {
 		"an entry for another":    {"drafts", fmt.Sprintf(`{"move":"open","wallet":%q,"mint":%q,"owner":%q}`, key, testMint, testMint), http.StatusOK},
 		"an item":                 {"drafts", fmt.Sprintf(`{"move":"withdraw","wallet":%q,"mint":%q,"item":true}`, key, testMint), http.StatusOK},
 		"an owner that is no key": {"drafts", fmt.Sprintf(`{"move":"open","wallet":%q,"mint":%q,"owner":"bob"}`, key, testMint), http.StatusUnprocessableEntity},
+		"a fee payer":             {"drafts?fee_payer=" + testMint.String(), move, http.StatusOK},
+		"a fee payer of no key":   {"drafts?fee_payer=bob", move, http.StatusBadRequest},
 		"no move of wallets":      {"drafts", strings.Replace(move, "deposit", "apply", 1), http.StatusUnprocessableEntity},
 		"no key":                  {"drafts", `{"move":"deposit","wallet":"x","mint":"x"}`, http.StatusUnprocessableEntity},
 		"no JSON":                 {"drafts", `{`, http.StatusBadRequest},

@@ -151,6 +151,9 @@ func (dr *Drafter) DraftMove(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 	if dr.wallets == nil {
 		return nil, errNoChain
 	}
+	if sponsored(m) {
+		m.Extended = true
+	}
 	if m.Item {
 		return dr.draftItem(ctx, m)
 	}
@@ -207,7 +210,7 @@ func (dr *Drafter) draftOpen(ctx context.Context, m *wire.VaultMove, owner inten
 	if err != nil {
 		return nil, dr.chainError(err)
 	}
-	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+	if err := dr.affords(ctx, m, cost, 0); err != nil {
 		return nil, err
 	}
 	return dr.draft(ctx, m, nil, cost, wallet.Move{Tag: vault.TagOpenEntry, Wallet: m.Wallet, Mint: m.Mint, Owner: owner})
@@ -237,7 +240,7 @@ func (dr *Drafter) draftDeposit(
 	if err != nil {
 		return nil, dr.chainError(err)
 	}
-	if err := dr.affords(ctx, m.Wallet, min(wrapped, math.MaxInt64)+rent+cost); err != nil {
+	if err := dr.affords(ctx, m, rent+cost, min(wrapped, math.MaxInt64)); err != nil {
 		return nil, err
 	}
 
@@ -300,7 +303,7 @@ func (dr *Drafter) draftWithdrawal(ctx context.Context, m *wire.VaultMove, numbe
 			return nil, dr.chainError(err)
 		}
 	}
-	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+	if err := dr.affords(ctx, m, cost, 0); err != nil {
 		return nil, err
 	}
 
@@ -353,7 +356,7 @@ func (dr *Drafter) draftClosing(ctx context.Context, m *wire.VaultMove, number u
 		}
 		cost += topUp
 	}
-	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+	if err := dr.affords(ctx, m, cost, 0); err != nil {
 		return nil, err
 	}
 	return dr.draft(ctx, m, &number, cost, wallet.Move{
@@ -372,6 +375,7 @@ func (dr *Drafter) draft(
 
 	m.Extended, m.Wrap = asked.Extended, asked.Wrap
 	m.MaxPriorityFee, m.Expired = asked.MaxPriorityFee, asked.Expired
+	m.FeePayer = asked.FeePayer
 	tx, err := dr.wallets.Unsigned(ctx, m)
 	if err != nil {
 		return nil, dr.chainError(err)
@@ -380,16 +384,31 @@ func (dr *Drafter) draft(
 		Cost: wire.Decimal(cost + tx.PriorityFee), PriorityFee: wire.Decimal(tx.PriorityFee)}, nil
 }
 
-// affords checks that a wallet can pay for a transaction.
-func (dr *Drafter) affords(ctx context.Context, owner intent.Key, cost uint64) error {
+// sponsored reports whether another key than the wallet pays for a move.
+func sponsored(m *wire.VaultMove) bool { return m.FeePayer != intent.Key{} && m.FeePayer != m.Wallet }
+
+// affords checks that a move's payer has its cost, and that the wallet has the lamports that it wraps.
+func (dr *Drafter) affords(ctx context.Context, m *wire.VaultMove, cost, wrapped uint64) error {
+	if !sponsored(m) {
+		return dr.holds(ctx, "wallet", m.Wallet, cost+wrapped)
+	}
+
+	if err := dr.holds(ctx, "fee payer", m.FeePayer, cost); err != nil || wrapped == 0 {
+		return err
+	}
+	return dr.holds(ctx, "wallet", m.Wallet, wrapped)
+}
+
+// holds checks that a key has lamports. The error calls it by its role.
+func (dr *Drafter) holds(ctx context.Context, role string, owner intent.Key, cost uint64) error {
 	has, err := dr.wallets.Lamports(ctx, solana.PublicKey(owner))
 	if err != nil {
 		return dr.chainError(err)
 	}
 	if has < cost {
 		sol := intent.Mint{Symbol: "SOL", Decimals: 9}
-		return fmt.Errorf("%w: the transaction costs up to %s, and the wallet has %s; send it some", wire.ErrRefused,
-			intent.FormatUnits(cost, sol), intent.FormatUnits(has, sol))
+		return fmt.Errorf("%w: the transaction costs up to %s, and the %s has %s; send it some", wire.ErrRefused,
+			intent.FormatUnits(cost, sol), role, intent.FormatUnits(has, sol))
 	}
 	return nil
 }

@@ -78,7 +78,7 @@ func (dr *Drafter) draftItem(ctx context.Context, m *wire.VaultMove) (*wire.Vaul
 		}
 		cost += rent
 	}
-	if err := dr.affords(ctx, m.Wallet, cost); err != nil {
+	if err := dr.affords(ctx, m, cost, 0); err != nil {
 		return nil, err
 	}
 
