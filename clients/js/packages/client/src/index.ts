@@ -19,6 +19,7 @@ export type { Refund, RefundOptions } from './refund.js';
 export type { WebhookCall, WebhookEvent, WebhookPayment } from './webhook.js';
 export { describeStatus } from './status.js';
 export type { Acceptance, IntentState, IntentStatus, SettledOnChain, Why } from './status.js';
+export type { FeePayer } from './sponsored.js';
 export type { ClockReading } from './time.js';
 export { defaultMaxPriorityFee } from './vault.js';
 export type { EntryWish, VaultAmountWish, VaultCost, VaultEntry, VaultFunds, VaultItem, VaultItemWish, VaultOptions, VaultWallet, VaultWish } from './vault.js';

@@ -7,7 +7,8 @@ import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import type { Nodes, Question } from './nodes.js';
 
-// How long a transaction is followed, in milliseconds: a blockhash lives for up to a minute, and its end has to be finalised.
+// How long a transaction is followed, in milliseconds: a blockhash lives for 30 s on Solana and up to a minute
+// on a testnet, and its end has to be finalised.
 const patience = 90_000;
 // How often the same bytes are sent again while the chain does not show them, in milliseconds.
 const resendEvery = 2_000;
@@ -60,7 +61,9 @@ export class Relay {
     private readonly builder: string,
     private readonly signal: AbortSignal | undefined,
   ) {
-    this.signature = signatureFromBytes(transaction.slice(1, 65));
+    // Nodes follow a transaction that its sponsor has not signed by the wallet's signature, which is the second.
+    const at = transaction[0] === 2 && transaction.subarray(1, 65).every((b) => b === 0) ? 65 : 1;
+    this.signature = signatureFromBytes(transaction.slice(at, at + 64));
   }
 
   /** Gives the signature once the chain has confirmed the transaction. */

@@ -1,7 +1,8 @@
 import {
   PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, PARADOX_ERROR__CLIENT__NODE_LIED, PARADOX_ERROR__CLIENT__NODES_DISAGREE, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
   PARADOX_ERROR__CLIENT__INVALID_CONFIG, PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING,
-  ParadoxError, addOwnerCheck, addRenewal, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf, vaultTransactionFault, wrappedSol,
+  PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, ParadoxError, addOwnerCheck, addRenewal, isParadoxError, mintOf, parseAmount, parseKey, priorityFeeOf,
+  signatureFromBytes, vaultTransactionFault, wrappedSol,
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
 
@@ -11,11 +12,13 @@ import { Lock } from './lock.js';
 import { abortable } from './nodes.js';
 import type { Nodes } from './nodes.js';
 import { Relay } from './relay.js';
+import { cosign } from './sponsored.js';
+import type { FeePayer } from './sponsored.js';
 
 /** The most that a transaction with the vault pays for its priority unless the wish says otherwise, in lamports. */
 export const defaultMaxPriorityFee = 100_000n;
 
-/** What a transaction costs its wallet, in lamports. */
+/** What a transaction costs its wallet or its fee payer, in lamports. */
 export interface VaultCost {
   /** What the transaction does: `open` comes before a wallet's first deposit. */
   readonly move: VaultMove;
@@ -24,6 +27,8 @@ export interface VaultCost {
   /** The part that pays for priority, as the transaction itself has it, and its cap. */
   readonly priorityFee: bigint;
   readonly maxPriorityFee: bigint;
+  /** Is set if the wallet took too long for the draft before this one, which was therefore not sent. */
+  readonly again?: true;
 }
 
 /** What any transaction with the vault may be told. */
@@ -34,6 +39,8 @@ export interface VaultOptions {
   readonly wrap?: boolean | undefined;
   /** Is awaited before the wallet is asked to sign. What it throws ends the call. A draft expires after about 30 seconds. */
   readonly onDraft?: ((cost: VaultCost) => void | Promise<void>) | undefined;
+  /** A sponsor that pays the fee and the rent, so that the wallet needs no SOL. It signs after the wallet. */
+  readonly feePayer?: FeePayer | undefined;
 }
 
 /** A deposit into the vault, or a step of a withdrawal. */
@@ -57,7 +64,7 @@ export interface VaultItemWish extends VaultOptions {
 
 /** The opening of an entry, without which a wallet cannot be paid. */
 export interface EntryWish extends VaultWish {
-  /** The wallet whose entry it will be; by default the signer's. The signer pays the rent. */
+  /** The wallet whose entry it will be; by default the signer's. The signer or its fee payer pays the rent. */
   readonly owner?: string;
 }
 
@@ -130,6 +137,11 @@ export const standing = 2n ** 63n - 1n;
 // The pause between two questions while a pending height holds a withdrawal up, in milliseconds.
 const heldUpPause = 1_000;
 
+// A draft that was signed within so many milliseconds is sent without asking for its age.
+const promptly = 20_000;
+// The blocks after which a draft is no longer sent. Its blockhash lives for 150, and it needs some of them to land.
+const staleAfter = 140;
+
 const json = 'application/json';
 const asBytes = (text: string): Uint8Array => Uint8Array.from(atob(text), (c) => c.charCodeAt(0));
 const bodyOf = (value: object): Uint8Array => new TextEncoder().encode(JSON.stringify(value));
@@ -180,18 +192,25 @@ const chains: Readonly<Record<string, string>> = {
   '4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY': 'solana:testnet',
 };
 
+type Signed = VaultOptions & { readonly signer: Signer };
+
 /** Returns what a wish allows a node to add. */
-function allowance({ maxPriorityFee = defaultMaxPriorityFee, wrap }: VaultOptions): Pick<ExpectedMove, 'maxPriorityFee' | 'wrap'> {
+function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePayer }: Signed): Pick<ExpectedMove, 'maxPriorityFee' | 'wrap' | 'feePayer'> {
   if (typeof maxPriorityFee !== 'bigint' || maxPriorityFee < 0n || maxPriorityFee > everything) {
     throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: 'maxPriorityFee', detail: 'give lamports as a bigint, such as 100000n' });
   }
-  return { maxPriorityFee, wrap };
+  if (feePayer !== undefined && typeof feePayer.signTransaction !== 'function') {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: 'feePayer', detail: 'give an object with address and signTransaction' });
+  }
+  return { maxPriorityFee, wrap, feePayer: feePayer === undefined || feePayer.address === signer.address ? undefined : parseKey(feePayer.address) };
 }
 
 interface Draft extends ExpectedMove {
   readonly transaction: Uint8Array;
   readonly cost: bigint;
   readonly node: string;
+  /** The last block height at which it can land. Nodes of the first releases do not tell. */
+  readonly valid: number | undefined;
   /** What the chain shows its builder as requested before it. Nodes of earlier releases do not tell. */
   readonly requested?: bigint | undefined;
   /** The same in the settled state of each node, which is some seconds older. */
@@ -199,6 +218,9 @@ interface Draft extends ExpectedMove {
 }
 
 const renewing = (made: Draft, renew: bigint): Draft => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
+
+/** Reports whether a draft would be paid twice if its sponsor held it back while the wallet signed another. It is followed to its end. */
+const isSponsoredDeposit = ({ move, item, feePayer }: Draft): boolean => feePayer !== undefined && move === 'deposit' && !item;
 
 /** Makes deposits and withdrawals, and opens entries: a node builds each transaction, it is checked here, the wallet signs it, and a node passes it on. */
 export class Vault {
@@ -216,21 +238,30 @@ export class Vault {
   async make(move: Exclude<VaultMove, 'open'>, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount }), signal?: AbortSignal): Promise<string> {
     const expected = this.expected(move, wish);
     for (;;) {
-      let made = await this.draft(expected, signal);
-      if (move === 'request' && (await this.stands(made, signal))) {
+      const first = await this.next(expected, signal);
+      if (first === undefined) {
         return ''; // The same request again would end the protection of the first.
       }
-      if (move === 'request' && !made.item) {
-        made = await this.replacing(made, expected, signal);
-      } else if (move === 'withdraw' && !made.item && (await this.isReceiveOnly(made, signal))) {
-        made = renewing(made, standing);
-      }
-      const signature = await this.signAndSend(wish, made, signal);
+      const [made, signed] = await this.signInTime(wish, first, () => this.next(expected, signal), signal);
+      const signature = await this.send(wish, made, signed, signal);
       if (made.move !== 'open') {
         return signature;
       }
       await this.untilOpen(wish.signer.address, expected.mint, signal);
     }
+  }
+
+  /** Returns the next transaction of a move, or nothing for a request that stands already. */
+  private async next(expected: ExpectedMove, signal?: AbortSignal): Promise<Draft | undefined> {
+    const { move, item } = expected;
+    const made = await this.draft(expected, signal);
+    if (move === 'request' && (await this.stands(made, signal))) {
+      return undefined;
+    }
+    if (move === 'request' && !item) {
+      return this.replacing(made, expected, signal);
+    }
+    return move === 'withdraw' && !item && (await this.isReceiveOnly(made, signal)) ? renewing(made, standing) : made;
   }
 
   /** Reports whether the request of a draft stands already. */
@@ -292,7 +323,8 @@ export class Vault {
   async open(wish: EntryWish, signal?: AbortSignal): Promise<string> {
     const expected = this.opening(wish);
     signal?.throwIfAborted();
-    const attempt = async (): Promise<string> => this.signAndSend(wish, await this.draft(expected, signal), signal);
+    const next = (): Promise<Draft> => this.draft(expected, signal);
+    const attempt = async (): Promise<string> => this.send(wish, ...(await this.signInTime(wish, await next(), next, signal)), signal);
     const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e: unknown) => (pageFilled(e) ? attempt() : Promise.reject(e as Error))));
     const signature = await abortable(run, signal);
     // The chain has confirmed the entry, so nodes that do not answer now are no failure.
@@ -319,22 +351,26 @@ export class Vault {
 
   /** Has a node build the next transaction and checks that it does what is expected. */
   private async draft(expected: ExpectedMove, signal?: AbortSignal): Promise<Draft> {
-    const { move, wallet, mint, item, owner, amount, maxPriorityFee, wrap } = expected;
+    const { move, wallet, mint, item, owner, amount, maxPriorityFee, wrap, feePayer } = expected;
     const body = bodyOf({ move, wallet, mint, ...(item && { item }), ...(owner !== undefined && { owner }), ...(amount !== undefined && { amount: `${amount}` }) });
     const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ''}${wrap && mint === wrappedSol ? '&wrap=true' : ''}`;
-    const path = `/api/vault/drafts?extended=true&${query}`;
+    const path = `/api/vault/drafts?extended=true&${query}${feePayer === undefined ? '' : `&fee_payer=${feePayer}`}`;
     let plain: Draft | undefined;
     const asked = this.nodes.ask({ path, body, contentType: json, signal }, async (a) => {
       const opens = move === 'open' || (move === 'deposit' && a.text('move') === 'open');
       const next: ExpectedMove = item ? expected : opens ? { ...expected, move: 'open', amount: undefined } : { ...expected, entry: a.number('entry') };
       const transaction = asBytes(a.text('transaction'));
       const fault = vaultTransactionFault(this.settings.file, transaction, next);
+      if (fault !== undefined && vaultTransactionFault(this.settings.file, transaction, { ...next, feePayer: undefined }) === undefined) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path, detail: 'the node is too old for a fee payer' });
+      }
       if (fault !== undefined) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
       // A node of an earlier release ignores the parameters. That is no lie, so it stays in use for everything else.
       const requested = a.has('requested') ? a.amount('requested') : undefined;
-      const made = { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node, requested };
+      const valid = a.has('last_valid_height') ? a.number('last_valid_height') : undefined;
+      const made = { ...next, extended: true, transaction, cost: a.amount('cost'), node: a.node, valid, requested };
       if (vaultTransactionFault(this.settings.file, transaction, made) !== undefined) {
         plain ??= made;
         const detail = 'the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first';
@@ -390,17 +426,64 @@ export class Vault {
     return signed;
   }
 
-  /** Has a draft signed, and waits until it is confirmed. It is never signed anew here, so a call moves funds once at most. */
-  private async signAndSend(wish: VaultOptions & { readonly signer: Signer }, made: Draft, signal?: AbortSignal): Promise<string> {
-    const { move, cost, maxPriorityFee = 0n } = made;
-    await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee });
-    const relay = new Relay(this.settings, this.nodes, await this.sign(wish.signer, made, signal), made.node, signal);
+  /**
+   * Has a draft signed. If it has expired meanwhile, the wallet is asked once more, for the next one. The first signature
+   * has not left the client then, so it moves nothing, whatever a node or a sponsor says.
+   */
+  private async signInTime(wish: Signed, made: Draft, next: () => Promise<Draft | undefined>, signal?: AbortSignal): Promise<[Draft, Uint8Array]> {
+    const { clock } = this.settings;
+    for (let again = false; ; again = true) {
+      const { move, cost, maxPriorityFee = 0n, valid, feePayer } = made;
+      const asked = clock.now();
+      await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee, ...(again && { again }) });
+      const signed = await this.sign(wish.signer, made, signal);
+      // Without a sponsor, the second is sent in any case: on a testnet, a blockhash can live longer.
+      if (valid === undefined || clock.now() - asked < promptly || (again && feePayer === undefined)) {
+        return [made, signed];
+      }
+
+      const fresh = await next().catch(() => signal?.throwIfAborted());
+      if (fresh?.valid === undefined || fresh.valid - valid < staleAfter) {
+        return [made, signed];
+      }
+      if (again) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, { signature: signatureFromBytes(signed.slice(65, 129)) });
+      }
+      made = fresh;
+    }
+  }
+
+  /** Sends what the wallet has signed, after its sponsor if it has one. Only these bytes go out, so a call moves funds once at most. */
+  private async send({ feePayer }: Signed, made: Draft, signed: Uint8Array, signal?: AbortSignal): Promise<string> {
+    if (made.feePayer === undefined) {
+      return this.confirm(made, signed, signal);
+    }
+
+    let cosigned: Uint8Array;
+    try {
+      cosigned = await cosign(feePayer!, signed, this.settings.answerTimeout, signal);
+    } catch (refusal) {
+      signal?.throwIfAborted();
+      if (!isSponsoredDeposit(made)) {
+        throw refusal;
+      }
+      return this.confirm(made, signed, signal).catch((error: unknown) => {
+        throw isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED) ? refusal : error;
+      });
+    }
+    return this.confirm(made, cosigned, signal);
+  }
+
+  /** Waits until a transaction is confirmed. */
+  private async confirm(made: Draft, transaction: Uint8Array, signal?: AbortSignal): Promise<string> {
+    const relay = new Relay(this.settings, this.nodes, transaction, made.node, signal);
+    relay.out = isSponsoredDeposit(made);
     try {
       const signature = await relay.confirm();
       this.expired = 0;
       return signature;
     } catch (error) {
-      if (relay.out && relay.overdue) {
+      if (relay.out && relay.overdue && transaction.subarray(1, 65).some((b) => b !== 0)) { // One that no sponsor signed did not lose a race.
         this.expired = Math.min(this.expired + 1, 8);
       }
       throw error;

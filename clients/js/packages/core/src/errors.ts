@@ -32,6 +32,7 @@ export interface ParadoxErrorContexts {
   [codes.PARADOX_ERROR__SIGNER__INVALID_SECRET]: { detail: string };
   [codes.PARADOX_ERROR__SIGNER__FEATURE_MISSING]: { wallet: string; feature: string };
   [codes.PARADOX_ERROR__SIGNER__ALTERED_MESSAGE]: { wallet: string };
+  [codes.PARADOX_ERROR__SIGNER__NOT_SPONSORED]: { sponsor: string; detail: string };
   [codes.PARADOX_ERROR__SIGNER__REFUSED]: { signer: string };
   [codes.PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT]: { wallet: string; account: string };
   [codes.PARADOX_ERROR__CLIENT__INVALID_CONFIG]: { field: string; detail: string };
@@ -127,6 +128,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   1404: '{wallet} signed other bytes than the text that it was given; nothing was sent',
   1405: '{signer} did not sign; nothing was sent',
   1406: 'the account {account} of {wallet} belongs to a program (a multisig, a passkey wallet) and cannot sign a text; let it delegate to a key that can: paradox wallet delegate',
+  1407: 'the sponsor {sponsor} does not pay for the transaction: {detail}',
   2000: 'client configuration: {field}: {detail}',
   2001: 'no node answered: {attempts}; check the connection or name other nodes',
   2002: 'the node {node} lied about {claim}: {detail}; it is not used again by this client',

@@ -29,5 +29,8 @@ export { isAhead, parseConfirmation, verifyConfirmation } from './confirmation.j
 export type { Confirmation, ConfirmationOptions, Slice } from './confirmation.js';
 export { acceptedLeaf, parseEpochs, parseReceipt, verifyReceipt } from './receipt.js';
 export type { Proof, Receipt } from './receipt.js';
-export { addOwnerCheck, addRenewal, associatedTokenAccount, priorityFeeOf, vaultTransactionFault, wrappedSol } from './vault.js';
+export { checkSponsored } from './sponsor.js';
+export type { SponsorPolicy, Sponsorship } from './sponsor.js';
+export { associatedTokenAccount, priorityFeeOf } from './transaction.js';
+export { addOwnerCheck, addRenewal, vaultTransactionFault, wrappedSol } from './vault.js';
 export type { ExpectedMove, VaultMove } from './vault.js';

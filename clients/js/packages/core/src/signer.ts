@@ -10,6 +10,7 @@ import { checkIntent } from './intent/check.js';
 import { messageToSign } from './intent/form.js';
 import { signingKey } from './intent/verify.js';
 import { verifySignature } from './signature.js';
+import { parseTransaction } from './transaction.js';
 import type { Intent, Key, Network, SignatureForm, SignedIntent } from './types.js';
 
 /** What a signer is asked for. */
@@ -30,7 +31,7 @@ export interface Signer {
   /** Signs an intent in a form that the signer chooses as it goes. Where it exists, `signIntent` calls it instead of `sign`. */
   signInAnyForm?(request: (form: SignatureForm | undefined) => SignRequest): Promise<{ signature: Uint8Array; form: SignatureForm | undefined }>;
   /**
-   * Signs a transaction of Solana, whose only signer is the address, and gives the signed transaction; left out where the signer cannot.
+   * Signs a transaction of Solana, of whose one or two signers the address is one, and gives the signed transaction; left out where the signer cannot.
    * `chain` names the cluster as the Wallet Standard does: `solana:mainnet`.
    */
   signTransaction?(transaction: Uint8Array, options?: { readonly chain?: string }): Promise<Uint8Array>;
@@ -89,8 +90,19 @@ export function createKeypairSigner(secret: Uint8Array | readonly number[]): Sig
   return Object.freeze({
     address,
     sign: async ({ message }: SignRequest) => ed25519.sign(message, seed),
-    // One signature stands between its count, a byte, and the message.
-    signTransaction: async (transaction: Uint8Array) => concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65)),
+    signTransaction: async (transaction: Uint8Array) => {
+      // The signatures stand between their count, a byte, and the message.
+      if (transaction[0] !== 2) {
+        return concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65));
+      }
+      const { signers, message } = parseTransaction(transaction);
+      if (!signers.slice(0, 2).includes(address)) {
+        throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: address });
+      }
+      const signed = Uint8Array.from(transaction);
+      signed.set(ed25519.sign(message, seed), 1 + 64 * signers.indexOf(address));
+      return signed;
+    },
   });
 }
 

@@ -1,9 +1,11 @@
-import { sha256 } from '@noble/hashes/sha2.js';
-
 import { compareBytes, concatBytes, hashBytes, keyBytes, keyFromBytes, readLittleEndian, utf8Bytes } from './bytes.js';
 import { networkHash } from './network.js';
 import type { NetworkFile } from './network.js';
-import { isOnCurve } from './signature.js';
+import {
+  assertions, associatedProgram, associatedTokenAccount, computeBudget, memoProgram, parseTransaction, priorityFeeOf, programAddress, setUnitLimit,
+  setUnitPrice, sets, systemProgram, token2022Program, tokenProgram,
+} from './transaction.js';
+import type { Instruction, Transaction } from './transaction.js';
 import type { Key } from './types.js';
 
 // A node builds the transactions of deposits and withdrawals (docs/api.md, vault). A wallet that signed whatever a node gives it would trust the
@@ -35,114 +37,30 @@ export interface ExpectedMove {
   readonly wrap?: boolean | undefined;
   /** Base units that a withdrawal must request anew in its last instruction, as `addRenewal` has it do. */
   readonly renew?: bigint | undefined;
+  /** The sponsor that must pay the fee, and be the only signer besides the wallet. */
+  readonly feePayer?: Key | undefined;
 }
 
 /** The mint whose tokens are SOL in a token account. */
 export const wrappedSol = 'So11111111111111111111111111111111111111112' as Key;
 
-const tags: Readonly<Record<VaultMove, number>> = { open: 2, deposit: 3, request: 4, cancel: 5, withdraw: 6, close: 17 };
+export const tags: Readonly<Record<VaultMove, number>> = { open: 2, deposit: 3, request: 4, cancel: 5, withdraw: 6, close: 17 };
 
-const itemTags: Readonly<Partial<Record<VaultMove, number>>> = { deposit: 13, request: 14, cancel: 15, withdraw: 16 };
+export const itemTags: Readonly<Partial<Record<VaultMove, number>>> = { deposit: 13, request: 14, cancel: 15, withdraw: 16 };
 
-const computeBudget = 'ComputeBudget111111111111111111111111111111';
-const setUnitLimit = 2;
-const setUnitPrice = 3;
-// The highest compute limit of a transaction.
-const maxUnits = 1_400_000n;
-const tokenProgram = 'TokenkegQfeZyiNwAJbNbGKPFXCWuBvf9Ss623VQ5DA';
-const token2022Program = 'TokenzQdBNbLqP5VEhdkAS6EPFLC1PHnBqCXEpPxuEb';
-const associatedProgram = 'ATokenGPvbdGVxr1b2hvZbsiqW5xWH25efTNsLJA8knL';
-const systemProgram = '11111111111111111111111111111111';
-const memoProgram = 'MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr';
 // The most that a closing may send to the entry's payer, in lamports: the rent minimum of an account without data.
-const maxTopUp = 890_880n;
+export const maxTopUp = 890_880n;
+// The most that a sponsor may send to the wallet for the rent of an item and of its token account, in lamports.
+export const maxItemRent = 4_043_760n;
+// The first memo makes the wallet a signer of a sponsored opening, which itself needs only its payer.
+export const openingMemo = 'Paradox entry';
+export const withdrawalMemo = 'Paradox withdrawal';
 // The sizes of a deposit's data, without and with the owner that the entry must have.
 const depositSize = 13;
-const namedDepositSize = 45;
-// Lighthouse: its assertions, which move nothing, are added by wallets to what they sign.
-const assertions = 'L2TExMFKdjpN9kozasaurPirfHy9P8sbXoAN1qA3S95';
+export const namedDepositSize = 45;
 
-/** Derives a program's address from seeds: the first that is no point of the curve, so that no key can sign for it. */
-function programAddress(program: string, ...seeds: readonly Uint8Array[]): Key {
-  for (let bump = 255; ; bump--) {
-    const key = keyFromBytes(sha256(concatBytes(...seeds, Uint8Array.of(bump), keyBytes(program), utf8Bytes('ProgramDerivedAddress'))));
-    if (!isOnCurve(key)) {
-      return key;
-    }
-  }
-}
-
-/** The wallet's token account of a mint, where withdrawals go. `token2022` is the mint's in the network file. */
-export function associatedTokenAccount(wallet: string, mint: string, token2022 = false): Key {
-  return programAddress(associatedProgram, keyBytes(wallet), keyBytes(token2022 ? token2022Program : tokenProgram), keyBytes(mint));
-}
-
-interface Instruction {
-  readonly program: Key;
-  readonly accounts: readonly Key[];
-  readonly data: Uint8Array;
-  /** The places of its program and its accounts among the transaction's keys. */
-  readonly places: readonly number[];
-}
-
-interface Transaction {
-  readonly signers: number;
-  readonly payer: Key;
-  readonly instructions: readonly Instruction[];
-  /** Where the count of the instructions stands in the bytes, and where they end. */
-  readonly span: readonly [number, number];
-}
-
-/** Takes a transaction apart: a legacy message, or one of version 0 that names all its accounts itself. Throws where it is neither. */
-function parseTransaction(bytes: Uint8Array): Transaction {
-  let at = 0;
-  const take = (n: number): Uint8Array => {
-    if (at + n > bytes.length) {
-      throw new Error('it ends too early');
-    }
-    return bytes.subarray(at, (at += n));
-  };
-  // Counts and lengths of a transaction of 1,232 bytes have at most two bytes, of seven bits each.
-  const count = (): number => {
-    const low = take(1)[0]!;
-    return low < 128 ? low : (low & 127) | (take(1)[0]! << 7);
-  };
-  take(64 * count());
-  const versioned = bytes[at]! >= 128;
-  if (versioned && take(1)[0] !== 128) {
-    throw new Error('its version is unknown');
-  }
-  const signers = take(3)[0]!;
-  const keys = Array.from({ length: count() }, () => keyFromBytes(take(32)));
-  const key = (index: number): Key => {
-    if (keys[index] === undefined) {
-      throw new Error('an account is missing');
-    }
-    return keys[index];
-  };
-  take(32);
-  const begin = at;
-  const instructions = Array.from({ length: count() }, () => {
-    const places = [take(1)[0]!, ...take(count())];
-    return { program: key(places[0]!), accounts: places.slice(1).map(key), data: take(count()), places };
-  });
-  const span = [begin, at] as const;
-  if ((versioned && count() !== 0) || at !== bytes.length) {
-    throw new Error('something follows its instructions');
-  }
-  return { signers, payer: key(0), instructions, span };
-}
-
-const sets = (tag: number, size: number) => (i: Instruction): boolean =>
-  i.program === computeBudget && i.data[0] === tag && i.data.length === 1 + size;
-
-/** Returns the most that a transaction pays for its priority, in lamports. Throws where the bytes are not a transaction. */
-export function priorityFeeOf(transaction: Uint8Array): bigint {
-  const { instructions } = parseTransaction(transaction);
-  const highest = (tag: number, size: number): bigint =>
-    instructions.filter(sets(tag, size)).map((i) => readLittleEndian(i.data, 1, size)).reduce((a, b) => (a > b ? a : b), 0n);
-  return ((highest(setUnitLimit, 4) || maxUnits) * highest(setUnitPrice, 8) + 999_999n) / 1_000_000n;
-}
+/** Returns the address of a network's vault. */
+export const vaultAddress = (file: NetworkFile): Key => programAddress(file.programId, utf8Bytes('vault'), hashBytes(networkHash(file)));
 
 /** Returns the data of a request from the entry that a call of the vault names. */
 function requestOf(call: Instruction, amount: bigint): Uint8Array {
@@ -192,8 +110,10 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   } catch (error) {
     return `it is not a transaction: ${(error as Error).message}`;
   }
-  if (parsed.signers !== 1 || parsed.payer !== expected.wallet) {
-    return 'the wallet is not its only signer';
+  const { feePayer } = expected;
+  const signers = feePayer === undefined ? [expected.wallet] : [feePayer, expected.wallet];
+  if (parsed.signers.join() !== signers.join() || transaction[0] !== signers.length) {
+    return feePayer === undefined ? 'the wallet is not its only signer' : 'its signers are not the fee payer and the wallet';
   }
   // A wallet sets any fee. A node keeps to the cap, or it could have the wallet spend all its SOL on a fee.
   const cap = signed ? undefined : expected.maxPriorityFee;
@@ -210,6 +130,9 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
     return 'it does not call the vault program';
   }
   const { wallet, mint, item, renew } = expected;
+  if (feePayer !== undefined && call.accounts[0] !== (expected.move === 'open' ? feePayer : wallet)) {
+    return 'the wallet and the fee payer have changed places';
+  }
   if (renew !== undefined && !instruction(call.program, requestOf(call, renew), wallet, ...call.accounts.slice(1, 4))(renewal!)) {
     return 'it does not end with the new request';
   }
@@ -222,7 +145,7 @@ export function vaultTransactionFault(file: NetworkFile, transaction: Uint8Array
   if (!surroundings(call, expected, own).some(fits)) {
     return 'it does more than was asked for';
   }
-  const vault = programAddress(file.programId, utf8Bytes('vault'), hashBytes(networkHash(file)));
+  const vault = vaultAddress(file);
   const fault = item ? itemFault(file, vault, call, expected) : moveFault(file, vault, call, expected);
   // Where the tokens come from or go to.
   const tokens = call.accounts[{ deposit: item ? 5 : 4, withdraw: item ? 4 : 5 }[expected.move as string] ?? -1];
@@ -243,16 +166,22 @@ const matches = (list: readonly Instruction[], pattern: Pattern): boolean =>
   list.length === pattern.length && pattern.every((fits, k) => fits(list[k]!));
 
 /** Matches an instruction by its program, its whole data, and its first accounts. */
-const instruction = (program: string, data: ArrayLike<number>, ...accounts: readonly (Key | undefined)[]) =>
+export const instruction = (program: string, data: ArrayLike<number>, ...accounts: readonly (Key | undefined)[]) =>
   (i: Instruction): boolean =>
     i.program === program && compareBytes(i.data, Uint8Array.from(data)) === 0 &&
     accounts.every((a, k) => a !== undefined && i.accounts[k] === a);
 
 /** Lists what may stand before and after a move's call of the vault (docs/spec/vault.md, "What clients add"). */
-function surroundings(call: Instruction, { move, wallet, item, checkedByRequest }: ExpectedMove, own: Key[]): Around[] {
+function surroundings(call: Instruction, { move, wallet, item, checkedByRequest, feePayer }: ExpectedMove, own: Key[]): Around[] {
   const nothing: Around = [[], []];
   if (checkedByRequest) {
     return [[[], requestAndCancel(call).map((data) => instruction(call.program, data, wallet, ...call.accounts.slice(1, 4)))]];
+  }
+  if (feePayer !== undefined && move === 'open') {
+    return [[[], [instruction(memoProgram, utf8Bytes(openingMemo), wallet)]]];
+  }
+  if (feePayer !== undefined && move === 'deposit' && item) {
+    return [nothing, [[transfers(maxItemRent, feePayer, wallet)], []]];
   }
   if (move === 'deposit' && !item) {
     // A delegation to the wallet's own key permits nothing, and fails for the entry of another wallet.
@@ -263,11 +192,11 @@ function surroundings(call: Instruction, { move, wallet, item, checkedByRequest 
     const destination = call.accounts[item ? 4 : 5];
     const creates = createsOneOf(own);
     const [requires, waives] = [0, 1].map((k) => instruction(token2022Program, [30, k], destination, wallet));
-    const memo = instruction(memoProgram, utf8Bytes('Paradox withdrawal'));
+    const memo = instruction(memoProgram, utf8Bytes(withdrawalMemo));
     return [nothing, [[creates], []], [[creates, waives!, memo], [requires!]]];
   }
   if (move === 'close') {
-    return [nothing, [[transfers(maxTopUp, wallet, call.accounts[4])], []]];
+    return [nothing, [[transfers(maxTopUp, feePayer ?? wallet, call.accounts[4])], []]];
   }
   return [nothing];
 }
@@ -275,7 +204,7 @@ function surroundings(call: Instruction, { move, wallet, item, checkedByRequest 
 const createsOneOf = (accounts: readonly Key[]) => (i: Instruction): boolean =>
   instruction(associatedProgram, [1])(i) && accounts.includes(i.accounts[1]!);
 
-const transfers = (most: bigint, from: Key, to: Key | undefined) => (i: Instruction): boolean =>
+export const transfers = (most: bigint, from: Key, to: Key | undefined) => (i: Instruction): boolean =>
   i.data.length === 12 && readLittleEndian(i.data, 4, 8) <= most && instruction(systemProgram, [2, 0, 0, 0, ...i.data.subarray(4)], from, to)(i);
 
 /** Lists how a move may wrap SOL in the wallet's token account before all else, and close that account after all else. */
