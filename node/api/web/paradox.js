@@ -26,6 +26,7 @@ var PARADOX_ERROR__SIGNER__FEATURE_MISSING = 1403;
 var PARADOX_ERROR__SIGNER__ALTERED_MESSAGE = 1404;
 var PARADOX_ERROR__SIGNER__REFUSED = 1405;
 var PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT = 1406;
+var PARADOX_ERROR__SIGNER__NOT_SPONSORED = 1407;
 var PARADOX_ERROR__CLIENT__INVALID_CONFIG = 2e3;
 var PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED = 2001;
 var PARADOX_ERROR__CLIENT__NODE_LIED = 2002;
@@ -75,6 +76,7 @@ var messages = {
   1404: "{wallet} signed other bytes than the text that it was given; nothing was sent",
   1405: "{signer} did not sign; nothing was sent",
   1406: "the account {account} of {wallet} belongs to a program (a multisig, a passkey wallet) and cannot sign a text; let it delegate to a key that can: paradox wallet delegate",
+  1407: "the sponsor {sponsor} does not pay for the transaction: {detail}",
   2e3: "client configuration: {field}: {detail}",
   2001: "no node answered: {attempts}; check the connection or name other nodes",
   2002: "the node {node} lied about {claim}: {detail}; it is not used again by this client",
@@ -4110,6 +4112,74 @@ function verifyIntent(network, signed) {
   return textId(text3);
 }
 
+// packages/core/dist/transaction.js
+var computeBudget = "ComputeBudget111111111111111111111111111111";
+var setUnitLimit = 2;
+var setUnitPrice = 3;
+var maxUnits = 1400000n;
+var tokenProgram = "TokenkegQfeZyiNwAJbNbGKPFXCWuBvf9Ss623VQ5DA";
+var token2022Program = "TokenzQdBNbLqP5VEhdkAS6EPFLC1PHnBqCXEpPxuEb";
+var associatedProgram = "ATokenGPvbdGVxr1b2hvZbsiqW5xWH25efTNsLJA8knL";
+var systemProgram = "11111111111111111111111111111111";
+var memoProgram = "MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr";
+var assertions = "L2TExMFKdjpN9kozasaurPirfHy9P8sbXoAN1qA3S95";
+function programAddress(program, ...seeds) {
+  for (let bump = 255; ; bump--) {
+    const key = keyFromBytes(sha256(concatBytes(...seeds, Uint8Array.of(bump), keyBytes(program), utf8Bytes("ProgramDerivedAddress"))));
+    if (!isOnCurve(key)) {
+      return key;
+    }
+  }
+}
+function associatedTokenAccount(wallet2, mint, token2022 = false) {
+  return programAddress(associatedProgram, keyBytes(wallet2), keyBytes(token2022 ? token2022Program : tokenProgram), keyBytes(mint));
+}
+function parseTransaction(bytes) {
+  let at = 0;
+  const take = (n) => {
+    if (at + n > bytes.length) {
+      throw new Error("it ends too early");
+    }
+    return bytes.subarray(at, at += n);
+  };
+  const count = () => {
+    const low = take(1)[0];
+    return low < 128 ? low : low & 127 | take(1)[0] << 7;
+  };
+  const signatures = Array.from({ length: count() }, () => take(64));
+  const message = bytes.subarray(at);
+  const versioned = bytes[at] >= 128;
+  if (versioned && take(1)[0] !== 128) {
+    throw new Error("its version is unknown");
+  }
+  const required = take(3)[0];
+  const keys = Array.from({ length: count() }, () => keyFromBytes(take(32)));
+  const key = (index) => {
+    if (keys[index] === void 0) {
+      throw new Error("an account is missing");
+    }
+    return keys[index];
+  };
+  const blockhash = take(32);
+  const begin = at;
+  const instructions = Array.from({ length: count() }, () => {
+    const places2 = [take(1)[0], ...take(count())];
+    return { program: key(places2[0]), accounts: places2.slice(1).map(key), data: take(count()), places: places2 };
+  });
+  const span = [begin, at];
+  if (versioned && count() !== 0 || at !== bytes.length) {
+    throw new Error("something follows its instructions");
+  }
+  const signers = Array.from({ length: required }, (_, index) => key(index));
+  return { keys, signers, signatures, message, blockhash, instructions, span };
+}
+var sets = (tag, size) => (i) => i.program === computeBudget && i.data[0] === tag && i.data.length === 1 + size;
+function priorityFeeOf(transaction) {
+  const { instructions } = parseTransaction(transaction);
+  const highest = (tag, size) => instructions.filter(sets(tag, size)).map((i) => readLittleEndian(i.data, 1, size)).reduce((a, b) => a > b ? a : b, 0n);
+  return ((highest(setUnitLimit, 4) || maxUnits) * highest(setUnitPrice, 8) + 999999n) / 1000000n;
+}
+
 // packages/core/dist/signer.js
 async function signIntent(network, signer, intent, options = {}) {
   checkIntent(network, intent);
@@ -4146,8 +4216,18 @@ function createKeypairSigner(secret) {
   return Object.freeze({
     address: address2,
     sign: async ({ message }) => ed25519.sign(message, seed),
-    // One signature stands between its count, a byte, and the message.
-    signTransaction: async (transaction) => concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65))
+    signTransaction: async (transaction) => {
+      if (transaction[0] !== 2) {
+        return concatBytes(Uint8Array.of(1), ed25519.sign(transaction.subarray(65), seed), transaction.subarray(65));
+      }
+      const { signers, message } = parseTransaction(transaction);
+      if (!signers.slice(0, 2).includes(address2)) {
+        throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: address2 });
+      }
+      const signed = Uint8Array.from(transaction);
+      signed.set(ed25519.sign(message, seed), 1 + 64 * signers.indexOf(address2));
+      return signed;
+    }
   });
 }
 
@@ -4599,73 +4679,13 @@ function decodeSlice(body) {
 var wrappedSol = "So11111111111111111111111111111111111111112";
 var tags = { open: 2, deposit: 3, request: 4, cancel: 5, withdraw: 6, close: 17 };
 var itemTags = { deposit: 13, request: 14, cancel: 15, withdraw: 16 };
-var computeBudget = "ComputeBudget111111111111111111111111111111";
-var setUnitLimit = 2;
-var setUnitPrice = 3;
-var maxUnits = 1400000n;
-var tokenProgram = "TokenkegQfeZyiNwAJbNbGKPFXCWuBvf9Ss623VQ5DA";
-var token2022Program = "TokenzQdBNbLqP5VEhdkAS6EPFLC1PHnBqCXEpPxuEb";
-var associatedProgram = "ATokenGPvbdGVxr1b2hvZbsiqW5xWH25efTNsLJA8knL";
-var systemProgram = "11111111111111111111111111111111";
-var memoProgram = "MemoSq4gqABAXKb96qnH8TysNcWxMyWCqXgDLGmfcHr";
 var maxTopUp = 890880n;
+var maxItemRent = 4043760n;
+var openingMemo = "Paradox entry";
+var withdrawalMemo = "Paradox withdrawal";
 var depositSize = 13;
 var namedDepositSize = 45;
-var assertions = "L2TExMFKdjpN9kozasaurPirfHy9P8sbXoAN1qA3S95";
-function programAddress(program, ...seeds) {
-  for (let bump = 255; ; bump--) {
-    const key = keyFromBytes(sha256(concatBytes(...seeds, Uint8Array.of(bump), keyBytes(program), utf8Bytes("ProgramDerivedAddress"))));
-    if (!isOnCurve(key)) {
-      return key;
-    }
-  }
-}
-function associatedTokenAccount(wallet2, mint, token2022 = false) {
-  return programAddress(associatedProgram, keyBytes(wallet2), keyBytes(token2022 ? token2022Program : tokenProgram), keyBytes(mint));
-}
-function parseTransaction(bytes) {
-  let at = 0;
-  const take = (n) => {
-    if (at + n > bytes.length) {
-      throw new Error("it ends too early");
-    }
-    return bytes.subarray(at, at += n);
-  };
-  const count = () => {
-    const low = take(1)[0];
-    return low < 128 ? low : low & 127 | take(1)[0] << 7;
-  };
-  take(64 * count());
-  const versioned = bytes[at] >= 128;
-  if (versioned && take(1)[0] !== 128) {
-    throw new Error("its version is unknown");
-  }
-  const signers = take(3)[0];
-  const keys = Array.from({ length: count() }, () => keyFromBytes(take(32)));
-  const key = (index) => {
-    if (keys[index] === void 0) {
-      throw new Error("an account is missing");
-    }
-    return keys[index];
-  };
-  take(32);
-  const begin = at;
-  const instructions = Array.from({ length: count() }, () => {
-    const places2 = [take(1)[0], ...take(count())];
-    return { program: key(places2[0]), accounts: places2.slice(1).map(key), data: take(count()), places: places2 };
-  });
-  const span = [begin, at];
-  if (versioned && count() !== 0 || at !== bytes.length) {
-    throw new Error("something follows its instructions");
-  }
-  return { signers, payer: key(0), instructions, span };
-}
-var sets = (tag, size) => (i) => i.program === computeBudget && i.data[0] === tag && i.data.length === 1 + size;
-function priorityFeeOf(transaction) {
-  const { instructions } = parseTransaction(transaction);
-  const highest = (tag, size) => instructions.filter(sets(tag, size)).map((i) => readLittleEndian(i.data, 1, size)).reduce((a, b) => a > b ? a : b, 0n);
-  return ((highest(setUnitLimit, 4) || maxUnits) * highest(setUnitPrice, 8) + 999999n) / 1000000n;
-}
+var vaultAddress = (file) => programAddress(file.programId, utf8Bytes("vault"), hashBytes(networkHash(file)));
 function requestOf(call, amount) {
   const data = Uint8Array.of(tags.request, ...call.data.subarray(1, 5), ...new Uint8Array(8));
   new DataView(data.buffer).setBigUint64(data.length - 8, amount, true);
@@ -4697,8 +4717,10 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   } catch (error) {
     return `it is not a transaction: ${error.message}`;
   }
-  if (parsed2.signers !== 1 || parsed2.payer !== expected.wallet) {
-    return "the wallet is not its only signer";
+  const { feePayer } = expected;
+  const signers = feePayer === void 0 ? [expected.wallet] : [feePayer, expected.wallet];
+  if (parsed2.signers.join() !== signers.join() || transaction[0] !== signers.length) {
+    return feePayer === void 0 ? "the wallet is not its only signer" : "its signers are not the fee payer and the wallet";
   }
   const cap = signed ? void 0 : expected.maxPriorityFee;
   if (cap !== void 0 && priorityFeeOf(transaction) > cap) {
@@ -4713,6 +4735,9 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
     return "it does not call the vault program";
   }
   const { wallet: wallet2, mint, item, renew } = expected;
+  if (feePayer !== void 0 && call.accounts[0] !== (expected.move === "open" ? feePayer : wallet2)) {
+    return "the wallet and the fee payer have changed places";
+  }
   if (renew !== void 0 && !instruction(call.program, requestOf(call, renew), wallet2, ...call.accounts.slice(1, 4))(renewal)) {
     return "it does not end with the new request";
   }
@@ -4723,7 +4748,7 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   if (!surroundings(call, expected, own).some(fits)) {
     return "it does more than was asked for";
   }
-  const vault = programAddress(file.programId, utf8Bytes("vault"), hashBytes(networkHash(file)));
+  const vault = vaultAddress(file);
   const fault = item ? itemFault(file, vault, call, expected) : moveFault(file, vault, call, expected);
   const tokens = call.accounts[{ deposit: item ? 5 : 4, withdraw: item ? 4 : 5 }[expected.move] ?? -1];
   if (fault !== void 0 || tokens !== void 0 && !own.includes(tokens)) {
@@ -4735,10 +4760,16 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
 }
 var matches = (list2, pattern) => list2.length === pattern.length && pattern.every((fits, k) => fits(list2[k]));
 var instruction = (program, data, ...accounts) => (i) => i.program === program && compareBytes(i.data, Uint8Array.from(data)) === 0 && accounts.every((a, k) => a !== void 0 && i.accounts[k] === a);
-function surroundings(call, { move, wallet: wallet2, item, checkedByRequest }, own) {
+function surroundings(call, { move, wallet: wallet2, item, checkedByRequest, feePayer }, own) {
   const nothing = [[], []];
   if (checkedByRequest) {
     return [[[], requestAndCancel(call).map((data) => instruction(call.program, data, wallet2, ...call.accounts.slice(1, 4)))]];
+  }
+  if (feePayer !== void 0 && move === "open") {
+    return [[[], [instruction(memoProgram, utf8Bytes(openingMemo), wallet2)]]];
+  }
+  if (feePayer !== void 0 && move === "deposit" && item) {
+    return [nothing, [[transfers(maxItemRent, feePayer, wallet2)], []]];
   }
   if (move === "deposit" && !item) {
     const data = concatBytes(Uint8Array.of(12), call.data.subarray(1, 5), keyBytes(wallet2), new Uint8Array(17));
@@ -4748,11 +4779,11 @@ function surroundings(call, { move, wallet: wallet2, item, checkedByRequest }, o
     const destination = call.accounts[item ? 4 : 5];
     const creates = createsOneOf(own);
     const [requires, waives] = [0, 1].map((k) => instruction(token2022Program, [30, k], destination, wallet2));
-    const memo = instruction(memoProgram, utf8Bytes("Paradox withdrawal"));
+    const memo = instruction(memoProgram, utf8Bytes(withdrawalMemo));
     return [nothing, [[creates], []], [[creates, waives, memo], [requires]]];
   }
   if (move === "close") {
-    return [nothing, [[transfers(maxTopUp, wallet2, call.accounts[4])], []]];
+    return [nothing, [[transfers(maxTopUp, feePayer ?? wallet2, call.accounts[4])], []]];
   }
   return [nothing];
 }
@@ -6462,7 +6493,8 @@ var Relay = class {
     this.transaction = transaction;
     this.builder = builder;
     this.signal = signal;
-    this.signature = signatureFromBytes(transaction.slice(1, 65));
+    const at = transaction[0] === 2 && transaction.subarray(1, 65).every((b) => b === 0) ? 65 : 1;
+    this.signature = signatureFromBytes(transaction.slice(at, at + 64));
   }
   /** Gives the signature once the chain has confirmed the transaction. */
   async confirm() {
@@ -6544,6 +6576,27 @@ var Relay = class {
   }
 };
 
+// packages/client/dist/sponsored.js
+var [sponsorAt, walletAt, messageAt] = [1, 65, 129];
+async function cosign(feePayer, signed, wait, signal) {
+  const late = new AbortController();
+  const timer = setTimeout(() => late.abort(new Error(`it did not answer within ${wait} ms`)), wait);
+  try {
+    const answer = await abortable(feePayer.signTransaction(Uint8Array.from(signed)), AbortSignal.any(signal ? [signal, late.signal] : [late.signal]));
+    const cosigned = Uint8Array.from(signed);
+    cosigned.set(answer.subarray(sponsorAt, walletAt), sponsorAt);
+    if (!verifySignature(parseKey(feePayer.address), cosigned.subarray(messageAt), cosigned.subarray(sponsorAt, walletAt))) {
+      throw new Error("its signature does not hold over what the wallet signed");
+    }
+    return cosigned;
+  } catch (cause) {
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    throw new ParadoxError(PARADOX_ERROR__SIGNER__NOT_SPONSORED, { sponsor: feePayer.address, detail }, { cause });
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
 // packages/client/dist/vault.js
 var defaultMaxPriorityFee = 100000n;
 var patience3 = 9e4;
@@ -6552,6 +6605,8 @@ var pageFilled = (error) => isParadoxError(error) && "detail" in error.context &
 var everything = 2n ** 64n - 1n;
 var standing = 2n ** 63n - 1n;
 var heldUpPause = 1e3;
+var promptly = 2e4;
+var staleAfter = 140;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
 var bodyOf = (value) => new TextEncoder().encode(JSON.stringify(value));
@@ -6600,13 +6655,17 @@ var chains = {
   EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: "solana:devnet",
   "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY": "solana:testnet"
 };
-function allowance({ maxPriorityFee = defaultMaxPriorityFee, wrap }) {
+function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePayer }) {
   if (typeof maxPriorityFee !== "bigint" || maxPriorityFee < 0n || maxPriorityFee > everything) {
     throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "maxPriorityFee", detail: "give lamports as a bigint, such as 100000n" });
   }
-  return { maxPriorityFee, wrap };
+  if (feePayer !== void 0 && typeof feePayer.signTransaction !== "function") {
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "feePayer", detail: "give an object with address and signTransaction" });
+  }
+  return { maxPriorityFee, wrap, feePayer: feePayer === void 0 || feePayer.address === signer.address ? void 0 : parseKey(feePayer.address) };
 }
 var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
+var isSponsoredDeposit = ({ move, item, feePayer }) => feePayer !== void 0 && move === "deposit" && !item;
 var Vault = class {
   settings;
   nodes;
@@ -6622,21 +6681,29 @@ var Vault = class {
   async make(move, wish, signal) {
     const expected = this.expected(move, wish);
     for (; ; ) {
-      let made = await this.draft(expected, signal);
-      if (move === "request" && await this.stands(made, signal)) {
+      const first = await this.next(expected, signal);
+      if (first === void 0) {
         return "";
       }
-      if (move === "request" && !made.item) {
-        made = await this.replacing(made, expected, signal);
-      } else if (move === "withdraw" && !made.item && await this.isReceiveOnly(made, signal)) {
-        made = renewing(made, standing);
-      }
-      const signature = await this.signAndSend(wish, made, signal);
+      const [made, signed] = await this.signInTime(wish, first, () => this.next(expected, signal), signal);
+      const signature = await this.send(wish, made, signed, signal);
       if (made.move !== "open") {
         return signature;
       }
       await this.untilOpen(wish.signer.address, expected.mint, signal);
     }
+  }
+  /** Returns the next transaction of a move, or nothing for a request that stands already. */
+  async next(expected, signal) {
+    const { move, item } = expected;
+    const made = await this.draft(expected, signal);
+    if (move === "request" && await this.stands(made, signal)) {
+      return void 0;
+    }
+    if (move === "request" && !item) {
+      return this.replacing(made, expected, signal);
+    }
+    return move === "withdraw" && !item && await this.isReceiveOnly(made, signal) ? renewing(made, standing) : made;
   }
   /** Reports whether the request of a draft stands already. */
   async stands({ wallet: wallet2, mint, item, amount = 1n, requested, settled = [] }, signal) {
@@ -6689,7 +6756,8 @@ var Vault = class {
   async open(wish, signal) {
     const expected = this.opening(wish);
     signal?.throwIfAborted();
-    const attempt = async () => this.signAndSend(wish, await this.draft(expected, signal), signal);
+    const next = () => this.draft(expected, signal);
+    const attempt = async () => this.send(wish, ...await this.signInTime(wish, await next(), next, signal), signal);
     const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e) => pageFilled(e) ? attempt() : Promise.reject(e)));
     const signature = await abortable(run, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => signal?.throwIfAborted());
@@ -6711,21 +6779,25 @@ var Vault = class {
   }
   /** Has a node build the next transaction and checks that it does what is expected. */
   async draft(expected, signal) {
-    const { move, wallet: wallet2, mint, item, owner, amount, maxPriorityFee, wrap } = expected;
+    const { move, wallet: wallet2, mint, item, owner, amount, maxPriorityFee, wrap, feePayer } = expected;
     const body = bodyOf({ move, wallet: wallet2, mint, ...item && { item }, ...owner !== void 0 && { owner }, ...amount !== void 0 && { amount: `${amount}` } });
     const query = `max_priority_fee=${maxPriorityFee}${this.expired > 0 ? `&expired=${this.expired}` : ""}${wrap && mint === wrappedSol ? "&wrap=true" : ""}`;
-    const path2 = `/api/vault/drafts?extended=true&${query}`;
+    const path2 = `/api/vault/drafts?extended=true&${query}${feePayer === void 0 ? "" : `&fee_payer=${feePayer}`}`;
     let plain;
     const asked = this.nodes.ask({ path: path2, body, contentType: json, signal }, async (a) => {
       const opens = move === "open" || move === "deposit" && a.text("move") === "open";
       const next = item ? expected : opens ? { ...expected, move: "open", amount: void 0 } : { ...expected, entry: a.number("entry") };
       const transaction = asBytes(a.text("transaction"));
       const fault = vaultTransactionFault(this.settings.file, transaction, next);
+      if (fault !== void 0 && vaultTransactionFault(this.settings.file, transaction, { ...next, feePayer: void 0 }) === void 0) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: a.node, path: path2, detail: "the node is too old for a fee payer" });
+      }
       if (fault !== void 0) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `a transaction for ${move}`, detail: fault });
       }
       const requested = a.has("requested") ? a.amount("requested") : void 0;
-      const made2 = { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, requested };
+      const valid = a.has("last_valid_height") ? a.number("last_valid_height") : void 0;
+      const made2 = { ...next, extended: true, transaction, cost: a.amount("cost"), node: a.node, valid, requested };
       if (vaultTransactionFault(this.settings.file, transaction, made2) !== void 0) {
         plain ??= made2;
         const detail = "the node is too old to build a safe deposit while a withdrawal may be requested; take or cancel that first";
@@ -6774,17 +6846,59 @@ var Vault = class {
     }
     return signed;
   }
-  /** Has a draft signed, and waits until it is confirmed. It is never signed anew here, so a call moves funds once at most. */
-  async signAndSend(wish, made, signal) {
-    const { move, cost, maxPriorityFee = 0n } = made;
-    await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee });
-    const relay = new Relay(this.settings, this.nodes, await this.sign(wish.signer, made, signal), made.node, signal);
+  /**
+   * Has a draft signed. If it has expired meanwhile, the wallet is asked once more, for the next one. The first signature
+   * has not left the client then, so it moves nothing, whatever a node or a sponsor says.
+   */
+  async signInTime(wish, made, next, signal) {
+    const { clock } = this.settings;
+    for (let again = false; ; again = true) {
+      const { move, cost, maxPriorityFee = 0n, valid, feePayer } = made;
+      const asked = clock.now();
+      await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee, ...again && { again } });
+      const signed = await this.sign(wish.signer, made, signal);
+      if (valid === void 0 || clock.now() - asked < promptly || again && feePayer === void 0) {
+        return [made, signed];
+      }
+      const fresh = await next().catch(() => signal?.throwIfAborted());
+      if (fresh?.valid === void 0 || fresh.valid - valid < staleAfter) {
+        return [made, signed];
+      }
+      if (again) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, { signature: signatureFromBytes(signed.slice(65, 129)) });
+      }
+      made = fresh;
+    }
+  }
+  /** Sends what the wallet has signed, after its sponsor if it has one. Only these bytes go out, so a call moves funds once at most. */
+  async send({ feePayer }, made, signed, signal) {
+    if (made.feePayer === void 0) {
+      return this.confirm(made, signed, signal);
+    }
+    let cosigned;
+    try {
+      cosigned = await cosign(feePayer, signed, this.settings.answerTimeout, signal);
+    } catch (refusal2) {
+      signal?.throwIfAborted();
+      if (!isSponsoredDeposit(made)) {
+        throw refusal2;
+      }
+      return this.confirm(made, signed, signal).catch((error) => {
+        throw isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED) ? refusal2 : error;
+      });
+    }
+    return this.confirm(made, cosigned, signal);
+  }
+  /** Waits until a transaction is confirmed. */
+  async confirm(made, transaction, signal) {
+    const relay = new Relay(this.settings, this.nodes, transaction, made.node, signal);
+    relay.out = isSponsoredDeposit(made);
     try {
       const signature = await relay.confirm();
       this.expired = 0;
       return signature;
     } catch (error) {
-      if (relay.out && relay.overdue) {
+      if (relay.out && relay.overdue && transaction.subarray(1, 65).some((b) => b !== 0)) {
         this.expired = Math.min(this.expired + 1, 8);
       }
       throw error;
