@@ -8,7 +8,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 
-import { createParadoxClient, describeMissingEntry, formatRequestLink } from '@phantom-paradox/client';
+import { createParadoxClient, describeMissingEntry, formatRequestLink, systemClock } from '@phantom-paradox/client';
 import { createKeypairSigner, signatureFromBytes } from '@phantom-paradox/core';
 import { chromium } from 'playwright-core';
 
@@ -53,6 +53,7 @@ const ghost = ({ addresses, offchain, signsIn }) => {
       'solana:signTransaction': {
         signTransaction: async ({ account: { address }, transaction }) => {
           if (window.ghost.refuses) throw new Error('the user said no');
+          if (window.ghost.late) await new Promise((resolve) => { window.answer = resolve; });
           return [{ signedTransaction: Uint8Array.from(await window.ghostSignTransaction(address, [...transaction])) }];
         },
       },
@@ -555,6 +556,38 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   await press(page, 'Take it');
   await page.locator('#withdrawals:empty').waitFor({ state: 'attached' });
   assert.ok(await balance(saver) < 1_000_000n, 'what was taken, refunded and paid as fee has left the vault');
+});
+
+test('a person who takes 40 s at the prompt of a deposit signs a new transaction, and deposits once', bounded, async (t) => {
+  const slow = await net.fundedWallet('slow', 1);
+  while ((await client.wallet(slow.signer.address, { signal: until() })).entries.length === 0);
+  const page = await open(t, { wallet: slow });
+  const sent = new Set();
+  page.on('request', (r) => r.url().endsWith('/api/vault/transactions') && sent.add(r.postData()));
+  const height = async () => {
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'getBlockHeight' });
+    return (await (await fetch(net.file.rpc[0], { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json()).result;
+  };
+
+  await page.evaluate(() => { window.ghost = { late: true }; document.querySelector('#vault').open = true; });
+  await page.locator('#move [name=mint]').selectOption('TUSD');
+  await page.locator('#move [name=amount]').fill('2');
+  await press(page, 'Deposit');
+  await page.waitForFunction(() => window.answer);
+  for (const end = await height() + 200; await height() < end; await systemClock.sleep(100)); // 40 s of Solana's slots
+  await page.evaluate(() => {
+    const { now } = Date;
+    Date.now = () => now() + 40_000;
+    window.answer();
+    window.answer = undefined;
+  });
+
+  await page.locator('#signing-fee', { hasText: 'expired while you signed, and was not sent' }).waitFor();
+  await page.waitForFunction(() => window.answer);
+  assert.equal(sent.size, 0, 'transactions sent before the second prompt');
+  await page.evaluate(() => window.answer());
+  await page.locator('#balances .tile', { hasText: 'TUSD' }).locator('.big', { hasText: /^3$/ }).waitFor();
+  assert.equal(sent.size, 1, 'transactions sent');
 });
 
 test('an item is offered, sold and shown; a session is opened and ended', bounded, async (t) => {

@@ -144,11 +144,12 @@ export const signTransaction = (doing, task) =>
  * Shows what a transaction costs, before the wallet is asked to sign it.
  * @param {VaultCost} draft
  */
-export function showFee({ cost, priorityFee, maxPriorityFee }) {
+export function showFee({ cost, priorityFee, maxPriorityFee, again }) {
   const priority =
     priorityFee > 0n ? `, including ${sol(priorityFee)} for priority (limit: ${sol(maxPriorityFee)})` : "";
+  const late = again ? "The first transaction expired while you signed, and was not sent. Sign this new one. " : "";
   at("signing-fee").textContent =
-    `It costs at most ${sol(cost)}${priority}.${prompts ? " Sign within 30 seconds." : ""}`;
+    `${late}It costs at most ${sol(cost)}${priority}.${prompts ? " Sign within 30 seconds." : ""}`;
 }
 
 /** Wires the controls of the account. */
