@@ -4,7 +4,7 @@ from .client import Balance, Client, ConfirmedPayment, Payment, Status
 from .codes import RefusalCode
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ParadoxError, ProofError, ReferenceConflictError, UncertainError
-from .errors import RefundError, WebhookError
+from .errors import RefundError, TransactionError, TransactionUncertainError, WebhookError
 from .intent import deposited_item
 from .network import Member, NetworkFile, parse_network, read_network
 from .outbox import Outbox
@@ -12,6 +12,7 @@ from .receipt import Committee, Header, verify_receipt
 from .request import Request, parse_request
 from .sessions import Session
 from .signature import Keypair
+from .vault import FeePayer, Vault
 from .webhook import WebhookEvent, WebhookPayment
 
 __all__ = [
@@ -19,4 +20,5 @@ __all__ = [
     "ReferenceConflictError", "RefusalCode", "Request", "Status", "UncertainError", "deposited_item", "parse_network", "parse_request", "read_network", "verify_receipt",
     "Committee", "Member", "Session", "Slice", "verify_confirmation",
     "ConfirmedPayment", "RefundError", "WebhookError", "WebhookEvent", "WebhookPayment",
+    "FeePayer", "TransactionError", "TransactionUncertainError", "Vault",
 ]

@@ -64,3 +64,11 @@ class WebhookError(ParadoxError):
 
 class RefundError(ParadoxError):
     """A payment is not settled, or the amount is more than it paid."""
+
+
+class TransactionError(ParadoxError):
+    """A transaction with the vault was refused, has failed or has expired. It moved nothing."""
+
+
+class TransactionUncertainError(ParadoxError):
+    """It is not known whether a transaction with the vault has landed. A repeated deposit may be paid twice."""

@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from paradox import Client, IntentError, Keypair, deposited_item, read_network
+from paradox import Client, FeePayer, IntentError, Keypair, Vault, deposited_item, read_network
 
 BINARY = Path(os.environ.get("PARADOX", Path(__file__).resolve().parents[3] / "bin" / "paradox"))
 DEADLINE = 180  # seconds; a bound, not an expectation
@@ -113,6 +113,32 @@ class PromptSessions(OnANetwork):
 
 
 class Live(OnANetwork):
+    def test_a_sponsor_pays_for_every_move(self):
+        sponsor, key = Keypair(bytes([1]) * 32), Keypair(bytes([2]) * 32)
+        self.paradox("testnet", "fund", sponsor.address, "--home", self.home)
+        item = json.loads(self.paradox("testnet", "fund", key.address, "--home", self.home, "--item", "--json"))["item"]
+        fee_payer = FeePayer(sponsor.address, lambda t: t[:1] + sponsor.sign(t[129:]) + t[65:])
+        vault = Vault(self.client, key, fee_payer=fee_payer)
+        before = self.client._ask(f"/api/vault/wallets/{key.address}")
+
+        def when_ready(move, mint, **more):
+            end = time.monotonic() + DEADLINE
+            while not vault.ready(mint, **more):
+                self.assertLess(time.monotonic(), end, f"{mint} is not ready")
+                time.sleep(0.2)
+            move(mint, **more)
+
+        vault.deposit("TUSD", "5")
+        vault.request("TUSD", "1")
+        vault.cancel("TUSD")
+        vault.request_closing("TUSD")
+        vault.deposit(item, item=True)
+        vault.request(item, item=True)
+        when_ready(vault.withdraw, "TUSD")
+        when_ready(vault.close, "TUSD")
+        self.assertEqual(self.client._ask(f"/api/vault/wallets/{key.address}"), before)
+        when_ready(vault.withdraw, item, item=True)
+
     def test_a_payment_is_settled_once_and_proven(self):
         payer, payee = self.wallet("payer", 20), self.wallet("payee", 1)
         signed = self.client.pay(payer, payee.address, "TUSD", "2.5", memo="invoice 7")
