@@ -156,7 +156,7 @@ openapi: web/openapi/node_modules/.package-lock.json ## docs/openapi.json under 
 	npm test --silent --prefix web/openapi
 web/openapi/node_modules/.package-lock.json: web/openapi/package-lock.json
 	npm ci --prefix web/openapi --no-fund --no-audit
-solana: build svm-deps web/solana/node_modules/.package-lock.json ## the localnet and the Solana VM under Solana's own JavaScript libraries, from npm
+solana: build svm-deps js-build web/solana/node_modules/.package-lock.json ## the localnet and the Solana VM under Solana's own JavaScript libraries, from npm
 	npm test --silent --prefix web/solana
 web/solana/node_modules/.package-lock.json: web/solana/package-lock.json
 	npm ci --prefix web/solana --no-fund --no-audit

@@ -1,0 +1,208 @@
+// The example sponsor and the JavaScript client on the Solana VM, with transactions as Solana's own libraries encode them.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import * as kit from '@solana/kit';
+import * as token from '@solana/spl-token';
+import * as web3 from '@solana/web3.js';
+
+import { createParadoxClient, systemClock } from '../../clients/js/packages/client/dist/index.js';
+import * as core from '../../clients/js/packages/core/dist/index.js';
+import { deadline, launch, startNetwork } from '../../clients/js/test/network.js';
+
+const bounded = { timeout: 2 * deadline };
+const pathOf = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
+const notSponsored = { code: core.PARADOX_ERROR__SIGNER__NOT_SPONSORED };
+const keypairOf = (file) => web3.Keypair.fromSecretKey(Uint8Array.from(JSON.parse(readFileSync(file, 'utf8'))));
+let net, connection, client, sponsor, mint;
+let late = 0; // how far the client's clock is ahead, in milliseconds
+
+before(async () => {
+  net = await startNetwork(['--chain', 'svm', '--svm-dir', pathOf('program/svm'), '--members', '1', '--observers', '0']);
+  connection = new web3.Connection(net.file.rpc[0], 'confirmed');
+  client = createParadoxClient({ nodes: net.nodes, network: net.file, clock: { ...systemClock, now: () => Date.now() + late } });
+  sponsor = await net.fundedWallet('sponsor');
+  ({ mint } = core.mintOf(client.network, 'TUSD'));
+}, bounded);
+after(() => net?.stop(), bounded);
+
+/** Polls the chain until a condition holds. */
+async function until (holds) {
+  while (!(await holds())) await systemClock.sleep(50);
+}
+
+const lamportsOf = async ({ address }) => BigInt(await connection.getBalance(new web3.PublicKey(address)));
+const fundsOf = async ({ address }) => (await client.vaultWallet(address)).mints.find((m) => m.mint === mint);
+const blockhashOf = (bytes) => web3.VersionedTransaction.deserialize(bytes).message.recentBlockhash;
+const untilExpired = (bytes) => until(async () => !(await connection.isBlockhashValid(blockhashOf(bytes), { commitment: 'processed' })).value);
+
+async function land (bytes) {
+  const signature = await connection.sendRawTransaction(bytes, { skipPreflight: true });
+  await until(async () => /confirmed|finalized/.test((await connection.getSignatureStatus(signature)).value?.confirmationStatus));
+  return (await connection.getSignatureStatus(signature)).value.err;
+}
+
+/** Makes a wallet with tokens and an entry that the sponsor has paid for, and without a lamport unless it keeps them. */
+async function playerOf (name, { keepsSol = false } = {}) {
+  const { file, signer } = await net.fundedWallet(name);
+  const keypair = keypairOf(file);
+  if (!keepsSol) {
+    const all = web3.SystemProgram.transfer({ fromPubkey: keypair.publicKey, toPubkey: keypairOf(sponsor.file).publicKey, lamports: await lamportsOf(signer) - 5000n });
+    const transaction = new web3.Transaction({ feePayer: keypair.publicKey, ...(await connection.getLatestBlockhash()) }).add(all);
+    transaction.sign(keypair);
+    assert.equal(await land(transaction.serialize()), null);
+  }
+  await client.openEntry({ signer, mint, feePayer: sponsor.signer });
+  return { signer, keypair };
+}
+
+/** Returns the vault's instructions in a node's draft. */
+async function instructionsOf ({ signer }, move, amount) {
+  const body = JSON.stringify({ move, wallet: signer.address, mint, amount });
+  const url = `${net.nodes[0]}/api/vault/drafts?max_priority_fee=0&fee_payer=${sponsor.signer.address}`;
+  const { transaction } = await (await fetch(url, { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json();
+  return web3.Transaction.from(Buffer.from(transaction, 'base64')).instructions;
+}
+
+// Each encodes instructions with the sponsor as fee payer, and signs them as the wallet.
+const libraries = {
+  'web3.js, legacy': async (keypair, instructions) => {
+    const transaction = new web3.Transaction({ feePayer: new web3.PublicKey(sponsor.signer.address), ...(await connection.getLatestBlockhash()) });
+    transaction.add(...instructions).partialSign(keypair);
+    return transaction.serialize({ requireAllSignatures: false });
+  },
+  'web3.js, version 0': async (keypair, instructions, tables) => {
+    const { blockhash: recentBlockhash } = await connection.getLatestBlockhash();
+    const message = new web3.TransactionMessage({ payerKey: new web3.PublicKey(sponsor.signer.address), recentBlockhash, instructions });
+    const transaction = new web3.VersionedTransaction(message.compileToV0Message(tables));
+    transaction.sign([keypair]);
+    return transaction.serialize();
+  },
+  'kit, version 0': async (keypair, instructions) => {
+    const roleOf = ({ pubkey, isSigner, isWritable }) => ({ address: `${pubkey}`, role: 2 * isSigner + isWritable });
+    const lifetime = await connection.getLatestBlockhash();
+    const message = kit.pipe(
+      kit.createTransactionMessage({ version: 0 }),
+      (m) => kit.setTransactionMessageFeePayer(sponsor.signer.address, m),
+      (m) => kit.setTransactionMessageLifetimeUsingBlockhash(lifetime, m),
+      (m) => kit.appendTransactionMessageInstructions(instructions.map((i) => ({ programAddress: `${i.programId}`, accounts: i.keys.map(roleOf), data: i.data })), m),
+    );
+    const signed = await kit.partiallySignTransaction([await kit.createKeyPairFromBytes(keypair.secretKey)], kit.compileTransaction(message));
+    return Uint8Array.from(kit.getTransactionEncoder().encode(signed));
+  },
+};
+
+test('the sponsor loses what its check says, however a library encodes the transaction', bounded, async (t) => {
+  const player = await playerOf('encoder');
+  const budget = [web3.ComputeBudgetProgram.setComputeUnitPrice({ microLamports: 333_333 }), web3.ComputeBudgetProgram.setComputeUnitLimit({ units: 200_000 })];
+  const check = (bytes) => core.checkSponsored(net.file, bytes, { sponsor: sponsor.signer.address });
+  const deposit = await instructionsOf(player, 'deposit', '5');
+
+  for (const [name, encode] of Object.entries(libraries)) {
+    await t.test(name, async () => {
+      const failing = web3.ComputeBudgetProgram.setComputeUnitLimit({ units: 600 });
+      for (const [head, fails] of [[budget, false], [[budget[0], failing], true]]) {
+        const [bytes, had] = [await encode(player.keypair, [...head, ...deposit]), await lamportsOf(sponsor.signer)];
+        const { cost } = check(bytes);
+        assert.equal(await land(await sponsor.signer.signTransaction(bytes)) !== null, fails);
+        assert.equal(had - await lamportsOf(sponsor.signer), cost);
+      }
+
+      const payer = new web3.PublicKey(sponsor.signer.address);
+      const accountOf = (owner) => token.getAssociatedTokenAddressSync(new web3.PublicKey(mint), owner);
+      for (const theft of [
+        web3.SystemProgram.transfer({ fromPubkey: payer, toPubkey: player.keypair.publicKey, lamports: 1e6 }),
+        token.createTransferInstruction(accountOf(payer), accountOf(player.keypair.publicKey), payer, 1),
+        token.createAssociatedTokenAccountInstruction(payer, accountOf(player.keypair.publicKey), player.keypair.publicKey, new web3.PublicKey(mint)),
+      ]) {
+        const bytes = await encode(player.keypair, [theft, ...deposit]);
+        assert.throws(() => check(bytes), notSponsored);
+      }
+    });
+  }
+
+  const table = new web3.AddressLookupTableAccount({ key: web3.PublicKey.unique(), state: { addresses: deposit[0].keys.map((k) => k.pubkey) } });
+  const looked = await libraries['web3.js, version 0'](player.keypair, deposit, [table]);
+  assert.throws(() => check(looked), notSponsored);
+  assert.deepEqual([(await fundsOf(player.signer)).entry.holds, await lamportsOf(player.signer)], [15n, 0n]);
+});
+
+test('a wallet may add its own priority fee to a sponsored draft', bounded, async () => {
+  const { signer, keypair } = await playerOf('adder');
+  const price = web3.ComputeBudgetProgram.setComputeUnitPrice({ microLamports: 1000 });
+  const signTransaction = async (bytes) => {
+    const transaction = web3.Transaction.from(bytes);
+    transaction.instructions.unshift(price);
+    transaction.partialSign(keypair);
+    return transaction.serialize({ requireAllSignatures: false });
+  };
+  await client.deposit({ signer: { ...signer, signTransaction }, mint, amount: 7n, feePayer: sponsor.signer, maxPriorityFee: 0n });
+  assert.equal((await fundsOf(signer)).entry.holds, 7n);
+});
+
+test('a wallet that retries after a refusal deposits once, whether or not the sponsor sends what it refused', bounded, async () => {
+  const { signer } = await playerOf('retrier');
+  for (const [sends, want] of [[true, 1n], [false, 2n]]) {
+    const signTransaction = async (bytes) => {
+      if (sends) assert.equal(await land(await sponsor.signer.signTransaction(bytes)), null);
+      throw new Error('no budget');
+    };
+    const deposit = (feePayer) => client.deposit({ signer, mint, amount: 1n, feePayer });
+    await deposit({ address: sponsor.signer.address, signTransaction }).catch((error) => {
+      assert.equal(error.code, notSponsored.code, error.message);
+      return deposit(sponsor.signer);
+    });
+    assert.equal((await fundsOf(signer)).entry.holds, want);
+  }
+});
+
+test('a person whose draft expires at the prompt signs a new one, and deposits once', bounded, async () => {
+  const { signer } = await playerOf('dawdler', { keepsSol: true });
+  for (const [feePayer, want] of [[undefined, 1n], [sponsor.signer, 2n]]) {
+    let prompts = 0;
+    const signTransaction = async (bytes) => {
+      if (++prompts === 1) {
+        await untilExpired(bytes);
+        late += 40_000;
+      }
+      return signer.signTransaction(bytes);
+    };
+    await client.deposit({ signer: { ...signer, signTransaction }, mint, amount: 1n, feePayer });
+    assert.deepEqual([prompts, (await fundsOf(signer)).entry.holds], [2, want]);
+  }
+});
+
+test('the example keeps its budgets, also against replays and across a restart', bounded, async (t) => {
+  const [ann, ben] = [await playerOf('ann'), await playerOf('ben')];
+  const [anns, bens] = [await instructionsOf(ann, 'deposit', '1'), await instructionsOf(ben, 'deposit', '1')];
+  const env = {
+    ...process.env, NETWORK: join(net.home, 'network.json'), KEY: sponsor.file, SPENT: join(net.directory, 'spent.json'), PORT: '0', PER_WALLET: '20000', TOTAL: '30000',
+  };
+  let server;
+  const start = async () => { server = await launch(process.execPath, 'port: ', { env }, pathOf('clients/js/examples/sponsor/sponsor.js')); };
+  const ask = async (body) => {
+    const response = await fetch(`http://127.0.0.1:${/port: (\d+)/.exec(server.said)[1]}`, { method: 'POST', body });
+    return response.ok ? 'signed' : response.text();
+  };
+  let units = 100_000;
+  const signedBy = ({ keypair }, move) => libraries['web3.js, legacy'](keypair, [web3.ComputeBudgetProgram.setComputeUnitLimit({ units: units++ }), ...move]);
+
+  const old = await signedBy(ann, anns);
+  await start();
+  t.after(() => server.stop());
+  await untilExpired(old);
+  assert.match(await ask(old), /has expired/);
+  assert.match(await ask(Buffer.from(await signedBy(ann, anns)).fill(0, 65, 129)), /signature does not hold/);
+  assert.match(await ask(new Uint8Array(1233)), /at most 1,232 bytes/);
+  const first = await signedBy(ann, anns);
+  assert.deepEqual(await Promise.all([first, first, first].map(ask)), ['signed', 'signed', 'signed']);
+  assert.equal(await ask(await signedBy(ann, anns)), 'signed');
+
+  await server.stop();
+  await start();
+  assert.match(await ask(await signedBy(ann, anns)), /wallet's budget is used up/);
+  assert.equal(await ask(await signedBy(ben, bens)), 'signed');
+  assert.match(await ask(await signedBy(ben, bens)), /sponsor's budget is used up/);
+});
