@@ -175,8 +175,9 @@ SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
 # make test alters every signed field for Go. This gives the same variants to another client.
 SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
 
-js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js with only sessions, the wallet page, x402 and the payment scenarios on a real network
+js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js with only sessions, the wallet page, the game's guide, x402 and the payment scenarios on a real network
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/x402.test.js
+	node --test --test-reporter=spec clients/js/test/game-page.test.js
 	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
 	SCENARIO_CLIENTS=js $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)

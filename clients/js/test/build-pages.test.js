@@ -1,55 +1,11 @@
 // Types the commands of the pages in docs/build from the first line to the last, as their reader would. The later pages go on in the
 // directory and on the network of the first.
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { delimiter, dirname, join } from 'node:path';
-import { after, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
+import { mkdirSync, readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
 
-import { binary, deadline, launch } from './network.js';
-
-const bounded = { timeout: 3 * deadline };
-const source = fileURLToPath(new URL('../../../', import.meta.url));
-const pages = join(source, 'docs/build');
-const directory = mkdtempSync(join(tmpdir(), 'paradox-pages-'));
-// The reader's shell is not inside a test, where node --test would run nothing.
-const { NODE_TEST_CONTEXT: _, ...outside } = process.env;
-const env = { ...outside, PARADOX_SOURCE: source, PATH: [dirname(binary), join(source, 'clients/python/.venv/bin'), outside.PATH].join(delimiter) };
-const running = [];
-after(async () => {
-  for (const { stop } of running) await stop();
-  rmSync(directory, { recursive: true, force: true, maxRetries: 5 });
-}, bounded);
-
-/** The fenced blocks of a page, each with the comment right before it. */
-const blocksOf = (page) =>
-  [...readFileSync(join(pages, page), 'utf8').matchAll(/(?:<!-- (.*) -->\n)?```(\w+)\n([^]*?)```/g)].map(([, mark = '', language, text]) => ({ mark, language, text }));
-
-/** Follows a page: writes its files, starts what runs until it is stopped, and gives what the other commands print. */
-async function follow (page, cwd = directory, flags = '') {
-  let typed = 'set -eu\n';
-  for (const { mark, language, text } of blocksOf(page)) {
-    if (mark.startsWith('file: ')) {
-      writeFileSync(join(cwd, mark.replace('file: ', '')), text);
-    } else if (mark.startsWith('runs until stopped; says: ')) {
-      running.push(await launch(text.replace('testnet up', `$& ${flags}`), mark.split('says: ')[1], { shell: true, cwd, env }));
-    } else if (language === 'sh') {
-      typed += text;
-    }
-  }
-  const said = await new Promise((resolve) => {
-    const shell = spawn('sh', ['-c', typed], { cwd, env });
-    let out = '';
-    const hear = (text) => { out += text; };
-    shell.stdout.setEncoding('utf8').on('data', hear);
-    shell.stderr.setEncoding('utf8').on('data', hear);
-    shell.once('close', (code) => resolve(`${out}(ended with ${code})`));
-  });
-  assert.match(said, /\(ended with 0\)$/, said);
-  return said;
-}
+import { blocksOf, bounded, directory, follow, pages, running } from './pages.js';
 
 const followed = {
   'first-payment.md': (said) => {
@@ -98,7 +54,7 @@ const followed = {
 };
 
 test('each page of docs/build is followed', () => {
-  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'x402.md'].sort());
+  assert.deepEqual(readdirSync(pages).sort(), [...Object.keys(followed), 'game.md', 'x402.md'].sort());
 });
 
 test('a page names each file that the reader has to save', () => {
