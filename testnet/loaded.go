@@ -13,7 +13,6 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
-	"github.com/phantom-paradox/paradox/testnet/traffic"
 )
 
 // A LoadTarget describes a running testnet to a load generator.
@@ -65,13 +64,18 @@ func PrepareLoad(ctx context.Context, home string, wallets int) (*LoadTarget, er
 		t.Wallets, owners, b.wallets[keyOf(key)] = append(t.Wallets, key), append(owners, keyOf(key)), key
 	}
 
+	if owners, err = b.lackingFunds(ctx, f.Mints[0].Mint, owners); err != nil {
+		return nil, err
+	}
+
 	for stage := range slices.Chunk(owners, stageWallets) {
-		last, err := b.topUp(ctx, f.Mints[0].Mint, stage)
-		if err == nil && last != nil {
-			err = t.awaitDeposit(ctx, *last)
+		last := stage[len(stage)-1]
+		err := b.topUp(ctx, f.Mints[0].Mint, stage)
+		if err == nil {
+			err = t.awaitDeposit(ctx, last)
 		}
-		if err == nil && last != nil {
-			err = t.settleHeight(ctx, b.wallets[*last])
+		if err == nil {
+			err = t.settleHeight(ctx, b.wallets[last])
 		}
 		if err != nil {
 			return nil, err
@@ -118,35 +122,6 @@ func (t *LoadTarget) settleHeight(ctx context.Context, key ed25519.PrivateKey) e
 		return fmt.Errorf("settling a height with the deposits: %w", err)
 	}
 	return nil
-}
-
-// topUp opens the owners' entries, and deposits into those that hold less than half of the opening
-// balance. It returns the owner of the last deposit, or nil if there was none.
-func (b *bank) topUp(ctx context.Context, mint intent.Key, owners []intent.Key) (last *intent.Key, err error) {
-	if b.numbers[mint], err = b.client.OpenEntries(ctx, b.payer, mint, owners); err != nil {
-		return nil, fmt.Errorf("opening entries: %w", err)
-	}
-	entries, err := b.client.Entries(ctx, mint)
-	if err != nil {
-		return nil, fmt.Errorf("reading entries: %w", err)
-	}
-
-	var deposits []traffic.Deposit
-	for _, e := range entries {
-		if number, ok := b.numbers[mint][e.Owner]; ok && number == e.Number && e.Available < openingUnits/2 {
-			deposits = append(deposits, traffic.Deposit{Wallet: e.Owner, Mint: mint, Amount: openingUnits})
-		}
-	}
-	if len(deposits) == 0 {
-		return nil, nil
-	}
-
-	// Deposits land in any order. A member that sees one which was sent after all others has seen those.
-	n := len(deposits) - 1
-	if err := b.deposit(ctx, mint, deposits[:n]); err != nil {
-		return nil, err
-	}
-	return &deposits[n].Wallet, b.deposit(ctx, mint, deposits[n:])
 }
 
 // awaitDeposit waits until each member shows the opening balance of a wallet.
