@@ -22,6 +22,8 @@ const minutes = 60_000
 const wallets = 10_000
 const payments = 20_000
 const backlog = 130_000 // about 100,000 of them are pooled at once
+const crowd = 50_000 // payments: five heights of max_intents
+const largeHeight = 20_000 // the max_wallets that the founding guide advises
 const idleSeconds = 20
 
 const run = (command, args) => promisify(execFile)(command, args.map(String), { timeout: 30 * minutes })
@@ -118,19 +120,27 @@ async function local (home, use, binary = paradox) {
 
 const founding = (pace) => ['--founding-params', '--pace', pace]
 
-// offers has, for each of Solana's paces, a load a little above what heights can take. The backlog stays small,
-// because a leader finds more payments among the same wallets in a large one.
-const offers = { alpenglow: { rate: 2000, duration: '15s' }, towerbft: { rate: 200, duration: '95s' } }
+// keptFunded gives a turn a funded network that FUNDED keeps between runs.
+const keptFunded = (name, home, flags, count) => copyFunded(join(process.env.FUNDED || dir, name), home, flags, count, paradox)
 
-// limited measures the rate of full heights. Equal weights leave netting the least to save.
-async function limited (home, pace, count) {
-  await copyFunded(join(process.env.FUNDED || dir, `${pace}-${count}`), home, founding(pace), count, paradox)
+// crowded settles a flood at Solana's pace. Equal weights leave netting the least to save. The clock runs until all have
+// settled, because the processor time that a backlog took to admit would otherwise count against the rate.
+async function crowded (home, count, maxWallets) {
+  await keptFunded(`solana-${count}-${maxWallets}`, home, [...founding('solana'), '--max-wallets', maxWallets], count)
+  const r = await whileUp(home, [], () => flood(home, crowd, { wallets: count, weights: 'uniform', list: 250, 'in-flight': 16, settle: '5m' }))
+  return { ...r, rate: r.settled_rate, seconds: crowd / r.settled_rate / r.heights }
+}
+
+// limited measures the rate of full heights at 13 s of finality, with a load a little above what they can take. The
+// backlog stays small, because a leader finds more payments among the same wallets in a large one.
+async function limited (home, count) {
+  await keptFunded(`towerbft-${count}`, home, founding('towerbft'), count)
   const { params } = JSON.parse(readFileSync(join(home, 'network.json'), 'utf8'))
   const members = nodesOf(home).map((node) => `http://${node.api}`)
 
   return whileUp(home, [], async () => sustained(await heightsDuring(members, async () => {
     // With few requests at once, a slow machine delays the lists instead of letting them time out.
-    const r = await load(home, { ...offers[pace], wallets: count, weights: 'uniform', list: 100, 'in-flight': 16, settle: '0s' })
+    const r = await load(home, { rate: 200, duration: '95s', wallets: count, weights: 'uniform', list: 100, 'in-flight': 16, settle: '0s' })
     if (r.accepted !== r.intents) throw new Error(`not all payments were accepted: ${JSON.stringify(r)}`)
   }), params.max_wallets))
 }
@@ -156,7 +166,7 @@ async function cometbft (form, list, callers) {
 
 // paced runs four members at the pace of Solana: with a window of 30 s, or with a tick of 1 s.
 const paced = (home, window, use, binary) =>
-  whileUp(home, ['--observers', 0, '--pace', 'alpenglow', ...(window ? ['--window', '30s'] : [])], () => use(home), binary)
+  whileUp(home, ['--observers', 0, '--pace', 'solana', ...(window ? ['--window', '30s'] : [])], () => use(home), binary)
 
 // lamports returns what the members' fee payers hold together.
 async function lamports (home) {
@@ -289,13 +299,32 @@ const rateRow = (title, list, callers, join = false) => ({
       ]
 })
 
-const limitedRow = (pace, count) => ({
-  title: `full heights at the pace ${pace}, ${number(count)} wallets`,
-  measure: (home) => limited(home, pace, count),
-  text: (m) => [
-    `${number(m((r) => r.rate))} a second`,
-    `a height every ${number(m((r) => r.seconds), 1)} s has ${number(m((r) => r.payments))} payments and ${number(m((r) => r.changes))} balance changes`
-  ]
+const heightText = (m, payments, changes) =>
+  `a height every ${number(m((r) => r.seconds), 1)} s has ${number(m(payments))} payments and ${number(m(changes))} balance changes`
+
+const crowdedText = (m) => [
+  ...rateText(m),
+  heightText(m, (r) => r.intents_per_height, (r) => r.changes_per_height),
+  `at most ${number(m((r) => r.memory_bytes, Math.max) / 2 ** 20)} MiB resident`
+]
+
+const crowdedRow = (count) => ({
+  title: `${number(count)} wallets at Solana's pace, with a \`max_wallets\` of ${number(largeHeight)}`,
+  measure: (home) => crowded(home, count, largeHeight),
+  text: crowdedText,
+  peers: [{
+    title: 'with the default of 3,000',
+    measure: (home) => crowded(home, count, 3000),
+    text: crowdedText,
+    ratios: (ratio) => `${ratio((r) => r.rate)} times its rate`,
+    subject: 'the larger height'
+  }]
+})
+
+const limitedRow = (count) => ({
+  title: `full heights at 13 s of finality, ${number(count)} wallets`,
+  measure: (home) => limited(home, count),
+  text: (m) => [`${number(m((r) => r.rate))} a second`, heightText(m, (r) => r.payments, (r) => r.changes)]
 })
 
 const pauseRow = (title, pace, around) => ({
@@ -319,7 +348,7 @@ const committeeText = (m) => [
 ]
 
 // Each row has its title, its measurement, and its text, which gets the median of a figure over the turns.
-// Rows with ratios also measure the binary AGAINST and their peers in each turn.
+// A turn also measures the row's peers, and the binary AGAINST if the row has ratios.
 const rows = {
   lists: rateRow('payments in lists of 250', 250, 256),
   singles: rateRow('single payments of 64 callers, plain HTTP', 1, 64),
@@ -329,13 +358,13 @@ const rows = {
     measure: async () => ({ lists: await cometbft('kvstore', 250, 256), singles: await cometbft('kvstore', 1, 64) }),
     text: (m) => [`${number(m((r) => r.lists.rate))} a second in lists`, `${number(m((r) => r.singles.rate))} as singles`]
   },
-  'alpenglow-10k': limitedRow('alpenglow', 10_000),
-  'alpenglow-100k': limitedRow('alpenglow', 100_000),
-  'towerbft-10k': limitedRow('towerbft', 10_000),
-  'towerbft-100k': limitedRow('towerbft', 100_000),
+  'alpenglow-10k': crowdedRow(10_000),
+  'alpenglow-100k': crowdedRow(100_000),
+  'towerbft-10k': limitedRow(10_000),
+  'towerbft-100k': limitedRow(100_000),
   founder: {
     title: 'one payment, submitted to decided, with the parameters of `network create`',
-    measure: (home) => whileUp(home, ['--observers', 0, ...founding('alpenglow')],
+    measure: (home) => whileUp(home, ['--observers', 0, ...founding('solana')],
       () => load(home, { wallets: 20, rate: 0.5, duration: '14s', list: 1 })), // No payment waits for the tick.
     text: latencyText
   },
@@ -392,7 +421,7 @@ const rows = {
       `they change ${number(m((r) => r.window.changes))} balances against ${number(m((r) => r.tick.changes))}`
     ]
   },
-  'pause-alpenglow': pauseRow("at Alpenglow's pace", 'alpenglow'),
+  'pause-alpenglow': pauseRow("at Solana's pace", 'solana'),
   'pause-towerbft': pauseRow('at 13 s of finality', 'towerbft'),
   'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
   ...sessionRows(generator, whileUp, founding('solana')),
@@ -421,10 +450,19 @@ const rows = {
   }
 }
 
-// medianOf returns the function that gives the median of a figure over some results.
-const medianOf = (results) => (figure) => {
-  const sorted = results.map(figure).sort((a, b) => a - b)
+function median (...values) {
+  const sorted = values.sort((a, b) => a - b)
   return (sorted[(sorted.length - 1) >> 1] + sorted[sorted.length >> 1]) / 2
+}
+
+// medianOf returns the function that gives the median of a figure over some results, or another summary of it.
+const medianOf = (results) => (figure, summary = median) => summary(...results.map(figure))
+
+// ratioOf returns the function that gives the ratio of two contenders' medians, with the range of the turns' own ratios.
+const ratioOf = (ours, theirs) => (figure) => {
+  const ratio = number(medianOf(ours)(figure) / medianOf(theirs)(figure), 2)
+  const each = ours.map((result, turn) => figure(result) / figure(theirs[turn]))
+  return each.length === 1 ? ratio : `${ratio} (${number(Math.min(...each), 2)} to ${number(Math.max(...each), 2)})`
 }
 
 // contendersOf returns what a turn of a row measures, one after the other. The first is Paradox.
@@ -448,10 +486,10 @@ async function measure (name) {
 
   const [ours, ...others] = contenders
   const text = (c) => c.text(medianOf(c.results)).join('; ')
-  const ratioTo = (c) => (figure) => number(medianOf(ours.results)(figure) / medianOf(c.results)(figure), 2)
+  const ratios = (c) => `${c.subject ?? 'Paradox'} has ${(c.ratios ?? ours.ratios)(ratioOf(ours.results, c.results))}`
   return [
     `| \`${name}\` | ${ours.title} | ${text(ours)} |`,
-    ...others.map((c) => `| | ${c.title} | ${text(c)}; Paradox has ${ours.ratios(ratioTo(c))} |`)
+    ...others.map((c) => `| | ${c.title} | ${text(c)}; ${ratios(c)} |`)
   ]
 }
 
