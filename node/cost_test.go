@@ -69,7 +69,7 @@ func TestTheCostOfAPayment(t *testing.T) {
 		return keys, bytes, float64(m.Mallocs) / each
 	}
 
-	list := c.zipfPayments(wallets, payments)
+	list := c.drawnPayments(wallets, payments, true)
 	keysBefore, bytesBefore, allocationsBefore := count()
 
 	c.flood(list)
