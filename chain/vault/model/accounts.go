@@ -54,8 +54,10 @@ func pageCount(a Meta) uint32 { return binary.LittleEndian.Uint32(a.Data[44:]) }
 
 // entryIn is the bytes of an entry in a page.
 func entryIn(page Meta, entry uint32) ([]byte, error) {
+	const numberAt = 104 // Decoding whole entries would take most of a chunk's time.
+
 	for d := page.Data[vault.PageHeaderSize:]; len(d) >= vault.EntrySize; d = d[vault.EntrySize:] {
-		if vault.ReadEntry(d).Number == entry {
+		if binary.LittleEndian.Uint32(d[numberAt:]) == entry {
 			return d[:vault.EntrySize], nil
 		}
 	}
