@@ -78,6 +78,7 @@ func flagRanges() []flagRange {
 		{"vault settle", named("price"), 0, settle.HighestPrice, byParser},
 
 		{"", named("members"), 1, network.MaxMembers, byCommand},
+		{"", named("max-wallets"), 2, network.MaxWalletsLimit, byCommand},
 		{"", named("akt-usd deposit limit per-ip"), 0, many, byParser},
 		{"", named("timeout duration"), 0.001, ages, byParser},
 		{"", named("wait window settle"), 0, ages, byParser},
