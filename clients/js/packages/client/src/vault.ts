@@ -219,8 +219,12 @@ interface Draft extends ExpectedMove {
 
 const renewing = (made: Draft, renew: bigint): Draft => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
 
-/** Reports whether a draft would be paid twice if its sponsor held it back while the wallet signed another. It is followed to its end. */
-const isSponsoredDeposit = ({ move, item, feePayer }: Draft): boolean => feePayer !== undefined && move === 'deposit' && !item;
+/**
+ * Reports whether a draft would move money twice if its sponsor held it back while the wallet signed another: a deposit,
+ * or a withdrawal that requests a further amount. It is followed to its end.
+ */
+const addsUpIfHeld = ({ move, item, feePayer, renew = standing }: Draft): boolean =>
+  feePayer !== undefined && !item && (move === 'deposit' || renew < standing);
 
 /** Makes deposits and withdrawals, and opens entries: a node builds each transaction, it is checked here, the wallet signs it, and a node passes it on. */
 export class Vault {
@@ -464,7 +468,7 @@ export class Vault {
       cosigned = await cosign(feePayer!, signed, this.settings.answerTimeout, signal);
     } catch (refusal) {
       signal?.throwIfAborted();
-      if (!isSponsoredDeposit(made)) {
+      if (!addsUpIfHeld(made)) {
         throw refusal;
       }
       return this.confirm(made, signed, signal).catch((error: unknown) => {
@@ -477,7 +481,7 @@ export class Vault {
   /** Waits until a transaction is confirmed. */
   private async confirm(made: Draft, transaction: Uint8Array, signal?: AbortSignal): Promise<string> {
     const relay = new Relay(this.settings, this.nodes, transaction, made.node, signal);
-    relay.out = isSponsoredDeposit(made);
+    relay.out = addsUpIfHeld(made);
     try {
       const signature = await relay.confirm();
       this.expired = 0;

@@ -19,9 +19,13 @@ const refuses = { address: sponsor.address, signTransaction: () => Promise.rejec
 
 /**
  * Makes a client of nodes on a chain with a block every 200 ms. The wallet takes as many seconds at each prompt as
- * `prompts` says. `seen` has what the wallet signed and what the nodes were sent.
+ * `prompts` says. `drafts` chooses the move that is drafted, and `withdrawal` is a request that stands. `seen` has what
+ * the wallet signed and what the nodes were sent.
  */
-function setup ({ nodes = ['one'], prompts = [], old = false, send = () => json({ signature: 'sent' }), state = () => ({ state: 'confirmed' }) } = {}) {
+function setup ({
+  nodes = ['one'], prompts = [], old = false, drafts = (move) => move, withdrawal,
+  send = () => json({ signature: 'sent' }), state = () => ({ state: 'confirmed' }),
+} = {}) {
   const clock = fakeClock();
   const seen = { signed: [], sends: [], seconds: () => (clock.time - began) / 1000 };
   const began = clock.time;
@@ -31,11 +35,14 @@ function setup ({ nodes = ['one'], prompts = [], old = false, send = () => json(
       return json({ name: file.name, hash: core.networkHash(file), fee_bps: file.feeBps, mints: file.mints, max_age: file.maxAge });
     }
     if (pathname === '/api/vault/drafts') {
-      const { move } = JSON.parse(Buffer.from(init.body));
+      const move = drafts(JSON.parse(Buffer.from(init.body)).move, seen);
       const bytes = Buffer.from(unhex((searchParams.has('fee_payer') && !old ? vector(move) : plain).transaction));
       const height = Math.floor(5 * seen.seconds());
       bytes.fill(0, 1, 1 + 64 * bytes[0]).writeUInt32LE(height, bytes.indexOf(Uint8Array.of(4, ...new Uint8Array(31)), 129) + 4);
-      return json({ move, entry: plain.entry, cost: '1', last_valid_height: height + 150, transaction: bytes.toString('base64') });
+      return json({ move, entry: plain.entry, cost: '1', requested: withdrawal?.amount, last_valid_height: height + 150, transaction: bytes.toString('base64') });
+    }
+    if (pathname.startsWith('/api/vault/wallets/')) {
+      return json({ lamports: '0', mints: [{ mint: plain.mint, symbol: 'GEM', tokens: '0', withdrawal }] });
     }
     if (pathname === '/api/vault/transactions') {
       seen.sends.push(new Uint8Array(Buffer.from(JSON.parse(Buffer.from(init.body)).transaction, 'base64')));
@@ -94,6 +101,14 @@ test('a deposit that the chain refuses is still followed, since its sponsor can 
 test('a refused deposit whose end no node knows is uncertain', async () => {
   const { deposit } = setup({ state: () => ({ state: 'unseen' }) });
   await assert.rejects(deposit(refuses), { code: core.PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN });
+});
+
+test('a refused withdrawal that requests more is followed, since a second one would withdraw that too', async () => {
+  const { client, seen, wish } = setup({
+    withdrawal: { amount: '2', ready: true, acknowledged: true, now: 1 },
+    state: ({ seconds }) => ({ state: seconds() > 30 ? 'finalized' : 'unseen' }),
+  });
+  assert.equal(await client.requestWithdrawal({ ...wish, amount: 5n, feePayer: refuses }), signatureAt(seen.signed[0], 1));
 });
 
 test('the refusal of another move is reported at once', async () => {
