@@ -241,12 +241,22 @@ export class Vault {
   /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
   async make(move: Exclude<VaultMove, 'open'>, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount }), signal?: AbortSignal): Promise<string> {
     const expected = this.expected(move, wish);
-    for (;;) {
-      const first = await this.next(expected, signal);
+    let opened = false;
+    const next = async (): Promise<Draft | undefined> => {
+      const made = await this.next(expected, signal);
+      // The program opens any number of entries for one wallet, and each costs rent.
+      if (opened && made?.move === 'open') {
+        const detail = 'the entry is open, but the node drafts another opening';
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: made.node, path: '/api/vault/drafts', detail });
+      }
+      return made;
+    };
+    for (; ; opened = true) {
+      const first = await next();
       if (first === undefined) {
         return ''; // The same request again would end the protection of the first.
       }
-      const [made, signed] = await this.signInTime(wish, first, () => this.next(expected, signal), signal);
+      const [made, signed] = await this.signInTime(wish, first, next, signal);
       const signature = await this.send(wish, made, signed, signal);
       if (made.move !== 'open') {
         return signature;

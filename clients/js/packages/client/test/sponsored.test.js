@@ -117,6 +117,12 @@ test('the refusal of another move is reported at once', async () => {
   assert.deepEqual([seen.seconds(), seen.sends], [0, []]);
 });
 
+test('a node cannot have a deposit open one entry after another', async () => {
+  const { seen, deposit } = setup({ drafts: (move, { signed }) => (signed.length < 5 ? 'open' : move) });
+  const outcome = await deposit(sponsor).catch((error) => error.code);
+  assert.deepEqual([seen.signed.length, outcome], [1, core.PARADOX_ERROR__CLIENT__MALFORMED_ANSWER]);
+});
+
 test('a node that ignores the fee payer gets no signature, and is not banned', async () => {
   const { client, seen, deposit } = setup({ old: true });
   await assert.rejects(deposit(sponsor), /too old for a fee payer/);
