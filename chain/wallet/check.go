@@ -68,7 +68,7 @@ func checkMove(at vault.Addresses, m Move, raw []byte) error {
 			return fmt.Errorf("it does not do %s", m.Tag)
 		}
 
-		if m.Extended && m.Tag == vault.TagDeposit && x.owner == noOwnerCheck {
+		if (m.Extended || m.sponsored()) && m.Tag == vault.TagDeposit && x.owner == noOwnerCheck {
 			return errors.New("it does not have the chain check the entry's owner; the node may be too old for that")
 		}
 		return nil

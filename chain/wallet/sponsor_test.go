@@ -370,6 +370,21 @@ func TestADraftCannotHideAFeeInItsHeader(t *testing.T) {
 	}
 }
 
+func TestASponsoredDepositNeedsTheCheckOfItsOwner(t *testing.T) {
+	at, _, moves := vectorMoves(t)
+	b := &caseBook{t: t, sponsor: key(sponsorKey).PublicKey()}
+	m := wallet.Move{
+		Tag: vault.TagDeposit, Wallet: intent.Key(key(playerKey).PublicKey()), Mint: moves[0].Mint, Entry: 9, Amount: 5,
+		FeePayer: intent.Key(b.sponsor),
+	}
+	plain, err := m.Instructions(at)
+	must(t, err)
+
+	if err := wallet.CheckMove(at, m, b.encode(nil, plain...)); !errors.Is(err, wallet.ErrOtherMove) {
+		t.Errorf("got %v, want %v", err, wallet.ErrOtherMove)
+	}
+}
+
 // FuzzCheckSponsored signs its input as the wallet, so that changed messages reach the rules behind the signature.
 func FuzzCheckSponsored(f *testing.F) {
 	var v sponsoredVectors

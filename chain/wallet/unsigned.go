@@ -100,7 +100,7 @@ type Move struct {
 	Renew uint64
 
 	// FeePayer is a sponsor that pays the fee and the rent instead of the wallet, and signs after it.
-	// It implies Extended for Unsigned. With the zero key, the wallet pays.
+	// It implies Extended. With the zero key, the wallet pays.
 	FeePayer intent.Key
 }
 
