@@ -131,7 +131,8 @@ func (f followed) compare(ctx context.Context, at chain.Client, sig solana.Signa
 		return Unseen
 	}
 
-	tx, err := parseTransaction(r.Transaction.GetBinary(), checkSignatures)
+	// The cluster has verified the signatures, and its rule may accept more than this client's (SIMD-0376).
+	tx, err := parseTransaction(r.Transaction.GetBinary(), func(*solana.Transaction) error { return nil })
 	if err == nil && slices.Contains(tx.Signatures, f.signed) {
 		return Landed
 	}

@@ -1,6 +1,7 @@
 package wallet_test
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"testing"
@@ -52,13 +53,17 @@ func holdDeposit(t *testing.T) *heldDeposit {
 	}}
 	h.nameWallet(t, 10) // These are older than the draft, so they are not searched.
 	must(t, cluster.Advance(4))
+	h.sign(t)
 
-	draft, err := node.Unsigned(ctx, h.move)
+	return h
+}
+
+// sign has the node draft the deposit, and the wallet sign it.
+func (h *heldDeposit) sign(t *testing.T) {
+	draft, err := h.node.Unsigned(t.Context(), h.move)
 	must(t, err)
 	h.signed, err = wallet.Sign(draft.Bytes, key(playerKey))
 	must(t, err)
-
-	return h
 }
 
 // nameWallet lands so many transactions that name the wallet.
@@ -106,6 +111,34 @@ func TestADepositThatItsSponsorSendsSecretlyIsFound(t *testing.T) {
 	h := holdDeposit(t)
 	h.sendSecretly(t)
 	h.nameWallet(t, 2)
+
+	if state, err := h.end(t); state != rpc.ConfirmationStatusFinalized || err != nil {
+		t.Errorf("got %q, %v, want it finalized", state, err)
+	}
+}
+
+// A lenientCluster shows transactions whose first signature does not hold by this client's rule. A cluster
+// with SIMD-0376 accepts such signatures, because it verifies with the cofactor.
+type lenientCluster struct{ *rpc.Client }
+
+func (c lenientCluster) GetTransaction(
+	ctx context.Context, sig solana.Signature, opts *rpc.GetTransactionOpts,
+) (*rpc.GetTransactionResult, error) {
+	r, err := c.Client.GetTransaction(ctx, sig, opts)
+	if err == nil {
+		r.Transaction.GetBinary()[1] ^= 1
+	}
+
+	return r, err
+}
+
+func TestADepositIsFoundWhateverItsSponsorsSignature(t *testing.T) {
+	h := holdDeposit(t)
+	program := localnet.DefaultVaultProgram()
+	at := vault.NewAddresses(intent.Key(program), founding().Hash(program))
+	h.node = wallet.New(wallet.Config{RPC: lenientCluster{h.rpc}, Addresses: at})
+	h.sign(t)
+	h.sendSecretly(t)
 
 	if state, err := h.end(t); state != rpc.ConfirmationStatusFinalized || err != nil {
 		t.Errorf("got %q, %v, want it finalized", state, err)
