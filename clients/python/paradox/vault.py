@@ -95,7 +95,9 @@ class Vault:
         if move.name == "deposit" and draft.get("move") == "open":
             raise TransactionError("the entry is open, but the node does not show it yet; deposit again")
 
-        requested = draft.get("requested", "0")
+        requested = draft.get("requested")
+        if move.name in ("request", "withdraw") and requested is None:
+            raise TransactionError("the node is too old to tell what is requested; use another, or `paradox wallet`")
         if move.name == "request" and requested == str(move.amount or 1):
             return ""
         if move.name == "request" and requested != "0":

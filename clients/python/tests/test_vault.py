@@ -92,7 +92,8 @@ class Sponsors(unittest.TestCase):
             if path.startswith("/api/vault/drafts"):
                 move = json.loads(body)["move"]
                 transaction = base64.b64encode(bytes.fromhex(CASES[move]["transaction"])).decode()
-                return {"move": move, "entry": 9, "requested": requested, "transaction": transaction}
+                told = {} if requested is None else {"requested": requested}
+                return {"move": move, "entry": 9, "transaction": transaction} | told
             if body:
                 return self.sent.append(base64.b64decode(json.loads(body)["transaction"]))
             return {"state": next(self.states, "unseen")}
@@ -119,4 +120,10 @@ class Sponsors(unittest.TestCase):
         self.assertRaisesRegex(TransactionError, "stands", self.vault(cosign, [], "4").request, self.mint, "0.000005")
         receive_only = self.vault(cosign, [], str(2**63 - 1))
         self.assertRaisesRegex(TransactionError, "receive-only", receive_only.withdraw, self.mint)
+        self.assertEqual(self.sent, [])
+
+    def test_a_node_that_does_not_tell_what_is_requested_ends_no_protection(self):
+        vault = self.vault(cosign, ["confirmed"] * 2, None)
+        self.assertRaisesRegex(TransactionError, "too old", vault.request, self.mint, "0.000005")
+        self.assertRaisesRegex(TransactionError, "too old", vault.withdraw, self.mint)
         self.assertEqual(self.sent, [])
