@@ -67,7 +67,9 @@ class RefundError(ParadoxError):
 
 
 class TransactionError(ParadoxError):
-    """A transaction with the vault was refused, has failed or has expired. It moved nothing."""
+    """A transaction with the vault was refused, has failed or has expired. It moved nothing.
+
+    A sponsor that has refused a move other than a deposit of money can still send it until its blockhash expires."""
 
 
 class TransactionUncertainError(ParadoxError):
