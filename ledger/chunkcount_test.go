@@ -70,7 +70,10 @@ func TestAScatteredOutcomeKeepsTheDerivedBound(t *testing.T) {
 	}
 
 	list := chunks(programGeometry(), lists[0], lists[1], nil, testMembers(0, network.MaxMembers))
-	if got, most := len(list), mostChunks(0); got > most || got < most*2/3 {
+	got := len(list)
+	most := mostChunks(0)
+
+	if got > most || got < most*2/3 {
 		t.Errorf("got %d chunks, want at most %d, and two thirds of that or more", got, most)
 	}
 

@@ -70,7 +70,10 @@ func (o *Opening) footprintLimit() int { return o.geometry().Accounts - o.under.
 
 // checkFootprint checks that the vault can apply all chunks of the outcome.
 func (ev *batchEvaluation) checkFootprint() error {
-	if n, limit := ev.footprint().size(), ev.o.footprintLimit(); n > limit {
+	n := ev.footprint().size()
+	limit := ev.o.footprintLimit()
+
+	if n > limit {
 		return fmt.Errorf("%w: it changes %d pages and items of the vault, at most %d", ErrBatch, n, limit)
 	}
 

@@ -75,7 +75,8 @@ func TestScatteredEntriesStayWithinTheVaultsChunks(t *testing.T) {
 	sel, err := o.Select(candidates(list), SelectParams{Time: w.state.Time() + 1})
 	w.must(err)
 
-	if got, want := len(sel.Taken), network.MaxVaultAccounts/2; got != want {
+	const want = network.MaxVaultAccounts / 2
+	if got := len(sel.Taken); got != want {
 		t.Errorf("the leader takes %d payments, want %d", got, want)
 	}
 
@@ -217,12 +218,12 @@ func TestPagesCountForTheUnion(t *testing.T) {
 	for page := 1; page <= 8; page++ {
 		g.takes(w.payEntries(2*page, 2*page+1))
 
-		if got, want := g.union.HalfFull(), page >= 4; got != want {
-			t.Errorf("half full at %d of 8 pages: got %t, want %t", page, got, want)
+		if got := g.union.HalfFull(); got != (page >= 4) {
+			t.Errorf("half full at %d of 8 pages: got %t, want %t", page, got, !got)
 		}
 
-		if got, want := g.union.Full(), page >= 7; got != want {
-			t.Errorf("full at %d of 8 pages: got %t, want %t", page, got, want)
+		if got := g.union.Full(); got != (page >= 7) {
+			t.Errorf("full at %d of 8 pages: got %t, want %t", page, got, !got)
 		}
 	}
 
@@ -276,7 +277,10 @@ func TestABatchChangesNoMorePagesAndItemsThanBalancesAndItems(t *testing.T) {
 		p.chainEvents()
 
 		ev := p.choose(p.pool(), SelectParams{}).evaluation
-		if got, most := ev.footprint().size(), ev.changes(); got > most {
+		got := ev.footprint().size()
+		most := ev.changes()
+
+		if got > most {
 			r.Fatalf("got %d pages and items, want at most the %d changes", got, most)
 		}
 	})

@@ -31,8 +31,8 @@ const (
 	// paymentsPerFunder stays within a wallet's nonce window, and with grant within its opening funds.
 	paymentsPerFunder = 1000
 	grant             = 900
-	// largeWait bounds a view and each wait of the test. Four members share the machine, and the first height applies the
-	// events of all new entries.
+	// largeWait bounds a view and each wait of the test. Four members share the machine, and the first height applies
+	// the events of all new entries.
 	largeWait = 8 * time.Minute
 )
 
