@@ -94,7 +94,8 @@ class Parts(unittest.IsolatedAsyncioTestCase):
         limits = {"max_volume": "10", "used": "0", "expires": 2**40, "actions": ["pay"]}
         session = {"key": PAYEE, "mint": MINT.mint, **limits}
         self.assertEqual(await self.reserve_with([], [], [session]), ({None}, 3))
-        self.assertEqual(await self.reserve_with([{**session, "revoke": "confirmed"}]), ({"unknown_session"}, 1))
+        for revoke in ("confirmed", "pending"):
+            self.assertEqual(await self.reserve_with([{**session, "revoke": revoke}]), ({"unknown_session"}, 1))
         self.assertEqual(await self.reserve_with(payments=20), ({"unknown_session"}, 20 + 8 * 5))
 
     def test_prices(self):

@@ -125,10 +125,12 @@ class Funds:
 
         if key != payer:
             session = _session_of(hold.intent, wallet)
+            prompt = has_prompt_sessions(self._link.client.file)
             if session is None:
-                state = "confirmed" if has_prompt_sessions(self._link.client.file) else "settled"
+                state = "confirmed" if prompt else "settled"
                 return PaymentError("unknown_session", f"{key} has no {state} session of {payer} for this mint")
-            if session.revoke == "confirmed":
+            # The revoke of a confirmed session stays pending until the next height, and stops the key meanwhile.
+            if session.revoke == "confirmed" or (prompt and session.revoke == "pending"):
                 return PaymentError("unknown_session", f"{payer} has revoked {key}")
             if not self._actions <= set(session.actions):
                 return PaymentError("action_not_allowed", f"the session must allow {', '.join(sorted(self._actions))}")

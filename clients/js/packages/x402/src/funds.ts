@@ -154,11 +154,12 @@ export class Funds {
     }
 
     if (signer !== from) {
+      const prompt = this.link.settings.file.params.prompt_sessions !== undefined;
       if (session === undefined) {
-        const state = this.link.settings.file.params.prompt_sessions === undefined ? 'settled' : 'confirmed';
-        return new PaymentError('unknown_session', `${signer} has no ${state} session of ${from} for this mint`);
+        return new PaymentError('unknown_session', `${signer} has no ${prompt ? 'confirmed' : 'settled'} session of ${from} for this mint`);
       }
-      if (session.revoke === 'confirmed') {
+      // The revoke of a confirmed session stays pending until the next height, and stops the key meanwhile.
+      if (session.revoke === 'confirmed' || (prompt && session.revoke === 'pending')) {
         return new PaymentError('unknown_session', `${from} has revoked ${signer}`);
       }
       if (!this.actions.every((action) => session.actions.includes(action))) {

@@ -83,6 +83,15 @@ test('a session that the node lacks is waited for, and one with a confirmed revo
   await assert.rejects(fundsOfSessions({ ...session, revoke: 'confirmed' }).reserve(), { code: 'unknown_session' });
 });
 
+test('a pending revoke stops a key only with prompt_sessions', async () => {
+  const session = { maxVolume: 10n, used: 0n, expires: 2 ** 40, actions: ['pay'], revoke: 'pending' };
+  await assert.rejects(fundsOfSessions(session).reserve(), { code: 'unknown_session' });
+
+  const plain = new Funds(new Link({ nodes: ['http://127.0.0.1:1'], network: file }), ['pay']);
+  plain.read = async () => ({ funds: 10n, session });
+  (await plain.reserve({ from: signer.address, signer: payee, mint: network.mints[0].mint, cost: 10n }, 60, 0))();
+});
+
 test('of a flood of payments without a session, only eight are read again', async () => {
   const { seen, reserve } = fundsOfSessions();
   await Promise.all(Array.from({ length: 100 }, () => assert.rejects(reserve(), { code: 'unknown_session' })));
