@@ -213,6 +213,9 @@ const notFinal: { readonly [code: string]: string } = {
   session_expired: 'The session is over, but it may still settle: wait until it is dropped before you sign a new one.',
 };
 
+// How a node begins the detail of a revoke that has stopped its key (ledger/uniontop.go). One that only lacks room has the same code.
+const keyIsStopped = 'the key has a part in this height';
+
 /** A sentence for a person: what the state means, and what to do, if anything. With the network, amounts are in it. */
 export function describeStatus(status: IntentStatus, network?: Network): string {
   return (status.voided || status.void ? 'Its earlier confirmation is void. ' : '') + describeState(status, network);
@@ -229,7 +232,7 @@ function describeState(status: IntentStatus, network?: Network): string {
         ? 'No node has it: send it again.'
         : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case 'pending':
-      if (status.intent?.kind === 'revoke' && status.why?.code === 'deferred') {
+      if (status.intent?.kind === 'revoke' && status.why?.code === 'deferred' && status.why.detail.startsWith(keyIsStopped)) {
         return 'The network takes nothing more from the key, and its sessions end with the next height.';
       }
       if (status.why?.blockedBy !== undefined) {

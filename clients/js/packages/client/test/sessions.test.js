@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createParadoxClient, describeStatus } from '@phantom-paradox/client';
 import { createPayIntent, parseNetworkFile, signIntent } from '@phantom-paradox/core';
 
 import { load } from '../../core/test/vectors.js';
@@ -59,4 +59,10 @@ test('of a list, only what lacks its session is sent again', async () => {
   const list = await Promise.all([1n, 2n, 3n].map((nonce) => signIntent(client.network, payment.signer, draft(nonce))));
   const results = await client.sendAll(list);
   assert.deepEqual([results.map((r) => r.state ?? r.refused.code), lists[1]], [['pending', 'pending', 'nonce_used'], [list[1].sig]]);
+});
+
+test('a revoke that waits for room is not said to end with the next height', () => {
+  const told = (detail) => describeStatus({ state: 'pending', intent: { kind: 'revoke' }, why: { code: 'deferred', detail } });
+  assert.match(told('the key has a part in this height; it signs no more and ends with the next'), /takes nothing more from the key/);
+  assert.equal(told('the batch is full; it waits for the next'), 'This height has no room for it: it is taken in a later one.');
 });
