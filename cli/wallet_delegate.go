@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 )
 
 type walletDelegateCmd struct {
@@ -48,7 +49,7 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 
 		cost := t.wallet.Fees(ctx)
 		err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
-			fmt.Fprintf(w, "%s\ncosts  at most %s, paid by %s\n", describeDelegation(x, m), formatSOL(cost), publicOf(t.payer))
+			fmt.Fprintf(w, "%s\ncosts  at most %s, paid by %s\n", describeDelegation(t.file, x, m), formatSOL(cost), publicOf(t.payer))
 		})
 		if err != nil {
 			return err
@@ -58,7 +59,7 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		return a.print(t.transferView(m, x.Volume, entry.Number), func(w io.Writer) {
-			fmt.Fprintf(w, "%s\nThe network counts it some seconds later.\n", describeDelegation(x, m))
+			fmt.Fprintf(w, "%s\nThe network counts it some seconds later.\n", describeDelegation(t.file, x, m))
 			t.printTransactions(w)
 		})
 	})
@@ -86,7 +87,12 @@ func (d walletDelegateCmd) delegation(ctx context.Context, t *vaultClient, owner
 	return ledger.Delegation{Key: key, Actions: ledger.ActionBits(d.Action), Volume: volume, End: uint64(t.a.now().Add(d.Life).Unix())}, nil
 }
 
-func describeDelegation(d ledger.Delegation, m intent.Mint) string {
+func describeDelegation(f *network.File, d ledger.Delegation, m intent.Mint) string {
+	if d.Actions == 0 && f.Params.PromptSessions != 0 {
+		return fmt.Sprintf("key    %s loses its settled session in %s\n"+
+			"       a session that is only confirmed keeps spending; paradox session revoke %[1]s ends that too",
+			d.Key, m.Symbol)
+	}
 	if d.Actions == 0 {
 		return fmt.Sprintf("key    %s may do nothing more in %s", d.Key, m.Symbol)
 	}
@@ -141,7 +147,7 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 	}
 
 	return t.a.print(view, func(w io.Writer) {
-		fmt.Fprintf(w, "%s\n\nHave the program that owns %s call this instruction; nothing was sent.\nprogram  %s\n", describeDelegation(x, m), owner, view.Program)
+		fmt.Fprintf(w, "%s\n\nHave the program that owns %s call this instruction; nothing was sent.\nprogram  %s\n", describeDelegation(t.file, x, m), owner, view.Program)
 		for _, k := range view.Accounts {
 			fmt.Fprintf(w, "account  %s%s%s\n", k.Address, map[bool]string{true: "  signs"}[k.Signer], map[bool]string{true: "  writable"}[k.Writable])
 		}
