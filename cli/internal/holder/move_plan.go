@@ -171,7 +171,7 @@ func (m *Move) PlanSessions(has *client.Wallet, named []intent.Key) error {
 
 	for _, s := range has.Sessions {
 		i := slices.IndexFunc(m.Parts, func(p Part) bool { return p.token() == s.Mint })
-		if i < 0 || s.Used >= s.MaxVolume || s.Confirmed { // the vault can end only a settled session
+		if i < 0 || s.Used >= s.MaxVolume {
 			continue
 		}
 		e, isMoney := m.Parts[i].(*movingEntry)
@@ -180,6 +180,9 @@ func (m *Move) PlanSessions(has *client.Wallet, named []intent.Key) error {
 		}
 
 		switch {
+		case isMoney && s.Confirmed: // the vault can end only a settled session
+			m.Leave("session "+s.Key.String(), "it can spend %s, but cannot move before it is settled; "+
+				"paradox session revoke %s ends it", e.mint.Symbol, s.Key)
 		case isMoney && slices.Contains(named, s.Key):
 			m.Sessions = append(m.Sessions, Session{left, e.mint, e.entry.Number})
 		case isMoney:

@@ -163,7 +163,8 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 
 	m := s.plan(s.Holder, next)
 	must(t, m.PlanSessions(has, []intent.Key{phone.Key}))
-	wantStays(t, m, "sword: it exists in first only", "session "+forged.Key.String())
+	wantStays(t, m, "sword: it exists in first only", "session "+forged.Key.String(),
+		"paradox session revoke "+unsettled.Key.String())
 	s.run(m)
 	must(t, s.cluster.Advance(4)) // The history has what is finalised.
 
