@@ -1,6 +1,7 @@
 package holder
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -171,12 +172,13 @@ func (m *Move) PlanSessions(has *client.Wallet, named []intent.Key) error {
 
 	for _, s := range has.Sessions {
 		i := slices.IndexFunc(m.Parts, func(p Part) bool { return p.token() == s.Mint })
-		if i < 0 || s.Used >= s.MaxVolume {
+		used := *cmp.Or(s.ConfirmedUsed, &s.Used)
+		if i < 0 || used >= s.MaxVolume {
 			continue
 		}
 		e, isMoney := m.Parts[i].(*movingEntry)
 		left := ledger.Delegation{
-			Key: s.Key, Actions: ledger.ActionBits(s.Actions), Volume: s.MaxVolume - s.Used, End: uint64(max(s.Expires, 0)),
+			Key: s.Key, Actions: ledger.ActionBits(s.Actions), Volume: s.MaxVolume - used, End: uint64(max(s.Expires, 0)),
 		}
 
 		switch {

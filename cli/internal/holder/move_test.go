@@ -148,7 +148,8 @@ func TestOnlyNamedSessionsContinueWithWhatIsLeftOfThem(t *testing.T) {
 			Actions: []intent.Action{intent.Action(intent.Pay)},
 		}
 	}
-	phone, forged, overdrawn := session('h', 10), session('f', 0), session('d', 51)
+	phone, forged, overdrawn := session('h', 4), session('f', 0), session('d', 51)
+	phone.ConfirmedUsed = new(uint64(10))
 	unsettled := session('u', 0)
 	unsettled.Confirmed = true
 	has := &client.Wallet{
