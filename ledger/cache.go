@@ -8,8 +8,8 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// CacheSize is the number of values that a node's Cache holds by default. A wallet that pays has three: its account,
-// its entry and its nonce window. They take about 250 bytes each with their keys, so a cache of this size
+// CacheSize is the number of values that a node's Cache holds. A wallet that pays has three: its account,
+// its entry and its nonce window. They take about 250 bytes each with their keys, so the largest cache
 // has 16 MB, and always holds the 10,000 wallets that have paid last.
 const CacheSize = 1 << 16
 

@@ -25,15 +25,6 @@ type settledState struct {
 	versions *stateVersions
 }
 
-// maxCacheFactor bounds the cache of a network with large heights at 130 MB.
-const maxCacheFactor = 8
-
-// cacheSize returns the size of the state's cache, which grows with the balances that a height may change. A height
-// reads its wallets when they are admitted, executed and merged, and only the first of these should reach the disk.
-func cacheSize(maxWallets int) int {
-	return ledger.CacheSize * min((maxWallets+network.MaxWallets-1)/network.MaxWallets, maxCacheFactor)
-}
-
 func loadSettled(c *Config) (*settledState, error) {
 	s := &settledState{}
 	if err := s.load(c.File, c.InitialStates); err != nil {
@@ -49,7 +40,7 @@ func loadSettled(c *Config) (*settledState, error) {
 }
 
 func (s *settledState) load(file *network.File, bucket *storage.Bucket) error {
-	cache, err := ledger.NewCache(bucket, cacheSize(file.Params.MaxWallets))
+	cache, err := ledger.NewCache(bucket, ledger.CacheSize)
 	if err != nil {
 		return err
 	}
