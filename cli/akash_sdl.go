@@ -53,7 +53,8 @@ func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 	}
 	if c.Price == 0 {
 		var err error
-		if node.Amount, err = priceLimit(node, c.Prices, usdPerUnit(c.AKT)[c.Denom]); err != nil {
+		node.Amount, err = priceLimit(node, c.Prices, usdPerUnit(c.AKT)[c.Denom])
+		if err != nil {
 			return err
 		}
 	}

@@ -36,7 +36,8 @@ func (c akashSDLCmd) printTestnet(a *app, k *kong.Context, node akash.Node) (err
 	}
 
 	if c.Price == 0 {
-		if node.Amount, err = priceLimit(node, c.Prices, usdPerUnit(c.AKT)[c.Denom]); err != nil {
+		node.Amount, err = priceLimit(node, c.Prices, usdPerUnit(c.AKT)[c.Denom])
+		if err != nil {
 			return err
 		}
 	}
@@ -98,7 +99,8 @@ func parseDeployedTestnet(args []string) (*testnetUpCmd, error) {
 
 	up := &c.Testnet.Up
 	o := testnet.Options{Chain: testnet.Chain(up.Chain), Pace: testnet.Pace(up.Pace), Window: up.Window, LAN: up.LAN}
-	if o.Public, err = up.public(parsed); err != nil {
+	o.Public, err = up.public(parsed)
+	if err != nil {
 		return nil, err
 	}
 

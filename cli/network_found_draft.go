@@ -215,7 +215,7 @@ func (n networkFoundCmd) equip(ctx context.Context, v *vaultClient, mint ed25519
 
 	v.wallet = v.client(v.file)
 	if !mainnet {
-		_ = v.airdropBelow(ctx, v.payer, vaultInitCost+mintCost) // canPay says what is missing.
+		_ = v.airdropBelow(ctx, v.payer, vaultInitCost+mintCost) // canPay reports a shortfall.
 	}
 	if err := v.canPay(ctx, vaultInitCost); err != nil || n.TestMint == "" {
 		return err

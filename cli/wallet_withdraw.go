@@ -29,7 +29,7 @@ func (walletWithdrawCmd) Help() string {
 releases it, and withdraws it. With the mint alone, it withdraws what was requested, or what is there of it.
 
 The tokens go to the wallet's associated token account. It needs an RPC endpoint and the network file, and no node. An
-incomplete settlement that is in the way is taken back and dropped once its drop time has passed. For wrapped SOL it
+incomplete settlement that is in the way is rolled back once its drop time has passed. For wrapped SOL it
 then closes the token account, which unwraps all that it holds.`
 }
 

@@ -210,7 +210,7 @@ func (o *Opening) applySettled(e *Event) error {
 	return nil
 }
 
-// applyGeneration applies the generation that a withdrawal or a drop carries.
+// applyGeneration applies the generation that a withdrawal or a rollback carries.
 func (o *Opening) applyGeneration(e *Event) error {
 	switch {
 	case e.Generation == o.head.generation && e.Tag != EventDropped:

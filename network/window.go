@@ -42,7 +42,7 @@ func (f *File) paymentLifetime() int64 {
 	return min(int64(max(f.DropTime, f.WithdrawDelay))+afterVoid, f.MaxAge.Default)
 }
 
-// FitMaxAge raises max_age.default of a network with a window until a payment can outlast a drop by
+// FitMaxAge raises max_age.default of a network with a window until a payment can outlast a rollback by
 // half an hour. It reports whether that was necessary.
 func (f *File) FitMaxAge() bool {
 	least := int64(f.DropTime) + afterVoid

@@ -7,7 +7,7 @@ type VoidCause string
 
 // The causes of a void.
 const (
-	// VoidGeneration means that a forced withdrawal or a drop came before the height was settled.
+	// VoidGeneration means that a forced withdrawal or a rollback came before the height was settled.
 	VoidGeneration VoidCause = "generation"
 	// VoidOmitted means that a quorum settled the height without intents that a quorum had confirmed.
 	VoidOmitted VoidCause = "omitted"

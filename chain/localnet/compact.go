@@ -100,7 +100,8 @@ func (j *journal) replace(text []byte) error {
 		return err
 	}
 
-	if j.f, err = os.OpenFile(path, os.O_RDWR, 0o600); err != nil {
+	j.f, err = os.OpenFile(path, os.O_RDWR, 0o600)
+	if err != nil {
 		return err
 	}
 	if err := filelock.TryLock(j.f); err != nil {

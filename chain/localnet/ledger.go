@@ -286,7 +286,8 @@ func (b *ledger) tick(early bool) error {
 	}
 
 	b.forget()
-	if b.broken = b.compactIfDue(); b.broken != nil {
+	b.broken = b.compactIfDue()
+	if b.broken != nil {
 		return b.broken
 	}
 

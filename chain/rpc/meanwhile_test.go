@@ -14,7 +14,7 @@ func TestOneEndpointsRetryAfterDoesNotKeepAReadFromAnother(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		method   string
-		failures int // of the second endpoint
+		failures int // failures counts the second endpoint's.
 		want     time.Duration
 	}{
 		"the other fails once":   {"getSlot", 1, firstPause},

@@ -24,7 +24,7 @@ type VoidCause string
 
 // The causes of a void.
 const (
-	// NewGeneration means that a forced withdrawal or a drop came before the height was settled.
+	// NewGeneration means that a forced withdrawal or a rollback came before the height was settled.
 	NewGeneration VoidCause = "generation"
 	// Omitted means that a quorum settled the height without intents that a quorum had confirmed.
 	Omitted VoidCause = "omitted"

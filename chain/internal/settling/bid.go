@@ -46,7 +46,7 @@ func (c *Config) priceCap(j *Job, v *vault.Vault, now vault.Clock, latest int64)
 }
 
 // urgency returns which part has passed of the time until a job's height can become void. A forced withdrawal can come
-// half a withdraw delay after the height's first slice, and a drop one drop time after its certificate has landed.
+// half a withdraw delay after the height's first slice, and a rollback one drop time after its certificate landed.
 //
 // v and now are the word of one endpoint. So no wait counts as longer than the height is old at latest, a time in unix
 // seconds that one endpoint cannot advance.

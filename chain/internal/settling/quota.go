@@ -24,7 +24,7 @@ type quota struct {
 }
 
 // left returns how many more transactions can be signed now for a height of some chunks. With the reserves that is a
-// full batch for the certificate, for each chunk and for a drop, since all but the first of a batch can come too soon.
+// full batch for the certificate, each chunk and a rollback, since all but the first of a batch can come too soon.
 func (q *quota) left(now time.Time, chunks, sources int, poll time.Duration) int {
 	reserved := reservedShare * max(min(sources-1, reservedTurns)-q.turns, 0)
 	earned := int(now.Sub(q.began) / (quotaPolls * poll))

@@ -26,7 +26,8 @@ func (l *eventLog) load() (*replay, error) {
 	}
 
 	if state != nil {
-		if l.verified, err = l.decodeReplay(state, founding); err != nil {
+		l.verified, err = l.decodeReplay(state, founding)
+		if err != nil {
 			return nil, err
 		}
 
