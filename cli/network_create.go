@@ -118,7 +118,8 @@ func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
 	return a.print(view, func(w io.Writer) {
 		fmt.Fprintf(w, "%s %s %s %s\n", n.Out, what, f.Name, f.Hash())
 		if len(f.Members) == 0 {
-			fmt.Fprintln(w, "The hash changes with each member. Next: paradox network add-member FILE CARD…, with the founders' cards.")
+			fmt.Fprintln(w, "The hash changes with each member. "+
+				"Next: paradox network add-member FILE CARD…, with the founders' cards.")
 		}
 	})
 }

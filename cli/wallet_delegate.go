@@ -49,7 +49,8 @@ func (d walletDelegateCmd) Run(ctx context.Context, a *app) error {
 
 		cost := t.wallet.Fees(ctx)
 		err = t.approve(ctx, d.Yes, cost, func(w io.Writer) {
-			fmt.Fprintf(w, "%s\ncosts  at most %s, paid by %s\n", describeDelegation(t.file, x, m), formatSOL(cost), publicOf(t.payer))
+			fmt.Fprintf(w, "%s\ncosts  at most %s, paid by %s\n",
+				describeDelegation(t.file, x, m), formatSOL(cost), publicOf(t.payer))
 		})
 		if err != nil {
 			return err
@@ -147,7 +148,8 @@ func (d walletDelegateCmd) printInstruction(ctx context.Context, t *vaultClient)
 	}
 
 	return t.a.print(view, func(w io.Writer) {
-		fmt.Fprintf(w, "%s\n\nHave the program that owns %s call this instruction; nothing was sent.\nprogram  %s\n", describeDelegation(t.file, x, m), owner, view.Program)
+		fmt.Fprintf(w, "%s\n\nHave the program that owns %s call this instruction; nothing was sent.\nprogram  %s\n",
+			describeDelegation(t.file, x, m), owner, view.Program)
 		for _, k := range view.Accounts {
 			fmt.Fprintf(w, "account  %s%s%s\n", k.Address, map[bool]string{true: "  signs"}[k.Signer], map[bool]string{true: "  writable"}[k.Writable])
 		}

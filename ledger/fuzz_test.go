@@ -124,7 +124,10 @@ func FuzzReadBundle(f *testing.F) {
 }
 
 func FuzzParseChunk(f *testing.F) {
-	for _, c := range chunks(programGeometry(), []purseChange{{alice, Pair{1, 5}}, {alice, Pair{2000, 1 << 60}}}, []purseChange{{bob, Pair{0, 1}}}, []ItemMove{{alice, bob, carol}}, testMembers(0, 2)) {
+	debits := []purseChange{{alice, Pair{1, 5}}, {alice, Pair{2000, 1 << 60}}}
+	credits := []purseChange{{bob, Pair{0, 1}}}
+
+	for _, c := range chunks(programGeometry(), debits, credits, []ItemMove{{alice, bob, carol}}, testMembers(0, 2)) {
 		f.Add(c)
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {

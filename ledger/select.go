@@ -250,7 +250,7 @@ func (s *selector) attempt(standing []int32, changing []bool, budget int) (got [
 	return s.standing(set), s.changes() - s.params.MaxDeltas, nil
 }
 
-// pickFitting takes candidates in order as far as the limits on intents, bytes and pages and the budget of accounts allow.
+// pickFitting takes candidates in order within the limits on intents, bytes and pages, and the budget of accounts.
 // Bytes are overestimated. Only accounts marked in counts use the budget; with nil counts all do.
 func (s *selector) pickFitting(standing []int32, counts []bool, budget int) []int32 {
 	var set []int32

@@ -42,9 +42,11 @@ func TestCostArithmetic(t *testing.T) {
 	}
 	largest, err := Rates{Members: 7, Interval: 1, Wallets: []int{60_000}}.Compute()
 	if err != nil || largest.Lines[0].Transactions < mostTransactions {
-		t.Errorf("60,000 wallets with longer amounts: got %+v, %v, want %d transactions or more", largest, err, mostTransactions)
+		t.Errorf("60,000 wallets: got %+v, %v, want %d transactions or more", largest, err, mostTransactions)
 	}
-	for _, bad := range []Rates{{Members: 22, Interval: 1}, {Members: 7}, {Members: 7, Interval: 1, Wallets: []int{60_001}}} {
+	for _, bad := range []Rates{
+		{Members: 22, Interval: 1}, {Members: 7}, {Members: 7, Interval: 1, Wallets: []int{60_001}},
+	} {
 		if _, err := bad.Compute(); err == nil {
 			t.Errorf("%+v: got no error, want one", bad)
 		}

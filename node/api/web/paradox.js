@@ -5367,6 +5367,7 @@ var notFinal = {
   unknown_session: "The key has no session now, but it may still settle: wait until it is dropped before you sign a new one.",
   session_expired: "The session is over, but it may still settle: wait until it is dropped before you sign a new one."
 };
+var keyIsStopped = "the key has a part in this height";
 function describeStatus(status, network) {
   return (status.voided || status.void ? "Its earlier confirmation is void. " : "") + describeState(status, network);
 }
@@ -5379,7 +5380,7 @@ function describeState(status, network) {
     case "unknown":
       return status.first === void 0 ? "No node has it: send it again." : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
     case "pending":
-      if (status.intent?.kind === "revoke" && status.why?.code === "deferred") {
+      if (status.intent?.kind === "revoke" && status.why?.code === "deferred" && status.why.detail.startsWith(keyIsStopped)) {
         return "The network takes nothing more from the key, and its sessions end with the next height.";
       }
       if (status.why?.blockedBy !== void 0) {
@@ -6665,7 +6666,7 @@ function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePa
   return { maxPriorityFee, wrap, feePayer: feePayer === void 0 || feePayer.address === signer.address ? void 0 : parseKey(feePayer.address) };
 }
 var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
-var isSponsoredDeposit = ({ move, item, feePayer }) => feePayer !== void 0 && move === "deposit" && !item;
+var addsUpIfHeld = ({ move, item, feePayer, renew = standing }) => feePayer !== void 0 && !item && (move === "deposit" || renew < standing);
 var Vault = class {
   settings;
   nodes;
@@ -6680,12 +6681,21 @@ var Vault = class {
   /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
   async make(move, wish, signal) {
     const expected = this.expected(move, wish);
-    for (; ; ) {
-      const first = await this.next(expected, signal);
+    let opened = false;
+    const next = async () => {
+      const made = await this.next(expected, signal);
+      if (opened && made?.move === "open") {
+        const detail = "the entry is open, but the node drafts another opening";
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: made.node, path: "/api/vault/drafts", detail });
+      }
+      return made;
+    };
+    for (; ; opened = true) {
+      const first = await next();
       if (first === void 0) {
         return "";
       }
-      const [made, signed] = await this.signInTime(wish, first, () => this.next(expected, signal), signal);
+      const [made, signed] = await this.signInTime(wish, first, next, signal);
       const signature = await this.send(wish, made, signed, signal);
       if (made.move !== "open") {
         return signature;
@@ -6880,7 +6890,7 @@ var Vault = class {
       cosigned = await cosign(feePayer, signed, this.settings.answerTimeout, signal);
     } catch (refusal2) {
       signal?.throwIfAborted();
-      if (!isSponsoredDeposit(made)) {
+      if (!addsUpIfHeld(made)) {
         throw refusal2;
       }
       return this.confirm(made, signed, signal).catch((error) => {
@@ -6892,7 +6902,7 @@ var Vault = class {
   /** Waits until a transaction is confirmed. */
   async confirm(made, transaction, signal) {
     const relay = new Relay(this.settings, this.nodes, transaction, made.node, signal);
-    relay.out = isSponsoredDeposit(made);
+    relay.out = addsUpIfHeld(made);
     try {
       const signature = await relay.confirm();
       this.expired = 0;
