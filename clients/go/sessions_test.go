@@ -23,9 +23,11 @@ func (p *payer) lagging(prompt int, after func()) *int {
 			*lists++
 
 			p.refuse = ""
-			if *lists == 1 {
+
+			switch *lists {
+			case 1:
 				p.refuse = intent.UnknownSession
-			} else if *lists == 2 {
+			case 2:
 				after()
 			}
 		}
