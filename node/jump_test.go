@@ -83,7 +83,10 @@ func TestAJumpKeepsOldHeightsAndDeletesAnUndoneOne(t *testing.T) {
 	if r, err := n.records.Round(1); err != nil || r == nil {
 		t.Errorf("height 1: got %v, %v; want it kept", r, err)
 	}
-	if r, err := n.records.Round(2); err != nil || r != nil || n.pool.Known(id) {
-		t.Errorf("height 2: got %v, %v, and its payment pooled: %v; want neither", r, err, n.pool.Known(id))
+	if r, err := n.records.Round(2); err != nil || r != nil {
+		t.Errorf("height 2: got %v, %v; want it deleted", r, err)
 	}
+
+	// A jump publishes its state before it clears the pool.
+	c.wait("the payment of height 2 has left the pool", func() bool { return !n.pool.Known(id) })
 }
