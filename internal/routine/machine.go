@@ -6,7 +6,6 @@
 package routine
 
 import (
-	"fmt"
 	"iter"
 	"runtime/debug"
 	"slices"
@@ -143,7 +142,7 @@ func (m *Machine) reached(t time.Time) bool { return !t.IsZero() && !m.now.Befor
 func (m *Machine) spawn(run func()) {
 	t := &task{ready: func() bool { return true }}
 	t.resume, _ = iter.Pull(func(yield func(struct{}) bool) { // It needs no stop: a driver steps until Done.
-		defer keepStack()
+		defer printStack()
 
 		t.yield = yield
 
@@ -152,10 +151,11 @@ func (m *Machine) spawn(run func()) {
 	m.tasks = append(m.tasks, t)
 }
 
-// keepStack adds a routine's stack to its panic, which iter.Pull raises again on the stack of Step.
-func keepStack() {
+// printStack prints the stack of a routine that panics, because iter.Pull raises the panic again on that of Step.
+func printStack() {
 	if cause := recover(); cause != nil {
-		panic(fmt.Sprintf("%v\n\nroutine: %s", cause, debug.Stack()))
+		debug.PrintStack()
+		panic(cause)
 	}
 }
 

@@ -3,8 +3,9 @@ package routine_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -89,9 +90,21 @@ func TestAPartialAnswerGetsItsReplyAfterAWriteThatOutlastsAStop(t *testing.T) {
 func brokenRoutine(*routine.Scope) { panic("broken") }
 
 func TestAPanicNamesThePlaceInItsRoutine(t *testing.T) {
+	log, err := os.Create(filepath.Join(t.TempDir(), "stderr"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close()
+
+	stderr := os.Stderr
+	os.Stderr = log
+
 	defer func() {
-		if got := fmt.Sprint(recover()); !strings.HasPrefix(got, "broken") || !strings.Contains(got, "brokenRoutine") {
-			t.Errorf("got the panic %q, want its cause and brokenRoutine", got)
+		os.Stderr = stderr
+
+		printed, err := os.ReadFile(log.Name())
+		if got := recover(); got != "broken" || !strings.Contains(string(printed), "brokenRoutine") {
+			t.Errorf("got the panic %v after %q (%v), want broken after a stack with brokenRoutine", got, printed, err)
 		}
 	}()
 
