@@ -151,6 +151,7 @@ func TestFourFoundersRunAfterTenCommands(t *testing.T) {
 		if got := codeLine.FindStringSubmatch(shown)[1]; got != want || !strings.Contains(shown, "25/10000") {
 			t.Errorf("%s: got\n%s\nwant the fee, and the code %s", name, shown, want)
 		}
+
 		for _, line := range []string{"20000 entries", "sign as soon as they are confirmed", "0.5.0 or later"} {
 			if !strings.Contains(shown, line) {
 				t.Errorf("%s: got\n%s\nwant %q", name, shown, line)

@@ -62,6 +62,7 @@ func TestTheLargestRoundFitsTheValuesOfASmallVolume(t *testing.T) {
 	}
 
 	h.restart()
+
 	r.Settlement.Settled = true
 	check(t, h.PutRound(1, r))
 	h.wantRound(r)

@@ -220,6 +220,7 @@ func (p *process) spawn(run func() (done func())) {
 		p.later(takes, func() {
 			p.seen.revokes = revokes
 			done()
+
 			p.seen.revokes = nil
 		})
 	})
