@@ -8,6 +8,7 @@ SEEDS   ?= 1000
 LDFLAGS := -s -w
 CHROMIUM ?= /usr/bin/chromium
 CADDY   ?= /usr/bin/caddy
+PROMTOOL ?= /usr/bin/promtool
 NIGHTLY ?= nightly-2026-05-20
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
@@ -20,7 +21,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile large upgrade lint fmt bench peer benchmarks sim sim-chain sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-rest test-single race race-all flakes autotls netns hostile large upgrade lint fmt bench peer benchmarks sim sim-chain sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly alerts
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -167,6 +168,16 @@ $(CADDY): # Debian's
 	sudo=; [ "$$(id -u)" = 0 ] || sudo=sudo; \
 	$$sudo apt-get update -qq && $$sudo apt-get install -y -qq --no-install-recommends caddy
 
+alerts: $(PROMTOOL) ## ops/alerts.yml, its tests and the dashboard's queries under Prometheus' own promtool
+	$(PROMTOOL) check rules --lint-fatal ops/alerts.yml
+	$(PROMTOOL) test rules ops/alerts_test.yml
+	mkdir -p bin && node .ci/dashboard.mjs > bin/dashboard.yml
+	$(PROMTOOL) check rules bin/dashboard.yml
+$(PROMTOOL): # Debian 12 has it only in the package of the server
+	sudo=; [ "$$(id -u)" = 0 ] || sudo=sudo; \
+	$$sudo apt-get update -qq && $$sudo apt-get install -y -qq --no-install-recommends \
+	  $$(apt-cache show promtool 2> /dev/null | grep -q '^Package:' && echo promtool || echo prometheus)
+
 js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
 	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) npm run test:live --prefix clients/js
 
@@ -240,7 +251,7 @@ compat: tools js-packages clients/python/.venv/made ## programs and data of ever
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
 
-nightly: ## the checks that CI runs each night: race, js, x402, install-test, cross, fuzz-api, autotls, netns, hostile, large and peer
+nightly: ## the checks that CI runs each night: race, js, x402, install-test, cross, alerts, fuzz-api, autotls, netns, hostile, large and peer
 	.ci/run --nightly
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there

@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: gomod
-    directories: [/, /p2p/forgetest, /tools, /tools/alertcheck]
+    directories: [/, /p2p/forgetest, /tools, /tools/peer]
     schedule:
       interval: weekly
     groups:

@@ -1,4 +1,4 @@
-# Alerts of a node's metrics, for Prometheus; each links to the page with the remedies. `go test ./ops` checks them with tools/alertcheck.
+# Alerts of a node's metrics, for Prometheus; each links to the page with the remedies. `make alerts` checks them with promtool.
 groups:
   - name: paradox
     rules:

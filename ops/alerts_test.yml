@@ -1,4 +1,4 @@
-# Each alert fires on what it is for, and is silent on a node that is well. `go test ./ops` runs it with tools/alertcheck.
+# Each alert fires on what it is for, and is silent on a node that is well. `make alerts` runs these tests with promtool.
 rule_files: [alerts.yml]
 evaluation_interval: 1m
 tests:

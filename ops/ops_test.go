@@ -5,7 +5,6 @@ package ops
 import (
 	"encoding/json"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -36,29 +35,8 @@ func rules(t *testing.T) []rule {
 	return f.Groups[0].Rules
 }
 
-// alertcheck runs the program of tools/alertcheck, which holds Prometheus' own parser and rule engine at a pinned version, and
-// returns what it printed. Paths are relative to this directory.
-func alertcheck(t *testing.T, command, file string) (output string, err error) {
-	t.Helper()
-	path, err := filepath.Abs(file)
-	if err != nil {
-		t.Fatal(err)
-	}
-	out, err := exec.CommandContext(t.Context(), "go", "-C", "../tools/alertcheck", "run", ".", command, path).CombinedOutput()
-	return string(out), err
-}
-
-func mustAlertcheck(t *testing.T, command, file string) {
-	t.Helper()
-	if out, err := alertcheck(t, command, file); err != nil {
-		t.Fatalf("alertcheck %s %s: want success, got %v\n%s", command, file, err, out)
-	}
-}
-
-func TestAlertRules(t *testing.T) {
-	mustAlertcheck(t, "check", "alerts.yml")
-	mustAlertcheck(t, "test", "alerts_test.yml")
-
+// TestEveryAlertHasATest only looks for the tests; make alerts runs them.
+func TestEveryAlertHasATest(t *testing.T) {
 	tested, err := os.ReadFile("alerts_test.yml")
 	if err != nil {
 		t.Fatal(err)
@@ -67,57 +45,6 @@ func TestAlertRules(t *testing.T) {
 		if !strings.Contains(string(tested), `alertname="`+r.Alert+`"`) {
 			t.Errorf("want a test of %s in alerts_test.yml, got none", r.Alert)
 		}
-	}
-}
-
-// TestAlertcheckFindsMistakes changes the rules and their tests in ways that must be found.
-func TestAlertcheckFindsMistakes(t *testing.T) {
-	cases := []struct {
-		name, command, file string
-		old, new            string // what is replaced
-		want                string // in the output
-	}{
-		{"no PromQL", "check", "alerts.yml", "paradox_start_seconds > 2", "paradox_start_seconds > ", "parse error"},
-		{"no duration", "check", "alerts.yml", "for: 5m", "for: soon", "not a valid duration"},
-		{"no template", "check", "alerts.yml", "{{ $labels.instance }}: took", "{{ $labels.instance : took", "annotation \"summary\": template"},
-		{"unknown field", "check", "alerts.yml", "for: 5m", "four: 5m", "four"},
-		{"a label with a template", "test", "alerts.yml", "labels: {severity: warning}", "labels: {severity: '{{ $value }}'}", "no template in a label"},
-		{"two alerts with the same labels", "test", "alerts.yml", "'paradox_start_seconds > 2'",
-			`'paradox_start_seconds > 2 or label_replace(paradox_start_seconds > 2, "severity", "x", "", "")'`, "the same labels"},
-		{"a threshold that does not fire", "test", "alerts.yml", "paradox_start_seconds > 2", "paradox_start_seconds > 3", "ParadoxSlowStart 1"},
-		{"a threshold that fires on a healthy node", "test", "alerts.yml", "paradox_start_seconds > 2", "paradox_start_seconds > 0", "a node that is well"},
-		{"a delay that is too long", "test", "alerts.yml", "for: 5m", "for: 55m", "ParadoxPinningLag 1"},
-		{"unknown field of a test", "test", "alerts_test.yml", "exp_samples:", "exp_sample:", "exp_sample"},
-		{"an expression that is none", "test", "alerts_test.yml", "count(ALERTS{", "count(ALERTS{{", "parse error"},
-	}
-
-	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
-			dir := t.TempDir()
-			for _, file := range []string{"alerts.yml", "alerts_test.yml"} {
-				b, err := os.ReadFile(file)
-				if err != nil {
-					t.Fatal(err)
-				}
-
-				text := string(b)
-				if file == c.file {
-					if !strings.Contains(text, c.old) {
-						t.Fatalf("%s has no %q to replace", file, c.old)
-					}
-					text = strings.Replace(text, c.old, c.new, 1)
-				}
-				if err := os.WriteFile(filepath.Join(dir, file), []byte(text), 0o600); err != nil {
-					t.Fatal(err)
-				}
-			}
-
-			checked := map[string]string{"check": "alerts.yml", "test": "alerts_test.yml"}[c.command]
-			out, err := alertcheck(t, c.command, filepath.Join(dir, checked))
-			if err == nil || !strings.Contains(out, c.want) {
-				t.Errorf("want a failure that mentions %q, got %v\n%s", c.want, err, out)
-			}
-		})
 	}
 }
 
@@ -241,30 +168,6 @@ func panels(t *testing.T) map[string][]string {
 		}
 	}
 	return out
-}
-
-// TestDashboardExpressionsParse checks that the dashboard's queries are PromQL, as the expressions of recording rules.
-func TestDashboardExpressionsParse(t *testing.T) {
-	type recording struct {
-		Record string `yaml:"record"`
-		Expr   string `yaml:"expr"`
-	}
-	var list []recording
-	for _, expressions := range panels(t) {
-		for _, e := range expressions {
-			list = append(list, recording{"dashboard:" + string(rune('a'+len(list)%26)) + strings.Repeat("x", len(list)/26), strings.ReplaceAll(e, "$instance", ".*")})
-		}
-	}
-
-	b, err := yaml.Marshal(map[string]any{"groups": []any{map[string]any{"name": "dashboard", "rules": list}}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	file := filepath.Join(t.TempDir(), "dashboard.yml")
-	if err := os.WriteFile(file, b, 0o600); err != nil {
-		t.Fatal(err)
-	}
-	mustAlertcheck(t, "check", file)
 }
 
 // Every row of the trust table has tests in the threat model, and those are there.
