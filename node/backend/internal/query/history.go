@@ -98,6 +98,8 @@ func (rd *Reader) History(
 ) (*wire.History, error) {
 	h, err := steady(rd, func(v *ledger.StateReader, s *consensus.Status) (*history, error) {
 		h := &history{rd: rd, key: key, filter: f, limit: p.Limit, status: s, out: &wire.History{History: []wire.Happening{}}}
+		h.intents = rd.recorded()
+
 		return h, h.begin(ctx, v, p.After)
 	})
 	if err == nil {
@@ -161,6 +163,7 @@ type history struct {
 	dating   dating
 	out      *wire.History
 
+	intents    *recordedIntents
 	gaps       records.Gaps // gaps are those at the start of the page.
 	unreadable []uint64     // unreadable are held heights with an intent whose bytes are gone.
 	tooOld     uint64       // tooOld is an event up to which everything is older than the filter allows.
@@ -441,7 +444,7 @@ func (h *history) takeHeight(ctx context.Context, e *ledger.Event, at moment) (f
 		}
 
 		list := []wire.Happening{x}
-		if signed := h.rd.settledIntent(ctx, id); signed != nil {
+		if signed := h.intents.find(ctx, id); signed != nil {
 			list = h.describe(ctx, x, &signed.Intent)
 		} else {
 			h.unreadable = append(h.unreadable, e.Height)
@@ -537,26 +540,13 @@ func (rd *Reader) paidBy(ctx context.Context, k *kept, key intent.Key) ([]ledger
 	return out, nil
 }
 
-// settledIntent returns an intent that has left the pool, or nil if this node no longer has its bytes.
-func (rd *Reader) settledIntent(ctx context.Context, id intent.ID) *intent.Signed {
-	s, ok, err := rd.Records.Outcome(id)
-	if err != nil || !ok {
-		return nil
-	}
-	signed, err := rd.recorded(ctx, &s)
-	if err != nil {
-		return nil // the node started from a snapshot or has deleted the block; the history still has the id
-	}
-	return signed
-}
-
 // askOf returns an ask that is pooled, settled or void, or nil if this node no longer has its bytes. It
 // reads the pool first, because an intent is recorded before it leaves the pool.
 func (h *history) askOf(ctx context.Context, id intent.ID) *intent.Intent {
 	if e, ok := h.rd.Pool.Get(id); ok {
 		return &e.Signed.Intent
 	}
-	if signed := h.rd.settledIntent(ctx, id); signed != nil {
+	if signed := h.intents.find(ctx, id); signed != nil {
 		return &signed.Intent
 	}
 	if x, err := h.rd.Records.VoidIntent(id); x != nil && err == nil {

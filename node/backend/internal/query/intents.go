@@ -6,10 +6,8 @@ import (
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/node/outcome"
-	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -28,7 +26,7 @@ func (rd *Reader) known(ctx context.Context, id intent.ID) (*wire.IntentStatus, 
 		return nil, rd.notKept()
 	}
 	out := &wire.IntentStatus{ID: id, State: s.State, Received: s.Received / 1000}
-	signed, err := rd.recorded(ctx, &s)
+	signed, err := rd.recorded().read(ctx, &s)
 	if err != nil && !errors.Is(err, storage.ErrNotFound) {
 		return nil, fmt.Errorf("the bytes of %s: %w", id, err)
 	}
@@ -100,23 +98,4 @@ func (rd *Reader) accepted(out *wire.IntentStatus, k *kept) error {
 		out.Settled.Unverified = s.Unverified
 	}
 	return nil
-}
-
-// recorded returns an intent that has left the pool, from its record or from a bundle that carried it.
-func (rd *Reader) recorded(ctx context.Context, s *records.IntentOutcome) (*intent.Signed, error) {
-	if s.Wire != nil {
-		return intent.Decode(s.Wire)
-	}
-	block, err := rd.Blocks.Get(ctx, ledger.CID(s.Bundle))
-	if err != nil {
-		return nil, err
-	}
-	parts, err := intent.SplitList(block)
-	if err != nil {
-		return nil, err
-	}
-	if int(s.Place) >= len(parts) {
-		return nil, fmt.Errorf("its bundle has no place %d", s.Place)
-	}
-	return intent.Decode(parts[s.Place])
 }

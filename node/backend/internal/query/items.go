@@ -81,16 +81,17 @@ func (rd *Reader) describeSale(ctx context.Context, item string, o *wire.ItemOwn
 	}
 
 	read := 0
+	intents := rd.recorded()
 	err := rd.Records.WalletIntents(o.Owner, o.Height, ^uint32(0), func(_ uint32, id intent.ID) bool {
 		read++
-		signed := rd.settledIntent(ctx, id)
+		signed := intents.find(ctx, id)
 
 		switch {
 		case signed == nil:
 		case signed.Kind == intent.Issue && signed.Item == item:
 			o.ID, o.From = &id, &signed.From
 		case signed.Kind == intent.Buy && signed.From == o.Owner:
-			if ask := rd.settledIntent(ctx, *signed.Ask); ask != nil && ask.Item == item {
+			if ask := intents.find(ctx, *signed.Ask); ask != nil && ask.Item == item {
 				price := wire.Decimal(signed.Amount)
 				o.ID, o.From, o.Mint, o.Price = &id, &ask.From, signed.Mint, &price
 			}
