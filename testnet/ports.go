@@ -45,41 +45,52 @@ var errNoPorts = errors.New("too few free ports between 20000 and 32000 on 127.0
 
 // FreePorts returns n even ports of the loopback on which no program listens now, neither for TCP nor for UDP. The port above each
 // is free for TCP and not among them, because a chain's WebSocket is on the port above its RPC.
+//
+// Until ctx ends, no other call returns these ports, in any process: the port above each is held for UDP. The ports
+// follow each other where they can, so that a stopped testnet is rarely in the way of a new one.
 func FreePorts(ctx context.Context, n int) ([]int, error) {
-	var held []net.Listener
-	defer func() {
-		for _, l := range held {
-			l.Close()
-		}
-	}()
-
 	var out []int
-	var lc net.ListenConfig
+
+	port := endPort
 	for draws := 0; len(out) < n; draws++ {
 		if draws == n*maxPortDraws {
 			return nil, errNoPorts
 		}
-		port := firstPort + 2*rand.IntN((endPort-firstPort)/2) //nolint:gosec // no secret: a port that is taken is drawn again
-		l, err := lc.Listen(ctx, "tcp", "127.0.0.1:"+strconv.Itoa(port))
-		if err != nil {
+
+		if port >= endPort {
+			port = firstPort + 2*rand.IntN((endPort-firstPort)/2) //nolint:gosec // no secret
+		}
+
+		if !claim(ctx, port) {
+			port = endPort
 			continue
 		}
 
-		held = append(held, l) // so that the next is another
-		u, err := lc.ListenPacket(ctx, "udp", "127.0.0.1:"+strconv.Itoa(port))
-		if err != nil {
-			continue
-		}
-		u.Close()
-
-		above, err := lc.Listen(ctx, "tcp", "127.0.0.1:"+strconv.Itoa(port+1))
-		if err != nil {
-			continue
-		}
-		above.Close()
 		out = append(out, port)
+		port += 2
 	}
+
 	return out, nil
+}
+
+// claim reports whether FreePorts may return a port, and if so holds the port above it for UDP until ctx ends.
+func claim(ctx context.Context, port int) bool {
+	var lc net.ListenConfig
+
+	held, err := lc.ListenPacket(ctx, "udp", loopback(port+1))
+	if err != nil {
+		return false
+	}
+
+	udp, err := lc.ListenPacket(ctx, "udp", loopback(port))
+	if err != nil || udp.Close() != nil || !isFree(ctx, port) || !isFree(ctx, port+1) {
+		held.Close()
+		return false
+	}
+
+	context.AfterFunc(ctx, func() { held.Close() })
+
+	return true
 }
 
 // A place is where a part of the testnet listens.

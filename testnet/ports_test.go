@@ -107,3 +107,21 @@ func TestTheWaitForAPortEnds(t *testing.T) {
 		})
 	}
 }
+
+// Two testnets that start at the same time have drawn their ports before either listens.
+func TestAPortIsNotDrawnTwice(t *testing.T) {
+	ports, err := FreePorts(t.Context(), 3)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, port := range ports {
+		if claim(t.Context(), port) {
+			t.Errorf("port %d: got it again, want it kept for the first caller", port)
+		}
+
+		if !isFree(t.Context(), port) || !isFree(t.Context(), port+1) {
+			t.Errorf("port %d or the one above is taken, want both free for the caller", port)
+		}
+	}
+}
