@@ -2,6 +2,7 @@ package sim
 
 import (
 	"time"
+	"unsafe"
 
 	"github.com/phantom-paradox/paradox/node/clock"
 )
@@ -22,6 +23,27 @@ func (n *node) clock() time.Time {
 	return now
 }
 
+// withUptime returns a wall time with a monotonic reading, as time.Now does, so that comparisons between two of them
+// ignore steps of the clock. Package time offers no way to set the two apart, so this writes the fields of a Time.
+func withUptime(t time.Time, uptime time.Duration) time.Time {
+	const (
+		hasMonotonic = 1 << 63
+		nanosBits    = 30
+	)
+
+	epoch := time.Date(1885, time.January, 1, 0, 0, 0, 0, time.UTC)
+	wall := hasMonotonic | uint64(t.Unix()-epoch.Unix())<<nanosBits | uint64(t.Nanosecond())
+
+	fields := (*struct { //nolint:gosec // a test holds the layout
+		wall uint64
+		ext  int64
+	})(unsafe.Pointer(&t))
+	fields.wall = wall
+	fields.ext = int64(uptime)
+
+	return t
+}
+
 // stepClock sets the wall clock wrong. The guard hides a leap from the engine, and lets every other step through.
 func (n *node) stepClock(a Act) {
 	by := 8 * time.Hour
@@ -36,7 +58,7 @@ func (n *node) stepClock(a Act) {
 // newGuard returns the product's guard of the node's clock. There are no time servers.
 func (n *node) newGuard() *clock.Guard {
 	return clock.NewGuard(clock.GuardConfig{
-		Read:     func() (time.Time, time.Duration) { return n.clock(), n.w.now },
+		Read:     func() (time.Time, time.Duration) { return withUptime(n.clock(), n.w.now), n.w.now },
 		Lag:      n.clusterLag,
 		Remember: func(lag time.Duration) { n.clusterLag = lag },
 	})

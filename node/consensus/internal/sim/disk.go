@@ -41,6 +41,14 @@ type failures struct {
 
 func (f *failures) hasFailed() bool { return f.failed }
 
+// spare lets reads succeed, without counting them, until resume is called. It is for checks within a step.
+func (f *failures) spare() (resume func()) {
+	left := f.failRead
+	f.failRead = 0
+
+	return func() { f.failRead = left }
+}
+
 // count counts an operation, and returns errDisk if it is the one to fail.
 func (f *failures) count(left *int) error {
 	if *left == 0 {

@@ -131,6 +131,8 @@ func (c *oracle) checkRevokesHold(p *process, m *agreement.Message) {
 		return
 	}
 
+	defer p.disk.spare()()
+
 	read := func(bundle ledger.CID) ([]ledger.BundleIntent, error) {
 		return ledger.ReadBundle(p.blocks.held(bundle), c.w.net)
 	}
