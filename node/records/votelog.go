@@ -264,7 +264,7 @@ func (l *VoteLog) Restore(inst ledger.Instance) (*agreement.Restored, error) {
 	var records [][]byte
 	var old []uint64
 	var bad error
-	var last ledger.Instance // of the record before
+	var last ledger.Instance // the instance of the previous record
 	begins := 0              // the index in old at which the records of last begin
 	err := l.bucket.Scan(storage.Range{Prefix: []byte(votesPrefix), From: voteKey(l.pruned)}, func(k, v []byte) bool {
 		vote, err := agreement.RecordedVote(v)

@@ -34,7 +34,9 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 		}
 
 		pending := rd.unsettledOf(key, s)
-		if out.Sessions, err = rd.sessions(v, s.Union, key, pending); err != nil {
+
+		out.Sessions, err = rd.sessions(v, s.Union, key, pending)
+		if err != nil {
 			return nil, err
 		}
 
