@@ -146,6 +146,8 @@ func TestAkashDryRun(t *testing.T) {
 
 // TestAkashHasBadMoments: an API that turns requests away, drops them or fails for a moment delays a deployment and does not end it.
 func TestAkashHasBadMoments(t *testing.T) {
+	t.Parallel()
+
 	s, server := tenant(t)
 	server.On("POST", "/v1/deployments", akashtest.Says(http.StatusTooManyRequests, "", "Retry-After", "1"))
 	server.On("GET", "/v1/bids", akashtest.Drop)
@@ -243,6 +245,8 @@ func TestAkashPaysNothingForAFileThatCannotStart(t *testing.T) {
 }
 
 func TestAkashWarnsOrAsksBeforeItUpdatesAMember(t *testing.T) {
+	t.Parallel()
+
 	s, server := tenant(t)
 	text, err := os.ReadFile(deployFile)
 	must(t, err)

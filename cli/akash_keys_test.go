@@ -30,6 +30,8 @@ func answerShells(t *testing.T, text string) http.HandlerFunc {
 }
 
 func TestAkashChecksTheFileThatItReceives(t *testing.T) {
+	t.Parallel()
+
 	l := newLeaver(t)
 	backup, errBackup := os.ReadFile(l.backup)
 	moved, errMoved := os.ReadFile(l.moved)

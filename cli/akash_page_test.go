@@ -46,6 +46,8 @@ paradox akash close --home third --yes
 // TestTheAkashPage runs docs/akash.md from its first line to its last, as its reader would who has no
 // account: against a test network and the server for practice, whose nodes are real processes.
 func TestTheAkashPage(t *testing.T) {
+	t.Parallel()
+
 	home := filepath.Join(t.TempDir(), "demo")
 	cmd := exec.Command(self(t), "testnet", "up", "--home", home, "--intents", "0")
 	cmd.Env = append(os.Environ(), asParadox+"=1")

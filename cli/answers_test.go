@@ -29,6 +29,8 @@ var without = map[string]string{
 // TestEveryAnswerCanBeJSON walks the commands: whatever a command answers goes through the one place that knows --json, or the
 // command is named above.
 func TestEveryAnswerCanBeJSON(t *testing.T) {
+	t.Parallel()
+
 	calls := callsOf(t)
 	var c cli
 	k, err := newParser(&c)
@@ -250,6 +252,8 @@ func TestTextsNameCommands(t *testing.T) {
 
 // TestWhatWaitsHasATimeout walks the commands: each that asks a node, an endpoint or another service has a bound that its user can set.
 func TestWhatWaitsHasATimeout(t *testing.T) {
+	t.Parallel()
+
 	local := map[string]bool{"network show": true, "network sign": true, "keys restore": true, "bench settlement": true} // they call methods of the same names
 	calls := callsOf(t)
 	var c cli

@@ -10,6 +10,8 @@ import (
 )
 
 func TestALoadSettlesOnARunningNetwork(t *testing.T) {
+	t.Parallel()
+
 	home := t.TempDir()
 	begin(t, paradox(t, "testnet", "up", "--home", home, "--members", "1", "--observers", "0", "--intents", "0")).until("nodes are ready")
 

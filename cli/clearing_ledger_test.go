@@ -14,6 +14,8 @@ import (
 )
 
 func TestClearingALedger(t *testing.T) {
+	t.Parallel()
+
 	n := newPayingNetwork(t)
 	run := func(name string, test func(*testing.T)) {
 		t.Run(name, func(t *testing.T) {

@@ -26,6 +26,8 @@ import (
 )
 
 func TestTheClearingGuide(t *testing.T) {
+	t.Parallel()
+
 	page{"clearing.md", "demo/you", nil, 5, []string{
 		"gross    390 TUSD", "net      70 TUSD", "In the worst case",
 		"0.12 TUSD  50.12 TUSD", "deposited 50.12 TUSD", "0.12 TUSD  20.12 TUSD", "deposited 20.12 TUSD",
@@ -89,6 +91,8 @@ func (n *payingNetwork) sign(c company, out string, flags ...string) *process {
 
 // CLEARING_PARTIES=50 runs this with 5,000 invoices.
 func TestARoundSettlesEachDebtOnce(t *testing.T) {
+	t.Parallel()
+
 	parties, err := strconv.Atoi(cmp.Or(os.Getenv("CLEARING_PARTIES"), "4"))
 	must(t, err)
 	t.Run("without a window", func(t *testing.T) { newPayingNetwork(t).testRound(t, parties) })
@@ -97,6 +101,8 @@ func TestARoundSettlesEachDebtOnce(t *testing.T) {
 
 // CLEARING_PARTIES=50 runs this with 5,000 invoices.
 func TestARoundThatAllSignSettlesAtOnce(t *testing.T) {
+	t.Parallel()
+
 	parties, err := strconv.Atoi(cmp.Or(os.Getenv("CLEARING_PARTIES"), "4"))
 	must(t, err)
 	t.Run("without a window", func(t *testing.T) { newPayingNetwork(t).testWholeRound(t, parties) })

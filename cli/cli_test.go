@@ -117,6 +117,8 @@ func TestHelpAndVersion(t *testing.T) {
 
 // TestACommandIsBuiltAlone: a parser that has only the named command helps with it and refuses as the parser of all commands does.
 func TestACommandIsBuiltAlone(t *testing.T) {
+	t.Parallel()
+
 	var out bytes.Buffer
 	options := []kong.Option{kong.Writers(&out, &out), kong.Exit(func(n int) { panic(exited(n)) })}
 	answer := func(k *kong.Kong, args ...string) (text string) {

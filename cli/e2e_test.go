@@ -34,13 +34,14 @@ func TestMain(m *testing.M) {
 		a.sealWork = quickWork
 		os.Exit(run(a))
 	}
+
+	os.Setenv(asParadox, "1") // for the nodes that tests start through package testnet
 	os.Exit(m.Run())
 }
 
 // up returns the settings of the tests' networks: processes, sockets and disks are real.
 func up(t *testing.T, home string, out io.Writer) testnet.Options {
 	t.Helper()
-	t.Setenv(asParadox, "1")
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -74,6 +75,8 @@ func holds(t *testing.T, s *testnet.Summary, intents int) {
 
 // A network settles, is stopped, and goes on where it was.
 func TestANetworkSettlesAndContinues(t *testing.T) {
+	t.Parallel()
+
 	home := t.TempDir()
 	var out bytes.Buffer
 	o := up(t, home, &out)
@@ -130,6 +133,8 @@ func (k *killer) notice(n supervise.Notice) {
 
 // Nodes are killed one after the other under load: the others go on, the killed come back and agree, nothing is lost.
 func TestKilledNodesComeBack(t *testing.T) {
+	t.Parallel()
+
 	k := &killer{pids: map[string]int{}, left: 8}
 	o := up(t, t.TempDir(), k)
 	o.Intents, o.Rate, o.Notice = 300, 20, k.notice
@@ -163,6 +168,8 @@ func (w *lineWaiter) Write(b []byte) (int, error) {
 
 // A stranger starts a node with the very command of deploy.sdl.yaml, catches up, and agrees on the state.
 func TestAStrangerJoinsByTheDeploymentFile(t *testing.T) {
+	t.Parallel()
+
 	home := t.TempDir()
 	w := &lineWaiter{text: "  height 3 ", seen: make(chan struct{})}
 	o := up(t, home, w)

@@ -16,6 +16,8 @@ import (
 // TestTheReadmesPayment types the README's commands, with the line that the testnet prints. At Solana's pace
 // the network counts a deposit only after the command that follows it has begun.
 func TestTheReadmesPayment(t *testing.T) {
+	t.Parallel()
+
 	readme, err := os.ReadFile("../README.md")
 	must(t, err)
 
@@ -78,6 +80,8 @@ func TestFundSaysThatANodeHasNoFaucet(t *testing.T) {
 
 // The node refuses once although the vault has the entry, as it does until the cluster has finalised it.
 func TestPayWaitsOnlyForAnEntryThatTheVaultHas(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	c.found()
 	c.tokens(10_000_000)
@@ -132,6 +136,8 @@ func TestPayWaitsOnlyForAnEntryThatTheVaultHas(t *testing.T) {
 }
 
 func TestWithdrawAnAmount(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	c.found()
 	c.tokens(10_000_000)

@@ -82,11 +82,12 @@ func (r *reader) reads(path string, least int) {
 	r.types(typed.String())
 }
 
-// freePrefix finds a prefix of port numbers whose ports on the pages are free. They lie below the ephemeral range.
+// freePrefix finds a prefix of port numbers whose ports on the pages are free. They lie below the ephemeral range,
+// and below that of testnet.FreePorts.
 func freePrefix(t *testing.T) string {
 	t.Helper()
 	for range 200 {
-		p := fmt.Sprint(200 + rand.IntN(120))
+		p := fmt.Sprint(110 + rand.IntN(90))
 		if prefixIsFree(t, p) {
 			return p
 		}
@@ -109,6 +110,8 @@ func prefixIsFree(t *testing.T, p string) bool {
 // TestFourFoundAndAStrangerJoins runs docs/founding.md as its readers would: four founders and a
 // stranger, each with a folder and processes of its own, on a chain that is a process of its own.
 func TestFourFoundAndAStrangerJoins(t *testing.T) {
+	t.Parallel()
+
 	r := newReader(t, "p="+freePrefix(t), "PARADOX_CLOCK_NTP=,")
 	r.reads("../docs/founding.md", 16)
 	if len(r.terminals) != 7 {

@@ -37,6 +37,8 @@ func TestShortNamesAreTheSameCommands(t *testing.T) {
 }
 
 func TestHelpIsACommand(t *testing.T) {
+	t.Parallel()
+
 	s := newShell(t)
 	for line, same := range map[string]string{
 		"help": "", "help help": "", "help --help": "", "help pay": "pay", "help testnet chain": "testnet chain",
@@ -73,6 +75,8 @@ func frontOf(t *testing.T, d *scriptedNode, prefix string) *httptest.Server {
 }
 
 func TestInitTakesAnyPageOfANode(t *testing.T) {
+	t.Parallel()
+
 	d := newScriptedNode(t)
 	for _, prefix := range []string{"", "/market/eu"} {
 		node := frontOf(t, d, prefix).URL + prefix

@@ -14,6 +14,8 @@ import (
 )
 
 func TestAConfirmationIsVerifiedBeforeItIsReported(t *testing.T) {
+	t.Parallel()
+
 	s := newShell(t)
 	s.now = time.Now().Unix() // the client's wait reads the machine's clock
 	alice := newFounder(t, s, "--window=5m")

@@ -11,6 +11,8 @@ import (
 )
 
 func TestARepeatedCommandContinuesAWaitThatEnded(t *testing.T) {
+	t.Parallel()
+
 	for _, c := range []struct {
 		why, status string
 		code        int

@@ -184,6 +184,8 @@ func TestOfflineAndLater(t *testing.T) {
 }
 
 func TestWhatANodeSaysOfAnIntent(t *testing.T) {
+	t.Parallel()
+
 	d := newScriptedNode(t)
 	pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y"}
 	d.submit = `{"results":[{"id":null,"code":"no_entry","detail":"no entry","field":"from"}]}`
@@ -306,6 +308,8 @@ func TestANodeThatLiesAboutAnAsk(t *testing.T) {
 }
 
 func TestOnlyTheBuyOfARestingAskIsSubmittedAgain(t *testing.T) {
+	t.Parallel()
+
 	d := newScriptedNode(t)
 	ask, id := d.signAsk()
 
@@ -330,6 +334,8 @@ func TestOnlyTheBuyOfARestingAskIsSubmittedAgain(t *testing.T) {
 
 // TestTheWaitEndsWhileANodeHangs: what the node said before is the reason, and not that it does not answer.
 func TestTheWaitEndsWhileANodeHangs(t *testing.T) {
+	t.Parallel()
+
 	d := newScriptedNode(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()

@@ -57,6 +57,8 @@ func (s *shell) expectNoHome() {
 }
 
 func TestInitFetchesTheFileFromANodeOrAWebAddress(t *testing.T) {
+	t.Parallel()
+
 	f := newShell(t).someNetwork(endpointOf(t, intent.Hash{3}))
 	peers := fmt.Sprintf(`{"bootstrap":["junk",%q]}`, somePeer)
 	server := serveTexts(t, map[string]string{

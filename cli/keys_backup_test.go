@@ -23,6 +23,8 @@ func TestKeysAreSealedWithTheFullWorkFactor(t *testing.T) {
 
 // A node that waits for keys goes on once they are restored, from a backup that was pasted and a passphrase that was typed after it.
 func TestANodeWaitsForItsKeys(t *testing.T) {
+	t.Parallel()
+
 	s := newShell(t)
 	file := s.networkFile()
 	s.secret = func(string) (string, error) { return "a passphrase", nil } // an interactive terminal

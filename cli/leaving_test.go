@@ -117,6 +117,8 @@ func (p *person) up(args ...string) *process {
 // TestEveryNodeIsGone: all operators stop their nodes for good. Request, delay, take: the money comes out with nothing but the
 // chain and the network file. When nodes come back they follow the generation that the withdrawal made, and settle again.
 func TestEveryNodeIsGone(t *testing.T) {
+	t.Parallel()
+
 	p := &person{t: t, home: t.TempDir()}
 	nodes := p.up("--members", "4", "--observers", "0", "--withdraw-delay", "6s")
 	p.wallets("alice", "bob")
@@ -183,6 +185,8 @@ func gated(t *testing.T) (p *person, g *gate, c *rpc.Client, file *network.File)
 // generation. Then a height is certified and half applied, and no node completes it: the withdrawing wallet reverses and drops
 // it, and the network decides its payment anew.
 func TestAWithdrawalRacesASettlement(t *testing.T) {
+	t.Parallel()
+
 	p, g, c, file := gated(t)
 	p.wallets("alice", "bob", "carol")
 

@@ -32,6 +32,8 @@ func newLeaver(t *testing.T) leaver {
 }
 
 func TestKeysWithoutAVoteLogDoNotInheritAWaiver(t *testing.T) {
+	t.Parallel()
+
 	l := newLeaver(t)
 	for _, command := range [][]string{{"keys", "restore"}, {"move", "in"}} {
 		home := filepath.Join(l.home, command[0])
@@ -64,6 +66,8 @@ func (w copyingWriter) Write(p []byte) (int, error) {
 }
 
 func TestOnlyTheKilledCommandGoesOnOnceTheKeysAreThere(t *testing.T) {
+	t.Parallel()
+
 	l := newLeaver(t)
 	newer := filepath.Join(l.home, "newer.move")
 	l.expect(exitOK, "", "move", "out", newer, "--home", l.old, "--seal", l.pass, "--yes")

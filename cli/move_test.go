@@ -8,6 +8,8 @@ import (
 )
 
 func TestANodeMovesInAFile(t *testing.T) {
+	t.Parallel()
+
 	s := newShell(t)
 	s.env = []string{"PARADOX_NETWORK=" + s.networkFile()}
 	first, second, third := filepath.Join(s.home, "first"), filepath.Join(s.home, "second"), filepath.Join(s.home, "third")

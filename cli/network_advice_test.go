@@ -18,6 +18,8 @@ import (
 )
 
 func TestFoundersAreToldHowManyMembersMayFail(t *testing.T) {
+	t.Parallel()
+
 	s := newShell(t)
 	draft := filepath.Join(s.home, "draft.json")
 	args := s.createArgs(draft)
@@ -43,6 +45,8 @@ func TestFoundersAreToldHowManyMembersMayFail(t *testing.T) {
 }
 
 func TestFoundersAreToldOfThePause(t *testing.T) {
+	t.Parallel()
+
 	for lag, warns := range map[uint64]bool{2: false, 32: true} {
 		s := newShell(t)
 		cfg := localnet.Config{SlotTime: 60 * time.Millisecond, Lag: localnet.Lag{Finalized: lag}}

@@ -123,6 +123,8 @@ func (g *garden) hasVault(home string) bool {
 
 // TestFourFoundersRunAfterTenCommands counts the chain, four founders, the faucet and four nodes.
 func TestFourFoundersRunAfterTenCommands(t *testing.T) {
+	t.Parallel()
+
 	g := newGarden(t)
 	alice := g.at("alice", "network found --from "+g.path("chain/template.json")+" --api-listen "+freeAddress(t))
 
@@ -182,6 +184,8 @@ paradox network members --home carol`)
 }
 
 func TestABrokenOffFoundingIsRepeated(t *testing.T) {
+	t.Parallel()
+
 	g := newGarden(t)
 	found := g.found("--founders 2")
 	alice := g.at("alice", found)
@@ -260,6 +264,8 @@ func (g *garden) emptyWallet(home string) {
 }
 
 func TestScriptsFoundOnlyWithTheKeysThatTheyName(t *testing.T) {
+	t.Parallel()
+
 	g := newGarden(t)
 	s := newShell(t)
 

@@ -10,6 +10,8 @@ import (
 )
 
 func TestCreateWithGapAndCutMarginStillAsksTheCluster(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	path := filepath.Join(c.home, "net.json")
 	args := c.createArgs(path)

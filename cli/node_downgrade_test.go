@@ -6,6 +6,8 @@ import (
 )
 
 func TestDowngradeRewritesTheHomeOfAStoppedNode(t *testing.T) {
+	t.Parallel()
+
 	p := &person{t: t, home: t.TempDir()}
 	home := filepath.Join(p.home, "nodes", "member1")
 	p.does(exitUsage, "no node has run", "downgrade", "--home", home)

@@ -31,6 +31,8 @@ func (n *payingNetwork) says(t *testing.T, code int, texts []string, args ...str
 }
 
 func TestPayingAndBeingPaid(t *testing.T) {
+	t.Parallel()
+
 	n := newPayingNetwork(t)
 	run := func(name string, test func(*testing.T)) {
 		t.Run(name, func(t *testing.T) { n.t = t; test(t) })

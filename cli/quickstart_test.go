@@ -44,11 +44,15 @@ type page struct {
 }
 
 func TestTheWalletsQuickStart(t *testing.T) {
+	t.Parallel()
+
 	page{"wallet.md", "demo/you", nil, 11, []string{"closing     48.4985 TUSD", "deposited 50 TUSD", "is settled", "memo: rent for May", "signer: ", "withdrew ", "settled in height 1"}, nil}.run(t)
 }
 
 // TestTheOperatorsQuickStart joins a test network by the address and hash that it prints.
 func TestTheOperatorsQuickStart(t *testing.T) {
+	t.Parallel()
+
 	r := newReader(t, "TMPDIR="+t.TempDir())
 	said := begin(t, r.shell(context.WithoutCancel(t.Context()), "exec paradox testnet up --intents 0")).until(" --hash ")
 	m := regexp.MustCompile(`(?s)home: (\S+);.*--network (\S+) --hash (\w+)`).FindStringSubmatch(said)
@@ -79,6 +83,8 @@ func TestTheOperatorsQuickStart(t *testing.T) {
 }
 
 func TestTheAuditorsQuickStart(t *testing.T) {
+	t.Parallel()
+
 	page{"auditor.md", "demo/you", nil, 7, []string{"closing  ", "re-executed from 1", "all as computed here", "batch.car: ", "INSOLVENT"}, nil}.run(t)
 }
 

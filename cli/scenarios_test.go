@@ -270,6 +270,8 @@ type trial struct {
 // TestOneCallIsOnePayment runs the table against the clients that SCENARIO_CLIENTS names. make js-quick
 // and make python name theirs, which they have built.
 func TestOneCallIsOnePayment(t *testing.T) {
+	t.Parallel()
+
 	var table struct{ Scenarios []scenario }
 	n := newPayingNetwork(t)
 	b, err := os.ReadFile("../clients/testdata/scenarios.json")

@@ -149,6 +149,8 @@ const (
 // TestSecretsStayWhereTheyAre: a node with sealed keys and debug logs runs, wallets are used and misused, and neither a key nor a
 // passphrase is in any output, log, answer, metric, command line or environment.
 func TestSecretsStayWhereTheyAre(t *testing.T) {
+	t.Parallel()
+
 	p := &person{t: t, home: t.TempDir(), said: newSpool()}
 	h := &hunt{t: t, what: map[string]string{nodePass: "the node's passphrase", walletPass: "the wallet's passphrase"}}
 	up := p.up("--members", "1", "--observers", "0")

@@ -42,6 +42,8 @@ func TestSnapshotFromAURL(t *testing.T) {
 }
 
 func TestAMembersSnapshotIsImportedFromAURL(t *testing.T) {
+	t.Parallel()
+
 	p := &person{t: t, home: t.TempDir()}
 	nodes := p.up("--members", "1", "--observers", "0")
 	p.wallets("alice", "bob")
@@ -59,6 +61,8 @@ func TestAMembersSnapshotIsImportedFromAURL(t *testing.T) {
 
 // TestSnapshotFromACID follows a CID from an archive's status to the verification of its content.
 func TestSnapshotFromACID(t *testing.T) {
+	t.Parallel()
+
 	const chunk = "\x58\x1cparadox/node-snapshot/1\n\x00\x00\x00\x00"
 	link := ledger.BlockCID([]byte(chunk))
 	root := "\xa3\x61v\x01\x64size\x18\x1c\x66chunks\x81\xd8\x2a\x58\x25\x00" + string(link)

@@ -92,6 +92,8 @@ func (p *person) announces(next string, members ...string) {
 // TestAWalletMovesWhileBothNetworksRun: a committee announces its successor, and a wallet with money of two mints, an item and a session moves. The command is killed in the middle and repeated. The
 // session's key then pays in the successor.
 func TestAWalletMovesWhileBothNetworksRun(t *testing.T) {
+	t.Parallel()
+
 	p := &person{t: t, home: t.TempDir()}
 	p.up("--members", "4", "--observers", "0", "--intents=-1", "--rate", "5", "--withdraw-delay", "1h") // only a settled height gives the money in time
 	p.wallets("alice", "bob")

@@ -83,6 +83,8 @@ func getBody(t *testing.T, url string) []byte {
 // TestAFriendJoinsAPublicTestnet uses the host's address alone. Nothing else listens at that address of the
 // loopback, so the friend's node works only if all that it learns is public.
 func TestAFriendJoinsAPublicTestnet(t *testing.T) {
+	t.Parallel()
+
 	_, port, _ := net.SplitHostPort(freeAddress(t))
 	first, _ := strconv.Atoi(port)
 	url := "http://127.0.60.1:" + port
@@ -149,6 +151,8 @@ func TestThePortsOfAPublicTestnetDoNotMove(t *testing.T) {
 }
 
 func TestATestnetAndItsFriendRunOnAkash(t *testing.T) {
+	t.Parallel()
+
 	address := freeAddress(t)
 	account := []string{"PARADOX_AKASH_API=http://" + address, "PARADOX_AKASH_KEY=practice-key"}
 	host := newReader(t, append(account, "PARADOX_HOME="+t.TempDir(), "TMPDIR="+t.TempDir())...)

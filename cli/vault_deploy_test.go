@@ -21,6 +21,8 @@ import (
 
 // TestVaultDeploy deploys the program on a cluster that lacks it, and finds it again.
 func TestVaultDeploy(t *testing.T) {
+	t.Parallel()
+
 	s := newShell(t)
 	machine, err := svm.Start(context.WithoutCancel(t.Context()), svm.Config{Dir: "../program/svm", SlotTime: 10 * time.Millisecond})
 	if err != nil {

@@ -41,6 +41,8 @@ func rewriting(t *testing.T, node string, change func(string) string) string {
 }
 
 func TestAStrangerSettlesWhatNoMemberPaysFor(t *testing.T) {
+	t.Parallel()
+
 	p := &person{t: t, home: filepath.Join(t.TempDir(), "net")}
 	p.does(0, "", "testnet", "up", "--home", p.home,
 		"--members=1", "--observers=0", "--intents=0", "--window=3s", "--once")

@@ -127,6 +127,8 @@ func voteLoss(t *testing.T, home string) records.Loss {
 }
 
 func TestAKilledCommandLeavesAHomeFromWhichItGoesOn(t *testing.T) {
+	t.Parallel()
+
 	s := newShell(t)
 	file, old, pass := s.withoutEndpoints(), filepath.Join(s.home, "old"), filepath.Join(s.home, "pass")
 	backup, moved := filepath.Join(s.home, "backup"), filepath.Join(s.home, "node.move")

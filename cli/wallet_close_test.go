@@ -12,6 +12,8 @@ import (
 
 // An entry that another wallet opened is closed by its owner, with what is in it, and its rent goes back to that wallet. No node runs.
 func TestAWalletClosesItsEntry(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	c.found()
 	c.lamports()

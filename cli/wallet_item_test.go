@@ -12,6 +12,8 @@ import (
 
 // An item goes into the vault and out of it by commands, with no committee anywhere, and what is no item stays where it is.
 func TestAnItemInAndOutOfTheVault(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	c.found()
 	c.lamports()

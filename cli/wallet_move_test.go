@@ -112,6 +112,8 @@ func (c *crossing) moved() {
 
 // No node runs, and the command is stopped before each kind of transaction arrives. What has moved by then is in one of the vaults, and the next run goes on.
 func TestAnInterruptedMoveGoesOn(t *testing.T) {
+	t.Parallel()
+
 	c := newCrossing(t)
 	g := newGate(t, c.net.URL())
 
@@ -158,6 +160,8 @@ func TestAnInterruptedMoveGoesOn(t *testing.T) {
 
 // A move shows what stays and the sessions that a node lists. It takes along those that the user names, with what is left of them.
 func TestAMoveTakesSessionsThatAreNamed(t *testing.T) {
+	t.Parallel()
+
 	c := newCrossing(t)
 	phone, stranger := intent.Key(seeded('h').PublicKey()), intent.Key(seeded('s').PublicKey())
 	session := client.Session{
@@ -192,6 +196,8 @@ func TestAMoveTakesSessionsThatAreNamed(t *testing.T) {
 
 // What cannot be the successor is refused before anything is signed.
 func TestAMoveToSomethingElse(t *testing.T) {
+	t.Parallel()
+
 	c := newCrossing(t)
 	serve := httptest.NewServer(http.FileServer(http.Dir(c.home)))
 	defer serve.Close()

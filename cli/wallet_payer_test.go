@@ -26,6 +26,8 @@ func (c *counter) payerFlag() string {
 }
 
 func TestAWalletWithoutSOLDoesEverythingWithAPayer(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	c.found()
 	c.tokens(5_000_000)
@@ -60,7 +62,7 @@ func (s *slowAnswer) Read(p []byte) (int, error) {
 }
 
 func TestAConfirmationThatOutlastsABlockhashDepositsOnce(t *testing.T) {
-	const hashSlots = 2000 // of a counter
+	const hashSlots = 2000 // how many slots a counter's blockhash lasts
 
 	c := newCounter(t)
 	c.found()

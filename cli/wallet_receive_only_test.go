@@ -3,6 +3,8 @@ package cli
 import "testing"
 
 func TestAnEntryIsReceiveOnlyUntilItsOwnerEndsThat(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	c.found()
 	c.lamports()

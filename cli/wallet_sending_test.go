@@ -26,6 +26,8 @@ func (c *counter) refound() {
 }
 
 func TestPlainSOLIsDepositedAndWithdrawn(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	sol := intent.Key(solana.WrappedSol)
 	c.file.Mints = []intent.Mint{{Mint: sol, Symbol: "SOL", Decimals: 9}}

@@ -119,6 +119,8 @@ func (c *counter) types(line string) {
 
 // TestAWalletAtTheCounter goes through the wallet commands, with everything that can be in the way in its turn.
 func TestAWalletAtTheCounter(t *testing.T) {
+	t.Parallel()
+
 	c := newCounter(t)
 	c.expect(5, "--key FILE makes one elsewhere", "wallet", "new", "--home", c.home)
 	c.wallet(2, "the network has no such vault", "balance")

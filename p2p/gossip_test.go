@@ -125,6 +125,8 @@ func TestADeliveredValueIsNotCached(t *testing.T) {
 }
 
 func TestBadMessagesAreNotDeliveredAndCostTheirSender(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	a, b, c := newHost(t, "a", nil), newHost(t, "b", nil), newHost(t, "c", nil)
 	connect(t, ctx, a, b)
@@ -162,6 +164,8 @@ func peerOf(h *Host, id peer.ID) PeerInfo {
 }
 
 func TestOversizeIsRefusedOnBothSides(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	a, b := newHost(t, "a", nil), newHost(t, "b", nil)
 	connect(t, ctx, a, b)
@@ -236,9 +240,7 @@ func TestAFloodIsBoundedAndOthersAreHeard(t *testing.T) {
 		check(t, tl.Publish(ctx, fmt.Append(nil, "L", i)))
 	}
 
-	for peerOf(victim, loud.ID()).Dropped == 0 {
-		check(t, ctx.Err())
-	}
+	waitFor(t, "a dropped message", func() bool { return peerOf(victim, loud.ID()).Dropped > 0 })
 	until(t, ctx, tq, tv, "quiet")
 	if n, dropped := int(looked.Load()), int(peerOf(victim, loud.ID()).Dropped); n+dropped > sent {
 		t.Errorf("looked at %d of %d, though %d were dropped", n, sent, dropped)
@@ -268,9 +270,7 @@ func TestValidationIsBounded(t *testing.T) {
 	for i := range 50 {
 		check(t, ta.Publish(ctx, fmt.Append(nil, i)))
 	}
-	for now.Load() < 2 {
-		check(t, ctx.Err())
-	}
+	waitFor(t, "two validations at once", func() bool { return now.Load() >= 2 })
 	close(gate)
 	for range 10 {
 		_, err := tb.Next(ctx)
@@ -283,6 +283,8 @@ func TestValidationIsBounded(t *testing.T) {
 
 // A network that falls apart and comes together again goes on gossiping.
 func TestPartitionAndHeal(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	var hosts []*Host
 	var topics []*Topic
@@ -452,6 +454,8 @@ func TestNoPeerSendsAHostToOthers(t *testing.T) {
 }
 
 func TestAMemberScoresAboveAStranger(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	h, member, stranger := newHost(t, "a", nil), newHost(t, "member", nil), newHost(t, "stranger", nil)
 	connect(t, ctx, h, stranger)

@@ -5,7 +5,6 @@ import (
 	"crypto/ed25519"
 	"fmt"
 	"net"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -155,14 +154,14 @@ func TestAnnouncedAddressesReplaceTheOwn(t *testing.T) {
 }
 
 func TestBootstrapGoesOnUntilThePeerIsThere(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	a := newHost(t, "a", nil)
 	addr := a.Addrs()[0]
 	check(t, a.Close())
 	b := newHost(t, "b", func(c *Config) { c.Bootstrap = []string{addr} })
-	for r := b.DialResults(); r[0].Error == ""; r = b.DialResults() {
-		check(t, ctx.Err())
-	}
+	waitFor(t, "a failed dial", func() bool { return b.DialResults()[0].Error != "" })
 	if r := b.DialResults()[0]; r.Address != addr || r.Connected || r.Attempts == 0 || !strings.Contains(r.Error, "refused") {
 		t.Errorf("a bootstrap peer that is not there: got %+v, want %s refused after an attempt or more", r, addr)
 	}
@@ -235,10 +234,7 @@ func TestABannedPeerStaysOut(t *testing.T) {
 	// With some transports the dialler learns of the refusal only when the connection closes at once, and then perhaps before the
 	// connection was recorded: no event would tell.
 	_ = b.Connect(ctx, a.Info())
-	for b.LibP2P().Network().Connectedness(a.ID()) == network.Connected {
-		check(t, ctx.Err())
-		runtime.Gosched()
-	}
+	waitFor(t, "the refusal", func() bool { return b.LibP2P().Network().Connectedness(a.ID()) != network.Connected })
 	if got := a.Peers(); len(got) != 0 {
 		t.Errorf("the banned peer dialled: got peers %+v, want none", got)
 	}

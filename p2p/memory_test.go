@@ -19,6 +19,8 @@ func (m *memoryFile) Save(b []byte) error   { m.mu.Lock(); defer m.mu.Unlock(); 
 
 // TestAllBootstrapPeersAreGone: a node that was in the network comes back by the peers that it had.
 func TestAllBootstrapPeersAreGone(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	seed, other := newHost(t, "seed", nil), newHost(t, "other", nil)
 	memory := &memoryFile{}

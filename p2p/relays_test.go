@@ -30,6 +30,8 @@ func onTheInternet(reachable bool) func(*Config) {
 // TestARelayFoundThroughTheNetwork: a host that cannot be dialled gets a place at a node that is no bootstrap peer. A connection through it does
 // not count as a peer.
 func TestARelayFoundThroughTheNetwork(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	relay := newHost(t, "relay", onTheInternet(true))
 	hidden := newHost(t, "hidden", func(c *Config) { onTheInternet(false)(c); c.Listen = nil })

@@ -32,6 +32,8 @@ func TestDirectPeersFollowTheRing(t *testing.T) {
 }
 
 func TestANeighbourWithABadScoreIsNotDirect(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	h, bad := newHost(t, "a", nil), newHost(t, "b", nil)
 	h.SetRing(h.ID(), bad.ID())
@@ -54,6 +56,8 @@ func TestANeighbourWithABadScoreIsNotDirect(t *testing.T) {
 
 // An older release, or a node that has not seen a change of members yet, does not treat its neighbour as direct.
 func TestAOneSidedDirectPeerForwardsBothWays(t *testing.T) {
+	t.Parallel()
+
 	ctx := testContext(t)
 	var hosts []*Host
 	var topics []*Topic

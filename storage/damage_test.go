@@ -55,6 +55,8 @@ func expectDamage(t *testing.T, what, dir string, must bool) {
 }
 
 func TestAFileCutShortIsNamedAndNeverPanics(t *testing.T) {
+	t.Parallel()
+
 	files, err := os.ReadDir(filepath.Join(filledStore(t), dbName))
 	check(t, err)
 	for _, f := range files {

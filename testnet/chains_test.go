@@ -42,6 +42,8 @@ const (
 // The same traffic ends the same on the model of Solana and on the Solana VM with the program's own bytes: the same intents
 // settle, every wallet has the same money and the same items, and nothing was made or lost. The tour shows the same, too.
 func TestTheSameOnBothChains(t *testing.T) {
+	t.Parallel()
+
 	executable := asNodes(t)
 	ctx, cancel := context.WithTimeout(t.Context(), bothChains)
 	defer cancel()
@@ -86,10 +88,9 @@ func equalLedgers(t *testing.T, model, real *ledgerSeen, chain string) {
 // The test binary is its own node: what it does then stands in this variable.
 const role = "TESTNET_TEST_ROLE"
 
-// asNodes makes the processes that a launcher starts out of this binary nodes.
+// asNodes returns this binary, which is a node when a launcher starts it.
 func asNodes(t *testing.T) (executable string) {
 	t.Helper()
-	t.Setenv(role, "node")
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)

@@ -18,6 +18,7 @@ import (
 // libp2p's meters share one goroutine that runs as long as the process.
 func TestMain(m *testing.M) {
 	if os.Getenv(role) == "" {
+		os.Setenv(role, "node")
 		goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/libp2p/go-flow-metrics.(*sweeper).run"))
 		return
 	}

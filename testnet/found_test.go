@@ -21,6 +21,8 @@ import (
 )
 
 func TestFounding(t *testing.T) {
+	t.Parallel()
+
 	home := t.TempDir()
 	var out bytes.Buffer
 	initialised := map[string]intent.Key{}

@@ -16,6 +16,8 @@ import (
 
 // On the Solana VM, with the program's own bytes, a deposited item is sold between running nodes, and its buyer withdraws it.
 func TestADepositedItemIsSoldOnTheSolanaVM(t *testing.T) {
+	t.Parallel()
+
 	ctx, cancel := context.WithTimeout(t.Context(), bothChains)
 	defer cancel()
 	var out bytes.Buffer

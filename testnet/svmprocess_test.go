@@ -19,6 +19,8 @@ import (
 
 // A killed VM is restarted at the same address with the same chain, and a line reports it.
 func TestTheVMComesBack(t *testing.T) {
+	t.Parallel()
+
 	dir := t.TempDir()
 	files, _, err := installPrograms(dir)
 	if err != nil {

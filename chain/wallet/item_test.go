@@ -16,6 +16,8 @@ import (
 
 // TestAnItemsLife goes from a new token of supply one into the vault and out of it. The owner has no SOL: another pays, and the owner gets the rent.
 func TestAnItemsLife(t *testing.T) {
+	t.Parallel()
+
 	_, client := start(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

@@ -16,6 +16,8 @@ import (
 // An owner undoes a height that the committee has left half applied, though a stranger has named the vault in many transactions since, and
 // the endpoint drops every fifth request for one.
 func TestNeitherStrangersNorAPoorEndpointHoldAnOwner(t *testing.T) {
+	t.Parallel()
+
 	const named, dropped = 60, 0.2
 	s, client := start(t)
 	a := begin(t, client, 3)

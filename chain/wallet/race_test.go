@@ -31,6 +31,8 @@ func (b beforeSending) SendRawTransactionWithOpts(
 
 // A withdrawal that heights keep holding up gets out through a rest that the wallet never sees.
 func TestAWithdrawalRacesATurnedQuorum(t *testing.T) {
+	t.Parallel()
+
 	_, client := start(t)
 	ctx, f, program := t.Context(), founding(), localnet.DefaultVaultProgram()
 	a := vault.NewAddresses(intent.Key(program), f.Hash(program))

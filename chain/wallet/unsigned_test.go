@@ -80,6 +80,8 @@ func (w *world) relay(t *testing.T, u *wallet.Unsigned, err error) error {
 
 // A wallet whose key is elsewhere deposits and withdraws with transactions that it only signs.
 func TestTransactionsThatAreSignedElsewhere(t *testing.T) {
+	t.Parallel()
+
 	w := newWorld(t)
 	ctx, me := t.Context(), intent.Key(w.owner.PublicKey())
 	if n, found, err := w.client.FindNewest(ctx, me, w.mint); err != nil || found {

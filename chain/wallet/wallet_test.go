@@ -58,6 +58,8 @@ func must(t *testing.T, err error) {
 
 // TestAWalletsLife goes from nothing to money in the vault and back, for many wallets at once.
 func TestAWalletsLife(t *testing.T) {
+	t.Parallel()
+
 	_, client := start(t)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()

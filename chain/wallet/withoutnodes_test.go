@@ -195,6 +195,8 @@ func (a *alone) tokens(i uint64) uint64 {
 // TestAnyoneDropsAHalfAppliedHeight lets a committee apply its debits and disappear. A wallet that wants its money waits for the drop
 // time, reverts the chunks, drops the height and withdraws. Nothing is lost.
 func TestAnyoneDropsAHalfAppliedHeight(t *testing.T) {
+	t.Parallel()
+
 	both(t, anyoneDropsAHalfAppliedHeight)
 }
 

@@ -6,7 +6,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/testnet"
 )
 
 const (
@@ -30,6 +30,8 @@ const (
 // TestStrangersJoin: with nothing but the network file and one address, a node in a directory of its own joins as an observer,
 // catches up, and agrees; so does one that comes late, and one that is killed on its way.
 func TestStrangersJoin(t *testing.T) {
+	t.Parallel()
+
 	r := dice(t)
 	w := launch(t, "--rate=40", fmt.Sprintf("--seed=%d", r.Uint32()))
 	w.reach(t, earlyHeights)
@@ -211,10 +213,9 @@ func paradox(t *testing.T, args ...string) (out []byte, code int) {
 // freeAddress returns a loopback address whose port is free now.
 func freeAddress(t *testing.T) string {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
+	ports, err := testnet.FreePorts(t.Context(), 1)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer l.Close()
-	return l.Addr().String()
+	return fmt.Sprint("127.0.0.1:", ports[0])
 }

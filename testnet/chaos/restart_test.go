@@ -21,6 +21,8 @@ const (
 // TestEverythingIsKilled: launcher, model of Solana and all nodes are killed under load, and started again on what is on
 // disk. Nothing that a node had acknowledged is lost.
 func TestEverythingIsKilled(t *testing.T) {
+	t.Parallel()
+
 	r := dice(t)
 	traffic := []string{"--rate=15", fmt.Sprintf("--seed=%d", r.Uint32())}
 	w := launch(t, traffic...)

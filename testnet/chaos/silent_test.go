@@ -16,6 +16,8 @@ import (
 // TestASilentLeaderIsReplaced: the leader is stopped, not killed: its sockets stay open, and no peer is told. The others elect
 // another in a later view, and when it wakes up, it catches up, agrees, and leads again.
 func TestASilentLeaderIsReplaced(t *testing.T) {
+	t.Parallel()
+
 	r := dice(t)
 	w := launch(t, "--rate=20", fmt.Sprintf("--seed=%d", r.Uint32()))
 	p := newPayers(t, w, r)

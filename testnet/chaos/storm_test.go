@@ -46,6 +46,8 @@ const (
 // TestKilledAtRandomMoments: under load, nodes are killed at random moments, mostly as many as the fault bound allows, now and
 // then more. The network goes on, those that were killed come back and agree, and every intent ends as it must, once.
 func TestKilledAtRandomMoments(t *testing.T) {
+	t.Parallel()
+
 	r := dice(t)
 	n := kills
 	if s := os.Getenv("CHAOS_KILLS"); s != "" {

@@ -68,6 +68,8 @@ func (c *confirmations) ask(ctx context.Context, t *testing.T, node int, id inte
 // Nodes are killed while confirmed intents wait for their height: one, several, or all of them. Every
 // confirmed intent settles in the height of its confirmation.
 func TestKilledInTheMiddleOfAWindow(t *testing.T) {
+	t.Parallel()
+
 	r := dice(t)
 	w := launch(t, "--members=4", "--observers=1", "--intents=0", "--window=3s")
 	p := newPayers(t, w, r)
