@@ -15,11 +15,17 @@ type Cue struct {
 	View uint32
 	// Slice, if it is not 0, asks for a vote on that slice or a later one.
 	Slice uint32
+	// Header asks for a vote on a header.
+	Header bool
 	// Within is how long the act waits at most. It is 0 for an act without a cue.
 	Within time.Duration
 }
 
 func (c Cue) matches(from *node, m *agreement.Message) bool {
+	if c.Header && m.Instance.Slice != 0 {
+		return false
+	}
+
 	return c.Node == from.index && c.Vote == m.Kind && c.View <= m.View && c.Slice <= m.Instance.Slice
 }
 

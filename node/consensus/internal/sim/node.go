@@ -115,6 +115,7 @@ func (n *node) start() {
 func (n *node) stop() {
 	if p := n.process; p != nil {
 		p.dead = true
+		p.fuse = 0 // a write of the ending engine would revive the process
 		p.engine.Stop()
 		n.view.stop()
 

@@ -56,6 +56,8 @@ type observed struct {
 	// unexecuted is the instance of a decision that it could have executed since unexecutedSince.
 	unexecuted      ledger.Instance
 	unexecutedSince time.Duration
+	// lateAnswer lasts while a peer answers over a link that was not sound when the node asked.
+	lateAnswer period
 
 	silent, halted bool
 }

@@ -217,6 +217,9 @@ func (p *process) spawn(run func() (done func())) {
 		if p.asked {
 			takes += p.w.links.delay() + p.w.links.delay()
 		}
+		if p.asked && !p.w.links.isSound() {
+			p.seen.lateAnswer.extend(p.w.now + takes)
+		}
 		p.later(takes, func() {
 			p.seen.revokes = revokes
 			done()

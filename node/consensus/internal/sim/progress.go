@@ -17,8 +17,10 @@ func (c *oracle) checkProgress() {
 		open = c.unrecovered()
 	}
 
-	switch {
-	case open != "" && w.now-max(w.end, c.probedAt) > w.scenario.Bound():
+	switch late := open != "" && w.now-max(w.end, c.probedAt) > w.scenario.Bound(); {
+	case late && c.isCertificateLost():
+		w.done = true
+	case late:
 		w.fail("%v after the end of the faults, %s", w.scenario.Bound(), open)
 	case open != "":
 	case c.untried() != "":
@@ -27,6 +29,29 @@ func (c *oracle) checkProgress() {
 		w.done = true
 		c.checkAllAnswers()
 	}
+}
+
+// isCertificateLost reports whether no honest node has the certificate of the vault's height, and the members that have
+// kept their votes are not a quorum that could make another. No protocol ends that.
+func (c *oracle) isCertificateLost() bool {
+	w := c.w
+	height := w.cluster.vault.Height
+
+	var kept, all int
+
+	for _, n := range w.nodes {
+		all += int(n.role.Weight)
+
+		switch p := n.process; {
+		case !n.honest():
+		case p == nil, p.status().Height >= height, sure(p.Records.Certificate(height)) != nil:
+			return false
+		case !p.VoteLog.Incomplete():
+			kept += int(n.role.Weight)
+		}
+	}
+
+	return 3*kept <= 2*all
 }
 
 // unfinished describes something that must still happen, and returns "" if there is nothing.
@@ -72,6 +97,10 @@ func (c *oracle) mustSettle(o *order, entries []vault.Entry) bool {
 	}
 	if o.Kind == intent.Revoke {
 		return c.isLasting(*o.To)
+	}
+
+	if o.Kind == intent.Session && !c.opensFirst(o) {
+		return false // after a void, the session that was to replace it has come first
 	}
 
 	spent, spentByKey := uint64(0), uint64(0)

@@ -95,6 +95,10 @@ func (c *oracle) couldExecute(p *process) (ledger.Instance, bool) {
 		return ledger.Instance{}, false
 	}
 
+	if p.seen.lateAnswer.covers(c.w.now) {
+		return ledger.Instance{}, false
+	}
+
 	inst, _ := p.engine.Standing()
 	body := c.bodies[c.digests[inst]]
 

@@ -28,9 +28,9 @@ func (p *process) broadcast(m *agreement.Message) {
 		return
 	}
 
+	p.w.oracle.checkRevokesHold(p, m)
 	p.w.oracle.noteBody(m)
 	p.w.oracle.voted(p, m)
-	p.w.oracle.checkRevokesHold(p, m)
 	p.w.giveCues(p.node, m)
 	p.w.links.broadcast(p, m, everyone)
 }

@@ -120,9 +120,9 @@ func (p *process) proposableRevokes() (list []*order) {
 	return list
 }
 
-// checkRevokesHold checks that a leader's own slice takes nothing from a key whose revoke the leader had pooled.
+// checkRevokesHold checks that a leader's new slice takes nothing from a key whose revoke the leader had pooled.
 func (c *oracle) checkRevokesHold(p *process, m *agreement.Message) {
-	if m.Kind != agreement.Propose || m.Instance.Slice == 0 || len(p.seen.revokes) == 0 {
+	if m.Kind != agreement.Propose || m.Instance.Slice == 0 || len(p.seen.revokes) == 0 || c.bodies[m.Digest] != nil {
 		return
 	}
 
