@@ -194,10 +194,13 @@ func (c *catchUp) certified(
 		found = c.sift(base, shown.Height, list)
 		return true, len(found) == len(list) && len(list) > 1
 	})
-	if err == nil && q == nil {
-		err = errNoCertificate
+	switch {
+	case q != nil:
+		return q, found, err
+	case err != nil:
+		return nil, nil, fmt.Errorf("%w: %w", errNoCertificate, err)
 	}
-	return q, found, err
+	return nil, nil, errNoCertificate
 }
 
 // certify checks a certificate against what the vault shows.

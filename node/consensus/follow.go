@@ -7,6 +7,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/snapshot"
 )
@@ -94,10 +95,10 @@ func (e *Engine) enter(op *ledger.Opening) error {
 		return err
 	}
 
+	e.voids.deleteSlices()
 	e.upkeep.marked = 0 // undone intents are free again
 	s := e.settled
 	e.perform(e.machine.Enter(e.Clock(), height.Start{State: s.State, Batch: s.batch, Decided: s.decided, Opening: op}))
-	e.voids.deleteSlices()
 	return nil
 }
 
@@ -128,8 +129,8 @@ func (e *Engine) merge(shown *ledger.Event, d *height.Decision, stored bool) {
 	}
 
 	e.Pool.Unpark(p.Result.ChangedWallets())
-	e.perform(e.machine.Close(p.Header))
 	e.voids.deleteSlices()
+	e.perform(e.machine.Close(p.Header))
 	e.PinRemotely(shown.Height, p.Header.Batch)
 	e.follower.merged()
 	e.catchUp.forget(shown.Height)
@@ -183,6 +184,9 @@ func (e *Engine) caughtUp(shown *ledger.Event, p progress) {
 	case p.differs:
 		e.halt(fmt.Sprintf("height %d is settled but this node computes otherwise: %v", next, p.err))
 		return
+	case errors.Is(p.err, errNoCertificate):
+		e.reopen()
+		return
 	case p.err != nil:
 		return
 	case p.state != nil:
@@ -197,6 +201,28 @@ func (e *Engine) caughtUp(shown *ledger.Event, p progress) {
 	e.follow()
 }
 
+// reopen takes a member into the round of the vault's newest height, whose certificate no peer gives. The member that
+// has settled it may be the only one that had all commits. The others are locked on its header and decide it again, but
+// only if those that were down take part.
+func (e *Engine) reopen() {
+	members := e.Status.Status().Members(e.File)
+	if network.IndexOf(members, e.Self) < 0 || !e.ConnectedToQuorum(members) {
+		return
+	}
+
+	list, shown, ok := e.follower.read(e.ctx)
+	if !ok || shown == nil {
+		return
+	}
+
+	// A later height shows that a quorum has the certificate. Votes of a home that is a copy would only do harm then.
+	if later, err := settledBehind(e.Vault, shown.Number); err != nil || later != nil {
+		return
+	}
+
+	e.open(list[:shown.Number-list[0].Number], false)
+}
+
 // jump makes a state that a peer has settled this node's own, and does for the skipped heights what merging
 // them would have done. own has certificates of those heights with a commit of this key.
 func (e *Engine) jump(state *snapshot.Staged, own []*ledger.Certificate) error {
@@ -208,7 +234,7 @@ func (e *Engine) jump(state *snapshot.Staged, own []*ledger.Certificate) error {
 		}
 	}
 	if c := e.catchUp.recorded(from + 1); c != nil {
-		e.pins.unpinBatch(e.ctx, c)
+		e.pins.giveUp(e.ctx, c)
 	}
 
 	cert, err := e.settled.replace(e.File, state)

@@ -127,7 +127,7 @@ func (j *journal) undo(ctx context.Context, now ledger.Instance) error {
 	if err := j.Records.DeleteRound(now.Height); err != nil {
 		return fmt.Errorf("undoing height %d: %w", now.Height, err)
 	}
-	j.pins.unpinBatch(ctx, &rec.Certificate)
+	j.pins.giveUp(ctx, &rec.Certificate)
 	j.endSettlements(now.Height)
 
 	j.Metrics.Undone.Inc()

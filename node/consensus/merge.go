@@ -53,7 +53,7 @@ func (j *journal) recordOf(ctx context.Context, d *height.Decision) (*records.Ro
 		return rec, nil
 	}
 	if rec != nil {
-		j.pins.unpinBatch(ctx, &rec.Certificate)
+		j.pins.giveUp(ctx, &rec.Certificate)
 	}
 	return newRecord(d), err
 }

@@ -2,7 +2,6 @@ package consensus
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -83,8 +82,9 @@ func (p *pins) release() {
 	clear(p.held)
 }
 
-// unpinBatch lets go of the batch of a header that will not settle.
-func (p *pins) unpinBatch(ctx context.Context, c *ledger.Certificate) {
+// giveUp adds the batch of a header that will not settle to the blocks that release lets go of. Until then its
+// bundles are needed to find the void confirmations. The header is of the height after the settled one.
+func (p *pins) giveUp(ctx context.Context, c *ledger.Certificate) {
 	h, err := ledger.ParseHeader(c.Body)
 	if err != nil {
 		return
@@ -103,8 +103,13 @@ func (p *pins) unpinBatch(ctx context.Context, c *ledger.Certificate) {
 			}
 		}
 	}
-	if err = errors.Join(err, p.Blocks.Unpin(batch.PinOwner(h.Height), list...)); err != nil {
+	if err != nil {
 		p.Logger.Warn("an undone batch stays pinned", "height", h.Height, "err", err)
+	}
+
+	p.at = h.Height // the node may not have entered it since its start
+	for _, c := range list {
+		p.held[c] = true
 	}
 }
 

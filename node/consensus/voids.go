@@ -222,7 +222,8 @@ func (v *voids) announce() {
 	v.unannounced = nil
 }
 
-// deleteSlices deletes the slices of settled heights that are not void.
+// deleteSlices deletes the slices of settled heights that are not void. It comes before the end of the height, which
+// unpins their bundles: after a crash in between, they would be suspects that cannot be read.
 func (v *voids) deleteSlices() {
 	through := v.settled.Height()
 	for _, x := range v.unread {

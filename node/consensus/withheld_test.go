@@ -1,0 +1,39 @@
+package consensus_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/agreement"
+	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
+)
+
+// While one member is down, another gets the commits that no one else does, settles the height, and loses its disk. A
+// Byzantine member could withhold the certificate in the same way. The third and fourth may restart too.
+func TestAHeightWhoseCertificateIsLostIsDecidedAgain(t *testing.T) {
+	t.Parallel()
+
+	cue := sim.Cue{Node: 0, Vote: agreement.Commit, Header: true, Within: 5 * time.Second}
+
+	for seed := range uint64(24) {
+		s := sim.Scenario{
+			Seed: seed, Nodes: slices.Repeat([]sim.Role{{Weight: 1}}, 4), MaxIntents: 100, Latency: 40 * time.Millisecond,
+			Window: time.Duration(seed%2) * time.Second,
+			Acts: []sim.Act{
+				{Kind: sim.Crash, For: 12 * time.Second, Who: 3},
+				{Kind: sim.Pay, At: time.Second},
+				{Kind: sim.Outage, At: time.Second, For: 10 * time.Second, Cue: cue},
+				{Kind: sim.LoseDisk, At: 8 * time.Second, For: time.Second, Who: 0},
+			},
+		}
+
+		for who := range int(seed % 3) {
+			s.Acts = append(s.Acts, sim.Act{Kind: sim.Crash, At: 9 * time.Second, For: time.Second, Who: 1 + who})
+		}
+
+		if r := simulate(t.Context(), s, nil); r.Err != nil {
+			t.Errorf("seed %d: got %v, want all payments settled", seed, r.Err)
+		}
+	}
+}
