@@ -24,6 +24,8 @@ type catchUp struct {
 	worker   scope
 	after    time.Time
 	failures grace.Failures
+	// misses counts the attempts in a row at the next height in which a quorum had no certificate.
+	misses int
 	// certificates has headers above the settled height only, each of which the vault shows.
 	certificates map[uint64]*ledger.Certificate
 	prefetcher   batch.Prefetcher
@@ -296,6 +298,7 @@ func (c *catchUp) close() {
 
 // forget drops what it has of a height that is merged.
 func (c *catchUp) forget(merged uint64) {
+	c.misses = 0
 	delete(c.certificates, merged)
 	c.prefetcher.Done(merged)
 }
@@ -303,6 +306,7 @@ func (c *catchUp) forget(merged uint64) {
 // reset drops what it has of all heights.
 func (c *catchUp) reset() {
 	c.prefetcher.Stop()
+	c.misses = 0
 	clear(c.certificates)
 }
 

@@ -7,7 +7,6 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
-	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/snapshot"
 )
@@ -185,7 +184,9 @@ func (e *Engine) caughtUp(shown *ledger.Event, p progress) {
 		e.halt(fmt.Sprintf("height %d is settled but this node computes otherwise: %v", next, p.err))
 		return
 	case errors.Is(p.err, errNoCertificate):
-		e.reopen()
+		if list, reopens := e.catchUp.noteMiss(e.ctx, e.follower); reopens {
+			e.open(list, false)
+		}
 		return
 	case p.err != nil:
 		return
@@ -199,28 +200,6 @@ func (e *Engine) caughtUp(shown *ledger.Event, p progress) {
 		e.merge(shown, p.decision, false)
 	}
 	e.follow()
-}
-
-// reopen takes a member into the round of the vault's newest height, whose certificate no peer gives. The member that
-// has settled it may be the only one that had all commits. The others are locked on its header and decide it again, but
-// only if those that were down take part.
-func (e *Engine) reopen() {
-	members := e.Status.Status().Members(e.File)
-	if network.IndexOf(members, e.Self) < 0 || !e.ConnectedToQuorum(members) {
-		return
-	}
-
-	list, shown, ok := e.follower.read(e.ctx)
-	if !ok || shown == nil {
-		return
-	}
-
-	// A later height shows that a quorum has the certificate. Votes of a home that is a copy would only do harm then.
-	if later, err := settledBehind(e.Vault, shown.Number); err != nil || later != nil {
-		return
-	}
-
-	e.open(list[:shown.Number-list[0].Number], false)
 }
 
 // jump makes a state that a peer has settled this node's own, and does for the skipped heights what merging

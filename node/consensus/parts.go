@@ -75,13 +75,15 @@ type catchUpConfig struct {
 	Vault        Vault
 	Certificates CertificateSource
 	NewerState   func(ctx context.Context, height uint64, check func(*ledger.State) error) (*snapshot.Staged, error)
+
+	ConnectedToQuorum func([]network.Member) bool
 }
 
 func (c *Config) forCatchUp() catchUpConfig {
 	return catchUpConfig{
 		timedLog: c.timedLog(), File: c.File, Network: c.Network, Self: c.Self, HasKey: c.Key != nil,
 		Store: c.Store, Records: c.Records, Executor: c.Executor, Status: c.Status,
-		Vault: c.Vault, Certificates: c.Certificates, NewerState: c.NewerState,
+		Vault: c.Vault, Certificates: c.Certificates, NewerState: c.NewerState, ConnectedToQuorum: c.ConnectedToQuorum,
 	}
 }
 

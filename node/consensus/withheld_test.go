@@ -37,3 +37,35 @@ func TestAHeightWhoseCertificateIsLostIsDecidedAgain(t *testing.T) {
 		}
 	}
 }
+
+// As TestAHeightWhoseCertificateIsLostIsDecidedAgain, but a fifth member is not in the network file. The member that
+// is down is a founder, or the one that was admitted. It starts twice, so that its watcher shows the height settled
+// from the beginning.
+func TestALostCertificateIsMadeAgainAfterAChangeOfMembers(t *testing.T) {
+	t.Parallel()
+
+	const at = 20 * time.Second // the change has settled by then
+
+	cue := sim.Cue{Node: 0, Vote: agreement.Commit, Header: true, Within: 5 * time.Second}
+
+	for _, down := range []int{3, 4} {
+		for _, seed := range []uint64{2, 13, 16, 17, 18, 22, 27, 29} {
+			s := sim.Scenario{
+				Seed: seed, Nodes: []sim.Role{{Weight: 1}, {Weight: 1}, {Weight: 1}, {Weight: 1}, {}}, MaxIntents: 100,
+				Latency: 40 * time.Millisecond, Window: time.Duration(seed%2) * time.Second,
+				Acts: []sim.Act{
+					{Kind: sim.Admit, Who: 4},
+					{Kind: sim.Crash, At: at, For: 7 * time.Second, Who: down},
+					{Kind: sim.Crash, At: at + 9*time.Second, For: 3 * time.Second, Who: down},
+					{Kind: sim.Pay, At: at + time.Second},
+					{Kind: sim.Outage, At: at + time.Second, For: 10 * time.Second, Cue: cue},
+					{Kind: sim.LoseDisk, At: at + 8*time.Second, For: time.Second, Who: 0},
+				},
+			}
+
+			if r := simulate(t.Context(), s, nil); r.Err != nil {
+				t.Errorf("n%d is down, seed %d: got %v, want all payments settled", down, seed, r.Err)
+			}
+		}
+	}
+}

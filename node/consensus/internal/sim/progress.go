@@ -40,14 +40,19 @@ func (c *oracle) isCertificateLost() bool {
 	var kept, all int
 
 	for _, n := range w.nodes {
-		all += int(n.role.Weight)
+		weight := 0
+		if i := w.cluster.vault.MemberIndex(n.key.public); i >= 0 {
+			weight = int(w.cluster.vault.Members[i].Weight)
+		}
+
+		all += weight
 
 		switch p := n.process; {
 		case !n.honest():
 		case p == nil, p.status().Height >= height, sure(p.Records.Certificate(height)) != nil:
 			return false
 		case !p.VoteLog.Incomplete():
-			kept += int(n.role.Weight)
+			kept += weight
 		}
 	}
 
