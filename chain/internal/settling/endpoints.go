@@ -1,6 +1,7 @@
 package settling
 
 import (
+	"slices"
 	"time"
 
 	"github.com/phantom-paradox/paradox/chain"
@@ -42,6 +43,11 @@ func (r *rotation) advance(now time.Time, j *Job, poll time.Duration, sources in
 			r.turn = 0
 		}
 	case now.After(j.turnEnds) && sources > 1:
+		// A transaction of the last turn that cannot land may take a whole turn to expire.
+		if slices.ContainsFunc(j.sent, func(t sent) bool { return !t.landed }) {
+			length *= 2
+		}
+
 		j.turnEnds = now.Add(length)
 		j.overdue = true
 		j.refused = 0 // The refusals were the word of the last endpoint.

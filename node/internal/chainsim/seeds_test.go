@@ -91,3 +91,10 @@ func TestASeedReplaysItsRunExactly(t *testing.T) {
 		}
 	}
 }
+
+// In this seed, a transaction that cannot land is under way whenever the turn passes to the only sound endpoint.
+func TestASoundEndpointsTurnOutlastsAnEarlierTransaction(t *testing.T) {
+	if r := chainsim.Run(t.Context(), 13105, nil); r.Err != nil {
+		t.Errorf("got %v, want the height dropped and decided again", r.Err)
+	}
+}
