@@ -87,7 +87,9 @@ func (c *oracle) compare(p *process, earlier *cast, v *agreement.Vote) {
 		return
 	}
 
-	differs := order == 0 && v.Kind == earlier.Kind && v.View == earlier.View && v.Sig != earlier.Sig
+	repeats := v.Kind == earlier.Kind && v.View == earlier.View && v.Sig != earlier.Sig
+	commitsLate := hidesLock(v, &earlier.Vote)
+	differs := order == 0 && (repeats || commitsLate)
 	hides := order == 0 && hidesLock(&earlier.Vote, v)
 
 	switch {
