@@ -14,11 +14,11 @@ func TestReadingsOfAClockAreComparedByTheirUptime(t *testing.T) {
 		t.Errorf("wall time: got %v, want %v", before, wall)
 	}
 
-	if got, want := after.Sub(before), 2*time.Second; got != want {
-		t.Errorf("between two readings: got %v, want %v", got, want)
+	if got := after.Sub(before); got != 2*time.Second {
+		t.Errorf("between two readings: got %v, want 2s", got)
 	}
 
-	if got, want := after.Sub(wall), -8*time.Hour; got != want {
-		t.Errorf("since a time without uptime: got %v, want %v", got, want)
+	if got := after.Sub(wall); got != -8*time.Hour {
+		t.Errorf("since a time without uptime: got %v, want -8h", got)
 	}
 }

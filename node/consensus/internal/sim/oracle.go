@@ -31,6 +31,8 @@ type oracle struct {
 	// probes counts the payments that have tried the recovered network, and probedAt is when the last was made.
 	probes   int
 	probedAt time.Duration
+	// spoiledProbes counts the payments that probes leaves out.
+	spoiledProbes int
 }
 
 // A decision is a header with its intents.

@@ -11,6 +11,8 @@ import (
 const (
 	// maxProbes is the number of payments within which a recovered network must be as good as new. Each takes a height.
 	maxProbes = 4
+	// maxSpoiledProbes bounds the payments that do not count, because the leader's clock keeps it from confirming.
+	maxSpoiledProbes = 8
 	// executionTime is how long a node may take to execute a decision, beside its messages: a retry after a second,
 	// and two overloaded workers.
 	executionTime = 2200 * time.Millisecond
@@ -63,9 +65,21 @@ func (c *oracle) probe(untried string) {
 		return
 	}
 
-	c.probes++
+	if c.hasSkewedLeader() && c.spoiledProbes < maxSpoiledProbes {
+		c.spoiledProbes++
+	} else {
+		c.probes++
+	}
+
 	c.probedAt = w.now
 	w.wallets.submit(w.wallets.pay(w.wallets.prober(), w.wallets.all[0], 1))
+}
+
+// hasSkewedLeader reports whether the next proposal is due from a node whose clock is wrong.
+func (c *oracle) hasSkewedLeader() bool {
+	return slices.ContainsFunc(c.w.honestNodes(), func(n *node) bool {
+		return n.role.Skew.Abs() >= time.Second && n.process.status().Leader == n.key.public
+	})
 }
 
 // checkExecutions checks that no node sits on a decision for which it has the events and can get the blocks. Its clock

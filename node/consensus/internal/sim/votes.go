@@ -196,7 +196,8 @@ func (c *oracle) checkSilence(p *process) {
 	}
 
 	if p.VoteLog.Incomplete() {
-		if inst, s := p.engine.Standing(); s.Voting {
+		// An engine that has failed ends with this step, and voted checks what it has sent.
+		if inst, s := p.engine.Standing(); s.Voting && p.engine.Err() == nil {
 			c.checkRejoin(p, inst)
 		} else {
 			p.seen.rejoin = rejoin{}
