@@ -86,14 +86,28 @@ func (r *replayer) readAgain(sc *routine.Scope, list []UnreadTransaction) []read
 }
 
 // repair replays again from before the first transaction that was set aside, now that one of them can be read, up to
-// the newest verified event: the follower there is then what it would have been.
+// the newest verified event: the follower there is then what it would have been. It tries one source after the other.
 func (r *replayer) repair(sc *routine.Scope) (err error) {
-	v := r.log.verified
-	if v.unread.from == nil {
+	if r.log.verified.unread.from == nil {
 		return nil
 	}
 
-	t := v.unread.from.replay(0, v.follower.Cut())
+	// A source can use up a whole turn, and the polls after it must not all begin with another repair.
+	defer func() { r.retried = sc.Now() }()
+
+	for _, source := range r.trust.order(sc.Now(), noSource) {
+		if err = r.repairFrom(sc, source); err == nil || sc.Err() != nil {
+			break
+		}
+	}
+
+	return err
+}
+
+// repairFrom is repair with the transactions that one source lists.
+func (r *replayer) repairFrom(sc *routine.Scope, source int) (err error) {
+	v := r.log.verified
+	t := v.unread.from.replay(source, v.follower.Cut())
 
 	in := r.trust.newTurn(sc.Now(), t.source)
 	defer func() { r.trust.noteResult(sc.Now(), in.source, err) }()

@@ -168,10 +168,16 @@ func (t *trust) forgive(now time.Time) {
 	}
 }
 
-// replayOrder returns the sources of good observations in their order: first the one that is being replayed, then by
-// how many turns they have used up, and among equals last those whose transactions were contradicted, took too long
-// lately, or could not be listed just now.
+// replayOrder returns the sources of good observations in their order.
 func (t *trust) replayOrder(now time.Time, good []observation, replayed int) []int {
+	return slices.DeleteFunc(t.order(now, replayed), func(source int) bool {
+		return !slices.ContainsFunc(good, func(s observation) bool { return s.source == source })
+	})
+}
+
+// order returns all sources: first the one that is being replayed, then by how many turns they have used up, and among
+// equals last those whose transactions were contradicted, took too long lately, or could not be listed just now.
+func (t *trust) order(now time.Time, replayed int) []int {
 	rank := func(source int) int {
 		s := &t.sources[source]
 
@@ -186,9 +192,9 @@ func (t *trust) replayOrder(now time.Time, good []observation, replayed int) []i
 		}
 	}
 
-	out := make([]int, len(good))
-	for i := range good {
-		out[i] = good[i].source
+	out := make([]int, len(t.sources))
+	for i := range out {
+		out[i] = i
 	}
 
 	slices.SortStableFunc(out, func(a, b int) int { return rank(a) - rank(b) })
