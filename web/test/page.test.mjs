@@ -64,8 +64,9 @@ async function picture (page, name) {
 
 const live = (page) => page.waitForFunction(() => document.getElementById('live').textContent === 'live')
 
-// rows are the rounds on the page, as text.
-const rows = (page) => page.$$eval('#rounds tr', (all) => all.map((tr) => {
+// rows are the rounds on the page, as text. They are found and read in one step: $$eval takes two, between which a new height
+// can push the oldest row off the page, and innerText has no line breaks there.
+const rows = (page) => page.evaluate(() => [...document.querySelectorAll('#rounds tr')].map((tr) => {
   const [height, leader, intents, netting, chunks, settlement] = [...tr.cells].map((td) => td.innerText.trim())
   return { height: Number(height), leader, intents, netting, chunks, settlement }
 }))
