@@ -25,10 +25,6 @@ func TestAWalletClosesItsEntry(t *testing.T) {
 
 	had, err := c.client.Lamports(t.Context(), c.payer.PublicKey())
 	c.good(err)
-	c.wallet(0, "Next: paradox wallet close TUSD --wait", "close", "TUSD", "-y")
-	c.wallet(0, "everything", "balance")
-	c.wallet(0, "is closing entry 1 for TUSD", "open", c.me.String(), "TUSD", "-y")
-	c.wallet(0, "cancelled the request of everything", "cancel", "TUSD", "-y")
 
 	var got closeView
 	c.good(json.Unmarshal([]byte(c.wallet(0, "", "close", "TUSD", "-y", "--wait", "--json")), &got))
@@ -49,4 +45,19 @@ func TestAWalletClosesItsEntry(t *testing.T) {
 	if entry.Entry.Payer != c.me || solana.PublicKey(entry.Entry.Owner) != solana.PublicKey(c.me) {
 		t.Errorf("the new entry is %+v, want one that %s opened for itself", entry.Entry, c.me)
 	}
+}
+
+func TestAWalletCancelsTheClosingOfItsEntry(t *testing.T) {
+	t.Parallel()
+
+	c := newCounter(t)
+	c.file.WithdrawDelay = 3600 // A delay that ends during the command lets it close the entry at once.
+	c.refound()
+	c.tokens(10_000_000)
+	c.wallet(0, "deposited 10 TUSD", "deposit", "10", "TUSD", "-y")
+
+	c.wallet(0, "Next: paradox wallet close TUSD --wait", "close", "TUSD", "-y")
+	c.wallet(0, "everything", "balance")
+	c.wallet(0, "is closing entry 1 for TUSD", "open", c.me.String(), "TUSD", "-y")
+	c.wallet(0, "cancelled the request of everything", "cancel", "TUSD", "-y")
 }
