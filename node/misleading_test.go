@@ -65,7 +65,10 @@ func mislead(c *cluster, seed uint64) *misleading {
 		m.must(err)
 		c.t.Cleanup(func() { _ = host.Close() })
 
-		m.must(host.Connect(c.t.Context(), c.nodes[trueMember].host.Info()))
+		// A handshake on loopback has five seconds, which a busy machine can miss.
+		c.wait("a misleader is connected", func() bool {
+			return host.Connect(c.t.Context(), c.nodes[trueMember].host.Info()) == nil
+		})
 		m.answerOn(host)
 		c.peers = append(c.peers, host.Addrs()...)
 	}
