@@ -103,7 +103,7 @@ large: svm-deps ## four members drop and settle one large height on the Solana V
 	.ci/gotest -tags large -timeout 20m -run TestALargeHeight ./node -args -balances $(or $(BALANCES),20000)
 
 upgrade: ## a network of an older release is upgraded while it runs, member by member; needs the git history
-	.ci/gotest -tags upgrade -timeout 30m -run TestUpgrade ./testnet/chaos
+	.ci/gotest -tags upgrade -timeout 15m -run TestUpgrade ./testnet/chaos
 
 soak: ## payments flow while members restart, freeze and are killed, and observers come and go (DURATION=1h)
 	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -run TestSoak -v ./testnet/chaos
