@@ -11,7 +11,6 @@ import (
 	"slices"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -77,7 +76,6 @@ func flipped(b []byte, at int) []byte {
 // node that takes a state has the chain's state, and stores and serves the vault's change of members.
 func TestMisleadingPeersChangeNoSnapshot(t *testing.T) {
 	c := newCluster(t, 1)
-	c.longWait = 10 * time.Minute // The first node hears nearly all lies, which takes minutes under the race detector.
 	h := c.outvotedFounder()
 	truth := h.snapshot()
 	lies := h.falsifiedSnapshots(rand.New(rand.NewPCG(3, 0)))
