@@ -648,7 +648,10 @@ describe('the payer', () => {
     await assert.rejects(paying({ signer: stranger(4) }, { from }).fetch(url), /must allow pay and cancel/);
 
     const payer = paying({ signer: stranger(3) }, { from });
-    assert.equal(await goodsOf(Array.from({ length: 30 }, () => payer.fetch(url))), 20);
+    const outcome = () => payer.fetch(url).then(({ status }) => `${status}`, (error) => error.code ?? `${error.cause ?? error}`);
+    const outcomes = await Promise.all(Array.from({ length: 30 }, outcome));
+    assert.deepEqual(outcomes.sort(), [...Array(20).fill('200'), ...Array(10).fill('session_volume')]);
+    await assertPaid(20, ...payer.seen);
 
     // Another payer and another seller know the session's use only from the node.
     const other = await shop();
@@ -659,7 +662,6 @@ describe('the payer', () => {
     assert.deepEqual([hooked, spent.seen], ['session_volume', []]);
     assert.equal((await present(other.url, await payment(other.url, { signer: stranger(3), from, nonce: 21n }))).reason, 'session_volume');
     assert.deepEqual([payer.seen.length, runs.length, other.runs], [20, 20, []]);
-    await assertPaid(20, ...payer.seen);
   });
 });
 
