@@ -35,6 +35,7 @@ type replayer struct {
 
 	retried   time.Time // retried is when the transactions that were set aside were last tried again.
 	retryFrom int       // retryFrom is the index in their list at which the next batch begins.
+	spared    bool      // spared is set if a retry ended the last fallBack.
 }
 
 // resume continues with the replay that the log has stored, which can be nil.
@@ -116,7 +117,8 @@ func (r *replayer) fallBack(sc *routine.Scope, good []observation, s shortfall) 
 		return s.failure
 	}
 
-	if r.retryUnread(sc, historyPause) {
+	// A liar can make every retry change something, so the next poll goes on to peers and other starts in any case.
+	if r.spared = r.retryUnread(sc, historyPause) && !r.spared; r.spared {
 		return nil
 	}
 

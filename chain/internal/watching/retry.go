@@ -28,7 +28,7 @@ func (r *replayer) retryUnread(sc *routine.Scope, pause time.Duration) bool {
 
 	r.retried = sc.Now()
 
-	var found, changed bool
+	var found, changed bool // found is set for a transaction after the verified event.
 
 	again := len(t.unread.list) == 0
 	for _, x := range r.readAgain(sc, t.unread.list) {
@@ -36,8 +36,9 @@ func (r *replayer) retryUnread(sc *routine.Scope, pause time.Duration) bool {
 		case x.tx == nil:
 			continue
 		case t.follower.Concerns(x.tx):
-			found = true
-			again = again || r.log.verified.unread.has(x.sig)
+			verified := r.log.verified.unread.has(x.sig)
+			found = found || !verified
+			again = again || verified
 		default:
 			t.unread.drop(x.sig)
 			r.log.verified.unread.drop(x.sig)
@@ -104,25 +105,22 @@ func (r *replayer) repair(sc *routine.Scope) (err error) {
 	return err
 }
 
-// repairFrom is repair with the transactions that one source lists.
-func (r *replayer) repairFrom(sc *routine.Scope, source int) (err error) {
+// repairFrom is repair with the transactions that one source lists. It ends at the verified event, because the
+// signature that came with that event can be made up. Its turn does not double, since no poll is made meanwhile.
+func (r *replayer) repairFrom(sc *routine.Scope, source int) error {
 	v := r.log.verified
 	t := v.unread.from.replay(source, v.follower.Cut())
-
-	in := r.trust.newTurn(sc.Now(), t.source)
-	defer func() { r.trust.noteResult(sc.Now(), in.source, err) }()
+	in := r.trust.doubledTurn(sc.Now(), source, 0)
 
 	sigs, err := r.reader.list(sc, t, in)
 	if err != nil {
 		return err
 	}
 
-	end := slices.IndexFunc(sigs, func(l listed) bool { return l.sig == v.last })
-	if end < 0 {
-		return fmt.Errorf("%w: the endpoint does not list %s", ErrGap, v.last)
-	}
+	// The hashes prove the slot. What a later one lists need not be readable yet.
+	sigs = slices.DeleteFunc(sigs, func(l listed) bool { return l.slot > r.log.newestSlot() })
 
-	for sigs = sigs[:end+1]; len(sigs) > 0; {
+	for len(sigs) > 0 && t.number() < v.number() {
 		n := min(len(sigs), r.cfg.ReplayPage)
 		if err := r.applyPage(sc, t, in, sigs[:n], v.number()); err != nil {
 			return err

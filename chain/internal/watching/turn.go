@@ -27,13 +27,18 @@ type turn struct {
 // isOver reports whether the turn has ended.
 func (t turn) isOver(now time.Time) bool { return !t.ends.IsZero() && now.After(t.ends) }
 
-// newTurn returns a turn that begins now. That of an only source never ends.
+// newTurn returns a source's next turn, which begins now.
 func (t *trust) newTurn(now time.Time, source int) turn {
+	return t.doubledTurn(now, source, t.sources[source].overruns)
+}
+
+// doubledTurn returns a first turn that is doubled so many times. That of an only source never ends.
+func (t *trust) doubledTurn(now time.Time, source, times int) turn {
 	if t.need < 2 {
 		return turn{source: source}
 	}
 
-	length := turnPauses * t.cfg.RetryPause << min(t.sources[source].overruns, maxDoublings)
+	length := turnPauses * t.cfg.RetryPause << min(times, maxDoublings)
 
 	return turn{source: source, ends: now.Add(length)}
 }
