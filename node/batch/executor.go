@@ -39,7 +39,7 @@ type Approvals interface {
 	MarkResponsive(member intent.Key)
 }
 
-// Config has the parts that an Executor needs. All fields but Random are required.
+// Config has the parts that an Executor needs. All fields but Random and Serial are required.
 type Config struct {
 	File      *network.File
 	Pool      *mempool.Pool
@@ -51,6 +51,8 @@ type Config struct {
 
 	// Random is the source of the seeds that rank rivals in a slice. If it is nil, the executor uses crypto/rand.
 	Random io.Reader
+	// Serial makes the executor write a batch's root after the execution, and not beside it. A simulator needs that fixed order.
+	Serial bool
 }
 
 // An Executor builds and checks proposals. Each call names what it works on; only the schedule of full selections lasts between calls.
@@ -176,17 +178,21 @@ func (x *Executor) stamped(ctx context.Context, b BuildRequest, output intent.Ha
 
 // executeAndStore executes a selection while its root block is written.
 func (x *Executor) executeAndStore(ctx context.Context, sel *ledger.Selection, in *ledger.Input, pinned func(ledger.CID)) (*ledger.Result, error) {
-	var write errgroup.Group
-	write.Go(func() error {
+	store := func() error {
 		root, err := x.Blocks.Put(ctx, PinOwner(sel.Root.Height), sel.Root.Encode())
 		if err == nil && pinned != nil {
 			pinned(root)
 		}
 		return err
-	})
+	}
+	if !x.Serial {
+		var write errgroup.Group
+		write.Go(store)
+		store = write.Wait
+	}
 
 	res, err := sel.Execute(in)
-	if err := write.Wait(); err != nil {
+	if err := store(); err != nil {
 		return nil, fmt.Errorf("storing the batch: %w", err)
 	}
 	if err != nil {

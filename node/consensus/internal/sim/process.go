@@ -121,7 +121,7 @@ func (p *process) openIntake() {
 	p.approvals = sure(membership.New(w.net.Hash, p.Self, sure(membership.OpenDisk(p.Store)), p.connected))
 	p.Executor = batch.New(batch.Config{
 		File: w.file, Pool: p.Pool, Verifier: w.verifier, Blocks: p.blocks, Approvals: p.approvals,
-		Metrics: w.metrics.Batch, Clock: p.clock, Random: rand.NewChaCha8(seed),
+		Metrics: w.metrics.Batch, Clock: p.clock, Random: rand.NewChaCha8(seed), Serial: true,
 	})
 }
 
