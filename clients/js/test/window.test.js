@@ -53,7 +53,7 @@ test('the pages show a payment as confirmed long before it settles', { timeout: 
 
   await page.goto(`${net.nodes[0]}/intent/${status.id}`);
   await sees('#verdict', 'confirmed');
-  await page.goto(`${net.nodes[0]}/`);
+  await page.goto(`${net.nodes[0]}/health`);
   await sees('#window', /^1$/);
   await sees('#window-more', 'height 1 closes in');
   assert.deepEqual(errors, []);
