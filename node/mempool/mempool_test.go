@@ -200,6 +200,9 @@ func TestAddAcknowledgesAfterTheWrite(t *testing.T) {
 		if p.Known(c.ID) {
 			t.Fatal("before the write: the intent is known, want it not to be")
 		}
+		if got := p.WalletNonces(c.Signed.From, c.Signed.From); len(got) != 0 {
+			t.Fatalf("before the write: got the nonces %v, want none while the intent is unknown", got)
+		}
 
 		select {
 		case <-first:
@@ -224,6 +227,9 @@ func TestAddAcknowledgesAfterTheWrite(t *testing.T) {
 		}
 		if _, ok := p.Get(c.ID); !ok {
 			t.Fatal("after the write: got no intent, want it")
+		}
+		if got := p.WalletNonces(c.Signed.From, c.Signed.From); !got[1] {
+			t.Fatalf("after the write: got the nonces %v, want 1", got)
 		}
 	}
 }

@@ -231,13 +231,16 @@ func (p *Pool) Covered(wallet, mint intent.Key, amount uint64) bool {
 	return w == nil || w.spent(mint, sessions).high == 0 && w.spent(mint, sessions).low <= amount
 }
 
-// WalletNonces returns the nonces that the pool's intents of a signing key use.
+// WalletNonces returns the nonces that the pool's intents of a signing key use. An intent that is being written does not count:
+// Get does not have it yet, so its wallet would conclude that another intent has taken the nonce.
 func (p *Pool) WalletNonces(from, signer intent.Key) map[uint64]bool {
 	out := map[uint64]bool{}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
-	for use := range p.wallets.noncesOf(from, signer) {
-		out[uint64(use&^cancelBit)] = true
+	for use, e := range p.wallets.noncesOf(from, signer) {
+		if _, pooled := p.entries[e.ID]; pooled {
+			out[uint64(use&^cancelBit)] = true
+		}
 	}
 	return out
 }

@@ -319,7 +319,8 @@ export const scenarios = [
       await Promise.all([client.waitFor(id, 'settled'), stage.start('payer', { KEY: file })]);
       const outcomes = await Promise.all([1, 2, 3].map(() => stage.call('/json')));
       await stage.start('payer');
-      assert.deepEqual(outcomes.map(({ status, code }) => status ?? code).sort(), [200, 200, 'session_volume']);
+      const shown = (got) => (got.status === 402 ? `the seller refused: ${reasonOf(got)}` : got.status ?? got.code);
+      assert.deepEqual(outcomes.map(shown).sort(), [200, 200, 'session_volume']);
     },
   },
   {
