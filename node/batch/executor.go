@@ -51,7 +51,7 @@ type Config struct {
 
 	// Random is the source of the seeds that rank rivals in a slice. If it is nil, the executor uses crypto/rand.
 	Random io.Reader
-	// Serial makes the executor write a batch's root after the execution, and not beside it. A simulator needs that fixed order.
+	// Serial writes a batch's root after the execution, and not beside it. A simulator needs that fixed order.
 	Serial bool
 }
 

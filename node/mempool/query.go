@@ -231,8 +231,8 @@ func (p *Pool) Covered(wallet, mint intent.Key, amount uint64) bool {
 	return w == nil || w.spent(mint, sessions).high == 0 && w.spent(mint, sessions).low <= amount
 }
 
-// WalletNonces returns the nonces that the pool's intents of a signing key use. An intent that is being written does not count:
-// Get does not have it yet, so its wallet would conclude that another intent has taken the nonce.
+// WalletNonces returns the nonces that the pool's intents of a signing key use. An intent that is being written does
+// not count: Get does not have it yet, so its wallet would conclude that another intent has taken the nonce.
 func (p *Pool) WalletNonces(from, signer intent.Key) map[uint64]bool {
 	out := map[uint64]bool{}
 	p.mu.RLock()

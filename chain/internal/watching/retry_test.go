@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/routine"
 )
 
-// A poll begins with the retry. If a repair that outlasts the pause were due again at once, every poll would wait for one.
+// A poll begins with the retry. If a slow repair were due again at once, every poll would wait for one.
 func TestThePauseAfterASlowRepairBeginsAtItsEnd(t *testing.T) {
 	w := reopened(t, &memoryLog{})
 	v := w.log.verified
