@@ -118,7 +118,10 @@ func (r *replayer) fallBack(sc *routine.Scope, good []observation, s shortfall) 
 	}
 
 	// A liar can make every retry change something, so the next poll goes on to peers and other starts in any case.
-	if r.spared = r.retryUnread(sc, historyPause) && !r.spared; r.spared {
+	changed := r.retryUnread(sc, historyPause)
+
+	r.spared = changed && !r.spared
+	if r.spared {
 		return nil
 	}
 
