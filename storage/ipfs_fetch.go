@@ -132,7 +132,8 @@ func (f *IPFS) askFirstPeer(ctx context.Context, missing map[cid.Cid]bool, o Fet
 // receive stores blocks until none is missing. After the peers' head start it asks the gateways too, and again after each failure. It gives up when
 // the gateways fail after fromPeers is closed.
 func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers <-chan blocks.Block, g *gateways, o FetchOptions) error {
-	ctx, cancel := context.WithCancel(ctx)
+	// The loop watches ctx itself: when ctx ends, fromPeers can close before asked ends.
+	asked, cancel := context.WithCancel(ctx)
 	var requests sync.WaitGroup
 	defer requests.Wait()
 	defer cancel()
@@ -157,7 +158,7 @@ func (f *IPFS) receive(ctx context.Context, missing map[cid.Cid]bool, fromPeers 
 		case <-next.C:
 			asking = true
 			ids := slices.Collect(maps.Keys(missing))
-			requests.Go(func() { ended <- g.fetchAll(ctx, ids, fromGateways) })
+			requests.Go(func() { ended <- g.fetchAll(asked, ids, fromGateways) })
 		case b := <-fromGateways:
 			g.deliveredLast.Store(true)
 			err = f.accept(ctx, missing, b, o)
