@@ -184,6 +184,7 @@ func (h *Host) initiateHandshake(c network.Conn) error {
 
 	if err := h.readHandshake(s); err != nil {
 		if errors.Is(err, ErrIncompatible) {
+			_ = awaitRemoteClose(s) // closing the connection now could discard our handshake, which gives the peer the reason
 			h.refuseIncompatible(c.RemotePeer(), err)
 		}
 
