@@ -112,7 +112,12 @@ func (p *payers) run(t *testing.T, r *rand.Rand) (stop func()) {
 		wg.Go(func() { p.pay(ctx, n, own) })
 	}
 	stop = func() { cancel(); wg.Wait() }
-	t.Cleanup(stop)
+	t.Cleanup(func() {
+		stop()
+		if t.Failed() && len(p.odd) > 0 {
+			t.Logf("the first of %d refusals: %s", len(p.odd), p.odd[0])
+		}
+	})
 	return stop
 }
 
