@@ -25,6 +25,7 @@ func TestAnIncompatiblePeerCanReadTheHandshakeBeforeItIsRefused(t *testing.T) {
 	read := make(chan error, 1)
 	later.SetStreamHandler(HandshakeProtocol, func(s network.Stream) {
 		defer s.Close()
+
 		err := writeFrame(s, hello.encode(), maxHandshake)
 		if err == nil {
 			_, err = io.ReadAll(s)

@@ -32,6 +32,7 @@ func TestAFetchThatItsCallerEndsDoesNotReportAMissingBlock(t *testing.T) {
 
 	fromPeers := make(chan blocks.Block)
 	close(fromPeers)
+
 	missing := map[cid.Cid]bool{CIDOf([]byte("withheld")): true}
 
 	err := f.receive(lateParent{Context: ctx, end: cancel}, missing, fromPeers, f.gateways, FetchOptions{})
