@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"time"
 
 	"github.com/phantom-paradox/paradox/internal/filelock"
 )
@@ -43,3 +44,21 @@ func lockDir(dir string) (*dirLock, error) {
 
 // release keeps the file: if it were removed, a third process could lock a new file while a second waits for this one.
 func (l *dirLock) release() error { return filelock.Release(l.file) }
+
+// awaitBadgersLock waits up to two seconds until nobody has Badger's own lock on the database in path. Badger closes
+// that lock without unlocking it, so a child process that was forked meanwhile keeps it until its exec. Whatever else
+// is wrong with path is left for Badger to report.
+func awaitBadgersLock(path string) {
+	const patience, pause = 2 * time.Second, 10 * time.Millisecond
+
+	f, err := os.Open(path)
+	if err != nil {
+		return
+	}
+
+	for late := time.Now().Add(patience); errors.Is(filelock.TryLock(f), filelock.ErrHeld) && time.Now().Before(late); {
+		time.Sleep(pause)
+	}
+
+	_ = filelock.Release(f) // closing it ends the lock in any case
+}

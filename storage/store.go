@@ -222,6 +222,7 @@ func openBadger(path string, o Options, report func(problem string)) (ds *badger
 		return nil, fmt.Errorf("create the database directory: %w", err)
 	}
 
+	awaitBadgersLock(path)
 	if err := verifyFiles(path, report); err != nil {
 		return nil, err
 	}
