@@ -184,8 +184,7 @@ func (h *Host) initiateHandshake(c network.Conn) error {
 
 	if err := h.readHandshake(s); err != nil {
 		if errors.Is(err, ErrIncompatible) {
-			_ = awaitRemoteClose(s) // closing the connection now could discard our handshake, which gives the peer the reason
-			h.refuseIncompatible(c.RemotePeer(), err)
+			h.refuseIncompatible(s, err)
 		}
 
 		return err
@@ -231,8 +230,7 @@ func (h *Host) respondHandshake(s network.Stream) {
 
 	err = h.readHandshake(s)
 	if errors.Is(err, ErrIncompatible) {
-		_, _ = s.Read(make([]byte, 1)) // wait until the other side has read our handshake and hangs up, so that it knows the reason too
-		h.refuseIncompatible(s.Conn().RemotePeer(), err)
+		h.refuseIncompatible(s, err)
 	}
 
 	if err != nil {
@@ -278,8 +276,9 @@ func (h *Host) readHandshake(s network.Stream) error {
 }
 
 // refuseIncompatible bans and disconnects an incompatible node with a warning: one of the two operators has the wrong network
-// file or release.
-func (h *Host) refuseIncompatible(p peer.ID, why error) {
+// file or release. The deadline of the handshake's stream bounds how long the connection stays.
+func (h *Host) refuseIncompatible(s network.Stream, why error) {
+	p := s.Conn().RemotePeer()
 	wanted, news, ban := h.reconnect.contains(p), true, incompatibleBan
 	if e, ok := errors.AsType[*versionError](why); ok {
 		news, ban = h.incompatible.note(p, e, wanted), versionBan
@@ -292,6 +291,8 @@ func (h *Host) refuseIncompatible(p peer.ID, why error) {
 	h.log.Log(h.ctx, level, "refused an incompatible peer", "peer", p, "member", wanted, "error", why)
 	h.gater.ban(p, ban, why.Error())
 	h.events.emit(Event{Kind: PeerIncompatible, Peer: p, Detail: why.Error()})
+
+	_ = awaitRemoteClose(s) // closing the connection earlier could discard our handshake, which gives the peer the reason
 	h.disconnectAsync(p)
 }
 

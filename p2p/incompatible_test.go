@@ -8,10 +8,11 @@ import (
 	"github.com/libp2p/go-libp2p"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/p2p/protocol/ping"
 )
 
 // A connection that closes loses what the peer has not read, and its operator would not learn why it is refused.
-func TestAnIncompatiblePeerCanReadTheHandshakeBeforeItIsRefused(t *testing.T) {
+func TestAnIncompatiblePeerCanReadTheHandshakeBeforeItIsDisconnected(t *testing.T) {
 	ctx := testContext(t)
 	a := newHost(t, "a", nil)
 	events, stop := a.Events(64)
@@ -30,8 +31,11 @@ func TestAnIncompatiblePeerCanReadTheHandshakeBeforeItIsRefused(t *testing.T) {
 		if err == nil {
 			_, err = io.ReadAll(s)
 		}
-		if len(a.Incompatible()) > 0 {
-			err = errors.Join(err, errors.New("it is refused already"))
+		if err == nil {
+			err = (<-ping.Ping(network.WithNoDial(ctx, "test"), later, a.ID())).Error
+		}
+		if err == nil && a.gater.banned(later.ID()) == "" {
+			err = errors.New("no ban yet")
 		}
 		read <- err
 	})
@@ -39,6 +43,7 @@ func TestAnIncompatiblePeerCanReadTheHandshakeBeforeItIsRefused(t *testing.T) {
 	check(t, a.Connect(ctx, peer.AddrInfo{ID: later.ID(), Addrs: later.Addrs()}))
 	await(t, ctx, events, PeerIncompatible, later.ID())
 	if err := <-read; err != nil {
-		t.Errorf("got %v while the peer read the handshake, want its end and no refusal yet", err)
+		t.Errorf("got %v while the peer read the handshake, want its end, a ban and a connection that works", err)
 	}
+	await(t, ctx, events, PeerDisconnected, later.ID())
 }
