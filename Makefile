@@ -21,7 +21,7 @@ PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-a
 RELEASE           := $(GO) run ./internal/release
 SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
 
-.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-processes test-nodes test-rest test-single race race-all flakes autotls netns hostile large upgrade lint fmt bench peer benchmarks sim sim-chain sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly alerts
+.PHONY: help all build image release cross FORCE program rust svm-deps svm-test validator validator-test sdl web openapi solana js js-packages python test test-window test-compute test-processes test-nodes test-rest test-single race race-all flakes autotls netns hostile large upgrade lint fmt bench peer benchmarks sim sim-chain sim-agreement mutants program-mutants fuzz fuzz-api testnet clean miri soak volume formatted lint-new tools compat compat-add install-test js-build js-checks js-quick x402 nightly alerts
 
 help: ## this list
 	@awk -F':.*## ' '/^[a-z0-9-]+:.*## /{printf "  make %-9s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -46,24 +46,33 @@ cross: ## type-check for the systems that CI does not run on; make release compi
 
 # A network waits for its timers half of the time, so tests run in two lanes at once, and the lane that is free takes the next part. The parts with
 # networks come first, with one package at a time. Networks on separate hosts are `make netns`, since not every machine allows network namespaces.
-# The binary's packages are compiled first, because all parts need them. A single processor has one lane.
+# The packages that only COMPUTE have a third lane at a low priority, and use the processors while the networks wait. A single processor has one lane.
+# The binary's packages are compiled first, because all parts need them.
+#
+# With -count 1, Go keeps no results. The tests that have it start programs whose files Go does not watch, and open some hundred thousand files, each of
+# which it would examine afterwards.
 ALL       = $(eval ALL := $(or $(shell $(GO) list $(PKG)),$(error go list $(PKG) names no package)))$(ALL)
 PROCESSES = $(filter %/cli %/testnet $(if $(SKIP),,%/testnet/chaos),$(ALL))
-SINGLE    = $(filter %/agreement/sim %/chain/svm %/chain/svm/settlementbench %/chain/vault %/chain/vault/model %/internal/release %/ledger %/netting,$(ALL))
+COMPUTE   = $(if $(RACE),,$(filter %/agreement/sim %/chain/vault/model %/ledger %/netting %/node/consensus %/node/records,$(ALL)))
+SINGLE    = $(filter %/agreement/sim %/chain/svm %/chain/svm/settlementbench %/chain/vault %/chain/vault/model %/internal/release %/ledger %/netting,$(filter-out $(COMPUTE),$(ALL)))
 NODES     = $(filter %/paradox/node,$(ALL))
-REST      = $(filter-out $(PROCESSES) $(NODES) $(SINGLE) %/testnet/chaos %/testnet/netns,$(ALL))
+REST      = $(filter-out $(PROCESSES) $(NODES) $(COMPUTE) $(SINGLE) %/testnet/chaos %/testnet/netns,$(ALL))
+# These wait for the disk or for peers, so they start first, while other packages can use the processors.
+WAITING   = %/paradox/p2p %/paradox/storage
 CHOSEN    = -timeout 30m -run '$(RUN)' $(if $(SKIP),-skip '$(SKIP)')
 test: $(if $(filter ./... ./chain% ./testnet% ./cli%,$(PKG)),svm-deps) ## the Go tests, except those behind build tags and make netns (PKG=./netting RUN=TestX to choose)
 	$(if $(PROCESSES),$(GO) list $(RACE) -export -f '{{with .Name}}{{end}}' ./cli)
-	@$(MAKE) --no-print-directory --keep-going -j $(if $(filter 1,$(shell nproc 2> /dev/null)),1,2) test-processes test-nodes test-rest test-single
+	@$(MAKE) --no-print-directory --keep-going -j $(if $(filter 1,$(shell nproc 2> /dev/null)),1,$(if $(RACE),2,3)) test-compute test-processes test-nodes test-rest test-single
+test-compute:
+	@$(if $(COMPUTE),nice .ci/gotest -p 1 $(CHOSEN) $(COMPUTE))
 test-processes:
-	@$(if $(PROCESSES),.ci/gotest $(RACE) -p 1 $(if $(RACE),-parallel 1) $(CHOSEN) $(PROCESSES))
+	@$(if $(PROCESSES),.ci/gotest $(RACE) -count 1 -p 1 $(if $(RACE),-parallel 1) $(CHOSEN) $(PROCESSES))
 test-nodes:
-	@$(if $(NODES),.ci/gotest $(RACE) $(CHOSEN) $(NODES))
+	@$(if $(NODES),.ci/gotest $(RACE) -count 1 $(CHOSEN) $(NODES))
 test-rest:
-	@$(if $(REST),.ci/gotest $(RACE) $(if $(RACE),-p 1) $(CHOSEN) $(REST))
+	@$(if $(REST),.ci/gotest $(RACE) $(if $(RACE),-p 1) $(CHOSEN) $(filter $(WAITING),$(REST)) $(filter-out $(WAITING),$(REST)))
 test-single:
-	@$(if $(SINGLE),.ci/gotest $(RACE) -timeout 30m $(if $(SKIP),-run '$(RACED)' $(filter %/chain/svm %/ledger %/netting,$(SINGLE)),-run '$(RUN)' $(SINGLE)))
+	@$(if $(SINGLE),.ci/gotest $(RACE) -count 1 -timeout 30m $(if $(SKIP),-run '$(RACED)' $(filter %/chain/svm %/ledger %/netting,$(SINGLE)),-run '$(RUN)' $(SINGLE)))
 
 test-window: ## the tests of package node that .ci/window lists, on networks with a window
 	.ci/gotest -timeout 30m -run '$(shell .ci/pattern .ci/window)' ./node -args -window=1s
