@@ -157,6 +157,10 @@ func TestANewNodeAmongPrunedOnes(t *testing.T) {
 			t.Errorf("node %d keeps heights from %d on, %v; want it to have begun from a newer state", i, first, err)
 		}
 	}
+
+	// A jump publishes its state before it clears the pool.
+	c.wait("the skipped payment has left the pool", func() bool { return !c.nodes[1].pool.Known(missed[0]) })
+
 	if status, err := c.nodes[1].backend.Intent(t.Context(), missed[0]); !errors.Is(err, api.ErrNotFound) {
 		t.Errorf("a payment that was settled in a skipped height: got %+v, %v; want %v, and no outcome", status, err, api.ErrNotFound)
 	}
