@@ -8,6 +8,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -224,15 +225,12 @@ func (r *Reader) name(item *Item) {
 	}
 
 	for _, k := range r.layout.numbers {
-		if cell := r.cell(k); IsNumber(cell) && len(cell) <= userfile.MaxCell {
+		if cell := r.cell(k); invoicename.IsNumber(cell) && len(cell) <= userfile.MaxCell {
 			item.Number = cell
 			return
 		}
 	}
 }
-
-// IsNumber reports whether a text can be the number of an invoice, unlike "Management fee".
-func IsNumber(text string) bool { return strings.ContainsAny(text, "123456789") }
 
 func (r *Reader) readAmount(item *Item) {
 	if r.form.Payments && !r.negates {

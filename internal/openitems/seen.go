@@ -4,6 +4,7 @@ import (
 	"strings"
 	"unicode"
 
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/lookalike"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -88,7 +89,7 @@ func (s *Seen) addNumber(e *Entry) *Entry {
 		return nil
 	}
 
-	key := [2]string{e.Pair, Spelling(e.Number)}
+	key := [2]string{e.Pair, invoicename.Key(e.Number)}
 
 	other := s.numbers[key]
 	if other == nil {
@@ -129,7 +130,7 @@ func (s *Seen) addReference(e *Entry) *Entry {
 		return nil
 	}
 
-	if other.Reference == e.Reference && !IsNumber(e.Reference) {
+	if other.Reference == e.Reference && !invoicename.IsNumber(e.Reference) {
 		return nil
 	}
 
@@ -137,7 +138,7 @@ func (s *Seen) addReference(e *Entry) *Entry {
 }
 
 func (g *equals) add(e *Entry) *Entry {
-	spelling := Spelling(e.Reference)
+	spelling := invoicename.Key(e.Reference)
 	if other := g.spellings[spelling]; other != nil {
 		return other
 	}
@@ -155,38 +156,3 @@ func (g *equals) add(e *Entry) *Entry {
 
 	return other
 }
-
-// Spelling returns a reference without what differs among its spellings: case, punctuation, leading zeros,
-// and a word for "invoice" before it.
-func Spelling(reference string) string {
-	const prefixes = "inv invoice bill no nr number re rg rechnung ref"
-
-	var parts []string
-
-	for rest := strings.ToLower(reference); ; {
-		rest = strings.TrimLeftFunc(rest, func(c rune) bool { return !unicode.IsLetter(c) && !isDigit(c) })
-		if rest == "" {
-			break
-		}
-
-		tail := strings.TrimLeftFunc(rest, unicode.IsLetter)
-		if isDigit(rune(rest[0])) {
-			tail = strings.TrimLeftFunc(rest, isDigit)
-		}
-
-		part := rest[:len(rest)-len(tail)]
-		rest = tail
-
-		if len(parts) > 0 || !isIn(prefixes, part) {
-			parts = append(parts, strings.TrimLeft(part[:len(part)-1], "0")+part[len(part)-1:])
-		}
-	}
-
-	if len(parts) == 0 {
-		return strings.ToLower(reference)
-	}
-
-	return strings.Join(parts, " ")
-}
-
-func isDigit(c rune) bool { return '0' <= c && c <= '9' }

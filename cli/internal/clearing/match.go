@@ -9,7 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 )
 
 // A named is a payee and what a memo calls an invoice.
@@ -69,7 +69,7 @@ func namesIn(memo string) []string {
 	switch {
 	case invoice != "":
 		return []string{invoice, strings.TrimSuffix(memo, " "+invoice)}
-	case isDebt || openitems.IsNumber(memo):
+	case isDebt || invoicename.IsNumber(memo):
 		return []string{memo}
 	}
 

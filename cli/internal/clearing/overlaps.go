@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 )
 
@@ -18,7 +19,7 @@ type skippedRow struct {
 func (d *Debt) invoices() (list []invoice) {
 	for _, name := range []string{d.Number, d.Invoice} {
 		if name != "" {
-			list = append(list, invoice{d.Debtor, d.Creditor, openitems.Spelling(name)})
+			list = append(list, invoice{d.Debtor, d.Creditor, invoicename.Key(name)})
 		}
 	}
 
@@ -47,7 +48,7 @@ func (rd *reader) keepSkipped(source *openitems.Reading, item *openitems.Item) {
 		Number: item.Number, source: source,
 	}
 	for _, key := range d.invoices() {
-		if openitems.IsNumber(key.text) {
+		if invoicename.IsNumber(key.text) {
 			rd.skipped[key] = skippedRow{d, item.Skipped}
 		}
 	}
@@ -83,7 +84,7 @@ func checkOverlaps(rows []*Debt) {
 		first[amount] = cmp.Or(first[amount], d)
 
 		for _, key := range names {
-			if openitems.IsNumber(key.name) {
+			if invoicename.IsNumber(key.name) {
 				others = append(others, first[key])
 				first[key] = cmp.Or(first[key], d)
 			}

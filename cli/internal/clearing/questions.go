@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
-	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -58,7 +58,7 @@ func (r *Round) Questions() (list []Question) {
 		isEqual := sum(d.earlier) == d.Amount ||
 			slices.ContainsFunc(d.earlier, func(p payout.Payment) bool { return p.Amount == d.Amount })
 
-		mustAsk := !isEqual || !byReference || (r.isNamed && !openitems.IsNumber(d.Invoice))
+		mustAsk := !isEqual || !byReference || (r.isNamed && !invoicename.IsNumber(d.Invoice))
 		if mustAsk || r.isNamed {
 			list = append(list, Question{d, mustAsk})
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -56,7 +57,7 @@ type mirrorKey struct {
 func (d *Debt) mirrorKeys() (names []mirrorKey, amount mirrorKey) {
 	for _, name := range []string{d.Number, d.Invoice} {
 		if name != "" {
-			names = append(names, mirrorKey{pair: d.pair(), credit: d.credit, name: openitems.Spelling(name)})
+			names = append(names, mirrorKey{pair: d.pair(), credit: d.credit, name: invoicename.Key(name)})
 		}
 	}
 

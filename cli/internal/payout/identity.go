@@ -9,6 +9,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/lookalike"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
@@ -97,7 +98,7 @@ func (p *Payout) checkInvoices(ctx context.Context) error {
 			earlier = append(earlier, numbers.payments(p, r.To, userPart(r.Reference))...)
 		}
 
-		if invoice := userPart(r.Reference); r.Memo == r.Reference && openitems.IsNumber(invoice) {
+		if invoice := userPart(r.Reference); r.Memo == r.Reference && invoicename.IsNumber(invoice) {
 			for _, e := range byMemo[invoiceKey(r.To, invoice)] {
 				if e.transfer == r.transfer() {
 					earlier = append(earlier, e)

@@ -12,7 +12,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
-	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 )
 
 // numbersFile is the name of the numbers in the directory of the wallet's outbox.
@@ -23,7 +23,7 @@ type numbers map[string][]string
 
 // invoiceKey returns what names an invoice of a payee in any spelling.
 func invoiceKey(payee intent.Key, number string) string {
-	return payee.String() + " " + openitems.Spelling(number)
+	return payee.String() + " " + invoicename.Key(number)
 }
 
 func readNumbers(dir string) (numbers, error) {
