@@ -12,6 +12,7 @@ from dataclasses import dataclass, field, replace
 from typing import Any, Literal, overload
 
 from . import intent
+from ._arguments import checked_wish, expiry, named
 from ._committees import Committees
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, RefundError, UncertainError
@@ -45,11 +46,6 @@ class _Body(bytes):
     """The JSON of a submission, with the names of its intents' wishes."""
 
     wishes = ""
-
-
-def _named(reference: str | None) -> str | None:
-    """Returns None for a blank reference."""
-    return reference if reference is not None and str(reference).strip() else None
 
 
 @dataclass(frozen=True)
@@ -119,6 +115,10 @@ class ConfirmedPayment:
     confirmed: Slice | None
 
 
+# What names an intent: its id, or a result of the client. The list is what `submit` returns for one intent.
+Identified = str | list[str] | intent.Intent | Status | Payment | ConfirmedPayment | WebhookPayment
+
+
 def _kept(problem: dict[str, Any]) -> tuple[int, tuple[str, ...]]:
     """Returns the first height that a node keeps and the archives that it names, as far as a problem has them."""
     first, archives = problem.get("first"), problem.get("archives")
@@ -153,7 +153,7 @@ class Client:
         """Signs a payment as `pay` does, and submits it. It is paid once `wait` finds it settled. After UncertainError, repeat the call: all calls with
         one reference are one payment, and so is a call without one that repeats an uncertain one within its lifetime, unless `status` or
         `wait` has shown its end. A blank reference is none."""
-        reference = _named(reference)
+        reference = named(reference)
         draft = self._draft(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime)
         record = (reference is None and self._repeated(draft)) or self._begin(key, draft, reference)
         id = intent.intent_id(self.network, record.attempts[0])
@@ -233,14 +233,31 @@ class Client:
         wish = {"kind": "ask", "from": key.address, "item": item, "mint": m.mint, "amount": intent.base_units(amount, m.decimals), "to": to, "memo": memo}
         return self.sign(key, wish, lifetime)
 
-    def buy(self, key: Keypair, ask: str, *, wallet: str | None = None, lifetime: int | None = None) -> intent.Intent:
-        """Signs the purchase of what an ask offers, at its price, and sends nothing. `ask` is the id, so the node cannot name another price; `wallet` is the
+    def buy(self, key: Keypair, ask: Identified, *, wallet: str | None = None, lifetime: int | None = None) -> intent.Intent:
+        """Signs the purchase of what an ask offers, at its price, and sends nothing. The ask's id covers its terms, so the node cannot name another price; `wallet` is the
         buyer where the key is a session's."""
+        ask = self._id(ask)
         offer = intent.from_json(self.network, json.dumps(self._ask(f"/api/intents/{ask}")["intent"], ensure_ascii=False))
         if intent.verify(self.network, offer) != ask or offer["kind"] != "ask":
             raise ProofError(f"the node {self.node} gives something else than the ask {ask}")
         wish = {"kind": "buy", "ask": ask, "mint": offer["mint"], "amount": offer["amount"], "fee": self.network.fee(offer["amount"]) or None}
         return self.sign(key, {**wish, "from": wallet or key.address}, lifetime)
+
+    def cancel(self, key: Keypair, target: Identified, *, lifetime: int | None = None) -> intent.Intent:
+        """Signs the cancel of an ask or another pending intent of the same key, and sends nothing."""
+        id = self._id(target)
+        i = target if isinstance(target, dict) and "sig" in target else self._signed(id, self._ask(f"/api/intents/{id}"))
+        if (signer := i.get("signer", i["from"])) != key.address:
+            raise IntentError("bad_signature", "sig", f"only {signer}, which has signed {id}, can cancel it")
+        return self.sign(key, {"kind": "cancel", "from": i["from"], "nonce": i["nonce"]}, lifetime)
+
+    def _id(self, given: Identified) -> str:
+        if isinstance(given, dict) and "sig" in given:
+            return intent.intent_id(self.network, given)
+        id = given[0] if isinstance(given, list) and len(given) == 1 else getattr(given, "id", given)
+        if not isinstance(id, str):
+            raise IntentError("bad_encoding", "id", f"must be one id, signed intent, status or payment, not this {type(given).__name__}")
+        return id
 
     def items(self, wallet: str) -> list[str]:
         """Returns the names of a wallet's items, as the node tells them."""
@@ -372,13 +389,13 @@ class Client:
         return read_webhook(self.network, secret, headers, body)
 
     def refund(
-        self, key: Keypair, payment: str | Payment | ConfirmedPayment | WebhookPayment, amount: str | None = None, *, reference: str | None = None
+        self, key: Keypair, payment: Identified, amount: str | None = None, *, reference: str | None = None
     ) -> Status:
         """Pays a settled payment back to its payer, once for each `reference` and once without: an earlier refund from any machine is returned
         instead. `amount` is in the mint's own unit, and by default all that was received. The refunds of a payment add up to at most that.
         `key` is the payee's or one of its session keys. The fee comes on top. A refund that has expired unpaid is signed anew."""
         with self.outbox.refunding():
-            return self._refund(key, payment if isinstance(payment, str) else payment.id, amount, _named(reference))
+            return self._refund(key, self._id(payment), amount, named(reference))
 
     def _refund(self, key: Keypair, payment: str, amount: str | None, reference: str | None) -> Status:
         status, paid = self._proven(payment)
@@ -447,14 +464,14 @@ class Client:
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.
         A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it. `lifetime` is in seconds, by default
-        that of the network file."""
-        record = self._begin(key, self._draft(key, wish, lifetime), _named(reference))
+        that of the network file; a wish can have `expires` instead."""
+        record = self._begin(key, self._draft(key, wish, lifetime), named(reference))
         return record.attempts[-1]
 
     def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int | None) -> intent.Intent:
         now = int(time.time())
-        lifetime = self.file.lifetime if lifetime is None else lifetime
-        i = {k: v for k, v in wish.items() if v is not None} | {"network": self.network.hash, "created": now, "expires": now + lifetime}
+        i = checked_wish(wish, self.network.hash, key.address)
+        i |= {"network": self.network.hash, "created": now, "expires": expiry(i, lifetime, self.file.lifetime, now)}
         if i["from"] != key.address:
             i["signer"] = key.address
         if i["kind"] != "cancel":
@@ -492,11 +509,11 @@ class Client:
             what = f"a payment of {intent.units(earlier['amount'], m.decimals)} {m.symbol} to {earlier['to']}"
         return ReferenceConflictError(reference, id, earlier, state, what)
 
-    def submit(self, signed: Iterable[intent.Intent]) -> list[str]:
+    def submit(self, signed: Iterable[intent.Intent] | intent.Intent) -> list[str]:
         """Submits signed intents, 256 with each request, and returns their ids. The first refused one is an IntentError; the others may have been taken.
         A refusal says nothing of an earlier sending: with `expired` or `pruned` the intent may be settled, or may still settle."""
         try:
-            results = self._submit(list(signed))
+            results = self._submit([signed] if isinstance(signed, dict) else list(signed))
         except (NodeError, *_NO_ANSWER) as error:
             error.add_note("The intents may have arrived all the same: submit the same ones again, and sign no others.")
             raise
@@ -552,8 +569,9 @@ class Client:
         except (NodeError, *_NO_ANSWER):
             return {}
 
-    def status(self, id: str) -> Status:
+    def status(self, id: Identified) -> Status:
         """Returns what became of an intent. An acceptance is checked by its receipt."""
+        id = self._id(id)
         status = self._status(id, self._ask(f"/api/intents/{id}"))
         self.outbox.conclude(id, status.state)
         return status
@@ -582,21 +600,21 @@ class Client:
         self._committees.admit_receipt(proof, header, lambda: self._signed(id, answer)["created"] if answer.get("intent") else 0)
         return Status(id, state, header=header, receipt=proof)
 
-    def wait(self, id: str, state: str = "settled", timeout: float | None = None) -> Status:
+    def wait(self, id: Identified, state: str = "settled", timeout: float | None = None) -> Status:
         """Waits until an intent is in the state, settled or dropped. "confirmed" ends with `confirmed` set, or with a later state; without a window it
         means accepted. The timeout is two minutes by default, plus the network's window. It outlasts a node or a proxy that fails.
         TimeoutError names the state that it was in last, and is no failure: the intent may still settle."""
         def reached(status: Status) -> bool:
             return status.state == state or (state == "confirmed" and bool(status.confirmed or status.header))
 
-        return self._wait(id, state, timeout, reached)
+        return self._wait(self._id(id), state, timeout, reached)
 
-    def wait_for_session(self, id: str, timeout: float | None = None) -> Status:
+    def wait_for_session(self, id: Identified, timeout: float | None = None) -> Status:
         """Waits as `wait` does, until the key of a session intent can sign under it or the intent is dropped. With `prompt_sessions` that is
         once it is confirmed, unless it replaces a session of the same key and mint. Otherwise it is once it is settled."""
         if not has_prompt_sessions(self.file):
             return self.wait(id, "settled", timeout)
-        return self._wait(id, "confirmed", timeout, self._signs_unsettled)
+        return self._wait(self._id(id), "confirmed", timeout, self._signs_unsettled)
 
     def _signs_unsettled(self, status: Status) -> bool:
         """Reports whether a session intent is proven, and the node lists its session as one that signs before it settles."""

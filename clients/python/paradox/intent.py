@@ -193,6 +193,8 @@ def units(base: int, decimals: int) -> str:
 
 def base_units(amount: str, decimals: int) -> int:
     """Reads an amount in the mint's own unit, such as `1.5`. It rounds nothing."""
+    if not isinstance(amount, str):
+        raise TypeError(f'amount must be a str in the unit of its mint, such as "1.5", not {type(amount).__name__}')
     match = re.fullmatch(r"([0-9]{1,40})(?:\.([0-9]{1,40}))?", amount)
     fraction = ((match and match[2]) or "").rstrip("0")
     if not match or len(fraction) > decimals:

@@ -11,7 +11,7 @@ from ._drafts import Move, check_draft
 from .client import _NO_ANSWER, Client
 from .encoding import base58, unbase58
 from .errors import EncodingError, NodeError, TransactionError, TransactionUncertainError
-from .intent import base_units
+from .intent import base_units, deposited_item
 from .signature import Keypair, verify_signature
 
 # The amounts of the requests that begin to close an entry, and that make it receive-only.
@@ -21,6 +21,7 @@ _RECEIVE_ONLY = 2**63 - 1
 _POLLS = 90
 _PAUSE = 1.0
 _UNSIGNED = bytes(64)
+_DEPOSITED = deposited_item("")
 
 
 @dataclass(frozen=True)
@@ -35,7 +36,7 @@ class Vault:
     """Moves a wallet's money and items into the vault and out of it.
 
     Each method returns its transaction's signature once the chain has confirmed it. With `item`, `mint` is the mint of
-    a token of supply one, which has no amount."""
+    a token of supply one, which has no amount, or its name in `Client.items`."""
 
     def __init__(
         self, client: Client, key: Keypair, *, fee_payer: FeePayer | None = None, max_priority_fee: int = 100_000
@@ -63,7 +64,7 @@ class Vault:
     def ready(self, mint: str, *, item: bool = False) -> bool:
         """Reports whether the node says that what was requested can be withdrawn, or the entry closed."""
         told = self._client._ask(f"/api/vault/wallets/{self._key.address}{'/items' if item else ''}")
-        key = mint if item else self._client.network.mint(mint).mint
+        key = mint.removeprefix(_DEPOSITED) if item else self._client.network.mint(mint).mint
         own = [held for held in told["items" if item else "mints"] if held["mint"] == key]
         return any(held.get(part, {}).get("ready") for held in own for part in ("withdrawal", "entry"))
 
@@ -81,7 +82,11 @@ class Vault:
 
     def _move(self, name: str, mint: str, amount: str | None = None, item: bool = False) -> Move:
         units = 0
-        if not item:
+        if item:
+            if amount is not None and str(amount) not in ("", "1"):
+                raise TransactionError(f"an item moves whole, so its {name} cannot have the amount {amount!r}")
+            mint = mint.removeprefix(_DEPOSITED)
+        else:
             known = self._client.network.mint(mint)
             mint, units = known.mint, 0 if amount is None else base_units(amount, known.decimals)
         payer = unbase58(self._sponsor.address, 32) if self._sponsor else self._key.public

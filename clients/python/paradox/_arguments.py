@@ -1,0 +1,65 @@
+"""Checks the arguments that decide what is signed. Python does not enforce their annotations."""
+
+from .errors import IntentError
+from .intent import Intent
+
+_TEXTS = ("network", "kind", "from", "signer", "to", "mint", "item", "ask", "memo", "sig")
+_NUMBERS = ("v", "amount", "fee", "quantity", "max_volume", "nonce", "created", "expires")
+
+
+def _malformed(field: str, detail: str) -> IntentError:
+    return IntentError("bad_encoding", field, detail)
+
+
+def _check_number(field: str, value: object) -> None:
+    if isinstance(value, bool) or not isinstance(value, int):
+        raise _malformed(field, f"must be an int, not {type(value).__name__}")
+
+
+def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
+    """Returns a wish without the fields that are None. It refuses a field that the signature would not cover as given.
+
+    A wish may be a copy of a signed intent, whose nonce and signer are then replaced, except in a cancel.
+    """
+    fields = {name: value for name, value in wish.items() if value is not None}
+    for name, value in fields.items():
+        if name not in (*_TEXTS, *_NUMBERS, "actions"):
+            raise _malformed(str(name), "is not a field of an intent; docs/spec/intent.md lists them")
+        if name in _NUMBERS:
+            _check_number(name, value)
+        if name in _TEXTS and not isinstance(value, str):
+            raise _malformed(name, f"must be a str, not {type(value).__name__}")
+
+    for name in ("kind", "from"):
+        if name not in fields:
+            raise _malformed(name, "is missing")
+    if fields.get("network") not in (None, "", network):
+        raise IntentError("wrong_network", "network", f"is {fields['network']}; this client's is {network}")
+
+    if fields["kind"] == "cancel":
+        if "nonce" not in fields:
+            raise _malformed("nonce", "is missing; a cancel has the nonce that it withdraws, which Client.cancel finds")
+        if fields.get("signer", signer) != signer:
+            raise _malformed("signer", f"is {fields['signer']}; only that key can cancel its intents")
+    elif fields.get("nonce") and "sig" not in fields:
+        raise _malformed("nonce", "is chosen by the client; leave it out, or sign with paradox.intent.sign")
+    return fields
+
+
+def expiry(wish: Intent, lifetime: int | None, default: int, now: int) -> int:
+    """Returns when a wish expires. If both a lifetime and an unsigned wish name an end, the earlier one counts."""
+    ends = []
+    if lifetime is not None:
+        _check_number("lifetime", lifetime)
+        ends.append(now + lifetime)
+    if wish.get("expires") and "sig" not in wish:
+        ends.append(wish["expires"])
+    return min(ends, default=now + default)
+
+
+def named(reference: str | None) -> str | None:
+    """Returns None for a blank reference. It refuses one that prints its address, which differs in the next run."""
+    given: object = reference
+    if isinstance(given, bool) or (not isinstance(given, str) and " at 0x" in str(given)):
+        raise _malformed("reference", f"must be a str, not {type(given).__name__}")
+    return reference if reference is not None and str(reference).strip() else None

@@ -1,0 +1,98 @@
+"""Calls take the client's own results, and sign nothing other than what their arguments say."""
+
+import json
+import time
+import unittest
+import uuid
+from unittest import mock
+
+from paradox import IntentError, Keypair, TransactionError, Vault, deposited_item, intent
+from test_payments import FILE, KEY, PAYEE, Scripted
+
+MINT, AXE = FILE.network.mint("USDC").mint, f"{KEY.address}/axe"
+AGENT = Keypair(bytes([9]) * 32)
+ASK = {"kind": "ask", "from": KEY.address, "item": AXE, "mint": MINT, "amount": 5}
+SESSION = {"kind": "session", "from": KEY.address, "to": PAYEE, "mint": MINT, "max_volume": 5, "actions": ["pay"]}
+CANCEL = {"kind": "cancel", "from": KEY.address}
+
+
+class Remembering(Scripted):
+    """A client whose node shows the intents of the last submission as pending."""
+
+    def _ask_once(self, path, body):
+        for sent in self.sent:
+            if path.endswith(intent.verify(FILE.network, intent.from_json(FILE.network, json.dumps(sent)))):
+                return {"state": "pending", "intent": sent}
+        return super()._ask_once(path, body)
+
+
+class Arguments(unittest.TestCase):
+    def setUp(self):
+        self.client = Remembering()
+        self.addCleanup(self.client.outbox.close)
+
+    def test_calls_take_each_result_that_names_an_intent(self):
+        client = self.client
+        ask = client.ask(KEY, AXE, "USDC", "5")
+        ids = client.submit(ask)
+        for given in (ask, ids, ids[0], client.status(ids[0])):
+            with self.subTest(type(given).__name__):
+                self.assertEqual(client.status(given).id, ids[0])
+                self.assertEqual(client.wait(given, "pending").id, ids[0])
+                self.assertEqual(client.buy(AGENT, given)["ask"], ids[0])
+                self.assertEqual(client.cancel(KEY, given)["nonce"], ask["nonce"])
+        for given in (None, [], ids * 2, ASK):
+            self.assertRaisesRegex(IntentError, "must be one id", client.cancel, KEY, given)
+
+    def test_only_the_key_that_signed_an_intent_cancels_it(self):
+        own = self.client.pay(KEY, PAYEE, "USDC", "1")
+        delegated = self.client.pay(AGENT, PAYEE, "USDC", "1", wallet=KEY.address)
+        self.assertRaisesRegex(IntentError, f"only {KEY.address}", self.client.cancel, AGENT, own)
+        self.assertRaisesRegex(IntentError, f"only {AGENT.address}", self.client.cancel, KEY, delegated)
+        cancel = self.client.cancel(AGENT, delegated)
+        self.assertEqual((cancel["from"], cancel["signer"]), (KEY.address, AGENT.address))
+
+    def test_a_field_that_would_not_be_signed_as_given_is_refused(self):
+        for field, wish in [
+            ("nonce", CANCEL),
+            ("nonce", CANCEL | {"nonce": None}),
+            ("intent", CANCEL | {"intent": ASK}),
+            ("signer", CANCEL | {"from": PAYEE, "nonce": 1, "signer": AGENT.address}),
+            ("buyer", ASK | {"buyer": PAYEE}),
+            ("reference", ASK | {"reference": "order 7"}),
+            ("lifetime", SESSION | {"lifetime": 60}),
+            ("nonce", ASK | {"nonce": 7}),
+            ("network", ASK | {"network": PAYEE}),
+            ("memo", ASK | {"memo": 0}),
+            ("amount", ASK | {"amount": 1.5}),
+            ("max_volume", SESSION | {"max_volume": True}),
+            ("from", ASK | {"from": None}),
+        ]:
+            with self.subTest(wish):
+                self.assertRaisesRegex(IntentError, f": {field} ", self.client.sign, KEY, wish)
+        self.assertRaisesRegex(IntentError, "lifetime", self.client.sign, KEY, ASK, True)
+
+    def test_a_session_ends_when_its_wish_says(self):
+        end = int(time.time()) + 600
+        for lifetime in (None, 1200):
+            self.assertEqual(self.client.sign(KEY, SESSION | {"expires": end}, lifetime)["expires"], end)
+
+    def test_a_copy_of_a_signed_intent_gets_a_new_nonce_and_lifetime(self):
+        again = self.client.sign(KEY, self.client.sign(KEY, ASK, 60) | {"amount": 6})
+        self.assertEqual((again["nonce"], again["expires"] - again["created"]), (2, FILE.lifetime))
+
+    def test_a_reference_must_be_the_same_in_the_next_run(self):
+        def pay(reference):
+            return self.client.pay(KEY, PAYEE, "USDC", "1", reference=reference)
+
+        for reference in (object(), uuid.uuid4, False):
+            self.assertRaisesRegex(IntentError, "reference", pay, reference)
+        for reference in (7, uuid.UUID(int=7), "refund at 0x7"):
+            self.assertEqual(pay(reference), pay(str(reference)))
+
+    def test_an_item_moves_by_its_name_and_without_an_amount(self):
+        vault = Vault(self.client, KEY)
+        with mock.patch.object(self.client, "_ask", return_value={"requested": "1"}) as ask:
+            self.assertRaisesRegex(TransactionError, "amount", vault.request, PAYEE, "5", item=True)
+            vault.request(deposited_item(PAYEE), item=True)
+        self.assertEqual(json.loads(ask.call_args.args[1])["mint"], PAYEE)
