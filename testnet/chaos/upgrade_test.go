@@ -27,14 +27,15 @@ const (
 	secondRelease = "5306189ae5eac5593fa3b0e3551abf14738dbc93"
 	thirdRelease  = "e5b45966f89361d6adbec88da362b77fca28ab4b"
 	fourthRelease = "d1757d8a082cc4160adda670ce091e87cf3ddb76"
+	fifthRelease  = "c3f66b5b25c5f58e886af321266236c3c115d3c0"
 )
 
 // The releases of the test, by the version that they report.
 const (
 	releaseOld   = "0.1.0-old"   // one of the commits above
-	releaseNew   = "0.5.0-dev"   // this tree
-	releaseNext  = "0.6.0-next"  // this tree, speaking protocol versions 1 to 2
-	releaseLater = "0.7.0-later" // this tree, speaking version 2 only
+	releaseNew   = "0.6.0-dev"   // this tree
+	releaseNext  = "0.7.0-next"  // this tree, speaking protocol versions 1 to 2
+	releaseLater = "0.8.0-later" // this tree, speaking version 2 only
 )
 
 // releaseWait is how long a release may take to build with nothing cached, while the machine does other things.
@@ -229,6 +230,7 @@ func TestUpgrade(t *testing.T) {
 	t.Run("the second release", func(t *testing.T) { upgradeFrom(t, secondRelease) })
 	t.Run("the third release, with a window", func(t *testing.T) { upgradeFrom(t, thirdRelease, "--window=2s") })
 	t.Run("the fourth release, with a window", func(t *testing.T) { upgradeFrom(t, fourthRelease, "--window=2s") })
+	t.Run("the fifth release, with a window", func(t *testing.T) { upgradeFrom(t, fifthRelease, "--window=2s") })
 }
 
 func upgradeFrom(t *testing.T, commit string, flags ...string) {
@@ -245,7 +247,7 @@ func upgradeFrom(t *testing.T, commit string, flags ...string) {
 		w.replace(t, s, n, releaseNew)
 		w.goesOn(t, "the upgrade of "+w.nodes[n].Name, w.all()...)
 	}
-	if commit != fourthRelease { // it has today's layout of the history
+	if commit == secondRelease || commit == thirdRelease { // the others have today's layout of the history
 		s.downgradeFirst(t)
 	}
 	w.replace(t, s, 0, releaseOld)
