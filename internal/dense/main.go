@@ -1,5 +1,6 @@
 // Command dense reports statements of Go files that a reader has to take apart: one that assigns several values, and
-// a condition that mixes && with || without parentheses. .ci/dense runs it on the new files.
+// a condition that mixes && with || without parentheses. With -names it applies the rules of names.go instead.
+// .ci/dense runs it on the new files.
 package main
 
 import (
@@ -14,11 +15,18 @@ import (
 )
 
 func main() {
+	names := flag.Bool("names", false, "report fields that a condition assigns, and struct literals without field names")
+
 	flag.Parse()
+
+	rules := func(name string) ([]string, error) { return check(name, nil) }
+	if *names {
+		rules = checkNames
+	}
 
 	failed := false
 	for _, name := range flag.Args() {
-		findings, err := check(name, nil)
+		findings, err := rules(name)
 		if err != nil {
 			findings = []string{err.Error()}
 		}
