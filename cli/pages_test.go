@@ -18,8 +18,6 @@ func TestDeveloperPage(t *testing.T) {
 	b, err := os.ReadFile("../CONTRIBUTING.md")
 	must(t, err)
 	page := string(b)
-	makefile, err := os.ReadFile("../Makefile")
-	must(t, err)
 	files := regexp.MustCompile("`([\\w./]+\\.go)`").FindAllStringSubmatch(page, -1)
 	targets := regexp.MustCompile("(?m)(?:^|`)make ([a-z0-9-]+)").FindAllStringSubmatch(page, -1)
 	tests := regexp.MustCompile(`go test \./(\S+) -run (\w+)`).FindAllStringSubmatch(page, -1)
@@ -33,7 +31,7 @@ func TestDeveloperPage(t *testing.T) {
 		}
 	}
 	for _, m := range targets {
-		if !strings.Contains("\n"+string(makefile), "\n"+m[1]+":") {
+		if rule := "\n" + m[1] + ":"; !has(t, "../Makefile", rule) && !has(t, "../.ci/make/*.mk", rule) {
 			t.Errorf("make %s is no target", m[1])
 		}
 	}

@@ -1,0 +1,49 @@
+##@ Clients and pages
+.PHONY: js js-quick js-checks js-packages js-build python x402 web openapi solana
+
+# make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
+SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
+# make test-all alters every signed field for Go. This gives the same variants to another client.
+SIGNED = .ci/gotest -tags compat -count 1 -run '^TestNoClientBelieves' ./node/internal/signed
+
+NEXT = clients/js/test/x402/next
+
+js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
+	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) npm run test:live --prefix clients/js
+
+js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js with only sessions, the wallet page, the game's guide, x402 and the payment scenarios on a real network
+	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/x402.test.js
+	node --test --test-reporter=spec clients/js/test/game-page.test.js
+	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
+	SCENARIO_CLIENTS=js $(SCENARIOS)
+	SIGNED_CLIENT=js $(SIGNED)
+
+js-checks: build js-packages
+	npm run types --prefix clients/js
+	npm test --prefix clients/js
+	npm run size --prefix clients/js
+	npm run page --prefix clients/js -- --check
+
+js-packages: js-build ## dist/js: the JavaScript packages, built and packed
+	npm run packages --prefix clients/js
+
+js-build: clients/js/node_modules/.package-lock.json
+	npm run build --prefix clients/js
+
+python: build clients/python/.venv/made ## the Python package in clients/python: the golden vectors, and a payment on a real network (needs Python 3.11)
+	PYTHONPATH=clients/python PYTHONDONTWRITEBYTECODE=1 clients/python/.venv/bin/python -m unittest discover --start-directory clients/python/tests
+	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SCENARIO_CLIENTS=python $(SCENARIOS)
+	PYTHONPATH="$$PWD/clients/python" PYTHONDONTWRITEBYTECODE=1 PATH="$$PWD/clients/python/.venv/bin:$$PATH" SIGNED_CLIENT=python $(SIGNED)
+
+x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-lock.json ## the table of x402 scenarios for all adapters, with a real Next server (PAIRS=pattern to choose)
+	NEXT_TELEMETRY_DISABLED=1 node $(NEXT)/node_modules/next/dist/bin/next build $(NEXT)
+	node --test --test-reporter=spec clients/js/test/x402/table.js
+
+web: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## the status page of a network in headless Chromium
+	CHROMIUM=$(CHROMIUM) npm test --prefix web/test
+
+openapi: web/openapi/node_modules/.package-lock.json ## docs/openapi.json under Redocly's linter, from npm
+	npm test --silent --prefix web/openapi
+
+solana: build svm-deps js-build web/solana/node_modules/.package-lock.json ## the localnet and the Solana VM under Solana's own JavaScript libraries, from npm
+	npm test --silent --prefix web/solana

@@ -1,0 +1,26 @@
+##@ Networks under strain
+.PHONY: netns hostile large upgrade soak volume autotls
+
+netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftables, and root or user namespaces
+	.ci/gotest -timeout 15m ./testnet/netns
+
+hostile: ## a network that forty hostile peers attack, and what its wallets notice (KINDS=1: each kind of them alone as well)
+	HOSTILE_KINDS=$(KINDS) $(GO) test -tags hostile -count 1 -timeout 15m -run AmongHostilePeers -v ./testnet
+
+large: svm-deps ## four members drop and settle one large height on the Solana VM (BALANCES=20000)
+	.ci/gotest -tags large -timeout 20m -run TestALargeHeight ./node -args -balances $(or $(BALANCES),20000)
+
+upgrade: ## a network of an older release is upgraded while it runs, member by member; needs the git history
+	.ci/gotest -tags upgrade -timeout 15m -run TestUpgrade ./testnet/chaos
+
+soak: ## payments flow while members restart, freeze and are killed, and observers come and go (DURATION=1h)
+	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -run TestSoak -v ./testnet/chaos
+
+volume: ## a million payments on a volume of 200 MiB, with the disk and memory that they take (Linux; needs root or user namespaces)
+	$(GO) test -c -o bin/node.test ./node
+	mkdir -p bin/volume
+	unshare --map-root-user --mount sh -c 'mount -t tmpfs -o size=200m tmpfs bin/volume && TMPDIR="$$PWD/bin/volume" \
+	  bin/node.test -test.run "^$$" -test.bench BoundedDisk -test.benchtime $(or $(PAYMENTS),1000000)x -test.v'
+
+autotls: ## a node gets a certificate for browsers from a local p2p-forge and a local ACME server
+	cd p2p/forgetest && $(GO) test -race -count 1 -timeout 5m ./...

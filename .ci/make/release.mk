@@ -1,0 +1,40 @@
+##@ Releases and deployment
+.PHONY: image release cross install-test compat-add sdl alerts
+
+# A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
+VERSION           ?= 0.6.0-dev
+REVISION          := $(shell git rev-parse HEAD 2>/dev/null)
+SOURCE_DATE_EPOCH ?= $(or $(shell git log -1 --format=%ct 2>/dev/null),0)
+IMAGE_ARCH        ?= amd64 arm64
+IMAGE_USER        ?= 65532
+PLATFORMS         ?= linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64 windows-arm64
+RELEASE           := $(GO) run ./internal/release
+SAID               = --version $(VERSION) $(if $(REVISION),--revision $(REVISION)) --epoch $(SOURCE_DATE_EPOCH)
+
+dist/bin/%/paradox: FORCE
+	CGO_ENABLED=0 GOOS=$(firstword $(subst -, ,$*)) GOARCH=$(lastword $(subst -, ,$*)) $(GO) build -trimpath -buildvcs=false \
+	  -ldflags '$(LDFLAGS) -X main.version=$(VERSION)' -o $@ .
+
+image: $(IMAGE_ARCH:%=dist/bin/linux-%/paradox) ## dist/image, an OCI image for IMAGE_ARCH without a daemon; the same bytes wherever it is built
+	$(RELEASE) image --out dist --user $(IMAGE_USER) $(if $(NETWORK),--network $(NETWORK)) $(SAID) $(foreach a,$(IMAGE_ARCH),$(a)=dist/bin/linux-$(a)/paradox)
+
+release: $(PLATFORMS:%=dist/bin/%/paradox) ## dist/release: an archive for each of PLATFORMS, and SHA256SUMS
+	$(RELEASE) archives --out dist/release $(SAID) $(foreach p,$(PLATFORMS),$(p)=dist/bin/$(p)/paradox)
+
+cross: ## type-check for the systems that CI does not run on; make release compiles for them
+	$(GO) run ./internal/typecheck windows/amd64 darwin/arm64
+
+install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
+	.ci/install
+
+compat-add: ## add COMMIT to the releases that make compat checks
+	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
+
+sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment files under Akash's own chain-sdk, from npm
+	node akash/sdl/check.mjs bin/paradox
+
+alerts: $(PROMTOOL) ## ops/alerts.yml, its tests and the dashboard's queries under Prometheus' own promtool
+	$(PROMTOOL) check rules --lint-fatal ops/alerts.yml
+	$(PROMTOOL) test rules ops/alerts_test.yml
+	mkdir -p bin && node .ci/dashboard.mjs > bin/dashboard.yml
+	$(PROMTOOL) check rules bin/dashboard.yml

@@ -1,0 +1,32 @@
+##@ Simulators
+.PHONY: sim sim-chain sim-agreement mutants
+
+SEEDS ?= 1000
+
+# make sim reports the blocks of these packages that no seed reaches. It fails on one that SIM_LIST lacks, unless it has
+# not run the 1,000 seeds for which that list is written.
+SIM_COVERS  = ./agreement
+SIM_COVERS += ./chain/internal/settling
+SIM_COVERS += ./chain/internal/watching
+SIM_COVERS += ./node/consensus
+SIM_COVERS += ./node/consensus/internal/height
+SIM_LIST    = node/consensus/internal/sim/unreached.txt
+SIM_PROFILE = $(if $(SEED),,-coverprofile bin/$@.cover -coverpkg $$(echo $(SIM_COVERS) | tr ' ' ,))
+SIM_LENIENT = $(if $(FIRST)$(N)$(shell [ $(SEEDS) -ge 1000 ] || echo few),-lenient)
+sim: ## committees of real engines in virtual time: SEEDS=1000 of them from FIRST=0 on, N=7 one size only, SEED=42 replays one seed
+	@mkdir -p bin
+	$(GO) test ./node/consensus -run '^TestSeeds$$' -v -count=1 -timeout 0 $(SIM_PROFILE) \
+		-seeds $(SEEDS) $(if $(FIRST),-first $(FIRST)) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))
+	$(if $(SEED)$(N),,@$(MAKE) --no-print-directory sim-chain)
+	$(if $(SEED),,$(GO) run ./node/consensus/internal/sim/unreached -list $(SIM_LIST) $(SIM_LENIENT) bin/sim.cover $(if $(N),,bin/sim-chain.cover))
+
+sim-chain: ## watchers and settlers alone, among endpoints and peers that fail and lie: SEEDS, FIRST and SEED as in make sim
+	@mkdir -p bin
+	$(GO) test ./node/internal/chainsim -run '^TestSeeds$$' -v -count=1 -timeout 0 $(SIM_PROFILE) \
+		-seeds $(SEEDS) $(if $(FIRST),-first $(FIRST)) $(if $(SEED),-seed $(SEED))
+
+sim-agreement: ## the agreement alone among many kinds of liars: SEEDS=1000 committees for each size, N and SEED as in make sim
+	$(GO) test ./agreement/sim -run 'TestSeeds' -v -count=1 -timeout 0 -seeds $(SEEDS) $(if $(N),-members $(N)) $(if $(SEED),-seed $(SEED))
+
+mutants: ## each check of the agreement and each rule of a window weakened once: a test or a simulator must find it (PART=1/4)
+	$(GO) run ./agreement/internal/mutants -part $(or $(PART),1/1)

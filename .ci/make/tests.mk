@@ -1,0 +1,32 @@
+##@ More checks of the code
+.PHONY: nightly test-window test-compute test-processes test-nodes test-rest test-single race race-all flakes fuzz fuzz-api lint-new formatted
+
+nightly: ## the slow checks that CI runs each night
+	.ci/run --nightly
+
+test-window: ## the tests of package node that .ci/window lists, on networks with a window
+	.ci/gotest -timeout 30m -run '$(shell .ci/pattern .ci/window)' ./node -args -window=1s
+
+test-compute test-processes test-nodes test-rest test-single:
+	@.ci/test-all $(@:test-%=%)
+
+race: ## the tests under the race detector, but for those that .ci/norace lists (PKG and RUN to choose from all)
+	@$(MAKE) --no-print-directory test-all RACE=-race
+
+race-all: svm-deps ## make race with the tests of .ci/norace too, which takes twice as long
+	@.ci/race-all
+
+flakes: ## all tests RUNS=50 times, every second time on one processor, and a list of those that fail (PKG and RUN as in make test; RACE=-race as in make race)
+	.ci/flakes $(or $(RUNS),50)
+
+fuzz: ## every fuzz target for FUZZTIME=20s each
+	.ci/fuzz $(or $(FUZZTIME),20s) $(or $(PKG),./...)
+
+fuzz-api: build ## the HTTP API of a running node under schemathesis, from PyPI (CASES=40 an operation)
+	node .ci/fuzz-api.mjs $(or $(CASES),40)
+
+lint-new: tools js-build ## the part of make lint that is not for Go
+	.ci/lint-new
+
+formatted:
+	@out=$$(git ls-files '*.go' | xargs gofmt -l); if [ -n "$$out" ]; then echo "not gofmt'ed:"; echo "$$out"; exit 1; fi

@@ -1,0 +1,26 @@
+# What other targets install when they need it.
+.PHONY: tools
+
+CHROMIUM ?= /usr/bin/chromium
+CADDY   ?= /usr/bin/caddy
+PROMTOOL ?= /usr/bin/promtool
+
+tools: tools/js/node_modules/.package-lock.json tools/python/.venv/made
+
+%/node_modules/.package-lock.json: %/package-lock.json
+	npm ci --prefix $* --no-fund --no-audit
+
+tools/python/.venv/made: clients/python/requirements.txt
+%/.venv/made: %/requirements.txt
+	python3 -m venv --clear $(@D)
+	$(@D)/bin/pip install --quiet --disable-pip-version-check --requirement $<
+	touch $@
+
+$(CHROMIUM):
+	.ci/apt chromium fonts-dejavu-core
+
+$(CADDY):
+	.ci/apt caddy
+
+$(PROMTOOL): # Debian 12 has it only in the package of the server
+	.ci/apt 'promtool | prometheus'
