@@ -383,7 +383,12 @@ func (c *checker) checkSession(i *intent.Intent, f *lookup) *intent.Error {
 	if !s.Allows(intent.Action(i.Kind)) {
 		return refuse(intent.ActionNotAllowed, "kind", "the session may not %s", i.Kind)
 	}
-	if left := s.Max - s.Used; i.Amount > left || i.Fee > left-i.Amount {
+	return c.checkVolume(i, s.Max-s.Used)
+}
+
+// checkVolume checks that a move fits into what its session has left.
+func (c *checker) checkVolume(i *intent.Intent, left uint64) *intent.Error {
+	if i.Amount > left || i.Fee > left-i.Amount {
 		return refuse(intent.SessionVolume, "amount", "needs %s, has %s of the session's volume", c.amountText(netting.FromUint64(i.Amount).AddUint64(i.Fee), *i.Mint), c.amountText(netting.FromUint64(left), *i.Mint))
 	}
 	return nil

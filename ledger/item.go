@@ -100,6 +100,9 @@ func (o *Opening) applyItemEvent(e *Event) error {
 		if err := o.applyGeneration(e); err != nil {
 			return err
 		}
+
+		// No ask is admitted while the request stands, and the height before has usually acknowledged that.
+		o.withdrawn.add(Subject{Wallet: e.Owner, Item: item}, Cutoff{Ended: Stamp{Created: o.head.time}})
 		return o.events.putItem(item, old, nil)
 	}
 	return o.events.putItem(item, old, &now)

@@ -1,7 +1,6 @@
 package ledger
 
 import (
-	"cmp"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -124,8 +123,7 @@ func (c *conflicts) followsSession(revoke *intent.Intent) bool {
 	c.fail(err)
 
 	return err == nil && slices.ContainsFunc(sessions, func(s *intent.Intent) bool {
-		earlier := cmp.Or(cmp.Compare(s.Created, revoke.Created), cmp.Compare(s.Nonce, revoke.Nonce)) < 0
-		return earlier && quota.add(s) == nil
+		return stampOf(s).before(stampOf(revoke)) && quota.add(s) == nil
 	})
 }
 

@@ -25,6 +25,9 @@ type SelectParams struct {
 	MaxIntents    int
 	MaxBatchBytes int
 	MaxDeltas     int
+
+	// Cutoffs keep superseded intents out of the selection. With nil, it takes whatever is valid.
+	Cutoffs Cutoffs
 }
 
 // A Selection is a batch that Execute accepts.
@@ -80,6 +83,7 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 	}
 
 	set = ev.withoutConflicts(set)
+	set = ev.withoutSuperseded(set, sp.Cutoffs)
 	if err := ev.evaluate(set); err != nil {
 		return nil, err
 	}

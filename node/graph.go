@@ -513,7 +513,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Store: v.store, InitialStates: states, VoteLog: votes, Records: v.records, PoolDisk: v.poolDisk, Pool: v.pool, Blocks: v.blocks, Pins: v.pins,
 		Executor: batch.New(batch.Config{
 			File: v.cfg.File, Pool: v.pool, Verifier: v.verifier, Blocks: v.blocks, Approvals: v.approvals,
-			Metrics: v.metrics.Batch, Clock: v.clock.Now,
+			Metrics: v.metrics.Batch, Clock: v.clock.Now, Cutoffs: v.records,
 		}),
 		Vault: v.vault, Settler: v.settler,
 		Inbox: v.inbox, Broadcast: v.gossip.Broadcast, BroadcastEvidence: v.gossip.BroadcastEvidence, Certificates: v.peers, ConnectedToQuorum: v.peers.ConnectedToQuorum,

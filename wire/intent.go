@@ -63,6 +63,8 @@ type Why struct {
 	Code      intent.Code `json:"code"`
 	Detail    string      `json:"detail,omitempty"`
 	BlockedBy *intent.ID  `json:"blocked_by,omitempty"`
+	// Stalled is set if waiting does not help a pending intent. It is not dropped, and may still settle.
+	Stalled bool `json:"stalled,omitempty"`
 }
 
 // Acceptance is the height that accepted an intent.

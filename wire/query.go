@@ -16,6 +16,7 @@ type AskFilter struct {
 	From   *intent.Key // the wallet that sells
 
 	ByPrice bool // the lowest price per unit first; Item and Mint are set
+	All     bool // also the asks that cannot be bought now
 }
 
 // A PictureStyle is the form of a drawing.

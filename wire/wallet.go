@@ -14,6 +14,21 @@ type Wallet struct {
 	Pending  []intent.ID `json:"pending"`
 	Height   uint64      `json:"height"`
 	Next     string      `json:"next,omitempty"`
+
+	PendingSessions []PendingSession `json:"pending_sessions,omitzero" required:"false"`
+	PendingRevokes  []intent.ID      `json:"pending_revokes,omitempty"`
+}
+
+// PendingSession is an intent that opens a session and has not settled.
+type PendingSession struct {
+	ID        intent.ID       `json:"id"`
+	Key       intent.Key      `json:"key"`
+	Mint      intent.Key      `json:"mint"`
+	Symbol    string          `json:"symbol"`
+	MaxVolume Decimal         `json:"max_volume"`
+	Expires   int64           `json:"expires"`
+	Actions   []intent.Action `json:"actions"`
+	Signs     bool            `json:"signs,omitempty"`
 }
 
 // Entry is a wallet's account of one mint.

@@ -88,7 +88,15 @@ type Wallet struct {
 	// Pending are the intents of the wallet that are not decided, at most 200.
 	Pending []intent.ID `json:"pending"`
 	Height  uint64      `json:"height"`
+
+	// PendingSessions are the unsettled intents that open sessions. It is nil at a node before version 0.6.0.
+	PendingSessions []PendingSession `json:"pending_sessions,omitzero"`
+	// PendingRevokes are the unsettled revokes.
+	PendingRevokes []intent.ID `json:"pending_revokes,omitempty"`
 }
+
+// PendingSession is an intent that opens a session and has not settled.
+type PendingSession = wire.PendingSession
 
 // Session lets a key spend for a wallet.
 type Session struct {

@@ -73,13 +73,14 @@ operations:
     description: They go to the wallet on Solana, from where it can deposit them. The node passes on the faucet's refusals, whose codes are `too_soon` (this wallet has had its gift), `address` (this IP address has had its gifts), `busy`, `chain`, `funds` (the faucet has no SOL left) and `unclear` (something was sent, and its result is not known). A node without the setting `api.faucet` answers 404.
   listAsks:
     summary: List open asks
-    description: With several filters, a page can be short or empty. The list ends when `next` is absent.
+    description: A page can be short or empty. The list ends when `next` is absent.
     parameters:
       item: The item, or the mint of fungible goods.
       issuer: The key of the items' issuer.
       mint: The key of the mint that the price is in.
       from: The seller's key.
       order: The default is `id`. `price` puts the lowest price per unit first, and requires `item` and `mint`.
+      show: The default is `buyable`. `all` adds the asks that are superseded, or whose sellers lack the goods.
   getItem:
     summary: Get an item, its owner and its sales
     parameters:
@@ -555,6 +556,15 @@ schemas:
     free: The number of intents that no unsettled height has accepted.
     intents: The number of pooled intents.
     oldest: When the oldest waiting intent arrived, in unix seconds.
+  PendingSession:
+    actions: The kinds of intent that the key can sign.
+    expires: When the session ends, in unix seconds.
+    id: The intent's id.
+    key: The key that is to sign for the wallet.
+    max_volume: The most that the key can spend, in base units.
+    mint: The mint in which the key can spend.
+    signs: True if the session is confirmed and signs already, so that `sessions` has it too.
+    symbol: The mint's symbol.
   Problem:
     archives: *archives
     code: A stable code, listed under Codes in /api.md.
@@ -880,6 +890,8 @@ schemas:
     items: A page of the wallet's items.
     next: The cursor of the next page of items.
     pending: The ids of up to 200 of the wallet's unsettled intents, including accepted ones.
+    pending_revokes: The ids of the wallet's unsettled revokes.
+    pending_sessions: The wallet's unsettled intents that open sessions.
     sessions: The keys that can sign for the wallet, with their limits.
     wallet: The wallet's key.
   WalletEvent:
@@ -895,6 +907,9 @@ schemas:
     blocked_by: The wallet's earlier intent that an uncovered one waits behind. A cancel with that intent's nonce frees the others.
     code: A stable code, listed under Codes in /api.md.
     detail: A readable explanation, whose wording can change.
+    stalled: >-
+      True if waiting does not help, because the wallet's sessions have no room for the intent, or a sale or a revoke has superseded it.
+      It is not dropped, so it can still settle until it is cancelled or expires.
   Window:
     closed: Whether the last slice is decided. Nothing more is confirmed until the height is settled.
     due: When the height closes at the latest, in unix seconds, omitted before its first slice.

@@ -959,7 +959,8 @@ getWallet:
           "pending": [
             "bafkreihjzp544mg5ad2xvbsqxwj7hc2265jauw7erfiiyk5pzsozfd7umm"
           ],
-          "height": 2
+          "height": 2,
+          "pending_sessions": []
         }
 health:
     request: |

@@ -315,12 +315,16 @@ func (s *Server) registerAsks(o operations) {
 		Mint   string `query:"mint"`
 		From   string `query:"from"`
 		Order  string `query:"order" enum:"id,price"`
+		Show   string `query:"show" enum:"buyable,all"`
 		Paging
 	}
 
 	get(o, "/api/asks", "listAsks", "items", "",
 		func(ctx context.Context, in *asksIn) (*Asks, error) {
-			f := AskFilter{Item: in.Item, ByPrice: in.Order == "price"}
+			f := AskFilter{Item: in.Item, ByPrice: in.Order == "price", All: in.Show == "all"}
+			if err := param.OneOf("show", in.Show, "buyable", "all"); err != nil {
+				return nil, err
+			}
 			if err := param.OneOf("order", in.Order, "id", "price"); err != nil {
 				return nil, err
 			}

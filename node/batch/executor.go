@@ -39,7 +39,7 @@ type Approvals interface {
 	MarkResponsive(member intent.Key)
 }
 
-// Config has the parts that an Executor needs. All fields but Random and Serial are required.
+// Config has the parts that an Executor needs. All fields but Cutoffs, Random and Serial are required.
 type Config struct {
 	File      *network.File
 	Pool      *mempool.Pool
@@ -49,6 +49,8 @@ type Config struct {
 	Metrics   metrics.Batch
 	Clock     func() time.Time
 
+	// Cutoffs keep superseded intents out of this node's proposals.
+	Cutoffs ledger.Cutoffs
 	// Random is the source of the seeds that rank rivals in a slice. If it is nil, the executor uses crypto/rand.
 	Random io.Reader
 	// Serial writes a batch's root after the execution, and not beside it. A simulator needs that fixed order.

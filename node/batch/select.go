@@ -103,6 +103,7 @@ func (x *Executor) waiting() int {
 // selectFrom nets candidates, and tells the pool which wallets are blocked. A dry run that finds a batch does not: the leader's first turns would
 // then be others, perhaps without that batch.
 func (x *Executor) selectFrom(op *ledger.Opening, candidates []ledger.Candidate, params request) (*ledger.Selection, error) {
+	params.Cutoffs = x.Cutoffs
 	sel, err := op.Select(candidates, params.SelectParams)
 	if err != nil {
 		return nil, fmt.Errorf("selecting from %d intents: %w", len(candidates), err)

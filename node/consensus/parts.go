@@ -52,11 +52,14 @@ type followerConfig struct {
 	Vault  Vault
 	Pool   *mempool.Pool
 	Status *LatestStatus
+
+	Cutoffs ledger.Cutoffs
 }
 
 func (c *Config) forFollower() followerConfig {
 	return followerConfig{
 		timedLog: c.timedLog(), File: c.File, Guard: c.Guard, Vault: c.Vault, Pool: c.Pool, Status: c.Status,
+		Cutoffs: c.Records,
 	}
 }
 

@@ -184,6 +184,9 @@ func (p *Pool) refuse(s *intent.Signed, t *reservation, f funds) (victim *Entry,
 	if !ok {
 		other, ok = t.wallets.noncesOf(s.From, s.SigningKey())[nonceOf(s)]
 	}
+	if ok && other.isRenewedBy(s) {
+		return other, nil
+	}
 	if ok {
 		return nil, &intent.Error{Code: intent.Equivocation, Field: "nonce",
 			Detail: fmt.Sprintf("nonce %d of this signing key is already used by the pending intent %s; cancel that one or take another nonce", s.Nonce, other.ID)}

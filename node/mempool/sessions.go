@@ -1,6 +1,11 @@
 package mempool
 
-import "github.com/phantom-paradox/paradox/intent"
+import (
+	"bytes"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+)
 
 // A submissionGate is a Gate that admits less from wallets than from peers.
 type submissionGate interface {
@@ -47,4 +52,37 @@ func (w *wallet) heldRevocations() (n int) {
 	}
 
 	return n
+}
+
+// Waiting implements ledger.Pooled.
+func (p *Pool) Waiting(wallet intent.Key) (list []ledger.BatchIntent) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+
+	afterSession := false
+
+	for e := p.wallets.of(wallet).first; e != nil; e = e.next {
+		afterSession = afterSession || e.Signed.Kind == intent.Session
+		if afterSession || e.ReservedBy == 0 || e.Signed.Kind != intent.Pay {
+			list = append(list, ledger.BatchIntent{ID: e.ID, Signed: e.Signed})
+		}
+	}
+
+	return list
+}
+
+// isRenewedBy reports whether an intent is a later signature of the entry's move, whose session had no room for it.
+// Both have one nonce, so at most one of them settles.
+func (e *Entry) isRenewedBy(s *intent.Signed) bool {
+	stalled := e.Code == intent.SessionVolume || e.Code == intent.SessionExpired || e.Code == intent.UnknownSession
+	if !stalled || s.Signer == nil || s.Created <= e.Signed.Created {
+		return false
+	}
+
+	same := *e.Signed
+	same.Created = s.Created
+	same.Expires = s.Expires
+	same.Sig = s.Sig
+
+	return bytes.Equal(same.Encode(), s.Encode())
 }

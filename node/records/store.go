@@ -33,6 +33,7 @@ const (
 	keptPrefix        = 'k' // -> the first height that was not pruned
 	gapsPrefix        = 'g' // -> Gaps, as of the last snapshot that the node took
 	slicePrefix       = 'x' // height, generation, number -> the certificate of a slice
+	cutoffPrefix      = 'C' // SHA-256 of a subject -> storedCutoff
 
 	headPrefix    = 'H' // height -> the head of its tables
 	pagePrefix    = 'P' // height, table, number -> rows

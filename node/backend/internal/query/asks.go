@@ -12,14 +12,17 @@ import (
 // priceCursor is the format of a cursor in a list by price: amount, quantity and id. In other lists it is the id alone.
 const priceCursor = "%d-%d-%s"
 
-// Asks returns the pool's asks that no height has accepted.
+// Asks returns the pool's asks that no height has accepted and, unless the filter wants all, that can be bought.
 func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.Asks, error) {
 	after, err := parseAskCursor(p.After, f.ByPrice)
 	if err != nil {
 		return nil, wire.ErrBadCursor
 	}
-	list, next := rd.Pool.Asks(mempool.AskQuery{Item: f.Item, Issuer: f.Issuer, Mint: f.Mint, From: f.From,
+	list, next, err := rd.listedAsks(f.All, mempool.AskQuery{Item: f.Item, Issuer: f.Issuer, Mint: f.Mint, From: f.From,
 		ByPrice: f.ByPrice, After: after, Limit: p.Limit})
+	if err != nil {
+		return nil, err
+	}
 
 	out := &wire.Asks{Asks: []wire.OpenAsk{}}
 	if next != nil {
@@ -33,6 +36,45 @@ func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.
 		out.Asks = append(out.Asks, wire.OpenAsk{ID: e.ID, Intent: text})
 	}
 	return out, nil
+}
+
+// maxHiddenAsks bounds the asks that one request checks and leaves out. Beyond it, the page is short.
+const maxHiddenAsks = 1024
+
+// listedAsks returns a page of the asks that a query selects, and the cursor of the next page.
+func (rd *Reader) listedAsks(all bool, q mempool.AskQuery) (page []mempool.Entry, next *mempool.AskCursor, err error) {
+	if all {
+		page, next = rd.Pool.Asks(q)
+		return page, next, nil
+	}
+
+	_, s, err := rd.State()
+	if err != nil {
+		return nil, nil, err
+	}
+	outlook := s.Opening.Outlook(s.Union, rd.Records, rd.Pool)
+
+	for hidden := 0; ; q.After = *next {
+		var list []mempool.Entry
+		list, next = rd.Pool.Asks(q)
+		short := len(list) < q.Limit // the pool has reached its own bound
+
+		for _, e := range list {
+			switch ok, err := outlook.Buyable(&e.Signed.Intent, rd.Clock().Unix()); {
+			case err != nil:
+				return nil, nil, fmt.Errorf("checking the ask %s: %w", e.ID, err)
+			case ok:
+				page = append(page, e)
+				q.Limit--
+			default:
+				hidden++
+			}
+		}
+
+		if next == nil || short || q.Limit == 0 || hidden >= maxHiddenAsks {
+			return page, next, nil
+		}
+	}
 }
 
 func askCursor(c mempool.AskCursor, byPrice bool) string {

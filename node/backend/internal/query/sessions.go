@@ -67,3 +67,30 @@ func revokeOf(u *ledger.Union, wallet, key intent.Key, pending []mempool.Entry) 
 
 	return ""
 }
+
+// sessionChanges returns the sessions and the revokes among a wallet's unsettled intents.
+func (rd *Reader) sessionChanges(u *ledger.Union, pending []mempool.Entry) ([]wire.PendingSession, []intent.ID) {
+	sessions := []wire.PendingSession{}
+	revokes := []intent.ID{}
+
+	for _, e := range pending {
+		i := e.Signed
+		if i.Kind == intent.Revoke {
+			revokes = append(revokes, e.ID)
+		}
+
+		if i.Kind != intent.Session {
+			continue
+		}
+
+		m, _ := rd.Net.MintOf(*i.Mint)
+		isOf := func(x ledger.Session) bool { return x.Key == *i.To && x.Mint == *i.Mint }
+
+		sessions = append(sessions, wire.PendingSession{
+			ID: e.ID, Key: *i.To, Mint: *i.Mint, Symbol: m.Symbol, MaxVolume: wire.Decimal(i.MaxVolume), Expires: i.Expires,
+			Actions: i.Actions, Signs: u != nil && u.Has(e.ID) && slices.ContainsFunc(u.Sessions(i.From), isOf),
+		})
+	}
+
+	return sessions, revokes
+}

@@ -136,6 +136,9 @@ func (rd *Reader) needText(i *intent.Intent) string {
 // whyPending returns the reason why a pooled intent waits, or nil if there is none but the next height. Before a height has passed it over, the wallet's
 // balance tells, as it did when the intent came.
 func (rd *Reader) whyPending(e *mempool.Entry) *wire.Why {
+	if why := rd.whyStalled(e); why != nil {
+		return why
+	}
 	if e.Code == "" {
 		return rd.willWait(e)
 	}

@@ -35,6 +35,7 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 
 		pending := rd.unsettledOf(key, s)
 
+		out.PendingSessions, out.PendingRevokes = rd.sessionChanges(s.Union, pending)
 		out.Sessions, err = rd.sessions(v, s.Union, key, pending)
 		if err != nil {
 			return nil, err
