@@ -5,6 +5,7 @@ import { createHash, randomBytes } from 'node:crypto';
 import { EventEmitter, once } from 'node:events';
 import { readFileSync, readdirSync } from 'node:fs';
 import { createServer, get } from 'node:http';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { text as textOf } from 'node:stream/consumers';
 import { after, before, describe, test as unbounded } from 'node:test';
@@ -344,6 +345,17 @@ describe('the seller', () => {
 
     down = true;
     assert.deepEqual([(await send(q)).status, (await seller.repeat(encode(q), request)).status], [503, 503]);
+  });
+
+  test('warns of a second copy of upstream, and guards its routes once it is given', async (t) => {
+    const warn = t.mock.method(console, 'warn', () => {});
+    const copy = createRequire(import.meta.url)('@x402/express');
+    for (const [httpServer, head] of [[undefined, 200], [copy.x402HTTPResourceServer, 402]]) {
+      const { seller, routes, server } = await shop({ httpServer });
+      const url = await listen(express().use(seller.middleware, copy.paymentMiddleware({ 'GET /': routes['/*'] }, server), service().handle));
+      assert.deepEqual([(await present(url, await payment(url))).status, (await fetch(url, { method: 'HEAD' })).status], [200, head]);
+    }
+    assert.match(warningsOf(warn), /^x402: the middleware has its own copy[^\n]*$/);
   });
 
   test("gives the handler's headers back when the second settlement succeeds", async () => {

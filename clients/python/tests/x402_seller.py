@@ -1,8 +1,10 @@
 """The seller on FastAPI for the table in clients/js/test/x402, which starts it. Its handlers are those of shop.js."""
 
+import json
 import os
 import socket
 from collections.abc import AsyncIterator
+from pathlib import Path
 
 import httpx
 import uvicorn
@@ -24,8 +26,9 @@ def route(price: str = "0.001 TUSD", **extra: str) -> RouteConfig:
 
 
 app = FastAPI()
-routes = {"/dear": route("0.9 TUSD"), "/upfront": route(paymentFlow="upfront"), "/*": route()}
-seller.protect(app, routes, x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme))
+routes = {"GET /dear": route("0.9 TUSD"), "/upfront": route(paymentFlow="upfront"), "/*": route()}
+server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)
+seller.protect(app, routes, server)
 
 
 async def parts(goods: str, name: str) -> AsyncIterator[bytes]:
@@ -52,9 +55,31 @@ async def answer(name: str, request: Request) -> Response:
             return Response(None, 500)
         case "throw":
             raise RuntimeError("the handler fails, as the test wants")
-    return JSONResponse(goods, headers=headers)
+    response = JSONResponse(goods, headers=headers)
+    response.raw_headers += [(b"set-cookie", b"a=1; Secure"), (b"set-cookie", b"b=2; Secure")]
+    response.raw_headers += [(b"link", b"</a>"), (b"link", b"</b>")]
+    return response
+
+
+async def sell(request: Request) -> Response:
+    return await answer("json", request)
+
+
+def routed(mount: str | None = None) -> FastAPI:
+    """Returns the application with the routes of routes.json. Starlette's `add_route` also takes HEAD."""
+    rows = json.loads((Path(__file__).parents[2] / "js/test/x402/routes.json").read_bytes())["fastapi"]
+    part = FastAPI()
+    prices = {}
+    for row in rows:
+        if row.get("mount") == mount:
+            part.add_route(row["route"], sell)
+            prices[f"GET {row.get('key', row['route'])}"] = route()
+        elif mount is None:
+            part.mount(row["mount"], routed(row["mount"]))
+    seller.protect(part, prices, server)
+    return part
 
 
 listener = socket.create_server(("127.0.0.1", 0))
 print(f"http://127.0.0.1:{listener.getsockname()[1]} Ready", flush=True)
-uvicorn.Server(uvicorn.Config(app, log_level="warning")).run([listener])
+uvicorn.Server(uvicorn.Config(routed() if "ROUTED" in env else app, log_level="warning")).run([listener])

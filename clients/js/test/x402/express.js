@@ -3,13 +3,14 @@ import { pipeline } from 'node:stream/promises';
 import { paymentMiddleware, x402ResourceServer } from '@x402/express';
 import express from 'express';
 
-import { goodsOf, openShop, parts } from './shop.js';
+import { goodsOf, openShop, parts, pricesOf, repeatedHeaders, routesOf } from './shop.js';
 
-const { seller, routes, server } = await openShop(x402ResourceServer);
+const { seller, accepts, routes, server } = await openShop(x402ResourceServer);
 const app = express().use(express.raw({ type: () => true, limit: '8mb' }), seller.middleware, paymentMiddleware(routes, server));
 app.use(async ({ path, body }, response) => {
   const goods = await goodsOf(path);
   response.set('x-goods', goods);
+  repeatedHeaders.forEach(([name, value]) => response.append(name, value));
   switch (path) {
     case '/echo': return response.status(201).end(Buffer.concat([Buffer.from(goods), body]).toString('hex'), 'hex');
     case '/stream': case '/broken': return pipeline(parts(goods, path), response);
@@ -20,4 +21,11 @@ app.use(async ({ path, body }, response) => {
     default: return response.json(goods);
   }
 });
-const listener = app.listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${listener.address().port} Ready`));
+
+const routed = express();
+for (const row of routesOf('express')) {
+  const router = express.Router().use(seller.middleware, paymentMiddleware(pricesOf([row], accepts), server));
+  routed.use(row.mount ?? '/', router.get(row.route, async (request, response) => response.json(await goodsOf('/json'))));
+}
+
+const listener = (process.env.ROUTED ? routed : app).listen(0, '127.0.0.1', () => console.log(`http://127.0.0.1:${listener.address().port} Ready`));

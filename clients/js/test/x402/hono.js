@@ -2,11 +2,17 @@ import { serve } from '@hono/node-server';
 import { paymentMiddleware, x402ResourceServer } from '@x402/hono';
 import { Hono } from 'hono';
 
-import { answer, openShop } from './shop.js';
+import { answer, openShop, pricesOf, routesOf } from './shop.js';
 
-const { seller, routes, server } = await openShop(x402ResourceServer);
+const { seller, accepts, routes, server } = await openShop(x402ResourceServer);
 const app = new Hono().use(seller.hono(paymentMiddleware(routes, server))).all('*', (c) => answer(c.req.path, () => c.req.arrayBuffer()));
+
+const routed = new Hono();
+for (const row of routesOf('hono')) {
+  const paying = seller.hono(paymentMiddleware(pricesOf([row], accepts), server));
+  routed.route(row.mount ?? '/', new Hono().use(paying).get(row.route, () => answer('/json')));
+}
 
 // The standard Response is stricter than the one that this server brings, and is what Hono has on other platforms.
 const overrideGlobalObjects = process.argv[2] !== 'standard';
-serve({ fetch: app.fetch, hostname: '127.0.0.1', port: 0, overrideGlobalObjects }, ({ port }) => console.log(`http://127.0.0.1:${port} Ready`));
+serve({ fetch: (process.env.ROUTED ? routed : app).fetch, hostname: '127.0.0.1', port: 0, overrideGlobalObjects }, ({ port }) => console.log(`http://127.0.0.1:${port} Ready`));

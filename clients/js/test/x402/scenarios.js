@@ -6,6 +6,8 @@ import { readFileSync } from 'node:fs';
 
 import { createCancelIntent, createPayIntent, intentToJson, signIntent } from '@phantom-paradox/core';
 
+import { routing } from './routing.js';
+
 const decode = (header) => JSON.parse(atob(header ?? 'e30='));
 const reasonOf = ({ headers }) => decode(headers['payment-response']).errorReason ?? decode(headers['payment-required']).error;
 
@@ -306,6 +308,22 @@ export const scenarios = [
       assert.equal((await stage.call('/upfront')).code, 'paid_without_answer');
     },
   },
+  ...routing,
+  {
+    name: 'an answer keeps every value of a header, and its repetition all but the cookies', runs: 2, charges: 2,
+    play: async (stage) => {
+      const seen = [];
+      stage.relay = async (pass, count) => {
+        const answer = await pass();
+        seen.push([answer.headers['set-cookie'], answer.headers.link?.split(/, ?/)]);
+        return count === 1 ? lost() : answer;
+      };
+      await buy(stage, '/json');
+      await buy(stage, '/upfront');
+      const [cookies, links] = [['a=1; Secure', 'b=2; Secure'], ['</a>', '</b>']];
+      assert.deepEqual(seen, [[cookies, links], [undefined, links], [cookies, links]]);
+    },
+  },
   {
     name: 'an exhausted budget has a code', runs: 0, charges: 0,
     play: async (stage) => assert.deepEqual([(await stage.call('/dear')).code, stage.payments], ['insufficient_funds', []]),
@@ -335,7 +353,7 @@ export const scenarios = [
     play: async (stage) => {
       stage.work = () => Object.assign(stage, { nodeIsDown: true });
       const got = await stage.call('/json');
-      assert.deepEqual([got.status, reasonOf(got), got.headers['x-goods']], [503, 'settlement_pending', undefined]);
+      assert.deepEqual([got.status, reasonOf(got), got.headers['x-goods'], got.headers.link], [503, 'settlement_pending', undefined, undefined]);
     },
   },
   {

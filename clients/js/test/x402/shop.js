@@ -2,6 +2,8 @@
 import { readNetworkFile } from '@phantom-paradox/client/node';
 import { createSeller, openSellerStore } from '@phantom-paradox/x402';
 
+import routed from './routes.json' with { type: 'json' };
+
 const { NETWORK, NODE, STORE, PAY_TO, BACKEND } = process.env;
 
 /** Returns the seller, and upstream's server and routes for it. */
@@ -10,12 +12,19 @@ export async function openShop (ResourceServer) {
   const seller = await createSeller({ ...config, payTo: PAY_TO, store: await openSellerStore(STORE) });
   const accepts = { scheme: 'exact', network: seller.network, payTo: PAY_TO, price: '0.001 TUSD' };
   const routes = {
-    '/dear': { accepts: { ...accepts, price: '0.9 TUSD' } },
+    'GET /dear': { accepts: { ...accepts, price: '0.9 TUSD' } },
     '/upfront': { accepts: { ...accepts, extra: { paymentFlow: 'upfront' } } },
     '/*': { accepts },
   };
-  return { seller, routes, server: new ResourceServer(seller.facilitator).register(seller.network, seller.scheme) };
+  return { seller, accepts, routes, server: new ResourceServer(seller.facilitator).register(seller.network, seller.scheme) };
 }
+
+export const routesOf = (framework) => routed[framework];
+
+export const pricesOf = (routes, accepts) => Object.fromEntries(routes.map(({ route, key = route }) => [`GET ${key}`, { accepts }]));
+
+// The cookies are Secure, so that no payer sends them back and changes its requests.
+export const repeatedHeaders = [['set-cookie', 'a=1; Secure'], ['set-cookie', 'b=2; Secure'], ['link', '</a>'], ['link', '</b>']];
 
 export const goodsOf = async (path) => (await fetch(BACKEND + path)).text();
 
@@ -28,7 +37,7 @@ export async function * parts (goods, path) {
 /** The handler for Hono and Next. `body` reads the upload in the framework's way. */
 export async function answer (path, body) {
   const goods = await goodsOf(path);
-  const headers = { 'x-goods': goods };
+  const headers = [['x-goods', goods], ...repeatedHeaders];
   switch (path) {
     case '/echo': return new Response(Buffer.concat([Buffer.from(goods), Buffer.from(await body())]), { status: 201, headers });
     case '/stream': case '/broken': return new Response(ReadableStream.from(parts(goods, path)), { headers });

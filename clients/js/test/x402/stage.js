@@ -30,7 +30,7 @@ const answerTimeout = 6000;
 
 /** Passes a request on, and returns all of the response. It rejects if the connection breaks. */
 async function forward (origin, { method, url, headers, body }) {
-  const [response] = await once(send(origin + url, { method, headers, agent: false }).end(body), 'response');
+  const [response] = await once(send(origin, { path: url, method, headers, agent: false }).end(body), 'response');
   return { status: response.statusCode, headers: response.headers, body: await buffer(response) };
 }
 
@@ -89,6 +89,11 @@ export class Stage {
 
   call (path, { origin = this.url, body, ...details } = {}) {
     return this.order('call', { ...details, url: origin + path, body: body?.toString('base64') });
+  }
+
+  /** Asks the seller without a payment, for a path exactly as it is spelled. */
+  ask (method, url) {
+    return forward(this.#processes.seller.url, { method, url });
   }
 
   /** Returns the intent of a payment that has passed the gateway. */

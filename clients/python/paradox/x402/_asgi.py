@@ -5,7 +5,7 @@ import re
 from collections import deque
 from collections.abc import Callable
 
-from starlette.datastructures import URL
+from starlette.datastructures import URL, Headers
 from starlette.responses import RedirectResponse
 from starlette.routing import Match, Router
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
@@ -30,6 +30,14 @@ def slash_redirect(router: Router, scope: Scope) -> RedirectResponse | None:
     if router.redirect_slashes and not is_routed(scope) and is_routed(other):
         return RedirectResponse(URL(scope=other))
     return None
+
+
+def restore_repeated(message: Message, sent: list[tuple[bytes, bytes]]) -> Message:
+    """Adds the further values of a handler's headers, such as a second cookie. Upstream keeps only the first."""
+    kept = [(name, value) for name, value in message.get("headers", ())]
+    names = {name for name, value in sent if (name, value) in kept}  # A refusal has none of the handler's.
+    lost = [(name, value) for name, value in sent if name in names and (name, value) not in kept]
+    return {**message, "headers": kept + lost} if lost else message
 
 
 async def read_request(scope: Scope, receive: Receive) -> tuple[str, Receive]:
@@ -64,8 +72,9 @@ async def run_whole(app: ASGIApp, scope: Scope, receive: Receive, send: Send, se
 
         body.extend(message.get("body", b""))
         if not message.get("more_body") or len(body) > MAX_ANSWER_BYTES:
-            headers = {name.decode().lower(): value.decode("latin-1") for name, value in start.get("headers", ())}
-            answer = Answer(start["status"], {k: v for k, v in headers.items() if not _LOCAL.fullmatch(k)}, bytes(body))
+            sent = Headers(raw=[(name.lower(), value) for name, value in start.get("headers", ())])
+            headers = {name: ", ".join(sent.getlist(name)) for name in sent if not _LOCAL.fullmatch(name)}
+            answer = Answer(start["status"], headers, bytes(body))
             see(answer)
             await send(start)
             await send({"type": "http.response.body", "body": answer.body})

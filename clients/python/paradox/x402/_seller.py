@@ -7,7 +7,7 @@ import secrets
 import time
 from collections.abc import Callable
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any
 
 from starlette.applications import Starlette
@@ -27,10 +27,11 @@ from x402.schemas import (
 )
 
 from ..client import Client
-from ._asgi import read_request, run_whole, slash_redirect
+from ._asgi import read_request, restore_repeated, run_whole, slash_redirect
 from ._funds import Hold
 from ._link import Link, log
 from ._offers import Offers
+from ._prices import Prices
 from ._sales import Answer, Sale, Sales
 from ._store import Store
 from ._voids import VoidSale, VoidWatch
@@ -64,6 +65,7 @@ class _Visit:
     running: bool = False  # The payment has bought a run, whose answer must be kept.
     answer: Answer | None = None
     outage: bool = False
+    headers: list[tuple[bytes, bytes]] = field(default_factory=list)  # as the handler has sent them
 
 
 def _warn_of_void(sale: VoidSale) -> None:
@@ -180,8 +182,14 @@ class Seller:
         """Adds upstream's `PaymentMiddlewareASGI` with these arguments, and around it what makes it safe."""
 
         def middleware(handler: ASGIApp) -> ASGIApp:
-            paying = PaymentMiddlewareASGI(lambda *call: self._handle(handler, *call), routes, server, **options)
-            return lambda *call: self._admit(app, paying, *call)
+            def upstream(some: RoutesConfig) -> ASGIApp:
+                return PaymentMiddlewareASGI(lambda *call: self._handle(handler, *call), some, server, **options)
+
+            # Upstream gets each route also as a price for all requests, so its own reading of the key does not matter.
+            keyed = routes if isinstance(routes, dict) and "accepts" not in routes else {}
+            prices = Prices(keyed)
+            paying = {None: upstream(routes)} | {key: upstream({key: cost, "*": cost}) for key, cost in keyed.items()}
+            return lambda scope, *rest: self._admit(app, paying[prices.find(scope)], scope, *rest)
 
         self.scheme.protected = True
         app.add_middleware(middleware)
@@ -203,6 +211,7 @@ class Seller:
             return await response(scope, receive, send)
 
         async def correct(message: Message) -> None:
+            message = restore_repeated(message, visit.headers)
             await send({**message, "status": 503} if visit.outage and message.get("status") == 402 else message)
 
         token = self.facilitator.visit.set(visit)
@@ -215,9 +224,16 @@ class Seller:
 
     async def _handle(self, handler: ASGIApp, scope: Scope, receive: Receive, send: Send) -> None:
         visit = self.facilitator.visit.get()
-        if visit is None or not visit.running:
+        if visit is None:
             return await handler(scope, receive, send)
-        await run_whole(handler, scope, receive, send, lambda answer: setattr(visit, "answer", answer))
+
+        async def note(message: Message) -> None:
+            visit.headers.extend((name, value) for name, value in message.get("headers", ()))
+            await send(message)
+
+        if not visit.running:
+            return await handler(scope, receive, note)
+        await run_whole(handler, scope, receive, note, lambda answer: setattr(visit, "answer", answer))
 
     async def _read(self, header: str, scope: Scope, receive: Receive) -> tuple[Sale | None, Receive]:
         """Returns no sale for a payment to another network or store."""

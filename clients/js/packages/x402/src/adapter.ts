@@ -8,6 +8,7 @@ import type { AssetAmount, PaymentPayload, PaymentRequirements, Price, SchemeNet
 
 import { correctStatus, responseOf, saveHeaders } from './express.js';
 import type { Link } from './link.js';
+import { isUnguarded } from './routing.js';
 import { checkTerms, duplicate, goesOn } from './sales.js';
 import type { Digests, KeptAnswer, Sale, Sales } from './sales.js';
 import { correctHonoStatus, statusOf } from './web.js';
@@ -33,6 +34,7 @@ interface Visit {
 
 const shareStore = "a payment is for another store than this process has; a seller's processes must share one store, and keep it over a restart";
 const unwrapped = 'a sale has passed none of seller.middleware, seller.hono and seller.next, so a payer can be charged for an answer that is lost';
+const otherCore = 'the middleware has its own copy of @x402/core, so HEAD and other requests can run unpaid; pass its x402HTTPResourceServer to createSeller as httpServer';
 const inProxy = "Next's proxy is paid before the route runs, so a failed or lost answer is charged; sell in the route, with seller.next(withX402)";
 
 /** Reports whether a refusal is the seller's own trouble, which no other payment would help. */
@@ -201,6 +203,9 @@ export class Adapter {
     const request = visit.transport?.request?.adapter;
     if (request === undefined || payload.x402Version !== 2) {
       throw new PaymentError('invalid_payload', 'Paradox takes payments of x402 version 2 over HTTP');
+    }
+    if (isUnguarded(visit.transport!.request)) {
+      this.link.warn(otherCore);
     }
     visit.passage ??= this.wrappers.passageOf(request);
     if (payload.accepted.extra?.['realm'] !== this.realm) {

@@ -10,6 +10,7 @@ import type { SchemeNetworkServer } from '@x402/core/types';
 import { Adapter } from './adapter.js';
 import { revealAnswer } from './express.js';
 import { Link } from './link.js';
+import { guardRoutes } from './routing.js';
 import { Sales, digestsOf } from './sales.js';
 import type { KeptAnswer, PaidRequest } from './sales.js';
 import type { SellerStore } from './store.js';
@@ -28,6 +29,8 @@ export interface SellerConfig extends Omit<ParadoxClientConfig, 'store'> {
   readonly dollar?: string;
   /** Called once for each sale of this process whose confirmation or receipt becomes void. By default it writes a warning. */
   readonly onVoid?: (sale: VoidSale) => void;
+  /** The `x402HTTPResourceServer` of `@x402/express` or `@x402/hono`, if that package has a copy of `@x402/core` of its own. */
+  readonly httpServer?: { readonly prototype: object };
 }
 
 /** The parts of a request of Express that the middleware reads. */
@@ -56,7 +59,13 @@ const watchEvery = 10;
 const sweepEvery = 60_000;
 
 /** Makes a seller. It fails unless the network has a window and the payee has an entry. */
-export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, ...config }: SellerConfig): Promise<Seller> {
+export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, httpServer, ...config }: SellerConfig): Promise<Seller> {
+  // Not every package manager installs a peer. The first sale then warns.
+  const upstream = httpServer ?? await import('@x402/core/server').then((core) => core.x402HTTPResourceServer, () => undefined);
+  if (upstream !== undefined) {
+    guardRoutes(upstream);
+  }
+
   const link = new Link(config);
   const watch = new VoidWatch(link, onVoid);
   const sales = new Sales(link, store, watch);

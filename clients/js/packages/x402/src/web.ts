@@ -1,8 +1,11 @@
 // Sells in Hono and Next, which work with Request and Response. Upstream's adapters for them use up a body that they are asked for,
 // hide the handler's status, and can repeat only JSON and HTML.
 import { configError } from '@phantom-paradox/client/internal';
-import type { HTTPAdapter } from '@x402/core/server';
+import type { HTTPAdapter, RoutesConfig, x402HTTPResourceServer } from '@x402/core/server';
 
+import { findRoute, moreSpecific, readRoutes } from './prices.js';
+import type { PricedRoute } from './prices.js';
+import { pricedAs } from './routing.js';
 import { digestsOf, goesOn } from './sales.js';
 import type { Digests, KeptAnswer } from './sales.js';
 import { maxAnswerBytes } from './wire.js';
@@ -98,11 +101,22 @@ export class Wrappers {
       }
 
       // Upstream's types ask for a NextResponse, of which it uses only what a Response has.
-      const paying = withX402(async (request) => {
+      const watched = async (request: R): Promise<never> => {
         const [passage, response] = [this.passage(request), await handler(request)];
         return (passage.flow === undefined ? response : await forUpstream(passage, response)) as never;
-      }, ...rest);
-      return async (request) => {
+      };
+
+      // Upstream gets each route also as a price for all requests, so that its own reading of the key does not matter.
+      const [given = {}, ...others] = rest as unknown as [(RoutesConfig | x402HTTPResourceServer)?, ...unknown[]];
+      const routes = readRoutes(isServer(given) ? given.routes : given, 'next');
+      const alone = (route: PricedRoute): unknown => (isServer(given) ? pricedAs(given, route) : { [route.key]: route.config, '*': route.config });
+      const byKey = new Map(routes.map((route) => [route.key, withX402(watched, ...[alone(route), ...others] as Rest)]));
+      const unmatched = withX402(watched, ...rest);
+
+      return async (request: R & { readonly nextUrl?: { readonly pathname: string } }) => {
+        const url = new URL(request.url); // It has Next's base path, which nextUrl lacks.
+        const route = moreSpecific(findRoute(routes, request.method, (request.nextUrl ?? url).pathname), findRoute(routes, request.method, url.pathname));
+        const paying = route === undefined ? unmatched : byKey.get(route.key)!;
         const passage = this.passage(request);
         return (await this.repeated(passage, request)) ?? fromUpstream(passage, await paying(request));
       };
@@ -122,6 +136,9 @@ export class Wrappers {
 
 const proxyError = (): Error =>
   configError('next', "Next's proxy is paid before the route runs, so it would charge for a failed or lost answer; pass withX402 and a route's handler");
+
+// Upstream's withX402FromHTTPServer takes a server in place of routes.
+const isServer = (value: object): value is x402HTTPResourceServer => 'processHTTPRequest' in value;
 
 // Frameworks have their own classes of requests.
 const isRequest = (value: object | undefined): value is Request => value !== undefined && 'bodyUsed' in value;

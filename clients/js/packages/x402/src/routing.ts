@@ -1,0 +1,65 @@
+// Makes upstream's middleware for Express and Hono use prices.ts. A program gives its routes to upstream alone, which calls no plug-in
+// for a request that it takes to be free. So two methods of upstream's class are wrapped, for the servers that offer Paradox.
+import type { HTTPAdapter, HTTPRequestContext, x402HTTPResourceServer } from '@x402/core/server';
+
+import { findRoute, moreSpecific, readRoutes } from './prices.js';
+import type { PricedRoute } from './prices.js';
+
+/** The private fields of upstream's adapters that tell where the middleware is mounted: `req` for Express, and `c` for Hono. */
+type Mounted = HTTPAdapter & {
+  readonly req?: { readonly baseUrl?: string };
+  readonly c?: { readonly req: { readonly matchedRoutes: readonly { readonly basePath?: string }[]; readonly routeIndex: number } };
+};
+
+const wrapped = new WeakSet<object>();
+const routed = new WeakSet<HTTPAdapter>();
+const routesByServer = new WeakMap<object, PricedRoute[]>();
+
+const isKnown = ({ req, c }: Mounted): boolean => c !== undefined || req?.baseUrl !== undefined;
+
+/** Reports whether a request of Express or Hono was matched by a copy of upstream's class that is not wrapped. */
+export const isUnguarded = ({ adapter, routePattern }: HTTPRequestContext): boolean => isKnown(adapter) && routePattern !== '*' && !routed.has(adapter);
+
+/** Returns a view of a server in which every request matches one route. */
+export const pricedAs = (server: x402HTTPResourceServer, route: PricedRoute): x402HTTPResourceServer =>
+  Object.create(server, { getRouteConfig: { value: () => route } }) as x402HTTPResourceServer;
+
+/** Wraps the class `x402HTTPResourceServer`, once. */
+export function guardRoutes(upstream: { readonly prototype: object }): void {
+  const prototype = upstream.prototype as x402HTTPResourceServer;
+  if (wrapped.has(prototype)) {
+    return;
+  }
+  wrapped.add(prototype);
+
+  const { requiresPayment, processHTTPRequest } = prototype;
+  prototype.requiresPayment = function (context) {
+    return requiresPayment.call(this, context) || routeOf(this, context) !== undefined;
+  };
+  prototype.processHTTPRequest = function (context, ...rest) {
+    routed.add(context.adapter);
+    const route = routeOf(this, context);
+    return processHTTPRequest.call(route === undefined ? this : pricedAs(this, route), context, ...rest);
+  };
+}
+
+function routeOf(server: x402HTTPResourceServer, { adapter, method, path }: HTTPRequestContext): PricedRoute | undefined {
+  if (!isKnown(adapter)) {
+    return undefined;
+  }
+
+  const { req, c }: Mounted = adapter;
+  const routes = routesByServer.get(server) ?? (offersParadox(server) ? readRoutes(server.routes, c === undefined ? 'express' : 'hono') : []);
+  routesByServer.set(server, routes);
+  const route = findRoute(routes, method, path);
+  if (c === undefined) {
+    // Express leaves the mount out of the path. A key of parameters alone is not read as one that has it.
+    return moreSpecific(route, req?.baseUrl ? findRoute(routes.filter(({ fixed }) => fixed > 0), method, req.baseUrl + path) : undefined);
+  }
+
+  const depth = c.req.matchedRoutes[c.req.routeIndex]?.basePath?.split('/').filter(Boolean).length ?? 0;
+  return moreSpecific(route, findRoute(routes, method, `/${path.split('/').slice(1 + depth).join('/')}`));
+}
+
+const offersParadox = ({ routes }: x402HTTPResourceServer): boolean =>
+  !('accepts' in routes) && Object.values(routes).flatMap(({ accepts }) => accepts).some(({ network }) => network.startsWith('paradox:'));

@@ -1,0 +1,1 @@
+export { fromServer as GET } from '../../../routed.js';
