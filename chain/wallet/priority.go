@@ -29,6 +29,9 @@ const (
 	// spareUnits are added to what a simulation used, besides a quarter of it: the state can change
 	// before the transaction runs, and equal transactions are told apart by a lower limit.
 	spareUnits = 5_000
+	// draftSpareUnits replace spareUnits in a draft, to which a wallet may append its assertions.
+	// Two of Lighthouse's have taken 7,479.
+	draftSpareUnits = 30_000
 	// pricedAccounts is Solana's limit on the accounts of one getRecentPrioritizationFees.
 	pricedAccounts = 128
 	// maxSimulation bounds the answer to a simulation, in bytes. Solana cuts its log at 10,000.
@@ -107,7 +110,9 @@ func (c *Client) bid(ctx context.Context, most uint64, ixs []solana.Instruction)
 
 // estimate returns the budget of a transaction that needs at most a number of units, by simulating
 // what encode returns. A payer that cannot afford the priority fee pays none.
-func (c *Client) estimate(ctx context.Context, b bid, units uint32, encode func(budget) ([]byte, error)) budget {
+func (c *Client) estimate(
+	ctx context.Context, b bid, units, spare uint32, encode func(budget) ([]byte, error),
+) budget {
 	for _, try := range []bid{b, {}} {
 		raw, err := encode(try.at(units))
 		if err != nil {
@@ -116,7 +121,7 @@ func (c *Client) estimate(ctx context.Context, b bid, units uint32, encode func(
 
 		used, failed := c.simulate(ctx, raw)
 		if used > 0 {
-			return try.at(min(used+used/4+spareUnits, units))
+			return try.at(min(used+used/4+spare, units))
 		}
 		if !failed || try.at(units).fee == 0 {
 			break

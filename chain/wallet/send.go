@@ -198,7 +198,7 @@ func (c *Client) setBudgets(ctx context.Context, units []*unit) {
 
 		if u.budget = b.at(most); len(units) == 1 || u.budget.fee > 0 {
 			g.Go(func() error {
-				u.budget = c.estimate(ctx, b, most, u.unsigned)
+				u.budget = c.estimate(ctx, b, most, spareUnits, u.unsigned)
 				return nil
 			})
 		}

@@ -219,7 +219,7 @@ func (c *Client) draftBudget(ctx context.Context, m Move, ixs []solana.Instructi
 	ctx, cancel := context.WithTimeout(ctx, estimateWait)
 	defer cancel()
 	offer := c.bid(ctx, *m.MaxPriorityFee, ixs).raised(m.Expired)
-	return c.estimate(ctx, offer, most, func(b budget) ([]byte, error) {
+	return c.estimate(ctx, offer, most, draftSpareUnits, func(b budget) ([]byte, error) {
 		return legacyBytes(solana.Hash{}, m.feePayer(), b, ixs)
 	})
 }
