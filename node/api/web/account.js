@@ -131,6 +131,9 @@ export const signIntent = (task) =>
       : "Stopped. Nothing was sent, and nothing will be if you still sign it.";
   });
 
+/** Reports whether the connected wallet can make transactions with the vault. */
+export const canTransact = () => Boolean(signer?.signTransaction ?? signer?.signAndSendTransaction);
+
 /**
  * Has a Solana transaction signed and sent.
  * @template T
@@ -138,7 +141,7 @@ export const signIntent = (task) =>
  * @param {(options: { signal: AbortSignal }) => Promise<T>} task
  */
 export const signTransaction = (doing, task) =>
-  withWallet(task, async () => "Stopped. If you had already signed the transaction, it may still go through.", doing);
+  withWallet(task, async () => "Stopped. A transaction that you have signed, or still sign, may go through.", doing);
 
 /**
  * Shows what a transaction costs, before the wallet is asked to sign it.

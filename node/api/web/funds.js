@@ -1,5 +1,5 @@
 // Balances, deposits, withdrawals, and the account's entries in the vault.
-import { onAccount, onState, readState, signer, state } from "./account.js";
+import { canTransact, onAccount, onState, readState, signer, state } from "./account.js";
 import { onActivity } from "./activity.js";
 import { button, field, formAt, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
@@ -40,7 +40,7 @@ function drawBalance({ mint, symbol, balance, requested, spendable, confirmed = 
 function drawBalances() {
   showRows(at("balances"), state?.entries.map(drawBalance) ?? []);
   at("funds-more").textContent =
-    signer && !signer.signTransaction
+    signer && !canTransact()
       ? "This wallet cannot sign transactions here. Deposit and withdraw on the command line: paradox wallet."
       : state?.entries.length === 0
         ? "You have no balance here yet. Deposit to start paying."
@@ -169,7 +169,7 @@ export function startFunds() {
     if (!panel.open) refreshVault();
   });
   onAccount(() => {
-    panel.hidden = !signer?.signTransaction;
+    panel.hidden = !canTransact();
     drawBalances();
   });
   onState(drawBalances);

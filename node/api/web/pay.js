@@ -1,5 +1,5 @@
 // The form that pays an address, and the opening of a payee's entry.
-import { connected, onAccount, onState, readState, showFee, signTransaction, signer } from "./account.js";
+import { canTransact, connected, onAccount, onState, readState, showFee, signTransaction, signer } from "./account.js";
 import { onActivity, submit } from "./activity.js";
 import { buttonAt, field, formAt, short } from "./controls.js";
 import { at } from "./dom.js";
@@ -81,7 +81,7 @@ export async function whenPayable(below, payment, pay) {
  * @param {() => Promise<unknown>} pay
  */
 async function whenOpen(below, { signer: payer, to, mint }, pay) {
-  if (!payer.signTransaction || (await client.hasEntry(to, mint))) {
+  if (!canTransact() || (await client.hasEntry(to, mint))) {
     dismiss();
     await pay();
     return;

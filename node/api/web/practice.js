@@ -1,6 +1,6 @@
 // A practice wallet and test money. They exist only where the node has a faucet and the network file, which
 // the page trusts over the node, does not name Solana's mainnet.
-import { connected, onAccount, onState, setAccount, signer, state } from "./account.js";
+import { canTransact, connected, onAccount, onState, setAccount, state } from "./account.js";
 import { requestedMint } from "./checkout.js";
 import { choose, chosen } from "./connect.js";
 import { button } from "./controls.js";
@@ -117,7 +117,7 @@ export async function startPractice() {
   at("balances").before(panel);
 
   const draw = () => {
-    gift.hidden = !signer?.signTransaction;
+    gift.hidden = !canTransact();
     sample.hidden = !state?.entries.length;
   };
   onAccount(draw);

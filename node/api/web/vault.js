@@ -1,6 +1,16 @@
 // What the account has on chain, and the transactions that change it. A node has few calls to the chain to
 // spare, so the page asks only when something has changed or is about to.
-import { connected, onAccount, onState, refresh, showFee, signTransaction, signer, state } from "./account.js";
+import {
+  canTransact,
+  connected,
+  onAccount,
+  onState,
+  refresh,
+  showFee,
+  signTransaction,
+  signer,
+  state,
+} from "./account.js";
 import { button } from "./controls.js";
 import { at, plain } from "./dom.js";
 import { tokenNames } from "./names.js";
@@ -109,7 +119,7 @@ export async function move(name, subject) {
  * @param {Subject} subject
  */
 export const moveButton = (text, name, subject, disabled = false) =>
-  button(text, (pressed) => attempt(pressed, () => move(name, subject)), disabled || !signer?.signTransaction);
+  button(text, (pressed) => attempt(pressed, () => move(name, subject)), disabled || !canTransact());
 
 /**
  * Returns how long a requested withdrawal still waits.

@@ -53,14 +53,22 @@ export class Relay {
   private readonly signature: string;
   private refusal: unknown;
 
-  /** `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires. */
+  /**
+   * `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires.
+   * Of a transaction that its wallet has sent, only the signature is given.
+   */
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
-    private readonly transaction: Uint8Array,
+    private readonly transaction: Uint8Array | string,
     private readonly builder: string,
     private readonly signal: AbortSignal | undefined,
   ) {
+    if (typeof transaction === 'string') {
+      this.signature = transaction;
+      this.out = true;
+      return;
+    }
     // Nodes follow a transaction that its sponsor has not signed by the wallet's signature, which is the second.
     const at = transaction[0] === 2 && transaction.subarray(1, 65).every((b) => b === 0) ? 65 : 1;
     this.signature = signatureFromBytes(transaction.slice(at, at + 64));
@@ -72,8 +80,8 @@ export class Relay {
     let sendAt = 0;
     for (const end = clock.now() + patience; clock.now() < end; await clock.sleep(pollInterval, this.signal)) {
       let refused = false;
-      if (clock.now() >= sendAt) {
-        refused = await this.send();
+      if (typeof this.transaction !== 'string' && clock.now() >= sendAt) {
+        refused = await this.send(this.transaction);
         sendAt = clock.now() + resendEvery;
       }
 
@@ -96,8 +104,8 @@ export class Relay {
   }
 
   /** Sends the transaction, and reports whether it was refused for good. */
-  private async send(): Promise<boolean> {
-    const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...this.transaction)) }));
+  private async send(transaction: Uint8Array): Promise<boolean> {
+    const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...transaction)) }));
     const question = { path: '/api/vault/transactions', body, contentType: 'application/json', first: this.builder, signal: this.signal };
     try {
       // A node, or its only endpoint, can accept a transaction and drop it.

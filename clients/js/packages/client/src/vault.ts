@@ -192,6 +192,8 @@ const chains: Readonly<Record<string, string>> = {
   '4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY': 'solana:testnet',
 };
 
+const chainOf = ({ file }: Settings): string => chains[file.cluster] ?? 'solana:localnet';
+
 type Signed = VaultOptions & { readonly signer: Signer };
 
 /** Returns what a wish allows a node to add. */
@@ -216,6 +218,8 @@ interface Draft extends ExpectedMove {
   /** The same in the settled state of each node, which is some seconds older. */
   readonly settled?: readonly bigint[];
 }
+
+const costOf = ({ move, cost, transaction, maxPriorityFee = 0n }: Draft): VaultCost => ({ move, cost, priorityFee: priorityFeeOf(transaction), maxPriorityFee });
 
 const renewing = (made: Draft, renew: bigint): Draft => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
 
@@ -256,8 +260,7 @@ export class Vault {
       if (first === undefined) {
         return ''; // The same request again would end the protection of the first.
       }
-      const [made, signed] = await this.signInTime(wish, first, next, signal);
-      const signature = await this.send(wish, made, signed, signal);
+      const [made, signature] = await this.land(wish, first, next, signal);
       if (made.move !== 'open') {
         return signature;
       }
@@ -338,7 +341,7 @@ export class Vault {
     const expected = this.opening(wish);
     signal?.throwIfAborted();
     const next = (): Promise<Draft> => this.draft(expected, signal);
-    const attempt = async (): Promise<string> => this.send(wish, ...(await this.signInTime(wish, await next(), next, signal)), signal);
+    const attempt = async (): Promise<string> => (await this.land(wish, await next(), next, signal))[1];
     const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e: unknown) => (pageFilled(e) ? attempt() : Promise.reject(e as Error))));
     const signature = await abortable(run, signal);
     // The chain has confirmed the entry, so nodes that do not answer now are no failure.
@@ -428,11 +431,27 @@ export class Vault {
     return told.map((t) => t.answer.requested);
   }
 
+  /** Has a draft signed and sent, and gives the draft that the chain has confirmed, with its signature. */
+  private async land(wish: Signed, first: Draft, next: () => Promise<Draft | undefined>, signal?: AbortSignal): Promise<[Draft, string]> {
+    const { signer } = wish;
+    // A sponsor signs after the wallet, so the wallet cannot send for it.
+    if (signer.signTransaction !== undefined || signer.signAndSendTransaction === undefined || first.feePayer !== undefined) {
+      const [made, signed] = await this.signInTime(wish, first, next, signal);
+      return [made, await this.send(wish, made, signed, signal)];
+    }
+
+    // Such a wallet is asked only once, however long it takes, because what it has signed is out.
+    await wish.onDraft?.(costOf(first));
+    signal?.throwIfAborted();
+    const signature = await signer.signAndSendTransaction(first.transaction.slice(), { chain: chainOf(this.settings) });
+    return [first, await new Relay(this.settings, this.nodes, signatureFromBytes(signature), first.node, signal).confirm()];
+  }
+
   private async sign(signer: Signer, { transaction, ...expected }: Draft, signal?: AbortSignal): Promise<Uint8Array> {
     if (signer.signTransaction === undefined) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__FEATURE_MISSING, { wallet: signer.address, feature: 'solana:signTransaction' });
     }
-    const signed = await signer.signTransaction(transaction.slice(), { chain: chains[this.settings.file.cluster] ?? 'solana:localnet' });
+    const signed = await signer.signTransaction(transaction.slice(), { chain: chainOf(this.settings) });
     signal?.throwIfAborted();
     if (vaultTransactionFault(this.settings.file, signed, expected, true) !== undefined) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: signer.address });
@@ -447,9 +466,9 @@ export class Vault {
   private async signInTime(wish: Signed, made: Draft, next: () => Promise<Draft | undefined>, signal?: AbortSignal): Promise<[Draft, Uint8Array]> {
     const { clock } = this.settings;
     for (let again = false; ; again = true) {
-      const { move, cost, maxPriorityFee = 0n, valid, feePayer } = made;
+      const { valid, feePayer } = made;
       const asked = clock.now();
-      await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee, ...(again && { again }) });
+      await wish.onDraft?.({ ...costOf(made), ...(again && { again }) });
       const signed = await this.sign(wish.signer, made, signal);
       // Without a sponsor, the second is sent in any case: on a testnet, a blockhash can live longer.
       if (valid === undefined || clock.now() - asked < promptly || (again && feePayer === undefined)) {

@@ -1,6 +1,7 @@
 import {
   PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, PARADOX_ERROR__SIGNER__FEATURE_MISSING, PARADOX_ERROR__SIGNER__PROGRAM_ACCOUNT, PARADOX_ERROR__SIGNER__REFUSED,
-  PARADOX_ERROR__SIGNER__WRONG_KEY, ParadoxError, isOnCurve, isParadoxError, keyBytes, parseKey, signatureFromBytes,
+  PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, PARADOX_ERROR__SIGNER__WRONG_KEY, ParadoxError, isOnCurve, isParadoxError, keyBytes, parseKey,
+  signatureFromBytes, verifySignature,
 } from '@phantom-paradox/core';
 import type { Key, Signature, Signer } from '@phantom-paradox/core';
 
@@ -38,6 +39,12 @@ interface SignTransaction {
   signTransaction(...inputs: readonly { account: WalletAccount; transaction: Uint8Array; chain?: string }[]): Promise<readonly { signedTransaction: Uint8Array }[]>;
 }
 
+interface SignAndSend {
+  signAndSendTransaction(...inputs: readonly { account: WalletAccount; transaction: Uint8Array; chain: string; options: object }[]): Promise<
+    readonly { signature: Uint8Array }[]
+  >;
+}
+
 interface SignInFeature {
   signIn(...inputs: readonly Readonly<Record<string, string>>[]): Promise<readonly { account: WalletAccount; signedMessage: Uint8Array; signature: Uint8Array }[]>;
 }
@@ -58,6 +65,7 @@ export interface SignedIn {
 const signIn = 'solana:signIn';
 const signMessage = 'solana:signMessage';
 const signTransaction = 'solana:signTransaction';
+const signAndSend = 'solana:signAndSendTransaction';
 const signOffchainMessage = 'solana:signOffchainMessage';
 
 /**
@@ -95,8 +103,8 @@ function feature<F>(wallet: StandardWallet, name: string): F {
 }
 
 /**
- * Connects a wallet and gives a signer of its first account. Nothing that the wallet returns is believed: other bytes than the text
- * are refused here, another signature by the client.
+ * Connects a wallet and gives a signer of its first account. Nothing that the wallet returns is believed: a signature counts
+ * only if it holds over the text.
  */
 export async function connectWallet(wallet: StandardWallet): Promise<Signer> {
   const { accounts } = await feature<Connect>(wallet, 'standard:connect').connect();
@@ -118,7 +126,11 @@ export function createWalletSigner(wallet: StandardWallet, account: WalletAccoun
   }
   const offchain = signsOffchain(wallet) && (!(signMessage in wallet.features) || !account.features.includes(signMessage));
   const signer = offchain ? offchainSigner(wallet, account) : (signsOffchain(wallet) ? eitherSigner : textSigner)(wallet, account);
-  return Object.freeze(signTransaction in wallet.features ? { ...signer, signTransaction: transactionSigner(wallet, account) } : signer);
+  return Object.freeze({
+    ...signer,
+    ...(signTransaction in wallet.features && { signTransaction: transactionSigner(wallet, account) }),
+    ...(signAndSend in wallet.features && { signAndSendTransaction: transactionSender(wallet, account) }),
+  });
 }
 
 /** Reports whether a wallet can sign in: by `solana:signIn`, or by signing a text. */
@@ -139,15 +151,18 @@ export async function signInWith(wallet: StandardWallet, ask: (key: Key) => Prom
   const key = parseKey(account.address);
   const { text, input } = await ask(key);
   const message = new TextEncoder().encode(text);
-  if (!(signIn in wallet.features)) {
+  // Mobile Wallet Adapter signs in only while it connects, and fails with these words once it is connected.
+  const outputs = await (wallet.features[signIn] as SignInFeature | undefined)?.signIn(input)
+    .catch((error: unknown) => (String(error).includes('no sign in result') ? undefined : Promise.reject(error as Error)));
+  if (outputs === undefined) {
     return { key, text, sig: signatureFromBytes(await textSigner(wallet, account).sign({ message, text })) };
   }
 
-  const [output] = await feature<SignInFeature>(wallet, signIn).signIn(input);
+  const [output] = outputs;
   if (output !== undefined && output.account.address !== key) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected: key, actual: output.account.address });
   }
-  return { key, text, sig: signatureFromBytes(checked(wallet, message, output?.signedMessage, output?.signature)) };
+  return { key, text, sig: signatureFromBytes(checked(wallet, account, message, output?.signedMessage, output?.signature)) };
 }
 
 /** Signs transactions and does not send them: the wallet's own endpoint may be of another cluster than the network's. */
@@ -164,13 +179,32 @@ function transactionSigner(wallet: StandardWallet, account: WalletAccount): NonN
   };
 }
 
+/** Has the wallet send a transaction. Its failure may come after it has sent it, unless the person has declined. */
+function transactionSender(wallet: StandardWallet, account: WalletAccount): NonNullable<Signer['signAndSendTransaction']> {
+  const wanted = feature<SignAndSend>(wallet, signAndSend);
+  return async (transaction, { chain }) => {
+    try {
+      // A draft's blockhash is not finalised yet, which an endpoint's check asks for by default.
+      const [output] = await wanted.signAndSendTransaction({ account, transaction, chain, options: { preflightCommitment: 'confirmed' } });
+      signatureFromBytes(output!.signature);
+      return output!.signature;
+    } catch (cause) {
+      // Mobile Wallet Adapter wraps its ERROR_NOT_SIGNED, -3. The looser words of `declined` could be those of a broken connection.
+      const { code, cause: inner } = Object(cause) as { code?: unknown; cause?: { code?: unknown } };
+      throw code === 4001 || inner?.code === -3 || /user (rejected|declined|denied)/i.test(String(cause))
+        ? new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: wallet.name }, { cause })
+        : new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature: '' }, { cause });
+    }
+  };
+}
+
 function textSigner(wallet: StandardWallet, account: WalletAccount): Signer {
   const wanted = feature<SignMessage>(wallet, signMessage);
   return {
     address: parseKey(account.address),
     sign: async ({ message }) => {
       const [output] = await wanted.signMessage({ account, message: message.slice() });
-      return checked(wallet, message, output?.signedMessage, output?.signature);
+      return checked(wallet, account, message, output?.signedMessage, output?.signature);
     },
   };
 }
@@ -183,7 +217,7 @@ function offchainSigner(wallet: StandardWallet, account: WalletAccount): Signer 
     form: 'offchain',
     sign: async ({ message, text }) => {
       const [output] = await wanted.signOffchainMessage({ messageVersion: 1, account, message: text, requiredSigners: [keyBytes(address)] });
-      return checked(wallet, message, output?.signedOffchainMessage, output?.signature);
+      return checked(wallet, account, message, output?.signedOffchainMessage, output?.signature);
     },
   };
 }
@@ -228,13 +262,16 @@ function declined(error: unknown): boolean {
   return code === 4001 || /user|denied|declin|cancel|rejected the request|0x6985/i.test(String(message));
 }
 
-/** Gives the signature of a wallet that signed the very message. */
-function checked(wallet: StandardWallet, message: Uint8Array, signed: Uint8Array | undefined, signature: Uint8Array | undefined): Uint8Array {
+/** Gives the signature of a wallet that signed the very message. Mobile Wallet Adapter names other bytes: they end with the signature. */
+function checked(wallet: StandardWallet, account: WalletAccount, message: Uint8Array, signed: Uint8Array | undefined, signature: Uint8Array | undefined): Uint8Array {
+  if (signature !== undefined && verifySignature(parseKey(account.address), message, signature)) {
+    return signature;
+  }
   if (signed === undefined || signature === undefined) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: wallet.name });
   }
   if (signed.length !== message.length || signed.some((b, k) => b !== message[k])) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: wallet.name });
   }
-  return signature;
+  return signature; // The client refuses it as a wrong signature.
 }

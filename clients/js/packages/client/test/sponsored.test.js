@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-import { createParadoxClient } from '@phantom-paradox/client';
+import { createParadoxClient, createWalletSigner } from '@phantom-paradox/client';
 import * as core from '@phantom-paradox/core';
 
 import { load, unhex } from '../../core/test/vectors.js';
@@ -154,3 +154,28 @@ for (const [name, feePayer] of Object.entries({ 'without a sponsor': undefined, 
     assert.deepEqual([seen.signed.length, seen.sends.length], [2, feePayer ? 0 : 1]);
   });
 }
+
+test('a wallet that sends by itself is asked once, and only its refusal means that nothing was sent', async (t) => {
+  const uncertain = core.PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN;
+  const signature = new Uint8Array(64).fill(1);
+  const fails = (message, code) => () => Promise.reject(new Error(message, { cause: { code } }));
+  const cases = {
+    'it lands': { want: core.signatureFromBytes(signature) },
+    'it fails': { state: 'failed', want: core.PARADOX_ERROR__CLIENT__TRANSACTION_FAILED },
+    'it is never seen': { state: 'unseen', want: uncertain },
+    'the person declines': { answer: fails('not signed', -3), want: core.PARADOX_ERROR__SIGNER__REFUSED },
+    'the connection to the wallet ends': { answer: fails('the request was cancelled'), want: uncertain },
+    'the signature is short': { answer: () => [{ signature: signature.slice(1) }], want: uncertain },
+    'it has a sponsor': { feePayer: sponsor, prompts: 0, want: core.PARADOX_ERROR__SIGNER__FEATURE_MISSING },
+  };
+  for (const [name, { answer = () => [{ signature }], state = 'confirmed', feePayer, prompts = 1, want }] of Object.entries(cases)) {
+    await t.test(name, async () => {
+      const { seen, deposit } = setup({ state: () => ({ state }) });
+      const signAndSendTransaction = t.mock.fn(answer);
+      const features = { 'solana:signMessage': {}, 'solana:signAndSendTransaction': { signAndSendTransaction } };
+      const signer = createWalletSigner({ name: 'Phone', features }, { address: player.address, features: [] });
+      const got = await deposit(feePayer, { signer }).catch((error) => error.code);
+      assert.deepEqual([got, signAndSendTransaction.mock.callCount(), seen.sends], [want, prompts, []]);
+    });
+  }
+});

@@ -131,3 +131,17 @@ test('a sign-in by another account, or of another text, is refused', async () =>
   await assert.rejects(signInWith(walletOf(honest, answers(signerOf('bob').address, text)), asked), { code: core.PARADOX_ERROR__SIGNER__WRONG_KEY });
   await assert.rejects(signInWith(walletOf(honest, answers(alice.address, `${text}\nChain ID: mainnet`)), asked), { code: core.PARADOX_ERROR__SIGNER__ALTERED_MESSAGE });
 });
+
+// As in js/packages/wallet-standard-mobile/src/wallet.ts of github.com/solana-mobile/mobile-wallet-adapter at 06912d4.
+test('a wallet behind Mobile Wallet Adapter pays and signs in', async () => {
+  const signIn = () => Promise.reject(new Error('Sign in failed, no sign in result returned by wallet'));
+  for (const withText of [true, false]) {
+    const mobile = walletOf(async (message) => {
+      const [{ signature }] = await honest(message);
+      return [{ signedMessage: Uint8Array.of(...(withText ? message : []), ...signature), signature }];
+    }, { 'solana:signIn': { signIn } });
+    assert.equal((await pay(mobile)).state, 'pending');
+    assert.ok(good(await signInWith(mobile, asked)));
+  }
+  await assert.rejects(signInWith(walletOf(honest, { 'solana:signIn': { signIn: () => Promise.reject(new Error('wrong domain')) } }), asked), /wrong domain/);
+});

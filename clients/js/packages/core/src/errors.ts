@@ -124,7 +124,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   1400: 'the signer is {actual}, but the intent must be signed by {expected}',
   1401: 'the signature that {signer} returned does not hold over the text; do not use this wallet until it is repaired',
   1402: 'the secret is unusable: {detail}',
-  1403: '{wallet} cannot sign a text: it lacks {feature}; connect another wallet',
+  1403: '{wallet} cannot sign this: it lacks {feature}; connect another wallet',
   1404: '{wallet} signed other bytes than the text that it was given; nothing was sent',
   1405: '{signer} did not sign; nothing was sent',
   1406: 'the account {account} of {wallet} belongs to a program (a multisig, a passkey wallet) and cannot sign a text; let it delegate to a key that can: paradox wallet delegate',

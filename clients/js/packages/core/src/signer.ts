@@ -35,6 +35,8 @@ export interface Signer {
    * `chain` names the cluster as the Wallet Standard does: `solana:mainnet`.
    */
   signTransaction?(transaction: Uint8Array, options?: { readonly chain?: string }): Promise<Uint8Array>;
+  /** Signs a transaction, sends it, and gives its signature. The client calls it only where `signTransaction` is missing. */
+  signAndSendTransaction?(transaction: Uint8Array, options: { readonly chain: string }): Promise<Uint8Array>;
 }
 
 interface SignOptions {
