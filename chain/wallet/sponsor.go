@@ -34,7 +34,8 @@ type Sponsorship struct {
 	// Signature is the wallet's. Anyone can present a transaction again, so charge a budget once for each.
 	Signature solana.Signature
 	Blockhash solana.Hash
-	// Cost is the most that it can take from the sponsor, in lamports. Gift is the part that the wallet can keep.
+	// Cost is the most that it can take from the sponsor unless rent has risen, in lamports.
+	// Gift is the part that the wallet can keep.
 	Cost, Gift uint64
 }
 

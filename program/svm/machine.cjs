@@ -301,16 +301,15 @@ class Machine extends EventEmitter {
       const result = t.version === 'legacy' ? this.svm.simulateLegacyTransaction(t.raw) : this.svm.simulateVersionedTransaction(t.raw);
       const failed = result instanceof FailedTransactionMetadata;
       const meta = result.meta();
-      return { err: failed ? failure(result) : null, logs: meta.logs(), units: Number(meta.computeUnitsConsumed()) };
+      const accounts = new Map(failed ? [] : result.postAccounts().map((a) => [base58.encode(a.address), plain(a.account())]));
+      return { err: failed ? failure(result) : null, logs: meta.logs(), units: Number(meta.computeUnitsConsumed()), accounts };
     } finally {
       this.svm.setSigverify(true);
     }
   }
 
   account(key) {
-    const a = this.svm.getAccount(key);
-    if (!a || (a.lamports() === 0n && a.data().length === 0)) return null;
-    return { lamports: a.lamports(), data: Buffer.from(a.data()), owner: Buffer.from(a.owner()), executable: a.executable() };
+    return plain(this.svm.getAccount(key));
   }
 
   setAccount(key, { lamports, data, owner }) {
@@ -343,6 +342,12 @@ function inner(meta) {
     });
     return [{ index, instructions }];
   });
+}
+
+// plain copies an account out of the VM. An empty one is null.
+function plain(a) {
+  if (!a || (a.lamports() === 0n && a.data().length === 0)) return null;
+  return { lamports: a.lamports(), data: Buffer.from(a.data()), owner: Buffer.from(a.owner()), executable: a.executable() };
 }
 
 module.exports = { Machine, BLOCKHASH_AGE };

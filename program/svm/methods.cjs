@@ -137,7 +137,11 @@ function methods(machine) {
       return context({ err: 'BlockhashNotFound', logs: [], unitsConsumed: 0, accounts: null, returnData: null });
     }
     const trial = machine.simulate(t, config.sigVerify === true);
-    return context({ err: trial.err, logs: trial.logs, unitsConsumed: trial.units, accounts: null, returnData: null });
+    const wanted = config.accounts?.addresses ?? [];
+    if (!Array.isArray(wanted) || wanted.length > MAX_ACCOUNTS) throw invalid(`at most ${MAX_ACCOUNTS} keys`);
+    const after = (k) => (trial.accounts.has(k) ? trial.accounts.get(k) : machine.account(key(k)));
+    const accounts = config.accounts ? wanted.map((k) => accountJSON(machine, trial.err === null ? after(k) : null, config.accounts)) : null;
+    return context({ err: trial.err, logs: trial.logs, unitsConsumed: trial.units, accounts, returnData: null });
   }
 
   const status = (r) => (machine.shows(r, 'finalized') ? 'finalized' : 'confirmed');

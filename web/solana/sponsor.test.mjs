@@ -1,6 +1,7 @@
 // The example sponsor and the JavaScript client on the Solana VM, with transactions as Solana's own libraries encode them.
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -8,7 +9,7 @@ import * as kit from '@solana/kit';
 import * as token from '@solana/spl-token';
 import * as web3 from '@solana/web3.js';
 
-import { createParadoxClient, systemClock } from '../../clients/js/packages/client/dist/index.js';
+import { createParadoxClient, createWalletSigner, systemClock } from '../../clients/js/packages/client/dist/index.js';
 import * as core from '../../clients/js/packages/core/dist/index.js';
 import { deadline, launch, startNetwork } from '../../clients/js/test/network.js';
 
@@ -16,17 +17,24 @@ const bounded = { timeout: 2 * deadline };
 const pathOf = (path) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const notSponsored = { code: core.PARADOX_ERROR__SIGNER__NOT_SPONSORED };
 const keypairOf = (file) => web3.Keypair.fromSecretKey(Uint8Array.from(JSON.parse(readFileSync(file, 'utf8'))));
+const vm = mkdtempSync(join(tmpdir(), 'paradox-vm-'));
 let net, connection, client, sponsor, mint;
 let late = 0; // how far the client's clock is ahead, in milliseconds
 
 before(async () => {
-  net = await startNetwork(['--chain', 'svm', '--svm-dir', pathOf('program/svm'), '--members', '1', '--observers', '0']);
+  // This VM has --control in place of a testnet's journal, so that a test can change the rent.
+  symlinkSync(pathOf('program/svm/node_modules'), join(vm, 'node_modules'));
+  writeFileSync(join(vm, 'server.cjs'), `
+    process.argv.splice(process.argv.indexOf('--journal'), 2, '--control');
+    require(${JSON.stringify(pathOf('program/svm/server.cjs'))});`);
+  net = await startNetwork(['--chain', 'svm', '--svm-dir', vm, '--members', '1', '--observers', '0']);
   connection = new web3.Connection(net.file.rpc[0], 'confirmed');
   client = createParadoxClient({ nodes: net.nodes, network: net.file, clock: { ...systemClock, now: () => Date.now() + late } });
   sponsor = await net.fundedWallet('sponsor');
   ({ mint } = core.mintOf(client.network, 'TUSD'));
 }, bounded);
 after(() => net?.stop(), bounded);
+after(() => rmSync(vm, { recursive: true }));
 
 /** Polls the chain until a condition holds. */
 async function until (holds) {
@@ -174,35 +182,91 @@ test('a person whose draft expires at the prompt signs a new one, and deposits o
   }
 });
 
-test('the example keeps its budgets, also against replays and across a restart', bounded, async (t) => {
-  const [ann, ben] = [await playerOf('ann'), await playerOf('ben')];
-  const [anns, bens] = [await instructionsOf(ann, 'deposit', '1'), await instructionsOf(ben, 'deposit', '1')];
-  const env = {
-    ...process.env, NETWORK: join(net.home, 'network.json'), KEY: sponsor.file, SPENT: join(net.directory, 'spent.json'), PORT: '0', PER_WALLET: '20000', TOTAL: '30000',
+test("a draft leaves 30,000 compute units for a wallet's assertions", bounded, async () => {
+  const { signer } = await net.fundedWallet('guarded');
+  const spare = [];
+  const signTransaction = async (bytes) => {
+    const { value } = await connection.simulateTransaction(web3.VersionedTransaction.deserialize(bytes));
+    const { units } = web3.ComputeBudgetInstruction.decodeSetComputeUnitLimit(web3.Transaction.from(bytes).instructions[0]);
+    spare.push(units - value.unitsConsumed);
+    return signer.signTransaction(bytes);
   };
+  await client.deposit({ signer: { ...signer, signTransaction }, mint, amount: 1n });
+  assert.deepEqual(spare.map((units) => Math.min(units, 30_000)), [30_000, 30_000]);
+});
+
+test('a wallet that sends by itself opens its entry and deposits', bounded, async () => {
+  const { signer: key } = await net.fundedWallet('sender');
+  const signAndSendTransaction = async ({ transaction, options }) =>
+    [{ signature: core.signatureBytes(await connection.sendRawTransaction(await key.signTransaction(transaction), options)) }];
+  const features = { 'solana:signMessage': {}, 'solana:signAndSendTransaction': { signAndSendTransaction } };
+  const signer = createWalletSigner({ name: 'Phone', features }, { address: key.address, features: Object.keys(features) });
+  await client.deposit({ signer, mint, amount: 3n });
+  assert.equal((await fundsOf(signer)).entry.holds, 3n);
+});
+
+let examples = 0;
+
+/** Starts the example sponsor. `ask` returns 'signed' or its refusal. */
+async function exampleOf (t, settings) {
+  const env = { ...process.env, NETWORK: join(net.home, 'network.json'), KEY: sponsor.file, SPENT: join(net.directory, `spent${++examples}.json`), PORT: '0', ...settings };
   let server;
-  const start = async () => { server = await launch(process.execPath, 'port: ', { env }, pathOf('clients/js/examples/sponsor/sponsor.js')); };
+  const restart = async () => {
+    await server?.stop();
+    server = await launch(process.execPath, 'port: ', { env }, pathOf('clients/js/examples/sponsor/sponsor.js'));
+  };
   const ask = async (body) => {
     const response = await fetch(`http://127.0.0.1:${/port: (\d+)/.exec(server.said)[1]}`, { method: 'POST', body });
     return response.ok ? 'signed' : response.text();
   };
-  let units = 100_000;
-  const signedBy = ({ keypair }, move) => libraries['web3.js, legacy'](keypair, [web3.ComputeBudgetProgram.setComputeUnitLimit({ units: units++ }), ...move]);
-
-  const old = await signedBy(ann, anns);
-  await start();
+  await restart();
   t.after(() => server.stop());
-  await untilExpired(old);
-  assert.match(await ask(old), /has expired/);
+  return { ask, restart };
+}
+
+let units = 100_000;
+const signedBy = ({ keypair }, move) => libraries['web3.js, legacy'](keypair, [web3.ComputeBudgetProgram.setComputeUnitLimit({ units: units++ }), ...move]);
+
+/** Waits until no transaction that exists now can land, by the finalised blocks. */
+async function untilAllExpired () {
+  const { lastValidBlockHeight } = await connection.getLatestBlockhash('processed');
+  await until(async () => await connection.getBlockHeight('finalized') > lastValidBlockHeight);
+}
+
+test('the example charges what has landed or still can, also against replays and across a restart', bounded, async (t) => {
+  const [ann, ben] = [await playerOf('ann'), await playerOf('ben')];
+  const [anns, bens] = [await instructionsOf(ann, 'deposit', '1'), await instructionsOf(ben, 'deposit', '1')];
+  const { ask, restart } = await exampleOf(t, { PER_WALLET: '20000', TOTAL: '30000' });
+
   assert.match(await ask(Buffer.from(await signedBy(ann, anns)).fill(0, 65, 129)), /signature does not hold/);
   assert.match(await ask(new Uint8Array(1233)), /at most 1,232 bytes/);
-  const first = await signedBy(ann, anns);
+  const [first, old] = [await signedBy(ann, anns), await signedBy(ann, anns)];
   assert.deepEqual(await Promise.all([first, first, first].map(ask)), ['signed', 'signed', 'signed']);
-  assert.equal(await ask(await signedBy(ann, anns)), 'signed');
+  assert.equal(await land(await sponsor.signer.signTransaction(first)), null);
+  assert.equal(await ask(await signedBy(ann, anns)), 'signed'); // It is never sent.
+  assert.match(await ask(await signedBy(ann, anns)), /wallet's budget is used up/);
 
-  await server.stop();
-  await start();
+  await Promise.all([restart(), untilAllExpired()]);
+  assert.match(await ask(old), /has expired/);
+  assert.equal(await ask(await signedBy(ann, anns)), 'signed');
   assert.match(await ask(await signedBy(ann, anns)), /wallet's budget is used up/);
   assert.equal(await ask(await signedBy(ben, bens)), 'signed');
   assert.match(await ask(await signedBy(ben, bens)), /sponsor's budget is used up/);
+});
+
+test('the example does not pay what a page lacks after rent has fallen and risen', bounded, async (t) => {
+  const { ask } = await exampleOf(t, { PER_WALLET: '100000000' });
+  const setRent = async (lamportsPerByte) => {
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'svmSetRent', params: [lamportsPerByte, `${0x3ff0000000000000n}`] }); // a threshold of 1.0
+    assert.equal((await (await fetch(net.file.rpc[0], { method: 'POST', headers: { 'content-type': 'application/json' }, body })).json()).error, undefined);
+  };
+  const [late, ...early] = [1, 2, 3, 4].map((k) => web3.Keypair.fromSeed(new Uint8Array(32).fill(k)))
+    .map((keypair) => ({ keypair, signer: core.createKeypairSigner(keypair.secretKey) }));
+  const opening = async () => signedBy(late, await instructionsOf(late, 'open'));
+
+  assert.equal(await ask(await opening()), 'signed');
+  await setRent(696);
+  await Promise.all(early.map(({ signer }) => client.openEntry({ signer, mint, feePayer: sponsor.signer })));
+  await setRent(6960);
+  assert.match(await ask(await opening()), /would take \d+ lamports, at most 1986640/);
 });

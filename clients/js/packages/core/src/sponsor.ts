@@ -32,7 +32,7 @@ export interface Sponsorship {
   /** The wallet's signature. Anyone can present a transaction again, so charge a budget once for each. */
   readonly signature: Signature;
   readonly blockhash: Hash;
-  /** The most that it can take from the sponsor, in lamports, and the part of it that the wallet can keep. */
+  /** The most that it can take from the sponsor unless rent has risen, in lamports, and the part of it that the wallet can keep. */
   readonly cost: bigint;
   readonly gift: bigint;
 }
