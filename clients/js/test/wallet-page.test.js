@@ -558,6 +558,30 @@ test('a wallet deposits, is paid by reference, and takes money out again', bound
   assert.ok(await balance(saver) < 1_000_000n, 'what was taken, refunded and paid as fee has left the vault');
 });
 
+test('a wallet that can only sign and send deposits', bounded, async (t) => {
+  const sender = await net.fundedWallet('sender');
+  const page = await open(t);
+  await page.exposeFunction('ghostSend', async (transaction) => {
+    const signed = Buffer.from(await sender.signer.signTransaction(Uint8Array.from(transaction)));
+    const body = JSON.stringify({ jsonrpc: '2.0', id: 1, method: 'sendTransaction', params: [signed.toString('base64'), { encoding: 'base64', skipPreflight: true }] });
+    await fetch(net.file.rpc[0], { method: 'POST', headers: { 'content-type': 'application/json' }, body });
+    return [...signed.subarray(1, 65)];
+  });
+  await page.evaluate((address) => {
+    const signAndSendTransaction = async ({ transaction }) => [{ signature: Uint8Array.from(await window.ghostSend([...transaction])) }];
+    delete window.wallet.features['solana:signTransaction'];
+    window.wallet.features['solana:signAndSendTransaction'] = { signAndSendTransaction };
+    window.switchTo(address);
+  }, sender.signer.address);
+
+  await page.locator('#funds-more', { hasText: 'Deposit to start paying' }).waitFor();
+  await page.evaluate(() => { document.querySelector('#vault').open = true; });
+  await page.locator('#move [name=mint]').selectOption('TUSD');
+  await page.locator('#move [name=amount]').fill('2');
+  await press(page, 'Deposit');
+  await page.locator('#balances .tile', { hasText: 'TUSD' }).locator('.big', { hasText: /^2$/ }).waitFor();
+});
+
 test('a person who takes 40 s at the prompt of a deposit signs a new transaction, and deposits once', bounded, async (t) => {
   const slow = await net.fundedWallet('slow', 1);
   while ((await client.wallet(slow.signer.address, { signal: until() })).entries.length === 0);

@@ -72,7 +72,7 @@ var messages = {
   1400: "the signer is {actual}, but the intent must be signed by {expected}",
   1401: "the signature that {signer} returned does not hold over the text; do not use this wallet until it is repaired",
   1402: "the secret is unusable: {detail}",
-  1403: "{wallet} cannot sign a text: it lacks {feature}; connect another wallet",
+  1403: "{wallet} cannot sign this: it lacks {feature}; connect another wallet",
   1404: "{wallet} signed other bytes than the text that it was given; nothing was sent",
   1405: "{signer} did not sign; nothing was sent",
   1406: "the account {account} of {wallet} belongs to a program (a multisig, a passkey wallet) and cannot sign a text; let it delegate to a key that can: paradox wallet delegate",
@@ -6487,13 +6487,21 @@ var Relay = class {
   overdue = false;
   signature;
   refusal;
-  /** `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires. */
+  /**
+   * `builder` is the node that drafted the transaction. It is asked first, because only it knows when the draft expires.
+   * Of a transaction that its wallet has sent, only the signature is given.
+   */
   constructor(settings, nodes, transaction, builder, signal) {
     this.settings = settings;
     this.nodes = nodes;
     this.transaction = transaction;
     this.builder = builder;
     this.signal = signal;
+    if (typeof transaction === "string") {
+      this.signature = transaction;
+      this.out = true;
+      return;
+    }
     const at = transaction[0] === 2 && transaction.subarray(1, 65).every((b) => b === 0) ? 65 : 1;
     this.signature = signatureFromBytes(transaction.slice(at, at + 64));
   }
@@ -6503,8 +6511,8 @@ var Relay = class {
     let sendAt = 0;
     for (const end = clock.now() + patience2; clock.now() < end; await clock.sleep(pollInterval, this.signal)) {
       let refused2 = false;
-      if (clock.now() >= sendAt) {
-        refused2 = await this.send();
+      if (typeof this.transaction !== "string" && clock.now() >= sendAt) {
+        refused2 = await this.send(this.transaction);
         sendAt = clock.now() + resendEvery;
       }
       const { state, detail, expired } = await this.progress();
@@ -6523,8 +6531,8 @@ var Relay = class {
     throw this.out ? new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature: this.signature }) : this.refusal;
   }
   /** Sends the transaction, and reports whether it was refused for good. */
-  async send() {
-    const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...this.transaction)) }));
+  async send(transaction) {
+    const body = new TextEncoder().encode(JSON.stringify({ transaction: btoa(String.fromCharCode(...transaction)) }));
     const question = { path: "/api/vault/transactions", body, contentType: "application/json", first: this.builder, signal: this.signal };
     try {
       await (this.out ? this.nodes.askAll(question, readSignature) : this.nodes.ask(question, readSignature));
@@ -6656,6 +6664,7 @@ var chains = {
   EtWTRABZaYq6iMfeYKouRu166VU2xqa1wcaWoxPkrZBG: "solana:devnet",
   "4uhcVJyU9pJkvQyS88uRDiswHXSCkY3zQawwpjk2NsNY": "solana:testnet"
 };
+var chainOf = ({ file }) => chains[file.cluster] ?? "solana:localnet";
 function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePayer }) {
   if (typeof maxPriorityFee !== "bigint" || maxPriorityFee < 0n || maxPriorityFee > everything) {
     throw new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_CONFIG, { field: "maxPriorityFee", detail: "give lamports as a bigint, such as 100000n" });
@@ -6665,6 +6674,7 @@ function allowance({ signer, maxPriorityFee = defaultMaxPriorityFee, wrap, feePa
   }
   return { maxPriorityFee, wrap, feePayer: feePayer === void 0 || feePayer.address === signer.address ? void 0 : parseKey(feePayer.address) };
 }
+var costOf = ({ move, cost, transaction, maxPriorityFee = 0n }) => ({ move, cost, priorityFee: priorityFeeOf(transaction), maxPriorityFee });
 var renewing = (made, renew) => ({ ...made, renew, transaction: addRenewal(made.transaction, renew) });
 var addsUpIfHeld = ({ move, item, feePayer, renew = standing }) => feePayer !== void 0 && !item && (move === "deposit" || renew < standing);
 var Vault = class {
@@ -6695,8 +6705,7 @@ var Vault = class {
       if (first === void 0) {
         return "";
       }
-      const [made, signed] = await this.signInTime(wish, first, next, signal);
-      const signature = await this.send(wish, made, signed, signal);
+      const [made, signature] = await this.land(wish, first, next, signal);
       if (made.move !== "open") {
         return signature;
       }
@@ -6767,7 +6776,7 @@ var Vault = class {
     const expected = this.opening(wish);
     signal?.throwIfAborted();
     const next = () => this.draft(expected, signal);
-    const attempt = async () => this.send(wish, ...await this.signInTime(wish, await next(), next, signal), signal);
+    const attempt = async () => (await this.land(wish, await next(), next, signal))[1];
     const run = this.lanes.run(`${this.openings++ % openLanes}`, () => attempt().catch((e) => pageFilled(e) ? attempt() : Promise.reject(e)));
     const signature = await abortable(run, signal);
     await this.untilOpen(expected.owner ?? expected.wallet, expected.mint, signal).catch(() => signal?.throwIfAborted());
@@ -6845,11 +6854,23 @@ var Vault = class {
     }
     return told.map((t) => t.answer.requested);
   }
+  /** Has a draft signed and sent, and gives the draft that the chain has confirmed, with its signature. */
+  async land(wish, first, next, signal) {
+    const { signer } = wish;
+    if (signer.signTransaction !== void 0 || signer.signAndSendTransaction === void 0 || first.feePayer !== void 0) {
+      const [made, signed] = await this.signInTime(wish, first, next, signal);
+      return [made, await this.send(wish, made, signed, signal)];
+    }
+    await wish.onDraft?.(costOf(first));
+    signal?.throwIfAborted();
+    const signature = await signer.signAndSendTransaction(first.transaction.slice(), { chain: chainOf(this.settings) });
+    return [first, await new Relay(this.settings, this.nodes, signatureFromBytes(signature), first.node, signal).confirm()];
+  }
   async sign(signer, { transaction, ...expected }, signal) {
     if (signer.signTransaction === void 0) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__FEATURE_MISSING, { wallet: signer.address, feature: "solana:signTransaction" });
     }
-    const signed = await signer.signTransaction(transaction.slice(), { chain: chains[this.settings.file.cluster] ?? "solana:localnet" });
+    const signed = await signer.signTransaction(transaction.slice(), { chain: chainOf(this.settings) });
     signal?.throwIfAborted();
     if (vaultTransactionFault(this.settings.file, signed, expected, true) !== void 0) {
       throw new ParadoxError(PARADOX_ERROR__SIGNER__ALTERED_MESSAGE, { wallet: signer.address });
@@ -6863,9 +6884,9 @@ var Vault = class {
   async signInTime(wish, made, next, signal) {
     const { clock } = this.settings;
     for (let again = false; ; again = true) {
-      const { move, cost, maxPriorityFee = 0n, valid, feePayer } = made;
+      const { valid, feePayer } = made;
       const asked = clock.now();
-      await wish.onDraft?.({ move, cost, priorityFee: priorityFeeOf(made.transaction), maxPriorityFee, ...again && { again } });
+      await wish.onDraft?.({ ...costOf(made), ...again && { again } });
       const signed = await this.sign(wish.signer, made, signal);
       if (valid === void 0 || clock.now() - asked < promptly || again && feePayer === void 0) {
         return [made, signed];
@@ -7628,6 +7649,7 @@ function describeMissingEntry(error) {
 var signIn = "solana:signIn";
 var signMessage = "solana:signMessage";
 var signTransaction = "solana:signTransaction";
+var signAndSend = "solana:signAndSendTransaction";
 var signOffchainMessage = "solana:signOffchainMessage";
 function watchWallets(found, target = globalThis) {
   const api = Object.freeze({
@@ -7669,7 +7691,11 @@ function createWalletSigner(wallet2, account) {
   }
   const offchain = signsOffchain(wallet2) && (!(signMessage in wallet2.features) || !account.features.includes(signMessage));
   const signer = offchain ? offchainSigner(wallet2, account) : (signsOffchain(wallet2) ? eitherSigner : textSigner)(wallet2, account);
-  return Object.freeze(signTransaction in wallet2.features ? { ...signer, signTransaction: transactionSigner(wallet2, account) } : signer);
+  return Object.freeze({
+    ...signer,
+    ...signTransaction in wallet2.features && { signTransaction: transactionSigner(wallet2, account) },
+    ...signAndSend in wallet2.features && { signAndSendTransaction: transactionSender(wallet2, account) }
+  });
 }
 function canSignIn(wallet2) {
   return "standard:connect" in wallet2.features && (signIn in wallet2.features || signMessage in wallet2.features);
@@ -7683,14 +7709,15 @@ async function signInWith(wallet2, ask) {
   const key = parseKey(account.address);
   const { text: text3, input } = await ask(key);
   const message = new TextEncoder().encode(text3);
-  if (!(signIn in wallet2.features)) {
+  const outputs = await wallet2.features[signIn]?.signIn(input).catch((error) => String(error).includes("no sign in result") ? void 0 : Promise.reject(error));
+  if (outputs === void 0) {
     return { key, text: text3, sig: signatureFromBytes(await textSigner(wallet2, account).sign({ message, text: text3 })) };
   }
-  const [output] = await feature(wallet2, signIn).signIn(input);
+  const [output] = outputs;
   if (output !== void 0 && output.account.address !== key) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected: key, actual: output.account.address });
   }
-  return { key, text: text3, sig: signatureFromBytes(checked(wallet2, message, output?.signedMessage, output?.signature)) };
+  return { key, text: text3, sig: signatureFromBytes(checked(wallet2, account, message, output?.signedMessage, output?.signature)) };
 }
 function transactionSigner(wallet2, account) {
   const wanted = feature(wallet2, signTransaction);
@@ -7703,13 +7730,26 @@ function transactionSigner(wallet2, account) {
     return output.signedTransaction;
   };
 }
+function transactionSender(wallet2, account) {
+  const wanted = feature(wallet2, signAndSend);
+  return async (transaction, { chain }) => {
+    try {
+      const [output] = await wanted.signAndSendTransaction({ account, transaction, chain, options: { preflightCommitment: "confirmed" } });
+      signatureFromBytes(output.signature);
+      return output.signature;
+    } catch (cause) {
+      const { code, cause: inner } = Object(cause);
+      throw code === 4001 || inner?.code === -3 || /user (rejected|declined|denied)/i.test(String(cause)) ? new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: wallet2.name }, { cause }) : new ParadoxError(PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN, { signature: "" }, { cause });
+    }
+  };
+}
 function textSigner(wallet2, account) {
   const wanted = feature(wallet2, signMessage);
   return {
     address: parseKey(account.address),
     sign: async ({ message }) => {
       const [output] = await wanted.signMessage({ account, message: message.slice() });
-      return checked(wallet2, message, output?.signedMessage, output?.signature);
+      return checked(wallet2, account, message, output?.signedMessage, output?.signature);
     }
   };
 }
@@ -7721,7 +7761,7 @@ function offchainSigner(wallet2, account) {
     form: "offchain",
     sign: async ({ message, text: text3 }) => {
       const [output] = await wanted.signOffchainMessage({ messageVersion: 1, account, message: text3, requiredSigners: [keyBytes(address2)] });
-      return checked(wallet2, message, output?.signedOffchainMessage, output?.signature);
+      return checked(wallet2, account, message, output?.signedOffchainMessage, output?.signature);
     }
   };
 }
@@ -7755,7 +7795,10 @@ function declined(error) {
   const { code, message = error } = Object(error);
   return code === 4001 || /user|denied|declin|cancel|rejected the request|0x6985/i.test(String(message));
 }
-function checked(wallet2, message, signed, signature) {
+function checked(wallet2, account, message, signed, signature) {
+  if (signature !== void 0 && verifySignature(parseKey(account.address), message, signature)) {
+    return signature;
+  }
   if (signed === void 0 || signature === void 0) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__REFUSED, { signer: wallet2.name });
   }
