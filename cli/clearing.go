@@ -25,12 +25,14 @@ type clearingCmd struct {
 
 // roundFlags name a round. All parties must give the same files and flags.
 type roundFlags struct {
-	File     string   `arg:"" help:"A CSV file of debtor, creditor and amount; reference (public) and mint are optional."`
+	File     string   `arg:"" help:"CSV or .xlsx: debtor, creditor and amount; reference (public) and mint are optional."`
 	More     []string `arg:"" optional:"" help:"More files of the same round."`
 	Mint     string   `help:"The mint of rows that name none; default: the network's only one." placeholder:"SYMBOL"`
 	Round    string   `help:"A name that tells this round from an earlier one with equal debts." placeholder:"NAME"`
 	Without  []string `sep:"none" help:"Parties to leave out, with all debts from and to them." placeholder:"PARTY"`
 	PayAgain []string `sep:"none" help:"A new debt whose reference an earlier payment has." placeholder:"REFERENCE"`
+
+	SkipOutsiders bool `help:"Leave out the rows that name a party which is not a contact."`
 
 	debtFlags   `embed:""`
 	nodeAddress `embed:""`
@@ -71,6 +73,7 @@ func (f roundFlags) withRound(ctx context.Context, a *app, fn func(context.Conte
 	if err := r.read(); err != nil {
 		return err
 	}
+	r.Date = a.now().UTC().Format(time.DateOnly)
 	if r.view, err = r.Follow(ctx, k.node); err != nil {
 		return k.explainUnreachable(err)
 	}
@@ -108,6 +111,7 @@ func (r *followedRound) read() error {
 	}
 
 	o := clearing.Options{Network: r.net, Contacts: r.book, Mint: f.Mint, Name: f.Round, AllowSimilar: f.AllowSimilar}
+	o.SkipOutsiders = f.SkipOutsiders
 	if f.Mint == "" && len(r.net.Mints) == 1 {
 		o.Mint = r.net.Mints[0].Symbol
 	}
@@ -130,6 +134,7 @@ func (r *followedRound) readFunds(o clearing.Options, file openitems.Options) er
 	}
 	defer in.Close()
 
+	file.Sheet = r.flags.FundsSheet
 	r.funds, err = r.ReadFunds(clearing.File{Name: r.flags.Funds, Reader: in, Options: file}, o)
 	return err
 }
@@ -163,7 +168,7 @@ func (r *followedRound) decide() error {
 			return err
 		}
 	}
-	r.Warnings = append(r.Warnings, r.Cautions()...)
+	r.Warnings = slices.Concat(r.Warnings, r.Differences, r.Guesses(), r.Cautions())
 
 	r.positions = r.Positions(r.view)
 	for _, p := range r.positions {

@@ -89,7 +89,7 @@ func (n *payingNetwork) testRecurringFee(t *testing.T) {
 }
 
 func (n *payingNetwork) testSheetWithStates(t *testing.T) {
-	const rows = "to,amount,ref,Status\n%s,1,s1,%s\n%[1]s,2,s2,Void\n%[1]s,4,S-7,Open\n%[1]s,4,s 007,Open\nTotal,11,,"
+	const rows = "to,amount,invoice,Status\n%s,1,s1,%s\n%[1]s,2,s2,Void\n%[1]s,4,S-7,Open\n%[1]s,4,s 007,Open\nTotal,11,,"
 
 	to := payeeOf("states")
 	sheet := n.write("states.csv", rows, to, "Open")

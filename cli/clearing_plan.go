@@ -43,6 +43,10 @@ func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 
 		err := errors.Join(unanswered, r.Check(r.file.Params))
 		if err == nil {
+			err = c.confirmGuesses(ctx, a, r)
+		}
+
+		if err == nil {
 			written, err = r.writePlan(c.Out)
 		}
 
@@ -99,6 +103,16 @@ func askAboutDebt(ctx context.Context, a *app, r *followedRound, d *clearing.Deb
 	}
 
 	return errDeclined
+}
+
+// confirmGuesses asks at a terminal whether rows count although the lists may speak against them.
+func (c clearingPlanCmd) confirmGuesses(ctx context.Context, a *app, r *followedRound) error {
+	reading := openitems.Reading{Warnings: r.Guesses()}
+	if len(reading.Warnings) == 0 || c.Yes || a.readSecret == nil {
+		return nil
+	}
+
+	return a.confirm(ctx, false, reading.Print)
 }
 
 // covered returns the debts for which something is settled or signed.

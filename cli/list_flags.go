@@ -9,12 +9,14 @@ import (
 	"github.com/phantom-paradox/paradox/internal/openitems"
 )
 
-// listFlags say how the columns and rows of a CSV file are read.
+// listFlags say how the columns and rows of a table are read.
 type listFlags struct {
 	Column       []string `sep:"none" help:"The title of a column: amount=Outstanding." placeholder:"NAME=TITLE"`
 	IgnoreColumn []string `sep:"none" help:"A column that is neither read nor checked." placeholder:"TITLE"`
 	Where        []string `sep:"none" help:"Read only rows with a value, or with != the others." placeholder:"TITLE=VALUE"`
 	Currency     []string `sep:"none" help:"Take a currency for a mint, one to one: USD=USDC." placeholder:"CODE=MINT"`
+	ExpectTotal  []string `sep:"none" help:"Stop unless a file's rows add up to this." placeholder:"[FILE=]AMOUNT"`
+	Sheet        []string `sep:"none" help:"The sheet to read of an .xlsx workbook." placeholder:"[FILE=]NAME"`
 	Mapping      string   `help:"A file with flags about columns and rows, one per line." placeholder:"FILE"`
 }
 
@@ -28,7 +30,8 @@ type debtFlags struct {
 
 	AllowSimilar bool   `help:"Count rows that seem to repeat each other."`
 	SetOff       bool   `help:"Discharge only what needs no money, or what --funds allows."`
-	Funds        string `help:"A CSV file of party and amount: the most that each puts in." placeholder:"FILE"`
+	Funds        string `help:"A table of party and amount: the most that each puts in." placeholder:"FILE"`
+	FundsSheet   string `help:"The sheet to read if --funds is a workbook." placeholder:"NAME"`
 }
 
 // isSet reports whether any of the flags is given.
@@ -42,7 +45,7 @@ func (f debtFlags) options(files ...string) ([]openitems.Options, error) {
 
 	rules := openitems.Rules{Flags: openitems.Flags{
 		Column: f.Column, IgnoreColumn: f.IgnoreColumn, Where: f.Where, Currency: f.Currency,
-		Credit: f.Credit, Debtor: f.Debtor, Creditor: f.Creditor,
+		Credit: f.Credit, Debtor: f.Debtor, Creditor: f.Creditor, ExpectTotal: f.ExpectTotal, Sheet: f.Sheet,
 	}}
 
 	if f.Mapping != "" {

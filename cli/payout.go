@@ -34,7 +34,7 @@ const (
 )
 
 type payoutCmd struct {
-	File         string `arg:"" help:"A CSV file of address, amount and reference (public); mint and memo are optional."`
+	File         string `arg:"" help:"CSV or .xlsx: address, amount, reference (public), and optional mint and memo."`
 	Mint         string `help:"The mint of rows that name none; default: the wallet's only one." placeholder:"SYMBOL"`
 	DryRun       bool   `help:"Show columns, first rows, costs and problems, and send nothing."`
 	Result       string `help:"The result file; default: NAME.result.csv beside the file." placeholder:"FILE"`
@@ -162,6 +162,7 @@ func (c payoutCmd) pay(ctx context.Context, a *app, p *payout.Payout, book conta
 	if err != nil {
 		return err
 	}
+	p.Sheet.Reading.Warnings = p.Sheet.Guesses()
 	obstacle := errors.Join(plan.Doubt(), plan.Shortfall())
 	if n := len(p.Sheet.Problems()); n > 0 && !c.SkipProblems {
 		const remedy = "do what their lines say, or pass --skip-problems"

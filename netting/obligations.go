@@ -1,7 +1,6 @@
 package netting
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -49,7 +48,7 @@ type Debts struct {
 type ListOptions struct {
 	// File has what the user says about the columns and rows.
 	File openitems.Options
-	// AllowSimilar counts rows that seem to repeat another.
+	// AllowSimilar turns off the warning about rows that seem to repeat another.
 	AllowSimilar bool
 	// Pairs keeps the sums by debtor and creditor, for a picture or a set-off.
 	Pairs bool
@@ -106,12 +105,13 @@ const (
 // An obligations reads one list.
 type obligations struct {
 	Debts
-	in        io.Reader
-	bytes     int64
-	fractions bool
-	options   ListOptions
-	table     *openitems.Debts
-	seen      openitems.Seen
+	in         io.Reader
+	bytes      int64
+	fractions  bool
+	options    ListOptions
+	table      *openitems.Debts
+	seen       openitems.Fingerprints
+	objections openitems.Warnings
 	// credits are the sums of the credit notes, or nil.
 	credits *Flows
 
@@ -201,7 +201,8 @@ func (o *obligations) row() error {
 	row.Cells[debtorColumn] = plainName(row.Cells[debtorColumn])
 	row.Cells[creditorColumn] = plainName(row.Cells[creditorColumn])
 	if err = o.checkUnits(o.table.Units(row.Amount), row.Line); err == nil {
-		err = cmp.Or(o.checkItem(&row), o.add(&row))
+		o.noteObjections(&row)
+		err = o.add(&row)
 	}
 	if err != nil {
 		return &userfile.Error{Line: row.Line, Problem: err.Error()}

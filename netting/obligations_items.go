@@ -1,7 +1,7 @@
 package netting
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -10,32 +10,42 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// checkItem returns an error if another column speaks against a row, or if the row repeats an earlier one.
-func (o *obligations) checkItem(row *openitems.Item) error {
-	if row.Doubt != "" {
-		return errors.New(row.Doubt)
+// noteObjections keeps what the list has against a row. No money moves, so the row counts all the same.
+func (o *obligations) noteObjections(row *openitems.Item) {
+	o.objections.AddAt(row.Line, cmp.Or(row.Doubt, row.Guess))
+
+	if !o.options.AllowSimilar && o.fractions { // ReadObligations returns no warnings.
+		o.seen.Add(row)
+	}
+}
+
+// finish completes the sums and the warnings.
+func (o *obligations) finish() error {
+	if err := cmp.Or(openitems.CheckFlags(o.Reading), o.applyCredits()); err != nil {
+		return err
 	}
 
-	if o.options.AllowSimilar || row.Name() == "" {
-		return nil
+	for _, line := range slices.Sorted(maps.Keys(o.table.Late)) {
+		o.objections.AddAt(line, cmp.Or(o.table.Late[line].Doubt, o.table.Late[line].Guess))
 	}
 
-	other, how := o.seen.Add(openitems.Entry{
-		Pair:   fmt.Sprintln(row.Cells[debtorColumn], "\n", row.Cells[creditorColumn], row.Credit),
-		Amount: row.Amount, Reference: row.Reference, Number: row.Number, ID: row.Line,
-	})
-	if other != nil {
-		return fmt.Errorf("it and line %d %s; remove one, or pass --allow-similar", other.ID, how)
-	}
+	o.seen.Warn(&o.objections)
+	o.Warnings = append(o.Warnings, o.objections.List()...)
 
 	return nil
 }
 
-// finish checks that the user's flags fit the list, and sets the credit notes against the debts of their pairs.
-func (o *obligations) finish() error {
-	if err := openitems.CheckFlags(o.Reading); err != nil || o.credits == nil {
-		return err
+// applyCredits sets the credit notes against the debts of their pairs.
+func (o *obligations) applyCredits() error {
+	if o.credits == nil {
+		return nil
 	}
+
+	if o.Flows.Wallets() == 0 {
+		return fmt.Errorf("it has only negative amounts; %s", openitems.NegativeDebtsHint)
+	}
+
+	gross := o.Flows.Gross
 
 	if len(o.Flows.pairs) >= MaxPairs || len(o.credits.pairs) >= MaxPairs {
 		return fmt.Errorf("a list with credit notes has fewer than %d pairs of debtor and creditor; split it", MaxPairs)
@@ -47,7 +57,13 @@ func (o *obligations) finish() error {
 		credit := o.credits.pairs[pair]
 
 		if owed := o.Flows.Between(debtor, creditor); credit.Cmp(owed) > 0 {
-			return openitems.ExcessCredit(userfile.Quote(debtor), userfile.Quote(creditor), o.Format(credit.Sub(owed)))
+			o.objections.Add(fmt.Sprintf("the credit notes are %s more than %s owes %s; that much stays unused",
+				o.Format(credit.Sub(owed)), userfile.Quote(debtor), userfile.Quote(creditor)))
+			credit = owed
+		}
+
+		if credit == (Int128{}) {
+			continue
 		}
 
 		payments := o.Flows.Payments
@@ -55,7 +71,7 @@ func (o *obligations) finish() error {
 		o.Flows.Payments = payments
 	}
 
-	o.Reading.Notef("credit notes of %s are set against the debts of their parties", o.Format(o.credits.Gross))
+	o.Reading.Notef("credit notes of %s are set against the debts of their parties", o.Format(gross.Sub(o.Flows.Gross)))
 
 	return nil
 }

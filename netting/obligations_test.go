@@ -126,3 +126,15 @@ func BenchmarkObligations(b *testing.B) {
 		}
 	}
 }
+
+func TestTheReadersAddUpWhateverOtherColumnsSay(t *testing.T) {
+	const list = "from,to,amount,status,invoice no\nAnna,Ben,10,settled,7\nAnna,Ben,10,void,7\n"
+
+	if d, err := ReadDebts(strings.NewReader(list), false, nil); err != nil || len(d.Warnings) != 3 {
+		t.Errorf("ReadDebts: got %+v, %v, want three warnings", d, err)
+	}
+
+	if f, err := ReadObligations(strings.NewReader(list), false, nil); err != nil || f.Gross != FromUint64(20) {
+		t.Errorf("ReadObligations: got %+v, %v, want a gross of 20", f, err)
+	}
+}

@@ -8,7 +8,6 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -134,8 +133,5 @@ func (d *Debts) checkParties(first *Item) error {
 	return nil
 }
 
-// ExcessCredit returns the error for credit notes that are more than the debts between their parties.
-func ExcessCredit(debtor, creditor, excess string) error {
-	return usererr.Input.Errorf("the credit notes are %s more than %s owes %s; list that as a debt the other way, "+
-		"or write --column amount=-TITLE if the file has its debts as negative numbers", excess, debtor, creditor)
-}
+// NegativeDebtsHint ends a message about a list that has credit notes and no debts.
+const NegativeDebtsHint = "write --column amount=-TITLE if the file has its debts as negative numbers"

@@ -1,7 +1,6 @@
 package openitems
 
 import (
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -13,49 +12,44 @@ import (
 var datePattern = regexp.MustCompile(`^([-./\d]{6,}|\d{1,2}[-. ]+\pL{3,9}[-. ]+\d{2,4}|` +
 	`\pL{3,9}\.? \d{1,2},? \d{4})([ T]\d\d?:.*)?$`)
 
-// doubt returns what the columns that are not read have against a row's amount, or "".
-func (r *Reader) doubt(item *Item) string {
-	if item.Amount.Digits == 0 {
-		return ""
-	}
-
-	isOpen, doubt := r.checkOpen(item)
-	if doubt != "" {
-		return doubt
+// checkColumns adds what the columns that are not read have against a row's amount.
+func (r *Reader) checkColumns(item *Item) {
+	isOpen := r.layout.isOpen || r.checkOpen(item)
+	if r.layout.isOpen && !item.Credit {
+		r.checkOpenAmount(item)
 	}
 
 	for _, k := range r.layout.states {
-		if doubt := r.checkState(item, k, isOpen); doubt != "" {
-			return doubt
-		}
+		r.checkState(item, k, isOpen)
 	}
 
 	for _, k := range r.layout.signs {
-		if doubt := r.checkSign(item, k); doubt != "" {
-			return doubt
+		if !item.Credit && slices.Contains([]string{"-", "−", "–", "-1"}, r.cell(k)) {
+			r.objectToCredit(item, k)
 		}
+
+		r.checkSide(item, k)
 	}
 
 	for _, k := range r.layout.flags {
-		isCreditFlag := isIn("iscreditnote creditnote isreturn", userfile.Squeeze(r.layout.titles[k]))
+		isCreditFlag := isIn("iscreditnote creditnote isreturn", r.layout.unread[k])
 		if (isYes(r.cell(k)) || r.cell(k) == "1") && (!isCreditFlag || !item.Credit) && !r.isSelected(k) {
-			return r.objection(k, "--where "+r.condition(k, "!=")+" leaves such rows out")
+			r.objectToState(item, k, r.layout.unread[k])
 		}
 	}
 
-	if isOpen {
-		return ""
+	if !isOpen {
+		r.checkPaid(item)
 	}
-
-	return r.checkPaid(item)
 }
 
-// objection returns a doubt that a cell causes.
-func (r *Reader) objection(column int, remedy string) string {
-	title := userfile.Quote(r.layout.titles[column])
+// isDebt reports whether a row's columns describe what is owed. Those of another payment may describe its
+// cause, such as the order that is refunded.
+func (r *Reader) isDebt(item *Item) bool { return item.Part.IsInvoice || !r.form.Payments }
 
-	return fmt.Sprintf("the column %s says %s; %s, and --ignore-column %[1]s passes over the column",
-		title, userfile.Quote(r.cell(column)), remedy)
+func (r *Reader) objectToState(item *Item, column int, state string) {
+	isProof := item.Part.IsInvoice || (r.isDebt(item) && !isIn(inactive, state) && !r.layout.isType(column))
+	r.object(item, isProof, column, "--where "+r.condition(column, "!=")+" leaves such rows out")
 }
 
 // condition returns the value of a flag that compares a column with its cell in the latest row.
@@ -64,130 +58,115 @@ func (r *Reader) condition(column int, operator string) string {
 }
 
 // checkOpen compares a row's amount with what other columns call open, and reports whether it is that.
-func (r *Reader) checkOpen(item *Item) (isOpen bool, doubt string) {
-	if r.layout.isOpen {
-		return true, ""
-	}
+func (r *Reader) checkOpen(item *Item) (isOpen bool) {
+	before := item.Objections
 
 	for _, k := range slices.Concat(r.layout.open, r.layout.balance) {
-		open, negative, ok := r.number(r.cell(k))
-		isOpenColumn := slices.Contains(r.layout.open, k)
-		isFlag := r.cell(k) == "1" && isIn("open offen", userfile.Squeeze(r.layout.titles[k]))
-
-		if !ok && isOpenColumn && !isYes(r.cell(k)) {
-			r.noteOnce(item, k, "is not an amount, so the row counts in full")
-		}
-
-		if !ok {
-			continue
-		}
-
-		order := compare(open, item.Amount)
-		hasSameSign := !negative || item.Credit || r.negates
-		isRest := slices.Contains(r.layout.rests, k) && order < 0 && hasSameSign && !item.Credit
-		isEvidence := isRest || (isOpenColumn && !isFlag && (order < 0 || negative || !r.form.Payments))
+		open, ok := r.figureIn(r.cell(k))
+		isOpenColumn := slices.Contains(r.layout.open, k) && !r.isOpenFlag(k)
+		hasSameSign := open.top >= 0 || item.Credit || r.negates
+		isLess := item.value.abs().exceeds(open.abs())
+		isRest := slices.Contains(r.layout.rests, k) && isLess && hasSameSign && !item.Credit
+		remedy := func() string { return "--column amount=" + userfile.Quote(r.layout.titles[k]) + " reads what is open" }
 
 		switch {
-		case order == 0 && hasSameSign:
-			return true, ""
-		case isEvidence && doubt == "":
-			doubt = r.objection(k, "--column amount="+userfile.Quote(r.layout.titles[k])+" reads what is open")
-		case !isEvidence:
+		case !ok && isOpenColumn && !isYes(r.cell(k)):
+			r.noteOnce(item, k, "is not an amount, so the row counts in full")
+		case !ok:
+		case open.abs() == item.value.abs() && hasSameSign:
+			item.Objections = before
+			return true
+		case isRest || (isOpenColumn && (isLess || !hasSameSign)):
+			r.object(item, r.isDebt(item), k, remedy())
+		case isOpenColumn && !r.form.Payments: // Outside an export, the row may be an instalment.
+			r.object(item, r.Side() != BothSides, k, remedy())
+		default:
 			r.noteOnce(item, k, "differs from the amount, and is not taken for what is open")
 		}
 	}
 
-	return false, doubt
+	return false
 }
 
-// checkState returns the doubt that the state or the type of a row causes, or "".
-func (r *Reader) checkState(item *Item, column int, isOpen bool) string {
+// isOpenFlag reports whether a cell says that the row is open, and not how much of it.
+func (r *Reader) isOpenFlag(column int) bool {
+	return r.cell(column) == "1" && isIn("open offen", r.layout.unread[column])
+}
+
+// checkState objects to a row for its state or its type.
+func (r *Reader) checkState(item *Item, column int, isOpen bool) {
 	state := stateOf(r.cell(column))
 	isExport := r.Side() != BothSides
 
 	switch {
 	case !item.Credit && (isIn(creditNotes, state) || (isExport && isIn(exportCredits, state))):
-		return r.creditObjection(column)
+		r.objectToCredit(item, column)
 	case r.isSelected(column):
-		return ""
-	case isIn(notOwed, state):
-		return r.objection(column, "--where "+r.condition(column, "!=")+" leaves such rows out")
+		return
+	case state == "draft" && r.layout.isMethod(column): // A bank draft.
+	case isIn(notOwed, state) || isIn(inactive, state) || (state == "submitted" && r.layout.isXero):
+		r.objectToState(item, column, state)
 	case !isOpen && isIn(partlyOwed, state):
-		return r.objection(column, "--column amount=TITLE reads what is open")
+		r.object(item, r.isDebt(item), column, "--column amount=TITLE reads what is open")
 	case r.Side() == DebtorSide && isIn(receivables, state), r.Side() == CreditorSide && isIn(payables, state):
-		return r.objection(column, "--debtor is for a company's bills and --creditor for its sales")
+		r.object(item, true, column, "--debtor is for a company's bills and --creditor for its sales")
 	case state != "" && !item.Credit && !isIn(owed, state) && !isIn(partlyOwed, state):
 		r.noteState(item, column, state)
 	}
 
-	return r.checkSide(item, column)
+	if !r.layout.isMethod(column) {
+		r.checkSide(item, column)
+	}
 }
 
-func (r *Reader) creditObjection(column int) string {
+func (r *Reader) objectToCredit(item *Item, column int) {
+	remedy := "--credit " + r.condition(column, "=") + " counts such rows as credit notes"
 	if r.form.Payments {
-		return r.objection(column, "a payout cannot pay a credit, so take it off an invoice's amount")
+		remedy = "a payout cannot pay a credit, so take it off an invoice's amount"
 	}
 
-	return r.objection(column, "--credit "+r.condition(column, "=")+" counts such rows as credit notes")
+	r.object(item, r.isDebt(item), column, remedy)
 }
 
-// checkSign returns the doubt that a column of signs causes, or "".
-func (r *Reader) checkSign(item *Item, column int) string {
-	if cell := r.cell(column); !item.Credit && slices.Contains([]string{"-", "−", "–", "-1"}, cell) {
-		return r.creditObjection(column)
-	}
-
-	return r.checkSide(item, column)
-}
-
-// checkSide returns a doubt if one debt is a debit and another a credit. Which of the two lowers the debt
+// checkSide objects if one debt is a debit and another a credit. Which of the two lowers the debt
 // depends on whose books they are.
-func (r *Reader) checkSide(item *Item, column int) string {
+func (r *Reader) checkSide(item *Item, column int) {
 	cell := userfile.Squeeze(r.cell(column))
-
 	isAbbreviated := len(cell) == 1 && !slices.Contains(r.layout.signs, column)
-	if item.Credit || isAbbreviated {
-		return ""
-	}
-
-	isMethod := strings.HasPrefix(userfile.Squeeze(r.layout.titles[column]), "pay") // One pays by invoice or on credit.
-	isDebit := isIn(debits, cell) || (isIn(invoices, cell) && !isMethod)
-
 	isCredit := isIn(credits, cell)
-	if !isCredit && !isDebit {
-		return ""
+
+	if item.Credit || isAbbreviated || (!isCredit && !isIn(debits, cell) && !isIn(invoices, cell)) {
+		return
 	}
 
 	first, known := r.sides[column]
 	if !known {
 		r.sides[column] = cell
 	} else if isIn(credits, first) != isCredit {
-		return r.objection(column, "other rows are on the other side, so name the credit notes with --credit "+
-			userfile.Quote(r.layout.titles[column]+"=VALUE"))
+		r.object(item, r.isDebt(item), column, "other rows are on the other side, so name the credit notes with "+
+			"--credit "+userfile.Quote(r.layout.titles[column]+"=VALUE"))
 	}
-
-	return ""
 }
 
-// checkPaid returns a doubt if a column says that all or a part of a row is paid.
-func (r *Reader) checkPaid(item *Item) string {
+// checkPaid objects if a column says that all or a part of a row is paid.
+func (r *Reader) checkPaid(item *Item) {
 	for _, k := range r.layout.paid {
 		cell := r.cell(k)
-		paid, _, isNumber := r.number(cell)
+		paid, isNumber := r.figureIn(cell)
 		isDate := !isNumber && datePattern.MatchString(cell)
+		isTakenOff := item.value.abs().plus(paid.abs()) == r.size(r.largest(r.layout.totals))
 
 		switch {
-		case r.isSelected(k):
+		case r.isSelected(k) || (isNumber && (paid.isZero() || isTakenOff)):
 		case isYes(cell) || (isDate && !r.form.Payments):
-			return r.objection(k, "--where "+userfile.Quote(r.layout.titles[k]+"=")+" keeps the rows where it is empty")
-		case isNumber && paid.Digits > 0 && compare(paid, item.Amount) <= 0:
-			return r.objection(k, "--column amount=TITLE reads what is open")
-		case isDate || (isNumber && paid.Digits > 0):
+			r.object(item, r.isDebt(item), k,
+				"--where "+userfile.Quote(r.layout.titles[k]+"=")+" keeps the rows where it is empty")
+		case isNumber && !paid.abs().exceeds(item.value.abs()):
+			r.object(item, r.isDebt(item), k, "--column amount=TITLE reads what is open")
+		case isDate || isNumber:
 			r.noteOnce(item, k, "is not taken for a payment of the row")
 		}
 	}
-
-	return ""
 }
 
 func isYes(cell string) bool {

@@ -20,13 +20,13 @@ type Fund struct {
 }
 
 // ReadFunds calls take for each row of a file with the columns party, amount and, optionally, mint.
-// Of the options, only the currencies apply.
+// Of the options, only the currencies and the kind of file apply.
 func ReadFunds(in io.Reader, o Options, tokens []string, take func(Fund) error) error {
 	r, err := NewReader(userfile.Limit(in, maxFundsBytes), Form{Payments: true, Columns: []userfile.Column{
 		{Names: []string{"party"}, Others: []string{"company", "name", "wallet", "address", "debtor"}},
 		{Names: []string{"amount"}, Others: []string{"funds"}, Amount: true, Tokens: tokens},
 		{Names: []string{"mint", "currency", "asset", "token"}, Optional: true, ByTitle: true, Unit: true},
-	}}, Options{Mapping: userfile.Mapping{Currencies: o.Currencies}})
+	}}, Options{Mapping: userfile.Mapping{Currencies: o.Currencies, IsWorkbook: o.IsWorkbook}})
 
 	for err == nil {
 		err = takeFund(r, take)

@@ -2,7 +2,7 @@ package openitems
 
 import (
 	"cmp"
-	"fmt"
+	"errors"
 	"io"
 	"slices"
 	"strings"
@@ -33,10 +33,14 @@ type Item struct {
 
 	// Reference is the cell of that name. Number is the invoice's number in a column that is not read.
 	Reference, Number string
-	// Doubt says why the amount is not what is owed and what to do, or is empty.
-	Doubt string
+	Part              Part
+
+	Objections
 	// Skipped is why the row does not count. It is empty without [Options.WithSkipped].
 	Skipped string
+
+	// value is the amount, which is negative for a credit note.
+	value figure
 }
 
 // Name returns what the list calls the row, or "".
@@ -46,6 +50,8 @@ func (i *Item) Name() string { return cmp.Or(i.Number, i.Reference) }
 type Reader struct {
 	*userfile.Table
 	Reading *Reading
+	// Late has, by line, the objections that only later rows have shown. It is complete at the end of the list.
+	Late map[int]Objections
 
 	form    Form
 	options Options
@@ -53,10 +59,10 @@ type Reader struct {
 	amount, reference int
 	parties           []int
 
-	// These belong to the latest header. where and credit have the place of each condition's column, or -1.
+	// These belong to the latest header.
 	header        int
 	layout        *layout
-	where, credit []int
+	where, credit []filter
 	// isMapped reports whether the user has chosen the amount's column, and negates whether with a minus.
 	isMapped, negates bool
 	sides             map[int]string
@@ -65,8 +71,14 @@ type Reader struct {
 	noted         map[string]bool
 	// unknown has, by title, the states that are neither evidence nor known to mean an open debt.
 	unknown map[string]*unknownStates
-	// last is the latest invoice in a file with a row per line.
-	last string
+
+	// These have what the checks across rows remember. groups are by the party of an export.
+	bill         bill
+	run          run
+	signs        signs
+	group        group
+	groups       map[string]*group
+	hasSubtotals bool
 }
 
 // NewReader finds the header of a list. The caller bounds the size of in.
@@ -74,6 +86,7 @@ func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
 	r := &Reader{
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
 		form:    form, options: o, header: -1, noted: map[string]bool{}, unknown: map[string]*unknownStates{},
+		Late: map[int]Objections{}, groups: map[string]*group{},
 	}
 	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })
 	r.reference = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Names[0] == "reference" })
@@ -89,6 +102,10 @@ func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
 func (r *Reader) Next() (Item, error) {
 	for {
 		row, err := r.Table.Next()
+		if errors.Is(err, io.EOF) {
+			err = cmp.Or(r.finish(), err)
+		}
+
 		if err != nil {
 			return Item{}, err
 		}
@@ -102,6 +119,20 @@ func (r *Reader) Next() (Item, error) {
 			return item, nil
 		}
 	}
+}
+
+// finish makes the checks that need the whole list.
+func (r *Reader) finish() error {
+	r.closeBill()
+	r.checkSigns()
+
+	for _, total := range r.options.ExpectTotal {
+		if err := r.checkExpected(total); err != nil {
+			return err
+		}
+	}
+
+	return nil
 }
 
 // takeHeader finds the columns that the options and the checks need.
@@ -118,14 +149,20 @@ func (r *Reader) takeHeader() {
 
 	r.layout = newLayout(r.Table, r.title(r.amount), r.Side() != BothSides, r.form.Payments)
 	r.sides = map[int]string{}
-	r.where = r.placeConditions("--where", r.options.Where)
-	r.credit = r.placeConditions("--credit", r.options.Credit)
+	r.where = r.filters("--where", r.options.Where)
+	r.credit = r.filters("--credit", r.options.Credit)
 	r.takeChoices()
 
-	if len(r.layout.numbers) > 0 && !r.noted[""] {
-		r.noted[""] = true
-		r.Reading.Notef("the numbers in the column %s tell invoices apart, and are not published",
-			userfile.Quote(r.layout.titles[r.layout.numbers[0]]))
+	if len(r.layout.numbers) == 0 || r.noted[""] {
+		return
+	}
+
+	r.noted[""] = true
+
+	if title := userfile.Quote(r.layout.titles[r.layout.numbers[0]]); r.layout.hasInvoices {
+		r.Reading.Notef("the numbers in the column %s tell invoices apart, and are not published", title)
+	} else {
+		r.Reading.Notef("if the column %s has the numbers of invoices, pass --column number=%[1]s", title)
 	}
 }
 
@@ -136,16 +173,6 @@ func (r *Reader) title(column int) string {
 	}
 
 	return ""
-}
-
-func (r *Reader) placeConditions(flag string, conditions []Condition) (places []int) {
-	for _, c := range conditions {
-		at := r.layout.index(c.Title)
-		places = append(places, at)
-		r.Reading.noteFlag(flag+" "+userfile.Quote(c.Title), at >= 0)
-	}
-
-	return places
 }
 
 // takeChoices applies the choices of columns that the table does not read itself, and notes which fit.
@@ -166,6 +193,7 @@ func (r *Reader) takeChoices() {
 			r.negates = c.Negate
 		case c.Name == "number":
 			r.layout.numbers = []int{at}
+			r.layout.hasInvoices = true
 		case c.Name == "reference":
 			r.layout.reference = at
 		}
@@ -173,8 +201,10 @@ func (r *Reader) takeChoices() {
 }
 
 // cell returns one of the latest row, or "".
-func (r *Reader) cell(k int) string {
-	if cells := r.Cells(); k >= 0 && k < len(cells) {
+func (r *Reader) cell(k int) string { return cellOf(r.Cells(), k) }
+
+func cellOf(cells []string, k int) string {
+	if k >= 0 && k < len(cells) {
 		return cells[k]
 	}
 
@@ -195,11 +225,12 @@ func (r *Reader) fill(item *Item) bool {
 
 	r.readAmount(item)
 
-	if r.skipLine(item) {
+	if r.skipLine(item) || r.skipSubtotal(item) {
 		return false
 	}
 
 	r.all.add(item)
+	r.checkColumnSums(item)
 
 	item.Skipped = r.exclusion()
 	if (r.layout.isOpen || r.isMapped) && item.BadAmount == nil && item.Amount.Digits == 0 {
@@ -212,7 +243,19 @@ func (r *Reader) fill(item *Item) bool {
 	}
 
 	r.selected.add(item)
-	item.Doubt = r.doubt(item)
+	r.countSign(item)
+
+	if r.layout.line >= 0 {
+		r.bill.line = item.Line
+	}
+
+	if r.options.Hidden[item.Line] {
+		item.add(false, "the workbook hides this row, and it counts all the same; --where selects rows")
+	}
+
+	if !item.value.isZero() {
+		r.checkColumns(item)
+	}
 
 	return true
 }
@@ -224,12 +267,28 @@ func (r *Reader) name(item *Item) {
 		item.Reference = item.Cells[r.reference]
 	}
 
+	item.Part.IsInvoice = r.layout.hasInvoices || isCalledInvoice(item.Reference)
+
+	for _, k := range r.layout.parts {
+		item.Part.label += r.cell(k) + "\n"
+	}
+
 	for _, k := range r.layout.numbers {
-		if cell := r.cell(k); invoicename.IsNumber(cell) && len(cell) <= userfile.MaxCell {
+		cell := r.cell(k)
+		if invoicename.IsNumber(cell) && len(cell) <= userfile.MaxCell && (r.layout.hasInvoices || isCalledInvoice(cell)) {
 			item.Number = cell
+			item.Part.IsInvoice = true
+
 			return
 		}
 	}
+}
+
+// isCalledInvoice reports whether a name begins with a word for an invoice, as INV-7 does.
+func isCalledInvoice(name string) bool {
+	word := name[:len(name)-len(strings.TrimLeftFunc(name, unicode.IsLetter))]
+
+	return isIn(invoices+" re rg", strings.ToLower(word))
 }
 
 func (r *Reader) readAmount(item *Item) {
@@ -247,37 +306,12 @@ func (r *Reader) readAmount(item *Item) {
 		}
 	}
 
-	item.Credit = item.Credit != r.negates
+	item.Credit = (item.Credit != r.negates || r.isMarkedAsCredit()) && item.Amount.Digits > 0
+	item.value = figureOf(item.Amount, item.Credit)
 
-	for k, c := range r.options.Credit {
-		item.Credit = item.Credit || (r.credit[k] >= 0 && c.holds(r.cell(r.credit[k])))
+	if total := r.size(r.largest(r.layout.totals)); !total.isZero() {
+		item.Part.share = &share{amount: item.value.abs(), total: total}
 	}
-
-	item.Credit = item.Credit && item.Amount.Digits > 0
-}
-
-func (c Condition) holds(cell string) bool { return strings.EqualFold(cell, c.Value) != c.Not }
-
-// exclusion returns why the user has not selected the latest row, or "". Values of one column are alternatives.
-func (r *Reader) exclusion() string {
-	for k, c := range r.options.Where {
-		if at := r.where[k]; at >= 0 && !c.holds(r.cell(at)) && (c.Not || !r.isSelected(at)) {
-			return fmt.Sprintf("%s is %s", userfile.Quote(r.layout.titles[at]), userfile.Quote(r.cell(at)))
-		}
-	}
-
-	return ""
-}
-
-// isSelected reports whether the user has asked for the value that a column has in the latest row.
-func (r *Reader) isSelected(column int) bool {
-	for k, c := range r.options.Where {
-		if r.where[k] == column && !c.Not && c.holds(r.cell(column)) {
-			return true
-		}
-	}
-
-	return false
 }
 
 // skipHeading reports whether a row of a report has only a text, such as "1 - 30 days past due".
@@ -294,21 +328,4 @@ func (r *Reader) skipHeading(item *Item) bool {
 	r.Reading.Skip(item.Line, "only the text "+userfile.Quote(texts[0]))
 
 	return true
-}
-
-// skipLine reports whether a row is a further line of the invoice above it, whose amount it repeats.
-func (r *Reader) skipLine(item *Item) bool {
-	if !r.layout.hasLines {
-		return false
-	}
-
-	invoice := strings.Join(item.Cells, "\n") + "\n" + item.Number
-	repeats := invoice == r.last && item.Name() != ""
-	r.last = invoice
-
-	if repeats {
-		r.Reading.Skip(item.Line, "a further line of the invoice above, with the amount of the whole invoice")
-	}
-
-	return repeats
 }

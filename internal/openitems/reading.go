@@ -28,9 +28,13 @@ type Reading struct {
 	First   []string `json:"first_rows,omitempty"`
 	Skipped []*Skip  `json:"skipped,omitempty"`
 	Notes   []string `json:"notes,omitempty"`
+	// Warnings are the guesses about rows that count all the same.
+	Warnings []string `json:"warnings,omitempty"`
 
 	// applied says of each flag whether the file has what it names.
 	applied map[string]bool
+	// skips has the elements of Skipped by reason.
+	skips map[string]*Skip
 }
 
 // Columns tells how the columns of a file were taken.
@@ -60,13 +64,17 @@ func (r *Reading) Skip(line int, reason string) {
 		reason = "other reasons of these kinds"
 	}
 
-	at := slices.IndexFunc(r.Skipped, func(s *Skip) bool { return s.Reason == reason })
-	if at < 0 {
-		at = len(r.Skipped)
-		r.Skipped = append(r.Skipped, &Skip{Reason: reason})
+	if r.skips == nil {
+		r.skips = map[string]*Skip{}
 	}
 
-	s := r.Skipped[at]
+	s := r.skips[reason]
+	if s == nil {
+		s = &Skip{Reason: reason}
+		r.skips[reason] = s
+		r.Skipped = append(r.Skipped, s)
+	}
+
 	s.Rows++
 
 	if last := len(s.Lines) - 1; last >= 0 && s.Lines[last][1] == line-1 {
@@ -165,6 +173,10 @@ func (r *Reading) Print(w io.Writer) {
 
 	for _, text := range r.Notes {
 		line("note", text)
+	}
+
+	for _, text := range r.Warnings {
+		line("warning", text)
 	}
 }
 

@@ -1,6 +1,7 @@
 package openitems
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"slices"
@@ -16,6 +17,7 @@ const MaxRulesBytes = 1 << 20
 // Flags are what the user says about lists, as typed.
 type Flags struct {
 	Column, IgnoreColumn, Where, Credit, Currency, Debtor, Creditor []string
+	ExpectTotal, Sheet                                              []string
 }
 
 // Rules are the flags for all files, and those for some.
@@ -49,7 +51,8 @@ func (r *Rules) Load(file []byte) error {
 			flags = &s.Flags
 		case !flags.add(line):
 			return &userfile.Error{Line: k + 1, Problem: userfile.Quote(line) + " is none of --column, --ignore-column, " +
-				"--where, --credit, --currency, --debtor and --creditor with a value; write one flag per line"}
+				"--where, --credit, --currency, --debtor, --creditor, --expect-total and --sheet with a value; " +
+				"write one flag per line"}
 		}
 	}
 
@@ -68,6 +71,7 @@ func (f *Flags) add(line string) bool {
 	list := map[string]*[]string{
 		"column": &f.Column, "ignore-column": &f.IgnoreColumn, "where": &f.Where, "credit": &f.Credit,
 		"currency": &f.Currency, "debtor": &f.Debtor, "creditor": &f.Creditor,
+		"expect-total": &f.ExpectTotal, "sheet": &f.Sheet,
 	}[line[:end]]
 	if list != nil {
 		*list = append(*list, unquote(strings.TrimPrefix(userfile.Trim(line[end:]), "=")))
@@ -93,6 +97,12 @@ type Options struct {
 	Where, Credit []Condition
 	// Debtor and Creditor name the company whose export lacks that column.
 	Debtor, Creditor string
+	// ExpectTotal has what the rows must add up to, as typed.
+	ExpectTotal []string
+	// Sheet names the one to read if the file is a workbook, or is empty.
+	Sheet string
+	// Hidden has the lines that a workbook does not show.
+	Hidden map[int]bool
 	// WithSkipped also returns the invoices that are not selected or have nothing open, as [Item.Skipped].
 	WithSkipped bool
 }
@@ -138,6 +148,10 @@ func matches(pattern, file string) bool {
 func (o *Options) apply(f Flags, files []string, index int) (err error) {
 	o.Ignore = append(o.Ignore, f.IgnoreColumn...)
 
+	if err := o.applyPerFile(f, files, index); err != nil {
+		return err
+	}
+
 	for _, text := range f.Column {
 		c, err := parsePair("--column", text, `amount="Open Balance"`)
 		if err != nil {
@@ -167,6 +181,36 @@ func (o *Options) apply(f Flags, files []string, index int) (err error) {
 
 	return o.nameCompany(f, files, index)
 }
+
+// applyPerFile adds the expected total and the sheet.
+func (o *Options) applyPerFile(f Flags, files []string, index int) error {
+	own, general := valuesFor(f.ExpectTotal, files, index)
+	if len(general) > 0 && len(general) != len(files) {
+		return fmt.Errorf("--expect-total %s: write FILE=AMOUNT with the name of one of the files",
+			userfile.Quote(general[0]))
+	}
+
+	o.ExpectTotal = append(o.ExpectTotal, own...)
+	if len(general) > 0 {
+		o.ExpectTotal = append(o.ExpectTotal, general[index])
+	}
+
+	own, general = valuesFor(f.Sheet, files, index)
+	if len(general) == len(files) {
+		general = general[index : index+1]
+	}
+
+	if len(own) > 1 || len(general) > 1 {
+		return fmt.Errorf("it is not clear which sheet of %s to read; write --sheet FILE=NAME once", files[index])
+	}
+
+	o.Sheet = cmp.Or(o.Sheet, last(own), last(general))
+
+	return nil
+}
+
+// last returns the last of some values, or "".
+func last(values []string) string { return cellOf(values, len(values)-1) }
 
 // parsePair reads NAME=VALUE, of which neither may be empty.
 func parsePair(flag, text, example string) (Condition, error) {
@@ -202,13 +246,13 @@ func addConditions(list []Condition, flag string, texts []string) ([]Condition, 
 // nameCompany sets the debtor and the creditor. A value FILE=NAME is for one file. Any other is for all,
 // unless there is one per file.
 func (o *Options) nameCompany(f Flags, files []string, index int) error {
-	ownDebtor, debtors := companies(f.Debtor, files, index)
-	ownCreditor, creditors := companies(f.Creditor, files, index)
+	ownDebtor, debtors := valuesFor(f.Debtor, files, index)
+	ownCreditor, creditors := valuesFor(f.Creditor, files, index)
 
 	switch {
-	case ownDebtor+ownCreditor != "":
-		o.Debtor = ownDebtor
-		o.Creditor = ownCreditor
+	case last(ownDebtor)+last(ownCreditor) != "":
+		o.Debtor = last(ownDebtor)
+		o.Creditor = last(ownCreditor)
 	case len(debtors) <= 1 && len(creditors) <= 1:
 		o.Debtor = strings.Join(debtors, "")
 		o.Creditor = strings.Join(creditors, "")
@@ -224,8 +268,8 @@ func (o *Options) nameCompany(f Flags, files []string, index int) error {
 	return nil
 }
 
-// companies returns the name that is given for one of the files, and those that are given without a file.
-func companies(values, files []string, index int) (own string, general []string) {
+// valuesFor returns the values that are given for one of the files, and those that are given without a file.
+func valuesFor(values, files []string, index int) (own, general []string) {
 	for _, text := range values {
 		pattern, name, found := strings.Cut(text, "=")
 
@@ -233,7 +277,7 @@ func companies(values, files []string, index int) (own string, general []string)
 		case !found || !slices.ContainsFunc(files, func(file string) bool { return matches(pattern, file) }):
 			general = append(general, userfile.Trim(text))
 		case matches(pattern, files[index]):
-			own = unquote(name)
+			own = append(own, unquote(name))
 		}
 	}
 

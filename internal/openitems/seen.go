@@ -16,12 +16,24 @@ const (
 	maxCompared = 200
 )
 
+// A Part is what a row says about its place in an invoice.
+type Part struct {
+	// IsInvoice reports whether the titles or the row's name show that it is an invoice, or a part of one.
+	IsInvoice bool
+	// label has the due date or the item. share is nil if the row does not have the invoice's total.
+	label string
+	share *share
+}
+
+type share struct{ amount, total figure }
+
 // An Entry is what tells one debt or payment from another.
 type Entry struct {
 	// Pair stands for the parties and the currency.
 	Pair              string
 	Amount            userfile.Amount
 	Reference, Number string
+	Part              Part
 	// ID is the caller's name for the row, such as its line.
 	ID int
 }
@@ -33,20 +45,27 @@ type Repeat string
 const (
 	// SameNumber means that an invoice is listed twice.
 	SameNumber Repeat = "have the same parties and invoice number"
+	// SameReference means that an invoice is listed twice, in two spellings.
+	SameReference Repeat = "have the same parties and amount, and two spellings of one invoice"
+	// SharedNumber means that the rows may be lines or instalments of one invoice.
+	SharedNumber Repeat = "have the same invoice number, and both count as parts of it"
 	// SimilarReference means that the references may be two spellings of one.
 	SimilarReference Repeat = "have the same parties and amount, and references that resemble each other"
 )
 
+// IsProof reports whether a repeat is more than a guess.
+func (r Repeat) IsProof() bool { return r == SameNumber || r == SameReference }
+
 // Seen remembers rows, and finds those that repeat an earlier one. The zero value is empty.
 type Seen struct {
-	numbers map[[2]string]*Entry
+	numbers map[[2]string][]*Entry
 	equals  map[transfer]*equals
 	count   int
 }
 
 type transfer struct {
 	pair   string
-	amount userfile.Amount
+	amount figure
 }
 
 // An equals has the rows with the same parties and amount. Most have one, so the rest is made with the second.
@@ -63,46 +82,92 @@ func (s *Seen) Add(e Entry) (*Entry, Repeat) {
 	}
 
 	if s.count++; s.count == 1 {
-		s.numbers = map[[2]string]*Entry{}
+		s.numbers = map[[2]string][]*Entry{}
 		s.equals = map[transfer]*equals{}
 	}
 
 	kept := e
-	kept.Amount = reduced(e.Amount)
 	kept.Reference = strings.Clone(e.Reference) // It may be a part of a long line.
 	kept.Number = strings.Clone(e.Number)
 
-	if other := s.addNumber(&kept); other != nil {
-		return other, SameNumber
+	if other, how := s.addNumber(&kept); other != nil {
+		return other, how
 	}
 
-	if other := s.addReference(&kept); other != nil {
+	switch other := s.addReference(&kept); {
+	case other == nil:
+		return nil, ""
+	case (e.Part.IsInvoice || other.Part.IsInvoice) &&
+		invoicename.Compare(e.Reference, other.Reference) >= invoicename.Respelled:
+		return other, SameReference
+	default:
 		return other, SimilarReference
 	}
-
-	return nil, ""
 }
 
-// addNumber returns an earlier row of the same invoice. Parts with their own references and amounts are none.
-func (s *Seen) addNumber(e *Entry) *Entry {
+// addNumber returns an earlier row of the same invoice, unless the rows fit into its total, or have their own
+// amounts and their own references, due dates or items.
+func (s *Seen) addNumber(e *Entry) (*Entry, Repeat) {
 	if e.Number == "" {
-		return nil
+		return nil, ""
 	}
 
 	key := [2]string{e.Pair, invoicename.Key(e.Number)}
 
-	other := s.numbers[key]
-	if other == nil {
-		s.numbers[key] = e
-		return nil
+	others := s.numbers[key]
+	if len(others) < maxCompared {
+		s.numbers[key] = append(others, e)
 	}
 
-	haveOwnReferences := other.Reference != "" && e.Reference != "" && other.Reference != e.Reference
-	if haveOwnReferences && other.Amount != e.Amount {
-		return nil
+	if len(others) == 0 {
+		return nil, ""
 	}
 
-	return other
+	sum, hasTotal := sumOfShares(e, others)
+	if hasTotal && sum.exceeds(e.Part.share.total) {
+		return others[0], SameNumber
+	}
+
+	if hasTotal && sum == e.Part.share.total {
+		return nil, ""
+	}
+
+	return compareParts(e, others)
+}
+
+// sumOfShares returns the sum of an invoice's rows, if all have the same total.
+func sumOfShares(e *Entry, others []*Entry) (sum figure, hasTotal bool) {
+	if e.Part.share == nil {
+		return sum, false
+	}
+
+	for _, other := range others {
+		if other.Part.share == nil || other.Part.share.total != e.Part.share.total {
+			return sum, false
+		}
+
+		sum = sum.plus(other.Part.share.amount)
+	}
+
+	return sum.plus(e.Part.share.amount), true
+}
+
+// compareParts returns the row of an invoice that another is most like.
+func compareParts(e *Entry, others []*Entry) (alike *Entry, how Repeat) {
+	for _, other := range others {
+		haveOwnLabels := other.Part.label != e.Part.label
+		haveOwnReferences := other.Reference != "" && e.Reference != "" && other.Reference != e.Reference
+
+		switch haveOneAmount := figureOf(other.Amount, false) == figureOf(e.Amount, false); {
+		case haveOneAmount && !haveOwnLabels:
+			return other, SameNumber
+		case haveOneAmount || (!haveOwnLabels && !haveOwnReferences):
+			alike = other
+			how = SharedNumber
+		}
+	}
+
+	return alike, how
 }
 
 // addReference returns an earlier row with the same amount and a similar reference. Rows whose numbers
@@ -112,7 +177,7 @@ func (s *Seen) addReference(e *Entry) *Entry {
 		return nil
 	}
 
-	key := transfer{e.Pair, e.Amount}
+	key := transfer{pair: e.Pair, amount: figureOf(e.Amount, false)}
 
 	group := s.equals[key]
 	if group == nil {

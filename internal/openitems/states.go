@@ -11,12 +11,15 @@ import (
 
 // These lists have whole cells as [userfile.Squeeze] returns them.
 const (
-	notOwed = "paid fullypaid paidinfull alreadypaid inpayment settled closed void voided cancel cancelled canceled" +
-		" deleted reversed rejected writtenoff writeoff disputed dispute indispute underdispute contested onhold hold" +
-		" blocked bezahlt ausgeglichen storniert storno strittig bestritten gesperrt payé payée annulé annulée pagado" +
-		" paidlate paidearly paidoff fullysettled refunded credited fullycredited duplicate uncollectible baddebt" +
-		" beglichen paye payee réglé réglée soldé soldée lettré litige enlitige pagada anulado anulada cancelado" +
-		" cancelada pagato pagata annullato annullata betaald voldaan geannuleerd betwist betald zapłacona"
+	notOwed = "paid fullypaid paidinfull alreadypaid inpayment settled void voided writtenoff writeoff disputed" +
+		" dispute indispute underdispute contested bezahlt ausgeglichen strittig bestritten payé payée pagado paidlate" +
+		" paidearly paidoff fullysettled credited fullycredited uncollectible baddebt beglichen paye payee réglé réglée" +
+		" soldé soldée lettré litige enlitige pagada pagato pagata betaald voldaan betwist betald zapłacona"
+	// inactive are also the states of orders, tickets and contracts, for which something can well be owed.
+	inactive = "closed cancel cancelled canceled deleted reversed rejected onhold hold blocked refunded duplicate" +
+		" storniert storno gesperrt annulé annulée anulado anulada cancelado cancelada annullato annullata geannuleerd" +
+		" draft awaitingapproval pendingapproval needsapproval toapprove unapproved notapproved unposted proforma" +
+		" entwurf brouillon borrador bozza concept"
 	partlyOwed = "partial partiallypaid partlypaid partpaid paidinpart teilbezahlt teilweisebezahlt creditnoteissued" +
 		" debitnoteissued"
 	creditNotes = "creditnote creditmemo creditmemorandum cn vendorcredit suppliercredit billcreditnote salescreditnote" +

@@ -54,6 +54,15 @@ var (
 		`(invoice|inv|bill|doc|document)(no|nr|num|number|id|ref|reference)|` +
 		`(supplier|vendor|customer|sales|purchase)invoice|rechnung|` +
 		`(n|no|nº|nr|num|numero|número|numéro)?(de)?(facture|factura|fattura|factuur|faktura)(nr|nummer)?)$`)
+	// invoicePattern matches the titles that show a list of invoices. A "document number" can be a passport's.
+	invoicePattern = regexp.MustCompile(`invoice|^inv(no|nr|num|$)|bill(no|nr|num|id|ref|date|$)|rechnung|^renr$|` +
+		`^beleg|fa[ckt]tuu?r|^(open(balance|amount)|(amount|balance)due|offenerbetrag)$`)
+	linePattern   = regexp.MustCompile(`^(line|item|lineitem|position|positions)(amount|amt|total|subtotal|betrag)$`)
+	chargePattern = regexp.MustCompile(`tax|vat|gst|mwst|^ust|steuer|tva|^iva|btw|shipping|freight|discount|adjust|` +
+		`interest|fee|charge|rounding|zins|gebühr`)
+	// termPattern and itemPattern match the columns that tell the instalments or the lines of an invoice apart.
+	termPattern  = regexp.MustCompile(`^due(date|on)?$|^datedue$|fällig|échéance|maturity|instal+ment|^paymentterm$`)
+	itemPattern  = regexp.MustCompile(`^(item|line|pos|position|product|article|artikel|sku)(no|nr|name|code)?$`)
 	statePattern = regexp.MustCompile(`^((payment|pay|paid|invoice|inv|doc|document|bill|transaction|txn|voucher|` +
 		`move|entry|item|dispute|approval|settlement|ap|ar|beleg|zahlungs|zahl|rechnungs|buchungs|betaal)?` +
 		`(status|state|type|typ|kind|art)|(status|state|type)of(payment|invoice|document)|document|side|direction|` +
@@ -61,14 +70,32 @@ var (
 )
 
 // isIn reports whether a list of words has a word.
-func isIn(list, word string) bool { return word != "" && strings.Contains(" "+list+" ", " "+word+" ") }
+func isIn(list, word string) bool {
+	for from := 0; word != ""; {
+		at := strings.Index(list[from:], word)
+		if at < 0 {
+			break
+		}
+
+		at += from
+		from = at + len(word)
+
+		if (at == 0 || list[at-1] == ' ') && (from == len(list) || list[from] == ' ') {
+			return true
+		}
+	}
+
+	return false
+}
 
 // AmountTitles returns the titles that can stand for the amount in a file that has no column of that name.
 func AmountTitles() []string { return strings.Fields(openTitles + " due saldo " + grossTitles) }
 
 // A layout has the places of the columns that can say something about a row although they are not read.
 type layout struct {
-	titles []string
+	// unread has the squeezed titles of the columns that are neither read nor ignored, and "" for the others.
+	titles, unread []string
+	amountTitle    string
 	// open, balance, paid, flags, states, signs and numbers are indexes into a row. So are gross and
 	// reference, or they are -1.
 	open, balance, paid, flags, states, signs, numbers []int
@@ -78,16 +105,26 @@ type layout struct {
 
 	// isOpen reports whether the amount is read from a column that has only what is still open.
 	isOpen bool
-	// hasLines reports whether the file has a row per line of an invoice, each with the amount of the whole.
-	hasLines bool
+	// isDue, isWhole and isBalance report whether its title can mean what is due, a whole invoice or a running sum.
+	isDue, isWhole, isBalance bool
+	// hasInvoices reports whether the titles show a list of invoices. In Xero's, "submitted" awaits approval.
+	hasInvoices, isXero bool
+
+	// totals, payments, credited and charges are the columns with such figures in the amount's unit. parts tell
+	// the rows of one invoice apart, and the meaning of others is not known.
+	totals, payments, credited, charges, parts, others []int
+	// line is the column of a row's own amount where each row has that of the whole invoice, or -1.
+	line int
 }
 
 // newLayout returns the layout of a table's latest header.
 func newLayout(t *userfile.Table, amountTitle string, isExport, isPayments bool) *layout {
-	l := &layout{titles: t.Header()}
+	unread := make([]string, len(t.Header()))
+	l := &layout{titles: t.Header(), unread: unread, amountTitle: amountTitle, hasInvoices: isExport, line: -1}
 
-	unread := make([]string, len(l.titles))
 	for k, title := range l.titles {
+		l.hasInvoices = l.hasInvoices || invoicePattern.MatchString(userfile.Squeeze(title))
+
 		if t.IsUnread(k) {
 			unread[k] = userfile.Squeeze(title)
 		}
@@ -116,9 +153,61 @@ func newLayout(t *userfile.Table, amountTitle string, isExport, isPayments bool)
 
 	amount := userfile.Squeeze(amountTitle)
 	l.isOpen = isIn(openTitles, amount) || isIn(balanceTitles, amount) || restPattern.MatchString(amount)
-	l.hasLines = slices.Contains(unread, "lineamount") && isIn("invoiceamountdue total", amount)
+	l.isDue = strings.Contains(amount, "due")
+	l.isWhole = l.isOpen || strings.Contains(amount, "total") || invoicePattern.MatchString(amount)
+	l.isBalance = isIn(ledgerBalanceTitles, amount) || strings.Contains(amount, "balance")
+	l.isXero = amount == "invoiceamountdue"
+	l.hasInvoices = l.hasInvoices || (!isPayments && len(l.numbers) > 0)
+	l.findFigures()
 
 	return l
+}
+
+// findFigures finds the columns that the amount must agree with.
+func (l *layout) findFigures() {
+	for k, title := range l.unread {
+		switch {
+		case title == "" || slices.Contains(l.numbers, k) || k == l.reference:
+		case termPattern.MatchString(title) || (!l.isWhole && itemPattern.MatchString(title)):
+			l.parts = append(l.parts, k)
+		case !l.hasUnitOfAmount(k) || slices.Contains(l.open, k):
+		case isIn("credited amountcredited creditedamount creditnote debitnote creditsapplied", title):
+			l.credited = append(l.credited, k)
+		case slices.Contains(l.paid, k) || isIn("payments payment", title):
+			l.payments = append(l.payments, k)
+		case isIn(grossTitles+" gross grossamount billamount billtotal brutto bruttobetrag", title):
+			l.totals = append(l.totals, k)
+		case l.isWhole && l.line < 0 && linePattern.MatchString(title) && !linePattern.MatchString(l.amount()):
+			l.line = k
+		case chargePattern.MatchString(title):
+			l.charges = append(l.charges, k)
+		default:
+			l.others = append(l.others, k)
+		}
+	}
+
+	if !l.isOpen { // Beside "Total", an "Invoice Amount" can be the row's own.
+		l.others = append(l.others, l.totals...)
+	}
+}
+
+func (l *layout) amount() string { return userfile.Squeeze(l.amountTitle) }
+
+// hasUnitOfAmount reports whether nothing in the titles suggests that a column is in another currency than the
+// amount: a part in brackets, or Odoo's "Signed", which is the company's own.
+func (l *layout) hasUnitOfAmount(column int) bool {
+	_, unit, _ := strings.Cut(l.titles[column], "(")
+	_, own, _ := strings.Cut(l.amountTitle, "(")
+
+	return unit == own && strings.HasSuffix(l.unread[column], "signed") == strings.HasSuffix(l.amount(), "signed")
+}
+
+// isType reports whether a column has kinds, such as "Paid leave", and not states.
+func (l *layout) isType(column int) bool { return strings.Contains(l.unread[column], "typ") }
+
+// isMethod reports whether a column tells how a row is paid, such as by debit or credit card.
+func (l *layout) isMethod(column int) bool {
+	return l.isType(column) && strings.Contains(l.unread[column], "pay")
 }
 
 // findNumbers finds the columns with the numbers of invoices. A title such as "Bill" needs its "#".

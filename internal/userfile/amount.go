@@ -73,6 +73,11 @@ func (t *Table) Peek(cell string) (_ Amount, negative bool, _ error) {
 	return a, negative, err
 }
 
+// ParseAmount reads an amount that stands alone. It refuses 1,234 and 1.234, which can mean two things.
+func ParseAmount(text string) (_ Amount, negative bool, _ error) {
+	return (&Table{rows: new(rowReader)}).Peek(text)
+}
+
 // cutSign returns a cell without its minus sign or its brackets, and reports whether it had them.
 func cutSign(cell string) (string, bool) {
 	if cell == "" || (isDigit(cell[0]) && isDigit(cell[len(cell)-1])) {
@@ -120,6 +125,7 @@ func (t *Table) amount(cell string, line int) (Amount, error) {
 
 	number, exponent, scientific := strings.Cut(strings.ToLower(number), "e")
 	mark, certain := decimalMark(number, scientific)
+	certain = certain || (mark == '.' && t.mapping.IsWorkbook)
 	switch {
 	case certain && t.mark != 0 && t.mark != mark:
 		return Amount{}, fmt.Errorf("does not have the decimal mark %q of line %d; use one notation", t.mark, t.markLine)

@@ -14,6 +14,8 @@ type Mapping struct {
 	Columns []Choice
 	// Currencies has pairs of a currency and the unit that it stands for.
 	Currencies [][2]string
+	// IsWorkbook means that the text was made of a workbook: tabs separate its cells, and numbers have a point.
+	IsWorkbook bool
 }
 
 // A Choice gives the title of the column with a name. Negate means that its amounts have the opposite sign.

@@ -149,7 +149,11 @@ func (m Mapping) layout(head []byte, columns []Column) (*Table, error) {
 	var best *Table
 	var partial error
 	bestScore := -1
-	for _, separator := range []byte("\t;,|") {
+	separators := []byte("\t;,|")
+	if m.IsWorkbook {
+		separators = separators[:1]
+	}
+	for _, separator := range separators {
 		t := &Table{columns: columns, mapping: m, rows: newRowReader(bytes.NewReader(head), separator)}
 		t.cells = make([]string, len(columns))
 		first, err := t.findHeader()

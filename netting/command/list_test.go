@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestALedgerIsNettedAsClearingReadsIt(t *testing.T) {
+func TestALedgerIsNettedWithWarnings(t *testing.T) {
 	const h = "debtor,creditor,amount"
 
 	for text, want := range map[string]string{
@@ -19,16 +19,14 @@ func TestALedgerIsNettedAsClearingReadsIt(t *testing.T) {
 		h + "\nA,B,5\nA,B,-6\n":                     `1 more than "A" owes "B"`,
 		h + ",Status\nA,B,5,Paid\n":                 `line 2: the column "Status" says "Paid"`,
 		h + ",Open Balance\nA,B,5.0,4\n":            `--column amount="Open Balance"`,
-		h + ",Invoice No\nA,B,5,N1\nA,B,5,N1\n":     "it and line 2 have the same parties and invoice number",
-		h + ",reference\nA,B,5,INV-1\nA,B,5,inv1\n": "resemble each other",
+		h + ",Invoice No\nA,B,5,N1\nA,B,5,N1\n":     "lines 2 and 3 have the same parties, amount and invoice",
+		h + ",reference\nA,B,5,INV-1\nA,B,5,inv1\n": "both count",
+		h + "\nA,B,5\nTotal,-,6\n":                  "the rows above it add up to 5",
+		h + ",Bill No\nA,B,5,\nA,B,2,N1\nA,B,3,N2":  "line 2: its amount is the sum",
 	} {
-		got, _, err := run(t, Args{Obligations: "-"}, text)
-		if err != nil {
-			got = err.Error()
-		}
-
-		if !strings.Contains(got, want) {
-			t.Errorf("%q: got %q, want %q", text, got, want)
+		got, warnings, err := run(t, Args{Obligations: "-"}, text)
+		if err != nil || !strings.Contains(got+warnings, want) {
+			t.Errorf("%q: got %q, %q, %v, want %q", text, got, warnings, err, want)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
+	"github.com/phantom-paradox/paradox/internal/workbook"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/netting/picture"
 )
@@ -31,7 +32,7 @@ func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr
 	list.SetOff = list.SetOff || list.Funds != ""
 	list.Pairs = a.SVG != "" || list.SetOff
 	list.Progress = bar.show
-	d, err := netting.ReadList(in, list.ListOptions)
+	d, err := readList(in, list.ListOptions)
 	bar.done(err == nil)
 	if err != nil {
 		return fmt.Errorf("%s: %w", name(a.Obligations), err)
@@ -63,6 +64,32 @@ func runObligations(ctx context.Context, a Args, stdin io.Reader, stdout, stderr
 	return draw(a.SVG, paid, picture.Labels{Title: name(a.Obligations), Decimals: d.Decimals, NoFees: true})
 }
 
+// readList reads debts from CSV or a workbook.
+func readList(in io.Reader, o netting.ListOptions) (*netting.Debts, error) {
+	text, err := workbook.Open(in, &o.File)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", netting.ErrObligations, err)
+	}
+
+	if o.File.IsWorkbook {
+		o.Progress = nil // It would count the bytes of the text, not of the file.
+	}
+
+	return netting.ReadList(text, o)
+}
+
+// readFunds reads funds from CSV or a workbook.
+func readFunds(d *netting.Debts, in io.Reader, list ListArgs) (map[string]netting.Int128, error) {
+	list.File.Sheet = list.FundsSheet
+
+	text, err := workbook.Open(in, &list.File)
+	if err != nil {
+		return nil, err
+	}
+
+	return d.ReadFunds(text, list.ListOptions)
+}
+
 // setOff returns the part of the debts that the funds can discharge.
 func setOff(ctx context.Context, d *netting.Debts, list ListArgs, stdin io.Reader) (*netting.Flows, error) {
 	var funds map[string]netting.Int128
@@ -73,7 +100,7 @@ func setOff(ctx context.Context, d *netting.Debts, list ListArgs, stdin io.Reade
 		}
 		defer func() { _ = in.Close() }() // read only
 
-		if funds, err = d.ReadFunds(in, list.ListOptions); err != nil {
+		if funds, err = readFunds(d, in, list); err != nil {
 			return nil, fmt.Errorf("%s: %w", name(list.Funds), err)
 		}
 	}

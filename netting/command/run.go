@@ -42,6 +42,8 @@ type ListArgs struct {
 	// SetOff discharges only what the file Funds allows or, without one, what needs no money.
 	SetOff bool
 	Funds  string
+	// FundsSheet names the sheet to read if Funds is a workbook.
+	FundsSheet string
 }
 
 // Validate refuses flags that contradict each other.

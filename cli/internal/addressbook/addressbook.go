@@ -184,6 +184,13 @@ func (b Book) Key(text string) (intent.Key, error) {
 	return key, usererr.Input.Wrap(err)
 }
 
+// Lacks reports whether a text is neither a contact nor a key, not even a damaged one.
+func (b Book) Lacks(text string) bool {
+	_, err := b.Key(text)
+
+	return err != nil && text != "" && !keyLike.MatchString(text) && !userfile.MayBeSecret(text)
+}
+
 // Payee is [Book.Key] for a recipient. It refuses a key that only looks like a contact's: a thief
 // sends a small payment from such a key, and hopes that the victim copies it from the history.
 func (b Book) Payee(text string) (intent.Key, error) {

@@ -5,14 +5,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
-	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/internal/spreadsheet"
+	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
 // applyCredits sets the credit notes among some rows against the invoices of their pairs, and makes what
 // is left the round's debts. A note goes first to an invoice of its own name, and then in the order of the list.
-func (r *Round) applyCredits(rows []*Debt, contacts addressbook.Book) error {
+func (r *Round) applyCredits(rows []*Debt) error {
 	var notes []*Debt
 
 	invoices := map[pair][]*Debt{}
@@ -42,12 +42,16 @@ func (r *Round) applyCredits(rows []*Debt, contacts addressbook.Book) error {
 	}
 
 	for _, note := range notes {
-		if invoices[note.pair()] = r.setAgainst(note, invoices[note.pair()]); note.Amount > 0 {
-			name := func(key intent.Key) string { return cmp.Or(contacts.Name(key), key.String()) }
-			excess := openitems.ExcessCredit(name(note.Debtor), name(note.Creditor), r.Format(note.Amount, note.Mint))
-
-			return fmt.Errorf("%s: %w", note.Place(), excess)
+		invoices[note.pair()] = r.setAgainst(note, invoices[note.pair()])
+		if note.Amount > 0 {
+			r.unused = append(r.unused, note)
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is a credit note of which %s is unused, and is carried forward",
+				note.Place(), r.Format(note.Amount, note.Mint)))
 		}
+	}
+
+	if len(notes) > 0 && len(notes) == len(rows) {
+		return usererr.Input.Errorf("it has only credit notes; %s", openitems.NegativeDebtsHint)
 	}
 
 	r.takeDebts(slices.DeleteFunc(rows, func(d *Debt) bool { return d.credit }))
@@ -68,6 +72,8 @@ func (r *Round) setAgainst(note *Debt, invoices []*Debt) []*Debt {
 		note.Amount -= share
 		d.Amount -= share
 		d.Credited += share
+		d.creditNotes = append(d.creditNotes, cmp.Or(note.Name(), note.Place()))
+		d.guess = cmp.Or(d.guess, note.guess)
 		note.source.Notef("line %d is a credit note, and takes %s off %s", note.Line, r.Format(share, d.Mint), d.Place())
 
 		if d.Amount > 0 {
@@ -76,6 +82,20 @@ func (r *Round) setAgainst(note *Debt, invoices []*Debt) []*Debt {
 	}
 
 	return invoices
+}
+
+// carriedCredits returns the unused credit notes as rows of the next round's list.
+func (r *Round) carriedCredits(name Names) (rows [][]string) {
+	for _, note := range r.unused {
+		if amount, symbol := r.cells(note.Amount, note.Mint); note.doubt == "" {
+			rows = append(rows, []string{
+				note.Debtor.String(), note.Creditor.String(), "-" + amount, symbol, spreadsheet.Cell(note.Invoice),
+				spreadsheet.Cell(name(note.Debtor)), spreadsheet.Cell(name(note.Creditor)), spreadsheet.Cell(note.Number), "",
+			})
+		}
+	}
+
+	return rows
 }
 
 // takeDebts makes the invoices of which something is left the round's debts.

@@ -58,7 +58,7 @@ func (rd *reader) keepSkipped(source *openitems.Reading, item *openitems.Item) {
 func (rd *reader) checkSkipped(rows []*Debt) {
 	for _, d := range rows {
 		for _, key := range d.invoices() {
-			if other, found := rd.skipped[key]; found && other.source != d.source {
+			if other, found := rd.skipped[key]; found && other.source != d.source && !d.isConfirmed {
 				d.doubt = cmp.Or(d.doubt, fmt.Sprintf("%s is the invoice of %s, which is skipped (%s); "+
 					"leave out both, or pass --allow-similar", d.Place(), other.Place(), other.reason))
 			}
@@ -91,9 +91,15 @@ func checkOverlaps(rows []*Debt) {
 		}
 
 		for _, other := range others {
-			if other != nil && other.source != d.source {
+			if other != nil && other.source != d.source && !areDistinct(d, other) {
 				doubtBoth(other, d, "may be one debt; remove one")
 			}
 		}
 	}
+}
+
+// areDistinct reports whether two rows are different invoices, whatever else they share.
+func areDistinct(a, b *Debt) bool {
+	return (a.isConfirmed && b.isConfirmed) ||
+		(areOfOneSeries(a.Number, b.Number) && invoicename.Compare(a.Number, b.Number) == invoicename.Different)
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/workbook"
 )
 
 // These bound the debts of a round, which are all held in memory, and each of its files.
@@ -38,6 +39,8 @@ type Options struct {
 	Name string
 	// AllowSimilar takes rows that seem to repeat each other for different debts.
 	AllowSimilar bool
+	// SkipOutsiders leaves out the rows with a name that is not among the contacts.
+	SkipOutsiders bool
 }
 
 // A File is one list of a round.
@@ -56,6 +59,9 @@ type reader struct {
 	rows []*Debt
 	// skipped has the invoices that a file shows as paid, or that the user has left out of it.
 	skipped map[invoice]skippedRow
+	// books are those that the files are from, and outsiders has the first place of each unknown name.
+	books     map[book]bool
+	outsiders map[string]string
 }
 
 // Read reads a CSV file of debtors, creditors and amounts.
@@ -64,7 +70,10 @@ func Read(in io.Reader, o Options) (*Round, error) { return ReadAll([]File{{Read
 // ReadAll reads several files as one round.
 func ReadAll(files []File, o Options) (*Round, error) {
 	r := &Round{net: o.Network, isNamed: o.Name != ""}
-	rd := &reader{Options: o, round: r, parties: map[string]intent.Key{}, skipped: map[invoice]skippedRow{}}
+	rd := &reader{
+		Options: o, round: r, parties: map[string]intent.Key{}, skipped: map[invoice]skippedRow{},
+		books: map[book]bool{}, outsiders: map[string]string{},
+	}
 
 	for _, f := range files {
 		label := ""
@@ -80,11 +89,15 @@ func ReadAll(files []File, o Options) (*Round, error) {
 		}
 	}
 
-	if err := openitems.CheckFlags(r.Readings...); err != nil {
+	if err := cmp.Or(openitems.CheckFlags(r.Readings...), rd.checkOutsiders()); err != nil {
 		return nil, err
 	}
 
-	rows := r.withoutMirrors(rd.rows, o.AllowSimilar)
+	rows := rd.rows
+	if len(files) > 1 || len(rd.books) > 1 {
+		rows = rd.reconcile(rows)
+	}
+
 	if !o.AllowSimilar {
 		checkRepeats(rows)
 	}
@@ -94,7 +107,7 @@ func ReadAll(files []File, o Options) (*Round, error) {
 		checkOverlaps(rows)
 	}
 
-	err := r.applyCredits(rows, o.Contacts)
+	err := r.applyCredits(rows)
 	if err == nil {
 		err = r.name(o.Name)
 	}
@@ -119,7 +132,12 @@ func (r *Round) withSkipped(err error) error {
 
 // readFile adds the rows of a file. label is its name in messages, or empty.
 func (rd *reader) readFile(f File, label string) error {
-	list, err := openitems.NewDebts(userfile.Limit(f, maxBytes), f.Options, payout.Tokens(rd.Network),
+	in, err := workbook.Open(f, &f.Options)
+	if err != nil {
+		return err
+	}
+
+	list, err := openitems.NewDebts(userfile.Limit(in, maxBytes), f.Options, payout.Tokens(rd.Network),
 		userfile.Column{Names: []string{"mint", "currency", "asset", "token"}, Optional: true, ByTitle: true, Unit: true},
 		userfile.Column{Names: []string{"reference", "ref", "invoice"}, Optional: true, ByTitle: true},
 		userfile.Column{Names: []string{payout.OnTopOfTitle}, Optional: true, ByTitle: true})
@@ -134,6 +152,9 @@ func (rd *reader) readFile(f File, label string) error {
 
 	for {
 		item, err := list.Next()
+		if err == nil {
+			rd.noteBook(list.Side(), &item)
+		}
 
 		switch {
 		case errors.Is(err, io.EOF):
@@ -144,6 +165,8 @@ func (rd *reader) readFile(f File, label string) error {
 			return usererr.Input.Errorf("it has more than %d debts; split it", maxDebts)
 		case item.Skipped != "":
 			rd.keepSkipped(list.Reading, &item)
+			continue
+		case rd.skipOutsider(list, &item):
 			continue
 		}
 
@@ -172,6 +195,12 @@ func (rd *reader) finishFile(list *openitems.Debts, paidIn map[intent.Key]bool, 
 	warn := func(text string) {
 		if text != "" {
 			rd.round.Warnings = append(rd.round.Warnings, strings.TrimSpace(list.Reading.File+" "+text))
+		}
+	}
+
+	for _, d := range rd.rows {
+		if d.source == list.Reading {
+			d.takeObjections(list.Late[d.Line])
 		}
 	}
 
@@ -218,13 +247,37 @@ func (rd *reader) debt(list *openitems.Debts, item *openitems.Item) (_ *Debt, m 
 		File: list.Reading.File, Line: item.Line, Debtor: debtor, Creditor: creditor, Mint: m.Mint, Amount: base,
 		Invoice: item.Reference, Number: item.Number, State: Unsigned,
 		onTopOf: strings.Fields(item.Cells[onTopOfColumn]), booked: max(invoiced, base) - base,
-		source: list.Reading, side: list.Side(), credit: item.Credit,
+		source: list.Reading, side: list.Side(), credit: item.Credit, part: item.Part,
 	}
-	if item.Doubt != "" {
-		d.doubt = d.Place() + ": " + item.Doubt
-	}
+	d.takeObjections(item.Objections)
 
 	return d, m, nil
+}
+
+func (d *Debt) takeObjections(o openitems.Objections) {
+	if o.Doubt != "" {
+		d.doubt = cmp.Or(d.doubt, d.Place()+": "+o.Doubt)
+	}
+
+	if o.Guess != "" {
+		d.guess = cmp.Or(d.guess, d.Place()+": "+o.Guess)
+	}
+}
+
+// noteBook records whose books a row is from.
+func (rd *reader) noteBook(side openitems.Side, item *openitems.Item) {
+	if side == openitems.BothSides {
+		return
+	}
+
+	column := openitems.Debtor
+	if side == openitems.CreditorSide {
+		column = openitems.Creditor
+	}
+
+	if owner, err := rd.key(item.Cells[column]); err == nil {
+		rd.books[book{owner: owner, side: side}] = true
+	}
 }
 
 // key returns that of a party's name or address.

@@ -12,6 +12,10 @@ import (
 
 // readMapped reads lists as 1.csv, 2.csv and so on, with the flags of a mapping file.
 func readMapped(mapping string, lists ...string) (*Round, error) {
+	return readWith(options(), mapping, lists...)
+}
+
+func readWith(o Options, mapping string, lists ...string) (*Round, error) {
 	var (
 		rules openitems.Rules
 		names []string
@@ -35,7 +39,7 @@ func readMapped(mapping string, lists ...string) (*Round, error) {
 		files = append(files, File{Name: names[k], Reader: strings.NewReader(text), Options: each[k]})
 	}
 
-	return ReadAll(files, options())
+	return ReadAll(files, o)
 }
 
 // outcome returns the payments of a round, or else its error or its problems.
@@ -114,8 +118,7 @@ func TestAColumnThatIsNotReadCanStopThePlan(t *testing.T) {
 		{h + "Dr/Cr\nA,B,5,Cr\nA,B,2,Dr", "", "on the other side"},
 
 		{h + "Invoice No\nA,B,5,N7\nA,B,5,n-007", "", "same parties and invoice number"},
-		{h + "reference\nA,B,5,INV-7\nA,B,5,inv 007", "", "resemble each other"},
-		{h + "reference\nA,B,5,123456789012\nA,B,5,1.23457E+11", "", "resemble each other"},
+		{h + "reference\nA,B,5,INV-7\nA,B,5,inv 007", "", "two spellings of one invoice"},
 
 		{h + "Remaining Amt. (LCY)\nA,B,100.0,40", "", `says "40"`},
 		{h + "Total due\nA,B,100.0,40", "", `says "40"`},
@@ -136,7 +139,6 @@ func TestAColumnThatIsNotReadCanStopThePlan(t *testing.T) {
 		{h + "Bill #\nA,B,5,N7\nA,B,5,N7", "", "same parties and invoice number"},
 		{h + "Vendor Invoice No.\nA,B,5,N7\nA,B,5,N7", "", "same parties and invoice number"},
 		{h + "N° de facture\nA,B,5,N7\nA,B,5,N7", "", "same parties and invoice number"},
-		{h + "reference,Invoice No\nA,B,5,x,N7\nA,B,6,,N7", "", "same parties and invoice number"},
 
 		// None of these is evidence.
 		{h + "Status\nA,B,1,Paid on delivery", "", "pays AB 1."},
@@ -165,8 +167,8 @@ func TestWhatMayChangeADebtGetsANote(t *testing.T) {
 	const h = "debtor,creditor,amount,"
 
 	for list, want := range map[string]string{
-		h + "Status\nA,B,1,Open\nA,B,2,Maksettu\nA,B,3,Draft\nA,B,4,Draft": `the rows count although the column ` +
-			`"Status" says "Maksettu" (line 3), "Draft" (line 4); --where selects rows`,
+		h + "Status\nA,B,1,Open\nA,B,2,Maksettu\nA,B,3,Avoin\nA,B,4,Avoin": `the rows count although the column ` +
+			`"Status" says "Maksettu" (line 3), "Avoin" (line 4); --where selects rows`,
 		h + "Open Balance\nA,B,1,1\nA,B,2,": `line 3: "" in the column "Open Balance" is not an amount, ` +
 			"so the row counts in full",
 		h + "Status,Type\nA,B,1,Overdue,Invoice\nA,B,2,,": "",
@@ -182,7 +184,7 @@ func TestCreditNotesAndTotals(t *testing.T) {
 		"A,B,5,a\nA,C,5,b\nA,B,4,c\nA,B,-6,d":  "pays AC 5, AB 3.",
 		"A,B,(2),d\nA,B,5,a\nA,B,1-,e":         "pays AB 2.",
 		"A,B,5,a\nA,B,4,b\nA,B,−1,b":           "pays AB 5, AB 3.",
-		"A,B,5,a\nB,A,9,b\nA,B,-6,c":           "line 4: the credit notes are 1 USD more than A owes B",
+		"A,B,5,a\nB,A,9,b\nA,B,-6,c":           "pays BA 9.",
 		"A,B,5,a\nA,B,-1,b\nTotal,,4,":         "pays AB 4.",
 		"A,B,5,a\nB,C,1,b\nTotal,6":            "pays AB 5, BC 1.",
 		"A,B,5,a\n,Subtotal,5,\nB,C,1,b\n,,6,": "pays AB 5, BC 1.",
@@ -209,7 +211,7 @@ func TestARoundOfSeveralExports(t *testing.T) {
 		{"--debtor A\n--debtor C", "Vendor,Amount\nA,3", "pays AB 5, AC 7, CA 3."},
 		{"--debtor A", header + "B,C,1,", "pays AB 5, AC 7, BC 1."},
 
-		{both, "Contact,Invoice No,Amount\nA,R1,6", "1.csv line 2 and 2.csv line 2 may be one invoice"},
+		{both, "Contact,Invoice No,Amount\nA,R1,6", "is 5 USD in 1.csv line 2, and 6 USD in 2.csv line 2"},
 		{both, "Contact,Amount\nA,5", "one invoice in the books of both parties"},
 		{both, "Contact,Amount,Type\nC,5,Bill", "--debtor is for a company's bills"},
 		{"--debtor A", bills, "same parties and invoice number"},

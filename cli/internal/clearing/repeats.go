@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/openitems"
@@ -16,7 +17,7 @@ type pair struct{ debtor, creditor, mint intent.Key }
 
 func (d *Debt) pair() pair { return pair{d.Debtor, d.Creditor, d.Mint} }
 
-// checkRepeats gives a doubt to both of two rows that seem to be one.
+// checkRepeats objects to two rows that seem to be one.
 func checkRepeats(rows []*Debt) {
 	var seen openitems.Seen
 
@@ -32,14 +33,40 @@ func checkRepeats(rows []*Debt) {
 
 		first, how := seen.Add(openitems.Entry{
 			Pair: string(key), Amount: userfile.Amount{Digits: d.Amount}, Reference: d.Invoice, Number: d.Number, ID: k,
+			Part: d.part,
 		})
-		if first != nil {
-			doubtBoth(rows[first.ID], d, string(how)+"; remove one")
+		if first == nil {
+			continue
+		}
+
+		switch other := rows[first.ID]; {
+		case (d.isConfirmed && other.isConfirmed) || payout.AreOfOneRound(d.Invoice, other.Invoice):
+		case how.IsProof() || other.source != d.source:
+			doubtBoth(other, d, string(how)+"; remove one")
+		default:
+			d.guess = cmp.Or(d.guess, places(other, d)+" "+string(how))
 		}
 	}
 }
 
+// Guesses returns what the lists may have against the rows that are not paid yet.
+func (r *Round) Guesses() []string {
+	var w openitems.Warnings
+
+	for _, d := range r.Debts {
+		if d.Rest > 0 && d.doubt == "" {
+			w.Add(d.guess)
+		}
+	}
+
+	return w.List()
+}
+
 func doubtBoth(a, b *Debt, why string) {
+	if cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line) > 0 {
+		a, b = b, a
+	}
+
 	doubt := fmt.Sprintf("%s %s, or pass --allow-similar", places(a, b), why)
 	a.doubt = cmp.Or(a.doubt, doubt)
 	b.doubt = cmp.Or(b.doubt, doubt)
@@ -62,62 +89,6 @@ func (d *Debt) mirrorKeys() (names []mirrorKey, amount mirrorKey) {
 	}
 
 	return names, mirrorKey{pair: d.pair(), credit: d.credit, amount: d.Amount}
-}
-
-// withoutMirrors returns the rows without those of a creditor's export that the debtor's export has too.
-// Rows of the two that agree only in the name or only in the amount get a doubt, unless they are allowed.
-func (r *Round) withoutMirrors(rows []*Debt, allowSimilar bool) []*Debt {
-	bills := map[mirrorKey][]*Debt{}
-
-	for _, d := range rows {
-		if d.side == openitems.DebtorSide {
-			names, amount := d.mirrorKeys()
-			for _, key := range append(names, amount) {
-				bills[key] = append(bills[key], d)
-			}
-		}
-	}
-
-	matched := map[*Debt]bool{}
-	find := func(keys []mirrorKey, fits func(*Debt) bool) *Debt {
-		for _, key := range keys {
-			if at := slices.IndexFunc(bills[key], func(bill *Debt) bool { return !matched[bill] && fits(bill) }); at >= 0 {
-				return bills[key][at]
-			}
-		}
-
-		return nil
-	}
-
-	rows = slices.DeleteFunc(rows, func(sale *Debt) bool {
-		if sale.side != openitems.CreditorSide {
-			return false
-		}
-
-		names, _ := sale.mirrorKeys()
-
-		bill := find(names, func(bill *Debt) bool { return bill.Amount == sale.Amount })
-		if bill != nil {
-			matched[bill] = true
-			sale.source.Skip(sale.Line, "the same invoice is in "+cmp.Or(bill.File, "the debtor's export"))
-			r.keepDoubt(sale)
-		}
-
-		return bill != nil
-	})
-
-	for _, sale := range rows {
-		if sale.side != openitems.CreditorSide || allowSimilar {
-			continue
-		}
-
-		names, amount := sale.mirrorKeys()
-		if bill := find(append(names, amount), func(*Debt) bool { return true }); bill != nil {
-			doubtBoth(bill, sale, "may be one invoice in the books of both parties; make them agree or remove one")
-		}
-	}
-
-	return rows
 }
 
 // keepDoubt makes the doubt about a row that is not among the debts a problem of the round.

@@ -75,6 +75,13 @@ type Debt struct {
 	source *openitems.Reading
 	side   openitems.Side
 	credit bool
+	part   openitems.Part
+	// guess is what the list may have against the debt, or empty.
+	guess string
+	// isConfirmed reports whether the books of both parties agree on the debt's invoice.
+	isConfirmed bool
+	// creditNotes has the names of those that make up Credited.
+	creditNotes []string
 }
 
 // Place returns where the debt is listed.
@@ -108,9 +115,16 @@ type Round struct {
 	Readings []*openitems.Reading
 	// Warnings name what may have been meant otherwise.
 	Warnings []string
+	// Date is the day on which the node was asked, for the statements.
+	Date string
+	// Differences has all that the books of two parties disagree on.
+	Differences []string
 
 	// cancelled are the invoices that credit notes cover in full, and absent the debts of parties that stay away.
 	cancelled, absent []*Debt
+	// unused are the credit notes of which something is left, and title is the name of the round.
+	unused []*Debt
+	title  string
 	// problems are the doubts about rows that are not among the debts.
 	problems []string
 	isNamed  bool
@@ -119,7 +133,8 @@ type Round struct {
 
 // name gives the round its id and each debt its reference, and checks the debts as a whole.
 func (r *Round) name(name string) error {
-	if len(r.Debts) == 0 {
+	r.title = name
+	if len(r.Debts)+len(r.cancelled) == 0 {
 		return usererr.Input.Errorf("it has no rows; each needs a debtor, a creditor and an amount")
 	}
 

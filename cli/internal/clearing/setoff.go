@@ -9,6 +9,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/internal/workbook"
 	"github.com/phantom-paradox/paradox/netting"
 )
 
@@ -28,7 +29,19 @@ func (r *Round) ReadFunds(f File, o Options) (Funds, error) {
 		parties[[2]intent.Key{d.Creditor, d.Mint}] = true
 	}
 
-	err := openitems.ReadFunds(f, f.Options, payout.Tokens(r.net), func(row openitems.Fund) error {
+	in, err := workbook.Open(f, &f.Options)
+	if err != nil {
+		return nil, err
+	}
+
+	err = openitems.ReadFunds(in, f.Options, payout.Tokens(r.net), func(row openitems.Fund) error {
+		if o.SkipOutsiders && o.Contacts.Lacks(row.Party) {
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s line %d does not count: %s is outside the round",
+				f.Name, row.Line, row.Party))
+
+			return nil
+		}
+
 		party, err := o.Contacts.Payee(row.Party)
 		if err != nil {
 			return err

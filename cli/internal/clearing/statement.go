@@ -20,10 +20,11 @@ var statementPage string
 
 // A Statement is one company's view of a round.
 type Statement struct {
-	Round, Network string
-	Party          intent.Key
-	Name           string
-	Accounts       []*Account
+	// Round is the id of the round, and Title its name or empty. Date is the day that the states are from.
+	Round, Title, Date, Network string
+	Party                       intent.Key
+	Name                        string
+	Accounts                    []*Account
 
 	page *template.Template
 }
@@ -35,14 +36,20 @@ type Account struct {
 	Payable, Receivable Section
 	// Fees are those of all its payments in the round, and Deposit is what it must still deposit.
 	Fees, Deposit string
+	// Net is what it receives in the round less what it pays, without fees.
+	Net string
 }
 
 // A Section has invoices and their totals.
 type Section struct {
 	Lines []Line
 	Total Amounts
+	// Unused has the credit notes that are carried forward, each with its rest as the open amount.
+	Unused []Line
 
 	sums [5]uint64
+	// now is the sum of the round's payments.
+	now uint64
 }
 
 // Amounts tell what becomes of an amount that is listed.
@@ -53,7 +60,9 @@ type Line struct {
 	Amounts
 	Other                intent.Key
 	Name, Invoice, State string
-	Receipts             []Receipt
+	// CreditNotes names those that are taken off it.
+	CreditNotes string
+	Receipts    []Receipt
 }
 
 // A Receipt names a settled payment. Link is where a node proves it.
@@ -68,7 +77,10 @@ func (r *Round) Statements(positions []*Position, node string, name Names) map[i
 
 	of := func(party, mint intent.Key) *Account {
 		if all[party] == nil {
-			all[party] = &Statement{Round: r.ID, Network: r.net.Name, Party: party, Name: name(party), page: page}
+			all[party] = &Statement{
+				Round: r.ID, Title: sanitize.Line(r.title), Date: r.Date, Network: r.net.Name, Party: party, Name: name(party),
+				page: page,
+			}
 		}
 
 		key := [2]intent.Key{party, mint}
@@ -93,7 +105,33 @@ func (r *Round) Statements(positions []*Position, node string, name Names) map[i
 		a.Deposit, _ = r.cells(p.Deposit, p.Mint)
 	}
 
+	for _, note := range r.unused {
+		r.addUnused(&of(note.Debtor, note.Mint).Payable, note, note.Creditor, name)
+		r.addUnused(&of(note.Creditor, note.Mint).Receivable, note, note.Debtor, name)
+	}
+
+	for key, a := range accounts {
+		a.Net = r.difference(a.Receivable.now, a.Payable.now, key[1])
+	}
+
 	return all
+}
+
+// difference returns one amount less another, with a minus if that is negative.
+func (r *Round) difference(plus, minus uint64, mint intent.Key) string {
+	text, _ := r.cells(max(plus, minus)-min(plus, minus), mint)
+	if minus > plus {
+		return "-" + text
+	}
+
+	return text
+}
+
+func (r *Round) addUnused(s *Section, note *Debt, other intent.Key, name Names) {
+	s.Unused = append(s.Unused, Line{
+		Amounts: Amounts{Open: r.difference(0, note.Amount, note.Mint)}, Other: other, Name: name(other),
+		CreditNotes: sanitize.Line(note.Name()), State: "carried forward",
+	})
 }
 
 // leftOut returns the debts of parties that stay away, as debts of which the round pays nothing.
@@ -116,7 +154,7 @@ func (r *Round) addLine(s *Section, d *Debt, other intent.Key, node string, name
 
 	line := Line{
 		Amounts: r.amounts(amounts, d.Mint), Other: other, Name: name(other), Invoice: sanitize.Line(d.Name()),
-		State: string(d.State),
+		State: string(d.State), CreditNotes: sanitize.Line(strings.Join(d.creditNotes, ", ")),
 	}
 	if d.State == Unsigned && d.Pays == 0 {
 		line.State = "open"
@@ -129,6 +167,7 @@ func (r *Round) addLine(s *Section, d *Debt, other intent.Key, node string, name
 		}
 	}
 
+	s.now += d.Pays
 	s.Lines = append(s.Lines, line)
 	s.Total = r.amounts(s.sums, d.Mint)
 }
@@ -161,11 +200,16 @@ func (s *Statement) forPrint() *Statement {
 	for _, original := range s.Accounts {
 		a := *original
 
-		var texts []*string
+		texts := []*string{&a.Net}
 
 		for _, section := range []*Section{&a.Payable, &a.Receivable} {
 			section.Lines = slices.Clone(section.Lines)
+			section.Unused = slices.Clone(section.Unused)
 			texts = append(texts, section.Total.texts()...)
+
+			for k := range section.Unused {
+				texts = append(texts, &section.Unused[k].Open)
+			}
 
 			for k := range section.Lines {
 				texts = append(texts, section.Lines[k].texts()...)
@@ -196,7 +240,7 @@ func align(amounts []*string) {
 
 	for _, text := range amounts {
 		whole, fraction, _ := strings.Cut(*text, ".")
-		for at := len(whole) - 3; at > 0; at -= 3 {
+		for at := len(whole) - 3; at > 0 && whole[at-1] != '-'; at -= 3 {
 			whole = whole[:at] + "," + whole[at:]
 		}
 
@@ -209,17 +253,30 @@ func (s *Statement) CSV() []byte {
 	var rows [][]string
 
 	for _, a := range s.Accounts {
+		add := func(l Line, amounts ...string) {
+			rows = append(rows, append(l.row(a.Symbol, amounts),
+				spreadsheet.Cell(l.CreditNotes), "clr-"+s.Round, spreadsheet.Cell(s.Title), s.Date, a.Net))
+		}
+
 		for _, l := range a.Payable.Lines {
-			rows = append(rows, l.row(a.Symbol, []string{l.Listed, "", l.Credited, l.Before, l.Now, "", l.Open}))
+			add(l, l.Listed, "", l.Credited, l.Before, l.Now, "", l.Open)
+		}
+
+		for _, l := range a.Payable.Unused {
+			add(l, l.Open, "", "0", "0", "0", "", l.Open)
 		}
 
 		for _, l := range a.Receivable.Lines {
-			rows = append(rows, l.row(a.Symbol, []string{"", l.Listed, l.Credited, l.Before, "", l.Now, l.Open}))
+			add(l, "", l.Listed, l.Credited, l.Before, "", l.Now, l.Open)
+		}
+
+		for _, l := range a.Receivable.Unused {
+			add(l, "", l.Open, "0", "0", "", "0", l.Open)
 		}
 	}
 
 	const header = "name,address,invoice,mint,owes,is owed,credit notes,paid earlier,pays,receives,stays open," +
-		"state,date,receipt"
+		"state,date,receipt,credit note numbers,round,round name,statement date,net of the round"
 
 	return encode(strings.Split(header, ","), rows)
 }

@@ -3,7 +3,6 @@ package payout
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -11,8 +10,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/lookalike"
-	"github.com/phantom-paradox/paradox/internal/openitems"
-	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // isOpen reports whether nothing that can settle is signed for a row, and nothing is in its way so far.
@@ -34,36 +31,6 @@ func (p *Payout) checkIdentities(ctx context.Context) error {
 	p.Sheet.checkRepeats()
 
 	return p.checkInvoices(ctx)
-}
-
-// checkRepeats objects to the open rows that seem to be another row once more.
-func (s *Sheet) checkRepeats() {
-	var seen openitems.Seen
-
-	for k, r := range s.Rows {
-		if r.Amount == 0 {
-			continue
-		}
-
-		entry := openitems.Entry{
-			Pair: string(r.To[:]) + r.Mint.Symbol, Amount: userfile.Amount{Digits: r.Amount},
-			Reference: userPart(r.Reference), Number: r.number, ID: k,
-		}
-
-		first, how := seen.Add(entry)
-		if first == nil {
-			continue
-		}
-
-		other := s.Rows[first.ID]
-		detail := fmt.Sprintf("lines %d and %d %s; remove one, or pass --allow-similar", other.Line, r.Line, how)
-
-		for _, row := range []*Row{other, r} {
-			if row.isOpen() {
-				row.object(nil, detail)
-			}
-		}
-	}
 }
 
 // checkInvoices objects to the open rows whose invoice the wallet has paid under another reference.

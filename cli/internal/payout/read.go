@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/internal/workbook"
 )
 
 // These bound a file, whose rows are all held in memory.
@@ -71,6 +72,9 @@ func ReadMapped(
 		{Names: []string{DebtorNameTitle}, Optional: true, ByTitle: true},
 		{Names: []string{OnTopOfTitle}, Optional: true, ByTitle: true},
 	}}
+	if r, err = workbook.Open(r, &o); err != nil {
+		return nil, err
+	}
 	if rd.Reader, err = openitems.NewReader(userfile.Limit(r, maxBytes), form, o); err != nil {
 		return nil, err
 	}
@@ -81,6 +85,7 @@ func ReadMapped(
 		switch {
 		case errors.Is(err, io.EOF):
 			s.Warning, s.Skipped = strings.Trim(rd.Warning()+"; "+rd.guess, "; "), rd.Remarks()
+			s.takeObjections(rd.Late)
 			return s, cmp.Or(openitems.CheckFlags(s.Reading), s.check(), rd.checkSkipped(s))
 		case err != nil:
 			return nil, err
@@ -219,6 +224,8 @@ func (rd *reader) read(r *Row, row *openitems.Item) error {
 	r.Name = row.Cells[creditorNameColumn]
 	r.number = row.Number
 	r.doubt = row.Doubt
+	r.guess = row.Guess
+	r.part = row.Part
 	r.onTopOf = slices.Collect(strings.FieldsSeq(row.Cells[onTopOfColumn]))
 	if r.Memo = r.Reference; rd.Has(memoColumn) {
 		r.Memo = row.Cells[memoColumn]

@@ -61,6 +61,9 @@ type Row struct {
 	number string
 	// doubt is what another column has against the row, or empty.
 	doubt string
+	// guess is what the file may have against the row, or empty.
+	guess string
+	part  openitems.Part
 	// onTopOf has the marks of earlier payments that the amount already takes into account.
 	onTopOf []string
 	// replaces reports whether the outbox has a failed payment of another part of the row's debt.

@@ -1,0 +1,72 @@
+package payout
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/openitems"
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// takeObjections gives the rows those that the end of the file has shown, by line.
+func (s *Sheet) takeObjections(late map[int]openitems.Objections) {
+	for _, r := range s.Rows {
+		r.doubt = cmp.Or(r.doubt, late[r.Line].Doubt)
+		r.guess = cmp.Or(r.guess, late[r.Line].Guess)
+	}
+}
+
+// Guesses returns what the file may have against the rows that are about to be paid.
+func (s *Sheet) Guesses() []string {
+	var w openitems.Warnings
+
+	for _, r := range s.Rows {
+		if r.isOpen() {
+			w.AddAt(r.Line, r.guess)
+		}
+	}
+
+	return w.List()
+}
+
+// AreOfOneRound reports whether two references are those of different debts of one round, whose plan has
+// compared them with more columns than its sheets have.
+func AreOfOneRound(a, b string) bool {
+	_, isDebt := InvoiceOf(a)
+	a, _, _ = strings.Cut(a, " ")
+	b, _, _ = strings.Cut(b, " ")
+
+	return isDebt && a != b && strings.HasPrefix(b, strings.TrimRight(a, "0123456789"))
+}
+
+// checkRepeats objects to the open rows that seem to be another row once more.
+func (s *Sheet) checkRepeats() {
+	var seen openitems.Seen
+
+	for k, r := range s.Rows {
+		if r.Amount == 0 {
+			continue
+		}
+
+		first, how := seen.Add(openitems.Entry{
+			Pair: string(r.To[:]) + r.Mint.Symbol, Amount: userfile.Amount{Digits: r.Amount},
+			Reference: userPart(r.Reference), Number: r.number, Part: r.part, ID: k,
+		})
+		if first == nil || AreOfOneRound(r.Reference, s.Rows[first.ID].Reference) {
+			continue
+		}
+
+		other := s.Rows[first.ID]
+		text := fmt.Sprintf("lines %d and %d %s", other.Line, r.Line, how)
+		_, isDebt := InvoiceOf(r.Reference) // Then sheets of two rounds have been joined.
+
+		for _, row := range []*Row{other, r} {
+			if !how.IsProof() && !isDebt {
+				row.guess = cmp.Or(row.guess, text)
+			} else if row.isOpen() {
+				row.object(nil, text+"; remove one, or pass --allow-similar")
+			}
+		}
+	}
+}

@@ -1,0 +1,220 @@
+package openitems
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// checkOpenAmount checks an amount whose title calls it open against the row's other figures. Programs
+// disagree about such titles: Stripe's "Amount Due" is that of the whole invoice.
+func (r *Reader) checkOpenAmount(item *Item) {
+	amount := item.value.abs()
+	totalAt := r.largest(r.layout.totals)
+	paidAt := r.largest(r.layout.payments)
+	total := r.size(totalAt)
+	paid := r.size(paidAt).plus(r.size(r.largest(r.layout.credited)))
+	rest := total.minus(paid)
+
+	switch {
+	case totalAt >= 0 && !paid.isZero() && amount.isNear(rest):
+		return
+	case totalAt >= 0 && amount.exceeds(rest) && !amount.isNear(rest) && !r.hasCharge(amount.minus(rest)):
+		r.object(item, true, totalAt, fmt.Sprintf("%s of that is paid, so %s cannot be open; "+
+			"--column amount=TITLE reads what is", paid, amount))
+	}
+
+	if !r.checkOtherOpen(item, paid) && totalAt < 0 && paidAt >= 0 && r.layout.isDue && !paid.exceeds(amount) {
+		r.object(item, false, paidAt, "nothing shows whether that is taken off the amount already")
+	}
+}
+
+// checkOtherOpen objects if another column calls less open, and reports whether one confirms the amount.
+func (r *Reader) checkOtherOpen(item *Item, paid figure) (isConfirmed bool) {
+	amount := item.value.abs()
+
+	for _, k := range slices.Concat(r.layout.open, r.layout.rests) {
+		other, ok := r.figureIn(r.cell(k))
+		isConfirmed = isConfirmed || other.abs() == amount
+
+		if !ok || !amount.exceeds(other.abs()) || !r.layout.hasUnitOfAmount(k) || r.isOpenFlag(k) {
+			continue
+		}
+
+		// What is due can be a part of what is open, and a credit note can bring a running balance below it.
+		title := r.layout.unread[k]
+		mayBeLess := (strings.Contains(title, "due") && !r.layout.isDue) ||
+			(isIn(ledgerBalanceTitles, title) && r.signs.credits > 0)
+
+		if isRest := other.abs().plus(paid) == amount; isRest || (!mayBeLess && !r.isMapped) {
+			r.object(item, true, k, "--column amount="+userfile.Quote(r.layout.titles[k])+" reads what is open")
+		}
+	}
+
+	return isConfirmed
+}
+
+// hasCharge reports whether one or all of the row's taxes and other charges make up a difference.
+func (r *Reader) hasCharge(difference figure) bool {
+	var all figure
+
+	for _, k := range r.layout.charges {
+		all = all.plus(r.size(k))
+		if r.size(k).isNear(difference) || all.isNear(difference) {
+			return true
+		}
+	}
+
+	return false
+}
+
+// A run has consecutive rows between the same parties.
+type run struct {
+	// cells, parties, name and value are those of its latest row.
+	cells, parties []string
+	name           string
+	value          figure
+	// repeated has, by column, the sums of the latest rows that have the same amount. first is the line of
+	// the first such row.
+	repeated map[int]figure
+	first    int
+	// steps has the columns by whose number the latest amount has changed, or which have that amount.
+	steps []int
+}
+
+// continuesRun reports whether a row has the parties of the one before it.
+func (r *Reader) continuesRun(item *Item) bool {
+	return slices.Equal(r.run.parties, item.Cells[:r.amount])
+}
+
+// checkColumnSums objects to an amount that is a sum of another column, whatever that is called.
+func (r *Reader) checkColumnSums(item *Item) {
+	if r.layout.isBalance {
+		r.checkRunningBalance(item)
+	}
+
+	if r.continuesRun(item) && item.value == r.run.value && r.layout.line < 0 {
+		r.checkRepeatedSum(item)
+	} else {
+		r.run.repeated = nil
+		r.run.first = item.Line
+	}
+
+	r.run.cells = append(r.run.cells[:0], r.Cells()...)
+	r.run.parties = append(r.run.parties[:0], item.Cells[:r.amount]...)
+	r.run.name = item.Name()
+	r.run.value = item.value
+}
+
+// checkRunningBalance objects to an amount that is the one above it plus the row's own.
+func (r *Reader) checkRunningBalance(item *Item) {
+	before := r.run.steps
+	step := item.value.minus(r.run.value).abs()
+	column := -1
+	isOwn := item.Invoiced.Digits > 0 // checkOpenAmount compares the two.
+	r.run.steps = nil
+
+	for _, k := range r.layout.others {
+		size := r.size(k)
+		if size.isZero() || (size != step && size != item.value.abs()) {
+			continue
+		}
+
+		r.run.steps = append(r.run.steps, k)
+		isOwn = isOwn || size == item.value.abs()
+
+		if len(before) > 0 {
+			column = k
+		}
+	}
+
+	if column >= 0 && !isOwn {
+		r.object(item, true, column, "the amount changes by that much, so it is a running balance; "+
+			"--column amount=TITLE reads the row's own")
+	}
+}
+
+// checkRepeatedSum objects to rows that all have the same amount, to which another column adds up.
+func (r *Reader) checkRepeatedSum(item *Item) {
+	if r.run.repeated == nil {
+		r.run.repeated = map[int]figure{}
+
+		for _, k := range r.layout.others {
+			if f, _ := r.figureIn(cellOf(r.run.cells, k)); !f.isZero() {
+				r.run.repeated[k] = f
+			}
+		}
+	}
+
+	for _, k := range r.layout.others {
+		f, _ := r.figureIn(r.cell(k))
+
+		sum, isNumeric := r.run.repeated[k]
+		if !isNumeric || f.isZero() {
+			continue
+		}
+
+		sum = sum.plus(f)
+		r.run.repeated[k] = sum
+
+		if whole := r.whole(item); sum.abs() == whole || r.hasCharge(whole.minus(sum.abs())) {
+			isProof := item.Part.IsInvoice && (item.Name() == r.run.name || r.layout.isWhole)
+			r.object(item, isProof, k, fmt.Sprintf("from line %d on it adds up to the amount, which each row repeats; "+
+				"--column amount=TITLE reads the row's own", r.run.first))
+
+			for line := r.run.first; line < item.Line; line++ {
+				r.objectLate(line, isProof, fmt.Sprintf("its amount is a sum of several rows; see line %d", item.Line))
+			}
+
+			r.run.first = item.Line
+		}
+	}
+}
+
+// whole returns the amount of a row's invoice before any payment, as far as the row shows it.
+func (r *Reader) whole(item *Item) figure {
+	switch total := r.size(r.largest(r.layout.totals)); {
+	case !r.layout.isOpen:
+		return item.value.abs()
+	case !total.isZero():
+		return total
+	}
+
+	return item.value.abs().plus(r.size(r.largest(r.layout.payments)))
+}
+
+// signs counts a file's debts and credit notes.
+type signs struct {
+	debts, credits int
+	// firstDebt is a line. isNamed reports whether a credit note is called one.
+	firstDebt int
+	isNamed   bool
+}
+
+func (r *Reader) countSign(item *Item) {
+	if item.Credit {
+		r.signs.credits++
+		r.signs.isNamed = r.signs.isNamed || slices.ContainsFunc(r.Cells(), func(cell string) bool {
+			return isIn(creditNotes, stateOf(cell))
+		})
+
+		return
+	}
+
+	if r.signs.debts == 0 {
+		r.signs.firstDebt = item.Line
+	}
+
+	r.signs.debts++
+}
+
+// checkSigns objects to an export that is mostly negative. Its positive rows would be the credit notes.
+func (r *Reader) checkSigns() {
+	if r.signs.credits > r.signs.debts && r.selected.whole.top < 0 && !r.isMapped && !r.signs.isNamed {
+		r.objectLate(r.signs.firstDebt, r.Side() != BothSides, fmt.Sprintf("most of the file is negative; write "+
+			"--column amount=%s if those rows are the debts, and the same without the minus if they are credit notes",
+			userfile.Quote("-"+r.title(r.amount))))
+	}
+}

@@ -1,0 +1,76 @@
+package openitems
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// Objections say why a row's amount is not what is owed, and what to do. Both may be empty.
+type Objections struct {
+	// Doubt rests on proof: the file's own arithmetic, or a state in a list of invoices. It stops a payment.
+	Doubt string
+	// Guess rests on a word or a resemblance that can be harmless. It causes a question or a warning.
+	Guess string
+}
+
+// add keeps the first objection of each kind.
+func (o *Objections) add(isProof bool, text string) {
+	if isProof {
+		o.Doubt = cmp.Or(o.Doubt, text)
+	} else {
+		o.Guess = cmp.Or(o.Guess, text)
+	}
+}
+
+// object adds an objection that a cell of the latest row causes.
+func (r *Reader) object(item *Item, isProof bool, column int, remedy string) {
+	item.add(isProof, fmt.Sprintf("the column %s says %s; %s, and --ignore-column %[1]s passes over the column",
+		userfile.Quote(r.layout.titles[column]), userfile.Quote(r.cell(column)), remedy))
+}
+
+// objectLate adds an objection to a row that the caller has already.
+func (r *Reader) objectLate(line int, isProof bool, text string) {
+	if o := r.Late[line]; line > 0 && len(r.Late) < maxSeen {
+		o.add(isProof, text)
+		r.Late[line] = o
+	}
+}
+
+// maxWarnings bounds the warnings that are listed. Most have one cause and one remedy.
+const maxWarnings = 20
+
+// Warnings keeps the first warnings about rows, and counts the others. The zero value is empty.
+type Warnings struct {
+	first []string
+	more  int
+}
+
+// Add adds a warning, unless it is empty or is listed already.
+func (w *Warnings) Add(text string) {
+	switch {
+	case text == "" || slices.Contains(w.first, text):
+	case len(w.first) < maxWarnings:
+		w.first = append(w.first, text)
+	default:
+		w.more++
+	}
+}
+
+// AddAt is [Warnings.Add] for a text that does not name its line.
+func (w *Warnings) AddAt(line int, text string) {
+	if text != "" {
+		w.Add(fmt.Sprintf("line %d: %s", line, text))
+	}
+}
+
+// List returns the warnings.
+func (w *Warnings) List() []string {
+	if w.more == 0 {
+		return w.first
+	}
+
+	return append(slices.Clone(w.first), fmt.Sprintf("and %d more warnings about rows", w.more))
+}

@@ -1,0 +1,68 @@
+package openitems
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// A filter has all conditions on one column: the folded values after = and those after !=.
+type filter struct {
+	column    int
+	is, isNot map[string]bool
+}
+
+func fold(value string) string { return strings.ToLower(strings.ToUpper(value)) }
+
+// filters returns the conditions of a flag that fit the latest header, and notes which do.
+func (r *Reader) filters(flag string, conditions []Condition) (list []filter) {
+	for _, c := range conditions {
+		column := r.layout.index(c.Title)
+		r.Reading.noteFlag(flag+" "+userfile.Quote(c.Title), column >= 0)
+
+		if column < 0 {
+			continue
+		}
+
+		at := slices.IndexFunc(list, func(f filter) bool { return f.column == column })
+		if at < 0 {
+			at = len(list)
+			list = append(list, filter{column: column, is: map[string]bool{}, isNot: map[string]bool{}})
+		}
+
+		if c.Not {
+			list[at].isNot[fold(c.Value)] = true
+		} else {
+			list[at].is[fold(c.Value)] = true
+		}
+	}
+
+	return list
+}
+
+// exclusion returns why the user has not selected the latest row, or "". Values of one column are alternatives.
+func (r *Reader) exclusion() string {
+	for _, f := range r.where {
+		if value := fold(r.cell(f.column)); f.isNot[value] || (len(f.is) > 0 && !f.is[value]) {
+			return fmt.Sprintf("%s is %s", userfile.Quote(r.layout.titles[f.column]), userfile.Quote(r.cell(f.column)))
+		}
+	}
+
+	return ""
+}
+
+// isSelected reports whether the user has asked for the value that a column has in the latest row.
+func (r *Reader) isSelected(column int) bool {
+	return slices.ContainsFunc(r.where, func(f filter) bool { return f.column == column && f.is[fold(r.cell(column))] })
+}
+
+// isMarkedAsCredit reports whether any condition of --credit holds for the latest row.
+func (r *Reader) isMarkedAsCredit() bool {
+	return slices.ContainsFunc(r.credit, func(f filter) bool {
+		value := fold(r.cell(f.column))
+
+		return f.is[value] || len(f.isNot) > 1 || (len(f.isNot) == 1 && !f.isNot[value])
+	})
+}

@@ -1,0 +1,169 @@
+package openitems
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/invoicename"
+)
+
+// maxGroups bounds the parties of an export whose sums are kept while other parties' rows follow.
+const maxGroups = 100_000
+
+// A group has the rows between the same parties since their last subtotal.
+type group struct {
+	rows int
+	sum  figure
+	// last has the cells of the latest row.
+	last []string
+
+	// head has the cells of the first row, if that has no number and so may be the sum of the others.
+	head      []string
+	headLine  int
+	headValue figure
+}
+
+// groupOf returns a row's group. Outside an export it has only consecutive rows, because pairs are many.
+func (r *Reader) groupOf(item *Item) *group {
+	if r.Side() == BothSides || len(r.groups) == maxGroups {
+		if !r.continuesRun(item) {
+			r.group.reset()
+		}
+
+		return &r.group
+	}
+
+	party := item.Cells[r.parties[0]]
+	if r.groups[party] == nil {
+		r.groups[party] = new(group)
+	}
+
+	return r.groups[party]
+}
+
+func (g *group) reset() { *g = group{last: g.last[:0], head: g.head[:0]} }
+
+// A likeness tells how much a row looks like a sum of others, apart from its amount.
+type likeness int
+
+const (
+	// likeDebt means that the row says as much as the others, or has a date or a text of its own.
+	likeDebt likeness = iota
+	// likeEither means that it lacks one of their texts, as an invoice without a number does.
+	likeEither
+	// likeSum means that it lacks several, or is labelled as a total.
+	likeSum
+)
+
+// likenessOf compares the cells of a row with those of a row that it may sum up.
+func (r *Reader) likenessOf(cells, debt []string) likeness {
+	lacks := 0
+	own := 0
+
+	for k := range max(len(cells), len(debt)) {
+		cell := cellOf(cells, k)
+		if cell == cellOf(debt, k) {
+			continue
+		}
+
+		switch _, isNumber := r.figureIn(cell); {
+		case isBlank(cell):
+			if _, wasNumber := r.figureIn(cellOf(debt, k)); !wasNumber || !slices.Contains(r.layout.others, k) {
+				lacks++
+			}
+		case hasTotalLabel(cell):
+			return likeSum
+		case datePattern.MatchString(cell) && !isNumber:
+			return likeDebt
+		case !isNumber:
+			own++
+		}
+	}
+
+	if own > 0 {
+		return min(likeness(max(lacks-own, 0)), likeEither)
+	}
+
+	return min(likeness(lacks), likeSum)
+}
+
+// skipSubtotal reports whether a row that names its parties is the sum of their other rows. Only an export's
+// row that looks like a sum is skipped. Any other that has the amount gets an objection.
+func (r *Reader) skipSubtotal(item *Item) bool {
+	g := r.groupOf(item)
+	mayBeSum := !item.value.isZero() && (!invoicename.IsNumber(item.Name()) || hasTotalLabel(item.Name()))
+
+	if mayBeSum && g.rows > 0 && r.checkSubtotal(item, g) {
+		g.reset()
+		r.hasSubtotals = true
+		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
+
+		return true
+	}
+
+	if mayBeSum && g.rows == 0 {
+		g.head = append(g.head, r.Cells()...)
+		g.headLine = item.Line
+		g.headValue = item.value
+	}
+
+	g.rows++
+	g.sum = g.sum.plus(item.value)
+	g.last = append(g.last[:0], r.Cells()...)
+
+	if g.headLine > 0 && g.sum.minus(g.headValue) == g.headValue {
+		if isSuspect, isProof := r.weighSum(item, r.likenessOf(g.head, g.last), g.rows-1); isSuspect {
+			r.objectLate(g.headLine, isProof, "its amount is the sum of its parties' rows below it; "+sumRemedy)
+		}
+	}
+
+	return false
+}
+
+const sumRemedy = "remove it if it is a subtotal, or else give it a number"
+
+// checkSubtotal reports whether a row is certainly the sum of its group, and objects if it may be.
+func (r *Reader) checkSubtotal(item *Item, g *group) bool {
+	isSum := item.value.isNear(g.sum)
+	isExport := r.Side() != BothSides
+
+	if !isSum && !isExport {
+		return false
+	}
+
+	like := r.likenessOf(r.Cells(), g.last)
+
+	switch isSuspect, isProof := r.weighSum(item, like, g.rows); {
+	case isSum && isExport && like == likeSum:
+		return true
+	case isSum && isSuspect:
+		item.add(isProof, "its amount is the sum of its parties' rows above it; "+sumRemedy)
+	case like == likeSum:
+		item.add(r.hasSubtotals || slices.ContainsFunc(r.Cells(), isLabel),
+			fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.sum, sumRemedy))
+	}
+
+	return false
+}
+
+// weighSum tells what follows if a row has the sum of some others. Two equal amounts are common.
+func (r *Reader) weighSum(item *Item, like likeness, rows int) (isSuspect, isProof bool) {
+	switch {
+	case like == likeDebt:
+		return false, false
+	case item.Part.IsInvoice:
+		return true, like == likeSum || rows > 1 || r.hasSubtotals
+	}
+
+	return like == likeSum || rows > 1, like == likeSum && rows > 1
+}
+
+// hasTotalLabel reports whether a cell begins or ends with a word for a total, as "Acme Total" does.
+func hasTotalLabel(cell string) bool {
+	if at := strings.LastIndexByte(cell, ' '); at >= 0 && beginsWithTotal(cell[at+1:]) {
+		return true
+	}
+
+	return beginsWithTotal(cell)
+}

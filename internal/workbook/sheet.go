@@ -1,0 +1,149 @@
+package workbook
+
+import (
+	"bytes"
+	"cmp"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/xuri/excelize/v2"
+
+	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// A sheet is a table whose cells are separated by tabs.
+type sheet struct {
+	text bytes.Buffer
+	// hidden has the rows that a filter or the user has hidden.
+	hidden map[int]bool
+	// width is the most cells of a row so far. A workbook leaves out the empty ones at the end.
+	width int
+}
+
+// readSheet reads each row twice, because the library gives either the stored values or the shown ones.
+func readSheet(f *excelize.File, name string) (*sheet, error) {
+	stored, badStored := f.Rows(name)
+	shown, badShown := f.Rows(name)
+	s := &sheet{hidden: map[int]bool{}}
+
+	for line := 1; cmp.Or(badStored, badShown) == nil && stored.Next() && shown.Next(); line++ {
+		if stored.GetRowOpts().Hidden {
+			s.hidden[line] = true
+		}
+
+		var values, texts []string
+
+		values, badStored = stored.Columns(excelize.Options{RawCellValue: true})
+		texts, badShown = shown.Columns()
+
+		if err := s.addRow(values, texts); err != nil {
+			return nil, err
+		}
+	}
+
+	if err := cmp.Or(badStored, badShown); err != nil {
+		return nil, damaged(err)
+	}
+
+	if err := stored.Error(); err != nil {
+		return nil, damaged(err)
+	}
+
+	return s, nil
+}
+
+func (s *sheet) addRow(values, texts []string) error {
+	s.width = max(s.width, len(values))
+	texts = slices.Concat(texts, make([]string, max(len(values)-len(texts), 0)))
+
+	for k, value := range values {
+		cell := strings.ReplaceAll(strings.ReplaceAll(cellText(value, texts[k]), "\r", ""), "\n", " ")
+		if strings.ContainsAny(cell, "\"\t") {
+			cell = `"` + strings.ReplaceAll(cell, `"`, `""`) + `"`
+		}
+
+		if k > 0 {
+			s.text.WriteByte('\t')
+		}
+
+		s.text.WriteString(cell)
+
+		if s.text.Len() > maxBytes {
+			return fmt.Errorf("as text, %w", userfile.TooLarge(maxBytes))
+		}
+	}
+
+	if len(values) > 0 {
+		s.text.WriteString(strings.Repeat("\t", s.width-len(values)))
+	}
+
+	s.text.WriteByte('\n')
+
+	return nil
+}
+
+var (
+	// notAnAmount matches a number that is shown as a date, a time, a share or a truth value.
+	notAnAmount = regexp.MustCompile(`\d[-/:年月]\d|\d\.\d\d?\.|%|^(TRUE|FALSE)$|` +
+		`\b(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)`)
+	// serial matches a whole number that is shown with a prefix or with zeros, as INV-0042 is.
+	serial   = regexp.MustCompile(`^(?:\pL+[-/#]?)?0*(\d+)$`)
+	exponent = regexp.MustCompile(`\d[eE][-+]\d`)
+)
+
+// cellText returns what a cell means. A number counts as it is stored, because its format may round it or
+// drop its sign. It keeps the currency that the format shows.
+func cellText(stored, shown string) string {
+	if stored == shown {
+		return stored
+	}
+
+	value, err := strconv.ParseFloat(stored, 64)
+	if err != nil || userfile.Trim(shown) == stored {
+		return stored
+	}
+
+	if m := serial.FindStringSubmatch(shown); (m != nil && m[1] == stored) || notAnAmount.MatchString(shown) {
+		return shown
+	}
+
+	unit := strings.Map(func(c rune) rune {
+		if unicode.IsLetter(c) || unicode.Is(unicode.Sc, c) {
+			return c
+		}
+
+		return -1
+	}, exponent.ReplaceAllString(shown, ""))
+
+	return strings.TrimSpace(decimal(stored, value) + " " + unit)
+}
+
+// decimal returns a stored number without the error of binary fractions: 57.7 for 57.699999999999996.
+func decimal(stored string, value float64) string {
+	const (
+		// digits is how many a spreadsheet keeps. A longer whole number stays as it is stored.
+		digits = 15
+		// noise is what a difference such as 1000.1-1000 may be off by. It is half of SOL's base unit.
+		noise = 5e-10
+	)
+
+	if math.Abs(value) >= math.Pow10(digits) {
+		return stored
+	}
+
+	value, _ = strconv.ParseFloat(strconv.FormatFloat(value, 'g', digits, 64), 64) // It was just formatted.
+	if cents := math.Round(value*100) / 100; math.Abs(value-cents) < noise && len(stored) > digits {
+		value = cents
+	}
+
+	if value == 0 { // It may have a sign.
+		return "0"
+	}
+
+	return strconv.FormatFloat(value, 'f', -1, 64)
+}
