@@ -46,9 +46,9 @@ func (f *Flows) wallet(name string) uint32 {
 // Add adds one payment. One that a wallet makes to itself is submitted volume and moves nothing.
 func (f *Flows) Add(from, to string, amount uint64) { f.add(from, to, FromUint64(amount)) }
 
-// add is Add for any amount.
-func (f *Flows) add(from, to string, amount Int128) {
-	a, b := f.wallet(from), f.wallet(to)
+// add is Add for any amount. It returns the numbers of the two wallets.
+func (f *Flows) add(from, to string, amount Int128) (a, b uint32) {
+	a, b = f.wallet(from), f.wallet(to)
 	f.Gross = f.Gross.Add(amount)
 	f.out[a] = f.out[a].Add(amount)
 	f.in[b] = f.in[b].Add(amount)
@@ -56,10 +56,14 @@ func (f *Flows) add(from, to string, amount Int128) {
 		f.Payments++
 	}
 	if f.pairs != nil {
-		pair := pairOf(a, b)
-		if sum, ok := f.pairs[pair]; ok || len(f.pairs) < MaxPairs {
-			f.pairs[pair] = sum.Add(amount)
-		}
+		f.addToPair(pairOf(a, b), amount)
+	}
+	return a, b
+}
+
+func (f *Flows) addToPair(pair uint64, amount Int128) {
+	if sum, ok := f.pairs[pair]; ok || len(f.pairs) < MaxPairs {
+		f.pairs[pair] = sum.Add(amount)
 	}
 }
 

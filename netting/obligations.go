@@ -76,7 +76,7 @@ func ReadDebts(r io.Reader, pairs bool, progress func(rows, bytes int64)) (*Debt
 
 // ReadList is [ReadDebts] with all options.
 func ReadList(r io.Reader, options ListOptions) (*Debts, error) {
-	o := newObligations(r, true) // A credit note needs the sum of its pair.
+	o := newObligations(r, options.Pairs)
 	o.fractions = true
 	o.options = options
 	if _, err := o.read(options.Progress); err != nil {
@@ -114,6 +114,8 @@ type obligations struct {
 	objections openitems.Warnings
 	// credits are the sums of the credit notes, or nil.
 	credits *Flows
+	// pairLog has the debts so far while Flows keeps no pairs.
+	pairLog []byte
 
 	// units are the spellings of the list's unit so far, and token is the address that it names, if any.
 	units []string
@@ -216,6 +218,7 @@ func (o *obligations) add(row *openitems.Item) error {
 	if row.Credit {
 		if o.credits == nil {
 			o.credits = NewFlows("", true)
+			o.keepPairs()
 		}
 		flows = o.credits
 	}
@@ -231,7 +234,8 @@ func (o *obligations) add(row *openitems.Item) error {
 	if o.Rows++; o.Rows <= openitems.ShownRows {
 		o.table.Reading.Show(row, row.Cells[debtorColumn], row.Cells[creditorColumn], o.Format(units))
 	}
-	flows.add(row.Cells[debtorColumn], row.Cells[creditorColumn], units)
+	debtor, creditor := flows.add(row.Cells[debtorColumn], row.Cells[creditorColumn], units)
+	o.logPair(debtor, creditor, row.Amount)
 
 	switch {
 	case o.Flows.isTooLarge() || o.credits.isTooLarge():

@@ -2,6 +2,7 @@ package netting
 
 import (
 	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -136,5 +137,23 @@ func TestTheReadersAddUpWhateverOtherColumnsSay(t *testing.T) {
 
 	if f, err := ReadObligations(strings.NewReader(list), false, nil); err != nil || f.Gross != FromUint64(20) {
 		t.Errorf("ReadObligations: got %+v, %v, want a gross of 20", f, err)
+	}
+}
+
+func BenchmarkReadDebtsWithReferences(b *testing.B) {
+	var list strings.Builder
+
+	list.WriteString("debtor,creditor,amount,reference\n")
+
+	for k := range 500_000 {
+		fmt.Fprintf(&list, "Company %d,Company %d,%d.%02d,INV-%d\n", k%997, k%1009, k%9973+1, k%100, k)
+	}
+
+	b.ReportAllocs()
+
+	for b.Loop() {
+		if _, err := ReadDebts(strings.NewReader(list.String()), false, nil); err != nil {
+			b.Fatal(err)
+		}
 	}
 }

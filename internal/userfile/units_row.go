@@ -163,6 +163,10 @@ func (t *Table) IsCode(word string) bool {
 
 // mayBeUnitIn reports whether a cell looks like a unit, in a column that is not a place for one.
 func (t *Table) mayBeUnitIn(r role, cell string) bool {
+	if isDigit(cell[len(cell)-1]) && r != untitled { // Most cells are numbers, dates or references.
+		return slices.Contains(t.amountColumn().Tokens, cell)
+	}
+
 	return t.IsCode(cell) || isScaleInText(cell) || (r == untitled && isAddress(cell) && !slices.Contains(t.cells, cell))
 }
 

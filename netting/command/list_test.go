@@ -23,6 +23,7 @@ func TestALedgerIsNettedWithWarnings(t *testing.T) {
 		h + ",reference\nA,B,5,INV-1\nA,B,5,inv1\n": "both count",
 		h + "\nA,B,5\nTotal,-,6\n":                  "the rows above it add up to 5",
 		h + ",Bill No\nA,B,5,\nA,B,2,N1\nA,B,3,N2":  "line 2: its amount is the sum",
+		h + "\nA,B,500\nB,A,0.25\nA,B,-600\nA,B,1":  `99.00 more than "A" owes "B"`,
 	} {
 		got, warnings, err := run(t, Args{Obligations: "-"}, text)
 		if err != nil || !strings.Contains(got+warnings, want) {
