@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// checkOpenAmount checks an amount whose title calls it open against the row's other figures. Programs
+// checkOpenAmount checks an amount that a title calls open against the row's other figures. Programs
 // disagree about such titles: Stripe's "Amount Due" is that of the whole invoice.
 func (r *Reader) checkOpenAmount(item *Item) {
 	amount := item.value.abs()
@@ -22,7 +22,7 @@ func (r *Reader) checkOpenAmount(item *Item) {
 	case totalAt >= 0 && !paid.isZero() && amount.isNear(rest):
 		return
 	case totalAt >= 0 && amount.exceeds(rest) && !amount.isNear(rest) && !r.hasCharge(amount.minus(rest)):
-		r.object(item, true, totalAt, fmt.Sprintf("%s of that is paid, so %s cannot be open; "+
+		r.object(item, r.isDebt(item), totalAt, fmt.Sprintf("%s of that is paid, so %s cannot be open; "+
 			"--column amount=TITLE reads what is", paid, amount))
 	}
 
@@ -49,7 +49,8 @@ func (r *Reader) checkOtherOpen(item *Item, paid figure) (isConfirmed bool) {
 			(isIn(ledgerBalanceTitles, title) && r.signs.credits > 0)
 
 		if isRest := other.abs().plus(paid) == amount; isRest || (!mayBeLess && !r.isMapped) {
-			r.object(item, true, k, "--column amount="+userfile.Quote(r.layout.titles[k])+" reads what is open")
+			r.object(item, r.isDebt(item), k,
+				"--column amount="+userfile.Quote(r.layout.titles[k])+" reads what is open")
 		}
 	}
 
@@ -152,7 +153,7 @@ func (r *Reader) checkRepeatedSum(item *Item) {
 		f, _ := r.figureIn(r.cell(k))
 
 		sum, isNumeric := r.run.repeated[k]
-		if !isNumeric || f.isZero() {
+		if !isNumeric || f.isZero() || f.abs() == item.value.abs() {
 			continue
 		}
 
@@ -160,7 +161,7 @@ func (r *Reader) checkRepeatedSum(item *Item) {
 		r.run.repeated[k] = sum
 
 		if whole := r.whole(item); sum.abs() == whole || r.hasCharge(whole.minus(sum.abs())) {
-			isProof := item.Part.IsInvoice && (item.Name() == r.run.name || r.layout.isWhole)
+			isProof := item.Part.IsInvoice && (item.Name() == r.run.name || (r.layout.isWhole && item.Invoiced.Digits == 0))
 			r.object(item, isProof, k, fmt.Sprintf("from line %d on it adds up to the amount, which each row repeats; "+
 				"--column amount=TITLE reads the row's own", r.run.first))
 

@@ -15,9 +15,6 @@ var datePattern = regexp.MustCompile(`^([-./\d]{6,}|\d{1,2}[-. ]+\pL{3,9}[-. ]+\
 // checkColumns adds what the columns that are not read have against a row's amount.
 func (r *Reader) checkColumns(item *Item) {
 	isOpen := r.layout.isOpen || r.checkOpen(item)
-	if r.layout.isOpen && !item.Credit {
-		r.checkOpenAmount(item)
-	}
 
 	for _, k := range r.layout.states {
 		r.checkState(item, k, isOpen)
@@ -40,6 +37,10 @@ func (r *Reader) checkColumns(item *Item) {
 
 	if !isOpen {
 		r.checkPaid(item)
+	}
+
+	if !item.Credit && (isOpen || r.largest(r.layout.payments) >= 0) {
+		r.checkOpenAmount(item)
 	}
 }
 

@@ -310,7 +310,7 @@ func (r *Reader) readAmount(item *Item) {
 	item.value = figureOf(item.Amount, item.Credit)
 
 	if total := r.size(r.largest(r.layout.totals)); !total.isZero() {
-		item.Part.share = &share{amount: item.value.abs(), total: total}
+		item.Part.share = &share{amount: item.value.abs(), total: total, isOpen: r.layout.isOpen}
 	}
 }
 

@@ -25,7 +25,11 @@ type Part struct {
 	share *share
 }
 
-type share struct{ amount, total figure }
+type share struct {
+	amount, total figure
+	// isOpen reports whether the amount is an open one, so that the total is not merely that of a line.
+	isOpen bool
+}
 
 // An Entry is what tells one debt or payment from another.
 type Entry struct {
@@ -157,9 +161,11 @@ func compareParts(e *Entry, others []*Entry) (alike *Entry, how Repeat) {
 	for _, other := range others {
 		haveOwnLabels := other.Part.label != e.Part.label
 		haveOwnReferences := other.Reference != "" && e.Reference != "" && other.Reference != e.Reference
+		haveTwoTotals := e.Part.share != nil && other.Part.share != nil && e.Part.share.isOpen &&
+			e.Part.share.total != other.Part.share.total
 
 		switch haveOneAmount := figureOf(other.Amount, false) == figureOf(e.Amount, false); {
-		case haveOneAmount && !haveOwnLabels:
+		case !haveOwnLabels && (haveOneAmount || (haveTwoTotals && !haveOwnReferences)):
 			return other, SameNumber
 		case haveOneAmount || (!haveOwnLabels && !haveOwnReferences):
 			alike = other

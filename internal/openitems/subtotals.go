@@ -60,32 +60,47 @@ const (
 func (r *Reader) likenessOf(cells, debt []string) likeness {
 	lacks := 0
 	own := 0
+	most := likeSum
+	isLabelled := false
 
 	for k := range max(len(cells), len(debt)) {
 		cell := cellOf(cells, k)
-		if cell == cellOf(debt, k) {
-			continue
-		}
+		other := cellOf(debt, k)
+		_, isNumber := r.figureIn(cell)
+		isDate := !isNumber && datePattern.MatchString(cell)
 
-		switch _, isNumber := r.figureIn(cell); {
+		switch {
+		case isDate && cell == other:
+			most = min(most, likeEither)
+		case isDate:
+			most = likeDebt
+		case cell == other || isNumber || (isBlank(cell) && r.isFigure(k, other)):
 		case isBlank(cell):
-			if _, wasNumber := r.figureIn(cellOf(debt, k)); !wasNumber || !slices.Contains(r.layout.others, k) {
-				lacks++
-			}
-		case hasTotalLabel(cell):
+			lacks++
+		case isLabel(cell):
 			return likeSum
-		case datePattern.MatchString(cell) && !isNumber:
-			return likeDebt
-		case !isNumber:
+		default:
 			own++
+			isLabelled = isLabelled || (hasTotalLabel(cell) && !hasTotalLabel(other))
 		}
+	}
+
+	if isLabelled {
+		return most
 	}
 
 	if own > 0 {
-		return min(likeness(max(lacks-own, 0)), likeEither)
+		most = min(most, likeEither)
 	}
 
-	return min(likeness(lacks), likeSum)
+	return min(likeness(max(lacks-own, 0)), most)
+}
+
+// isFigure reports whether a cell of a column has a number that does not name its row.
+func (r *Reader) isFigure(column int, cell string) bool {
+	_, isNumber := r.figureIn(cell)
+
+	return isNumber && r.IsUnread(column) && column != r.layout.reference && !slices.Contains(r.layout.numbers, column)
 }
 
 // skipSubtotal reports whether a row that names its parties is the sum of their other rows. Only an export's
@@ -96,6 +111,7 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 
 	if mayBeSum && g.rows > 0 && r.checkSubtotal(item, g) {
 		g.reset()
+
 		r.hasSubtotals = true
 		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
 
@@ -135,7 +151,7 @@ func (r *Reader) checkSubtotal(item *Item, g *group) bool {
 	like := r.likenessOf(r.Cells(), g.last)
 
 	switch isSuspect, isProof := r.weighSum(item, like, g.rows); {
-	case isSum && isExport && like == likeSum:
+	case isSum && isExport && like == likeSum && !invoicename.IsNumber(item.Name()):
 		return true
 	case isSum && isSuspect:
 		item.add(isProof, "its amount is the sum of its parties' rows above it; "+sumRemedy)

@@ -60,6 +60,8 @@ var (
 	linePattern   = regexp.MustCompile(`^(line|item|lineitem|position|positions)(amount|amt|total|subtotal|betrag)$`)
 	chargePattern = regexp.MustCompile(`tax|vat|gst|mwst|^ust|steuer|tva|^iva|btw|shipping|freight|discount|adjust|` +
 		`interest|fee|charge|rounding|zins|gebühr`)
+	// timePattern matches the columns whose numbers are days.
+	timePattern = regexp.MustCompile(`days|^(age|aging|pastdue|tage|datepaid|paidon|paiddate|bezahltam)$`)
 	// termPattern and itemPattern match the columns that tell the instalments or the lines of an invoice apart.
 	termPattern  = regexp.MustCompile(`^due(date|on)?$|^datedue$|fällig|échéance|maturity|instal+ment|^paymentterm$`)
 	itemPattern  = regexp.MustCompile(`^(item|line|pos|position|product|article|artikel|sku)(no|nr|name|code)?$`)
@@ -167,13 +169,13 @@ func newLayout(t *userfile.Table, amountTitle string, isExport, isPayments bool)
 func (l *layout) findFigures() {
 	for k, title := range l.unread {
 		switch {
-		case title == "" || slices.Contains(l.numbers, k) || k == l.reference:
+		case title == "" || slices.Contains(l.numbers, k) || k == l.reference || timePattern.MatchString(title):
 		case termPattern.MatchString(title) || (!l.isWhole && itemPattern.MatchString(title)):
 			l.parts = append(l.parts, k)
 		case !l.hasUnitOfAmount(k) || slices.Contains(l.open, k):
 		case isIn("credited amountcredited creditedamount creditnote debitnote creditsapplied", title):
 			l.credited = append(l.credited, k)
-		case slices.Contains(l.paid, k) || isIn("payments payment", title):
+		case slices.Contains(l.paid, k) || title == "payments":
 			l.payments = append(l.payments, k)
 		case isIn(grossTitles+" gross grossamount billamount billtotal brutto bruttobetrag", title):
 			l.totals = append(l.totals, k)

@@ -12,6 +12,7 @@ import (
 	"fmt"
 	"io"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/xuri/excelize/v2"
@@ -34,7 +35,7 @@ const (
 )
 
 // Open returns the text of a table. For a workbook, that is the sheet which the options name, or else the only
-// visible one with content, with one line per row; Open then adapts the options. Other input is passed on.
+// visible one with a table, with one line per row; Open then adapts the options. Other input is passed on.
 func Open(in io.Reader, o *openitems.Options) (io.Reader, error) {
 	buffered := bufio.NewReader(in)
 
@@ -176,7 +177,7 @@ func chooseSheet(f *excelize.File, typed string) (string, error) {
 			return name, nil
 		}
 
-		if isVisible, _ := f.GetSheetVisible(name); isVisible && hasContent(f, name) {
+		if isVisible, _ := f.GetSheetVisible(name); isVisible && (f.SheetCount == 1 || hasTable(f, name)) {
 			only = name
 			quoted = append(quoted, userfile.Quote(name))
 		}
@@ -184,7 +185,7 @@ func chooseSheet(f *excelize.File, typed string) (string, error) {
 
 	switch list := strings.Join(quoted, ", "); {
 	case len(quoted) == 0:
-		return "", damaged(errors.New("no sheet has content"))
+		return "", errors.New("it is a ZIP archive or a workbook without a table; save the list as .xlsx or CSV")
 	case typed != "":
 		return "", fmt.Errorf("the workbook has no sheet %s, but %s", userfile.Quote(typed), list)
 	case len(quoted) > 1:
@@ -194,11 +195,13 @@ func chooseSheet(f *excelize.File, typed string) (string, error) {
 	return only, nil
 }
 
-func hasContent(f *excelize.File, name string) bool {
+// hasTable reports whether a row of a sheet has several cells, unlike those of a page of notes.
+func hasTable(f *excelize.File, name string) bool {
 	rows, err := f.Rows(name)
 
 	for err == nil && rows.Next() {
-		if cells, bad := rows.Columns(); len(cells) > 0 || bad != nil {
+		cells, bad := rows.Columns()
+		if bad != nil || len(slices.DeleteFunc(cells, func(cell string) bool { return cell == "" })) > 1 {
 			return true
 		}
 	}

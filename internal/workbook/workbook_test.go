@@ -128,15 +128,15 @@ func TestRowsKeepTheirNumbersAndTexts(t *testing.T) {
 func TestOneOfSeveralSheetsMustBeNamed(t *testing.T) {
 	f := excelize.NewFile()
 	_, err := f.NewSheet("May")
-	must(t, err, f.SetCellStr("May", "A1", "new"))
+	must(t, err, f.SetSheetRow("May", "A1", &[]any{"new", 1}), f.SetCellStr(first, "A1", "Read me"))
 
-	if got := textOf(t, pack(t, f), ""); got != "new\n" {
-		t.Errorf("got %q, want the only sheet with content", got)
+	if got := textOf(t, pack(t, f), ""); got != "new\t1\n" {
+		t.Errorf("got %q, want the only sheet with a table", got)
 	}
 
-	must(t, f.SetCellStr(first, "A1", "old"))
+	must(t, f.SetCellStr(first, "B1", "2"))
 
-	for sheet, want := range map[string]string{"": `"Sheet1", "May"; name one`, "may": "new\n", "June": "no sheet"} {
+	for sheet, want := range map[string]string{"": `"Sheet1", "May"; name one`, "may": "new\t1\n", "June": "no sheet"} {
 		if got := textOf(t, pack(t, f), sheet); !strings.Contains(got, want) {
 			t.Errorf("%q: got %q, want %q", sheet, got, want)
 		}

@@ -54,15 +54,20 @@ func TestAnOpenAmountAgreesWithTheOtherFigures(t *testing.T) {
 		"Total,Amount Paid,Amount Due\nB,100,40,100":           "40 of that is paid, so 100 cannot be open",
 		"Total,Paid,Credited,Amount Due\nB,100,40,10,60":       "so 60 cannot be open",
 		"Invoice Amount,Outstanding\nB,100,150":                "so 150 cannot be open",
+		"Amount,Amount Due,Amount Remaining\nB,100,100,60":     `--column amount="Amount Remaining"`,
+		"Amount,Total,Amount Paid\nB,50,100,80":                "so 50 cannot be open",
+		"Num,Total,Amount Due\nB,7,100,100\nB,7,110,110":       "same parties and invoice number",
 		"Soll,Haben,Saldo\nB,,100,100\nB,,50,150":              "it is a running balance",
 
-		"Amount Due,Amount Paid\nB,100,40":            "pays AB 100. Warns.",
-		"Total,Amount Paid,Amount Due\nB,100,40,60":   "pays AB 60.",
-		"Total,Amount Paid,Amount\nB,100,40,60":       "pays AB 60.",
-		"Invoice Amount,VAT,Amount Due\nB,100,19,119": "pays AB 119.",
-		"Total (GBP),Amount Due\nB,80,100":            "pays AB 100.",
-		"Open Balance,Amount Due\nB,100,0":            "pays AB 100.",
-		"Haben,Saldo\nB,50,50\nB,100,100":             "pays AB 50, AB 100.",
+		"Amount Due,Amount Paid\nB,100,40":                 "pays AB 100. Warns.",
+		"Total,Amount Paid,Amount Due\nB,100,40,60":        "pays AB 60.",
+		"Total,Amount Paid,Amount\nB,100,40,60":            "pays AB 60.",
+		"Invoice Amount,VAT,Amount Due\nB,100,19,119":      "pays AB 119.",
+		"Total (GBP),Amount Due\nB,80,100":                 "pays AB 100.",
+		"Open Balance,Amount Due\nB,100,0":                 "pays AB 100.",
+		"Outstanding,Age (Days)\nB,50,20\nB,50,30":         "pays AB 50, AB 50.",
+		"Total,Outstanding,0-30\nB,100,50,50\nB,100,50,50": "pays AB 50, AB 50.",
+		"Haben,Saldo\nB,50,50\nB,100,100":                  "pays AB 50, AB 100.",
 	} {
 		wantOutcome(t, want, "--debtor A", "Vendor,"+list)
 	}
@@ -83,6 +88,8 @@ func TestASumOfRowsIsNotADebt(t *testing.T) {
 		h + two + ",B,Subtotal,170":                               "add up to 150",
 		h + ",B,,150\n" + two:                                     "line 2: its amount is the sum",
 		"Party,Bill No,Outstanding\nB,1,100\nB,2,50\nB,,150":      "line 4: its amount is the sum",
+		"Party,Bill No,Outstanding\nB,SUM-1,5\nB,SUM-2,5":         "pays AB 5, AB 5.",
+		"Party,Bill No,Outstanding,Tax\nB,1,5,1\nB,,5,":           "pays AB 5, AB 5. Warns.",
 		"Party,Outstanding\nB,100\nB,50\nB,150":                   "pays AB 100, AB 50, AB 150.",
 	} {
 		wantOutcome(t, want, "--debtor A", list)

@@ -137,6 +137,7 @@ func (r *Round) Next(asPlanned bool, name Names) []byte {
 			add(d, 0)
 		}
 	}
+
 	rows = append(rows, r.carriedCredits(name)...)
 	if len(rows) == 0 {
 		return nil

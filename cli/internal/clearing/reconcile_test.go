@@ -36,8 +36,8 @@ func TestEveryDifferenceIsListedAndNoInvoiceCountsTwice(t *testing.T) {
 	o.AllowSimilar = true
 
 	r, err := readWith(o, bothBooks, booksHeader+"B,N1,6,\nB,N2,1,\nC,N9,3,", booksHeader+"A,N1,5,\nA,N3,2,")
-	if got, want := outcome(r, err), "pays AB 1, AC 3, AB 5, AB 2."; got != want {
-		t.Fatalf("got %s, want %s", got, want)
+	if got := outcome(r, err); got != "pays AB 1, AC 3, AB 5, AB 2." {
+		t.Fatalf("got %s, want %s", got, "pays AB 1, AC 3, AB 5, AB 2.")
 	}
 
 	want := []string{
@@ -52,8 +52,8 @@ func TestEveryDifferenceIsListedAndNoInvoiceCountsTwice(t *testing.T) {
 
 func TestAnUnusedCreditNoteIsCarriedForward(t *testing.T) {
 	r, err := readMapped("--debtor A", booksHeader+"B,N1,100,\nC,N2,5,\nC,CN-3,-20,")
-	if got, want := outcome(r, err), "pays AB 100."; got != want {
-		t.Fatalf("got %s, want %s", got, want)
+	if got := outcome(r, err); got != "pays AB 100." {
+		t.Fatalf("got %s, want %s", got, "pays AB 100.")
 	}
 
 	next := string(r.Next(true, noNames))

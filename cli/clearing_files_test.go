@@ -1,0 +1,104 @@
+//go:build linux
+
+package cli
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/xuri/excelize/v2"
+)
+
+func TestOrdinaryFiles(t *testing.T) {
+	t.Parallel()
+
+	n := newPayingNetwork(t)
+	run := func(name string, test func(*testing.T)) {
+		t.Run(name, func(t *testing.T) {
+			n.t = t
+			test(t)
+		})
+	}
+
+	run("debts, funds and payments are sheets of a workbook", n.testWorkbook)
+	run("a guess asks at a terminal, and warns a script", n.testGuess)
+	run("credit notes can cover a whole round", n.testRoundOfCredits)
+}
+
+func (n *payingNetwork) testWorkbook(t *testing.T) {
+	to := payeeOf("workbook")
+	path := filepath.Join(n.dir, "books.xlsx")
+	f := excelize.NewFile()
+
+	for name, rows := range map[string][][]any{
+		"Bills": {{"Vendor", "Open Balance"}, {to.String(), 57.699999999999996}, {"Post Office", 2}},
+		"Funds": {{"party", "amount"}, {n.treasury.String(), 7.125}},
+		"Wages": {{"address", "amount", "reference"}, {to.String(), 5.699999999999999, 202611}},
+	} {
+		_, err := f.NewSheet(name)
+		n.good(err)
+
+		for k, row := range rows {
+			cell, err := excelize.JoinCellName("A", k+1)
+			n.good(err)
+			n.good(f.SetSheetRow(name, cell, &row))
+		}
+	}
+
+	n.good(f.SaveAs(path))
+
+	for _, command := range [][]string{
+		{"netting", "run", "--obligations", path},
+		{"clearing", "plan", path, "--mint=TUSD", "--skip-outsiders", "--out", t.TempDir()},
+	} {
+		n.says(t, 0, []string{"set-off  7.125 ", "add up to 59.7"}, append(command, "--sheet=Bills",
+			"--debtor", n.treasury.String(), "--funds", path, "--funds-sheet=Funds", "--expect-total=59.70")...)
+	}
+
+	pay := []string{"payout", path, "--sheet=Wages", "--mint=TUSD", "--yes", "--skip-problems"}
+	n.says(t, 2, []string{"a difference of 0.3"}, append(pay, "--expect-total=6")...)
+	n.says(t, 0, []string{`memo "202611"`}, append(pay, "--expect-total=5.7")...)
+	n.wantBalance(to, 5.7e6)
+}
+
+func (n *payingNetwork) testGuess(t *testing.T) {
+	const warning = `line 2: the column "status" says "cancelled"`
+
+	to := payeeOf("guess")
+	list := n.write("refunds.csv", "from,to,amount,ref,status\n%s,%s,5,refund-1,cancelled", n.treasury, to)
+
+	for _, answer := range []string{"n\n", "y\n"} {
+		screen, tty := terminal(t)
+		_, err := screen.WriteString(answer)
+		n.good(err)
+
+		cmd := n.command(planOf(list)...)
+		cmd.Stdin = tty
+		out, _ := cmd.CombinedOutput() // The sheet shows the result.
+
+		_, err = os.Stat(sheetOf(list, n.treasury))
+		if (err == nil) != (answer == "y\n") || !strings.Contains(string(out), "Go on?") {
+			t.Errorf("%q: got %v and\n%s\nwant a question, and a sheet only after yes", answer, err, out)
+		}
+	}
+
+	n.says(t, 0, []string{warning}, planOf(list)...)
+	n.says(t, 0, []string{warning, "1 paid"}, "payout", list, "--mint=TUSD", "--yes")
+
+	for _, month := range []string{"01", "02"} {
+		wages := n.write("wages.csv", "to,amount,ref,document number\n%s,6,wages-2027-%s,X1234567", to, month)
+		n.must("payout", wages, "--mint=TUSD", "--yes")
+	}
+
+	sums := n.write("sums.csv", "to,amount,invoice\n%s,3,Total\n%[1]s,1,N1\n%[1]s,2,N2", to)
+	n.says(t, 2, []string{"line 2: its amount is the sum"}, "payout", sums, "--mint=TUSD", "--yes")
+	n.wantBalance(to, 17e6)
+}
+
+func (n *payingNetwork) testRoundOfCredits(t *testing.T) {
+	list := n.write("credits.csv", "from,to,amount,ref\n%s,%s,5,N1\n%[1]s,%[2]s,-8,CN1", n.treasury, payeeOf("credits"))
+	n.says(t, 0, []string{"3 TUSD is unused", "the list of the next round"}, planOf(list)...)
+	n.must("clearing", "status", list, "--mint=TUSD")
+}
