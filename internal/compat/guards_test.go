@@ -3,57 +3,57 @@
 package compat
 
 import (
-	"os"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 )
 
 // guardFlag matches the fact of a flag that overrides a refusal, with the command and the flag as groups.
 var guardFlag = regexp.MustCompile(`^paradox (.+) (--allow-[\w-]+)=?$`)
 
-// A new --allow-… flag of a released command means that the command refuses something which it used to do.
-func TestNewGuardsAreNamed(t *testing.T) {
-	eachRelease(t, func(t *testing.T, release, current tree) {
-		page, err := os.ReadFile(current.path("docs", "upgrade.md"))
-		must(t, err)
+// frozenGuards returns, by flag, the commands that have gained a guard after their release. The list must not
+// grow: a new --allow-… flag of a released command means that it refuses something which it used to do.
+func frozenGuards() map[string][]string {
+	return map[string][]string{
+		"--allow-similar":    {"payout", "clearing plan", "clearing status", "netting run"},
+		"--allow-incomplete": {"payout"},
+		"--allow-off-curve":  {"payout", "intent pay", "intent issue", "intent send", "wallet open"},
+	}
+}
 
-		for _, guard := range unnamedGuards(commands(t, release), commands(t, current), string(page)) {
-			t.Errorf("%s is new since %s: want a line in docs/upgrade.md with the flag and the command", guard, release.name)
+func TestReleasedCommandsGainNoGuard(t *testing.T) {
+	eachRelease(t, func(t *testing.T, release, current tree) {
+		for _, guard := range newGuards(commands(t, release), commands(t, current)) {
+			t.Errorf("%s is new since %s: want a warning instead of a new refusal", guard, release.name)
 		}
 	})
 }
 
-func TestUnnamedGuardsAreFound(t *testing.T) {
-	released := []string{"paradox pay", "paradox pay --allow-old", "paradox wallet open"}
+func TestNewGuardsAreFound(t *testing.T) {
+	released := []string{"paradox payout", "paradox payout --allow-old", "paradox wallet open"}
 	current := []string{
-		"paradox pay --allow-old", "paradox pay --allow-named", "paradox pay --allow-name=", "paradox pay --other",
-		"paradox wallet open --allow-named", "paradox fresh --allow-any",
+		"paradox payout --allow-old", "paradox payout --allow-similar", "paradox payout --allow-name=",
+		"paradox payout --other", "paradox wallet open --allow-similar", "paradox fresh --allow-any",
 	}
-	page := "| `--allow-named` | `pay` |\n`wallet open` is on another line."
 
-	want := []string{"paradox pay --allow-name=", "paradox wallet open --allow-named"}
-	if got := unnamedGuards(released, current, page); !slices.Equal(got, want) {
+	want := []string{"paradox payout --allow-name=", "paradox wallet open --allow-similar"}
+	if got := newGuards(released, current); !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
-// unnamedGuards returns the guards that released commands have gained, and that no line of a page names.
-func unnamedGuards(released, current []string, page string) (unnamed []string) {
+// newGuards returns the guards that released commands have gained, apart from the frozen ones.
+func newGuards(released, current []string) (guards []string) {
 	for _, fact := range current {
 		m := guardFlag.FindStringSubmatch(fact)
 		if m == nil || slices.Contains(released, fact) || !slices.Contains(released, "paradox "+m[1]) {
 			continue
 		}
 
-		names := func(line string) bool {
-			return strings.Contains(line, "`"+m[1]+"`") && strings.Contains(line, "`"+m[2]+"`")
-		}
-		if !slices.ContainsFunc(lines(page), names) {
-			unnamed = append(unnamed, fact)
+		if !slices.Contains(frozenGuards()[m[2]], m[1]) {
+			guards = append(guards, fact)
 		}
 	}
 
-	return unnamed
+	return guards
 }
