@@ -94,17 +94,19 @@ var (
 	// serial matches a whole number that is shown with a prefix or with zeros, as INV-0042 is.
 	serial   = regexp.MustCompile(`^(?:\pL+[-/#]?)?0*(\d+)$`)
 	exponent = regexp.MustCompile(`\d[eE][-+]\d`)
+	// almostCents matches a number whose binary error shows within 15 digits, as in 57.6999999999999.
+	almostCents = regexp.MustCompile(`^-?\d+\.\d\d(0{7}|9{7})\d{1,6}$`)
 )
 
 // cellText returns what a cell means. A number counts as it is stored, because its format may round it or
 // drop its sign. It keeps the currency that the format shows.
 func cellText(stored, shown string) string {
-	if stored == shown {
+	if userfile.Trim(shown) == stored && !almostCents.MatchString(stored) {
 		return stored
 	}
 
 	value, err := strconv.ParseFloat(stored, 64)
-	if err != nil || userfile.Trim(shown) == stored {
+	if err != nil {
 		return stored
 	}
 
@@ -137,7 +139,7 @@ func decimal(stored string, value float64) string {
 	}
 
 	value, _ = strconv.ParseFloat(strconv.FormatFloat(value, 'g', digits, 64), 64) // It was just formatted.
-	if cents := math.Round(value*100) / 100; math.Abs(value-cents) < noise && len(stored) > digits {
+	if cents := math.Round(value*100) / 100; math.Abs(value-cents) < noise && len(stored) >= digits {
 		value = cents
 	}
 

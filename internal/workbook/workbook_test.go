@@ -83,6 +83,7 @@ func withSheet(tb testing.TB, xml string) []byte {
 func TestANumberCountsAsItIsStored(t *testing.T) {
 	for _, c := range [][3]string{
 		{"57.699999999999996", "General", "57.7"},
+		{"57.6999999999999", "General", "57.7"},
 		{"0.10000000000002274", "General", "0.1"},
 		{"-1.4210854715202004E-14", "0.00", "0"},
 		{"1.0000000000000001E-9", "General", "0.000000001"},
