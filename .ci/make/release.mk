@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image release cross install-test compat-add sdl alerts
+.PHONY: image release cross install-test compat-x402 compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.6.0-dev
@@ -26,6 +26,9 @@ cross: ## type-check for the systems that CI does not run on; make release compi
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
 	.ci/install
+
+compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests against the checkout, on real networks
+	.ci/gotest -tags compat -count 1 -timeout 30m -run 'TestWhatReleasesTestedStillHolds/./x402' ./internal/compat -args -x402
 
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt

@@ -29,6 +29,9 @@ func TestWhatReleasesTestedStillHolds(t *testing.T) {
 		"JavaScript": tap(javaScriptTests),
 		"guides":     tap(guides),
 	}
+	if *liveX402 {
+		suites["x402"] = tap(x402Tests)
+	}
 
 	eachRelease(t, func(t *testing.T, release, current tree) {
 		for name, s := range suites {
