@@ -27,7 +27,7 @@ type nettingCmd struct {
 
 type nettingRunCmd struct {
 	File        string `arg:"" optional:"" help:"A case file as in docs/spec/netting.md; default: standard input."`
-	Obligations string `help:"CSV or .xlsx of debtor,creditor,amount, not a case; - for standard input." placeholder:"FILE"`
+	Obligations string `help:"CSV or .xlsx of debtor,creditor,amount, not a case; - is standard input." placeholder:"FILE"`
 	CSV         bool   `name:"csv" help:"With --obligations: print only who pays whom, as CSV."`
 	Explain     bool   `help:"Explain why each move was not taken."`
 	Wallet      string `help:"Also print the statement of this wallet." placeholder:"WALLET"`
