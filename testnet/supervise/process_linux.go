@@ -11,4 +11,7 @@ func detach(cmd *exec.Cmd) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
 }
 
-func stopSignal() os.Signal { return syscall.SIGTERM }
+func askToStop(p *os.Process) error { return p.Signal(syscall.SIGTERM) }
+
+// tether has nothing to add to detach.
+func tether(*os.Process) (release func(), err error) { return func() {}, nil }

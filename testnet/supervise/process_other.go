@@ -1,4 +1,4 @@
-//go:build !unix
+//go:build !unix && !windows
 
 package supervise
 
@@ -9,5 +9,7 @@ import (
 
 func detach(*exec.Cmd) {}
 
-// stopSignal is the only one that every system can send; a node's database survives it.
-func stopSignal() os.Signal { return os.Kill }
+// askToStop sends the only signal that every system has; a node's database survives it.
+func askToStop(p *os.Process) error { return p.Kill() }
+
+func tether(*os.Process) (release func(), err error) { return func() {}, nil }

@@ -11,4 +11,10 @@ import (
 // detach gives the child a group of its own, so that Ctrl-C reaches the launcher alone.
 func detach(cmd *exec.Cmd) { cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} }
 
-func stopSignal() os.Signal { return syscall.SIGTERM }
+func askToStop(p *os.Process) error { return p.Signal(syscall.SIGTERM) }
+
+// tether lets the child die with the launcher.
+func tether(p *os.Process) (release func(), err error) {
+	w, err := watch(p)
+	return w.release, err
+}

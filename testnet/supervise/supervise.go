@@ -116,11 +116,17 @@ func (s *Supervisor) run(ctx context.Context, n int, c Command) (Event, error) {
 	defer log.Close()
 	cmd := exec.CommandContext(ctx, c.Path, c.Args...)
 	cmd.Env, cmd.Stdout, cmd.Stderr = c.Env, log, log
-	cmd.Cancel = func() error { return cmd.Process.Signal(stopSignal()) }
+	cmd.Cancel = func() error { return askToStop(cmd.Process) }
 	cmd.WaitDelay = s.timing.Grace
 	detach(cmd)
 	if err := cmd.Start(); err != nil {
 		return Failed, fmt.Errorf("starting %s: %w", c.Name, err)
+	}
+
+	if release, err := tether(cmd.Process); err != nil {
+		fmt.Fprintf(log, "this process will outlive a launcher that is killed: %v\n", err)
+	} else {
+		defer release()
 	}
 
 	s.pids[n].Store(int64(cmd.Process.Pid))
