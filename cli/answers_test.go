@@ -169,7 +169,11 @@ func reaches(calls map[string][]string, from string, seen map[string]bool, want 
 
 // TestShellsTakeTheCompletion evaluates what completion prints, in the shells that are here; bash always is.
 func TestShellsTakeTheCompletion(t *testing.T) {
-	for shell, shown := range map[string]string{"bash": "complete -p paradox", "zsh": "print -r -- $_comps[paradox]", "fish": "complete -C 'paradox ' >/dev/null; complete"} {
+	for shell, shown := range map[string]string{
+		"bash": "complete -p paradox",
+		"zsh":  "print -r -- ${_comps[paradox]:+paradox}",
+		"fish": "complete -C 'paradox ' >/dev/null; complete",
+	} {
 		_, script, _ := newShell(t).run("completion", "-c", shell)
 		path, err := exec.LookPath(shell)
 		if err != nil {

@@ -92,7 +92,7 @@ type cli struct {
 	Bench   benchCmd   `cmd:"" group:"Tools:" help:"Measure this machine."`
 	Version versionCmd `cmd:"" group:"Tools:" help:"Print the version of this binary."`
 
-	Completion kongcompletion.Completion `cmd:"" group:"Tools:" help:"Set up completion for bash, zsh or fish."`
+	Completion completionCmd `cmd:"" group:"Tools:" help:"Set up completion for bash, zsh or fish."`
 }
 
 // app is the environment of commands.
