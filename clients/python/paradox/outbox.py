@@ -97,6 +97,7 @@ class Outbox:
     def _connect(self) -> None:
         self._db = sqlite3.connect(self._path, timeout=60, isolation_level=None, check_same_thread=False)
         self._db.execute("PRAGMA synchronous = EXTRA")  # a commit survives a loss of power
+        self._db.execute("PRAGMA fullfsync = ON")  # on macOS too
         self._inherited = False
 
     def close(self) -> None:

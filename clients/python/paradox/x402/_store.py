@@ -1,9 +1,24 @@
 """Records that are written once, in the directory format of the JavaScript seller."""
 
+import errno
 import os
 import re
+import sys
 import uuid
 from pathlib import Path
+
+
+def _flush(descriptor: int) -> None:
+    """Makes a file or directory survive a loss of power. On macOS, fsync stops at the drive's cache."""
+    os.fsync(descriptor)
+    if sys.platform == "darwin":
+        import fcntl
+
+        try:
+            fcntl.fcntl(descriptor, fcntl.F_FULLFSYNC)
+        except OSError as error:
+            if error.errno not in (errno.ENOTSUP, errno.ENOTTY, errno.EINVAL):  # A share has only fsync.
+                raise
 
 
 class Store:
@@ -20,19 +35,21 @@ class Store:
             with open(draft, "xb", opener=lambda path, flags: os.open(path, flags, 0o600)) as file:
                 file.write(value)
                 file.flush()
-                os.fsync(file.fileno())
+                _flush(file.fileno())
             os.link(draft, self.directory / name)
         except FileExistsError:
             return False
         finally:
             draft.unlink(missing_ok=True)
 
-        if os.name == "posix":  # Windows cannot open a directory.
-            folder = os.open(self.directory, os.O_RDONLY)
-            try:
-                os.fsync(folder)
-            finally:
-                os.close(folder)
+        if sys.platform == "win32":  # It cannot open a directory, and the flush of a file includes its metadata.
+            holder = os.open(self.directory / name, os.O_RDWR)
+        else:
+            holder = os.open(self.directory, os.O_RDONLY)
+        try:
+            _flush(holder)
+        finally:
+            os.close(holder)
         return True
 
     def get(self, name: str) -> bytes | None:

@@ -3,20 +3,42 @@ import { randomUUID } from 'node:crypto';
 import { closeSync, fsync, openSync, writeFile } from 'node:fs';
 import { link, rename, unlink } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 
-/** Writes and syncs a draft, gives it its name, and syncs the directory. With `exclusive`, it fails with EEXIST if the name is taken. */
+// Windows refuses a file that a reader or a virus scanner has open, so a step is repeated for up to five seconds.
+const busyTries = 250;
+const busyPauseMs = 20;
+
+const onWindows = (): boolean => process.platform === 'win32';
+
+async function whenFree<T>(step: () => T | Promise<T>): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await step();
+    } catch (error) {
+      const busy = ['EPERM', 'EACCES', 'EBUSY'].includes((error as NodeJS.ErrnoException).code ?? '');
+      if (!onWindows() || !busy || tries === busyTries) {
+        throw error;
+      }
+    }
+    await setTimeout(busyPauseMs);
+  }
+}
+
+/** Writes and syncs a draft, gives it its name, and syncs that name. With `exclusive`, it fails with EEXIST if the name is taken. */
 export async function writeDurably(path: string, data: string | Uint8Array, { exclusive = false } = {}): Promise<void> {
   const draft = `${path}.${randomUUID()}.tmp`;
   const discard = (): Promise<void> => unlink(draft).catch(() => undefined);
   try {
     await promisify(writeFile)(draft, data, { flag: 'wx', mode: 0o600, flush: true });
-    await (exclusive ? link(draft, path).then(discard) : rename(draft, path));
+    await whenFree(() => (exclusive ? link(draft, path).then(discard) : rename(draft, path)));
   } catch (error) {
     await discard();
     throw error;
   }
 
-  const folder = openSync(dirname(path), 'r');
-  await promisify(fsync)(folder).finally(() => closeSync(folder));
+  // Windows flushes only what is open for writing, and the flush of a file includes its metadata.
+  const holder = onWindows() ? await whenFree(() => openSync(path, 'r+')) : openSync(dirname(path), 'r');
+  await promisify(fsync)(holder).finally(() => closeSync(holder));
 }
