@@ -19,6 +19,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plainerr"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -59,7 +60,7 @@ func codeOf(err error) int {
 		return exitUnreachable
 	case has(usererr.Check):
 		return exitUnhealthy
-	case has(usererr.InUse, syscall.EADDRINUSE):
+	case has(usererr.InUse, platform.ErrAddressInUse):
 		return exitInUse
 	case has(usererr.Unusable, fs.ErrNotExist, fs.ErrPermission, syscall.ENOTDIR, syscall.EISDIR), is[*net.AddrError](err):
 		return exitUsage

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // newFile makes a file that must not be there yet, for what a command writes.
@@ -23,6 +24,11 @@ func newFile(path string, mode fs.FileMode) (*os.File, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 	if err != nil {
 		return nil, errInput.Wrap(err)
+	}
+	if mode&0o077 == 0 {
+		if err := platform.Restrict(path); err != nil {
+			return nil, finishFile(f, err)
+		}
 	}
 	return f, nil
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/node/config"
 )
 
@@ -134,6 +135,6 @@ func (q nodeAddress) explainUnreachable(err error) error {
 		return fmt.Errorf("%w; is a node running there, and is --node its API?", err)
 	default:
 		return fmt.Errorf("%w; `paradox run` starts the home's own node, --home or --node names another, "+
-			"and so does the line `export PARADOX_HOME=…` that paradox testnet up prints", err)
+			"and so does the line `%s` that paradox testnet up prints", err, platform.Here.Export("PARADOX_HOME", "…"))
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/netting/picture"
 )
 
@@ -58,6 +59,10 @@ func (r *followedRound) fileName(party intent.Key) string {
 
 		return c
 	}, name)
+	if !platform.Here.HasOwnFile(name, maps.Keys(r.book)) {
+		return fmt.Sprintf("%.8s %s", party.String(), safe)
+	}
+
 	if safe != name {
 		return fmt.Sprintf("%s %.8s", safe, party.String()) // Two names may have become one.
 	}

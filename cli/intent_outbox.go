@@ -7,11 +7,11 @@ import (
 	"io"
 	"io/fs"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -52,7 +52,7 @@ func (a *app) openOutbox(
 func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.Intent) error {
 	sent, err := s.sendRetrying(ctx, k, i)
 	switch {
-	case s.reference == "" && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)):
+	case s.reference == "" && (errors.Is(err, fs.ErrPermission) || errors.Is(err, platform.ErrReadOnlyVolume)):
 		return s.submitWithoutOutbox(ctx, k, i)
 	case err != nil:
 		return err

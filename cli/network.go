@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -68,8 +69,9 @@ func readFounded(path string, parse func([]byte) (*network.File, error)) (*netwo
 	b, err := bounded.ReadFile(path, network.MaxFileBytes)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, badInput("there is no network file at %s; --network FILE names one, --home DIR a home that has one. "+
-			"If paradox testnet up is running, enter the line `export PARADOX_HOME=…` that it has printed; "+
-			"otherwise paradox init --network URL joins a network, and paradox testnet up starts one", path)
+			"If paradox testnet up is running, enter the line `%s` that it has printed; "+
+			"otherwise paradox init --network URL joins a network, and paradox testnet up starts one",
+			path, platform.Here.Export("PARADOX_HOME", "…"))
 	}
 	if err != nil {
 		return nil, errInput.Wrap(err)

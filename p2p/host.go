@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 
 	"github.com/libp2p/go-libp2p"
 	dht "github.com/libp2p/go-libp2p-kad-dht"
@@ -31,6 +30,7 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	"github.com/phantom-paradox/paradox/internal/notify"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // ErrClosed is returned by calls on a closed host.
@@ -174,7 +174,7 @@ func (h *Host) listen() error {
 		}
 
 		err = fmt.Errorf("listen on %s: %w", h.cfg.Listen[i], err)
-		if strings.Contains(err.Error(), syscall.EADDRINUSE.Error()) { // not every transport wraps it
+		if strings.Contains(err.Error(), platform.ErrAddressInUse.Error()) { // not every transport wraps it
 			return fmt.Errorf("%w; stop what listens there, or choose another port", err)
 		}
 

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/libp2p/go-libp2p"
@@ -24,6 +23,8 @@ import (
 	ws "github.com/libp2p/go-libp2p/p2p/transport/websocket"
 	libp2pwebtransport "github.com/libp2p/go-libp2p/p2p/transport/webtransport"
 	"golang.org/x/sync/errgroup"
+
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 const (
@@ -56,9 +57,10 @@ func (r ProbeResult) Remedy() string {
 		return "Another key answers there: ask its operator for the current address (paradox peers prints it)."
 	case errors.Is(r.Err, errUnresolvable):
 		return "Check the name and this machine's DNS, or give an address with an IP."
-	case errors.Is(r.Err, syscall.ECONNREFUSED):
+	case errors.Is(r.Err, platform.ErrConnectionRefused):
 		return "Nothing listens at that port: ask its operator whether the node is running, and which port is forwarded to it."
-	case errors.Is(r.Err, context.DeadlineExceeded), errors.Is(r.Err, syscall.ENETUNREACH), errors.Is(r.Err, syscall.EHOSTUNREACH):
+	case errors.Is(r.Err, context.DeadlineExceeded),
+		errors.Is(r.Err, platform.ErrNetworkUnreachable), errors.Is(r.Err, platform.ErrHostUnreachable):
 		return "There is no reply: a firewall on either side, or an outdated address."
 	}
 

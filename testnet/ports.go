@@ -188,12 +188,13 @@ func isFree(ctx context.Context, port int) bool {
 // replaceInFiles changes the files of a home that name ports: the network file and the configurations. The ports all have five digits, so
 // none is the beginning of another.
 func replaceInFiles(home string, r *strings.Replacer) error {
-	paths, err := filepath.Glob(filepath.Join(home, nodeDir, "*", "config.toml"))
+	paths, err := fs.Glob(os.DirFS(home), nodeDir+"/*/config.toml") // The name of the home is not a pattern.
 	if err != nil {
 		return fmt.Errorf("listing the configurations: %w", err)
 	}
 
-	for _, path := range append(paths, filepath.Join(home, clientDir, "config.toml"), filepath.Join(home, networkFile)) {
+	for _, name := range append(paths, filepath.Join(clientDir, "config.toml"), networkFile) {
+		path := filepath.Join(home, name)
 		b, err := os.ReadFile(path)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue // the founding was interrupted

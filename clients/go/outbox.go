@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -239,7 +240,7 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 		r.suffix = openSuffix
 		return o.write(r)
 	case sentSuffix:
-		return errors.Join(os.Rename(path+sentSuffix, path+openSuffix), atomicfile.SyncDir(o.dir))
+		return errors.Join(platform.Rename(path+sentSuffix, path+openSuffix), atomicfile.SyncDir(o.dir))
 	}
 	return nil
 }

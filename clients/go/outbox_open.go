@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // lateShare is the last part of a lifetime, a tenth, in which a caller may have no time left to repeat a call.
@@ -86,7 +87,7 @@ func readRetryUntil(dir, name string) int64 {
 // closeRecord makes the next equal wish a new one. The record goes on holding its nonce. The caller holds o.mu.
 func (o *Outbox) closeRecord(r *record) error {
 	path := filepath.Join(o.dir, r.name)
-	if err := os.Rename(path+openSuffix, path+sentSuffix); err != nil {
+	if err := platform.Rename(path+openSuffix, path+sentSuffix); err != nil {
 		return err
 	}
 

@@ -9,10 +9,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"runtime"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // maxUpdate bounds a file that Update reads.
@@ -26,7 +26,7 @@ func write(path string, data []byte, mode fs.FileMode, like fs.FileInfo) error {
 	beside := path + ".new"
 	err := writeSynced(beside, data, mode, like)
 	if err == nil {
-		err = os.Rename(beside, path)
+		err = platform.Rename(beside, path)
 	}
 	if err != nil {
 		if rest := os.Remove(beside); !errors.Is(rest, fs.ErrNotExist) {
@@ -117,14 +117,5 @@ func writeSynced(path string, data []byte, mode fs.FileMode, like fs.FileInfo) e
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-// SyncDir makes a rename in a directory durable. Windows cannot sync directories.
-func SyncDir(dir string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
-}
+// SyncDir makes a rename in a directory durable.
+func SyncDir(dir string) error { return platform.SyncDir(dir) }

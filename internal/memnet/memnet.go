@@ -7,8 +7,9 @@ import (
 	"net"
 	"strconv"
 	"sync"
-	"syscall"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // A Network connects its own listeners and dialers. The nil Network is the machine's real one.
@@ -66,7 +67,7 @@ func (n *Network) dial(ctx context.Context, kind, address string) (net.Conn, err
 		}
 	}
 
-	return nil, &net.OpError{Op: "dial", Net: kind, Err: syscall.ECONNREFUSED}
+	return nil, &net.OpError{Op: "dial", Net: kind, Err: platform.ErrConnectionRefused}
 }
 
 // find returns the listener of an address, or nil.

@@ -11,6 +11,8 @@ import (
 	"net/url"
 	"strings"
 	"syscall"
+
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // Text returns the message of err for people. The standard library words its errors for programmers,
@@ -85,7 +87,7 @@ func describeRequest(e *url.Error) string {
 	switch dns, isDNS := errors.AsType[*net.DNSError](e); {
 	case isDNS && dns.IsNotFound:
 		return "there is no host " + dns.Name
-	case errors.Is(e, syscall.ECONNREFUSED):
+	case errors.Is(e, platform.ErrConnectionRefused):
 		return "nothing listens at " + server
 	case e.Timeout():
 		return server + " took too long"
@@ -100,7 +102,7 @@ func describeSocket(e *net.OpError) string {
 	if address, ok := errors.AsType[*net.AddrError](e); ok && !strings.Contains(address.Addr, ":") {
 		return address.Addr + " has no port; write HOST:PORT, such as 127.0.0.1:8080"
 	}
-	if errors.Is(e, syscall.EADDRINUSE) && e.Addr != nil {
+	if errors.Is(e, platform.ErrAddressInUse) && e.Addr != nil {
 		return "another process listens at " + e.Addr.String()
 	}
 	return ""

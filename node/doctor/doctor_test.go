@@ -23,6 +23,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/clusters"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -301,7 +302,7 @@ func TestAWrongClock(t *testing.T) {
 		off.Store(int64(by))
 		says := "off by"
 		if status != OK {
-			says = "timedatectl set-ntp true"
+			says = platform.Here.SyncClock()
 		}
 		p.expect(p.look(), "clock", status, says)
 	}

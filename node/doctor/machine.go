@@ -7,7 +7,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"syscall"
 	"time"
 
 	"github.com/dustin/go-humanize"
@@ -16,12 +15,14 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/descriptors"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
 func (v *visit) clock(ctx context.Context) []Finding {
-	const name, remedy = "clock", "Let the machine set its clock by itself: timedatectl set-ntp true, or chrony."
+	const name = "clock"
+	remedy := "Let the machine set its clock by itself: " + platform.Here.SyncClock() + "."
 	if len(v.c.Clock.NTP) == 0 {
 		return []Finding{ok(name, "not compared: clock.ntp names no server")}
 	}
@@ -120,9 +121,10 @@ func (v *visit) ports(ctx context.Context) []Finding {
 	try := func(field, where, network, addr string) {
 		err := listen(ctx, network, addr)
 		switch {
-		case errors.Is(err, syscall.EADDRINUSE):
-			out = append(out, fail(name, "Stop what listens there (ss -lntup shows it), or set "+field+".", "%s %s is taken", field, where))
-		case errors.Is(err, syscall.EACCES):
+		case errors.Is(err, platform.ErrAddressInUse):
+			remedy := "Stop what listens there (" + platform.Here.ListPorts() + " shows it), or set " + field + "."
+			out = append(out, fail(name, remedy, "%s %s is taken", field, where))
+		case errors.Is(err, platform.ErrPortForbidden):
 			out = append(out, fail(name, "Choose a port above 1023 for "+field+".", "%s %s is not allowed", field, where))
 		case err != nil:
 			out = append(out, warn(name, "Choose an address of this machine for "+field+".", "%s %s: %w", field, where, err))

@@ -9,9 +9,11 @@ import (
 	"syscall"
 
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
-// private returns an error if users other than the owner can access a path. Windows has no permission bits; there the profile's ACL applies.
+// private returns an error if users other than the owner can access a path.
+// Windows has no permission bits, and its access lists are set by write but not checked.
 func private(path string, want fs.FileMode) error {
 	info, err := os.Stat(path)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -46,24 +48,11 @@ func write(path string, b []byte) error {
 	if err != nil {
 		return err
 	}
-	_, err = f.Write(b)
+	if err = platform.Restrict(path); err == nil {
+		_, err = f.Write(b)
+	}
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return fmt.Errorf("writing %s: %w", path, err)
-	}
-	return nil
-}
-
-// syncDir makes a rename durable.
-func syncDir(dir string) error {
-	if runtime.GOOS == "windows" { // which syncs no directories
-		return nil
-	}
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	if err := errors.Join(d.Sync(), d.Close()); err != nil {
-		return fmt.Errorf("syncing %s: %w", dir, err)
 	}
 	return nil
 }

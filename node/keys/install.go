@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/phantom-paradox/paradox/internal/filelock"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // stagedSuffix names the directory, beside the key directory, of new keys that no node has used yet.
@@ -97,17 +98,17 @@ func stage(staged string) (*Keys, error) {
 	if err != nil {
 		return nil, err
 	}
-	return k, errors.Join(syncDir(staged), syncDir(filepath.Dir(staged)))
+	return k, errors.Join(platform.SyncDir(staged), platform.SyncDir(filepath.Dir(staged)))
 }
 
 // publish makes a complete directory of keys the key directory, durably.
 func publish(staged, dir string) error {
-	if err := syncDir(staged); err != nil {
+	if err := platform.SyncDir(staged); err != nil {
 		return err
 	}
 	_ = os.Remove(dir) // Some systems do not rename over an empty directory. If it is not empty, the next step fails.
-	if err := os.Rename(staged, dir); err != nil {
+	if err := platform.Rename(staged, dir); err != nil {
 		return err
 	}
-	return syncDir(filepath.Dir(staged))
+	return platform.SyncDir(filepath.Dir(staged))
 }

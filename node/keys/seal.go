@@ -5,12 +5,12 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path/filepath"
 
 	"filippo.io/age"
 	"filippo.io/age/armor"
 
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
@@ -164,9 +164,9 @@ func Seal(path, passphrase string, work int) error {
 	if err := write(path+".sealed", b); err != nil {
 		return err
 	}
-	if err := os.Rename(path+".sealed", path); err != nil {
+	if err := platform.Rename(path+".sealed", path); err != nil {
 		return fmt.Errorf("sealing: %w", err)
 	}
 
-	return syncDir(filepath.Dir(path))
+	return platform.SyncDir(filepath.Dir(path))
 }

@@ -20,6 +20,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/attempt"
 	"github.com/phantom-paradox/paradox/internal/bounded"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node"
@@ -193,8 +194,8 @@ func Ensure(c *config.Config) (made bool, err error) {
 func makeHome(home string) error {
 	err := os.MkdirAll(home, 0o700)
 	if errors.Is(err, fs.ErrPermission) {
-		return fmt.Errorf("home: %w; give the volume to the user who runs the node: chown %d %s",
-			err, os.Getuid(), filepath.Dir(home))
+		return fmt.Errorf("home: %w; give the volume to the user who runs the node: %s",
+			err, platform.Here.Grant(filepath.Dir(home), false))
 	}
 	if err != nil {
 		return fmt.Errorf("home: %w", err)
@@ -253,10 +254,7 @@ func private(home string) error {
 
 // tighten removes other users' access to a directory that becomes a home.
 func tighten(home string) error {
-	if runtime.GOOS == "windows" {
-		return nil
-	}
-	if err := os.Chmod(home, 0o700); err != nil {
+	if err := errors.Join(os.Chmod(home, 0o700), platform.Restrict(home)); err != nil {
 		return fmt.Errorf("home: close it to other users: %w; take a directory below it, which this user owns", err)
 	}
 	return nil

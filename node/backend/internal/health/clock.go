@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/node/clock"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/wire"
@@ -60,8 +61,9 @@ func (hm *Monitor) timesCheck(s *consensus.Status, now time.Time) wire.Check {
 
 // clockCheck rates the clock's offset. The caller holds hm.mu.
 func (hm *Monitor) clockCheck() wire.Check {
-	const name, remedy = "clock",
-		"Let the machine set its clock by itself: timedatectl set-ntp true, or chrony; see docs/runbooks/clock-drift.md."
+	const name = "clock"
+	remedy := "Let the machine set its clock by itself: " + platform.Here.SyncClock() +
+		"; see docs/runbooks/clock-drift.md."
 	off := hm.offset.Abs().Round(time.Millisecond)
 	switch {
 	case !hm.clockKnown:
