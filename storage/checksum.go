@@ -6,6 +6,8 @@ import (
 	"hash/crc32"
 	"os"
 	"slices"
+
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // Badger protects each part of its files with a CRC-32C. That is enough to find one flipped bit, and no two flipped
@@ -27,7 +29,7 @@ type checkedFile struct {
 
 // checkFile opens a file for reading, calls check, and returns the bits that check has found flipped.
 func checkFile(path string, check func(*checkedFile) error) (flipped []int64, err error) {
-	file, err := os.Open(path)
+	file, err := platform.OpenShared(path, os.O_RDONLY) // Badger may delete a table meanwhile.
 	if err != nil {
 		return nil, err
 	}

@@ -110,7 +110,7 @@ func isLocked(dir string) bool {
 func checkLiveTables(ctx context.Context, path string) (damage []string, err error) {
 	e := &examination{dir: path}
 
-	listed, err := e.listedTables()
+	listed, err := e.listedTables(badger.ManifestFilename)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func checkLiveTables(ctx context.Context, path string) (damage []string, err err
 			return nil, err
 		}
 		if _, damage := e.table(number); damage != nil {
-			if now, err := (&examination{dir: path}).listedTables(); err != nil || now[number] {
+			if now, err := (&examination{dir: path}).listedTables(badger.ManifestFilename); err != nil || now[number] {
 				return nil, damage
 			}
 		}

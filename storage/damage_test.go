@@ -8,12 +8,14 @@ import (
 	"path/filepath"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"testing"
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/ipfs/boxo/blockstore"
 	blocks "github.com/ipfs/go-block-format"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // filledStore makes a closed store with tables and value logs, and returns its directory.
@@ -55,6 +57,7 @@ func expectDamage(t *testing.T, what, dir string, must bool) {
 }
 
 func TestAFileCutShortIsNamedAndNeverPanics(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	files, err := os.ReadDir(filepath.Join(filledStore(t), dbName))
@@ -83,7 +86,7 @@ func crashedStore(t *testing.T) string {
 	t.Helper()
 	s, dir := open(t, t.TempDir()), t.TempDir()
 	check(t, bucket(t, s, "a").Set([]byte("k"), []byte("v"), Durable))
-	check(t, os.CopyFS(dir, os.DirFS(s.Dir())))
+	check(t, copyStore(dir, os.DirFS(s.Dir())))
 	return dir
 }
 
@@ -126,7 +129,7 @@ func TestATableThatACrashCutShortIsNoDamage(t *testing.T) {
 }
 
 func TestAReadOnlyVolumeIsNotAQuestionOfOwners(t *testing.T) {
-	err := explainOpenError("/data", fmt.Errorf("open: %w", syscall.EROFS))
+	err := explainOpenError("/data", fmt.Errorf("open: %w", platform.ErrReadOnlyVolume))
 	if !errors.Is(err, ErrPermission) || strings.Contains(err.Error(), "chown") || !strings.Contains(err.Error(), "read-only") {
 		t.Errorf("got %v, want that the volume is read-only", err)
 	}
@@ -213,7 +216,7 @@ func TestAStoreClosesOnAFullDiskWithoutWriting(t *testing.T) {
 	}
 
 	copied := t.TempDir() // what the next process finds
-	check(t, os.CopyFS(copied, os.DirFS(dir)))
+	check(t, copyStore(copied, os.DirFS(dir)))
 	next := open(t, copied)
 	if v, err := bucket(t, next, "a").Get([]byte("k")); err != nil || string(v) != "v" {
 		t.Errorf("the next start reads %q, %v, want \"v\"", v, err)

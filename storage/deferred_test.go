@@ -40,7 +40,7 @@ func afterKill(t *testing.T, b *Bucket) *Bucket {
 	t.Helper()
 
 	dir := t.TempDir()
-	check(t, os.CopyFS(dir, os.DirFS(b.store.dir)))
+	check(t, copyStore(dir, os.DirFS(b.store.dir)))
 	return bucket(t, open(t, dir), b.name)
 }
 

@@ -75,6 +75,6 @@ func copyOfAStore(t *testing.T, closed bool) string {
 	}
 
 	dir := t.TempDir()
-	check(t, os.CopyFS(filepath.Join(dir, dbName), os.DirFS(filepath.Join(s.Dir(), dbName))))
+	check(t, copyStore(filepath.Join(dir, dbName), os.DirFS(filepath.Join(s.Dir(), dbName))))
 	return dir
 }

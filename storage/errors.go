@@ -4,12 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"strings"
 	"syscall"
 
 	"github.com/dgraph-io/badger/v4"
 
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -34,13 +34,14 @@ func explainOpenError(path string, err error) error {
 	switch {
 	case errors.Is(err, ErrLocked), errors.Is(err, ErrPermission), errors.Is(err, ErrDiskFull):
 		return err
-	case strings.Contains(text, "Cannot acquire directory lock"):
+	case strings.Contains(text, "Cannot acquire directory lock"), strings.Contains(text, "Cannot create lock file"):
 		return fmt.Errorf("open %s: %w; stop that process, or give this node a directory of its own (%w)", path, ErrLocked, err)
-	case errors.Is(err, syscall.EROFS):
+	case errors.Is(err, platform.ErrReadOnlyVolume):
 		return fmt.Errorf("open %s: %w: its volume is mounted read-only; nothing is lost; mount it read-write, and look in the system's log for a disk error if it was (%w)", path, ErrPermission, err)
 	case errors.Is(err, fs.ErrPermission):
-		return fmt.Errorf("open %s: %w (uid %d); make that user its owner: chown -R %d %s (%w)", path, ErrPermission, os.Getuid(), os.Getuid(), path, err)
-	case errors.Is(err, syscall.ENOSPC), errors.Is(err, syscall.EDQUOT):
+		return fmt.Errorf("open %s: %w; give it to that user: %s (%w)",
+			path, ErrPermission, platform.Here.Grant(path, true), err)
+	case errors.Is(err, platform.ErrDiskFull), errors.Is(err, syscall.EDQUOT):
 		return fmt.Errorf("open %s: %w; nothing that was acknowledged is lost; free some space or move the directory to a larger volume (%w)", path, ErrDiskFull, err)
 	case isDamaged(err):
 		return fmt.Errorf("open %s: %w: what the network has settled is not lost, since the chain and other "+

@@ -49,7 +49,7 @@ func examine(ctx context.Context, dir string) (*examination, error) {
 
 	replayedFrom, err := e.writeAheadLogs()
 	if err == nil {
-		err = e.tables(ctx, replayedFrom)
+		err = e.recoverableTables(ctx, replayedFrom)
 	}
 	if err == nil {
 		err = e.valueLogs()
@@ -157,7 +157,7 @@ func (e *examination) writeAheadLogs() (replayedFrom uint64, err error) {
 
 // listedTables reads which tables belong to the database. Badger makes the manifest before any log or table, and
 // without it would take the database for a new one.
-func (e *examination) listedTables() (listed map[uint64]bool, err error) {
+func (e *examination) listedTables(manifest string) (listed map[uint64]bool, err error) {
 	used := false
 
 	for _, name := range []string{".sst", ".mem", ".vlog"} {
@@ -169,11 +169,11 @@ func (e *examination) listedTables() (listed map[uint64]bool, err error) {
 		used = used || len(files) > 0
 	}
 
-	if _, err := os.Stat(filepath.Join(e.dir, badger.ManifestFilename)); !used && errors.Is(err, fs.ErrNotExist) {
+	if _, err := os.Stat(filepath.Join(e.dir, manifest)); !used && errors.Is(err, fs.ErrNotExist) {
 		return map[uint64]bool{}, nil
 	}
 
-	err = e.check(badger.ManifestFilename, func(f *checkedFile) (err error) {
+	err = e.check(manifest, func(f *checkedFile) (err error) {
 		listed, err = readManifest(f)
 		return err
 	})
@@ -189,12 +189,33 @@ func (e *examination) table(number uint64) (version uint64, err error) {
 	return version, err
 }
 
+// recoverableTables checks the tables. If a loss of power has interrupted a change of the manifest, it checks those
+// that the change would have replaced.
+func (e *examination) recoverableTables(ctx context.Context, replayedFrom uint64) error {
+	earlier := examination{dir: e.dir, flaws: slices.Clone(e.flaws)}
+	last := filepath.Join(e.dir, lastManifestName)
+
+	damage := e.tables(ctx, badger.ManifestFilename, replayedFrom)
+	if _, err := os.Stat(last); err != nil || !errors.Is(damage, ErrCorrupted) {
+		return damage
+	}
+	if earlier.tables(ctx, lastManifestName, replayedFrom) != nil {
+		return damage
+	}
+
+	*e = earlier
+	e.note(badger.ManifestFilename, "has an unfinished change, which costs no data", func(path string) error {
+		return copyManifest(last, path)
+	})
+	return nil
+}
+
 // tables checks the manifest and its tables.
 //
 // Badger deletes other tables, since a crash leaves them. But then they are copies, or their keys are still in a
 // write-ahead log. If neither is true, the manifest has lost its end.
-func (e *examination) tables(ctx context.Context, replayedFrom uint64) error {
-	listed, err := e.listedTables()
+func (e *examination) tables(ctx context.Context, manifest string, replayedFrom uint64) error {
+	listed, err := e.listedTables(manifest)
 	if err != nil {
 		return err
 	}

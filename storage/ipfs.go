@@ -121,7 +121,7 @@ func NewIPFS(cfg IPFSConfig) (*IPFS, error) {
 
 // Datastore returns the part of the store under a prefix, which begins with a slash, as a datastore for IPFS libraries.
 func (s *Store) Datastore(prefix string) datastore.Batching {
-	return namespace.Wrap(s.ds, datastore.NewKey(prefix))
+	return namespace.Wrap(s.ds.Datastore, datastore.NewKey(prefix))
 }
 
 // Close stops serving and waits for running operations.

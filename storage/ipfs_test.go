@@ -23,6 +23,8 @@ import (
 	dht "github.com/libp2p/go-libp2p-kad-dht"
 	"github.com/libp2p/go-libp2p/core/host"
 	"github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 const testTime = 30 * time.Second // nothing here should take a tenth of it
@@ -393,6 +395,8 @@ func TestEveryFaultOfAGatewayIsCounted(t *testing.T) {
 }
 
 func TestCollectionRemovesOnlyUnreferencedBlocks(t *testing.T) {
+	needs.Time(t)
+
 	ctx := testContext(t)
 	f := newIPFS(t, newHost(t), nil)
 	var pinned, loose []cid.Cid
@@ -431,6 +435,8 @@ func TestCollectionRemovesOnlyUnreferencedBlocks(t *testing.T) {
 }
 
 func TestCollectionRacesPuts(t *testing.T) {
+	needs.Time(t)
+
 	ctx := testContext(t)
 	f := newIPFS(t, newHost(t), nil)
 	var stop atomic.Bool

@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 const largeBatch = 30_000 // keys: more than twice what one transaction takes
@@ -279,6 +281,8 @@ func kill(t *testing.T, dir string, lines int) (vote, state int) {
 }
 
 func TestWhatWasAcknowledgedSurvivesKill(t *testing.T) {
+	needs.Time(t)
+
 	dir := filepath.Join(t.TempDir(), "node")
 	for round, lines := range []int{3, 20, 9, 31} {
 		vote, state := kill(t, dir, lines)

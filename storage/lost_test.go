@@ -45,7 +45,7 @@ func TestAValueWithoutItsBytesIsNeverEmpty(t *testing.T) {
 		check(t, err)
 		check(t, bucket(t, s, "a").Set([]byte("first"), first, Durable))
 		check(t, bucket(t, s, "a").Set([]byte("last"), last, Buffered))
-		check(t, errors.Join(os.CopyFS(crashed, os.DirFS(closed)), s.Close()))
+		check(t, errors.Join(copyStore(crashed, os.DirFS(closed)), s.Close()))
 
 		cutValue(t, crashed, last, cut)
 		check(t, os.WriteFile(filepath.Join(crashed, dbName, "00002.mem"), nil, 0o600))

@@ -184,7 +184,7 @@ func (s *Store) Compact() error {
 // flushTree makes Badger write its newest records to a table: compaction sees deletions only there. Badger has no call for it, and does it
 // when they fill their space in memory. So a few keys are overwritten until they do.
 func (s *Store) flushTree() error {
-	logs, err := filepath.Glob(filepath.Join(s.dir, dbName, "*.mem"))
+	logs, err := endingWith(filepath.Join(s.dir, dbName), ".mem")
 	if err != nil || len(logs) == 0 {
 		return err
 	}

@@ -32,16 +32,18 @@ func Peek(dir string, read func(Reader) error) (err error) {
 	if err != nil {
 		return explainOpenError(dir, err)
 	}
-	if db == nil {
-		var lock *dirLock
-		if db, lock, err = openRecovering(dir); err != nil {
-			return explainOpenError(dir, err)
-		}
-		defer func() { err = errors.Join(err, lock.release()) }()
+	if db != nil {
+		defer func() { err = errors.Join(err, db.Close()) }()
+		return (&Store{dir: dir, db: db}).Peek(read)
 	}
-	defer func() { err = errors.Join(err, db.Close()) }()
 
-	return (&Store{dir: dir, db: db}).Peek(read)
+	recovered, lock, err := openRecovering(dir)
+	if err != nil {
+		return explainOpenError(dir, err)
+	}
+	defer func() { err = errors.Join(err, recovered.Close(), lock.release()) }()
+
+	return (&Store{dir: dir, db: recovered.DB}).Peek(read)
 }
 
 // Peek calls read with a consistent view of an open store.
@@ -90,7 +92,7 @@ func (e *examination) openReadOnly() (db *badger.DB) {
 }
 
 // openRecovering locks dir and opens its database as Open does, but does not start a store on it.
-func openRecovering(dir string) (*badger.DB, *dirLock, error) {
+func openRecovering(dir string) (*database, *dirLock, error) {
 	o := Options{}.withDefaults(dir)
 	room := &freeSpace{dir: dir, min: o.MinFree, free: o.free}
 	if err := room.measure(); err != nil && !room.freeable(err) {
@@ -105,5 +107,5 @@ func openRecovering(dir string) (*badger.DB, *dirLock, error) {
 	if err != nil {
 		return nil, nil, errors.Join(err, lock.release())
 	}
-	return ds.DB, lock, nil
+	return ds, lock, nil
 }

@@ -40,7 +40,7 @@ func TestPeekReadsAClosedAndACrashedStore(t *testing.T) {
 		t.Errorf("open store: got %v, want ErrLocked", err)
 	}
 
-	if err := errors.Join(os.CopyFS(crashed, os.DirFS(dir)), store.Close()); err != nil {
+	if err := errors.Join(copyStore(crashed, os.DirFS(dir)), store.Close()); err != nil {
 		t.Fatal(err)
 	}
 	for what, dir := range map[string]string{"closed": dir, "crashed": crashed} {

@@ -5,12 +5,17 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"runtime"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // TestDeletedDataReturnsToTheDisk: of 100 heights with 1 MiB of blocks and some small records each, five remain. One log of 64 MiB is the
 // newest and stays whatever is deleted.
 func TestDeletedDataReturnsToTheDisk(t *testing.T) {
+	needs.Time(t)
+
 	const heights, kept, block, blocks, small = 100, 5, 64 << 10, 16, 1000
 	s := open(t, t.TempDir())
 	b := bucket(t, s, "history")
@@ -44,8 +49,12 @@ func TestDeletedDataReturnsToTheDisk(t *testing.T) {
 	}
 
 	check(t, s.Compact())
-	if n := used(); n > valueLogSize {
-		t.Errorf("%d bytes are used after the deletion, want at most %d", n, valueLogSize)
+	limit := uint64(valueLogSize)
+	if runtime.GOOS == "windows" { // The newest logs are not sparse there.
+		limit += 2 * (valueLogSize + memTableSize)
+	}
+	if n := used(); n > limit {
+		t.Errorf("%d bytes are used after the deletion, want at most %d", n, limit)
 	}
 	for i := range blocks {
 		if v, err := b.Get(binary.BigEndian.AppendUint32([]byte{heights - 1}, uint32(i))); err != nil || len(v) != block {
@@ -57,7 +66,12 @@ func TestDeletedDataReturnsToTheDisk(t *testing.T) {
 // storeWithGarbage returns a store whose first value log is worth a rewrite, and that log's name.
 func storeWithGarbage(t *testing.T) (*Store, string) {
 	t.Helper()
-	s, err := Open(t.TempDir(), Options{volume: smallVolume / 2})
+	needs.Time(t)
+
+	dir, err := os.MkdirTemp("", "paradox-")
+	check(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) }) // After a failed flush a log stays open, and Windows keeps it.
+	s, err := Open(dir, Options{volume: smallVolume / 2})
 	check(t, err)
 	t.Cleanup(func() { _ = s.Close() }) // one test makes its flush fail
 	b := bucket(t, s, "a")

@@ -437,7 +437,7 @@ func BenchmarkExamine(b *testing.B) {
 	b.SetBytes(64 << 20)
 
 	for b.Loop() {
-		if err := (&examination{dir: filepath.Join(dir, dbName)}).tables(b.Context(), 0); err != nil {
+		if err := (&examination{dir: filepath.Join(dir, dbName)}).tables(b.Context(), "MANIFEST", 0); err != nil {
 			b.Fatal(err)
 		}
 	}

@@ -39,7 +39,7 @@ func TestACrashedStoreMovesToASmallVolume(t *testing.T) {
 		check(t, batch.Commit(Durable))
 	}
 	write(open(t, from))
-	check(t, os.CopyFS(to, os.DirFS(from)))
+	check(t, copyStore(to, os.DirFS(from)))
 
 	for _, memTable := range []int64{memTableSize, evenMemTableSize / 2} {
 		s, err := Open(to, Options{volume: 200 << 20, free: func(string) (uint64, error) { return 100 << 20, nil }})

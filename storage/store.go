@@ -13,10 +13,10 @@ import (
 
 	"github.com/dgraph-io/badger/v4"
 	"github.com/dgraph-io/badger/v4/options"
-	badgerds "github.com/ipfs/go-ds-badger4"
 
 	"github.com/phantom-paradox/paradox/internal/groupcommit"
 	"github.com/phantom-paradox/paradox/internal/jobs"
+	"github.com/phantom-paradox/paradox/storage/internal/mapped"
 )
 
 const (
@@ -43,6 +43,7 @@ type Options struct {
 
 	free   func(dir string) (uint64, error) // tests
 	volume uint64                           // bytes; tests
+	system *mapped.System                   // tests
 }
 
 func (o Options) withDefaults(dir string) Options {
@@ -65,6 +66,9 @@ func (o Options) withDefaults(dir string) Options {
 	if o.free == nil {
 		o.free = FreeBytes
 	}
+	if o.system == nil {
+		o.system = mapped.Native()
+	}
 	return o
 }
 
@@ -74,7 +78,7 @@ type Store struct {
 	opts    Options
 	log     *slog.Logger
 	lock    *dirLock
-	ds      *badgerds.Datastore
+	ds      *database
 	db      *badger.DB
 	medium  Medium // medium replaces db if it is set.
 	flushes *groupcommit.Queue[struct{}]
@@ -124,7 +128,7 @@ func Open(dir string, o Options) (*Store, error) {
 		return nil, explainOpenError(dir, err)
 	}
 
-	unclosed, _ := filepath.Glob(filepath.Join(dir, dbName, "*.mem")) // a pattern that is refused matches nothing
+	unclosed, _ := numbered(filepath.Join(dir, dbName), ".mem") // a new store has no such directory
 	s := &Store{dir: dir, opts: o, log: o.Logger, lock: lock, space: room, jobs: new(jobs.Board)}
 	ds, err := openBadger(filepath.Join(dir, dbName), o, s.noteDamage)
 	if err != nil {
@@ -133,7 +137,7 @@ func Open(dir string, o Options) (*Store, error) {
 
 	s.ds = ds
 	s.db = ds.DB
-	logs := newLogFlusher(s.db, filepath.Join(dir, dbName))
+	logs := newLogFlusher(s.ds, filepath.Join(dir, dbName))
 	s.flushes = groupcommit.New(func([]struct{}) error {
 		s.flushed.Add(1)
 		return logs.flush()
@@ -190,7 +194,7 @@ func prepareDir(dir string) error {
 
 // openBadger opens the database, and reports the damage that it has repaired.
 // A panic of Badger over damaged files is an error, ErrCorrupted.
-func openBadger(path string, o Options, report func(problem string)) (ds *badgerds.Datastore, err error) {
+func openBadger(path string, o Options, report func(problem string)) (ds *database, err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			ds, err = nil, fmt.Errorf("%w: %v", ErrCorrupted, r)
@@ -226,7 +230,7 @@ func openBadger(path string, o Options, report func(problem string)) (ds *badger
 	if err := verifyFiles(path, report); err != nil {
 		return nil, err
 	}
-	return badgerds.NewDatastore(path, &badgerds.Options{Options: opt})
+	return openDatabase(opt, o.system)
 }
 
 // start completes a write that a crash interrupted, and checks the layout.

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -16,6 +17,8 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/phantom-paradox/paradox/internal/groupcommit"
+	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 func TestOpenMakesAPrivateDirectoryAndTightensAWiderOne(t *testing.T) {
@@ -25,7 +28,7 @@ func TestOpenMakesAPrivateDirectoryAndTightensAWiderOne(t *testing.T) {
 		open(t, dir)
 		info, err := os.Stat(dir)
 		check(t, err)
-		if got, want := info.Mode().Perm(), os.FileMode(0o700); got != want {
+		if got, want := info.Mode().Perm(), os.FileMode(0o700); got != want && runtime.GOOS != "windows" {
 			t.Errorf("%s has mode %v, want %v", dir, got, want)
 		}
 	}
@@ -60,9 +63,9 @@ func TestErrorsSayWhatToDo(t *testing.T) {
 		want   error
 		remedy string
 	}{
-		{&fs.PathError{Op: "open", Path: "x", Err: syscall.EACCES}, ErrPermission, "chown"},
-		{fmt.Errorf("mmap: %w", syscall.EROFS), ErrPermission, "read-write"},
-		{fmt.Errorf("truncate: %w", syscall.ENOSPC), ErrDiskFull, "free"},
+		{&fs.PathError{Op: "open", Path: "x", Err: syscall.EACCES}, ErrPermission, platform.Here.Grant("/data", true)},
+		{fmt.Errorf("mmap: %w", platform.ErrReadOnlyVolume), ErrPermission, "read-write"},
+		{fmt.Errorf("truncate: %w", platform.ErrDiskFull), ErrDiskFull, "free"},
 		{errors.New("manifest has bad magic"), ErrCorrupted, "snapshot"},
 		{errors.New("Cannot acquire directory lock on \"x\""), ErrLocked, "stop"},
 	} {
@@ -197,6 +200,8 @@ func TestUsageIsMeasured(t *testing.T) {
 }
 
 func TestGarbageOfTheValueLogIsCollected(t *testing.T) {
+	needs.Time(t)
+
 	s := open(t, t.TempDir())
 	a := bucket(t, s, "a")
 	for round := range 4 { // each overwrites the one before: three of four logs are dead
@@ -254,7 +259,7 @@ func TestMigrationsRunOnceInOrder(t *testing.T) {
 
 // onFlush calls before at the start of each flush of a store. Its error is that of the flush.
 func onFlush(s *Store, before func() error) {
-	logs := newLogFlusher(s.db, filepath.Join(s.dir, dbName))
+	logs := newLogFlusher(s.ds, filepath.Join(s.dir, dbName))
 	s.flushes = groupcommit.New(func([]struct{}) error { return errors.Join(before(), logs.flush()) })
 }
 
@@ -300,6 +305,8 @@ func TestConcurrentDurableWrites(t *testing.T) {
 
 // The store behaves as a map, whatever is written, in whatever batches, across restarts.
 func TestStoreIsAMap(t *testing.T) {
+	needs.Time(t)
+
 	base := t.TempDir()
 	runs := 0
 	rapid.Check(t, func(rt *rapid.T) {

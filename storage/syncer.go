@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/dgraph-io/badger/v4"
+	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
 // logFlusher flushes what Badger's own Sync flushes, the logs that are being written, and also what that omits: new files, and logs that were
@@ -22,7 +22,7 @@ import (
 // The first flush of a log also leaves an empty file beside it, named like the log and flushedMark. An empty log with a mark has lost what was
 // acknowledged, unless Badger was deleting it (finishDeletions). One without a mark was being created when a crash came, so nothing was in it.
 type logFlusher struct {
-	db      *badger.DB
+	active  func() error // active flushes the logs that are being written.
 	dir     string
 	readDir func(name string) ([]os.DirEntry, error)
 	sync    func(name string) error
@@ -30,15 +30,20 @@ type logFlusher struct {
 	listed  time.Time       // the directory's time of modification before closed was read from it
 }
 
-func newLogFlusher(db *badger.DB, dir string) *logFlusher {
-	return &logFlusher{db: db, dir: dir, readDir: os.ReadDir, sync: syncFile}
+func newLogFlusher(d *database, dir string) *logFlusher {
+	l := &logFlusher{active: d.DB.Sync, dir: dir, readDir: os.ReadDir, sync: syncFile}
+	if d.barriers != nil { // They flush each log and its name, so only the marks are left to do.
+		l.active = d.barriers.drain
+		l.sync = func(string) error { return nil }
+	}
+	return l
 }
 
 // flushedMark ends the name of a log's mark. Badger ignores such files.
 const flushedMark = ".flushed"
 
 func (l *logFlusher) flush() error {
-	if err := l.db.Sync(); err != nil {
+	if err := l.active(); err != nil {
 		return fmt.Errorf("flush the database: %w", err)
 	}
 
@@ -125,7 +130,7 @@ func (l *logFlusher) flushLog(name string, first bool) error {
 
 // removeStaleMarks removes the marks of logs that are gone. Badger uses their numbers again after a restart.
 func removeStaleMarks(dir string) error {
-	marks, err := filepath.Glob(filepath.Join(dir, "*"+flushedMark))
+	marks, err := endingWith(dir, flushedMark)
 	if err != nil {
 		return fmt.Errorf("list the marks of logs: %w", err)
 	}
@@ -142,7 +147,7 @@ func removeStaleMarks(dir string) error {
 
 // unmarkWriteAheadLogs comes before Badger opens or closes, when it may empty and remove even the newest of them. The next flush marks those that stay.
 func unmarkWriteAheadLogs(dir string) error {
-	marks, err := filepath.Glob(filepath.Join(dir, "*.mem"+flushedMark))
+	marks, err := endingWith(dir, ".mem"+flushedMark)
 	if err != nil || len(marks) == 0 {
 		return err
 	}
@@ -154,12 +159,26 @@ func unmarkWriteAheadLogs(dir string) error {
 	return syncFile(dir)
 }
 
+// endingWith returns the paths of the files whose names have a suffix. filepath.Glob would take the brackets in a
+// user's directory for a pattern.
+func endingWith(dir, suffix string) ([]string, error) {
+	names, err := fs.Glob(os.DirFS(dir), "*"+suffix)
+	for i, name := range names {
+		names[i] = filepath.Join(dir, name)
+	}
+	return names, err
+}
+
 // byNumber orders logs by age. Badger numbers them, with leading zeros as long as they fit.
 func byNumber(a, b string) int { return cmp.Or(cmp.Compare(len(a), len(b)), cmp.Compare(a, b)) }
 
 // syncFile flushes a file or directory. One that no longer exists has been replaced by a flushed table.
 func syncFile(name string) error {
-	f, err := os.Open(name)
+	if info, err := os.Stat(name); err == nil && info.IsDir() {
+		return platform.SyncDir(name)
+	}
+
+	f, err := platform.OpenShared(name, os.O_RDWR) // Windows flushes only what is open for writing.
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}

@@ -5,13 +5,15 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // TestAFlushOfSmallWritesIsOneOfTheDatabase counts what is flushed beside Badger's own logs: new files and logs that were replaced, each once.
 func TestAFlushOfSmallWritesIsOneOfTheDatabase(t *testing.T) {
 	s := open(t, t.TempDir())
 	a := bucket(t, s, "a")
-	l := newLogFlusher(s.db, filepath.Join(s.dir, dbName))
+	l := newLogFlusher(s.ds, filepath.Join(s.dir, dbName))
 	var flushed []string
 	l.sync = func(name string) error {
 		flushed = append(flushed, filepath.Base(name))
@@ -39,9 +41,11 @@ func TestAFlushOfSmallWritesIsOneOfTheDatabase(t *testing.T) {
 
 // TestAReplacedLogIsFlushed fills logs between flushes: each that was replaced must be flushed, unless its table has taken its place.
 func TestAReplacedLogIsFlushed(t *testing.T) {
+	needs.Time(t)
+
 	s := open(t, t.TempDir())
 	a := bucket(t, s, "a")
-	l := newLogFlusher(s.db, filepath.Join(s.dir, dbName))
+	l := newLogFlusher(s.ds, filepath.Join(s.dir, dbName))
 	check(t, l.flush())
 	var before string
 	for name, closed := range l.closed {

@@ -1,0 +1,144 @@
+package storage
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"sync"
+	_ "unsafe" // for go:linkname
+
+	"github.com/dgraph-io/badger/v4"
+	badgerds "github.com/ipfs/go-ds-badger4"
+
+	"github.com/phantom-paradox/paradox/storage/internal/mapped"
+)
+
+// Badger has no interface for its flushes. This file has the two places where it does call foreign code at the right
+// moments: its logger, and the variable with which it flushes its manifest. TestAPowerCutLosesNothingAcknowledged fails
+// on every system if another version of Badger changes either. docs/decisions/0036-synced-writes.md has the reasons.
+
+// The messages of writeRequests and ensureRoomForWrite in db.go of Badger 4.9.6.
+const (
+	valuesWritten     = "Writing to memtable"
+	writeAheadWritten = "Sending updates to subscribers"
+	writeAheadFull    = "Flushing memtable, mt.size=%d size of flushChan: %d\n"
+)
+
+// hookedLogger flushes a log when Badger reports that it has written to it. The commits are still waiting then.
+type hookedLogger struct {
+	badger.Logger
+
+	barriers *barriers
+}
+
+// Debugf flushes the log that a message is about, and passes the message on.
+func (l hookedLogger) Debugf(format string, args ...any) {
+	switch b := l.barriers; format {
+	case valuesWritten:
+		b.note(b.flushValues())
+	case writeAheadWritten:
+		b.note(b.flushLog(&b.writeAhead))
+	case writeAheadFull:
+		b.note(errors.Join(b.flushLog(&b.writeAhead), b.writeAhead.advance()))
+	}
+
+	l.Logger.Debugf(format, args...)
+}
+
+// syncManifest is what Badger calls after it has changed a manifest, and before it deletes what the change replaces.
+//
+//go:linkname syncManifest github.com/dgraph-io/badger/v4.syncFunc
+var syncManifest func(*os.File) error //nolint:gochecknoglobals // it is Badger's
+
+// hooked returns the barriers of the open databases by directory. Its first call routes their manifests to them.
+var hooked = sync.OnceValue(func() *sync.Map { //nolint:gochecknoglobals // Badger has one hook for all databases
+	all := new(sync.Map)
+
+	syncManifest = func(f *os.File) error {
+		found, _ := all.Load(filepath.Dir(f.Name()))
+
+		b, ok := found.(*barriers)
+		if !ok {
+			return f.Sync()
+		}
+
+		if b.err() == nil {
+			b.note(b.secureTables(b.flushTable))
+		}
+
+		return b.err()
+	}
+
+	return all
+})
+
+// A database is an open Badger.
+type database struct {
+	*badgerds.Datastore
+
+	barriers *barriers // barriers is nil where Badger's own flushes are enough.
+}
+
+// openDatabase opens Badger, with barriers unless system is nil.
+func openDatabase(opt badger.Options, system *mapped.System) (*database, error) {
+	if system == nil {
+		if err := removeLastManifest(opt.Dir); err != nil {
+			return nil, err
+		}
+
+		ds, err := badgerds.NewDatastore(opt.Dir, &badgerds.Options{Options: opt})
+
+		return &database{Datastore: ds}, err
+	}
+
+	b, err := newBarriers(system, opt.Dir)
+	if err != nil {
+		return nil, err
+	}
+
+	// NewDatastore overwrites the logger of the database that it opens, so it gets one that is then exchanged.
+	ds, err := badgerds.NewDatastore("", &badgerds.Options{Options: opt.WithInMemory(true)})
+	if err != nil {
+		return nil, err
+	}
+
+	if err := ds.DB.Close(); err != nil {
+		return nil, err
+	}
+
+	hooked().Store(b.dir, b)
+
+	ds.DB, err = badger.Open(opt.WithLogger(hookedLogger{Logger: ds.DB.Opts().Logger, barriers: b}))
+	if err != nil {
+		hooked().Delete(b.dir)
+		return nil, err
+	}
+
+	d := &database{Datastore: ds, barriers: b}
+	if err := b.start(); err != nil {
+		return nil, errors.Join(err, d.Close())
+	}
+
+	return d, nil
+}
+
+// Close closes the database. After a failed flush it leaves Badger open, which would otherwise try for ever to write a
+// table. The next process reads the logs.
+func (d *database) Close() error {
+	b := d.barriers
+	if b == nil {
+		return d.Datastore.Close()
+	}
+
+	if err := b.err(); err != nil {
+		return err
+	}
+
+	defer hooked().Delete(b.dir)
+
+	if err := errors.Join(d.Datastore.Close(), b.values.advance(), b.writeAhead.advance(), b.err()); err != nil {
+		return err
+	}
+
+	return removeLastManifest(b.dir)
+}
