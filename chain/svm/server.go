@@ -8,11 +8,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -125,13 +127,15 @@ func Start(ctx context.Context, cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// machinePackage is the machine itself, compiled for one platform.
-const machinePackage = "litesvm-linux-x64-gnu"
+// machinePackage matches the machine itself. npm chooses it by Node's processor, which under Rosetta is not Go's.
+const machinePackage = "litesvm-" + runtime.GOOS + "-*"
 
 // Installed reports whether a server can run out of dir, and if not, what to do.
 func Installed(dir string) error {
-	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" {
-		return fmt.Errorf("%w: its virtual machine is built for Linux on x86-64 only, this is %s on %s", ErrNotInstalled, runtime.GOOS, runtime.GOARCH)
+	if !slices.Contains([]string{"linux", "darwin"}, runtime.GOOS) ||
+		!slices.Contains([]string{"amd64", "arm64"}, runtime.GOARCH) {
+		return fmt.Errorf("%w: its virtual machine is built for Linux and macOS on amd64 and arm64, this is %s on %s",
+			ErrNotInstalled, runtime.GOOS, runtime.GOARCH)
 	}
 
 	if _, err := exec.LookPath("node"); err != nil {
@@ -143,7 +147,7 @@ func Installed(dir string) error {
 	}
 
 	for _, name := range []string{machinePackage, "ws"} {
-		if _, err := os.Stat(filepath.Join(dir, "node_modules", name)); err != nil {
+		if found, _ := fs.Glob(os.DirFS(filepath.Join(dir, "node_modules")), name); len(found) == 0 {
 			return fmt.Errorf("%w: %s is missing; run `make svm-deps`, or `npm ci --prefix %s`", ErrNotInstalled, name, dir)
 		}
 	}

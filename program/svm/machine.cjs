@@ -7,7 +7,8 @@
 
 const crypto = require('crypto');
 const { EventEmitter } = require('events');
-const { Account, FailedTransactionMetadata, LiteSvm } = require('litesvm-linux-x64-gnu');
+const libc = process.platform === 'linux' ? '-gnu' : '';
+const { Account, FailedTransactionMetadata, LiteSvm } = require(`litesvm-${process.platform}-${process.arch}${libc}`);
 const base58 = require('./base58.cjs');
 const wire = require('./wire.cjs');
 const { accountKeys } = require('./transactions.cjs');
