@@ -10,6 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/agreement"
 	at "github.com/phantom-paradox/paradox/agreement/agreementtest"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 func silent(c *agreement.Config) { c.Silent = true }
@@ -199,6 +200,8 @@ func (c *forgetful) calm() bool {
 }
 
 func TestLostVotesNeverSplitACommittee(t *testing.T) {
+	needs.Time(t)
+
 	for _, x := range []struct{ members, losers int }{{2, 1}, {3, 1}, {3, 2}, {4, 2}} {
 		t.Run(fmt.Sprint(x.losers, "of", x.members), func(t *testing.T) {
 			rejoined := 0

@@ -1,5 +1,3 @@
-//go:build linux
-
 package cli
 
 import (
@@ -20,6 +18,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/akash"
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/testnet"
 	"github.com/phantom-paradox/paradox/testnet/supervise"
@@ -42,6 +41,8 @@ func TestMain(m *testing.M) {
 // up returns the settings of the tests' networks: processes, sockets and disks are real.
 func up(t *testing.T, home string, out io.Writer) testnet.Options {
 	t.Helper()
+	needs.Time(t)
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -115,7 +116,7 @@ func (k *killer) Write(b []byte) (int, error) {
 		k.left--
 		k.next++
 		name := "member" + strconv.Itoa(k.next%4+1)
-		if pid := k.pids[name]; pid > 0 && syscall.Kill(pid, syscall.SIGKILL) == nil {
+		if p, err := os.FindProcess(k.pids[name]); k.pids[name] > 0 && err == nil && p.Kill() == nil {
 			k.kills++
 		}
 	}

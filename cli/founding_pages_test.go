@@ -1,5 +1,3 @@
-//go:build linux
-
 package cli
 
 import (
@@ -13,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // A reader follows pages literally: one shell for commands that end, a terminal each for those that do not.
@@ -26,6 +26,9 @@ type reader struct {
 
 func newReader(t *testing.T, env ...string) *reader {
 	t.Helper()
+	needs.Time(t)
+	needs.Unix(t)
+
 	r := &reader{t: t, dir: t.TempDir()}
 	bin := filepath.Join(r.dir, "bin")
 	must(t, os.Mkdir(bin, 0o700))

@@ -1,5 +1,3 @@
-//go:build linux
-
 package cli
 
 import (
@@ -12,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 func TestShortNamesAreTheSameCommands(t *testing.T) {
@@ -75,6 +74,7 @@ func frontOf(t *testing.T, d *scriptedNode, prefix string) *httptest.Server {
 }
 
 func TestInitTakesAnyPageOfANode(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	d := newScriptedNode(t)

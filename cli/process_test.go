@@ -1,5 +1,3 @@
-//go:build linux
-
 package cli
 
 import (
@@ -13,10 +11,19 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // patience is what only a failure waits out.
 const patience = 2 * time.Minute
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
 
 // self is the test binary, which is also the paradox that the tests run.
 func self(t *testing.T) string {
@@ -65,6 +72,9 @@ type process struct {
 // begin starts a command that does not end by itself. It is stopped with the test at the latest.
 func begin(t *testing.T, cmd *exec.Cmd) *process {
 	t.Helper()
+	needs.Time(t)
+	needs.Unix(t)
+
 	p := &process{t: t, cmd: cmd, said: newSpool(), done: make(chan struct{})}
 	cmd.Stdout, cmd.Stderr = p.said, p.said
 	if err := cmd.Start(); err != nil {

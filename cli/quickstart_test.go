@@ -1,5 +1,3 @@
-//go:build linux
-
 package cli
 
 import (
@@ -10,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // A block is a fenced block of a page: commands as a reader would paste them.
@@ -83,6 +83,7 @@ func TestTheOperatorsQuickStart(t *testing.T) {
 }
 
 func TestTheAuditorsQuickStart(t *testing.T) {
+	needs.Program(t, "curl", "curl")
 	t.Parallel()
 
 	page{"auditor.md", "demo/you", nil, 7, []string{"closing  ", "re-executed from 1", "all as computed here", "batch.car: ", "INSOLVENT"}, nil}.run(t)
@@ -90,6 +91,9 @@ func TestTheAuditorsQuickStart(t *testing.T) {
 
 // run gives the last process that runs until it is stopped.
 func (p page) run(t *testing.T) *process {
+	needs.Time(t)
+	needs.Unix(t)
+
 	b, err := os.ReadFile("../docs/" + p.file)
 	must(t, err)
 	text := string(b)

@@ -198,13 +198,6 @@ func TestSecretsStayWhereTheyAre(t *testing.T) {
 	}
 }
 
-func must(t *testing.T, err error) {
-	t.Helper()
-	if err != nil {
-		t.Fatal(err)
-	}
-}
-
 // sealHome seals a node's keys, and hunts for them.
 func sealHome(t *testing.T, h *hunt, home string) {
 	t.Helper()

@@ -18,6 +18,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/records"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -31,6 +32,7 @@ type supervisedNode struct {
 // newSupervisedNode returns a home that has not run yet.
 func newSupervisedNode(t *testing.T) *supervisedNode {
 	t.Helper()
+	needs.Time(t)
 	t.Parallel()
 	endpoint := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusTooManyRequests)

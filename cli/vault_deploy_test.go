@@ -16,11 +16,13 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/keys"
 )
 
 // TestVaultDeploy deploys the program on a cluster that lacks it, and finds it again.
 func TestVaultDeploy(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 
 	s := newShell(t)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/geometry"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -60,6 +61,7 @@ func ownerOf(entry int) intent.Key { return keyOf("wallet", entry-1) }
 func (w *world) payEntries(from, to int) BatchIntent { return w.pay(ownerOf(from), ownerOf(to), 1000) }
 
 func TestScatteredEntriesStayWithinTheVaultsChunks(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	const payments = MaxChunks*MaxPages/2 + 1

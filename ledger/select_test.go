@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // ring are payments in a loop: every wallet pays, no balance changes.
@@ -105,6 +106,8 @@ func TestLargeHeightSettlesInChunks(t *testing.T) {
 
 // All that a leader allocates to select and execute a batch is bounded per candidate, and so by the size of the pool.
 func TestMemoryOfBuildingABatch(t *testing.T) {
+	needs.Time(t)
+
 	const most = 1200 // bytes per candidate
 	for n, room := range map[int]int{5_000: 5_000, 50_000: 50_000, 40_000: 10_000} {
 		w, list := benchWorld(t, 250, n)

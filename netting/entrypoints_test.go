@@ -8,6 +8,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // The readable engine checks the results for a Case. These tests compare the other two entry points with it, including explanations.
@@ -15,6 +17,8 @@ import (
 const entranceCases = smallCases / 10
 
 func TestEntrancesAgree(t *testing.T) {
+	needs.Time(t)
+
 	workers := runtime.GOMAXPROCS(0)
 	var wg sync.WaitGroup
 
@@ -39,6 +43,8 @@ func TestEntrancesAgree(t *testing.T) {
 }
 
 func TestEntrancesAgreeOnLargerCases(t *testing.T) {
+	needs.Time(t)
+
 	var named, keyed, numbered Engine
 	for i := range 20 {
 		rng := rand.New(rand.NewPCG(uint64(i), 13))

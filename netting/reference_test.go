@@ -6,12 +6,16 @@ import (
 	"runtime"
 	"sync"
 	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // smallCases is the number of random cases on which the engine must equal the readable one.
 const smallCases = 100_000
 
 func TestEngineEqualsReadableEngine(t *testing.T) {
+	needs.Time(t)
+
 	workers := runtime.GOMAXPROCS(0)
 	var wg sync.WaitGroup
 

@@ -17,6 +17,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/audit"
@@ -78,6 +79,8 @@ const largeCommittee = 7
 // than it computes.
 func newClusterWith(t testing.TB, members int, change func(*network.File)) *cluster {
 	t.Helper()
+	needs.Time(t)
+
 	if test, ok := t.(*testing.T); ok && members < largeCommittee {
 		test.Parallel()
 	}

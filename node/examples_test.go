@@ -24,6 +24,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/succession"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
@@ -52,6 +53,8 @@ type exampleClient struct {
 // TestAPIExamples makes the requests of the reference's examples to real nodes. Times and signatures
 // differ in each run, so it compares the status and the media type. Package api checks the stored bodies.
 func TestAPIExamples(t *testing.T) {
+	needs.Time(t)
+
 	got := &examples{byID: map[string]example{}}
 	t.Run("networks", func(t *testing.T) {
 		t.Run("on a chain", func(t *testing.T) { recordOnChain(t, got) })

@@ -14,6 +14,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/multiformats/go-multiaddr"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // hostAddress returns an IPv4 address of this machine other than loopback, which no limit counts. A machine that only has loopback
@@ -32,6 +34,8 @@ func hostAddress(t *testing.T) string {
 
 // A provider's proxy or an office gives many nodes one address. All of them find the node that they bootstrap from.
 func TestManyNodesBehindOneAddressGetPeers(t *testing.T) {
+	needs.Time(t)
+
 	ctx := testContext(t)
 	ip := hostAddress(t)
 	for _, listen := range []string{"/ip4/" + ip + "/tcp/0", "/ip4/" + ip + "/udp/0/quic-v1"} {

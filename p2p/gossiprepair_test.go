@@ -1,10 +1,16 @@
 package p2p
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
+)
 
 // A node that was killed comes back before its old connection is seen to be dead, as with QUIC. The library writes to the old one, and forgets the
 // new one's subscriptions when the old one ends.
 func TestGossipReachesARestartedNode(t *testing.T) {
+	needs.Time(t)
+
 	for name, end := range map[string]func(killed *Host) error{
 		"its old connection ends":        (*Host).Close,
 		"its old connection looks alive": func(*Host) error { return nil },

@@ -16,6 +16,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	libp2pwebrtc "github.com/libp2p/go-libp2p/p2p/transport/webrtc"
 	"github.com/multiformats/go-multiaddr"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 func TestTheConfigurationIsCheckedWithARemedy(t *testing.T) {
@@ -290,6 +292,8 @@ func TestNodesFindEachOther(t *testing.T) {
 }
 
 func TestManyHostsInOneProcess(t *testing.T) {
+	needs.Time(t)
+
 	ctx := testContext(t)
 	hub := newHost(t, "hub", nil)
 	events, stop := hub.Events(1024)

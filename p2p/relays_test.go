@@ -8,6 +8,8 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 	"github.com/libp2p/go-libp2p/p2p/protocol/circuitv2/client"
 	"github.com/multiformats/go-multiaddr"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // onTheInternet makes a host behave as if other peers had found that they can reach it, or that they cannot.
@@ -30,6 +32,7 @@ func onTheInternet(reachable bool) func(*Config) {
 // TestARelayFoundThroughTheNetwork: a host that cannot be dialled gets a place at a node that is no bootstrap peer. A connection through it does
 // not count as a peer.
 func TestARelayFoundThroughTheNetwork(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	ctx := testContext(t)

@@ -12,6 +12,8 @@ import (
 	pb "github.com/libp2p/go-libp2p-pubsub/pb"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // withMember returns a host that is connected to a member.
@@ -43,6 +45,7 @@ func endless(_ context.Context, w io.Writer) error {
 }
 
 func TestASilentPeerEndsADownloadOnEitherSide(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	ctx, client, server := pair(t)
@@ -124,6 +127,8 @@ func TestStrangersTakeNoDownloadFromAMember(t *testing.T) {
 }
 
 func TestStrangersWhoHoldAllRequestsKeepNoPeerOut(t *testing.T) {
+	needs.Time(t)
+
 	const strangers = 4 // libp2p allows each 64 streams of one protocol.
 
 	ctx, server, member := withMember(t)

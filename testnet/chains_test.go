@@ -22,6 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
@@ -42,6 +43,7 @@ const (
 // The same traffic ends the same on the model of Solana and on the Solana VM with the program's own bytes: the same intents
 // settle, every wallet has the same money and the same items, and nothing was made or lost. The tour shows the same, too.
 func TestTheSameOnBothChains(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 
 	executable := asNodes(t)
@@ -91,6 +93,8 @@ const role = "TESTNET_TEST_ROLE"
 // asNodes returns this binary, which is a node when a launcher starts it.
 func asNodes(t *testing.T) (executable string) {
 	t.Helper()
+	needs.Time(t)
+
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
@@ -450,6 +454,8 @@ func checkCode(r *running) error {
 }
 
 func TestSVMIsNotThere(t *testing.T) {
+	needs.SVM(t)
+
 	empty, half := t.TempDir(), t.TempDir()
 	if err := os.WriteFile(filepath.Join(half, "server.cjs"), nil, 0o600); err != nil {
 		t.Fatal(err)

@@ -24,6 +24,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // agaveAnswers has the answers of Agave 4.2.2 to the questions. TestConformanceOnAValidator checks
@@ -302,6 +303,8 @@ func testChainsConform(t *testing.T, want map[string]string) {
 	})
 
 	t.Run("svm", func(t *testing.T) {
+		needs.SVM(t)
+
 		machine, err := svm.Start(t.Context(), svm.Config{Dir: "../program/svm", SlotTime: slot, Finality: 1})
 		if err != nil {
 			t.Fatal(err)

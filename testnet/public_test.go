@@ -71,8 +71,33 @@ func TestTheHostStaysAQuorumOfAFullCommittee(t *testing.T) {
 	}
 }
 
+// A disguisingListener gives its connections the client addresses that it is sent, because the only loopback address
+// of macOS is 127.0.0.1.
+type disguisingListener struct {
+	net.Listener
+
+	clients <-chan string
+}
+
+type disguisedConn struct {
+	net.Conn
+
+	client net.IP
+}
+
+func (c disguisedConn) RemoteAddr() net.Addr { return &net.TCPAddr{IP: c.client, Port: 1} }
+
+func (l disguisingListener) Accept() (net.Conn, error) {
+	conn, err := l.Listener.Accept()
+	if err != nil || l.clients == nil {
+		return conn, err
+	}
+
+	return disguisedConn{Conn: conn, client: net.ParseIP(<-l.clients)}, nil
+}
+
 // openGateway returns the address of a gateway in front of a node that answers with its client's address.
-func openGateway(t *testing.T, requests http.Handler) string {
+func openGateway(t *testing.T, clients <-chan string, requests http.Handler) string {
 	t.Helper()
 
 	node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -86,14 +111,18 @@ func openGateway(t *testing.T, requests http.Handler) string {
 	}
 	t.Cleanup(g.close)
 
+	g.listener = disguisingListener{Listener: g.listener, clients: clients}
 	g.serve(node.Listener.Addr().String(), nil, http.NotFoundHandler(), requests)
 	return g.listener.Addr().String()
 }
 
 func TestTheGatewayLimitsEachAddressAndBelievesNoHeader(t *testing.T) {
-	address := openGateway(t, http.NotFoundHandler())
+	clients := make(chan string, 1)
+	address := openGateway(t, clients, http.NotFoundHandler())
 	clientSeen := func(from string) string {
-		conn, err := (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(from)}}).Dial("tcp", address)
+		clients <- from
+
+		conn, err := net.Dial("tcp", address)
 		if err != nil {
 			return "closed"
 		}
@@ -122,7 +151,7 @@ func TestRequestsToJoinAreCheckedAndBounded(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	f := localFile()
 	box := &requestBox{home: t.TempDir(), network: f.Hash(), now: func() time.Time { return now }, say: t.Logf}
-	f.RPC = []string{"http://" + openGateway(t, box) + rpcPath}
+	f.RPC = []string{"http://" + openGateway(t, nil, box) + rpcPath}
 
 	request := func(n byte, of *network.File) *membership.Request {
 		seed := [32]byte{n, 1}

@@ -11,11 +11,13 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/testnet/sale"
 )
 
 // On the Solana VM, with the program's own bytes, a deposited item is sold between running nodes, and its buyer withdraws it.
 func TestADepositedItemIsSoldOnTheSolanaVM(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 
 	ctx, cancel := context.WithTimeout(t.Context(), bothChains)

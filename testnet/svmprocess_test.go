@@ -15,10 +15,12 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain/svm"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // A killed VM is restarted at the same address with the same chain, and a line reports it.
 func TestTheVMComesBack(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 
 	dir := t.TempDir()

@@ -5,10 +5,13 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement/internal/mutation"
 	"github.com/phantom-paradox/paradox/agreement/sim"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // Every rule that the simulator can find broken, with how many seeds it may take.
 func TestMutations(t *testing.T) {
+	needs.Time(t)
+
 	for name, rule := range map[string]mutation.Bug{
 		"CommitWithoutView":    mutation.CommitWithoutView,
 		"AnyReproposal":        mutation.AnyReproposal,

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement/sim"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 var (
@@ -35,6 +36,10 @@ func sizes() []int {
 func share(n int) int { return max(1, *seeds*4/n) }
 
 func TestSeeds(t *testing.T) {
+	if testing.Short() {
+		*seeds = min(*seeds, 12)
+	}
+
 	for _, n := range sizes() {
 		t.Run(fmt.Sprint("n=", n), func(t *testing.T) {
 			t.Parallel()
@@ -91,6 +96,8 @@ func one(t *testing.T, seed uint64, n int) {
 // Every trick alone, and all that go together, by as many members as less than a third of the weight allows, in calm and
 // in foul weather.
 func TestCatalogue(t *testing.T) {
+	needs.Time(t)
+
 	tricks := []sim.Trick{sim.AllButMute()}
 	for trick := sim.Mute; trick <= sim.Select; trick <<= 1 {
 		tricks = append(tricks, trick)
@@ -135,6 +142,8 @@ func TestAThirdIsTooMuch(t *testing.T) {
 // Every header changes the members while every trick is played, and members die at every write: votes of an old epoch do
 // not count in the next, and no change of members breaks a promise.
 func TestMembersChangeAmidTheCatalogue(t *testing.T) {
+	needs.Time(t)
+
 	tricks := []sim.Trick{sim.AllButMute()}
 	for trick := sim.Mute; trick <= sim.Select; trick <<= 1 {
 		tricks = append(tricks, trick)

@@ -24,6 +24,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -48,6 +49,8 @@ func clusters(t testing.TB, ctx context.Context, program solana.PublicKey) []clu
 
 func clustersAt(t testing.TB, ctx context.Context, program solana.PublicKey, slotTime time.Duration) []cluster {
 	t.Helper()
+	needs.SVM(t)
+
 	so, err := filepath.Abs("../../program/vault.so")
 	must(t, err)
 	machine, err := svm.Start(ctx, svm.Config{Dir: "../../program/svm", Programs: map[solana.PublicKey]string{program: so}, SlotTime: slotTime, LogBytes: truncated})

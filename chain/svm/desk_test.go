@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -51,6 +52,8 @@ func newDesk(t *testing.T) *desk { return newDeskOf(t, "vault.so") }
 
 func newDeskOf(t *testing.T, name string) *desk {
 	t.Helper()
+	needs.SVM(t)
+
 	ctx, cancel := context.WithTimeout(context.Background(), clientTimeout)
 	program := key(77).PublicKey()
 	so, err := filepath.Abs("../../program/" + name)

@@ -16,6 +16,7 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // ed25519SO is the program that calls program/ed25519: ED25519_SO is how the build tries a new one.
@@ -41,6 +42,8 @@ type verifier struct {
 
 func newVerifier(t *testing.T) *verifier {
 	t.Helper()
+	needs.SVM(t)
+
 	ctx, cancel := context.WithTimeout(t.Context(), deadline)
 	t.Cleanup(cancel)
 	v := &verifier{T: t, ctx: ctx, id: key("verifier").PublicKey(), payer: key("payer")}

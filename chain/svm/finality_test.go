@@ -10,11 +10,13 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/chain/svm"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // TestFinalityTakesSlots: on a machine at the pace of TowerBFT a transaction is confirmed when its slot is over, and accounts and statuses show it final
 // 31 slots later.
 func TestFinalityTakesSlots(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), clientTimeout)
 	defer cancel()
@@ -67,6 +69,7 @@ func seen(t *testing.T, ctx context.Context, c *rpc.Client, k solana.PublicKey, 
 
 // TestAKeptChainIsFinal: what the journal has is final when the machine starts again.
 func TestAKeptChainIsFinal(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), clientTimeout)
 	defer cancel()

@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -31,6 +32,8 @@ type kept struct {
 
 func newKept(ctx context.Context, t *testing.T) *kept {
 	t.Helper()
+	needs.SVM(t)
+
 	so, err := filepath.Abs("../../program/vault.so")
 	must(t, err)
 	program := key(77).PublicKey()
@@ -154,6 +157,7 @@ func TestJournal(t *testing.T) {
 }
 
 func TestJournalThatIsNotOurs(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(context.Background(), clientTimeout)
 	defer cancel()

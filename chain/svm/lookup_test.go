@@ -15,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/chain/watch"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -31,6 +32,7 @@ func lookupTable(keys ...solana.PublicKey) []byte {
 
 // Wallets and aggregators name accounts in lookup tables. A deposit whose accounts all stand in one, the vault among them, is counted like any other.
 func TestADepositThroughALookupTable(t *testing.T) {
+	needs.SVM(t)
 	t.Parallel()
 	ctx, cancel := context.WithTimeout(t.Context(), clientTimeout)
 	defer cancel()

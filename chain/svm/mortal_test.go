@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/localnet"
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/vault"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -219,6 +220,8 @@ func (c cluster) through(url string) *sol.Client {
 // standing are both chains with clocks that move by ticks only.
 func standing(ctx context.Context, t testing.TB, program solana.PublicKey) []cluster {
 	t.Helper()
+	needs.SVM(t)
+
 	so, err := filepath.Abs("../../program/vault.so")
 	must(t, err)
 	machine, err := svm.Start(ctx, svm.Config{Dir: "../../program/svm", Programs: map[solana.PublicKey]string{program: so}, LogBytes: truncated, Control: true})

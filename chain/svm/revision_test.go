@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/vault/model"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 const revision1SO = "../../program/released/vault-1.so"
@@ -20,6 +21,8 @@ const revision1SO = "../../program/released/vault-1.so"
 // worldOf is newWorld on the program and the model of a revision.
 func worldOf(t *testing.T, r vault.Revision, members int) *world {
 	t.Helper()
+	needs.SVM(t)
+
 	if r == vault.LatestRevision {
 		return newWorld(t, members)
 	}

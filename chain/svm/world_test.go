@@ -18,6 +18,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/testwallet"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -96,6 +97,8 @@ func program() solana.PublicKey { return key("program").PublicKey() }
 // start returns a machine with the vault program and a new chain.
 func start(t *testing.T) (context.Context, *Server) {
 	t.Helper()
+	needs.SVM(t)
+
 	ctx, cancel := context.WithTimeout(context.Background(), deadline)
 	t.Cleanup(cancel)
 	var s *Server

@@ -14,12 +14,15 @@ import (
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/program"
 )
 
 // A deployment that is interrupted goes on where it stopped, though strangers have sent lamports to its addresses, and what it deploys is final.
 func TestDeploy(t *testing.T) {
+	needs.SVM(t)
+
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	s, err := svm.Start(context.WithoutCancel(ctx), svm.Config{Dir: "../../program/svm", SlotTime: 10 * time.Millisecond})

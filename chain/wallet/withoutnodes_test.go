@@ -19,6 +19,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 )
@@ -45,6 +46,8 @@ func both(t *testing.T, test func(t *testing.T, client *rpc.Client)) {
 	})
 
 	t.Run("machine", func(t *testing.T) {
+		needs.SVM(t)
+
 		so, err := filepath.Abs("../../program/vault.so")
 		must(t, err)
 		s, err := svm.Start(context.WithoutCancel(t.Context()), svm.Config{

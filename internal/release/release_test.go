@@ -7,11 +7,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"testing"
 
 	cdx "github.com/CycloneDX/cyclonedx-go"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 var update = flag.Bool("update", false, "write docs/licences.md")
@@ -63,6 +66,8 @@ func TestLicencesIn(t *testing.T) {
 // program builds a small binary of this module for linux/amd64: what is packed does not matter to the packing.
 func program(t *testing.T) string {
 	t.Helper()
+	needs.Time(t)
+
 	out := filepath.Join(t.TempDir(), "paradox")
 	cmd := exec.Command("go", "build", "-trimpath", "-buildvcs=false", "-o", out, "./internal/release/testdata/program")
 	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOOS=linux", "GOARCH=amd64")
@@ -199,6 +204,9 @@ func TestArchives(t *testing.T) {
 		t.Errorf("wrote %s, want %s", got, want)
 	}
 	check := exec.Command("sha256sum", "--check", "--strict", "SHA256SUMS")
+	if runtime.GOOS == "darwin" {
+		check = exec.Command("shasum", "--algorithm", "256", "--check", "SHA256SUMS")
+	}
 	check.Dir = filepath.Join(out, "one")
 	if b, err := check.CombinedOutput(); err != nil {
 		t.Errorf("%v: %s", err, b)

@@ -17,6 +17,8 @@ import (
 	"testing"
 	"time"
 
+	"go.uber.org/goleak"
+
 	"github.com/phantom-paradox/paradox/internal/descriptors"
 )
 
@@ -91,6 +93,13 @@ const (
 	childServes = "serves"
 	childLimit  = 128
 )
+
+func TestMain(m *testing.M) {
+	if role := os.Getenv(childRole); role != "" {
+		os.Exit(runChild(role))
+	}
+	goleak.VerifyTestMain(m)
+}
 
 // runChild serves until its standard input ends. It prints the address, a line where it has taken all descriptors, and its log.
 func runChild(role string) int {

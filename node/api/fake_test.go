@@ -6,12 +6,9 @@ import (
 	"flag"
 	"io"
 	"net/http/httptest"
-	"os"
 	"sync"
 	"testing"
 	"time"
-
-	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
@@ -20,13 +17,6 @@ import (
 )
 
 var update = flag.Bool("update", false, "write golden files and docs/api.md anew")
-
-func TestMain(m *testing.M) {
-	if role := os.Getenv(childRole); role != "" {
-		os.Exit(runChild(role))
-	}
-	goleak.VerifyTestMain(m)
-}
 
 // The one network, wallet and time of these tests.
 var (

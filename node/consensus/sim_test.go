@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/consensus"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
@@ -85,6 +86,10 @@ func (t *tally) add(seed uint64, r sim.Result) bool {
 }
 
 func TestSeeds(t *testing.T) {
+	if testing.Short() {
+		*seeds = min(*seeds, 40)
+	}
+
 	if *oneSeed >= 0 {
 		var story strings.Builder
 
@@ -155,6 +160,8 @@ func TestSeedsOfRareFaults(t *testing.T) {
 }
 
 func TestASeedReplaysItsRunExactly(t *testing.T) {
+	needs.Time(t)
+
 	var hashes []string
 	for seed := range uint64(40) {
 		s := sim.Generate(seed, 0)
@@ -172,6 +179,8 @@ func TestASeedReplaysItsRunExactly(t *testing.T) {
 
 // Half of the weight can split a committee. The simulator must be able to show that.
 func TestTheSimulatorNoticesTooManyLiars(t *testing.T) {
+	needs.Time(t)
+
 	honest := sim.Role{Weight: 1}
 	liar := sim.Role{Weight: 1, Lies: sim.FalseStanding} // every liar votes for everything
 

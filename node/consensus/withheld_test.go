@@ -6,12 +6,14 @@ import (
 	"time"
 
 	"github.com/phantom-paradox/paradox/agreement"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/sim"
 )
 
 // While one member is down, another gets the commits that no one else does, settles the height, and loses its disk. A
 // Byzantine member could withhold the certificate in the same way. The third and fourth may restart too.
 func TestAHeightWhoseCertificateIsLostIsDecidedAgain(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	cue := sim.Cue{Node: 0, Vote: agreement.Commit, Header: true, Within: 5 * time.Second}
@@ -42,6 +44,7 @@ func TestAHeightWhoseCertificateIsLostIsDecidedAgain(t *testing.T) {
 // is down is a founder, or the one that was admitted. It starts twice, so that its watcher shows the height settled
 // from the beginning.
 func TestALostCertificateIsMadeAgainAfterAChangeOfMembers(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	const at = 20 * time.Second // the change has settled by then

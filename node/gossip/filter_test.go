@@ -12,6 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/agreement"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/leader"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
@@ -171,6 +172,8 @@ func TestARestartedMemberIsHeardAtOnce(t *testing.T) {
 
 // A member can send as many envelopes as its sequence has numbers and no more, and it does not use up the quota of others.
 func TestAMembersFloodIsBounded(t *testing.T) {
+	needs.Time(t)
+
 	f := newFiltered(t)
 	const seconds, each = 10, 1000
 	passed := 0
@@ -198,6 +201,8 @@ func TestAMembersFloodIsBounded(t *testing.T) {
 // Strangers repeat what a member once said, to a node that has not heard it: in whatever order, and with whatever they can change. The
 // member's next envelopes pass, every one.
 func TestWhatStrangersRepeatCostsAMemberNothing(t *testing.T) {
+	needs.Time(t)
+
 	for _, x := range []struct {
 		what string
 		late time.Duration // of the strangers

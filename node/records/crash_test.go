@@ -14,6 +14,7 @@ import (
 	"strconv"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/storage"
 )
 
@@ -124,6 +125,7 @@ func writeUntilKilled(dir string) error {
 }
 
 func TestHistorySurvivesKills(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	dir := t.TempDir()
@@ -179,6 +181,7 @@ func readLog(t *testing.T, path string) (written []byte, size int64) {
 // A loss of power leaves a beginning of the write-ahead log, and at least the values that it points to. The test cuts
 // the log after every commit of two heights, which include a journal, a new run, pruning and a merge.
 func TestHistorySurvivesALossOfPower(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	h := openHome(t, t.TempDir())

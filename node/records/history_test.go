@@ -16,6 +16,7 @@ import (
 	"github.com/fxamacker/cbor/v2"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/node/outcome"
@@ -295,6 +296,7 @@ func wantSame(t *testing.T, when string, got, want *Store, list []*sample) {
 // A home begins with the keys of an earlier release and goes on with tables. Whatever happens to it, it answers as one
 // that has only keys. Entry 0 changes in every height, so its rows fill more than a page of the index.
 func TestTablesAnswerAsKeysDo(t *testing.T) {
+	needs.Time(t)
 	t.Parallel()
 
 	tables, keys := openHome(t, t.TempDir()), openHome(t, t.TempDir())

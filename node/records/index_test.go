@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/internal/meter"
 	"github.com/phantom-paradox/paradox/storage"
 )
@@ -171,6 +172,8 @@ func TestRunsStayFewAndBounded(t *testing.T) {
 }
 
 func TestAStartRebuildsTheIndex(t *testing.T) {
+	needs.Time(t)
+
 	list := samples(1, 5, sized(1300))
 	every := func([]byte) bool { return true }
 

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"go.uber.org/goleak"
+
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 func TestMain(m *testing.M) {
@@ -26,6 +28,8 @@ func TestDelaysAreQBFTs(t *testing.T) {
 }
 
 func TestACommitteeIsMeasured(t *testing.T) {
+	needs.Time(t)
+
 	told := 0
 	r, err := Measure(t.Context(), Options{Members: []int{4}, Heights: 3, Losses: 1, Dir: t.TempDir()}, func(Size) { told++ })
 	if err != nil {

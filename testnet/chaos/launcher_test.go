@@ -18,6 +18,7 @@ import (
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet"
 )
@@ -120,6 +121,8 @@ func (n *nodeRecord) addr() string { return fmt.Sprintf("/ip4/127.0.0.1/tcp/%d/p
 // launch founds a network in a home of its own, with these flags, and waits until it answers.
 func launch(t *testing.T, flags ...string) *world {
 	t.Helper()
+	needs.Time(t)
+
 	w := &world{home: t.TempDir()}
 	if keep := os.Getenv("CHAOS_KEEP"); keep != "" {
 		var err error

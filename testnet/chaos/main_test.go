@@ -6,6 +6,7 @@ package chaos
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -27,6 +28,10 @@ const binaryEnv = "CHAOS_BINARY"
 func TestMain(m *testing.M) { os.Exit(run(m)) }
 
 func run(m *testing.M) int {
+	if flag.Parse(); testing.Short() {
+		return m.Run() // Every test skips, so none needs the binary.
+	}
+
 	dir, err := os.MkdirTemp("", "paradox-chaos-")
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)

@@ -70,6 +70,8 @@ type plan struct {
 // found makes hosts, keys, chain, vault and funded wallets, and starts the nodes.
 func found(t *testing.T, p plan) *world {
 	t.Helper()
+	needHosts(t)
+
 	w := &world{home: t.TempDir(), plan: p, hosts: newHosts(t, p.members, p.public)}
 	var err error
 	w.chain, err = localnet.Start(t.Context(), localnet.Config{Listen: fmt.Sprintf(":%d", chainPort), SlotTime: slotTime, Logger: slog.New(slog.DiscardHandler)})

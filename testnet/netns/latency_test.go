@@ -44,6 +44,8 @@ func onMobile(a, b int) weather {
 // TestLatencies measures how long payments take to be decided: on one Ethernet, between three continents, and with a member on a 4G line. All are settled.
 // The case "window" measures the time to a confirmation between the continents.
 func TestLatencies(t *testing.T) {
+	needHosts(t)
+
 	for _, c := range []struct {
 		name string
 		line func(a, b int) weather // between two members, in both directions; nil: the Ethernet

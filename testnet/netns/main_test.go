@@ -26,12 +26,23 @@ const (
 	setupWait = 30 * time.Second
 )
 
-// needs is what to do where namespaces cannot be made.
-const needs = `testnet/netns runs nodes on hosts of their own, which are network namespaces. It needs
+// requirements is what to do where namespaces cannot be made.
+const requirements = `testnet/netns runs nodes on hosts of their own, which are network namespaces. It needs
   - the commands unshare (util-linux), ip (iproute2), nft (nftables) and mount: on Debian, apt-get install iproute2 nftables;
   - to be root, or a kernel that lets users make namespaces (sysctl user.max_user_namespaces above 0, and, where it exists,
     kernel.unprivileged_userns_clone=1); in a container, CAP_NET_ADMIN and CAP_SYS_ADMIN.
 `
+
+var hosts = flag.Bool("hosts", false, "make network namespaces, which not every machine allows")
+
+// needHosts skips a test outside of the namespaces.
+func needHosts(t *testing.T) {
+	t.Helper()
+
+	if !*hosts {
+		t.Skip("it needs network namespaces; make netns runs it")
+	}
+}
 
 func TestMain(m *testing.M) { os.Exit(start(m)) }
 
@@ -44,9 +55,12 @@ func start(m *testing.M) int {
 	if os.Getenv(binaryEnv) != "" {
 		return inside(m)
 	}
+	if !*hosts {
+		return m.Run() // Every test skips.
+	}
 	code, err := outside()
 	if err != nil {
-		fmt.Fprintf(os.Stderr, "%v\n%s", err, needs)
+		fmt.Fprintf(os.Stderr, "%v\n%s", err, requirements)
 		return 1
 	}
 	return code
@@ -107,7 +121,7 @@ func inside(m *testing.M) int {
 		{"ip", "link", "set", bridge, "up"},
 	} {
 		if err := command("", line...); err != nil {
-			fmt.Fprintf(os.Stderr, "%v\n%s", err, needs)
+			fmt.Fprintf(os.Stderr, "%v\n%s", err, requirements)
 			return 1
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/chain/svm"
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/network"
 )
 
@@ -98,6 +99,7 @@ func (l *lab) abandon(h *height) {
 // startLab starts a machine with a program of the folder program, and founds a vault with the large pages.
 func startLab(t *testing.T, file string) *lab {
 	t.Helper()
+	needs.SVM(t)
 
 	so, err := filepath.Abs(filepath.Join("../../../program", file))
 	if err != nil {

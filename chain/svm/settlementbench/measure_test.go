@@ -12,6 +12,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/phantom-paradox/paradox/chain/svm"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -26,6 +27,8 @@ func mostUnits() map[string]uint64 {
 }
 
 func TestMeasure(t *testing.T) {
+	needs.SVM(t)
+
 	ctx, cancel := context.WithTimeout(context.Background(), 5*time.Minute)
 	defer cancel()
 	so, err := filepath.Abs("../../../program/vault.so")

@@ -14,6 +14,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 )
 
 // A shop is a tiny vault in which two wallets, with a unit of money each, sell each other one item.
@@ -308,6 +309,8 @@ func (s shop) checkFree() error {
 // TestEveryStateOfATinyShop walks all states of a vault in which two wallets sell each other an item, over two heights and two generations,
 // with every interleaving of owners, an honest committee, appliers, droppers and the clock.
 func TestEveryStateOfATinyShop(t *testing.T) {
+	needs.Time(t)
+
 	type node struct {
 		shop
 		path []string

@@ -11,6 +11,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -408,11 +409,15 @@ func (t *tiny) checkStale() error {
 // TestEveryStateOfATinyVault walks all states of a vault of two wallets with up to two base units each, over two heights and two
 // generations, with every interleaving of owners, an honest committee, appliers, droppers and the clock.
 func TestEveryStateOfATinyVault(t *testing.T) {
+	needs.Time(t)
+
 	newTiny().walk(t)
 }
 
 // TestEveryStateWhereEntriesClose walks all states of a vault with one base unit, in which both wallets may close their entries as well.
 func TestEveryStateWhereEntriesClose(t *testing.T) {
+	needs.Time(t)
+
 	v := newTiny()
 	v.most, v.closing = 1, true
 	v.walk(t)

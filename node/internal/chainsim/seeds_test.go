@@ -11,6 +11,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/phantom-paradox/paradox/internal/needs"
 	"github.com/phantom-paradox/paradox/node/internal/chainsim"
 )
 
@@ -27,6 +28,10 @@ var (
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
 func TestSeeds(t *testing.T) {
+	if testing.Short() {
+		*seeds = min(*seeds, 25)
+	}
+
 	if *oneSeed >= 0 {
 		if r := chainsim.Run(t.Context(), uint64(*oneSeed), t.Output()); r.Err != nil {
 			t.Errorf("seed %d: %v", *oneSeed, r.Err)
@@ -84,6 +89,8 @@ func TestSeeds(t *testing.T) {
 }
 
 func TestASeedReplaysItsRunExactly(t *testing.T) {
+	needs.Time(t)
+
 	for seed := range uint64(10) {
 		first := chainsim.Run(t.Context(), seed, nil)
 		if again := chainsim.Run(t.Context(), seed, io.Discard); again.Trace != first.Trace {

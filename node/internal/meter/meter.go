@@ -5,7 +5,6 @@ package meter
 
 import (
 	"crypto/ed25519"
-	"syscall"
 	"testing"
 	"time"
 
@@ -56,14 +55,4 @@ func (m *Meter) Report(b *testing.B, intents int) {
 	each := (m.used + processorTime(b) - m.resumed) / time.Duration(intents)
 	b.ReportMetric(float64(each.Nanoseconds())/1000, "cpu-µs/intent")
 	b.ReportMetric(float64(each)/float64(m.verification), "verifications/intent")
-}
-
-// processorTime returns the time that this process has run, in user code and in the system.
-func processorTime(b *testing.B) time.Duration {
-	b.Helper()
-	var u syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
-		b.Fatal(err)
-	}
-	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
