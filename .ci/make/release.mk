@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image release cross install-test compat-x402 compat-add sdl alerts
+.PHONY: image release cross wine qemu install-test compat-x402 compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.6.0-dev
@@ -21,8 +21,14 @@ image: $(IMAGE_ARCH:%=dist/bin/linux-%/paradox) ## dist/image, an OCI image for 
 release: $(PLATFORMS:%=dist/bin/%/paradox) ## dist/release: an archive for each of PLATFORMS, and SHA256SUMS
 	$(RELEASE) archives --out dist/release $(SAID) $(foreach p,$(PLATFORMS),$(p)=dist/bin/$(p)/paradox)
 
-cross: ## type-check for the systems that CI does not run on; make release compiles for them
-	$(GO) run ./internal/typecheck windows/amd64 darwin/arm64
+cross: ## type-check all packages and tests for Windows, macOS and Linux on Arm; make release compiles for them
+	$(GO) run ./internal/typecheck windows/amd64 darwin/arm64 linux/arm64
+
+wine: ## the README's network with kills and a restart, and the tests of storage, for Windows under Wine
+	.ci/emulate wine
+
+qemu: ## that network for Linux on arm64, under qemu-user
+	.ci/emulate qemu
 
 install-test: js-packages ## the last commit installs outside the checkout by go, pip and npm, and works there
 	.ci/install

@@ -30,3 +30,25 @@ jobs:
           fetch-depth: 0
       - uses: ./.github/actions/tools
       - run: make upgrade
+
+  unix:
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: make test
+      - run: make test PKG='./storage/... ./chain/wallet' # the second runs on the Solana VM
+
+  # What make wine runs, on the real system.
+  windows:
+    runs-on: windows-2025
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: ./.github/actions/tools
+      - run: go test -timeout 30m ./internal/platform ./storage ./storage/internal/mapped ./testnet/internal/firstrun

@@ -1,5 +1,5 @@
-// Command typecheck type-checks the program for other systems, with all that it imports. It finds what a compiler would find there, in a tenth of the
-// processor time, because it generates no code.
+// Command typecheck type-checks all packages and their tests for other systems, with all that they import. It finds
+// what a compiler would find there, in a tenth of the processor time, because it generates no code.
 //
 //	typecheck windows/amd64 darwin/arm64
 package main
@@ -20,7 +20,7 @@ func main() {
 
 	failed := false
 	for _, system := range os.Args[1:] {
-		n, errs := check(system, ".")
+		n, errs := check(system, "./...")
 		for _, err := range errs {
 			fmt.Fprintf(os.Stderr, "%s: %v\n", system, err)
 		}
@@ -41,8 +41,10 @@ func check(system, pattern string) (count int, errs []error) {
 	}
 
 	list, err := packages.Load(&packages.Config{
-		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps | packages.NeedTypes | packages.NeedSyntax | packages.NeedTypesSizes,
-		Env:  append(os.Environ(), "CGO_ENABLED=0", "GOOS="+name, "GOARCH="+arch),
+		Mode: packages.NeedName | packages.NeedImports | packages.NeedDeps |
+			packages.NeedTypes | packages.NeedSyntax | packages.NeedTypesSizes,
+		Env:   append(os.Environ(), "CGO_ENABLED=0", "GOOS="+name, "GOARCH="+arch),
+		Tests: true,
 	}, pattern)
 	if err != nil {
 		return 0, []error{err}
