@@ -33,7 +33,8 @@ type Source struct {
 }
 
 // SourcesOf returns the endpoints behind a client: those of a pool that are not of another cluster, or else the
-// client itself.
+// client itself. An endpoint can return to them, but never leaves once it has answered. So a caller that judges an
+// answer of the pool reads them after that answer, and does not keep them.
 func SourcesOf(c Client) []Source {
 	pool, ok := c.(interface{ Witnesses() []endpoints.Endpoint })
 	if !ok {

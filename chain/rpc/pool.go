@@ -261,13 +261,18 @@ func (c *cluster) verify(ctx context.Context, e *endpoint) error {
 		c.genesis = got
 	}
 
-	if was := e.foreign.Swap(got != c.genesis); got != c.genesis {
-		if !was {
-			c.cfg.Logger.Warn("rpc: an endpoint belongs to another cluster, and is left out", "endpoint", e.name)
-		}
-		return fmt.Errorf("%w: %s has genesis hash %s, the network is on %s", ErrWrongCluster, e.name, got, c.genesis)
-	}
-	e.verified.Store(true)
+	if got == c.genesis {
+		e.foreign.Store(false)
+		e.verified.Store(true)
 
-	return nil
+		return nil
+	}
+
+	// Being left out lowers the number of endpoints that must agree, so an endpoint that can answer never is, although
+	// a check that ran beside the successful one may fail. Nor is one left out on the word of another.
+	if !e.verified.Load() && !c.cfg.Genesis.IsZero() && !e.foreign.Swap(true) {
+		c.cfg.Logger.Warn("rpc: an endpoint belongs to another cluster, and is left out", "endpoint", e.name)
+	}
+
+	return fmt.Errorf("%w: %s has genesis hash %s, the network is on %s", ErrWrongCluster, e.name, got, c.genesis)
 }
