@@ -78,7 +78,7 @@ func (c *Client) race(ctx context.Context, u *unit) error {
 		sent = append(sent, underWay{unit: u, sig: sig, lifetime: lifetimeOf(hash)})
 		// A copy whose answer is an error may have arrived too: its status decides.
 		options := rpc.TransactionOpts{SkipPreflight: true}
-		if len(c.sources) < 2 {
+		if len(chain.SourcesOf(c.cfg.RPC)) < 2 {
 			_, _ = c.cfg.RPC.SendRawTransactionWithOpts(ctx, raw, options)
 		} else { // The next copy must not wait for a slow endpoint.
 			sending.Go(func() { c.sendToEach(ctx, raw, options) })

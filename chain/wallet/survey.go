@@ -41,8 +41,9 @@ type sighting struct {
 // one endpoint of several.
 func (c *Client) survey(ctx context.Context, q inquiry) (sighting, error) {
 	first, err := q.ask(ctx, c.cfg.RPC)
+	sources := chain.SourcesOf(c.cfg.RPC)
 	// A race expects its copies to fail, and the next poll of the vault tells its outcome.
-	if err != nil || len(c.sources) < 2 || c.racing {
+	if err != nil || len(sources) < 2 || c.racing {
 		return first, err
 	}
 	missing := slices.Contains(first.statuses, nil) && (q.wide || first.height > 0)
@@ -50,7 +51,7 @@ func (c *Client) survey(ctx context.Context, q inquiry) (sighting, error) {
 		return first, nil
 	}
 
-	return c.merge(q, askEach(ctx, c, surveyWait, func(ctx context.Context, at chain.Client) sighting {
+	return q.merge(sources, askSources(ctx, sources, surveyWait, func(ctx context.Context, at chain.Client) sighting {
 		seen, _ := q.ask(ctx, at) // One that fails shows nothing, and counts as behind.
 		if seen.height > 0 && !isOutdated(ctx, at, q.life.hash) {
 			seen.height = 0
@@ -61,15 +62,22 @@ func (c *Client) survey(ctx context.Context, q inquiry) (sighting, error) {
 
 // askEach asks all of a client's endpoints at once, within a time. It asks none if there is only one.
 func askEach[T any](ctx context.Context, c *Client, wait time.Duration, ask func(context.Context, chain.Client) T) []T {
-	if len(c.sources) < 2 {
+	return askSources(ctx, chain.SourcesOf(c.cfg.RPC), wait, ask)
+}
+
+// askSources is askEach for the endpoints that the caller has counted.
+func askSources[T any](
+	ctx context.Context, sources []chain.Source, wait time.Duration, ask func(context.Context, chain.Client) T,
+) []T {
+	if len(sources) < 2 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 
-	each := make([]T, len(c.sources))
+	each := make([]T, len(sources))
 	var all sync.WaitGroup
-	for i, s := range c.sources {
+	for i, s := range sources {
 		all.Go(func() { each[i] = ask(ctx, s.RPC) })
 	}
 	all.Wait()
@@ -110,12 +118,12 @@ func isOutdated(ctx context.Context, at chain.Client, hash solana.Hash) bool {
 }
 
 // merge combines the sightings of all sources.
-func (c *Client) merge(q inquiry, each []sighting) sighting {
+func (q inquiry) merge(sources []chain.Source, each []sighting) sighting {
 	out := sighting{height: each[0].height}
 	for i, s := range each {
 		out.height, out.furthest = min(out.height, s.height), max(out.furthest, s.height)
 		if s.height == 0 {
-			out.behind = append(out.behind, c.sources[i].Name)
+			out.behind = append(out.behind, sources[i].Name)
 		}
 	}
 

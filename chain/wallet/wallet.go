@@ -43,10 +43,9 @@ type Config struct {
 // names the first failed one.
 type Client struct {
 	cfg      Config
-	sources  []chain.Source // sources are the endpoints behind cfg.RPC.
-	racing   bool           // see Racing
-	renewal  uint64         // see Renewing
-	wrapping bool           // see Wrapping
+	racing   bool   // see Racing
+	renewal  uint64 // see Renewing
+	wrapping bool   // see Wrapping
 
 	// drafted has the last valid heights of the blockhashes of recent drafts, and relayed those of
 	// the signed drafts. Solana does not tell that height for a given blockhash.
@@ -77,7 +76,7 @@ func New(cfg Config) *Client {
 		cfg.MaxPriorityFee = new(uint64(DefaultMaxPriorityFee))
 	}
 
-	c := &Client{cfg: cfg, sources: chain.SourcesOf(cfg.RPC), drops: newDrops()}
+	c := &Client{cfg: cfg, drops: newDrops()}
 	c.drafted, _ = lru.New[solana.Hash, uint64](recentDrafts) // it fails only for a size of 0
 	c.relayed, _ = lru.New[solana.Signature, followed](recentDrafts)
 	c.draftSlots, _ = lru.New[solana.Hash, uint64](recentDrafts)
