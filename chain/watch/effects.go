@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/internal/watching"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/routine"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -38,7 +39,7 @@ func (c *Config) rules() watching.Config {
 
 // step steps the machine, and publishes its view.
 func (w *Watcher) step(in routine.Input) routine.Output {
-	facts := watching.Facts{OwnSources: len(chain.OfOwnCluster(w.cfg.Sources)), Expected: w.expected.Load()}
+	facts := watching.Facts{Panel: w.panel(), Expected: w.expected.Load()}
 	if s := w.cfg.Subscription; s != nil {
 		facts.Subscribed = true
 		facts.Live = s.isLive()
@@ -53,6 +54,25 @@ func (w *Watcher) step(in routine.Input) routine.Output {
 	}
 
 	return out
+}
+
+// panel returns the sources that no pool has found to belong to another cluster, or all if none is left.
+func (w *Watcher) panel() watching.Panel {
+	var own, all watching.Panel
+
+	for i, s := range w.cfg.Sources {
+		all = append(all, i)
+
+		if e, pooled := s.RPC.(endpoints.Endpoint); !pooled || !e.WrongCluster() {
+			own = append(own, i)
+		}
+	}
+
+	if len(own) == 0 {
+		return all
+	}
+
+	return own
 }
 
 // perform answers a request of the machine.

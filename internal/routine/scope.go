@@ -97,6 +97,13 @@ func (s *Scope) Await(until time.Time) Signals {
 	return got
 }
 
+// WaitFor waits until a condition holds that other routines bring about, or until a time unless that is zero.
+func (s *Scope) WaitFor(until time.Time, holds func() bool) {
+	if !holds() {
+		s.m.wait(s, until, holds)
+	}
+}
+
 // Go starts a routine, which must return once the scope has ended.
 func (s *Scope) Go(run func()) { s.m.spawn(run) }
 

@@ -20,9 +20,9 @@ func chainMutants() []mutant {
 			"if len(r.starts) > 0 {\n\t\tfrom = r.starts[0]",
 			"if e, err := logArea.read(r.log.store, v.number()); err == nil && e.Unverified {\n" +
 				"_ = from.last.UnmarshalText([]byte(e.Signature))"},
-		{"one-endpoint-decides", watching + "trust.go",
-			"min(chain.AgreeingSources, own)", "min(chain.AgreeingSources-1, own)"},
-		{"endless-list", watching + "turn.go", "if t.need < 2 {", "if true {"},
+		{"one-endpoint-decides", watching + "panel.go",
+			"min(chain.AgreeingSources, len(p))", "min(chain.AgreeingSources-1, len(p))"},
+		{"endless-list", watching + "turn.go", "if t.need() < 2 {", "if true {"},
 		{"flood-of-wake-ups", watching + "machine.go", "m.wakes.Admit(sc.Now())", "sc.Now()"},
 		// A settler sends to its first endpoint alone.
 		{"dropped-sends", settling + "endpoints.go",

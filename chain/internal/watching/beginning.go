@@ -92,12 +92,12 @@ func (m *Machine) prove(sc *routine.Scope, s *ledger.State) error {
 	}
 
 	observations, err := m.observe(sc)
-	if len(observations) < m.trust.need {
+	if len(observations) < m.trust.need() {
 		return err
 	}
 
 	good, conflict := m.sift(sc.Now(), observations)
-	if len(good) < m.trust.need {
+	if len(good) < m.trust.need() {
 		return fmt.Errorf("%w: %s", ErrMismatch, conflict)
 	}
 
@@ -117,7 +117,7 @@ func (m *Machine) prove(sc *routine.Scope, s *ledger.State) error {
 		return errEarly
 	}
 
-	opened, err := p.opened()
+	opened, err := p.opened(m.trust.Panel)
 	if err != nil {
 		return err
 	}
@@ -196,26 +196,44 @@ func (p *proof) inspect(e *ledger.Event, at ledger.Cut) error {
 	return nil
 }
 
-// opened returns how many entries each purse had given out at the state's cut. All endpoints that were asked must agree
-// on it.
-func (p *proof) opened() (map[intent.Key]uint32, error) {
+// opened returns how many entries each purse had given out at the state's cut, as enough endpoints show it.
+func (p *proof) opened(panel Panel) (map[intent.Key]uint32, error) {
 	out := map[intent.Key]uint32{}
+	met := map[intent.Key]int{}
+	votes := map[entryCount]int{}
+
 	for _, c := range p.counts {
 		if !c.met {
-			return nil, errEarly
+			continue
 		}
 
-		n, known := out[c.mint]
-		if c.later > c.entries || (known && n != c.entries-c.later) {
+		met[c.mint]++
+
+		if c.later > c.entries {
+			continue
+		}
+
+		vote := entryCount{mint: c.mint, entries: c.entries - c.later}
+		votes[vote]++
+
+		if votes[vote] == panel.need() {
+			out[c.mint] = vote.entries
+		}
+	}
+
+	for _, c := range p.counts {
+		switch _, agreed := out[c.mint]; {
+		case agreed:
+		case met[c.mint] < panel.need():
+			return nil, errEarly
+		default:
 			return nil, fmt.Errorf("%w: the endpoints contradict each other about the purse of %s", ErrMismatch, c.mint)
 		}
-
-		out[c.mint] = c.entries - c.later
 	}
 	return out, nil
 }
 
-// countEntries reads how many entries the purses of a state have given out, from as many sources as must agree.
+// countEntries reads how many entries the purses of a state have given out, from all sources of the panel.
 func (m *Machine) countEntries(sc *routine.Scope, s *ledger.State) ([]entryCount, error) {
 	var mints []intent.Key
 	err := s.AllEntries(func(e ledger.Entry) bool {
@@ -230,19 +248,27 @@ func (m *Machine) countEntries(sc *routine.Scope, s *ledger.State) ([]entryCount
 
 	var out []entryCount
 	var failures []error
-	for source, name := range m.cfg.Sources {
-		counts, err := countFrom(sc, source, mints)
+
+	panel := m.trust.Panel
+	asking := sc.Child()
+
+	asking.Each(len(panel), len(panel), func(i int) {
+		counts, err := countFrom(asking, panel[i], mints)
 		if err != nil {
-			failures = append(failures, &chain.SourceError{Name: name, Err: err})
-			continue
+			failures = append(failures, &chain.SourceError{Name: m.cfg.Sources[panel[i]], Err: err})
+			return
 		}
 
 		out = append(out, counts...)
-		if len(out) == m.trust.need*len(mints) {
-			return out, nil
+		if len(out) == panel.need()*len(mints) {
+			asking.CancelAfter(doubtPatience)
 		}
+	})
+
+	if len(panel)-len(failures) < panel.need() {
+		return nil, errors.Join(failures...)
 	}
-	return nil, errors.Join(failures...)
+	return out, nil
 }
 
 func countFrom(sc *routine.Scope, source int, mints []intent.Key) ([]entryCount, error) {

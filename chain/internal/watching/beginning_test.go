@@ -45,6 +45,12 @@ func TestOpenedAtTheCut(t *testing.T) {
 		"two that disagree":      {[]entryCount{{mint: mint, entries: 8, at: cuts[2]}, {mint: mint, entries: 8, at: cuts[3]}}, 0, ErrMismatch},
 		"fewer than were opened": {[]entryCount{{mint: mint, entries: 1, at: cuts[3]}}, 0, ErrMismatch},
 
+		"one of three is stuck": {[]entryCount{
+			{mint: mint, at: ledger.Cut{Number: 2}}, {mint: mint, entries: 7}, {mint: mint, entries: 7},
+		}, 7, nil},
+		"one of three lies":   {[]entryCount{{mint: mint}, {mint: mint, entries: 7}, {mint: mint, entries: 7}}, 7, nil},
+		"one of two is stuck": {[]entryCount{{mint: mint, at: ledger.Cut{Number: 2}}, {mint: mint}}, 0, errEarly},
+
 		"a moment off the chain": {[]entryCount{{mint: mint, entries: 8, at: ledger.Cut{Number: 2}}}, 0, errEarly},
 		"the cut itself":         {[]entryCount{{mint: mint, entries: 7}}, 7, nil},
 	} {
@@ -54,7 +60,7 @@ func TestOpenedAtTheCut(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		got, err := p.opened()
+		got, err := p.opened(fullPanel(len(c.counts)))
 		if !errors.Is(err, c.err) || got[mint] != c.want {
 			t.Errorf("%s: got %d, %v, want %d, %v", name, got[mint], err, c.want, c.err)
 		}

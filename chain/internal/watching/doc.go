@@ -3,7 +3,7 @@
 // goroutine, lock or connection, and only reads its store. The rules are sequential code that package routine suspends
 // at each request. watch.Watcher performs the requests.
 //
-// One poll is an observation of the account by each endpoint (poll.go). What led to it is replayed from transactions
+// One poll is an observation of the account by each endpoint (observe.go). What led to it is read from transactions
 // (catchup.go), set aside where a transaction cannot be read (unread.go), or backfilled from other nodes (backfill.go).
 // Events are staged until they are verified (staged.go), and then enter the event log, from which a stuck watcher
 // recovers (rewind.go). An empty log can begin at a settled state (beginning.go), and gets the events before it later
@@ -11,7 +11,7 @@
 //
 // The parts of a [Machine] have their own state:
 //
-//   - trust knows how many endpoints must agree, and which of them are contradicted or slow (trust.go).
+//   - trust knows which endpoints can vouch (panel.go), and which of them are contradicted or slow (trust.go).
 //   - eventLog has the verified events and the follower after them (eventlog.go).
 //   - replayer has the replay that no account has met yet, and where the next one starts (catchup.go).
 //   - reader has the rates of reading, and the transactions that were read or have failed (read.go, fetch.go).

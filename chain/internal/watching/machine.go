@@ -26,10 +26,6 @@ const (
 	// lowerPolls is how many polls in a row may show a lower slot than one before, while it moves on, until the lower
 	// one is believed: half a minute at the default poll, in which an endpoint that only lagged has caught up.
 	lowerPolls = 30
-	// patience is how long the slower endpoints may take once enough have answered.
-	patience = 250 * time.Millisecond
-	// observeTimeout bounds the wait for accounts: longer than a pool's own patience with an endpoint.
-	observeTimeout = 30 * time.Second
 	// historyPause lies between two attempts to get events from other nodes.
 	historyPause = 5 * time.Second
 	// overtakeWait bounds the wait for their answer while the endpoints have the events too: a slow peer must not hold
@@ -73,6 +69,7 @@ type Machine struct {
 	routines routine.Machine
 	facts    Facts
 
+	lookouts []lookout // lookouts has one per source.
 	trust    *trust
 	log      *eventLog
 	reader   *reader
@@ -124,6 +121,7 @@ func Open(cfg Config, store chain.Store) (*Machine, error) {
 // Start makes the next step begin to follow the vault. It can be called again once the machine is done.
 func (m *Machine) Start() {
 	m.filling = false
+	m.lookouts = make([]lookout, len(m.cfg.Sources))
 	m.routines.Start(m.run)
 }
 

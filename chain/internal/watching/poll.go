@@ -1,13 +1,10 @@
 package watching
 
 import (
-	"errors"
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/internal/routine"
-	"github.com/phantom-paradox/paradox/ledger"
 )
 
 // poll reads the account from every source and replays what led to it. The result counts only if enough sources agree
@@ -15,19 +12,19 @@ import (
 func (m *Machine) poll(sc *routine.Scope) error {
 	defer func() { m.board.reportUnread(&m.replayer.current().unread) }()
 
+	m.trust.Panel = m.facts.Panel
 	m.replayer.retryUnread(sc, m.cfg.RetryPause)
 	m.trust.forgive(sc.Now())
-	m.trust.countSources(m.facts.OwnSources)
 
 	observations, err := m.observe(sc)
-	if len(observations) < m.trust.need {
+	if len(observations) < m.trust.need() {
 		return err
 	}
 
 	good, conflict := m.sift(sc.Now(), observations)
 	defer m.noteOpen(observations, good)
 
-	if len(good) < m.trust.need {
+	if len(good) < m.trust.need() {
 		return m.board.publishError(ErrMismatch, conflict)
 	}
 
@@ -42,35 +39,6 @@ func (m *Machine) poll(sc *routine.Scope) error {
 	}
 
 	return nil
-}
-
-// observe asks all sources at once. Once enough have answered it waits for the slower ones no longer than patience.
-func (m *Machine) observe(sc *routine.Scope) ([]observation, error) {
-	asking := sc.WithTimeout(observeTimeout).Child()
-	errs := make([]error, len(m.cfg.Sources))
-
-	var out []observation
-
-	asking.Each(len(errs), len(errs), func(i int) {
-		a, err := routine.Ask[Account](asking, ReadVault{Source: i})
-		if err != nil {
-			errs[i] = &chain.SourceError{Name: m.cfg.Sources[i], Err: err}
-
-			return
-		}
-
-		s := observation{source: i, vault: a.Vault, slot: a.Clock.Slot, time: a.Clock.Time}
-		if a.Vault != nil {
-			s.cut = ledger.Cut{Number: a.Vault.EventNumber, Hash: a.Vault.EventHash}
-		}
-
-		if out = append(out, s); len(out) == m.trust.need {
-			asking.CancelAfter(patience)
-		}
-	})
-	slices.SortFunc(out, func(a, b observation) int { return a.source - b.source })
-
-	return out, errors.Join(errs...)
 }
 
 // sift records who is contradicted, and returns the good observations. conflict describes a contradiction once it has

@@ -20,8 +20,8 @@ const (
 
 // Facts are what the machine's owner knows at a step.
 type Facts struct {
-	// OwnSources counts the sources that are not known to belong to another cluster.
-	OwnSources int
+	// Panel has the sources that can vouch. It is not empty.
+	Panel Panel
 	// Expected is set while the watcher's user waits for something on chain.
 	Expected bool
 	// Subscribed is set if there is a subscription, and Live while its endpoint has it.

@@ -5,8 +5,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/phantom-paradox/paradox/chain"
 )
 
 // forgivePauses is how many RetryPauses an endpoint is held to show wrong transactions: ten minutes by default.
@@ -32,9 +30,10 @@ type Dissent struct {
 
 // trust decides which sources are believed, and in which order they are replayed.
 type trust struct {
+	// Panel is that of the present poll.
+	Panel
+
 	cfg *Config
-	// need is how many sources must agree.
-	need int
 	// dissents is sorted by source. Views share it, so it is never changed in place.
 	dissents []Dissent
 	sources  []standing
@@ -49,22 +48,7 @@ type standing struct {
 }
 
 func newTrust(cfg *Config) *trust {
-	t := &trust{cfg: cfg, sources: make([]standing, len(cfg.Sources))}
-	t.countSources(len(cfg.Sources))
-
-	return t
-}
-
-// countSources takes the number of sources that belong to the cluster.
-func (t *trust) countSources(own int) { t.need = min(chain.AgreeingSources, own) }
-
-// agreed returns the highest of these values that enough sources reach; 0 where there are too few.
-func (t *trust) agreed(values []uint64) uint64 {
-	if len(values) < t.need {
-		return 0
-	}
-
-	return slices.Sorted(slices.Values(values))[len(values)-t.need]
+	return &trust{Panel: fullPanel(len(cfg.Sources)), cfg: cfg, sources: make([]standing, len(cfg.Sources))}
 }
 
 // agreedAccount returns the account at the newest event that enough sources have reached. Of several it returns the
@@ -175,7 +159,7 @@ func (t *trust) replayOrder(now time.Time, good []observation, replayed int) []i
 	})
 }
 
-// order returns all sources: first the one that is being replayed, then by how many turns they have used up, and among
+// order returns the panel: first the one that is being replayed, then by how many turns they have used up, and among
 // equals last those whose transactions were contradicted, took too long lately, or could not be listed just now.
 func (t *trust) order(now time.Time, replayed int) []int {
 	rank := func(source int) int {
@@ -192,11 +176,7 @@ func (t *trust) order(now time.Time, replayed int) []int {
 		}
 	}
 
-	out := make([]int, len(t.sources))
-	for i := range out {
-		out[i] = i
-	}
-
+	out := slices.Clone(t.Panel)
 	slices.SortStableFunc(out, func(a, b int) int { return rank(a) - rank(b) })
 
 	return out

@@ -34,7 +34,7 @@ func (t *trust) newTurn(now time.Time, source int) turn {
 
 // doubledTurn returns a first turn that is doubled so many times. That of an only source never ends.
 func (t *trust) doubledTurn(now time.Time, source, times int) turn {
-	if t.need < 2 {
+	if t.need() < 2 {
 		return turn{source: source}
 	}
 
