@@ -24,6 +24,9 @@ type replayer struct {
 	observed  map[uint64]bool // observed has the events at which some account stands.
 	turn      turn
 
+	// interrupted is a replay whose source has failed or run out of time, or nil (handover.go).
+	interrupted *replay
+
 	gapsInRow    int       // gapsInRow counts the polls in a row that ended before what the accounts show.
 	gapSince     time.Time // gapSince is when the first of them ended.
 	historyAsked time.Time // historyAsked is when peers were last asked for events.
@@ -41,7 +44,14 @@ type replayer struct {
 // resume continues with the replay that the log has stored, which can be nil.
 func (r *replayer) resume(t *replay) {
 	r.replaying = t
-	if t != nil && t.base.Number == 0 {
+	if t == nil {
+		return
+	}
+
+	t.advanced = !t.last.IsZero()
+	r.noteInterruption()
+
+	if t.base.Number == 0 {
 		r.kept = &checkpoint{follower: t.follower.Clone(), last: t.last, slot: t.slot, points: t.points}
 	}
 }
@@ -57,10 +67,18 @@ func (r *replayer) caughtUp(now time.Time) {
 func (r *replayer) newReplay(source int) *replay {
 	v := r.log.verified
 	from := &checkpoint{follower: v.follower, last: v.last, slot: v.slot, unread: v.unread}
-	if len(r.starts) > 0 {
+
+	// A start with staged events needs the area that an interrupted replay has.
+	if len(r.starts) > 0 && (r.interrupted == nil || len(r.starts[0].points) == 0) {
 		from = r.starts[0]
 	}
-	return from.replay(source, v.follower.Cut())
+
+	t := from.replay(source, v.follower.Cut())
+	if r.interrupted != nil {
+		t.area = spareArea
+	}
+
+	return t
 }
 
 // catchUp replays the transactions that one source shows, or else another, until they meet the accounts. An empty log
@@ -157,6 +175,10 @@ func (r *replayer) mayPass(sc *routine.Scope) bool {
 // replayFrom continues the replay with a source's transactions, so that one failure does not undo hours of reading.
 // The replay may be wrong: it starts again at the verified event after a mismatch, or after a gap if it was another's.
 func (r *replayer) replayFrom(sc *routine.Scope, source int, good []observation) error {
+	if err := r.handOver(sc, source); err != nil {
+		return err
+	}
+
 	if t := r.replaying; t != nil {
 		inherited := t.source != source && t.source != noSource
 		t.source = source
@@ -249,6 +271,10 @@ func (r *replayer) replayInTurn(sc *routine.Scope, source int, good []observatio
 
 	err := r.replayFrom(sc, source, good)
 	r.trust.noteResult(sc.Now(), source, err)
+
+	if err != nil && !errors.Is(err, ErrGap) && !errors.Is(err, ErrMismatch) {
+		r.noteInterruption()
+	}
 
 	if err != nil && !errors.Is(err, errSlow) { // The next source is tried at once.
 		r.turn = turn{}

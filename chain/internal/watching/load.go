@@ -52,6 +52,7 @@ func (l *eventLog) load() (*replay, error) {
 		return nil, err
 	}
 
+	l.discard(spareArea)
 	l.discard(peerArea)
 	l.discard(earlierArea)
 	return l.loadReplay(founding)

@@ -35,6 +35,7 @@ type replay struct {
 	checkpoints map[uint64]*checkpoint
 	unread      unread // what was set aside; that of base included
 	borrowed    bool   // a transaction came from another source
+	advanced    bool   // advanced is set once it has applied a transaction.
 }
 
 // A checkpoint is a replay as it was when it came to an event that some account shows.
@@ -70,6 +71,7 @@ func (t *replay) apply(tx *vault.Transaction) error {
 
 	t.last = tx.Signature
 	t.slot = tx.Slot
+	t.advanced = true
 
 	return nil
 }

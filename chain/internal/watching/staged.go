@@ -17,6 +17,7 @@ type area string
 
 const (
 	replayArea  area = "w/qr" // replayArea has the events of a long replay, which outlasts a restart.
+	spareArea   area = "w/qs" // spareArea has those of a replay beside an interrupted one.
 	peerArea    area = "w/qp" // peerArea has a peer's events after the newest verified one.
 	earlierArea area = "w/qe" // earlierArea has a peer's events before the beginning of the log.
 	// logArea has the verified events. Nothing is staged there.
