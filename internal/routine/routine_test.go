@@ -127,3 +127,28 @@ func TestAThrottleAdmitsABurstAndThenKeepsItsPace(t *testing.T) {
 		t.Errorf("got the last wake-up after %v, want %v", got, want)
 	}
 }
+
+func TestAnAnswerOfAnotherTypePanics(t *testing.T) {
+	for name, c := range map[string]struct {
+		answer routine.Answer
+		want   bool
+	}{
+		"another type": {routine.Answer{ID: 1, Value: int64(7)}, true},
+		"no value":     {routine.Answer{ID: 1}, true},
+		"a failure":    {routine.Answer{ID: 1, Err: io.EOF}, false},
+	} {
+		var m routine.Machine
+
+		m.Start(func(sc *routine.Scope) {
+			defer func() {
+				if got := recover(); (got != nil) != c.want {
+					t.Errorf("%s: got the panic %v, want one: %t", name, got, c.want)
+				}
+			}()
+
+			_, _ = routine.Ask[uint64](sc, "a height")
+		})
+		m.Step(at(0))
+		check(t, m.Step(at(1, c.answer)), routine.Output{Done: true})
+	}
+}

@@ -2,6 +2,8 @@ package routine
 
 import (
 	"context"
+	"fmt"
+	"reflect"
 	"time"
 )
 
@@ -135,18 +137,28 @@ func (s *Scope) Each(n, limit int, do func(i int)) {
 	}
 }
 
-// Ask makes a request whose answer is a T.
+// Ask makes a request whose answer is a T. It panics if the driver answers with another type.
 func Ask[T any](s *Scope, what any) (T, error) {
 	value, err := s.m.request(s, what, nil)
-	answer, _ := value.(T) // It is the zero value after a failure.
 
-	return answer, err
+	return typed[T](what, value, err)
 }
 
 // Converse is Ask for a request with partial answers, which it passes to take one after the other.
 func Converse[T, Part any](s *Scope, what any, take func(Part) error) (T, error) {
 	value, err := s.m.request(s, what, func(part any) error { return take(part.(Part)) })
-	answer, _ := value.(T)
+
+	return typed[T](what, value, err)
+}
+
+// typed returns an answer as a T. It can be missing only after a failure, or if T is an interface.
+func typed[T any](what, value any, err error) (T, error) {
+	answer, ok := value.(T)
+	mayBeMissing := err != nil || any(answer) == nil
+
+	if !ok && (value != nil || !mayBeMissing) {
+		panic(fmt.Sprintf("routine: the answer to a %T is a %T, want a %v", what, value, reflect.TypeFor[T]()))
+	}
 
 	return answer, err
 }
