@@ -3,11 +3,8 @@ package rpc
 import (
 	"context"
 	"fmt"
-	"math/rand/v2"
 	"sync"
 	"time"
-
-	"github.com/phantom-paradox/paradox/internal/backoff"
 )
 
 // Providers do not publish their limits in the protocol, so a budget learns them. Requests are
@@ -80,6 +77,8 @@ type lane struct {
 
 // A budget decides when a request may be sent to one endpoint. Its zero value is unlimited.
 type budget struct {
+	surroundings
+
 	mu      sync.Mutex
 	lanes   map[laneKey]*lane // lanes is bounded by the methods that the program calls.
 	until   time.Time         // until is the end of a Retry-After for the whole endpoint.
@@ -100,7 +99,7 @@ func (b *budget) lane(k laneKey) *lane {
 
 // next returns the earliest time for a request. The caller holds b.mu.
 func (b *budget) next(k laneKey) time.Time {
-	l, at := b.lane(k), time.Now()
+	l, at := b.lane(k), b.now()
 	for _, t := range []time.Time{l.last.Add(l.interval), l.until, b.until} {
 		if t.After(at) {
 			at = t
@@ -117,7 +116,7 @@ func (b *budget) next(k laneKey) time.Time {
 func (b *budget) delay(k laneKey) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	return time.Until(b.next(k))
+	return b.timeLeft(b.next(k))
 }
 
 // take reports whether a request may be sent now, and then counts it. Only the holder of the lane's
@@ -126,10 +125,10 @@ func (b *budget) take(k laneKey, hasTurn bool) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	l := b.lane(k)
-	if b.next(k).After(time.Now()) || !hasTurn && len(l.turn) > 0 {
+	if b.next(k).After(b.now()) || !hasTurn && len(l.turn) > 0 {
 		return false
 	}
-	l.last = time.Now()
+	l.last = b.now()
 	return true
 }
 
@@ -138,8 +137,8 @@ func (b *budget) take(k laneKey, hasTurn bool) bool {
 func (b *budget) patienceLeft(k laneKey, began time.Time, patience time.Duration) time.Duration {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	left := max(time.Until(began.Add(patience)), time.Until(b.lane(k).answered.Add(patience)))
-	return min(left, time.Until(began.Add(maxPatiences*patience)))
+	left := max(b.timeLeft(began.Add(patience)), b.timeLeft(b.lane(k).answered.Add(patience)))
+	return min(left, b.timeLeft(began.Add(maxPatiences*patience)))
 }
 
 // wait is like take, but waits. It gives up as soon as it is clear that ctx or the patience of a
@@ -150,29 +149,19 @@ func (b *budget) wait(ctx context.Context, k laneKey, began time.Time, patience 
 	b.mu.Unlock()
 
 	// Those ahead give up by themselves once nothing is answered, so only the outer bound applies here.
-	queueing, cancel := context.WithDeadline(ctx, began.Add(maxPatiences*patience))
+	queueing, cancel := b.env().WithTimeout(ctx, b.timeLeft(began.Add(maxPatiences*patience)))
 	defer cancel()
-	select {
-	case turn <- struct{}{}:
-		defer func() { <-turn }()
-	case <-queueing.Done():
+	if b.env().Acquire(queueing, turn) != nil {
 		return false
 	}
+	defer func() { <-turn }()
 
 	for !b.take(k, true) {
-		if d := b.delay(k); d > b.patienceLeft(k, began, patience) || !sleep(ctx, d) {
+		if d := b.delay(k); d > b.patienceLeft(k, began, patience) || !b.sleep(ctx, d) {
 			return false
 		}
 	}
 	return true
-}
-
-// sleep waits for d and reports whether it did. It returns at once if ctx would end first.
-func sleep(ctx context.Context, d time.Duration) bool {
-	if deadline, ok := ctx.Deadline(); ok && time.Until(deadline) < d {
-		return false
-	}
-	return backoff.Sleep(ctx, d) == nil
 }
 
 // accepted records that the endpoint answered a request that began at a time.
@@ -186,14 +175,14 @@ func (b *budget) accepted(k laneKey, began time.Time) {
 	}
 
 	if l.pause > 0 && l.answers > 0 {
-		l.interval = min(l.interval, time.Since(l.since)/time.Duration(l.answers))
+		l.interval = min(l.interval, b.since(l.since)/time.Duration(l.answers))
 	}
 	if l.pause > 0 || l.answers == 0 {
-		l.answers, l.since = 0, time.Now()
+		l.answers, l.since = 0, b.now()
 	}
 
 	l.answers++
-	l.answered, l.pause, l.interval = time.Now(), 0, l.interval-l.interval/recovery
+	l.answered, l.pause, l.interval = b.now(), 0, l.interval-l.interval/recovery
 	if l.interval < leastInterval {
 		l.interval = 0
 		l.limited = false
@@ -205,7 +194,7 @@ func (b *budget) accepted(k laneKey, began time.Time) {
 func (b *budget) refuse(k laneKey, began time.Time, r *limitError) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	l, now := b.lane(k), time.Now()
+	l, now := b.lane(k), b.now()
 	if r.strayPause = l.strayPause(r); r.strayPause > 0 {
 		return
 	}
@@ -223,7 +212,7 @@ func (b *budget) refuse(k laneKey, began time.Time, r *limitError) {
 		l.pause = r.retryAfter
 	}
 	// Nodes that share a limit must not come back in the same order each time.
-	l.until = now.Add(l.pause + rand.N(firstPause/4)) //nolint:gosec // The jitter is no secret.
+	l.until = now.Add(l.pause + b.env().Jitter(firstPause/4))
 	if k.purpose == forSettling {
 		b.yield = l.until
 	}
@@ -240,7 +229,7 @@ func (b *budget) exhausted() error {
 func (b *budget) paused() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	now := time.Now()
+	now := b.now()
 	for _, l := range b.lanes {
 		if now.Before(l.until) {
 			return true

@@ -50,7 +50,7 @@ func flood(ctx context.Context, c *caller, p *provider, group *sync.WaitGroup) {
 		group.Go(func() {
 			for ctx.Err() == nil {
 				if c.do(ctx, "getTransaction", p.serve) != nil {
-					sleep(context.WithoutCancel(ctx), time.Second)
+					c.sleep(context.WithoutCancel(ctx), time.Second)
 				}
 			}
 		})

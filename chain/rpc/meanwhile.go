@@ -22,7 +22,7 @@ func (c *caller) worthAskingMeanwhile(
 		return nil
 	}
 
-	if delay := limited[0].budget.delay(k); delay <= longPause || time.Since(began)+delay > c.cfg.Patience {
+	if delay := limited[0].budget.delay(k); delay <= longPause || c.since(began)+delay > c.cfg.Patience {
 		return nil
 	}
 

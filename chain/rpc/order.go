@@ -3,7 +3,6 @@ package rpc
 import (
 	"context"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/gagliardetto/solana-go/rpc"
@@ -24,12 +23,12 @@ type position struct {
 }
 
 // next returns the position after a measurement.
-func (p position) next(slot uint64) position {
+func (p position) next(now time.Time, slot uint64) position {
 	if slot != p.slot || p.since.IsZero() {
-		return position{slot: slot, since: time.Now()}
+		return position{slot: slot, since: now}
 	}
 
-	p.stands = time.Since(p.since) >= maxStandstill
+	p.stands = now.Sub(p.since) >= maxStandstill
 
 	return p
 }
@@ -63,12 +62,7 @@ func (c *cluster) positions() []position {
 
 // measure asks all endpoints for their slots at once, so that a slow one makes no other look behind.
 func (c *cluster) measure(ctx context.Context) {
-	var all sync.WaitGroup
-	for _, e := range c.endpoints {
-		all.Go(func() { c.probe(ctx, e) })
-	}
-
-	all.Wait()
+	c.env().Each(ctx, len(c.endpoints), func(ctx context.Context, i int) { c.probe(ctx, c.endpoints[i]) })
 }
 
 // probe measures an endpoint's slot and latency.
@@ -81,7 +75,7 @@ func (c *cluster) probe(ctx context.Context, e *endpoint) {
 	var slot uint64
 
 	err := c.attempt(ctx, e, k, func(ctx context.Context, e *endpoint) error {
-		return e.client.CallForInto(ctx, &slot, "getSlot", []any{rpc.M{"commitment": rpc.CommitmentConfirmed}})
+		return e.callInto(ctx, &slot, "getSlot", []any{rpc.M{"commitment": rpc.CommitmentConfirmed}})
 	})
 	if err != nil {
 		if ctx.Err() == nil {
@@ -94,7 +88,7 @@ func (c *cluster) probe(ctx context.Context, e *endpoint) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 
-	e.position = e.position.next(slot)
+	e.position = e.position.next(c.now(), slot)
 }
 
 type turnKey struct{}

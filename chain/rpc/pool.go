@@ -19,6 +19,7 @@ import (
 	"github.com/gagliardetto/solana-go/rpc"
 
 	"github.com/phantom-paradox/paradox/internal/memnet"
+	"github.com/phantom-paradox/paradox/internal/poolenv"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -56,6 +57,7 @@ type Config struct {
 	Lazy bool
 
 	network *memnet.Network // network is nil except in tests.
+	around  surroundings
 }
 
 // ErrWrongCluster is returned if an endpoint belongs to another cluster than the network.
@@ -108,7 +110,8 @@ func New(ctx context.Context, cfg Config) (*Pool, error) {
 	}
 
 	cfg.network = memnet.From(ctx)
-	c := &cluster{cfg: cfg, genesis: cfg.Genesis}
+	cfg.around = surroundings{simulated: poolenv.From(ctx)}
+	c := &cluster{surroundings: cfg.around, cfg: cfg, genesis: cfg.Genesis}
 	for _, url := range cfg.Endpoints {
 		c.endpoints = append(c.endpoints, newEndpoint(url, cfg))
 	}
@@ -120,7 +123,7 @@ func New(ctx context.Context, cfg Config) (*Pool, error) {
 		return nil, errors.Join(err, p.Close())
 	}
 	if len(c.endpoints) > 2 { // A command does not call Run. Of fewer endpoints, one measurement shows none to lag.
-		brief, cancel := context.WithTimeout(ctx, firstProbeWait)
+		brief, cancel := c.env().WithTimeout(ctx, firstProbeWait)
 		defer cancel()
 		c.measure(brief)
 	}
@@ -167,22 +170,16 @@ func (p *Pool) Genesis() solana.Hash {
 
 // Run measures the endpoints until ctx ends. Without it the pool works, but does not notice that an endpoint lags.
 func (p *Pool) Run(ctx context.Context) error {
-	t := time.NewTimer(0)
-	defer t.Stop()
 	for skipped := idleProbes; ; skipped++ {
-		select {
-		case <-ctx.Done():
-			return ctx.Err()
-		case <-t.C:
-		}
-
 		// Lag decides between endpoints, so it matters only while several are in use.
 		if busy := p.c.requests.Load() >= busyRequests && len(p.c.endpoints) > 1; busy || skipped >= idleProbes {
 			skipped = 0
 			p.c.requests.Store(0)
 			p.c.measure(ctx)
 		}
-		t.Reset(p.c.cfg.Probe)
+		if err := p.c.env().Sleep(ctx, p.c.cfg.Probe); err != nil {
+			return err
+		}
 	}
 }
 
@@ -231,6 +228,8 @@ func (p *Pool) Failovers() uint64 { return p.c.failovers.Load() }
 
 // cluster is the state that a pool and its Endpoints share.
 type cluster struct {
+	surroundings
+
 	cfg       Config
 	endpoints []*endpoint
 
@@ -247,11 +246,11 @@ func (c *cluster) verify(ctx context.Context, e *endpoint) error {
 		return nil
 	}
 
-	tctx, cancel := context.WithTimeout(ctx, c.cfg.Timeout)
+	tctx, cancel := c.env().WithTimeout(ctx, c.cfg.Timeout)
 	defer cancel()
 
 	var got solana.Hash
-	if err := e.client.CallForInto(tctx, &got, "getGenesisHash", nil); err != nil {
+	if err := e.callInto(tctx, &got, "getGenesisHash", nil); err != nil {
 		return fmt.Errorf("%w: %w", errUnverified, describe(err))
 	}
 	c.mu.Lock()

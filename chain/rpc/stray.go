@@ -49,11 +49,11 @@ func (l *lane) strayPause(r *limitError) time.Duration {
 
 // outwaitStray waits as long as a stray refusal asks, and reports whether its request can be repeated before a
 // deadline. After any other error it returns true at once.
-func outwaitStray(ctx context.Context, err error, deadline time.Time) bool {
+func (c *cluster) outwaitStray(ctx context.Context, err error, deadline time.Time) bool {
 	refusal, ok := errors.AsType[*limitError](err)
 	if !ok || refusal.strayPause == 0 || !isRefusal(err) {
 		return true
 	}
 
-	return time.Until(deadline) > refusal.strayPause && sleep(ctx, refusal.strayPause)
+	return c.timeLeft(deadline) > refusal.strayPause && c.sleep(ctx, refusal.strayPause)
 }

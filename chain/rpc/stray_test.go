@@ -117,9 +117,9 @@ func TestOfTwoEndpointsOnlyOneThatStandsStillLags(t *testing.T) {
 		var moving, standing, boasting position
 
 		for slot := range uint64(2) {
-			moving = moving.next(1 + slot)
-			standing = standing.next(1)
-			boasting = boasting.next(1<<64 - 1)
+			moving = moving.next(time.Now(), 1+slot)
+			standing = standing.next(time.Now(), 1)
+			boasting = boasting.next(time.Now(), 1<<64-1)
 
 			time.Sleep(maxStandstill) // The clock is synctest's.
 		}
