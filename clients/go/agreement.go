@@ -43,7 +43,7 @@ func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int)
 		if len(told) > 1 {
 			disagree = nil
 			if slices.ContainsFunc(told, func(w *Wallet) bool {
-				return w.Height == told[0].Height && !reflect.DeepEqual(w.Entries, told[0].Entries)
+				return w.Height == told[0].Height && countSame(told[:1], w) == 0
 			}) {
 				disagree = ErrDisagree
 			}
@@ -57,10 +57,10 @@ func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int)
 	}
 }
 
-// countSame returns how many of the answers tell the same balances of the same height.
+// countSame returns how many of the answers tell the same balances and items of the same height.
 func countSame(told []*Wallet, w *Wallet) (n int) {
 	for _, other := range told {
-		if other.Height == w.Height && reflect.DeepEqual(other.Entries, w.Entries) {
+		if other.Height == w.Height && reflect.DeepEqual(other.Entries, w.Entries) && slices.Equal(other.Items, w.Items) {
 			n++
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"sync/atomic"
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -40,5 +41,30 @@ func TestNodesAgreeOnAWallet(t *testing.T) {
 	}()
 	if _, err := c.AgreedWallet(ctx, intent.Key{5}, 3); !errors.Is(err, ErrDisagree) {
 		t.Errorf("for three nodes: got %v, want %v", err, ErrDisagree)
+	}
+}
+
+func TestOneNodeOfTwoMakesNoAgreement(t *testing.T) {
+	for name, second := range map[string]string{"no answer": "", "no such item": `{"wallet":%q,"height":7}`} {
+		ctx, cancel := context.WithCancel(t.Context())
+
+		var rounds atomic.Int32
+		first := serve(t, func(w http.ResponseWriter, _ *http.Request) {
+			if rounds.Add(1) > 1 {
+				cancel()
+			}
+			fmt.Fprintf(w, `{"wallet":%q,"height":7,"items":["axe"]}`, intent.Key{5})
+		})
+		other := serve(t, func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, second, intent.Key{5}) })
+
+		c, err := New(first.Address(), other.Address())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := c.AgreedWallet(ctx, intent.Key{5}, 2); err == nil {
+			t.Errorf("%s: got %+v, want an error", name, got)
+		}
+		c.Close()
+		cancel()
 	}
 }
