@@ -1,11 +1,13 @@
 package chain_test
 
 import (
+	"context"
 	"encoding/base64"
 	"errors"
 	"regexp"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
@@ -57,4 +59,32 @@ func thePreferredEndpointAloneProvesNothingToAWallet(t *testing.T) {
 			t.Errorf("%d endpoints: got %v for the mints, want %v", len(urls), err, wantErr)
 		}
 	}
+}
+
+func TestAnEndpointGainsNothingByUsingUpTheOthersTime(t *testing.T) {
+	virtual(func(t *testing.T) {
+		w := newWorld(t, 4, 1)
+		liar := w.proxy(rpctest.Faults{Rewrite: forgeAccounts, Delay: 900 * time.Millisecond})
+		other := w.proxy(rpctest.Faults{Delay: 200 * time.Millisecond})
+		pool, err := endpoints.New(w.context(), endpoints.Config{Endpoints: []string{liar.URL(), other.URL()}})
+		must(t, err)
+		defer pool.Close()
+
+		c := wallet.New(wallet.Config{RPC: pool, Addresses: w.addr})
+		second := func() context.Context {
+			ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+			t.Cleanup(cancel)
+			return ctx
+		}
+
+		if got, err := c.Members(second()); err == nil {
+			t.Errorf("got the members %v, want an error", got)
+		}
+		if _, ok, err := c.SettledDigest(second(), chain.Founding(w.file), 1); ok {
+			t.Errorf("got height 1 settled, %v, want an error", err)
+		}
+		if err := inspect.CheckMints(second(), pool, w.file.Mints); !errors.Is(err, context.DeadlineExceeded) {
+			t.Errorf("got %v for the mints, want %v", err, context.DeadlineExceeded)
+		}
+	})(t)
 }

@@ -102,7 +102,7 @@ func (b walletBalanceCmd) mentionSuccessor(ctx context.Context, w io.Writer, t *
 		return
 	}
 
-	if s, err := t.holder().Announced(ctx, is.Successor.Statements); err == nil {
+	if s, err := t.announced(ctx, node, is.Successor.Statements); err == nil {
 		fmt.Fprintln(w)
 		printSuccessor(w, &client.Successor{Name: s.Name, Hash: s.Hash, Since: s.Since})
 	}

@@ -11,6 +11,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/succession"
 )
 
 type walletMoveCmd struct {
@@ -110,12 +111,20 @@ func (c *walletMoveCmd) findSuccessor(ctx context.Context, t *vaultClient) error
 		return badInput("%w; --to names a network file", holder.ErrNotAnnounced)
 	}
 
-	s, err := t.holder().Announced(ctx, is.Successor.Statements)
+	s, err := t.announced(ctx, node, is.Successor.Statements)
 	if err != nil {
 		return fmt.Errorf("the successor that %s names: %w", node.Address(), err)
 	}
 	c.To, c.Hash = s.URL, cmp.Or(c.Hash, s.Hash.String())
 	return nil
+}
+
+// announced verifies a node's statements of a successor.
+func (t *vaultClient) announced(
+	ctx context.Context, node *client.Client, statements []string,
+) (*succession.Successor, error) {
+	proven, _ := node.Committee(ctx, t.file) // Without a proof, the founders take its place.
+	return t.holder().Announced(ctx, statements, proven.Members...)
 }
 
 // readSuccessor reads the network file that --to names.

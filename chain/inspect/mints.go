@@ -22,7 +22,7 @@ func CheckMints(ctx context.Context, c chain.Client, mints []intent.Mint) error 
 	}
 
 	verdicts := map[string]error{}
-	agreed, err := chain.Agreed(c, func(at chain.Client) (string, error) {
+	agreed, err := chain.AgreedOr(c, func(at chain.Client) (string, error) {
 		accounts, err := chain.ReadAccounts(ctx, at, keys, rpc.CommitmentConfirmed)
 		var errs []error
 		for i, a := range accounts {
@@ -32,7 +32,7 @@ func CheckMints(ctx context.Context, c chain.Client, mints []intent.Mint) error 
 		verdict := errors.Join(errs...)
 		verdicts[fmt.Sprint(verdict)] = verdict
 		return fmt.Sprint(verdict), err
-	})
+	}, func(string) bool { return ctx.Err() == nil })
 	if err != nil {
 		return fmt.Errorf("reading the mints: %w", err)
 	}

@@ -122,7 +122,7 @@ func (p *Program) Check(f *network.File) error {
 const programTime = 15 * time.Second
 
 // CheckProgram reads the program from every source. If there are two or more, two must show the pinned program. Sources that do not answer are
-// ignored if no other contradicts.
+// ignored if no other contradicts, unless ctx has ended, since one source can use up the time of the others.
 func CheckProgram(ctx context.Context, f *network.File, sources []chain.Source) error {
 	right, silent := 0, []error(nil)
 
@@ -147,7 +147,7 @@ func CheckProgram(ctx context.Context, f *network.File, sources []chain.Source) 
 	}
 
 	switch {
-	case right >= min(chain.AgreeingSources, len(sources)), right > 0 && len(wrong) == 0:
+	case right >= min(chain.AgreeingSources, len(sources)), right > 0 && len(wrong) == 0 && ctx.Err() == nil:
 		return nil
 	case len(wrong) > 0:
 		return errors.Join(wrong...)

@@ -25,11 +25,11 @@ func (c *Client) SettledDigest(
 	}
 
 	behind := false
-	agreed, err := chain.Agreed(c.cfg.RPC, func(at chain.Client) (a answer, err error) {
+	agreed, err := chain.AgreedOr(c.cfg.RPC, func(at chain.Client) (a answer, err error) {
 		a.digest, a.ok, err = c.through(at).settledDigest(ctx, f, height)
-		behind = behind || err == nil && !a.ok
+		behind = behind || err == nil && !a.ok || errors.Is(err, ErrNoVault)
 		return a, err
-	})
+	}, func(a answer) bool { return ctx.Err() == nil && (!behind || !a.ok) })
 	if behind && errors.Is(err, chain.ErrDisagreement) { // One of them may only lag.
 		return digest, false, nil
 	}
@@ -38,8 +38,14 @@ func (c *Client) SettledDigest(
 
 // Members returns the vault's members. It asks several endpoints as [chain.Agreed] does.
 func (c *Client) Members(ctx context.Context) ([]vault.Member, error) {
+	return c.VouchedMembers(ctx, func([]vault.Member) bool { return true })
+}
+
+// VouchedMembers is Members for a caller that has another witness. If only one of several endpoints answers, its
+// members count only if vouch accepts them.
+func (c *Client) VouchedMembers(ctx context.Context, vouch func([]vault.Member) bool) ([]vault.Member, error) {
 	lists := map[string][]vault.Member{}
-	agreed, err := chain.Agreed(c.cfg.RPC, func(at chain.Client) (string, error) {
+	agreed, err := chain.AgreedOr(c.cfg.RPC, func(at chain.Client) (string, error) {
 		v, _, err := c.through(at).Vault(ctx)
 		if err != nil {
 			return "", err
@@ -47,7 +53,7 @@ func (c *Client) Members(ctx context.Context) ([]vault.Member, error) {
 		text := fmt.Sprint(v.Members)
 		lists[text] = v.Members
 		return text, nil
-	})
+	}, func(text string) bool { return ctx.Err() == nil && vouch(lists[text]) })
 	return lists[agreed], err
 }
 

@@ -5,9 +5,11 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
+	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
@@ -18,9 +20,19 @@ import (
 var ErrNotAnnounced = errors.New("no successor is announced")
 
 // Announced returns the successor that a node's hex-encoded statements name, if a quorum has signed
-// them. Members and weights come from the vault, because the node may lie.
-func (h *Holder) Announced(ctx context.Context, statements []string) (*succession.Successor, error) {
-	voters, err := h.Vault.Members(ctx)
+// them. Members and weights come from the vault, because the node may lie. While all endpoints but one are silent, that
+// one must show the founders, or the members whose succession from them is proven.
+func (h *Holder) Announced(
+	ctx context.Context, statements []string, proven ...network.Member,
+) (*succession.Successor, error) {
+	if len(proven) == 0 {
+		proven = h.Network.Members
+	}
+
+	same := func(a vault.Member, b network.Member) bool { return a.Key == b.Key && a.Weight == b.Weight }
+	isProven := func(shown []vault.Member) bool { return slices.EqualFunc(shown, proven, same) }
+
+	voters, err := h.Vault.VouchedMembers(ctx, isProven)
 	if err != nil {
 		return nil, err
 	}

@@ -5,8 +5,11 @@ import (
 	"encoding/hex"
 	"testing"
 
+	"github.com/gagliardetto/solana-go/rpc"
+
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/inspect"
+	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
 	"github.com/phantom-paradox/paradox/intent"
@@ -57,5 +60,32 @@ func TestWhereMoneyCannotMoveTo(t *testing.T) {
 
 		to := &holder.Holder{Network: &f, Vault: wallet.New(wallet.Config{RPC: s, Addresses: chain.Addresses(&f)})}
 		wantError(t, s.CheckSuccessor(t.Context(), s.Client, to), c.kind, c.text)
+	}
+}
+
+// halfSilent is a pool whose second endpoint does not answer.
+type halfSilent struct{ *rpc.Client }
+
+func (p halfSilent) Witnesses() []endpoints.Endpoint {
+	return []endpoints.Endpoint{{Client: p.Client, Name: "first"}, {Client: rpc.New(""), Name: "silent"}}
+}
+
+func TestOneEndpointOfTwoNamesNoMembersByItself(t *testing.T) {
+	s := newSiege(t)
+	s.Vault = wallet.New(wallet.Config{RPC: halfSilent{s.Client.(*rpc.Client)}, Addresses: s.at})
+	next := succession.Successor{Hash: intent.Hash{1}, Name: "second", URL: "https://example.org/network.json"}
+	announced := func(proven ...network.Member) error {
+		statement := succession.Sign(ed25519.PrivateKey(key('q')), s.Network.Hash(), succession.Statement{Successor: next})
+		_, err := s.Announced(t.Context(), []string{hex.EncodeToString(statement.Encode())}, proven...)
+		return err
+	}
+	must(t, announced())
+
+	shown := s.Network.Members
+	s.Network.Members = []network.Member{{Key: intent.Key(key('x').PublicKey()), Weight: 1}}
+	must(t, announced(shown...))
+
+	if err := announced(); err == nil {
+		t.Error("got a successor of members that one endpoint alone shows, want an error")
 	}
 }
