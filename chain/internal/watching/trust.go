@@ -45,6 +45,9 @@ type standing struct {
 	unlisted      time.Time // unlisted is when it last failed to list transactions.
 	overran       time.Time // overran is when one of its turns last ended.
 	overruns      int       // overruns counts its turns that have ended since the last verified event (turn.go).
+
+	ahead   observation // ahead is an answer whose time counts once its event is verified.
+	vouched int64       // vouched is the time of its last answer that counts.
 }
 
 func newTrust(cfg *Config) *trust {
@@ -65,6 +68,25 @@ func (t *trust) agreedAccount(good []observation) observation {
 	}
 
 	return *at
+}
+
+// timeWithout returns a time at which a source has shown no event after a verified one, or 0. An answer that is ahead
+// says nothing about that, since events have no times. So it is kept, and the time also moves on in a busy vault.
+func (t *trust) timeWithout(s *observation, verified uint64) int64 {
+	source := &t.sources[s.source]
+
+	switch {
+	case s.cut.Number <= verified:
+		source.vouched = s.time
+	case source.ahead.cut.Number <= verified:
+		source.vouched = source.ahead.time
+	case source.ahead.cut.Number < s.cut.Number:
+		return source.vouched
+	}
+
+	source.ahead = *s
+
+	return source.vouched
 }
 
 // record notes who was contradicted in a poll, given the newest verified event. It returns a description of the
