@@ -33,7 +33,10 @@ type callKey struct{}
 func callOf(ctx context.Context) *call { return ctx.Value(callKey{}).(*call) }
 
 // Err implements context.Context.
-func (c *call) Err() error { return c.err }
+func (c *call) Err() error { return cmp.Or(c.err, c.process.exceeded(c.request.Deadline)) }
+
+// Deadline implements context.Context.
+func (c *call) Deadline() (time.Time, bool) { return c.request.Deadline, !c.request.Deadline.IsZero() }
 
 // Value implements context.Context.
 func (c *call) Value(key any) any {
@@ -107,11 +110,15 @@ func (c *call) report(part any) error {
 	return cmp.Or(c.err, c.reply)
 }
 
-// wait lets virtual time pass for a request, and returns an error if it is cancelled.
+// wait lets virtual time pass for a request, and returns an error if its context ends.
 func wait(ctx context.Context, d time.Duration) error {
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
 	c := callOf(ctx)
-	if c.err != nil {
-		return c.err
+	if deadline, ok := ctx.Deadline(); ok {
+		d = min(d, deadline.Sub(c.process.Now()))
 	}
 
 	resumed := c.resumed
@@ -122,5 +129,5 @@ func wait(ctx context.Context, d time.Duration) error {
 	})
 	c.yield(struct{}{})
 
-	return c.err
+	return ctx.Err()
 }

@@ -92,7 +92,7 @@ func (w *world) newDecision(v *vault.Vault, cut ledger.Cut) *decision {
 	d := &decision{at: w.now, hopeless: w.file.DropTime != longDropTime && w.oneIn(2), spent: map[*node]*spending{}}
 	for _, n := range w.nodes {
 		d.spent[n] = &spending{starts: 1}
-		w.cluster.SetBalance(n.payer, payerFunds)
+		w.cluster.SetBalance(n.payer, w.funds)
 	}
 
 	chunk := func(kind uint8, entry uint32, amount uint64) [][]byte {
@@ -102,7 +102,7 @@ func (w *world) newDecision(v *vault.Vault, cut ledger.Cut) *decision {
 	}
 
 	pieces := pick(w.Env, 0, 1, 1, 1, 1, 2, 2)
-	if w.oneIn(32) && w.crowd == 0 { // Packing so many is slow.
+	if w.oneIn(32) && w.crowd == 0 && !w.preyed { // Packing so many is slow.
 		pieces = solana.MaxInstructionsV1/2 + 1
 	}
 

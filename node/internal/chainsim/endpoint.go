@@ -5,6 +5,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -28,11 +29,8 @@ const (
 
 var errDown = errors.New("the endpoint does not answer")
 
-// An Endpoint is the RPC service of a cluster. It is the transport below solana-go's client, and fills in results
-// without JSON.
+// An Endpoint is the RPC service of a cluster. It fills in results without JSON, and can serve several nodes.
 type Endpoint struct {
-	rpc.JSONRPCClient // The other methods of the transport are not called.
-
 	Name string
 	// Polled is called for each read of the finalised vault. It is optional.
 	Polled func()
@@ -44,19 +42,26 @@ type Endpoint struct {
 	fault Fault
 	since int // since is the final block when the fault began.
 	fork  *fork
+	had   []Fault // had has all faults so far.
+	// next begins after fuse more answers, unless fuse is 0.
+	next Fault
+	fuse int
 }
 
-// NewEndpoint returns an endpoint without a fault, whose answers take up to a latency.
+// NewEndpoint returns an endpoint without a fault, whose answers take from half of a latency to all of it.
 func NewEndpoint(env *Env, c *Cluster, name string, latency time.Duration) *Endpoint {
 	return &Endpoint{Name: name, env: env, cluster: c, latency: latency}
 }
 
 // Set gives the endpoint a fault in place of the one that it has.
 func (e *Endpoint) Set(f Fault) {
+	e.fuse = 0
 	if f == e.fault {
 		return
 	}
 
+	e.env.Reach(string(f))
+	e.had = append(e.had, f)
 	e.fault = f
 	e.since = e.cluster.final
 
@@ -65,11 +70,39 @@ func (e *Endpoint) Set(f Fault) {
 	}
 }
 
-// CallForInto implements rpc.JSONRPCClient.
-func (e *Endpoint) CallForInto(ctx context.Context, out any, method string, params []any) error {
+// SetAfter is Set after so many more answers, and so in the middle of whatever a node is doing.
+func (e *Endpoint) SetAfter(answers int, f Fault) {
+	e.next = f
+	e.fuse = answers
+}
+
+// burn counts an answer for SetAfter.
+func (e *Endpoint) burn() {
+	if e.fuse == 1 {
+		e.Set(e.next)
+	}
+
+	e.fuse = max(e.fuse-1, 0)
+}
+
+// countHad counts the endpoints that have ever had a fault of some kind.
+func countHad(list []*Endpoint, kind func(Fault) bool) (count int) {
+	for _, e := range list {
+		if slices.ContainsFunc(e.had, kind) {
+			count++
+		}
+	}
+
+	return count
+}
+
+// serve answers a request.
+func (e *Endpoint) serve(ctx context.Context, out any, method string, params []any) error {
 	if err := wait(ctx, e.delay(method)); err != nil {
 		return err
 	}
+
+	defer e.burn()
 
 	switch {
 	case e.fault == Down, e.fault == Hangs, e.fault == Flaky && e.env.oneIn(4):
@@ -94,12 +127,16 @@ func (e *Endpoint) delay(method string) time.Duration {
 	case e.fault == Endless && method == "getSignaturesForAddress":
 		return 2 * time.Second
 	default:
-		return e.env.between(0, e.latency)
+		return e.env.between(e.latency/2, e.latency)
 	}
 }
 
 func (e *Endpoint) answer(method string, params []any) (any, error) {
 	switch method {
+	case "getGenesisHash":
+		return e.genesis(), nil
+	case "getSlot":
+		return e.slot(), nil
 	case "getMultipleAccounts":
 		return e.vaultAndClock(params[1].(rpc.M)["commitment"] == rpc.CommitmentFinalized), nil
 	case "getSignaturesForAddress":

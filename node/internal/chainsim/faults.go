@@ -1,5 +1,7 @@
 package chainsim
 
+import "slices"
+
 // A Fault is one way in which an endpoint fails. The empty one is none.
 type Fault string
 
@@ -25,6 +27,11 @@ const (
 	Shifts  Fault = "endpoint that shows transactions in other slots"
 	Invents Fault = "endpoint that lists made-up transactions"
 	Endless Fault = "endpoint whose list has no end"
+
+	Foreign   Fault = "endpoint that names another cluster"
+	Withholds Fault = "endpoint that shows an old vault as the present one"
+	Backdates Fault = "endpoint that shows a time of the past"
+	Misstates Fault = "endpoint with a false height, epoch, generation or floor"
 )
 
 // Lies to a settler. An endpoint that tells one of them also names the highest prices, and keeps what it is sent. It
@@ -41,7 +48,7 @@ func mishaps() []Fault {
 }
 
 func liesToWatchers() []Fault {
-	return []Fault{Garbles, Forges, Hurries, Omits, Shifts, Invents, Endless}
+	return []Fault{Garbles, Forges, Hurries, Omits, Shifts, Invents, Endless, Foreign, Withholds, Backdates, Misstates}
 }
 
 func liesToSettlers() []Fault { return []Fault{Rejects, Confirms, Expires, Misleads} }
@@ -51,5 +58,8 @@ func (f Fault) hoards() bool { return f == Rejects || f == Confirms || f == Expi
 
 // spoilsAccount reports whether an endpoint with the fault fails to show the newest finalised vault.
 func (f Fault) spoilsAccount() bool {
-	return f == Down || f == Hangs || f == Stands || f == Garbles || f == Forges
+	return slices.Contains([]Fault{Down, Hangs, Stands, Garbles, Forges, Foreign, Withholds, Backdates, Misstates}, f)
 }
+
+// postdates reports whether an endpoint with the fault shows a vault at a moment at which it is not known to be so.
+func (f Fault) postdates() bool { return f == Hurries || f == Withholds || f == Forges }

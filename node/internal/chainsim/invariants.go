@@ -1,7 +1,6 @@
 package chainsim
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"slices"
@@ -37,30 +36,9 @@ type spending struct {
 	raised []*Transaction // raised has those at a price above the usual cap.
 }
 
-// CheckLog compares the events of a watcher after a number with the chain's, and returns the newest that it has.
-func (c *Cluster) CheckLog(w *watch.Watcher, after uint64) (uint64, error) {
-	head, _ := w.Head()
-	if final, _ := c.Final(); head.Number > final.Number {
-		return 0, fmt.Errorf("it has event %d, and the newest final one is %d", head.Number, final.Number)
-	}
-
-	events, err := w.Events(after, head.Number)
-	if err != nil {
-		return 0, fmt.Errorf("its log cannot be read: %w", err)
-	}
-
-	for i, got := range events {
-		if want := c.Events[after+uint64(i)]; got.Number != want.Number || !bytes.Equal(got.Encode(), want.Encode()) {
-			return 0, fmt.Errorf("its event %d is %+v, and the chain's is %+v", want.Number, got, want)
-		}
-	}
-
-	return head.Number, nil
-}
-
-// checkLog checks that the node's log is a prefix of the chain's.
+// checkLog checks what the node's watcher has published.
 func (n *node) checkLog() {
-	checked, err := n.w.cluster.CheckLog(n.watcher, n.checked)
+	checked, err := n.w.cluster.CheckWatcher(n.watcher, n.endpoints, n.checked)
 	if err != nil {
 		n.w.fail("%s: %v", n.name, err)
 	}
@@ -87,6 +65,10 @@ func (n *node) checkLog() {
 // checkPolls counts a poll.
 func (n *node) checkPolls() {
 	n.polls = append(n.polls, n.w.now)
+	if i := len(n.polls) - mostPolls/2; i >= 0 && n.w.now-n.polls[i] < pollWindow {
+		n.w.Reach(ManyPolls)
+	}
+
 	if len(n.polls) <= mostPolls {
 		return
 	}
@@ -113,7 +95,14 @@ func (w *world) checkSigned(t *Transaction) {
 	d := all[i]
 	s := d.spent[n]
 
-	if s.signed++; s.signed > s.starts*MostSigned(len(d.Chunks), w.now-d.at, settlerPoll) {
+	most := s.starts * MostSigned(len(d.Chunks), w.now-d.at, settlerPoll)
+	s.signed++
+
+	if s.signed > most/2 {
+		w.Reach(HalfOfQuota)
+	}
+
+	if s.signed > most {
 		w.fail("%s has signed %d transactions for height %d in %v", n.name, s.signed, d.Header.Height, w.now-d.at)
 	}
 
@@ -153,20 +142,12 @@ func (w *world) checkRaised(n *node, s *spending) {
 	switch {
 	case w.file.Params.Slice == 0:
 		w.fail("%s raises its bid on a network without a window", n.name)
-	case s.starts == 1 && fees > payerFunds/2 && n.liarsToSettler() < 2:
-		w.fail("%s has signed raised fees of %d lamports, and had %d", n.name, fees, payerFunds)
+	case s.starts > 1, countHad(n.endpoints, Fault.hoards) > 1:
+	case fees > w.funds/2:
+		w.fail("%s has signed raised fees of %d lamports, and had %d", n.name, fees, w.funds)
+	case fees > w.funds/4:
+		w.Reach(HalfOfAllowance)
 	}
-}
-
-// liarsToSettler counts the endpoints that lie to the node's settler now.
-func (n *node) liarsToSettler() (count int) {
-	for _, e := range n.endpoints {
-		if e.fault.hoards() {
-			count++
-		}
-	}
-
-	return count
 }
 
 // checkProgress ends the run when nothing is left that must happen, and fails it when that has taken too long.
@@ -192,6 +173,7 @@ func (w *world) checkProgress() {
 	for _, n := range w.nodes { // An event can have changed after it was compared.
 		n.checked = 0
 		n.checkLog()
+		n.countOdds()
 	}
 
 	w.done = w.done || len(w.waiting) == 0
@@ -211,6 +193,8 @@ func (n *node) lacks() string {
 		return ""
 	case n.checked < uint64(len(n.w.cluster.Events)) || n.watcher.Err() != nil:
 		return fmt.Sprintf("has event %d of %d: %v", n.checked, len(n.w.cluster.Events), n.watcher.Err())
+	case n.isBehind():
+		return "shows a slot or a time from before the end of the faults"
 	case n.w.decided != nil:
 		return "has not taken the decided height"
 	}
@@ -222,4 +206,11 @@ func (n *node) lacks() string {
 	}
 
 	return ""
+}
+
+// isBehind reports whether a node's watcher shows a moment before the end of the faults.
+func (n *node) isBehind() bool {
+	_, shown := n.watcher.Finalized()
+
+	return shown.Slot < uint64(n.w.span/SlotTime) || shown.Time < startTime+int64(n.w.span/time.Second)
 }

@@ -4,7 +4,6 @@ import (
 	"crypto/ed25519"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/gagliardetto/solana-go"
@@ -23,8 +22,6 @@ const (
 	retryPause  = 4 * time.Second
 	replayPage  = 4
 	readRate    = 10
-	// payerFunds is what a fee payer has when a height is decided, in lamports.
-	payerFunds = 2 * solana.LAMPORTS_PER_SOL
 )
 
 var errDisk = errors.New("the disk fails")
@@ -37,8 +34,7 @@ type node struct {
 	payer solana.PublicKey
 
 	endpoints []*Endpoint
-	sound     int     // sound is the index of the endpoint that never lies.
-	lasting   []Fault // lasting has the fault of each endpoint that never ends.
+	sound     int // sound is the index of the endpoint that never lies.
 	peers     *Peers
 
 	store     *Store
@@ -57,17 +53,11 @@ type node struct {
 func newNode(w *world, name string) *node {
 	n := &node{w: w, name: name, key: Key(name), wakes: [2]notify.Notifier{notify.New(), notify.New()}}
 	n.payer = solana.PublicKey(n.key[ed25519.SeedSize:])
-	w.cluster.SetBalance(n.payer, payerFunds)
+	w.cluster.SetBalance(n.payer, w.funds)
+
+	n.drawEndpoints()
 
 	latency := pick(w.Env, 2*time.Millisecond, 40*time.Millisecond, 300*time.Millisecond)
-	for i := range pick(w.Env, 1, 2, 2, 3, 3, 3) {
-		n.endpoints = append(n.endpoints, NewEndpoint(w.Env, w.cluster, fmt.Sprintf("%s/e%d", name, i), latency))
-	}
-
-	n.sound = w.IntN(len(n.endpoints))
-	n.endpoints[n.sound].Polled = n.checkPolls
-	n.lasting = make([]Fault, len(n.endpoints))
-
 	n.peers = &Peers{Env: w.Env, Cluster: w.cluster, Latency: latency, Honest: w.oneIn(2), Endpoints: n.endpoints}
 	if !w.oneIn(4) {
 		n.peers.Lie = pick(w.Env, peerLies()...)
@@ -103,11 +93,11 @@ func (n *node) start() {
 
 	w := n.w
 	p := &Process{Env: w.Env, Clock: w.time, Stepped: n.stepped}
-	pool := NewPool(n.endpoints...)
+	pool := p.NewPool(w.ctx, n.endpoints)
 	logger := w.logger(n.name)
 
 	n.watcher = sure(watch.New(watch.Config{
-		File: w.file, Sources: chain.SourcesOf(pool), History: n.peers, Store: n.store, SettledCut: n.checked,
+		File: w.file, Sources: WatchedSources(pool), History: n.peers, Store: n.store, SettledCut: n.checked,
 		Wake: n.wakes[0], Poll: watcherPoll, Logger: logger, Driver: p,
 		ReplayPage: replayPage, RetryPause: retryPause, ReadRate: readRate, ReadBurst: 2 * replayPage,
 	}))
@@ -155,8 +145,8 @@ func (n *node) stepped() {
 func (n *node) canFollow() bool {
 	spoiled := 0
 
-	for _, f := range n.lasting {
-		if f.spoilsAccount() {
+	for _, e := range n.endpoints {
+		if e.fault.spoilsAccount() {
 			spoiled++
 		}
 	}

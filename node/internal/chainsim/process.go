@@ -21,6 +21,8 @@ type Process struct {
 	Stepped func()
 
 	programs []*program
+	// background is the one of them that spawn uses, or nil.
+	background *program
 	// idle has coroutines that can take a call. Their stacks have grown already.
 	idle []*call
 	dead bool
@@ -44,6 +46,32 @@ func (p *Process) Drive(_ context.Context, d drive.Program) {
 	g := &program{Program: d}
 	p.programs = append(p.programs, g)
 	p.after(0, func() { p.step(g, routine.Input{}) })
+}
+
+// spawn runs a function beside the machines, as a request of a program that does nothing else.
+func (p *Process) spawn(run func(context.Context)) {
+	if p.background == nil {
+		p.background = &program{Program: drive.Program{
+			Step: func(routine.Input) routine.Output { return routine.Output{} },
+			Perform: func(ctx context.Context, what any, _ func(any) error) (any, error) {
+				what.(func(context.Context))(ctx)
+
+				return nil, ctx.Err()
+			},
+		}}
+		p.programs = append(p.programs, p.background)
+	}
+
+	p.after(0, func() { p.begin(p.background, routine.Request{What: run}) })
+}
+
+// exceeded returns the error of a context with a deadline, which is none if it is zero.
+func (p *Process) exceeded(deadline time.Time) error {
+	if deadline.IsZero() || p.Now().Before(deadline) {
+		return nil
+	}
+
+	return context.DeadlineExceeded
 }
 
 // Poke passes on the signals that wait in the programs' channels.

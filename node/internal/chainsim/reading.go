@@ -15,6 +15,33 @@ import (
 // inventedPages is the length of the list of an endpoint that Invents. Reading it would take many minutes.
 const inventedPages = 3
 
+// falseSlots and falseSeconds are the error of a false clock.
+const falseSlots, falseSeconds = 10_000, 4_000
+
+// genesis answers getGenesisHash.
+func (e *Endpoint) genesis() solana.Hash {
+	switch {
+	case e.fault == Foreign:
+		return solana.Hash{7}
+	case e.fault == Forges && slices.Contains(e.had, Foreign):
+		e.env.Reach(ReturningForger)
+	}
+
+	return blockhash(0)
+}
+
+// slot answers getSlot, by which a pool orders its endpoints.
+func (e *Endpoint) slot() uint64 {
+	switch e.fault {
+	case Hurries:
+		return e.cluster.Clock.Slot + falseSlots
+	case Stands:
+		return e.cluster.blocks[e.since].Slot
+	default:
+		return e.cluster.blocks[e.tip()].Slot
+	}
+}
+
 // vaultAndClock answers the only getMultipleAccounts that watchers and settlers make here.
 func (e *Endpoint) vaultAndClock(finalized bool) *rpc.GetMultipleAccountsResult {
 	const clockSize, timeAt = 40, 32 // of the Clock sysvar
@@ -41,6 +68,10 @@ func (e *Endpoint) finalBlock() block {
 		e.Polled()
 	}
 
+	if e.fault.postdates() {
+		e.env.Reach(FalseMoment)
+	}
+
 	b := e.cluster.blocks[e.final()]
 
 	switch e.fault {
@@ -49,14 +80,29 @@ func (e *Endpoint) finalBlock() block {
 		v.EventHash[0]++
 		b.vault = v.Encode()
 	case Forges:
+		e.env.Reach(FalseAccount)
+
 		b.vault = e.fork.vault
 		b.Slot = max(b.Slot, e.fork.Slot)
 	case Hurries:
-		b.Slot += 10_000
-		b.Time += 4_000
+		b.Slot += falseSlots
+		b.Time += falseSeconds
+	case Backdates:
+		b.Time -= falseSeconds
+	case Withholds:
+		b.vault = e.cluster.blocks[max(0, e.final()-lagBlocks)].vault
+	case Misstates:
+		b.vault = e.misstate(sure(vault.DecodeVault(b.vault)))
 	}
 
 	return b
+}
+
+// misstate returns the account of a vault with another value in one of the fields that its events determine.
+func (e *Endpoint) misstate(v *vault.Vault) []byte {
+	pick(e.env, func() { v.Height++ }, func() { v.Epoch++ }, func() { v.Generation++ }, func() { v.Floor++ })()
+
+	return v.Encode()
 }
 
 // history returns the final transactions that the endpoint has, the oldest first.

@@ -1,7 +1,6 @@
 package chainsim
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
@@ -25,13 +24,15 @@ const (
 	SetAside     = "transaction that was set aside"
 	WatcherError = "watcher that reports an error"
 	Obscured     = "settling transaction that no endpoint can show"
+
+	SharedProvider = "provider that serves all nodes"
 )
 
 // Situations returns the keys of Result.Reached.
 func Situations() []string {
 	all := []string{
 		Backfill, SettledLong, Undone, RaisedBid, Crash, LostDisk, DamagedLog, FailingDisk, Flood, Strangers,
-		Crowd, Dissent, SetAside, WatcherError, Obscured,
+		Crowd, Dissent, SetAside, WatcherError, Obscured, SharedProvider,
 	}
 	for _, f := range slices.Concat(mishaps(), liesToWatchers(), liesToSettlers()) {
 		all = append(all, string(f))
@@ -50,6 +51,10 @@ func (w *world) drawActs() {
 		w.After(w.between(0, w.span), w.traffic)
 	}
 
+	if w.oneIn(6) { // In a busy vault, endpoints are rarely at the same event.
+		w.drawBusyVault()
+	}
+
 	if w.oneIn(4) {
 		w.drawBacklog()
 	}
@@ -62,9 +67,7 @@ func (w *world) drawActs() {
 	}
 
 	for _, n := range w.nodes {
-		for i := range n.endpoints {
-			w.drawFault(n, i)
-		}
+		w.drawMishaps(n)
 
 		if !w.oneIn(4) { // Some lies come with true events, which would hide a watcher that is stuck.
 			w.After(w.span, func() { n.peers.Lie = "" })
@@ -73,6 +76,16 @@ func (w *world) drawActs() {
 		for range w.IntN(3) {
 			w.After(w.between(0, w.span), func() { w.mishap(n) })
 		}
+	}
+}
+
+// drawBusyVault draws an event in every slot until the faults end.
+func (w *world) drawBusyVault() {
+	c := w.cluster
+	deposit := c.Addr.Deposit(c.Payer, c.Tokens, c.mint, payee, 1)
+
+	for at := time.Duration(0); at < w.span; at += SlotTime {
+		w.After(at, func() { w.waiting = append(w.waiting, deposit) })
 	}
 }
 
@@ -105,39 +118,6 @@ func (w *world) obscure(t *Transaction) {
 	w.After(w.between(0, w.span-w.now), func() { t.unreadable = false })
 }
 
-// drawFault draws what happens to an endpoint. One of each node never lies, and works once the faults have ended. The
-// fault of another can last for ever.
-func (w *world) drawFault(n *node, i int) {
-	choices := mishaps()
-	if i != n.sound {
-		choices = pick(w.Env, mishaps(), liesToWatchers(), liesToWatchers(), liesToSettlers())
-	}
-
-	f := pick(w.Env, choices...)
-	at := pick(w.Env, 0, w.between(0, w.span))
-
-	switch {
-	case i == n.sound && w.oneIn(2):
-		return
-	case i != n.sound && w.oneIn(2), f == Prunes && n.peers.Honest:
-		n.lasting[i] = f
-	default:
-		w.After(w.between(at, w.span), func() { w.setFault(n.endpoints[i], "") })
-	}
-
-	w.After(at, func() {
-		if n.lasting[i] == f || w.now < w.span {
-			w.setFault(n.endpoints[i], f)
-		}
-	})
-}
-
-func (w *world) setFault(e *Endpoint, f Fault) {
-	w.note("%s: %s", e.Name, cmp.Or(f, "no fault"))
-	w.Reach(string(f))
-	e.Set(f)
-}
-
 // traffic makes events, or transactions that only name the vault.
 func (w *world) traffic() {
 	c := w.cluster
@@ -157,7 +137,7 @@ func (w *world) traffic() {
 
 // mishap lets something happen to a node's machine.
 func (w *world) mishap(n *node) {
-	kind := pick(w.Env, Crash, Crash, Crash, LostDisk, DamagedLog, FailingDisk, Flood)
+	kind := pick(w.Env, Crash, Crash, Crash, LostDisk, DamagedLog, FailingDisk, Flood, Flood)
 	lasts := w.between(0, 3*time.Second)
 
 	w.note("%s: %s for %v", n.name, kind, lasts.Round(time.Millisecond))

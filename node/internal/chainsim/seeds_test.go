@@ -18,6 +18,9 @@ import (
 // defaultSeeds is the number of seeds that reach every situation.
 const defaultSeeds = 250
 
+// gatedSeeds is the number of seeds from which a share of them is more than chance.
+const gatedSeeds = 1000
+
 var (
 	seeds     = flag.Uint64("seeds", defaultSeeds, "the number of seeds that the simulator runs")
 	firstSeed = flag.Uint64("first", 0, "the first of those seeds")
@@ -84,6 +87,14 @@ func TestSeeds(t *testing.T) {
 
 		if reached[what] == 0 && failed == 0 && *seeds >= defaultSeeds && *firstSeed == 0 {
 			t.Errorf("%s: got no seed that reaches it, want some", what)
+		}
+	}
+
+	for _, what := range chainsim.Premises() {
+		t.Logf("%6d seeds: %s", reached[what], what)
+
+		if least := int(*seeds) * chainsim.LeastPercent / 100; reached[what] < least && failed == 0 && *seeds >= gatedSeeds {
+			t.Errorf("%s: got %d seeds in which this premise holds, want %d or more", what, reached[what], least)
 		}
 	}
 }

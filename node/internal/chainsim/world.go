@@ -63,6 +63,12 @@ type world struct {
 	cluster *Cluster
 	waiting []solana.Instruction // waiting has the instructions of wallets and strangers for the next slot.
 	nodes   []*node
+	// provider is an endpoint that serves all nodes with more than one, or nil.
+	provider *Endpoint
+	// funds is what a fee payer has when a height is decided, in lamports.
+	funds uint64
+	// preyed is set if the only node has little SOL, and prefers an endpoint that keeps its transactions.
+	preyed bool
 
 	finality  int
 	takeover  time.Duration
@@ -113,6 +119,7 @@ func (w *world) found() {
 	w.finality = pick(w.Env, 0, 1, 4, 32)
 	w.takeover = pick(w.Env, 0, 3*time.Second)
 	w.heights = 1 + w.IntN(4)
+	w.funds = 2 * solana.LAMPORTS_PER_SOL
 	w.member = Key("member")
 
 	w.file = &network.File{
@@ -124,6 +131,7 @@ func (w *world) found() {
 	}
 	if w.oneIn(2) {
 		w.file.Params.SetWindow(2*time.Second, 1)
+		w.preyed = w.oneIn(4)
 	}
 
 	c := NewCluster(w.file)
@@ -143,7 +151,20 @@ func (w *world) found() {
 	w.note("faults until %v, finality %d, drop time %d s, window: %t",
 		w.span.Round(time.Millisecond), w.finality, w.file.DropTime, w.file.Params.Slice != 0)
 
-	for i := range pick(w.Env, 1, 1, 1, 2, 3) {
+	nodes := pick(w.Env, 1, 1, 1, 2, 3)
+	if w.preyed {
+		nodes = 1
+		w.funds /= 16
+		w.crowd = w.span + 40*time.Second // Otherwise the other endpoint lands the height before the bid has risen.
+	}
+
+	if nodes > 1 && w.oneIn(2) {
+		w.Reach(SharedProvider)
+		w.provider = w.drawEndpoint("provider")
+		w.drawLiar(w.provider)
+	}
+
+	for i := range nodes {
 		n := newNode(w, fmt.Sprint("n", i))
 		w.nodes = append(w.nodes, n)
 		n.start()
