@@ -141,6 +141,25 @@ func TestSeeds(t *testing.T) {
 			t.Errorf("%s: got no seed that reaches it, want some", what)
 		}
 	}
+
+	total.checkPremises(t)
+}
+
+// checkPremises fails on an invariant that is hardly exercised, if there are enough seeds to tell.
+func (t *tally) checkPremises(test *testing.T) {
+	const enough = 1000
+
+	least := t.seeds * sim.LeastPerMille / 1000
+
+	for _, p := range sim.Premises() {
+		for _, what := range p.Situations {
+			test.Logf("%6d seeds: %s: %s", t.reached[what], p.Invariant, what)
+
+			if t.reached[what] < least && t.seeds >= enough && *members == 0 {
+				test.Errorf("%s: %s: got %d seeds, want %d or more", p.Invariant, what, t.reached[what], least)
+			}
+		}
+	}
 }
 
 // These seeds lie beyond those of make test. Other draws in package sim make them ordinary ones.

@@ -154,7 +154,7 @@ func (w *world) found() {
 	nodes := pick(w.Env, 1, 1, 1, 2, 3)
 	if w.preyed {
 		nodes = 1
-		w.funds /= 16
+		w.funds /= 64
 		w.crowd = w.span + 40*time.Second // Otherwise the other endpoint lands the height before the bid has risen.
 	}
 

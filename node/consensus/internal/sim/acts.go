@@ -26,6 +26,8 @@ func (w *world) perform(a Act) {
 		w.nodes[a.Who].badWrites.extend(w.now + a.For)
 	case StepClock, LeapClock:
 		w.nodes[a.Who].stepClock(a)
+	case Overload:
+		w.overloaded.extend(w.now + a.For)
 	case Meddle:
 		w.strangers.meddle(a.For)
 	case Partition:

@@ -32,6 +32,8 @@ type cluster struct {
 	vault  *vault.Vault
 	events []ledger.Event
 
+	// provider is an endpoint that serves all nodes, or nil.
+	provider *chainsim.Endpoint
 	// faults has the time until which each kind of fault lasts.
 	faults map[ActKind]time.Duration
 	// waiting has the wallets' instructions for the next slot.
@@ -71,6 +73,12 @@ func newCluster(w *world) *cluster {
 
 	c.setClock(vault.Clock{Slot: 1 + w.file.Params.CutMargin, Time: c.clock.Time})
 	c.EndBlock(0)
+
+	if !w.scenario.Calm && w.oneIn(10) {
+		w.reach(chainsim.SharedProvider)
+
+		c.provider = c.newLiar("provider")
+	}
 
 	return c
 }
@@ -131,6 +139,7 @@ func (c *cluster) execute(list ...solana.Instruction) error {
 func (c *cluster) happened(e *ledger.Event) {
 	c.vault = c.Vault
 	c.events = c.Events
+	c.w.oracle.books.enter(e, c.clock.Time)
 	c.w.oracle.vaultEvent(e)
 	c.w.record(c.vault.EventHash[:])
 }

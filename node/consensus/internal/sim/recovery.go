@@ -125,6 +125,8 @@ func (c *oracle) couldExecute(p *process) (ledger.Instance, bool) {
 		return ledger.Instance{}, false
 	}
 
+	c.w.reach(Unexecuted)
+
 	return inst, true
 }
 

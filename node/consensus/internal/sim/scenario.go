@@ -118,6 +118,7 @@ const (
 const (
 	FailReads  ActKind = "reads that fail"
 	FailWrites ActKind = "writes that fail"
+	Overload   ActKind = "slow workers"
 	StepClock  ActKind = "step of a clock"
 	LeapClock  ActKind = "clock that leaps hours ahead"
 	BackUp     ActKind = "backup"

@@ -86,7 +86,13 @@ func (c *oracle) checkRefusal(p *process, o *order, refusal *intent.Error) {
 		c.w.reach(EarlyRevoke)
 	}
 
-	if refusal != nil && refusal.Code == intent.UnknownSession && c.knowsSession(p, o.From, *o.To) {
+	if refusal == nil || refusal.Code != intent.UnknownSession {
+		return
+	}
+
+	c.w.reach(RefusedRevoke)
+
+	if c.knowsSession(p, o.From, *o.To) {
 		c.w.fail("%v refuses %v, and knows of a session with which the key can spend", p.node, o)
 	}
 }
@@ -120,7 +126,7 @@ func (p *process) proposableRevokes() (list []*order) {
 	return list
 }
 
-// checkRevokesHold checks that a leader's new slice takes nothing from a key whose revoke the leader had pooled.
+// checkRevokesHold checks that a leader's new slice takes only cancels from a key whose revoke the leader had pooled.
 func (c *oracle) checkRevokesHold(p *process, m *agreement.Message) {
 	if m.Kind != agreement.Propose || m.Instance.Slice == 0 || len(p.seen.revokes) == 0 || c.bodies[m.Digest] != nil {
 		return
@@ -141,7 +147,8 @@ func (c *oracle) checkRevokesHold(p *process, m *agreement.Message) {
 
 	for _, b := range sure(s.Intents(read, &p.File.Params)) {
 		for _, revoke := range p.seen.revokes {
-			if b.Signed.SigningKey() == *revoke.To && revoke.Created <= s.Time {
+			holds := revoke.Created <= s.Time && s.Time < revoke.Expires && !revoke.hasRival
+			if holds && b.Signed.SigningKey() == *revoke.To && b.Signed.Kind != intent.Cancel {
 				c.w.fail("%v takes %v into %s, and has pooled %v of its key",
 					p.node, c.w.wallets.byID[b.ID], describe(m.Instance), revoke)
 			}
@@ -159,6 +166,10 @@ func (c *oracle) checkSessionsReturn(p *process, e consensus.HeightEvent) {
 
 		for _, o := range x.orders {
 			_, ofSession := o.sessionKey()
+			if ofSession {
+				c.w.reach(VoidSession)
+			}
+
 			if ofSession && !o.optional && o.settledIn == 0 && slices.Contains(p.seen.pooled, o) && !p.Pool.Known(o.id) {
 				c.w.fail("%v reports the void of %v, which does not return to its pool", p.node, o)
 			}

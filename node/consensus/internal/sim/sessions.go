@@ -12,6 +12,7 @@ type session struct {
 	owner   intent.Key
 	left    uint64
 	expires int64
+	actions []intent.Action
 }
 
 // sessions are those of one state, by key. The simulator has one mint.
@@ -19,11 +20,12 @@ type sessions map[intent.Key]*session
 
 // permits reports whether the session covers an intent at a time, in unix seconds. The nil session covers none.
 func (s *session) permits(o *order, at int64) bool {
-	return s != nil && s.owner == o.From && at < s.expires && o.spends() <= s.left
+	return s != nil && s.owner == o.From && at < s.expires && o.spends() <= s.left &&
+		slices.Contains(s.actions, intent.Action(o.Kind))
 }
 
 func sessionOf(o *order) *session {
-	return &session{owner: o.From, left: o.MaxVolume, expires: o.Expires}
+	return &session{owner: o.From, left: o.MaxVolume, expires: o.Expires, actions: o.Actions}
 }
 
 // opensFirst reports whether an intent opens a session for a key that has none in the settled state.

@@ -63,6 +63,7 @@ func Situations() []string {
 		Request, Crash, PowerCut, LoseMark, LoseDisk, Partition, Outage, Loss, Blind, Stale, Admit, Remove,
 		Halt, SlowFinality, SlowClock, Crowd, Unpaid,
 		Meddle, FailReads, FailWrites, StepClock, LeapClock, BackUp, OldDisk, OldHome, LoseSlices, Resume, Move,
+		Improvise, Overload,
 	} {
 		all = append(all, string(kind))
 	}

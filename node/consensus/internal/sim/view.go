@@ -1,10 +1,10 @@
 package sim
 
 import (
-	"fmt"
+	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/chain"
+	"github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/watch"
 	"github.com/phantom-paradox/paradox/internal/notify"
 	"github.com/phantom-paradox/paradox/node/internal/chainsim"
@@ -13,6 +13,9 @@ import (
 // idlePoll is the time between two polls of a quiet vault. A poll in every slot would hide an alarm that the engine
 // fails to set.
 const idlePoll = 4 * slotTime
+
+// farEndpoint is the longest latency of an endpoint.
+const farEndpoint = 800 * time.Millisecond
 
 // A view is a node's real watcher, with its endpoints and its log.
 type view struct {
@@ -27,34 +30,55 @@ type view struct {
 	// checked is the newest event of the log that has been compared with the chain's.
 	checked uint64
 
-	endpoints []*chainsim.Endpoint
-	pool      *chainsim.Pool
-	// fault is that of the first of three endpoints, until the faults end.
-	fault        chainsim.Fault
-	blind, stale period
+	// sound has those of its endpoints that fail only while the node is blind or stale.
+	endpoints, sound []*chainsim.Endpoint
+	pool             *rpc.Pool
+	blind, stale     period
 }
 
-// newView gives most nodes one endpoint, and the others three of which one fails or lies.
+// newView gives most nodes one endpoint, and the others two or three of which one fails or lies. If a provider serves
+// all nodes, it is that one.
 func newView(n *node) *view {
 	w := n.w
 	v := &view{node: n, feePayer: newKeyPair(n.String() + " fees"), wake: notify.New()}
-	count := 1
 
-	if w.oneIn(8) {
-		count = 3
-		v.fault = pick(w.dice, chainsim.Down, chainsim.Flaky, chainsim.Limits, chainsim.Lags, chainsim.Prunes,
-			chainsim.Drops, chainsim.Forges, chainsim.Hurries, chainsim.Omits, chainsim.Shifts)
+	liar := w.cluster.provider
+	if liar == nil && !w.scenario.Calm && w.oneIn(8) {
+		liar = w.cluster.newLiar("e0." + n.String())
 	}
 
-	for i := range count {
-		name := fmt.Sprintf("%v/e%d", n, i)
-		v.endpoints = append(v.endpoints, chainsim.NewEndpoint(w.cluster.env, w.cluster.Cluster, name, w.scenario.Latency/4))
+	v.sound = []*chainsim.Endpoint{w.cluster.newEndpoint("e1."+n.String(), w.scenario.Latency/6)}
+	if liar != nil && !w.oneIn(3) {
+		v.sound = append(v.sound, w.cluster.newEndpoint("e2."+n.String(), w.between(0, farEndpoint)))
 	}
 
-	v.pool = chainsim.NewPool(v.endpoints...)
+	v.endpoints = slices.Clone(v.sound)
+	if liar != nil {
+		v.endpoints = slices.Insert(v.endpoints, w.IntN(2), liar)
+	}
+
 	w.cluster.pay(v)
 
 	return v
+}
+
+func (c *cluster) newEndpoint(name string, latency time.Duration) *chainsim.Endpoint {
+	return chainsim.NewEndpoint(c.env, c.Cluster, name, latency)
+}
+
+// newLiar returns an endpoint that goes from one fault to another until the faults end.
+func (c *cluster) newLiar(name string) *chainsim.Endpoint {
+	w := c.w
+	draw := func() chainsim.Fault {
+		return pick(w.dice, chainsim.Down, chainsim.Flaky, chainsim.Limits, chainsim.Lags, chainsim.Stands, chainsim.Prunes,
+			chainsim.Drops, chainsim.Forges, chainsim.Forges, chainsim.Hurries, chainsim.Omits, chainsim.Shifts,
+			chainsim.Withholds, chainsim.Backdates, chainsim.Misstates)
+	}
+
+	e := c.newEndpoint(name, w.between(0, w.scenario.Latency))
+	e.Behave(w.end, w.note, pick(w.dice, chainsim.Foreign, draw(), draw()), draw(), "")
+
+	return e
 }
 
 // restart makes the watcher and the settler of a new process.
@@ -65,8 +89,9 @@ func (v *view) restart() {
 	v.checked = 0
 	v.log.Fails = v.failsWhenDying
 	v.driver = &chainsim.Process{Env: w.cluster.env, Clock: v.steadyClock, Stepped: v.stepped}
+	v.pool = v.driver.NewPool(w.ctx, v.endpoints)
 	v.Watcher = sure(watch.New(watch.Config{
-		File: w.file, Sources: chain.SourcesOf(v.pool), Store: v.log, Wake: v.wake, Poll: idlePoll,
+		File: w.file, Sources: chainsim.WatchedSources(v.pool), Store: v.log, Wake: v.wake, Poll: idlePoll,
 		Logger: n.logger(), Driver: v.driver,
 	}))
 
@@ -112,21 +137,19 @@ func (v *view) poll(within time.Duration) {
 func (v *view) setFaults() {
 	now := v.node.w.now
 
-	for i, e := range v.endpoints {
+	for _, e := range v.sound {
 		switch {
 		case v.blind.covers(now):
 			e.Set(chainsim.Garbles)
 		case v.stale.covers(now):
 			e.Set(chainsim.Stands)
-		case i == 0 && now < v.node.w.end:
-			e.Set(v.fault)
 		default:
 			e.Set("")
 		}
 	}
 }
 
-// stepped checks the log, and informs the engine, after the watcher has published something.
+// stepped checks the watcher, and informs the engine, after it has published something.
 func (v *view) stepped() {
 	if len(v.Updates()) == 0 {
 		return
@@ -134,11 +157,16 @@ func (v *view) stepped() {
 
 	<-v.Updates()
 
-	checked, err := v.node.w.cluster.CheckLog(v.Watcher, v.checked)
+	checked, err := v.node.w.cluster.CheckWatcher(v.Watcher, v.endpoints, v.checked)
 	if err != nil {
 		v.node.w.fail("the watcher of %v: %v", v.node, err)
 	}
 
 	v.checked = checked
 	v.node.process.step(v.node.process.engine.VaultChanged)
+
+	if p := v.node.process; p != nil && p.honest() {
+		v.node.w.oracle.checkObjection(p)
+		v.node.w.oracle.checkParked(p)
+	}
 }

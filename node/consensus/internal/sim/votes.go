@@ -167,6 +167,10 @@ func (c *oracle) checkStanding(n *node, inst ledger.Instance, s agreement.Standi
 		prepared := x.Kind == agreement.Prepare && max(s.Prepared, s.Locked) <= x.View
 		locked := x.Kind == agreement.Commit && s.Locked <= x.View
 
+		if x.Instance == inst {
+			c.w.reach(RestoredVotes)
+		}
+
 		if x.Instance == inst && (x.lost || prepared || locked || s.View < x.View) {
 			c.w.fail("%v testifies %+v on %s, which omits its %v of view %d", n, s, describe(inst), x.Kind, x.View)
 		}
@@ -235,6 +239,7 @@ func (n *node) loseVotes(since time.Duration) {
 		if x := &n.casts[i]; x.at >= since && !n.disk.flushed.contains(x.Sig[:]) {
 			x.lost = true
 			n.lost = x.Instance
+			n.w.reach(LostVotes)
 		}
 	}
 }

@@ -34,6 +34,8 @@ type wallet struct {
 	last    *order
 	session *sessionKey
 	item    string
+	// keys are the session keys of an improviser.
+	keys []*sessionKey
 	// requests is set from a withdrawal request until the withdrawal.
 	requests bool
 }
@@ -52,6 +54,8 @@ type order struct {
 	forged bool
 	// optional is set if the intent need not settle: it has a rival or a short life, or it is a liar's.
 	optional bool
+	// hasRival is set if an improviser has signed another intent with its key and nonce.
+	hasRival bool
 
 	signedAt time.Duration
 	// acknowledged is set once a node has told its wallet that it has it. keptBy has those that did and kept their disks.
@@ -82,7 +86,7 @@ type wallets struct {
 
 func newWallets(w *world) *wallets {
 	u := &wallets{w: w, byID: map[intent.ID]*order{}}
-	for i := range fundedWallets + 3 {
+	for i := range fundedWallets + 3 + improvisers {
 		u.all = append(u.all, &wallet{keyPair: newKeyPair(fmt.Sprint("wallet ", i)), entry: uint32(i + 1)})
 	}
 	return u
@@ -94,7 +98,7 @@ func (u *wallets) prober() *wallet  { return u.all[fundedWallets+2] }
 
 // perform does an act of a wallet.
 func (u *wallets) perform(a Act) {
-	w, mint := u.w, u.w.file.Mints[0].Mint
+	w := u.w
 	x, other := u.all[a.Who], u.all[(a.Who+1)%fundedWallets]
 	amount := 1 + w.Uint64N(2000)
 
@@ -128,21 +132,31 @@ func (u *wallets) perform(a Act) {
 		u.useSession(a.Kind, x, u.payment(x, other, amount))
 	case Play, PlayAndRevoke, RevokeAtOnce, PlayAndRenew:
 		u.play(a.Kind, x, other)
+	case Improvise:
+		u.improvise(a.Who)
 	case Issue:
 		x.item = fmt.Sprintf("%s/item-%d", x.public, len(u.orders))
 		u.submit(u.sign(x, intent.Intent{Kind: intent.Issue, To: &x.public, Item: x.item}))
 	case Sell:
 		u.sell(x, amount)
 	case Deposit:
-		c := w.cluster
-		c.waiting = append(c.waiting, c.addr.Deposit(c.payer, c.tokens, mint, x.entry, funds))
+		u.deposit(x, funds)
 	case Request:
-		c := w.cluster
-		x.requests, amount = true, pick(w.dice, amount, funds)
-		c.waiting = append(c.waiting, c.addr.Request(solana.PublicKey(x.public), mint, x.entry, amount))
+		u.request(x, pick(w.dice, amount, funds))
 	default:
 		w.fail("there is no act %q", a.Kind)
 	}
+}
+
+func (u *wallets) deposit(x *wallet, amount uint64) {
+	c := u.w.cluster
+	c.waiting = append(c.waiting, c.addr.Deposit(c.payer, c.tokens, u.w.file.Mints[0].Mint, x.entry, amount))
+}
+
+func (u *wallets) request(x *wallet, amount uint64) {
+	c := u.w.cluster
+	x.requests = true
+	c.waiting = append(c.waiting, c.addr.Request(solana.PublicKey(x.public), u.w.file.Mints[0].Mint, x.entry, amount))
 }
 
 // useSession opens a wallet's session, pays with it or revokes it. A key pays on whatever has become of its session.

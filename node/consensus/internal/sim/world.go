@@ -95,6 +95,8 @@ type world struct {
 	oracle  *oracle
 
 	strangers strangers
+	// overloaded lasts while the workers of all nodes are slow.
+	overloaded period
 	// cued has the acts that wait for their cues.
 	cued []*Act
 }
