@@ -22,6 +22,14 @@ func chainMutants() []mutant {
 				"_ = from.last.UnmarshalText([]byte(e.Signature))"},
 		{"one-endpoint-decides", watching + "panel.go",
 			"min(chain.AgreeingSources, len(p))", "min(chain.AgreeingSources-1, len(p))"},
+		// An endpoint that returns from another cluster is heard under the threshold that its absence has lowered.
+		{"returning-endpoint-decides", watching + "observe.go", " && m.trust.has(source)", ""},
+		// Any two answers end the wait, and a later one is lost.
+		{"stuck-endpoint-takes-place", watching + "observe.go",
+			"mostAlike(m.answers()) >= need" + also + "l.busy = true", "true" + also + "*l = lookout{busy: true}"},
+		{"pool-forgets-return", "chain/rpc/pool.go", "e.foreign.Store(false)", ""},
+		{"time-of-later-event", watching + "match.go", "min(s.time, max(vouched, r.board.Clock.Time))", "s.time"},
+		{"allowance-always-renews", settling + "allowance.go", "height > a.until", "height > 0"},
 		{"endless-list", watching + "turn.go", "if t.need() < 2 {", "if true {"},
 		{"flood-of-wake-ups", watching + "machine.go", "m.wakes.Admit(sc.Now())", "sc.Now()"},
 		// A settler sends to its first endpoint alone.

@@ -33,7 +33,7 @@ func MostSigned(chunks int, after, poll time.Duration) int {
 type spending struct {
 	starts int
 	signed int
-	raised []*Transaction // raised has those at a price above the usual cap.
+	raised []*Transaction // raised has those at a price above the usual cap, since the last start.
 }
 
 // checkLog checks what the node's watcher has published.
@@ -142,7 +142,7 @@ func (w *world) checkRaised(n *node, s *spending) {
 	switch {
 	case w.file.Params.Slice == 0:
 		w.fail("%s raises its bid on a network without a window", n.name)
-	case s.starts > 1, countHad(n.endpoints, Fault.hoards) > 1:
+	case countHad(n.endpoints, Fault.hoards) > 1:
 	case fees > w.funds/2:
 		w.fail("%s has signed raised fees of %d lamports, and had %d", n.name, fees, w.funds)
 	case fees > w.funds/4:

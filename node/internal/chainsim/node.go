@@ -115,6 +115,7 @@ func (n *node) start() {
 
 	for _, d := range w.decisions() {
 		d.spent[n].starts++
+		d.spent[n].raised = nil
 	}
 }
 

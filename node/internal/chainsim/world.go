@@ -53,7 +53,7 @@ type world struct {
 	queue []event // queue is sorted, with the next event last.
 	// span is the time within which faults begin and end, and busy is when a height was last under way.
 	span, busy time.Duration
-	// crowd is until when only transactions with raised bids get into blocks.
+	// crowd is until when only transactions with raised bids get into blocks, or none if preyed is set.
 	crowd time.Duration
 	// obscures is set if no endpoint can show some transactions of settlers until the faults end.
 	obscures bool
@@ -188,7 +188,7 @@ func (w *world) tick() {
 
 	c.Include(func(t *Transaction, run func()) {
 		// The others wait for a later leader, and can come out of order.
-		if !w.oneIn(8) && (w.now >= w.crowd || t.isRaised()) {
+		if !w.oneIn(8) && (w.now >= w.crowd || (t.isRaised() && !w.preyed)) {
 			run()
 			w.obscure(t)
 		}

@@ -128,14 +128,14 @@ func (c *oracle) isDead(o *order) bool {
 }
 
 // checkObjection checks, when a node has looked at the vault, that it refuses to confirm while a request has waited for
-// half of the withdraw delay.
+// half of the withdraw delay. One that cannot follow the vault does not vote at all.
 func (c *oracle) checkObjection(p *process) {
 	open := slices.DeleteFunc(slices.Clone(c.books.requests), func(r withdrawalRequest) bool {
 		return r.event <= c.w.cluster.vault.Floor
 	})
 	tooOld := p.Vault.Time() - int64(withdrawDelay.Seconds())/2
 
-	if c.w.scenario.Window == 0 || len(open) == 0 || open[0].time > tooOld {
+	if c.w.scenario.Window == 0 || p.Vault.Err() != nil || len(open) == 0 || open[0].time > tooOld {
 		return
 	}
 
