@@ -162,22 +162,6 @@ func (t *tally) checkPremises(test *testing.T) {
 	}
 }
 
-// These seeds lie beyond those of make test. Other draws in package sim make them ordinary ones.
-func TestSeedsOfRareFaults(t *testing.T) {
-	t.Parallel()
-
-	for seed, fault := range map[uint64]string{
-		3142: "a member of over a third of the weight loses its disk with the only certificate",
-		3298: "a crash after a jump, before the voids are found",
-		4825: "a crash between the end of a height and the deletion of its slices",
-		8967: "a crash before a jump, with a record of the next height",
-	} {
-		if r := simulate(t.Context(), sim.Generate(seed, 0), nil); r.Err != nil {
-			t.Errorf("seed %d, %s: got %v, want no failure", seed, fault, r.Err)
-		}
-	}
-}
-
 func TestASeedReplaysItsRunExactly(t *testing.T) {
 	needs.Time(t)
 

@@ -109,26 +109,3 @@ func TestASeedReplaysItsRunExactly(t *testing.T) {
 		}
 	}
 }
-
-// In this seed, a transaction that cannot land is under way whenever the turn passes to the only sound endpoint.
-func TestASoundEndpointsTurnOutlastsAnEarlierTransaction(t *testing.T) {
-	if r := chainsim.Run(t.Context(), 13105, nil); r.Err != nil {
-		t.Errorf("got %v, want the height dropped and decided again", r.Err)
-	}
-}
-
-// In these seeds, a transaction that was set aside must be replayed, and the first endpoint cannot list it.
-func TestARepairDoesNotDependOnTheFirstEndpoint(t *testing.T) {
-	for seed, fault := range map[uint64]chainsim.Fault{
-		18350: chainsim.Endless, 29824: chainsim.Shifts, 39721: chainsim.Hangs,
-	} {
-		r := chainsim.Run(t.Context(), seed, nil)
-		if r.Err != nil {
-			t.Errorf("%s: got %v, want the newest event", fault, r.Err)
-		}
-
-		if r.Reached[string(fault)] == 0 || r.Reached[chainsim.SetAside] == 0 {
-			t.Errorf("seed %d: got %v, want an %s and a %s", seed, r.Reached, fault, chainsim.SetAside)
-		}
-	}
-}

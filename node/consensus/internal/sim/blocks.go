@@ -114,6 +114,8 @@ func (s *blockStore) Pin(owner string, list ...ledger.CID) error {
 
 // Unpin implements consensus.Blocks.
 func (s *blockStore) Unpin(owner string, list ...ledger.CID) error {
+	s.node.w.oracle.checkUnpin(s.node, owner, list)
+
 	tx := s.store.FreeingBatch()
 	for _, c := range list {
 		tx.Delete(s.pins, pinKey(c, owner))

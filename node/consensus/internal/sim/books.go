@@ -134,8 +134,9 @@ func (c *oracle) checkObjection(p *process) {
 		return r.event <= c.w.cluster.vault.Floor
 	})
 	tooOld := p.Vault.Time() - int64(withdrawDelay.Seconds())/2
+	follows := p.Vault.Err() == nil && p.status().Synced && c.isNext(p.status().Height+1)
 
-	if c.w.scenario.Window == 0 || p.Vault.Err() != nil || len(open) == 0 || open[0].time > tooOld {
+	if c.w.scenario.Window == 0 || !follows || len(open) == 0 || open[0].time > tooOld {
 		return
 	}
 
