@@ -248,3 +248,28 @@ func aWatcherOutlastsARepairThatLacksACertificate(t *testing.T) {
 	w.seen(x, headOf(truth).Number)
 	must(t, sameEvents(x, truth))
 }
+
+func TestARepairDoesNotDependOnTheFirstEndpoint(t *testing.T) {
+	virtual(func(t *testing.T) {
+		w := newWorld(t, 11, 2)
+		truth := w.watcher(&memStore{})
+		w.run(truth.Run)
+		w.seen(truth, 5)
+		chunks := w.transferInPieces(firstWallet, firstWallet+1, pieces)
+		certified := w.firstTransaction(truth, w.job(ledger.Instance{Height: 1}, w.file.Hash(), headOf(truth), chunks, 9))
+		w.request(truth)
+
+		p := w.proxy(rpctest.Faults{Garbled: map[solana.Signature]bool{certified: true}})
+		sources := w.sources(p, p)
+		first := &stumbling{Client: sources[0].RPC}
+		sources[0].RPC = first
+
+		x := w.watcherWith(watch.Config{Store: &memStore{}, RetryPause: time.Second, Sources: sources})
+		w.run(x.Run)
+		w.poll("it is set aside", func() bool { return headOf(x).Number == 6 && x.UnreadCount() == 1 })
+
+		first.failures.Store(math.MaxInt32)
+		p.Set(rpctest.Faults{})
+		w.poll("it is repaired", func() bool { return x.UnreadCount() == 0 })
+	})(t)
+}
