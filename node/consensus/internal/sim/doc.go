@@ -5,18 +5,41 @@
 // Solana. The simulator stands in for what surrounds them: clocks, disks, gossip and the exchange of blocks. It holds
 // no rule of a height, and sees an engine only through consensus.Config, its status, its events, its log and its disk.
 //
-// [Generate] draws a [Scenario], and [Run] checks these invariants:
+// # What a seed draws
 //
-//  1. No two honest nodes decide differently, and the vault debits no entry without the signature of its owner or
-//     of a live session.
-//  2. A confirmed intent settles in its height, or the generation has changed and every node that confirmed it reports
-//     the void. No void comes while the confirmation counts.
-//  3. No final answer is contradicted: what a node calls settled has settled, and what it calls dropped never does.
-//  4. Once the faults have ended, every covered payment settles within [Scenario.Bound]. Then the network confirms
-//     again, and every member votes again.
-//  5. What a node sends, acknowledges or announces would survive a power cut at that moment (promises.go).
-//  6. No honest member contradicts its votes, and one that has lost them rejoins only as the others' testimony
-//     allows (votes.go).
+// [Generate] draws a [Scenario]: a network, its liars ([Lie]), and acts of wallets, nodes and Solana ([ActKind]). A
+// fault begins at a random time, or just before a chosen vote is sent. Two seeds in three also have a plot (plots.go).
+// Wallets follow short stories, or draw each intent freely (improvisers.go).
 //
-// It also fails if an honest node halts, or stops or logs an error although its disk works.
+// Further traffic heals a node that has wrongly gone to sleep. So in half of the seeds wallets never submit an
+// acknowledged intent again, and in half nothing is submitted after the last fault until all has settled.
+//
+// Liars, wrong clocks and damaged homes together stay below a third of the weight. In the plot with lost votes, those
+// members and a liar stay below two thirds.
+//
+// # What a run checks
+//
+// docs/simulation.md states the main invariants. [Run] also checks each promise at the moment at which a node makes it.
+// "Durable" means that a power cut at that moment would leave it.
+//
+//   - A vote is durable, contradicts no earlier one, and is of no earlier round or view. A standing accounts for all
+//     votes, a member knows of those that it has lost, and it rejoins only as the others' testimony allows (votes.go).
+//   - What a node prepares, acknowledges or announces is durable, with the pins of its blocks. In a new height or
+//     generation, its pool has nothing that has settled or that an earlier round holds (promises.go).
+//   - It executes a decision within about two seconds of having the events and the blocks (recovery.go), and offers
+//     each covered payment to its selections (progress.go).
+//   - A key's intents keep the volume, time and actions of its session (sessions.go). A node admits the revoke of any
+//     session that it knows, a leader then takes only cancels from the key, and a void returns sessions to the pool
+//     (sessionpromises.go).
+//   - It objects to confirmations while a request is old (books.go), and keeps the bundles of a slice until it knows
+//     whether that is void (voids.go).
+//   - It passes on evidence only against a member that has contradicted itself.
+//
+// A run also fails if the vault refuses a decided height, if a filter rejects an honest message or accepts an altered
+// envelope, or if an honest node halts, or stops or logs an error although its disk works.
+//
+// A member may contradict a lost commit on which no witness is locked. One that was resumed or runs from an old home
+// may contradict any lost vote and halt; the simulator then resumes it. After the faults, Byzantine members only answer
+// that they are silent, except that a leader holds its height open for as long as the others let it. A clock that was
+// wrong from the start stays wrong.
 package sim
