@@ -124,6 +124,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 func (w *Watcher) Head() (ledger.Cut, uint64) { return w.view.Load().Head() }
 
 // Time returns when the slot that Head shows was, in unix seconds by the cluster's clock; 0 before the first poll since the start.
+// It can be earlier while the sources are at different events.
 // Read before Head, it is never later than what Head then shows.
 func (w *Watcher) Time() int64 { return w.view.Load().Clock.Time }
 

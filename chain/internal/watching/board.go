@@ -45,7 +45,7 @@ func (b *board) publishAccount(now time.Time, v *vault.Vault, at vault.Clock) {
 		b.moved = now
 	}
 
-	if b.first.Slot == 0 || at.Slot < b.first.Slot {
+	if b.first.Time == 0 || at.Slot < b.first.Slot {
 		b.first = at
 	}
 

@@ -50,7 +50,7 @@ func (v *View) Backlog(now time.Time) (size uint64, stalled time.Duration) {
 
 // TimeAt estimates when a slot was, in unix seconds by the cluster's clock.
 func (s *Status) TimeAt(slot uint64) int64 {
-	if slot >= s.Clock.Slot {
+	if slot >= s.Clock.Slot || s.Clock.Time == 0 {
 		return s.Clock.Time
 	}
 
