@@ -84,9 +84,12 @@ func (s *blockStore) Fetch(
 }
 
 func (s *blockStore) fetchFromPeer(c ledger.CID, admit func(ledger.CID, int) error) ([]byte, error) {
+	w := s.node.w
+	isLost := w.links.lossy.covers(w.now) && w.oneIn(2)
+
 	for _, peer := range s.node.peers() {
 		data := peer.process.blocks.held(c)
-		if data == nil {
+		if data == nil || isLost {
 			continue
 		}
 
