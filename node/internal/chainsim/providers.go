@@ -42,7 +42,7 @@ func (n *node) drawEndpoints() {
 }
 
 func (w *world) drawEndpoint(name string) *Endpoint {
-	latency := pick[time.Duration](w.Env, 2, 40, 200, 800) * time.Millisecond
+	latency := time.Duration(pick(w.Env, 2, 40, 200, 800)) * time.Millisecond
 	w.note("%s answers within %v", name, latency)
 
 	return NewEndpoint(w.Env, w.cluster, name, latency)
