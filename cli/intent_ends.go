@@ -20,23 +20,7 @@ const openRecords = "*/*.open"
 type ends map[intent.ID]client.State
 
 // concludeShown stops equal commands from continuing the intents that a command has shown to be settled
-// or dropped. Commands that need no network file call it too, so it does nothing without one.
-func (a *app) concludeShown(ctx context.Context, node *client.Client, shown ends) {
-	c, err := a.load()
-	if err != nil {
-		return
-	}
-
-	file, err := readNetwork(c.NetworkFile())
-	if err != nil {
-		return
-	}
-
-	k := &intentSubmitter{a: a, config: c, net: file.Intents(), node: node}
-	k.concludeShown(ctx, shown)
-}
-
-// concludeShown is [app.concludeShown] for a command that has read the network file.
+// or dropped. Only a command that names an intent calls it: a listing may belong to another job of the home.
 func (k *intentSubmitter) concludeShown(ctx context.Context, shown ends) {
 	for _, state := range shown {
 		if state != client.Settled && state != client.Dropped {

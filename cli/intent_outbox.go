@@ -112,7 +112,7 @@ func (s signFlags) retryLimit(signed *intent.Signed) string {
 		return ""
 	}
 	until := client.RetryUntil(signed, time.Now()).UTC().Format(time.DateTime)
-	return ", until " + until + " UTC or until a command has shown its end"
+	return ", until " + until + " UTC or until intent show reports its end"
 }
 
 // sendRetrying sends a wish. It does so again while a deposit is under way, or with --wait while the node may

@@ -50,7 +50,7 @@ func TestAWaitIsNotContinuedOnceItsEndWasShown(t *testing.T) {
 			d := newScriptedNode(t)
 			d.status = pending
 			pay := []string{"intent", "pay", "1", "USD", intent.Key{8}.String(), "-y", "--json"}
-			said := d.says(exitFailed, "until a command has shown its end", append(pay, "--wait=settled", "--timeout=2s")...)
+			said := d.says(exitFailed, "intent show reports its end", append(pay, "--wait=settled", "--timeout=2s")...)
 
 			d.status = c.status
 			if c.command[0] == "show" {

@@ -29,7 +29,7 @@ byte. The network's fee comes on top. The command waits for a first deposit that
 payment that is not covered stays pending until it is, or until it expires.
 
 Each command is one payment. If its answer is lost, or --wait ends before the payment does, the next equal command
-continues it and says so, until the payment expires or a command has shown its end. A script gives --reference, with
+continues it and says so, until the payment expires or intent show reports its end. A script gives --reference, with
 which it can repeat the command at any time. A blank one is none.`
 }
 

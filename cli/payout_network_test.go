@@ -178,16 +178,17 @@ func (n *payingNetwork) testOffCurve(t *testing.T) {
 	n.must("intent", "issue", "shield", "--to", to, "--yes", "--allow-off-curve")
 }
 
-func (n *payingNetwork) testHistoryShowsTheEnd(t *testing.T) {
+func (n *payingNetwork) testExportBeforeRetry(t *testing.T) {
 	e := n.employer("weekly")
 	weekly := []string{"intent", "pay", "1", "TUSD", e.employee.String(), "--yes", "--key", e.key}
 	n.says(t, 3, []string{"may have arrived"}, append(weekly, "--node", n.withFault("lose the answer"))...)
 	n.awaitQuiet(e.address)
 
-	n.must("history", "--key", e.key)
+	n.must("history", "--key", e.key, "--csv", filepath.Join(n.dir, "books.csv"))
+	n.must("statement", e.address.String())
 	n.must(append(weekly, "--wait=settled")...)
-	if got := n.balance(e.employee); got != 3e6 {
-		t.Errorf("the payee has %d base units, want 3 TUSD", got)
+	if got := n.balance(e.employee); got != 2e6 {
+		t.Errorf("the payee has %d base units, want 2 TUSD", got)
 	}
 }
 

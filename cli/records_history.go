@@ -97,14 +97,6 @@ func (h historyCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) erro
 		return h.explainUnreachable(err)
 	}
 
-	shown := ends{}
-	for _, x := range list {
-		if x.ID != nil && x.State == client.Settled {
-			shown[*x.ID] = x.State
-		}
-	}
-	a.concludeShown(ctx, c, shown)
-
 	answer := map[string]any{"more": more}
 	if partial {
 		answer["missing"], answer["archives"] = incomplete.Missing, append([]string{}, incomplete.Archives...)

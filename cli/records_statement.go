@@ -66,11 +66,6 @@ func (s statementCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) er
 		return err
 	}
 
-	shown := ends{}
-	for _, i := range st.Intents {
-		shown[i.ID] = client.Settled
-	}
-	a.concludeShown(ctx, c, shown)
 	return a.print(st, func(w io.Writer) { statementText(w, st, n.Mints, book) })
 }
 
