@@ -34,3 +34,19 @@ func (o *Outbox) Each(visit func(signed *intent.Signed, settled bool)) error {
 	}
 	return nil
 }
+
+// An OutboxReader reads an outbox without its lock, so it also works while another process has that open.
+type OutboxReader struct{ dir string }
+
+// ReadOutbox returns a reader of the outbox in a directory. One that does not exist is empty.
+func ReadOutbox(dir string) OutboxReader { return OutboxReader{dir: dir} }
+
+// Lookup is [Outbox.Lookup] without a draft.
+func (r OutboxReader) Lookup(reference string) (signed *intent.Signed, settled bool, err error) {
+	return (&Outbox{dir: r.dir}).Lookup(reference, nil)
+}
+
+// Each is [Outbox.Each]. An intent that settles meanwhile may be visited twice.
+func (r OutboxReader) Each(visit func(signed *intent.Signed, settled bool)) error {
+	return (&Outbox{dir: r.dir}).Each(visit)
+}
