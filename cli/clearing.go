@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	"github.com/phantom-paradox/paradox/cli/internal/clearing"
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
@@ -25,16 +28,17 @@ type clearingCmd struct {
 
 // roundFlags name a round. All parties must give the same files and flags.
 type roundFlags struct {
-	File     string   `arg:"" help:"CSV or .xlsx: debtor, creditor and amount; reference (public) and mint are optional."`
-	More     []string `arg:"" optional:"" help:"More files of the same round."`
-	Mint     string   `help:"The mint of rows that name none; default: the network's only one." placeholder:"SYMBOL"`
-	Round    string   `help:"A name that tells this round from an earlier one with equal debts." placeholder:"NAME"`
-	Without  []string `sep:"none" help:"Parties to leave out, with all debts from and to them." placeholder:"PARTY"`
-	PayAgain []string `sep:"none" help:"A new debt whose reference an earlier payment has." placeholder:"REFERENCE"`
+	File    string   `arg:"" help:"CSV or .xlsx: debtor, creditor and amount; reference (public) and mint are optional."`
+	More    []string `arg:"" optional:"" help:"More files of the same round."`
+	Mint    string   `help:"The mint of rows that name none; default: the network's only one." placeholder:"SYMBOL"`
+	Round   string   `help:"A name that tells this round from an earlier one with equal debts." placeholder:"NAME"`
+	Without []string `sep:"none" help:"Parties to leave out, with all debts from and to them." placeholder:"PARTY"`
+	Earlier []string `sep:"none" help:"The record.json of a round that another home has planned." placeholder:"FILE"`
 
 	SkipOutsiders bool `help:"Leave out the rows that name a party which is not a contact."`
 
 	debtFlags   `embed:""`
+	answerFlags `embed:""`
 	nodeAddress `embed:""`
 	Network     string        `help:"The network file; default: network.json in the home." placeholder:"FILE"`
 	Timeout     time.Duration `default:"10m" help:"Time limit for the command."`
@@ -50,6 +54,9 @@ type followedRound struct {
 	positions []*clearing.Position
 	book      addressbook.Book
 	names     map[intent.Key]string
+	rounds    *facts.Rounds
+	// answers has those for the rows of each list, by its path.
+	answers map[string]paid.Answers
 }
 
 // withRound reads the round, asks the node about it, and calls fn.
@@ -74,13 +81,30 @@ func (f roundFlags) withRound(ctx context.Context, a *app, fn func(context.Conte
 		return err
 	}
 	r.Date = a.now().UTC().Format(time.DateOnly)
-	if r.view, err = r.Follow(ctx, k.node); err != nil {
-		return k.explainUnreachable(err)
-	}
-	if err := r.PayAgain(f.PayAgain); err != nil {
-		return badInput("--pay-again: %w", err)
+	if err := r.follow(ctx); err != nil {
+		return err
 	}
 	return fn(ctx, r)
+}
+
+// follow judges the debts, and applies the answers that flags and the mapping file give.
+func (r *followedRound) follow(ctx context.Context) (err error) {
+	r.rounds = facts.NewRounds(r.config.Home, r.net)
+	for _, path := range r.flags.Earlier {
+		if err := r.rounds.Import(path); err != nil {
+			return badInput("--earlier: %w", err)
+		}
+	}
+
+	r.view, err = r.Follow(ctx, r.sources, r.rounds)
+	if err != nil {
+		return r.explainUnreachable(err)
+	}
+
+	for _, d := range r.Rows() {
+		d.Answer(r.answers[cmp.Or(d.File, r.flags.File)].For(d.Names()...))
+	}
+	return checkAnswers(r.flags.answerFlags, r.Rows())
 }
 
 // paths returns those of the round's lists.
@@ -97,6 +121,7 @@ func (r *followedRound) read() error {
 	}
 
 	var files []clearing.File
+	r.answers = map[string]paid.Answers{}
 	for k, path := range f.paths() {
 		in, err := os.Open(path)
 		if err != nil {
@@ -108,6 +133,7 @@ func (r *followedRound) read() error {
 			return badInput("%s is given twice", path)
 		}
 		files = append(files, clearing.File{Name: path, Reader: in, Options: options[k]})
+		r.answers[path] = f.answers(options[k])
 	}
 
 	o := clearing.Options{Network: r.net, Contacts: r.book, Mint: f.Mint, Name: f.Round, AllowSimilar: f.AllowSimilar}
@@ -163,6 +189,7 @@ func (r *followedRound) leaveOut() (err error) {
 
 // decide sets what each debt pays, and the positions that follow from that.
 func (r *followedRound) decide() error {
+	r.MoveCredits()
 	if r.flags.isSetOff() {
 		if err := r.SetOff(r.funds); err != nil {
 			return err

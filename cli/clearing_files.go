@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -23,11 +24,14 @@ const (
 	nextList      = "next/debts.csv"
 )
 
+// recordFile is the name of a round's record in the plan's directory.
+const recordFile = "record.json"
+
 // roundFiles are the paths of what was written for a round.
 type roundFiles struct {
 	// Sheets has the pictures too.
 	Sheets, Statements []string
-	Next               string
+	Next, Record       string
 }
 
 func (f roundFiles) show(w io.Writer, dir string) {
@@ -41,6 +45,10 @@ func (f roundFiles) show(w io.Writer, dir string) {
 
 	if len(f.Statements) > 0 {
 		fmt.Fprintf(w, "Each company's statement is in %s.\n", filepath.Join(dir, statementsDir))
+	}
+
+	if f.Record != "" {
+		fmt.Fprintf(w, "A later plan in another home needs --earlier %s.\n", f.Record)
 	}
 
 	if f.Next != "" {
@@ -70,7 +78,7 @@ func (r *followedRound) fileName(party intent.Key) string {
 	return name
 }
 
-// writePlan writes the sheets, one picture per mint, the statements and the next round's list.
+// writePlan writes the sheets, one picture per mint, the statements, the next round's list and the record.
 func (r *followedRound) writePlan(dir string) (roundFiles, error) {
 	files := map[string][]byte{}
 	for debtor, sheet := range r.Sheets(r.contact) {
@@ -91,7 +99,24 @@ func (r *followedRound) writePlan(dir string) (roundFiles, error) {
 		}
 	}
 
-	return r.writeWithStatements(dir, files, r.Next(true, r.contact))
+	record := r.Record()
+	if err := r.rounds.Store(record); err != nil { // A home may be read-only.
+		r.Warnings = append(r.Warnings, fmt.Sprintf("%v; give the next plan %s with --earlier", err, recordFile))
+	}
+
+	text, err := json.Marshal(record)
+	if err != nil {
+		return roundFiles{}, err
+	}
+
+	written, err := r.writeWithStatements(dir, files, r.Next(true, r.contact))
+	if err != nil {
+		return written, err
+	}
+
+	written.Record = filepath.Join(dir, recordFile)
+
+	return written, r.writeAll(map[string][]byte{written.Record: text})
 }
 
 // writeWithStatements writes files, the statements, and the next list unless that is nil. It writes nothing

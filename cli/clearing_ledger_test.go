@@ -24,6 +24,11 @@ func TestClearingALedger(t *testing.T) {
 
 	run("an invoice that the home has paid is not paid by a round", n.testPaidOutsideTheRound)
 	run("a fee that recurs is asked about", n.testRecurringFee)
+	run("a guess leaves a debt on the plan until it is answered", n.testGuessAboutADebt)
+	run("a doubt about a sheet is answered for its row", n.testGuessAboutARow)
+	run("a sheet that is paid late counts against the next one", n.testLateSheet)
+	run("a reference does not pay another invoice number", n.testReferenceWithAnotherNumber)
+	run("a single payment can follow a round on request", n.testPayAfterARound)
 	run("a sheet's other columns hold back its rows", n.testSheetWithStates)
 	run("a set-off follows an attempt in full, and the rest follows it", n.testSetOffAndRest)
 }
@@ -54,12 +59,12 @@ func (n *payingNetwork) testPaidOutsideTheRound(t *testing.T) {
 
 	list := n.write("outside.csv", "debtor,creditor,amount,reference,Invoice No\n%s,%s,7,INV-77,\n%[1]s,%[2]s,8,,INV-88\n"+
 		"%[1]s,%[2]s,13,,N-13\n%[1]s,%[2]s,1,,N-1", n.treasury, to)
-	n.says(t, 2, []string{`ignored  "Invoice No"`, `line 4, "N-13", 13 TUSD: paid earlier`}, planOf(list)...)
-	n.must(planOf(list, "--yes")...)
-	n.says(t, 1, []string{"1 paid, 2 invalid"}, "payout", sheetOf(list, n.treasury), "--yes", "--skip-problems")
+	n.says(t, 0, []string{`line 2, "INV-77", 7 TUSD: paid earlier`, `line 4, "N-13", 13 TUSD: paid earlier`},
+		planOf(list)...)
+	n.says(t, 0, []string{"1 paid;"}, "payout", sheetOf(list, n.treasury), "--yes")
 
 	// The round has not published N-1, but the home knows it.
-	n.says(t, 2, []string{"resembles the payment of 1 TUSD"}, "payout", n.sheet("late.csv", to.String()+",1,N-1"), "--yes")
+	n.says(t, 0, []string{"line 2 is not paid again"}, "payout", n.sheet("late.csv", to.String()+",1,N-1"), "--yes")
 
 	// Two spellings that would stop one list also stop a later one.
 	spelled := n.write("spelled.csv", "debtor,creditor,amount,reference\n%s,%s,6,Invoice 41", n.treasury, to)

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/clearing"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/openitems"
@@ -53,56 +54,45 @@ func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 		answer := map[string]any{
 			"round": r.ID, "parties": r.positions, "files": written.Sheets, "incomplete": r.view.Incomplete,
 			"warnings": r.Warnings, "statements": written.Statements, "next": written.Next, "totals": r.totals(),
-			"readings": r.Readings, "covered": r.covered(),
+			"readings": r.Readings, "covered": r.covered(), "record": written.Record,
 		}
 
 		return cmp.Or(a.print(answer, func(w io.Writer) { c.show(w, r, written) }), err)
 	})
 }
 
-// ask finds out whether earlier payments have paid the debts with their references. Without a terminal it
-// takes them for that, except where the list suggests otherwise.
+// ask resolves the doubts about earlier payments. Without a terminal, a guess leaves its debt on the plan.
 func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) error {
 	var errs []error
 
 	for _, q := range r.Questions() {
+		isGuess := q.Verdict.Kind == paid.Similar
+		remedy := fmt.Sprintf("pass --paid %q if that was for this debt, or else --pay-again %[1]q", q.Handle)
+
 		switch {
-		case c.Yes:
-		case a.readSecret != nil:
-			if err := askAboutDebt(ctx, a, r, q.Debt); err != nil {
+		case c.Yes && (!isGuess || q.Verdict.IsQuoted):
+			q.Answer(paid.SameDebt)
+		case a.readSecret != nil && !c.Yes:
+			answer, err := a.askAboutPayment(ctx, r.describe(q.Debt))
+			if err != nil {
 				return err
 			}
-		case !q.MustAsk:
+
+			q.Answer(answer)
+
+			flag := map[paid.Answer]string{paid.SameDebt: "--paid", paid.OtherDebt: "--pay-again"}[answer]
+			r.Warnings = append(r.Warnings, fmt.Sprintf("for the same plan, others pass %s %q", flag, q.Handle))
+		case q.MustAsk:
+			errs = append(errs, badInput("%s; %s", r.describe(q.Debt), remedy))
+		case isGuess:
+			r.Warnings = append(r.Warnings, fmt.Sprintf("%s; it stays on the plan; %s", r.describe(q.Debt), remedy))
+		default:
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is left out as paid; if it is a new debt, pass --pay-again %q",
-				q.Place(), q.Name()))
-		case len(errs) < shownProblems:
-			errs = append(errs, badInput("%s; pass --yes if that was for this debt, or else --pay-again %q",
-				r.describe(q.Debt), q.Name()))
+				q.Place(), q.Handle))
 		}
 	}
 
-	return errors.Join(errs...)
-}
-
-func askAboutDebt(ctx context.Context, a *app, r *followedRound, d *clearing.Debt) error {
-	fmt.Fprintf(a.err, "%s\nWas that paid for this debt? If not, the debt is paid in full. [y/n] ", r.describe(d))
-
-	line, err := a.readAnswer(ctx)
-	if err != nil {
-		return err
-	}
-
-	switch strings.ToLower(strings.TrimSpace(line)) {
-	case "y", "yes":
-		return nil
-	case "n", "no":
-		d.PayAgain()
-		r.Warnings = append(r.Warnings, fmt.Sprintf("for the same plan, others pass --pay-again %q", d.Name()))
-
-		return nil
-	}
-
-	return errDeclined
+	return errors.Join(errs[:min(len(errs), shownProblems)]...)
 }
 
 // confirmGuesses asks at a terminal whether rows count although the lists may speak against them.

@@ -13,7 +13,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/clearing"
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/openitems"
@@ -129,7 +129,7 @@ func (c clearingStatusCmd) receiptName(d *clearing.Debt, index int) string {
 }
 
 // receipt returns the node's proof of one of a debt's payments, after checking it.
-func (r *followedRound) receipt(ctx context.Context, d *clearing.Debt, p payout.Payment) ([]byte, error) {
+func (r *followedRound) receipt(ctx context.Context, d *clearing.Debt, p paid.Payment) ([]byte, error) {
 	s, err := r.node.Intent(ctx, p.ID)
 	if err != nil {
 		return nil, err

@@ -18,6 +18,8 @@ import (
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/clearing"
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -201,12 +203,20 @@ func (n *payingNetwork) endAll(companies []company, out string, flags ...string)
 	return all
 }
 
+// paymentsOf returns what the node lists of a wallet's payments.
+func (n *payingNetwork) paymentsOf(wallet intent.Key) []*paid.Payment {
+	s := facts.Sources{Node: n.node, Wallet: wallet, Dir: n.dir, Rounds: facts.NewRounds(n.dir, n.file.Intents())}
+	known, err := s.Read(n.t.Context(), nil)
+	n.good(err)
+	payments, err := known.Payments(n.t.Context(), nil)
+	n.good(err)
+	return payments
+}
+
 func (n *payingNetwork) wantPaidOnce(debtors []company, debts []clearing.Debt) {
 	times := map[string]int{}
 	for _, c := range debtors {
-		payments, _, err := payout.Payments(n.t.Context(), n.node, c.address)
-		n.good(err)
-		for _, p := range payments {
+		for _, p := range n.paymentsOf(c.address) {
 			times[p.Memo]++
 		}
 	}
@@ -250,6 +260,7 @@ func (n *payingNetwork) testRenewal(t *testing.T) {
 		Chain:    wallet.New(wallet.Config{RPC: pool, Addresses: chain.Addresses(n.file)}),
 		Wait:     &payout.Wait{Deadline: time.Now().Add(patience), Grace: time.Minute, Reason: seen},
 		Progress: func(string, int, int) {}, Save: func() error { return nil }, Dir: t.TempDir(),
+		Rounds: facts.NewRounds(t.TempDir(), net),
 	}
 	plan, err := p.Plan(t.Context())
 	n.good(err)

@@ -65,6 +65,8 @@ type signFlags struct {
 
 	// reference names the wish in the outbox. Only intent pay has a flag for it.
 	reference string
+	// payAgain skips the question whether the invoice of that name is paid.
+	payAgain bool
 }
 
 // intentSubmitter signs a wallet's intents and submits them to a node.
@@ -82,6 +84,8 @@ type intentSubmitter struct {
 
 	// askIsOver is set if the ask of a buy is sold or dropped, so that a refusal will not pass.
 	askIsOver bool
+	// warning names an earlier payment that the one to be signed may repeat, or is empty.
+	warning string
 	// brief is set if the output leaves out what only programs and auditors need.
 	brief bool
 	// entries has the wallets whose entries the vault has and the node has not counted.
@@ -244,6 +248,8 @@ type submitResult struct {
 
 	// Resumed reports whether the intent is that of an earlier command, so that this one has made none.
 	Resumed bool `json:"resumed,omitempty"`
+	// Warning names an earlier payment that this one may repeat.
+	Warning string `json:"warning,omitempty"`
 
 	// Intent and Accepted are the node's, and make the output a file for receipt verify.
 	Intent   json.RawMessage    `json:"intent,omitempty"`
@@ -282,6 +288,9 @@ func (h submitFlags) waitAndPrint(
 
 		out[n] = submitResult{ID: id, State: r.State, Code: r.Code, Detail: r.Detail, Resumed: r.Resumed}
 		out[n].Text, _ = list[n].Text(k.net) // cannot fail: the id is the hash of the text
+		if !r.Resumed {
+			out[n].Warning = k.warning
+		}
 		if why := r.Pending; why != nil && r.Code == "" {
 			out[n].Code, out[n].Detail, out[n].BlockedBy = why.Code, why.Detail, why.BlockedBy
 		}

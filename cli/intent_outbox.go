@@ -12,6 +12,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/platform"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
@@ -130,6 +131,12 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 		if err != nil {
 			return last, err
 		}
+		if last.Code == "" {
+			if err := s.checkPaid(limited, k, &i); err != nil {
+				return last, errors.Join(err, box.Close())
+			}
+		}
+
 		sent := box.SubmitAll(limited, k.net, []client.Wish{wish})[0]
 		_ = box.Close()                       // it only releases a lock
 		if last.Code != "" && !last.Resumed { // the earlier call was this command's
@@ -191,7 +198,13 @@ func (k *intentSubmitter) confirmAndSign(ctx context.Context, yes bool, i *inten
 	if err != nil {
 		return nil, errInput.Wrap(err)
 	}
-	if err := k.a.confirm(ctx, yes, func(w io.Writer) { k.show(w, text, i) }); err != nil {
+	show := func(w io.Writer) {
+		k.show(w, text, i)
+		if k.warning != "" {
+			fmt.Fprintf(w, "warning: %s\n", sanitize.Line(k.warning))
+		}
+	}
+	if err := k.a.confirm(ctx, yes, show); err != nil {
 		return nil, err
 	}
 	return intent.Sign(k.key, k.net, *i)

@@ -18,6 +18,7 @@ type intentPayCmd struct {
 	To        string `arg:"" help:"The recipient: a wallet's key, or a contact."`
 	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
 	Reference string `help:"A private name for this payment: all commands with it pay once." placeholder:"TEXT"`
+	PayAgain  bool   `help:"Pay although a round or a payout has paid the invoice of that name."`
 	signFlags `embed:""`
 
 	offCurveFlag `embed:""`
@@ -34,6 +35,7 @@ which it can repeat the command at any time. A blank one is none.`
 }
 
 func (p intentPayCmd) Run(ctx context.Context, a *app) error {
+	p.payAgain = p.PayAgain
 	if strings.TrimSpace(p.Reference) != "" {
 		p.reference = p.Reference
 	}

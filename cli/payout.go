@@ -18,6 +18,8 @@ import (
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
@@ -41,7 +43,8 @@ type payoutCmd struct {
 	SkipProblems bool   `help:"Pay the other rows although some have problems."`
 	RetryFailed  bool   `help:"Pay the rows anew that the node reports as failed."`
 
-	listFlags `embed:""`
+	listFlags   `embed:""`
+	answerFlags `embed:""`
 
 	AllowSimilar    bool `help:"Pay rows that resemble each other or an earlier payment."`
 	AllowIncomplete bool `help:"Pay although the node's history lacks payments of the wallet."`
@@ -109,6 +112,10 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		return c.explainUnreachable(err)
 	}
 
+	if a.readSecret != nil && !c.Yes && !c.DryRun {
+		p.Ask = func(doubt string) (paid.Answer, error) { return a.askAboutPayment(ctx, doubt) }
+	}
+	p.Rounds = facts.NewRounds(t.config.Home, t.net)
 	p.Dir = outboxDir(t.config.Home, t.net, p.Wallet())
 	if p.Outbox, err = a.openOutbox(ctx, p.Node, p.Dir, c.Timeout); err != nil {
 		return err
@@ -153,7 +160,8 @@ func (c payoutCmd) read(ctx context.Context, p *payout.Payout, book contacts) (*
 	if err != nil {
 		return nil, badInput("%s: %w", c.File, err)
 	}
-	return sheet, nil
+	p.Answers = c.answers(options[0])
+	return sheet, checkAnswers(c.answerFlags, sheet.Rows)
 }
 
 // pay shows the plan and, unless something is in the way, carries it out.

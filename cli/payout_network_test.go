@@ -185,7 +185,7 @@ func (n *payingNetwork) testExportBeforeRetry(t *testing.T) {
 	n.awaitQuiet(e.address)
 
 	n.must("history", "--key", e.key, "--csv", filepath.Join(n.dir, "books.csv"))
-	n.must("statement", e.address.String())
+	n.must("statement", "--key", e.key)
 	n.must(append(weekly, "--wait=settled")...)
 	if got := n.balance(e.employee); got != 2e6 {
 		t.Errorf("the payee has %d base units, want 2 TUSD", got)

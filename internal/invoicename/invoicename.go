@@ -2,6 +2,7 @@
 package invoicename
 
 import (
+	"regexp"
 	"strings"
 	"unicode"
 
@@ -19,6 +20,8 @@ const (
 	Damaged
 	// Respelled means that the names have the same [Key], as INV-0041 and "Invoice 41" do.
 	Respelled
+	// Reformatted means that they differ only in case, punctuation and leading zeros.
+	Reformatted
 	// Equal means that the names are the same text.
 	Equal
 )
@@ -30,6 +33,8 @@ func Compare(a, b string) Match {
 		return Different
 	case a == b:
 		return Equal
+	case Key(a) == Key(b) && lookalike.Fold(a) == lookalike.Fold(b):
+		return Reformatted
 	case Key(a) == Key(b):
 		return Respelled
 	}
@@ -47,6 +52,14 @@ func Compare(a, b string) Match {
 
 // IsNumber reports whether a name can be the number of an invoice, unlike "Management fee".
 func IsNumber(name string) bool { return strings.ContainsAny(name, "123456789") }
+
+// word matches what is too long for the letters of a series, such as the AB of "AB 1001".
+var word = regexp.MustCompile(`\pL{4}`)
+
+// IsUnique reports whether a name is a number that stands for one invoice. A phrase such as "Rent unit 4" may recur.
+func IsUnique(name string) bool {
+	return IsNumber(name) && (!strings.Contains(name, " ") || !word.MatchString(Key(name)))
+}
 
 // Key returns a name without what differs among its spellings: case, punctuation, leading zeros, and a word
 // for "invoice" before it. Homes store keys, so the result must not change.

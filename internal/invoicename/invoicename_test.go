@@ -4,10 +4,11 @@ import "testing"
 
 func TestCompare(t *testing.T) {
 	for want, pairs := range map[Match][][2]string{
-		Equal:     {{"F-1001", "F-1001"}, {"rent", "rent"}},
-		Respelled: {{"INV-0041", "Invoice 41"}, {"00123", "123"}, {"Müller 7", "MÜLLER/07"}},
-		Damaged:   {{"march-1", "01-Mar"}, {"123456789012", "1.23457E+11"}, {"1,234", "1234"}},
-		Different: {{"F-1001", "F-1002"}, {"INV-1-11", "INV-11-1"}, {"A-7", "B-7"}, {"", ""}},
+		Equal:       {{"F-1001", "F-1001"}, {"rent", "rent"}},
+		Respelled:   {{"INV-0041", "Invoice 41"}},
+		Reformatted: {{"00123", "123"}, {"Müller 7", "MÜLLER/07"}},
+		Damaged:     {{"march-1", "01-Mar"}, {"123456789012", "1.23457E+11"}, {"1,234", "1234"}},
+		Different:   {{"F-1001", "F-1002"}, {"INV-1-11", "INV-11-1"}, {"A-7", "B-7"}, {"", ""}},
 	} {
 		for _, pair := range pairs {
 			for k := range pair {

@@ -17,7 +17,7 @@ const MaxRulesBytes = 1 << 20
 // Flags are what the user says about lists, as typed.
 type Flags struct {
 	Column, IgnoreColumn, Where, Credit, Currency, Debtor, Creditor []string
-	ExpectTotal, Sheet                                              []string
+	ExpectTotal, Sheet, Paid, PayAgain                              []string
 }
 
 // Rules are the flags for all files, and those for some.
@@ -51,8 +51,8 @@ func (r *Rules) Load(file []byte) error {
 			flags = &s.Flags
 		case !flags.add(line):
 			return &userfile.Error{Line: k + 1, Problem: userfile.Quote(line) + " is none of --column, --ignore-column, " +
-				"--where, --credit, --currency, --debtor, --creditor, --expect-total and --sheet with a value; " +
-				"write one flag per line"}
+				"--where, --credit, --currency, --debtor, --creditor, --expect-total, --sheet, --paid and --pay-again " +
+				"with a value; write one flag per line"}
 		}
 	}
 
@@ -71,7 +71,7 @@ func (f *Flags) add(line string) bool {
 	list := map[string]*[]string{
 		"column": &f.Column, "ignore-column": &f.IgnoreColumn, "where": &f.Where, "credit": &f.Credit,
 		"currency": &f.Currency, "debtor": &f.Debtor, "creditor": &f.Creditor,
-		"expect-total": &f.ExpectTotal, "sheet": &f.Sheet,
+		"expect-total": &f.ExpectTotal, "sheet": &f.Sheet, "paid": &f.Paid, "pay-again": &f.PayAgain,
 	}[line[:end]]
 	if list != nil {
 		*list = append(*list, unquote(strings.TrimPrefix(userfile.Trim(line[end:]), "=")))
@@ -103,6 +103,8 @@ type Options struct {
 	Sheet string
 	// Hidden has the lines that a workbook does not show.
 	Hidden map[int]bool
+	// Paid and PayAgain name the rows for which a mapping file answers whether an earlier payment was theirs.
+	Paid, PayAgain []string
 	// WithSkipped also returns the invoices that are not selected or have nothing open, as [Item.Skipped].
 	WithSkipped bool
 }
@@ -147,6 +149,8 @@ func matches(pattern, file string) bool {
 // apply adds flags to the options of the file with an index. What the options have already wins.
 func (o *Options) apply(f Flags, files []string, index int) (err error) {
 	o.Ignore = append(o.Ignore, f.IgnoreColumn...)
+	o.Paid = append(o.Paid, f.Paid...)
+	o.PayAgain = append(o.PayAgain, f.PayAgain...)
 
 	if err := o.applyPerFile(f, files, index); err != nil {
 		return err

@@ -96,16 +96,10 @@ func TestDepositsAreTheNetAndTheFees(t *testing.T) {
 }
 
 func TestAnInvoiceThatAnotherRoundHasSettledIsInNoSheet(t *testing.T) {
-	old := mustRead(t, header+"A,B,1,7\nA,B,2,\n", "")
-	var payments []payout.Payment
-	for _, d := range old.Debts {
-		payments = append(payments, payout.Payment{
-			To: d.Creditor, Mint: d.Mint, Amount: d.Amount, Memo: d.Reference, State: client.Settled,
-		})
-	}
+	b := newBooks()
+	b.settle(b.follow(t, header+"A,B,1,7\nA,B,2,\n", ""))
 
-	r := mustRead(t, header+"A,B,1,7\nA,B,2,\nA,C,1,7\n", "")
-	match(r.Debts, payments)
+	r := b.follow(t, header+"A,B,1,7\nA,B,2,\nA,C,1,7\n", "")
 	sheet := string(r.Sheets(noNames)[party("A")])
 	d := r.Debts[0]
 	if d.State != PaidEarlier || strings.Contains(sheet, d.Reference) || strings.Count(sheet, "clr-") != 2 {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -55,6 +56,7 @@ func (r *Round) applyCredits(rows []*Debt) error {
 	}
 
 	r.takeDebts(slices.DeleteFunc(rows, func(d *Debt) bool { return d.credit }))
+	r.addUp()
 
 	return nil
 }
@@ -116,15 +118,61 @@ func (r *Round) takeDebts(invoices []*Debt) {
 	}
 }
 
-// lostCredits returns a problem for each invoice whose earlier payments leave less than its share of credit
-// notes. A note cannot move to another invoice, because the list alone decides amounts and references.
-func (r *Round) lostCredits() (problems []string) {
-	for _, d := range slices.Concat(r.Debts, r.cancelled) {
-		if d.Credited > 0 && sum(d.earlier) > d.Amount {
-			problems = append(problems, fmt.Sprintf("%s is paid already, so a credit note would be lost on it; "+
-				"list only what is still open, or pass --pay-again %q if it is a new debt", d.Place(), d.Name()))
-		}
+// MoveCredits takes credit notes off the invoices that earlier payments have left no room on, and sets them against
+// the pair's others. The references stay as the list has decided them.
+func (r *Round) MoveCredits() {
+	invoices := map[pair][]*Debt{}
+	for _, d := range r.Debts {
+		invoices[d.pair()] = append(invoices[d.pair()], d)
 	}
 
-	return problems
+	for _, d := range r.Rows() {
+		before := paid.Sum(d.Verdict.Earlier)
+
+		excess := min(d.Credited, before-min(before, d.whole.listed-d.whole.credited))
+		if excess == 0 {
+			continue
+		}
+
+		note := &Debt{
+			Debtor: d.Debtor, Creditor: d.Creditor, Mint: d.Mint, Amount: excess, Number: d.creditNotes[len(d.creditNotes)-1],
+		}
+		r.Warnings = append(r.Warnings, fmt.Sprintf("%s is paid already, so %s of its credit notes goes to other "+
+			"invoices or is carried forward", d.Place(), r.Format(excess, d.Mint)))
+
+		d.Verdict.Covered += excess
+		d.setCredited(d.Credited - excess)
+
+		if note.spend(invoices[d.pair()]); note.Amount > 0 {
+			r.unused = append(r.unused, note)
+		}
+	}
+}
+
+// spend sets a credit note against what is neither paid nor signed of some invoices.
+func (d *Debt) spend(invoices []*Debt) {
+	for _, other := range invoices {
+		open := other.due()
+		if other.Verdict.Own != nil {
+			open = other.StaysOpen()
+		}
+
+		if share := min(d.Amount, open); share > 0 {
+			d.Amount -= share
+			other.creditNotes = append(other.creditNotes, d.Number)
+			other.setCredited(other.Credited + share)
+		}
+	}
+}
+
+func (d *Debt) setCredited(credited uint64) {
+	d.Amount = d.Amount + d.Credited - credited
+	d.whole.credited = d.whole.credited - d.Credited + credited
+	d.Credited = credited
+
+	if credited == 0 {
+		d.creditNotes = nil
+	}
+
+	d.settle()
 }

@@ -3,7 +3,7 @@ package clearing
 import (
 	"testing"
 
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
@@ -26,7 +26,7 @@ func TestOnlyItsOwnPaymentPaysADebt(t *testing.T) {
 		i := &intent.Intent{Kind: intent.Pay, From: debtor, To: &creditor, Mint: &mint, Amount: 5, Memo: "a"}
 		c.change(d, i)
 
-		if got := d.PaidBy(payout.Payment{Amount: 5, Memo: "a"}, i); got != c.want {
+		if got := d.PaidBy(paid.Payment{Transfer: paid.Transfer{Amount: 5}, Memo: "a"}, i); got != c.want {
 			t.Errorf("%s: got %v, want %v", name, got, c.want)
 		}
 	}

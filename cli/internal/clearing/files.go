@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
@@ -51,7 +52,8 @@ func (r *Round) Sheets(name Names) map[intent.Key][]byte {
 		if amount, symbol := r.cells(d.Pays, d.Mint); d.Pays > 0 {
 			rows[d.Debtor] = append(rows[d.Debtor], []string{
 				text(d.Creditor), amount, symbol, d.Reference, text(d.Debtor), spreadsheet.Cell(name(d.Creditor)),
-				spreadsheet.Cell(name(d.Debtor)), spreadsheet.Cell(d.privateName()), d.marks(0),
+				spreadsheet.Cell(name(d.Debtor)), spreadsheet.Cell(d.privateName()), d.marks(0), wordsCell(d.aliases),
+				r.checked(d), r.takenOff(d),
 			})
 		}
 	}
@@ -59,7 +61,7 @@ func (r *Round) Sheets(name Names) map[intent.Key][]byte {
 	const required = 5
 	header := []string{
 		"address", "amount", "mint", "reference", "debtor", payout.CreditorNameTitle, payout.DebtorNameTitle,
-		numberTitle, payout.OnTopOfTitle,
+		numberTitle, payout.OnTopOfTitle, payout.AliasesTitle, payout.CheckedTitle, payout.TakenOffTitle,
 	}
 	sheets := map[intent.Key][]byte{}
 	for debtor, list := range rows {
@@ -82,15 +84,46 @@ func (d *Debt) privateName() string {
 // marks returns the cell that names the payments which a debt's rest comes on top of. part is the amount of
 // one more, under its own reference. If they do not fit, the oldest are left out, and count against the debt.
 func (d *Debt) marks(part uint64) string {
-	marks := slices.Clone(d.onTopOf)
-	for _, p := range d.earlier {
-		marks = append(marks, p.Mark())
-	}
+	payments := slices.Concat(d.Verdict.Booked, d.Verdict.Earlier)
 	if part > 0 {
-		marks = append(marks, payout.DebtMark(d.Reference, part))
+		payments = append(payments, paid.Payment{Transfer: paid.Transfer{Amount: part}, Memo: d.Reference})
 	}
+	return wordsCell(withMarks(d.onTopOf, payments))
+}
 
-	cell := spreadsheet.Cell(strings.Join(marks, " "))
+// withMarks returns marks with those of some payments.
+func withMarks(marks []string, payments []paid.Payment) []string {
+	marks = slices.Clone(marks)
+	for _, p := range payments {
+		if !slices.Contains(marks, p.Mark()) {
+			marks = append(marks, p.Mark())
+		}
+	}
+	return marks
+}
+
+// checked returns the cell that spares the payer the doubts which the plan's records have ruled out.
+func (r *Round) checked(d *Debt) string {
+	row := d.asked()
+	row.Amount = d.Pays
+	row.OnTopOf = strings.Fields(d.marks(0))
+	if d.history == nil || r.isIncomplete {
+		return ""
+	}
+	return strings.TrimPrefix(strconv.FormatUint(d.history.Checked(row), 10), "0")
+}
+
+// takenOff returns the cell by which the payer recognises a booked payment that only its own home knows.
+func (r *Round) takenOff(d *Debt) (amount string) {
+	if d.whole.total > d.whole.listed+paid.Sum(d.Verdict.Booked) && d.Name() != "" {
+		amount, _ = r.cells(d.whole.total-d.whole.listed+d.Verdict.Covered, d.Mint)
+	}
+	return amount
+}
+
+// wordsCell returns a cell with as many of the last words as fit.
+func wordsCell(words []string) string {
+	cell := spreadsheet.Cell(strings.Join(words, " "))
 	for len(cell) > userfile.MaxCell {
 		_, cell, _ = strings.Cut(cell, " ")
 	}
@@ -125,7 +158,7 @@ func (r *Round) Next(asPlanned bool, name Names) []byte {
 	}
 
 	for _, d := range r.Debts {
-		if asPlanned || d.own != nil {
+		if asPlanned || d.Verdict.Own != nil {
 			add(d, d.Pays)
 		} else if d.doubt == "" {
 			add(d, 0)

@@ -1,6 +1,7 @@
 package clearing
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -8,7 +9,8 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -25,19 +27,39 @@ type View struct {
 	Wallets map[intent.Key]*client.Wallet
 	// Incomplete is the reason why some debtor may have paid more than the node shows, or empty.
 	Incomplete string
+
+	debtors map[intent.Key]*facts.Facts
 }
 
-// Follow sets the state of each debt from its debtor's history, and returns the parties' funds.
-func (r *Round) Follow(ctx context.Context, node *client.Client) (*View, error) {
+// Sources returns the places that know of a wallet's payments.
+type Sources func(intent.Key, *facts.Rounds) facts.Sources
+
+// Follow sets the state of each debt from what is known of its debtor, and returns the parties' funds.
+func (r *Round) Follow(ctx context.Context, sources Sources, rounds *facts.Rounds) (*View, error) {
 	owed := r.byParty()
 
 	// A height that settles meanwhile would be in some parties' balances, and not in others' payments.
-	for try := 1; ; try++ {
-		v, steady, err := readParties(ctx, node, owed)
-		if err != nil || steady || try == readTries {
-			return v, err
+	v, steady, err := readParties(ctx, sources, rounds, owed)
+	for try := 1; err == nil && !steady && try < readTries; try++ {
+		v, steady, err = readParties(ctx, sources, rounds, owed)
+	}
+	if err != nil {
+		return nil, err
+	}
+
+	payments := map[intent.Key][]*paid.Payment{}
+	for debtor, known := range v.debtors {
+		v.Incomplete = cmp.Or(v.Incomplete, known.Incomplete)
+		payments[debtor], err = known.Payments(ctx, askedOf(owed[debtor]))
+		if err != nil {
+			return nil, err
 		}
 	}
+
+	r.isIncomplete = v.Incomplete != ""
+	records, err := rounds.All()
+	r.match(payments, records)
+	return v, err
 }
 
 // byParty returns what each party owes, which may be nothing.
@@ -53,19 +75,29 @@ func (r *Round) byParty() map[intent.Key][]*Debt {
 }
 
 // readParties reads each party once, and reports whether no height has settled meanwhile.
-func readParties(ctx context.Context, node *client.Client, owed map[intent.Key][]*Debt) (*View, bool, error) {
+func readParties(
+	ctx context.Context, sources Sources, rounds *facts.Rounds, owed map[intent.Key][]*Debt,
+) (*View, bool, error) {
 	var mu sync.Mutex
-	v, parties := &View{Wallets: map[intent.Key]*client.Wallet{}}, slices.Collect(maps.Keys(owed))
+	v := &View{Wallets: map[intent.Key]*client.Wallet{}, debtors: map[intent.Key]*facts.Facts{}}
+	parties := slices.Collect(maps.Keys(owed))
 	g, reading := errgroup.WithContext(ctx)
 	g.SetLimit(readers)
 
 	for _, party := range parties {
 		g.Go(func() error {
-			w, incomplete, err := readParty(reading, node, party, owed[party])
+			var known *facts.Facts
+			s := sources(party, rounds)
+			w, err := s.Node.Wallet(reading, party)
+			if err == nil && len(owed[party]) > 0 {
+				known, err = s.Read(reading, nil)
+			}
+
 			mu.Lock()
 			defer mu.Unlock()
-			if v.Wallets[party] = w; incomplete != "" {
-				v.Incomplete = incomplete
+			v.Wallets[party] = w
+			if known != nil {
+				v.debtors[party] = known
 			}
 			return err
 		})
@@ -74,24 +106,9 @@ func readParties(ctx context.Context, node *client.Client, owed map[intent.Key][
 		return v, true, err
 	}
 
-	last, err := node.Wallet(ctx, parties[0])
+	last, err := sources(parties[0], rounds).Node.Wallet(ctx, parties[0])
 	if err != nil {
 		return nil, false, err
 	}
 	return v, !slices.ContainsFunc(parties, func(p intent.Key) bool { return v.Wallets[p].Height != last.Height }), nil
-}
-
-func readParty(
-	ctx context.Context, node *client.Client, party intent.Key, debts []*Debt,
-) (_ *client.Wallet, incomplete string, _ error) {
-	w, err := node.Wallet(ctx, party)
-	if err != nil || len(debts) == 0 {
-		return w, "", err
-	}
-	payments, incomplete, err := payout.Payments(ctx, node, party)
-	if err != nil {
-		return nil, "", err
-	}
-	match(debts, payments)
-	return w, incomplete, nil
 }

@@ -2,29 +2,35 @@ package clearing
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"strings"
 	"testing"
 
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
 
 // books has the settled payments of each wallet.
 type books struct {
-	paid   map[intent.Key][]payout.Payment
-	count  int
-	height uint64
+	paid    map[intent.Key][]paid.Payment
+	records map[string]facts.Planned
+	count   int
+	height  uint64
 }
 
-func newBooks() *books { return &books{paid: map[intent.Key][]payout.Payment{}, height: 1} }
+func newBooks() *books {
+	return &books{paid: map[intent.Key][]paid.Payment{}, records: map[string]facts.Planned{}, height: 1}
+}
 
 func (b *books) pay(from, to intent.Key, amount uint64, memo string) {
 	b.count++
-	b.paid[from] = append(b.paid[from], payout.Payment{
-		ID: intent.ID{byte(b.count), byte(b.count >> 8)}, To: to, Mint: intent.Key{1}, Amount: amount, Memo: memo,
-		State: client.Settled, Height: b.height, Time: 86400 * int64(b.height),
+	b.paid[from] = append(b.paid[from], paid.Payment{
+		ID: intent.ID{byte(b.count), byte(b.count >> 8)}, Memo: memo,
+		Transfer: paid.Transfer{To: to, Mint: intent.Key{1}, Amount: amount},
+		State:    client.Settled, Height: b.height, Time: 86400 * int64(b.height),
 	})
 }
 
@@ -34,15 +40,24 @@ func (b *books) follow(t *testing.T, text, name string) *Round {
 
 	r := mustRead(t, text, name)
 
-	for debtor, debts := range r.byParty() {
-		match(debts, b.paid[debtor])
+	payments := map[intent.Key][]*paid.Payment{}
+
+	for debtor, list := range b.paid {
+		for _, p := range list {
+			p.Record = b.records[p.Alias()].Record
+			payments[debtor] = append(payments[debtor], &p)
+		}
 	}
+
+	r.match(payments, b.records)
 
 	return r
 }
 
 // settle makes the payments that are left of a round, in one height.
 func (b *books) settle(r *Round) {
+	maps.Copy(b.records, r.Record().Debts)
+
 	for _, d := range r.Debts {
 		if d.isLeft() {
 			b.pay(d.Debtor, d.Creditor, d.Pays, d.Reference)
@@ -68,27 +83,31 @@ func setOff(t *testing.T, r *Round, funds string) *Round {
 }
 
 func TestACreditNoteIsNotSpentOnAPaidInvoice(t *testing.T) {
-	const lost = "line 2 is paid already, so a credit note would be lost on it"
-
 	b := newBooks()
 	b.settle(b.follow(t, header+"A,B,50,N1", ""))
 	b.settle(b.follow(t, header+"A,C,50,N1\nA,C,-10,C1", ""))
 	b.pay(party("A"), party("B"), 100, "")
 
 	for list, want := range map[string]string{
-		"A,B,50,N1\nA,B,80,N2\nA,B,-50,C1": lost,
-		"A,B,50,N1\nA,B,80,N2\nA,B,-10,C1": lost,
+		"A,B,50,N1\nA,B,80,N2\nA,B,-50,C1": "pays AB 30.",
+		"A,B,50,N1\nA,B,80,N2\nA,B,-10,C1": "pays AB 0, AB 70.",
 		"A,B,50,N1\nA,B,80,N2\nA,B,-10,N2": "pays AB 0, AB 70.",
 		"A,B,50,N3\nA,B,80,N2\nA,B,-50,C1": "pays AB 80.",
 		"A,C,50,N1\nA,C,80,N2\nA,C,-10,C1": "pays AC 0, AC 80.",
 	} {
-		if got := outcome(b.follow(t, header+list, ""), nil); !strings.HasPrefix(got, want) {
+		r := b.follow(t, header+list, "")
+		r.MoveCredits()
+
+		if got := outcome(r, nil); got != want {
 			t.Errorf("%q: got %s, want %s", list, got, want)
 		}
 	}
 
 	r := b.follow(t, header+"A,B,50,N1\nA,B,80,N2\nA,B,-50,C1", "")
-	if got := outcome(r, r.PayAgain([]string{"N1"})); got != "pays AB 80." {
+	r.cancelled[0].Answer(paid.OtherDebt)
+	r.MoveCredits()
+
+	if got := outcome(r, nil); got != "pays AB 80." {
 		t.Errorf("as a new invoice: got %s, want the credit note set against it", got)
 	}
 }
@@ -109,14 +128,14 @@ func TestADebtThatEarlierPaymentsCover(t *testing.T) {
 		question string
 	}{
 		{header + "A,B,25,Management fee", "december", PaidEarlier, 0, "must"},
-		{header + "A,B,25,Management fee", "", PaidEarlier, 0, ""},
-		{header + "A,B,3,N1", "december", PaidEarlier, 0, "may"},
+		{header + "A,B,25,Management fee", "", PaidEarlier, 0, "may"},
+		{header + "A,B,3,N1", "december", PaidEarlier, 0, ""},
 		{header + "A,B,5,N1", "", PaidInPart, 200, "must"},
 		{header + "A,B,2,N1", "", PaidEarlier, 0, "must"},
-		{header + "A,B,13,N2", "", PaidEarlier, 0, ""},
-		{"debtor,creditor,amount,Invoice No\nA,B,13,N2", "", PaidEarlier, 0, "must"},
-		{ledger + "A,B,6.0,3.0,N1", "", Unsigned, 300, ""},
-		{header + "A,B,7,rent", "", Unsigned, 700, ""},
+		{header + "A,B,13,N2", "", Unsigned, 1300, "may"},
+		{"debtor,creditor,amount,Invoice No\nA,B,13,N2", "", Unsigned, 1300, "may"},
+		{ledger + "A,B,16.0,3.0,N2", "", Unsigned, 300, ""},
+		{header + "A,B,7,rent", "", Unsigned, 700, "may"},
 		{header + "A,C,3,N1", "", Unsigned, 300, ""},
 	} {
 		r := b.follow(t, c.list, c.name)
@@ -135,7 +154,7 @@ func TestADebtThatEarlierPaymentsCover(t *testing.T) {
 			t.Errorf("%+v: got %s, want the date of the payment", c, text)
 		}
 
-		if d.PayAgain(); d.State != Unsigned || d.Pays != d.Amount {
+		if d.Answer(paid.OtherDebt); d.State != Unsigned || d.Pays != d.Amount {
 			t.Errorf("%+v as a new debt: got %s, paying %d, want all of it paid", c, d.State, d.Pays)
 		}
 	}
@@ -226,7 +245,7 @@ func TestRoundsOfSetOffPayEachDebtExactlyOnce(t *testing.T) {
 			next = string(r.Next(true, noNames))
 		}
 
-		if got := sum(b.paid[party("A")]) + sum(b.paid[party("B")]) + sum(b.paid[party("C")]); got != owed {
+		if got := paid.Sum(b.paid[party("A")]) + paid.Sum(b.paid[party("B")]) + paid.Sum(b.paid[party("C")]); got != owed {
 			t.Fatalf("%s\ngot %d paid, want %d", list, got, owed)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 )
@@ -29,7 +29,7 @@ func (d *Debt) invoices() (list []invoice) {
 // isUnnamed reports whether only its amount can show that a debt is in another file. A reference that an
 // earlier round has given it is in nobody's books.
 func (d *Debt) isUnnamed() bool {
-	_, isCarried := payout.InvoiceOf(d.Invoice)
+	isCarried := paid.IsOfRound(d.Invoice)
 
 	return d.Number == "" && (d.Invoice == "" || isCarried)
 }

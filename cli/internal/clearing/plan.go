@@ -25,10 +25,10 @@ const (
 )
 
 // due returns what earlier payments have left of a debt.
-func (d *Debt) due() uint64 { return d.Amount - min(sum(d.earlier), d.Amount) }
+func (d *Debt) due() uint64 { return d.Amount - min(d.Verdict.Covered, d.Amount) }
 
 // isDone reports whether the debt's payment in this round is settled.
-func (d *Debt) isDone() bool { return d.own != nil && d.own.State == client.Settled }
+func (d *Debt) isDone() bool { return d.Verdict.Own != nil && d.Verdict.Own.State == client.Settled }
 
 // isLeft reports whether the round has a payment for the debt that is not settled.
 func (d *Debt) isLeft() bool { return d.Pays > 0 && !d.isDone() }
@@ -77,7 +77,7 @@ func (r *Round) Positions(v *View) []*Position {
 			continue
 		}
 
-		if debtor.Debts++; d.own != nil || d.Pays == 0 {
+		if debtor.Debts++; d.Verdict.Own != nil || d.Pays == 0 {
 			debtor.Signed++
 		}
 		if d.Rest == 0 {
@@ -129,15 +129,15 @@ func (r *Round) open() map[intent.Key]int {
 
 // Problems returns what speaks against paying the debts that are not settled, up to maxProblems.
 func (r *Round) Problems() []string {
-	problems := slices.Concat(r.problems, r.lostCredits())
-	for _, d := range r.Debts {
+	problems := slices.Clone(r.problems)
+	for _, d := range r.Rows() {
 		switch {
 		case d.Earlier && d.State != PaidEarlier && d.State != PaidInPart:
-			problems = append(problems, d.Place()+" is signed in another round, and may still settle there; "+
-				"wait until that round has ended")
+			problems = append(problems, d.Place()+" is signed in another round or payment, which may still settle; "+
+				"wait until that has ended")
 		case d.conflict != "" && d.Rest > 0:
 			problems = append(problems, d.Place()+": "+d.conflict)
-		case d.doubt != "" && d.Rest > 0 && d.own == nil:
+		case d.doubt != "" && d.Rest > 0 && d.Verdict.Own == nil:
 			problems = append(problems, d.doubt)
 		}
 	}

@@ -5,63 +5,73 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// PayAgain takes a debt for a new one, which its earlier payments have not paid.
-func (d *Debt) PayAgain() {
-	d.passOverEarlier()
-	d.settle()
-}
+// Rows returns the debts with the invoices that credit notes cover.
+func (r *Round) Rows() []*Debt { return slices.Concat(r.Debts, r.cancelled) }
 
-// PayAgain calls [Debt.PayAgain] for the debts with some references or numbers.
-func (r *Round) PayAgain(names []string) error {
-	for _, name := range names {
-		found := false
+// Names returns those by which an answer can name the debt, the most specific first.
+func (d *Debt) Names() []string { return []string{d.Place(), d.Number, d.Invoice} }
 
-		for _, d := range slices.Concat(r.Debts, r.cancelled) {
-			if name != "" && (strings.EqualFold(name, d.Invoice) || strings.EqualFold(name, d.Number)) {
-				found = true
+// Answer applies the user's word on the payments that are in doubt for a debt.
+func (d *Debt) Answer(answer paid.Answer) {
+	d.answer = answer
 
-				d.PayAgain()
-			}
+	switch v := &d.Verdict; answer {
+	case paid.SameDebt:
+		for _, p := range v.Suspects {
+			d.aliases = append(d.aliases, p.Alias())
 		}
 
-		if !found {
-			return fmt.Errorf("no debt has the reference or the number %s", userfile.Quote(name))
+		d.Verdict = d.history.Judge(d.asked())
+	case paid.OtherDebt:
+		if v.Kind != paid.Similar { // The doubt is about the payments that count.
+			d.Verdict = paid.Verdict{Own: v.Own, Booked: slices.Concat(v.Booked, v.Earlier), Suspects: v.Suspects}
+		}
+
+		for ; len(v.Suspects) > 0; v.Suspects = d.history.Judge(d.asked()).Suspects {
+			d.onTopOf = withMarks(d.onTopOf, v.Suspects)
 		}
 	}
 
-	return nil
+	d.settle()
 }
 
-// A Question is whether earlier payments have paid a debt, or were for another one of the same name.
+// A Question is whether earlier payments were for a debt.
 type Question struct {
 	*Debt
-	// MustAsk means that the list itself suggests another debt: the amounts differ, only a column that is not
-	// read has the name, or the name is not an invoice's number.
+	// Handle names only this debt in an answer.
+	Handle string
+	// MustAsk means that payments are on record for the debt, and that the list suggests another one.
 	MustAsk bool
 }
 
-// Questions returns those that the planner of a round should answer.
+// Questions returns those that have no answer yet.
 func (r *Round) Questions() (list []Question) {
-	for _, d := range r.Debts {
-		if !d.Earlier || (d.State != PaidEarlier && d.State != PaidInPart) {
+	rows := map[string]int{}
+
+	for _, d := range r.Rows() {
+		rows[strings.ToLower(d.Name())]++
+	}
+
+	for _, d := range r.Rows() {
+		v := &d.Verdict
+		isInDoubt := v.Kind == paid.Conflicting || v.Kind == paid.Similar || (v.MayRecur && v.Kind != paid.Pending)
+
+		if !isInDoubt || v.Own != nil || d.answer != paid.Unanswered {
 			continue
 		}
 
-		byReference := slices.ContainsFunc(d.earlier, func(p payout.Payment) bool {
-			return slices.Contains(namesIn(p.Memo), d.invoice().text) || slices.Contains(namesIn(p.Memo), d.serial())
-		})
-		isEqual := sum(d.earlier) == d.Amount ||
-			slices.ContainsFunc(d.earlier, func(p payout.Payment) bool { return p.Amount == d.Amount })
-
-		mustAsk := !isEqual || !byReference || (r.isNamed && !invoicename.IsNumber(d.Invoice))
-		if mustAsk || r.isNamed {
-			list = append(list, Question{d, mustAsk})
+		q := Question{Debt: d, Handle: d.Name()}
+		if q.Handle == "" || rows[strings.ToLower(q.Handle)] > 1 {
+			q.Handle = d.Place()
 		}
+
+		q.MustAsk = v.Kind == paid.Conflicting || (v.MayRecur && r.isNamed && !invoicename.IsNumber(d.Invoice))
+		list = append(list, q)
 	}
 
 	return list
@@ -72,12 +82,16 @@ func (r *Round) Describe(d *Debt) string {
 	var parts []string
 
 	for _, p := range slices.Backward(d.Payments()) {
-		parts = append(parts, r.Format(p.Amount, p.Mint)+" on "+dateOf(p))
+		parts = append(parts, r.Format(p.Amount, p.Mint)+" on "+p.Date())
 	}
 
 	text := d.Place()
 	if d.Name() != "" {
 		text += ", " + userfile.Quote(d.Name())
+	}
+
+	if d.Verdict.Kind == paid.Similar && d.answer == paid.Unanswered && d.Verdict.Own == nil {
+		return fmt.Sprintf("%s, %s: %s", text, r.Format(d.Amount, d.Mint), d.Verdict.Explain(r.net))
 	}
 
 	text += fmt.Sprintf(", %s: %s, with %s", r.Format(d.Amount, d.Mint), d.State, strings.Join(parts, " and "))
@@ -90,14 +104,29 @@ func (r *Round) Describe(d *Debt) string {
 
 // IsRemarkable reports whether a debt is paid otherwise than by one payment of its amount in this round.
 func (d *Debt) IsRemarkable() bool {
-	return d.State == PaidEarlier || d.State == PaidInPart || (d.own != nil && d.own.Amount > d.Amount)
+	return d.State == PaidEarlier || d.State == PaidInPart || (d.Verdict.Own != nil && d.Verdict.Own.Amount > d.Amount)
 }
 
 // Cautions returns the notes on debts that the round's other messages do not cover.
 func (r *Round) Cautions() (notes []string) {
+	isUnknown := func(d *Debt) bool { return d.Verdict.Kind == paid.Unknown && d.Verdict.Own == nil }
+	if at := slices.IndexFunc(r.Debts, isUnknown); at >= 0 {
+		notes = append(notes, fmt.Sprintf("%s and others may be paid in part: %s; pass the record.json of that round "+
+			"with --earlier, or check that the lists have booked it", r.Debts[at].Place(), r.Debts[at].Verdict.Explain(r.net)))
+	}
+
+	if slices.ContainsFunc(r.Debts, func(d *Debt) bool { return d.isAssumed }) {
+		notes = append(notes, "no record shows that the payments of this round were for these invoice numbers; "+
+			"if they were for an earlier list with the same amounts, name this one with --round")
+	}
+
 	for _, d := range r.Debts {
 		if d.conflict != "" && d.Rest == 0 {
 			notes = append(notes, d.Place()+": "+d.conflict)
+		}
+
+		if d.State == Unsigned && d.Verdict.Kind == paid.New && d.Verdict.Reason != "" {
+			notes = append(notes, d.Place()+": "+d.Verdict.Explain(r.net))
 		}
 
 		if d.lacksPart {

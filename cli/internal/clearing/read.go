@@ -246,7 +246,7 @@ func (rd *reader) debt(list *openitems.Debts, item *openitems.Item) (_ *Debt, m 
 	d := &Debt{
 		File: list.Reading.File, Line: item.Line, Debtor: debtor, Creditor: creditor, Mint: m.Mint, Amount: base,
 		Invoice: item.Reference, Number: item.Number, State: Unsigned,
-		onTopOf: strings.Fields(item.Cells[onTopOfColumn]), booked: max(invoiced, base) - base,
+		onTopOf: strings.Fields(item.Cells[onTopOfColumn]), total: invoiced,
 		source: list.Reading, side: list.Side(), credit: item.Credit, part: item.Part,
 	}
 	d.takeObjections(item.Objections)

@@ -193,8 +193,8 @@ func (c reconciliation) mergeUnequal(a, b *entry, hasLoneCredit bool) {
 
 	a.absorb(b)
 
-	total := a.Amount + a.booked
-	isBookedLate := a.booked > 0 && (total == b.sum || total == b.Amount+b.booked) && !hasLoneCredit
+	total := a.Amount + a.booked()
+	isBookedLate := a.booked() > 0 && (total == b.sum || total == b.Amount+b.booked()) && !hasLoneCredit
 
 	if isBookedLate || c.AllowSimilar {
 		text += "; the smaller amount counts"
@@ -277,3 +277,6 @@ func doubtEqualSums(wholes, parts []*entry) {
 		}
 	}
 }
+
+// booked returns how much of its invoice a row shows as paid.
+func (d *Debt) booked() uint64 { return d.total - min(d.total, d.Amount) }

@@ -14,9 +14,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
@@ -60,15 +62,22 @@ type Debt struct {
 	// Earlier reports whether that payment was made outside the round.
 	Earlier bool `json:"earlier,omitempty"`
 
-	// own is the payment with the debt's reference, or nil. earlier are those outside the round that count.
-	own     *payout.Payment
-	earlier []payout.Payment
-	// onTopOf has the marks of earlier payments that the amount takes into account already.
-	onTopOf []string
+	// Verdict is what the debtor's history says about the debt, and answer what the user has said to that.
+	Verdict paid.Verdict `json:"-"`
+	history *paid.History
+	answer  paid.Answer
+	// onTopOf, aliases, rounds, whole and ahead are for the debt's [paid.Debt].
+	onTopOf, aliases, rounds []string
+	whole                    *whole
+	ahead                    uint64
+	// numbered is the reference that depends on the list's private numbers too. isAssumed reports whether the
+	// debt has the other one, and nothing shows that its payment was for this number.
+	numbered  string
+	isAssumed bool
 	// lacksPart reports whether the node lists no payment for one of those marks.
 	lacksPart bool
-	// booked is how much of the invoice the list shows as paid.
-	booked uint64
+	// total is the invoice's amount before any payment, or 0 if the list does not have it.
+	total uint64
 	// doubt is what the list has against the debt, and conflict what the network has. Both may be empty.
 	doubt, conflict string
 
@@ -91,17 +100,20 @@ func (d *Debt) Place() string { return strings.TrimSpace(d.File + " line " + str
 func (d *Debt) Name() string { return cmp.Or(d.Number, d.Invoice) }
 
 // Payments returns those that count for the debt, the latest first.
-func (d *Debt) Payments() []payout.Payment {
-	list := slices.Clone(d.earlier)
-	if d.own != nil {
-		list = append(list, *d.own)
+func (d *Debt) Payments() []paid.Payment {
+	var list []paid.Payment
+	if d.State != Unsigned {
+		list = slices.Clone(d.Verdict.Earlier)
+	}
+	if d.Verdict.Own != nil {
+		list = append(list, *d.Verdict.Own)
 	}
 	slices.Reverse(list)
 	return list
 }
 
 // PaidBy reports whether a valid intent is one of the debt's payments, as the node has listed it.
-func (d *Debt) PaidBy(p payout.Payment, i *intent.Intent) bool {
+func (d *Debt) PaidBy(p paid.Payment, i *intent.Intent) bool {
 	return i.Kind == intent.Pay && i.From == d.Debtor && *i.To == d.Creditor && *i.Mint == d.Mint &&
 		i.Amount == p.Amount && i.Memo == p.Memo
 }
@@ -129,6 +141,13 @@ type Round struct {
 	problems []string
 	isNamed  bool
 	net      *intent.Network
+
+	// numberedID is the id that depends on private numbers too, or empty if there are none.
+	numberedID string
+	// isIncomplete reports whether the node may lack payments of a debtor.
+	isIncomplete bool
+	// records has the debts that rounds have planned, by their serials.
+	records map[string]facts.Planned
 }
 
 // name gives the round its id and each debt its reference, and checks the debts as a whole.
@@ -171,7 +190,33 @@ func (r *Round) name(name string) error {
 	for k, d := range sorted {
 		d.Reference = strings.TrimSpace(fmt.Sprintf("clr-%s-%d %s", r.ID, k+1, d.invoice().text))
 	}
+	r.nameByNumbers(sorted)
 	return nil
+}
+
+// nameByNumbers gives the debts, in the order of their references, those that depend on their numbers too.
+func (r *Round) nameByNumbers(sorted []*Debt) {
+	if !slices.ContainsFunc(sorted, func(d *Debt) bool { return d.Number != "" }) {
+		return
+	}
+
+	texts := map[*Debt]string{}
+	for _, d := range sorted {
+		texts[d] = fmt.Sprintf("%s%s%s%d %q %q\n",
+			d.Debtor[:], d.Creditor[:], d.Mint[:], d.Amount, d.Invoice, invoicename.Key(d.Number))
+	}
+	slices.SortStableFunc(sorted, func(a, b *Debt) int { return strings.Compare(texts[a], texts[b]) })
+
+	hash := sha256.New()
+	fmt.Fprintf(hash, "paradox/clearing/2 %s\n", r.ID)
+	for _, d := range sorted {
+		fmt.Fprint(hash, texts[d])
+	}
+
+	r.numberedID = fmt.Sprintf("%x", hash.Sum(nil)[:8])
+	for k, d := range sorted {
+		d.numbered = strings.TrimSpace(fmt.Sprintf("clr-%s-%d %s", r.numberedID, k+1, d.invoice().text))
+	}
 }
 
 // places returns where two debts are listed.
@@ -192,13 +237,7 @@ type invoice struct {
 
 // invoice returns the debt's invoice as a memo has it: itself, or its hash if it does not fit.
 func (d *Debt) invoice() invoice {
-	const room = intent.MaxMemo - len("clr-0123456789abcdef-1000000 ")
-	text := d.Invoice
-	if len(text) > room || strings.ContainsFunc(text, func(c rune) bool { return c < ' ' || c > '~' || c == ';' }) {
-		sum := sha256.Sum256([]byte(text))
-		text = fmt.Sprintf("#%x", sum[:12])
-	}
-	return invoice{d.Debtor, d.Creditor, text}
+	return invoice{d.Debtor, d.Creditor, paid.Published(d.Invoice)}
 }
 
 // Without returns the round without the debts from and to some parties. References stay as they are,

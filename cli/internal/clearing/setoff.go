@@ -105,7 +105,7 @@ func (r *Round) SetOff(funds Funds) error {
 
 	for _, d := range r.Debts {
 		if d.isDone() {
-			starts = append(starts, d.own.Height)
+			starts = append(starts, d.Verdict.Own.Height)
 		}
 	}
 
@@ -123,7 +123,7 @@ func (r *Round) SetOff(funds Funds) error {
 
 		agrees := !slices.ContainsFunc(r.Debts, func(d *Debt) bool {
 			share, isPart := shares[d]
-			return isPart && d.own != nil && d.own.Amount != share
+			return isPart && d.Verdict.Own != nil && d.Verdict.Own.Amount != share
 		})
 		if agrees || k == len(starts)-1 {
 			r.takeShares(shares)
@@ -138,7 +138,9 @@ func (r *Round) SetOff(funds Funds) error {
 // share goes to its debts in the order of the list.
 func (r *Round) shares(funds Funds, start uint64) (map[*Debt]uint64, error) {
 	owed := map[intent.Key]*netting.Flows{}
-	debts := slices.DeleteFunc(slices.Clone(r.Debts), func(d *Debt) bool { return d.isDone() && d.own.Height <= start })
+	debts := slices.DeleteFunc(slices.Clone(r.Debts), func(d *Debt) bool {
+		return d.isDone() && d.Verdict.Own.Height <= start
+	})
 
 	for _, d := range debts {
 		if owed[d.Mint] == nil {
@@ -171,9 +173,9 @@ func (r *Round) shares(funds Funds, start uint64) (map[*Debt]uint64, error) {
 
 func (r *Round) takeShares(shares map[*Debt]uint64) {
 	for d, share := range shares {
-		if d.own == nil {
+		if d.Verdict.Own == nil {
 			d.Pays = share
-		} else if d.own.Amount != share && d.own.State != client.Settled {
+		} else if d.Verdict.Own.Amount != share && d.Verdict.Own.State != client.Settled {
 			d.conflict = "it is signed with another amount than this set-off gives it, and may still settle; " +
 				"wait until that attempt has ended"
 		}

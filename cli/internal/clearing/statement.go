@@ -163,7 +163,7 @@ func (r *Round) addLine(s *Section, d *Debt, other intent.Key, node string, name
 	for _, p := range slices.Backward(d.Payments()) {
 		if id := p.ID.String(); p.State == client.Settled {
 			line.Receipts = append(line.Receipts,
-				Receipt{ID: id, Date: dateOf(p), Height: strconv.FormatUint(p.Height, 10), Link: node + "/api/intents/" + id})
+				Receipt{ID: id, Date: p.Date(), Height: strconv.FormatUint(p.Height, 10), Link: node + "/api/intents/" + id})
 		}
 	}
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 )
@@ -16,19 +17,15 @@ func compared(t *testing.T, text, memo string, state client.State, own bool) []*
 	if err != nil {
 		t.Fatal(err)
 	}
-	box, err := new(client.Client).OpenOutbox(t.TempDir())
-	if err != nil {
+
+	e := &paid.Payment{
+		ID: intent.ID{1}, Transfer: paid.Transfer{To: intent.Key{8}, Mint: intent.Key{1}, Amount: 5e6},
+		Memo: memo, State: state, IsLocal: own,
+	}
+	p := &Payout{Sheet: s, Network: testNetwork()}
+	if err := p.apply(paid.NewHistory([]*paid.Payment{e}, debtsOf(s.Rows)), s.Rows); err != nil {
 		t.Fatal(err)
 	}
-	defer box.Close()
-
-	e := &payment{id: intent.ID{1}, transfer: transfer{intent.Key{8}, intent.Key{1}, 5e6}, memo: memo, state: state}
-	past := &history{listed: map[intent.ID]*payment{e.id: e}}
-	if own {
-		past.own = past.listed
-	}
-	p := &Payout{Sheet: s, Network: testNetwork(), Outbox: box, past: past}
-	p.compare(past.all(), s.Rows)
 	return s.Rows
 }
 
@@ -99,15 +96,16 @@ func TestADebtThatAnotherRoundHasPaid(t *testing.T) {
 		paid, row string
 		want      State
 	}{
-		{first + " INV-7", second + " INV-7", Invalid},
+		{first + " fee", second + " fee", Invalid},
 		{first + " 00123", second + " 123", Invalid},
 		{first + " 123456789012", second + " 1.23457E+11", Invalid},
 		{first, second, Invalid},
 		{first, second + " INV-7", Invalid},
 		{first + " INV-7", second, Invalid},
 		{"INV-7", second + " INV-7", Invalid},
-		{first + " INV-7", "INV-7", Invalid},
 
+		{first + " INV-7", "INV-7", Paid},
+		{first + " INV-7", second + " INV-7", Paid},
 		{first + " INV-7", first + " INV-7", Paid},
 		{first + " INV-7", second + " INV-8", Unpaid},
 		{"INV-7", second, Unpaid},

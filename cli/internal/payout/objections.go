@@ -5,9 +5,27 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
+
+// isOpen reports whether nothing that can settle is signed for a row, and nothing is in its way so far.
+func (r *Row) isOpen() bool { return r.State == Unpaid || (r.State == Failed && !r.held) }
+
+// checkRows objects to the open rows that another column or another row speaks against. A row that is paid
+// needs no such care: its file may have been marked since.
+func (p *Payout) checkRows() {
+	for _, r := range p.Sheet.Rows {
+		if r.isOpen() && r.doubt != "" {
+			r.object(nil, r.doubt)
+		}
+	}
+
+	if !p.Allow.Similar {
+		p.Sheet.checkRepeats()
+	}
+}
 
 // takeObjections gives the rows those that the end of the file has shown, by line.
 func (s *Sheet) takeObjections(late map[int]openitems.Objections) {
@@ -33,7 +51,7 @@ func (s *Sheet) Guesses() []string {
 // AreOfOneRound reports whether two references are those of different debts of one round, whose plan has
 // compared them with more columns than its sheets have.
 func AreOfOneRound(a, b string) bool {
-	_, isDebt := InvoiceOf(a)
+	isDebt := paid.IsOfRound(a)
 	a, _, _ = strings.Cut(a, " ")
 	b, _, _ = strings.Cut(b, " ")
 
@@ -51,7 +69,7 @@ func (s *Sheet) checkRepeats() {
 
 		first, how := seen.Add(openitems.Entry{
 			Pair: string(r.To[:]) + r.Mint.Symbol, Amount: userfile.Amount{Digits: r.Amount},
-			Reference: userPart(r.Reference), Number: r.number, Part: r.part, ID: k,
+			Reference: r.debt().Invoice, Number: r.number, Part: r.part, ID: k,
 		})
 		if first == nil || AreOfOneRound(r.Reference, s.Rows[first.ID].Reference) {
 			continue
@@ -59,7 +77,7 @@ func (s *Sheet) checkRepeats() {
 
 		other := s.Rows[first.ID]
 		text := fmt.Sprintf("lines %d and %d %s", other.Line, r.Line, how)
-		_, isDebt := InvoiceOf(r.Reference) // Then sheets of two rounds have been joined.
+		isDebt := paid.IsOfRound(r.Reference) // Then sheets of two rounds have been joined.
 
 		for _, row := range []*Row{other, r} {
 			if !how.IsProof() && !isDebt {

@@ -14,6 +14,8 @@ import (
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -22,7 +24,7 @@ import (
 // lookups is the number of requests for the states of rows that are on their way at once.
 const lookups = 8
 
-// A Payout pays the rows of a sheet from one wallet. All fields but RetryFailed, Allow and Wait are required.
+// A Payout pays the rows of a sheet from one wallet. The fields from RetryFailed to Wait are optional.
 type Payout struct {
 	Sheet   *Sheet
 	Network *intent.Network
@@ -30,7 +32,8 @@ type Payout struct {
 	Outbox  *client.Outbox
 	Chain   *wallet.Client
 	// Dir is the outbox's directory, in which the home also keeps what else it knows of the wallet.
-	Dir string
+	Dir    string
+	Rounds *facts.Rounds
 	// Key is the wallet's. RentPayer pays for the entries that are opened.
 	Key, RentPayer solana.PrivateKey
 
@@ -38,6 +41,9 @@ type Payout struct {
 	// failed is the node's word, so only the user can decide this.
 	RetryFailed bool
 	Allow       Allow
+	// Answers has the user's word on single rows. Ask gets it for a doubt that has none, if there is a terminal.
+	Answers paid.Answers
+	Ask     func(doubt string) (paid.Answer, error)
 	// Wait is nil if the wallet's balance must cover the rows.
 	Wait *Wait
 	// Timeout is how long a run goes on while no row makes progress.
@@ -49,7 +55,7 @@ type Payout struct {
 	// on record as unsent once it may be paid.
 	Save func() error
 
-	past *history // past is set by Plan.
+	past *facts.Facts // past is set by Plan.
 }
 
 // Allow has the doubts that the user has ruled out.
@@ -116,7 +122,12 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.past, err = p.readHistory(ctx); err != nil {
+
+	sources := facts.Sources{
+		Node: p.Node, Network: p.Network, Wallet: p.Wallet(), Dir: p.Dir, Rounds: p.Rounds, Now: p.Now,
+	}
+	p.past, err = sources.Account(ctx, debtsOf(p.Sheet.Rows), p.Timeout)
+	if err != nil {
 		return nil, err
 	}
 	if err := p.recall(ctx); err != nil {
@@ -127,14 +138,15 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	p.compare(p.past.all(), p.Sheet.Rows)
-	if err := p.checkIdentities(ctx); err != nil {
+	if err := p.judge(ctx, p.Sheet.Rows); err != nil {
 		return nil, err
 	}
+	p.Ask = nil // A run does not stop to ask.
+	p.checkRows()
 	p.notePaid()
 	covered = p.taken(covered)
 
-	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.incomplete, waits: p.Wait != nil}
+	plan := &Plan{Totals: []*Total{}, Taken: len(covered), Incomplete: p.past.Incomplete, waits: p.Wait != nil}
 	for _, m := range p.Network.Mints {
 		rows := slices.DeleteFunc(slices.Clone(p.Sheet.Rows), func(r *Row) bool {
 			return r.Mint.Mint != m.Mint || !p.isDue(r) || covered[r]
@@ -145,7 +157,7 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 	}
 
 	slices.SortFunc(plan.Due, func(a, b *Row) int { return a.Line - b.Line })
-	plan.blind = p.past.blind && !p.Allow.Incomplete &&
+	plan.blind = p.past.Blind && !p.Allow.Incomplete &&
 		slices.ContainsFunc(plan.Due, func(r *Row) bool { return r.State != Pending })
 
 	if plan.Entries > 0 {
@@ -159,7 +171,7 @@ func (p *Payout) Plan(ctx context.Context) (*Plan, error) {
 func (p *Payout) taken(own map[*Row]bool) map[*Row]bool {
 	taken := map[*Row]bool{}
 	for _, r := range p.Sheet.In(Pending) {
-		if r.adopted && p.past.listed[*r.ID].state == client.Accepted || !r.adopted && own[r] {
+		if r.adopted && p.past.Payment(*r.ID).State == client.Accepted || !r.adopted && own[r] {
 			taken[r] = true
 		}
 	}

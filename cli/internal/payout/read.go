@@ -6,9 +6,11 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -34,6 +36,9 @@ const (
 	creditorNameColumn
 	debtorNameColumn
 	onTopOfColumn
+	aliasesColumn
+	checkedColumn
+	takenOffColumn
 )
 
 // A reader reads the rows of one file.
@@ -71,6 +76,9 @@ func ReadMapped(
 		{Names: []string{CreditorNameTitle}, Optional: true, ByTitle: true},
 		{Names: []string{DebtorNameTitle}, Optional: true, ByTitle: true},
 		{Names: []string{OnTopOfTitle}, Optional: true, ByTitle: true},
+		{Names: []string{AliasesTitle}, Optional: true, ByTitle: true},
+		{Names: []string{CheckedTitle}, Optional: true, ByTitle: true},
+		{Names: []string{TakenOffTitle}, Optional: true, ByTitle: true},
 	}}
 	if r, err = workbook.Open(r, &o); err != nil {
 		return nil, err
@@ -226,7 +234,7 @@ func (rd *reader) read(r *Row, row *openitems.Item) error {
 	r.doubt = row.Doubt
 	r.guess = row.Guess
 	r.part = row.Part
-	r.onTopOf = slices.Collect(strings.FieldsSeq(row.Cells[onTopOfColumn]))
+	rd.readEarlier(r, row)
 	if r.Memo = r.Reference; rd.Has(memoColumn) {
 		r.Memo = row.Cells[memoColumn]
 	}
@@ -235,6 +243,20 @@ func (rd *reader) read(r *Row, row *openitems.Item) error {
 			userfile.Quote(r.Memo), intent.MaxMemo)
 	}
 	return nil
+}
+
+// readEarlier reads what a row says about earlier payments. A cell that cannot be read excuses none.
+func (rd *reader) readEarlier(r *Row, row *openitems.Item) {
+	r.onTopOf = slices.Collect(strings.FieldsSeq(row.Cells[onTopOfColumn]))
+	r.aliases = slices.Collect(strings.FieldsSeq(row.Cells[aliasesColumn]))
+	r.total, _ = row.Invoiced.BaseUnits(int(r.Mint.Decimals))
+
+	if height, err := strconv.ParseUint(row.Cells[checkedColumn], 10, 64); err == nil {
+		r.checked = height
+	}
+	if _, base, err := draft.Price(rd.net, row.Cells[takenOffColumn], r.Mint.Symbol); err == nil {
+		r.total = r.Amount + base
+	}
 }
 
 // Tokens returns the symbols and addresses of a network's mints.

@@ -31,8 +31,8 @@ type run struct {
 	signed, queued []*Row
 	// watched are the pending rows that were signed elsewhere, and can only be waited for or cancelled.
 	watched []*Row
-	// foreign are the payments that others have made for the wallet since the plan.
-	foreign []*payment
+	// sawForeign reports whether others have made payments for the wallet since the plan.
+	sawForeign bool
 	// retry has the rows that may be signed as a new payment if they have failed.
 	retry map[*Row]bool
 
@@ -45,10 +45,12 @@ type run struct {
 // Run opens the missing entries of a plan and pays the rows. It returns when each has ended; their
 // states tell how. After an error, another run goes on where this one stopped.
 func (p *Payout) Run(ctx context.Context, plan *Plan) error {
-	if err := p.acceptIncomplete(); err != nil {
-		return err
+	if p.Allow.Incomplete {
+		if err := p.past.AcceptIncomplete(); err != nil {
+			return err
+		}
 	}
-	if err := p.storeNumbers(plan.Due); err != nil {
+	if err := p.past.StoreNumbers(debtsOf(plan.Due)); err != nil {
 		return err
 	}
 	if err := p.openEntries(ctx, plan); err != nil {
@@ -187,17 +189,16 @@ var errOtherRun = errors.New("the wallet has paid rows of this file from elsewhe
 
 // catchUp compares the unsigned and the failed rows with what the wallet has paid since the plan.
 func (r *run) catchUp(ctx context.Context) error {
-	fresh, err := r.past.update(ctx)
-	if err != nil {
+	isForeign, err := r.past.Update(ctx)
+	r.sawForeign = r.sawForeign || isForeign
+	if err != nil || !r.sawForeign {
 		return err
-	}
-	r.foreign = append(r.foreign, slices.DeleteFunc(fresh, func(e *payment) bool { return r.past.own[e.id] != nil })...)
-	if len(r.foreign) == 0 {
-		return nil
 	}
 
 	unpaid, failed := r.Sheet.In(Unpaid), r.Sheet.In(Failed)
-	r.compare(r.foreign, slices.Concat(unpaid, failed))
+	if err := r.judge(ctx, slices.Concat(unpaid, failed)); err != nil {
+		return err
+	}
 	r.watched = append(r.watched, slices.DeleteFunc(failed, func(row *Row) bool { return row.State != Pending })...)
 	if slices.ContainsFunc(unpaid, func(row *Row) bool { return row.State != Unpaid }) {
 		return errOtherRun
@@ -225,7 +226,7 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 				if r.isOverdue() && row.State != Unpaid {
 					return nil, errDeadline
 				}
-				return r.sign(i)
+				return r.sign(row, i)
 			},
 		}
 	}
@@ -238,11 +239,10 @@ func (r *run) submit(ctx context.Context, rows []*Row) error {
 }
 
 // sign signs an intent, and notes it as one of this home's.
-func (r *run) sign(i *intent.Intent) (*intent.Signed, error) {
+func (r *run) sign(row *Row, i *intent.Intent) (*intent.Signed, error) {
 	s, err := intent.Sign(ed25519.PrivateKey(r.Key), r.Network, *i)
 	if err == nil {
-		e := paymentOf(r.Network, s)
-		r.past.own[e.id] = e
+		r.past.Add(s, false, row.Reference)
 	}
 	return s, err
 }
@@ -311,7 +311,7 @@ func (r *run) fail(row *Row, detail string) error {
 	if r.ended++; !r.retry[row] || r.isOverdue() {
 		return nil
 	}
-	if r.past.blind && !r.Allow.Incomplete {
+	if r.past.Blind && !r.Allow.Incomplete {
 		row.Detail += "; the history is incomplete, so paying it anew also needs --allow-incomplete"
 		return nil
 	}

@@ -13,11 +13,24 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+)
+
+// These are the titles of the columns that a round of clearing can add to a sheet.
+const (
+	CreditorNameTitle = "creditor name"
+	DebtorNameTitle   = "debtor name"
+	// OnTopOfTitle, AliasesTitle and CheckedTitle name the columns with those fields of a [paid.Debt].
+	OnTopOfTitle = "on top of"
+	AliasesTitle = "also planned as"
+	CheckedTitle = "checked to height"
+	// TakenOffTitle names the column with what was paid of an invoice before the round.
+	TakenOffTitle = "taken off"
 )
 
 // A State is how far a row has come.
@@ -54,6 +67,8 @@ type Row struct {
 	ID *intent.ID `json:"id,omitempty"`
 	// Detail is the reason why the row is not paid.
 	Detail string `json:"detail,omitempty"`
+	// Note continues a sentence about the row with what an earlier payment means for it, or is empty.
+	Note string `json:"note,omitempty"`
 
 	// debtor is the wallet that the file expects to pay the row, or nil.
 	debtor *intent.Key
@@ -64,8 +79,11 @@ type Row struct {
 	// guess is what the file may have against the row, or empty.
 	guess string
 	part  openitems.Part
-	// onTopOf has the marks of earlier payments that the amount already takes into account.
-	onTopOf []string
+	// onTopOf, aliases, checked and total are those of the row's [paid.Debt].
+	onTopOf, aliases []string
+	checked, total   uint64
+	// answer is what the user has said about the row when asked.
+	answer paid.Answer
 	// replaces reports whether the outbox has a failed payment of another part of the row's debt.
 	replaces bool
 	// nonce is that of the row's intent, once a run has sent it or learnt it, and otherwise 0.

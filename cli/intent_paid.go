@@ -1,0 +1,70 @@
+package cli
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
+)
+
+// sources returns the places that know of a wallet's payments.
+func (k *intentSubmitter) sources(wallet intent.Key, rounds *facts.Rounds) facts.Sources {
+	return facts.Sources{
+		Node: k.node, Network: k.net, Wallet: wallet, Dir: outboxDir(k.config.Home, k.net, wallet), Rounds: rounds,
+		Now: k.a.now,
+	}
+}
+
+// checkPaid returns an error if the invoice that a payment's reference names is on record as paid another way.
+// A guess only sets the warning. The caller holds the outbox, which itself answers for the same reference.
+func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.Intent) error {
+	name := cmp.Or(s.reference, i.Memo)
+	if i.Kind != intent.Pay || s.payAgain || !invoicename.IsNumber(name) {
+		return nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, s.Timeout/4) // The rest of the time is for the payment.
+	defer cancel()
+
+	sources := k.sources(i.From, facts.NewRounds(k.config.Home, k.net))
+
+	known, err := sources.Read(ctx, i.To)
+	if known == nil {
+		return err
+	} else if err != nil {
+		k.warning = fmt.Sprintf("%q was compared only with what this home knows: %v", name, err)
+	}
+
+	if signed, settled, _ := client.ReadOutbox(sources.Dir).Lookup(s.reference); signed != nil { // Sending reports errors.
+		if settled || known.Listed(known.Add(signed, settled, s.reference).ID) != nil {
+			return nil
+		}
+	}
+
+	_, invoice := paid.Split(name)
+	debts := []paid.Debt{{
+		Transfer: paid.Transfer{To: *i.To, Mint: *i.Mint, Amount: i.Amount}, Reference: s.reference,
+		Memo: i.Memo, Invoice: invoice,
+	}}
+
+	payments, err := known.Payments(ctx, debts)
+	if err != nil {
+		return k.explainUnreachable(err)
+	}
+
+	switch v := paid.NewHistory(payments, debts).Judge(debts[0]); {
+	case len(v.Earlier) > 0 && s.reference != "":
+		return badInput("--reference %q: %s; to pay this in addition, pass --pay-again", name, v.Explain(k.net))
+	case v.Own != nil:
+		k.warning = fmt.Sprintf("%q: it resembles the payment of %s", name, v.Own.Describe(k.net))
+	case v.Kind != paid.New:
+		k.warning = fmt.Sprintf("%q: %s", name, v.Explain(k.net))
+	}
+
+	return nil
+}

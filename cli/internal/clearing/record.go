@@ -1,0 +1,124 @@
+package clearing
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/cli/internal/facts"
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
+)
+
+// chooseReferences decides between the two sets of references of a list with private numbers.
+//
+// The plain ones do not depend on the numbers, so next month's list can have them again. They stay where the
+// round has a name, or where an older release has begun to pay it, unless a record has them for other numbers.
+func (r *Round) chooseReferences(payments map[intent.Key][]*paid.Payment) {
+	if r.numberedID == "" {
+		return
+	}
+
+	byMemo := map[invoice]*paid.Payment{}
+	find := func(d *Debt, memo string) *paid.Payment {
+		return byMemo[invoice{debtor: d.Debtor, creditor: d.Creditor, text: memo}]
+	}
+
+	for debtor, list := range payments {
+		for _, p := range list {
+			byMemo[invoice{debtor: debtor, creditor: p.To, text: p.Memo}] = p
+		}
+	}
+
+	debts := slices.Concat(r.Debts, r.absent)
+	hasPlain := slices.ContainsFunc(debts, func(d *Debt) bool { return find(d, d.Reference) != nil })
+	hasNumbered := slices.ContainsFunc(debts, func(d *Debt) bool { return find(d, d.numbered) != nil })
+	isTaken := slices.ContainsFunc(debts, func(d *Debt) bool {
+		p := find(d, d.Reference)
+		return paid.OtherNumber(d.Number, r.records[d.serial()].Number) || (p != nil && paid.OtherNumber(d.Number, p.Number))
+	})
+
+	if isTaken || hasNumbered || (!r.isNamed && !hasPlain) {
+		r.ID = r.numberedID
+	}
+
+	for _, d := range debts {
+		if p := find(d, d.Reference); p != nil && !isTaken && find(d, d.numbered) == nil {
+			d.isAssumed = !r.isNamed && d.Number != "" && p.Number == ""
+		} else if r.ID == r.numberedID {
+			d.Reference = d.numbered
+		}
+	}
+}
+
+// public returns the reference that a user has written, and "" for one that is carried from an earlier round.
+func public(reference string) string {
+	if paid.IsOfRound(reference) {
+		return ""
+	}
+
+	return reference
+}
+
+// findAliases gives each debt the serials under which other rounds have planned it, and what their plans counted.
+func (r *Round) findAliases() {
+	key := func(debtor, creditor intent.Key, reference, number string) invoice {
+		return invoice{debtor: debtor, creditor: creditor, text: public(reference) + "\n" + invoicename.Key(number)}
+	}
+	aliases := map[invoice][]string{}
+	rounds := map[invoice][]string{}
+
+	for serial, d := range r.records {
+		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
+		if d.Number != "" || public(d.Invoice) != "" {
+			rounds[k] = append(rounds[k], paid.RoundOf(serial))
+		}
+
+		if d.Number != "" || invoicename.IsUnique(public(d.Invoice)) {
+			aliases[k] = append(aliases[k], d.PaidBy...)
+		}
+
+		if d.Number != "" && d.Pays > 0 && paid.RoundOf(serial) != r.ID {
+			aliases[k] = append(aliases[k], serial)
+		}
+	}
+
+	for _, d := range r.Rows() {
+		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
+		d.rounds = rounds[k]
+		d.aliases = slices.Concat(aliases[k], r.records[d.serial()].PaidBy)
+		slices.Sort(d.aliases)
+		d.aliases = slices.Compact(d.aliases)
+	}
+}
+
+// Record returns what the round has planned. A debt that is signed keeps the figures of its first plan.
+func (r *Round) Record() facts.Round {
+	debts := map[string]facts.Planned{}
+
+	for _, d := range slices.Concat(r.Debts, r.absent) {
+		before, wasPlanned := r.records[d.serial()]
+		if wasPlanned {
+			debts[d.serial()] = before
+		}
+
+		if (wasPlanned && d.Verdict.Own != nil) || d.isAssumed || d.history == nil {
+			continue
+		}
+
+		planned := facts.Planned{
+			Debtor: d.Debtor, Creditor: d.Creditor, Invoice: d.Invoice, Pays: max(d.Pays, before.Pays),
+			Record: paid.Record{
+				Number: d.Number, Open: d.whole.listed, Credited: d.whole.credited,
+				OnTopOf: strings.Join(withMarks(d.onTopOf, d.Verdict.Booked), " "),
+			},
+		}
+		for _, p := range d.Verdict.Earlier {
+			planned.PaidBy = append(planned.PaidBy, p.Alias())
+		}
+
+		debts[d.serial()] = planned
+	}
+
+	return facts.Round{Version: facts.RecordVersion, Network: r.net.Hash.String(), ID: r.ID, Debts: debts}
+}

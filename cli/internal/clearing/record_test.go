@@ -1,0 +1,76 @@
+package clearing
+
+import (
+	"testing"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+)
+
+const numbered = "debtor,creditor,amount,Invoice No\n"
+
+func TestAnotherNumberIsAnotherDebt(t *testing.T) {
+	for _, c := range []struct {
+		name      string
+		hasRecord bool
+	}{{hasRecord: true}, {hasRecord: false}, {name: "monthly", hasRecord: true}} {
+		b := newBooks()
+		b.settle(b.follow(t, numbered+"A,B,25,F-1001", c.name))
+
+		if !c.hasRecord {
+			clear(b.records)
+		}
+
+		for number, want := range map[string]client.State{"F-1001": client.Settled, "F-1002": Unsigned} {
+			r := b.follow(t, numbered+"A,B,25,"+number, c.name)
+			if got := r.Debts[0].State; got != want || len(r.Problems()) > 0 {
+				t.Errorf("%+v, %s: got %s and %q, want %s and no problem", c, number, got, r.Problems(), want)
+			}
+		}
+	}
+}
+
+func TestARoundOfAnOlderReleaseKeepsItsReferences(t *testing.T) {
+	const list = numbered + "A,B,25,F-1\nA,C,7,F-2"
+
+	// Older releases name a round as if the list had no numbers.
+	old := mustRead(t, header+"A,B,25,\nA,C,7,", "")
+	b := newBooks()
+	b.pay(party("A"), party("B"), 2500, old.Debts[0].Reference)
+
+	r := b.follow(t, list, "")
+	if r.Debts[0].State != client.Settled || r.Debts[1].Reference != old.Debts[1].Reference || len(r.Cautions()) != 1 {
+		t.Errorf("got %+v and %q, want the round %s, half settled, and a note", r.Debts, r.Cautions(), old.ID)
+	}
+
+	if got, want := b.follow(t, list, "may").ID, mustRead(t, header+"A,B,25,\nA,C,7,", "may").ID; got != want {
+		t.Errorf("with a name: got the round %s, want %s", got, want)
+	}
+}
+
+func TestEqualAmountsKeepTheirNumbersInAnyOrder(t *testing.T) {
+	b := newBooks()
+	first := b.follow(t, numbered+"A,B,5,F-1\nA,B,5,F-2", "")
+	second := b.follow(t, numbered+"A,B,5,F-2\nA,B,5,F-1", "")
+
+	if got, want := second.Debts[1].Reference, first.Debts[0].Reference; got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
+
+func TestAPaymentCountsOnceAmongInstalments(t *testing.T) {
+	const titles = "debtor,creditor,amount,Invoice No,Due Date\n"
+
+	b := newBooks()
+	b.settle(setOff(t, b.follow(t, titles+"A,B,30,F-1,2026-11-03\nA,B,70,F-1,2026-11-30", ""), "A,40"))
+
+	for rows, want := range map[string]string{
+		"A,B,30,F-1,2026-11-03\nA,B,70,F-1,2026-11-30": "pays AB 0, AB 60.",
+		"A,B,70,F-1,2026-11-30":                        "pays AB 60.",
+		"A,B,60,F-1,2026-11-30":                        "pays AB 60.",
+	} {
+		r := b.follow(t, titles+rows, "next")
+		if got := outcome(r, nil); got != want || len(r.Questions()) > 0 {
+			t.Errorf("%q: got %s and the questions %v, want %s and none", rows, got, r.Questions(), want)
+		}
+	}
+}

@@ -1,0 +1,263 @@
+// Package facts gathers what a node and a home know of a wallet's payments, for package paid to judge.
+//
+// The node has the payments and their memos. The home adds what is private or what nodes have deleted: the
+// outbox, the numbers of invoices, the records of rounds, and the payments that it has seen. Reading takes no
+// lock and changes nothing; only [Sources.Account] and the methods that say so write.
+package facts
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"io/fs"
+	"maps"
+	"math"
+	"net/url"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
+	"github.com/phantom-paradox/paradox/internal/lookalike"
+)
+
+// recentPages bounds the pages that are read before a single payment, so that it stays quick.
+const recentPages = 10
+
+// Sources are the places that know of one wallet's payments.
+type Sources struct {
+	Node    *client.Client
+	Network *intent.Network
+	Wallet  intent.Key
+	// Dir is the directory of the wallet's outbox, which need not exist.
+	Dir    string
+	Rounds *Rounds
+	Now    func() time.Time
+}
+
+// Facts are what the sources know.
+type Facts struct {
+	Sources
+	// Incomplete is the reason why the node's list may lack payments, or empty.
+	Incomplete string
+	// Blind reports whether there may be payments that the home does not know either. [Sources.Account] sets it.
+	Blind bool
+
+	outbox  client.OutboxReader
+	numbers numbers
+	// listed has the settled and unsettled payments that the node lists, or that a node has listed for
+	// heights which this one lacks. own has those of the outbox.
+	listed, own map[intent.ID]*paid.Payment
+
+	// filter and maxPages say what is read of the node's list, and height is the newest settled one that has been.
+	filter   url.Values
+	maxPages int
+	height   uint64
+	// lastMissing is the newest height whose payments the node may not have listed, or 0.
+	lastMissing uint64
+	// doubted is the account that the user's word would advance, or nil.
+	doubted *account
+}
+
+func (s Sources) open() (*Facts, error) {
+	numbers, err := readNumbers(s.Dir)
+
+	return &Facts{
+		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxPages: maxHistoryPages,
+		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{},
+		filter: url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
+	}, err
+}
+
+// Read reads the wallet's payments. With a payee, it reads only the recent ones to that wallet. If only the
+// node fails, the result is not nil, and has what the home knows.
+func (s Sources) Read(ctx context.Context, payee *intent.Key) (*Facts, error) {
+	f, err := s.open()
+	if err != nil {
+		return nil, err
+	}
+
+	if payee != nil {
+		f.filter.Set("with", payee.String())
+		f.maxPages = recentPages
+	}
+
+	_, unread := f.Update(ctx)
+	if unread != nil {
+		f.Incomplete = unread.Error()
+		f.lastMissing = math.MaxUint64
+	}
+
+	if f.lastMissing == 0 {
+		return f, nil
+	}
+
+	m, err := readMemory(s.Dir)
+	if err != nil {
+		return nil, err
+	}
+
+	m.exchange(f)
+
+	if err := f.outbox.Each(func(s *intent.Signed, settled bool) { f.Add(s, settled, "") }); err != nil {
+		return nil, err
+	}
+
+	return f, unread
+}
+
+// Add notes an intent of the outbox with its reference, which may be empty, and returns it as a payment.
+func (f *Facts) Add(s *intent.Signed, settled bool, reference string) *paid.Payment {
+	id, _ := s.ID(f.Network) // It was signed over its text.
+
+	p := &paid.Payment{ID: id, Memo: s.Memo, Time: s.Created, Reference: reference}
+	if s.Kind == intent.Pay {
+		p.Transfer = paid.Transfer{To: *s.To, Mint: *s.Mint, Amount: s.Amount}
+	}
+
+	if settled {
+		p.State = client.Settled
+	}
+
+	p.Number = f.numbers[entry{payee: p.To, text: reference}]
+	f.own[id] = p
+
+	return p
+}
+
+// Listed returns a payment as the node lists it, or nil.
+func (f *Facts) Listed(id intent.ID) *paid.Payment { return f.listed[id] }
+
+// Payment returns one that the node lists or the outbox has, or nil.
+func (f *Facts) Payment(id intent.ID) *paid.Payment { return cmp.Or(f.listed[id], f.own[id]) }
+
+// AskState sets the state of a payment of the outbox, if the node knows it.
+func (f *Facts) AskState(ctx context.Context, p *paid.Payment) error {
+	p.State = cmp.Or(p.State, f.Payment(p.ID).State)
+	if p.State != "" {
+		return nil
+	}
+
+	s, err := f.Node.Intent(ctx, p.ID)
+	if errors.Is(err, client.ErrUnknown) {
+		return nil
+	}
+
+	if err == nil && (s.Dropped == nil || s.Dropped.Code != intent.NonceUsed) { // Else an earlier attempt may count.
+		p.State = s.State
+	}
+
+	return err
+}
+
+// Payments returns those that are settled or on their way, the settled and older ones first. Each has the names
+// that the home has for it, as far as they can concern some debts.
+func (f *Facts) Payments(ctx context.Context, debts []paid.Debt) ([]*paid.Payment, error) {
+	list, err := f.lookUp(ctx, debts)
+	if err != nil {
+		return nil, err
+	}
+
+	list = slices.AppendSeq(list, maps.Values(f.listed))
+
+	for id, own := range f.own {
+		if f.listed[id] == nil && own.State == client.Settled {
+			list = append(list, own)
+		}
+
+		f.Payment(id).IsLocal = true
+		f.Payment(id).Reference = own.Reference
+	}
+
+	for _, p := range list {
+		planned, err := f.Rounds.Find(f.Wallet, p.To, p.Memo)
+		if err != nil {
+			return nil, err
+		}
+
+		p.Record = planned.Record
+		p.Number = cmp.Or(f.numbers[entry{payee: p.To, text: cmp.Or(p.Reference, p.Memo)}], p.Number)
+	}
+
+	rank := map[client.State]int{client.Settled: -2, client.Accepted: -1}
+
+	slices.SortFunc(list, func(a, b *paid.Payment) int {
+		return cmp.Or(rank[a.State]-rank[b.State], cmp.Compare(a.Time, b.Time), slices.Compare(a.ID[:], b.ID[:]))
+	})
+
+	return list, nil
+}
+
+// lookUp adds what the outbox has under the names of debts. It returns those payments that the node does
+// not list, and that may settle or may have.
+func (f *Facts) lookUp(ctx context.Context, debts []paid.Debt) (unlisted []*paid.Payment, _ error) {
+	if _, err := os.Stat(f.Dir); errors.Is(err, fs.ErrNotExist) {
+		return nil, nil
+	}
+
+	for reference := range f.references(debts) {
+		signed, settled, err := f.outbox.Lookup(reference)
+		if err != nil {
+			return nil, err
+		} else if signed == nil {
+			continue
+		}
+
+		p := f.Add(signed, settled, reference)
+		if err := f.AskState(ctx, p); err != nil {
+			return nil, err
+		}
+
+		isOver := p.State == client.Dropped || (signed.Expires < f.Now().Unix() && !f.mayHaveSettled(p))
+		if f.listed[p.ID] == nil && p.State != client.Settled && !isOver {
+			unlisted = append(unlisted, p)
+		}
+	}
+
+	return unlisted, nil
+}
+
+// mayHaveSettled reports whether an expired payment may have settled unseen, or in an earlier attempt.
+func (f *Facts) mayHaveSettled(p *paid.Payment) bool {
+	for _, other := range f.listed {
+		if other.Transfer == p.Transfer && other.Memo == p.Memo {
+			return true
+		}
+	}
+
+	return f.Incomplete != ""
+}
+
+// references returns those under which the outbox may have other payments of some debts. It stores only their
+// hashes, so they cannot be listed.
+func (f *Facts) references(debts []paid.Debt) map[string]bool {
+	references := map[string]bool{}
+	invoices := map[entry]bool{}
+
+	for _, d := range debts {
+		for _, name := range []string{d.Invoice, d.Number} {
+			invoices[entry{payee: d.To, text: invoicename.Key(name)}] = true
+
+			if name != "" && (name != d.Memo || name != d.Reference) {
+				for _, reference := range append(lookalike.Originals(name), name) {
+					references[reference] = true
+				}
+			}
+		}
+	}
+
+	for signed, number := range f.numbers {
+		if invoices[entry{payee: signed.payee, text: number}] {
+			references[signed.text] = true
+		}
+	}
+
+	for _, d := range debts {
+		delete(references, d.Reference)
+	}
+
+	return references
+}

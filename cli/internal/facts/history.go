@@ -1,0 +1,111 @@
+package facts
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
+)
+
+const (
+	// historyPage is the most entries that a node gives at once.
+	historyPage = 200
+	// maxHistoryPages bounds one reading of a history, and so its memory, to a million payments.
+	maxHistoryPages = 5000
+	// unsettledOfOlderNodes is the number of unsettled payments after which older nodes cut their list.
+	unsettledOfOlderNodes = 200
+	// syncWait is how long a plan waits for a node that is catching up, and syncPoll how often it asks.
+	syncWait = 10 * time.Second
+	syncPoll = 500 * time.Millisecond
+)
+
+// awaitSynced gives the node time to catch up. It returns the reason if the node has not.
+func (f *Facts) awaitSynced(ctx context.Context, timeout time.Duration) (string, error) {
+	late := time.After(min(syncWait, timeout))
+	for {
+		s, err := f.Node.Status(ctx)
+		if err != nil || s.Synced {
+			return "", err
+		}
+
+		select {
+		case <-time.After(syncPoll):
+		case <-late:
+			return "the node is out of step: " + sanitize.Line(s.Why), nil
+		case <-ctx.Done():
+			return "", ctx.Err()
+		}
+	}
+}
+
+// Update reads what the node lists beyond the last reading, and reports whether that has a payment from elsewhere.
+func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
+	// A payment that settles while a page is made can be in neither of its lists. So the unsettled
+	// ones come first, in a request of their own.
+	page, err := f.Node.History(ctx, f.Wallet, f.filter, 1, "")
+	if err != nil {
+		return false, fmt.Errorf("reading the wallet's payments: %w", err)
+	}
+
+	isForeign = f.list(page.Unsettled)
+	if len(page.Unsettled) == unsettledOfOlderNodes {
+		f.Incomplete = fmt.Sprintf("the node may list only %d of the unsettled payments", unsettledOfOlderNodes)
+		f.lastMissing = math.MaxUint64
+	}
+
+	top := f.height
+	after := ""
+
+	for range f.maxPages {
+		if page, err = f.Node.History(ctx, f.Wallet, f.filter, historyPage, after); err != nil {
+			return isForeign, fmt.Errorf("reading the wallet's payments: %w", err)
+		}
+		if err := page.Incomplete(); err != nil {
+			f.Incomplete = strings.TrimSuffix(err.Error(), ".")
+		}
+		for _, gap := range page.Missing {
+			f.lastMissing = max(f.lastMissing, gap.Last)
+		}
+
+		isForeign = f.list(slices.Concat(page.Unsettled, page.History)) || isForeign
+		seen := false
+		for _, x := range page.History {
+			top = max(top, x.Height)
+			seen = x.Height <= f.height
+		}
+		if after = page.Next; after == "" || seen {
+			f.height = top
+			return isForeign, nil
+		}
+	}
+
+	f.height = top
+	f.Incomplete = fmt.Sprintf("only its newest %d pages are read", f.maxPages)
+	f.lastMissing = math.MaxUint64
+	return isForeign, nil
+}
+
+// list notes the payments among entries of the history, and reports whether a new one is from elsewhere.
+func (f *Facts) list(entries []client.Happening) (isForeign bool) {
+	for _, x := range entries {
+		if x.ID == nil || x.Counterparty == nil || x.Mint == nil || x.Amount == nil {
+			continue
+		}
+
+		isForeign = isForeign || f.Payment(*x.ID) == nil
+
+		if known := f.listed[*x.ID]; known == nil || known.State != client.Settled {
+			f.listed[*x.ID] = &paid.Payment{
+				ID: *x.ID, Transfer: paid.Transfer{To: *x.Counterparty, Mint: *x.Mint, Amount: *x.Amount},
+				Memo: x.Memo, State: x.State, Time: x.Time, Height: x.Height,
+			}
+		}
+	}
+	return isForeign
+}

@@ -1,0 +1,161 @@
+// Package paid decides whether a debt is paid. It reads nothing itself: package facts gathers what is known.
+//
+// A debt is its debtor, payee, mint and invoice number. A payment belongs to it by proof or by a guess. Proof is
+// a record of this very debt: a round's, or the reference under which the home signed. A plain payment's memo
+// and any resemblance are guesses. Only proof, or the user's answer to a guess, lowers what is owed.
+package paid
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// A Transfer is what a payment does with money, or what a debt asks for.
+type Transfer struct {
+	To     intent.Key `json:"to"`
+	Mint   intent.Key `json:"mint"`
+	Amount uint64     `json:"amount,string"` // Amount is in base units.
+}
+
+// A Payment is one that the debtor has signed, here or elsewhere.
+type Payment struct {
+	ID intent.ID `json:"id"`
+	Transfer
+	Memo string `json:"memo,omitempty"`
+	// State is empty if only the outbox has the payment, and has not seen it settled.
+	State  client.State `json:"state"`
+	Height uint64       `json:"height"` // Height is 0 until one has accepted the payment.
+	Time   int64        `json:"time"`   // Time is in Unix seconds.
+
+	// IsLocal reports whether the home's outbox has the payment. Reference is its name there, if that is known.
+	IsLocal   bool   `json:"-"`
+	Reference string `json:"-"`
+	Record    `json:"-"`
+}
+
+// A Record is what was written down about a payment's debt when the payment was planned.
+type Record struct {
+	// Number is the invoice's number, which is not published.
+	Number string `json:"number,omitempty"`
+	// Open is what the list showed as open, or 0 if that is not known. Credit notes covered Credited of it.
+	Open     uint64 `json:"open,string"`
+	Credited uint64 `json:"credited,string,omitempty"`
+	// OnTopOf has the marks of the payments that Open took into account, with spaces between them.
+	OnTopOf string `json:"on_top_of,omitempty"`
+}
+
+// A Debt is a row of a list or of a sheet, or the payment of a single command.
+type Debt struct {
+	Transfer
+	// Reference names the debt's own payment. It is private unless it is also the Memo.
+	Reference, Memo string
+	// Invoice is the reference that the user wrote, and Number the invoice's number in another column.
+	Invoice, Number string
+
+	// Listed is what a list of debts shows as open, in all rows of the invoice and before Credited is taken off.
+	// Ahead is the amount of its rows above this one, and Total its amount before any payment. Each may be 0.
+	Listed, Credited, Ahead, Total uint64
+	// OnTopOf has the marks of payments that the amount takes into account, or that were for another debt.
+	OnTopOf []string
+	// Aliases has the serials and ids under which the debt was planned or paid before.
+	Aliases []string
+	// Rounds has the ids of those that listed the debt by its name. Their payments without one were for others.
+	Rounds []string
+	// Checked is the height up to which a plan has found that the unmarked payments of rounds were for other debts.
+	Checked uint64
+	// Shown is the payment that the file itself names, as a result file does, or nil.
+	Shown *intent.ID
+}
+
+// roundText matches the reference that a round gives a debt.
+var roundText = regexp.MustCompile(`^(clr-[0-9a-f]{16}-\d+)(?: (.+))?$`)
+
+// Split returns the serial with which a round's reference begins, and the invoice after it. Any other
+// reference has no serial, and is all invoice.
+func Split(reference string) (serial, invoice string) {
+	if m := roundText.FindStringSubmatch(reference); m != nil {
+		return m[1], m[2]
+	}
+
+	return "", reference
+}
+
+// RoundOf returns the id of the round that has given a debt a reference, or "".
+func RoundOf(reference string) string {
+	if !IsOfRound(reference) {
+		return ""
+	}
+
+	return strings.Split(reference, "-")[1]
+}
+
+// IsOfRound reports whether a round has given a debt the reference.
+func IsOfRound(reference string) bool { return roundText.MatchString(reference) }
+
+// Published returns an invoice as a round's memo has it: itself, or its hash if it does not fit.
+func Published(invoice string) string {
+	const room = intent.MaxMemo - len("clr-0123456789abcdef-1000000 ")
+
+	if len(invoice) > room || strings.ContainsFunc(invoice, func(c rune) bool { return c < ' ' || c > '~' || c == ';' }) {
+		return fmt.Sprintf("#%.12x", sha256.Sum256([]byte(invoice)))
+	}
+
+	return invoice
+}
+
+// Alias returns the payment's serial if a round has made it, and otherwise its id.
+func (p Payment) Alias() string {
+	if serial, _ := Split(p.Memo); serial != "" {
+		return serial
+	}
+
+	return p.ID.String()
+}
+
+// Mark returns the word by which a list names the payment. That of a round's is known before it is signed.
+func (p Payment) Mark() string {
+	if serial, _ := Split(p.Memo); serial != "" {
+		return fmt.Sprintf("%s/%d", serial, p.Amount)
+	}
+
+	return p.ID.String()
+}
+
+// Date returns the day of the payment in UTC.
+func (p Payment) Date() string { return time.Unix(p.Time, 0).UTC().Format(time.DateOnly) }
+
+// Describe returns the payment's amount, payee, memo and state.
+func (p Payment) Describe(n *intent.Network) string {
+	state := "is signed and may settle, or may have"
+
+	switch p.State {
+	case client.Settled:
+		state = "is settled"
+	case client.Dropped:
+		state = "was dropped and has paid nothing"
+	case client.Pending, client.Accepted:
+		state = fmt.Sprintf("is %s and may still settle", p.State)
+	}
+
+	m, _ := n.MintOf(p.Mint) // Only the network's mints can be paid.
+
+	return fmt.Sprintf("%s to %s with the memo %q of %s, which %s",
+		intent.FormatUnits(p.Amount, m), p.To, p.Memo, p.Date(), state)
+}
+
+// Sum returns the amount of payments. It stops at more than any debt can be.
+func Sum(payments []Payment) (total uint64) {
+	const ceiling = 1 << 62
+
+	for _, p := range payments {
+		total = min(total+min(p.Amount, ceiling), ceiling)
+	}
+
+	return total
+}
