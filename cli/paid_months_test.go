@@ -1,5 +1,3 @@
-//go:build linux
-
 package cli
 
 import (
@@ -155,9 +153,10 @@ func (h *halfYear) payDirectly(i *trueInvoice, planner *payingNetwork) (answers 
 	const reference, sheet, memo = 0, 1, 2
 
 	how := h.random.IntN(3)
-	if how == sheet {
+	switch how {
+	case sheet:
 		args = []string{"payout", h.sheet("direct.csv", fmt.Sprintf("%s,%d,%s", to, amount, i.number))}
-	} else if how == memo {
+	case memo:
 		args[len(args)-2] = "--memo"
 	}
 

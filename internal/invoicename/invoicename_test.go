@@ -23,7 +23,8 @@ func TestCompare(t *testing.T) {
 func FuzzCompareIsSymmetric(f *testing.F) {
 	f.Add("INV-007", "7.0")
 	f.Fuzz(func(t *testing.T, a, b string) {
-		if got, want := Compare(a, b), Compare(b, a); got != want {
+		want := Compare(b, a)
+		if got := Compare(a, b); got != want {
 			t.Errorf("%q and %q: got %d, want %d as in the other order", a, b, got, want)
 		}
 	})

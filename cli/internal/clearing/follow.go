@@ -95,6 +95,7 @@ func readParties(
 
 			mu.Lock()
 			defer mu.Unlock()
+
 			v.Wallets[party] = w
 			if known != nil {
 				v.debtors[party] = known

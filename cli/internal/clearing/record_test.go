@@ -42,7 +42,8 @@ func TestARoundOfAnOlderReleaseKeepsItsReferences(t *testing.T) {
 		t.Errorf("got %+v and %q, want the round %s, half settled, and a note", r.Debts, r.Cautions(), old.ID)
 	}
 
-	if got, want := b.follow(t, list, "may").ID, mustRead(t, header+"A,B,25,\nA,C,7,", "may").ID; got != want {
+	want := mustRead(t, header+"A,B,25,\nA,C,7,", "may").ID
+	if got := b.follow(t, list, "may").ID; got != want {
 		t.Errorf("with a name: got the round %s, want %s", got, want)
 	}
 }
@@ -52,7 +53,8 @@ func TestEqualAmountsKeepTheirNumbersInAnyOrder(t *testing.T) {
 	first := b.follow(t, numbered+"A,B,5,F-1\nA,B,5,F-2", "")
 	second := b.follow(t, numbered+"A,B,5,F-2\nA,B,5,F-1", "")
 
-	if got, want := second.Debts[1].Reference, first.Debts[0].Reference; got != want {
+	want := first.Debts[0].Reference
+	if got := second.Debts[1].Reference; got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }

@@ -209,6 +209,7 @@ func (r *Round) nameByNumbers(sorted []*Debt) {
 
 	hash := sha256.New()
 	fmt.Fprintf(hash, "paradox/clearing/2 %s\n", r.ID)
+
 	for _, d := range sorted {
 		fmt.Fprint(hash, texts[d])
 	}

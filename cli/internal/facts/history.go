@@ -69,6 +69,7 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 		if err := page.Incomplete(); err != nil {
 			f.Incomplete = strings.TrimSuffix(err.Error(), ".")
 		}
+
 		for _, gap := range page.Missing {
 			f.lastMissing = max(f.lastMissing, gap.Last)
 		}

@@ -17,6 +17,7 @@ func (p *Payout) recall(ctx context.Context) error {
 		if r.Reference == "" {
 			continue
 		}
+
 		signed, settled, err := p.Outbox.Lookup(r.Reference, draft)
 		conflict := errors.Is(err, client.ErrReferenceConflict)
 		if err != nil && !conflict {
