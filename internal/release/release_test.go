@@ -30,6 +30,8 @@ func TestMain(m *testing.M) {
 
 // TestLicencesPage also refuses what may not be linked: licencesPage fails on it.
 func TestLicencesPage(t *testing.T) {
+	needs.Time(t)
+
 	page, err := licencesPage()
 	if err != nil {
 		t.Fatal(err)
