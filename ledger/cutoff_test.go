@@ -290,7 +290,9 @@ func TestAPaymentBeyondTheConfirmedVolumeStaysOut(t *testing.T) {
 		k.wantStalled(g.union, b, want)
 	}
 
+	late := k.payBy(k.ann, k.key, k.ben, 1)
 	k.settles(first, rest)
+	k.pools(late)
 	k.settles(k.session(k.ann, k.key, 20, "pay"))
 	k.selects(k.opening())
 }

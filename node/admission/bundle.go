@@ -79,6 +79,7 @@ func (a *Admitter) checkState(list []Checked) (pooled int, err error) {
 		case c.known:
 		case c.err == nil:
 			good, at = append(good, c.candidate()), append(at, i)
+			good[len(good)-1].Gossiped = true
 		case AsIntentError(c.err).Code == intent.BadSignature:
 			return 0, c.err
 		}
@@ -147,6 +148,10 @@ func (a *Admitter) candidates(list []Checked, bundle ledger.CID) []mempool.Candi
 
 // addGossiped pools candidates that came by gossip. This node packs those without a bundle into one of its own.
 func (a *Admitter) addGossiped(ctx context.Context, candidates []mempool.Candidate) error {
+	for k := range candidates {
+		candidates[k].Gossiped = true
+	}
+
 	fresh := 0
 	for k, err := range a.Pool.Add(ctx, candidates, a.Clock().UnixMilli()) {
 		switch {

@@ -127,3 +127,16 @@ func TestAGateOfAMergedHeightStillAdmitsTheRevoke(t *testing.T) {
 		s.must(old.Admit(i, time.Now().Unix(), nil))
 	}
 }
+
+func TestGossipBeyondASessionsVolumeIsPooled(t *testing.T) {
+	s := newSlicer(t, 1, promptSessions)
+	p := s.player(9)
+	s.confirmed(s.take(p.session))
+
+	over := p.payment.Intent
+	over.Amount = 101
+	signed := consensustest.Sign(t, s.net, consensustest.NewWallet(9).Key, over)
+
+	s.wantAnswer("beyond the volume", signed, intent.SessionVolume)
+	s.take(signed)
+}

@@ -81,7 +81,9 @@ func (p *Pool) admit(c *Candidate, now int64, asks map[intent.ID]*intent.Signed)
 	}
 
 	if err := gate.Admit(&c.Signed.Intent, now/1000, findAsk); err != nil {
-		return err
+		if e, ok := errors.AsType[*intent.Error](err); !ok || !c.Gossiped || e.Code != intent.SessionVolume {
+			return err
+		}
 	}
 	c.Pass = Pass{gate}
 	return nil

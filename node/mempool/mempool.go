@@ -165,6 +165,10 @@ type Candidate struct {
 	Wire   []byte
 	Ref    *Ref // the bundle that it came in, nil if none
 	Pass   Pass // of Precheck or Check, if they gave one
+
+	// Gossiped is set if a peer has pooled the intent. It is then admitted beyond its session's volume: a leader that
+	// first got it after the key's renewal would not know that it is superseded.
+	Gossiped bool
 }
 
 // A writing is an intent that is being written to disk. done is closed when it is stored, or could not be.

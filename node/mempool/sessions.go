@@ -71,6 +71,17 @@ func (p *Pool) Waiting(wallet intent.Key) (list []ledger.BatchIntent) {
 	return list
 }
 
+// yieldsTo reports whether an intent may take the nonce and the place of an entry. Nodes that have refused the copy of
+// a session offer its nonce again, so it must not keep the wallet's next intent out of this pool.
+func (e *Entry) yieldsTo(s *intent.Signed) bool {
+	if e.Signed.Kind == intent.Session {
+		later := s.Kind != intent.Session || s.Created > e.Signed.Created
+		return later && (e.Code == intent.SessionExists || e.Code == intent.SessionExpired)
+	}
+
+	return e.isRenewedBy(s)
+}
+
 // isRenewedBy reports whether an intent is a later signature of the entry's move, whose session had no room for it.
 // Both have one nonce, so at most one of them settles.
 func (e *Entry) isRenewedBy(s *intent.Signed) bool {

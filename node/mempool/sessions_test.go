@@ -32,3 +32,20 @@ func TestConfirmedRevocationsLeaveRoomForThoseOfNewSessions(t *testing.T) {
 		p.Confirm(ids, 1, 1)
 	}
 }
+
+func TestTheCopyOfASessionYieldsItsNonce(t *testing.T) {
+	p := open(t, newDisk(), openGate{})
+	session := pay(t, 0, 1, 5)
+	session.Signed.Kind = intent.Session
+	add(t, p, session)
+
+	if got := code(add(t, p, pay(t, 0, 1, 6))[0]); got != intent.Equivocation {
+		t.Fatalf("beside a session that can open: got %q, want %q", got, intent.Equivocation)
+	}
+
+	p.SetReasons(map[intent.ID]*intent.Error{session.ID: {Code: intent.SessionExists}})
+
+	if err := add(t, p, pay(t, 0, 1, 6))[0]; err != nil || p.Known(session.ID) {
+		t.Errorf("beside a copy: got %v and the copy pooled: %v, want it replaced", err, p.Known(session.ID))
+	}
+}
