@@ -26,20 +26,21 @@ import (
 )
 
 type intentCmd struct {
-	Pay    intentPayCmd    `cmd:"" help:"Pay a wallet."`
-	Ask    intentAskCmd    `cmd:"" help:"Offer an item, or goods of a mint, for a price."`
-	Buy    intentBuyCmd    `cmd:"" help:"Buy what an ask offers."`
-	Cancel intentCancelCmd `cmd:"" help:"Withdraw an intent that has not settled."`
-	Issue  intentIssueCmd  `cmd:"" help:"Issue an item of your own."`
-	Send   intentSendCmd   `cmd:"" help:"Submit intents that were signed offline."`
-	Show   intentShowCmd   `cmd:"" help:"Show the state of an intent."`
-	List   intentListCmd   `cmd:"" help:"List the pending intents of a wallet, and why they wait."`
+	Pay     intentPayCmd     `cmd:"" help:"Pay a wallet."`
+	Ask     intentAskCmd     `cmd:"" help:"Offer an item, or goods of a mint, for a price."`
+	Reprice intentRepriceCmd `cmd:"" help:"Change the price of an ask."`
+	Buy     intentBuyCmd     `cmd:"" help:"Buy what an ask offers."`
+	Cancel  intentCancelCmd  `cmd:"" help:"Withdraw an intent that has not settled."`
+	Issue   intentIssueCmd   `cmd:"" help:"Issue an item of your own."`
+	Send    intentSendCmd    `cmd:"" help:"Submit intents that were signed offline."`
+	Show    intentShowCmd    `cmd:"" help:"Show the state of an intent."`
+	List    intentListCmd    `cmd:"" help:"List the pending intents of a wallet, and why they wait."`
 }
 
 type sessionCmd struct {
 	Open   sessionOpenCmd   `cmd:"" help:"Let another key spend for the wallet, up to a volume."`
 	Revoke sessionRevokeCmd `cmd:"" aliases:"close" help:"End all sessions of a key."`
-	List   sessionListCmd   `cmd:"" help:"List the active sessions of a wallet."`
+	List   sessionListCmd   `cmd:"" help:"List the active and the pending sessions of a wallet."`
 }
 
 // submitFlags are the flags of commands that submit intents to a node.
@@ -67,6 +68,8 @@ type signFlags struct {
 	reference string
 	// payAgain skips the question whether the invoice of that name is paid.
 	payAgain bool
+	// replaces is the ask whose price intent reprice changes.
+	replaces *intent.ID
 }
 
 // intentSubmitter signs a wallet's intents and submits them to a node.
@@ -371,6 +374,8 @@ func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state clie
 	}
 
 	switch {
+	case errors.Is(err, client.ErrStalled):
+		return fmt.Errorf("%w: %w", errRefused, err)
 	case err != nil && (ctx.Err() == nil || s == nil || client.IsTemporary(err)):
 		return unfinishedWait(h.ID, err)
 	case err != nil:
@@ -555,7 +560,7 @@ func remedyFor(c intent.Code) string {
 		intent.NotYetValid:    "is this machine's clock right?",
 		intent.Expired:        "sign it again",
 		intent.UnknownSession: "open it first: paradox session open --wait settled",
-		intent.SessionVolume:  "open the session again with a larger volume",
+		intent.SessionVolume:  "open a session with a new key, or revoke this one and open it again",
 		intent.UnknownAsk:     "it may be sold, withdrawn or expired, or not have come to this node yet",
 		intent.RateLimited:    "wait a moment",
 		intent.PoolFull:       "wait a moment, or try another --node",

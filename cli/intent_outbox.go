@@ -5,13 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"path/filepath"
 	"time"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
@@ -51,12 +49,10 @@ func (a *app) openOutbox(
 // submitOnce signs an intent through the wallet's outbox, which gives it a nonce of its own and
 // recognises a retry. It submits the intent, and waits as --wait says.
 func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.Intent) error {
-	sent, err := s.sendRetrying(ctx, k, i)
+	sent := s.sendAsOwner(ctx, k, i)
 	switch {
-	case s.reference == "" && (errors.Is(err, fs.ErrPermission) || errors.Is(err, platform.ErrReadOnlyVolume)):
+	case s.reference == "" && errors.Is(sent.Err, errNoOutbox):
 		return s.submitWithoutOutbox(ctx, k, i)
-	case err != nil:
-		return err
 	case errors.Is(sent.Err, client.ErrUncertain):
 		return k.explainUncertain(sent, s.retryLimit(sent.Signed))
 	case sent.Err != nil:
@@ -68,7 +64,7 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	}
 	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
 	defer cancel()
-	err = s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
+	err := s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
 	if errors.Is(err, errUnfinished) {
 		return s.reopen(ctx, k, sent.Signed, err)
 	}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -68,6 +69,11 @@ type sessionRevokeCmd struct {
 	signFlags `embed:""`
 }
 
+func (sessionRevokeCmd) Help() string {
+	return `It also cancels the key's pending sessions, unless --nonce is given. If the key has only those, the command
+can wait for their end.`
+}
+
 func (s sessionRevokeCmd) Run(ctx context.Context, a *app) error {
 	return s.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
 		key, err := k.named(s.Whose)
@@ -102,9 +108,15 @@ func (s sessionListCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	list := append([]client.Session{}, w.Sessions...)
-	return a.print(map[string]any{"wallet": who, "sessions": list, "height": w.Height}, func(out io.Writer) {
+	pending := append([]client.PendingSession{}, w.PendingSessions...)
+	pending = slices.DeleteFunc(pending, func(p client.PendingSession) bool { return p.Signs })
+
+	shown := map[string]any{"wallet": who, "sessions": list, "pending_sessions": pending, "height": w.Height}
+	return a.print(shown, func(out io.Writer) {
+		defer printPendingSessions(out, k.net, pending)
+
 		if len(list) == 0 {
-			fmt.Fprintf(out, "%s has no sessions\n", who)
+			fmt.Fprintf(out, "%s has no sessions that can sign\n", who)
 			return
 		}
 
@@ -129,6 +141,13 @@ func (s sessionListCmd) Run(ctx context.Context, a *app) error {
 
 		tw.Flush()
 	})
+}
+
+func printPendingSessions(out io.Writer, n *intent.Network, list []client.PendingSession) {
+	for _, p := range list {
+		m, _ := n.MintOf(p.Mint) // a mint that the network lacks is shown in base units
+		fmt.Fprintf(out, "%s  %s  pending as %s\n", p.Key, formatAmount(uint64(p.MaxVolume), m), p.ID)
+	}
 }
 
 // sessionRemark returns what is not settled about a session, as the end of its line.

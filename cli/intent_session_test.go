@@ -131,3 +131,16 @@ func TestWithoutPromptSessionsAConfirmedSessionIsNotListed(t *testing.T) {
 	n.says(t, 0, []string{"has no sessions"}, "session", "list")
 	n.says(t, 1, []string{"unknown_session"}, game.pays("1")...)
 }
+
+func TestARepeatedOpeningContinuesAndARevokeCancelsTheRest(t *testing.T) {
+	t.Parallel()
+
+	n := newPayingNetwork(t, "--window=10m", "--prompt-sessions")
+	game := n.sessionKey("game")
+
+	n.must(game.opens("10")...)
+	n.says(t, 0, []string{"is not a second session"}, game.opens("10", "--home", n.elsewhere().home)...)
+	n.says(t, 1, []string{"session_exists", "stays pending"}, game.opens("20")...)
+	n.says(t, 0, []string{"20 TUSD  pending as"}, "session", "list")
+	n.says(t, 0, []string{"kind: cancel", "kind: revoke"}, "session", "revoke", game.address, "-y")
+}

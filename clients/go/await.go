@@ -13,9 +13,17 @@ import (
 // awaitEvery is the interval at which Await asks the node.
 const awaitEvery = 250 * time.Millisecond
 
+// ErrStalled means that waiting does not help a pending intent, as when its session has run out. The intent is not
+// dropped, and may still settle. The error also wraps the reason as an *intent.Error.
+var ErrStalled = errors.New("it stays pending until it is cancelled or expires")
+
+// Stalled reports whether the node says that waiting does not help the intent.
+func (s *IntentStatus) Stalled() bool { return s.Pending != nil && s.Pending.Stalled }
+
 // Await asks the node about an intent until it is in the given state, settled or dropped, and returns the last status. An accepted
 // intent can become pending again, so waiting for settled passes over accepted. Await keeps asking a node that
 // does not answer, or whose proxy fails; when ctx ends it returns the last status with an error.
+// So it does at once, with [ErrStalled], if waiting does not help.
 //
 // The state is the node's claim. [Client.AwaitProven] also checks the receipt.
 func (c *Client) Await(ctx context.Context, id intent.ID, state State) (*IntentStatus, error) {
@@ -64,6 +72,9 @@ func (c *Client) await(
 				return last, err
 			} else if done {
 				return s, nil
+			}
+			if s.Stalled() {
+				return s, fmt.Errorf("%s: %w; %w", id, &intent.Error{Code: s.Pending.Code, Detail: s.Pending.Detail}, ErrStalled)
 			}
 			last = s
 		} else if !outlasts(err, last != nil) && ctx.Err() == nil {

@@ -2,7 +2,7 @@
 //
 // Start with [New]. Pay through an [Outbox], which makes each payment once, with intents from
 // package draft, and wait with [Client.AwaitProven]. To be paid, use [NewRequest] and
-// [Client.AwaitPayment] or [ReadWebhook]; [Outbox.Refund] pays back.
+// [Client.AwaitPayment] or [ReadWebhook]; [Outbox.Refund] pays back. An [Owner] trades and manages sessions.
 //
 // It holds no keys. The methods that take the network file check the proofs in a node's answers, and
 // the others return its claims (docs/spec/answers.md). A test compares its types with the OpenAPI document.

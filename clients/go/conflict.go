@@ -19,6 +19,8 @@ type ConflictError struct {
 
 	net    *intent.Network // net is nil if it is not known.
 	record *record
+	// otherKey reports whether the wishes differ only in their signing keys.
+	otherKey bool
 }
 
 // Unwrap returns ErrReferenceConflict.
@@ -63,7 +65,7 @@ func (r *record) conflict(n *intent.Network, draft *intent.Intent) error {
 		return nil
 	}
 
-	e := &ConflictError{Earlier: r.last(), net: n, record: r}
+	e := &ConflictError{Earlier: r.last(), net: n, record: r, otherKey: r.differsInKey(*draft)}
 	if r.settled {
 		e.State = Settled
 	}
@@ -84,6 +86,9 @@ func (c *call) explainConflicts(ctx context.Context) {
 			c.askState(ctx, e)
 		}
 		j.Err = fmt.Errorf("%q: %w", j.Reference, e)
+		if e.passesOn() {
+			j.Err = c.Forget(j.Reference)
+		}
 	}
 }
 

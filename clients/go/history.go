@@ -132,7 +132,7 @@ type OpenAsk struct {
 	Intent json.RawMessage `json:"intent"`
 }
 
-// Asks returns a page of the open asks. filter has the query parameters of the API: item, issuer, mint, from.
+// Asks returns a page of the open asks. filter has the query parameters of the API: item, issuer, mint, from, show.
 func (c *Client) Asks(ctx context.Context, filter url.Values, after string) (*Asks, error) {
 	q := url.Values{}
 	for name, values := range filter {

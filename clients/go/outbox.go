@@ -155,7 +155,8 @@ func (o *Outbox) Submit(
 
 // SubmitAll signs wishes, submits them as lists, and returns what became of each, in their order.
 //
-// A reference stays with its intent also if a node refuses or drops that, until [Outbox.Forget]. With
+// A reference stays with its intent also if a node refuses or drops that, until [Outbox.Forget]. Only
+// if a session key's intent was dropped, or always refused for its session, can another key take it over. With
 // the network n, the outbox remembers the references that it has seen settled, and answers for them
 // without a node; n may be nil.
 func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish) []Sent {
@@ -191,6 +192,7 @@ func (o *Outbox) Lookup(reference string, draft *intent.Intent) (signed *intent.
 }
 
 // Resume submits everything that the outbox keeps again, in the order of nonces, and returns the results. Call it at the start of a process.
+// It leaves out what was refused because its session had run out or ended.
 // It signs nothing, and a refusal among its results is not final: submit that wish again.
 func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 	o.mu.Lock()
@@ -200,7 +202,7 @@ func (o *Outbox) Resume(ctx context.Context) ([]Result, error) {
 		return nil, err
 	}
 
-	records = slices.DeleteFunc(records, func(r *record) bool { return r.suffix == sentSuffix || r.foreign })
+	records = slices.DeleteFunc(records, func(r *record) bool { return r.suffix == sentSuffix || r.foreign || r.refused })
 	slices.SortStableFunc(records, func(a, b *record) int { return cmp.Compare(a.last().Nonce, b.last().Nonce) })
 	var out []Result
 	for k, answer := range o.send(ctx, records) {

@@ -77,6 +77,13 @@ func (c *call) judge(ctx context.Context, j *job, answer submitted) fate {
 		}
 	}
 
+	// Without a reference, the note only keeps Resume from sending the intent under the key's next session.
+	always := first || (j.record.refused && !answer.doubt)
+	j.record.refused = isSessionOver(j.Code) && (always || j.record.suffix == openSuffix)
+	if j.record.refused && j.Signed.Signer != nil {
+		c.markRefused(j.record)
+	}
+
 	refusal := fmt.Errorf("the node refuses it as %s: %s", j.Code, j.Detail)
 	switch {
 	case j.Foreign && first:

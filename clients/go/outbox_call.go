@@ -40,6 +40,8 @@ type job struct {
 	retriedAt int64
 	// lapsed reports whether the job is a new payment under the nonce of an open record that has paid nothing.
 	lapsed bool
+	// leftOver reports whether leaders leave the last attempt out, so that it is signed anew before it expires.
+	leftOver bool
 }
 
 func (c *call) run(ctx context.Context) {
@@ -57,7 +59,8 @@ func (c *call) run(ctx context.Context) {
 	c.begin(ctx)
 	c.deliver(ctx, where(c.jobs, func(j *job) bool { return j.record != nil && !j.record.settled && j.Code == "" }))
 
-	expired := where(c.jobs, func(j *job) bool { return j.renew || j.hasOutlived() })
+	c.findLeftOver(ctx)
+	expired := where(c.jobs, func(j *job) bool { return j.renew || j.leftOver || j.hasOutlived() })
 	c.each(expired, c.signAnew)
 	c.deliver(ctx, where(expired, func(j *job) bool { return j.unwritten }))
 }
@@ -237,7 +240,9 @@ func (c *call) signAnew(j *job) error {
 	switch {
 	case err != nil:
 		return uncertain(err)
-	case draft.Created < old.Expires || len(j.record.attempts) == intent.MaxListLen:
+	case j.leftOver && draft.Created <= old.Created:
+		return nil
+	case (draft.Created < old.Expires && !j.leftOver) || len(j.record.attempts) == intent.MaxListLen:
 		return uncertain(errors.New("the node refuses it as expired; are both clocks right?"))
 	}
 
@@ -314,7 +319,7 @@ func (c *call) unwind(jobs []*job) {
 
 // send submits all attempts of the records in lists, and returns one answer per record.
 func (o *Outbox) send(ctx context.Context, records []*record) (answers []submitted) {
-	var lastErr error
+	lastErr := o.unmarkRefused(records)
 	for len(records) > 0 {
 		var list []*intent.Signed
 		var wishes []string

@@ -1,0 +1,183 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// An Owner acts with a wallet's own key, and keeps its older signatures from undoing its newer ones
+// (docs/decisions/0053-superseded-intents.md). All fields are required.
+type Owner struct {
+	Node *Client
+	File *network.File
+	// Sign signs with the wallet's key. It also gets the cancels and revokes that make way for an intent.
+	Sign func(*intent.Intent) (*intent.Signed, error)
+	// Submit gives a draft its nonce, signs it and submits it, as [Outbox.SubmitAll] does.
+	Submit func(ctx context.Context, reference string, draft intent.Intent) Sent
+	// Conclude is [Outbox.Conclude].
+	Conclude func(state func(*intent.Signed) State) error
+}
+
+// Owner returns an owner that submits through the outbox.
+func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signed, error)) *Owner {
+	submit := func(ctx context.Context, reference string, i intent.Intent) Sent {
+		w := Wish{Reference: reference, Wallet: i.From, Signer: i.SigningKey(), Sign: sign}
+		w.Draft = func(nonce uint64) (*intent.Intent, error) {
+			i.Nonce = nonce
+			return &i, nil
+		}
+
+		return o.SubmitAll(ctx, f.Intents(), []Wish{w})[0]
+	}
+
+	return &Owner{Node: o.node, File: f, Sign: sign, Submit: submit, Conclude: o.Conclude}
+}
+
+// Send submits a draft as a wish without a reference. Only a cancel keeps its nonce.
+//
+//   - A session continues an equal one that has not settled. If the wallet has all of its sessions, Send first revokes
+//     a key that has spent everything, and waits for that.
+//   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
+//     the last cancel in place of a revoke.
+//   - A buy cancels the wallet's asks from before it last parted with the item.
+func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
+	switch {
+	case draft.Kind == intent.Cancel:
+		return o.sendAsItIs(ctx, &draft)
+	case draft.Kind == intent.Session:
+		return o.open(ctx, draft)
+	case draft.Kind == intent.Revoke:
+		return o.revoke(ctx, draft)
+	case draft.Kind == intent.Buy && draft.Signer == nil:
+		// A node that does not know the ask refuses the buy, and says why.
+		if err := o.cancelOldAsks(ctx, &draft); err != nil && !errors.Is(err, ErrUnknown) {
+			return Sent{Err: fmt.Errorf("cancelling the wallet's old asks for the item: %w", err)}
+		}
+	}
+
+	return o.Submit(ctx, "", draft)
+}
+
+func (o *Owner) sendAsItIs(ctx context.Context, i *intent.Intent) Sent {
+	signed, err := o.Sign(i)
+	if err != nil {
+		return Sent{Err: err}
+	}
+
+	id, err := signed.ID(o.File.Intents())
+	if err != nil {
+		return Sent{Err: err}
+	}
+
+	results, err := o.Node.Submit(ctx, []*intent.Signed{signed})
+	if err != nil {
+		return Sent{Signed: signed, Err: err}
+	}
+
+	results[0].ID = &id
+
+	return Sent{Result: results[0], Signed: signed}
+}
+
+// sideLifetime is the least lifetime of an intent that makes way for another, unless the network allows less.
+const sideLifetime = 30 * time.Minute
+
+// beside returns the frame of an intent that makes way for a draft.
+func (o *Owner) beside(draft *intent.Intent, kind intent.Kind) intent.Intent {
+	n := o.File.Intents()
+	lifetime := min(max(int64(sideLifetime.Seconds()), n.Lifetime), n.MaxAge.Default)
+
+	return intent.Intent{
+		Network: n.Hash, Kind: kind, From: draft.From, Created: draft.Created, Expires: draft.Created + lifetime,
+	}
+}
+
+// cancel cancels intents for the sake of a draft, and returns the last cancel, or nil. It skips those that have ended
+// or are being cancelled.
+func (o *Owner) cancel(ctx context.Context, draft *intent.Intent, list ...shown) (last *Sent, err error) {
+	for _, old := range list {
+		i := o.beside(draft, intent.Cancel)
+		i.Nonce = old.signed.Nonce
+
+		sent := o.sendAsItIs(ctx, &i)
+		if sent.Code == intent.NonceUsed || sent.Code == intent.Equivocation {
+			continue
+		}
+
+		if err := sent.failure(); err != nil {
+			return nil, fmt.Errorf("cancelling %s: %w", old.ID, err)
+		}
+
+		last = &sent
+	}
+
+	return last, nil
+}
+
+// failure returns the error or the refusal of a wish, or nil.
+func (s *Sent) failure() error {
+	if s.Err == nil && s.Code != "" {
+		return &intent.Error{Code: s.Code, Field: s.Field, Detail: s.Detail}
+	}
+
+	return s.Err
+}
+
+// settles waits for the end of an intent, and reports whether it has settled.
+func (o *Owner) settles(ctx context.Context, id intent.ID) (bool, error) {
+	s, err := o.Node.AwaitProven(ctx, o.File, id, Settled, nil)
+	if errors.Is(err, ErrStalled) {
+		return false, nil
+	}
+
+	return err == nil && s.State == Settled, err
+}
+
+// A shown is a status whose intent is verified.
+type shown struct {
+	*IntentStatus
+	signed *intent.Signed
+}
+
+// isHeld reports whether a cancel comes too late, unless the intent's height becomes void.
+func (s shown) isHeld() bool { return s.State != Pending || len(s.Confirmed) > 0 }
+
+func (o *Owner) show(ctx context.Context, id intent.ID) (shown, error) {
+	s, err := o.Node.Intent(ctx, id)
+	if err != nil {
+		return shown{}, err
+	}
+
+	n := o.File.Intents()
+
+	signed, err := intent.ParseJSON(s.Intent, n)
+	if err != nil {
+		return shown{}, s.unproven(err)
+	}
+
+	if got, err := signed.ID(n); err != nil || got != id || signed.Verify(n) != nil {
+		return shown{}, s.unproven(errors.New("the answer has another intent, or a false signature"))
+	}
+
+	return shown{IntentStatus: s, signed: signed}, nil
+}
+
+// showOwn returns those of some intents that a wallet has signed itself and that are not dropped.
+func (o *Owner) showOwn(ctx context.Context, wallet intent.Key, ids []intent.ID) (list []shown, err error) {
+	for _, id := range ids {
+		switch s, err := o.show(ctx, id); {
+		case errors.Is(err, ErrUnknown): // It was evicted meanwhile.
+		case err != nil:
+			return nil, err
+		case s.State != Dropped && s.signed.From == wallet && s.signed.Signer == nil:
+			list = append(list, s)
+		}
+	}
+
+	return list, nil
+}

@@ -1,0 +1,117 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/usererr"
+)
+
+// asksFor returns up to 200 of a wallet's open asks for the unique item of an ask. show is that parameter of the API.
+func (o *Owner) asksFor(ctx context.Context, wallet intent.Key, ask *intent.Intent, show string) ([]shown, error) {
+	if ask.Kind != intent.Ask || ask.Quantity != 0 {
+		return nil, nil
+	}
+
+	filter := url.Values{"from": {wallet.String()}, "item": {ask.Item}, "show": {show}, "limit": {"200"}}
+
+	page, err := o.Node.Asks(ctx, filter, "")
+	if err != nil {
+		return nil, err
+	}
+
+	ids := make([]intent.ID, len(page.Asks))
+	for k, a := range page.Asks {
+		ids[k] = a.ID
+	}
+
+	list, err := o.showOwn(ctx, wallet, ids)
+
+	return only(list, func(s shown) bool { return s.signed.Kind == intent.Ask && s.signed.Item == ask.Item }), err
+}
+
+// CheaperAsks returns the wallet's open asks for the item of a new one that have a lower price in the same mint.
+func (o *Owner) CheaperAsks(ctx context.Context, ask *intent.Intent) (ids []intent.ID, err error) {
+	list, err := o.asksFor(ctx, ask.From, ask, "buyable")
+	for _, s := range list {
+		if *s.signed.Mint == *ask.Mint && s.signed.Amount < ask.Amount {
+			ids = append(ids, s.ID)
+		}
+	}
+
+	return ids, err
+}
+
+// cancelOldAsks cancels the asks for the item of a buy that date from before the wallet last parted with it.
+func (o *Owner) cancelOldAsks(ctx context.Context, buy *intent.Intent) error {
+	ask, err := o.show(ctx, *buy.Ask)
+	if err != nil {
+		return err
+	}
+
+	own, err := o.asksFor(ctx, buy.From, &ask.signed.Intent, "all")
+	if err != nil || len(own) == 0 {
+		return err
+	}
+
+	// The history covers the sales for which the node has no cutoff.
+	item, err := o.Node.Item(ctx, ask.signed.Item, "")
+	if err != nil {
+		return err
+	}
+
+	var parted int64
+	if at := slices.IndexFunc(item.History, func(h ItemOwner) bool { return h.Owner == buy.From }); at > 0 {
+		parted = item.History[at-1].Time
+	}
+
+	_, err = o.cancel(ctx, buy, only(own, func(s shown) bool { return s.Stalled() || s.signed.Created <= parted })...)
+
+	return err
+}
+
+// ChangePrice cancels an ask, waits for that, and submits draft, which offers the same goods. If the ask was sold
+// first, the error is an *intent.Error with the code [intent.AskTaken]. A repeated call makes no further ask.
+func (o *Owner) ChangePrice(ctx context.Context, ask intent.ID, draft intent.Intent) Sent {
+	old, err := o.show(ctx, ask)
+	if err != nil {
+		return Sent{Err: err}
+	}
+
+	if i := old.signed; i.Kind != intent.Ask || draft.Kind != intent.Ask || i.From != draft.From || i.Item != draft.Item {
+		return Sent{Err: usererr.Input.Errorf("%s is not an ask of %s for the same goods", ask, draft.From)}
+	}
+
+	switch sold, err := o.withdrawAsk(ctx, old, &draft); {
+	case err != nil:
+		return Sent{Err: fmt.Errorf("withdrawing the old ask, so no new one was made: %w", err)}
+	case sold:
+		return Sent{Err: &intent.Error{Code: intent.AskTaken, Field: "ask", Detail: "it was sold at the old price"}}
+	}
+
+	return o.Submit(ctx, "new price of "+ask.String(), draft)
+}
+
+// withdrawAsk cancels an ask, and waits until it cannot sell beside a new one.
+func (o *Owner) withdrawAsk(ctx context.Context, old shown, draft *intent.Intent) (sold bool, err error) {
+	if old.State == Settled || old.State == Dropped {
+		return old.State == Settled, nil
+	}
+
+	cancel, err := o.cancel(ctx, draft, old)
+	if err != nil {
+		return false, err
+	}
+
+	// Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
+	if cancel != nil && old.signed.Quantity == 0 {
+		if s, err := o.Node.AwaitConfirmed(ctx, o.File, *cancel.ID, nil); err != nil || s.State != Dropped {
+			return false, err
+		}
+	}
+
+	return o.settles(ctx, old.ID)
+}

@@ -1,0 +1,185 @@
+package client
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+// A keyState has a wallet's sessions, and its unsettled intents about one key.
+type keyState struct {
+	listed         []Session
+	opens, revokes []shown
+}
+
+func (k *keyState) lists(key intent.Key) bool {
+	return slices.ContainsFunc(k.listed, func(s Session) bool { return s.Key == key })
+}
+
+// readKey returns the state of the key that a session or a revoke names.
+func (o *Owner) readKey(ctx context.Context, draft *intent.Intent) (*keyState, error) {
+	w, err := o.Node.Wallet(ctx, draft.From)
+	if err != nil {
+		return nil, err
+	}
+
+	ids := w.PendingRevokes
+	if w.PendingSessions == nil {
+		ids = w.Pending
+	}
+
+	for _, s := range w.PendingSessions {
+		if s.Key == *draft.To {
+			ids = append(ids, s.ID)
+		}
+	}
+
+	list, err := o.showOwn(ctx, draft.From, ids)
+	ofKind := func(kind intent.Kind) []shown {
+		return only(list, func(s shown) bool { return s.signed.Kind == kind && *s.signed.To == *draft.To })
+	}
+
+	return &keyState{listed: w.Sessions, opens: ofKind(intent.Session), revokes: ofKind(intent.Revoke)}, err
+}
+
+func only[T any](list []T, keep func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), func(x T) bool { return !keep(x) })
+}
+
+func (o *Owner) open(ctx context.Context, draft intent.Intent) Sent {
+	k, err := o.readKey(ctx, &draft)
+	if err != nil {
+		return Sent{Err: fmt.Errorf("reading the wallet's sessions: %w", err)}
+	}
+
+	// A second revoke that has found no session would end the new one.
+	if _, err := o.cancel(ctx, &draft, only(k.revokes, shown.Stalled)...); err != nil {
+		return Sent{Err: err}
+	}
+
+	if at := slices.IndexFunc(k.opens, func(s shown) bool { return k.isRepeated(s, &draft) }); at >= 0 {
+		return o.adopt(k.opens[at])
+	}
+
+	if key, ok := k.spentKey(&draft); ok {
+		revoke := o.beside(&draft, intent.Revoke)
+		revoke.To = &key
+
+		sent := o.revoke(ctx, revoke)
+		if err = sent.failure(); err == nil {
+			_, err = o.settles(ctx, *sent.ID)
+		}
+
+		if err != nil {
+			return Sent{Signed: sent.Signed, Err: fmt.Errorf("revoking the spent key %s to make room: %w", key, err)}
+		}
+	}
+
+	return o.Submit(ctx, "", draft)
+}
+
+// adopt returns an intent that the node has as the result of a wish. If its answer was lost, this is the retry.
+func (o *Owner) adopt(first shown) Sent {
+	err := o.Conclude(func(s *intent.Signed) State {
+		if s.Sig == first.signed.Sig {
+			return Settled
+		}
+
+		return ""
+	})
+
+	result := Result{ID: &first.ID, State: first.State, Resumed: true}
+
+	return Sent{Result: result, Signed: first.signed, Resumed: true, Err: err}
+}
+
+func (s Session) isSpent() bool {
+	return s.Used == s.MaxVolume || (s.ConfirmedUsed != nil && *s.ConfirmedUsed == s.MaxVolume)
+}
+
+// isRepeated reports whether an unsettled session has a draft's terms, and can still serve for it.
+func (k *keyState) isRepeated(first shown, draft *intent.Intent) bool {
+	i := first.signed
+	spent := func(s Session) bool { return s.Key == *i.To && s.Mint == *i.Mint && s.Confirmed && s.isSpent() }
+	revokes := func(r shown) bool { return !r.Stalled() && r.signed.Created >= i.Created }
+	over := first.Stalled() || slices.ContainsFunc(k.revokes, revokes) ||
+		(first.isHeld() && slices.ContainsFunc(k.listed, spent))
+
+	return !over && sameWish(i.Intent, *draft) && i.Expires-i.Created == draft.Expires-draft.Created
+}
+
+// spentKey returns a key that has used up all of its sessions, if a draft needs the place of one.
+func (k *keyState) spentKey(draft *intent.Intent) (key intent.Key, ok bool) {
+	others := only(k.listed, func(s Session) bool {
+		return s.Expires > draft.Created && (s.Key != *draft.To || s.Mint != *draft.Mint)
+	})
+	if len(others) < ledger.MaxSessions {
+		return key, false
+	}
+
+	for _, s := range others {
+		inUse := func(x Session) bool { return x.Key == s.Key && !x.isSpent() }
+		if s.Key != *draft.To && !slices.ContainsFunc(others, inUse) {
+			return s.Key, true
+		}
+	}
+
+	return key, false
+}
+
+func (o *Owner) revoke(ctx context.Context, draft intent.Intent) Sent {
+	cancel, err := o.cancelSessions(ctx, &draft)
+	if cancel != nil {
+		return *cancel
+	}
+
+	sent := o.Submit(ctx, "", draft) // No error may keep a wallet from stopping a key.
+
+	// The revoke whose answer was lost does not end a session that has been opened since.
+	if sent.Resumed && sent.State == Settled {
+		var k *keyState
+		if k, err = o.readKey(ctx, &draft); err == nil && (k.lists(*draft.To) || len(k.opens) > 0) {
+			sent = o.Submit(ctx, "", draft)
+		}
+	}
+
+	if err != nil && sent.failure() == nil {
+		sent.Err = fmt.Errorf("the revoke %s is sent, but the key may have pending sessions; repeat it: %w", sent.ID, err)
+	}
+
+	return sent
+}
+
+// cancelSessions cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel.
+func (o *Owner) cancelSessions(ctx context.Context, revoke *intent.Intent) (*Sent, error) {
+	k, err := o.readKey(ctx, revoke)
+	if err != nil {
+		return nil, err
+	}
+
+	free := only(k.opens, func(s shown) bool { return !s.isHeld() })
+	prompt := o.File.Params.PromptSessions != 0
+	revocable := k.lists(*revoke.To) || (prompt && len(free) < len(k.opens))
+
+	// With prompt_sessions a node takes the revoke of a pending session, which must then open for the revoke to settle.
+	if at := slices.IndexFunc(free, func(s shown) bool { return s.Pending == nil }); prompt && !revocable && at >= 0 {
+		free = slices.Delete(free, at, at+1)
+		revocable = true
+	}
+
+	last, err := o.cancel(ctx, revoke, free...)
+	if err != nil || revocable {
+		return nil, err
+	}
+
+	for _, s := range k.opens {
+		if opened, err := o.settles(ctx, s.ID); err != nil || opened {
+			return nil, err
+		}
+	}
+
+	return last, nil
+}
