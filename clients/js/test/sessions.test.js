@@ -115,6 +115,7 @@ test('the wallet page opens a session that spends at once, and ends it', bounded
   await page.selectOption('#open [name=mint]', { label: 'TUSD' });
   await press('Open the session');
   await sees('The key can spend now.');
+  await sees('has spent 0 TUSD of 2 TUSD');
 
   const { intent } = await client.status((await page.locator('#intents a').first().getAttribute('href')).split('/').pop());
   const payment = { signer: key, from: intent.from, to: till, mint: 'TUSD', amount: '0.5' };

@@ -74,7 +74,9 @@ const queued = (status) =>
 /** Returns the account's intents that no height has settled yet. */
 export const unsettled = () =>
   rows.flatMap(({ id, intent, status }) =>
-    intent && state?.pending.some((pending) => pending === id) ? [{ id, intent, queued: queued(status) }] : [],
+    intent && state?.pending.some((pending) => pending === id)
+      ? [{ id, intent, queued: queued(status), stalled: status?.state === "pending" && status.why?.stalled === true }]
+      : [],
   );
 
 /** @param {Intent} intent */
@@ -143,6 +145,7 @@ export async function submit(send, what) {
   const next =
     sent.signed.kind === "ask" ? "It stays open until it is bought, cancelled or expired." : "Waiting for the network…";
   report(`Sent: ${what ?? describe(sent.signed)}. ${next}`);
+  if ("cheaper" in sent) warn("Your cheaper offer for this item stays open too. Cancel it if you meant to raise the price.");
 }
 
 /**
@@ -255,7 +258,7 @@ function announce(row, status) {
     report(`${what}: ${explainStatus(status)}`);
   } else if (status.state === "dropped" && status.why.code === "cancelled" && !status.voided) {
     report(`Cancelled: ${what}.`);
-  } else if (status.state === "dropped") {
+  } else if (status.state === "dropped" || (status.state === "pending" && status.why?.stalled)) {
     warn(`${what}: ${explainStatus(status)}`);
   } else if (status.state === "pending" && status.why?.code === "uncovered") {
     warn(`${what} is waiting for funds. You can cancel it under Activity.`);

@@ -43,8 +43,8 @@ function placeOf(item) {
 
   const where = tokenOf(item) ? "in the vault" : "in this network only";
   const withdraw = tokenOf(item) ? [moveButton("Withdraw", "requestWithdrawal", { item })] : [];
-  for (const { id, intent } of unsettled()) {
-    if (intent.kind !== "ask" || intent.item !== item) continue;
+  for (const { id, intent, stalled } of unsettled()) {
+    if (intent.kind !== "ask" || intent.item !== item || stalled) continue;
     const cancel = cancelButton(id, intent);
     cancel.dataset.id = id;
     return [`for sale for ${money(intent.amount, intent.mint)}, ${where}`, cancel, ...withdraw];

@@ -4833,6 +4833,457 @@ function moveFault(file, vault, { accounts, data }, { move, wallet: wallet2, min
   return void 0;
 }
 
+// packages/client/dist/arguments.js
+var membersOf = (value) => typeof value === "object" && value !== null ? value : {};
+var wrongArgument = (field, detail) => new ParadoxError(PARADOX_ERROR__INTENT__INVALID, { code: "bad_encoding", field, detail });
+function intentIn(value) {
+  const { signed, intent, ask } = membersOf(value);
+  return [value, signed, intent, ask].find((i) => typeof membersOf(i).nonce === "bigint");
+}
+function idOf(network, value) {
+  const intent = intentIn(value);
+  return parseIntentId(membersOf(value).id ?? (intent ? intentId(network, intent) : value));
+}
+var synonyms = {
+  from: ["wallet"],
+  to: ["buyer", "owner", "recipient"],
+  lifetime: ["life", "ttl", "expires", "expiresin", "expiresat"],
+  reference: ["ref", "idempotencykey"],
+  memo: [],
+  quantity: [],
+  amount: [],
+  owner: ["to", "wallet"],
+  feePayer: ["sponsor"],
+  maxPriorityFee: []
+};
+function isTypo(a, b) {
+  let k = 0;
+  while (k < a.length && a[k] === b[k]) {
+    k++;
+  }
+  const swapped = a[k] === b[k + 1] && a[k + 1] === b[k] && a.slice(k + 2) === b.slice(k + 2);
+  return swapped || a.slice(k + 1) === b.slice(k + 1) || a.slice(k) === b.slice(k + 1) || a.slice(k + 1) === b.slice(k);
+}
+function checkWish(wish, optional2, options) {
+  const given = membersOf(wish);
+  if (typeof membersOf(given.signer).address !== "string") {
+    throw wrongArgument("signer", "it must be a signer, which has an address");
+  }
+  for (const name of ["reference", "memo", "item"]) {
+    const value = given[name] ?? "";
+    if (typeof value !== "string" && typeof value !== "bigint" && !Number.isFinite(value)) {
+      throw wrongArgument(name, "it must be a text");
+    }
+  }
+  const hasOwnExpiry = "created" in given || optional2.includes("from") && given.expires instanceof Date;
+  const names = Object.keys(given).filter((name) => given[name] !== void 0 && given[name] !== membersOf(given.signer).address && !(name === "expires" && hasOwnExpiry));
+  for (const meant of optional2.filter((name) => given[name] === void 0)) {
+    const mistaken = names.find((name) => {
+      const plain = name.toLowerCase().replaceAll("_", "");
+      return synonyms[meant]?.includes(plain) === true || plain === meant || meant !== "to" && isTypo(plain, meant.toLowerCase());
+    });
+    if (mistaken !== void 0) {
+      throw wrongArgument(mistaken, `the call would ignore it; use ${meant}`);
+    }
+    if (membersOf(options)[meant] !== void 0) {
+      throw wrongArgument(meant, "it belongs to the first argument");
+    }
+  }
+}
+
+// packages/client/dist/pages.js
+var mostPages = 50;
+async function* pages(nodes, path2, query, signal, most = mostPages) {
+  query.set("limit", "200");
+  for (let k = 0; k < most; k++) {
+    const page = await nodes.ask({ path: `${path2}?${query}`, signal }, (a) => a);
+    yield page;
+    const next = page.textOr("next", "");
+    if (next === "") {
+      return;
+    }
+    query.set("after", next);
+  }
+}
+
+// packages/client/dist/confirmed.js
+function readVoid(a) {
+  if (!a.has("voided")) {
+    return {};
+  }
+  const v = a.object("voided");
+  return { void: { height: v.number("height"), generation: v.number("generation"), cause: v.text("cause") }, voided: true };
+}
+async function readConfirmed(settings, nodes, a, id, signal) {
+  if (!a.has("confirmed")) {
+    return {};
+  }
+  const committees = await nodes.committees(signal);
+  const now = settings.clock.now() / 1e3;
+  try {
+    const confirmation = parseConfirmation(a.raw("confirmed"));
+    if (confirmation.id !== id) {
+      throw new Error(`its proof is that of ${confirmation.id}`);
+    }
+    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least, verify: settings.verify, hash: settings.network.hash });
+    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
+      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
+      return {};
+    }
+    const counts = committees.admitConfirmation(confirmation.epochs, slice.height) && now < Number(slice.until);
+    return counts ? { confirmed: { ...slice, confirmation } } : {};
+  } catch (cause) {
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
+  }
+}
+function voids(status, earlier) {
+  if (earlier === void 0) {
+    return false;
+  }
+  if (status.confirmed !== void 0) {
+    return status.confirmed.digest !== earlier.digest;
+  }
+  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
+    return true;
+  }
+  if ("accepted" in status) {
+    return status.accepted.header.height !== earlier.height;
+  }
+  return status.state === "dropped" || status.state === "pending" && status.why?.code === "undone";
+}
+
+// packages/client/dist/incomplete.js
+function readIncomplete(a) {
+  const archives = a.texts("archives").filter((url) => /^https?:\/\/[!-~]+$/.test(url)).slice(0, 8);
+  return { ...a.has("first") && { first: a.number("first") }, ...archives.length > 0 && { archives } };
+}
+function incompleteError(node, { first = 0, archives = [] }, doubt) {
+  const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
+  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt + where });
+}
+
+// packages/client/dist/json.js
+var decimal2 = /^(0|[1-9][0-9]{0,19})$/;
+var Answer = class _Answer {
+  node;
+  path;
+  members;
+  constructor(node, path2, value) {
+    this.node = node;
+    this.path = path2;
+    if (typeof value !== "object" || value === null || Array.isArray(value)) {
+      throw this.wrong("an object is wanted");
+    }
+    this.members = value;
+  }
+  wrong(detail) {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: this.node, path: this.path, detail });
+  }
+  raw(name) {
+    return this.members[name];
+  }
+  has(name) {
+    return this.members[name] !== void 0 && this.members[name] !== null;
+  }
+  text(name) {
+    const value = this.members[name];
+    if (typeof value !== "string") {
+      throw this.wrong(`${name} must be a string`);
+    }
+    return value;
+  }
+  textOr(name, otherwise) {
+    return this.has(name) ? this.text(name) : otherwise;
+  }
+  /** Takes a whole number of JSON. */
+  number(name) {
+    const value = this.members[name];
+    if (typeof value !== "number" || !Number.isSafeInteger(value)) {
+      throw this.wrong(`${name} must be a whole number`);
+    }
+    return value;
+  }
+  /** Takes an amount or nonce: a decimal string. */
+  amount(name) {
+    const value = this.text(name);
+    if (!decimal2.test(value)) {
+      throw this.wrong(`${name} must be a decimal string`);
+    }
+    return BigInt(value);
+  }
+  key(name) {
+    return this.parsed(name, parseKey);
+  }
+  id(name) {
+    return this.parsed(name, parseIntentId);
+  }
+  object(name) {
+    return new _Answer(this.node, this.path, this.members[name]);
+  }
+  list(name) {
+    const value = this.members[name] ?? [];
+    if (!Array.isArray(value)) {
+      throw this.wrong(`${name} must be a list`);
+    }
+    return value;
+  }
+  objects(name) {
+    return this.list(name).map((v) => new _Answer(this.node, this.path, v));
+  }
+  texts(name) {
+    return this.list(name).map((v) => {
+      if (typeof v !== "string") {
+        throw this.wrong(`${name} must be a list of strings`);
+      }
+      return v;
+    });
+  }
+  parsed(name, parse) {
+    const text3 = this.text(name);
+    try {
+      return parse(text3);
+    } catch (error) {
+      throw isParadoxError(error) ? this.wrong(`${name}: ${error.message}`) : error;
+    }
+  }
+};
+
+// packages/client/dist/progress.js
+var steps = ["held", "proposed", "decided", "on_chain", "final"];
+var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
+function readProgress(status) {
+  if (!status.has("progress")) {
+    return void 0;
+  }
+  const a = status.object("progress");
+  const funds = a.has("funds") ? a.object("funds") : void 0;
+  const members = a.has("members") ? a.object("members") : void 0;
+  return {
+    step: a.text("step"),
+    next: a.has("next") ? a.text("next") : void 0,
+    height: numberOr(a, "height"),
+    expires: numberOr(a, "expires"),
+    funds: funds && { mint: funds.key("mint"), needs: funds.amount("needs"), has: funds.amount("has") },
+    chunks: numberOr(a, "chunks") ?? 0,
+    applied: numberOr(a, "applied") ?? 0,
+    members: members && { held: members.number("held"), answered: members.number("answered") }
+  };
+}
+var stepOfState = { unknown: void 0, pending: "held", accepted: "decided", settled: "final", dropped: "dropped" };
+function progressLine(status) {
+  const { progress } = status;
+  const step = progress?.step ?? stepOfState[status.state];
+  const lost = step === "dropped" || step === void 0;
+  const done = lost ? step === "dropped" ? 1 : 0 : steps.indexOf(step) + 1;
+  const height = "accepted" in status ? status.accepted.height : progress?.height;
+  const texts = {
+    held: progress?.members ? `held by ${progress.members.held} of ${progress.members.answered} members` : "held",
+    proposed: status.confirmed ? `confirmed in height ${status.confirmed.height}` : height === void 0 ? "in a height" : `in height ${height}`,
+    decided: "decided",
+    on_chain: progress !== void 0 && progress.applied > 0 && progress.applied < progress.chunks ? `on chain, ${progress.applied} of ${progress.chunks}` : "on chain",
+    final: "final"
+  };
+  const line = steps.map((name, k) => ({ name, text: texts[name], state: k < done ? "done" : k > done ? "open" : lost ? "lost" : "now" }));
+  return [{ name: "signed", text: "signed", state: "done" }, ...line];
+}
+function describeWait(progress, network) {
+  const mint = network && progress?.funds && findMint(network, progress.funds.mint);
+  if (mint && progress.funds) {
+    const [needs, has] = [progress.funds.needs, progress.funds.has].map((n) => formatDecimal(n, mint.decimals));
+    return `The funds are not there yet: it needs ${needs} ${mint.symbol}, and the wallet can spend ${has}. It waits for a payment or a deposit until it expires.`;
+  }
+  switch (progress?.next) {
+    case "decision":
+      return `The committee votes on it in height ${progress.height}.`;
+    case "buyer":
+      return "It is open: it waits for a buyer until it expires.";
+    default:
+      return void 0;
+  }
+}
+
+// packages/client/dist/status.js
+var isStalled = (s) => s.state === "pending" && s.why?.stalled === true;
+function lie(a, claim, detail, cause) {
+  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
+}
+var ranks = ["settled", "accepted", "pending", "dropped", "unknown"];
+async function fetchStatus(settings, nodes, id, signal, { all = false, members = false, wait = false } = {}) {
+  const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
+  const read = (a) => readStatus(settings, nodes, a, id, signal);
+  const status = await nodes.ask(question, read);
+  if (status.state === "settled" || status.state === "accepted" || status.confirmed !== void 0 || status.state === "pending" && !all && !isStalled(status) || nodes.order().length < 2) {
+    return status;
+  }
+  const others = (await nodes.askAll(question, read)).map((s) => s.answer);
+  return [status, ...others].reduce((best, s) => rank(s) < rank(best) ? s : best);
+}
+function rank(status) {
+  return ranks.indexOf(status.state) - (status.confirmed === void 0 ? 0 : 0.5) + (isStalled(status) ? 0.5 : 0) + (status.state === "unknown" && status.first === void 0 ? 1 : 0);
+}
+async function readStatus(settings, nodes, a, id, signal) {
+  if (a.has("code") && !a.has("state")) {
+    return { id, node: a.node, state: "unknown", ...readIncomplete(a) };
+  }
+  if (a.id("id") !== id) {
+    throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);
+  }
+  const progress = readProgress(a);
+  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...await readConfirmed(settings, nodes, a, id, signal), ...readVoid(a), ...progress && { progress } };
+  const state = a.text("state");
+  switch (state) {
+    case "pending":
+      return { ...base, state, why: a.has("pending") ? readWhy(a.object("pending")) : void 0 };
+    case "dropped":
+      return { ...base, state, why: a.has("dropped") ? readWhy(a.object("dropped")) : { code: "undone", detail: "" } };
+    case "accepted":
+      return { ...base, state, accepted: await readAcceptance(settings, nodes, a, id, signal) };
+    case "settled": {
+      const s = a.object("settled");
+      return { ...base, state, accepted: await readAcceptance(settings, nodes, a, id, signal), settled: { slot: s.number("slot"), transactions: s.texts("transactions") } };
+    }
+    default:
+      throw a.wrong(`state is "${state.slice(0, 40)}"`);
+  }
+}
+function readWhy(a) {
+  return { code: a.text("code"), detail: a.textOr("detail", ""), ...a.has("blocked_by") && { blockedBy: a.id("blocked_by") }, ...a.raw("stalled") === true && { stalled: true } };
+}
+function readIntent2(settings, a, id) {
+  if (!a.has("intent")) {
+    return {};
+  }
+  return { intent: provenIntent(settings, a, JSON.stringify(a.raw("intent")), id) };
+}
+function provenIntent(settings, a, json2, id) {
+  let intent;
+  let actual;
+  try {
+    intent = intentFromJson(settings.network, json2);
+    actual = verifyIntent(settings.network, intent);
+  } catch (cause) {
+    throw lie(a, `the intent ${id}`, cause instanceof Error ? cause.message : String(cause), cause);
+  }
+  if (actual !== id) {
+    throw lie(a, `the intent ${id}`, `what it shows has the id ${actual}`);
+  }
+  return intent;
+}
+async function readAcceptance(settings, nodes, a, id, signal) {
+  const accepted = a.object("accepted");
+  const height = accepted.number("height");
+  const value = accepted.has("proof") ? accepted.raw("proof") : await fetchProof(nodes, a, height, id, signal);
+  return proven(settings, await nodes.committees(signal), a, value, id, height, accepted.text("batch"));
+}
+async function fetchProof(nodes, a, height, id, signal) {
+  const path2 = `/api/rounds/${height}/proof/${id}`;
+  try {
+    return await nodes.ask({ path: path2, signal }, (p) => Object.fromEntries(receiptMembers.map((m) => [m, p.raw(m)])));
+  } catch (error) {
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+      throw a.wrong(`it tells that ${id} is accepted in height ${height}, and no node has a proof`);
+    }
+    throw error;
+  }
+}
+var receiptMembers = ["id", "leaf", "index", "size", "path", "header_body", "certificate", "epochs"];
+function proven(settings, committees, a, value, id, height, batch) {
+  const claim = `the acceptance of ${id}`;
+  let receipt;
+  let header2;
+  try {
+    receipt = parseReceipt(value);
+    header2 = verifyReceipt(settings.file, receipt, { least: settings.least });
+    committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? readIntent2(settings, a, id).intent?.created : void 0);
+  } catch (cause) {
+    throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
+  }
+  if (receipt.id !== id) {
+    throw lie(a, claim, `its proof is that of ${receipt.id}`);
+  }
+  if (header2.height !== BigInt(height) || header2.batch !== batch) {
+    throw lie(a, claim, `its proof is of height ${header2.height} and batch ${header2.batch}, it told of ${height} and ${batch}`);
+  }
+  return { height, header: header2, receipt };
+}
+var sentences = {
+  uncovered: "The funds are not there yet: it waits for a payment or a deposit until it expires.",
+  deferred: "This height has no room for it: it is taken in a later one.",
+  undone: "The chain undid the height that had accepted it: it waits again.",
+  expired: "Its time is over: sign a new one.",
+  cancelled: "A cancel withdrew it.",
+  nonce_used: "Another intent used its nonce: look at the history of the wallet before you sign a new one.",
+  no_entry: "The payer or the payee has no entry in the vault for this mint, or is closing it: it waits for one until it expires.",
+  not_yet_valid: "Its time has not begun: it waits. Check the clock that it was signed by.",
+  ask_taken: "Another one buys it, or it is not for sale any more: look for another offer.",
+  unknown_ask: "The offer is not known yet: it waits for it until it expires.",
+  unknown_item: "No height has the item yet: it waits for it until it expires.",
+  not_the_owner: "The seller does not hold the item yet: it waits for that until it expires.",
+  item_exists: "There is such an item already: choose another name.",
+  unknown_session: "The key has no session: open one, and sign again.",
+  session_expired: "The session is over: open another one, and sign again.",
+  session_volume: "It is more than the session may still spend: open one with a larger volume.",
+  session_exists: "The key has a session for this mint already: end that one first.",
+  too_many_sessions: "The wallet has as many sessions as it can have: end one first."
+};
+var notFinal = {
+  expired: "Its time is over, but a height that is under way may hold it: wait until it is dropped before you sign a new one.",
+  unknown_session: "The key has no session now, but it may still settle: wait until it is dropped before you sign a new one.",
+  session_expired: "The session is over, but it may still settle: wait until it is dropped before you sign a new one."
+};
+var keyIsStopped = "the key has a part in this height";
+function describeStatus(status, network) {
+  return (status.voided || status.void ? "Its earlier confirmation is void. " : "") + describeState(status, network);
+}
+function describeState(status, network) {
+  if (status.state === "pending" && status.confirmed !== void 0) {
+    const pays = status.intent?.kind === "session" || status.intent?.kind === "revoke" ? "" : " What it pays can be spent now.";
+    return `It is confirmed, and settles with height ${status.confirmed.height}.${pays}`;
+  }
+  switch (status.state) {
+    case "unknown":
+      return status.first === void 0 ? "No node has it: send it again." : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
+    case "pending":
+      if (status.intent?.kind === "revoke" && status.why?.code === "deferred" && status.why.detail.startsWith(keyIsStopped)) {
+        return "The network takes nothing more from the key, and its sessions end with the next height.";
+      }
+      if (status.why?.stalled) {
+        return `It is stalled: ${status.why.detail}. It stays pending until it is cancelled or expires.`;
+      }
+      if (status.why?.blockedBy !== void 0) {
+        return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one with the key that signed it.`;
+      }
+      return describeWait(status.progress, network) ?? notFinal[status.why?.code ?? ""] ?? sentences[status.why?.code ?? ""] ?? (status.why === void 0 ? "It waits for the next height." : `It waits: ${status.why.code}. ${status.why.detail}`.trim());
+    case "accepted":
+      return status.progress?.step === "on_chain" ? `The chain has height ${status.accepted.height}; it is final within seconds.` : `The committee has accepted it in height ${status.accepted.height}; the chain has not finalised that yet.`;
+    case "settled":
+      return `It is settled: height ${status.accepted.height} is final on chain.`;
+    case "dropped":
+      return sentences[status.why.code] ?? `It was dropped: ${status.why.code}. ${status.why.detail}`.trim();
+  }
+}
+
+// packages/client/dist/asks.js
+async function fetchAsks(settings, nodes, filter, signal) {
+  const query = new URLSearchParams(Object.entries(filter).filter((e) => e[1] !== void 0));
+  const list2 = /* @__PURE__ */ new Map();
+  for await (const page of pages(nodes, "/api/asks", query, signal)) {
+    for (const a of page.objects("asks")) {
+      const id = a.id("id");
+      const intent = provenIntent(settings, a, JSON.stringify(a.raw("intent")), id);
+      if (intent.kind !== "ask") {
+        throw a.wrong(`${id} is not an ask`);
+      }
+      const signed = { item: intent.item, issuer: splitItem(intent.item)?.issuer, mint: intent.mint, from: intent.from };
+      if (Object.entries(signed).every(([name, value]) => !filter[name] || filter[name] === value)) {
+        list2.set(id, { id, ask: intent });
+      }
+    }
+  }
+  return [...list2.values()];
+}
+
 // packages/client/dist/clock.js
 var systemClock = {
   now: () => Date.now(),
@@ -4925,92 +5376,6 @@ function settle(config) {
     onNotice: config.onNotice ?? (() => void 0)
   };
 }
-
-// packages/client/dist/json.js
-var decimal2 = /^(0|[1-9][0-9]{0,19})$/;
-var Answer = class _Answer {
-  node;
-  path;
-  members;
-  constructor(node, path2, value) {
-    this.node = node;
-    this.path = path2;
-    if (typeof value !== "object" || value === null || Array.isArray(value)) {
-      throw this.wrong("an object is wanted");
-    }
-    this.members = value;
-  }
-  wrong(detail) {
-    return new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: this.node, path: this.path, detail });
-  }
-  raw(name) {
-    return this.members[name];
-  }
-  has(name) {
-    return this.members[name] !== void 0 && this.members[name] !== null;
-  }
-  text(name) {
-    const value = this.members[name];
-    if (typeof value !== "string") {
-      throw this.wrong(`${name} must be a string`);
-    }
-    return value;
-  }
-  textOr(name, otherwise) {
-    return this.has(name) ? this.text(name) : otherwise;
-  }
-  /** Takes a whole number of JSON. */
-  number(name) {
-    const value = this.members[name];
-    if (typeof value !== "number" || !Number.isSafeInteger(value)) {
-      throw this.wrong(`${name} must be a whole number`);
-    }
-    return value;
-  }
-  /** Takes an amount or nonce: a decimal string. */
-  amount(name) {
-    const value = this.text(name);
-    if (!decimal2.test(value)) {
-      throw this.wrong(`${name} must be a decimal string`);
-    }
-    return BigInt(value);
-  }
-  key(name) {
-    return this.parsed(name, parseKey);
-  }
-  id(name) {
-    return this.parsed(name, parseIntentId);
-  }
-  object(name) {
-    return new _Answer(this.node, this.path, this.members[name]);
-  }
-  list(name) {
-    const value = this.members[name] ?? [];
-    if (!Array.isArray(value)) {
-      throw this.wrong(`${name} must be a list`);
-    }
-    return value;
-  }
-  objects(name) {
-    return this.list(name).map((v) => new _Answer(this.node, this.path, v));
-  }
-  texts(name) {
-    return this.list(name).map((v) => {
-      if (typeof v !== "string") {
-        throw this.wrong(`${name} must be a list of strings`);
-      }
-      return v;
-    });
-  }
-  parsed(name, parse) {
-    const text3 = this.text(name);
-    try {
-      return parse(text3);
-    } catch (error) {
-      throw isParadoxError(error) ? this.wrong(`${name}: ${error.message}`) : error;
-    }
-  }
-};
 
 // packages/client/dist/events.js
 var path = "/api/events";
@@ -5128,274 +5493,6 @@ function readEvent(node, name, data) {
   }
 }
 
-// packages/client/dist/confirmed.js
-function readVoid(a) {
-  if (!a.has("voided")) {
-    return {};
-  }
-  const v = a.object("voided");
-  return { void: { height: v.number("height"), generation: v.number("generation"), cause: v.text("cause") }, voided: true };
-}
-async function readConfirmed(settings, nodes, a, id, signal) {
-  if (!a.has("confirmed")) {
-    return {};
-  }
-  const committees = await nodes.committees(signal);
-  const now = settings.clock.now() / 1e3;
-  try {
-    const confirmation = parseConfirmation(a.raw("confirmed"));
-    if (confirmation.id !== id) {
-      throw new Error(`its proof is that of ${confirmation.id}`);
-    }
-    const slice = verifyConfirmation(settings.file, confirmation, { least: settings.least, verify: settings.verify, hash: settings.network.hash });
-    if (isAhead(slice, BigInt(Math.floor(now + nodes.clockOffset)))) {
-      settings.onNotice({ node: a.node, error: a.wrong(`the confirmation of ${id} is too far ahead of this machine's clock`) });
-      return {};
-    }
-    const counts = committees.admitConfirmation(confirmation.epochs, slice.height) && now < Number(slice.until);
-    return counts ? { confirmed: { ...slice, confirmation } } : {};
-  } catch (cause) {
-    const detail = cause instanceof Error ? cause.message : String(cause);
-    throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
-  }
-}
-function voids(status, earlier) {
-  if (earlier === void 0) {
-    return false;
-  }
-  if (status.confirmed !== void 0) {
-    return status.confirmed.digest !== earlier.digest;
-  }
-  if (status.void?.height === Number(earlier.height) && status.void.generation === earlier.generation) {
-    return true;
-  }
-  if ("accepted" in status) {
-    return status.accepted.header.height !== earlier.height;
-  }
-  return status.state === "dropped" || status.state === "pending" && status.why?.code === "undone";
-}
-
-// packages/client/dist/incomplete.js
-function readIncomplete(a) {
-  const archives = a.texts("archives").filter((url) => /^https?:\/\/[!-~]+$/.test(url)).slice(0, 8);
-  return { ...a.has("first") && { first: a.number("first") }, ...archives.length > 0 && { archives } };
-}
-function incompleteError(node, { first = 0, archives = [] }, doubt) {
-  const where = archives.length > 0 ? ` Peers that claim to be archives (unverified): ${archives.slice(0, 3).join(" ")}` : "";
-  return new ParadoxError(PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, { node, first, archives, detail: doubt + where });
-}
-
-// packages/client/dist/progress.js
-var steps = ["held", "proposed", "decided", "on_chain", "final"];
-var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
-function readProgress(status) {
-  if (!status.has("progress")) {
-    return void 0;
-  }
-  const a = status.object("progress");
-  const funds = a.has("funds") ? a.object("funds") : void 0;
-  const members = a.has("members") ? a.object("members") : void 0;
-  return {
-    step: a.text("step"),
-    next: a.has("next") ? a.text("next") : void 0,
-    height: numberOr(a, "height"),
-    expires: numberOr(a, "expires"),
-    funds: funds && { mint: funds.key("mint"), needs: funds.amount("needs"), has: funds.amount("has") },
-    chunks: numberOr(a, "chunks") ?? 0,
-    applied: numberOr(a, "applied") ?? 0,
-    members: members && { held: members.number("held"), answered: members.number("answered") }
-  };
-}
-var stepOfState = { unknown: void 0, pending: "held", accepted: "decided", settled: "final", dropped: "dropped" };
-function progressLine(status) {
-  const { progress } = status;
-  const step = progress?.step ?? stepOfState[status.state];
-  const lost = step === "dropped" || step === void 0;
-  const done = lost ? step === "dropped" ? 1 : 0 : steps.indexOf(step) + 1;
-  const height = "accepted" in status ? status.accepted.height : progress?.height;
-  const texts = {
-    held: progress?.members ? `held by ${progress.members.held} of ${progress.members.answered} members` : "held",
-    proposed: status.confirmed ? `confirmed in height ${status.confirmed.height}` : height === void 0 ? "in a height" : `in height ${height}`,
-    decided: "decided",
-    on_chain: progress !== void 0 && progress.applied > 0 && progress.applied < progress.chunks ? `on chain, ${progress.applied} of ${progress.chunks}` : "on chain",
-    final: "final"
-  };
-  const line = steps.map((name, k) => ({ name, text: texts[name], state: k < done ? "done" : k > done ? "open" : lost ? "lost" : "now" }));
-  return [{ name: "signed", text: "signed", state: "done" }, ...line];
-}
-function describeWait(progress, network) {
-  const mint = network && progress?.funds && findMint(network, progress.funds.mint);
-  if (mint && progress.funds) {
-    const [needs, has] = [progress.funds.needs, progress.funds.has].map((n) => formatDecimal(n, mint.decimals));
-    return `The funds are not there yet: it needs ${needs} ${mint.symbol}, and the wallet can spend ${has}. It waits for a payment or a deposit until it expires.`;
-  }
-  switch (progress?.next) {
-    case "decision":
-      return `The committee votes on it in height ${progress.height}.`;
-    case "buyer":
-      return "It is open: it waits for a buyer until it expires.";
-    default:
-      return void 0;
-  }
-}
-
-// packages/client/dist/status.js
-function lie(a, claim, detail, cause) {
-  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
-}
-var ranks = ["settled", "accepted", "pending", "dropped", "unknown"];
-async function fetchStatus(settings, nodes, id, signal, { all = false, members = false, wait = false } = {}) {
-  const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
-  const read = (a) => readStatus(settings, nodes, a, id, signal);
-  const status = await nodes.ask(question, read);
-  if (status.state === "settled" || status.state === "accepted" || status.confirmed !== void 0 || status.state === "pending" && !all || nodes.order().length < 2) {
-    return status;
-  }
-  const others = (await nodes.askAll(question, read)).map((s) => s.answer);
-  return [status, ...others].reduce((best, s) => rank(s) < rank(best) ? s : best);
-}
-function rank(status) {
-  return ranks.indexOf(status.state) - (status.confirmed === void 0 ? 0 : 0.5) + (status.state === "unknown" && status.first === void 0 ? 1 : 0);
-}
-async function readStatus(settings, nodes, a, id, signal) {
-  if (a.has("code") && !a.has("state")) {
-    return { id, node: a.node, state: "unknown", ...readIncomplete(a) };
-  }
-  if (a.id("id") !== id) {
-    throw lie(a, "an intent", `it was asked for ${id} and told of ${a.text("id")}`);
-  }
-  const progress = readProgress(a);
-  const base = { id, node: a.node, ...readIntent2(settings, a, id), ...await readConfirmed(settings, nodes, a, id, signal), ...readVoid(a), ...progress && { progress } };
-  const state = a.text("state");
-  switch (state) {
-    case "pending":
-      return { ...base, state, why: a.has("pending") ? readWhy(a.object("pending")) : void 0 };
-    case "dropped":
-      return { ...base, state, why: a.has("dropped") ? readWhy(a.object("dropped")) : { code: "undone", detail: "" } };
-    case "accepted":
-      return { ...base, state, accepted: await readAcceptance(settings, nodes, a, id, signal) };
-    case "settled": {
-      const s = a.object("settled");
-      return { ...base, state, accepted: await readAcceptance(settings, nodes, a, id, signal), settled: { slot: s.number("slot"), transactions: s.texts("transactions") } };
-    }
-    default:
-      throw a.wrong(`state is "${state.slice(0, 40)}"`);
-  }
-}
-function readWhy(a) {
-  return { code: a.text("code"), detail: a.textOr("detail", ""), ...a.has("blocked_by") && { blockedBy: a.id("blocked_by") } };
-}
-function readIntent2(settings, a, id) {
-  if (!a.has("intent")) {
-    return {};
-  }
-  return { intent: provenIntent(settings, a, JSON.stringify(a.raw("intent")), id) };
-}
-function provenIntent(settings, a, json2, id) {
-  let intent;
-  let actual;
-  try {
-    intent = intentFromJson(settings.network, json2);
-    actual = verifyIntent(settings.network, intent);
-  } catch (cause) {
-    throw lie(a, `the intent ${id}`, cause instanceof Error ? cause.message : String(cause), cause);
-  }
-  if (actual !== id) {
-    throw lie(a, `the intent ${id}`, `what it shows has the id ${actual}`);
-  }
-  return intent;
-}
-async function readAcceptance(settings, nodes, a, id, signal) {
-  const accepted = a.object("accepted");
-  const height = accepted.number("height");
-  const value = accepted.has("proof") ? accepted.raw("proof") : await fetchProof(nodes, a, height, id, signal);
-  return proven(settings, await nodes.committees(signal), a, value, id, height, accepted.text("batch"));
-}
-async function fetchProof(nodes, a, height, id, signal) {
-  const path2 = `/api/rounds/${height}/proof/${id}`;
-  try {
-    return await nodes.ask({ path: path2, signal }, (p) => Object.fromEntries(receiptMembers.map((m) => [m, p.raw(m)])));
-  } catch (error) {
-    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
-      throw a.wrong(`it tells that ${id} is accepted in height ${height}, and no node has a proof`);
-    }
-    throw error;
-  }
-}
-var receiptMembers = ["id", "leaf", "index", "size", "path", "header_body", "certificate", "epochs"];
-function proven(settings, committees, a, value, id, height, batch) {
-  const claim = `the acceptance of ${id}`;
-  let receipt;
-  let header2;
-  try {
-    receipt = parseReceipt(value);
-    header2 = verifyReceipt(settings.file, receipt, { least: settings.least });
-    committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? readIntent2(settings, a, id).intent?.created : void 0);
-  } catch (cause) {
-    throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
-  }
-  if (receipt.id !== id) {
-    throw lie(a, claim, `its proof is that of ${receipt.id}`);
-  }
-  if (header2.height !== BigInt(height) || header2.batch !== batch) {
-    throw lie(a, claim, `its proof is of height ${header2.height} and batch ${header2.batch}, it told of ${height} and ${batch}`);
-  }
-  return { height, header: header2, receipt };
-}
-var sentences = {
-  uncovered: "The funds are not there yet: it waits for a payment or a deposit until it expires.",
-  deferred: "This height has no room for it: it is taken in a later one.",
-  undone: "The chain undid the height that had accepted it: it waits again.",
-  expired: "Its time is over: sign a new one.",
-  cancelled: "A cancel withdrew it.",
-  nonce_used: "Another intent used its nonce: look at the history of the wallet before you sign a new one.",
-  no_entry: "The payer or the payee has no entry in the vault for this mint, or is closing it: it waits for one until it expires.",
-  not_yet_valid: "Its time has not begun: it waits. Check the clock that it was signed by.",
-  ask_taken: "Another one buys it, or it is not for sale any more: look for another offer.",
-  unknown_ask: "The offer is not known yet: it waits for it until it expires.",
-  unknown_item: "No height has the item yet: it waits for it until it expires.",
-  not_the_owner: "The seller does not hold the item yet: it waits for that until it expires.",
-  item_exists: "There is such an item already: choose another name.",
-  unknown_session: "The key has no session: open one, and sign again.",
-  session_expired: "The session is over: open another one, and sign again.",
-  session_volume: "It is more than the session may still spend: open one with a larger volume.",
-  session_exists: "The key has a session for this mint already: end that one first.",
-  too_many_sessions: "The wallet has as many sessions as it can have: end one first."
-};
-var notFinal = {
-  expired: "Its time is over, but a height that is under way may hold it: wait until it is dropped before you sign a new one.",
-  unknown_session: "The key has no session now, but it may still settle: wait until it is dropped before you sign a new one.",
-  session_expired: "The session is over, but it may still settle: wait until it is dropped before you sign a new one."
-};
-var keyIsStopped = "the key has a part in this height";
-function describeStatus(status, network) {
-  return (status.voided || status.void ? "Its earlier confirmation is void. " : "") + describeState(status, network);
-}
-function describeState(status, network) {
-  if (status.state === "pending" && status.confirmed !== void 0) {
-    const pays = status.intent?.kind === "session" || status.intent?.kind === "revoke" ? "" : " What it pays can be spent now.";
-    return `It is confirmed, and settles with height ${status.confirmed.height}.${pays}`;
-  }
-  switch (status.state) {
-    case "unknown":
-      return status.first === void 0 ? "No node has it: send it again." : `No node has it, but it may be settled: the node lacks heights before ${status.first}. Ask an archive before you sign a new one.`;
-    case "pending":
-      if (status.intent?.kind === "revoke" && status.why?.code === "deferred" && status.why.detail.startsWith(keyIsStopped)) {
-        return "The network takes nothing more from the key, and its sessions end with the next height.";
-      }
-      if (status.why?.blockedBy !== void 0) {
-        return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one with the key that signed it.`;
-      }
-      return describeWait(status.progress, network) ?? notFinal[status.why?.code ?? ""] ?? sentences[status.why?.code ?? ""] ?? (status.why === void 0 ? "It waits for the next height." : `It waits: ${status.why.code}. ${status.why.detail}`.trim());
-    case "accepted":
-      return status.progress?.step === "on_chain" ? `The chain has height ${status.accepted.height}; it is final within seconds.` : `The committee has accepted it in height ${status.accepted.height}; the chain has not finalised that yet.`;
-    case "settled":
-      return `It is settled: height ${status.accepted.height} is final on chain.`;
-    case "dropped":
-      return sentences[status.why.code] ?? `It was dropped: ${status.why.code}. ${status.why.detail}`.trim();
-  }
-}
-
 // packages/client/dist/follow.js
 var everyNode = 4;
 var patience = 20;
@@ -5403,7 +5500,7 @@ var mostStreams = 1;
 function gist(status) {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === "pending" ? status.why?.code : void 0;
-  return JSON.stringify([status.state, why, "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
+  return JSON.stringify([status.state, why, isStalled(status), "accepted" in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
 }
 var Follower = class {
   settings;
@@ -5446,6 +5543,10 @@ var Follower = class {
       voided ||= status.voided === true;
       if (status.state === "dropped") {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
+      }
+      if (status.state === "pending" && status.why?.stalled) {
+        const detail = `${status.why.detail}; it stays pending until it is cancelled or expires`;
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: "", detail, closing: false, unanimous: false });
       }
       if (status.state === "settled" || status.state === state || confirms && (status.confirmed !== void 0 || status.state === "accepted")) {
         return voided ? { ...status, voided } : status;
@@ -5505,7 +5606,7 @@ var Follower = class {
         const news = await this.orPause(next, ends);
         if (news === void 0) {
           const status2 = await fetchStatus(this.settings, this.nodes, id, signal, { all: true, members });
-          if (status2.state !== told) {
+          if (status2.state !== told || isStalled(status2)) {
             yield status2;
             return;
           }
@@ -5519,7 +5620,7 @@ var Follower = class {
           continue;
         }
         const status = await readStatus(this.settings, this.nodes, readData(node, path2, news.value.data), id, signal);
-        if (status.state === "dropped" || status.state === "unknown") {
+        if (status.state === "dropped" || status.state === "unknown" || isStalled(status)) {
           return;
         }
         told = status.state;
@@ -5561,6 +5662,308 @@ var Lock = class {
         this.tails.delete(name);
       }
     }
+  }
+};
+
+// packages/client/dist/sessions.js
+function readSession(a) {
+  return {
+    key: a.key("key"),
+    mint: a.key("mint"),
+    maxVolume: a.amount("max_volume"),
+    used: a.amount(a.has("confirmed_used") ? "confirmed_used" : "used"),
+    expires: a.number("expires"),
+    actions: a.texts("actions"),
+    confirmed: a.raw("confirmed") === true,
+    revoke: a.textOr("revoke", "")
+  };
+}
+function fetchSessions(nodes, wallet2, signal) {
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("sessions").map(readSession));
+}
+var unsettledIn = (a) => a.has("pending_sessions") ? a.objects("pending_sessions") : [];
+function fetchPendingSessions(nodes, wallet2, signal) {
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => unsettledIn(a).filter((s) => s.raw("signs") !== true).map((s) => ({ id: s.id("id"), key: s.key("key"), mint: s.key("mint"), maxVolume: s.amount("max_volume"), expires: s.number("expires"), actions: s.texts("actions") })));
+}
+function hasSession(nodes, wallet2, key, signal) {
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => [...a.objects("sessions"), ...unsettledIn(a)].some((s) => s.key("key") === key));
+}
+async function waitForSession(settings, nodes, follower, id, signal) {
+  const state = settings.file.params.prompt_sessions === void 0 ? "settled" : "confirmed";
+  for (; ; ) {
+    const status = await follower.waitFor(id, state, signal);
+    if (status.state === "settled" || status.intent?.kind === "session" && await isListedAsConfirmed(nodes, status.intent, signal)) {
+      return status;
+    }
+    await settings.clock.sleep(settings.pollInterval, signal);
+  }
+}
+async function isListedAsConfirmed(nodes, i, signal) {
+  const listed = await fetchSessions(nodes, i.from, signal).catch(() => []);
+  return listed.some((s) => s.confirmed && s.key === i.to && s.mint === i.mint && s.maxVolume === i.maxVolume && BigInt(s.expires) === i.expires);
+}
+function mayLackSession(refusal2) {
+  return refusal2?.code === "unknown_session" || refusal2?.code === "action_not_allowed" && refusal2.field === "mint";
+}
+var lagPauses = [100, 200, 400, 800, 1600];
+async function outlastLag({ file, clock }, first, lags, repeat, signal) {
+  let result = first;
+  for (const pause of file.params.prompt_sessions === void 0 ? [] : lagPauses) {
+    if (!lags(result)) {
+      break;
+    }
+    await clock.sleep(pause, signal);
+    result = await repeat(result);
+  }
+  return result;
+}
+
+// packages/client/dist/owner.js
+var maxSessions = 16;
+var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
+var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
+var Owner = class {
+  parts;
+  signer;
+  signal;
+  constructor(parts, signer, signal) {
+    this.parts = parts;
+    this.signer = signer;
+    this.signal = signal;
+  }
+  /** Returns the unsettled opening that a draft repeats. Without one, it makes room for the session. */
+  async beforeSession(draft) {
+    const { listed, opens, revokes } = await this.changes(draft.to);
+    const live = listed.filter((s) => s.expires > draft.created);
+    const current = live.find((s) => s.key === draft.to && s.mint === draft.mint);
+    await this.cancelAll(revokes.filter(isStalled));
+    const isSpent = (s) => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
+    const isRevoked = (s) => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
+    const first = opens.find((s) => termsOf(s.intent) === termsOf(draft) && !isStalled(s) && !isSpent(s) && !isRevoked(s));
+    if (first !== void 0) {
+      return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
+    }
+    const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
+    if (current === void 0 && live.length >= maxSessions && spent !== void 0) {
+      await this.settles((await this.parts.revoke(spent.key)).id);
+    }
+    return void 0;
+  }
+  /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
+  async beforeRevoke(key) {
+    const { listed, opens } = await this.changes(key);
+    const isListed = listed.some((s) => s.key === key);
+    const prompt = this.parts.settings.file.params.prompt_sessions !== void 0;
+    const kept = prompt && !isListed ? opens.find(isHeld) ?? opens.find((s) => s.state === "pending" && s.why === void 0) : void 0;
+    const cancel = await this.cancelAll(opens.filter((s) => s !== kept && !isHeld(s)));
+    if (isListed || kept !== void 0) {
+      return void 0;
+    }
+    const opened = await Promise.all(opens.map((s) => this.settles(s.id)));
+    return opened.includes(true) ? void 0 : cancel;
+  }
+  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
+  async beforeBuy(draft) {
+    const { intent: ask } = await this.status(draft.ask);
+    const own = ask?.kind === "ask" && ask.from !== draft.from ? await this.asksFor(ask) : [];
+    if (own[0] !== void 0) {
+      const parted = await this.partedAt(own[0].ask.item);
+      const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));
+      await this.cancelAll(all.filter(({ intent, status }) => isStalled(status) || intent.created <= parted));
+    }
+    return void 0;
+  }
+  /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
+  async cheaperThan(ask) {
+    return (await this.asksFor(ask, "buyable")).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
+  }
+  async asksFor({ item, quantity }, show2 = "all") {
+    return quantity === void 0 ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: show2 }, this.signal) : [];
+  }
+  /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
+  partedAt(item) {
+    return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      const owners = a.has("history") ? a.objects("history") : [];
+      const next = owners[owners.findIndex((o) => o.key("owner") === this.signer.address) - 1];
+      return next?.has("time") === true ? next.number("time") : 0;
+    });
+  }
+  /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
+  async changes(key) {
+    const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
+      listed: a.objects("sessions").map(readSession),
+      ids: a.has("pending_sessions") ? [...a.objects("pending_sessions").filter((s) => s.key("key") === key).map((s) => s.text("id")), ...a.has("pending_revokes") ? a.texts("pending_revokes") : []] : a.texts("pending")
+      // a node before version 0.6.0
+    }));
+    const found = { session: [], revoke: [] };
+    for (const id of ids) {
+      const status = await this.status(parseIntentId(id));
+      const { intent: i, state } = status;
+      if ((i?.kind === "session" || i?.kind === "revoke") && i.from === this.signer.address && i.to === key && state !== "dropped") {
+        found[i.kind].push(state === "settled" ? { ...status, state: "accepted" } : status);
+      }
+    }
+    return { listed, opens: found.session, revokes: found.revoke };
+  }
+  /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */
+  async cancelAll(list2) {
+    let last;
+    for (const { intent } of list2) {
+      try {
+        last = await this.parts.cancel(intent);
+      } catch (error) {
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !["nonce_used", "equivocation"].includes(error.context.code)) {
+          throw error;
+        }
+      }
+    }
+    return last;
+  }
+  /** Waits for the end of an intent, and reports whether it has settled. */
+  async settles(id) {
+    try {
+      await this.parts.follower.waitFor(id, "settled", this.signal);
+      return true;
+    } catch (error) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED) || isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+        return false;
+      }
+      throw error;
+    }
+  }
+  /** Asks what became of an intent. */
+  status(id) {
+    return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
+  }
+};
+
+// packages/client/dist/intents.js
+var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
+function describe(kind, from, signer, nonce, rest) {
+  const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
+  return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
+}
+function sessionKeyIn(value) {
+  const intent = intentIn(value);
+  const { key, address: address2 } = Object(value);
+  return intent?.kind === "session" ? intent.to : address2 ?? key ?? value;
+}
+var Intents = class {
+  settings;
+  nodes;
+  wishes;
+  follower;
+  // Two openings for one key go one after the other, so that the second finds the first.
+  keys = new Lock();
+  constructor(settings, nodes, wishes, follower) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.wishes = wishes;
+    this.follower = follower;
+  }
+  pay = (w, options) => this.submit("pay", createPayIntent, w, options);
+  /** Returns a `pay` that runs a check once the nonce is chosen. */
+  payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check });
+  issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
+  ask = async (w, options) => {
+    const issued = intentIn(w.item);
+    const sent = await this.submit("ask", createAskIntent, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options);
+    const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed).catch(() => []);
+    if (cheaper.length === 0) {
+      return sent;
+    }
+    const error = new Error(`a cheaper ask for the item stays open: ${cheaper.map((o) => o.id).join(", ")}; cancel it, or use changePrice`);
+    this.settings.onNotice({ node: sent.node, error });
+    return { ...sent, cheaper };
+  };
+  buy = async (w, options) => {
+    const offer = intentIn(w.ask);
+    const { mint = offer?.mint, amount = offer?.amount } = w;
+    if (mint === void 0 || amount === void 0) {
+      throw wrongArgument("amount", "a buy needs the mint and the amount, or the ask itself in place of its id");
+    }
+    const wish = { ...w, ask: idOf(this.settings.network, w.ask), mint, amount };
+    return this.submit("buy", createBuyIntent, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
+  };
+  cancel = async ({ intent, ...w }, options) => {
+    const { from, nonce } = await this.own("intent", intent, w.signer, options);
+    return this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
+  };
+  changePrice = async ({ ask, ...w }, options) => {
+    const { network } = this.settings;
+    const old = await this.own("ask", ask, w.signer, options);
+    if (old.kind !== "ask") {
+      throw wrongArgument("ask", `it is of the kind ${old.kind}`);
+    }
+    const id = idOf(network, ask);
+    const { item, quantity, to, memo, mint } = old;
+    const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...quantity && { quantity }, ...to && { to }, ...memo && { memo } };
+    if (Object.keys(w).some((name) => !["signer", "amount", "lifetime"].includes(name))) {
+      throw wrongArgument("amount", "changePrice takes only signer, ask, amount and lifetime");
+    }
+    createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
+    const owner = this.owner(w.signer, options);
+    const cancel = await owner.cancelAll([{ intent: old }]);
+    if (cancel !== void 0) {
+      await this.follower.waitFor(cancel.id, quantity === void 0 ? "confirmed" : "settled", options?.signal);
+    } else if ((await owner.status(id)).state === "unknown" || await owner.settles(id)) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: "", id, code: "ask_taken", field: "ask", detail: "it was sold", closing: false, unanimous: true });
+    }
+    return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
+  };
+  openSession = (w, options) => {
+    const key = sessionKeyIn(w.key);
+    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }));
+  };
+  revokeSession = async (w, options) => {
+    const key = parseKey(sessionKeyIn(w.key));
+    const prepare = (owner) => owner.beforeRevoke(key).catch((error) => {
+      this.settings.onNotice({ node: "", error: new Error("the pending sessions of the key may not be cancelled", { cause: error }) });
+      return void 0;
+    });
+    const revoke = () => this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
+    const sent = await revoke();
+    if (!sent.resumed || w.reference === sent.reference) {
+      return sent;
+    }
+    const cancel = await prepare(this.owner(w.signer, options));
+    const reopened = sent.state === "settled" && await hasSession(this.nodes, sent.signed.from, key, options?.signal);
+    return reopened ? revoke() : cancel ?? sent;
+  };
+  owner(signer, options) {
+    const { settings, nodes, follower } = this;
+    const cancel = (intent) => this.cancel({ signer, intent }, options);
+    const revoke = (key) => this.revokeSession({ signer, key }, options);
+    return new Owner({ settings, nodes, follower, cancel, revoke }, signer, options?.signal);
+  }
+  /** Returns the intent that an argument names. Each key has its own nonces, so it must be the signer's. */
+  async own(field, given, signer, options) {
+    const { settings, nodes } = this;
+    const intent = intentIn(given) ?? (await fetchStatus(settings, nodes, idOf(settings.network, given), options?.signal)).intent;
+    if (intent === void 0) {
+      throw wrongArgument(field, "no node knows it; pass the signed intent");
+    }
+    if ("kind" in intent && signingKey(intent) !== signer?.address) {
+      throw wrongArgument("signer", `only ${signingKey(intent)}, which has signed the intent, can withdraw it`);
+    }
+    return intent;
+  }
+  async submit(kind, create, w, options, steps2 = {}) {
+    checkWish(w, ["reference", "lifetime", ...optional[kind]], options);
+    const { signer, reference, renew = false, nonce, from: wallet2, ...rest } = w;
+    const from = parseKey(wallet2 ?? signer.address);
+    const { prepare, check } = steps2;
+    return this.wishes.submit({
+      signer,
+      from,
+      renew,
+      nonce,
+      check,
+      reference: String(reference ?? "").trim() === "" ? void 0 : reference,
+      wish: describe(kind, from, signer.address, nonce, rest),
+      build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
+      prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft) : void 0
+    }, options?.signal);
   }
 };
 
@@ -5957,21 +6360,6 @@ function sameNetwork(settings, a) {
   }
 }
 
-// packages/client/dist/pages.js
-var mostPages = 50;
-async function* pages(nodes, path2, query, signal, most = mostPages) {
-  query.set("limit", "200");
-  for (let k = 0; k < most; k++) {
-    const page = await nodes.ask({ path: `${path2}?${query}`, signal }, (a) => a);
-    yield page;
-    const next = page.textOr("next", "");
-    if (next === "") {
-      return;
-    }
-    query.set("after", next);
-  }
-}
-
 // packages/client/dist/payments.js
 var mostHistoryPages = 1e5;
 async function* findPayments(settings, nodes, filter, signal, least = 1n) {
@@ -6226,7 +6614,8 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
 var hasLostNonce = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.code === "nonce_used" && error.context.unanimous;
 async function refund(r, payment, options) {
   const { settings, nodes } = r;
-  const id = parseIntentId(typeof payment === "string" ? payment : payment.id);
+  checkWish(options, ["amount", "reference"]);
+  const id = idOf(settings.network, payment);
   const status = await fetchStatus(settings, nodes, id, options.signal, { all: true });
   const { intent } = status;
   if (status.state !== "settled" || intent?.kind !== "pay") {
@@ -6360,52 +6749,6 @@ async function waitForPayment(settings, nodes, input, options = {}) {
       }
     }
   }
-}
-
-// packages/client/dist/sessions.js
-function readSession(a) {
-  return {
-    key: a.key("key"),
-    mint: a.key("mint"),
-    maxVolume: a.amount("max_volume"),
-    used: a.amount(a.has("confirmed_used") ? "confirmed_used" : "used"),
-    expires: a.number("expires"),
-    actions: a.texts("actions"),
-    confirmed: a.raw("confirmed") === true,
-    revoke: a.textOr("revoke", "")
-  };
-}
-function fetchSessions(nodes, wallet2, signal) {
-  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("sessions").map(readSession));
-}
-async function waitForSession(settings, nodes, follower, id, signal) {
-  const state = settings.file.params.prompt_sessions === void 0 ? "settled" : "confirmed";
-  for (; ; ) {
-    const status = await follower.waitFor(id, state, signal);
-    if (status.state === "settled" || status.intent?.kind === "session" && await isListedAsConfirmed(nodes, status.intent, signal)) {
-      return status;
-    }
-    await settings.clock.sleep(settings.pollInterval, signal);
-  }
-}
-async function isListedAsConfirmed(nodes, i, signal) {
-  const listed = await fetchSessions(nodes, i.from, signal).catch(() => []);
-  return listed.some((s) => s.confirmed && s.key === i.to && s.mint === i.mint && s.maxVolume === i.maxVolume && BigInt(s.expires) === i.expires);
-}
-function mayLackSession(refusal2) {
-  return refusal2?.code === "unknown_session" || refusal2?.code === "action_not_allowed" && refusal2.field === "mint";
-}
-var lagPauses = [100, 200, 400, 800, 1600];
-async function outlastLag({ file, clock }, first, lags, repeat, signal) {
-  let result = first;
-  for (const pause of file.params.prompt_sessions === void 0 ? [] : lagPauses) {
-    if (!lags(result)) {
-      break;
-    }
-    await clock.sleep(pause, signal);
-    result = await repeat(result);
-  }
-  return result;
 }
 
 // packages/client/dist/time.js
@@ -6763,12 +7106,16 @@ var Vault = class {
     return requested === void 0 || (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
   }
   expected(move, wish) {
+    checkWish(wish, ["feePayer", "maxPriorityFee"]);
     const wallet2 = wish.signer.address;
     if ("item" in wish) {
       return { ...allowance(wish), move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
     }
     const mint = mintOf(this.settings.network, wish.mint);
     const { amount } = wish;
+    if (amount === void 0 && (move === "deposit" || move === "request")) {
+      throw wrongArgument("amount", "it is missing");
+    }
     return { ...allowance(wish), move, wallet: wallet2, mint: mint.mint, amount: amount === void 0 || amount === everything || amount === standing ? amount : parseAmount(amount, mint) };
   }
   /** Opens an entry for any wallet and gives the transaction's signature once the nodes know the entry. */
@@ -6793,6 +7140,7 @@ var Vault = class {
     return (await this.draft(this.opening(wish), signal)).cost;
   }
   opening(wish) {
+    checkWish(wish, ["owner", "feePayer", "maxPriorityFee"]);
     const { signer, mint, owner } = wish;
     return { ...allowance(wish), move: "open", wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
   }
@@ -7193,6 +7541,7 @@ function sendingError(error, id, reference) {
 // packages/client/dist/wishes.js
 var lateShare = 10n;
 var silences = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
+var sessionEnds = ["session_volume", "session_expired", "unknown_session"];
 var Wishes = class {
   settings;
   nodes;
@@ -7222,7 +7571,11 @@ var Wishes = class {
     const sent = await this.exclusive(reference, async () => {
       signal?.throwIfAborted();
       const kept = await store.get(reference);
-      if (kept === void 0) {
+      if (kept === void 0 || await this.passesOn(kept, plan, signal)) {
+        const other = await plan.prepare?.(plan.build(1n, await this.time.now(signal)));
+        if (other !== void 0) {
+          return this.adopt(other, plan, reference);
+        }
         return this.begin(plan, reference, void 0, signal).catch(async (error) => {
           await this.prolong(reference, started, false).catch(() => void 0);
           throw error;
@@ -7244,6 +7597,24 @@ var Wishes = class {
       throw error;
     });
     return sent ?? this.submit(plan, signal);
+  }
+  /** Reports whether another key may sign the wish of a record, because all that a session key has signed for it was refused or dropped. */
+  async passesOn(record, plan, signal) {
+    const { network } = this.settings;
+    const old = parseIntentText(network, record.text);
+    const key = signingKey(old);
+    if (key === old.from || key === plan.signer.address || intentId(network, plan.build(old.nonce, old.created, key)) !== record.id) {
+      return false;
+    }
+    const statuses = await this.statuses(record, signal).catch(() => void 0);
+    return statuses?.every((s) => s.state === "dropped" || s.state === "unknown" && record.sessionOver === true) ?? false;
+  }
+  /** Lets an intent that a node has stand for a wish. */
+  async adopt(sent, plan, reference) {
+    const { sig, form } = sent.signed;
+    const text3 = intentText(this.settings.network, sent.signed);
+    await this.acknowledge({ reference, wish: plan.wish, named: plan.reference !== void 0, known: true, id: sent.id, text: text3, sig, ...form && { form } });
+    return { ...sent, reference };
   }
   /** Makes the next equal wish a new one if the caller is shown the end of an intent whose answer was lost. */
   async conclude(id, state) {
@@ -7300,12 +7671,16 @@ var Wishes = class {
     for (const { reference } of await store.list()) {
       await this.exclusive(reference, async () => {
         const record = await store.get(reference);
-        if (record?.sig !== void 0 && !record.known && parseIntentText(network, record.text).expires > await this.time.now(signal)) {
+        if (record?.sig !== void 0 && !record.known && !this.awaitsRenewal(record) && parseIntentText(network, record.text).expires > await this.time.now(signal)) {
           sent.push(await this.deliver(record, true, signal));
         }
       });
     }
     return sent;
+  }
+  /** Reports whether the caller was told that a session key's intent is refused. Only a new call may send it under the key's next session. */
+  awaitsRenewal(record) {
+    return record.refused === true && "signer" in parseIntentText(this.settings.network, record.text);
   }
   /** Sends a signed intent until a node has it. */
   async send(signed, reference, signal) {
@@ -7368,6 +7743,11 @@ var Wishes = class {
       await this.close(record);
       return void 0;
     }
+    const last = statuses.at(-1);
+    if (last?.state === "pending" && last.why?.stalled && last.why.code === "session_expired" && signingKey(intent) !== intent.from) {
+      await this.settings.clock.sleep(now > intent.created ? 0 : 1e3, signal);
+      return this.begin(plan, record.reference, record, signal);
+    }
     const found = await this.found(record, statuses, (s) => s.state === "pending" || !over && s.id === record.id);
     if (found !== void 0) {
       return found;
@@ -7421,7 +7801,10 @@ var Wishes = class {
     return record;
   }
   /** Sends a signed record. `again` tells that something of it may have left before, which no refusal now takes back. */
-  async deliver(record, again, signal) {
+  async deliver({ sessionOver, ...record }, again, signal) {
+    if (sessionOver) {
+      await this.settings.store.set(record);
+    }
     try {
       const { sent, foreign } = await this.hand(this.signedOf(record), record.reference, signal);
       if (foreign && !again) {
@@ -7435,6 +7818,9 @@ var Wishes = class {
     } catch (error) {
       if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
         throw error;
+      }
+      if (sessionEnds.includes(error.context.code)) {
+        await this.settings.store.set({ ...record, refused: true, sessionOver: (sessionOver === true || !again) && error.context.unanimous });
       }
       if (again) {
         return this.refusedAgain(record, error, signal);
@@ -7496,35 +7882,31 @@ function createParadoxClient(config) {
   const time = new NetworkTime(settings, nodes);
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
-  const wish = (kind, create, check) => (w, options) => {
-    const { signer, reference, renew = false, nonce: fixed2, from: wallet2, ...rest } = w;
-    const from = parseKey(wallet2 ?? signer.address);
-    const build = (nonce, created) => create(network, { ...rest, from, signer: signer.address, nonce, created });
-    return wishes.submit({ signer, from, reference: `${reference ?? ""}`.trim() === "" ? void 0 : reference, renew, nonce: fixed2, build, check, wish: describe(kind, from, signer.address, fixed2, rest) }, options?.signal);
-  };
   const show2 = (status) => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show2);
   const vault = new Vault(settings, nodes);
-  const cancel = wish("cancel", createCancelIntent);
-  const pay = wish("pay", createPayIntent);
-  const refunder = { settings, nodes, time, lock: new Lock(), payAfter: (check) => wish("pay", createPayIntent, check) };
+  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = new Intents(settings, nodes, wishes, follower);
+  const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
+  const signedIn = (given) => "signed" in given ? given.signed : given;
   return Object.freeze({
     network,
     file,
     pay,
-    ask: wish("ask", createAskIntent),
-    buy: wish("buy", createBuyIntent),
-    cancel: ({ intent, ...w }, options) => cancel({ ...w, from: intent.from, nonce: intent.nonce }, options),
-    issue: wish("issue", createIssueIntent),
-    openSession: wish("session", createSessionIntent),
-    revokeSession: wish("revoke", createRevokeIntent),
-    waitForSession: (id, options) => waitForSession(settings, nodes, follower, parseIntentId(id), options?.signal),
+    ask,
+    changePrice,
+    buy,
+    cancel,
+    issue,
+    openSession,
+    revokeSession,
+    waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
     sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
-    send: (signed, options) => wishes.send(signed, "", options?.signal),
-    sendAll: (list2, options) => wishes.sender.sendAll(list2, options?.signal),
+    pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
+    sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
     outbox: () => store.list(),
-    forget: (reference) => store.delete(reference),
+    forget: (reference) => store.delete(typeof reference === "object" ? reference.reference : reference),
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
     cancelWithdrawal: (w, options) => vault.make("cancel", w, options?.signal),
@@ -7537,9 +7919,9 @@ function createParadoxClient(config) {
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, parseIntentId(id), options?.signal, { members: options?.members ?? false }).then(show2),
-    follow: (id, options) => follower.follow(parseIntentId(id), options ?? {}),
-    waitFor: (id, state, options) => follower.waitFor(parseIntentId(id), state, options?.signal),
+    status: (id, options) => fetchStatus(settings, nodes, idOf(network, id), options?.signal, { members: options?.members ?? false }).then(show2),
+    follow: (id, options) => follower.follow(idOf(network, id), options ?? {}),
+    waitFor: (id, state, options) => follower.waitFor(idOf(network, id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
@@ -7553,15 +7935,11 @@ function createParadoxClient(config) {
     refund: (payment, options) => refund(refunder, payment, options),
     refunds: (payment, options) => findRefunds(settings, nodes, payment, options?.signal),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
-    asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
+    asks: (filter, options) => fetchAsks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states()
   });
-}
-function describe(kind, from, signer, nonce, rest) {
-  const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
-  return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
 }
 function readWallet(settings, a, key) {
   if (a.key("wallet") !== key) {
@@ -7611,24 +7989,6 @@ async function agreed(settings, nodes, key, agreement, signal) {
     await settings.clock.sleep(settings.pollInterval, signal);
   }
   throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the wallet ${key}: fewer than ${agreement} tell the same of one height`, answers });
-}
-async function asks(settings, nodes, filter, signal) {
-  const query = new URLSearchParams(Object.entries(filter).filter((e) => e[1] !== void 0));
-  const list2 = /* @__PURE__ */ new Map();
-  for await (const page of pages(nodes, "/api/asks", query, signal)) {
-    for (const a of page.objects("asks")) {
-      const id = a.id("id");
-      const intent = provenIntent(settings, a, JSON.stringify(a.raw("intent")), id);
-      if (intent.kind !== "ask") {
-        throw a.wrong(`${id} is not an ask`);
-      }
-      const signed = { item: intent.item, issuer: splitItem(intent.item)?.issuer, mint: intent.mint, from: intent.from };
-      if (Object.entries(signed).every(([name, value]) => !filter[name] || filter[name] === value)) {
-        list2.set(id, { id, ask: intent });
-      }
-    }
-  }
-  return [...list2.values()];
 }
 
 // packages/client/dist/refusals.js

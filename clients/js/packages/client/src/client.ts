@@ -1,17 +1,19 @@
-import {
-  PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent,
-  createPayIntent, createRevokeIntent, createSessionIntent, parseIntentId, parseKey, splitItem,
-} from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__NODES_DISAGREE, ParadoxError, parseIntentId, parseKey } from '@phantom-paradox/core';
 import type {
-  Amount, AskInput, AskIntent, BuyInput, CancelInput, Committee, Intent, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
+  Amount, AskInput, BuyInput, CancelInput, Committee, IntentFrame, IntentId, IssueInput, Key, Network, NetworkFile, PayInput, RevokeInput, SessionInput, SignedIntent, Signer,
 } from '@phantom-paradox/core';
 
+import { idOf } from './arguments.js';
+import type { Identified } from './arguments.js';
+import { fetchAsks } from './asks.js';
+import type { OpenAsk } from './asks.js';
 import { settle } from './config.js';
 import type { ParadoxClientConfig, Settings } from './config.js';
 import { readEvents } from './events.js';
 import type { NetworkEvent } from './events.js';
 import { Follower } from './follow.js';
 import type { Awaitable, Reached } from './follow.js';
+import { Intents } from './intents.js';
 import type { Answer } from './json.js';
 import { Lock } from './lock.js';
 import { Nodes } from './nodes.js';
@@ -25,9 +27,9 @@ import type { Refund, RefundOptions } from './refund.js';
 import { checkRequest, findPayment, formatRequestLink, waitForPayment } from './request.js';
 import type { OpenRequest, PaidOptions, PaidState, PaymentIn, RequestInput } from './request.js';
 import type { ListedIntent } from './sender.js';
-import { fetchSessions, waitForSession } from './sessions.js';
-import type { Session } from './sessions.js';
-import { fetchStatus, provenIntent } from './status.js';
+import { fetchPendingSessions, fetchSessions, waitForSession } from './sessions.js';
+import type { PendingSession, Session } from './sessions.js';
+import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
 import { NetworkTime } from './time.js';
 import type { ClockReading } from './time.js';
@@ -60,11 +62,10 @@ export type Wish<Input extends IntentFrame> = Omit<Input, 'from' | 'nonce' | 'cr
   readonly renew?: boolean;
 };
 
-/** An open offer. */
-export interface OpenAsk {
-  readonly id: IntentId;
-  readonly ask: SignedIntent<AskIntent>;
-}
+export type { OpenAsk };
+
+/** A session key, its signer, a listed session, or what `openSession` has returned. */
+export type SessionKey = string | Signer | { readonly key: string } | SentIntent;
 
 /** A wallet's balance of a mint, in base units. */
 export interface Entry {
@@ -99,31 +100,39 @@ export interface ParadoxClient {
   readonly file: NetworkFile;
 
   readonly pay: (wish: Wish<PayInput>, options?: Abortable) => Promise<SentIntent>;
-  readonly ask: (wish: Wish<AskInput>, options?: Abortable) => Promise<SentIntent>;
-  readonly buy: (wish: Wish<BuyInput>, options?: Abortable) => Promise<SentIntent>;
+  /** Offers goods. If the wallet has cheaper asks for the item, they stay open: `cheaper` lists them, and `onNotice` is told. */
+  readonly ask: (wish: Omit<Wish<AskInput>, 'item'> & { readonly item: string | SentIntent }, options?: Abortable) => Promise<SentIntent & { readonly cheaper?: readonly OpenAsk[] }>;
+  /** Cancels an ask, waits for that, and offers the same at another price. It throws if the ask was sold first. A repeated call makes no further ask. */
+  readonly changePrice: (wish: { readonly signer: Signer; readonly ask: Identified; readonly amount: Amount; readonly lifetime?: number }, options?: Abortable) => ReturnType<ParadoxClient['ask']>;
+  /** Buys an ask. Its id needs `mint` and `amount`. A wallet's own key first cancels its asks from before it last parted with the item. */
+  readonly buy: (wish: Wish<BuyInput> | (Omit<Wish<BuyInput>, 'ask' | 'mint' | 'amount'> & Partial<Pick<BuyInput, 'mint' | 'amount'>> & { readonly ask: Exclude<Identified, string> }), options?: Abortable) => Promise<SentIntent>;
   /** Withdraws an intent that the signer signed. */
-  readonly cancel: (wish: Wish<CancelInput> & { readonly intent: Intent }, options?: Abortable) => Promise<SentIntent>;
+  readonly cancel: (wish: Wish<CancelInput> & { readonly intent: Identified }, options?: Abortable) => Promise<SentIntent>;
   readonly issue: (wish: Wish<IssueInput>, options?: Abortable) => Promise<SentIntent>;
-  readonly openSession: (wish: Wish<SessionInput>, options?: Abortable) => Promise<SentIntent>;
-  readonly revokeSession: (wish: Wish<RevokeInput>, options?: Abortable) => Promise<SentIntent>;
+  /** Opens a session, or continues an equal opening that has not settled. With 16 sessions, it first revokes a key that has spent all, and waits for that. */
+  readonly openSession: (wish: Omit<Wish<SessionInput>, 'key'> & { readonly key: SessionKey }, options?: Abortable) => Promise<SentIntent>;
+  /** Ends a key's sessions, and cancels its pending ones. If it has only those, the call can wait for their end, and return a cancel. */
+  readonly revokeSession: (wish: Omit<Wish<RevokeInput>, 'key'> & { readonly key: SessionKey }, options?: Abortable) => Promise<SentIntent>;
   /**
    * Waits until the key of a session intent can sign under it. With `prompt_sessions` that is once it is confirmed, unless it replaces a session of
    * the same key and mint. Otherwise it is once it is settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped.
    */
-  readonly waitForSession: (id: string, options?: Abortable) => Promise<Reached<'confirmed'>>;
+  readonly waitForSession: (id: Identified, options?: Abortable) => Promise<Reached<'confirmed'>>;
   /** The sessions of a wallet, as one node lists them. */
   readonly sessions: (wallet: string, options?: Abortable) => Promise<readonly Session[]>;
+  /** The sessions that a wallet has signed and that cannot sign yet. */
+  readonly pendingSessions: (wallet: string, options?: Abortable) => Promise<readonly PendingSession[]>;
 
   /** Hands in an intent that was signed elsewhere. */
-  readonly send: (signed: SignedIntent, options?: Abortable) => Promise<SentIntent>;
+  readonly send: (signed: SignedIntent | SentIntent, options?: Abortable) => Promise<SentIntent>;
   /** Hands in many intents that were signed elsewhere, 256 with each request; each has its own result, in their order. */
-  readonly sendAll: (list: readonly SignedIntent[], options?: Abortable) => Promise<readonly ListedIntent[]>;
+  readonly sendAll: (list: readonly (SignedIntent | SentIntent)[], options?: Abortable) => Promise<readonly ListedIntent[]>;
   /** Sends what earlier runs signed and no node is known to have. Call it at the start where the store is lasting. */
   readonly resume: (options?: Abortable) => Promise<readonly SentIntent[]>;
   /** What is kept of wishes whose fate is not known, or that have a reference. */
   readonly outbox: () => Promise<readonly OutboxRecord[]>;
   /** Forgets a reference. The next call with it signs a new intent. */
-  readonly forget: (reference: string) => Promise<void>;
+  readonly forget: (reference: string | { readonly reference: string }) => Promise<void>;
 
   /** Moves funds or an item of the wallet into the vault. The network counts them once the chain has finalised the transaction, whose signature this gives. */
   readonly deposit: (wish: VaultAmountWish | VaultItemWish, options?: Abortable) => Promise<string>;
@@ -156,11 +165,11 @@ export interface ParadoxClient {
   readonly vaultItems: (key: string, options?: Abortable) => Promise<readonly VaultItem[]>;
 
   /** What became of an intent; accepted and settled are proven by the network file. */
-  readonly status: (id: string, options?: StatusOptions) => Promise<IntentStatus>;
+  readonly status: (id: Identified, options?: StatusOptions) => Promise<IntentStatus>;
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
-  readonly follow: (id: string, options?: StatusOptions) => AsyncIterable<IntentStatus>;
-  /** Waits until an intent is confirmed (without a window: accepted), accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped. */
-  readonly waitFor: <S extends Awaitable>(id: string, state: S, options?: Abortable) => Promise<Reached<S>>;
+  readonly follow: (id: Identified, options?: StatusOptions) => AsyncIterable<IntentStatus>;
+  /** Waits until an intent is confirmed (without a window: accepted), accepted or settled. Throws PARADOX_ERROR__CLIENT__DROPPED where it is dropped, and PARADOX_ERROR__CLIENT__REFUSED where it is stalled. */
+  readonly waitFor: <S extends Awaitable>(id: Identified, state: S, options?: Abortable) => Promise<Reached<S>>;
   /** Yields what happens, until the signal ends it. */
   readonly events: (options?: Abortable) => AsyncIterable<NetworkEvent>;
 
@@ -183,8 +192,8 @@ export interface ParadoxClient {
   readonly findRefund: (payment: Payment, options?: Abortable) => Promise<Refund | undefined>;
   /** All refunds of a payment that are settled or may settle. */
   readonly refunds: (payment: Payment, options?: Abortable) => AsyncGenerator<Refund, void, void>;
-  /** The open asks; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
-  readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
+  /** The asks that can be bought, or all open ones with `show: 'all'`; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
+  readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price'; readonly show?: 'buyable' | 'all' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
   /** The newest committee that the client has verified, in a proof or in the answers of its nodes. */
   readonly committee: (options?: Abortable) => Promise<Committee>;
   /** How far nodes' clocks are ahead of this machine's. */
@@ -192,8 +201,6 @@ export interface ParadoxClient {
   /** What is known of the nodes, in the order of the config. */
   readonly nodes: () => readonly NodeState[];
 }
-
-type Create<Input extends IntentFrame, I extends Intent> = (network: Network, input: Input) => I;
 
 /** Makes a client of a network's nodes. It opens no connection before it is asked for something. */
 export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient {
@@ -203,41 +210,24 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
 
-  const wish =
-    <Input extends IntentFrame, I extends Intent>(kind: I['kind'], create: Create<Input, I>, check?: () => Promise<void>) =>
-    (w: Wish<Input> & { readonly nonce?: bigint }, options?: Abortable): Promise<SentIntent> => {
-      const { signer, reference, renew = false, nonce: fixed, from: wallet, ...rest } = w;
-      const from = parseKey(wallet ?? signer.address);
-      const build = (nonce: bigint, created: bigint): I => create(network, { ...rest, from, signer: signer.address, nonce, created } as unknown as Input);
-      return wishes.submit(
-        { signer, from, reference: `${reference ?? ''}`.trim() === '' ? undefined : reference, renew, nonce: fixed, build, check, wish: describe(kind, from, signer.address, fixed, rest) },
-        options?.signal,
-      );
-    };
-
   const show = (status: IntentStatus): Promise<IntentStatus> => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show);
   const vault = new Vault(settings, nodes);
-  const cancel = wish<CancelInput, Intent>('cancel', createCancelIntent);
-  const pay = wish('pay', createPayIntent);
-  const refunder = { settings, nodes, time, lock: new Lock(), payAfter: (check: () => Promise<void>) => wish('pay', createPayIntent, check) };
+  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = new Intents(settings, nodes, wishes, follower);
+  const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
+  const signedIn = (given: SignedIntent | SentIntent): SignedIntent => ('signed' in given ? given.signed : given);
   return Object.freeze<ParadoxClient>({
     network,
     file,
-    pay,
-    ask: wish('ask', createAskIntent),
-    buy: wish('buy', createBuyIntent),
-    cancel: ({ intent, ...w }, options) => cancel({ ...w, from: intent.from, nonce: intent.nonce }, options),
-    issue: wish('issue', createIssueIntent),
-    openSession: wish('session', createSessionIntent),
-    revokeSession: wish('revoke', createRevokeIntent),
-    waitForSession: (id, options) => waitForSession(settings, nodes, follower, parseIntentId(id), options?.signal),
+    pay, ask, changePrice, buy, cancel, issue, openSession, revokeSession,
+    waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
     sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
-    send: (signed, options) => wishes.send(signed, '', options?.signal),
-    sendAll: (list, options) => wishes.sender.sendAll(list, options?.signal),
+    pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
+    send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
+    sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
     outbox: () => store.list(),
-    forget: (reference) => store.delete(reference),
+    forget: (reference) => store.delete(typeof reference === 'object' ? reference.reference : reference),
     deposit: (w, options) => vault.make('deposit', w, options?.signal),
     requestWithdrawal: (w, options) => vault.make('request', w, options?.signal),
     cancelWithdrawal: (w, options) => vault.make('cancel', w, options?.signal),
@@ -250,9 +240,9 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     openEntryCost: (w, options) => vault.openingCost(w, options?.signal),
     vaultWallet: (key, options) => fetchVaultWallet(nodes, parseKey(key), options?.signal),
     vaultItems: (key, options) => fetchVaultItems(nodes, parseKey(key), options?.signal),
-    status: (id, options) => fetchStatus(settings, nodes, parseIntentId(id), options?.signal, { members: options?.members ?? false }).then(show),
-    follow: (id, options) => follower.follow(parseIntentId(id), options ?? {}),
-    waitFor: (id, state, options) => follower.waitFor(parseIntentId(id), state, options?.signal),
+    status: (id, options) => fetchStatus(settings, nodes, idOf(network, id), options?.signal, { members: options?.members ?? false }).then(show),
+    follow: (id, options) => follower.follow(idOf(network, id), options ?? {}),
+    waitFor: (id, state, options) => follower.waitFor(idOf(network, id), state, options?.signal),
     events: (options) => readEvents(settings, nodes, options?.signal),
     wallet: (key, options) => wallet(settings, nodes, parseKey(key), options ?? {}),
     payments: (filter, options) => findPayments(settings, nodes, { ...filter, to: parseKey(filter.to) }, options?.signal),
@@ -266,19 +256,11 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     refund: (payment, options) => refund(refunder, payment, options),
     refunds: (payment, options) => findRefunds(settings, nodes, payment, options?.signal),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
-    asks: (filter, options) => asks(settings, nodes, filter ?? {}, options?.signal),
+    asks: (filter, options) => fetchAsks(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states(),
   });
-}
-
-/** A wish as text, the same for the same wish. */
-function describe(kind: string, from: Key, signer: Key, nonce: bigint | undefined, rest: object): string {
-  const members = Object.entries({ ...rest, from, signer, nonce })
-    .filter(([, v]) => v !== undefined)
-    .sort(([a], [b]) => (a < b ? -1 : 1));
-  return `${kind} ${JSON.stringify(members, (_, v: unknown) => (typeof v === 'bigint' ? { bigint: `${v}` } : v))}`;
 }
 
 function readWallet(settings: Settings, a: Answer, key: Key): WalletState {
@@ -337,25 +319,4 @@ async function agreed(settings: Settings, nodes: Nodes, key: Key, agreement: num
     await settings.clock.sleep(settings.pollInterval, signal);
   }
   throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the wallet ${key}: fewer than ${agreement} tell the same of one height`, answers });
-}
-
-async function asks(settings: Settings, nodes: Nodes, filter: Readonly<Record<string, string | undefined>>, signal?: AbortSignal): Promise<OpenAsk[]> {
-  const query = new URLSearchParams(Object.entries(filter).filter((e): e is [string, string] => e[1] !== undefined));
-  const list = new Map<IntentId, OpenAsk>();
-  for await (const page of pages(nodes, '/api/asks', query, signal)) {
-    for (const a of page.objects('asks')) {
-      const id = a.id('id');
-      const intent = provenIntent(settings, a, JSON.stringify(a.raw('intent')), id);
-      if (intent.kind !== 'ask') {
-        throw a.wrong(`${id} is not an ask`);
-      }
-
-      // A program buys what it finds, so the filter is checked against what the seller has signed.
-      const signed = { item: intent.item, issuer: splitItem(intent.item)?.issuer, mint: intent.mint, from: intent.from };
-      if (Object.entries(signed).every(([name, value]) => !filter[name] || filter[name] === value)) {
-        list.set(id, { id, ask: intent });
-      }
-    }
-  }
-  return [...list.values()];
 }

@@ -1,4 +1,4 @@
-import { PARADOX_ERROR__CLIENT__DROPPED, ParadoxError } from '@phantom-paradox/core';
+import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError } from '@phantom-paradox/core';
 import type { IntentId } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
@@ -6,7 +6,7 @@ import { voids } from './confirmed.js';
 import type { Confirmed, Void } from './confirmed.js';
 import { readData, readMessages } from './events.js';
 import type { Nodes } from './nodes.js';
-import { fetchStatus, readStatus } from './status.js';
+import { fetchStatus, isStalled, readStatus } from './status.js';
 import type { IntentStatus } from './status.js';
 
 // Every so many polls all nodes are asked about an intent that waits.
@@ -35,7 +35,7 @@ interface FollowOptions {
 function gist(status: IntentStatus): string {
   const { step, next, applied, members } = status.progress ?? {};
   const why = status.state === 'pending' ? status.why?.code : undefined;
-  return JSON.stringify([status.state, why, 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
+  return JSON.stringify([status.state, why, isStalled(status), 'accepted' in status ? status.accepted.height : 0, step, next, applied, members, status.confirmed?.digest, status.void]);
 }
 
 /** Follows intents: over the event stream of a node where one has room for it, by polling otherwise. */
@@ -80,6 +80,10 @@ export class Follower {
       voided ||= status.voided === true;
       if (status.state === 'dropped') {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
+      }
+      if (status.state === 'pending' && status.why?.stalled) {
+        const detail = `${status.why.detail}; it stays pending until it is cancelled or expires`;
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: '', detail, closing: false, unanimous: false });
       }
       if (status.state === 'settled' || status.state === state || (confirms && (status.confirmed !== undefined || status.state === 'accepted'))) {
         return (voided ? { ...status, voided } : status) as Reached<S>;
@@ -142,7 +146,7 @@ export class Follower {
         const news = await this.orPause(next, ends);
         if (news === undefined) {
           const status = await fetchStatus(this.settings, this.nodes, id, signal, { all: true, members });
-          if (status.state !== told) {
+          if (status.state !== told || isStalled(status)) {
             yield status;
             return;
           }
@@ -156,7 +160,7 @@ export class Follower {
           continue; // of a newer node
         }
         const status = await readStatus(this.settings, this.nodes, readData(node, path, news.value.data), id, signal);
-        if (status.state === 'dropped' || status.state === 'unknown') {
+        if (status.state === 'dropped' || status.state === 'unknown' || isStalled(status)) {
           return; // this is not believed before the other nodes are asked
         }
         told = status.state;

@@ -26,5 +26,7 @@ export type { EntryWish, VaultAmountWish, VaultCost, VaultEntry, VaultFunds, Vau
 export { canSignIn, canSignIntents, connectWallet, createWalletSigner, signInWith, watchWallets } from './wallets.js';
 export type { SignInRequest, SignedIn, StandardWallet, WalletAccount } from './wallets.js';
 export type { ListedIntent } from './sender.js';
-export type { Session } from './sessions.js';
+export type { Identified } from './arguments.js';
+export type { SessionKey } from './client.js';
+export type { PendingSession, Session } from './sessions.js';
 export type { SentIntent } from './wishes.js';

@@ -19,8 +19,10 @@ export interface OutboxRecord {
   readonly form?: SignatureForm;
   /** A node has the intent. */
   readonly known: boolean;
-  /** A node refused the intent, and not all of them answered. */
+  /** A node refused the intent, and not all of them answered, or its session was the cause. */
   readonly refused?: boolean;
+  /** Each time it was sent, all nodes refused it because its session had run out or ended. */
+  readonly sessionOver?: boolean;
   /** A node said that another outbox signed the same intent for another wish. */
   readonly foreign?: boolean;
   /** Until when, in Unix seconds, retries have kept a wish without a reference open. */

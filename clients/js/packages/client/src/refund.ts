@@ -1,10 +1,11 @@
 // Refunds (docs/spec/request.md).
 import {
   PARADOX_ERROR__CLIENT__NOT_REFUNDABLE, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, encodeHex, formatDecimal, idDigest, isParadoxError,
-  mintOf, parseAmount, parseIntentId, parseIntentText, signingKey, textId,
+  mintOf, parseAmount, parseIntentText, signingKey, textId,
 } from '@phantom-paradox/core';
 import type { Amount, IntentId, PayIntent, SignedIntent, Signer } from '@phantom-paradox/core';
 
+import { checkWish, idOf } from './arguments.js';
 import type { ParadoxClient } from './client.js';
 import type { Settings } from './config.js';
 import { conflictError } from './conflict.js';
@@ -167,7 +168,8 @@ const hasLostNonce = (error: unknown): boolean =>
 /** Pays a settled payment back, once for each reference. Of `payment` only the id is believed. */
 export async function refund(r: Refunder, payment: string | { readonly id: string }, options: RefundOptions): Promise<Refund> {
   const { settings, nodes } = r;
-  const id = parseIntentId(typeof payment === 'string' ? payment : payment.id);
+  checkWish(options, ['amount', 'reference']);
+  const id = idOf(settings.network, payment);
   const status = await fetchStatus(settings, nodes, id, options.signal, { all: true });
   const { intent } = status;
   if (status.state !== 'settled' || intent?.kind !== 'pay') {

@@ -42,6 +42,25 @@ export function fetchSessions(nodes: Nodes, wallet: Key, signal?: AbortSignal): 
   return nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => a.objects('sessions').map(readSession));
 }
 
+/** A session that a wallet has signed and that cannot sign yet. */
+export interface PendingSession extends Pick<Session, 'key' | 'mint' | 'maxVolume' | 'expires' | 'actions'> {
+  readonly id: IntentId;
+}
+
+const unsettledIn = (a: Answer): Answer[] => (a.has('pending_sessions') ? a.objects('pending_sessions') : []);
+
+/** Asks a node for the pending sessions of a wallet. */
+export function fetchPendingSessions(nodes: Nodes, wallet: Key, signal?: AbortSignal): Promise<PendingSession[]> {
+  return nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => unsettledIn(a).filter((s) => s.raw('signs') !== true).map((s) => (
+    { id: s.id('id'), key: s.key('key'), mint: s.key('mint'), maxVolume: s.amount('max_volume'), expires: s.number('expires'), actions: s.texts('actions') }
+  )));
+}
+
+/** Reports whether a key has a session of a wallet, or a pending one. */
+export function hasSession(nodes: Nodes, wallet: Key, key: Key, signal?: AbortSignal): Promise<boolean> {
+  return nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, signal }, (a) => [...a.objects('sessions'), ...unsettledIn(a)].some((s) => s.key('key') === key));
+}
+
 /** Waits until the key of a session intent can sign under it. */
 export async function waitForSession(settings: Settings, nodes: Nodes, follower: Follower, id: IntentId, signal?: AbortSignal): Promise<Reached<'confirmed'>> {
   const state = settings.file.params.prompt_sessions === undefined ? 'settled' : 'confirmed';

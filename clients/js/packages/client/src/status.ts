@@ -19,6 +19,8 @@ export interface Why {
   readonly detail: string;
   /** The earlier intent of the same wallet that an uncovered one waits behind. */
   readonly blockedBy?: IntentId;
+  /** Set if waiting does not help, as when its session has run out. It is not dropped, and may still settle. */
+  readonly stalled?: true;
 }
 
 /** The decision that took an intent, proven: the receipt was checked here, by the network file. */
@@ -60,6 +62,9 @@ export type IntentStatus = { readonly id: IntentId; readonly node: string; reado
 /** The state of an intent. */
 export type IntentState = IntentStatus['state'];
 
+/** Reports whether waiting does not help a pending intent. */
+export const isStalled = (s: IntentStatus): boolean => s.state === 'pending' && s.why?.stalled === true;
+
 function lie(a: Answer, claim: string, detail: string, cause?: unknown): Error {
   return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim, detail }, { cause });
 }
@@ -75,7 +80,7 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
   const question = { path: `/api/intents/${id}${wait ? '?wait=confirmed' : members ? '?members=true' : ''}`, signal, accept: [404] };
   const read = (a: Answer): Promise<IntentStatus> => readStatus(settings, nodes, a, id, signal);
   const status = await nodes.ask(question, read);
-  if (status.state === 'settled' || status.state === 'accepted' || status.confirmed !== undefined || (status.state === 'pending' && !all) || nodes.order().length < 2) {
+  if (status.state === 'settled' || status.state === 'accepted' || status.confirmed !== undefined || (status.state === 'pending' && !all && !isStalled(status)) || nodes.order().length < 2) {
     return status;
   }
   const others = (await nodes.askAll(question, read)).map((s) => s.answer);
@@ -84,7 +89,7 @@ export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId
 
 /** Of two nodes that do not know an intent, the one that lacks heights counts: the other may only be behind. */
 function rank(status: IntentStatus): number {
-  return ranks.indexOf(status.state) - (status.confirmed === undefined ? 0 : 0.5) + (status.state === 'unknown' && status.first === undefined ? 1 : 0);
+  return ranks.indexOf(status.state) - (status.confirmed === undefined ? 0 : 0.5) + (isStalled(status) ? 0.5 : 0) + (status.state === 'unknown' && status.first === undefined ? 1 : 0);
 }
 
 /** Reads what a node tells of an intent, and checks what can be proven. */
@@ -115,7 +120,7 @@ export async function readStatus(settings: Settings, nodes: Nodes, a: Answer, id
 }
 
 function readWhy(a: Answer): Why {
-  return { code: a.text('code') as RefusalCode, detail: a.textOr('detail', ''), ...(a.has('blocked_by') && { blockedBy: a.id('blocked_by') }) };
+  return { code: a.text('code') as RefusalCode, detail: a.textOr('detail', ''), ...(a.has('blocked_by') && { blockedBy: a.id('blocked_by') }), ...(a.raw('stalled') === true && { stalled: true }) };
 }
 
 /** Reads an intent that a node shows, which must be signed and have the id. */
@@ -234,6 +239,9 @@ function describeState(status: IntentStatus, network?: Network): string {
     case 'pending':
       if (status.intent?.kind === 'revoke' && status.why?.code === 'deferred' && status.why.detail.startsWith(keyIsStopped)) {
         return 'The network takes nothing more from the key, and its sessions end with the next height.';
+      }
+      if (status.why?.stalled) {
+        return `It is stalled: ${status.why.detail}. It stays pending until it is cancelled or expires.`;
       }
       if (status.why?.blockedBy !== undefined) {
         return `It waits behind ${status.why.blockedBy}, an earlier intent of the wallet whose funds are not there yet: deposit them, or cancel that one with the key that signed it.`;

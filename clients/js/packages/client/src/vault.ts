@@ -6,6 +6,7 @@ import {
 } from '@phantom-paradox/core';
 import type { Amount, ExpectedMove, Key, Signer, VaultMove } from '@phantom-paradox/core';
 
+import { checkWish, wrongArgument } from './arguments.js';
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import { Lock } from './lock.js';
@@ -327,12 +328,16 @@ export class Vault {
   }
 
   private expected(move: VaultMove, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount })): ExpectedMove {
+    checkWish(wish, ['feePayer', 'maxPriorityFee']);
     const wallet = wish.signer.address;
     if ('item' in wish) {
       return { ...allowance(wish), move, wallet, mint: parseKey(wish.item.replace(/^1{32}\//, '')), item: true };
     }
     const mint = mintOf(this.settings.network, wish.mint);
     const { amount } = wish;
+    if (amount === undefined && (move === 'deposit' || move === 'request')) {
+      throw wrongArgument('amount', 'it is missing');
+    }
     return { ...allowance(wish), move, wallet, mint: mint.mint, amount: amount === undefined || amount === everything || amount === standing ? amount : parseAmount(amount, mint) };
   }
 
@@ -362,6 +367,7 @@ export class Vault {
   }
 
   private opening(wish: EntryWish): ExpectedMove {
+    checkWish(wish, ['owner', 'feePayer', 'maxPriorityFee']);
     const { signer, mint, owner } = wish;
     return { ...allowance(wish), move: 'open', wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
   }

@@ -42,7 +42,9 @@ export interface WishPlan {
   readonly renew: boolean;
   /** A cancel's own; undefined where a free one is looked for. */
   readonly nonce: bigint | undefined;
-  readonly build: (nonce: bigint, created: bigint) => Intent;
+  readonly build: (nonce: bigint, created: bigint, signer?: Key) => Intent;
+  /** Runs before a new wish gets its nonce. An intent that it returns stands for the wish. */
+  readonly prepare?: ((draft: Intent) => Promise<SentIntent | undefined>) | undefined;
   /** Runs once the nonce is chosen. If it throws, nothing is drafted. */
   readonly check?: (() => Promise<void>) | undefined;
 }
@@ -52,6 +54,8 @@ const lateShare = 10n;
 
 // The errors that say nothing about an intent.
 const silences: readonly number[] = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
+
+const sessionEnds: readonly string[] = ['session_volume', 'session_expired', 'unknown_session'];
 
 type Refusal = ParadoxError<typeof PARADOX_ERROR__CLIENT__REFUSED>;
 
@@ -92,7 +96,11 @@ export class Wishes {
     const sent = await this.exclusive(reference, async () => {
       signal?.throwIfAborted();
       const kept = await store.get(reference);
-      if (kept === undefined) {
+      if (kept === undefined || (await this.passesOn(kept, plan, signal))) {
+        const other = await plan.prepare?.(plan.build(1n, await this.time.now(signal)));
+        if (other !== undefined) {
+          return this.adopt(other, plan, reference);
+        }
         return this.begin(plan, reference, undefined, signal).catch(async (error: unknown) => {
           await this.prolong(reference, started, false).catch(() => undefined); // the caller needs the first error
           throw error;
@@ -114,6 +122,26 @@ export class Wishes {
       throw error;
     });
     return sent ?? this.submit(plan, signal);
+  }
+
+  /** Reports whether another key may sign the wish of a record, because all that a session key has signed for it was refused or dropped. */
+  private async passesOn(record: OutboxRecord, plan: WishPlan, signal?: AbortSignal): Promise<boolean> {
+    const { network } = this.settings;
+    const old = parseIntentText(network, record.text);
+    const key = signingKey(old);
+    if (key === old.from || key === plan.signer.address || intentId(network, plan.build(old.nonce, old.created, key)) !== record.id) {
+      return false;
+    }
+    const statuses = await this.statuses(record, signal).catch(() => undefined);
+    return statuses?.every((s) => s.state === 'dropped' || (s.state === 'unknown' && record.sessionOver === true)) ?? false;
+  }
+
+  /** Lets an intent that a node has stand for a wish. */
+  private async adopt(sent: SentIntent, plan: WishPlan, reference: string): Promise<SentIntent> {
+    const { sig, form } = sent.signed;
+    const text = intentText(this.settings.network, sent.signed);
+    await this.acknowledge({ reference, wish: plan.wish, named: plan.reference !== undefined, known: true, id: sent.id, text, sig, ...(form && { form }) });
+    return { ...sent, reference };
   }
 
   /** Makes the next equal wish a new one if the caller is shown the end of an intent whose answer was lost. */
@@ -177,12 +205,17 @@ export class Wishes {
     for (const { reference } of await store.list()) {
       await this.exclusive(reference, async () => {
         const record = await store.get(reference);
-        if (record?.sig !== undefined && !record.known && parseIntentText(network, record.text).expires > (await this.time.now(signal))) {
+        if (record?.sig !== undefined && !record.known && !this.awaitsRenewal(record) && parseIntentText(network, record.text).expires > (await this.time.now(signal))) {
           sent.push(await this.deliver(record, true, signal));
         }
       });
     }
     return sent;
+  }
+
+  /** Reports whether the caller was told that a session key's intent is refused. Only a new call may send it under the key's next session. */
+  private awaitsRenewal(record: OutboxRecord): boolean {
+    return record.refused === true && 'signer' in parseIntentText(this.settings.network, record.text);
   }
 
   /** Sends a signed intent until a node has it. */
@@ -249,6 +282,13 @@ export class Wishes {
       return undefined;
     }
 
+    // Leaders leave out what an earlier session of the key had no room for. A new signature under the same nonce takes its place.
+    const last = statuses.at(-1);
+    if (last?.state === 'pending' && last.why?.stalled && last.why.code === 'session_expired' && signingKey(intent) !== intent.from) {
+      await this.settings.clock.sleep(now > intent.created ? 0 : 1000, signal);
+      return this.begin(plan, record.reference, record, signal);
+    }
+
     // No clock ends a pending intent: a height that is under way may hold it.
     const found = await this.found(record, statuses, (s) => s.state === 'pending' || (!over && s.id === record.id));
     if (found !== undefined) {
@@ -312,7 +352,10 @@ export class Wishes {
   }
 
   /** Sends a signed record. `again` tells that something of it may have left before, which no refusal now takes back. */
-  private async deliver(record: OutboxRecord, again: boolean, signal?: AbortSignal): Promise<SentIntent> {
+  private async deliver({ sessionOver, ...record }: OutboxRecord, again: boolean, signal?: AbortSignal): Promise<SentIntent> {
+    if (sessionOver) {
+      await this.settings.store.set(record); // this time a node may take it
+    }
     try {
       const { sent, foreign } = await this.hand(this.signedOf(record as Attempt), record.reference, signal);
       if (foreign && !again) {
@@ -326,6 +369,9 @@ export class Wishes {
     } catch (error) {
       if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
         throw error;
+      }
+      if (sessionEnds.includes(error.context.code)) {
+        await this.settings.store.set({ ...record, refused: true, sessionOver: (sessionOver === true || !again) && error.context.unanimous });
       }
       if (again) {
         return this.refusedAgain(record, error, signal);

@@ -1,0 +1,177 @@
+// The calls of a client that sign intents.
+import {
+  PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent,
+  createRevokeIntent, createSessionIntent, parseKey, signingKey,
+} from '@phantom-paradox/core';
+import type { AskIntent, CancelInput, Intent, IntentFrame, Key, Network, Signer } from '@phantom-paradox/core';
+
+import { checkWish, idOf, intentIn, wrongArgument } from './arguments.js';
+import type { Identified } from './arguments.js';
+import type { Abortable, ParadoxClient, Wish } from './client.js';
+import type { Settings } from './config.js';
+import type { Follower } from './follow.js';
+import { Lock } from './lock.js';
+import type { Nodes } from './nodes.js';
+import { Owner } from './owner.js';
+import { hasSession } from './sessions.js';
+import { fetchStatus } from './status.js';
+import type { SentIntent, Wishes } from './wishes.js';
+
+// The optional members of each kind, besides the reference and the lifetime.
+const optional = { pay: ['from', 'memo'], ask: ['to', 'memo', 'quantity'], buy: ['from'], cancel: [], issue: ['to'], session: [], revoke: [] };
+
+/** What runs before a new intent is drafted. */
+interface Steps<I> {
+  /** Runs for a wallet's own key. An intent that it returns stands for the wish. */
+  readonly prepare?: (owner: Owner, draft: I) => Promise<SentIntent | undefined>;
+  readonly check?: () => Promise<void>;
+}
+
+/** A wish as text, the same for the same wish. */
+function describe(kind: string, from: Key, signer: Key, nonce: bigint | undefined, rest: object): string {
+  const members = Object.entries({ ...rest, from, signer, nonce })
+    .filter(([, v]) => v !== undefined)
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  return `${kind} ${JSON.stringify(members, (_, v: unknown) => (typeof v === 'bigint' ? { bigint: `${v}` } : v))}`;
+}
+
+/** Returns the key that a text, a signer, a listed session or the result of an opening names. */
+function sessionKeyIn(value: unknown): string {
+  const intent = intentIn(value);
+  const { key, address } = Object(value) as { key?: string; address?: string };
+  return intent?.kind === 'session' ? intent.to : (address ?? key ?? (value as string));
+}
+
+/** Intents turns the arguments of calls into wishes. */
+export class Intents {
+  // Two openings for one key go one after the other, so that the second finds the first.
+  private readonly keys = new Lock();
+
+  constructor(
+    private readonly settings: Settings,
+    private readonly nodes: Nodes,
+    private readonly wishes: Wishes,
+    private readonly follower: Follower,
+  ) {}
+
+  readonly pay: ParadoxClient['pay'] = (w, options) => this.submit('pay', createPayIntent, w, options);
+
+  /** Returns a `pay` that runs a check once the nonce is chosen. */
+  readonly payAfter = (check: () => Promise<void>): ParadoxClient['pay'] => (w, options) => this.submit('pay', createPayIntent, w, options, { check });
+
+  readonly issue: ParadoxClient['issue'] = (w, options) => this.submit('issue', createIssueIntent, w, options);
+
+  readonly ask: ParadoxClient['ask'] = async (w, options) => {
+    const issued = intentIn(w.item);
+    const sent = await this.submit('ask', createAskIntent, { ...w, item: issued?.kind === 'issue' ? issued.item : (w.item as string) }, options);
+
+    const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed as AskIntent).catch(() => []); // the ask is made all the same
+    if (cheaper.length === 0) {
+      return sent;
+    }
+    const error = new Error(`a cheaper ask for the item stays open: ${cheaper.map((o) => o.id).join(', ')}; cancel it, or use changePrice`);
+    this.settings.onNotice({ node: sent.node, error });
+    return { ...sent, cheaper };
+  };
+
+  readonly buy: ParadoxClient['buy'] = async (w, options) => {
+    const offer = intentIn(w.ask) as AskIntent | undefined;
+    const { mint = offer?.mint, amount = offer?.amount } = w;
+    if (mint === undefined || amount === undefined) {
+      throw wrongArgument('amount', 'a buy needs the mint and the amount, or the ask itself in place of its id');
+    }
+    const wish = { ...w, ask: idOf(this.settings.network, w.ask), mint, amount };
+    return this.submit('buy', createBuyIntent, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
+  };
+
+  readonly cancel: ParadoxClient['cancel'] = async ({ intent, ...w }, options) => {
+    const { from, nonce } = await this.own('intent', intent, w.signer, options);
+    return this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce }, options);
+  };
+
+  readonly changePrice: ParadoxClient['changePrice'] = async ({ ask, ...w }, options) => {
+    const { network } = this.settings;
+    const old = await this.own('ask', ask, w.signer, options);
+    if (old.kind !== 'ask') {
+      throw wrongArgument('ask', `it is of the kind ${old.kind}`);
+    }
+    const id = idOf(network, ask);
+    const { item, quantity, to, memo, mint } = old;
+    const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...(quantity && { quantity }), ...(to && { to }), ...(memo && { memo }) };
+    if (Object.keys(w).some((name) => !['signer', 'amount', 'lifetime'].includes(name))) {
+      throw wrongArgument('amount', 'changePrice takes only signer, ask, amount and lifetime');
+    }
+    createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created }); // a wrong price must not cost the old ask
+
+    // Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
+    const owner = this.owner(w.signer, options);
+    const cancel = await owner.cancelAll([{ intent: old }]);
+    if (cancel !== undefined) {
+      await this.follower.waitFor(cancel.id, quantity === undefined ? 'confirmed' : 'settled', options?.signal);
+    } else if ((await owner.status(id)).state === 'unknown' || (await owner.settles(id))) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: '', id, code: 'ask_taken', field: 'ask', detail: 'it was sold', closing: false, unanimous: true });
+    }
+    return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
+  };
+
+  readonly openSession: ParadoxClient['openSession'] = (w, options) => {
+    const key = sessionKeyIn(w.key);
+    return this.keys.run(`${w.signer?.address} ${key}`, () =>
+      this.submit('session', createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }));
+  };
+
+  readonly revokeSession: ParadoxClient['revokeSession'] = async (w, options) => {
+    const key = parseKey(sessionKeyIn(w.key));
+    const prepare = (owner: Owner): Promise<SentIntent | undefined> => owner.beforeRevoke(key).catch((error: unknown) => {
+      this.settings.onNotice({ node: '', error: new Error('the pending sessions of the key may not be cancelled', { cause: error }) });
+      return undefined; // nothing may keep a wallet from stopping a key
+    });
+    const revoke = (): Promise<SentIntent> => this.submit('revoke', createRevokeIntent, { ...w, key }, options, { prepare });
+    const sent = await revoke();
+    if (!sent.resumed || w.reference === sent.reference) {
+      return sent;
+    }
+
+    // The revoke whose answer was lost does not end a session that has been opened since.
+    const cancel = await prepare(this.owner(w.signer, options));
+    const reopened = sent.state === 'settled' && (await hasSession(this.nodes, sent.signed.from, key, options?.signal));
+    return reopened ? revoke() : (cancel ?? sent);
+  };
+
+  private owner(signer: Signer, options: Abortable | undefined): Owner {
+    const { settings, nodes, follower } = this;
+    const cancel = (intent: Intent): Promise<SentIntent> => this.cancel({ signer, intent }, options);
+    const revoke = (key: Key): Promise<SentIntent> => this.revokeSession({ signer, key }, options);
+    return new Owner({ settings, nodes, follower, cancel, revoke }, signer, options?.signal);
+  }
+
+  /** Returns the intent that an argument names. Each key has its own nonces, so it must be the signer's. */
+  private async own(field: string, given: Identified, signer: Signer, options: Abortable | undefined): Promise<Intent> {
+    const { settings, nodes } = this;
+    const intent = intentIn(given) ?? (await fetchStatus(settings, nodes, idOf(settings.network, given), options?.signal)).intent;
+    if (intent === undefined) {
+      throw wrongArgument(field, 'no node knows it; pass the signed intent');
+    }
+    if ('kind' in intent && signingKey(intent) !== signer?.address) { // a bare wallet and nonce name no key
+      throw wrongArgument('signer', `only ${signingKey(intent)}, which has signed the intent, can withdraw it`);
+    }
+    return intent;
+  }
+
+  private async submit<Input extends IntentFrame, I extends Intent>(
+    kind: I['kind'], create: (network: Network, input: Input) => I, w: Wish<Input> & { readonly nonce?: bigint }, options: Abortable | undefined, steps: Steps<I> = {},
+  ): Promise<SentIntent> {
+    checkWish(w, ['reference', 'lifetime', ...optional[kind]], options);
+    const { signer, reference, renew = false, nonce, from: wallet, ...rest } = w;
+    const from = parseKey(wallet ?? signer.address);
+    const { prepare, check } = steps;
+
+    return this.wishes.submit({
+      signer, from, renew, nonce, check,
+      reference: String(reference ?? '').trim() === '' ? undefined : reference,
+      wish: describe(kind, from, signer.address, nonce, rest),
+      build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created } as unknown as Input),
+      prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft as I) : undefined,
+    }, options?.signal);
+  }
+}

@@ -1,0 +1,165 @@
+// The steps that keep a wallet's older signatures from undoing its newer ones (docs/decisions/0053-superseded-intents.md).
+import { PARADOX_ERROR__CLIENT__DROPPED, PARADOX_ERROR__CLIENT__REFUSED, isParadoxError, parseIntentId } from '@phantom-paradox/core';
+import type { AskIntent, BuyIntent, Intent, IntentId, Key, RevokeIntent, SessionIntent, SignedIntent, Signer } from '@phantom-paradox/core';
+
+import { fetchAsks } from './asks.js';
+import type { OpenAsk } from './asks.js';
+import type { Settings } from './config.js';
+import type { Follower } from './follow.js';
+import type { Nodes } from './nodes.js';
+import { readSession } from './sessions.js';
+import type { Session } from './sessions.js';
+import { fetchStatus, isStalled } from './status.js';
+import type { IntentStatus } from './status.js';
+import type { SentIntent } from './wishes.js';
+
+// The live sessions that a wallet can have (docs/spec/batch.md).
+const maxSessions = 16;
+
+/** The parts of a client that an owner uses. */
+export interface OwnerParts {
+  readonly settings: Settings;
+  readonly nodes: Nodes;
+  readonly follower: Follower;
+  readonly cancel: (intent: Intent) => Promise<SentIntent>;
+  readonly revoke: (key: Key) => Promise<SentIntent>;
+}
+
+/** The status of a session or a revoke that has not ended. */
+type Change = IntentStatus & { readonly state: 'pending' | 'accepted'; readonly intent: SignedIntent<SessionIntent | RevokeIntent> };
+
+const isHeld = (s: IntentStatus): boolean => s.state === 'accepted' || s.confirmed !== undefined;
+
+const termsOf = (i: SessionIntent): string => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
+
+/** An Owner acts for one call of a wallet's own key. */
+export class Owner {
+  constructor(
+    private readonly parts: OwnerParts,
+    private readonly signer: Signer,
+    private readonly signal: AbortSignal | undefined,
+  ) {}
+
+  /** Returns the unsettled opening that a draft repeats. Without one, it makes room for the session. */
+  async beforeSession(draft: SessionIntent): Promise<SentIntent | undefined> {
+    const { listed, opens, revokes } = await this.changes(draft.to);
+    const live = listed.filter((s) => s.expires > draft.created);
+    const current = live.find((s) => s.key === draft.to && s.mint === draft.mint);
+
+    // A second revoke that has found no session would end the new one.
+    await this.cancelAll(revokes.filter(isStalled));
+
+    const isSpent = (s: Change): boolean => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
+    const isRevoked = (s: Change): boolean => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
+    const first = opens.find((s) => termsOf(s.intent as SessionIntent) === termsOf(draft) && !isStalled(s) && !isSpent(s) && !isRevoked(s));
+    if (first !== undefined) {
+      return { id: first.id, signed: first.intent, reference: '', node: first.node, state: first.state, resumed: true };
+    }
+
+    const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
+    if (current === undefined && live.length >= maxSessions && spent !== undefined) {
+      await this.settles((await this.parts.revoke(spent.key)).id);
+    }
+    return undefined;
+  }
+
+  /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
+  async beforeRevoke(key: Key): Promise<SentIntent | undefined> {
+    const { listed, opens } = await this.changes(key);
+    const isListed = listed.some((s) => s.key === key);
+
+    // With prompt_sessions a node takes the revoke of a pending session, which must then open for the revoke to settle.
+    const prompt = this.parts.settings.file.params.prompt_sessions !== undefined;
+    const kept = prompt && !isListed ? (opens.find(isHeld) ?? opens.find((s) => s.state === 'pending' && s.why === undefined)) : undefined;
+    const cancel = await this.cancelAll(opens.filter((s) => s !== kept && !isHeld(s)));
+    if (isListed || kept !== undefined) {
+      return undefined;
+    }
+
+    const opened = await Promise.all(opens.map((s) => this.settles(s.id)));
+    return opened.includes(true) ? undefined : cancel;
+  }
+
+  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
+  async beforeBuy(draft: BuyIntent): Promise<undefined> {
+    const { intent: ask } = await this.status(draft.ask);
+    const own = ask?.kind === 'ask' && ask.from !== draft.from ? await this.asksFor(ask) : [];
+    if (own[0] !== undefined) {
+      const parted = await this.partedAt(own[0].ask.item);
+      const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));
+      await this.cancelAll(all.filter(({ intent, status }) => isStalled(status) || intent.created <= parted));
+    }
+    return undefined;
+  }
+
+  /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
+  async cheaperThan(ask: AskIntent): Promise<OpenAsk[]> {
+    return (await this.asksFor(ask, 'buyable')).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
+  }
+
+  private async asksFor({ item, quantity }: AskIntent, show = 'all'): Promise<OpenAsk[]> {
+    return quantity === undefined ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show }, this.signal) : [];
+  }
+
+  /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
+  private partedAt(item: string): Promise<number> {
+    return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      const owners = a.has('history') ? a.objects('history') : [];
+      const next = owners[owners.findIndex((o) => o.key('owner') === this.signer.address) - 1];
+      return next?.has('time') === true ? next.number('time') : 0;
+    });
+  }
+
+  /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
+  private async changes(key: Key): Promise<{ listed: Session[]; opens: Change[]; revokes: Change[] }> {
+    const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
+      listed: a.objects('sessions').map(readSession),
+      ids: a.has('pending_sessions')
+        ? [...a.objects('pending_sessions').filter((s) => s.key('key') === key).map((s) => s.text('id')), ...(a.has('pending_revokes') ? a.texts('pending_revokes') : [])]
+        : a.texts('pending'), // a node before version 0.6.0
+    }));
+
+    const found = { session: [] as Change[], revoke: [] as Change[] };
+    for (const id of ids) {
+      const status = await this.status(parseIntentId(id));
+      const { intent: i, state } = status;
+      if ((i?.kind === 'session' || i?.kind === 'revoke') && i.from === this.signer.address && i.to === key && state !== 'dropped') {
+        found[i.kind].push((state === 'settled' ? { ...status, state: 'accepted' } : status) as Change); // the list is from before its height
+      }
+    }
+    return { listed, opens: found.session, revokes: found.revoke };
+  }
+
+  /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */
+  async cancelAll(list: readonly { readonly intent: Intent }[]): Promise<SentIntent | undefined> {
+    let last: SentIntent | undefined;
+    for (const { intent } of list) {
+      try {
+        last = await this.parts.cancel(intent);
+      } catch (error) {
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !['nonce_used', 'equivocation'].includes(error.context.code)) {
+          throw error;
+        }
+      }
+    }
+    return last;
+  }
+
+  /** Waits for the end of an intent, and reports whether it has settled. */
+  async settles(id: IntentId): Promise<boolean> {
+    try {
+      await this.parts.follower.waitFor(id, 'settled', this.signal);
+      return true;
+    } catch (error) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED) || isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+        return false;
+      }
+      throw error;
+    }
+  }
+
+  /** Asks what became of an intent. */
+  status(id: IntentId): Promise<IntentStatus> {
+    return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
+  }
+}

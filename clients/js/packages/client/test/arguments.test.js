@@ -1,0 +1,71 @@
+// What callers without types pass.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+import { createParadoxClient } from '@phantom-paradox/client';
+
+import { fakeClock, fakeNodes, file, mint, signerOf } from './fake.js';
+
+const [ann, ben] = [signerOf('alice'), signerOf('bob')];
+const price = { signer: ann, mint: mint.symbol, amount: '5' };
+
+function setup () {
+  const clock = fakeClock();
+  const nodes = fakeNodes(['a'], clock);
+  const notices = [];
+  const client = createParadoxClient({ nodes: nodes.addresses, network: file, fetch: nodes.fetch, clock, onNotice: (n) => notices.push(n.error.message) });
+  return { client, node: nodes.a, notices };
+}
+
+test('calls take the results of the client', async () => {
+  const { client } = setup();
+  const ask = await client.ask({ ...price, item: await client.issue({ signer: ann, item: 'axe' }) });
+  const forms = [ask, ask.signed, await client.status(ask), ...(await client.asks())];
+
+  for (const intent of [...forms, ask.id]) {
+    assert.equal((await client.cancel({ signer: ann, intent })).signed.nonce, ask.signed.nonce);
+  }
+  for (const form of forms) {
+    const { signed } = await client.buy({ signer: ben, ask: form });
+    assert.deepEqual([signed.ask, signed.amount], [ask.id, ask.signed.amount]);
+  }
+
+  const session = await client.openSession({ signer: ann, key: ben, mint: mint.symbol, maxVolume: '1', actions: ['pay'] });
+  assert.equal((await client.revokeSession({ signer: ann, key: session })).signed.to, ben.address);
+  assert.equal((await client.send(ask)).id, ask.id);
+});
+
+test('an argument that would silently change what is signed is an error', async () => {
+  const { client, node } = setup();
+  const ask = await client.ask({ ...price, item: 'axe' });
+  const payment = { ...price, to: ben.address };
+
+  for (const [call, message] of [
+    [() => client.cancel({ signer: ann, intent: {} }), /id/],
+    [() => client.cancel({ signer: ann, intent: Promise.resolve(ask) }), /Promise/],
+    [() => client.cancel({ signer: ben, intent: ask }), /can withdraw it/],
+    [() => client.pay({ ...payment, reference: { order: 7 } }), /must be a text/],
+    [() => client.pay({ ...payment, refrence: 'order 7' }), /use reference/],
+    [() => client.pay(payment, { reference: 'order 7' }), /first argument/],
+    [() => client.pay({ ...payment, wallet: signerOf('carol').address }), /use from/],
+    [() => client.ask({ ...price, item: 'axe', buyer: ben.address }), /use to/],
+    [() => client.ask({ ...price, item: 'axe', expires: 1_800_000_060 }), /use lifetime/],
+    [() => client.buy({ signer: ben, ask: ask.id }), /needs the mint and the amount/],
+    [() => client.changePrice({ signer: ann, ask, amount: '0' }), /zero/],
+    [() => client.refund(ask, { signer: ann, ammount: '1' }), /use amount/],
+    [() => client.requestWithdrawal({ signer: ann, mint: mint.symbol }), /missing/],
+  ]) {
+    await assert.rejects(call, message);
+  }
+  assert.equal(node.intents.size, 1);
+
+  await client.pay({ ...payment, label: 'a request', expires: new Date(), link: '', memo: undefined });
+});
+
+test('an ask warns of a cheaper one that stays open', async () => {
+  const { client, notices } = setup();
+  await client.ask({ ...price, item: 'axe', amount: '9' });
+  const cheap = await client.ask({ ...price, item: 'axe', amount: '1' });
+  const { cheaper } = await client.ask({ ...price, item: 'axe' });
+  assert.deepEqual([cheaper.map((o) => o.id), notices.length], [[cheap.id], 1]);
+});
