@@ -7,6 +7,7 @@ import time
 import urllib.error
 import urllib.parse
 import urllib.request
+import warnings
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal, overload
@@ -14,6 +15,7 @@ from typing import Any, Literal, overload
 from . import intent
 from ._arguments import checked_wish, expiry, named
 from ._committees import Committees
+from ._owner import Owner, Shown
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, RefundError, UncertainError
 from .network import NetworkFile
@@ -34,6 +36,8 @@ _NO_ANSWER = (OSError, http.client.HTTPException, EncodingError)
 _RANKS = ("settled", "accepted", "pending", "pruned")
 # The seconds before a request's `since` in which a payment counts, because a shop's clock may be ahead.
 _CLOCK_MARGIN = 300
+# The intents for which a client remembers the key until they are submitted: four full windows of nonces.
+_MAX_UNSENT = 4096
 # Proxies such as Cloudflare's refuse the default agent of urllib.
 _AGENT = "paradox-python/0.1"
 _FOREIGN = (
@@ -55,7 +59,8 @@ class Status:
     `confirmed` is set while the intent has a confirmation that counts, proven by `confirmation`. `voided` is set if one has become void, also
     when the intent is confirmed again or has ended. `void` is the node's claim about that, with `height`, `generation` and `cause`.
 
-    `resumed` is set by `send` if an earlier call has signed the payment, so that this one has made none."""
+    `resumed` is set by `send` if an earlier call has signed the payment, so that this one has made none.
+    `stalled` is set if waiting does not help a pending intent, as when its session has run out. It may still settle."""
 
     id: str
     state: str
@@ -68,6 +73,7 @@ class Status:
     voided: bool = False
     void: dict[str, Any] | None = None
     resumed: bool = field(default=False, compare=False)
+    stalled: bool = False
 
     def voids(self, earlier: Slice | None) -> bool:
         """Reports whether an earlier confirmation is void. The intent may still settle. A node that is only behind voids nothing."""
@@ -138,6 +144,7 @@ class Client:
         self._least, self._committees = least, Committees(file, least, self._ask_network)
         self.node, self.file, self.network, self.timeout = node.rstrip("/"), file, file.network, timeout
         self.outbox, self.retry_wait = outbox or shared(f"{self.node} {file.hash}"), retry_wait
+        self._owners: dict[str, Owner] = {}  # by signature, of the intents that `submit` has yet to make way for
 
     def pay(
         self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
@@ -197,10 +204,15 @@ class Client:
         With `renew`, so is one that the node has dropped."""
         results = self._submit(list(record.attempts))
         ends = [r.get("state") or r.get("code") for r in results]
-        result = next((results[ends.index(rank)] for rank in _RANKS if rank in ends), results[-1])
+        result = next((r for rank in _RANKS for r, end in zip(results[::-1], ends[::-1]) if end == rank), results[-1])
         id, code, last = result["id"], result.get("code"), record.attempts[-1]
         if renew and result.get("state") == "dropped" and draft["created"] >= last["expires"]:
             code = "expired"
+        if result.get("state") == "pending" and record.resumed and "signer" in last and draft["created"] > last["created"]:
+            status = self.status(id)
+            if status.stalled and status.code == "session_expired" and len(results) < intent.MAX_LIST:  # an earlier session had no room for it
+                signed = intent.sign(self.network, key, {**draft, "nonce": last["nonce"]})
+                return self._deliver(self.outbox.renew(self.network, record, signed), key, draft)
         if not code:
             why = result.get("pending") or {}
             return Status(id, "pending", why.get("code", ""), why.get("detail", "")) if result["state"] == "pending" else self.status(id)
@@ -232,6 +244,22 @@ class Client:
         m = self.network.mint(mint)
         wish = {"kind": "ask", "from": key.address, "item": item, "mint": m.mint, "amount": intent.base_units(amount, m.decimals), "to": to, "memo": memo}
         return self.sign(key, wish, lifetime)
+
+    def change_price(self, key: Keypair, ask: Identified, amount: str) -> intent.Intent:
+        """Cancels an ask, waits for that, and submits and returns the same offer at another price. It raises IntentError with `ask_taken` if the ask
+        was sold first. A repeated call makes no further ask."""
+        id = self._id(ask)
+        answer = self._ask(f"/api/intents/{id}")
+        status, old = self._status(id, answer), self._signed(id, answer)
+        if old["kind"] != "ask" or old["from"] != key.address:
+            raise IntentError("bad_encoding", "ask", f"{id} is not an ask of {key.address}")
+        wish = {name: old.get(name) for name in ("kind", "from", "item", "quantity", "mint", "to", "memo")}
+        wish["amount"] = intent.base_units(amount, self.network.mint(old["mint"]).decimals)
+        signed = self.sign(key, wish, old["expires"] - old["created"], reference=f"new price of {id}")
+
+        Owner(self, key).withdraw(Shown(status, old))
+        self.submit(signed)
+        return signed
 
     def buy(self, key: Keypair, ask: Identified, *, wallet: str | None = None, lifetime: int | None = None) -> intent.Intent:
         """Signs the purchase of what an ask offers, at its price, and sends nothing. The ask's id covers its terms, so the node cannot name another price; `wallet` is the
@@ -283,6 +311,11 @@ class Client:
     def sessions(self, wallet: str) -> list[Session]:
         """Returns a wallet's sessions, as the node tells them."""
         return [read_session(s) for s in self._ask(f"/api/wallets/{wallet}?limit=1")["sessions"]]
+
+    def pending_sessions(self, wallet: str) -> list[intent.Intent]:
+        """Returns the sessions that a wallet has signed and that cannot sign yet."""
+        listed = self._ask(f"/api/wallets/{wallet}?limit=1").get("pending_sessions", [])
+        return [i for s in listed if not s.get("signs") and (i := self._proven(s["id"])[1])]
 
     def payments(self, to: str, *, memo: str | None = None, mint: str | None = None, since: int | None = None, least: int = 1) -> Iterator[Payment]:
         """Yields the settled payments to a wallet, the newest first, each checked by its signature and its receipt. `since` is in unix seconds, and
@@ -464,9 +497,37 @@ class Client:
     def sign(self, key: Keypair, wish: intent.Intent, lifetime: int | None = None, *, reference: str | None = None) -> intent.Intent:
         """Fills in network, times and a nonce of its own, and signs. `wish` has the other fields of docs/spec/intent.md; those that are None are left out.
         A cancel has the nonce that it withdraws. A known `reference` returns what was signed for it. `lifetime` is in seconds, by default
-        that of the network file; a wish can have `expires` instead."""
-        record = self._begin(key, self._draft(key, wish, lifetime), named(reference))
-        return record.attempts[-1]
+        that of the network file; a wish can have `expires` instead. A session that repeats an unsettled one returns that one."""
+        draft, owner = self._draft(key, wish, lifetime), Owner(self, key)
+        if draft["kind"] == "session" and named(reference) is None:
+            with contextlib.suppress(NodeError, KeyError, *_NO_ANSWER):  # leaders leave a copy out
+                if first := owner.repeated(draft):
+                    return first
+
+        signed = self._begin(key, draft, named(reference)).attempts[-1]
+        if signed["kind"] in ("ask", "buy", "session", "revoke") and "signer" not in signed:
+            self._owners[signed["sig"]] = owner
+            if len(self._owners) > _MAX_UNSENT:
+                self._owners.pop(next(iter(self._owners)), None)
+        return signed
+
+    def _make_way(self, signed: intent.Intent) -> str | None:
+        """Does for an intent of `sign` what `Owner.make_way` does, and warns of cheaper asks."""
+        if (owner := self._owners.get(signed.get("sig", ""))) is None:
+            return None
+        try:
+            if cheaper := owner.cheaper(signed):
+                warnings.warn(f"a cheaper ask for the item stays open: {', '.join(cheaper)}; see change_price", stacklevel=4)
+            cancel = owner.make_way(signed)
+        except (NodeError, IntentError, *_NO_ANSWER) as error:
+            if isinstance(error, NodeError) and error.status == 404:  # a proxy may pass only some routes
+                return None
+            if signed["kind"] not in ("ask", "revoke"):  # nothing may keep a wallet from stopping a key
+                raise
+            warnings.warn(f"the wallet's pending intents could not be checked: {error}", stacklevel=4)
+            return None
+        self._owners.pop(signed["sig"], None)
+        return cancel
 
     def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int | None) -> intent.Intent:
         now = int(time.time())
@@ -490,7 +551,10 @@ class Client:
             return self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
         except ReferenceConflictError as error:
             attempts = [a for a in self.outbox.attempts(error.reference) if a["network"] == self.network.hash]
-            raise self._conflict(error.reference, attempts) if attempts else error from None
+            conflict = self._conflict(error.reference, attempts) if attempts else error
+            if not self.outbox.pass_on(error.reference, draft, conflict.id, conflict.state):
+                raise conflict from None
+        return self._begin(key, draft, reference, nonces)
 
     def _conflict(self, reference: str, attempts: list[intent.Intent]) -> ReferenceConflictError:
         """Returns the error that names the attempt which has come furthest."""
@@ -511,9 +575,14 @@ class Client:
 
     def submit(self, signed: Iterable[intent.Intent] | intent.Intent) -> list[str]:
         """Submits signed intents, 256 with each request, and returns their ids. The first refused one is an IntentError; the others may have been taken.
-        A refusal says nothing of an earlier sending: with `expired` or `pruned` the intent may be settled, or may still settle."""
+        A refusal says nothing of an earlier sending: with `expired` or `pruned` the intent may be settled, or may still settle.
+
+        For what this client has signed with a wallet's own key, it first cancels the old asks for the item of a buy and the pending sessions of a
+        revoked key, and revokes a spent key if a session needs its place. A revoke that has nothing left to end gets the id of the cancel."""
+        given = [signed] if isinstance(signed, dict) else list(signed)
         try:
-            results = self._submit([signed] if isinstance(signed, dict) else list(signed))
+            cancels = [self._make_way(s) for s in given]
+            results = self._submit([s for s, cancel in zip(given, cancels) if cancel is None])
         except (NodeError, *_NO_ANSWER) as error:
             error.add_note("The intents may have arrived all the same: submit the same ones again, and sign no others.")
             raise
@@ -522,7 +591,8 @@ class Client:
                 raise UncertainError(result["id"], "it was sent before, and the node refuses it as expired by its clock", "expired")
             if result.get("code"):
                 raise IntentError(result["code"], result.get("field", ""), result.get("detail", ""))
-        return [result["id"] for result in results]
+        ids = (result["id"] for result in results)
+        return [cancel or next(ids) for cancel in cancels]
 
     def _submit(self, signed: list[intent.Intent]) -> list[dict[str, Any]]:
         """Returns the node's result for each intent, with its id, and with `again` for whether it may have left before."""
@@ -592,7 +662,7 @@ class Client:
     def _state(self, id: str, answer: dict[str, Any]) -> Status:
         state, why = answer["state"], answer.get("pending") or answer.get("dropped") or {}
         if state not in ("accepted", "settled"):
-            return Status(id, state, why.get("code", ""), why.get("detail", ""))
+            return Status(id, state, why.get("code", ""), why.get("detail", ""), stalled=why.get("stalled") is True)
         proof = answer["accepted"].get("proof") or self._ask(f"/api/rounds/{answer['accepted']['height']}/proof/{id}")
         header = verify_receipt(self.file, proof, least=self._least)
         if proof["id"] != id:
@@ -603,7 +673,7 @@ class Client:
     def wait(self, id: Identified, state: str = "settled", timeout: float | None = None) -> Status:
         """Waits until an intent is in the state, settled or dropped. "confirmed" ends with `confirmed` set, or with a later state; without a window it
         means accepted. The timeout is two minutes by default, plus the network's window. It outlasts a node or a proxy that fails.
-        TimeoutError names the state that it was in last, and is no failure: the intent may still settle."""
+        TimeoutError names the state that it was in last, and is no failure: the intent may still settle. A stalled intent raises IntentError."""
         def reached(status: Status) -> bool:
             return status.state == state or (state == "confirmed" and bool(status.confirmed or status.header))
 
@@ -649,6 +719,8 @@ class Client:
             if status.state in ("settled", "dropped") or reached(status):
                 self.outbox.conclude(id, status.state)
                 return replace(status, voided=voided)
+            if status.stalled:
+                raise IntentError(status.code, "", f"{status.detail}; {id} stays pending until it is cancelled or expires")
             if time.monotonic() > end:
                 raise TimeoutError(f"{id} is {status.state} after {timeout} s: {status.code} {status.detail}; it goes on by itself, ask for its status later")
             time.sleep(0.5)

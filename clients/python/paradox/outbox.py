@@ -148,6 +148,19 @@ class Outbox:
             if row is not None:
                 db.execute("UPDATE intents SET named = 0, name = id, state = 'sent' WHERE name = ?", row)
 
+    def pass_on(self, reference: str, draft: Intent, id: str, state: str) -> bool:
+        """Frees a session key's reference for the same wish of another key, if it was dropped or always refused.
+        `id` is the attempt that has come furthest, and `state` its state at the node."""
+        name = f"reference {reference}"
+        with self._transaction() as db:
+            rows = db.execute("SELECT id, state, signed FROM intents WHERE name = ?", (name,)).fetchall()
+            old: Intent = next((json.loads(row[2]) for row in rows if row[0] == id), {})
+            ended = state == "dropped" or (state == "unknown" and all(row[1] == "refused" for row in rows))
+            if not ended or "signer" not in old or _wish({**draft, "signer": old["signer"]}) != _wish(old):
+                return False
+            db.execute("UPDATE intents SET named = 0, name = id WHERE name = ?", (name,))
+            return True
+
     def find(self, draft: Intent, reference: str) -> Record | None:
         """Returns the record of a reference, or raises ReferenceConflictError if the draft has other content."""
         with self._transaction():

@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from paradox import Client, FeePayer, IntentError, Keypair, Vault, deposited_item, read_network
+from paradox import Client, FeePayer, IntentError, Keypair, ReferenceConflictError, Vault, deposited_item, read_network
 
 BINARY = Path(os.environ.get("PARADOX", Path(__file__).resolve().parents[3] / "bin" / "paradox"))
 DEADLINE = 180  # seconds; a bound, not an expectation
@@ -68,6 +68,49 @@ class OnANetwork(unittest.TestCase):
         while (found := self.client.items(key.address)) != items:
             self.assertLess(time.monotonic(), end, f"the wallet has {found}, want {items}")
             time.sleep(0.2)
+
+
+class TakingBack(OnANetwork):
+    flags = ("--members", "1", "--observers", "0", "--window", "6s", "--prompt-sessions")
+
+    def until(self, state, signed):
+        return self.client.wait(self.client.submit(signed), state, DEADLINE)
+
+    def test_older_signatures_undo_nothing(self):
+        c, ann, ben = self.client, self.wallet("ann", 50), self.wallet("ben", 50)
+        key, other, axe = Keypair(bytes([1] * 32)), Keypair(bytes([2] * 32)), f"{ann.address}/axe"
+
+        def session(to, volume):
+            return c.sign(ann, {"kind": "session", "from": ann.address, "to": to.address, "mint": c.network.mint("TUSD").mint, "max_volume": volume, "actions": ["pay"]})
+
+        def match(by, name):
+            return c.send(by, ben.address, "TUSD", "1.5", wallet=ann.address, reference=name)
+
+        first, copy = session(key, 2_000_000), session(key, 2_000_001)
+        self.until("confirmed", first)
+        c.submit(copy)
+        self.assertEqual(session(key, 2_000_000), first)
+        self.assertRaisesRegex(IntentError, "session_exists", c.wait, copy)
+        self.assertEqual(c.pending_sessions(ann.address), [copy])
+
+        c.wait(match(key, "1"), "confirmed")
+        self.assertRaisesRegex(IntentError, "session_volume", match, key, "2")
+        self.until("confirmed", session(other, 9_000_000))
+        self.assertTrue(c.wait(match(other, "2"), "confirmed").state != "dropped")
+        self.assertRaises(ReferenceConflictError, match, other, "1")
+
+        c.submit(c.sign(ann, {"kind": "revoke", "from": ann.address, "to": key.address}))
+        self.until("settled", c.sign(ann, {"kind": "issue", "from": ann.address, "to": ann.address, "item": axe}))
+        self.assertEqual(c.wait(copy).code, "cancelled")
+
+        cheap = c.submit(c.ask(ann, axe, "TUSD", "1"))
+        with self.assertWarnsRegex(UserWarning, "cheaper"):
+            dear = c.submit(c.ask(ann, axe, "TUSD", "5"))
+        self.until("confirmed", c.buy(ben, dear))
+        back = c.change_price(ben, c.submit(c.ask(ben, axe, "TUSD", "9")), "15")
+        self.assertEqual(self.until("settled", c.buy(ann, back)).state, "settled")
+        self.assertEqual(c.wait(cheap).code, "cancelled")
+        self.assertRaisesRegex(IntentError, "ask_taken", c.change_price, ann, dear, "7")
 
 
 class PromptSessions(OnANetwork):

@@ -1,0 +1,162 @@
+"""The steps that keep a wallet's older signatures from undoing its newer ones.
+
+docs/decisions/0053-superseded-intents.md has the reasons."""
+
+import urllib.parse
+from collections.abc import Iterable
+from dataclasses import dataclass
+from typing import TYPE_CHECKING
+
+from .errors import IntentError, NodeError
+from .intent import Intent
+from .sessions import Session, has_prompt_sessions, read_session
+from .signature import Keypair
+
+if TYPE_CHECKING:
+    from .client import Client, Status
+
+_MAX_SESSIONS = 16  # the live sessions that a wallet can have
+
+
+@dataclass(frozen=True)
+class Shown:
+    """A status with its verified intent."""
+
+    status: "Status"
+    signed: Intent
+
+    @property
+    def held(self) -> bool:
+        """Reports whether a cancel comes too late, unless the intent's height becomes void."""
+        return self.status.state != "pending" or self.status.confirmed is not None
+
+
+def _terms(i: Intent) -> tuple[object, ...]:
+    return i.get("mint"), i.get("max_volume"), tuple(i.get("actions", ())), i["expires"] - i["created"]
+
+
+@dataclass(frozen=True)
+class Owner:
+    """Acts with a wallet's own key."""
+
+    client: "Client"
+    key: Keypair
+
+    def repeated(self, draft: Intent) -> Intent | None:
+        """Returns the unsettled opening that a draft repeats."""
+        listed, opens, revokes = self._changes(draft["to"])
+        for first in opens:
+            spent = first.held and any(s.is_of(first.signed) and s.used == s.max_volume for s in listed)
+            revoked = any(not r.status.stalled and r.signed["created"] >= first.signed["created"] for r in revokes)
+            if _terms(first.signed) == _terms(draft) and not (first.status.stalled or spent or revoked):
+                return first.signed
+        return None
+
+    def make_way(self, i: Intent) -> str | None:
+        """Submits what must precede an intent. For a revoke that has nothing left to end, it returns a cancel's id."""
+        if i["kind"] == "revoke":
+            return self._cancel_sessions(i["to"])
+        if i["kind"] == "session":
+            self._make_room(i)
+        elif i["kind"] == "buy":
+            self._cancel_old_asks(i)
+        return None
+
+    def cheaper(self, ask: Intent) -> list[str]:
+        """Returns the ids of the wallet's open asks for the same item at a lower price in the same mint."""
+        same_mint = (s for s in self._asks_for(ask, "buyable") if s.signed["mint"] == ask["mint"])
+        return [s.status.id for s in same_mint if s.signed["amount"] < ask["amount"]]
+
+    def withdraw(self, old: Shown) -> None:
+        """Cancels an ask, and waits until it cannot sell beside a new one. It raises if the ask is sold."""
+        cancel = self._cancel([old])
+
+        # Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
+        if cancel and "quantity" not in old.signed and self.client.wait(cancel, "confirmed").state != "dropped":
+            return
+        if self._settles(old.status.id):
+            raise IntentError("ask_taken", "ask", "was sold at the old price")
+
+    def show(self, ids: Iterable[str]) -> list[Shown]:
+        """Returns those of some intents that the node has and has not dropped."""
+        found = []
+        for id in ids:
+            try:
+                found.append(Shown(*self.client._proven(id)))
+            except NodeError as error:
+                if error.status != 404:
+                    raise
+        return [s for s in found if s.status.state != "dropped"]
+
+    def _own(self, ids: Iterable[str]) -> list[Shown]:
+        return [s for s in self.show(ids) if s.signed["from"] == self.key.address]
+
+    def _changes(self, key: str) -> tuple[list[Session], list[Shown], list[Shown]]:
+        """Returns the wallet's sessions, and its unsettled sessions and revokes of a key."""
+        wallet = self.client._ask(f"/api/wallets/{self.key.address}?limit=1")
+        ids = wallet["pending"]  # all that a node before version 0.6.0 tells
+        if "pending_sessions" in wallet:
+            ids = [s["id"] for s in wallet["pending_sessions"] if s["key"] == key] + wallet.get("pending_revokes", [])
+
+        own = [s for s in self._own(ids) if s.signed.get("to") == key]
+        opens, revokes = ([s for s in own if s.signed["kind"] == kind] for kind in ("session", "revoke"))
+        return [read_session(s) for s in wallet["sessions"]], opens, revokes
+
+    def _make_room(self, i: Intent) -> None:
+        listed, _, revokes = self._changes(i["to"])
+        self._cancel(r for r in revokes if r.status.stalled)  # one that has found no session would end the new one
+
+        others = [s for s in listed if s.expires > i["created"] and (s.key, s.mint) != (i["to"], i["mint"])]
+        spent = {s.key for s in others} - {s.key for s in others if s.used < s.max_volume} - {i["to"]}
+        if len(others) >= _MAX_SESSIONS and spent:
+            revoke = self.client.sign(self.key, {"kind": "revoke", "from": i["from"], "to": min(spent)})
+            self._settles(self.client.submit(revoke)[0])
+
+    def _cancel_sessions(self, key: str) -> str | None:
+        listed, opens, _ = self._changes(key)
+        revocable = any(s.key == key for s in listed)
+
+        # With prompt_sessions a node takes the revoke of a pending session, which must open for the revoke to settle.
+        kept = None
+        if has_prompt_sessions(self.client.file) and not revocable:
+            kept = next((s for s in sorted(opens, key=lambda s: not s.held) if not s.status.code), None)
+
+        cancel = self._cancel(s for s in opens if s is not kept and not s.held)
+        return None if revocable or kept or any(self._settles(s.status.id) for s in opens) else cancel
+
+    def _asks_for(self, ask: Intent, show: str) -> list[Shown]:
+        if ask["kind"] != "ask" or "quantity" in ask:
+            return []
+        query = urllib.parse.urlencode({"from": self.key.address, "item": ask["item"], "show": show, "limit": 200})
+        own = self._own(a["id"] for a in self.client._ask(f"/api/asks?{query}")["asks"])
+        return [s for s in own if s.signed["kind"] == "ask" and s.signed["item"] == ask["item"]]
+
+    def _cancel_old_asks(self, buy: Intent) -> None:
+        own = [s for ask in self.show([buy["ask"]]) for s in self._asks_for(ask.signed, "all")]
+        if not own:
+            return
+
+        # The history covers the sales for which the node has no cutoff.
+        history = self.client._ask(f"/api/items/{own[0].signed['item']}?limit=200")["history"]
+        at = next((k for k, h in enumerate(history) if h["owner"] == self.key.address), 0)
+        parted = history[at - 1].get("time", 0) if at else 0
+
+        earlier = (s for s in own if (s.signed["created"], s.signed["nonce"]) < (buy["created"], buy["nonce"]))
+        self._cancel(s for s in earlier if s.status.stalled or s.signed["created"] <= parted)
+
+    def _cancel(self, targets: Iterable[Shown]) -> str | None:
+        """Cancels intents, and returns the last cancel's id. It skips those that have ended or are being cancelled."""
+        last = None
+        for target in targets:
+            try:
+                (last,) = self.client.submit(self.client.cancel(self.key, target.signed))
+            except IntentError as error:
+                if error.code not in ("nonce_used", "equivocation"):
+                    raise
+        return last
+
+    def _settles(self, id: str) -> bool:
+        try:
+            return self.client.wait(id).state == "settled"
+        except IntentError:
+            return False
