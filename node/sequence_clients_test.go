@@ -1,0 +1,129 @@
+package node
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+)
+
+// These fixed sequences show what the clients do themselves, which the leaders' selection hides from the drawn ones.
+
+// loner is the user with one device.
+const loner = 2
+
+func inBothClients(t *testing.T, test func(*sequence)) {
+	t.Helper()
+	t.Parallel()
+
+	t.Run("go", func(t *testing.T) { test(newSequence(t, "prompt", newGoDevice)) })
+	t.Run("js", func(t *testing.T) { test(newSequence(t, "prompt", newJSDevice)) })
+}
+
+func (s *sequence) wantCode(r reply, want intent.Code) {
+	s.t.Helper()
+
+	if r.Code != want {
+		s.t.Fatalf("got %v, want %s", r, want)
+	}
+}
+
+func (s *sequence) settles(user int, o order) {
+	s.t.Helper()
+	s.must(s.await(s.call(user, o), "settled"))
+}
+
+// together sends orders of the loner while no slice can be decided.
+func (s *sequence) together(orders ...order) (sent []reply) {
+	s.halt(0)
+
+	for _, o := range orders {
+		sent = append(sent, s.must(s.call(loner, o)))
+	}
+
+	s.startNode(0)
+
+	return sent
+}
+
+func TestClientsCancelWhatAnOlderLeaderCouldTake(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		open := order{Do: "open", Amount: sessionLimit, Lifetime: 3600}
+
+		sent := s.together(open, open, order{Do: "open", Amount: 1}, order{Do: "revoke"})
+		if sent[1].ID != sent[0].ID {
+			s.t.Errorf("the repeated opening: got %s, want %s", sent[1].ID, sent[0].ID)
+		}
+
+		s.must(s.await(sent[3], "settled"))
+		s.wantCode(reply{Code: s.await(sent[0], "settled").Code + s.await(sent[2], "settled").Code}, intent.Cancelled)
+
+		old := s.offer()
+		s.buy(loner, s.offer())
+		s.buy(0, s.offer())
+		s.wantCode(s.await(reply{ID: old.id, device: s.devices[0][0]}, "settled"), intent.Cancelled)
+	})
+}
+
+func TestAReferenceOutlastsItsSession(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		other := seedKey("other session", 0)
+		match := func(name string) order { return order{Do: "pay", Amount: 150, Reference: name} }
+
+		s.settles(loner, order{Do: "open", Amount: sessionLimit})
+		s.settles(loner, order{Do: "open", Amount: 900, Key: other})
+
+		sent := s.together(match("paid"), match("stalled"))
+		signed := time.Now().Unix()
+
+		s.must(s.await(sent[0], "confirmed"))
+		s.wantCode(s.call(loner, match("refused")), intent.SessionVolume)
+		s.wantCode(s.await(sent[1], "confirmed"), intent.SessionVolume)
+		s.settles(loner, order{Do: "pay", Amount: 150, Reference: "refused", Key: other})
+
+		for _, name := range []string{"paid", "stalled"} {
+			r := s.devices[loner][0](order{Do: "pay", Amount: 150, Reference: name, Key: other})
+			if !strings.Contains(r.Error, "another reference would pay in addition") {
+				s.t.Fatalf("the %s reference with another key: got %v, want a conflict", name, r)
+			}
+		}
+
+		s.losing.Store(true)
+		s.wantCode(s.call(loner, order{Do: "pay", Amount: 99}), intent.SessionVolume)
+
+		s.settles(loner, order{Do: "revoke"})
+		s.settles(loner, order{Do: "open", Amount: 900})
+		s.must(s.call(loner, order{Do: "restart"}))
+		s.wantCode(s.await(sent[1], "settled"), intent.SessionExpired)
+		s.wait("a later second has begun", func() bool { return time.Now().Unix() > signed })
+		s.settles(loner, match("stalled"))
+		s.settles(loner, match("stalled"))
+
+		shop, _, err := s.agreed(1).State.Account(consensustest.NewWallet(sequenceUsers).Public, s.file.Mints[0].Mint)
+		if err != nil || shop.Balance != 3*150 {
+			s.t.Errorf("the shop: got %d, %v, want 450", shop.Balance, err)
+		}
+	})
+}
+
+func TestASpentKeyGivesUpItsPlace(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		open := func(n int) order { return order{Do: "open", Amount: sessionLimit, Key: seedKey("game", n)} }
+
+		var sent []reply
+		for n := range ledger.MaxSessions {
+			sent = append(sent, s.call(loner, open(n)))
+		}
+
+		for _, r := range sent {
+			s.must(s.await(r, "settled"))
+		}
+
+		s.wantCode(s.call(loner, open(ledger.MaxSessions)), intent.TooManySessions)
+		s.settles(loner, order{Do: "pay", Amount: sessionLimit, Key: seedKey("game", 7)})
+		s.settles(loner, open(ledger.MaxSessions))
+	})
+}

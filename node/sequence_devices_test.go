@@ -1,0 +1,226 @@
+package node
+
+import (
+	"cmp"
+	"context"
+	"crypto/ed25519"
+	"encoding/json"
+	"errors"
+	"os/exec"
+	"testing"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/needs"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+// orderTimeout bounds one order. A wait that reaches it counts as one that never ends.
+const orderTimeout = 2 * time.Minute
+
+// A device is a client with an outbox of its own.
+type device func(order) reply
+
+type deviceMaker func(*testing.T, deviceConfig) device
+
+// A deviceConfig is also the first line of input to testdata/device.mjs.
+type deviceConfig struct {
+	File   *network.File      `json:"file"`
+	Node   string             `json:"node"`
+	Shop   intent.Key         `json:"shop"`
+	Item   string             `json:"item"`
+	Wallet ed25519.PrivateKey `json:"wallet"`
+	Key    ed25519.PrivateKey `json:"key"`
+}
+
+// An order is one call of a client. Do names a call, or the state to wait for.
+type order struct {
+	Do        string    `json:"do"`
+	ID        intent.ID `json:"id"`
+	Amount    uint64    `json:"amount"`
+	Lifetime  int64     `json:"lifetime,omitempty"`
+	Reference string    `json:"reference,omitempty"`
+	// Key replaces the device's session key.
+	Key ed25519.PrivateKey `json:"key,omitempty"`
+}
+
+// A reply has the id of an intent, the reason why it is refused, stalled or dropped, or another error.
+type reply struct {
+	ID    intent.ID   `json:"id"`
+	Code  intent.Code `json:"code"`
+	Error string      `json:"error"`
+
+	device device
+}
+
+func (r reply) ok() bool { return r.Code == "" && r.Error == "" }
+
+func (r reply) String() string { return cmp.Or(r.Error, string(r.Code), "success") }
+
+// newJSDevice runs the JavaScript client, as it is bundled for the wallet page.
+func newJSDevice(t *testing.T, cfg deviceConfig) device {
+	t.Helper()
+	needs.Program(t, "node", "nodejs")
+
+	cmd := exec.CommandContext(t.Context(), "node", "testdata/device.mjs")
+	cmd.Stderr = t.Output()
+	in, inErr := cmd.StdinPipe()
+	out, outErr := cmd.StdoutPipe()
+
+	if err := errors.Join(inErr, outErr, cmd.Start(), json.NewEncoder(in).Encode(cfg)); err != nil {
+		t.Fatal(err)
+	}
+
+	t.Cleanup(func() { _ = cmd.Wait() }) // The end of the test kills it.
+
+	replies := json.NewDecoder(out)
+
+	return func(o order) (r reply) {
+		if err := errors.Join(json.NewEncoder(in).Encode(o), replies.Decode(&r)); err != nil {
+			r.Error = err.Error()
+		}
+
+		return r
+	}
+}
+
+type goDevice struct {
+	deviceConfig
+	dir  string
+	node *client.Client
+	box  *client.Outbox
+}
+
+func newGoDevice(t *testing.T, cfg deviceConfig) device {
+	t.Helper()
+
+	d := &goDevice{deviceConfig: cfg, dir: t.TempDir()}
+	if err := d.start(); err != nil {
+		t.Fatal(err)
+	}
+
+	t.Cleanup(d.stop)
+
+	return func(o order) reply {
+		ctx, cancel := context.WithTimeout(t.Context(), orderTimeout)
+		defer cancel()
+
+		r, err := d.obey(ctx, o)
+		if why, ok := errors.AsType[*intent.Error](err); ok {
+			r.Code = why.Code
+		} else if err != nil {
+			r.Error = err.Error()
+		}
+
+		return r
+	}
+}
+
+func (d *goDevice) start() (err error) {
+	d.node, err = client.New(d.Node)
+	if err == nil {
+		d.box, err = d.node.OpenOutbox(d.dir)
+	}
+
+	return err
+}
+
+func (d *goDevice) stop() {
+	_ = d.box.Close() // It only releases a lock.
+	d.node.Close()
+}
+
+func (d *goDevice) restart(ctx context.Context) error {
+	d.stop()
+
+	err := d.start()
+	if err == nil {
+		_, err = d.box.Resume(ctx)
+	}
+
+	return err
+}
+
+func (d *goDevice) obey(ctx context.Context, o order) (reply, error) {
+	switch o.Do {
+	case "restart":
+		return reply{}, d.restart(ctx)
+	case "usable":
+		return replyOfWait(d.node.AwaitSession(ctx, d.File, o.ID, nil))
+	case "confirmed":
+		return replyOfWait(d.node.AwaitConfirmed(ctx, d.File, o.ID, nil))
+	case "settled":
+		return replyOfWait(d.node.AwaitProven(ctx, d.File, o.ID, client.Settled, nil))
+	}
+
+	sent := d.send(ctx, o)
+
+	return reply{ID: *cmp.Or(sent.ID, &intent.ID{}), Code: sent.Code}, sent.Err
+}
+
+func replyOfWait(s *client.IntentStatus, err error) (reply, error) {
+	if err != nil {
+		return reply{}, err
+	}
+
+	return reply{ID: s.ID, Code: cmp.Or(s.Dropped, &client.Reason{}).Code}, nil
+}
+
+func (d *goDevice) send(ctx context.Context, o order) client.Sent {
+	if o.Key == nil {
+		o.Key = d.Key
+	}
+
+	as := func(key ed25519.PrivateKey) *client.Owner {
+		return d.box.Owner(d.File, func(i *intent.Intent) (*intent.Signed, error) {
+			return intent.Sign(key, d.File.Intents(), *i)
+		})
+	}
+
+	i := d.draft(o)
+
+	switch o.Do {
+	case "pay":
+		return as(o.Key).Submit(ctx, o.Reference, i)
+	case "reprice":
+		return as(d.Wallet).ChangePrice(ctx, o.ID, i)
+	case "cancel":
+		s, err := d.node.Intent(ctx, o.ID)
+		if err != nil {
+			return client.Sent{Err: err}
+		}
+
+		old, err := intent.ParseJSON(s.Intent, d.File.Intents())
+		if err != nil {
+			return client.Sent{Err: err}
+		}
+
+		i.Nonce = old.Nonce
+	}
+
+	return as(d.Wallet).Send(ctx, i)
+}
+
+func (d *goDevice) draft(o order) intent.Intent {
+	mint := &d.File.Mints[0].Mint
+	key := new(publicOf(o.Key))
+	ask := intent.Intent{Kind: intent.Ask, Item: d.Item, Mint: mint, Amount: o.Amount}
+
+	i := map[string]intent.Intent{
+		"open":    {Kind: intent.Session, To: key, Mint: mint, MaxVolume: o.Amount, Actions: []intent.Action{"pay"}},
+		"revoke":  {Kind: intent.Revoke, To: key},
+		"pay":     {Kind: intent.Pay, Signer: key, To: &d.Shop, Mint: mint, Amount: o.Amount},
+		"ask":     ask,
+		"reprice": ask,
+		"buy":     {Kind: intent.Buy, Ask: &o.ID, Mint: mint, Amount: o.Amount},
+		"cancel":  {Kind: intent.Cancel},
+	}[o.Do]
+
+	i.Network = d.File.Hash()
+	i.From = publicOf(d.Wallet)
+	i.Created = time.Now().Unix()
+	i.Expires = i.Created + cmp.Or(o.Lifetime, 1800)
+
+	return i
+}

@@ -1,0 +1,187 @@
+package node
+
+import (
+	"slices"
+
+	"github.com/phantom-paradox/paradox/intent"
+)
+
+// A sequenceStep is something that a user does. It tells the model what the user means, and has it check the result.
+type sequenceStep struct {
+	name   string
+	weight int
+	do     func(*sequence)
+}
+
+func sequenceSteps() []sequenceStep {
+	return []sequenceStep{
+		{name: "open", weight: 1, do: func(s *sequence) { s.open(s.IntN(sequenceUsers), 1) }},
+		{name: "repeat", weight: 3, do: func(s *sequence) { s.open(s.IntN(sequenceUsers), 2) }},
+		{name: "revoke", weight: 2, do: func(s *sequence) { s.revoke(s.player()) }},
+		{name: "open and revoke", weight: 1, do: (*sequence).regret},
+		{name: "pay", weight: 4, do: func(s *sequence) { s.pay(s.player(), 150, 50+100*s.Uint64N(2)) }},
+		{name: "offer", weight: 3, do: func(s *sequence) { s.offer() }},
+		{name: "change a price", weight: 1, do: (*sequence).changePrice},
+		{name: "cancel", weight: 1, do: (*sequence).cancel},
+		{name: "buy", weight: 2, do: func(s *sequence) { s.buy(s.stranger(), s.oneOf(s.model.ofOwner())) }},
+		{name: "buy back", weight: 3, do: (*sequence).buyBack},
+		{name: "lose an answer", weight: 2, do: func(s *sequence) { s.losing.Store(true) }},
+		{name: "restart", weight: 1, do: (*sequence).restart},
+	}
+}
+
+// sessionLimit and all amounts are too small for a fee.
+const sessionLimit = 200
+
+// player returns a user, if possible one whose key can spend.
+func (s *sequence) player() int {
+	users := s.Perm(sequenceUsers)
+	return users[max(0, slices.IndexFunc(users, func(u int) bool { return s.model.left[u] > 0 }))]
+}
+
+// stranger returns a user who does not have the item.
+func (s *sequence) stranger() int {
+	return (s.model.owner + 1 + s.IntN(sequenceUsers-1)) % sequenceUsers
+}
+
+// oneOf returns one of some offers, or else a new one.
+func (s *sequence) oneOf(offers []*offer) *offer {
+	if len(offers) == 0 {
+		return s.offer()
+	}
+
+	return offers[s.IntN(len(offers))]
+}
+
+// approve approves a session several times without waiting. Another lifetime makes a copy that no client continues.
+func (s *sequence) approve(user, times int) (sent []reply) {
+	s.settle() // A node takes the successor of a spent session only then.
+
+	for range times {
+		sent = append(sent, s.call(user, order{Do: "open", Amount: sessionLimit, Lifetime: 3600 + s.Int64N(2)}))
+	}
+
+	return sent
+}
+
+func (s *sequence) open(user, times int) {
+	opened := false
+	for _, r := range s.approve(user, times) {
+		opened = s.await(r, "usable").ok() || opened
+	}
+
+	if !opened && s.model.left[user] == 0 {
+		s.t.Fatal("the opening: got no session, want one")
+	}
+
+	s.model.approve(user, sessionLimit)
+}
+
+// revoke revokes a key, which then tries to pay.
+func (s *sequence) revoke(user int) {
+	if r := s.await(s.call(user, order{Do: "revoke"}), "settled"); r.Code != intent.UnknownSession {
+		s.must(r)
+	}
+
+	s.model.revoke(user)
+	s.settle()
+	s.pay(user, 1)
+}
+
+// regret revokes a key whose session may still be pending.
+func (s *sequence) regret() {
+	user := s.IntN(sequenceUsers)
+
+	// A device cannot take back what its node has not heard of.
+	if r := s.approve(user, 1)[0]; r.ok() {
+		for _, n := range s.nodes {
+			s.wait("the session has spread", func() bool { return n.pool.Known(r.ID) || n.records.HasOutcome(r.ID) })
+		}
+	}
+
+	s.revoke(user)
+}
+
+// pay makes payments with a user's key, which do not always wait for each other.
+func (s *sequence) pay(user int, amounts ...uint64) {
+	var sent []reply
+
+	for _, amount := range amounts {
+		r := s.call(user, order{Do: "pay", Amount: amount})
+		if s.IntN(2) == 0 {
+			r = s.await(r, "confirmed")
+		}
+
+		sent = append(sent, r)
+	}
+
+	for k, r := range sent {
+		sent[k] = s.await(r, "confirmed")
+	}
+
+	// A later payment can reach the leader first, so those that have succeeded count first.
+	for _, succeeded := range []bool{true, false} {
+		for k, r := range sent {
+			if r.ok() == succeeded {
+				s.check(s.model.paid(user, amounts[k], r))
+			}
+		}
+	}
+}
+
+func (s *sequence) price() uint64 { return 1 + s.Uint64N(900) }
+
+func (s *sequence) offer() *offer {
+	price := s.price()
+	r := s.must(s.call(s.model.owner, order{Do: "ask", Amount: price}))
+
+	return s.model.offered(r.ID, s.model.owner, price)
+}
+
+func (s *sequence) changePrice() {
+	old := s.oneOf(s.model.market())
+	price := s.price()
+	r := s.must(s.call(old.seller, order{Do: "reprice", ID: old.id, Amount: price}))
+
+	s.model.withdraw(old)
+	s.model.offered(r.ID, old.seller, price)
+}
+
+func (s *sequence) cancel() {
+	o := s.oneOf(s.model.market())
+
+	// After a lost answer, the second cancel meets the first.
+	if r := s.call(o.seller, order{Do: "cancel", ID: o.id}); r.Code == intent.Equivocation || r.Code == intent.NonceUsed {
+		s.await(reply{ID: o.id, device: r.device}, "settled")
+	} else {
+		s.must(s.await(r, "confirmed"))
+	}
+
+	s.model.withdraw(o)
+}
+
+func (s *sequence) buy(buyer int, o *offer) {
+	r := s.await(s.call(buyer, order{Do: "buy", ID: o.id, Amount: o.price}), "confirmed")
+	s.check(s.model.bought(buyer, o, r))
+}
+
+// buyBack returns the item to its former owner, one of whose old offers another user then tries.
+func (s *sequence) buyBack() {
+	s.buy(s.model.former, s.offer())
+
+	if old := s.model.ofOwner(); len(old) > 0 {
+		s.buy(s.stranger(), s.oneOf(old))
+	}
+}
+
+// restart restarts a user's devices, and a node.
+func (s *sequence) restart() {
+	for _, d := range s.devices[s.IntN(sequenceUsers)] {
+		s.t.Logf("  what a device sends again: %v", d(order{Do: "restart"}))
+	}
+
+	node := s.IntN(len(s.nodes))
+	s.halt(node)
+	s.startNode(node)
+	s.align()
+}

@@ -1,0 +1,281 @@
+package node
+
+import (
+	"bytes"
+	"cmp"
+	"flag"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/node/mempool"
+	"github.com/phantom-paradox/paradox/node/outcome"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+// Users draw steps and take them through real clients at two members. Nothing may settle that the model has not agreed
+// to, and every wait must end. A new kind of step needs a line in sequenceSteps, its meaning in consent, and an order
+// in both devices.
+
+var sequenceSeed = flag.Uint64("sequence", 1, "the seed of TestOnlyWhatUsersAgreeToSettles")
+
+const (
+	sequenceUsers  = 3
+	sequenceLength = 50
+)
+
+func TestOnlyWhatUsersAgreeToSettles(t *testing.T) {
+	t.Parallel()
+
+	for m, mode := range []string{"plain", "window", "prompt"} {
+		for language, newDevice := range map[string]deviceMaker{"go": newGoDevice, "js": newJSDevice} {
+			t.Run(mode+"-"+language, func(t *testing.T) {
+				newSequence(t, mode, newDevice).run(rand.NewPCG(*sequenceSeed, uint64(m)))
+			})
+		}
+	}
+}
+
+// A sequence is one run.
+type sequence struct {
+	*cluster
+	*rand.Rand
+	model   consent
+	devices [sequenceUsers][]device
+
+	// apis has the current addresses of the nodes.
+	apis [2]atomic.Pointer[url.URL]
+	// losing is set if the next submission loses its answer.
+	losing atomic.Bool
+	// submitted has every *intent.Signed that a client has sent.
+	submitted sync.Map
+}
+
+func newSequence(t *testing.T, mode string, newDevice deviceMaker) *sequence {
+	t.Helper()
+
+	s := &sequence{Rand: rand.New(rand.NewPCG(0, 0)), model: consent{former: 1, moves: map[intent.ID]bool{}}}
+	s.cluster = newClusterWith(t, len(s.apis), func(f *network.File) {
+		if mode != "plain" {
+			f.Params.SetWindow(2*time.Second, len(s.apis))
+		}
+
+		if mode == "prompt" {
+			f.Params.PromptSessions = 1
+		}
+	})
+
+	s.startNode(0)
+	s.startNode(1)
+
+	shop := s.wallet(sequenceUsers, 0)
+	item := shop.Public.String() + "/axe"
+
+	for user, nodes := range [sequenceUsers][]int{{0, 1}, {1, 0}, {1}} {
+		wallet := s.wallet(user, 1_000_000)
+
+		for _, node := range nodes {
+			s.devices[user] = append(s.devices[user], newDevice(t, deviceConfig{
+				File: s.file, Node: s.line(node), Shop: shop.Public, Item: item,
+				Wallet: wallet.Key, Key: seedKey("session", user),
+			}))
+		}
+	}
+
+	now := time.Now().Unix()
+
+	s.seen()
+	s.settled(s.take(0, s.signAs(shop.Key, intent.Intent{
+		Kind: intent.Issue, From: shop.Public, To: &consensustest.NewWallet(0).Public, Item: item,
+		Nonce: 1, Created: now, Expires: now + 1200,
+	})))
+
+	return s
+}
+
+func (s *sequence) startNode(node int) {
+	s.start(node)
+	s.apis[node].Store(&url.URL{Scheme: "http", Host: s.nodes[node].api.Addr().String()})
+}
+
+// line returns the address of a proxy to a node. It notes what is submitted, and can lose an answer.
+func (s *sequence) line(node int) string {
+	forward := &httputil.ReverseProxy{
+		Rewrite:      func(r *httputil.ProxyRequest) { r.SetURL(s.apis[node].Load()) },
+		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, _ error) { w.WriteHeader(http.StatusBadGateway) },
+	}
+
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)      // The node refuses a part of one.
+		list, _ := intent.DecodeList(body) // Only a submission has a list.
+		r.Body = io.NopCloser(bytes.NewReader(body))
+
+		for _, signed := range list {
+			s.submitted.Store(signed, true)
+		}
+
+		if len(list) > 0 && s.losing.Swap(false) {
+			forward.ServeHTTP(httptest.NewRecorder(), r)
+			panic(http.ErrAbortHandler)
+		}
+
+		forward.ServeHTTP(w, r)
+	}))
+	s.t.Cleanup(server.Close)
+
+	return server.URL
+}
+
+func (s *sequence) run(seed rand.Source) {
+	s.Rand = rand.New(seed)
+
+	var deck []sequenceStep
+	for _, step := range sequenceSteps() {
+		deck = append(deck, slices.Repeat([]sequenceStep{step}, step.weight)...)
+	}
+
+	for n := range sequenceLength {
+		step := deck[s.IntN(len(deck))]
+		s.t.Logf("step %d: %s", n, step.name)
+		step.do(s)
+		s.checkMarket()
+	}
+
+	s.settle()
+
+	for key := range s.submitted.Range {
+		signed, _ := key.(*intent.Signed)
+		id, err := signed.ID(s.net)
+		s.check(err)
+
+		end, _, err := s.nodes[0].records.Outcome(id)
+		s.check(cmp.Or(err, s.model.ended(id, signed, end.State == outcome.Settled)))
+	}
+}
+
+func (s *sequence) check(err error) {
+	s.t.Helper()
+
+	if err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func (s *sequence) must(r reply) reply {
+	s.t.Helper()
+
+	if !r.ok() {
+		s.t.Fatalf("got %v, want success", r)
+	}
+
+	return r
+}
+
+// call gives an order to one of a user's devices, and repeats it if its answer is lost. The session key has one device.
+func (s *sequence) call(user int, o order) reply {
+	d := s.devices[user][s.IntN(len(s.devices[user]))]
+	if o.Do == "pay" {
+		d = s.devices[user][0]
+	}
+
+	loses := s.losing.Load()
+
+	r := d(o)
+	if loses && r.Error != "" {
+		r = d(o)
+	}
+
+	r.device = d
+	s.note(fmt.Sprintf("user %d, %s %d", user, o.Do, o.Amount), r)
+
+	if r.ok() && (o.Do == "ask" || o.Do == "reprice") {
+		s.wait("both nodes have the ask", func() bool { return s.nodes[0].pool.Known(r.ID) && s.nodes[1].pool.Known(r.ID) })
+	}
+
+	return r
+}
+
+// await waits at the device that has sent an intent, and then until both nodes show its effect.
+func (s *sequence) await(sent reply, state string) reply {
+	if !sent.ok() {
+		return sent
+	}
+
+	if state == "confirmed" && s.file.Params.Slice == 0 {
+		state = "settled"
+	}
+
+	r := sent.device(order{Do: state, ID: sent.ID})
+	r.device = sent.device
+
+	s.note("the wait until it is "+state, r)
+	s.align()
+
+	return r
+}
+
+// note logs a reply, and fails the test for one that is neither a success nor a reason.
+func (s *sequence) note(what string, r reply) {
+	if r.Error != "" {
+		s.t.Fatalf("%s: got %s, want a result or a reason", what, r.Error)
+	}
+
+	s.t.Logf("  %s: %v", what, r)
+}
+
+// align waits until both nodes have the same heights and slices.
+func (s *sequence) align() {
+	s.wait("the nodes agree", func() bool {
+		a := s.nodes[0].status.Status()
+		b := s.nodes[1].status.Status()
+		same := a.Union == b.Union || (a.Union != nil && b.Union != nil && a.Union.Next() == b.Union.Next())
+
+		return a.Synced && b.Synced && a.Opening != nil && b.Opening != nil && a.Height == b.Height && same
+	})
+}
+
+// settle waits until all that is confirmed has settled.
+func (s *sequence) settle() {
+	s.wait("no height is under way", func() bool {
+		all := append(s.nodes[0].pool.All(), s.nodes[1].pool.All()...)
+		return !slices.ContainsFunc(all, func(e mempool.Entry) bool { return e.ReservedBy != 0 })
+	})
+	s.align()
+}
+
+// checkMarket checks that a node lists just the offers that can be bought.
+func (s *sequence) checkMarket() {
+	if s.file.Params.Slice == 0 {
+		s.settle()
+	}
+
+	s.align()
+
+	var got, want []string
+	for _, a := range read[wire.Asks](s.cluster, s.IntN(len(s.nodes)), "/api/asks").Asks {
+		got = append(got, a.ID.String())
+	}
+
+	for _, o := range s.model.market() {
+		want = append(want, o.id.String())
+	}
+
+	slices.Sort(got)
+	slices.Sort(want)
+
+	if !slices.Equal(got, want) {
+		s.t.Errorf("the market: got %v, want %v", got, want)
+	}
+}

@@ -1,0 +1,58 @@
+// A device of sequence_devices_test.go. It reads its configuration and then orders, and writes a reply to each, all as lines of JSON.
+import { readFileSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+
+const bundle = readFileSync(new URL('../api/web/paradox.js', import.meta.url), 'base64');
+const { createKeypairSigner, createParadoxClient } = await import(`data:text/javascript;base64,${bundle}`);
+
+const orderTimeout = 120_000;
+const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
+const config = JSON.parse((await lines.next()).value);
+
+const signerOf = (secret) => createKeypairSigner(new Uint8Array(Buffer.from(secret, 'base64').subarray(0, 32)));
+const signer = signerOf(config.wallet);
+const { mint } = config.file.mints[0];
+
+// The store outlasts a restart.
+const records = new Map();
+const store = {
+  get: async (reference) => records.get(reference),
+  set: async (record) => records.set(record.reference, record),
+  delete: async (reference) => records.delete(reference),
+  list: async () => [...records.values()],
+};
+
+const start = () => createParadoxClient({ network: JSON.stringify(config.file), nodes: [config.node], store, pollInterval: 100 });
+let client = start();
+
+function obey (order) {
+  const { id, lifetime, reference } = order;
+  const amount = BigInt(order.amount);
+  const key = signerOf(order.key ?? config.key);
+  const options = { signal: AbortSignal.timeout(orderTimeout) };
+
+  return {
+    open: () => client.openSession({ signer, key: key.address, mint, maxVolume: amount, actions: ['pay'], lifetime }, options),
+    revoke: () => client.revokeSession({ signer, key: key.address }, options),
+    pay: () => client.pay({ signer: key, from: signer.address, to: config.shop, mint, amount, reference }, options),
+    ask: () => client.ask({ signer, item: config.item, mint, amount }, options),
+    reprice: () => client.changePrice({ signer, ask: id, amount }, options),
+    buy: () => client.buy({ signer, ask: id, mint, amount }, options),
+    cancel: () => client.cancel({ signer, intent: id }, options),
+    usable: () => client.waitForSession(id, options),
+    confirmed: () => client.waitFor(id, 'confirmed', options),
+    settled: () => client.waitFor(id, 'settled', options),
+    restart: () => {
+      client = start();
+      return client.resume(options);
+    },
+  }[order.do]();
+}
+
+for await (const line of lines) {
+  const reply = await obey(JSON.parse(line)).then(
+    ({ id }) => ({ id }),
+    ({ context, message }) => (context?.id && context.code ? { code: context.code } : { error: message }),
+  );
+  console.log(JSON.stringify(reply));
+}
