@@ -20,7 +20,10 @@ import (
 	"github.com/phantom-paradox/paradox/internal/platform"
 )
 
-var program = flag.String("program", "", "the paradox to run; the default is to build it")
+var (
+	program = flag.String("program", "", "the paradox to run; the default is to build it")
+	upFlags = flag.String("up", "", "further flags of paradox testnet up")
+)
 
 const (
 	root = "../../.."
@@ -218,7 +221,7 @@ func TestTheReadmesNetworkPaysAndSurvivesKills(t *testing.T) {
 	up := lines[0]
 	u.expect(up, "testnet up")
 
-	network := u.launch(up)
+	network := u.launch(up + " " + *upFlags)
 	last := ""
 
 	for _, line := range lines[1:] {
