@@ -32,6 +32,9 @@ const (
 	yieldAfter  = 250 * time.Millisecond
 )
 
+// airdropMethod has a limit of its own, which devnet's refusal does not say. Its Retry-After is a day.
+const airdropMethod = "requestAirdrop"
+
 // A purpose is what a request is for. Requests of one purpose never queue behind those of another.
 type purpose uint8
 
@@ -199,7 +202,7 @@ func (b *budget) refuse(k laneKey, began time.Time, r *limitError) {
 		return
 	}
 	b.refusal = r
-	if end := now.Add(r.retryAfter); !r.ofMethod && end.After(b.until) {
+	if end := now.Add(r.retryAfter); !r.ofMethod && k.method != airdropMethod && end.After(b.until) {
 		b.until = end
 	}
 	if began.Before(l.refused) {
