@@ -75,6 +75,9 @@ func (s *Server) handler(ctx context.Context) http.Handler {
 			return
 		}
 
+		if allowBrowsers(w, r) {
+			return
+		}
 		if r.Method != http.MethodPost {
 			_, _ = io.WriteString(w, "ok")
 			return
@@ -85,6 +88,23 @@ func (s *Server) handler(ctx context.Context) http.Handler {
 		}
 		s.serveCall(w, r)
 	})
+}
+
+// allowBrowsers lets pages of any origin read the answer, as Solana's endpoints do. It reports whether the request
+// was a preflight, which it has then answered.
+func allowBrowsers(w http.ResponseWriter, r *http.Request) (answered bool) {
+	h := w.Header()
+	h.Set("Access-Control-Allow-Origin", "*")
+	h.Set("Access-Control-Expose-Headers", "Retry-After")
+	if r.Method != http.MethodOptions {
+		return false
+	}
+
+	h.Set("Access-Control-Allow-Methods", http.MethodPost)
+	h.Set("Access-Control-Allow-Headers", "Content-Type, Solana-Client, *")
+	h.Set("Access-Control-Max-Age", "86400")
+	w.WriteHeader(http.StatusNoContent)
+	return true
 }
 
 // fault makes a request fail if that was asked for, and reports whether it did.

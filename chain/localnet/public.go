@@ -47,6 +47,9 @@ func (s *Server) PublicHandler(proxies []netip.Prefix, now func() time.Time) htt
 }
 
 func (p *publicEndpoint) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if allowBrowsers(w, r) {
+		return
+	}
 	if r.Method != http.MethodPost {
 		w.Header().Set("Allow", http.MethodPost)
 		http.Error(w, "this endpoint takes JSON-RPC by POST, and has no subscriptions", http.StatusMethodNotAllowed)

@@ -286,3 +286,21 @@ func FuzzPublicEndpoint(f *testing.F) {
 		}
 	})
 }
+
+func TestBothEndpointsAnswerABrowser(t *testing.T) {
+	c := newOpenChain(t, "", roomy())
+	for _, url := range []string{c.public, c.URL()} {
+		for method, want := range map[string]int{http.MethodOptions: http.StatusNoContent, http.MethodPost: http.StatusOK} {
+			request, err := http.NewRequest(method, url, strings.NewReader(`{"id":1,"method":"getSlot"}`))
+			must(t, err)
+
+			answer, err := http.DefaultClient.Do(request)
+			must(t, err)
+			answer.Body.Close()
+
+			if got := answer.Header.Get("Access-Control-Allow-Origin"); got != "*" || answer.StatusCode != want {
+				t.Errorf("%s %s: got status %d for the origin %q, want %d for any", method, url, answer.StatusCode, got, want)
+			}
+		}
+	}
+}
