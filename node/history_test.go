@@ -16,6 +16,7 @@ import (
 	"github.com/phantom-paradox/paradox/netting"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/api"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
 	"github.com/phantom-paradox/paradox/node/gossip"
 )
 
@@ -124,6 +125,41 @@ func TestADepositThatNoHeightHasCounted(t *testing.T) {
 	c.seen() // the outcome is recorded first
 	if d := deposit(); d.Due != 0 || d.Time == 0 || d.Height != 1 {
 		t.Errorf("after it: got %+v, want it counted by height 1", d)
+	}
+}
+
+func TestTheHistoryIsInTheOrderInWhichItIsCounted(t *testing.T) {
+	c := newCluster(t, 1)
+	c.start(0)
+	payer, mint := consensustest.NewWallet(0), c.file.Mints[0].Mint
+	entry := c.vault.Open(mint, payer.Public)
+	c.vault.Deposit(mint, entry, 1000)
+	payee := c.wallet(1, 0)
+	c.seen()
+
+	// Events arrive between the cut of height 1 and its settlement, more of them than one step of the walk.
+	c.vault.Refuse(true)
+	ids := c.take(0, c.pay(payer, payee, 10))
+	c.wait("height 1 is decided", func() bool { return c.nodes[0].status.Status().Provisional })
+	c.vault.Deposit(mint, entry, 1)
+	for range 300 {
+		c.vault.Deposit(mint, entry+1, 5)
+	}
+	c.vault.Deposit(mint, entry, 2)
+	c.halt(0)
+	c.vault.Refuse(false)
+	c.start(0)
+	c.settled(ids)
+	c.seen()
+
+	var got []uint64
+	for _, x := range c.historyInPages(c.dial(0), payer.Public, nil) {
+		if x.Amount != nil {
+			got = append(got, *x.Amount)
+		}
+	}
+	if want := []uint64{2, 1, 10, 1000}; !slices.Equal(got, want) {
+		t.Errorf("got the amounts %v, want %v", got, want)
 	}
 }
 
