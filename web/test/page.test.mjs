@@ -166,6 +166,12 @@ test('the first page is for newcomers', bounded, async (t) => {
   assert.deepEqual([intent.kind, Number(intent.amount)], ['pay', Math.round(amount * { TUSD: 1e6, GEM: 1 }[symbol])])
   await page.waitForFunction((old) => document.querySelector('#payments a').pathname !== old, path)
 
+  const drawn = await page.getAttribute('#netting img', 'src')
+  await page.waitForFunction((old) => document.querySelector('#netting img').getAttribute('src') !== old, drawn)
+  await page.locator('#netting-heights button').last().click()
+  const chosen = await page.innerText('#netting-heights [aria-pressed=true]')
+  await page.waitForSelector(`#netting a[href="round/${chosen}"] img`)
+
   assert.equal(await page.innerText('#join-node'), `paradox init --network ${address} --hash ${hash} && paradox run`)
   assert.equal(await page.isVisible('#join-akash'), false)
   await picture(page, 'first')
@@ -300,7 +306,7 @@ test('what the network says is text, never markup', bounded, async (t) => {
     assert.ok(!(await page.content()).includes(turned), 'a text turns the direction of its surroundings')
     const made = await page.evaluate(() => ({
       hostile: window.hostile,
-      images: [...document.querySelectorAll('img')].map((e) => e.getAttribute('src')),
+      images: [...document.querySelectorAll('img:not([src^="api/rounds/"])')].map((e) => e.getAttribute('src')),
       scripts: [...document.querySelectorAll('script')].map((e) => e.getAttribute('src')),
       handlers: [...document.querySelectorAll('*')].filter((e) => e.getAttributeNames().some((n) => n.startsWith('on'))).length,
       classes: [...document.querySelectorAll('[class]')].filter((e) => /[<>"]/.test(e.className)).length
@@ -544,7 +550,7 @@ test('a phone shows all of it without scrolling sideways', bounded, async (t) =>
     assert.ok(counts.length > 0)
     for (const c of counts) assert.equal(c.after, `" ${c.word}${c.n === '1' ? '' : 's'}"`, c.n)
     await picture(page, 'phone-' + width)
-    for (const [path, ready] of [['/', '#payments a'], ['/health', '#peer-list .wide']]) {
+    for (const [path, ready] of [['/', '#netting img'], ['/members', '#members .settled'], ['/health', '#peer-list .wide']]) {
       await page.goto(address + path)
       await page.waitForSelector(ready)
       await fits(page, width)
@@ -567,7 +573,29 @@ test('a newcomer goes from the status page to a payment', bounded, async (t) => 
   await page.waitForSelector('#signing', { state: 'hidden' }) // the node can see the deposit before the page does
   await page.getByRole('button', { name: 'Pay', exact: true }).click()
   await page.locator('#checkout-title', { hasText: /^Paid$/ }).waitFor()
+  await page.getByRole('link', { name: 'See what was netted' }).waitFor()
+
+  const { history } = await api(`/api/wallets/${await page.textContent('#checkout-to')}/history?kind=pay`)
+  assert.deepEqual(history.map((h) => `${h.direction} ${h.amount}`).sort(), ['in 5000000', 'out 3000000'])
+  assert.equal(history[0].height, history[1].height, 'the heights of the payment and of its part that comes back')
   assert.deepEqual(errors, [])
+})
+
+test('a checkout offers wallet apps only where they can open it', bounded, async (t) => {
+  const { page } = await look(t, { viewport: { width: 390, height: 664 }, isMobile: true, hasTouch: true })
+  await page.goto(`${address}/wallet?try`)
+  await page.waitForSelector('#checkout-amount:has-text("5")')
+  const { hash } = new URL(page.url())
+  await page.route(/^https:/, async (route) =>
+    route.fulfill({ response: await route.fetch({ url: route.request().url().replace(/^https:..[^/]+/, address) }) }))
+
+  for (const origin of [address.replace('127.0.0.1', ingress), `https://${ingress}`]) {
+    await page.goto(`${origin}/wallet${hash}`)
+    await page.waitForSelector('#checkout-form')
+    const links = await page.getByRole('link', { name: 'Open in Phantom' }).evaluateAll((all) => all.map((a) => a.pathname))
+    assert.deepEqual(links.map(decodeURIComponent), origin.startsWith('https') ? [`/ul/browse/${page.url()}`] : [])
+  }
+  await page.unrouteAll({ behavior: 'ignoreErrors' })
 })
 
 test('without scripts the page shows the node too', bounded, async (t) => {

@@ -378,8 +378,6 @@ test('a checkout says who and what for as text, expires, leads back, and ends wi
   assert.equal(await visitor.getByRole('heading', { level: 1 }).innerText(), 'Café <b>Rosa</b>');
   assert.doesNotMatch(await visitor.innerText('body'), /\w{32}/, 'a key or a hash in view');
   await sees(visitor, '#checkout-details', /Two coffees & a cake\ufffdPay by/);
-  const app = new URL(await visitor.getByRole('link', { name: 'Open in Phantom' }).getAttribute('href'));
-  assert.equal(decodeURIComponent(app.pathname), `/ul/browse/${link}`);
   await picture(visitor, 'checkout-labelled');
   await visitor.locator('#checkout-summary', { hasText: payee.signer.address.slice(-4) }).click();
   await sees(visitor, '#checkout-to', payee.signer.address);

@@ -1,6 +1,7 @@
 // The pages Status, Heights and Health, each with the parts that it has. Everything that the network says becomes a text
 // node, never markup.
 import { newestPayments, showJoin } from "./front.js";
+import { showNetting } from "./netting.js";
 import { poll } from "./poll.js";
 import { shareStream } from "./stream.js";
 
@@ -173,7 +174,9 @@ import { shareStream } from "./stream.js";
     if (!at("payments")) return;
     await new Promise((resume) => setTimeout(resume, Math.max(0, listing + 2000 - Date.now())));
     listing = Date.now();
-    const payments = await newestPayments([...rounds.values()].sort((a, b) => b.header.height - a.header.height), ask);
+    const newest = [...rounds.values()].sort((a, b) => b.header.height - a.header.height);
+    showNetting(newest, [...mints.keys()]);
+    const payments = await newestPayments(newest, ask);
     list(at("payments"), payments.length ? payments.map(paymentRow) : [make("li", "empty", "The last heights have no payment.")]);
   }, () => live(false));
 

@@ -11,6 +11,10 @@ import { client, mintNamed, money, node } from "./network.js";
  */
 const walletApps = { Phantom: "https://phantom.app/ul/browse/", Solflare: "https://solflare.com/ul/v1/browse/" };
 
+/** Reports whether a wallet app can use this page. It needs HTTPS, and its phone's loopback has no node. */
+const opensInApps = () =>
+  location.protocol === "https:" && !/^(.*\.)?localhost$|^127\.[\d.]+$|^\[::1\]$/.test(location.hostname);
+
 /** The longest link that a QR code holds, in bytes. */
 const longestCode = 2953;
 
@@ -56,7 +60,7 @@ export function drawBill({ to, mint, amount, reference, label = "", returnUrl })
 
   const page = `${encodeURIComponent(location.href)}?ref=${encodeURIComponent(location.origin)}`;
   const apps = Object.entries(walletApps).map(([name, browse]) => link(`Open in ${name}`, browse + page));
-  at("checkout-apps").replaceChildren(...apps);
+  at("checkout-apps").replaceChildren(...(opensInApps() ? apps : []));
 
   const fits = location.href.length <= longestCode;
   at("checkout-code").closest("details")?.toggleAttribute("hidden", !fits);

@@ -16,6 +16,7 @@ import {
 import { dismiss, whenPayable } from "./pay.js";
 import { poll } from "./poll.js";
 import { quote, showQuote } from "./quote.js";
+import { preparePayback, shopAt } from "./shop.js";
 
 /** @import { ConfirmedPayment, IntentStatus, PaymentRequest } from "./paradox.js" */
 
@@ -232,7 +233,8 @@ function draw() {
   form.hidden = stage !== "open";
   at("checkout-pay").hidden = signer === undefined || own;
   at("checkout-leave").hidden = !payment && (signer === undefined || lacks);
-  at("checkout-apps").hidden = signer !== undefined;
+  at("checkout-apps").hidden = signer !== undefined || shopAt(request.to) !== undefined; // its key is in this tab
+  at("checkout-netted").hidden = !isSettled(current) || shopAt(request.to) === undefined;
   at("checkout-again").hidden = !isSettled(current) || request.reference !== undefined;
   drawDetails(request, payment);
 }
@@ -272,6 +274,7 @@ async function pay() {
   await readState();
   const { warning } = quote(payment.amount, mint);
   if (warning) throw new Error(`${warning} Add money below, and then pay.`);
+  await preparePayback(payment);
   await whenPayable(form, payment, () => send(checkout, payment));
 }
 

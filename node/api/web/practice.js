@@ -9,6 +9,7 @@ import { client, mintNamed, money, node, storageKey } from "./network.js";
 import { attempt, report } from "./notice.js";
 import { createKeypairSigner, decodeHex, encodeHex, formatRequestLink, parseAmount } from "./paradox.js";
 import { newReference } from "./request.js";
+import { newShop, sale } from "./shop.js";
 import { move, readVault } from "./vault.js";
 
 /** The genesis hash of Solana's mainnet. */
@@ -76,13 +77,14 @@ async function getTestMoney() {
 }
 
 /**
- * Returns the link of a checkout that pays the network's fee account, so that a person alone has someone to pay.
+ * Returns the link of a checkout, so that a person alone has someone to pay.
  * @param {Record<string, string>} tokens are the faucet's gifts, by symbol.
+ * @param {{ to: string, amount: string, message?: string }} terms are by default a payment to the fee account.
  */
-function sampleLink(tokens) {
+function sampleLink(tokens, terms = { to: client.file.feeOwner, amount: "5" }) {
   const { mints } = client.network;
   const { mint } = state?.entries[0] ?? mints.find(({ symbol }) => symbol in tokens) ?? mints[0];
-  const request = { to: client.file.feeOwner, mint, amount: "5", reference: newReference(), label: "A sample shop" };
+  const request = { ...terms, mint, reference: newReference(), label: "A sample shop" };
   return formatRequestLink(client.network, location.origin + location.pathname, request);
 }
 
@@ -96,7 +98,7 @@ export async function startPractice() {
 
   // The status page links here to offer a payment.
   const tokens = offer.tokens ?? {};
-  if (location.search === "?try") return location.replace(sampleLink(tokens));
+  if (location.search === "?try") return location.replace(sampleLink(tokens, { ...sale, to: newShop() }));
 
   const practice = button(name, (pressed) => attempt(pressed, async () => usePracticeWallet()));
   practice.append(

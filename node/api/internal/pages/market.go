@@ -89,7 +89,29 @@ func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error 
 	}
 	l.Title, l.Raw = "Members", "/api/network"
 	l.Members, l.Changes, l.Evidence = l.network.Members, l.network.Changes, list.Evidence
-	return nil
+	l.Online, err = s.online(ctx)
+	return err
+}
+
+// allPeers is more than the connections that a node keeps.
+const allPeers = 1 << 16
+
+// online returns the names of the members that this node is, or is connected to.
+func (s *Site) online(ctx context.Context) (map[string]bool, error) {
+	status, err := s.Source.Status(ctx)
+	if err != nil {
+		return nil, err
+	}
+	peers, err := s.Source.Peers(ctx, wire.Page{Limit: allPeers})
+	if err != nil {
+		return nil, err
+	}
+
+	names := map[string]bool{status.Member: true}
+	for _, p := range peers.Peers {
+		names[p.Member] = true
+	}
+	return names, nil
 }
 
 // receiptPage has no content of the node's: the browser checks what it is given.

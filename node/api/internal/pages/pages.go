@@ -47,6 +47,7 @@ type leaf struct {
 	Asks     []listedAsk
 	Item     *wire.Item
 	Members  []wire.Member
+	Online   map[string]bool // Online has the names of this node and the members that it is connected to.
 	Changes  []wire.Change
 	Evidence []wire.Evidence
 

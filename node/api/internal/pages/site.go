@@ -42,6 +42,7 @@ type Source interface {
 	Asks(ctx context.Context, f wire.AskFilter, p wire.Page) (*wire.Asks, error)
 	Evidence(ctx context.Context) (*wire.EvidenceList, error)
 	Network(ctx context.Context) (*wire.Network, error)
+	Peers(ctx context.Context, p wire.Page) (*wire.Peers, error)
 	Status(ctx context.Context) (*wire.Status, error)
 	Activity(ctx context.Context) (*wire.Activity, error)
 	Health(ctx context.Context) (*wire.Health, error)
