@@ -1,6 +1,7 @@
 package meeting
 
 import (
+	"cmp"
 	"context"
 	"crypto/ed25519"
 	"fmt"
@@ -84,50 +85,59 @@ func (h *Host) await(ctx context.Context, done func(*table) bool) error {
 func (h *Host) Gather(
 	ctx context.Context, founders int, accept func(*network.Card) (bool, error), note func(error),
 ) (*network.File, string, error) {
-	f := *h.cfg.File
-	if err := ceremony.AddCard(&f, h.cfg.Card); err != nil {
-		return nil, "", err
-	}
+	for {
+		f, next, err := h.nextCard(ctx, founders)
+		if err != nil {
+			return nil, "", err
+		}
 
-	for len(f.Members) < founders {
-		if err := h.consider(ctx, &f, accept, note); err != nil {
+		if next == nil {
+			var code string
+
+			err := h.await(ctx, func(t *table) bool {
+				code = t.reveal()
+				return code != ""
+			})
+			return f, code, err
+		}
+
+		if err := h.consider(f, next, accept, note); err != nil {
 			return nil, "", err
 		}
 	}
-
-	var code string
-
-	propose := sync.OnceFunc(func() { h.table.propose(&f) })
-	err := h.await(ctx, func(t *table) bool {
-		propose()
-
-		code = t.reveal()
-		return code != ""
-	})
-	return &f, code, err
 }
 
-// consider waits for the next card, and adds it to the draft if it fits and is accepted.
-func (h *Host) consider(
-	ctx context.Context, f *network.File, accept func(*network.Card) (bool, error), note func(error),
-) error {
-	var next *seat
-	if err := h.await(ctx, func(t *table) bool { next = t.next(); return next != nil }); err != nil {
-		return err
-	}
+// nextCard returns the draft so far, and waits for a card. If the draft has all founders, it proposes it instead,
+// before a card can be withdrawn.
+func (h *Host) nextCard(ctx context.Context, founders int) (f *network.File, next *seat, err error) {
+	ended := h.await(ctx, func(t *table) bool {
+		complete := len(t.founders) >= founders
+		if !complete && t.next() == nil {
+			return false
+		}
 
+		f, err = t.draft(*h.cfg.File)
+		if complete && err == nil {
+			t.propose(f)
+		} else {
+			next = t.next()
+		}
+		return true
+	})
+	return f, next, cmp.Or(ended, err)
+}
+
+// consider makes a guest a founder if its card fits the draft and is accepted.
+func (h *Host) consider(f *network.File, next *seat, accept func(*network.Card) (bool, error), note func(error)) error {
 	refusal := ""
-	larger := *f
 
-	if unfit := ceremony.AddCard(&larger, next.card); unfit != nil {
+	if unfit := ceremony.AddCard(f, next.card); unfit != nil {
 		note(unfit)
 		refusal = unfit.Error()
 	} else if ok, err := accept(next.card); err != nil {
 		return err
 	} else if !ok {
 		refusal = refusedCard
-	} else {
-		*f = larger
 	}
 
 	h.mu.Lock()

@@ -420,3 +420,36 @@ func FuzzMessages(f *testing.F) {
 		}
 	})
 }
+
+func TestACorrectedCardTakesThePlaceOfTheFirst(t *testing.T) {
+	t.Parallel()
+
+	bob := newPerson("bob")
+	typo := must(network.NewCard(bob.key, network.Member{Name: "bop", VRF: bob.card.VRF, Weight: 1}, nil))
+
+	for _, acceptedFirst := range []bool{true, false} {
+		r := newRoom(t, emptyDraft())
+		r.table.respond(r.secret, bob.card.Key, &request{Secret: r.secret, Card: typo.JSON()})
+
+		asked := r.table.next()
+		if acceptedFirst {
+			r.table.decide(asked, "")
+		}
+
+		r.table.respond(r.secret, bob.card.Key, &request{Secret: r.secret, Card: bob.card.JSON()})
+		if !acceptedFirst { // Alice answers the question about a card that is gone.
+			r.table.decide(asked, "")
+		}
+		if len(r.table.founders) != 1 {
+			t.Fatalf("got %d founders, want alice alone until she accepts the new card", len(r.table.founders))
+		}
+
+		guest := r.attend("bob", r.at(r.peer))
+		r.await(r.ctx, func(t *table) bool { return t.seats[bob.card.Key].commitment != intent.Hash{} })
+
+		alice := <-r.lead(2)
+		if got := <-guest; got.err != nil || alice.err != nil || alice.file.Members[1].Name != "bob" {
+			t.Errorf("got %+v and %+v, want a network with bob's second card", alice, got)
+		}
+	}
+}

@@ -43,6 +43,8 @@ type table struct {
 	waiting []*seat // waiting are those on which the host's user has not decided, the oldest first.
 	refused []intent.Key
 
+	founders []*seat // founders are the host and the accepted guests, in the order of the draft.
+
 	file  *network.File // file is the draft once it is proposed, with the guests' signatures so far.
 	said  answer        // said is the answer to every founder.
 	ended error         // ended is why the founding cannot go on.
@@ -52,7 +54,7 @@ func newTable(cfg HostConfig) table {
 	nonce := newNonce()
 	own := &seat{card: cfg.Card, commitment: commit(cfg.Card.Key, nonce), nonce: nonce, accepted: true, done: true}
 
-	t := table{only: cfg.Only, seats: map[intent.Key]*seat{cfg.Card.Key: own}}
+	t := table{only: cfg.Only, seats: map[intent.Key]*seat{cfg.Card.Key: own}, founders: []*seat{own}}
 	if len(cfg.File.Signatures) > 0 {
 		t.release(cfg.File)
 	}
@@ -65,6 +67,7 @@ func (t *table) respond(secret string, from intent.Key, r *request) answer {
 		return answer{Refusal: refusedSecret}
 	}
 
+	t.withdrawCorrected(from, r)
 	s := t.seats[from]
 
 	switch {
@@ -83,6 +86,33 @@ func (t *table) respond(secret string, from intent.Key, r *request) answer {
 		return answer{Refusal: t.ended.Error()}
 	}
 	return t.said
+}
+
+// withdrawCorrected takes a guest's seat away if it sends another card before the draft is fixed. The new card is
+// then considered like any other.
+func (t *table) withdrawCorrected(from intent.Key, r *request) {
+	s := t.seats[from]
+	if s == nil || s == t.founders[0] || t.file != nil {
+		return
+	}
+	if card, err := network.ParseCard(r.Card); err != nil || card.Key != from || card.Sig == s.card.Sig {
+		return
+	}
+
+	isOld := func(other *seat) bool { return other == s }
+	t.waiting = slices.DeleteFunc(t.waiting, isOld)
+	t.founders = slices.DeleteFunc(t.founders, isOld)
+	delete(t.seats, from)
+}
+
+// draft returns a draft without members with the accepted cards added.
+func (t *table) draft(f network.File) (*network.File, error) {
+	for _, s := range t.founders {
+		if err := ceremony.AddCard(&f, s.card); err != nil {
+			return nil, err
+		}
+	}
+	return &f, nil
 }
 
 // apply takes the request of one who is no founder yet.
@@ -155,9 +185,15 @@ func (t *table) next() *seat {
 
 // decide accepts the seat that next has returned, unless there is a refusal.
 func (t *table) decide(s *seat, refusal string) {
+	if t.next() != s { // Its guest has corrected the card meanwhile.
+		return
+	}
+
 	t.waiting = t.waiting[1:]
 	s.refusal = refusal
-	if s.accepted = refusal == ""; s.accepted {
+	s.accepted = refusal == ""
+	if s.accepted {
+		t.founders = append(t.founders, s)
 		return
 	}
 
