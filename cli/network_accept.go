@@ -74,7 +74,7 @@ func (n networkAcceptCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 }
 
 func (n networkAcceptCmd) guest(ctx context.Context, me *participant, i *meeting.Invitation) (*meeting.Guest, error) {
-	card, err := me.card(ctx)
+	card, err := me.card(ctx, false)
 	if err != nil {
 		return nil, err
 	}

@@ -48,6 +48,8 @@ type draftFlags struct {
 	MaxIntents int   `env:"MAX_INTENTS_PER_BATCH" help:"Maximum number of intents per batch." placeholder:"N"`
 	Tick       int64 `env:"BATCH_WINDOW_SECONDS" help:"Seconds between rounds of a busy network; default: until a height is final on the cluster of --rpc." placeholder:"SECONDS"`
 
+	MaxBatchBytes int `help:"Maximum size of a batch; default: 4194304." placeholder:"BYTES"`
+
 	Timeout time.Duration `default:"30s" help:"Time limit for measuring the cluster of --rpc."`
 }
 
@@ -59,7 +61,7 @@ func (n draftFlags) options(a *app) ceremony.Options {
 		WithdrawDelay: n.WithdrawDelay.duration(a, "--withdraw-delay", network.Version1Slot),
 		DropTime:      n.DropTime.duration(a, "--drop-time", network.Version1Slot),
 		Gap:           n.Gap, CutMargin: n.CutMargin, MinIntents: n.MinIntents, MaxIntents: n.MaxIntents, TickSeconds: n.Tick,
-		PromptSessions: n.PromptSessions, MaxWallets: n.MaxWallets,
+		PromptSessions: n.PromptSessions, MaxWallets: n.MaxWallets, MaxBatchBytes: n.MaxBatchBytes,
 		Window: n.Window, Now: a.now(), Note: a.note,
 	}
 }
@@ -107,11 +109,17 @@ func (n networkCreateCmd) Run(ctx context.Context, a *app) error {
 	if f.Params.Slice > 0 {
 		a.note("with a window, %s\n", ceremony.Pause)
 	}
+	for _, warning := range ceremony.Warnings(f) {
+		a.note("warning: %s\n", warning)
+	}
 	if releases := ceremony.Releases(f); releases != "" {
 		a.note("%s\n", releases)
 	}
 
 	view := map[string]any{"name": f.Name, "hash": f.Hash().String(), "file": n.Out, "draft": len(f.Members) == 0}
+	if warnings := ceremony.Warnings(f); warnings != nil {
+		view["warnings"] = warnings
+	}
 	if len(f.Members) > 0 {
 		view["may_fail"] = ceremony.MayFail(f.Members)
 	}

@@ -65,12 +65,9 @@ func (n networkFoundCmd) Run(ctx context.Context, a *app, c *config.Loaded) erro
 		return err
 	}
 
-	card, err := me.card(ctx)
+	card, err := me.card(ctx, true)
 	if err != nil {
 		return err
-	}
-	if len(card.Addresses) == 0 {
-		return badInput("--address is missing: give the name or IP address at which the other founders reach you")
 	}
 
 	vault, err := n.prepare(ctx, me)

@@ -9,9 +9,6 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"strconv"
-	"strings"
-	"time"
 
 	"github.com/gagliardetto/solana-go"
 
@@ -29,130 +26,6 @@ import (
 
 // testMintDecimals is that of USDC.
 const testMintDecimals = 6
-
-// interview asks for what the flags and the template leave open, and returns the number of founders. The
-// parameters that have defaults are asked for only if the network has no --name.
-func (n *networkFoundCmd) interview(ctx context.Context, me *participant, founders int) (int, error) {
-	template := new(network.File)
-	if n.From != "" {
-		var err error
-		if template, err = ceremony.ReadTemplate(n.From); err != nil {
-			return 0, badInput("--from: %w", err)
-		}
-	}
-
-	var rpc, mint, number, window, fee string
-
-	all := n.Name == ""
-	for _, q := range []struct {
-		open     bool
-		into     *string
-		question string
-	}{
-		{all, &n.Name, "The network's name"},
-		{len(n.RPC)+len(template.RPC) == 0, &rpc, "Solana RPC endpoints, with spaces between them"},
-		{template.ProgramID == (intent.Key{}), &n.ProgramID, "The address of the vault program (paradox vault deploy)"},
-		{len(n.Mint)+len(template.Mints) == 0 && n.TestMint == "", &mint,
-			"The token, as SYMBOL:MINT:DECIMALS, or only a symbol for a new test token"},
-		{all && n.Founders == nil && len(n.With) == 0, &number, "The number of founders, with you [4]"},
-		{all && n.Window == 0, &window, "The window in which payments are confirmed at once, such as 30s [none]"},
-		{all && n.FeeBps == nil, &fee, fmt.Sprintf("The fee in hundredths of a percent [%d]", template.FeeBps)},
-	} {
-		if !q.open {
-			continue
-		}
-		if err := me.askFor(ctx, q.into, q.question); err != nil {
-			return 0, err
-		}
-	}
-
-	if n.RPC = append(n.RPC, strings.Fields(rpc)...); len(n.RPC) == 0 {
-		n.RPC = template.RPC
-	}
-	if strings.Contains(mint, ":") {
-		n.Mint = []string{mint}
-	} else if mint != "" {
-		n.TestMint = mint
-	}
-	if n.Cluster == "" && template.Cluster != (intent.Hash{}) {
-		n.Cluster = template.Cluster.String()
-	}
-
-	founders, err := n.takeNumbers(cmp.Or(number, strconv.Itoa(founders)), window, fee)
-	if err != nil || !all {
-		return founders, err
-	}
-	if err := n.askForSessions(ctx, me, template.Params); err != nil {
-		return 0, err
-	}
-	return founders, n.askForMaxWallets(ctx, me, template.Params)
-}
-
-// askForSessions offers prompt sessions to a network with a window.
-func (n *networkFoundCmd) askForSessions(ctx context.Context, me *participant, template network.Params) error {
-	hasWindow := n.Window != 0 || template.Slice != 0
-	if !hasWindow || n.PromptSessions || template.PromptSessions != 0 {
-		return nil
-	}
-
-	var answer string
-
-	const question = "Sessions that sign as soon as they are confirmed, yes or no; yes needs release 0.5.0 [no]"
-	if err := me.askFor(ctx, &answer, question); err != nil {
-		return err
-	}
-
-	switch strings.ToLower(answer) {
-	case "y", "yes":
-		n.PromptSessions = true
-	case "", "n", "no":
-	default:
-		return badInput("the answer about sessions is %q; it must be yes or no", answer)
-	}
-	return nil
-}
-
-// askForMaxWallets offers larger heights.
-func (n *networkFoundCmd) askForMaxWallets(ctx context.Context, me *participant, template network.Params) (err error) {
-	if n.MaxWallets != 0 {
-		return nil
-	}
-
-	var answer string
-
-	question := fmt.Sprintf("The balances that a height may change; more than %d need release 0.5.0 [%d]",
-		network.MaxWallets, cmp.Or(template.MaxWallets, network.MaxWallets))
-	if err := me.askFor(ctx, &answer, question); err != nil || answer == "" {
-		return err
-	}
-
-	n.MaxWallets, err = strconv.Atoi(answer)
-	if err != nil {
-		return badInput("the number of balances is %q; it must be a whole number, such as 20000", answer)
-	}
-	return nil
-}
-
-// takeNumbers parses the answers that are numbers. window and fee may be empty.
-func (n *networkFoundCmd) takeNumbers(number, window, fee string) (founders int, err error) {
-	if founders, err = strconv.Atoi(number); err != nil || founders < 1 || founders > network.MaxMembers {
-		return 0, badInput("the number of founders is %q; it must be 1 to %d", number, network.MaxMembers)
-	}
-	if window != "" && window != "none" {
-		if n.Window, err = time.ParseDuration(window); err != nil {
-			return 0, badInput("the window: "+notADuration, window)
-		}
-	}
-	if fee != "" {
-		bps, err := strconv.ParseUint(fee, 10, 64)
-		if err != nil {
-			return 0, badInput("the fee is %q; it must be a whole number, such as 10 for 0.1 %%", fee)
-		}
-
-		n.FeeBps = &bps
-	}
-	return founders, nil
-}
 
 // prepare returns a client whose file is the draft without members. It checks all that the vault will need,
 // so that no founder signs in vain.
@@ -184,6 +57,10 @@ func (n networkFoundCmd) prepare(ctx context.Context, me *participant) (_ *vault
 	}
 	if v.file, err = o.Draft(); err != nil {
 		return nil, errInput.Wrap(err)
+	}
+
+	for _, warning := range ceremony.Warnings(v.file) {
+		me.a.note("warning: %s\n", warning)
 	}
 	if err := n.equip(ctx, v, mint); err != nil {
 		return nil, err

@@ -129,9 +129,10 @@ func TestFourFoundersRunAfterTenCommands(t *testing.T) {
 	alice := g.at("alice", "network found --from "+g.path("chain/template.json")+" --api-listen "+freeAddress(t))
 
 	for _, step := range [][2]string{
-		{"network's name", "garden"}, {"The token", "TUSD"}, {"number of founders", ""}, {"The window", "2s"},
+		{"network's name", "My Garden"}, {"use 3-32 of", "garden"}, {"The token", "T-USD"}, {"use 1-10 of", "TUSD"},
+		{"number of founders", ""}, {"The window", "30m"}, {"can last at most", "2s"},
 		{"The fee", "25"}, {"Sessions that sign", "yes"}, {"The balances", "20000"},
-		{"Your name", "alice"}, {"others reach your node", freeAddress(t)},
+		{"Your name", "a lice"}, {`"a lice"`, "alice"}, {"others reach your node", ""}, {"needs an answer", freeAddress(t)},
 	} {
 		alice.answers(step[0], step[1])
 	}

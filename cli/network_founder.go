@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -14,6 +15,7 @@ import (
 	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -94,7 +96,10 @@ func (f founderFlags) open(ctx context.Context, a *app, c *config.Loaded, alone 
 	if !isNew && (len(me.founded.Signatures) == 0 || network.IndexOf(me.founded.Members, me.key()) < 0) {
 		return nil, me.otherNetwork()
 	}
-	return me, nil
+	if isNew {
+		_, err = me.cardSoFar() // A bad flag is reported before the first question.
+	}
+	return me, err
 }
 
 func (me *participant) allow(key intent.Key) {
@@ -109,38 +114,72 @@ func (me *participant) otherNetwork() error {
 	return fmt.Errorf("%w: %s belongs to %s; take another --home", setup.ErrInitialised, me.config.Home, me.founded.Name)
 }
 
-// askFor asks at the terminal for a value that a flag has not given. Without a terminal the value stays empty.
-func (me *participant) askFor(ctx context.Context, value *string, question string) error {
-	if *value != "" || me.Yes || me.a.readSecret == nil {
-		return nil
-	}
+// askUntil asks a question at the terminal until take accepts the answer. It asks nothing of a script.
+func (me *participant) askUntil(ctx context.Context, question string, take func(answer string) error) error {
+	for !me.Yes && me.a.readSecret != nil {
+		fmt.Fprintf(me.a.err, "%s: ", question)
 
-	fmt.Fprintf(me.a.err, "%s: ", question)
-	line, err := me.a.readAnswer(ctx)
-	*value = strings.TrimSpace(line)
-	return err
+		line, err := me.a.readAnswer(ctx)
+		if err != nil {
+			return err
+		}
+
+		err = take(strings.TrimSpace(line))
+		if err == nil || line == "" { // The input has ended.
+			return errInput.Wrap(err)
+		}
+
+		fmt.Fprintf(me.a.err, "  %s\n", sanitize.Line(errorText(err)))
+	}
+	return nil
 }
 
 // card returns the founder's card. It asks for the name and the address if they are missing.
-func (me *participant) card(ctx context.Context) (*network.Card, error) {
-	if err := me.askFor(ctx, &me.As, "Your name as a member"); err != nil {
+func (me *participant) card(ctx context.Context, needsAddress bool) (*network.Card, error) {
+	complete := func(value *string, question string, required bool) error {
+		if *value != "" {
+			return nil
+		}
+
+		return me.askUntil(ctx, question, func(answer string) error {
+			*value = answer
+			if answer == "" && required {
+				return errNoAnswer
+			}
+
+			_, err := me.cardSoFar()
+			return err
+		})
+	}
+
+	if err := complete(&me.As, "Your name as a member", true); err != nil {
 		return nil, err
 	}
-	if err := me.askFor(ctx, &me.Address, "The name or IP address at which others reach your node"); err != nil {
+	if err := complete(&me.Address, "The name or IP address at which others reach your node", needsAddress); err != nil {
 		return nil, err
 	}
-	if me.As == "" {
+
+	switch {
+	case me.As == "":
 		return nil, badInput("--as is missing: give your name as a member")
+	case me.Address == "" && needsAddress:
+		return nil, badInput("--address is missing: give the name or IP address at which the other founders reach you")
 	}
+	return me.cardSoFar()
+}
+
+// cardSoFar returns the card of the flags, with a stand-in for a name that is still to be asked for.
+func (me *participant) cardSoFar() (*network.Card, error) {
+	name := cmp.Or(me.As, "unnamed")
 	if me.Address == "" {
-		return ceremony.NewCard(me.keys, me.As, me.Weight, nil)
+		return ceremony.NewCard(me.keys, name, me.Weight, nil)
 	}
 
 	address, err := ceremony.ParseAddress(me.Address)
 	if err != nil {
 		return nil, err
 	}
-	return ceremony.NewCard(me.keys, me.As, me.Weight, []string{address.Public})
+	return ceremony.NewCard(me.keys, name, me.Weight, []string{address.Public})
 }
 
 // agree shows a draft in words with its code, and asks whether to sign it. more is shown before the code.

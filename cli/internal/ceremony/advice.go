@@ -10,6 +10,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/program"
 )
 
@@ -71,4 +72,19 @@ func FinalityWarning(f *network.File, p inspect.Pace) string {
 	return fmt.Sprintf("this cluster's finality is slow, so confirmations pause for about %s after each window of %s: "+
 		"%d %% of the time, and more if heights close early, as they do when sessions open; a longer --window helps",
 		pause.Round(100*time.Millisecond), window, 100*pause/(window+pause))
+}
+
+// Warnings returns what the author of a draft has probably not intended.
+func Warnings(f *network.File) (warnings []string) {
+	for _, endpoint := range f.RPC {
+		if shown := config.RedactURL(endpoint); shown != endpoint {
+			warnings = append(warnings, "the network file is public, and its endpoint "+shown+" may contain a secret key; "+
+				"if it does, start again with a public endpoint as --rpc, and put your own into your node's chain.rpc")
+		}
+	}
+
+	if warning := CapacityWarning(f.Params); warning != "" {
+		warnings = append(warnings, warning)
+	}
+	return warnings
 }

@@ -61,3 +61,29 @@ func Releases(f *network.File) string {
 	}
 	return "with " + strings.Join(reasons, " and ") + ", only nodes and clients of 0.5.0 or later can join"
 }
+
+// paymentBytes is about the size of a payment without a memo, in a batch.
+const paymentBytes = 320
+
+// CapacityWarning names the limits that keep a larger height below its max_wallets, or returns "". A payment changes
+// at most two balances.
+func CapacityWarning(p network.Params) string {
+	payments := p.MaxWallets / 2
+
+	var limits, flags []string
+
+	if p.MaxIntents < payments {
+		limits = append(limits, fmt.Sprintf("max_intents allows %d", 2*p.MaxIntents))
+		flags = append(flags, fmt.Sprint("--max-intents ", payments))
+	}
+	if p.MaxBatchBytes < payments*paymentBytes {
+		limits = append(limits, fmt.Sprintf("max_batch_bytes allows about %d", 2*p.MaxBatchBytes/paymentBytes))
+		flags = append(flags, fmt.Sprint("--max-batch-bytes ", payments*paymentBytes))
+	}
+
+	if len(limits) == 0 || p.MaxWallets <= network.MaxWallets {
+		return ""
+	}
+	return fmt.Sprintf("payments cannot change %d balances in one height: %s; that takes at least %s",
+		p.MaxWallets, strings.Join(limits, ", and "), strings.Join(flags, " "))
+}

@@ -1,6 +1,7 @@
 package ceremony
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -65,6 +66,24 @@ func TestAShortDropTimeIsAcceptedForSmallHeightsAndOnTheModel(t *testing.T) {
 	} {
 		if _, err := draftWith(o); err != nil {
 			t.Errorf("%+v: got %v, want a draft", o, err)
+		}
+	}
+}
+
+func TestADraftWarnsOfLimitsThatBindAndOfKeys(t *testing.T) {
+	for want, o := range map[string]Options{
+		"max_intents allows 20000, and max_batch_bytes": {MaxWallets: 60_000},
+		"at least --max-batch-bytes 9600000]":           {MaxWallets: 60_000, MaxIntents: 30_000},
+		"https://rpc.example/… may contain a secret":    {RPC: []string{"https://rpc.example/?api-key=abc"}},
+
+		"[]": {MaxWallets: 60_000, MaxIntents: 30_000, MaxBatchBytes: 9_600_000, RPC: []string{"https://rpc.example"}},
+	} {
+		f, err := draftWith(o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := fmt.Sprint(Warnings(f)); !strings.Contains(got, want) {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

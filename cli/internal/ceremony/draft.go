@@ -48,6 +48,8 @@ type Options struct {
 	PromptSessions bool
 	// MaxWallets is the number of balances that a height may change.
 	MaxWallets int
+	// MaxBatchBytes is the size that a batch may have.
+	MaxBatchBytes int
 
 	// Now is the time of the founding, and Note receives remarks for people.
 	Now  time.Time
@@ -188,6 +190,7 @@ func (o *Options) applyNumbers(f *network.File) {
 	f.FeeBps, p.SettlerBps = *cmp.Or(o.FeeBps, &f.FeeBps), *cmp.Or(o.SettlerBps, &p.SettlerBps)
 	f.Gap, p.CutMargin = cmp.Or(o.Gap, f.Gap), cmp.Or(o.CutMargin, p.CutMargin)
 	p.MinIntents, p.MaxIntents = cmp.Or(max(o.MinIntents, 0), p.MinIntents), cmp.Or(max(o.MaxIntents, 0), p.MaxIntents)
+	p.MaxBatchBytes = cmp.Or(o.MaxBatchBytes, p.MaxBatchBytes)
 
 	if o.WithdrawDelay > 0 {
 		f.WithdrawDelay = uint64(o.WithdrawDelay / time.Second)
