@@ -13,6 +13,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/clusters"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/setup"
 )
 
@@ -50,9 +51,12 @@ type initAnswer struct {
 }
 
 func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
-	source, err := i.source(ctx, a, &c.Config)
+	source, moved, err := i.source(ctx, a, &c.Config)
 	if err != nil {
 		return err
+	}
+	if moved {
+		return followTestnet(a, &c.Config, source)
 	}
 	f := source.File
 
@@ -71,13 +75,8 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		return fmt.Errorf("--rpc: %w; give an endpoint of %s", needs, clusters.Describe(f.Cluster))
 	}
 
-	settings := map[string][]string{"chain.rpc": i.RPC}
-	if fetched {
-		settings["network"], settings["hash"] = []string{source.Address}, []string{f.Hash().String()}
-	}
-	if source.Node != "" {
-		settings["remote_node"] = []string{source.Node}
-	}
+	settings := source.Settings()
+	settings["chain.rpc"] = i.RPC
 
 	c.Network = "" // it named the source, and the node reads the copy
 	return attempt.Run(c.KeyDir(), []any{"init", f.Hash().String(), i.Bootstrap, settings}, func(killed bool) error {
@@ -87,6 +86,18 @@ func (i initCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		}
 		answer := initAnswer{Home: home, RemoteNode: config.RedactNetwork(source.Node)}
 		return i.printInit(a, c, f, answer, needs, fetched)
+	})
+}
+
+// followTestnet gives a home the new addresses of its testnet.
+func followTestnet(a *app, c *config.Config, s setup.Source) error {
+	if err := s.Store(c); err != nil {
+		return err
+	}
+
+	address := config.RedactNetwork(s.Address)
+	return a.print(map[string]string{"home": c.Home, "moved_to": address}, func(w io.Writer) {
+		fmt.Fprintf(w, "%s now reaches %s at %s. Restart its node if that runs.\n", c.Home, s.File.Name, address)
 	})
 }
 
@@ -139,29 +150,41 @@ func (i initCmd) printInit(
 	})
 }
 
-// source returns the network file that the settings name.
-func (i initCmd) source(ctx context.Context, a *app, c *config.Config) (setup.Source, error) {
+// source returns the network file that the settings name. moved is set if the home has that testnet already, with
+// other addresses.
+func (i initCmd) source(ctx context.Context, a *app, c *config.Config) (s setup.Source, moved bool, err error) {
 	if c.Network == "" {
-		return setup.Source{}, badInput("--network is missing: give the address of a node, or a network file")
+		return s, false, badInput("--network is missing: give the address of a node, or a network file")
 	}
 
-	if config.IsURL(c.Network) {
-		s, err := setup.FetchSource(ctx, c)
-		if err != nil || c.Hash != "" || i.Yes {
-			return s, err
+	if !config.IsURL(c.Network) {
+		b, err := bounded.ReadFile(c.Network, network.MaxFileBytes)
+		if err != nil {
+			return s, false, badInput("--network: %w; an address begins with http:// or https://", err)
 		}
-		return s, a.acceptNetwork(ctx, s.File)
+		s.File, err = network.Parse(b)
+		return s, false, errInput.Wrap(err)
 	}
 
-	b, err := bounded.ReadFile(c.Network, network.MaxFileBytes)
-	if err != nil {
-		return setup.Source{}, badInput("--network: %w; an address begins with http:// or https://", err)
+	s, kept, err := setup.Resolve(ctx, c, func(f *network.File) error {
+		if i.Yes {
+			return nil
+		}
+		return a.acceptNetwork(ctx, f)
+	})
+	if errors.Is(err, setup.ErrReset) { // The exit code is that of any home that is taken.
+		return s, false, fmt.Errorf("%w: %s", setup.ErrInitialised, err.Error())
 	}
-	f, err := network.Parse(b)
-	if err != nil {
-		return setup.Source{}, errInput.Wrap(err)
+	if kept == nil {
+		return s, false, err
 	}
-	return setup.Source{File: f}, nil
+	if s.File != nil && !keys.Unfinished(c.KeyDir()) {
+		return s, true, nil
+	}
+
+	// Making the home refuses it, unless a killed init for the same network has left it.
+	s, err = setup.FetchSource(ctx, c)
+	return s, false, err
 }
 
 // acceptNetwork shows the hash of a fetched network file and asks whether it is the right one.

@@ -89,7 +89,7 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		helpers.Go(func() { a.logQueue.ReportGaps(helping, parts.Logger) })
 	}
 
-	return stopInTime(ctx, func() error { return runNode(ctx, parts) })
+	return stopInTime(ctx, func() error { return setup.Follow(ctx, parts, runNode) })
 }
 
 // tighten closes the home to other users, and reports whether it was open. With a flag for an empty

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"net/url"
+	"slices"
 	"strconv"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/setup"
 )
 
 type walletCmd struct {
@@ -128,6 +130,9 @@ func (v vaultFlags) open(ctx context.Context, a *app) (*vaultClient, error) {
 	case errors.Is(err, context.Canceled):
 		return nil, err
 	case err != nil:
+		if explained := setup.ExplainEndpoint(t.file, err); explained != nil && slices.Equal(endpoints, t.file.RPC) {
+			return nil, explained
+		}
 		return nil, fmt.Errorf("%w; --rpc URL names another endpoint of the cluster of %s", err, t.file.Name)
 	}
 

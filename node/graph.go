@@ -38,6 +38,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/events"
 	"github.com/phantom-paradox/paradox/node/gossip"
 	"github.com/phantom-paradox/paradox/node/internal/changes"
+	"github.com/phantom-paradox/paradox/node/internal/hosted"
 	"github.com/phantom-paradox/paradox/node/internal/sigcache"
 	"github.com/phantom-paradox/paradox/node/membership"
 	"github.com/phantom-paradox/paradox/node/mempool"
@@ -611,7 +612,9 @@ func serve(r rounds) (*backend.Backend, error) {
 	}
 
 	file := *r.cfg.File
-	file.RPC = clusters.Keyless(file.RPC)
+	if hosted.Host(&file) == "" {
+		file.RPC = clusters.Keyless(file.RPC)
+	}
 	server, err := api.New(api.Config{Backend: b, Explorer: explorerOf(r.cfg),
 		Network: r.cfg.File.Intents(), File: file.JSON(),
 		Version: r.cfg.Version, Rate: r.cfg.Settings.API.Rate, Proxies: proxies, Faucet: r.cfg.Settings.API.Faucet,

@@ -22,6 +22,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/node/internal/hosted"
 )
 
 // ErrUnreachable means that the address of a network file does not answer.
@@ -146,9 +147,15 @@ func fetchFile(ctx context.Context, at *url.URL) (*network.File, error) {
 	return f, nil
 }
 
-// download returns the body at an address, and the address after redirects. Its errors omit the
+// An origin has the address of a download after redirects, and the header of its answer.
+type origin struct {
+	url    *url.URL
+	header http.Header
+}
+
+// download returns the body at an address, and where it came from. Its errors omit the
 // address, which may hold a secret.
-func download(ctx context.Context, at *url.URL) ([]byte, *url.URL, error) {
+func download(ctx context.Context, at *url.URL) ([]byte, *origin, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchWait)
 	defer cancel()
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), nil)
@@ -177,7 +184,7 @@ func download(ctx context.Context, at *url.URL) ([]byte, *url.URL, error) {
 	if len(b) > network.MaxFileBytes {
 		return nil, nil, badFile("a network file has at most %d bytes", network.MaxFileBytes)
 	}
-	return b, answer.Request.URL, nil
+	return b, &origin{url: answer.Request.URL, header: answer.Header}, nil
 }
 
 func withoutURL(err error) error {
@@ -191,12 +198,13 @@ func withoutURL(err error) error {
 // redirects, which a client could not follow with a payment. For another web server it returns "".
 func askNode(ctx context.Context, f *network.File, api *url.URL) string {
 	var view struct{ Bootstrap []string }
-	b, final, err := download(ctx, api)
+	b, from, err := download(ctx, api)
 	if err != nil || json.Unmarshal(b, &view) != nil {
 		return ""
 	}
 	learnPeers(f, view.Bootstrap, config.IsLoopback(api.Hostname()))
 
+	final := from.url
 	root, ok := strings.CutSuffix(final.Path, networkRoute)
 	if !ok {
 		return ""
@@ -230,57 +238,110 @@ func worthKeeping(text string, local bool) bool {
 	return !strings.Contains(text, "/certhash/") && (local || !manet.IsIPLoopback(m))
 }
 
-// Join gives a home the network file at the address in c.Network, and does nothing if that setting
-// is a path. It never replaces a file: a home that has one starts whether or not the address
-// answers. Without the setting hash, accept decides on a file that is new to the home.
-func Join(ctx context.Context, c *config.Config, accept func(*network.File) error) error {
-	if !config.IsURL(c.Network) {
-		return nil
+// Settings returns what a home remembers of its source, for Remember.
+func (s Source) Settings() map[string][]string {
+	settings := map[string][]string{}
+	if s.Address != "" {
+		settings["network"] = []string{s.Address}
+		settings["hash"] = []string{s.File.Hash().String()}
 	}
+	if s.Node != "" {
+		settings["remote_node"] = []string{s.Node}
+	}
+	return settings
+}
 
-	kept, err := LoadNetwork(c)
-	switch {
-	case err == nil && c.Hash == "":
-		return refuseOtherServed(ctx, c, kept)
-	case !errors.Is(err, fs.ErrNotExist):
-		return err
-	}
-
-	f, err := Fetch(ctx, c)
-	if err != nil {
-		return err
-	}
-	if c.Hash == "" {
-		if err := accept(f); err != nil {
-			return err
-		}
-	}
-
-	if err := refuseOtherNetwork(c, f); err != nil {
-		return err
-	}
+// Store writes the network file into a home, which remembers where it came from.
+func (s Source) Store(c *config.Config) error {
 	if err := makeHome(c.Home); err != nil {
 		return err
 	}
-	if err := atomicfile.Write(c.NetworkFile(), f.JSON(), 0o600); err != nil {
+
+	// A stored hash would keep later starts from comparing the home with the address that they are given.
+	settings := s.Settings()
+	if hosted.Host(s.File) == "" {
+		settings = map[string][]string{"remote_node": settings["remote_node"]}
+	}
+
+	_ = Remember(c.Home, settings) // A node starts without them, and its config.toml may be mounted read-only.
+	if err := atomicfile.Write(c.NetworkFile(), s.File.JSON(), 0o600); err != nil {
 		return fmt.Errorf("writing the network file: %w", err)
 	}
 	return nil
 }
 
-// refuseOtherServed returns an error if the address in c.Network promptly serves another network than
+// Resolve decides what a home takes from the address in c.Network, and writes nothing. kept is the home's network
+// file, or nil. If the source has no File, the home stays as it is.
+//
+// Without the setting hash, accept decides on a file that is new to the home. A home that has a file needs no
+// answer from the address, and takes only the current addresses of a public testnet.
+func Resolve(
+	ctx context.Context, c *config.Config, accept func(*network.File) error,
+) (s Source, kept *network.File, err error) {
+	kept, err = LoadNetwork(c)
+
+	switch {
+	case kept != nil && hosted.OnModel(kept) && c.Hash != "" && c.Hash != kept.Hash().String():
+		return Source{}, kept, otherTestnet(c, kept)
+	case err == nil:
+		s, err = movedTestnet(ctx, c, kept)
+		return s, kept, err
+	case !errors.Is(err, fs.ErrNotExist):
+		return Source{}, kept, err
+	}
+
+	s, err = FetchSource(ctx, c)
+	if err == nil && c.Hash == "" {
+		err = accept(s.File)
+	}
+	if err != nil {
+		return Source{}, nil, err
+	}
+	return s, nil, refuseOtherNetwork(c, s.File)
+}
+
+// Join stores what Resolve returns, and does nothing if c.Network is a path.
+func Join(ctx context.Context, c *config.Config, accept func(*network.File) error) error {
+	if !config.IsURL(c.Network) {
+		return nil
+	}
+
+	s, _, err := Resolve(ctx, c, accept)
+	if err != nil || s.File == nil {
+		return err
+	}
+	return s.Store(c)
+}
+
+// movedTestnet returns the source in c.Network if that has other addresses for a home's public testnet. The endpoints
+// of any other network decide over real money, so no server replaces them.
+//
+// Without the setting hash, it returns an error if the address promptly serves another network than
 // the home's. An address that is slow, or serves no network file any more, does not stop a start.
-func refuseOtherServed(ctx context.Context, c *config.Config, kept *network.File) error {
+func movedTestnet(ctx context.Context, c *config.Config, kept *network.File) (Source, error) {
+	if c.Hash != "" && !hosted.OnModel(kept) {
+		return Source{}, nil
+	}
+
 	ctx, cancel := context.WithTimeout(ctx, compareWait)
 	defer cancel()
 	expected := *c
 	expected.Hash = kept.Hash().String()
 
-	_, err := Fetch(ctx, &expected)
-	if errors.Is(err, ErrUnreachable) || errors.Is(err, ErrNetworkFile) {
-		return nil
+	s, err := FetchSource(ctx, &expected)
+
+	switch {
+	case err != nil && (c.Hash != "" || errors.Is(err, ErrUnreachable) || errors.Is(err, ErrNetworkFile)):
+		return Source{}, nil
+	case err != nil || hosted.Host(s.File) == "":
+		return Source{}, err
 	}
-	return err
+
+	isNew := func(address string) bool { return !slices.Contains(kept.Bootstrap, address) }
+	if slices.Equal(s.File.RPC, kept.RPC) && !slices.ContainsFunc(s.File.Bootstrap, isNew) && c.RemoteNode != "" {
+		return Source{}, nil
+	}
+	return s, nil
 }
 
 // CheckEndpoints asks the Solana endpoints that a node would use for their cluster, as its start
