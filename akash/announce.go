@@ -123,3 +123,29 @@ func withAnnounce(text string, addresses []string) (string, error) {
 
 // Announces reports whether the SDL itself tells the node what to announce.
 func (s *SDL) Announces() bool { return s.announced() != "" }
+
+// Unannounced returns the lease's addresses for peers if the deployment was told other ones, and otherwise nil.
+func (s *State) Unannounced(at *LeaseStatus) []string {
+	sdl, err := Parse([]byte(s.SDL))
+	if err != nil || sdl.Announces() {
+		return nil
+	}
+
+	now := Announce(sdl, at)
+	told := strings.Join(s.Announce, ",")
+
+	if name := sdl.testnet(); name != "" {
+		if sdl.Services[name].argument(announceFlag) != "" {
+			return nil
+		}
+
+		_, sent, _ := (&State{SDL: s.Sent}).service() // Without a sent file, it was told none.
+		now = announceEach(name, sdl.Services[name], at)
+		told = sent.argument(announceFlag)
+	}
+
+	if strings.Join(now, ",") == told {
+		return nil
+	}
+	return now
+}

@@ -64,6 +64,9 @@ type Deployer struct {
 	// KeepHome refuses, with ErrFixed, an update after which a node that may be a member would make new keys,
 	// because its home is another directory of the volume.
 	KeepHome bool
+	// CheckTestnet, if set, returns an error unless a testnet that runs with the arguments current can continue with
+	// next. networkFile is what it serves as its network file, or nil. The update is then refused with ErrFixed.
+	CheckTestnet func(current, next []string, networkFile []byte) error
 	// Backup, if set, is called before a run first restarts a node from an earlier run that may be a
 	// member. If running is set, its keys can be fetched. An error ends the run before the update.
 	Backup func(ctx context.Context, running bool) error
@@ -123,8 +126,7 @@ func (d *Deployer) Deploy(ctx context.Context) (*Result, error) {
 		return r, err
 	}
 
-	_, svc, _ := r.State.service() // A testnet's keys hold play money, and have no backup.
-	d.backupDue = d.Backup != nil && r.State.Stage == stageLeased && !svc.RunsTestnet()
+	d.backupDue = d.Backup != nil && r.State.Stage == stageLeased
 	for _, step := range []func(context.Context, *State) error{d.create, d.unchanged, d.lease} {
 		if err := step(ctx, r.State); err != nil {
 			return r, err

@@ -79,6 +79,9 @@ func (c *Console) condition(ctx context.Context, svc Service, lease *Lease, urls
 	if svc.awaitsKeys() {
 		lines, _ := c.lastLog(ctx, lease.ID, 1) // Without its log the node counts as unreachable.
 		if len(lines) > 0 && strings.Contains(lines[0], "waiting for keys") {
+			if svc.RunsTestnet() {
+				return &Health{Condition: AwaitingKeys, Findings: []string{"`paradox akash restore` brings them"}}
+			}
 			return &Health{Condition: AwaitingKeys, Findings: []string{
 				"`paradox akash move in` or `paradox akash restore` brings them",
 			}}

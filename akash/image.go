@@ -40,6 +40,9 @@ func (d *Deployer) checkUpdate(ctx context.Context, s *State, lot *DeploymentInf
 		return err
 	}
 
+	if err := d.checkTestnet(ctx, s, lot, running, next); err != nil {
+		return fmt.Errorf("%w: %w; the file was not sent", ErrFixed, err)
+	}
 	if err := d.checkHome(ctx, s, lot, running, next); err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 	"filippo.io/age/armor"
 
+	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -25,12 +26,16 @@ const (
 	padding = 2 << 10
 	// maxSealWork bounds the memory that a provider's answer can make scrypt use, to 1 GiB.
 	maxSealWork = 20
+	// exitUsage is the exit code for a command that the release lacks.
+	exitUsage = 2
 	// exitInUse is the exit code of a command that finds keys in the home.
 	exitInUse = 5
 )
 
 // ErrNoKeys means that a file or a command's output does not begin with sealed keys.
 var ErrNoKeys = errors.New("it does not begin with sealed keys")
+
+var errTestnetMove = usererr.Input.Errorf("a testnet moves by `paradox akash backup` and `paradox akash restore`")
 
 // A Container is the node of a home's deployment, reached through its provider's shell. The provider
 // sees everything that goes in and out, including passphrases.
@@ -39,6 +44,7 @@ type Container struct {
 	lease   LeaseID
 	service string
 	program string
+	testnet bool
 	flags   []string // flags are those of the node's arguments that select its home.
 }
 
@@ -54,24 +60,40 @@ func (d *Deployer) Container() (*Container, error) {
 	}
 
 	c := &Container{console: d.Console, lease: *s.Lease, service: name, program: svc.program(), flags: svc.homeFlag()}
+	c.testnet = svc.RunsTestnet()
 	return c, nil
 }
 
 // DSeq returns the number of the container's deployment.
 func (c *Container) DSeq() string { return c.lease.DSeq }
 
+// RunsTestnet reports whether the container runs a whole testnet instead of one node.
+func (c *Container) RunsTestnet() bool { return c.testnet }
+
 func (c *Container) run(ctx context.Context, in io.Reader, out io.Writer, args ...string) error {
 	return c.console.shell(ctx, c.lease, c.service, slices.Concat([]string{c.program}, args, c.flags), in, out)
 }
 
 // Backup writes the node's keys, sealed with a passphrase, as `paradox keys backup` prints them.
+// Of a testnet it writes all, as `paradox testnet backup` does.
 func (c *Container) Backup(ctx context.Context, passphrase string, w io.Writer) error {
+	if c.testnet {
+		out := &keysWriter{to: w, left: maxMove}
+		err := c.run(ctx, passphraseLines(passphrase), out, "testnet", "backup", "-", "--seal", "/dev/stdin")
+		if exit, ok := errors.AsType[*ExitError](err); ok && exit.Code == exitUsage {
+			return fmt.Errorf("%w; a testnet of 0.5.0 has no backup, so first deploy a newer image without one", err)
+		}
+		return err
+	}
 	return c.fetch(ctx, passphrase, w, maxBackup, "keys", "backup")
 }
 
 // MoveOut ends the node's votes for good, and writes its keys and state as `paradox move out` does.
 // If it fails it can be called again.
 func (c *Container) MoveOut(ctx context.Context, passphrase string, w io.Writer) error {
+	if c.testnet {
+		return errTestnetMove
+	}
 	return c.fetch(ctx, passphrase, w, maxMove, "move", "out", "-", "--yes")
 }
 
@@ -88,8 +110,12 @@ func (c *Container) fetch(ctx context.Context, passphrase string, w io.Writer, l
 	return nil
 }
 
-// Restore gives a backup to a node that waits for keys.
+// Restore gives a backup to a node or a testnet that waits for keys.
 func (c *Container) Restore(ctx context.Context, passphrase string, backup io.Reader) error {
+	if c.testnet {
+		return c.run(ctx, io.MultiReader(strings.NewReader(passphrase+"\n"), backup), io.Discard, "testnet", "restore", "-")
+	}
+
 	text, err := io.ReadAll(io.LimitReader(backup, maxBackup))
 	if err != nil {
 		return fmt.Errorf("reading the backup: %w", err)
@@ -104,6 +130,10 @@ func (c *Container) Restore(ctx context.Context, passphrase string, backup io.Re
 
 // MoveIn gives what MoveOut or `paradox move out` has written to a node that waits for keys.
 func (c *Container) MoveIn(ctx context.Context, passphrase string, file io.Reader) error {
+	if c.testnet {
+		return errTestnetMove
+	}
+
 	head, err := io.ReadAll(io.LimitReader(file, maxBackup))
 	if err != nil {
 		return fmt.Errorf("reading the file: %w", err)

@@ -44,6 +44,10 @@ func (n Node) TestnetSDL() *SDL {
 		"testnet", "up", "--home=" + imageHome, publicFlag + unknownHost, "--proxy-trusted=" + clusterRanges,
 		fmt.Sprintf("--api-listen=0.0.0.0:%d", apiPort), "--p2p-listen=" + strings.Join(listen, ","),
 	}
+	if n.AwaitKeys {
+		svc.Args = append(svc.Args, "--await-keys")
+	}
+
 	s.Services["node"] = svc
 	return s
 }

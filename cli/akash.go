@@ -21,11 +21,12 @@ type akashCmd struct {
 	Deploy   akashDeployCmd   `cmd:"" help:"Create, continue or update the deployment, and start its node."`
 	Status   akashStatusCmd   `cmd:"" help:"Show the deployment's state, cost and addresses."`
 	Logs     akashLogsCmd     `cmd:"" help:"Show the node's log, read from its provider."`
-	Backup   akashBackupCmd   `cmd:"" help:"Write the deployed node's keys to a file, sealed with a passphrase."`
-	Restore  akashRestoreCmd  `cmd:"" help:"Send a backup to a deployed node that waits for keys."`
+	Backup   akashBackupCmd   `cmd:"" help:"Write the deployed node's keys, or a whole testnet, to a sealed file."`
+	Restore  akashRestoreCmd  `cmd:"" help:"Send a backup to a deployment that waits for keys."`
 	Move     akashMoveCmd     `cmd:"" help:"Move a node's keys and state from one deployment to another."`
 	Ask      akashAskCmd      `cmd:"" help:"Ask a public testnet to make the deployed node a member."`
 	Admit    akashAdmitCmd    `cmd:"" help:"Make a friend's node a member of the deployed testnet."`
+	Remove   akashRemoveCmd   `cmd:"" help:"Take a friend's node out of the deployed testnet's committee."`
 	Close    akashCloseCmd    `cmd:"" help:"Close the deployment and delete its volume."`
 }
 

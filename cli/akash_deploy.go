@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/url"
 	"slices"
-	"strings"
 	"text/tabwriter"
 	"time"
 
@@ -82,7 +81,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	prompter := &akashPrompter{a: a, yes: c.Yes, prices: c.Prices, most: most}
 	d := &akash.Deployer{
 		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
-		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true,
+		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true, CheckTestnet: checkTestnetUpdate,
 	}
 	d.Backup = func(ctx context.Context, running bool) error { return prompter.offerBackup(ctx, d, running) }
 	if c.DryRun {
@@ -332,12 +331,7 @@ func viewOf(s *akash.State, lot *akash.DeploymentInfo, usd map[string]float64) *
 		v.Running, v.Wanted, v.URIs = v.Running+svc.Ready, v.Wanted+max(svc.Total, 1), append(v.URIs, svc.URIs...)
 	}
 
-	if sdl, err := akash.Parse([]byte(s.SDL)); err == nil {
-		if now := akash.Announce(sdl, lease.Status); len(now) > 0 && strings.Join(now, ",") != strings.Join(s.Announce, ",") && !sdl.Announces() {
-			v.Stale = now
-		}
-	}
-
+	v.Stale = s.Unannounced(lease.Status)
 	return v
 }
 

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/node/move"
+	"github.com/phantom-paradox/paradox/testnet"
 )
 
 // akashShellFlags are the flags of the commands that go through the provider's shell.
@@ -83,7 +85,13 @@ func checkReceived(path, pass string) error {
 	}
 	defer file.Close()
 
-	if err := move.Check(file, func(string) (string, error) { return pass, nil }); err != nil {
+	in := bufio.NewReader(file)
+	if testnet.IsBackup(in) {
+		err = testnet.CheckBackup(in, pass)
+	} else {
+		err = move.Check(in, func(string) (string, error) { return pass, nil })
+	}
+	if err != nil {
 		// The cause is not wrapped, because its kind would blame the operator's input.
 		return fmt.Errorf("%w: what it sent is unusable: %s; keep the lease, and run this again",
 			akash.ErrShell, err.Error())
@@ -141,7 +149,8 @@ type akashBackupCmd struct {
 
 func (akashBackupCmd) Help() string {
 	return `Runs paradox keys backup in the node's container, through its provider. The node keeps running. The provider
-sees the passphrase, as it can see the keys: use one that opens nothing else.`
+sees the passphrase, as it can see the keys: use one that opens nothing else. Of a testnet it saves the chain and all
+nodes, which pause while they are copied.`
 }
 
 func (c akashBackupCmd) Run(ctx context.Context, a *app) error {
@@ -150,8 +159,12 @@ func (c akashBackupCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		what := "keys"
+		if node.RunsTestnet() {
+			what = "testnet"
+		}
 		return a.print(map[string]string{"file": c.File, "dseq": node.DSeq()}, func(w io.Writer) {
-			fmt.Fprintf(w, "%s has the keys of deployment %s. Keep it and its passphrase.\n", c.File, node.DSeq())
+			fmt.Fprintf(w, "%s has the %s of deployment %s. Keep it and its passphrase.\n", c.File, what, node.DSeq())
 		})
 	})
 }
@@ -188,13 +201,13 @@ func (q *akashPrompter) offerBackup(ctx context.Context, d *akash.Deployer, runn
 	return nil
 }
 
-// backupWait is the time limit for the backup before an update, which is about 1 kB.
-const backupWait = 5 * time.Minute
+// backupWait is the time limit for the backup before an update, which has gigabytes for a busy testnet.
+const backupWait = 30 * time.Minute
 
 type akashRestoreCmd struct {
 	akashShellFlags `embed:""`
 
-	File           string `arg:"" help:"A file written by akash backup or keys backup."`
+	File           string `arg:"" help:"A file written by akash backup, keys backup or testnet backup."`
 	PassphraseFile string `help:"File with the passphrase; default: ask at the terminal." placeholder:"FILE"`
 }
 

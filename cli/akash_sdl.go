@@ -31,6 +31,8 @@ type akashSDLCmd struct {
 
 	Testnet bool `help:"Deploy a whole public testnet instead of a node; by default with 2 CPUs and 2Gi."`
 
+	Of testnetFlags `embed:"" group:"With --testnet:"`
+
 	Prices       akash.Prices `embed:"" prefix:"usd-"`
 	settingFlags `embed:""`
 }
@@ -50,6 +52,9 @@ func (c akashSDLCmd) Run(a *app, k *kong.Context, loaded *config.Loaded) error {
 		MinWindow: c.Window, TEE: c.TEE, Denom: c.Denom, Amount: c.Price}
 	if c.Testnet {
 		return c.printTestnet(a, k, node)
+	}
+	if given := givenTestnetFlags(k); len(given) > 0 {
+		return badInput("%s is for a whole testnet; add --testnet", given[0])
 	}
 	if c.Price == 0 {
 		var err error

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -13,6 +14,7 @@ import (
 	"github.com/phantom-paradox/paradox/akash"
 	"github.com/phantom-paradox/paradox/cli/internal/akashstart"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/testnet"
 )
 
@@ -25,8 +27,8 @@ const (
 // printTestnet prints the deployment of a public testnet. node has what the flags say.
 func (c akashSDLCmd) printTestnet(a *app, k *kong.Context, node akash.Node) (err error) {
 	delete(a.set, "home")
-	if len(a.set) > 0 || c.Await || c.Secret {
-		return badInput("--testnet founds a network of its own, and takes no settings or keys of a node")
+	if len(a.set) > 0 || c.Secret {
+		return badInput("--testnet founds a network of its own, and takes no settings of a node")
 	}
 	if !isGiven(k, "cpu") {
 		node.CPU = testnetCPU
@@ -43,8 +45,20 @@ func (c akashSDLCmd) printTestnet(a *app, k *kong.Context, node akash.Node) (err
 	}
 
 	sdl := node.TestnetSDL()
-	if err := sdl.Validate(); err != nil {
+	svc := sdl.Services["node"]
+	svc.Args = append(svc.Args, givenTestnetFlags(k)...)
+	sdl.Services["node"] = svc
+
+	o, err := parseDeployedTestnet(svc.Args)
+	if err := cmp.Or(err, sdl.Validate()); err != nil {
 		return errInput.Wrap(err)
+	}
+	if c.Of.Window == 0 && !c.Await {
+		if c.Of.PromptSessions {
+			return badInput("--prompt-sessions: it needs a window; add --window 10s")
+		}
+
+		a.note("warning: %s\n", testnet.NoWindow)
 	}
 
 	text, err := sdl.YAML()
@@ -52,6 +66,7 @@ func (c akashSDLCmd) printTestnet(a *app, k *kong.Context, node akash.Node) (err
 		return err
 	}
 
+	warnOfCapacity(a, o)
 	c.warnOfFlags(a)
 	return a.print(map[string]any{"sdl": string(text), "left_out": nil}, func(w io.Writer) {
 		fmt.Fprintf(w, "# A public testnet on Akash, made by `paradox akash sdl --testnet`.\n"+
@@ -73,13 +88,13 @@ func checkDeployed(ctx context.Context, s *akash.SDL, rented bool) (warnings []s
 		if err != nil {
 			return nil, badInput("SDL: services.%s: args: %w", name, err)
 		}
-		return nil, errInput.Wrap(s.CheckProcess(name, up.Home, up.APIListen))
+		return svc.RoutingWarnings(), errInput.Wrap(s.CheckProcess(name, up.Home, up.Public.APIListen))
 	}
 	return akashstart.Check(ctx, s, parseDeployedRun, rented)
 }
 
 // parseDeployedTestnet parses and checks the command line of a testnet without running it.
-func parseDeployedTestnet(args []string) (*testnetUpCmd, error) {
+func parseDeployedTestnet(args []string) (*testnet.Options, error) {
 	var c cli
 
 	exits := false
@@ -97,21 +112,40 @@ func parseDeployedTestnet(args []string) (*testnetUpCmd, error) {
 		return nil, errors.New("this does not run a public testnet; `paradox akash sdl --testnet` writes the arguments")
 	}
 
-	up := &c.Testnet.Up
-	o := testnet.Options{Chain: testnet.Chain(up.Chain), Pace: testnet.Pace(up.Pace), Window: up.Window, LAN: up.LAN}
-	o.Public, err = up.public(parsed)
-	if err != nil {
+	o, err := c.Testnet.Up.options(&app{quiet: true}, parsed)
+	if err := cmp.Or(err, checkRanges(parsed)); err != nil {
 		return nil, err
 	}
-
-	nodes := testnet.DefaultMembers
-	if up.Members != nil {
-		nodes = *up.Members
+	if o.Once {
+		return nil, errors.New("--once ends the container, and a provider deletes one that keeps exiting")
 	}
-	if nodes += max(up.Observers, 0); len(up.Listen) != nodes {
+
+	nodes := cmp.Or(o.Members, testnet.DefaultMembers) + max(o.Observers, 0)
+	if len(o.Public.PeerListen) != nodes {
 		return nil, fmt.Errorf("--p2p-listen and expose need a port for each of %s", count(nodes, "node"))
 	}
-	return up, o.Validate()
+
+	o.IntentsFile = "" // It is in the image.
+	return o, o.Validate()
+}
+
+// checkTestnetUpdate is the CheckTestnet of an akash.Deployer.
+func checkTestnetUpdate(current, next []string, networkFile []byte) error {
+	was, err := parseDeployedTestnet(current)
+	if err != nil {
+		return nil //nolint:nilerr // These arguments say nothing about the testnet, and the update may fix them.
+	}
+
+	now, err := parseDeployedTestnet(next)
+	if err != nil {
+		return err
+	}
+
+	f, err := network.Parse(networkFile)
+	if err != nil {
+		return now.CheckUpdate(was, nil)
+	}
+	return now.CheckUpdate(was, f)
 }
 
 type akashAskCmd struct {
@@ -128,10 +162,15 @@ type akashAdmitCmd struct {
 	akashShellFlags `embed:""`
 
 	Key string `arg:"" optional:"" help:"The key that paradox testnet ask has printed; default: list the requests."`
+
+	weightsFlag `embed:""`
 }
 
 func (c akashAdmitCmd) Run(ctx context.Context, a *app) error {
 	args := []string{"admit"}
+	if c.KeepWeights {
+		args = append(args, "--keep-weights")
+	}
 	if c.Key != "" {
 		if _, err := intent.ParseKey(c.Key); err != nil {
 			return badInput("the key of the new member: %w", err)
@@ -140,6 +179,16 @@ func (c akashAdmitCmd) Run(ctx context.Context, a *app) error {
 		args = append(args, c.Key)
 	}
 	return c.runTestnet(ctx, a, args...)
+}
+
+type akashRemoveCmd struct {
+	akashShellFlags `embed:""`
+
+	Member string `arg:"" help:"Name or key of the member."`
+}
+
+func (c akashRemoveCmd) Run(ctx context.Context, a *app) error {
+	return c.runTestnet(ctx, a, "remove", c.Member)
 }
 
 // runTestnet runs a testnet command in the deployment's container, and prints its answer.

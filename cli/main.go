@@ -10,10 +10,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"os/signal"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -21,6 +23,7 @@ import (
 	"github.com/phantom-paradox/paradox/internal/container"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/setup"
+	"github.com/phantom-paradox/paradox/testnet"
 )
 
 // Main executes the process's command line as the given version of the program, and exits.
@@ -44,6 +47,9 @@ func executeProcess(ctx context.Context, a *app, args []string) int {
 	if err := container.DropRoot(os.Getenv(container.UserEnv), os.Getenv(config.Prefix+"HOME")); err != nil {
 		return a.fail(errInput.Wrap(err))
 	}
+	if listen, public := publicTestnetPort(args); public && staysUp() {
+		return stayUp(ctx, a, args, a.err, listen, config.Log{})
+	}
 	if commandOf(args) != "run" {
 		return execute(ctx, a, args)
 	}
@@ -65,6 +71,11 @@ func executeProcess(ctx context.Context, a *app, args []string) int {
 		}
 	}
 
+	return stayUp(ctx, a, args, stderr, listen, log)
+}
+
+// stayUp runs a command line as a child until ctx ends, and reports its failures at the address listen.
+func stayUp(ctx context.Context, a *app, args []string, stderr io.Writer, listen string, log config.Log) int {
 	supervisor := container.Supervisor{
 		Program: a.self, Args: args, Env: a.environ, In: os.Stdin, Out: a.out, Err: stderr,
 		Listen: listen, Logger: setup.Logger(log, a.err, new(slog.LevelVar)),
@@ -73,6 +84,21 @@ func executeProcess(ctx context.Context, a *app, args []string) int {
 		return a.fail(fmt.Errorf("stopping the node: %w", err))
 	}
 	return exitOK
+}
+
+// publicTestnetPort reports whether a command line is meant to keep a public testnet running, and returns its
+// --api-listen. It does not use the parser, because the command line may be what makes the testnet fail.
+func publicTestnetPort(args []string) (listen string, public bool) {
+	var words []string
+	for _, arg := range args {
+		words = append(words, strings.SplitN(arg, "=", 2)...)
+	}
+
+	listen = fmt.Sprint("127.0.0.1:", testnet.DefaultPort)
+	if at := slices.Index(words, "--api-listen"); at >= 0 && at+1 < len(words) {
+		listen = words[at+1]
+	}
+	return listen, commandOf(args) == "testnet" && slices.Contains(words, "--public") && !slices.Contains(words, "--once")
 }
 
 // commandOf returns the first word of a command line that is not a flag. No flag before it has a value.

@@ -31,6 +31,10 @@ type testnetCmd struct {
 	Ask   testnetAskCmd   `cmd:"" help:"Ask a public testnet to make your node a member."`
 	Admit testnetAdmitCmd `cmd:"" help:"Make a friend's node a member of your public testnet."`
 
+	Remove  testnetRemoveCmd  `cmd:"" help:"Take a friend's node out of your testnet's committee."`
+	Backup  testnetBackupCmd  `cmd:"" help:"Write a whole testnet to a file, sealed with a passphrase."`
+	Restore testnetRestoreCmd `cmd:"" help:"Fill a new home with a testnet's backup."`
+
 	Mint   testnetMintCmd   `cmd:"" help:"Create a mint of test tokens, on any cluster but mainnet."`
 	Faucet testnetFaucetCmd `cmd:"" help:"Give out a network's test funds: to wallets now, or on request over HTTP."`
 }
@@ -48,10 +52,7 @@ type testnetUpCmd struct {
 	Seed        uint64  `default:"1" help:"Seed from which the traffic is generated."`
 	IntentsFile string  `type:"path" help:"Intents of your own, one JSON object per line, instead of generated ones; docs/testnet.md has the format." placeholder:"FILE"`
 
-	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 5s." placeholder:"TIME"`
-
-	PromptSessions bool `help:"With --window: a session signs as soon as it is confirmed."`
-	MaxWallets     int  `help:"Balances that a height may change, up to 60000; default: 3000." placeholder:"N"`
+	testnetFlags `embed:""`
 
 	FoundingParams bool `help:"Use the parameters that network create proposes, instead of the shorter local ones."`
 
@@ -62,38 +63,52 @@ type testnetUpCmd struct {
 
 	publicFlags `embed:""`
 
+	AwaitKeys bool `help:"Found nothing, but wait until paradox testnet restore has filled the home."`
+
 	Once bool          `help:"Exit when all intents are settled or dropped."`
 	Wait time.Duration `default:"10m" help:"With --once: time limit for pending intents."`
 }
 
-func (t testnetUpCmd) Run(ctx context.Context, a *app, k *kong.Context) error {
+// options returns the options that the flags determine.
+func (t testnetUpCmd) options(a *app, k *kong.Context) (*testnet.Options, error) {
 	public, err := t.public(k)
 	if err != nil {
-		return err
+		return nil, err
 	}
 
-	t.Intents = t.intents(k)
 	members := *cmp.Or(t.Members, new(int)) // For the launcher, 0 is the default.
 	if t.Members != nil && members == 0 {
-		return badInput("--members 0: a network needs at least one member; give 1 or more, or omit the flag for the default")
+		return nil, badInput("--members 0: a network needs at least one member; " +
+			"give 1 or more, or omit the flag for the default")
 	}
 
-	var wide func() int // a log that no terminal shows keeps its lines whole
-	if a.tty {
-		wide = func() int { return columns(os.Stderr) }
-	}
-
-	sum, err := testnet.Up(ctx, testnet.Options{
-		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator, Members: members, Observers: t.Observers, Intents: t.Intents, Rate: t.Rate, Seed: t.Seed,
+	limits, err := t.faucetLimits()
+	return &testnet.Options{
+		Home: t.Home, Chain: testnet.Chain(t.Chain), Pace: testnet.Pace(t.Pace), SVMDir: t.SVMDir, Validator: t.Validator,
+		Members: members, Observers: t.Observers, Intents: t.intents(k), Rate: t.Rate, Seed: t.Seed,
 		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN, Public: public,
-		PromptSessions: t.PromptSessions, MaxWallets: t.MaxWallets,
+		Name: t.Name, PromptSessions: t.PromptSessions, MaxWallets: t.MaxWallets, Faucet: limits, AwaitBackup: t.AwaitKeys,
+		MaxIntents: t.MaxIntents, MaxBatchBytes: t.MaxBatchBytes,
 
 		FoundingParams: t.FoundingParams,
 		WithdrawDelay:  t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),
 		DropTime:       t.DropTime.duration(a, "--drop-time", testnetSlot),
 
-		Executable: a.self, InitNode: setup.InitVoteLog, Out: a.err, TTY: a.tty, Links: a.logLinks, Columns: wide, Now: a.now,
-	})
+		Executable: a.self, InitNode: setup.InitVoteLog, Out: a.err, TTY: a.tty, Links: a.logLinks, Now: a.now,
+	}, err
+}
+
+func (t testnetUpCmd) Run(ctx context.Context, a *app, k *kong.Context) error {
+	o, err := t.options(a, k)
+	if err != nil {
+		return err
+	}
+	if a.tty { // a log that no terminal shows keeps its lines whole
+		o.Columns = func() int { return columns(os.Stderr) }
+	}
+
+	warnOfCapacity(a, o)
+	sum, err := testnet.Up(ctx, *o)
 	if sum == nil || !a.json {
 		return err
 	}

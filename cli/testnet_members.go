@@ -7,9 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/phantom-paradox/paradox/cli/internal/approval"
-	client "github.com/phantom-paradox/paradox/clients/go"
-	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/cli/internal/hosting"
 	"github.com/phantom-paradox/paradox/node/config"
 	"github.com/phantom-paradox/paradox/node/keys"
 	"github.com/phantom-paradox/paradox/node/membership"
@@ -54,73 +52,72 @@ func (t testnetAskCmd) Run(ctx context.Context, a *app, c *config.Loaded) error 
 	})
 }
 
-type testnetAdmitCmd struct {
-	Key  string `arg:"" optional:"" help:"The key that paradox testnet ask has printed; default: list the requests."`
-	Home string `required:"" help:"Directory of the testnet." placeholder:"DIR"`
-
+// hostFlags are the flags of the commands that change a testnet's committee.
+type hostFlags struct {
+	Home    string        `required:"" help:"Directory of the testnet." placeholder:"DIR"`
 	Timeout time.Duration `default:"2m" help:"Time limit for the command."`
+}
+
+func (f hostFlags) withHost(ctx context.Context, a *app, do func(context.Context, *hosting.Host) error) error {
+	ctx, cancel := context.WithTimeout(ctx, f.Timeout)
+	defer cancel()
+
+	h, err := hosting.Open(ctx, f.Home, a.now)
+	if err != nil {
+		return err
+	}
+	defer h.Close()
+
+	return do(ctx, h)
+}
+
+type weightsFlag struct {
+	KeepWeights bool `help:"Do not raise your members' weights. Without your quorum, absent friends stop the testnet."`
+}
+
+type testnetAdmitCmd struct {
+	Key string `arg:"" optional:"" help:"The key that paradox testnet ask has printed; default: list the requests."`
+
+	hostFlags   `embed:""`
+	weightsFlag `embed:""`
 }
 
 func (testnetAdmitCmd) Help() string {
 	return `All members that the testnet runs approve, and the command waits until the new one is a member, with a
-weight of 1. Anyone can ask under any name, so take the key from your friend.`
+weight of 1. If they would not stay a quorum, one of them first gets more weight. Anyone can ask under any name, so
+take the key from your friend.`
 }
 
-const (
-	// admitPoll is how often admit asks whether the members have changed.
-	admitPoll = 200 * time.Millisecond
-	// admitLife is how long its approvals hold: long enough for friends to add theirs, where that is needed.
-	admitLife = 24 * time.Hour
-)
-
 func (t testnetAdmitCmd) Run(ctx context.Context, a *app) error {
-	requests, homes, err := testnet.Requests(t.Home, a.now())
-	if err != nil {
-		return err
-	}
+	return t.withHost(ctx, a, func(ctx context.Context, h *hosting.Host) error {
+		if t.Key == "" {
+			return printRequests(a, h)
+		}
 
-	first, err := config.Load(config.Sources{Flags: map[string]any{"home": homes[0]}})
-	if err != nil {
-		return err
-	}
-
-	node, err := client.New(first.API.Listen)
-	if err != nil {
-		return err
-	}
-	defer node.Close()
-
-	ctx, cancel := context.WithTimeout(ctx, t.Timeout)
-	defer cancel()
-
-	net, err := node.Network(ctx)
-	if err != nil {
-		return fmt.Errorf("%w; paradox testnet up starts it: %w", testnet.ErrNotRunning, err)
-	}
-	if t.Key == "" {
-		return printRequests(a, net, requests)
-	}
-
-	slices.Reverse(requests) // A key's newest request counts.
-	at := slices.IndexFunc(requests, func(r *membership.Request) bool { return r.Key.String() == t.Key })
-	if at < 0 {
+		for _, r := range slices.Backward(h.Requests) { // A key's newest request counts.
+			if r.Key.String() == t.Key {
+				return t.admit(ctx, a, h, r)
+			}
+		}
 		return badInput("no request has the key %q; `paradox testnet ask NAME` sends one, and prints its key", t.Key)
-	}
-
-	if net, err = admit(ctx, a, node, net, homes, requests[at]); err != nil {
-		return err
-	}
-	return a.print(net, func(w io.Writer) {
-		fmt.Fprintf(w, "%s is one of %s\n", requests[at].Name, count(len(net.Members), "member"))
 	})
 }
 
-func isMember(net *client.Network, r *membership.Request) bool {
-	return slices.ContainsFunc(net.Members, func(m client.Member) bool { return m.Key == r.Key })
+func (t testnetAdmitCmd) admit(ctx context.Context, a *app, h *hosting.Host, r *membership.Request) error {
+	if err := h.Admit(ctx, r, t.KeepWeights, a.self); err != nil {
+		return err
+	}
+
+	return a.print(h.Network, func(w io.Writer) {
+		fmt.Fprintf(w, "%s is one of %s\n", r.Name, count(len(h.Network.Members), "member"))
+		if !h.IsQuorum() {
+			fmt.Fprintln(w, "Your own members are not a quorum: the testnet stops while too many friends are offline.")
+		}
+	})
 }
 
-func printRequests(a *app, net *client.Network, all []*membership.Request) error {
-	open := slices.DeleteFunc(all, func(r *membership.Request) bool { return isMember(net, r) })
+func printRequests(a *app, h *hosting.Host) error {
+	open := slices.DeleteFunc(h.Requests, func(r *membership.Request) bool { return h.Weight(r.Key) > 0 })
 	return a.print(map[string]any{"requests": append([]*membership.Request{}, open...)}, func(w io.Writer) {
 		fmt.Fprintf(w, "%s to become a member\n", count(len(open), "request"))
 
@@ -130,38 +127,19 @@ func printRequests(a *app, net *client.Network, all []*membership.Request) error
 	})
 }
 
-// admit approves a request with the keys of some homes, and returns the network once it has the member.
-func admit(
-	ctx context.Context, a *app, node *client.Client, net *client.Network, homes []string, r *membership.Request,
-) (*client.Network, error) {
-	if isMember(net, r) {
-		return net, nil
-	}
+type testnetRemoveCmd struct {
+	Member string `arg:"" help:"Name or key of the member."`
 
-	for _, home := range homes {
-		k, err := keys.Load((&config.Config{Home: home}).KeyDir(), nil)
-		if err != nil {
-			return nil, err
-		}
-		if !slices.ContainsFunc(net.Members, func(m client.Member) bool { return m.Key == publicOf(k.Member) }) {
-			continue // The host has removed it.
-		}
+	hostFlags `embed:""`
+}
 
-		change := func(net *client.Network) (*membership.Change, error) { return approval.Admission(net, r, 1) }
-		draft, err := approvalFlags{For: admitLife}.draft(net, k, a.now(), change)
-		if err != nil {
-			return nil, errInput.Wrap(err)
+func (t testnetRemoveCmd) Run(ctx context.Context, a *app) error {
+	return t.withHost(ctx, a, func(ctx context.Context, h *hosting.Host) error {
+		if err := h.Remove(ctx, t.Member); err != nil {
+			return err
 		}
-		if _, err := node.Approve(ctx, membership.Sign(k.Member, net.Hash, *draft).Encode()); err != nil {
-			return nil, err
-		}
-	}
-
-	for backoff.Sleep(ctx, admitPoll) == nil {
-		if net, err := node.Network(ctx); err == nil && isMember(net, r) {
-			return net, nil
-		}
-	}
-	return nil, fmt.Errorf("the testnet's members have approved %s, who is not a member yet; "+
-		"`paradox network members --home %s` shows what it waits for: %w", r.Name, homes[0], ctx.Err())
+		return a.print(h.Network, func(w io.Writer) {
+			fmt.Fprintf(w, "%s is out; the testnet has %s\n", t.Member, count(len(h.Network.Members), "member"))
+		})
+	})
 }

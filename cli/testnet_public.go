@@ -1,12 +1,71 @@
 package cli
 
 import (
+	"fmt"
+	"reflect"
 	"slices"
+	"strings"
+	"time"
 
 	"github.com/alecthomas/kong"
 
+	"github.com/phantom-paradox/paradox/cli/internal/ceremony"
+	"github.com/phantom-paradox/paradox/clients/go/draft"
+	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/testnet"
 )
+
+// testnetFlags are the flags of testnet up that akash sdl --testnet passes on.
+type testnetFlags struct {
+	Name   string        `help:"A new testnet's name: 3 to 32 of a-z 0-9 -; default: testnet-local."`
+	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 5s." placeholder:"TIME"`
+
+	PromptSessions bool `help:"With --window: a session signs as soon as it is confirmed."`
+	MaxWallets     int  `help:"Balances that a height may change, up to 60000; default: 3000." placeholder:"N"`
+	MaxIntents     int  `help:"Intents per height; default: 10000." placeholder:"N"`
+	MaxBatchBytes  int  `help:"Size of a batch; default: 4194304." placeholder:"BYTES"`
+
+	FaucetSOL   string         `name:"faucet-sol" help:"SOL per gift; default: 5, or 1 if public." placeholder:"N"`
+	FaucetUnits *uint64        `help:"Tokens of each mint per gift; default: 1000." placeholder:"N"`
+	FaucetEvery *time.Duration `help:"Time between a wallet's gifts; default: 1m, or 24h if public." placeholder:"TIME"`
+	FaucetPerIP *int           `help:"Gifts per IP in that time, 0 for any; default: 20 if public." placeholder:"N"`
+}
+
+// givenTestnetFlags returns the testnetFlags of a command line as arguments.
+func givenTestnetFlags(k *kong.Context) (args []string) {
+	names := []string{"name", "window", "prompt-sessions", "max-wallets", "max-intents", "max-batch-bytes"}
+	for _, f := range k.Flags() {
+		if isGiven(k, f.Name) && (slices.Contains(names, f.Name) || strings.HasPrefix(f.Name, "faucet-")) {
+			args = append(args, fmt.Sprintf("--%s=%v", f.Name, reflect.Indirect(f.Target)))
+		}
+	}
+	return args
+}
+
+// warnOfCapacity names the limits that keep a new testnet below its --max-wallets.
+func warnOfCapacity(a *app, o *testnet.Options) {
+	if warning := ceremony.CapacityWarning(o.Params()); warning != "" {
+		a.note("warning: in a testnet that these flags found, %s\n", warning)
+	}
+}
+
+// maxGift bounds the SOL of a gift, in lamports, so that the supply of the model lasts for 500,000 gifts.
+const maxGift = 1000e9
+
+func (t testnetFlags) faucetLimits() (testnet.FaucetLimits, error) {
+	limits := testnet.FaucetLimits{Units: t.FaucetUnits, Every: t.FaucetEvery, PerIP: t.FaucetPerIP}
+	if t.FaucetSOL == "" {
+		return limits, nil
+	}
+
+	lamports, err := draft.Amount(t.FaucetSOL, intent.Mint{Symbol: "SOL", Decimals: 9})
+	if err != nil || lamports < feePayerNeeds || lamports > maxGift {
+		return limits, badInput("--faucet-sol %s: it must be 0.1 to 1000", t.FaucetSOL)
+	}
+
+	limits.Lamports = &lamports
+	return limits, nil
+}
 
 // publicFlags are the flags of a testnet that other machines can join.
 type publicFlags struct {

@@ -24,10 +24,10 @@ var offline = []string{"PARADOX_CLOCK_NTP=,", "PARADOX_P2P_PUBLIC=false"}
 
 var joinLines = regexp.MustCompile(`\n  node +(.*)\n  Akash +(.*)\n  wallet +(.*)\n`)
 
-// friendPays is typed by a friend whose node runs, with the testnet's address in $URL.
+// friendPays is typed by a friend whose node runs.
 const friendPays = `for key in anna ben; do
 	paradox wallet new --key $key.json
-	paradox wallet fund $URL/api/faucet --key $key.json
+	paradox wallet fund --key $key.json
 	paradox wallet deposit 5 TUSD --key $key.json --yes
 done
 until paradox status; do sleep 1; done
@@ -88,12 +88,14 @@ func TestAFriendJoinsAPublicTestnet(t *testing.T) {
 	_, port, _ := net.SplitHostPort(freeAddress(t))
 	first, _ := strconv.Atoi(port)
 	url := "http://127.0.60.1:" + port
-	up := "paradox testnet up --public 127.0.60.1 --home demo --members 2 --pace quick --port " + port
+	up := "paradox testnet up --public 127.0.60.1 --home demo --members 2 --pace quick --port " + port +
+		" --name garden --faucet-units 70"
 
 	host := newReader(t)
 	launcher := host.opens(up, "the network stays up")
 	lines := joinLines.FindStringSubmatch(launcher.said.String())
 	launcher.until(port + " for HTTP and " + strconv.Itoa(first+1) + ", " + strconv.Itoa(first+2) + " for peers")
+	launcher.until("warning: without --window")
 	launcher.until("all intents have ended: 0 intents")
 
 	var status client.Status
@@ -109,12 +111,19 @@ func TestAFriendJoinsAPublicTestnet(t *testing.T) {
 		t.Errorf("got %v and\n%s\nwant a network file with public addresses only", err, served)
 	}
 
-	friend := newFriend(t, "URL="+url)
+	friend := newFriend(t)
 	node := friend.opens(lines[1], "the HTTP API and the status page")
 	friend.types(friendPays + "paradox status --json")
 	friend.hasSaid("1 SOL", "is settled", `"voting":"observer"`)
 	if strings.Contains(friend.said.String(), `"join"`) {
 		t.Errorf("got\n%s\nwant no join lines at the friend's node", friend.said.String())
+	}
+
+	own := regexp.MustCompile(`status page" address=(\S+)`).FindStringSubmatch(node.said.String())[1]
+	for path, want := range map[string]string{"/network.json": url + "/rpc", "/api/faucet": `"TUSD":"70"`} {
+		if got := string(getBody(t, own+path)); !strings.Contains(got, want) || !strings.Contains(got, `"garden"`) {
+			t.Errorf("the friend's %s: got %s, want %s of garden", path, got, want)
+		}
 	}
 
 	key := friend.asks("testnet")
@@ -172,7 +181,14 @@ paradox akash deploy testnet.yaml --window 1ns --yes`)
 	friend.types("until paradox akash status | grep '4 peers'; do sleep 1; done")
 
 	host.types("paradox akash admit " + friend.asks("akash") + "\nparadox akash deploy testnet.yaml --yes")
-	host.hasSaid("bob is one of 5 members")
+	host.types(`paradox akash remove bob
+paradox akash sdl --testnet --window 7s > window.yaml
+paradox akash deploy window.yaml --dry-run || echo dry run $?
+paradox akash deploy window.yaml --yes || echo update $?`)
+	host.hasSaid("bob is one of 5 members", "the testnet has 4 members", "founded without one", "dry run 2", "update 2")
+	if strings.Contains(host.said.String(), "other addresses") {
+		t.Errorf("got\n%s\nwant no warning of the addresses", host.said.String())
+	}
 	if got := strings.Count(host.said.String(), "Restarting"); got != 1 {
 		t.Errorf("got %d restarts, want one, for the addresses:\n%s", got, host.said.String())
 	}

@@ -167,6 +167,8 @@ func TestUpRefuses(t *testing.T) {
 		}
 	}
 
+	_, file := planned(t, Options{})
+	write(founded, networkFile, string(file.JSON()))
 	write(full, "letters.txt", "dear")
 	write(damaged, settingsFile, "{")
 	s := &settings{Version: settingsVersion, Founded: true, Chain: Model, Pace: Quick, RPC: "127.0.0.1:0", Nodes: []nodeRecord{{Name: "member1", Member: true, API: "127.0.0.1:0"}}}

@@ -70,15 +70,11 @@ func newGateway(ctx context.Context, a *publicAddresses) (*gateway, error) {
 }
 
 // serve begins to answer: with the network file, the chain's RPC, the requests to join, and the API at node.
-func (g *gateway) serve(node string, file []byte, rpc, requests http.Handler) {
+func (g *gateway) serve(node string, file, rpc, requests http.Handler) {
 	mux := http.NewServeMux()
 	mux.Handle(rpcPath, rpc)
 	mux.Handle("POST "+requestPath, requests)
-	mux.HandleFunc("GET "+filePath, func(w http.ResponseWriter, _ *http.Request) {
-		w.Header().Set("Content-Type", "application/json")
-		w.Header().Set("Access-Control-Allow-Origin", "*")
-		_, _ = w.Write(file) // The client has gone if this fails.
-	})
+	mux.Handle("GET "+filePath, file)
 
 	// The node applies its limits to the client that the header names.
 	rewrite := func(r *httputil.ProxyRequest) {

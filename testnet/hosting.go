@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"net"
+	"net/http"
 	"net/netip"
 	"os"
 	"path/filepath"
@@ -14,7 +15,10 @@ import (
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/localnet"
+	"github.com/phantom-paradox/paradox/internal/backoff"
+	"github.com/phantom-paradox/paradox/internal/standby"
 	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/setup"
 	"github.com/phantom-paradox/paradox/testnet/faucet"
 )
 
@@ -56,9 +60,9 @@ func (o *Options) checkPublic() error {
 var errPublicChain = &OptionError{"--public", "only the model of Solana has limits for strangers",
 	"use a testnet with --chain localnet"}
 
-// hostWeight returns the weight of each member of a new public testnet. Together they stay a quorum
+// HostWeight returns the weight of each member of a new public testnet. Together they stay a quorum
 // however many friends join, so that the host alone admits one, and an absent friend stops nothing.
-func hostWeight(members int) uint16 { return uint16(2*(network.MaxMembers-members)/members + 1) }
+func HostWeight(members int) uint16 { return uint16(2*(network.MaxMembers-members)/members + 1) }
 
 // planPublic gives a new public testnet its defaults, and takes the gateway's port.
 func (r *running) planPublic(ctx context.Context) (err error) {
@@ -76,6 +80,9 @@ func (r *running) planPublic(ctx context.Context) (err error) {
 		r.o.Observers = max(r.o.Observers, 0)
 		r.o.Pace = cmp.Or(r.o.Pace, Alpenglow) // Slots of 40 ms are too quick for nodes across the internet.
 		nodes = cmp.Or(r.o.Members, DefaultMembers) + r.o.Observers
+		if r.o.Window == 0 {
+			r.screen.say("warning: %s", NoWindow)
+		}
 	}
 
 	for _, name := range walletNames() { // Kubernetes opens a volume to a group at each start.
@@ -108,6 +115,12 @@ func (r *running) limitFaucet(c faucet.Config) faucet.Config {
 		c.PerIP = giftsPerAddress
 		c.Proxies = []netip.Prefix{netip.MustParsePrefix("127.0.0.1/32")}
 	}
+
+	own := r.o.Faucet
+	c.Lamports = *cmp.Or(own.Lamports, &c.Lamports)
+	c.Units = *cmp.Or(own.Units, &c.Units)
+	c.Every = *cmp.Or(own.Every, &c.Every)
+	c.PerIP = *cmp.Or(own.PerIP, &c.PerIP)
 	return c
 }
 
@@ -141,12 +154,8 @@ func (r *running) publicEnvironment(n int) []string {
 	}
 }
 
-// openToPublic lets strangers in, and prints how they join.
-func (r *running) openToPublic() error {
-	if r.gateway == nil {
-		return nil
-	}
-
+// publicFile returns the handler of the network file with the public addresses.
+func (r *running) publicFile() (http.HandlerFunc, error) {
 	file := *r.file
 	file.RPC = []string{r.gateway.url + rpcPath}
 	file.Bootstrap = nil
@@ -155,7 +164,56 @@ func (r *running) openToPublic() error {
 		file.Bootstrap = append(file.Bootstrap, r.gateway.announce[n]+"/p2p/"+r.settings.Nodes[n].Peer)
 	}
 	if err := file.Validate(); err != nil {
-		return fmt.Errorf("--public: %w", err)
+		return nil, fmt.Errorf("--public: %w", err)
+	}
+
+	text := file.JSON()
+	restored := r.settings.Restored.ID
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set("Access-Control-Allow-Origin", "*")
+		w.Header().Set(setup.RestoredHeader, restored)
+		_, _ = w.Write(text) // The client has gone if this fails.
+	}, nil
+}
+
+// announceRestore serves only the network file for a moment, at the first public start after a restore. Friends'
+// nodes then drop the heights that the backup lacks, before they can pass them to the testnet's own nodes.
+func (r *running) announceRestore(ctx context.Context) error {
+	if r.gateway == nil || !r.settings.Restored.Unannounced {
+		return nil
+	}
+
+	file, err := r.publicFile()
+	if err != nil {
+		return err
+	}
+
+	why := standby.Reason{Detail: "the testnet has been restored from a backup", Remedy: "It starts in some seconds."}
+	mux := standby.Handler(func() standby.Reason { return why })
+	mux.Handle("GET "+filePath, file)
+
+	stop := standby.Serve(r.gateway.listener, mux)
+	defer stop()
+
+	r.screen.say("%s; waiting for the nodes of friends to notice", why.Detail)
+	if err := backoff.Sleep(ctx, 2*setup.HostPoll); err != nil {
+		return err
+	}
+
+	r.settings.Restored.Unannounced = false
+	return r.settings.save(r.home)
+}
+
+// openToPublic lets strangers in, and prints how they join.
+func (r *running) openToPublic() error {
+	if r.gateway == nil {
+		return nil
+	}
+
+	file, err := r.publicFile()
+	if err != nil {
+		return err
 	}
 
 	model, ok := r.chain.(*localnet.Server)
@@ -163,8 +221,8 @@ func (r *running) openToPublic() error {
 		return errPublicChain
 	}
 
-	box := &requestBox{home: r.home, network: file.Hash(), proxies: r.gateway.proxies, now: r.o.Now, say: r.screen.say}
-	r.gateway.serve(r.settings.Nodes[0].API, file.JSON(), model.PublicHandler(r.gateway.proxies, r.o.Now), box)
+	box := &requestBox{home: r.home, network: r.file.Hash(), proxies: r.gateway.proxies, now: r.o.Now, say: r.screen.say}
+	r.gateway.serve(r.settings.Nodes[0].API, file, model.PublicHandler(r.gateway.proxies, r.o.Now), box)
 
 	_, port, _ := net.SplitHostPort(r.gateway.listener.Addr().String())
 	node, akash, wallet := r.joinLines()

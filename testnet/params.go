@@ -3,6 +3,7 @@ package testnet
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 
 	"github.com/phantom-paradox/paradox/chain/inspect"
 	"github.com/phantom-paradox/paradox/network"
@@ -27,10 +28,34 @@ func (s *settings) params(measured *inspect.Pace) network.Params {
 
 	p.Tick = min(tick.Milliseconds(), p.MaxWait)
 	p.MaxWallets = cmp.Or(s.maxWallets, p.MaxWallets)
+	p.MaxIntents = cmp.Or(s.maxIntents, p.MaxIntents)
+	p.MaxBatchBytes = cmp.Or(s.maxBatchBytes, p.MaxBatchBytes)
 	if s.promptSessions {
 		p.PromptSessions = 1
 	}
 	return p
+}
+
+// takeParams copies the options that params needs.
+func (s *settings) takeParams(o *Options) {
+	s.foundingParams = o.FoundingParams
+	s.maxWallets = o.MaxWallets
+	s.maxIntents = o.MaxIntents
+	s.maxBatchBytes = o.MaxBatchBytes
+	s.promptSessions = o.PromptSessions
+}
+
+// Params returns the parameters of a network that the options found, apart from those of its window and its pace.
+func (o *Options) Params() network.Params {
+	s := &settings{Pace: Quick}
+	s.takeParams(o)
+	return s.params(nil)
+}
+
+// checkBatch reports bounds of a batch that a network file cannot have, before anything is founded.
+func (o *Options) checkBatch() error {
+	p := (&Options{MaxIntents: o.MaxIntents, MaxBatchBytes: o.MaxBatchBytes}).Params()
+	return p.Validate()
 }
 
 // checkMaxWallets reports a number of balances that a network file cannot have, before anything is founded.
@@ -43,28 +68,13 @@ func (o *Options) checkMaxWallets() error {
 	return &OptionError{"--max-wallets", problem, "try 20000"}
 }
 
-// checkFoundedParams reports a request for parameters that the testnet to be continued does not have.
-func (r *running) checkFoundedParams() error {
-	if !r.o.FoundingParams && !r.o.PromptSessions && r.o.MaxWallets == 0 {
+// validName matches the names that a network file can have.
+var validName = regexp.MustCompile(`^[a-z0-9-]{3,32}$`)
+
+// checkName reports a name that a network file cannot have, before anything is founded.
+func (o *Options) checkName() error {
+	if o.Name == "" || validName.MatchString(o.Name) {
 		return nil
 	}
-
-	f, err := loadNetwork(r.home)
-	if err != nil {
-		return err
-	}
-
-	const remedy = "leave the flag out, or take another --home"
-
-	// Neither the pace nor a window changes the timeout of a view.
-	switch p := f.Params; {
-	case r.o.FoundingParams && p.ViewTimeout == network.LocalParams().ViewTimeout:
-		return &OptionError{"--founding-params", "this testnet was founded with the local parameters", remedy}
-	case r.o.PromptSessions && p.PromptSessions == 0:
-		return &OptionError{"--prompt-sessions", "this testnet was founded without them", remedy}
-	case r.o.MaxWallets != 0 && r.o.MaxWallets != p.MaxWallets:
-		problem := fmt.Sprintf("%d, but this testnet was founded with %d", r.o.MaxWallets, p.MaxWallets)
-		return &OptionError{"--max-wallets", problem, remedy}
-	}
-	return nil
+	return &OptionError{Flag: "--name", Problem: fmt.Sprintf("%q is not valid", o.Name), Remedy: "use 3-32 of a-z 0-9 -"}
 }

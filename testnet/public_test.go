@@ -61,12 +61,12 @@ func TestTheHostStaysAQuorumOfAFullCommittee(t *testing.T) {
 		members := make([]network.Member, network.MaxMembers)
 		for n := range members {
 			if members[n].Weight = 1; n < own {
-				members[n].Weight = hostWeight(own)
+				members[n].Weight = HostWeight(own)
 			}
 		}
 
 		if !network.IsQuorum(network.Total(members[:own]), members) {
-			t.Errorf("%d members of weight %d are no quorum, want one", own, hostWeight(own))
+			t.Errorf("%d members of weight %d are no quorum, want one", own, HostWeight(own))
 		}
 	}
 }
@@ -112,7 +112,7 @@ func openGateway(t *testing.T, clients <-chan string, requests http.Handler) str
 	t.Cleanup(g.close)
 
 	g.listener = disguisingListener{Listener: g.listener, clients: clients}
-	g.serve(node.Listener.Addr().String(), nil, http.NotFoundHandler(), requests)
+	g.serve(node.Listener.Addr().String(), http.NotFoundHandler(), http.NotFoundHandler(), requests)
 	return g.listener.Addr().String()
 }
 

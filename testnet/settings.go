@@ -42,14 +42,22 @@ type settings struct {
 	Traders int          `json:"traders"`
 	Nodes   []nodeRecord `json:"nodes"`
 
+	// Restored describes the last restore from a backup, if there was one.
+	Restored restoration `json:"restored,omitzero"`
+
+	// name is that of a network that is being founded, or "".
+	name string
+
 	delay, drop uint64 // of a network that is being founded; 0: the usual
 
 	// window is that of a network that is being founded, or 0.
 	window time.Duration
 	// foundingParams is Options.FoundingParams of a network that is being founded.
 	foundingParams bool
-	// maxWallets and promptSessions are the options of a network that is being founded.
+	// maxWallets and the following fields are the options of a network that is being founded.
 	maxWallets     int
+	maxIntents     int
+	maxBatchBytes  int
 	promptSessions bool
 }
 

@@ -20,6 +20,13 @@ const (
 	giftPause = time.Minute
 )
 
+// FaucetLimits are limits of a testnet's faucet, as in faucet.Config. A nil field keeps the default.
+type FaucetLimits struct {
+	Lamports, Units *uint64
+	Every           *time.Duration
+	PerIP           *int
+}
+
 // A testMoney is the running faucet from which the nodes' wallet pages get test money.
 type testMoney struct {
 	address string

@@ -17,6 +17,7 @@ import (
 
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/container"
 	"github.com/phantom-paradox/paradox/internal/plural"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
@@ -46,6 +47,12 @@ type Options struct {
 	WithdrawDelay time.Duration // whole seconds, of a new network; 0: network.LocalWithdrawDelay
 	DropTime      time.Duration // whole seconds, of a new network; 0: network.LocalDropTime
 
+	// Name is that of a new network. It is testnet-local if empty.
+	Name string
+
+	// Faucet replaces limits of the faucet, for this run.
+	Faucet FaucetLimits
+
 	// Window makes a new network confirm intents at once, and settle their net after this time. The
 	// default delays grow to five windows. With 0, a new network has no window.
 	Window time.Duration
@@ -55,6 +62,8 @@ type Options struct {
 
 	// MaxWallets is the number of balances that a height of a new network may change. 0 means network.MaxWallets.
 	MaxWallets int
+	// MaxIntents and MaxBatchBytes bound a batch of a new network. 0 means the default.
+	MaxIntents, MaxBatchBytes int
 
 	// FoundingParams gives a new network the parameters that `network create` proposes at its pace,
 	// instead of the shorter local ones.
@@ -65,6 +74,9 @@ type Options struct {
 
 	// Public lets other machines join. It is nil for a testnet on the loopback.
 	Public *Public
+
+	// AwaitBackup founds nothing, and waits until Restore has filled the Home.
+	AwaitBackup bool
 
 	Once bool // end when all intents have
 	Wait time.Duration
@@ -127,6 +139,8 @@ func (o *Options) Validate() error {
 	switch {
 	case o.Members < 0 || o.Members > maxMembers:
 		return &OptionError{"--members", fmt.Sprintf("%d is not 1 to %d", o.Members, maxMembers), "four is the smallest number that survives one that fails"}
+	case o.AwaitBackup && o.Home == "":
+		return &OptionError{Flag: "--await-keys", Problem: "a backup needs a home", Remedy: "add --home DIR"}
 	case o.Observers > maxObservers:
 		return &OptionError{"--observers", fmt.Sprintf("%d is more than %d", o.Observers, maxObservers), "one machine holds no more"}
 	case o.WithdrawDelay != 0 && !isDelay(o.WithdrawDelay):
@@ -145,7 +159,8 @@ func (o *Options) Validate() error {
 		return &OptionError{"--rate", fmt.Sprintf("%g is not %g to %g", o.Rate, minRate, float64(maxRate)),
 			"give the number of intents per second; 0 is as fast as it goes"}
 	}
-	return cmp.Or(o.checkWindow(), o.checkMaxWallets(), o.checkPublic(), o.checkIntents())
+	return cmp.Or(o.checkName(), o.checkWindow(), o.checkMaxWallets(), o.checkBatch(),
+		o.checkPublic(), o.checkIntents())
 }
 
 // checkIntents reads the intents file as a run would, so that mistakes are reported before a network is founded.
@@ -153,7 +168,7 @@ func (o *Options) checkIntents() error {
 	if o.IntentsFile == "" {
 		return nil
 	}
-	n := &intent.Network{Name: networkName, FeeBps: feeBps, MaxAge: maxAge()}
+	n := &intent.Network{Name: cmp.Or(o.Name, networkName), FeeBps: feeBps, MaxAge: maxAge()}
 	for i, c := range coins() {
 		n.Mints = append(n.Mints, intent.Mint{Mint: intent.Key{byte(i + 1)}, Symbol: c.symbol, Decimals: c.decimals})
 	}
@@ -187,11 +202,22 @@ type running struct {
 }
 
 // Up founds or continues a network, runs its traffic, and returns a summary. It ends when all intents have ended (Once), or without an error when
-// ctx ends.
+// ctx ends. A public testnet pauses for Backup.
 func Up(ctx context.Context, o Options) (sum *Summary, err error) {
 	if err := o.Validate(); err != nil {
 		return nil, err
 	}
+	if there, err := awaitBackup(ctx, &o); !there {
+		return nil, err
+	}
+	if o.Public == nil || o.Home == "" || o.Once {
+		return launch(ctx, o)
+	}
+	return launchBetweenPauses(ctx, o)
+}
+
+// launch runs a network with valid options once.
+func launch(ctx context.Context, o Options) (sum *Summary, err error) {
 	if o.Once && o.Intents < 0 && o.IntentsFile == "" {
 		o.Intents = onceIntents
 	}
@@ -306,6 +332,9 @@ func (r *running) open(ctx context.Context) (err error) {
 	} else if err := r.found(ctx); err != nil {
 		return err
 	}
+	if err := cmp.Or(r.resumeContradicted(), r.announceRestore(ctx)); err != nil {
+		return err
+	}
 	if r.faucet, err = r.startFaucet(ctx); err != nil {
 		return err
 	}
@@ -316,23 +345,11 @@ func (r *running) open(ctx context.Context) (err error) {
 func (r *running) plan(ctx context.Context) (err error) {
 	members, observers, chain := r.o.Members, r.o.Observers, r.o.Chain
 	if s := r.settings; s != nil && s.Founded {
-		if chain != "" && chain != s.Chain {
-			return &OptionError{"--chain", fmt.Sprintf("%s, but this testnet was founded on %s", string(chain), string(s.Chain)), "leave the flag out, or take another --home"}
-		}
-		if p := r.o.Pace; p != "" && p != s.Pace {
-			return &OptionError{"--pace", fmt.Sprintf("%s, but this testnet was founded for %s", p, s.Pace), "leave the flag out, or take another --home"}
-		}
-		if err := cmp.Or(r.checkFoundedWindow(), r.checkFoundedParams()); err != nil {
+		f, err := loadNetwork(r.home)
+		if err != nil {
 			return err
 		}
-		if members != 0 && members != s.members() {
-			return &OptionError{"--members", fmt.Sprintf("%d, but this testnet was founded with %d", members, s.members()), "leave the flag out, or take another --home"}
-		}
-
-		if has := len(s.Nodes) - s.members(); observers >= 0 && observers != has {
-			return &OptionError{"--observers", fmt.Sprintf("%d, but this testnet was founded with %d", observers, has), "leave the flag out, or take another --home"}
-		}
-		return nil
+		return r.o.checkFounded(s, f, "leave the flag out, or take another --home")
 	}
 	if r.o.PromptSessions && r.o.Window == 0 {
 		return &OptionError{"--prompt-sessions", "it needs a window", "add --window 5s"}
@@ -356,10 +373,9 @@ func (r *running) plan(ctx context.Context) (err error) {
 	}
 	r.settings.Pace = cmp.Or(r.o.Pace, chain.pace())
 	r.settings.delay, r.settings.drop = uint64(r.o.WithdrawDelay/time.Second), uint64(r.o.DropTime/time.Second)
+	r.settings.name = r.o.Name
 	r.settings.window = r.o.Window
-	r.settings.foundingParams = r.o.FoundingParams
-	r.settings.maxWallets = r.o.MaxWallets
-	r.settings.promptSessions = r.o.PromptSessions
+	r.settings.takeParams(&r.o)
 	return nil
 }
 
@@ -390,7 +406,7 @@ func (r *running) found(ctx context.Context) error {
 	}
 	if r.gateway != nil {
 		for n := range members {
-			members[n].Weight = hostWeight(len(members))
+			members[n].Weight = HostWeight(len(members))
 		}
 	}
 	g, err := r.ground(ctx, solana.PrivateKey(wallets["payer"]))
@@ -441,7 +457,7 @@ func (r *running) startNodes(ctx context.Context) error {
 		r.nodes = append(r.nodes, c.WithTimeout(nodeWait))
 		commands = append(commands, supervise.Command{
 			Name: node.Name, Path: r.o.Executable, Args: []string{"run", "--home", r.nodeHome(node)},
-			Env: append(environment(os.Environ()), unlimitedReads, "PARADOX_API_FAUCET="+r.faucet.address),
+			Env: append(NodeEnvironment(), "PARADOX_API_FAUCET="+r.faucet.address),
 			Log: r.logFile(node),
 		})
 		commands[n].Env = append(commands[n].Env, r.publicEnvironment(n)...)
@@ -479,6 +495,14 @@ func (r *running) startNodes(ctx context.Context) error {
 // unlimitedReads lifts the pace at which nodes read transactions. It spares public endpoints, and a
 // testnet has its own.
 const unlimitedReads = "PARADOX_CHAIN_READS=10000"
+
+// exitsOnFailure lets the launcher see a node's failure on Akash, where a node's process outlives it by default.
+const exitsOnFailure = container.StayUpEnv + "=false"
+
+// NodeEnvironment returns the environment of a testnet's own nodes.
+func NodeEnvironment() []string {
+	return append(environment(os.Environ()), unlimitedReads, exitsOnFailure)
+}
 
 // environment returns the process's environment without the variables of nodes, which have their own config.toml.
 func environment(env []string) []string {

@@ -23,25 +23,9 @@ func (o *Options) checkWindow() error {
 	return nil
 }
 
-// checkFoundedWindow reports a window that differs from that of the testnet to be continued.
-func (r *running) checkFoundedWindow() error {
-	if r.o.Window == 0 {
-		return nil
-	}
-	f, err := loadNetwork(r.home)
-	if err != nil {
-		return err
-	}
-
-	has := "without one"
-	if p := f.Params; p.Slice > 0 && p.MaxWait == r.o.Window.Milliseconds() {
-		return nil
-	} else if p.Slice > 0 {
-		has = fmt.Sprintf("with %s", time.Duration(p.MaxWait)*time.Millisecond)
-	}
-	return &OptionError{"--window", fmt.Sprintf("%s, but this testnet was founded %s", r.o.Window, has),
-		"leave the flag out, or take another --home"}
-}
+// NoWindow explains what a public testnet lacks that is founded without a window.
+const NoWindow = "without --window, payments by hand settle alone and net nothing, and x402 and prompt sessions do " +
+	"not work. A testnet cannot get a window later: found it with --window 10s --prompt-sessions"
 
 // setWindow gives a new testnet a window, unless that is 0, and delays that are long enough for it.
 func setWindow(f *network.File, window time.Duration) {
