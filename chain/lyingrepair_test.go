@@ -249,8 +249,22 @@ func aWatcherOutlastsARepairThatLacksACertificate(t *testing.T) {
 	must(t, sameEvents(x, truth))
 }
 
-func TestARepairDoesNotDependOnTheFirstEndpoint(t *testing.T) {
+// A failingStore fails its writes on demand.
+type failingStore struct {
+	memStore
+	fails atomic.Bool
+}
+
+func (s *failingStore) Write(changes []ledger.Change) error {
+	if s.fails.Load() {
+		return errors.New("the disk is full")
+	}
+	return s.memStore.Write(changes)
+}
+
+func TestARepairOutlastsTheFirstEndpointAndAFailedWrite(t *testing.T) {
 	virtual(func(t *testing.T) {
+		store := &failingStore{}
 		w := newWorld(t, 11, 2)
 		truth := w.watcher(&memStore{})
 		w.run(truth.Run)
@@ -260,14 +274,15 @@ func TestARepairDoesNotDependOnTheFirstEndpoint(t *testing.T) {
 		w.request(truth)
 
 		p := w.proxy(rpctest.Faults{Garbled: map[solana.Signature]bool{certified: true}})
-		sources := w.sources(p, p)
+		sources := w.sources(p, p, p)
 		first := &stumbling{Client: sources[0].RPC}
 		sources[0].RPC = first
 
-		x := w.watcherWith(watch.Config{Store: &memStore{}, RetryPause: time.Second, Sources: sources})
+		x := w.watcherWith(watch.Config{Store: store, RetryPause: time.Second, Sources: sources})
 		w.run(x.Run)
 		w.poll("it is set aside", func() bool { return headOf(x).Number == 6 && x.UnreadCount() == 1 })
 
+		store.fails.Store(true)
 		first.failures.Store(math.MaxInt32)
 		p.Set(rpctest.Faults{})
 		w.poll("it is repaired", func() bool { return x.UnreadCount() == 0 })
