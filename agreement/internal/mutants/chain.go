@@ -30,6 +30,7 @@ func chainMutants() []mutant {
 		{"pool-forgets-return", "chain/rpc/pool.go", "e.foreign.Store(false)", ""},
 		{"time-of-later-event", watching + "match.go", "min(s.time, max(vouched, r.board.Clock.Time))", "s.time"},
 		{"allowance-always-renews", settling + "allowance.go", "height > a.until", "height > 0"},
+		{"restart-renews-allowance", settling + "journal.go", ", until: kept.Until}", "}"},
 		{"endless-list", watching + "turn.go", "if t.need() < 2 {", "if true {"},
 		{"flood-of-wake-ups", watching + "machine.go", "m.wakes.Admit(sc.Now())", "sc.Now()"},
 		// A settler sends to its first endpoint alone.

@@ -40,6 +40,11 @@ type keptSent struct {
 	Price uint64 `cbor:"price"`
 	Count int    `cbor:"count"`
 	Done  int    `cbor:"done"`
+
+	// These are the allowance. The balance does not show the fees of transactions that an endpoint keeps.
+	Floor uint64 `cbor:"floor,omitempty"`
+	Left  uint64 `cbor:"left,omitempty"`
+	Until uint64 `cbor:"until,omitempty"`
 }
 
 // Record returns the change by which the journal has the job.
@@ -56,7 +61,10 @@ func (j *Job) Deletions() []ledger.Change {
 
 // sentRecord returns the change by which the journal has what is under way.
 func (j *Job) sentRecord() ledger.Change {
-	kept := keptSent{1, j.sent, j.price, j.status.Transactions, j.status.Confirmed}
+	kept := keptSent{
+		V: 1, Sent: j.sent, Price: j.price, Count: j.status.Transactions, Done: j.status.Confirmed,
+		Floor: j.allowance.floor, Left: j.allowance.left, Until: j.allowance.until,
+	}
 
 	return ledger.Change{Key: j.sentKey(), Value: mustEncode(kept)}
 }
@@ -117,6 +125,7 @@ func Load(store chain.Store, now time.Time) (jobs []*Job, err error) {
 
 		j.sent = kept.Sent
 		j.price = kept.Price
+		j.allowance = allowance{floor: kept.Floor, left: kept.Left, until: kept.Until}
 		j.status.Transactions = kept.Count
 		j.status.Confirmed = kept.Done
 	}

@@ -33,7 +33,7 @@ func MostSigned(chunks int, after, poll time.Duration) int {
 type spending struct {
 	starts int
 	signed int
-	raised []*Transaction // raised has those at a price above the usual cap, since the last start.
+	raised []*Transaction // raised has those at a price above the usual cap, since it has had its disk.
 }
 
 // checkLog checks what the node's watcher has published.

@@ -71,6 +71,10 @@ func newNode(w *world, name string) *node {
 }
 
 func (n *node) replaceDisk() {
+	for _, d := range n.w.decisions() {
+		d.spent[n].raised = nil
+	}
+
 	n.store = &Store{Fails: func() error {
 		if n.process != nil && n.w.now < n.diskFails && n.w.oneIn(2) {
 			return errDisk
@@ -115,7 +119,6 @@ func (n *node) start() {
 
 	for _, d := range w.decisions() {
 		d.spent[n].starts++
-		d.spent[n].raised = nil
 	}
 }
 

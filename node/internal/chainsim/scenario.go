@@ -140,6 +140,10 @@ func (w *world) mishap(n *node) {
 	kind := pick(w.Env, Crash, Crash, Crash, LostDisk, DamagedLog, FailingDisk, Flood, Flood)
 	lasts := w.between(0, 3*time.Second)
 
+	if kind == LostDisk && w.preyed { // A second allowance would leave it nothing to settle with.
+		kind = Crash
+	}
+
 	w.note("%s: %s for %v", n.name, kind, lasts.Round(time.Millisecond))
 	w.Reach(kind)
 
