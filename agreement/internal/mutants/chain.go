@@ -17,7 +17,7 @@ func chainMutants() []mutant {
 			"AppendUint64([]byte(eventPrefix), n)" + also + "if false {"},
 		// Reading resumes after a signature that no hash covers, and nowhere else.
 		{"halt-by-peers-signature", watching + "catchup.go",
-			"if len(r.starts) > 0 && (r.interrupted == nil || len(r.starts[0].points) == 0) {\n\t\tfrom = r.starts[0]",
+			"if len(r.starts) > 0 {\n\t\tfrom = r.starts[0]",
 			"if e, err := logArea.read(r.log.store, v.number()); err == nil && e.Unverified {\n" +
 				"_ = from.last.UnmarshalText([]byte(e.Signature))"},
 		{"one-endpoint-decides", watching + "panel.go",

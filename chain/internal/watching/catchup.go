@@ -24,15 +24,17 @@ type replayer struct {
 	observed  map[uint64]bool // observed has the events at which some account stands.
 	turn      turn
 
-	// interrupted is a replay whose source has failed or run out of time, or nil (handover.go).
+	// interrupted is a replay whose source has failed or run out of time or transactions, or nil (handover.go).
 	interrupted *replay
+	// endedEarly is set if that replay ended in a gap, so that it may lack a transaction.
+	endedEarly bool
 
 	gapsInRow    int       // gapsInRow counts the polls in a row that ended before what the accounts show.
 	gapSince     time.Time // gapSince is when the first of them ended.
 	historyAsked time.Time // historyAsked is when peers were last asked for events.
 
 	starts       []*checkpoint // starts are where a stuck watcher's replays begin, the first one now (rewind.go).
-	kept         *checkpoint   // kept is the end of the stored replay of an empty log, such as a salvaged one.
+	kept         *checkpoint   // kept is the end of the stored replay, such as a salvaged one.
 	restarted    time.Time     // restarted is when a replay that ended in a gap began again.
 	restartPause time.Duration
 
@@ -49,11 +51,9 @@ func (r *replayer) resume(t *replay) {
 	}
 
 	t.advanced = !t.last.IsZero()
-	r.noteInterruption()
+	r.noteInterruption(nil)
 
-	if t.base.Number == 0 {
-		r.kept = &checkpoint{follower: t.follower.Clone(), last: t.last, slot: t.slot, points: t.points}
-	}
+	r.kept = &checkpoint{follower: t.follower.Clone(), last: t.last, slot: t.slot, points: t.points}
 }
 
 // caughtUp notes a poll in which the accounts show no new event.
@@ -68,14 +68,14 @@ func (r *replayer) newReplay(source int) *replay {
 	v := r.log.verified
 	from := &checkpoint{follower: v.follower, last: v.last, slot: v.slot, unread: v.unread}
 
-	// A start with staged events needs the area that an interrupted replay has.
-	if len(r.starts) > 0 && (r.interrupted == nil || len(r.starts[0].points) == 0) {
+	if len(r.starts) > 0 {
 		from = r.starts[0]
 	}
 
 	t := from.replay(source, v.follower.Cut())
 	if r.interrupted != nil {
 		t.area = spareArea
+		t.shared = uint64(len(from.points))
 	}
 
 	return t
@@ -272,8 +272,8 @@ func (r *replayer) replayInTurn(sc *routine.Scope, source int, good []observatio
 	err := r.replayFrom(sc, source, good)
 	r.trust.noteResult(sc.Now(), source, err)
 
-	if err != nil && !errors.Is(err, ErrGap) && !errors.Is(err, ErrMismatch) {
-		r.noteInterruption()
+	if err != nil && !errors.Is(err, ErrMismatch) {
+		r.noteInterruption(err)
 	}
 
 	if err != nil && !errors.Is(err, errSlow) { // The next source is tried at once.

@@ -1,6 +1,8 @@
 package watching
 
 import (
+	"errors"
+
 	endpoints "github.com/phantom-paradox/paradox/chain/rpc"
 	"github.com/phantom-paradox/paradox/internal/routine"
 )
@@ -10,10 +12,19 @@ import (
 // may also be made up.
 
 // noteInterruption keeps the present replay for the sources that can continue it.
-func (r *replayer) noteInterruption() {
+func (r *replayer) noteInterruption(cause error) {
 	t := r.replaying
 	if t != nil && t.area == replayArea && t.advanced && len(r.cfg.Sources) > 1 {
 		r.interrupted = t
+		r.endedEarly = errors.Is(cause, ErrGap)
+	}
+}
+
+// giveUp discards the present replay, and an interrupted one that ended in a gap.
+func (r *replayer) giveUp() {
+	r.replaying = nil
+	if r.endedEarly {
+		r.interrupted = nil
 	}
 }
 

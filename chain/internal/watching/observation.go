@@ -13,6 +13,7 @@ type observation struct {
 	cut    ledger.Cut
 	slot   uint64
 	time   int64
+	late   bool // late is set if the source has not answered in the present poll.
 }
 
 func eventNumbers(observations []observation) []uint64 {

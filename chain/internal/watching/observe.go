@@ -50,6 +50,7 @@ func (m *Machine) observe(sc *routine.Scope) ([]observation, error) {
 		errs = append(errs, l.err)
 
 		if l.seen != nil && m.trust.has(source) {
+			l.seen.late = l.busy
 			out = append(out, *l.seen)
 		}
 	}

@@ -41,6 +41,7 @@ type staged struct {
 	base    ledger.Cut
 	points  []point        // points has one element for each event after base.
 	unsaved []ledger.Event // unsaved are the newest of the events. The others are in the area.
+	shared  uint64         // shared counts the oldest events, which are in replayArea whatever the run's area is.
 }
 
 // end returns the cut after the newest event.
@@ -58,6 +59,11 @@ func (s *staged) hashAt(n uint64) intent.Hash {
 		return intent.Hash{}
 	}
 	return s.points[n-s.base.Number-1].hash
+}
+
+// passes reports whether a cut lies after one of the run's events.
+func (s *staged) passes(c ledger.Cut) bool {
+	return c.Number > s.base.Number && c.Number <= s.end().Number && s.hashAt(c.Number) == c.Hash
 }
 
 // add appends the next event.
@@ -85,11 +91,16 @@ func (s *staged) save(store chain.Store, changes ...ledger.Change) error {
 func (s *staged) each(store Reader, to uint64, visit func(*ledger.Event) error) error {
 	saved := s.end().Number - uint64(len(s.unsaved))
 	for at := s.base; at.Number < to; {
+		from := s.area
+		if at.Number-s.base.Number < s.shared {
+			from = replayArea
+		}
+
 		var e ledger.Event
 		var err error
 		if at.Number >= saved {
 			e = s.unsaved[at.Number-saved]
-		} else if e, err = s.area.read(store, at.Number+1); err != nil {
+		} else if e, err = from.read(store, at.Number+1); err != nil {
 			return err
 		}
 

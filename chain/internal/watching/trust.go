@@ -174,11 +174,22 @@ func (t *trust) forgive(now time.Time) {
 	}
 }
 
-// replayOrder returns the sources of good observations in their order.
+// replayOrder returns the sources of good observations in their order. Those that are late come last, unless they are
+// being replayed.
 func (t *trust) replayOrder(now time.Time, good []observation, replayed int) []int {
-	return slices.DeleteFunc(t.order(now, replayed), func(source int) bool {
-		return !slices.ContainsFunc(good, func(s observation) bool { return s.source == source })
-	})
+	var prompt, late []int
+
+	for _, source := range t.order(now, replayed) {
+		switch i := slices.IndexFunc(good, func(s observation) bool { return s.source == source }); {
+		case i < 0:
+		case good[i].late && source != replayed:
+			late = append(late, source)
+		default:
+			prompt = append(prompt, source)
+		}
+	}
+
+	return append(prompt, late...)
 }
 
 // order returns the panel: first the one that is being replayed, then by how many turns they have used up, and among
