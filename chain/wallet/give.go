@@ -58,7 +58,7 @@ const (
 
 // TransactionStatus asks the cluster, including its history, for the status of a transaction.
 func (c *Client) TransactionStatus(ctx context.Context, sig solana.Signature) (TransactionStatus, error) {
-	seen, err := c.survey(ctx, inquiry{sigs: []solana.Signature{sig}, history: true, wide: true})
+	seen, err := c.survey(ctx, inquiry{sigs: []solana.Signature{sig}, history: true, wide: true, strict: true})
 	if err != nil {
 		return Unseen, fmt.Errorf("transaction %s: %w", sig, err)
 	}

@@ -230,3 +230,17 @@ func TestABlockhashThatAnEndpointDoesNotKnowYetHasNotExpired(t *testing.T) {
 		t.Errorf("got %q, %v, want it unseen while it can still land", state, err)
 	}
 }
+
+// A faucet gives again after a failure.
+func TestNoStatusIsAFailureWhileAnEndpointIsSilent(t *testing.T) {
+	const failure = `"result":{"context":{"slot":1},"value":[{"err":"AccountInUse","confirmationStatus":"finalized"}]}`
+
+	m := newMoody(t)
+	client, second := m.withSecond()
+	second.Set(rpctest.Faults{Cut: 1})
+	m.set(0, func(method string, _ func()) string { return map[string]string{"getSignatureStatuses": failure}[method] })
+
+	if got, err := client.TransactionStatus(t.Context(), solana.Signature{1}); got != wallet.Unseen || err != nil {
+		t.Errorf("got the status %d, %v, want %d", got, err, wallet.Unseen)
+	}
+}
