@@ -129,7 +129,8 @@ func TestAPrunedEndpointDiscardsNoReplayThatEndsEarly(t *testing.T) {
 		w.run(x.Run)
 		w.seen(x, events+3)
 
-		if got, want := whole.Calls(readTransactions), len(lagging.hidden); got != want {
+		want := len(lagging.hidden)
+		if got := whole.Calls(readTransactions); got != want {
 			t.Errorf("got %d reads of the third endpoint, want %d", got, want)
 		}
 	})(t)

@@ -149,7 +149,8 @@ func TestAnInterruptedReplayWithholdsNoSalvagedEvents(t *testing.T) {
 		w.run(x.Run)
 		w.polled(p, 300)
 
-		if got, want := headOf(x).Number, headOf(truth).Number; got != want {
+		want := headOf(truth).Number
+		if got := headOf(x).Number; got != want {
 			t.Fatalf("got event %d and the error %v, want event %d", got, x.Err(), want)
 		}
 
