@@ -23,7 +23,7 @@ func chainMutants() []mutant {
 		{"one-endpoint-decides", watching + "panel.go",
 			"min(chain.AgreeingSources, len(p))", "min(chain.AgreeingSources-1, len(p))"},
 		// An endpoint that returns from another cluster is heard under the threshold that its absence has lowered.
-		{"returning-endpoint-decides", watching + "observe.go", " && m.trust.has(source)", ""},
+		{"returning-endpoint-decides", watching + "observe.go", "m.trust.has(source)", "source >= 0"},
 		// Any two answers end the wait, and a later one is lost.
 		{"stuck-endpoint-takes-place", watching + "observe.go",
 			"mostAlike(m.answers()) >= need" + also + "l.busy = true", "true" + also + "*l = lookout{busy: true}"},
