@@ -65,10 +65,13 @@ func (e *Endpoint) Set(f Fault) {
 	e.fault = f
 	e.since = e.cluster.final
 
-	if f == Forges { // The amount differs, so two such endpoints do not collude.
-		e.fork = e.cluster.forge(1 + e.env.Uint64N(1<<40))
+	if f == Forges {
+		e.forge()
 	}
 }
+
+// forge forks the chain. The amount differs each time, so two endpoints do not collude.
+func (e *Endpoint) forge() { e.fork = e.cluster.forge(1 + e.env.Uint64N(1<<40)) }
 
 // SetAfter is Set after so many more answers, and so in the middle of whatever a node is doing.
 func (e *Endpoint) SetAfter(answers int, f Fault) {

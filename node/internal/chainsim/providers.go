@@ -73,7 +73,8 @@ func (w *world) drawLiar(e *Endpoint) {
 
 	switch w.IntN(8) {
 	case 0:
-		course = []Fault{Foreign, pick(w.Env, Forges, course[0])}
+		course = []Fault{Foreign, pick(w.Env, Forges, Forges, Hurries, course[0])}
+		e.latency = min(e.latency, time.Millisecond) // It has to name its cluster and answer before the others do.
 	case 1:
 		course = append(course[1:], Stands)
 	case 2, 3, 4:

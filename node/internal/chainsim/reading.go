@@ -25,6 +25,7 @@ func (e *Endpoint) genesis() solana.Hash {
 		return solana.Hash{7}
 	case e.fault == Forges && slices.Contains(e.had, Foreign):
 		e.env.Reach(ReturningForger)
+		e.forge() // True events may have passed its first fork.
 	}
 
 	return blockhash(0)
