@@ -7974,7 +7974,7 @@ async function wallet(settings, nodes, key, options) {
 }
 var alignments = 20;
 async function agreed(settings, nodes, key, agreement, signal) {
-  const balances = (s) => s.entries.map((e) => `${e.symbol} ${e.balance}, requested ${e.requested}`).sort().join("; ");
+  const balances = (s) => s.entries.map((e) => `${e.symbol} ${e.balance}, requested ${e.requested}`).concat(s.items).sort().join("; ");
   let answers = [];
   for (let k = 0; k < alignments; k++) {
     const all = await nodes.askAll({ path: `/api/wallets/${key}?limit=200`, signal }, (a) => readWallet(settings, a, key));

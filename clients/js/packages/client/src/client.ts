@@ -304,7 +304,7 @@ const alignments = 20;
  * sees a deposit before the other.
  */
 async function agreed(settings: Settings, nodes: Nodes, key: Key, agreement: number, signal?: AbortSignal): Promise<WalletState> {
-  const balances = (s: WalletState): string => s.entries.map((e) => `${e.symbol} ${e.balance}, requested ${e.requested}`).sort().join('; ');
+  const balances = (s: WalletState): string => s.entries.map((e) => `${e.symbol} ${e.balance}, requested ${e.requested}`).concat(s.items).sort().join('; ');
   let answers: { node: string; answer: string }[] = [];
   for (let k = 0; k < alignments; k++) {
     const all = await nodes.askAll({ path: `/api/wallets/${key}?limit=200`, signal }, (a) => readWallet(settings, a, key));

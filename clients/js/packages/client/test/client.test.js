@@ -552,6 +552,18 @@ test('balances that nodes tell differently are an error that names them', async 
   }));
 });
 
+test('one node of two makes no agreement', async () => {
+  const { client, nodes } = setup();
+  const agreed = () => client.wallet(alice.address, { agreement: 2 });
+  const holding = (items) => (key) => json({ wallet: key, height: 7, entries: [], items, pending: [] });
+  nodes.one.wallet = holding([`${alice.address}/axe`]);
+
+  nodes.two.wallet = holding([]);
+  await assert.rejects(agreed(), fails(core.PARADOX_ERROR__CLIENT__NODES_DISAGREE));
+  nodes.two.wallet = () => json({});
+  await assert.rejects(agreed(), fails(core.PARADOX_ERROR__CLIENT__NODES_DISAGREE));
+});
+
 test('a node that sees a deposit before the others is no liar', async () => {
   const { client, nodes } = setup();
   const wallet = nodes.two.wallet;
