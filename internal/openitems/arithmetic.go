@@ -189,14 +189,16 @@ func (r *Reader) whole(item *Item) figure {
 // signs counts a file's debts and credit notes.
 type signs struct {
 	debts, credits int
-	// firstDebt is a line. isNamed reports whether a credit note is called one.
-	firstDebt int
-	isNamed   bool
+	// firstDebt is a line. isNamed reports whether a credit note is called one, and hasInvoice whether
+	// one is called an invoice.
+	firstDebt           int
+	isNamed, hasInvoice bool
 }
 
 func (r *Reader) countSign(item *Item) {
 	if item.Credit {
 		r.signs.credits++
+		r.signs.hasInvoice = r.signs.hasInvoice || isCalledInvoice(item.Name())
 		r.signs.isNamed = r.signs.isNamed || slices.ContainsFunc(r.Cells(), func(cell string) bool {
 			return isIn(creditNotes, stateOf(cell))
 		})
@@ -213,7 +215,8 @@ func (r *Reader) countSign(item *Item) {
 
 // checkSigns objects to an export that is mostly negative. Its positive rows would be the credit notes.
 func (r *Reader) checkSigns() {
-	if r.signs.credits > r.signs.debts && r.selected.whole.top < 0 && !r.isMapped && !r.signs.isNamed {
+	seemsInverted := r.signs.credits > r.signs.debts || r.signs.hasInvoice
+	if seemsInverted && r.selected.whole.top < 0 && !r.isMapped && !r.signs.isNamed {
 		r.objectLate(r.signs.firstDebt, r.Side() != BothSides, fmt.Sprintf("most of the file is negative; write "+
 			"--column amount=%s if those rows are the debts, and the same without the minus if they are credit notes",
 			userfile.Quote("-"+r.title(r.amount))))

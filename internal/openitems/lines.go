@@ -2,6 +2,7 @@ package openitems
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/userfile"
@@ -29,7 +30,7 @@ func (r *Reader) skipLine(item *Item) bool {
 		return false
 	}
 
-	own, _ := r.figureIn(r.cell(r.layout.line))
+	own, hasOwn := r.figureIn(r.cell(r.layout.line))
 	key := strings.Join(item.Cells, "\n") + "\n" + item.Number
 
 	repeats := key == r.bill.key && (item.Number != "" || !r.bill.addsUp || own.isZero())
@@ -39,26 +40,59 @@ func (r *Reader) skipLine(item *Item) bool {
 		r.closeBill()
 		r.bill = bill{
 			key: key, title: r.layout.titles[r.layout.line], total: r.whole(item), charges: map[int]figure{},
-			mustAddUp: item.Name() == "" || len(r.layout.charges) > 0,
 		}
 	}
 
 	b := &r.bill
 	b.sum = b.sum.plus(own)
+	b.mustAddUp = b.mustAddUp || (repeats && item.Name() == "")
 	missing := b.total.minus(b.sum.abs()).abs()
-	b.addsUp = missing.isNear(figure{}) || r.hasCharge(missing)
+	lacksLines := !hasOwn && !repeats && item.Number != ""
+	b.addsUp = lacksLines || missing.isNear(figure{}) || r.hasCharge(missing)
 
 	for _, k := range r.layout.charges {
-		charge, _ := r.figureIn(r.cell(k))
+		charge, isNumber := r.figureIn(r.cell(k))
+		b.mustAddUp = b.mustAddUp || isNumber
 		b.charges[k] = b.charges[k].plus(charge)
 		b.addsUp = b.addsUp || b.charges[k].abs().isNear(missing)
 	}
+
+	b.addsUp = b.addsUp || r.chargesMakeUp(b.total.minus(b.sum.abs()))
 
 	// Without a total, the lines of an invoice that is paid in part exceed all that the file shows.
 	hasTotal := !r.layout.isOpen || len(r.layout.totals)+len(r.layout.payments) > 0
 	b.addsUp = b.addsUp || (!hasTotal && item.Number != "" && b.sum.abs().exceeds(b.total))
 
 	return repeats
+}
+
+// maxCombinations bounds the sums of an invoice's charges that are tried.
+const maxCombinations = 1000
+
+// chargesMakeUp reports whether some of the latest invoice's charges, less its discounts, have a sum.
+// A column has the charge of each line, or repeats that of the invoice.
+func (r *Reader) chargesMakeUp(sum figure) bool {
+	sums := []figure{{}}
+
+	for _, k := range r.layout.charges {
+		without := sums
+
+		for _, charge := range slices.Compact([]figure{r.size(k), r.bill.charges[k].abs()}) {
+			if charge.isZero() || len(sums) > maxCombinations {
+				continue
+			}
+
+			if strings.Contains(r.layout.unread[k], "discount") {
+				charge = charge.negated()
+			}
+
+			for _, s := range without {
+				sums = append(sums, s.plus(charge))
+			}
+		}
+	}
+
+	return slices.ContainsFunc(sums, sum.isNear)
 }
 
 // closeBill objects to the latest invoice if its lines do not add up.

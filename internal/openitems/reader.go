@@ -310,7 +310,8 @@ func (r *Reader) readAmount(item *Item) {
 	item.value = figureOf(item.Amount, item.Credit)
 
 	if total := r.size(r.largest(r.layout.totals)); !total.isZero() {
-		item.Part.share = &share{amount: item.value.abs(), total: total, isOpen: r.layout.isOpen}
+		isOpen := r.layout.isOpen || r.largest(r.layout.payments) >= 0
+		item.Part.share = &share{amount: item.value.abs(), total: total, isOpen: isOpen}
 	}
 }
 

@@ -132,11 +132,13 @@ func (s *Seen) addNumber(e *Entry) (*Entry, Repeat) {
 		return others[0], SameNumber
 	}
 
-	if hasTotal && sum == e.Part.share.total {
+	// An invoice of which half is open also makes up its total if it is listed twice.
+	alike, how := compareParts(e, others)
+	if hasTotal && sum == e.Part.share.total && (how != SameNumber || !e.Part.share.isOpen) {
 		return nil, ""
 	}
 
-	return compareParts(e, others)
+	return alike, how
 }
 
 // sumOfShares returns the sum of an invoice's rows, if all have the same total.

@@ -14,7 +14,8 @@ const maxGroups = 100_000
 // A group has the rows between the same parties since their last subtotal.
 type group struct {
 	rows int
-	sum  figure
+	// whole also has the rows before that subtotal.
+	sum, whole figure
 	// last has the cells of the latest row.
 	last []string
 
@@ -109,9 +110,8 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 	g := r.groupOf(item)
 	mayBeSum := !item.value.isZero() && (!invoicename.IsNumber(item.Name()) || hasTotalLabel(item.Name()))
 
-	if mayBeSum && g.rows > 0 && r.checkSubtotal(item, g) {
-		g.reset()
-
+	if mayBeSum && len(g.last) > 0 && r.checkSubtotal(item, g) {
+		*g = group{whole: g.whole, last: g.last}
 		r.hasSubtotals = true
 		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
 
@@ -126,6 +126,7 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 
 	g.rows++
 	g.sum = g.sum.plus(item.value)
+	g.whole = g.whole.plus(item.value)
 	g.last = append(g.last[:0], r.Cells()...)
 
 	if g.headLine > 0 && g.sum.minus(g.headValue) == g.headValue {
@@ -141,7 +142,7 @@ const sumRemedy = "remove it if it is a subtotal, or else give it a number"
 
 // checkSubtotal reports whether a row is certainly the sum of its group, and objects if it may be.
 func (r *Reader) checkSubtotal(item *Item, g *group) bool {
-	isSum := item.value.isNear(g.sum)
+	isSum := (g.rows > 0 && item.value.isNear(g.sum)) || item.value.isNear(g.whole)
 	isExport := r.Side() != BothSides
 
 	if !isSum && !isExport {
@@ -157,7 +158,7 @@ func (r *Reader) checkSubtotal(item *Item, g *group) bool {
 		item.add(isProof, "its amount is the sum of its parties' rows above it; "+sumRemedy)
 	case like == likeSum:
 		item.add(r.hasSubtotals || slices.ContainsFunc(r.Cells(), isLabel),
-			fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.sum, sumRemedy))
+			fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.whole, sumRemedy))
 	}
 
 	return false

@@ -60,6 +60,8 @@ var (
 	linePattern   = regexp.MustCompile(`^(line|item|lineitem|position|positions)(amount|amt|total|subtotal|betrag)$`)
 	chargePattern = regexp.MustCompile(`tax|vat|gst|mwst|^ust|steuer|tva|^iva|btw|shipping|freight|discount|adjust|` +
 		`interest|fee|charge|rounding|zins|gebühr`)
+	// ratePattern matches those among them that have a charge's rate, and not its amount.
+	ratePattern = regexp.MustCompile(`(?i)%|rate|percent|satz`)
 	// timePattern matches the columns whose numbers are days.
 	timePattern = regexp.MustCompile(`days|^(age|aging|pastdue|tage|datepaid|paidon|paiddate|bezahltam)$`)
 	// termPattern and itemPattern match the columns that tell the instalments or the lines of an invoice apart.
@@ -182,7 +184,9 @@ func (l *layout) findFigures() {
 		case l.isWhole && l.line < 0 && linePattern.MatchString(title) && !linePattern.MatchString(l.amount()):
 			l.line = k
 		case chargePattern.MatchString(title):
-			l.charges = append(l.charges, k)
+			if !ratePattern.MatchString(l.titles[k]) {
+				l.charges = append(l.charges, k)
+			}
 		default:
 			l.others = append(l.others, k)
 		}

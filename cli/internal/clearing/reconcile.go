@@ -139,15 +139,15 @@ func (e *entry) mirrors(other *entry, key mirrorKey) bool {
 }
 
 // areOfOneSeries reports whether two numbers differ only in their last two digits, as those of one issuer do.
-// Any other two may be the issuer's number and the one that the debtor's program has given.
+// Any other two may be the issuer's number and the one that the debtor's program has given, as INV-12 and BILL-7.
 func areOfOneSeries(a, b string) bool {
 	stem := func(number string) string {
-		key := invoicename.Key(number)
+		key := userfile.Squeeze(number)
 
 		return key[:max(len(strings.TrimRight(key, "0123456789")), len(key)-2)]
 	}
 
-	return invoicename.IsNumber(a) && invoicename.IsNumber(b) && stem(a) == stem(b)
+	return invoicename.IsNumber(a) && invoicename.IsNumber(b) && stem(a) != "" && stem(a) == stem(b)
 }
 
 // merge keeps one of two entries that agree: the one that names its earlier parts, has fewer rows, or is the debtor's.
@@ -158,9 +158,16 @@ func (reconciliation) merge(a, b *entry) {
 
 	a.absorb(b)
 
+	// Two exports with a row per line repeat the invoice's amount equally often.
+	haveSameRepeats := len(a.rows) == len(b.rows) && a.repeatsAmount() && b.repeatsAmount()
+
 	for _, d := range a.rows {
-		d.isConfirmed = a.sides == openitems.DebtorSide|openitems.CreditorSide
+		d.isConfirmed = a.sides == openitems.DebtorSide|openitems.CreditorSide && !haveSameRepeats
 	}
+}
+
+func (e *entry) repeatsAmount() bool {
+	return slices.ContainsFunc(e.rows[1:], func(d *Debt) bool { return d.Amount == e.Amount })
 }
 
 // absorb makes an entry count in the place of another, and gives it the objections to that.
