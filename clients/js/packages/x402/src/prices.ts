@@ -55,7 +55,7 @@ export function readRoutes(routes: RoutesConfig, framework: Framework): PricedRo
 function compile(pattern: string, known: readonly Rule[]): Pick<PricedRoute, 'matcher' | 'fixed'> {
   let source = '';
   let fixed = 0;
-  for (let rest = pattern.replace(/^(?![/*{])/, '/').replace(/\/$/, ''); rest !== '';) {
+  for (let rest = pattern.replace(/^(?![/*{])/, '/').replace(/\/+$/, ''); rest !== '';) {
     const rule = known.find(([token]) => token.test(rest));
     const [text = '', ...groups] = rule?.[0].exec(rest) ?? [rest.charAt(0)];
     source += rule === undefined ? quote(text) : rule[1](...groups);

@@ -7,7 +7,7 @@ import type { PricedRoute } from './prices.js';
 
 /** The private fields of upstream's adapters that tell where the middleware is mounted: `req` for Express, and `c` for Hono. */
 type Mounted = HTTPAdapter & {
-  readonly req?: { readonly baseUrl?: string };
+  readonly req?: { readonly baseUrl?: string; readonly params?: object };
   readonly c?: { readonly req: { readonly matchedRoutes: readonly { readonly basePath?: string }[]; readonly routeIndex: number } };
 };
 
@@ -53,8 +53,9 @@ function routeOf(server: x402HTTPResourceServer, { adapter, method, path }: HTTP
   routesByServer.set(server, routes);
   const route = findRoute(routes, method, path);
   if (c === undefined) {
-    // Express leaves the mount out of the path. A key of parameters alone is not read as one that has it.
-    return moreSpecific(route, req?.baseUrl ? findRoute(routes.filter(({ fixed }) => fixed > 0), method, req.baseUrl + path) : undefined);
+    // Express leaves the mount out of the path. A key of parameters alone has it only if it begins with one of the mount's.
+    const mayHaveMount = ({ fixed, pattern }: PricedRoute): boolean => fixed > 0 || Object.hasOwn(req?.params ?? {}, /\w+/.exec(pattern)?.[0] ?? '');
+    return moreSpecific(route, req?.baseUrl ? findRoute(routes.filter(mayHaveMount), method, req.baseUrl + path) : undefined);
   }
 
   const depth = c.req.matchedRoutes[c.req.routeIndex]?.basePath?.split('/').filter(Boolean).length ?? 0;
