@@ -57,7 +57,7 @@ func exportLayouts() []exportLayout {
 		},
 		{
 			header: "Beschriftung;Rechnungs-Nr.;Betrag Haben;Betrag Soll;Saldo;S/H", mapping: "--credit S/H=S",
-			row: "%s;%s;%d,00;%d,00;%d,00;H", note: "%s;%s;;%d,00;%[3]d,00;S", lacksTotal: true,
+			row: "%s;%s;%d,00;%d,00;%d,00;H", note: "%s;%s;;%d,00;%[3]d,00;S",
 		},
 	}
 }

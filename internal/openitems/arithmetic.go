@@ -71,6 +71,17 @@ func (r *Reader) hasCharge(difference figure) bool {
 	return false
 }
 
+// grossColumn returns that of a row's amount before any payment, or -1. Where the open amount is the difference
+// between the row's debit and credit, it is the larger of them.
+func (r *Reader) grossColumn(item *Item) int {
+	if l := r.layout; l.gross < 0 && min(l.debit, l.credit) >= 0 &&
+		r.size(l.debit).minus(r.size(l.credit)).abs() == figureOf(item.Amount, false) {
+		return r.largest([]int{l.debit, l.credit})
+	}
+
+	return r.layout.gross
+}
+
 // A run has consecutive rows between the same parties.
 type run struct {
 	// cells, parties, name and value are those of its latest row.

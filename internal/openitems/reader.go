@@ -299,7 +299,7 @@ func (r *Reader) readAmount(item *Item) {
 	}
 
 	if r.layout.isOpen {
-		item.Invoiced, _, _ = r.number(r.cell(r.layout.gross))
+		item.Invoiced, _, _ = r.number(r.cell(r.grossColumn(item)))
 
 		if cell := item.Cells[r.amount]; cell != "" && strings.Trim(cell, "$€£ -–") == "" {
 			item.BadAmount = nil // A dash is zero.

@@ -25,7 +25,10 @@ const (
 		" gezahlt bezahltam credited amountcredited paidamt amtpaid settled issettled ausgeglichen payé pagado betaald"
 	// paidSoFarTitles can mean earlier instalments in a list of payments.
 	paidSoFarTitles = "paidtodate amountpaidtodate paidsofar totalpaid amountreceived amountsettled"
-	flagTitles      = "disputed isdisputed indispute dispute void voided cancelled canceled storniert onhold" +
+	// debitTitles and creditTitles are the two sides of an account.
+	debitTitles  = "betragsoll sollbetrag umsatzsoll soll debit debitamount débit"
+	creditTitles = "betraghaben habenbetrag umsatzhaben haben credit creditamount crédit"
+	flagTitles   = "disputed isdisputed indispute dispute void voided cancelled canceled storniert onhold" +
 		" iscreditnote creditnote isreturn"
 	signTitles = "sh sollhaben sollhabenkennzeichen sollhabenkz shkz shsaldo dc drcr crdr debitcredit creditdebit sign" +
 		" vorzeichen cdtdbtind"
@@ -106,6 +109,8 @@ type layout struct {
 	gross, reference                                   int
 	// rests are the indexes in balance that are evidence where they have less than the amount.
 	rests []int
+	// debit and credit are the columns of the two sides of an account, or -1.
+	debit, credit int
 
 	// isOpen reports whether the amount is read from a column that has only what is still open.
 	isOpen bool
@@ -145,6 +150,8 @@ func newLayout(t *userfile.Table, amountTitle string, isExport, isPayments bool)
 	l.flags = find(unread, flagTitles)
 	l.signs = append(l.signs, find(unread, signTitles)...)
 	l.gross = append(find(unread, grossTitles), -1)[0]
+	l.debit = append(find(unread, debitTitles), -1)[0]
+	l.credit = append(find(unread, creditTitles), -1)[0]
 	l.reference = append(find(unread, referenceTitles), -1)[0]
 
 	l.paid = find(unread, paidTitles)

@@ -57,6 +57,7 @@ func TestAnOpenAmountAgreesWithTheOtherFigures(t *testing.T) {
 		"Amount,Amount Due,Amount Remaining\nB,100,100,60":     `--column amount="Amount Remaining"`,
 		"Amount,Total,Amount Paid\nB,50,100,80":                "so 50 cannot be open",
 		"Num,Total,Amount Due\nB,7,100,100\nB,7,110,110":       "same parties and invoice number",
+		"Soll,Haben,Saldo\nB,0,4,4\nB,1,0,3":                   "it is a running balance",
 		"Soll,Haben,Saldo\nB,,100,100\nB,,50,150":              "it is a running balance",
 
 		"Amount Due,Amount Paid\nB,100,40":                 "pays AB 100. Warns.",
@@ -67,6 +68,8 @@ func TestAnOpenAmountAgreesWithTheOtherFigures(t *testing.T) {
 		"Open Balance,Amount Due\nB,100,0":                 "pays AB 100.",
 		"Outstanding,Age (Days)\nB,50,20\nB,50,30":         "pays AB 50, AB 50.",
 		"Total,Outstanding,0-30\nB,100,50,50\nB,100,50,50": "pays AB 50, AB 50.",
+		"Haben,Soll,Saldo\nB,4,0,4\nB,4,1,3":               "pays AB 4, AB 3.",
+		"Debit,Credit,Saldo\nB,4,,4\nB,4,1,3":              "pays AB 4, AB 3.",
 		"Haben,Saldo\nB,50,50\nB,100,100":                  "pays AB 50, AB 100.",
 	} {
 		wantOutcome(t, want, "--debtor A", "Vendor,"+list)
