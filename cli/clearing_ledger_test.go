@@ -29,6 +29,7 @@ func TestClearingALedger(t *testing.T) {
 	run("a sheet that is paid late counts against the next one", n.testLateSheet)
 	run("a reference does not pay another invoice number", n.testReferenceWithAnotherNumber)
 	run("a single payment can follow a round on request", n.testPayAfterARound)
+	run("a sheet sees what an older plan of its list has paid", n.testSheetOfAnOlderPlan)
 	run("a sheet's other columns hold back its rows", n.testSheetWithStates)
 	run("a set-off follows an attempt in full, and the rest follows it", n.testSetOffAndRest)
 }

@@ -38,6 +38,8 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 		return err
 	} else if err != nil {
 		k.warning = fmt.Sprintf("%q was compared only with what this home knows: %v", name, err)
+	} else if known.Incomplete != "" && s.reference != "" {
+		k.warning = fmt.Sprintf("%q was compared with only a part of what other homes have paid: %s", name, known.Incomplete)
 	}
 
 	if signed, settled, _ := client.ReadOutbox(sources.Dir).Lookup(s.reference); signed != nil { // Sending reports errors.

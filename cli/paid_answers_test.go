@@ -91,4 +91,20 @@ func (n *payingNetwork) testPayAfterARound(t *testing.T) {
 	n.must(append(args, "--pay-again")...)
 	n.says(t, 0, []string{"continues an earlier call"}, args...)
 	n.wantBalance(to, 2e6)
+
+	n.elsewhere().says(t, 0, []string{"was compared with only a part"}, append(args, n.prunedNow())...)
+}
+
+func (n *payingNetwork) testSheetOfAnOlderPlan(t *testing.T) {
+	to := payeeOf("older")
+
+	// Older releases name a round as if the list had no numbers.
+	older := n.write("older.csv", "debtor,creditor,amount\n%s,%s,10", n.treasury, to)
+	newer := n.write("newer.csv", "debtor,creditor,amount,Invoice No\n%s,%s,10,O-1", n.treasury, to)
+	n.elsewhere().must(planOf(older, "--funds", n.write("part.csv", "party,amount\n%s,6", n.treasury))...)
+	n.must(planOf(newer)...)
+
+	n.elsewhere().must("payout", sheetOf(older, n.treasury), "--yes")
+	n.says(t, 2, []string{"the payment of 6 TUSD"}, "payout", sheetOf(newer, n.treasury), "--yes")
+	n.wantBalance(to, 6e6)
 }

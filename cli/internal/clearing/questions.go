@@ -129,6 +129,11 @@ func (r *Round) Cautions() (notes []string) {
 			notes = append(notes, d.Place()+": "+d.Verdict.Explain(r.net))
 		}
 
+		if d.Verdict.MayBeBooked && !d.Verdict.MayRecur && d.Verdict.Own == nil {
+			notes = append(notes, fmt.Sprintf("%s: no figure shows whether the books have taken its earlier payment off; "+
+				"if the amount is the rest after that, pass --pay-again %[1]q", d.Place()))
+		}
+
 		if d.lacksPart {
 			notes = append(notes, d.Place()+" is the rest after a part that the node does not list as paid; "+
 				"clearing status --out of the earlier round lists all that is open")

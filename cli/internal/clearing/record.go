@@ -46,6 +46,10 @@ func (r *Round) chooseReferences(payments map[intent.Key][]*paid.Payment) {
 		if p := find(d, d.Reference); p != nil && !isTaken && find(d, d.numbered) == nil {
 			d.isAssumed = !r.isNamed && d.Number != "" && p.Number == ""
 		} else if r.ID == r.numberedID {
+			if p == nil && !isTaken { // A sheet that an older release has planned may still be paid.
+				d.aliases = []string{d.serial()}
+			}
+
 			d.Reference = d.numbered
 		}
 	}
@@ -86,7 +90,7 @@ func (r *Round) findAliases() {
 	for _, d := range r.Rows() {
 		k := key(d.Debtor, d.Creditor, d.Invoice, d.Number)
 		d.rounds = rounds[k]
-		d.aliases = slices.Concat(aliases[k], r.records[d.serial()].PaidBy)
+		d.aliases = slices.Concat(d.aliases, aliases[k], r.records[d.serial()].PaidBy)
 		slices.Sort(d.aliases)
 		d.aliases = slices.Compact(d.aliases)
 	}

@@ -1,6 +1,7 @@
 package clearing
 
 import (
+	"strings"
 	"testing"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -74,5 +75,35 @@ func TestAPaymentCountsOnceAmongInstalments(t *testing.T) {
 		if got := outcome(r, nil); got != want || len(r.Questions()) > 0 {
 			t.Errorf("%q: got %s and the questions %v, want %s and none", rows, got, r.Questions(), want)
 		}
+	}
+}
+
+func TestAHalfIsNotSilentlyTakenForTheWhole(t *testing.T) {
+	b := newBooks()
+	b.settle(setOff(t, b.follow(t, header+"A,B,100,F-1", ""), "A,50"))
+	clear(b.records)
+
+	for _, c := range []struct {
+		list, want string
+		notes      int
+	}{
+		{list: "Betrag Haben,Betrag Soll,Saldo\nA,B,F-1,100,50,50", want: "pays AB 50."},
+		{list: "Total,Amount Due\nA,B,F-1,50,50", want: "pays AB 0."},
+		{list: "amount\nA,B,F-1,50", want: "pays AB 0.", notes: 1},
+		{list: "amount\nA,B,F-1,40", want: "pays AB 0.", notes: 1},
+	} {
+		r := b.follow(t, "debtor,creditor,reference,"+c.list, "")
+		if got := outcome(r, nil); got != c.want || len(r.Cautions()) != c.notes {
+			t.Errorf("%q: got %s and %q, want %s and %d notes", c.list, got, r.Cautions(), c.want, c.notes)
+		}
+	}
+}
+
+func TestASheetNamesTheUnpaidReferenceOfAnOlderRelease(t *testing.T) {
+	want := mustRead(t, header+"A,B,25,", "").Debts[0].Reference
+
+	got := string(newBooks().follow(t, numbered+"A,B,25,F-1", "").Sheets(noNames)[party("A")])
+	if !strings.Contains(got, want) {
+		t.Errorf("got\n%s\nwant %s in it", got, want)
 	}
 }

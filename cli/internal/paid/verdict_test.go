@@ -63,6 +63,7 @@ func TestOnlyProofLowersADebt(t *testing.T) {
 func TestTheFiguresShowWhatIsBooked(t *testing.T) {
 	first := settled(60, serial, Record{Number: "A-1", Open: 100})
 	second := settled(10, serial+"0", Record{Number: "A-1", Open: 40, OnTopOf: first.Mark()})
+	bare := settled(20, serial+" A-1", Record{})
 	credited := settled(20, serial, Record{Number: "A-1", Open: 100, Credited: 30})
 
 	for name, c := range map[string]struct {
@@ -70,16 +71,20 @@ func TestTheFiguresShowWhatIsBooked(t *testing.T) {
 		payments []Payment
 		want     string
 	}{
-		"not booked":         {debt: Debt{Listed: 100}, payments: []Payment{first}, want: "paid in part 40"},
-		"booked":             {debt: Debt{Listed: 40}, payments: []Payment{first}, want: "new 40"},
-		"booked with more":   {debt: Debt{Listed: 35}, payments: []Payment{first}, want: "new 35"},
-		"an unknown fall":    {debt: Debt{Listed: 70}, payments: []Payment{first}, want: "conflicting 10"},
-		"open like the part": {debt: Debt{Listed: 60}, payments: []Payment{first}, want: "conflicting 0"},
-		"one of two booked":  {debt: Debt{Listed: 40}, payments: []Payment{first, second}, want: "paid in part 30"},
-		"an old list":        {debt: Debt{Listed: 100}, payments: []Payment{first, second}, want: "paid in part 30"},
-		"the first deleted":  {debt: Debt{Listed: 40, Total: 100}, payments: []Payment{second}, want: "paid in part 30"},
-		"only credit booked": {debt: Debt{Listed: 70}, payments: []Payment{credited}, want: "paid in part 50"},
-		"a later instalment": {debt: Debt{Listed: 100, Ahead: 60}, payments: []Payment{first}, want: "new 40"},
+		"not booked":             {debt: Debt{Listed: 100}, payments: []Payment{first}, want: "paid in part 40"},
+		"booked":                 {debt: Debt{Listed: 40}, payments: []Payment{first}, want: "new 40"},
+		"booked with more":       {debt: Debt{Listed: 35}, payments: []Payment{first}, want: "new 35"},
+		"an unknown fall":        {debt: Debt{Listed: 70}, payments: []Payment{first}, want: "conflicting 10"},
+		"open like the part":     {debt: Debt{Listed: 60}, payments: []Payment{first}, want: "conflicting 0"},
+		"one of two booked":      {debt: Debt{Listed: 40}, payments: []Payment{first, second}, want: "paid in part 30"},
+		"an old list":            {debt: Debt{Listed: 100}, payments: []Payment{first, second}, want: "paid in part 30"},
+		"the first deleted":      {debt: Debt{Listed: 40, Total: 100}, payments: []Payment{second}, want: "paid in part 30"},
+		"only credit booked":     {debt: Debt{Listed: 70}, payments: []Payment{credited}, want: "paid in part 50"},
+		"a down payment by bank": {debt: Debt{Listed: 20, Total: 100}, payments: []Payment{bare}, want: "conflicting 0"},
+		"a small down payment":   {debt: Debt{Listed: 20, Total: 30}, payments: []Payment{bare}, want: "paid 0"},
+		"a booked half":          {debt: Debt{Listed: 20, Total: 40}, payments: []Payment{bare}, want: "new 20"},
+		"the rest by bank":       {debt: Debt{Listed: 10}, payments: []Payment{first, second}, want: "conflicting 0"},
+		"a later instalment":     {debt: Debt{Listed: 100, Ahead: 60}, payments: []Payment{first}, want: "new 40"},
 	} {
 		c.debt.Number = "A-1"
 		if got := judged(c.debt, c.payments...); got != c.want {
