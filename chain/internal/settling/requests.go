@@ -24,9 +24,6 @@ type Via struct {
 // Route returns the Via of a request that embeds it.
 func (v Via) Route() Via { return v }
 
-// PoolTurn returns Turn, for a simulated pool.
-func (v Via) PoolTurn() uint { return v.Turn }
-
 // ReadVault asks for the vault. The answer is an [Account].
 type ReadVault struct {
 	Via

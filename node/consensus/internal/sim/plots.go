@@ -97,7 +97,13 @@ func (g *generator) drop() {
 	switch g.IntN(4) {
 	case 0:
 	case 1:
-		g.add(pick(g.dice, FailReads, FailWrites), at+dropTime, lasts-dropTime, who)
+		for i := range g.s.Nodes {
+			g.add(FailReads, at+dropTime, lasts-dropTime, i)
+		}
+
+		if g.oneIn(2) {
+			g.add(FailWrites, at+dropTime, lasts-dropTime, who)
+		}
 	default:
 		g.add(pick(g.dice, Crash, PowerCut, Stale), away, at+lasts-away+g.between(0, 6*time.Second), who)
 	}
