@@ -48,7 +48,9 @@ func (r intentRepriceCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		ask := old.Intent
-		if _, ask.Amount, err = draft.Price(k.net, r.Price, old.Mint.String()); err != nil {
+
+		_, ask.Amount, err = draft.Price(k.net, r.Price, old.Mint.String())
+		if err != nil {
 			return nil, err
 		}
 

@@ -238,7 +238,9 @@ func TestNoStatusIsAFailureWhileAnEndpointIsSilent(t *testing.T) {
 	m := newMoody(t)
 	client, second := m.withSecond()
 	second.Set(rpctest.Faults{Cut: 1})
-	m.set(0, func(method string, _ func()) string { return map[string]string{"getSignatureStatuses": failure}[method] })
+	m.set(0, func(method string, _ func()) string {
+		return map[string]string{"getSignatureStatuses": failure}[method]
+	})
 
 	if got, err := client.TransactionStatus(t.Context(), solana.Signature{1}); got != wallet.Unseen || err != nil {
 		t.Errorf("got the status %d, %v, want %d", got, err, wallet.Unseen)
