@@ -18,7 +18,10 @@ import (
 // lastManifestName is the name of a copy of the manifest whose tables are all on disk. Badger lists a table before
 // barriers can flush it, so a loss of power can leave a manifest with a damaged table. Badger has then deleted none of
 // the files that the table replaces, and the copy leads to those.
-const lastManifestName = "MANIFEST.last"
+//
+// An outdated copy would hide the loss of a newer table. Releases that do not renew it take its name for a stale mark,
+// and remove it before they open the database.
+const lastManifestName = "MANIFEST.last" + flushedMark
 
 // barriers flushes Badger's mapped files where Badger's own flush does nothing (Windows), or stops at the drive's
 // cache (macOS). It keeps the order that SyncWrites gives on Linux:

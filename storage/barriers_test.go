@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -280,4 +281,36 @@ func TestTheLastManifestHidesNoDamage(t *testing.T) {
 func TestADirectorysNameIsNoPattern(t *testing.T) {
 	s := open(t, filepath.Join(t.TempDir(), "node [1"))
 	check(t, bucket(t, s, "a").Set([]byte("key"), []byte("value"), Durable))
+}
+
+// An earlier release takes over from a killed process, and a table that it has written goes bad.
+func TestAnOutdatedLastManifestForgetsNothing(t *testing.T) {
+	disk := volatileDisk{before: func(string) error { return nil }}
+	s := disk.open(t)
+
+	check(t, writeRound(bucket(t, s, "a"), 1))
+
+	disk.mu.Lock()
+	files := disk.remains(filepath.Join(s.dir, dbName))
+	disk.mu.Unlock()
+	check(t, s.Close())
+
+	home := restore(t, files)
+	dir := filepath.Join(home, dbName)
+
+	// This is removeStaleMarks of 0.2.0 to 0.5.0, which their verifyFiles calls.
+	for name := range files {
+		if log, isMark := strings.CutSuffix(name, ".flushed"); isMark && files[log] == nil {
+			check(t, os.Remove(filepath.Join(dir, name)))
+		}
+	}
+
+	db, err := badger.Open(s.db.Opts().WithDir(dir).WithValueDir(dir).WithLogger(nil))
+	check(t, err)
+	check(t, db.Close())
+	check(t, os.Truncate(filepath.Join(dir, "000001.sst"), 100))
+
+	if damage, err := Check(t.Context(), home); !errors.Is(err, ErrCorrupted) {
+		t.Errorf("got %v and the notes %q, want %v", err, damage, ErrCorrupted)
+	}
 }

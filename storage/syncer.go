@@ -135,6 +135,9 @@ func removeStaleMarks(dir string) error {
 		return fmt.Errorf("list the marks of logs: %w", err)
 	}
 	for _, mark := range marks {
+		if filepath.Base(mark) == lastManifestName {
+			continue
+		}
 		if _, err := os.Stat(strings.TrimSuffix(mark, flushedMark)); !errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
