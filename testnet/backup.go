@@ -15,6 +15,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/platform"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/testnet/internal/sealed"
 )
@@ -107,6 +108,10 @@ func Restore(home string, backup io.Reader, passphrase string) (filled bool, err
 // the home is either whole or holds no testnet.
 func restoreThrough(staging, home string, backup io.Reader, passphrase string) error {
 	if err := cmp.Or(os.RemoveAll(staging), os.MkdirAll(filepath.Join(staging, logDir), 0o700)); err != nil {
+		return err
+	}
+
+	if err := platform.Restrict(home); err != nil { // The keys inherit that.
 		return err
 	}
 
