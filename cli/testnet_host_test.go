@@ -212,3 +212,18 @@ func TestTheLineOfANewTestnetNamesAnotherHome(t *testing.T) {
 	s.expect(exitUsage, want, "run", "--init", "--network", source, "--hash", intent.Hash{1}.String())
 	s.expect(exitInUse, want, "init", "--network", source, "--hash", intent.Hash{1}.String())
 }
+
+func TestAFirstStartKeepsTheOperatorsRemoteNode(t *testing.T) {
+	s := newShell(t)
+	own := serveTexts(t, nil).URL
+	source := serveTexts(t, map[string]string{"/network.json": string(s.someNetwork().JSON()), "/api/network": "{}"})
+	c := &config.Config{Home: s.home, Network: source.URL, RemoteNode: own}
+
+	must(t, os.MkdirAll(s.home, 0o700))
+	must(t, setup.Remember(s.home, map[string][]string{"remote_node": {own}}))
+	must(t, setup.Join(t.Context(), c, func(*network.File) error { return nil }))
+
+	if text, err := os.ReadFile(c.File()); err != nil || !strings.Contains(string(text), own) {
+		t.Errorf("got %q and %v, want the remote node %s", text, err, own)
+	}
+}

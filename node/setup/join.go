@@ -261,6 +261,9 @@ func (s Source) Store(c *config.Config) error {
 	settings := s.Settings()
 	if hosted.Host(s.File) == "" {
 		settings = map[string][]string{"remote_node": settings["remote_node"]}
+		if c.RemoteNode != "" { // A server does not replace the operator's choice.
+			settings = nil
+		}
 	}
 
 	_ = Remember(c.Home, settings) // A node starts without them, and its config.toml may be mounted read-only.
