@@ -227,3 +227,28 @@ func TestAFirstStartKeepsTheOperatorsRemoteNode(t *testing.T) {
 		t.Errorf("got %q and %v, want the remote node %s", text, err, own)
 	}
 }
+
+func TestALauncherNamesTheRemedyForAKilledAdmit(t *testing.T) {
+	t.Parallel()
+
+	const warning = "`paradox testnet admit` was interrupted"
+
+	host, friend, launcher := madePublic(t, "127.0.60.8", 1)
+	admit := "paradox testnet admit --home demo " + friend.asks("testnet")
+
+	// The command is held during each look at the members, so a slow look cannot miss the stand-in.
+	host.types(admit + ` &
+until kill -STOP $! && paradox network members --home demo/you | grep '^  host-stand-in'; do
+	kill -CONT $!; sleep 0.1
+done
+kill -KILL $!`)
+	launcher.stop()
+
+	launcher = host.opens("paradox testnet up --home demo $PUBLIC", "the network stays up")
+	if said := launcher.said.String(); !strings.Contains(said, warning) {
+		t.Errorf("got\n%s\nwant %q in it", said, warning)
+	}
+
+	host.types(admit + "\nparadox testnet remove bob --home demo")
+	host.hasSaid("bob is one of 2 members", "the testnet has 1 member")
+}

@@ -64,6 +64,18 @@ var errPublicChain = &OptionError{"--public", "only the model of Solana has limi
 // however many friends join, so that the host alone admits one, and an absent friend stops nothing.
 func HostWeight(members int) uint16 { return uint16(2*(network.MaxMembers-members)/members + 1) }
 
+// StandIn names the node that an admission runs while one of the host's members gains weight. Its home is beside
+// theirs until it has left the committee.
+const StandIn = "host-stand-in"
+
+// warnOfStandIn names the remedy if the committee may have a member that no process runs.
+func (r *running) warnOfStandIn() {
+	if _, err := os.Stat(filepath.Join(r.home, nodeDir, StandIn)); err == nil {
+		r.screen.say("warning: `paradox testnet admit` was interrupted, and the testnet may stand still until you run " +
+			"it again with the same key; on Akash, run `paradox akash admit`")
+	}
+}
+
 // planPublic gives a new public testnet its defaults, and takes the gateway's port.
 func (r *running) planPublic(ctx context.Context) (err error) {
 	if r.o.Public == nil {

@@ -264,6 +264,8 @@ func launch(ctx context.Context, o Options) (sum *Summary, err error) {
 		return nil, err
 	}
 
+	r.warnOfStandIn()
+
 	sum, err = r.work(ctx)
 	return sum, r.interrupted(ctx, err)
 }

@@ -24,7 +24,7 @@ import (
 const standInTime = 10 * time.Minute
 
 func (h *Host) standInHome() string {
-	return filepath.Join(filepath.Dir(h.own[0].home), "host-stand-in")
+	return filepath.Join(filepath.Dir(h.own[0].home), testnet.StandIn)
 }
 
 func (h *Host) hasStandIn() bool {
