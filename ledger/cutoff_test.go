@@ -116,7 +116,7 @@ func (k *keeper) wantCode(err error, want intent.Code) {
 
 func (k *keeper) wantStalled(u *Union, b BatchIntent, want intent.Code) {
 	k.t.Helper()
-	k.wantCode(k.opening().Outlook(u, k, k).Stalled(b.ID, &b.Signed.Intent), want)
+	k.wantCode(k.opening().Outlook(u, k, k).Stalled(b.ID, &b.Signed.Intent, k.state.Time()), want)
 }
 
 func (k *keeper) wantBuyable(u *Union, ask BatchIntent, want bool) {
@@ -295,4 +295,93 @@ func TestAPaymentBeyondTheConfirmedVolumeStaysOut(t *testing.T) {
 	k.pools(late)
 	k.settles(k.session(k.ann, k.key, 20, "pay"))
 	k.selects(k.opening())
+}
+
+func TestAnAskOfAFastClockDoesNotOutliveTheSale(t *testing.T) {
+	k := newKeeper(t)
+	sold := k.ask(k.ann, k.axe, 5)
+	ahead := k.pools(k.intent(intent.Intent{
+		Kind: intent.Ask, From: k.ann, Mint: sold.Signed.Mint, Item: k.axe, Amount: 1, Created: k.state.Time() + 2,
+	}))
+
+	k.settles(k.sale(sold, k.ben)...)
+	k.settles(k.pay(k.cat, k.ben, 1))
+	k.settles(k.sale(k.ask(k.ben, k.axe, 15), k.ann)...)
+
+	k.pools(k.buy(k.ben, ahead))
+	k.selects(k.opening())
+	k.selects(k.opening(), k.sale(k.ask(k.ann, k.axe, 20), k.cat)...)
+}
+
+// opensBriefly settles a session of Ann's key that has expired by the next height.
+func (k *keeper) opensBriefly() {
+	k.t.Helper()
+
+	session := k.session(k.ann, k.key, 10, "pay").Signed.Intent
+	session.Expires = session.Created + 2
+	k.settles(k.intent(session))
+}
+
+func TestAPaymentDoesNotOutliveTheExpiryOfItsSession(t *testing.T) {
+	for _, name := range []string{"renewed at once", "renewed later"} {
+		t.Run(name, func(t *testing.T) {
+			k := newKeeper(t)
+			k.opensBriefly()
+			late := k.pools(k.payBy(k.ann, k.key, k.ben, 1))
+
+			if name == "renewed later" {
+				k.settles(k.pay(k.cat, k.ben, 1))
+				k.wantStalled(nil, late, intent.UnknownSession)
+			}
+
+			k.settles(k.session(k.ann, k.key, 10, "pay"))
+			k.selects(k.opening(), k.payBy(k.ann, k.key, k.ben, 2))
+			k.wantStalled(nil, late, intent.SessionExpired)
+		})
+	}
+}
+
+func TestAnExpiredSessionStallsAPaymentWithoutAFurtherHeight(t *testing.T) {
+	k := newKeeper(t)
+	k.opensBriefly()
+	late := k.pools(k.payBy(k.ann, k.key, k.ben, 1))
+
+	for passed, want := range map[int64]intent.Code{2: "", 60: intent.SessionExpired} {
+		k.wantCode(k.opening().Outlook(nil, k, k).Stalled(late.ID, &late.Signed.Intent, k.state.Time()+passed), want)
+	}
+}
+
+func TestNothingOlderUndoesARevokeAtTheVault(t *testing.T) {
+	k := newKeeper(t)
+	first := k.session(k.ann, k.key, 10, "pay")
+	withheld := k.session(k.ann, k.key, 10, "pay")
+	k.settles(first)
+	k.pools(k.payBy(k.ann, k.key, k.ben, 1))
+
+	mint, entry := k.entryOf(k.ann, 0)
+	k.delegate(mint, entry, Delegation{Key: k.key})
+	k.pools(withheld)
+	k.selects(k.opening())
+	k.settles(k.pay(k.cat, k.ben, 1))
+
+	renewal := k.session(k.ann, k.key, 10, "pay")
+	k.selects(k.opening(), renewal)
+	k.settles(renewal)
+	k.selects(k.opening(), k.payBy(k.ann, k.key, k.ben, 2))
+}
+
+func TestTheCancelOfARevokedKeyProlongsNoWait(t *testing.T) {
+	k := newKeeper(t)
+	k.settles(k.session(k.ann, k.key, 10, "cancel", "pay"))
+
+	over := k.pools(k.payBy(k.ann, k.key, k.ben, 11))
+	cancel := k.pools(k.intent(intent.Intent{
+		Kind: intent.Cancel, From: k.ann, Signer: &k.key, Nonce: over.Signed.Nonce,
+	}))
+	k.wantStalled(nil, over, "")
+	k.wantStalled(nil, cancel, "")
+
+	k.settles(k.revoke(k.ann, k.key))
+	k.wantStalled(nil, over, intent.UnknownSession)
+	k.wantStalled(nil, cancel, intent.UnknownSession)
 }

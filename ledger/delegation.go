@@ -114,6 +114,12 @@ func (o *Opening) applyDelegated(e *Event) error {
 	if old != nil || opened != nil {
 		o.events.putSession(wallet, old, opened)
 	}
+
+	if old != nil && opened == nil {
+		o.withdrawn.add(Subject{Wallet: wallet, Key: key}, Cutoff{})
+		o.withdrawn.add(Subject{Wallet: wallet, Key: key, Mint: e.Mint}, Cutoff{Ended: Stamp{Created: o.head.time}})
+	}
+
 	if opened == nil {
 		delete(d.sessions, id)
 		return nil

@@ -34,9 +34,11 @@ func (o *Opening) Outlook(u *Union, settled Cutoffs, pool Pooled) *Outlook {
 }
 
 // Stalled returns the reason why waiting does not help a pooled intent that is not confirmed, or nil. One that is
-// about to be dropped is not stalled.
-func (l *Outlook) Stalled(id intent.ID, i *intent.Intent) error {
+// about to be dropped is not stalled. now is in unix seconds.
+func (l *Outlook) Stalled(id intent.ID, i *intent.Intent, now int64) error {
 	v := l.view
+	v.setTime(max(v.o.MinTime(), now-tolerance)) // a header with an earlier time can be under way
+
 	waiting := func() []BatchIntent { return l.pool.Waiting(i.From) }
 	e := cmp.Or(v.sessionObstacle(i, waiting), v.supersededOfKey(id, i))
 
@@ -46,7 +48,10 @@ func (l *Outlook) Stalled(id intent.ID, i *intent.Intent) error {
 	}
 
 	cancels := func(b BatchIntent) bool {
-		return b.Signed.Kind == intent.Cancel && b.Signed.Nonce == i.Nonce && b.Signed.SigningKey() == i.SigningKey()
+		c := &b.Signed.Intent
+		rival := c.Kind == intent.Cancel && c.Nonce == i.Nonce && c.SigningKey() == i.SigningKey()
+
+		return rival && v.sessionObstacle(c, waiting) == nil
 	}
 	if e != nil && slices.ContainsFunc(waiting(), cancels) {
 		return v.err
@@ -124,7 +129,7 @@ func (c *checker) isUsedNonce(i *intent.Intent) bool {
 // used, or if something that waits can still remove the cause.
 func (c *checker) sessionObstacle(i *intent.Intent, waiting func() []BatchIntent) *intent.Error {
 	key, ok := SessionKeyOf(i)
-	if (!ok && i.Kind != intent.Session) || i.Kind == intent.Cancel || c.isUsedNonce(i) {
+	if (!ok && i.Kind != intent.Session) || c.isUsedNonce(i) {
 		return nil
 	}
 
@@ -145,7 +150,7 @@ func (c *checker) sessionObstacle(i *intent.Intent, waiting func() []BatchIntent
 	return e
 }
 
-// keyObstacle returns the refusal of a move that a key has signed, or of its revoke.
+// keyObstacle returns the refusal of what a key has signed, or of its revoke.
 func (c *checker) keyObstacle(i *intent.Intent, key intent.Key) *intent.Error {
 	if i.Kind == intent.Revoke {
 		return c.checkHasSession(i, key, "to")

@@ -20,7 +20,7 @@ func (rd *Reader) whyStalled(e *mempool.Entry) *wire.Why {
 		return nil
 	}
 
-	err := s.Opening.Outlook(s.Union, rd.Records, rd.Pool).Stalled(e.ID, &e.Signed.Intent)
+	err := s.Opening.Outlook(s.Union, rd.Records, rd.Pool).Stalled(e.ID, &e.Signed.Intent, rd.Clock().Unix())
 
 	// A height that settles meanwhile takes intents out of the pool which the state of s lacks.
 	if why, ok := errors.AsType[*intent.Error](err); ok && rd.Engine.Status().Height == s.Height {
