@@ -95,7 +95,7 @@ func (g *Gossip) serveSync(_ context.Context, _ peer.ID, request []byte) ([]byte
 
 func (g *Gossip) servePool(_ context.Context, _ peer.ID, _ []byte) ([]byte, error) {
 	out := poolResponse{Bundles: [][]byte{}}
-	for _, b := range g.Pool.Bundles(maxPoolBundles) {
+	for _, b := range g.Pool.Offered(maxPoolBundles) {
 		out.Bundles = append(out.Bundles, []byte(b))
 	}
 	if err := g.Pool.Sync(); err != nil { // A start deletes the bundles that no record names.

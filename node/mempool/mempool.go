@@ -110,6 +110,7 @@ type Pool struct {
 	mu       sync.RWMutex
 	entries  map[intent.ID]*Entry
 	wires    map[uint64]*Entry // by the hash of their wire bytes; of two with one hash at most one
+	outlived entrySet          // that have had the reason of an ended session
 	wallets  wallets
 	indexes  indexes
 	parked   parking
@@ -130,7 +131,7 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	p := &Pool{
 		net: n, disk: disk, most: MaxIntents, seed: maphash.MakeSeed(),
 		entries: map[intent.ID]*Entry{}, wires: map[uint64]*Entry{}, wallets: wallets{},
-		indexes: newIndexes(), parked: newParking(),
+		indexes: newIndexes(), parked: newParking(), outlived: entrySet{},
 		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{},
 	}
 	p.SetGate(gate)
@@ -214,6 +215,10 @@ func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 		}
 		e.Code, e.Detail = why.Code, why.Detail
 		p.setStuck(e, e.Signed.Kind == intent.Ask || isRejection(e.Code))
+
+		if e.outlivesSession() {
+			p.outlived[e] = struct{}{}
+		}
 	}
 }
 
@@ -316,6 +321,7 @@ func (p *Pool) remove(e *Entry, empty []ledger.CID) []ledger.CID {
 	p.bytes -= int64(e.Size)
 	delete(p.entries, e.ID)
 	delete(p.wires, e.wireHash)
+	delete(p.outlived, e)
 
 	for _, r := range e.Bundles {
 		if p.bundles[r.Bundle]--; p.bundles[r.Bundle] <= 0 {

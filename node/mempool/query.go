@@ -123,7 +123,10 @@ func (p *Pool) TakeRepeats(before int64, limit int) []Entry {
 		index.DeleteMin()
 		e.backoff = 2 * (before - e.Received)
 		index.ReplaceOrInsert(e)
-		out = append(out, *e)
+
+		if !e.outlivesSession() {
+			out = append(out, *e)
+		}
 	}
 	return out
 }

@@ -71,6 +71,40 @@ func (p *Pool) Waiting(wallet intent.Key) (list []ledger.BatchIntent) {
 	return list
 }
 
+// outlivesSession reports whether a key has signed the entry under a session that has ended. It is not passed on,
+// because a peer that first gets it after the key's renewal cannot tell that it is superseded.
+func (e *Entry) outlivesSession() bool {
+	return e.Signed.Signer != nil && (e.Code == intent.SessionExpired || e.Code == intent.UnknownSession)
+}
+
+// Offered lists up to limit bundles for peers to fetch, except those whose pooled intents all outlive their sessions.
+func (p *Pool) Offered(limit int) (list []ledger.CID) {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+
+	withheld := map[ledger.CID]int{}
+
+	for e := range p.outlived {
+		for _, r := range e.Bundles {
+			if e.outlivesSession() {
+				withheld[r.Bundle]++
+			}
+		}
+	}
+
+	for bundle, pooled := range p.bundles {
+		if len(list) == limit {
+			break
+		}
+
+		if pooled > withheld[bundle] {
+			list = append(list, bundle)
+		}
+	}
+
+	return list
+}
+
 // yieldsTo reports whether an intent may take the nonce and the place of an entry. Nodes that have refused the copy of
 // a session offer its nonce again, so it must not keep the wallet's next intent out of this pool.
 func (e *Entry) yieldsTo(s *intent.Signed) bool {

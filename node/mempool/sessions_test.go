@@ -49,3 +49,26 @@ func TestTheCopyOfASessionYieldsItsNonce(t *testing.T) {
 		t.Errorf("beside a copy: got %v and the copy pooled: %v, want it replaced", err, p.Known(session.ID))
 	}
 }
+
+func TestAPaymentIsNotPassedOnWhileItsSessionIsOver(t *testing.T) {
+	for reason, want := range map[intent.Code]int{
+		intent.UnknownSession: 0, intent.SessionExpired: 0, intent.SessionVolume: 1, intent.Expired: 1, "": 1,
+	} {
+		p := open(t, newDisk(), openGate{})
+		payment := pay(t, 0, 1, 5)
+		payment.Signed.Signer = &intent.Key{9}
+		payment.Ref = &Ref{Bundle: "x"}
+		add(t, p, payment)
+
+		p.SetReasons(map[intent.ID]*intent.Error{payment.ID: {Code: intent.UnknownSession}})
+		p.SetReasons(map[intent.ID]*intent.Error{payment.ID: {Code: reason}})
+
+		if got := len(p.Offered(10)); got != want {
+			t.Errorf("bundles offered with the reason %q: got %d, want %d", reason, got, want)
+		}
+
+		if got := len(p.TakeRepeats(2_000_000, 10)); got != want {
+			t.Errorf("intents repeated with the reason %q: got %d, want %d", reason, got, want)
+		}
+	}
+}
