@@ -171,7 +171,7 @@ func (c *checker) openingObstacle(i *intent.Intent, waiting []BatchIntent) *inte
 
 	quota, err := asOfSigning.sessionQuota(i.From)
 	if c.fail(err); err != nil {
-		return nil
+		return nil //nolint:nilerr // The checker has the error, and a failed read is not a refusal.
 	}
 
 	for id := range quota.sessions {
