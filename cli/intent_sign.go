@@ -16,7 +16,7 @@ type intentPayCmd struct {
 	Amount    string `arg:"" help:"The amount in the mint's own unit, such as 1.5."`
 	Mint      string `arg:"" help:"The mint's symbol or key."`
 	To        string `arg:"" help:"The recipient: a wallet's key, or a contact."`
-	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
+	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
 	Reference string `help:"A private name for this payment: all commands with it pay once." placeholder:"TEXT"`
 	PayAgain  bool   `help:"Pay although a round or a payout has paid the invoice of that name."`
 	signFlags `embed:""`
@@ -62,7 +62,7 @@ type intentAskCmd struct {
 	Mint      string `arg:"" help:"The symbol or key of the price's mint."`
 	Quantity  string `help:"How much of a mint is offered, in its own unit." placeholder:"AMOUNT"`
 	To        string `help:"The only wallet that may buy." placeholder:"KEY|CONTACT"`
-	Memo      string `help:"A public note of up to 64 characters." placeholder:"TEXT"`
+	Memo      string `help:"A public note of up to 64 ASCII characters." placeholder:"TEXT"`
 	signFlags `embed:""`
 }
 
