@@ -10,7 +10,8 @@ func TestEachPartysOwnNumberDoesNotDoubleAnInvoice(t *testing.T) {
 		{bill: "BILL-0007,", sale: "INV-0012,", want: "may be one invoice"},
 		{bill: "17,", sale: "42,", want: "may be one invoice"},
 		{bill: "BILL-0007,PO-550", sale: "INV-0012,PO-550", want: "pays AB 100."},
-		{bill: "INV-9,", sale: "inv 10,", want: "pays AB 100, AB 100. Warns."},
+		{bill: "INV-9,", sale: "inv 10,", want: "may be one invoice"},
+		{bill: "2026-007,", sale: "2026-012,", want: "may be one invoice"},
 	} {
 		wantOutcome(t, c.want, bothBooks, h+"B,"+c.bill+",100", h+"A,"+c.sale+",100")
 	}

@@ -262,6 +262,7 @@ func (c reconciliation) listOneSided() {
 const maxInstalments = 12
 
 // doubtEqualSums gives a doubt to the entries of one book that have the sum of consecutive entries of the other.
+// Two parties can number alike, so a common series rules out only instalments.
 func doubtEqualSums(wholes, parts []*entry) {
 	bySum := map[uint64][]*entry{}
 	for _, e := range wholes {
@@ -275,7 +276,7 @@ func doubtEqualSums(wholes, parts []*entry) {
 			sum += e.sum
 
 			at := slices.IndexFunc(bySum[sum], func(whole *entry) bool {
-				return whole.credit == first.credit && !areOfOneSeries(whole.Name(), first.Name())
+				return whole.credit == first.credit && (e == first || !areOfOneSeries(whole.Name(), first.Name()))
 			})
 			if at >= 0 {
 				doubtBoth(bySum[sum][at].Debt, first.Debt,

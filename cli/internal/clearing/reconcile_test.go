@@ -18,7 +18,7 @@ func TestTheBooksOfBothPartiesAreReconciled(t *testing.T) {
 		{bills: "B,2001,50,\nB,2001,50,", sales: "A,2001,40,\nA,2001,60,", want: "pays AB 50, AB 50."},
 		{bills: "B,2001,100,\nB,C1,-5,", sales: "A,C1,-5,\nA,2001,100,", want: "pays AB 95."},
 		{bills: "B,2001,100,100", sales: "A,2001,40,100", want: "pays AB 40."},
-		{bills: "B,F-1001,9,", sales: "A,F-1002,9,", want: "pays AB 9, AB 9. Warns."},
+		{bills: "B,F-1001,9,", sales: "A,F-1002,4,\nA,F-1003,5,", want: "pays AB 9, AB 4, AB 5. Warns."},
 
 		{bills: "B,2001,30,\nB,2001,60,", sales: "A,2001,100,", want: "is 90 USD in 1.csv line 2, and 100 USD in"},
 		{bills: "B,2001,100,\nB,2001,100,", sales: "A,2001,100,", want: "make them agree"},
