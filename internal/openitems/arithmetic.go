@@ -142,10 +142,21 @@ func (r *Reader) checkRunningBalance(item *Item) {
 		}
 	}
 
-	if column >= 0 && !isOwn {
+	if column >= 0 && !isOwn && !r.sumOfBuckets().abs().isNear(item.value.abs()) {
 		r.object(item, true, column, "the amount changes by that much, so it is a running balance; "+
 			"--column amount=TITLE reads the row's own")
 	}
+}
+
+// sumOfBuckets returns the sum of the row's ageing buckets, which is its own amount.
+func (r *Reader) sumOfBuckets() (sum figure) {
+	for k, title := range r.layout.unread {
+		if f, ok := r.figureIn(r.cell(k)); ok && bucketPattern.MatchString(title) {
+			sum = sum.plus(f)
+		}
+	}
+
+	return sum
 }
 
 // checkRepeatedSum objects to rows that all have the same amount, to which another column adds up.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/internal/invoicename"
+	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
 // maxGroups bounds the parties of an export whose sums are kept while other parties' rows follow.
@@ -53,12 +54,14 @@ const (
 	likeDebt likeness = iota
 	// likeEither means that it lacks one of their texts, as an invoice without a number does.
 	likeEither
-	// likeSum means that it lacks several, or is labelled as a total.
+	// likeLabelled means that it has a text which may be the label of a total, or a memo.
+	likeLabelled
+	// likeSum means that it lacks several texts, or is labelled as a total.
 	likeSum
 )
 
-// likenessOf compares the cells of a row with those of a row that it may sum up.
-func (r *Reader) likenessOf(cells, debt []string) likeness {
+// likenessOf compares the cells of a row with those of a row that it may sum up. Both have the item's parties.
+func (r *Reader) likenessOf(item *Item, cells, debt []string) likeness {
 	lacks := 0
 	own := 0
 	most := likeSum
@@ -71,7 +74,7 @@ func (r *Reader) likenessOf(cells, debt []string) likeness {
 		isDate := !isNumber && datePattern.MatchString(cell)
 
 		switch {
-		case isDate && cell == other:
+		case cell == other && (isDate || (!isBlank(cell) && isIn(memoTitles, cellOf(r.layout.unread, k)))):
 			most = min(most, likeEither)
 		case isDate:
 			most = likeDebt
@@ -83,18 +86,42 @@ func (r *Reader) likenessOf(cells, debt []string) likeness {
 		default:
 			own++
 			isLabelled = isLabelled || (hasTotalLabel(cell) && !hasTotalLabel(other))
+
+			if hasTotalLabel(cell) && !r.namesOnlyASum(cell, item.Cells[:r.amount]) {
+				most = min(most, likeLabelled)
+			}
 		}
 	}
 
-	if isLabelled {
+	switch {
+	case isLabelled, own == 0 && lacks > 1:
 		return most
+	case lacks > own:
+		return min(most, likeEither)
 	}
 
-	if own > 0 {
-		most = min(most, likeEither)
+	return likeDebt
+}
+
+// sumWords can stand beside the word for a total in its label.
+const sumWords = "for of für pour grand sub net account " + totalLabels + " " + openTitles + " " + balanceTitles +
+	" " + grossTitles + " " + vendorTitles + " " + customerTitles + " " + contactTitles
+
+// namesOnlyASum reports whether a text says no more than whose sum it is, as "Total for Acme" does
+// and "Total Care plan" does not.
+func (r *Reader) namesOnlyASum(text string, parties []string) bool {
+	names := strings.Fields(strings.Join(parties, " "))
+
+	for field := range strings.FieldsSeq(text) {
+		word := userfile.Squeeze(field)
+		isName := slices.ContainsFunc(names, func(name string) bool { return userfile.Squeeze(name) == word })
+
+		if word != "" && !isName && !isIn(sumWords, word) && !r.IsCode(field) {
+			return false
+		}
 	}
 
-	return min(likeness(max(lacks-own, 0)), most)
+	return true
 }
 
 // isFigure reports whether a cell of a column has a number that does not name its row.
@@ -130,7 +157,7 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 	g.last = append(g.last[:0], r.Cells()...)
 
 	if g.headLine > 0 && g.sum.minus(g.headValue) == g.headValue {
-		if isSuspect, isProof := r.weighSum(item, r.likenessOf(g.head, g.last), g.rows-1); isSuspect {
+		if isSuspect, isProof := r.weighSum(item, r.likenessOf(item, g.head, g.last), g.rows-1); isSuspect {
 			r.objectLate(g.headLine, isProof, "its amount is the sum of its parties' rows below it; "+sumRemedy)
 		}
 	}
@@ -149,15 +176,15 @@ func (r *Reader) checkSubtotal(item *Item, g *group) bool {
 		return false
 	}
 
-	like := r.likenessOf(r.Cells(), g.last)
+	like := r.likenessOf(item, r.Cells(), g.last)
 
 	switch isSuspect, isProof := r.weighSum(item, like, g.rows); {
 	case isSum && isExport && like == likeSum && !invoicename.IsNumber(item.Name()):
 		return true
 	case isSum && isSuspect:
 		item.add(isProof, "its amount is the sum of its parties' rows above it; "+sumRemedy)
-	case like == likeSum:
-		item.add(r.hasSubtotals || slices.ContainsFunc(r.Cells(), isLabel),
+	case like >= likeLabelled:
+		item.add(like == likeSum && (r.hasSubtotals || slices.ContainsFunc(r.Cells(), isLabel)),
 			fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.whole, sumRemedy))
 	}
 
@@ -173,7 +200,7 @@ func (r *Reader) weighSum(item *Item, like likeness, rows int) (isSuspect, isPro
 		return true, like == likeSum || rows > 1 || r.hasSubtotals
 	}
 
-	return like == likeSum || rows > 1, like == likeSum && rows > 1
+	return like >= likeLabelled || rows > 1, like == likeSum && rows > 1
 }
 
 // hasTotalLabel reports whether a cell begins or ends with a word for a total, as "Acme Total" does.

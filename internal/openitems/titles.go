@@ -39,6 +39,7 @@ const (
 	// exportNumberTitles name an invoice only in an export. Elsewhere they may count rows or people.
 	exportNumberTitles = "num number no refno referenceno referencenumber"
 	referenceTitles    = "reference ref"
+	memoTitles         = "memo description memodescription remarks note notes text buchungstext"
 
 	vendorTitles   = "vendor vendorname vendordisplayname supplier suppliername lieferant kreditor"
 	customerTitles = "customer customername customerfullname client kunde debitor"
@@ -67,6 +68,10 @@ var (
 	ratePattern = regexp.MustCompile(`(?i)%|rate|percent|satz`)
 	// timePattern matches the columns whose numbers are days.
 	timePattern = regexp.MustCompile(`days|^(age|aging|pastdue|tage|datepaid|paidon|paiddate|bezahltam)$`)
+	// bucketPattern matches the columns that split an amount by its age, such as "Current" and "31-60".
+	bucketPattern = regexp.MustCompile(`^(over|above|upto|über|bis|days|age|period|range)?\d|` +
+		`^(current|older|future|not(yet)?due|atdate|nichtfällig|älter)$|` +
+		`^(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)(r?uary|ch|il|e|y|ust|t?ember|ober)?\d*$`)
 	// termPattern and itemPattern match the columns that tell the instalments or the lines of an invoice apart.
 	termPattern  = regexp.MustCompile(`^due(date|on)?$|^datedue$|fällig|échéance|maturity|instal+ment|^paymentterm$`)
 	itemPattern  = regexp.MustCompile(`^(item|line|pos|position|product|article|artikel|sku)(no|nr|name|code)?$`)

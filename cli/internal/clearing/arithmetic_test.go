@@ -144,3 +144,31 @@ func TestAnExpectedTotalMustBeMet(t *testing.T) {
 	wantOutcome(t, "write FILE=AMOUNT", "--expect-total 1287.5", list, "B,C,1")
 	wantOutcome(t, "2.csv: --expect-total is 2", "--expect-total 1287.5\n--expect-total 2", list, "B,C,1")
 }
+
+func TestAMemoDoesNotTakeADebtOffThePlan(t *testing.T) {
+	const first = "Date,Party,Bill No,Memo,Outstanding\n2026-11-03,B,N1,Repair,100\n"
+
+	for rest, want := range map[string]string{
+		",B,,Total Care plan,100":                         "pays AB 100, AB 100. Warns.",
+		",B,,Repair,100":                                  "pays AB 100, AB 100. Warns.",
+		",B,,Total Care plan,30":                          "pays AB 100, AB 30. Warns.",
+		"2026-11-04,B,N2,Oil,50\n,B,,Total Care plan,150": "or else give it a number",
+		",B,,Total for B,100":                             "pays AB 100.",
+		",B,,Vendor total:,100":                           "pays AB 100.",
+		",B,,Total outstanding,100":                       "pays AB 100.",
+	} {
+		wantOutcome(t, want, "--debtor A", first+rest)
+	}
+}
+
+func TestAgeingBucketsAreNoRunningBalance(t *testing.T) {
+	for list, want := range map[string]string{
+		"Current,1 - 30,Open Balance\nB,100,,100\nC,50,100,150":       "pays AB 100, AC 150.",
+		"Not due,1-30 days,Older,Open Balance\nB,9,,,9\nB,2,10,-1,11": "pays AB 9, AB 11.",
+		"Nov,October,Open Balance\nB,100,,100\nC,40,20,60":            "pays AB 100, AC 60.",
+		"Current,1 - 30,Saldo\nB,100,,100\nB,,50,150":                 "it is a running balance",
+		"Opening,Movement,Saldo\nB,0,100,100\nB,100,50,150":           "it is a running balance",
+	} {
+		wantOutcome(t, want, "--debtor A", "Vendor,"+list)
+	}
+}
