@@ -107,3 +107,19 @@ func TestASheetNamesTheUnpaidReferenceOfAnOlderRelease(t *testing.T) {
 		t.Errorf("got\n%s\nwant %s in it", got, want)
 	}
 }
+
+func TestALargerCreditNoteDoesNotHideAPart(t *testing.T) {
+	b := newBooks()
+	b.settle(setOff(t, b.follow(t, header+"A,B,100,F-1", ""), "A,20"))
+
+	for range 2 {
+		for open, want := range map[string]int{"70": 1, "80": 0, "100": 0} {
+			r := b.follow(t, "debtor,creditor,reference,Total,Amount Due\nA,B,F-1,100,"+open, "next")
+			if got := r.Guesses(); len(got) != want {
+				t.Errorf("%s open, %d records: got %q, want %d warnings", open, len(b.records), got, want)
+			}
+		}
+
+		clear(b.records)
+	}
+}

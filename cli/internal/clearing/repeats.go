@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/invoicename"
@@ -56,6 +57,11 @@ func (r *Round) Guesses() []string {
 	for _, d := range r.Debts {
 		if d.Rest > 0 && d.doubt == "" {
 			w.Add(d.guess)
+		}
+
+		if v := &d.Verdict; v.MayBeUnbooked && v.Own == nil && d.Rest > 0 {
+			w.Add(fmt.Sprintf("%s has fallen by more than the %s paid for it, so nothing shows that this is booked; "+
+				"if it is not, book it and plan again, or it is paid twice", d.Place(), r.Format(paid.Sum(v.Booked), d.Mint)))
 		}
 	}
 

@@ -35,6 +35,14 @@ func (d *Debt) hasChecked(p *Payment) bool {
 	return p.State == client.Settled && 0 < p.Height && p.Height <= d.Checked
 }
 
+// wouldHaveMarked reports whether the debt is a sheet's row whose plan could not have overlooked a payment without
+// a record, because a round has published its invoice. Unless it is marked, such a payment is newer than the sheet.
+func (d *Debt) wouldHaveMarked(p Payment) bool {
+	serial, invoice := Split(p.Memo)
+
+	return d.Listed == 0 && IsOfRound(d.Reference) && p.Open == 0 && serial != "" && invoice != "" && invoice == d.Invoice
+}
+
 // isOther reports whether a payment was for another number, by the home's records or else by those of the plan.
 func (d *Debt) isOther(p *Payment) bool {
 	if IsOfRound(p.Memo) && p.Number == "" {

@@ -70,7 +70,7 @@ func (p *Payout) apply(h *paid.History, rows []*Row) error {
 			r.adopt(v.Own)
 		case cmp.Or(v.Own, v.Clash) != nil && r.Memo == r.Reference:
 			p.conflict(r, cmp.Or(v.Own, v.Clash))
-		case v.Kind != paid.New && v.Kind != paid.Unknown:
+		case v.Kind != paid.New && (v.Kind != paid.Unknown || paid.IsOfRound(r.Reference)):
 			if err := p.resolve(r, &v, used); err != nil {
 				return err
 			}
@@ -99,7 +99,7 @@ func (p *Payout) resolve(r *Row, v *paid.Verdict, used map[intent.ID]bool) (err 
 		answer = paid.OtherDebt
 	case v.Kind == paid.Paid && !v.MayRecur:
 		answer = paid.SameDebt
-	case p.Ask != nil && (v.Kind == paid.Similar || v.MayRecur):
+	case p.Ask != nil && (v.Kind == paid.Similar || v.Kind == paid.Unknown || v.MayRecur):
 		answer, err = p.Ask(fmt.Sprintf("line %d: %s", r.Line, reason))
 		r.answer = answer
 	}
@@ -112,6 +112,8 @@ func (p *Payout) resolve(r *Row, v *paid.Verdict, used map[intent.ID]bool) (err 
 	switch {
 	case answer == paid.OtherDebt:
 		r.Note = "counts as a new debt, although " + reason
+	case answer == paid.Unanswered && v.Kind == paid.Unknown:
+		r.Note = "counts as a new debt, although " + reason + "; if the invoice was planned again, pay only the newest sheet"
 	case answer == paid.SameDebt && isWhole:
 		used[v.Cause.ID] = true
 		r.adopt(&v.Cause)
