@@ -58,8 +58,13 @@ func TestClientsCancelWhatAnOlderLeaderCouldTake(t *testing.T) {
 			s.t.Errorf("the repeated opening: got %s, want %s", sent[1].ID, sent[0].ID)
 		}
 
-		s.must(s.await(sent[3], "settled"))
-		s.wantCode(reply{Code: s.await(sent[0], "settled").Code + s.await(sent[2], "settled").Code}, intent.Cancelled)
+		// The leader may have taken one session before its cancel. Otherwise nothing is left to revoke.
+		if ends := s.await(sent[0], "settled").Code + s.await(sent[2], "settled").Code; ends == intent.Cancelled {
+			s.must(s.await(sent[3], "settled"))
+		} else {
+			s.wantCode(reply{Code: ends}, intent.Cancelled+intent.Cancelled)
+			s.wantCode(s.await(sent[3], "settled"), intent.UnknownSession)
+		}
 
 		old := s.offer()
 		s.buy(loner, s.offer())

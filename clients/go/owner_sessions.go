@@ -165,9 +165,13 @@ func (o *Owner) cancelSessions(ctx context.Context, revoke *intent.Intent) (*Sen
 	revocable := k.lists(*revoke.To) || (prompt && len(free) < len(k.opens))
 
 	// With prompt_sessions a node takes the revoke of a pending session, which must then open for the revoke to settle.
-	if at := slices.IndexFunc(free, func(s shown) bool { return s.Pending == nil }); prompt && !revocable && at >= 0 {
-		free = slices.Delete(free, at, at+1)
+	// Of several, a leader may have taken any, so none is spared.
+	if prompt && !revocable && slices.ContainsFunc(free, func(s shown) bool { return s.Pending == nil }) {
 		revocable = true
+
+		if len(free) == 1 {
+			free = nil
+		}
 	}
 
 	last, err := o.cancel(ctx, revoke, free...)

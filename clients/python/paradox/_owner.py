@@ -121,7 +121,8 @@ class Owner:
         if has_prompt_sessions(self.client.file) and not revocable:
             kept = next((s for s in sorted(opens, key=lambda s: not s.held) if not s.status.code), None)
 
-        cancel = self._cancel(s for s in opens if s is not kept and not s.held)
+        # Of several, a leader may have taken any, so none is spared.
+        cancel = self._cancel(s for s in opens if (s is not kept or len(opens) > 1) and not s.held)
         return None if revocable or kept or any(self._settles(s.status.id) for s in opens) else cancel
 
     def _asks_for(self, ask: Intent, show: str) -> list[Shown]:

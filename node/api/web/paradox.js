@@ -5755,7 +5755,7 @@ var Owner = class {
     const isListed = listed.some((s) => s.key === key);
     const prompt = this.parts.settings.file.params.prompt_sessions !== void 0;
     const kept = prompt && !isListed ? opens.find(isHeld) ?? opens.find((s) => s.state === "pending" && s.why === void 0) : void 0;
-    const cancel = await this.cancelAll(opens.filter((s) => s !== kept && !isHeld(s)));
+    const cancel = await this.cancelAll(opens.filter((s) => (s !== kept || opens.length > 1) && !isHeld(s)));
     if (isListed || kept !== void 0) {
       return void 0;
     }

@@ -71,7 +71,8 @@ export class Owner {
     // With prompt_sessions a node takes the revoke of a pending session, which must then open for the revoke to settle.
     const prompt = this.parts.settings.file.params.prompt_sessions !== undefined;
     const kept = prompt && !isListed ? (opens.find(isHeld) ?? opens.find((s) => s.state === 'pending' && s.why === undefined)) : undefined;
-    const cancel = await this.cancelAll(opens.filter((s) => s !== kept && !isHeld(s)));
+    // Of several, a leader may have taken any, so none is spared.
+    const cancel = await this.cancelAll(opens.filter((s) => (s !== kept || opens.length > 1) && !isHeld(s)));
     if (isListed || kept !== undefined) {
       return undefined;
     }
