@@ -110,7 +110,7 @@ func (n networkFoundCmd) resume(ctx context.Context, me *participant) error {
 		return me.otherNetwork()
 	}
 
-	v, err := n.connect(ctx, me, f)
+	v, err := n.clusterClient(ctx, me, f)
 	if err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ func (n networkFoundCmd) prepare(ctx context.Context, me *participant) (_ *vault
 		return nil, err
 	}
 
-	v, err := n.connect(ctx, me, &network.File{RPC: n.RPC})
+	v, err := n.clusterClient(ctx, me, &network.File{RPC: n.RPC})
 	if err != nil {
 		return nil, err
 	}
@@ -133,8 +133,8 @@ func (n networkFoundCmd) ensureWallet(me *participant) error {
 	return nil
 }
 
-// connect returns a client of a network's cluster, for the wallet that pays. The caller closes its pool.
-func (n networkFoundCmd) connect(ctx context.Context, me *participant, f *network.File) (*vaultClient, error) {
+// clusterClient returns a client of a network's cluster, for the wallet that pays. The caller closes its pool.
+func (n networkFoundCmd) clusterClient(ctx context.Context, me *participant, f *network.File) (*vaultClient, error) {
 	endpoints, err := me.endpointsOf(f, n.RPC)
 	if err := cmp.Or(err, checkEndpoints(endpoints)); err != nil {
 		return nil, err
