@@ -105,6 +105,6 @@ func (n *payingNetwork) testSheetOfAnOlderPlan(t *testing.T) {
 	n.must(planOf(newer)...)
 
 	n.elsewhere().must("payout", sheetOf(older, n.treasury), "--yes")
-	n.says(t, 2, []string{"the payment of 6 TUSD"}, "payout", sheetOf(newer, n.treasury), "--yes")
+	n.says(t, 2, []string{"belongs to another intent: 6 TUSD"}, "payout", sheetOf(newer, n.treasury), "--yes")
 	n.wantBalance(to, 6e6)
 }

@@ -12,8 +12,8 @@ import (
 
 // chooseReferences decides between the two sets of references of a list with private numbers.
 //
-// The plain ones do not depend on the numbers, so next month's list can have them again. They stay where the
-// round has a name, or where an older release has begun to pay it, unless a record has them for other numbers.
+// The plain ones do not depend on the numbers, so next month's list can have them again. Every release gives
+// these, so they stay unless a record has them for other numbers.
 func (r *Round) chooseReferences(payments map[intent.Key][]*paid.Payment) {
 	if r.numberedID == "" {
 		return
@@ -31,14 +31,13 @@ func (r *Round) chooseReferences(payments map[intent.Key][]*paid.Payment) {
 	}
 
 	debts := slices.Concat(r.Debts, r.absent)
-	hasPlain := slices.ContainsFunc(debts, func(d *Debt) bool { return find(d, d.Reference) != nil })
 	hasNumbered := slices.ContainsFunc(debts, func(d *Debt) bool { return find(d, d.numbered) != nil })
 	isTaken := slices.ContainsFunc(debts, func(d *Debt) bool {
 		p := find(d, d.Reference)
 		return paid.OtherNumber(d.Number, r.records[d.serial()].Number) || (p != nil && paid.OtherNumber(d.Number, p.Number))
 	})
 
-	if isTaken || hasNumbered || (!r.isNamed && !hasPlain) {
+	if isTaken || hasNumbered {
 		r.ID = r.numberedID
 	}
 

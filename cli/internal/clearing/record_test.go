@@ -1,6 +1,7 @@
 package clearing
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -10,21 +11,14 @@ import (
 const numbered = "debtor,creditor,amount,Invoice No\n"
 
 func TestAnotherNumberIsAnotherDebt(t *testing.T) {
-	for _, c := range []struct {
-		name      string
-		hasRecord bool
-	}{{hasRecord: true}, {hasRecord: false}, {name: "monthly", hasRecord: true}} {
+	for _, name := range []string{"", "monthly"} {
 		b := newBooks()
-		b.settle(b.follow(t, numbered+"A,B,25,F-1001", c.name))
-
-		if !c.hasRecord {
-			clear(b.records)
-		}
+		b.settle(b.follow(t, numbered+"A,B,25,F-1001", name))
 
 		for number, want := range map[string]client.State{"F-1001": client.Settled, "F-1002": Unsigned} {
-			r := b.follow(t, numbered+"A,B,25,"+number, c.name)
+			r := b.follow(t, numbered+"A,B,25,"+number, name)
 			if got := r.Debts[0].State; got != want || len(r.Problems()) > 0 {
-				t.Errorf("%+v, %s: got %s and %q, want %s and no problem", c, number, got, r.Problems(), want)
+				t.Errorf("%q, %s: got %s and %q, want %s and no problem", name, number, got, r.Problems(), want)
 			}
 		}
 	}
@@ -51,11 +45,13 @@ func TestARoundOfAnOlderReleaseKeepsItsReferences(t *testing.T) {
 
 func TestEqualAmountsKeepTheirNumbersInAnyOrder(t *testing.T) {
 	b := newBooks()
-	first := b.follow(t, numbered+"A,B,5,F-1\nA,B,5,F-2", "")
+	first := setOff(t, b.follow(t, numbered+"A,B,5,F-1\nA,B,5,F-2", ""), "A,5")
+	b.settle(first)
+
 	second := b.follow(t, numbered+"A,B,5,F-2\nA,B,5,F-1", "")
 
-	want := first.Debts[0].Reference
-	if got := second.Debts[1].Reference; got != want {
+	want := fmt.Sprintf("pays AB %d, AB %d.", 5-first.Debts[1].Pays/100, 5-first.Debts[0].Pays/100)
+	if got := outcome(second, nil); got != want {
 		t.Errorf("got %s, want %s", got, want)
 	}
 }
