@@ -459,6 +459,7 @@ test("a newcomer who follows the link of a shop's own node gets the test money i
   await sees(page, '#checkout .warning', '3.003 TUSD short');
   await picture(page, 'checkout-short');
   await press(page, 'Get test money');
+  await page.locator('#checkout .warning', { hasText: 'short' }).waitFor({ state: 'hidden' });
   await press(page, 'Pay');
   await sees(page, '#checkout-title', /^Paid$/);
 });
