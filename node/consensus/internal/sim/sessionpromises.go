@@ -133,7 +133,7 @@ func (c *oracle) checkRevokesHold(p *process, m *agreement.Message) {
 	}
 
 	s := sure(ledger.ParseSlice(m.Body))
-	if s.Leader != p.Self || s.View != m.View {
+	if s.Leader != p.Self || s.View != m.View || p.restored.contains(m.Sig[:]) { // A logged proposal cannot change.
 		return
 	}
 
