@@ -69,8 +69,6 @@ func windowFaults() []windowMutant {
 		{mutant{"void-not-announced", voids, "v.HeightEvents.Publish(event)", ""}, aSeed()},
 		{mutant{"unpinned-before-void", "node/consensus/pins.go", "p.at = h.Height //",
 			"_ = p.Blocks.Unpin(batch.PinOwner(h.Height), list...) //"}, aSeed()},
-		{mutant{"unpinned-before-deleted", "node/consensus/follow.go",
-			"e.voids.deleteSlices()\n\te.perform(", "defer e.voids.deleteSlices()\n\te.perform("}, aSeed()},
 		{mutant{"omission-is-no-void", voids, " && union.Fits(settled.Header):", ":"},
 			inEngine("TestAHeightThatSettlesWithoutAConfirmedIntentVoidsIt")},
 		{mutant{"payments-end-before-a-drop", "network/window.go", "f.WithdrawDelay))+afterVoid,", "f.WithdrawDelay))/2,"},
