@@ -75,7 +75,7 @@ func (c *Container) run(ctx context.Context, in io.Reader, out io.Writer, args .
 }
 
 // Backup writes the node's keys, sealed with a passphrase, as `paradox keys backup` prints them.
-// Of a testnet it writes all, as `paradox testnet backup` does.
+// For a testnet it writes everything, as `paradox testnet backup` does.
 func (c *Container) Backup(ctx context.Context, passphrase string, w io.Writer) error {
 	if c.testnet {
 		out := &keysWriter{to: w, left: maxMove}
