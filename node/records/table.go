@@ -11,7 +11,7 @@ import (
 	"github.com/phantom-paradox/paradox/storage"
 )
 
-// The history of a settled height is three sorted tables with rows of a fixed size (docs/spec/storage.md). The height's
+// The history of a settled height is three sorted tables with rows of a fixed size (doc.go). The height's
 // head has the number of rows of each, and the first key of each page. A short table is in the head itself.
 
 // A tableKind is one of the tables of a height.
