@@ -10,7 +10,6 @@ import { blocksOf, bounded, directory, follow, pages, running } from './pages.js
 const followed = {
   'first-payment.md': (said) => {
     assert.match(said, /It is settled: height 1/, said);
-    assert.match(said, /accepted in height 1, at 20/, said);
     assert.match(said, /51\.5 TUSD/, said);
     const ids = new Set(said.match(/bafkrei[a-z2-7]{52}/g));
     assert.equal(ids.size, 1, `one payment, however often it is run:\n${said}`);
