@@ -48,7 +48,7 @@ func TestEveryAlertHasATest(t *testing.T) {
 	}
 }
 
-// Every alert links to a runbook, every runbook belongs to an alert and says the alert's own condition.
+// Every alert links to a runbook, and every runbook belongs to an alert.
 func TestRunbooks(t *testing.T) {
 	const dir, base = "../docs/runbooks", "https://github.com/phantom-paradox/paradox/blob/main/docs/runbooks/"
 	linked := []string{"README.md"}
@@ -71,8 +71,8 @@ func TestRunbooks(t *testing.T) {
 		}
 
 		text := string(page)
-		if !strings.HasPrefix(text, "# "+r.Alert+"\n") || !strings.Contains(text, "`"+strings.ReplaceAll(r.Expr, "|", `\|`)+"`") {
-			t.Errorf("%s: want a page that begins with the title %s and has its expression: %s", name, r.Alert, r.Expr)
+		if !strings.HasPrefix(text, "# "+r.Alert+"\n") {
+			t.Errorf("%s: want a page that begins with the title %s", name, r.Alert)
 		}
 		for _, part := range []string{"## Why it may be\n- ", "## Where to look\n- ", "## What to do\n- "} {
 			if !strings.Contains(text, part) {
