@@ -48,6 +48,7 @@ var PARADOX_ERROR__CLIENT__INVALID_WEBHOOK = 2021;
 var PARADOX_ERROR__CLIENT__NOT_REFUNDABLE = 2022;
 var PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE = 2030;
 var PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED = 2040;
+var PARADOX_ERROR__CLIENT__BID = 2050;
 
 // packages/core/dist/errors.js
 var messages = {
@@ -98,6 +99,7 @@ var messages = {
   2022: "the payment {id} cannot be refunded: {detail}",
   2030: "the node {node} lacks heights before {first}: {detail}",
   2040: "the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds",
+  2050: "the bid or the lot cannot be used: {detail}",
   3e3: "{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>",
   4e3: "gossip configuration: {field}: {detail}",
   4001: "no node takes gossip: {attempts}; name other addresses, or send over HTTP",
@@ -3628,11 +3630,11 @@ var askLife = 24 * 3600;
 var sessionLife = 7 * 24 * 3600;
 function lifetimeOf(network, kind, wanted) {
   const [usual, longest] = kind === "ask" ? [askLife, Number(network.maxAge.ask)] : kind === "session" ? [sessionLife, Number(network.maxAge.session)] : [network.lifetime ?? shortLife, Number(network.maxAge.default)];
-  const seconds3 = wanted ?? Math.min(usual, longest);
-  if (!Number.isInteger(seconds3) || seconds3 < 1 || seconds3 > longest) {
-    throw new ParadoxError(PARADOX_ERROR__INTENT__INVALID_LIFETIME, { kind, seconds: seconds3, longest });
+  const seconds4 = wanted ?? Math.min(usual, longest);
+  if (!Number.isInteger(seconds4) || seconds4 < 1 || seconds4 > longest) {
+    throw new ParadoxError(PARADOX_ERROR__INTENT__INVALID_LIFETIME, { kind, seconds: seconds4, longest });
   }
-  return BigInt(seconds3);
+  return BigInt(seconds4);
 }
 function finish(network, frame, wish) {
   const intent = compact({
@@ -4187,7 +4189,11 @@ async function signIntent(network, signer, intent, options = {}) {
   if (signer.address !== expected) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected, actual: signer.address });
   }
-  const request = (form2) => ({ message: messageToSign(expected, intentTextBytes(network, intent), form2), text: intentText(network, intent), signal: options.signal });
+  return { ...intent, ...await signText(signer, intentText(network, intent), options) };
+}
+async function signText(signer, text3, options = {}) {
+  const expected = signer.address;
+  const request = (form2) => ({ message: messageToSign(expected, utf8Bytes(text3), form2), text: text3, signal: options.signal });
   options.signal?.throwIfAborted();
   let { form } = signer;
   let signature;
@@ -4201,7 +4207,7 @@ async function signIntent(network, signer, intent, options = {}) {
   if (!(signature instanceof Uint8Array) || !(options.verify ?? verifySignature)(expected, request(form).message, signature)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: expected });
   }
-  return { ...intent, sig: signatureFromBytes(signature), ...form && { form } };
+  return { sig: signatureFromBytes(signature), ...form && { form } };
 }
 function createKeypairSigner(secret) {
   const bytes = Uint8Array.from(secret);
@@ -5284,6 +5290,804 @@ async function fetchAsks(settings, nodes, filter, signal) {
   return [...list2.values()];
 }
 
+// packages/client/dist/bidlinks.js
+var memoPrefix = "paradox bid ";
+var maxTries = 8;
+var maxLinkLength = 4096;
+var maxInteger2 = 2n ** 63n - 1n;
+var maxTime = 253402300799n;
+var termNames = ["seller", "item", "mint", "least", "step", "opened", "ends", "expires", "nonce", "tries"];
+var bidError = (detail) => new ParadoxError(PARADOX_ERROR__CLIENT__BID, { detail });
+function demand(holds2, detail) {
+  if (!holds2) {
+    throw bidError(detail);
+  }
+}
+var linkOf = (given) => String(typeof given === "string" ? given : given?.link).trim();
+function lotText(network, terms) {
+  const mint = mintOf(network, terms.mint);
+  const shown = { ...terms, least: formatAmount(terms.least, mint), step: formatAmount(terms.step, mint) };
+  return ["Paradox lot v1", `network: ${network.name} ${network.hash}`, ...termNames.map((name) => `${name}: ${shown[name]}`)].join("\n");
+}
+var termsId = (network, terms) => textId(new TextEncoder().encode(lotText(network, terms)));
+function checkTerms({ maxAge }, t) {
+  demand(splitItem(t.item) !== void 0, "the item must be ISSUER/NAME");
+  demand(Number.isInteger(t.tries) && t.tries >= 1 && t.tries <= maxTries, `tries must be 1 to ${maxTries}`);
+  demand(t.nonce + BigInt(t.tries) <= maxInteger2, "the nonce is too large");
+  demand(t.opened <= t.ends && t.ends < t.expires && t.expires <= maxTime, "the times are out of order");
+  demand(t.expires - t.ends <= maxAge.default, `a bid can last at most ${maxAge.default} seconds on this network`);
+  demand(t.expires - t.opened <= maxAge.ask, `a lot and its closing can last at most ${maxAge.ask} seconds on this network`);
+}
+function checkOffer(network, t, offer) {
+  const { decimals, symbol } = mintOf(network, t.mint);
+  const prices = `${formatDecimal(t.least, decimals)} ${symbol}, or more in steps of ${formatDecimal(t.step, decimals)}`;
+  demand(offer.amount >= t.least && (offer.amount - t.least) % t.step === 0n, `the price must be ${prices}`);
+  demand(offer.bidder !== t.seller, "a wallet cannot bid on its own item");
+  demand(offer.placed <= t.ends, "the lot has ended");
+}
+function askOf(network, t, { bidder, amount, placed }, attempt) {
+  return createAskIntent(network, {
+    from: t.seller,
+    to: bidder,
+    item: t.item,
+    mint: t.mint,
+    amount,
+    nonce: t.nonce + BigInt(attempt),
+    created: t.opened,
+    lifetime: Number(t.expires - t.opened),
+    memo: `${memoPrefix}${placed} ${termsId(network, t).slice(-32)}`
+  });
+}
+function buyOf(network, t, offer, attempt) {
+  return createBuyIntent(network, {
+    from: offer.bidder,
+    signer: offer.signer,
+    ask: intentId(network, askOf(network, t, offer, attempt)),
+    mint: t.mint,
+    amount: offer.amount,
+    nonce: offer.nonce,
+    created: t.ends,
+    lifetime: Number(t.expires - t.ends)
+  });
+}
+function lotData(network, terms, sig) {
+  return `network=${network.hash}&${termNames.map((name) => `${name}=${terms[name]}`).join("&")}&sig=${sig}`;
+}
+function offerData(o, sigs) {
+  return `&bidder=${o.bidder}&signer=${o.signer}&amount=${o.amount}&placed=${o.placed}&bid_nonce=${o.nonce}&buys=${sigs.join(".")}`;
+}
+var Link2 = class {
+  page;
+  data;
+  values;
+  constructor(link, kind) {
+    this.page = link.slice(0, link.indexOf("#") + 1);
+    demand(link.length <= maxLinkLength && link.startsWith(`${kind}:`, this.page.length), `it is not the link of a ${kind}`);
+    this.data = link.slice(this.page.length + kind.length + 1);
+    this.values = new URLSearchParams(this.data);
+  }
+  text(name) {
+    const value = this.values.get(name);
+    demand(value !== null, `the link has no ${name}; copy all of it`);
+    return value;
+  }
+  integer(name) {
+    const text3 = this.text(name);
+    demand(/^[1-9]\d{0,18}$/.test(text3) && BigInt(text3) <= maxInteger2, `${name} must be 1 to 2^63-1`);
+    return BigInt(text3);
+  }
+  terms(network) {
+    demand(this.text("network") === network.hash, "the link is for another network");
+    const terms = {
+      seller: parseKey(this.text("seller")),
+      item: this.text("item"),
+      mint: parseKey(this.text("mint")),
+      least: this.integer("least"),
+      step: this.integer("step"),
+      opened: this.integer("opened"),
+      ends: this.integer("ends"),
+      expires: this.integer("expires"),
+      nonce: this.integer("nonce"),
+      tries: Number(this.integer("tries"))
+    };
+    checkTerms(network, terms);
+    return terms;
+  }
+};
+function verified(key, text3, signature) {
+  const sig = parseSignature(signature);
+  const holds2 = (form) => verifySignature(key, messageToSign(key, new TextEncoder().encode(text3), form), signatureBytes(sig));
+  if (holds2()) {
+    return { sig };
+  }
+  demand(holds2("offchain"), `${key} has not signed what the link says`);
+  return { sig, form: "offchain" };
+}
+function reading(read) {
+  try {
+    return read();
+  } catch (error) {
+    throw error instanceof ParadoxError && error.code !== PARADOX_ERROR__CLIENT__BID ? bidError(`the link is damaged: ${error.message}`) : error;
+  }
+}
+function readLot(network, given) {
+  return reading(() => {
+    const link = linkOf(given);
+    const parts = new Link2(link, "lot");
+    const terms = parts.terms(network);
+    const { sig } = verified(terms.seller, lotText(network, terms), parts.text("sig"));
+    demand(terms.opened < terms.ends, "a lot must end after it opens");
+    demand(parts.data === lotData(network, terms, sig), "the link was altered");
+    return { ...terms, link, id: termsId(network, terms) };
+  });
+}
+function readBid(network, given) {
+  return reading(() => {
+    const link = linkOf(given);
+    const parts = new Link2(link, "bid");
+    const terms = parts.terms(network);
+    const head = lotData(network, terms, parts.text("sig"));
+    const lot = parts.text("sig") === "" ? void 0 : readLot(network, `${parts.page}lot:${head}`);
+    const offer = {
+      bidder: parseKey(parts.text("bidder")),
+      signer: parseKey(parts.text("signer")),
+      amount: parts.integer("amount"),
+      placed: parts.integer("placed"),
+      nonce: parts.integer("bid_nonce")
+    };
+    checkOffer(network, terms, offer);
+    demand(lot !== void 0 || terms.opened === terms.ends && terms.tries === 1, "the lot is not signed");
+    const sigs = parts.text("buys").split(".");
+    demand(sigs.length === terms.tries, "the link needs one signature for each try; copy all of it");
+    const buys = sigs.map((sig, attempt) => {
+      const buy = buyOf(network, terms, offer, attempt);
+      return { ...buy, ...verified(offer.signer, intentText(network, buy), sig) };
+    });
+    demand(parts.data === head + offerData(offer, buys.map((b) => b.sig)), "the link was altered");
+    const { seller, item, mint, expires } = terms;
+    return { ...offer, seller, item, mint, expires, link, id: intentId(network, buys[0]), lot, terms, buys };
+  });
+}
+
+// packages/client/dist/lock.js
+var Lock = class {
+  tails = /* @__PURE__ */ new Map();
+  async run(name, task) {
+    const before = this.tails.get(name) ?? Promise.resolve();
+    const mine = before.then(task, task);
+    const tail = mine.catch(() => void 0);
+    this.tails.set(name, tail);
+    try {
+      return await mine;
+    } finally {
+      if (this.tails.get(name) === tail) {
+        this.tails.delete(name);
+      }
+    }
+  }
+};
+
+// packages/client/dist/nonces.js
+var nonceWindow = 1024n;
+var margin = 60n;
+function askNonces(nodes, from, signer, signal) {
+  const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
+  return nodes.ask({ path: path2, signal }, (a) => {
+    const [floor, next, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
+    const fits = next === 0n || next > floor && next <= floor + nonceWindow;
+    if (a.key("wallet") !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
+      throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
+    }
+    return { floor, next, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next + BigInt(k)] : [])) };
+  });
+}
+var Nonces = class {
+  settings;
+  nodes;
+  time;
+  lock = new Lock();
+  windows = /* @__PURE__ */ new Map();
+  // The nonces that this client has sent, with their intents' expiry: a node that is behind would offer them again.
+  sent = /* @__PURE__ */ new Map();
+  calls = 0;
+  constructor(settings, nodes, time) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.time = time;
+  }
+  /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
+  take(from, signer, keep, signal) {
+    const name = `${from} ${signer}`;
+    const call = ++this.calls;
+    return this.lock.run(name, async () => {
+      signal?.throwIfAborted();
+      let window = this.windows.get(name);
+      if (window === void 0 || window.calls < call) {
+        window = await this.read(from, signer, signal);
+        this.windows.set(name, window);
+      }
+      while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
+        window.next++;
+      }
+      if (window.next === 0n || window.next > window.last) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
+      }
+      const kept = await keep(window.next);
+      window.next++;
+      return kept;
+    });
+  }
+  /** Notes that a node has an intent. */
+  note(intent) {
+    const name = `${intent.from} ${signingKey(intent)}`;
+    this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent.expires));
+  }
+  /** Frees the nonce of a noted intent that has never left. */
+  forget(intent) {
+    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
+  }
+  async read(from, signer, signal) {
+    const { network, store } = this.settings;
+    const { calls } = this;
+    const now = await this.time.now(signal);
+    const { floor, next, taken } = await askNonces(this.nodes, from, signer, signal);
+    const sent = this.sent.get(`${from} ${signer}`);
+    sent?.forEach((expires, nonce) => (nonce <= floor || expires + margin < now) && sent.delete(nonce));
+    for (const record of await store.list()) {
+      const intent = parseIntentText(network, record.text);
+      if (intent.expires + margin >= now) {
+        if (intent.from === from && signingKey(intent) === signer && record.link === void 0) {
+          taken.add(intent.nonce);
+        }
+      } else if (!record.named && record.sig === void 0 && record.earlier === void 0) {
+        await store.delete(record.reference);
+      }
+    }
+    return { calls, next, taken, last: floor + nonceWindow };
+  }
+};
+
+// packages/client/dist/sessions.js
+function readSession(a) {
+  return {
+    key: a.key("key"),
+    mint: a.key("mint"),
+    maxVolume: a.amount("max_volume"),
+    used: a.amount(a.has("confirmed_used") ? "confirmed_used" : "used"),
+    expires: a.number("expires"),
+    actions: a.texts("actions"),
+    confirmed: a.raw("confirmed") === true,
+    revoke: a.textOr("revoke", "")
+  };
+}
+function fetchSessions(nodes, wallet2, signal) {
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("sessions").map(readSession));
+}
+var unsettledIn = (a) => a.has("pending_sessions") ? a.objects("pending_sessions") : [];
+function fetchPendingSessions(nodes, wallet2, signal) {
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => unsettledIn(a).filter((s) => s.raw("signs") !== true).map((s) => ({ id: s.id("id"), key: s.key("key"), mint: s.key("mint"), maxVolume: s.amount("max_volume"), expires: s.number("expires"), actions: s.texts("actions") })));
+}
+function hasSession(nodes, wallet2, key, signal) {
+  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => [...a.objects("sessions"), ...unsettledIn(a)].some((s) => s.key("key") === key));
+}
+async function waitForSession(settings, nodes, follower, id, signal) {
+  const state = settings.file.params.prompt_sessions === void 0 ? "settled" : "confirmed";
+  for (; ; ) {
+    const status = await follower.waitFor(id, state, signal);
+    if (status.state === "settled" || status.intent?.kind === "session" && await isListedAsConfirmed(nodes, status.intent, signal)) {
+      return status;
+    }
+    await settings.clock.sleep(settings.pollInterval, signal);
+  }
+}
+async function isListedAsConfirmed(nodes, i, signal) {
+  const listed = await fetchSessions(nodes, i.from, signal).catch(() => []);
+  return listed.some((s) => s.confirmed && s.key === i.to && s.mint === i.mint && s.maxVolume === i.maxVolume && BigInt(s.expires) === i.expires);
+}
+function mayLackSession(refusal2) {
+  return refusal2?.code === "unknown_session" || refusal2?.code === "action_not_allowed" && refusal2.field === "mint";
+}
+var lagPauses = [100, 200, 400, 800, 1600];
+async function outlastLag({ file, clock }, first, lags, repeat, signal) {
+  let result = first;
+  for (const pause of file.params.prompt_sessions === void 0 ? [] : lagPauses) {
+    if (!lags(result)) {
+      break;
+    }
+    await clock.sleep(pause, signal);
+    result = await repeat(result);
+  }
+  return result;
+}
+
+// packages/client/dist/bidstatus.js
+var reach = 896n;
+var tolerance = 30n;
+var maxPendingShown = 200;
+var isTaken = (s) => "accepted" in s || s.confirmed !== void 0;
+var over = (detail) => ({ state: "over", detail });
+var Inquiry = class {
+  settings;
+  nodes;
+  time;
+  signal;
+  /** The window in seconds, or 0. A height's time is that far ahead. */
+  window;
+  constructor(settings, nodes, time, signal) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.time = time;
+    this.signal = signal;
+    const { params } = settings.file;
+    this.window = params.slice_ms === void 0 ? 0n : (BigInt(params.max_wait_ms) + 999n) / 1000n;
+  }
+  now() {
+    return this.time.now(this.signal);
+  }
+  pause() {
+    return this.settings.clock.sleep(this.settings.pollInterval, this.signal);
+  }
+  status(of) {
+    return fetchStatus(this.settings, this.nodes, typeof of === "string" ? of : intentId(this.settings.network, of), this.signal);
+  }
+  async nonces(wallet2, signer = wallet2) {
+    const { floor, next, taken } = await askNonces(this.nodes, wallet2, signer, this.signal);
+    return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
+  }
+  /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if the node's list was cut. */
+  async holder(of) {
+    const ids = await this.nodes.ask({ path: `/api/wallets/${of.from}?limit=1`, signal: this.signal }, (a) => a.texts("pending"));
+    let holder;
+    for (const id of ids.slice(0, maxPendingShown)) {
+      const { intent: i } = await this.status(parseIntentId(id));
+      if (i?.from === of.from && i.nonce === of.nonce && signingKey(i) === signingKey(of) && holder?.kind !== "cancel") {
+        holder = i;
+      }
+    }
+    return { holder, sure: ids.length < maxPendingShown };
+  }
+  /** Returns an item's owner after all that is confirmed, and the time of the height in which that wallet last parted with it, or 0. */
+  async item(item) {
+    const found = await this.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      if (!a.has("owner")) {
+        return void 0;
+      }
+      const owner = a.key(a.has("confirmed_owner") ? "confirmed_owner" : "owner");
+      const history = a.objects("history");
+      const sale = history.find((_, k) => history[k + 1]?.key("owner") === owner);
+      return { owner, parted: sale?.has("time") === true ? sale.number("time") : 0 };
+    });
+    demand(found !== void 0, `there is no item ${item}; a new one must settle first`);
+    return found;
+  }
+  /** Returns the reason why a seller cannot sell on the terms in a try, if there is one. */
+  async sellerObstacle(t, attempt = 0) {
+    if (await this.now() + this.window + 2n >= t.expires) {
+      return "it has expired, or would before it could settle";
+    }
+    const { owner, parted } = await this.item(t.item);
+    if (owner !== t.seller) {
+      return `the item belongs to ${owner}`;
+    }
+    if (parted > t.opened + this.window || attempt > 0 && parted >= t.ends) {
+      return "it dates from before the seller last parted with the item";
+    }
+    return (await this.account(t.seller, t.mint)).funds === void 0 ? "the seller has no entry for the mint; a deposit opens one" : void 0;
+  }
+  /** Returns the reason why a bidder cannot pay, if there is one. */
+  async bidderObstacle(t, offer) {
+    const cost = offer.amount + feeOf(this.settings.network, offer.amount);
+    const { funds = 0n, sessions } = await this.account(offer.bidder, t.mint);
+    if (offer.signer !== offer.bidder) {
+      const session = sessions.find((s) => s.key === offer.signer && s.mint === t.mint && s.revoke === "" && s.actions.includes("buy"));
+      const now = await this.now();
+      if (session === void 0 || session.expires <= (now > t.ends ? now : t.ends) + this.window + 2n) {
+        return over("the key needs a session that may buy and that lasts until the sale");
+      }
+      if (session.maxVolume - session.used < cost) {
+        return over("price and fee exceed what the session has left");
+      }
+    }
+    if (!(await this.nonces(offer.bidder, offer.signer)).isFree(offer.nonce)) {
+      return over("it is withdrawn, or another intent has its nonce");
+    }
+    return funds < cost ? { state: "uncovered", detail: "the balance does not cover price and fee" } : void 0;
+  }
+  /** Returns the status of a bid that the seller has submitted, unless that has failed. */
+  async submission(bid) {
+    const asks = await Promise.all(bid.buys.map((_, attempt) => this.status(askOf(this.settings.network, bid.terms, bid, attempt))));
+    const sold = asks.find(isTaken);
+    if (sold !== void 0) {
+      return { state: "won", detail: "it has bought the item", id: sold.id };
+    }
+    return asks.some((s) => s.state === "pending") ? { state: "closing", detail: "the seller has submitted it" } : void 0;
+  }
+  async hasTryLeft(t) {
+    const { isFree } = await this.nonces(t.seller);
+    return Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree);
+  }
+  async bidStatus(bid) {
+    const why = await this.sellerObstacle(bid.terms) ?? (await this.hasTryLeft(bid.terms) ? void 0 : "the seller has no try left");
+    const obstacle = why === void 0 ? await this.bidderObstacle(bid.terms, bid) : over(why);
+    return await this.submission(bid) ?? obstacle ?? { state: "open", detail: "it waits for the seller" };
+  }
+  account(wallet2, mint) {
+    return this.nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal: this.signal }, (a) => {
+      const entry = a.objects("entries").find((e) => e.key("mint") === mint);
+      return { funds: entry?.amount(entry.has("confirmed") ? "confirmed" : "spendable"), sessions: a.objects("sessions").map(readSession) };
+    });
+  }
+};
+
+// packages/client/dist/closing.js
+var buyTimeout = 6e4;
+var passing = ["", "deferred", "undone", "not_yet_valid", "unknown_ask"];
+var Closing = class {
+  inquiry;
+  sender;
+  owner;
+  signer;
+  terms;
+  skipped = /* @__PURE__ */ new Map();
+  // A wallet gets one try, so that it cannot use up all of them.
+  failed = /* @__PURE__ */ new Set();
+  constructor(inquiry, sender, owner, signer, terms) {
+    this.inquiry = inquiry;
+    this.sender = sender;
+    this.owner = owner;
+    this.signer = signer;
+    this.terms = terms;
+  }
+  /** Closes with bids that have the terms. */
+  async run(bids) {
+    const { inquiry, terms } = this;
+    demand(this.signer.address === terms.seller, `only the seller ${terms.seller} can sell the item`);
+    const left = terms.ends - await inquiry.now();
+    demand(left <= tolerance, `it is too early: bidding ends in ${left} seconds`);
+    while (await inquiry.now() <= terms.ends) {
+      await inquiry.pause();
+    }
+    const sale = await this.sell([...bids].sort((a, b) => Number(b.amount - a.amount)));
+    const passed = bids.filter((bid) => bid !== sale?.bid && (sale === void 0 || this.skipped.has(bid)));
+    return { sale, skipped: passed.map((bid) => ({ link: bid.link, reason: this.skipped.get(bid) ?? "the seller has no try left" })) };
+  }
+  async sell(ranked) {
+    const { inquiry, terms } = this;
+    for (let attempt = 0; attempt < terms.tries; attempt++) {
+      const isFree = async () => (await inquiry.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt));
+      let bid = await isFree() ? await this.best(ranked, attempt) : void 0;
+      if (!await isFree()) {
+        bid = await this.submitted(ranked, attempt);
+      } else if (bid === void 0) {
+        return void 0;
+      } else {
+        const ask = await signIntent(inquiry.settings.network, this.signer, this.ask(bid, attempt), { signal: inquiry.signal });
+        await this.sender.send(ask, "", inquiry.signal);
+      }
+      if (bid !== void 0 && await this.completes(bid, attempt)) {
+        return { id: bid.buys[attempt].ask, bid };
+      }
+    }
+    return void 0;
+  }
+  ask(bid, attempt) {
+    return askOf(this.inquiry.settings.network, this.terms, bid, attempt);
+  }
+  /** Returns the best bid that is covered. */
+  async best(ranked, attempt) {
+    const obstacle = await this.inquiry.sellerObstacle(this.terms, attempt);
+    demand(obstacle === void 0, obstacle ?? "");
+    for (const bid of ranked) {
+      const why = this.failed.has(bid.bidder) ? this.skipped.get(bid) ?? "a bid of the wallet has failed" : (await this.inquiry.bidderObstacle(this.terms, bid))?.detail;
+      if (why === void 0) {
+        return bid;
+      }
+      this.skipped.set(bid, why);
+    }
+    return void 0;
+  }
+  /** Returns the bid that an earlier closing has submitted in a try, unless that has failed. */
+  async submitted(ranked, attempt) {
+    for (const bid of ranked) {
+      const status = await this.inquiry.status(this.ask(bid, attempt));
+      if (status.state === "dropped") {
+        this.failed.add(bid.bidder);
+      } else if (status.state !== "unknown") {
+        return bid;
+      }
+    }
+    const holder = ranked[0] && (await this.inquiry.holder(this.ask(ranked[0], attempt))).holder;
+    demand(holder?.kind !== "ask" || holder.item !== this.terms.item, "an earlier closing has submitted another bid; close with all bids");
+    return void 0;
+  }
+  /** Reports whether a submitted ask is sold. Otherwise it has ended, so the next try cannot sell beside it. */
+  async completes(bid, attempt) {
+    const { inquiry } = this;
+    const ask = this.ask(bid, attempt);
+    const why = await this.failure(ask, bid.buys[attempt]);
+    if (why === void 0) {
+      return true;
+    }
+    const cancel = (await this.owner.cancelAll([{ intent: ask }]))?.signed ?? (await inquiry.holder(ask)).holder;
+    for (; ; ) {
+      const status = await inquiry.status(ask);
+      if (isTaken(status)) {
+        return true;
+      }
+      if (status.state === "dropped" || cancel?.kind === "cancel" && isTaken(await inquiry.status(cancel))) {
+        this.failed.add(bid.bidder);
+        this.skipped.set(bid, why);
+        return false;
+      }
+      demand(await inquiry.now() < ask.expires, `the end of the ask ${status.id} is not known; close again`);
+      await inquiry.pause();
+    }
+  }
+  /** Submits a buy and waits until its ask is sold, or returns the reason to give up. */
+  async failure(ask, buy) {
+    const { inquiry } = this;
+    const { clock, file } = inquiry.settings;
+    const deadline = clock.now() + buyTimeout + Number(file.params.max_wait_ms);
+    while (!isTaken(await inquiry.status(ask))) {
+      const status = await inquiry.status(buy);
+      if ("why" in status && status.why !== void 0 && (status.state === "dropped" || isStalled(status) || !passing.includes(status.why.code))) {
+        return `${status.why.code}: ${status.why.detail}`;
+      }
+      if (clock.now() > deadline) {
+        return "the network has not taken it in time";
+      }
+      try {
+        if (status.state === "unknown") {
+          await this.sender.send(buy, "", inquiry.signal);
+        }
+      } catch (error) {
+        if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+          return `${error.context.code}: ${error.context.detail}`;
+        }
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
+          throw error;
+        }
+      }
+      await inquiry.pause();
+    }
+    return void 0;
+  }
+};
+
+// packages/client/dist/bids.js
+var day = 86400n;
+var maxBids = 1e3;
+var band = 256n;
+function pickNonce({ floor, isFree }, top, count, reserved = /* @__PURE__ */ new Set()) {
+  const start = top - 1n - BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
+  for (let k = 0n; k < reach; k++) {
+    const first = floor + 1n + (start + reach - k) % reach;
+    if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree(n) && !reserved.has(n))) {
+      return first;
+    }
+  }
+  throw bidError("the key has no free nonce; wait until its intents have settled");
+}
+function seconds3(name, value) {
+  demand(Number.isSafeInteger(value) && value > 0, `${name} must be a whole number of seconds above zero`);
+  return BigInt(value);
+}
+var areSiblings = (a, b) => a.bidder === b.bidder && a.signer === b.signer && a.item === b.item;
+var Bids = class {
+  settings;
+  nodes;
+  time;
+  sender;
+  intents;
+  // One call at a time chooses nonces of a key.
+  keys = new Lock();
+  constructor(settings, nodes, time, sender, intents) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.time = time;
+    this.sender = sender;
+    this.intents = intents;
+  }
+  calls() {
+    const { network } = this.settings;
+    const inquiry = (options) => new Inquiry(this.settings, this.nodes, this.time, options?.signal);
+    const signing = (optional2, call) => async (w, options) => {
+      checkWish(w, optional2, options);
+      return call(w, inquiry(options));
+    };
+    return {
+      openLot: signing(["step", "tries"], (w, q) => this.keys.run(w.signer.address, () => this.open(w, q))),
+      bid: signing(["from", "lifetime", "bids"], (w, q) => this.keys.run(w.signer.address, () => this.bid(w, q))),
+      readLot: (lot) => readLot(network, lot),
+      readBid: (bid) => readBid(network, bid),
+      bidStatus: async (bid, options) => inquiry(options).bidStatus(readBid(network, bid)),
+      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, readBid(network, w.bid), q))),
+      acceptBid: signing([], (w, q) => this.accept(w.signer, readBid(network, w.bid), q)),
+      closeLot: signing([], (w, q) => this.close(w.signer, readLot(network, w.lot), w.bids, q)),
+      ownLots: async (wallet2) => (await this.stored(`lot ${wallet2} `)).map((link) => readLot(network, link)),
+      ownBids: async (wallet2) => (await this.stored(`bid ${wallet2} `)).map((link) => readBid(network, link))
+    };
+  }
+  async open(w, q) {
+    const { network } = this.settings;
+    const seller = w.signer.address;
+    const mint = mintOf(network, w.mint);
+    const opened = await q.now();
+    const ends = opened + seconds3("duration", w.duration);
+    const terms = {
+      seller,
+      item: itemOf(seller, String(w.item)),
+      mint: mint.mint,
+      least: parseAmount(w.least, mint),
+      step: parseAmount(w.step ?? 1n, mint),
+      opened,
+      ends,
+      expires: ends + this.usualLifetime(),
+      nonce: 1n,
+      tries: w.tries ?? 3
+    };
+    checkTerms(network, terms);
+    const obstacle = await q.sellerObstacle(terms);
+    demand(obstacle === void 0, obstacle ?? "");
+    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
+    const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
+    const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
+    const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
+    await this.keep("lot", lot, frame);
+    return lot;
+  }
+  async bid(w, q) {
+    const { network } = this.settings;
+    if (w.lot !== void 0 && (w.item ?? w.mint ?? w.lifetime) !== void 0) {
+      throw wrongArgument("lot", "it sets the item, the mint and the lifetime");
+    }
+    const placed = await q.now();
+    const terms = w.lot === void 0 ? await this.directTerms(w, placed, q) : readLot(network, w.lot);
+    const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
+    checkOffer(network, terms, draft);
+    demand(terms.opened <= placed + tolerance, "the lot is dated in the future");
+    demand(await q.hasTryLeft(terms), "the seller has no try left");
+    const nonces = await q.nonces(draft.bidder, draft.signer);
+    const earlier = (await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q)).find((b) => nonces.isFree(b.nonce));
+    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, await this.reserved(draft.bidder, draft.signer, q)) };
+    const standing2 = await q.bidderObstacle(terms, offer);
+    const obstacle = standing2?.state === "over" ? standing2.detail : await q.sellerObstacle(terms);
+    demand(obstacle === void 0, obstacle ?? "");
+    if (offer.signer === offer.bidder) {
+      await this.intents.owner(w.signer, { signal: q.signal }).cancelOldAsks(askOf(network, terms, offer, 0));
+    }
+    const sigs = [];
+    while (sigs.length < terms.tries) {
+      sigs.push((await signIntent(network, w.signer, buyOf(network, terms, offer, sigs.length), { signal: q.signal })).sig);
+    }
+    const head = w.lot === void 0 ? lotData(network, terms, "") : new Link2(linkOf(w.lot), "lot").data;
+    const bid = readBid(network, `${this.page(w)}#bid:${head}${offerData(offer, sigs)}`);
+    await this.keep("bid", bid, bid.buys[0]);
+    return bid;
+  }
+  async directTerms(w, now, q) {
+    const { network } = this.settings;
+    demand(splitItem(String(w.item)) !== void 0, "a bid needs a lot, or an item as ISSUER/NAME");
+    const mint = mintOf(network, w.mint);
+    const { owner: seller } = await q.item(w.item);
+    const terms = {
+      seller,
+      item: w.item,
+      mint: mint.mint,
+      least: parseAmount(w.amount, mint),
+      step: 1n,
+      opened: now,
+      ends: now,
+      expires: now + (w.lifetime === void 0 ? this.usualLifetime() : seconds3("lifetime", w.lifetime)),
+      nonce: pickNonce(await q.nonces(seller), reach - band, 1),
+      tries: 1
+    };
+    checkTerms(network, terms);
+    return terms;
+  }
+  async withdraw(signer, bid, q) {
+    demand(signer.address === bid.signer, `only ${bid.signer}, which has signed the bid, can withdraw it`);
+    const live = await this.siblings(bid, [bid], q);
+    for (const last of new Map(live.map((b) => [b.nonce, b])).values()) {
+      await this.useNonce(signer, last, q);
+    }
+    for (const b of [bid, ...live.filter((other) => other.nonce === bid.nonce || bid.lot !== void 0 && other.lot?.id === bid.lot.id)]) {
+      demand((await q.submission(b))?.state !== "won", "it is too late: the wallet has bought the item");
+    }
+  }
+  /** Cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce. */
+  async useNonce(signer, bid, q) {
+    const buy = bid.buys[0];
+    const { floor, isFree } = await q.nonces(bid.bidder, bid.signer);
+    const { holder, sure } = isFree(bid.nonce) || bid.nonce > floor + reach ? { holder: buy, sure: true } : await q.holder(buy);
+    if (holder === void 0 || isTaken(await q.status(holder))) {
+      demand(holder !== void 0 || sure || bid.nonce <= floor, "the wallet has too many pending intents to tell; try again later");
+      return;
+    }
+    const ask = holder.kind === "buy" ? (await q.status(holder.ask)).intent : void 0;
+    const isBid = holder.kind === "buy" && ask === void 0 || ask?.kind === "ask" && ask.item === bid.item && ask.memo?.startsWith(memoPrefix) === true;
+    demand(isBid || holder.kind === "cancel", `a pending ${holder.kind} has the nonce of the bid, and ends it by settling; try again later`);
+    const cancel = isBid ? (await this.intents.cancel({ signer, intent: buy }, { signal: q.signal })).signed : holder;
+    for (let s = await q.status(cancel); !isTaken(s); s = await q.status(cancel)) {
+      if (s.state === "dropped" && s.why.code !== "expired") {
+        return;
+      }
+      demand(s.state === "pending" && !isStalled(s), `the cancel ${s.id} was not taken, so the bid is not withdrawn`);
+      await q.pause();
+    }
+  }
+  async accept(signer, bid, q) {
+    demand(bid.lot === void 0, "the bid is on a lot; close that");
+    const clashes = (await this.reserved(bid.seller, bid.seller, q)).has(bid.terms.nonce) && await q.submission(bid) === void 0;
+    demand(!clashes, "the bid names a nonce that the seller needs for something else; ask for a new bid");
+    const { sale, skipped } = await this.closing(signer, bid.terms, q).run([bid]);
+    demand(sale !== void 0, skipped[0]?.reason ?? "");
+    return sale;
+  }
+  async close(signer, lot, links, q) {
+    const { bids, invalid: invalid6 } = this.readAll(links);
+    const foreign = bids.filter((b) => b.lot?.id !== lot.id).map(({ link }) => ({ link, reason: "it is not a bid on this lot" }));
+    const { sale, skipped } = await this.closing(signer, lot, q).run(bids.filter((b) => b.lot?.id === lot.id));
+    return { sale, skipped: [...invalid6, ...foreign, ...skipped] };
+  }
+  closing(signer, terms, q) {
+    return new Closing(q, this.sender, this.intents.owner(signer, { signal: q.signal }), signer, terms);
+  }
+  readAll(links) {
+    demand(links instanceof Array && links.length <= maxBids, `bids must be a list of at most ${maxBids}`);
+    const bids = [];
+    const invalid6 = [];
+    for (const link of new Set(links.map(linkOf))) {
+      try {
+        bids.push(readBid(this.settings.network, link));
+      } catch (error) {
+        invalid6.push({ link, reason: isParadoxError(error, PARADOX_ERROR__CLIENT__BID) ? error.context.detail : String(error) });
+      }
+    }
+    return { bids, invalid: invalid6 };
+  }
+  /** Returns a key's unexpired bids on an item, among some links and in the store. */
+  async siblings(of, links, q) {
+    const now = await q.now();
+    const stored = (await this.stored(`bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
+    return [...stored, ...this.readAll(links).bids].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
+  }
+  /** Returns the nonces of a key that the store's intents, lots and bids may still use. It deletes old lots and bids. */
+  async reserved(wallet2, signer, q) {
+    const { network, store } = this.settings;
+    const now = await q.now();
+    const nonces = /* @__PURE__ */ new Set();
+    for (const { reference, wish, text: text3, link } of await store.list()) {
+      const i = parseIntentText(network, text3);
+      if (link !== void 0 && i.expires + day < now) {
+        await store.delete(reference);
+      } else if (i.from === wallet2 && signingKey(i) === signer && i.expires + margin >= now) {
+        const count = link !== void 0 && wish === "lot" ? new Link2(link, "lot").integer("tries") : 1n;
+        for (let k = 0n; k < count; k++) {
+          nonces.add(i.nonce + k);
+        }
+      }
+    }
+    return nonces;
+  }
+  /** Stores a link. Every record needs an intent: `frame` has the key, the nonce and the expiry, and is never sent from there. */
+  keep(wish, { link, id, item }, frame) {
+    const { network, store } = this.settings;
+    const reference = `${wish} ${frame.from} ${item} ${id}`;
+    return store.set({ reference, wish, link, named: true, known: true, id: intentId(network, frame), text: intentText(network, frame) });
+  }
+  async stored(prefix2) {
+    return (await this.settings.store.list()).flatMap((r) => r.link !== void 0 && r.reference.startsWith(prefix2) ? [r.link] : []);
+  }
+  usualLifetime() {
+    const { maxAge } = this.settings.network;
+    return BigInt(Math.min(Number(maxAge.default), Math.ceil(Number(maxAge.ask) / 2), Number(day)));
+  }
+  page({ page = `${this.settings.nodes[0]}/wallet` }) {
+    return page.split("#")[0];
+  }
+};
+
 // packages/client/dist/clock.js
 var systemClock = {
   now: () => Date.now(),
@@ -5647,77 +6451,6 @@ var Follower = class {
   }
 };
 
-// packages/client/dist/lock.js
-var Lock = class {
-  tails = /* @__PURE__ */ new Map();
-  async run(name, task) {
-    const before = this.tails.get(name) ?? Promise.resolve();
-    const mine = before.then(task, task);
-    const tail = mine.catch(() => void 0);
-    this.tails.set(name, tail);
-    try {
-      return await mine;
-    } finally {
-      if (this.tails.get(name) === tail) {
-        this.tails.delete(name);
-      }
-    }
-  }
-};
-
-// packages/client/dist/sessions.js
-function readSession(a) {
-  return {
-    key: a.key("key"),
-    mint: a.key("mint"),
-    maxVolume: a.amount("max_volume"),
-    used: a.amount(a.has("confirmed_used") ? "confirmed_used" : "used"),
-    expires: a.number("expires"),
-    actions: a.texts("actions"),
-    confirmed: a.raw("confirmed") === true,
-    revoke: a.textOr("revoke", "")
-  };
-}
-function fetchSessions(nodes, wallet2, signal) {
-  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => a.objects("sessions").map(readSession));
-}
-var unsettledIn = (a) => a.has("pending_sessions") ? a.objects("pending_sessions") : [];
-function fetchPendingSessions(nodes, wallet2, signal) {
-  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => unsettledIn(a).filter((s) => s.raw("signs") !== true).map((s) => ({ id: s.id("id"), key: s.key("key"), mint: s.key("mint"), maxVolume: s.amount("max_volume"), expires: s.number("expires"), actions: s.texts("actions") })));
-}
-function hasSession(nodes, wallet2, key, signal) {
-  return nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal }, (a) => [...a.objects("sessions"), ...unsettledIn(a)].some((s) => s.key("key") === key));
-}
-async function waitForSession(settings, nodes, follower, id, signal) {
-  const state = settings.file.params.prompt_sessions === void 0 ? "settled" : "confirmed";
-  for (; ; ) {
-    const status = await follower.waitFor(id, state, signal);
-    if (status.state === "settled" || status.intent?.kind === "session" && await isListedAsConfirmed(nodes, status.intent, signal)) {
-      return status;
-    }
-    await settings.clock.sleep(settings.pollInterval, signal);
-  }
-}
-async function isListedAsConfirmed(nodes, i, signal) {
-  const listed = await fetchSessions(nodes, i.from, signal).catch(() => []);
-  return listed.some((s) => s.confirmed && s.key === i.to && s.mint === i.mint && s.maxVolume === i.maxVolume && BigInt(s.expires) === i.expires);
-}
-function mayLackSession(refusal2) {
-  return refusal2?.code === "unknown_session" || refusal2?.code === "action_not_allowed" && refusal2.field === "mint";
-}
-var lagPauses = [100, 200, 400, 800, 1600];
-async function outlastLag({ file, clock }, first, lags, repeat, signal) {
-  let result = first;
-  for (const pause of file.params.prompt_sessions === void 0 ? [] : lagPauses) {
-    if (!lags(result)) {
-      break;
-    }
-    await clock.sleep(pause, signal);
-    result = await repeat(result);
-  }
-  return result;
-}
-
 // packages/client/dist/owner.js
 var maxSessions = 16;
 var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
@@ -5765,7 +6498,11 @@ var Owner = class {
   /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
   async beforeBuy(draft) {
     const { intent: ask } = await this.status(draft.ask);
-    const own = ask?.kind === "ask" && ask.from !== draft.from ? await this.asksFor(ask) : [];
+    return ask?.kind === "ask" && ask.from !== draft.from ? this.cancelOldAsks(ask) : void 0;
+  }
+  /** Does the same for the item of another wallet's ask. */
+  async cancelOldAsks(ask) {
+    const own = await this.asksFor(ask);
     if (own[0] !== void 0) {
       const parted = await this.partedAt(own[0].ask.item);
       const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));
@@ -5930,6 +6667,7 @@ var Intents = class {
     const reopened = sent.state === "settled" && await hasSession(this.nodes, sent.signed.from, key, options?.signal);
     return reopened ? revoke() : cancel ?? sent;
   };
+  /** Returns the steps of a wallet's own key for one call. */
   owner(signer, options) {
     const { settings, nodes, follower } = this;
     const cancel = (intent) => this.cancel({ signer, intent }, options);
@@ -6436,86 +7174,6 @@ function conflictError(network, reference, id, earlier, state) {
   const detail = `a payment of ${formatDecimal(amount, decimals)} ${symbol} to ${to}, which ${end}`;
   return new ParadoxError(PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, { ...context, to, mint, amount, detail });
 }
-
-// packages/client/dist/nonces.js
-var nonceWindow = 1024n;
-var margin = 60n;
-function askNonces(nodes, from, signer, signal) {
-  const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
-  return nodes.ask({ path: path2, signal }, (a) => {
-    const [floor, next, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
-    const fits = next === 0n || next > floor && next <= floor + nonceWindow;
-    if (a.key("wallet") !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
-      throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
-    }
-    return { floor, next, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next + BigInt(k)] : [])) };
-  });
-}
-var Nonces = class {
-  settings;
-  nodes;
-  time;
-  lock = new Lock();
-  windows = /* @__PURE__ */ new Map();
-  // The nonces that this client has sent, with their intents' expiry: a node that is behind would offer them again.
-  sent = /* @__PURE__ */ new Map();
-  calls = 0;
-  constructor(settings, nodes, time) {
-    this.settings = settings;
-    this.nodes = nodes;
-    this.time = time;
-  }
-  /** Calls `keep` with the lowest free nonce. `keep` must store or note the draft that holds it. */
-  take(from, signer, keep, signal) {
-    const name = `${from} ${signer}`;
-    const call = ++this.calls;
-    return this.lock.run(name, async () => {
-      signal?.throwIfAborted();
-      let window = this.windows.get(name);
-      if (window === void 0 || window.calls < call) {
-        window = await this.read(from, signer, signal);
-        this.windows.set(name, window);
-      }
-      while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
-        window.next++;
-      }
-      if (window.next === 0n || window.next > window.last) {
-        throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
-      }
-      const kept = await keep(window.next);
-      window.next++;
-      return kept;
-    });
-  }
-  /** Notes that a node has an intent. */
-  note(intent) {
-    const name = `${intent.from} ${signingKey(intent)}`;
-    this.sent.set(name, (this.sent.get(name) ?? /* @__PURE__ */ new Map()).set(intent.nonce, intent.expires));
-  }
-  /** Frees the nonce of a noted intent that has never left. */
-  forget(intent) {
-    this.sent.get(`${intent.from} ${signingKey(intent)}`)?.delete(intent.nonce);
-  }
-  async read(from, signer, signal) {
-    const { network, store } = this.settings;
-    const { calls } = this;
-    const now = await this.time.now(signal);
-    const { floor, next, taken } = await askNonces(this.nodes, from, signer, signal);
-    const sent = this.sent.get(`${from} ${signer}`);
-    sent?.forEach((expires, nonce) => (nonce <= floor || expires + margin < now) && sent.delete(nonce));
-    for (const record of await store.list()) {
-      const intent = parseIntentText(network, record.text);
-      if (intent.expires + margin >= now) {
-        if (intent.from === from && signingKey(intent) === signer) {
-          taken.add(intent.nonce);
-        }
-      } else if (!record.named && record.sig === void 0 && record.earlier === void 0) {
-        await store.delete(record.reference);
-      }
-    }
-    return { calls, next, taken, last: floor + nonceWindow };
-  }
-};
 
 // packages/client/dist/refund.js
 var clockMargin = 300;
@@ -7296,7 +7954,7 @@ var Vault = class {
 };
 
 // packages/client/dist/webhook.js
-var tolerance = 3e5;
+var tolerance2 = 3e5;
 var longestBody = 16 << 20;
 var types = ["wallet.settled", "wallet.confirmed", "wallet.voided"];
 var invalid4 = (detail, cause) => new ParadoxError(PARADOX_ERROR__CLIENT__INVALID_WEBHOOK, { detail }, { cause });
@@ -7330,7 +7988,7 @@ async function signatureOf(secret, prefix2, body) {
   return new Uint8Array(await crypto.subtle.sign("HMAC", key, signed));
 }
 var equal = (got, want) => got.length === want.length && want.reduce((difference, byte, k) => difference | byte ^ got[k], 0) === 0;
-async function verified(call, now) {
+async function verified2(call, now) {
   const secret = fromBase64(`${call.secret ?? ""}`.trim().replace(/^whsec_/, ""));
   if (secret.length === 0) {
     throw invalid4("the secret is not whsec_ and base64");
@@ -7345,7 +8003,7 @@ async function verified(call, now) {
   if (!signatures.some((s) => equal(fromBase64(s.slice(3)), want))) {
     throw invalid4("no signature holds; compare the secret, and pass the body as it came");
   }
-  if (!(Math.abs(now - Number(time) * 1e3) <= tolerance)) {
+  if (!(Math.abs(now - Number(time) * 1e3) <= tolerance2)) {
     throw invalid4("its time is more than five minutes from this clock");
   }
   return new TextDecoder().decode(body);
@@ -7360,7 +8018,7 @@ function readPayment(network, to, a) {
   return { id: a.id("id"), from: a.key("counterparty"), to, mint, amount, memo, pays };
 }
 async function readWebhook(network, call, now) {
-  const body = await verified(call, now);
+  const body = await verified2(call, now);
   const id = header(call, "webhook-id");
   try {
     const message = new Answer("the node", "the webhook", JSON.parse(body));
@@ -7737,8 +8395,8 @@ var Wishes = class {
   async resume(record, plan, signal) {
     const intent = parseIntentText(this.settings.network, record.text);
     const now = await this.time.now(signal);
-    const over = intent.expires <= now;
-    const statuses = record.known || over || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
+    const over2 = intent.expires <= now;
+    const statuses = record.known || over2 || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
     if (plan.reference === void 0 && hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s)) {
       await this.close(record);
       return void 0;
@@ -7748,11 +8406,11 @@ var Wishes = class {
       await this.settings.clock.sleep(now > intent.created ? 0 : 1e3, signal);
       return this.begin(plan, record.reference, record, signal);
     }
-    const found = await this.found(record, statuses, (s) => s.state === "pending" || !over && s.id === record.id);
+    const found = await this.found(record, statuses, (s) => s.state === "pending" || !over2 && s.id === record.id);
     if (found !== void 0) {
       return found;
     }
-    if (!over) {
+    if (!over2) {
       return { ...await this.deliver(await this.sign(record, plan.signer, signal), maybeSent(record), signal), resumed: true };
     }
     const lacking = statuses.find(lacksHeights);
@@ -7885,7 +8543,8 @@ function createParadoxClient(config) {
   const show2 = (status) => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show2);
   const vault = new Vault(settings, nodes);
-  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = new Intents(settings, nodes, wishes, follower);
+  const intents = new Intents(settings, nodes, wishes, follower);
+  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
   const signedIn = (given) => "signed" in given ? given.signed : given;
   return Object.freeze({
@@ -7899,13 +8558,14 @@ function createParadoxClient(config) {
     issue,
     openSession,
     revokeSession,
+    ...new Bids(settings, nodes, time, wishes.sender, intents).calls(),
     waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
     sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
-    outbox: () => store.list(),
+    outbox: async () => (await store.list()).filter((r) => r.link === void 0),
     forget: (reference) => store.delete(typeof reference === "object" ? reference.reference : reference),
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
@@ -8200,7 +8860,7 @@ function places(bits) {
 }
 
 // packages/core/dist/proof/archive.js
-var reading = { checked: 0, intents: 0 };
+var reading2 = { checked: 0, intents: 0 };
 function takeIntents(network, car, { bundle, taken }) {
   const block = car.blocks.get(bundle);
   if (block === void 0) {
@@ -8238,7 +8898,7 @@ function* verifyBatch(file, car) {
     if (all.size > file.params.max_intents || size > file.params.max_batch_bytes) {
       throw new Error(`it has more than ${file.params.max_intents} intents or ${file.params.max_batch_bytes} bytes`);
     }
-    yield reading;
+    yield reading2;
   }
   let checked2 = 0;
   for (const signed of all.values()) {
@@ -8262,7 +8922,7 @@ function* findDecision(car) {
     if (one !== void 0) {
       found.push(one);
     }
-    yield reading;
+    yield reading2;
   }
   found.sort((a, b) => compareBytes(a.cid, b.cid));
   const own = found.find((f) => f.header.batch === car.root);
@@ -8442,7 +9102,7 @@ function* verifyArchive(file, data) {
   const blocks = readCar(data);
   let next = blocks.next();
   for (; next.done !== true; next = blocks.next()) {
-    yield reading;
+    yield reading2;
   }
   const car = next.value;
   let batch;

@@ -7,6 +7,8 @@ import { idOf } from './arguments.js';
 import type { Identified } from './arguments.js';
 import { fetchAsks } from './asks.js';
 import type { OpenAsk } from './asks.js';
+import { Bids } from './bids.js';
+import type { BidCalls } from './bids.js';
 import { settle } from './config.js';
 import type { ParadoxClientConfig, Settings } from './config.js';
 import { readEvents } from './events.js';
@@ -95,7 +97,7 @@ export interface WalletOptions extends Abortable {
 }
 
 /** Speaks with the nodes of one network. All functions stand alone: take them off the object as you like. */
-export interface ParadoxClient {
+export interface ParadoxClient extends BidCalls {
   readonly network: Network;
   readonly file: NetworkFile;
 
@@ -213,20 +215,22 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const show = (status: IntentStatus): Promise<IntentStatus> => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show);
   const vault = new Vault(settings, nodes);
-  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = new Intents(settings, nodes, wishes, follower);
+  const intents = new Intents(settings, nodes, wishes, follower);
+  const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
   const signedIn = (given: SignedIntent | SentIntent): SignedIntent => ('signed' in given ? given.signed : given);
   return Object.freeze<ParadoxClient>({
     network,
     file,
     pay, ask, changePrice, buy, cancel, issue, openSession, revokeSession,
+    ...new Bids(settings, nodes, time, wishes.sender, intents).calls(),
     waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
     sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
     send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
-    outbox: () => store.list(),
+    outbox: async () => (await store.list()).filter((r) => r.link === undefined),
     forget: (reference) => store.delete(typeof reference === 'object' ? reference.reference : reference),
     deposit: (w, options) => vault.make('deposit', w, options?.signal),
     requestWithdrawal: (w, options) => vault.make('request', w, options?.signal),

@@ -1,5 +1,9 @@
 export { createParadoxClient } from './client.js';
 export type { Abortable, Entry, OpenAsk, ParadoxClient, StatusOptions, WalletOptions, WalletState, Wish } from './client.js';
+export type { Bid, Linked, Lot } from './bidlinks.js';
+export type { BidWish, LotWish } from './bids.js';
+export type { BidStatus } from './bidstatus.js';
+export type { Closed, Sale } from './closing.js';
 export { voids } from './confirmed.js';
 export type { Confirmed, Void } from './confirmed.js';
 export type { Notice, ParadoxClientConfig } from './config.js';

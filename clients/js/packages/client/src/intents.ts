@@ -138,7 +138,8 @@ export class Intents {
     return reopened ? revoke() : (cancel ?? sent);
   };
 
-  private owner(signer: Signer, options: Abortable | undefined): Owner {
+  /** Returns the steps of a wallet's own key for one call. */
+  owner(signer: Signer, options: Abortable | undefined): Owner {
     const { settings, nodes, follower } = this;
     const cancel = (intent: Intent): Promise<SentIntent> => this.cancel({ signer, intent }, options);
     const revoke = (key: Key): Promise<SentIntent> => this.revokeSession({ signer, key }, options);

@@ -95,7 +95,7 @@ export class Nonces {
     for (const record of await store.list()) {
       const intent = parseIntentText(network, record.text);
       if (intent.expires + margin >= now) {
-        if (intent.from === from && signingKey(intent) === signer) {
+        if (intent.from === from && signingKey(intent) === signer && record.link === undefined) {
           taken.add(intent.nonce);
         }
       } else if (!record.named && record.sig === undefined && record.earlier === undefined) {

@@ -29,6 +29,8 @@ export interface OutboxRecord {
   readonly retryUntil?: number;
   /** What was signed for the wish before, under the same nonce, and has expired. */
   readonly earlier?: readonly Attempt[];
+  /** The lot or the bid that the record keeps in place of a wish. It holds no nonce against payments. */
+  readonly link?: string;
 }
 
 /** One intent that was signed for a wish. */

@@ -84,7 +84,12 @@ export class Owner {
   /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
   async beforeBuy(draft: BuyIntent): Promise<undefined> {
     const { intent: ask } = await this.status(draft.ask);
-    const own = ask?.kind === 'ask' && ask.from !== draft.from ? await this.asksFor(ask) : [];
+    return ask?.kind === 'ask' && ask.from !== draft.from ? this.cancelOldAsks(ask) : undefined;
+  }
+
+  /** Does the same for the item of another wallet's ask. */
+  async cancelOldAsks(ask: AskIntent): Promise<undefined> {
+    const own = await this.asksFor(ask);
     if (own[0] !== undefined) {
       const parted = await this.partedAt(own[0].ask.item);
       const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));

@@ -92,6 +92,7 @@ export interface ParadoxErrorContexts {
   [codes.PARADOX_ERROR__CLIENT__TRANSACTION_FAILED]: { signature: string; detail: string };
   [codes.PARADOX_ERROR__CLIENT__TRANSACTION_UNCERTAIN]: { signature: string };
   [codes.PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED]: { signature: string };
+  [codes.PARADOX_ERROR__CLIENT__BID]: { detail: string };
   [codes.PARADOX_ERROR__REACT__NO_PROVIDER]: { hook: string };
   [codes.PARADOX_ERROR__GOSSIP__INVALID_CONFIG]: { field: string; detail: string };
   [codes.PARADOX_ERROR__GOSSIP__NO_NODE]: { attempts: readonly NodeAttempt[] };
@@ -150,6 +151,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2022: 'the payment {id} cannot be refunded: {detail}',
   2030: 'the node {node} lacks heights before {first}: {detail}',
   2040: 'the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds',
+  2050: 'the bid or the lot cannot be used: {detail}',
   3000: '{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>',
   4000: 'gossip configuration: {field}: {detail}',
   4001: 'no node takes gossip: {attempts}; name other addresses, or send over HTTP',

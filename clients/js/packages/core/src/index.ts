@@ -19,7 +19,7 @@ export { decodeIntent, decodeIntentList, encodeIntent, encodeIntentList, maxInte
 export { intentFromJson, intentToJson, maxIntentJsonBytes } from './intent/json.js';
 export { messageToSign } from './intent/form.js';
 export { signingKey, verifyIntent } from './intent/verify.js';
-export { createKeypairSigner, createWebCryptoSigner, signIntent } from './signer.js';
+export { createKeypairSigner, createWebCryptoSigner, signIntent, signText } from './signer.js';
 export type { SignRequest, Signer } from './signer.js';
 export { commitMessage, decodeHeader, encodeHeader, headerDigest, prepareMessage } from './header.js';
 export type { Header, Instance } from './header.js';

@@ -1,11 +1,11 @@
 import { ed25519 } from '@noble/curves/ed25519.js';
 
-import { concatBytes, keyFromBytes, signatureFromBytes } from './bytes.js';
+import { concatBytes, keyFromBytes, signatureFromBytes, utf8Bytes } from './bytes.js';
 import {
   PARADOX_ERROR__SIGNER__INVALID_SECRET, PARADOX_ERROR__SIGNER__REFUSED, PARADOX_ERROR__SIGNER__WRONG_KEY, PARADOX_ERROR__SIGNER__WRONG_SIGNATURE,
 } from './codes.js';
 import { ParadoxError } from './errors.js';
-import { intentText, intentTextBytes } from './intent/text.js';
+import { intentText } from './intent/text.js';
 import { checkIntent } from './intent/check.js';
 import { messageToSign } from './intent/form.js';
 import { signingKey } from './intent/verify.js';
@@ -55,9 +55,14 @@ export async function signIntent<I extends Intent>(network: Network, signer: Sig
   if (signer.address !== expected) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_KEY, { expected, actual: signer.address });
   }
+  return { ...intent, ...(await signText(signer, intentText(network, intent), options)) };
+}
 
+/** Signs a text in either form, and checks the signature as `signIntent` does. */
+export async function signText(signer: Signer, text: string, options: SignOptions = {}): Promise<Pick<SignedIntent, 'sig' | 'form'>> {
+  const expected = signer.address;
   const request = (form: SignatureForm | undefined): SignRequest =>
-    ({ message: messageToSign(expected, intentTextBytes(network, intent), form), text: intentText(network, intent), signal: options.signal });
+    ({ message: messageToSign(expected, utf8Bytes(text), form), text, signal: options.signal });
   options.signal?.throwIfAborted();
   let { form } = signer;
   let signature: Uint8Array;
@@ -72,7 +77,7 @@ export async function signIntent<I extends Intent>(network: Network, signer: Sig
   if (!(signature instanceof Uint8Array) || !(options.verify ?? verifySignature)(expected, request(form).message, signature)) {
     throw new ParadoxError(PARADOX_ERROR__SIGNER__WRONG_SIGNATURE, { signer: expected });
   }
-  return { ...intent, sig: signatureFromBytes(signature), ...(form && { form }) };
+  return { sig: signatureFromBytes(signature), ...(form && { form }) };
 }
 
 /**

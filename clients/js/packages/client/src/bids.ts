@@ -1,0 +1,317 @@
+// The calls for bids and auctions (docs/spec/bids.md).
+import {
+  PARADOX_ERROR__CLIENT__BID, createCancelIntent, intentId, intentText, isParadoxError, itemOf, mintOf, parseAmount, parseIntentText, parseKey,
+  signIntent, signText, signingKey, splitItem,
+} from '@phantom-paradox/core';
+import type { Amount, Intent, Key, Signer } from '@phantom-paradox/core';
+
+import { checkWish, wrongArgument } from './arguments.js';
+import { Link, askOf, bidError, buyOf, checkOffer, checkTerms, demand, linkOf, lotData, lotText, memoPrefix, offerData, readBid, readLot } from './bidlinks.js';
+import type { Bid, Linked, Lot, Terms } from './bidlinks.js';
+import { Inquiry, isTaken, reach, tolerance } from './bidstatus.js';
+import type { BidStatus, NonceView } from './bidstatus.js';
+import type { Abortable } from './client.js';
+import { Closing } from './closing.js';
+import type { Closed, Sale } from './closing.js';
+import type { Settings } from './config.js';
+import type { Intents } from './intents.js';
+import { Lock } from './lock.js';
+import type { Nodes } from './nodes.js';
+import { margin } from './nonces.js';
+import type { Sender } from './sender.js';
+import { isStalled } from './status.js';
+import type { NetworkTime } from './time.js';
+
+/** What a lot needs. */
+export interface LotWish {
+  readonly signer: Signer;
+  readonly item: string;
+  readonly mint: string;
+  readonly least: Amount;
+  /** One base unit by default. */
+  readonly step?: Amount;
+  /** Seconds until bidding ends. */
+  readonly duration: number;
+  /** 1 to 8, and 3 by default. */
+  readonly tries?: number;
+  /** The page of the link; by default the first node's wallet page. */
+  readonly page?: string;
+}
+
+/** What a bid needs. `from` is the wallet of a session key. With `bids`, a raise shares the nonce of a bid from another device. */
+export type BidWish = { readonly signer: Signer; readonly from?: string; readonly amount: Amount; readonly bids?: readonly Linked[]; readonly page?: string } & (
+  | { readonly lot: Linked; readonly item?: undefined; readonly mint?: undefined; readonly lifetime?: undefined }
+  | { readonly lot?: undefined; readonly item: string; readonly mint: string; readonly lifetime?: number }
+);
+
+/** The calls of a client for bids and auctions. Nodes carry neither lots nor bids, so the caller passes their links on. */
+export interface BidCalls {
+  /** Signs the notice of an auction. */
+  readonly openLot: (wish: LotWish, options?: Abortable) => Promise<Lot>;
+  /** Signs a bid on a lot or on any item. It locks no money. */
+  readonly bid: (wish: BidWish, options?: Abortable) => Promise<Bid>;
+  /** Reads a link, and verifies its signature. */
+  readonly readLot: (lot: Linked) => Lot;
+  /** Reads a link, and verifies its signatures. */
+  readonly readBid: (bid: Linked) => Bid;
+  readonly bidStatus: (bid: Linked, options?: Abortable) => Promise<BidStatus>;
+  /** Withdraws a bid, and the key's stored bids on the same item. It waits for the confirmation, and throws if one has won. */
+  readonly withdrawBid: (wish: { readonly signer: Signer; readonly bid: Linked }, options?: Abortable) => Promise<void>;
+  /** Sells an item for a direct bid, or throws the reason. The bidder has chosen item, mint and amount, so check them first. */
+  readonly acceptBid: (wish: { readonly signer: Signer; readonly bid: Linked }, options?: Abortable) => Promise<Sale>;
+  /** Sells to the best covered bid, of equal ones to the first. A repeated call continues, or returns the same sale. */
+  readonly closeLot: (wish: { readonly signer: Signer; readonly lot: Linked; readonly bids: readonly Linked[] }, options?: Abortable) => Promise<Closed>;
+  /** A wallet's lots in the store, which keeps them until a day after they expire. */
+  readonly ownLots: (wallet: string) => Promise<Lot[]>;
+  /** The same for bids. */
+  readonly ownBids: (wallet: string) => Promise<Bid[]>;
+}
+
+const day = 86_400n;
+// A closing can ask the nodes about each bid.
+const maxBids = 1000;
+// A key's own lots and bids begin their search for nonces in the top band, and direct bids of others in the one below.
+const band = 256n;
+
+/** Returns the first of `count` consecutive free nonces. Payments take the lowest, so it searches downwards, from a random start. */
+function pickNonce({ floor, isFree }: NonceView, top: bigint, count: number, reserved = new Set<bigint>()): bigint {
+  const start = top - 1n - BigInt(crypto.getRandomValues(new Uint8Array(1))[0]!);
+  for (let k = 0n; k < reach; k++) {
+    const first = floor + 1n + ((start + reach - k) % reach);
+    if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree(n) && !reserved.has(n))) {
+      return first;
+    }
+  }
+  throw bidError('the key has no free nonce; wait until its intents have settled');
+}
+
+function seconds(name: string, value: number): bigint {
+  demand(Number.isSafeInteger(value) && value > 0, `${name} must be a whole number of seconds above zero`);
+  return BigInt(value);
+}
+
+/** Reports whether two bids are of one key for one item. */
+const areSiblings = (a: Bid, b: Pick<Bid, 'bidder' | 'signer' | 'item'>): boolean => a.bidder === b.bidder && a.signer === b.signer && a.item === b.item;
+
+/** Bids implements the calls. */
+export class Bids {
+  // One call at a time chooses nonces of a key.
+  private readonly keys = new Lock();
+
+  constructor(
+    private readonly settings: Settings,
+    private readonly nodes: Nodes,
+    private readonly time: NetworkTime,
+    private readonly sender: Sender,
+    private readonly intents: Intents,
+  ) {}
+
+  calls(): BidCalls {
+    const { network } = this.settings;
+    const inquiry = (options?: Abortable): Inquiry => new Inquiry(this.settings, this.nodes, this.time, options?.signal);
+    const signing = <W extends { signer: Signer }, T>(optional: string[], call: (w: W, q: Inquiry) => Promise<T>) => async (w: W, options?: Abortable): Promise<T> => {
+      checkWish(w, optional, options);
+      return call(w, inquiry(options));
+    };
+
+    return {
+      openLot: signing(['step', 'tries'], (w: LotWish, q) => this.keys.run(w.signer.address, () => this.open(w, q))),
+      bid: signing(['from', 'lifetime', 'bids'], (w: BidWish, q) => this.keys.run(w.signer.address, () => this.bid(w, q))),
+      readLot: (lot) => readLot(network, lot),
+      readBid: (bid) => readBid(network, bid),
+      bidStatus: async (bid, options) => inquiry(options).bidStatus(readBid(network, bid)),
+      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, readBid(network, w.bid), q))),
+      acceptBid: signing([], (w, q) => this.accept(w.signer, readBid(network, w.bid), q)),
+      closeLot: signing([], (w, q) => this.close(w.signer, readLot(network, w.lot), w.bids, q)),
+      ownLots: async (wallet) => (await this.stored(`lot ${wallet} `)).map((link) => readLot(network, link)),
+      ownBids: async (wallet) => (await this.stored(`bid ${wallet} `)).map((link) => readBid(network, link)),
+    };
+  }
+
+  private async open(w: LotWish, q: Inquiry): Promise<Lot> {
+    const { network } = this.settings;
+    const seller = w.signer.address;
+    const mint = mintOf(network, w.mint);
+    const opened = await q.now();
+    const ends = opened + seconds('duration', w.duration);
+    const terms = {
+      seller, item: itemOf(seller, String(w.item)), mint: mint.mint, least: parseAmount(w.least, mint), step: parseAmount(w.step ?? 1n, mint),
+      opened, ends, expires: ends + this.usualLifetime(), nonce: 1n, tries: w.tries ?? 3,
+    };
+    checkTerms(network, terms);
+    const obstacle = await q.sellerObstacle(terms);
+    demand(obstacle === undefined, obstacle ?? '');
+
+    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
+    const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
+    const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
+
+    const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
+    await this.keep('lot', lot, frame);
+    return lot;
+  }
+
+  private async bid(w: BidWish, q: Inquiry): Promise<Bid> {
+    const { network } = this.settings;
+    if (w.lot !== undefined && (w.item ?? w.mint ?? w.lifetime) !== undefined) {
+      throw wrongArgument('lot', 'it sets the item, the mint and the lifetime');
+    }
+    const placed = await q.now();
+    const terms = w.lot === undefined ? await this.directTerms(w, placed, q) : readLot(network, w.lot);
+    const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
+    checkOffer(network, terms, draft);
+    demand(terms.opened <= placed + tolerance, 'the lot is dated in the future');
+    demand(await q.hasTryLeft(terms), 'the seller has no try left');
+
+    const nonces = await q.nonces(draft.bidder, draft.signer);
+    const earlier = (await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q)).find((b) => nonces.isFree(b.nonce));
+    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, await this.reserved(draft.bidder, draft.signer, q)) };
+    const standing = await q.bidderObstacle(terms, offer);
+    const obstacle = standing?.state === 'over' ? standing.detail : await q.sellerObstacle(terms);
+    demand(obstacle === undefined, obstacle ?? '');
+
+    if (offer.signer === offer.bidder) {
+      await this.intents.owner(w.signer, { signal: q.signal }).cancelOldAsks(askOf(network, terms, offer, 0));
+    }
+    const sigs: string[] = [];
+    while (sigs.length < terms.tries) {
+      sigs.push((await signIntent(network, w.signer, buyOf(network, terms, offer, sigs.length), { signal: q.signal })).sig);
+    }
+
+    const head = w.lot === undefined ? lotData(network, terms, '') : new Link(linkOf(w.lot), 'lot').data;
+    const bid = readBid(network, `${this.page(w)}#bid:${head}${offerData(offer, sigs)}`);
+    await this.keep('bid', bid, bid.buys[0]!);
+    return bid;
+  }
+
+  private async directTerms(w: BidWish & { lot?: undefined }, now: bigint, q: Inquiry): Promise<Terms> {
+    const { network } = this.settings;
+    demand(splitItem(String(w.item)) !== undefined, 'a bid needs a lot, or an item as ISSUER/NAME');
+    const mint = mintOf(network, w.mint);
+    const { owner: seller } = await q.item(w.item);
+    const terms = {
+      seller, item: w.item, mint: mint.mint, least: parseAmount(w.amount, mint), step: 1n, opened: now, ends: now,
+      expires: now + (w.lifetime === undefined ? this.usualLifetime() : seconds('lifetime', w.lifetime)),
+      nonce: pickNonce(await q.nonces(seller), reach - band, 1), tries: 1,
+    };
+    checkTerms(network, terms);
+    return terms;
+  }
+
+  private async withdraw(signer: Signer, bid: Bid, q: Inquiry): Promise<void> {
+    demand(signer.address === bid.signer, `only ${bid.signer}, which has signed the bid, can withdraw it`);
+    const live = await this.siblings(bid, [bid], q);
+    for (const last of new Map(live.map((b) => [b.nonce, b])).values()) {
+      await this.useNonce(signer, last, q);
+    }
+
+    for (const b of [bid, ...live.filter((other) => other.nonce === bid.nonce || (bid.lot !== undefined && other.lot?.id === bid.lot.id))]) {
+      demand((await q.submission(b))?.state !== 'won', 'it is too late: the wallet has bought the item');
+    }
+  }
+
+  /** Cancels the nonce of a bid and waits until it is used. It spares a payment that has taken the nonce. */
+  private async useNonce(signer: Signer, bid: Bid, q: Inquiry): Promise<void> {
+    const buy = bid.buys[0]!;
+    const { floor, isFree } = await q.nonces(bid.bidder, bid.signer);
+    const { holder, sure } = isFree(bid.nonce) || bid.nonce > floor + reach ? { holder: buy, sure: true } : await q.holder(buy);
+    if (holder === undefined || isTaken(await q.status(holder))) {
+      demand(holder !== undefined || sure || bid.nonce <= floor, 'the wallet has too many pending intents to tell; try again later');
+      return;
+    }
+
+    const ask = holder.kind === 'buy' ? (await q.status(holder.ask)).intent : undefined;
+    const isBid = (holder.kind === 'buy' && ask === undefined) || (ask?.kind === 'ask' && ask.item === bid.item && ask.memo?.startsWith(memoPrefix) === true);
+    demand(isBid || holder.kind === 'cancel', `a pending ${holder.kind} has the nonce of the bid, and ends it by settling; try again later`);
+
+    const cancel = isBid ? (await this.intents.cancel({ signer, intent: buy }, { signal: q.signal })).signed : holder;
+    for (let s = await q.status(cancel); !isTaken(s); s = await q.status(cancel)) {
+      if (s.state === 'dropped' && s.why.code !== 'expired') {
+        return;
+      }
+      demand(s.state === 'pending' && !isStalled(s), `the cancel ${s.id} was not taken, so the bid is not withdrawn`);
+      await q.pause();
+    }
+  }
+
+  private async accept(signer: Signer, bid: Bid, q: Inquiry): Promise<Sale> {
+    demand(bid.lot === undefined, 'the bid is on a lot; close that');
+    const clashes = (await this.reserved(bid.seller, bid.seller, q)).has(bid.terms.nonce) && (await q.submission(bid)) === undefined;
+    demand(!clashes, 'the bid names a nonce that the seller needs for something else; ask for a new bid');
+
+    const { sale, skipped } = await this.closing(signer, bid.terms, q).run([bid]);
+    demand(sale !== undefined, skipped[0]?.reason ?? '');
+    return sale;
+  }
+
+  private async close(signer: Signer, lot: Lot, links: readonly Linked[], q: Inquiry): Promise<Closed> {
+    const { bids, invalid } = this.readAll(links);
+    const foreign = bids.filter((b) => b.lot?.id !== lot.id).map(({ link }) => ({ link, reason: 'it is not a bid on this lot' }));
+    const { sale, skipped } = await this.closing(signer, lot, q).run(bids.filter((b) => b.lot?.id === lot.id));
+    return { sale, skipped: [...invalid, ...foreign, ...skipped] };
+  }
+
+  private closing(signer: Signer, terms: Terms, q: Inquiry): Closing {
+    return new Closing(q, this.sender, this.intents.owner(signer, { signal: q.signal }), signer, terms);
+  }
+
+  private readAll(links: readonly Linked[]): { bids: Bid[]; invalid: Closed['skipped'] } {
+    demand(links instanceof Array && links.length <= maxBids, `bids must be a list of at most ${maxBids}`);
+    const bids: Bid[] = [];
+    const invalid = [];
+    for (const link of new Set(links.map(linkOf))) {
+      try {
+        bids.push(readBid(this.settings.network, link));
+      } catch (error) {
+        invalid.push({ link, reason: isParadoxError(error, PARADOX_ERROR__CLIENT__BID) ? error.context.detail : String(error) });
+      }
+    }
+    return { bids, invalid };
+  }
+
+  /** Returns a key's unexpired bids on an item, among some links and in the store. */
+  private async siblings(of: Parameters<typeof areSiblings>[1], links: readonly Linked[], q: Inquiry): Promise<Bid[]> {
+    const now = await q.now();
+    const stored = (await this.stored(`bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
+    return [...stored, ...this.readAll(links).bids].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
+  }
+
+  /** Returns the nonces of a key that the store's intents, lots and bids may still use. It deletes old lots and bids. */
+  private async reserved(wallet: Key, signer: Key, q: Inquiry): Promise<Set<bigint>> {
+    const { network, store } = this.settings;
+    const now = await q.now();
+    const nonces = new Set<bigint>();
+    for (const { reference, wish, text, link } of await store.list()) {
+      const i = parseIntentText(network, text);
+      if (link !== undefined && i.expires + day < now) {
+        await store.delete(reference);
+      } else if (i.from === wallet && signingKey(i) === signer && i.expires + margin >= now) {
+        const count = link !== undefined && wish === 'lot' ? new Link(link, 'lot').integer('tries') : 1n;
+        for (let k = 0n; k < count; k++) {
+          nonces.add(i.nonce + k);
+        }
+      }
+    }
+    return nonces;
+  }
+
+  /** Stores a link. Every record needs an intent: `frame` has the key, the nonce and the expiry, and is never sent from there. */
+  private keep(wish: string, { link, id, item }: Lot | Bid, frame: Intent): Promise<void> {
+    const { network, store } = this.settings;
+    const reference = `${wish} ${frame.from} ${item} ${id}`;
+    return store.set({ reference, wish, link, named: true, known: true, id: intentId(network, frame), text: intentText(network, frame) });
+  }
+
+  private async stored(prefix: string): Promise<string[]> {
+    return (await this.settings.store.list()).flatMap((r) => (r.link !== undefined && r.reference.startsWith(prefix) ? [r.link] : []));
+  }
+
+  private usualLifetime(): bigint {
+    const { maxAge } = this.settings.network;
+    return BigInt(Math.min(Number(maxAge.default), Math.ceil(Number(maxAge.ask) / 2), Number(day)));
+  }
+
+  private page({ page = `${this.settings.nodes[0]}/wallet` }: { readonly page?: string }): string {
+    return page.split('#')[0]!;
+  }
+}

@@ -1,0 +1,169 @@
+// What the nodes know that bears on a lot or a bid. Only a sale is proven; the rest is their word.
+import { feeOf, intentId, parseIntentId, signingKey } from '@phantom-paradox/core';
+import type { Intent, IntentId, Key } from '@phantom-paradox/core';
+
+import { askOf, demand } from './bidlinks.js';
+import type { Bid, Offer, Terms } from './bidlinks.js';
+import type { Settings } from './config.js';
+import type { Nodes } from './nodes.js';
+import { askNonces } from './nonces.js';
+import { readSession } from './sessions.js';
+import { fetchStatus } from './status.js';
+import type { IntentStatus } from './status.js';
+import type { NetworkTime } from './time.js';
+
+/** What has become of a bid. One that is `over` cannot be accepted now; only a withdrawal or its expiry makes that final. */
+export interface BidStatus {
+  readonly state: 'open' | 'uncovered' | 'closing' | 'won' | 'over';
+  readonly detail: string;
+  /** The ask that the bid has bought. */
+  readonly id?: IntentId;
+}
+
+/** The nonces of a key. */
+export interface NonceView {
+  readonly floor: bigint;
+  readonly isFree: (nonce: bigint) => boolean;
+}
+
+/** How far above the floor a lot or a bid can have its nonce. One in the window's last eighth would close heights early. */
+export const reach = 896n;
+
+/** How far a clock may be ahead, in seconds, as at a node's admission. */
+export const tolerance = 30n;
+
+// A node lists this many of a wallet's pending intents.
+const maxPendingShown = 200;
+
+/** Reports whether an intent is confirmed, accepted or settled. */
+export const isTaken = (s: IntentStatus): boolean => 'accepted' in s || s.confirmed !== undefined;
+
+const over = (detail: string): BidStatus => ({ state: 'over', detail });
+
+/** An Inquiry asks the nodes for one call. */
+export class Inquiry {
+  /** The window in seconds, or 0. A height's time is that far ahead. */
+  private readonly window: bigint;
+
+  constructor(
+    readonly settings: Settings,
+    private readonly nodes: Nodes,
+    private readonly time: NetworkTime,
+    readonly signal: AbortSignal | undefined,
+  ) {
+    const { params } = settings.file;
+    this.window = params.slice_ms === undefined ? 0n : (BigInt(params.max_wait_ms) + 999n) / 1000n;
+  }
+
+  now(): Promise<bigint> {
+    return this.time.now(this.signal);
+  }
+
+  pause(): Promise<void> {
+    return this.settings.clock.sleep(this.settings.pollInterval, this.signal);
+  }
+
+  status(of: Intent | IntentId): Promise<IntentStatus> {
+    return fetchStatus(this.settings, this.nodes, typeof of === 'string' ? of : intentId(this.settings.network, of), this.signal);
+  }
+
+  async nonces(wallet: Key, signer = wallet): Promise<NonceView> {
+    const { floor, next, taken } = await askNonces(this.nodes, wallet, signer, this.signal);
+    return { floor, isFree: (n) => next !== 0n && n >= next && n <= floor + reach && !taken.has(n) };
+  }
+
+  /** Returns the unsettled intent that has the nonce of another, a cancel before others. `sure` is false if the node's list was cut. */
+  async holder(of: Intent): Promise<{ holder: Intent | undefined; sure: boolean }> {
+    const ids = await this.nodes.ask({ path: `/api/wallets/${of.from}?limit=1`, signal: this.signal }, (a) => a.texts('pending'));
+    let holder: Intent | undefined;
+    for (const id of ids.slice(0, maxPendingShown)) {
+      const { intent: i } = await this.status(parseIntentId(id));
+      if (i?.from === of.from && i.nonce === of.nonce && signingKey(i) === signingKey(of) && holder?.kind !== 'cancel') {
+        holder = i;
+      }
+    }
+    return { holder, sure: ids.length < maxPendingShown };
+  }
+
+  /** Returns an item's owner after all that is confirmed, and the time of the height in which that wallet last parted with it, or 0. */
+  async item(item: string): Promise<{ owner: Key; parted: number }> {
+    const found = await this.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      if (!a.has('owner')) {
+        return undefined;
+      }
+      const owner = a.key(a.has('confirmed_owner') ? 'confirmed_owner' : 'owner');
+      const history = a.objects('history');
+      const sale = history.find((_, k) => history[k + 1]?.key('owner') === owner);
+      return { owner, parted: sale?.has('time') === true ? sale.number('time') : 0 };
+    });
+    demand(found !== undefined, `there is no item ${item}; a new one must settle first`);
+    return found;
+  }
+
+  /** Returns the reason why a seller cannot sell on the terms in a try, if there is one. */
+  async sellerObstacle(t: Terms, attempt = 0): Promise<string | undefined> {
+    if ((await this.now()) + this.window + 2n >= t.expires) {
+      return 'it has expired, or would before it could settle';
+    }
+
+    const { owner, parted } = await this.item(t.item);
+    if (owner !== t.seller) {
+      return `the item belongs to ${owner}`;
+    }
+    if (parted > t.opened + this.window || (attempt > 0 && parted >= t.ends)) {
+      return 'it dates from before the seller last parted with the item';
+    }
+    return (await this.account(t.seller, t.mint)).funds === undefined ? 'the seller has no entry for the mint; a deposit opens one' : undefined;
+  }
+
+  /** Returns the reason why a bidder cannot pay, if there is one. */
+  async bidderObstacle(t: Terms, offer: Offer): Promise<BidStatus | undefined> {
+    const cost = offer.amount + feeOf(this.settings.network, offer.amount);
+    const { funds = 0n, sessions } = await this.account(offer.bidder, t.mint);
+
+    if (offer.signer !== offer.bidder) {
+      const session = sessions.find((s) => s.key === offer.signer && s.mint === t.mint && s.revoke === '' && s.actions.includes('buy'));
+      const now = await this.now();
+      if (session === undefined || session.expires <= (now > t.ends ? now : t.ends) + this.window + 2n) {
+        return over('the key needs a session that may buy and that lasts until the sale');
+      }
+      if (session.maxVolume - session.used < cost) {
+        return over('price and fee exceed what the session has left');
+      }
+    }
+    if (!(await this.nonces(offer.bidder, offer.signer)).isFree(offer.nonce)) {
+      return over('it is withdrawn, or another intent has its nonce');
+    }
+    return funds < cost ? { state: 'uncovered', detail: 'the balance does not cover price and fee' } : undefined;
+  }
+
+  /** Returns the status of a bid that the seller has submitted, unless that has failed. */
+  async submission(bid: Bid): Promise<BidStatus | undefined> {
+    const asks = await Promise.all(bid.buys.map((_, attempt) => this.status(askOf(this.settings.network, bid.terms, bid, attempt))));
+    const sold = asks.find(isTaken);
+    if (sold !== undefined) {
+      return { state: 'won', detail: 'it has bought the item', id: sold.id };
+    }
+    return asks.some((s) => s.state === 'pending') ? { state: 'closing', detail: 'the seller has submitted it' } : undefined;
+  }
+
+  async hasTryLeft(t: Terms): Promise<boolean> {
+    const { isFree } = await this.nonces(t.seller);
+    return Array.from({ length: t.tries }, (_, k) => t.nonce + BigInt(k)).some(isFree);
+  }
+
+  async bidStatus(bid: Bid): Promise<BidStatus> {
+    const why = (await this.sellerObstacle(bid.terms)) ?? ((await this.hasTryLeft(bid.terms)) ? undefined : 'the seller has no try left');
+    const obstacle = why === undefined ? await this.bidderObstacle(bid.terms, bid) : over(why);
+
+    // The sale is looked up last, since it causes obstacles itself.
+    return (await this.submission(bid)) ?? obstacle ?? { state: 'open', detail: 'it waits for the seller' };
+  }
+
+  private account(wallet: Key, mint: Key): Promise<{ funds: bigint | undefined; sessions: ReturnType<typeof readSession>[] }> {
+    return this.nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, signal: this.signal }, (a) => {
+      const entry = a.objects('entries').find((e) => e.key('mint') === mint);
+      return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), sessions: a.objects('sessions').map(readSession) };
+    });
+  }
+}
