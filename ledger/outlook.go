@@ -47,6 +47,10 @@ func (l *Outlook) Stalled(id intent.ID, i *intent.Intent, now int64) error {
 		e = v.supersededAsk(ask)
 	}
 
+	if ask := l.askOf(i); e == nil && ask != nil && !v.isUsedNonce(ask) {
+		e = v.supersededBid(i, ask)
+	}
+
 	cancels := func(b BatchIntent) bool {
 		c := &b.Signed.Intent
 		rival := c.Kind == intent.Cancel && c.Nonce == i.Nonce && c.SigningKey() == i.SigningKey()
@@ -84,7 +88,7 @@ func (l *Outlook) expectBuysOf(wallet intent.Key) {
 	}
 }
 
-// AdmitBuy refuses the buy of an ask that is superseded whatever its seller buys next.
+// AdmitBuy refuses the buy of an ask that is superseded whatever its seller buys next, and a superseded bid.
 func (l *Outlook) AdmitBuy(buy *intent.Intent) error {
 	ask := l.askOf(buy)
 	if ask == nil || l.view.isUsedNonce(ask) {
@@ -94,7 +98,7 @@ func (l *Outlook) AdmitBuy(buy *intent.Intent) error {
 	v := newCutoffView(l.view.checker, l.view.settled)
 	v.expected.add(Subject{Wallet: ask.From, Item: ask.Item}, Cutoff{Bought: stampOf(ask)})
 
-	return toError(v.checker, v.supersededAsk(ask))
+	return toError(v.checker, cmp.Or(v.supersededAsk(ask), v.supersededBid(buy, ask)))
 }
 
 // Buyable reports whether an ask can be bought at a time, in unix seconds: it is valid, it is not superseded, and its

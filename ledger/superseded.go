@@ -1,6 +1,7 @@
 package ledger
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -34,7 +35,11 @@ func (v *cutoffView) cutoff(s Subject) Cutoff {
 
 // supersededAsk returns the refusal of an ask that a cutoff supersedes, which is also that of its buys, or nil.
 func (v *cutoffView) supersededAsk(ask *intent.Intent) *intent.Error {
-	if ask.Quantity == 0 && v.cutoff(Subject{Wallet: ask.From, Item: ask.Item}).supersedesAsk(stampOf(ask)) {
+	if ask.Quantity != 0 {
+		return nil
+	}
+
+	if c := v.cutoff(Subject{Wallet: ask.From, Item: ask.Item}); c.supersedesAsk(stampOf(ask)) || c.supersedesBid(ask) {
 		return refuse(intent.AskTaken, "ask", "the ask dates from before its seller last parted with the item")
 	}
 
@@ -87,7 +92,7 @@ func (ev *batchEvaluation) withoutSuperseded(set []int32, settled Cutoffs) []int
 	set = slices.DeleteFunc(set, func(n int32) bool {
 		ev.refused[n] = v.supersededOfKey(ev.ids[n], ev.intents[n])
 		if ask := ev.itemAskOf(n); ask != nil && ev.refused[n] == nil {
-			ev.refused[n] = v.supersededAsk(ask)
+			ev.refused[n] = cmp.Or(v.supersededAsk(ask), v.supersededBid(ev.intents[n], ask))
 		}
 
 		return ev.refused[n] != nil
