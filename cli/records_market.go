@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"maps"
 	"net/url"
 	"slices"
 	"strconv"
@@ -15,6 +16,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holdings"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -158,13 +160,23 @@ func (c itemsCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error 
 		return c.explainUnreachable(err)
 	}
 
+	confirmed, err := node.ConfirmedItems(ctx, who)
+	if err != nil {
+		return c.explainUnreachable(err)
+	}
+
 	names := tokenNames(ctx, node, who, items)
-	return a.print(map[string]any{"wallet": who, "items": items, "names": names}, func(w io.Writer) {
-		if len(items) == 0 {
+	answer := map[string]any{"wallet": who, "items": items, "confirmed_items": confirmed, "names": names}
+	return a.print(answer, func(w io.Writer) {
+		notes := holdings.Notes(items, confirmed)
+		if len(notes) == 0 {
 			fmt.Fprintf(w, "%s has no items\n", who)
 		}
-		for _, item := range items {
+		for _, item := range slices.Sorted(maps.Keys(notes)) {
 			fmt.Fprintf(w, "%s  %s", item, placeOf(item))
+			if notes[item] != "" {
+				fmt.Fprintf(w, "; %s", notes[item])
+			}
 			if names[item] != "" {
 				fmt.Fprintf(w, "  %q", names[item])
 			}
@@ -214,8 +226,12 @@ func (c itemsCmd) showItem(ctx context.Context, a *app, node *client.Client, hom
 	}
 
 	return a.print(item, func(w io.Writer) {
-		fmt.Fprintf(w, "item   %s\nexists %s\nowner  %s\n\n",
+		fmt.Fprintf(w, "item   %s\nexists %s\nowner  %s\n",
 			sanitize.Line(item.Item), placeOf(item.Item), book.Label(&item.Owner))
+		if item.ConfirmedOwner != nil {
+			fmt.Fprintf(w, "buyer  %s; the purchase is confirmed\n", book.Label(item.ConfirmedOwner))
+		}
+		fmt.Fprintln(w)
 
 		rows := make([]row, len(item.History))
 		for i := range item.History {

@@ -15,9 +15,22 @@ type AskFilter struct {
 	Mint   *intent.Key
 	From   *intent.Key // the wallet that sells
 
-	ByPrice bool // the lowest price per unit first; Item and Mint are set
+	ByPrice bool // the lowest price per unit first; Item and Mint are set, or Goods is
 	All     bool // also the asks that cannot be bought now
+
+	Name       string // a part of the item's name, in upper or lower case
+	Goods      Goods
+	Descending bool // reverses ByPrice
 }
+
+// Goods is the kind of thing that an ask sells.
+type Goods string
+
+// The values of Goods.
+const (
+	GoodsItems  Goods = "items"
+	GoodsTokens Goods = "tokens"
+)
 
 // A PictureStyle is the form of a drawing.
 type PictureStyle struct {

@@ -17,6 +17,7 @@ type Wallet struct {
 
 	PendingSessions []PendingSession `json:"pending_sessions,omitzero" required:"false"`
 	PendingRevokes  []intent.ID      `json:"pending_revokes,omitempty"`
+	ConfirmedItems  []string         `json:"confirmed_items,omitzero" required:"false"`
 }
 
 // PendingSession is an intent that opens a session and has not settled.
@@ -76,6 +77,8 @@ type Item struct {
 	History []ItemOwner `json:"history"`
 	Next    string      `json:"next,omitempty"`
 	Incomplete
+
+	ConfirmedOwner *intent.Key `json:"confirmed_owner,omitempty"`
 }
 
 // ItemOwner is an owner of an item, with the height at which it became theirs and the intent by which it did.

@@ -102,6 +102,9 @@ type Item struct {
 	First    uint64   `json:"first,omitempty"`
 	Archives []string `json:"archives,omitempty"`
 	Notice   string   `json:"notice,omitempty"`
+
+	// ConfirmedOwner is the buyer, while a sale of the item is confirmed and has not settled.
+	ConfirmedOwner *intent.Key `json:"confirmed_owner,omitempty"`
 }
 
 // An ItemOwner is an owner of an item, with the intent by which the item became theirs, where the node still has it.
@@ -132,7 +135,7 @@ type OpenAsk struct {
 	Intent json.RawMessage `json:"intent"`
 }
 
-// Asks returns a page of the open asks. filter has the query parameters of the API: item, issuer, mint, from, show.
+// Asks returns a page of the open asks. filter has the query parameters of GET /api/asks.
 func (c *Client) Asks(ctx context.Context, filter url.Values, after string) (*Asks, error) {
 	q := url.Values{}
 	for name, values := range filter {
@@ -149,14 +152,27 @@ const maxItems = 10_000
 
 // Items returns the items of a wallet, at most 10,000.
 func (c *Client) Items(ctx context.Context, wallet intent.Key) ([]string, error) {
+	return c.items(ctx, wallet, false)
+}
+
+// ConfirmedItems is like Items, but counts the sales and purchases that are confirmed and have not settled.
+func (c *Client) ConfirmedItems(ctx context.Context, wallet intent.Key) ([]string, error) {
+	return c.items(ctx, wallet, true)
+}
+
+func (c *Client) items(ctx context.Context, wallet intent.Key, confirmed bool) ([]string, error) {
 	list := []string{}
 	for after := ""; ; {
 		page, err := get[struct {
-			Items []string `json:"items"`
-			Next  string   `json:"next"`
+			Items     []string `json:"items"`
+			Confirmed []string `json:"confirmed_items"`
+			Next      string   `json:"next"`
 		}](ctx, c, "/api/wallets/"+wallet.String()+"?limit=200&after="+url.QueryEscape(after))
 		if err != nil {
 			return nil, err
+		}
+		if confirmed && page.Confirmed != nil {
+			page.Items = page.Confirmed
 		}
 		list = append(list, page.Items...)
 		if page.Next == "" || page.Next == after || len(list) >= maxItems {

@@ -93,6 +93,8 @@ type Wallet struct {
 	PendingSessions []PendingSession `json:"pending_sessions,omitzero"`
 	// PendingRevokes are the unsettled revokes.
 	PendingRevokes []intent.ID `json:"pending_revokes,omitempty"`
+	// ConfirmedItems is Items after all confirmed sales and purchases. It is nil in a network without a window.
+	ConfirmedItems []string `json:"confirmed_items,omitzero"`
 }
 
 // PendingSession is an intent that opens a session and has not settled.

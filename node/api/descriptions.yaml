@@ -79,7 +79,9 @@ operations:
       issuer: The key of the items' issuer.
       mint: The key of the mint that the price is in.
       from: The seller's key.
-      order: The default is `id`. `price` puts the lowest price per unit first, and requires `item` and `mint`.
+      name: A part of the item's name, in upper or lower case.
+      goods: Only asks for `items`, or only those for `tokens`.
+      order: The default is `id`. `price` puts the lowest price per unit first, and `price_desc` the highest. Both require `item` and `mint`, or `goods`, with which the asks are grouped by their mints.
       show: The default is `buyable`. `all` adds the asks that are superseded, or whose sellers lack the goods.
   getItem:
     summary: Get an item, its owner and its sales
@@ -427,13 +429,14 @@ schemas:
     voided: The latest confirmation of the intent that became void. It stays when the intent is confirmed again, settles or is dropped.
   Item:
     <<: *incomplete
+    confirmed_owner: The buyer, while a sale of the item is confirmed and has not settled.
     history: A page of the owners that this node has seen, newest first.
     issuer: The key of the item's issuer.
     item: The item as `<issuer key>/<name>`.
     leaving: Whether the owner has asked to withdraw the item, which stops its sale.
     next: The cursor of the next page of owners.
     on_chain: Whether the item's token is in the vault, so that the owner can withdraw it. Any other item is lost if the network stops.
-    owner: The wallet that owns the item.
+    owner: The wallet that owns the item at the last settled height.
   ItemOwner:
     from: The seller or the issuer.
     height: The height at which the wallet became the owner.
@@ -885,6 +888,7 @@ schemas:
     sig: The member's Ed25519 signature, in base58.
     view: The view in which the vote was cast.
   Wallet:
+    confirmed_items: The page of items after all confirmed sales. The first page has the purchases. Only a network with a window has it.
     entries: The wallet's balances, one for each mint in which it has an entry.
     height: The last settled height.
     items: A page of the wallet's items.

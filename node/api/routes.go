@@ -1,7 +1,6 @@
 package api
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -310,34 +309,14 @@ func (s *Server) registerItems(o operations) {
 
 func (s *Server) registerAsks(o operations) {
 	type asksIn struct {
-		Item   string `query:"item" maxLength:"128"`
-		Issuer string `query:"issuer"`
-		Mint   string `query:"mint"`
-		From   string `query:"from"`
-		Order  string `query:"order" enum:"id,price"`
-		Show   string `query:"show" enum:"buyable,all"`
+		param.AskQuery
 		Paging
 	}
 
 	get(o, "/api/asks", "listAsks", "items", "",
 		func(ctx context.Context, in *asksIn) (*Asks, error) {
-			f := AskFilter{Item: in.Item, ByPrice: in.Order == "price", All: in.Show == "all"}
-			if err := param.OneOf("show", in.Show, "buyable", "all"); err != nil {
-				return nil, err
-			}
-			if err := param.OneOf("order", in.Order, "id", "price"); err != nil {
-				return nil, err
-			}
-			if f.ByPrice && (in.Item == "" || in.Mint == "") {
-				return nil, problem.BadParameter("order", "order=price needs item and mint",
-					"Add item and mint, or leave order out.")
-			}
-
-			var bad [3]error
-			f.Issuer, bad[0] = param.OptionalKey("issuer", in.Issuer)
-			f.Mint, bad[1] = param.OptionalKey("mint", in.Mint)
-			f.From, bad[2] = param.OptionalKey("from", in.From)
-			if err := cmp.Or(bad[:]...); err != nil {
+			f, err := in.Filter()
+			if err != nil {
 				return nil, err
 			}
 			return paged(in.Paging, func(p Page) (*Asks, error) { return s.backend.Asks(ctx, f, p) })

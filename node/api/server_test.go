@@ -34,7 +34,9 @@ func TestParametersAreRefusedByName(t *testing.T) {
 		"/api/intents/bafy": "id", "/api/rounds/x": "height", "/api/rounds/0": "height", "/api/rounds/7/proof/x": "id", "/api/rounds/-1/proof/x": "height",
 		"/api/user/nonce": "wallet", "/api/user/nonce?wallet=" + wallet.String() + "&signer=x": "signer", "/api/wallets/x": "key", "/api/wallets/x/history": "key",
 		"/api/items/x": "item", "/api/items/x/y": "item", "/api/asks?mint=x": "mint", "/api/asks?issuer=x": "issuer",
-		"/api/asks?order=price&item=x": "order", "/api/asks?order=x": "order", "/api/rounds?limit=0": "limit", "/api/rounds?limit=x": "limit",
+		"/api/asks?order=price&item=x": "order", "/api/asks?order=x": "order",
+		"/api/asks?goods=x": "goods", "/api/asks?name=" + strings.Repeat("x", 65): "name",
+		"/api/rounds?limit=0": "limit", "/api/rounds?limit=x": "limit",
 		"/api/rounds?limit=-1": "limit", "/api/peers?after=" + strings.Repeat("x", 200): "after", "/api/batches/" + knownCID + "?format=zip": "format", "/api/batches/zzz": "cid", "/api/batches/" + strings.Repeat("x", 200): "cid",
 	} {
 		r, b := fetch(t, h.URL+path)

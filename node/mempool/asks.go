@@ -3,6 +3,7 @@ package mempool
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"math/bits"
 	"strings"
 
@@ -16,16 +17,28 @@ type AskQuery struct {
 	Item               string
 	Issuer, Mint, From *intent.Key
 
-	// ByPrice puts the lowest price per unit first, if Item and Mint are set. Otherwise, and among equal prices, asks are sorted by id.
+	// ByPrice puts the lowest price per unit first, if Item and Mint are set, or else if Tokens is, in which case asks are
+	// grouped by their mints. Otherwise, and among equal prices, asks are sorted by id.
 	ByPrice bool
 	After   AskCursor
 	Limit   int
+
+	// Name is a part of the item's name, in upper or lower case.
+	Name string
+	// Tokens selects the asks that sell tokens, or those that do not.
+	Tokens *bool
+	// Descending reverses the order.
+	Descending bool
 }
 
 // An AskCursor is the position of an ask in a list. It stays valid when the ask has left the pool. The zero value is before all asks.
 type AskCursor struct {
 	ID               intent.ID
 	Amount, Quantity uint64 // in a list by price
+
+	// Mint and Token are the group, in a list that is grouped by mints. Token is the item of an ask that sells tokens.
+	Mint  intent.Key
+	Token string
 }
 
 // maxAskVisits bounds the asks that one query looks at while it holds the pool's lock.
@@ -38,17 +51,25 @@ func (p *Pool) Asks(q AskQuery) (page []Entry, next *AskCursor) {
 	if q.Issuer != nil {
 		issuer = q.Issuer.String()
 	}
+	name := []byte(strings.ToLower(q.Name))
+	endsWithMint := q.index() == asksByGoods && q.Mint != nil
 
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	index, last, visits := p.indexes.asks[q.index()], start, 0
-	index.entries.AscendGreaterOrEqual(start, func(e *Entry) bool {
-		if index.group(e, start) != 0 {
+	walk := index.entries.AscendGreaterOrEqual
+	if q.Descending {
+		walk = index.entries.DescendLessOrEqual
+	}
+
+	walk(start, func(e *Entry) bool {
+		if index.group(e, start) != 0 || (endsWithMint && byMint(e, start) != 0) {
 			return false
 		}
-		selected := e.ID != q.After.ID && q.selects(e.Signed, issuer)
+		selected := e.ID != q.After.ID && q.selects(e.Signed, issuer) && nameContains(e.Signed.Item, name)
 		if visits++; visits > maxAskVisits || selected && len(page) == q.Limit {
-			next = &AskCursor{last.ID, last.Signed.Amount, last.Signed.Quantity}
+			next = &AskCursor{ID: last.ID, Amount: last.Signed.Amount, Quantity: last.Signed.Quantity,
+				Mint: *last.Signed.Mint, Token: tokenOf(last)}
 			return false
 		}
 
@@ -65,6 +86,8 @@ func (q *AskQuery) index() int {
 	switch {
 	case q.ByPrice && q.Item != "" && q.Mint != nil:
 		return asksByPrice
+	case q.ByPrice && q.Tokens != nil:
+		return asksByGoods
 	case q.From != nil: // a wallet's places are bounded
 		return asksBySeller
 	case q.Item != "":
@@ -79,20 +102,51 @@ func (q *AskQuery) index() int {
 
 // start returns an entry that sorts where the query's answer begins.
 func (q *AskQuery) start() *Entry {
-	ask := intent.Intent{Item: q.Item, Mint: q.Mint, Amount: q.After.Amount, Quantity: q.After.Quantity}
+	at := q.After
+	if q.Descending && at == (AskCursor{}) {
+		top := [32]byte(bytes.Repeat([]byte{0xff}, 32))
+		at = AskCursor{ID: top, Amount: math.MaxUint64, Mint: top, Token: "\xff"}
+	}
+
+	ask := intent.Intent{Item: q.Item, Mint: cmp.Or(q.Mint, &at.Mint), Amount: at.Amount, Quantity: at.Quantity}
 	if q.From != nil {
 		ask.From = *q.From
 	}
 	if q.Item == "" && q.Issuer != nil {
 		ask.Item = q.Issuer.String() + "/"
 	}
-	return &Entry{ID: q.After.ID, Signed: &intent.Signed{Intent: ask}}
+	if q.index() == asksByGoods {
+		ask.Item, ask.Quantity = at.Token, 0
+		if *q.Tokens {
+			ask.Quantity = max(1, at.Quantity)
+		}
+	}
+	return &Entry{ID: at.ID, Signed: &intent.Signed{Intent: ask}}
 }
 
-// selects reports whether an ask passes all filters. issuer is the text of q.Issuer.
+// selects reports whether an ask passes all filters but the name. issuer is the text of q.Issuer.
 func (q *AskQuery) selects(s *intent.Signed, issuer string) bool {
 	return (q.Item == "" || s.Item == q.Item) && (q.Issuer == nil || issuerOf(s) == issuer) &&
-		(q.Mint == nil || *s.Mint == *q.Mint) && (q.From == nil || s.From == *q.From)
+		(q.Mint == nil || *s.Mint == *q.Mint) && (q.From == nil || s.From == *q.From) &&
+		(q.Tokens == nil || *q.Tokens == (s.Quantity > 0))
+}
+
+// nameContains reports whether the name of an item contains a text in lower case. It allocates nothing, because a search
+// calls it under the pool's lock.
+func nameContains(item string, text []byte) bool {
+	if len(text) == 0 {
+		return true
+	}
+
+	var buffer [intent.MaxItemName]byte
+	_, name, _ := strings.Cut(item, "/")
+	lower := buffer[:copy(buffer[:], name)]
+	for i, c := range lower {
+		if 'A' <= c && c <= 'Z' {
+			lower[i] += 'a' - 'A'
+		}
+	}
+	return bytes.Contains(lower, text)
 }
 
 // The indexes of asks, one for each filter of a query.
@@ -103,6 +157,7 @@ const (
 	asksByIssuer
 	asksByMint
 	asksByPrice
+	asksByGoods
 	askIndexCount
 )
 
@@ -122,6 +177,7 @@ func newAskIndexes() askIndexes {
 		asksByIssuer: newAskIndex(byIssuer, byID),
 		asksByMint:   newAskIndex(byMint, byID),
 		asksByPrice:  newAskIndex(func(a, b *Entry) int { return cmp.Or(byItem(a, b), byMint(a, b)) }, byPrice),
+		asksByGoods:  newAskIndex(byGoods, byMintsAndPrice),
 	}
 }
 
@@ -142,6 +198,24 @@ func byItem(a, b *Entry) int { return strings.Compare(a.Signed.Item, b.Signed.It
 func byIssuer(a, b *Entry) int { return strings.Compare(issuerOf(a.Signed), issuerOf(b.Signed)) }
 
 func byMint(a, b *Entry) int { return bytes.Compare(a.Signed.Mint[:], b.Signed.Mint[:]) }
+
+// byGoods puts asks for items before those for tokens.
+func byGoods(a, b *Entry) int {
+	return cmp.Compare(min(1, a.Signed.Quantity), min(1, b.Signed.Quantity))
+}
+
+// byMintsAndPrice groups the asks whose prices can be compared, and sorts each group by price.
+func byMintsAndPrice(a, b *Entry) int {
+	return cmp.Or(byMint(a, b), strings.Compare(tokenOf(a), tokenOf(b)), byPrice(a, b))
+}
+
+// tokenOf returns the mint that an ask sells in base58. It is empty for an ask that sells an item.
+func tokenOf(e *Entry) string {
+	if e.Signed.Quantity == 0 {
+		return ""
+	}
+	return e.Signed.Item
+}
 
 // byPrice compares prices per unit exactly, by their cross products. An item without a quantity is one unit.
 func byPrice(a, b *Entry) int {

@@ -1,9 +1,11 @@
 package mempool
 
 import (
+	"cmp"
 	"math"
 	"math/big"
 	"slices"
+	"strings"
 	"testing"
 
 	"pgregory.net/rapid"
@@ -15,7 +17,7 @@ import (
 func TestAskQueriesAgreeWithAWalk(t *testing.T) {
 	a, b := intent.Key{1}, intent.Key{2}
 	keys := rapid.SampledFrom([]intent.Key{a, b})
-	items := []string{"", a.String(), a.String() + "/axe", a.String() + "/sword", b.String() + "/axe"}
+	items := []string{"", a.String(), b.String(), a.String() + "/axe", a.String() + "/Sword", b.String() + "/axe"}
 	numbers := rapid.SampledFrom([]uint64{1, 2, 3, 6, math.MaxUint64 - 1, math.MaxUint64})
 
 	rapid.Check(t, func(r *rapid.T) {
@@ -23,7 +25,7 @@ func TestAskQueriesAgreeWithAWalk(t *testing.T) {
 		for n := range byte(60) {
 			ask := intent.Intent{Kind: intent.Ask, From: keys.Draw(r, "seller"), Mint: new(keys.Draw(r, "mint")), Nonce: uint64(n),
 				Item: rapid.SampledFrom(items[1:]).Draw(r, "item"), Amount: numbers.Draw(r, "amount")}
-			if ask.Item == a.String() {
+			if !strings.Contains(ask.Item, "/") {
 				ask.Quantity = numbers.Draw(r, "quantity")
 			}
 			p.insert(&Entry{ID: intent.ID{n * 37, 1}, Signed: &intent.Signed{Intent: ask}})
@@ -31,8 +33,16 @@ func TestAskQueriesAgreeWithAWalk(t *testing.T) {
 
 		filter := rapid.Ptr(keys, true)
 		q := AskQuery{Item: rapid.SampledFrom(items).Draw(r, "wanted"), Issuer: filter.Draw(r, "issuer"), Mint: filter.Draw(r, "in"),
-			From: filter.Draw(r, "from"), ByPrice: rapid.Bool().Draw(r, "by price"), Limit: 2}
+			From: filter.Draw(r, "from"), ByPrice: rapid.Bool().Draw(r, "by price"), Limit: 2,
+			Tokens: rapid.Ptr(rapid.Bool(), true).Draw(r, "tokens"), Descending: rapid.Bool().Draw(r, "descending"),
+			Name: rapid.SampledFrom([]string{"", "", "X", "sw", "1"}).Draw(r, "name")}
+		if rapid.Bool().Draw(r, "broad") {
+			q.Item, q.Issuer, q.From = "", nil, nil
+		}
 		want := readable{p}.asks(q)
+		if q.Descending {
+			slices.Reverse(want)
+		}
 
 		var got []intent.ID
 		for {
@@ -51,15 +61,28 @@ func TestAskQueriesAgreeWithAWalk(t *testing.T) {
 
 func (p readable) asks(q AskQuery) []intent.ID {
 	price := func(e Entry) *big.Rat {
-		if !q.ByPrice || q.Item == "" || q.Mint == nil {
-			return new(big.Rat)
-		}
 		return new(big.Rat).SetFrac(new(big.Int).SetUint64(e.Signed.Amount), new(big.Int).SetUint64(max(1, e.Signed.Quantity)))
 	}
 	passes := func(filter *intent.Key, k intent.Key) bool { return filter == nil || *filter == k }
 
-	return p.pick(func(a, b Entry) int { return price(a).Cmp(price(b)) }, func(e Entry) bool {
-		issuer, _, _ := intent.ItemIssuer(e.Signed.Item)
+	group := func(e Entry) string {
+		if strings.Contains(e.Signed.Item, "/") {
+			return string(e.Signed.Mint[:])
+		}
+		return string(e.Signed.Mint[:]) + e.Signed.Item
+	}
+	order := func(a, b Entry) int {
+		if !q.ByPrice || (q.Tokens == nil && (q.Item == "" || q.Mint == nil)) {
+			return 0
+		}
+		return cmp.Or(cmp.Compare(group(a), group(b)), price(a).Cmp(price(b)))
+	}
+
+	return p.pick(order, func(e Entry) bool {
+		issuer, name, isItem := intent.ItemIssuer(e.Signed.Item)
+		if (q.Tokens != nil && *q.Tokens == isItem) || !strings.Contains(strings.ToUpper(name), strings.ToUpper(q.Name)) {
+			return false
+		}
 		return (q.Item == "" || q.Item == e.Signed.Item) && passes(q.Issuer, issuer) && passes(q.Mint, *e.Signed.Mint) && passes(q.From, e.Signed.From)
 	})
 }
@@ -100,6 +123,20 @@ func TestTwoFiltersWalkOnlyAPartOfTheAsks(t *testing.T) {
 	q.After = *next
 	if page, next = p.Asks(q); len(page) > 0 || next != nil {
 		t.Errorf("the second page: got %d asks and the cursor %v, want neither", len(page), next)
+	}
+}
+
+// BenchmarkSearchWithoutAMatch measures the longest time for which a search holds the pool's lock.
+func BenchmarkSearchWithoutAMatch(b *testing.B) {
+	p, key := open(b, newDisk(), openGate{}), intent.Key{2}
+	for n := range maxAskVisits {
+		ask := intent.Intent{Kind: intent.Ask, From: key, Mint: &key, Nonce: uint64(n),
+			Item: key.String() + "/" + strings.Repeat("A", intent.MaxItemName)}
+		p.insert(&Entry{ID: intent.ID{byte(n), byte(n >> 8), 1}, Signed: &intent.Signed{Intent: ask}})
+	}
+
+	for b.Loop() {
+		p.Asks(AskQuery{Name: strings.Repeat("a", 20) + "b", Tokens: new(false), ByPrice: true, Limit: 50})
 	}
 }
 

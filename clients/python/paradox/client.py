@@ -287,13 +287,13 @@ class Client:
             raise IntentError("bad_encoding", "id", f"must be one id, signed intent, status or payment, not this {type(given).__name__}")
         return id
 
-    def items(self, wallet: str) -> list[str]:
-        """Returns the names of a wallet's items, as the node tells them."""
+    def items(self, wallet: str, *, confirmed: bool = False) -> list[str]:
+        """Returns the names of a wallet's items, as the node tells them: the settled ones, or those after all confirmed sales."""
         names: list[str] = []
         after: str | None = ""
         while after is not None:
             page = self._ask(f"/api/wallets/{wallet}?limit=200&after={urllib.parse.quote(after, safe='')}")
-            names += page["items"]
+            names += page.get("confirmed_items", page["items"]) if confirmed else page["items"]
             following = page.get("next")
             after = following if following and following > after else None
         return names

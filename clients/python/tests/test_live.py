@@ -107,6 +107,7 @@ class TakingBack(OnANetwork):
         with self.assertWarnsRegex(UserWarning, "cheaper"):
             dear = c.submit(c.ask(ann, axe, "TUSD", "5"))
         self.until("confirmed", c.buy(ben, dear))
+        self.assertEqual([c.items(w.address, confirmed=True) for w in (ann, ben)], [[], [axe]])
         back = c.change_price(ben, c.submit(c.ask(ben, axe, "TUSD", "9")), "15")
         self.assertEqual(self.until("settled", c.buy(ann, back)).state, "settled")
         self.assertEqual(c.wait(cheap).code, "cancelled")

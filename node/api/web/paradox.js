@@ -5271,20 +5271,31 @@ function describeState(status, network) {
 }
 
 // packages/client/dist/asks.js
+var queryOf = (filter) => new URLSearchParams(Object.entries(filter).filter(([, value]) => value !== void 0));
+function selects(filter, { item, mint, from }) {
+  const parts = splitItem(item);
+  const signed = { item, mint, from, issuer: parts?.issuer, goods: parts ? "items" : "tokens" };
+  const named = (parts?.name ?? "").toLowerCase().includes(filter.name?.toLowerCase() ?? "");
+  return named && Object.keys(signed).every((field) => !filter[field] || filter[field] === signed[field]);
+}
+function readAsks(settings, page, filter) {
+  return page.objects("asks").flatMap((a) => {
+    const id = a.id("id");
+    const ask = provenIntent(settings, a, JSON.stringify(a.raw("intent")), id);
+    if (ask.kind !== "ask") {
+      throw a.wrong(`${id} is not an ask`);
+    }
+    return selects(filter, ask) ? [{ id, ask }] : [];
+  });
+}
+function fetchAskPage(settings, nodes, filter, signal) {
+  return nodes.ask({ path: `/api/asks?${queryOf(filter)}`, signal }, (a) => ({ asks: readAsks(settings, a, filter), next: a.textOr("next", "") || void 0 }));
+}
 async function fetchAsks(settings, nodes, filter, signal) {
-  const query = new URLSearchParams(Object.entries(filter).filter((e) => e[1] !== void 0));
   const list2 = /* @__PURE__ */ new Map();
-  for await (const page of pages(nodes, "/api/asks", query, signal)) {
-    for (const a of page.objects("asks")) {
-      const id = a.id("id");
-      const intent = provenIntent(settings, a, JSON.stringify(a.raw("intent")), id);
-      if (intent.kind !== "ask") {
-        throw a.wrong(`${id} is not an ask`);
-      }
-      const signed = { item: intent.item, issuer: splitItem(intent.item)?.issuer, mint: intent.mint, from: intent.from };
-      if (Object.entries(signed).every(([name, value]) => !filter[name] || filter[name] === value)) {
-        list2.set(id, { id, ask: intent });
-      }
+  for await (const page of pages(nodes, "/api/asks", queryOf(filter), signal)) {
+    for (const open of readAsks(settings, page, filter)) {
+      list2.set(open.id, open);
     }
   }
   return [...list2.values()];
@@ -8596,6 +8607,7 @@ function createParadoxClient(config) {
     refunds: (payment, options) => findRefunds(settings, nodes, payment, options?.signal),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => fetchAsks(settings, nodes, filter ?? {}, options?.signal),
+    askPage: (filter, options) => fetchAskPage(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states()
@@ -8617,6 +8629,7 @@ function readWallet(settings, a, key) {
       return { ...confirmed, mint: mint.mint, symbol: mint.symbol, balance: e.amount("balance"), spendable: e.amount("spendable"), requested: e.amount("requested") };
     }),
     items: a.texts("items"),
+    ...a.has("confirmed_items") && { confirmedItems: a.texts("confirmed_items") },
     pending: a.texts("pending").map(parseIntentId)
   };
 }
@@ -8628,7 +8641,8 @@ async function wallet(settings, nodes, key, options) {
   let state;
   for await (const page of pages(nodes, `/api/wallets/${key}`, new URLSearchParams(), options.signal)) {
     const read = readWallet(settings, page, key);
-    state = state === void 0 ? read : { ...state, items: [...state.items, ...read.items] };
+    const confirmed = state?.confirmedItems && { confirmedItems: [...state.confirmedItems, ...read.confirmedItems ?? read.items] };
+    state = state === void 0 ? read : { ...state, ...confirmed, items: [...state.items, ...read.items] };
   }
   return state;
 }

@@ -3,30 +3,42 @@ package query
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// priceCursor is the format of a cursor in a list by price: amount, quantity and id. In other lists it is the id alone.
-const priceCursor = "%d-%d-%s"
+// The formats of a cursor in a list by price. In other lists it is the id alone.
+const (
+	// priceCursor has amount, quantity and id.
+	priceCursor = "%d-%d-%s"
+	// groupCursor has the numbers of the price's mint and of the mint that is sold, and a priceCursor. The network's mints
+	// are numbered from 1, because their keys would make the cursor too long.
+	groupCursor = "%d.%d.%s"
+)
 
 // Asks returns the pool's asks that no height has accepted and, unless the filter wants all, that can be bought.
 func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.Asks, error) {
-	after, err := parseAskCursor(p.After, f.ByPrice)
+	after, err := parseAskCursor(p.After, f, rd.Net.Mints)
 	if err != nil {
 		return nil, wire.ErrBadCursor
 	}
-	list, next, err := rd.listedAsks(f.All, mempool.AskQuery{Item: f.Item, Issuer: f.Issuer, Mint: f.Mint, From: f.From,
-		ByPrice: f.ByPrice, After: after, Limit: p.Limit})
+
+	q := mempool.AskQuery{Item: f.Item, Issuer: f.Issuer, Mint: f.Mint, From: f.From,
+		ByPrice: f.ByPrice, After: after, Limit: p.Limit, Name: f.Name, Descending: f.Descending}
+	if f.Goods != "" {
+		q.Tokens = new(f.Goods == wire.GoodsTokens)
+	}
+	list, next, err := rd.listedAsks(f.All, q)
 	if err != nil {
 		return nil, err
 	}
 
 	out := &wire.Asks{Asks: []wire.OpenAsk{}}
 	if next != nil {
-		out.Next = askCursor(*next, f.ByPrice)
+		out.Next = askCursor(*next, f, rd.Net.Mints)
 	}
 	for _, e := range list {
 		text, err := e.Signed.JSON(rd.Net)
@@ -41,6 +53,10 @@ func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.
 // maxHiddenAsks bounds the asks that one request checks and leaves out. Beyond it, the page is short.
 const maxHiddenAsks = 1024
 
+// maxLongWalks bounds how often one request lets the pool look at its most asks, 8,192. Beyond it, the page is short.
+// The pool's lock is free between two walks.
+const maxLongWalks = 2
+
 // listedAsks returns a page of the asks that a query selects, and the cursor of the next page.
 func (rd *Reader) listedAsks(all bool, q mempool.AskQuery) (page []mempool.Entry, next *mempool.AskCursor, err error) {
 	if all {
@@ -54,10 +70,12 @@ func (rd *Reader) listedAsks(all bool, q mempool.AskQuery) (page []mempool.Entry
 	}
 	outlook := s.Opening.Outlook(s.Union, rd.Records, rd.Pool)
 
-	for hidden := 0; ; q.After = *next {
+	for hidden, walks := 0, 0; ; q.After = *next {
 		var list []mempool.Entry
 		list, next = rd.Pool.Asks(q)
-		short := len(list) < q.Limit // the pool has reached its own bound
+		if len(list) < q.Limit { // the pool has reached its own bound
+			walks++
+		}
 
 		for _, e := range list {
 			switch ok, err := outlook.Buyable(&e.Signed.Intent, rd.Clock().Unix()); {
@@ -71,30 +89,53 @@ func (rd *Reader) listedAsks(all bool, q mempool.AskQuery) (page []mempool.Entry
 			}
 		}
 
-		if next == nil || short || q.Limit == 0 || hidden >= maxHiddenAsks {
+		if next == nil || walks == maxLongWalks || q.Limit == 0 || hidden >= maxHiddenAsks {
 			return page, next, nil
 		}
 	}
 }
 
-func askCursor(c mempool.AskCursor, byPrice bool) string {
-	if byPrice {
-		return fmt.Sprintf(priceCursor, c.Amount, c.Quantity, c.ID)
+func askCursor(c mempool.AskCursor, f wire.AskFilter, mints []intent.Mint) string {
+	if !f.ByPrice {
+		return c.ID.String()
 	}
-	return c.ID.String()
+
+	text := fmt.Sprintf(priceCursor, c.Amount, c.Quantity, c.ID)
+	if f.Goods == "" {
+		return text
+	}
+
+	number := func(key string) int {
+		return 1 + slices.IndexFunc(mints, func(m intent.Mint) bool { return m.Mint.String() == key })
+	}
+	return fmt.Sprintf(groupCursor, number(c.Mint.String()), number(c.Token), text)
 }
 
-func parseAskCursor(text string, byPrice bool) (c mempool.AskCursor, err error) {
+func parseAskCursor(text string, f wire.AskFilter, mints []intent.Mint) (c mempool.AskCursor, err error) {
 	if text == "" {
 		return c, nil
 	}
 
-	id := text
-	if byPrice {
-		if _, err := fmt.Sscanf(text, priceCursor, &c.Amount, &c.Quantity, &id); err != nil {
+	if f.ByPrice && f.Goods != "" {
+		var mint, token int
+		if _, err := fmt.Sscanf(text, groupCursor, &mint, &token, &text); err != nil {
+			return c, err
+		}
+		if mint < 1 || max(mint, token) > len(mints) {
+			return c, wire.ErrBadCursor
+		}
+
+		c.Mint = mints[mint-1].Mint
+		if token > 0 {
+			c.Token = mints[token-1].Mint.String()
+		}
+	}
+
+	if f.ByPrice {
+		if _, err := fmt.Sscanf(text, priceCursor, &c.Amount, &c.Quantity, &text); err != nil {
 			return c, err
 		}
 	}
-	c.ID, err = intent.ParseID(id)
+	c.ID, err = intent.ParseID(text)
 	return c, err
 }

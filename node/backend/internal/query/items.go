@@ -41,7 +41,7 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 		issuer, _, _ := intent.ItemIssuer(item)
 		_, onChain := ledger.DepositedMint(item)
 		out := &wire.Item{Item: item, Issuer: issuer, Owner: owner, OnChain: onChain, Leaving: leaving,
-			History: []wire.ItemOwner{}}
+			History: []wire.ItemOwner{}, ConfirmedOwner: confirmedOwner(s.Union, item, owner)}
 
 		err = rd.Records.ItemOwners(item, func(height uint64, owner intent.Key) bool {
 			if height >= below || height > s.Height { // the records have a height before the status
@@ -70,6 +70,17 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 		out.Incomplete = rd.incomplete(gaps)
 		return out, err
 	})
+}
+
+// confirmedOwner returns the owner of an item after a union, which may be nil, unless that is the settled owner.
+func confirmedOwner(u *ledger.Union, item string, settled intent.Key) *intent.Key {
+	if u == nil {
+		return nil
+	}
+	if buyer, sold := u.Buyer(item); sold && buyer != settled {
+		return &buyer
+	}
+	return nil
 }
 
 // describeSale adds when and by which intent an item came to an owner, as far as this node still has that.

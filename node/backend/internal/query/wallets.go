@@ -51,6 +51,10 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 		}
 
 		out.Items = append(out.Items, items...)
+		if rd.File.Params.Slice != 0 {
+			out.ConfirmedItems = confirmedItems(s.Union, key, items, p.After == "")
+		}
+
 		for i, e := range pending {
 			if i == maxPendingShown {
 				break
@@ -59,4 +63,23 @@ func (rd *Reader) Wallet(_ context.Context, key intent.Key, p wire.Page) (*wire.
 		}
 		return out, nil
 	})
+}
+
+// confirmedItems returns a page of a wallet's settled items as it is after a union, which may be nil. The first page
+// has all that the wallet has bought, which its windows of nonces bound.
+func confirmedItems(u *ledger.Union, wallet intent.Key, settled []string, first bool) []string {
+	items := []string{}
+	if u == nil {
+		return append(items, settled...)
+	}
+
+	if first {
+		items = append(items, u.Bought(wallet)...)
+	}
+	for _, item := range settled {
+		if _, sold := u.Buyer(item); !sold {
+			items = append(items, item)
+		}
+	}
+	return items
 }

@@ -3,6 +3,7 @@ import { splitItem } from '@phantom-paradox/core';
 import type { AskIntent, IntentId, SignedIntent } from '@phantom-paradox/core';
 
 import type { Settings } from './config.js';
+import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
 import { pages } from './pages.js';
 import { provenIntent } from './status.js';
@@ -13,23 +14,60 @@ export interface OpenAsk {
   readonly ask: SignedIntent<AskIntent>;
 }
 
-/** Reads all pages of the asks that a filter selects, and verifies their signatures. */
-export async function fetchAsks(settings: Settings, nodes: Nodes, filter: Readonly<Record<string, string | undefined>>, signal?: AbortSignal): Promise<OpenAsk[]> {
-  const query = new URLSearchParams(Object.entries(filter).filter((e): e is [string, string] => e[1] !== undefined));
-  const list = new Map<IntentId, OpenAsk>();
-  for await (const page of pages(nodes, '/api/asks', query, signal)) {
-    for (const a of page.objects('asks')) {
-      const id = a.id('id');
-      const intent = provenIntent(settings, a, JSON.stringify(a.raw('intent')), id);
-      if (intent.kind !== 'ask') {
-        throw a.wrong(`${id} is not an ask`);
-      }
+/** Selects asks. */
+export interface AskFilter {
+  readonly item?: string;
+  /** A part of the item's name, in upper or lower case. */
+  readonly name?: string;
+  readonly issuer?: string;
+  readonly mint?: string;
+  /** The seller. */
+  readonly from?: string;
+  readonly goods?: 'items' | 'tokens';
+  /** An order by the price per unit needs `item` and `mint`, or `goods`. */
+  readonly order?: 'id' | 'price' | 'price_desc';
+  /** `all` adds the open asks that cannot be bought now. */
+  readonly show?: 'buyable' | 'all';
+}
 
-      // A program buys what it finds, so the filter is checked against what the seller has signed.
-      const signed = { item: intent.item, issuer: splitItem(intent.item)?.issuer, mint: intent.mint, from: intent.from };
-      if (Object.entries(signed).every(([name, value]) => !filter[name] || filter[name] === value)) {
-        list.set(id, { id, ask: intent });
-      }
+/** A page of asks. It can be short or empty; only the last has no `next`. */
+export interface AskPage {
+  readonly asks: readonly OpenAsk[];
+  readonly next: string | undefined;
+}
+
+const queryOf = (filter: AskFilter): URLSearchParams => new URLSearchParams(Object.entries(filter).filter(([, value]) => value !== undefined));
+
+/** A program buys what it finds, so the filter is checked against what the seller has signed. */
+function selects(filter: AskFilter, { item, mint, from }: AskIntent): boolean {
+  const parts = splitItem(item);
+  const signed = { item, mint, from, issuer: parts?.issuer, goods: parts ? 'items' : 'tokens' };
+  const named = (parts?.name ?? '').toLowerCase().includes(filter.name?.toLowerCase() ?? '');
+  return named && (Object.keys(signed) as (keyof typeof signed)[]).every((field) => !filter[field] || filter[field] === signed[field]);
+}
+
+function readAsks(settings: Settings, page: Answer, filter: AskFilter): OpenAsk[] {
+  return page.objects('asks').flatMap((a) => {
+    const id = a.id('id');
+    const ask = provenIntent(settings, a, JSON.stringify(a.raw('intent')), id);
+    if (ask.kind !== 'ask') {
+      throw a.wrong(`${id} is not an ask`);
+    }
+    return selects(filter, ask) ? [{ id, ask }] : [];
+  });
+}
+
+/** Reads one page of the asks that a filter selects, and verifies their signatures. */
+export function fetchAskPage(settings: Settings, nodes: Nodes, filter: AskFilter, signal?: AbortSignal): Promise<AskPage> {
+  return nodes.ask({ path: `/api/asks?${queryOf(filter)}`, signal }, (a) => ({ asks: readAsks(settings, a, filter), next: a.textOr('next', '') || undefined }));
+}
+
+/** Reads all pages of the asks that a filter selects, and verifies their signatures. */
+export async function fetchAsks(settings: Settings, nodes: Nodes, filter: AskFilter, signal?: AbortSignal): Promise<OpenAsk[]> {
+  const list = new Map<IntentId, OpenAsk>();
+  for await (const page of pages(nodes, '/api/asks', queryOf(filter), signal)) {
+    for (const open of readAsks(settings, page, filter)) {
+      list.set(open.id, open);
     }
   }
   return [...list.values()];

@@ -5,8 +5,8 @@ import type {
 
 import { idOf } from './arguments.js';
 import type { Identified } from './arguments.js';
-import { fetchAsks } from './asks.js';
-import type { OpenAsk } from './asks.js';
+import { fetchAskPage, fetchAsks } from './asks.js';
+import type { AskFilter, AskPage, OpenAsk } from './asks.js';
 import { Bids } from './bids.js';
 import type { BidCalls } from './bids.js';
 import { settle } from './config.js';
@@ -87,6 +87,8 @@ export interface WalletState {
   readonly height: number;
   readonly entries: readonly Entry[];
   readonly items: readonly string[];
+  /** The items after all confirmed sales and purchases. Only a network with a window has it. */
+  readonly confirmedItems?: readonly string[];
   readonly pending: readonly IntentId[];
 }
 
@@ -194,8 +196,10 @@ export interface ParadoxClient extends BidCalls {
   readonly findRefund: (payment: Payment, options?: Abortable) => Promise<Refund | undefined>;
   /** All refunds of a payment that are settled or may settle. */
   readonly refunds: (payment: Payment, options?: Abortable) => AsyncGenerator<Refund, void, void>;
-  /** The asks that can be bought, or all open ones with `show: 'all'`; those of one seller with `from`. With `item`, `mint` and `order: 'price'`, the lowest price per unit is first. */
-  readonly asks: (filter?: { readonly item?: string; readonly issuer?: string; readonly mint?: string; readonly from?: string; readonly order?: 'id' | 'price'; readonly show?: 'buyable' | 'all' }, options?: Abortable) => Promise<readonly OpenAsk[]>;
+  /** The asks that a filter selects, at most 10,000. */
+  readonly asks: (filter?: AskFilter, options?: Abortable) => Promise<readonly OpenAsk[]>;
+  /** One page of `asks`. `after` is the `next` of the page before. */
+  readonly askPage: (filter?: AskFilter & { readonly limit?: number; readonly after?: string | undefined }, options?: Abortable) => Promise<AskPage>;
   /** The newest committee that the client has verified, in a proof or in the answers of its nodes. */
   readonly committee: (options?: Abortable) => Promise<Committee>;
   /** How far nodes' clocks are ahead of this machine's. */
@@ -261,6 +265,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     refunds: (payment, options) => findRefunds(settings, nodes, payment, options?.signal),
     findRefund: (payment, options) => findRefund(settings, nodes, payment, options?.signal),
     asks: (filter, options) => fetchAsks(settings, nodes, filter ?? {}, options?.signal),
+    askPage: (filter, options) => fetchAskPage(settings, nodes, filter ?? {}, options?.signal),
     committee: async (options) => (await nodes.committees(options?.signal)).newest(),
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states(),
@@ -283,6 +288,7 @@ function readWallet(settings: Settings, a: Answer, key: Key): WalletState {
       return { ...confirmed, mint: mint.mint, symbol: mint.symbol, balance: e.amount('balance'), spendable: e.amount('spendable'), requested: e.amount('requested') };
     }),
     items: a.texts('items'),
+    ...(a.has('confirmed_items') && { confirmedItems: a.texts('confirmed_items') }),
     pending: a.texts('pending').map(parseIntentId),
   };
 }
@@ -295,7 +301,8 @@ async function wallet(settings: Settings, nodes: Nodes, key: Key, options: Walle
   let state: WalletState | undefined;
   for await (const page of pages(nodes, `/api/wallets/${key}`, new URLSearchParams(), options.signal)) {
     const read = readWallet(settings, page, key);
-    state = state === undefined ? read : { ...state, items: [...state.items, ...read.items] };
+    const confirmed: Partial<WalletState> | undefined = state?.confirmedItems && { confirmedItems: [...state.confirmedItems, ...(read.confirmedItems ?? read.items)] };
+    state = state === undefined ? read : { ...state, ...confirmed, items: [...state.items, ...read.items] };
   }
   return state!;
 }

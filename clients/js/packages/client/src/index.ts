@@ -14,6 +14,7 @@ export type { ConfirmedPayment, Payment, PaymentFilter } from './payments.js';
 export type { NodeState } from './nodes.js';
 export { createMemoryStore, createWebStore } from './outbox.js';
 export type { OutboxRecord, OutboxStore, WebStorage } from './outbox.js';
+export type { AskFilter, AskPage } from './asks.js';
 export { progressLine } from './progress.js';
 export type { NextStep, Progress, ProgressStep, Step } from './progress.js';
 export { describeMissingEntry, entryRent } from './refusals.js';

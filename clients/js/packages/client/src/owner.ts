@@ -103,7 +103,7 @@ export class Owner {
     return (await this.asksFor(ask, 'buyable')).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
   }
 
-  private async asksFor({ item, quantity }: AskIntent, show = 'all'): Promise<OpenAsk[]> {
+  private async asksFor({ item, quantity }: AskIntent, show: 'buyable' | 'all' = 'all'): Promise<OpenAsk[]> {
     return quantity === undefined ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show }, this.signal) : [];
   }
 

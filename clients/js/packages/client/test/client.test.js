@@ -71,10 +71,11 @@ test('every kind of wish', async () => {
 test('an ask that does not match the filter is left out, whatever a node lists', async () => {
   const { client } = setup(['one']); // its node ignores filters
   const { id, signed } = await client.ask({ signer: alice, item: 'sword', mint: mint.symbol, amount: 9n });
-  const all = { item: signed.item, issuer: alice.address, mint: signed.mint, from: alice.address };
+  const all = { item: signed.item, issuer: alice.address, mint: signed.mint, from: alice.address, name: 'WORD', goods: 'items' };
   assert.deepEqual((await client.asks(all)).map((a) => a.id), [id]);
   for (const name of Object.keys(all)) {
     assert.deepEqual(await client.asks({ ...all, [name]: bob.address }), [], name);
+    assert.deepEqual((await client.askPage({ ...all, [name]: bob.address })).asks, [], name);
   }
 });
 
