@@ -77,23 +77,22 @@ func inside(dir string) func([]string) string {
 	}
 }
 
-// workflows keeps the packages of cli/internal.
-func workflows(elements []string) string {
-	if name := path.Join(elements...); path.Dir(name) == "cli/internal" {
-		return name
+// The page leaves the packages below the top directories to their own comments.
+func TestEveryPackageStatesItsJob(t *testing.T) {
+	const undocumented = `{{if and .GoFiles (not .Doc)}}{{.ImportPath}}{{end}}`
+
+	out, err := exec.Command("go", "list", "-f", undocumented, module+"...").Output()
+	if err != nil || len(out) > 0 {
+		t.Errorf("got %v and these packages without a comment, want none:\n%s", err, out)
 	}
-	return ""
 }
 
-func TestThePageListsEveryPackage(t *testing.T) {
+func TestThePageListsEveryTopDirectory(t *testing.T) {
 	page, err := os.ReadFile("../../docs/architecture.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	want := graph(t, top)
-	maps.Copy(want, graph(t, inside("chain")))
-	maps.Copy(want, graph(t, inside("node")))
-	maps.Copy(want, graph(t, workflows))
 
 	for _, row := range regexp.MustCompile("(?m)^\\| `([\\w/]+)` \\|").FindAllSubmatch(page, -1) {
 		if _, err := os.Stat("../../" + string(row[1])); err != nil {
