@@ -360,7 +360,7 @@ func (h submitFlags) submit(ctx context.Context, k *intentSubmitter, list []*int
 func (k *intentSubmitter) await(ctx context.Context, h *submitResult, state client.State) error {
 	progress, reason := "", ""
 	s, err := k.awaitState(ctx, h.ID, state, func(s *client.IntentStatus) {
-		if line := progressText(s.Progress); line != progress {
+		if line := k.stepsText(s.Progress, k.confirmedUntil(ctx, s) > 0); line != "" && line != progress {
 			progress = line
 			k.a.note("%s\n", line)
 		}
@@ -408,7 +408,7 @@ func (h *submitResult) remedy() string {
 func (h *submitResult) stateText() string {
 	switch {
 	case h.Until > 0 && h.State == client.Pending:
-		return "confirmed; that counts until " + time.Unix(h.Until, 0).UTC().Format(time.DateTime) + " UTC"
+		return "confirmed, and settles with its window"
 	case h.Code != "" && h.Detail != "":
 		return fmt.Sprintf("%s, %s: %s", h.State, h.Code, h.Detail)
 	case h.Code != "":
@@ -459,16 +459,18 @@ func (k *intentSubmitter) print(list []submitResult) error {
 	}
 	return k.a.print(v, func(w io.Writer) {
 		for n := range list {
-			list[n].text(w, k.brief)
+			k.printResult(w, &list[n])
 		}
 	})
 }
 
-func (h *submitResult) text(w io.Writer, brief bool) {
+func (k *intentSubmitter) printResult(w io.Writer, h *submitResult) {
 	if h.State == "" {
 		return // the error has the reason
 	}
-	fmt.Fprintf(w, "%s is %s\n", h.ID, h.stateText())
+
+	state, progress := k.resultTexts(h)
+	fmt.Fprintf(w, "%s is %s\n", h.ID, state)
 	if h.Resumed {
 		fmt.Fprintln(w, "an earlier command has signed it, and this one has made no other")
 	}
@@ -479,10 +481,10 @@ func (h *submitResult) text(w io.Writer, brief bool) {
 		fmt.Fprintln(w, h.remedy())
 	}
 
-	if line := progressText(h.Progress); line != "" && h.Progress.Next != "" {
-		fmt.Fprintln(w, line)
+	if progress != "" && h.Progress.Next != "" {
+		fmt.Fprintln(w, progress)
 	}
-	if brief {
+	if k.brief {
 		return
 	}
 
@@ -533,7 +535,7 @@ func (k *intentSubmitter) refusalError(r client.Result, i *intent.Intent) error 
 	case r.Code == intent.Expired:
 		remedy += fmt.Sprintf("; if it was sent before it may still settle, so sign it only with --nonce %d", i.Nonce)
 	case r.Code == intent.NonceUsed && i.Kind == intent.Cancel:
-		remedy = "what was signed with it is decided or has ended, and nothing is left to withdraw"
+		remedy = "what was signed with it is confirmed, is accepted or has ended, and nothing is left to withdraw"
 	}
 	if remedy != "" {
 		text += "; " + remedy

@@ -52,9 +52,6 @@ func (k *intentSubmitter) awaitState(
 
 		if proven == nil && k.confirmedUntil(ctx, s) > 0 {
 			proven = s
-			if state != confirmed && state != usable {
-				k.a.note("confirmed\n")
-			}
 		}
 		seen(s)
 	}
