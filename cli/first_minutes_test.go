@@ -40,8 +40,8 @@ func TestTheReadmesPayment(t *testing.T) {
 	export := regexp.MustCompile(`export PARADOX_HOME=.*`)
 	typed := export.ReplaceAllLiteralString(list[1].commands, export.FindString(said))
 
-	out, err = r.shell(t.Context(), "set -eu\n"+typed).CombinedOutput()
-	for _, want := range []string{"1000 TUSD", "deposited 50 TUSD", "confirmed", "withdrew 10 TUSD", "38.4985 TUSD"} {
+	out, err = r.shell(t.Context(), "set -eu\n"+typed+"paradox withdraw all TUSD --yes").CombinedOutput()
+	for _, want := range []string{"deposited 50 TUSD", "is pending", "is settled", "-30.1 TUSD", "withdrew 19.9 TUSD"} {
 		if err != nil || !strings.Contains(string(out), want) {
 			t.Fatalf("got %v after\n%s\nwant %q in it", err, out, want)
 		}

@@ -6,6 +6,7 @@ import (
 	"math/bits"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strconv"
 	"strings"
 	"testing"
@@ -24,10 +25,9 @@ func TestTheReadmesExample(t *testing.T) {
 	out := s.expect(0, "gross", "netting", "run", "--obligations", "../docs/examples/debts.csv", "--svg", svg)
 	readme, err := os.ReadFile("../README.md")
 	must(t, err)
-	for line := range strings.Lines(out) {
-		if line != "\n" && !strings.Contains(string(readme), "    "+line) {
-			t.Errorf("README.md does not have the line %q", line)
-		}
+	sums := regexp.MustCompile(`gross +(\d+)\nnet +(\d+)`).FindStringSubmatch(out)
+	if sums == nil || !strings.Contains(string(readme), "of "+sums[1]+" leave "+sums[2]+" to pay") {
+		t.Errorf("got\n%s\nwant the gross and the net that README.md names", out)
 	}
 
 	got, err := os.ReadFile(svg)
@@ -36,6 +36,26 @@ func TestTheReadmesExample(t *testing.T) {
 	must(t, err)
 	if string(got) != string(want) {
 		t.Error("docs/img/netting.svg is not what the command draws; run the README's command again")
+	}
+}
+
+// The indented commands have placeholders, so the guides' tests run them, and this one checks their words.
+func TestTheReadmesUsesNameCommands(t *testing.T) {
+	readme, err := os.ReadFile("../README.md")
+	must(t, err)
+
+	lines := regexp.MustCompile(`(?m)^    paradox ([^>\n]+)`).FindAllStringSubmatch(string(readme), -1)
+	if len(lines) < 3 {
+		t.Fatalf("got %d indented commands, want those that join and deploy", len(lines))
+	}
+
+	k, err := newParser(&cli{})
+	must(t, err)
+
+	for _, line := range lines {
+		if word, ok := follow(k.Model.Node, strings.Fields(line[1])); !ok {
+			t.Errorf("%s: got %s, want a known command or flag", line[0], word)
+		}
 	}
 }
 
@@ -53,7 +73,8 @@ func TestTheReadmesFigures(t *testing.T) {
 	hour := map[time.Duration]string{time.Hour: "an hour"}[time.Duration(ceremony.DefaultMaxAge().Default)*time.Second]
 	for _, want := range []string{
 		fmt.Sprintf("up to %s intents that change the balances of up to %s wallets", thousands(p.MaxIntents), thousands(p.MaxWallets)),
-		fmt.Sprintf("at most 2^%d − 1 base units, a memo of %d characters, and %s to be decided", bits.Len64(intent.MaxInt), intent.MaxMemo, hour),
+		fmt.Sprintf("at most 2^%d − 1 base units, a memo of %d ASCII characters, and %s to be accepted",
+			bits.Len64(intent.MaxInt), intent.MaxMemo, hour),
 		fmt.Sprintf("begins a height at most %d s after an intent came", p.Tick/1000),
 		fmt.Sprintf("%d members, a height every %g s,", c.Rates.Members, c.Rates.Interval),
 		fmt.Sprintf("locks up %s lamports of rent per mint", thousands(int(c.Rents.Entry))),

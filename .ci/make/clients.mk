@@ -1,5 +1,5 @@
 ##@ Clients and pages
-.PHONY: js js-quick js-checks js-packages js-build python x402 web openapi solana
+.PHONY: js js-quick js-checks js-packages js-build python x402 web screenshot openapi solana
 
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
@@ -41,6 +41,9 @@ x402: build js-build clients/python/.venv/made $(NEXT)/node_modules/.package-loc
 
 web: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## the status page of a network in headless Chromium
 	CHROMIUM=$(CHROMIUM) npm test --prefix web/test
+
+screenshot: build $(CHROMIUM) web/test/node_modules/.package-lock.json ## docs/img/status.png, the picture of a running testnet in the README
+	CHROMIUM=$(CHROMIUM) node web/test/screenshot.mjs
 
 openapi: web/openapi/node_modules/.package-lock.json ## docs/openapi.json under Redocly's linter, from npm
 	npm test --silent --prefix web/openapi

@@ -11,10 +11,10 @@ const stopping = 20_000
 
 const binary = process.env.PARADOX ?? fileURLToPath(new URL('../../bin/paradox', import.meta.url))
 
-// start founds a network and gives the address of its status page.
-export async function start () {
+// start founds a network, with further flags of testnet up, and gives the address of its status page.
+export async function start (...flags) {
   const home = mkdtempSync(join(tmpdir(), 'paradox-web-'))
-  const args = ['testnet', 'up', '--home', home, '--members', '4', '--observers', '1', '--rate', '20', '--seed', '7', '--json']
+  const args = ['testnet', 'up', '--home', home, '--members', '4', '--observers', '1', '--rate', '20', '--seed', '7', '--json', ...flags]
   const child = spawn(binary, args, { stdio: ['ignore', 'ignore', 'pipe'] })
   const ended = new Promise((resolve) => { child.once('exit', resolve); child.once('error', resolve) })
   // The nodes end with their launcher, however it ends.

@@ -10,6 +10,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
+import { compileFunction } from 'node:vm';
 
 import { webRTCDirect } from '@libp2p/webrtc';
 import { createParadoxClient } from '@phantom-paradox/client';
@@ -99,6 +100,18 @@ test('Node publishes a bundle to the nodes of the network file', bounded, async 
   const { ids, sent, taken } = await gossip.publish([await payment(), await payment({ ...payer, form: 'offchain' })], { signal: until() });
   assert.deepEqual({ sent, taken }, { sent: 4, taken: 4 });
   for (const id of ids) await settled(id);
+});
+
+test('the lines in the README gossip a payment', bounded, async () => {
+  const [, lines] = /```js\n([^]*?)```/.exec(await readFile(new URL('../../../README.md', import.meta.url), 'utf8'));
+  const { network, file } = client;
+  const frame = { from: payer.address, nonce: ++nonce, created: BigInt(Math.floor(Date.now() / 1000)) };
+  const intent = core.createPayIntent(network, { ...frame, to: file.feeOwner, mint: 'TUSD', amount: '0.001' });
+  const given = { connectGossip, signIntent: core.signIntent, networkFile: net.file, network, signer: payer, intent };
+
+  const run = compileFunction(`return (async () => { ${lines} return ids; })();`, Object.keys(given));
+  const [id] = await run(...Object.values(given));
+  await settled(id);
 });
 
 test('a bundle may be published again', bounded, async (t) => {

@@ -228,7 +228,9 @@ func TestTheReadmesNetworkPaysAndSurvivesKills(t *testing.T) {
 		last = u.types(line)
 	}
 
-	u.expect(last, "38.4985 TUSD")
+	u.expect(last, "-30.1 TUSD")
+	u.expect(string(readme), "`-30.1 TUSD`")
+	u.expect(u.types("paradox withdraw 10 TUSD --yes"), "withdrew 10 TUSD")
 
 	// Without two of the four members nothing is confirmed, so they must come back with their votes.
 	for _, member := range []string{"member3", "member4"} {
@@ -245,7 +247,7 @@ func TestTheReadmesNetworkPaysAndSurvivesKills(t *testing.T) {
 
 	network = u.launch(up + " --intents 0")
 	u.types("paradox pay 4 TUSD $bob --wait settled --yes")
-	u.expect(u.types("paradox balance --key bob.json"), "7.5 TUSD")
+	u.expect(u.types("paradox balance --key bob.json"), "35.93 TUSD")
 
 	if runtime.GOOS != "windows" { // There, Ctrl-C takes a console.
 		u.check(network.Process.Signal(os.Interrupt))
