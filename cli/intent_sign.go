@@ -235,7 +235,7 @@ func (k *intentSubmitter) checkCancellable(s *client.IntentStatus, id intent.ID)
 	case client.Settled, client.Dropped:
 		return fmt.Errorf("%w: %s is %s: there is nothing left to withdraw; see paradox intent show %s", errRefused, id, s.State, id)
 	case client.Accepted:
-		k.a.note("%s is accepted, so this cancel counts only if the chain undoes that height.\n\n", id)
+		k.a.note("%s is accepted: the committee has decided it, and this cancel counts only if the chain undoes that height.\n\n", id)
 	case client.Pending:
 		if len(s.Confirmed) > 0 {
 			k.a.note("%s is confirmed and will settle: this cancel counts only if that confirmation becomes void.\n\n", id)
