@@ -65,7 +65,10 @@ func (s signFlags) submitOnce(ctx context.Context, k *intentSubmitter, i intent.
 	ctx, cancel := context.WithTimeout(ctx, withWindow(s.Timeout, k.file))
 	defer cancel()
 	err := s.waitAndPrint(ctx, k, []*intent.Signed{sent.Signed}, []client.Result{sent.Result})
-	if errors.Is(err, errUnfinished) {
+
+	// A stalled payment can still settle, and so can an earlier signature in the place of a dropped one.
+	replaced := sent.Renewed && sent.State == client.Pending && errors.Is(err, errMismatch)
+	if errors.Is(err, errUnfinished) || replaced || (i.Kind == intent.Pay && errors.Is(err, client.ErrStalled)) {
 		return s.reopen(ctx, k, sent.Signed, err)
 	}
 	if err != nil && !sent.Foreign && (sent.Renewed || sent.Resumed && sent.Code != "" && sent.Code != intent.NonceUsed) {

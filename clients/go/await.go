@@ -15,6 +15,9 @@ const awaitEvery = 250 * time.Millisecond
 
 // ErrStalled means that waiting does not help a pending intent, as when its session has run out. The intent is not
 // dropped, and may still settle. The error also wraps the reason as an *intent.Error.
+//
+// If the waiting client has the payment's outbox open, the next equal wish continues the payment. Otherwise call
+// [Outbox.Reopen] before a retry without a reference.
 var ErrStalled = errors.New("it stays pending until it is cancelled or expires")
 
 // Stalled reports whether the node says that waiting does not help the intent.
@@ -71,10 +74,12 @@ func (c *Client) await(
 			if done, err := reached(s); err != nil {
 				return last, err
 			} else if done {
+				_ = c.noteWait(ctx, s, false) // The status holds all the same.
 				return s, nil
 			}
 			if s.Stalled() {
-				return s, fmt.Errorf("%s: %w; %w", id, &intent.Error{Code: s.Pending.Code, Detail: s.Pending.Detail}, ErrStalled)
+				why := &intent.Error{Code: s.Pending.Code, Detail: s.Pending.Detail}
+				return s, errors.Join(fmt.Errorf("%s: %w; %w", id, why, ErrStalled), c.noteWait(ctx, s, true))
 			}
 			last = s
 		} else if !outlasts(err, last != nil) && ctx.Err() == nil {

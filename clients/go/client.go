@@ -66,6 +66,8 @@ type Client struct {
 	least ledger.Committee
 	// committees has a *committees by network hash. Copies with the same least share it.
 	committees *sync.Map
+	// outboxes has the open outboxes of the client and its copies as keys.
+	outboxes *sync.Map
 }
 
 // New returns a client for a node's address: a URL, or host:port. Others are asked where it does not answer.
@@ -73,6 +75,7 @@ func New(address string, others ...string) (*Client, error) {
 	c := &Client{current: new(atomic.Int32), http: &http.Client{Transport: transport()}, wait: answerWait}
 	c.retryWait, c.joiner = defaultRetryWait, new(joiner)
 	c.committees = new(sync.Map)
+	c.outboxes = new(sync.Map)
 	for _, a := range append([]string{address}, others...) {
 		node, err := parseNode(a)
 		if err != nil {

@@ -63,7 +63,7 @@ type outboxState struct {
 // A Wish is one intent that the caller wants, apart from its nonce and times.
 type Wish struct {
 	// Reference names the wish, such as by the number of an invoice. All calls with it are one payment.
-	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain]
+	// Without one, each call is a payment, unless it repeats a wish that ended in [ErrUncertain] or [ErrStalled]
 	// before [RetryUntil]. A retry that is also uncertain begins that time anew.
 	// A reference that is empty or only white space is none.
 	Reference string
@@ -105,7 +105,10 @@ func (c *Client) OpenOutbox(dir string) (*Outbox, error) {
 	if err := filelock.TryLock(lock); err != nil {
 		return nil, fmt.Errorf("opening the outbox %s: %w", dir, errors.Join(err, lock.Close()))
 	}
-	return &Outbox{node: c, dir: dir, lock: lock, outboxState: &outboxState{busy: map[string]chan struct{}{}}}, nil
+
+	o := &Outbox{node: c, dir: dir, lock: lock, outboxState: &outboxState{busy: map[string]chan struct{}{}}}
+	c.outboxes.Store(o, nil)
+	return o, nil
 }
 
 // lockPoll is the interval at which AwaitOutbox tries the lock.
@@ -127,7 +130,10 @@ func (c *Client) AwaitOutbox(ctx context.Context, dir string) (*Outbox, error) {
 }
 
 // Close lets other processes open the outbox.
-func (o *Outbox) Close() error { return filelock.Release(o.lock) }
+func (o *Outbox) Close() error {
+	o.node.outboxes.Delete(o)
+	return filelock.Release(o.lock)
+}
 
 // Submit signs an intent and submits it, as [Outbox.SubmitAll] does with a [Wish]. sign gets the nonce.
 // It is also called for a known reference: other content is [ErrReferenceConflict], and of equal
@@ -234,6 +240,11 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 	}
 
 	o.held = nil // the next call reads the files again
+	return o.reopenRecord(r)
+}
+
+// reopenRecord stores a record without a reference as open. The caller holds o.mu.
+func (o *Outbox) reopenRecord(r *record) error {
 	if r.suffix != keptSuffix {
 		o.prolong(r, 0)
 	}
@@ -242,6 +253,7 @@ func (o *Outbox) Reopen(s *intent.Signed) error {
 		r.suffix = openSuffix
 		return o.write(r)
 	case sentSuffix:
+		r.suffix = openSuffix
 		return errors.Join(platform.Rename(path+sentSuffix, path+openSuffix), atomicfile.SyncDir(o.dir))
 	}
 	return nil

@@ -240,10 +240,22 @@ func (c *call) signAnew(j *job) error {
 	switch {
 	case err != nil:
 		return uncertain(err)
-	case j.leftOver && draft.Created <= old.Created:
-		return nil
+	case j.leftOver && (len(j.record.attempts) == intent.MaxListLen || (draft.Created <= old.Created && c.net == nil)):
+		return nil // The draft of Outbox.Submit is signed already.
+	case j.leftOver:
+		later := *draft
+		later.Created = max(draft.Created, old.Created+1) // Only a later signature takes the place of the old one.
+		draft = &later
 	case (draft.Created < old.Expires && !j.leftOver) || len(j.record.attempts) == intent.MaxListLen:
 		return uncertain(errors.New("the node refuses it as expired; are both clocks right?"))
+	}
+
+	if j.record.suffix == sentSuffix { // The node has told the state of the old attempt, but not yet of the new one.
+		if err := c.reopenRecord(j.record); err != nil {
+			return uncertain(err)
+		}
+
+		c.open[j.record.name] = j.record
 	}
 
 	err = c.sign(j, j.record, draft, old.Nonce)

@@ -158,7 +158,7 @@ class Client:
         self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
     ) -> Status:
         """Signs a payment as `pay` does, and submits it. It is paid once `wait` finds it settled. After UncertainError, repeat the call: all calls with
-        one reference are one payment, and so is a call without one that repeats an uncertain one within its lifetime, unless `status` or
+        one reference are one payment, and so is a call without one that repeats an uncertain or stalled one within its lifetime, unless `status` or
         `wait` has shown its end. A blank reference is none."""
         reference = named(reference)
         draft = self._draft(key, self._payment(wallet or key.address, to, mint, amount, memo), lifetime)
@@ -199,7 +199,7 @@ class Client:
         base = intent.base_units(amount, m.decimals)
         return {"kind": "pay", "from": payer, "to": to, "mint": m.mint, "amount": base, "fee": self.network.fee(base) or None, "memo": memo}
 
-    def _deliver(self, record: Record, key: Keypair, draft: intent.Intent, *, renew: bool = False) -> Status:
+    def _deliver(self, record: Record, key: Keypair, draft: intent.Intent, *, renew: bool = False, signed_anew: bool = False) -> Status:
         """Submits all attempts of a record. An expired one that the node does not know is signed anew under the same nonce, so that at most one settles.
         With `renew`, so is one that the node has dropped."""
         results = self._submit(list(record.attempts))
@@ -208,11 +208,11 @@ class Client:
         id, code, last = result["id"], result.get("code"), record.attempts[-1]
         if renew and result.get("state") == "dropped" and draft["created"] >= last["expires"]:
             code = "expired"
-        if result.get("state") == "pending" and record.resumed and "signer" in last and draft["created"] > last["created"]:
+        if result.get("state") == "pending" and record.resumed and "signer" in last and not signed_anew:
             status = self.status(id)
             if status.stalled and status.code == "session_expired" and len(results) < intent.MAX_LIST:  # an earlier session had no room for it
-                signed = intent.sign(self.network, key, {**draft, "nonce": last["nonce"]})
-                return self._deliver(self.outbox.renew(self.network, record, signed), key, draft)
+                signed = intent.sign(self.network, key, {**draft, "nonce": last["nonce"], "created": max(draft["created"], last["created"] + 1)})
+                return self._deliver(self.outbox.renew(self.network, record, signed), key, draft, signed_anew=True)
         if not code:
             why = result.get("pending") or {}
             return Status(id, "pending", why.get("code", ""), why.get("detail", "")) if result["state"] == "pending" else self.status(id)
@@ -718,12 +718,29 @@ class Client:
             voided, confirmed = voided or status.voided or status.voids(confirmed), status.confirmed or confirmed
             if status.state in ("settled", "dropped") or reached(status):
                 self.outbox.conclude(id, status.state)
+                self._note_wait(status)
                 return replace(status, voided=voided)
             if status.stalled:
+                self._note_wait(status)
                 raise IntentError(status.code, "", f"{status.detail}; {id} stays pending until it is cancelled or expires")
             if time.monotonic() > end:
                 raise TimeoutError(f"{id} is {status.state} after {timeout} s: {status.code} {status.detail}; it goes on by itself, ask for its status later")
             time.sleep(0.5)
+
+    def _note_wait(self, status: Status) -> None:
+        """Makes the next equal `send` continue a payment whose wait has failed although it may be paid."""
+        attempts = self.outbox.delegated(status.id)
+        replaced = status.state == "dropped" and any(self._may_have_paid(id) for id in attempts if id != status.id)
+        if attempts and (status.stalled or replaced):
+            self.outbox.mark(status.id, "open")
+        elif attempts and (status.confirmed or status.header):
+            self.outbox.conclude(status.id, "settled")
+
+    def _may_have_paid(self, id: str) -> bool:
+        try:
+            return self._ask(f"/api/intents/{id}")["state"] != "dropped"
+        except (NodeError, *_NO_ANSWER) as error:
+            return getattr(error, "status", 0) != 404
 
     def _ask(self, path: str, body: bytes | None = None) -> Any:
         """Sends a request, and repeats it for as long as the client waits for a rate limit."""

@@ -23,7 +23,8 @@ _LATE_SHARE = 10  # in the last tenth of a lifetime, a caller may have no time l
 _REFUND_WAIT = 600  # seconds for which a refund waits for those of other processes, each of which makes a few requests
 
 # A row is one signed intent. The rows of a wish share its name and one nonce. The state is one of:
-# signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost),
+# signed (it has not left), sent, refused (when it first left), open (it has no reference, and its answer was lost
+# or its wait has stalled),
 # claimed (it was open, and a call sends it again), foreign (another outbox signed the same bytes for another wish).
 # Retries of an open wish move `expires` beyond the intent's own expiry.
 _SCHEMA = """
@@ -219,6 +220,17 @@ class Outbox:
             rows = db.execute(query, (id,)).fetchall()
             if len(rows) == 1 or (rows and state == "settled"):
                 db.execute("UPDATE intents SET state = 'sent' WHERE name = ?", rows[0])
+
+    def delegated(self, id: str) -> list[str]:
+        """Returns the ids of all attempts of a session key's payment without a reference, given one of them."""
+        with contextlib.suppress(sqlite3.Error), self._transaction() as db:  # a closed outbox must not fail a query
+            query = (
+                "SELECT id, wish FROM intents WHERE name ="
+                " (SELECT name FROM intents WHERE id = ? AND named = 0 AND state IN ('sent', 'open'))"
+            )
+            rows = [(attempt, json.loads(wish)) for attempt, wish in db.execute(query, (id,))]
+            return [attempt for attempt, wish in rows if wish["kind"] == "pay" and "signer" in wish]
+        return []
 
     def renew(self, network: Network, record: Record, signed: Intent) -> Record:
         """Adds an attempt to an expired record, unless another call has just done so."""

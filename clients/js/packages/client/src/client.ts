@@ -217,7 +217,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const { network, file, store } = settings;
 
   const show = (status: IntentStatus): Promise<IntentStatus> => wishes.conclude(status.id, status.state).then(() => status);
-  const follower = new Follower(settings, nodes, show);
+  const follower = new Follower(settings, nodes, show, (status, failed) => wishes.noteWait(status, failed));
   const vault = new Vault(settings, nodes);
   const intents = new Intents(settings, nodes, wishes, follower);
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;

@@ -46,6 +46,7 @@ export class Follower {
     private readonly settings: Settings,
     private readonly nodes: Nodes,
     private readonly onEnd: (status: IntentStatus) => Promise<unknown>,
+    private readonly onWaited: (status: IntentStatus, failed: boolean) => Promise<void>,
   ) {}
 
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
@@ -78,6 +79,9 @@ export class Follower {
     let voided = false;
     for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== undefined })) {
       voided ||= status.voided === true;
+      if (status.state === 'dropped' || isStalled(status)) {
+        await this.onWaited(status, true);
+      }
       if (status.state === 'dropped') {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
       }
@@ -86,6 +90,7 @@ export class Follower {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: '', detail, closing: false, unanimous: false });
       }
       if (status.state === 'settled' || status.state === state || (confirms && (status.confirmed !== undefined || status.state === 'accepted'))) {
+        await this.onWaited(status, false);
         return (voided ? { ...status, voided } : status) as Reached<S>;
       }
     }

@@ -98,7 +98,7 @@ export class Nonces {
         if (intent.from === from && signingKey(intent) === signer && record.link === undefined) {
           taken.add(intent.nonce);
         }
-      } else if (!record.named && record.sig === undefined && record.earlier === undefined) {
+      } else if (!record.named && (record.stalled ? record.known || record.retryUntil === undefined : record.sig === undefined && record.earlier === undefined)) {
         await store.delete(record.reference);
       }
     }

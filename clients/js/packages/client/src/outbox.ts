@@ -23,6 +23,8 @@ export interface OutboxRecord {
   readonly refused?: boolean;
   /** Each time it was sent, all nodes refused it because its session had run out or ended. */
   readonly sessionOver?: boolean;
+  /** It has no reference of the caller, and a wait for it has ended as stalled. */
+  readonly stalled?: boolean;
   /** A node said that another outbox signed the same intent for another wish. */
   readonly foreign?: boolean;
   /** Until when, in Unix seconds, retries have kept a wish without a reference open. */

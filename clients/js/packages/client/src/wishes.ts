@@ -144,8 +144,30 @@ export class Wishes {
     return { ...sent, reference };
   }
 
+  /** A caller repeats a payment whose wait has failed. If it may be paid all the same, the next equal wish continues it. */
+  async noteWait({ id, intent, state }: IntentStatus, failed: boolean): Promise<void> {
+    const { network, store } = this.settings;
+    if (intent?.kind !== 'pay' || signingKey(intent) === intent.from) {
+      return;
+    }
+    if (!failed) {
+      return this.conclude(id, 'settled', (r) => r.stalled === true);
+    }
+
+    const { sig, form } = intent;
+    const record = (await store.list()).find((r) => attemptsOf(r).some((a) => a.id === id)) ??
+      { reference: id, wish: '', named: false, known: true, id, text: intentText(network, intent), sig, ...(form && { form }) };
+
+    // An earlier signature can settle in the place of a dropped one.
+    const mayBePaid = state === 'pending' || (record.earlier !== undefined && (await this.statuses(record).then((all) => all.some((s) => 'accepted' in s), () => true)));
+    if (mayBePaid && !record.named && !this.active.has(record.reference)) {
+      await store.set({ ...record, known: false, refused: true, stalled: true });
+      this.failures++;
+    }
+  }
+
   /** Makes the next equal wish a new one if the caller is shown the end of an intent whose answer was lost. */
-  async conclude(id: IntentId, state: string): Promise<void> {
+  async conclude(id: IntentId, state: string, counts: (r: OutboxRecord) => boolean = () => true): Promise<void> {
     if (this.noneOpenAt === this.failures || (state !== 'settled' && state !== 'dropped')) {
       return;
     }
@@ -157,7 +179,7 @@ export class Wishes {
     for (const record of records ?? []) {
       const attempts = attemptsOf(record);
       const ended = attempts.some((a) => a.id === id) && (state === 'settled' || attempts.length === 1);
-      if (ended && !this.active.has(record.reference)) {
+      if (ended && counts(record) && !this.active.has(record.reference)) {
         await this.close(record).catch(() => undefined); // the status holds all the same
       }
     }
@@ -253,6 +275,7 @@ export class Wishes {
       const record: OutboxRecord = {
         reference, wish: plan.wish, named: plan.reference !== undefined, known: false,
         id: intentId(network, draft), text: intentText(network, draft), ...(expired && { earlier: attemptsOf(expired) }),
+        ...(expired?.stalled && { stalled: true }),
       };
       await store.set(record);
       return record;
@@ -275,15 +298,16 @@ export class Wishes {
     const intent = parseIntentText(this.settings.network, record.text);
     const now = await this.time.now(signal);
     const over = intent.expires <= now;
-    const statuses = record.known || over || record.earlier !== undefined ? await this.statuses(record, signal) : [];
+    const statuses = record.known || record.stalled || over || record.earlier !== undefined ? await this.statuses(record, signal) : [];
 
-    if (plan.reference === undefined && hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s)) {
+    const paidNothing = record.stalled === true && statuses.every((s) => s.state === 'dropped');
+    if (plan.reference === undefined && (paidNothing || (hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s)))) {
       await this.close(record);
       return undefined;
     }
 
     // Leaders leave out what an earlier session of the key had no room for. A new signature under the same nonce takes its place.
-    const last = statuses.at(-1);
+    const last = statuses.filter((s) => s.state !== 'unknown').at(-1);
     if (last?.state === 'pending' && last.why?.stalled && last.why.code === 'session_expired' && signingKey(intent) !== intent.from) {
       await this.settings.clock.sleep(now > intent.created ? 0 : 1000, signal);
       return this.begin(plan, record.reference, record, signal);
@@ -334,9 +358,9 @@ export class Wishes {
     return signingKey(intent) === intent.from && (await this.nodes.ask({ path, signal }, (a) => a.amount('next'))) === intent.nonce;
   }
 
-  /** Notes that a node has an intent. A record without the caller's reference is not needed any more. */
+  /** Notes that a node has an intent. A record without the caller's reference is needed only while two of its signatures can settle. */
   private async acknowledge(record: OutboxRecord): Promise<void> {
-    await (record.named ? this.settings.store.set({ ...record, known: true }) : this.settings.store.delete(record.reference));
+    await (record.named || (record.stalled && record.earlier) ? this.settings.store.set({ ...record, known: true }) : this.settings.store.delete(record.reference));
   }
 
   /** Signs a draft and keeps the signature. A record that is signed stays as it is. */
