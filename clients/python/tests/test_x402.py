@@ -24,6 +24,7 @@ from paradox.x402._voids import VoidWatch
 from paradox.x402._wire import Payment, decode_header, encode_header, memo_of, read_payment
 from x402 import x402Client, x402ResourceServer
 from x402.http.clients.httpx import x402AsyncTransport
+from x402.http.types import PaymentOption, RouteConfig
 from x402.schemas.errors import FacilitatorCapabilityError
 
 VECTOR = json.loads((Path(__file__).resolve().parents[3] / "docs/spec/vectors/confirmation.json").read_text())
@@ -113,6 +114,25 @@ class Parts(unittest.IsolatedAsyncioTestCase):
             server.initialize()
         seller.protect(FastAPI(), {}, server)
         server.initialize()
+
+    async def test_a_websocket_does_not_reach_a_priced_handler(self):
+        seller = self.seller()
+        server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)
+        option = PaymentOption(scheme="exact", network=seller.network, pay_to=PAYEE, price=f"1 {MINT.symbol}")
+        app = FastAPI()
+        keys = ("GET /feed/{name}", "/paid/*", "GET /page")
+        seller.protect(app, dict.fromkeys(keys, RouteConfig(accepts=option)), server)
+        app.get("/page")(lambda: "sold")
+
+        async def accept(socket):
+            await socket.accept()
+
+        app.router.add_websocket_route("/{rest:path}", accept)
+        for path, want in {"/feed/a": "close", "/paid/b": "close", "/page": "accept", "/free": "accept"}.items():
+            send = mock.AsyncMock()
+            scope = {"type": "websocket", "path": path, "headers": [], "query_string": b""}
+            await app(scope, mock.AsyncMock(return_value={"type": "websocket.connect"}), send)
+            self.assertEqual(send.call_args.args[0]["type"], f"websocket.{want}", path)
 
     async def test_a_payer_signs_only_for_its_transport_and_a_whole_offer(self):
         payer = Payer(self.client, KEY, self.directory, dollars=[MINT.symbol])

@@ -7,7 +7,7 @@ from collections.abc import Callable
 
 from starlette.datastructures import URL, Headers
 from starlette.responses import RedirectResponse
-from starlette.routing import Match, Router
+from starlette.routing import Match, Route, Router
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
 
 from ._sales import Answer
@@ -30,6 +30,12 @@ def slash_redirect(router: Router, scope: Scope) -> RedirectResponse | None:
     if router.redirect_slashes and not is_routed(scope) and is_routed(other):
         return RedirectResponse(URL(scope=other))
     return None
+
+
+def names_http_route(router: Router, key: str) -> bool:
+    """Reports whether a key spells out a handler of GET, and therefore does not mean a WebSocket at the same path."""
+    routes = (route for route in router.routes if isinstance(route, Route) and "GET" in (route.methods or ()))
+    return any(key.split() == ["GET", route.path] for route in routes)
 
 
 def restore_repeated(message: Message, sent: list[tuple[bytes, bytes]]) -> Message:

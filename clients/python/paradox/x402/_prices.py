@@ -46,10 +46,11 @@ class Prices:
 
     def find(self, scope: Scope) -> str | None:
         """Returns the key of a request. If one has its mount's path and another lacks it, the more specific wins."""
-        if scope["type"] != "http":
+        if scope["type"] == "lifespan":
             return None
+        method = scope.get("method", "GET")  # A WebSocket begins with a GET.
         roots = dict.fromkeys(("", scope.get("app_root_path", ""), scope.get("root_path", "")))
-        found = [route for root in roots if (route := self._first(scope["method"], scope["path"].removeprefix(root)))]
+        found = [route for root in roots if (route := self._first(method, scope["path"].removeprefix(root)))]
         return max(found, key=lambda route: route.fixed).key if found else None
 
     def _first(self, method: str, path: str) -> _Route | None:

@@ -14,6 +14,7 @@ from starlette.applications import Starlette
 from starlette.datastructures import Headers
 from starlette.responses import Response
 from starlette.types import ASGIApp, Message, Receive, Scope, Send
+from starlette.websockets import WebSocketClose
 from x402 import x402ResourceServer
 from x402.http.middleware.fastapi import PaymentMiddlewareASGI
 from x402.http.types import RoutesConfig
@@ -27,7 +28,7 @@ from x402.schemas import (
 )
 
 from ..client import Client
-from ._asgi import read_request, restore_repeated, run_whole, slash_redirect
+from ._asgi import names_http_route, read_request, restore_repeated, run_whole, slash_redirect
 from ._funds import Hold
 from ._link import Link, log
 from ._offers import Offers
@@ -189,7 +190,15 @@ class Seller:
             keyed = routes if isinstance(routes, dict) and "accepts" not in routes else {}
             prices = Prices(keyed)
             paying = {None: upstream(routes)} | {key: upstream({key: cost, "*": cost}) for key, cost in keyed.items()}
-            return lambda scope, *rest: self._admit(app, paying[prices.find(scope)], scope, *rest)
+
+            def choose(scope: Scope) -> ASGIApp:
+                key = prices.find(scope)
+                prices_all = bool(routes) and not keyed
+                if scope["type"] == "websocket" and (prices_all or (key and not names_http_route(app.router, key))):
+                    return WebSocketClose(1008, "the route has a price, which a WebSocket cannot pay")
+                return paying[key]
+
+            return lambda scope, *rest: self._admit(app, choose(scope), scope, *rest)
 
         self.scheme.protected = True
         app.add_middleware(middleware)

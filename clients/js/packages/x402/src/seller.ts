@@ -10,7 +10,7 @@ import type { SchemeNetworkServer } from '@x402/core/types';
 import { Adapter } from './adapter.js';
 import { revealAnswer } from './express.js';
 import { Link } from './link.js';
-import { guardRoutes } from './routing.js';
+import { guardAllCopies, guardRoutes } from './routing.js';
 import { Sales, digestsOf } from './sales.js';
 import type { KeptAnswer, PaidRequest } from './sales.js';
 import type { SellerStore } from './store.js';
@@ -60,10 +60,9 @@ const sweepEvery = 60_000;
 
 /** Makes a seller. It fails unless the network has a window and the payee has an entry. */
 export async function createSeller({ payTo, store, dollar, onVoid = warnOfVoid, httpServer, ...config }: SellerConfig): Promise<Seller> {
-  // Not every package manager installs a peer. The first sale then warns.
-  const upstream = httpServer ?? await import('@x402/core/server').then((core) => core.x402HTTPResourceServer, () => undefined);
-  if (upstream !== undefined) {
-    guardRoutes(upstream);
+  await guardAllCopies();
+  if (httpServer !== undefined) {
+    guardRoutes(httpServer);
   }
 
   const link = new Link(config);
