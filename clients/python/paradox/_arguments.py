@@ -1,10 +1,19 @@
 """Checks the arguments that decide what is signed. Python does not enforce their annotations."""
 
+import difflib
+
 from .errors import IntentError
 from .intent import Intent
 
-_TEXTS = ("network", "kind", "from", "signer", "to", "mint", "item", "ask", "memo", "sig")
-_NUMBERS = ("v", "amount", "fee", "quantity", "max_volume", "nonce", "created", "expires")
+_TEXTS = ("kind", "from", "signer", "to", "mint", "item", "ask", "memo")
+_NUMBERS = ("amount", "fee", "quantity", "max_volume", "nonce")
+_OTHERS = ("network", "actions", "created", "expires", "v", "sig")
+# The fields that a wish can lack without an error, each with the names that other calls have for it.
+_SYNONYMS = {
+    "to": ("buyer", "recipient"), "expires": ("lifetime", "life", "ttl", "expires_in", "expires_at"),
+    "memo": (), "quantity": (),
+}
+_MIN_HASH_LENGTH = 32  # in base58; a shorter text is a network's name
 
 
 def _malformed(field: str, detail: str) -> IntentError:
@@ -16,6 +25,16 @@ def _check_number(field: str, value: object) -> None:
         raise _malformed(field, f"must be an int, not {type(value).__name__}")
 
 
+def _is_misnamed(name: str, fields: Intent) -> bool:
+    """Reports whether an unknown field was meant for the intent. Programs also keep data of their own in a wish."""
+    if name in ("reference", "intent"):
+        return fields[name] != fields.get("memo") and "nonce" not in fields
+    optional = {"ask": ("to", "memo", "quantity"), "pay": ("memo",)}.get(str(fields.get("kind")), ())
+    lacking = [meant for meant in (*optional, "expires") if meant not in fields]
+    alike = difflib.get_close_matches(name.lower(), lacking, cutoff=0.75)
+    return any(name in _SYNONYMS[meant] for meant in lacking) or any(meant[0] == name[0].lower() for meant in alike)
+
+
 def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
     """Returns a wish without the fields that are None. It refuses a field that the signature would not cover as given.
 
@@ -23,17 +42,18 @@ def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
     """
     fields = {name: value for name, value in wish.items() if value is not None}
     for name, value in fields.items():
-        if name not in (*_TEXTS, *_NUMBERS, "actions"):
+        if name not in (*_TEXTS, *_NUMBERS, *_OTHERS) and _is_misnamed(str(name), fields):
             raise _malformed(str(name), "is not a field of an intent; docs/spec/intent.md lists them")
-        if name in _NUMBERS:
+        if name in _NUMBERS and value:
             _check_number(name, value)
-        if name in _TEXTS and not isinstance(value, str):
+        if name in _TEXTS and value is not False and not isinstance(value, str):
             raise _malformed(name, f"must be a str, not {type(value).__name__}")
 
     for name in ("kind", "from"):
         if name not in fields:
             raise _malformed(name, "is missing")
-    if fields.get("network") not in (None, "", network):
+    given = fields.get("network")
+    if isinstance(given, str) and len(given) >= _MIN_HASH_LENGTH and network not in given:
         raise IntentError("wrong_network", "network", f"is {fields['network']}; this client's is {network}")
 
     if fields["kind"] == "cancel":
@@ -53,7 +73,10 @@ def expiry(wish: Intent, lifetime: int | None, default: int, now: int) -> int:
         _check_number("lifetime", lifetime)
         ends.append(now + lifetime)
     if wish.get("expires") and "sig" not in wish:
-        ends.append(wish["expires"])
+        end = int(wish["expires"]) if isinstance(wish["expires"], float) else wish["expires"]
+        _check_number("expires", end)
+        if end > now or "created" not in wish:  # Otherwise both times are left over from an earlier intent.
+            ends.append(end)
     return min(ends, default=now + default)
 
 

@@ -59,6 +59,7 @@ class Arguments(unittest.TestCase):
             ("intent", CANCEL | {"intent": ASK}),
             ("signer", CANCEL | {"from": PAYEE, "nonce": 1, "signer": AGENT.address}),
             ("buyer", ASK | {"buyer": PAYEE}),
+            ("quantitiy", ASK | {"quantitiy": 3}),
             ("reference", ASK | {"reference": "order 7"}),
             ("lifetime", SESSION | {"lifetime": 60}),
             ("nonce", ASK | {"nonce": 7}),
@@ -71,6 +72,15 @@ class Arguments(unittest.TestCase):
             with self.subTest(wish):
                 self.assertRaisesRegex(IntentError, f": {field} ", self.client.sign, KEY, wish)
         self.assertRaisesRegex(IntentError, "lifetime", self.client.sign, KEY, ASK, True)
+
+    def test_a_wish_may_have_what_does_not_change_the_intent(self):
+        for more in [
+            {"order": 7, "demo": True}, {"buyer": "Ben", "to": PAYEE}, {"reference": "7", "memo": "7"}, {"memo": False},
+            {"network": FILE.network.name}, {"created": time.time()}, {"created": 1, "expires": 2},
+        ]:
+            with self.subTest(more):
+                signed = self.client.sign(KEY, ASK | more)
+                self.assertEqual((signed["amount"], signed["expires"] - signed["created"]), (5, FILE.lifetime))
 
     def test_a_session_ends_when_its_wish_says(self):
         end = int(time.time()) + 600

@@ -62,6 +62,14 @@ test('an argument that would silently change what is signed is an error', async 
   await client.pay({ ...payment, label: 'a request', expires: new Date(), link: '', memo: undefined });
 });
 
+test('a wish may have members of the program that do not change the intent', async () => {
+  const { client } = setup();
+  for (const own of [{ demo: 'yes' }, { preference: 'fast' }, { ref: 'main' }, { wallet: payment.to }, { wallet: { name: 'Phantom' } }, { wallet: ann }, { item: { sku: 7 } }, { ttl: null }]) {
+    const { signed } = await client.pay({ ...own, ...payment });
+    assert.deepEqual([signed.from, signed.to, signed.memo], [ann.address, payment.to, undefined]);
+  }
+});
+
 test('an ask warns of a cheaper one that stays open', async () => {
   const { client, notices } = setup();
   await client.ask({ ...price, item: 'axe', amount: '9' });
