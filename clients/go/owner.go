@@ -44,11 +44,13 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 //     a key that has spent everything, and waits for that.
 //   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
 //     the last cancel in place of a revoke.
-//   - A buy cancels the wallet's asks from before it last parted with the item.
+//   - A buy cancels the wallet's asks from before it last parted with the item, and an ask is dated after that.
 func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 	switch {
 	case draft.Kind == intent.Cancel:
 		return o.sendAsItIs(ctx, &draft)
+	case draft.Kind == intent.Ask:
+		draft = o.afterLastSale(ctx, draft)
 	case draft.Kind == intent.Session:
 		return o.open(ctx, draft)
 	case draft.Kind == intent.Revoke:

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"net/url"
-	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -57,20 +56,49 @@ func (o *Owner) cancelOldAsks(ctx context.Context, buy *intent.Intent) error {
 		return err
 	}
 
-	// The history covers the sales for which the node has no cutoff.
-	item, err := o.Node.Item(ctx, ask.signed.Item, "")
+	parted, err := o.partedAt(ctx, buy.From, ask.signed.Item)
 	if err != nil {
 		return err
-	}
-
-	var parted int64
-	if at := slices.IndexFunc(item.History, func(h ItemOwner) bool { return h.Owner == buy.From }); at > 0 {
-		parted = item.History[at-1].Time
 	}
 
 	_, err = o.cancel(ctx, buy, only(own, func(s shown) bool { return s.Stalled() || s.signed.Created <= parted })...)
 
 	return err
+}
+
+// partedAt returns the time of the height in which a wallet last sold an item, or 0. It covers the sales for which the
+// node has no cutoff.
+func (o *Owner) partedAt(ctx context.Context, wallet intent.Key, name string) (int64, error) {
+	item, err := o.Node.Item(ctx, name, "")
+	if err != nil {
+		return 0, err
+	}
+
+	for k := 1; k < len(item.History); k++ {
+		if item.History[k].Owner == wallet {
+			return item.History[k-1].Time, nil
+		}
+	}
+
+	return 0, nil
+}
+
+// maxAskDelay is how far a node's word can date an ask ahead, in seconds. A later one could outlast the next sale.
+const maxAskDelay = 30
+
+// afterLastSale dates a new ask after the wallet's last sale of the item, which a slow clock has not reached.
+func (o *Owner) afterLastSale(ctx context.Context, ask intent.Intent) intent.Intent {
+	if ask.Quantity != 0 {
+		return ask
+	}
+
+	parted, _ := o.partedAt(ctx, ask.From, ask.Item) // The submission reports a node that does not answer.
+	if delay := parted + 1 - ask.Created; delay > 0 && delay <= maxAskDelay {
+		ask.Created += delay
+		ask.Expires += delay
+	}
+
+	return ask
 }
 
 // ChangePrice cancels an ask, waits for that, and submits draft, which offers the same goods. If the ask was sold
@@ -92,7 +120,7 @@ func (o *Owner) ChangePrice(ctx context.Context, ask intent.ID, draft intent.Int
 		return Sent{Err: &intent.Error{Code: intent.AskTaken, Field: "ask", Detail: "it was sold at the old price"}}
 	}
 
-	return o.Submit(ctx, "new price of "+ask.String(), draft)
+	return o.Submit(ctx, "new price of "+ask.String(), o.afterLastSale(ctx, draft))
 }
 
 // withdrawAsk cancels an ask, and waits until it cannot sell beside a new one.

@@ -16,6 +16,7 @@ if TYPE_CHECKING:
     from .client import Client, Status
 
 _MAX_SESSIONS = 16  # the live sessions that a wallet can have
+_MAX_ASK_DELAY = 30  # seconds by which a node's word can date an ask ahead; a later one could outlast the next sale
 
 
 @dataclass(frozen=True)
@@ -61,6 +62,11 @@ class Owner:
         elif i["kind"] == "buy":
             self._cancel_old_asks(i)
         return None
+
+    def after_last_sale(self, ask: Intent) -> Intent:
+        """Dates a new ask after the wallet's last sale of the item, which a slow clock has not reached."""
+        least = self._parted_at(ask["item"]) + 1
+        return {**ask, "created": least} if 0 < least - ask["created"] <= _MAX_ASK_DELAY else ask
 
     def cheaper(self, ask: Intent) -> list[str]:
         """Returns the ids of the wallet's open asks for the same item at a lower price in the same mint."""
@@ -137,13 +143,15 @@ class Owner:
         if not own:
             return
 
-        # The history covers the sales for which the node has no cutoff.
-        history = self.client._ask(f"/api/items/{own[0].signed['item']}?limit=200")["history"]
-        at = next((k for k, h in enumerate(history) if h["owner"] == self.key.address), 0)
-        parted = history[at - 1].get("time", 0) if at else 0
-
+        parted = self._parted_at(own[0].signed["item"])
         earlier = (s for s in own if (s.signed["created"], s.signed["nonce"]) < (buy["created"], buy["nonce"]))
         self._cancel(s for s in earlier if s.status.stalled or s.signed["created"] <= parted)
+
+    def _parted_at(self, item: str) -> int:
+        """Returns the time of the wallet's last sale of an item, or 0. It covers sales without a cutoff at the node."""
+        history = self.client._ask(f"/api/items/{urllib.parse.quote(item, safe='/:')}?limit=200")["history"]
+        at = next((k for k, h in enumerate(history) if k and h["owner"] == self.key.address), 0)
+        return int(history[at - 1].get("time", 0)) if at else 0
 
     def _cancel(self, targets: Iterable[Shown]) -> str | None:
         """Cancels intents, and returns the last cancel's id. It skips those that have ended or are being cancelled."""

@@ -503,6 +503,9 @@ class Client:
             with contextlib.suppress(NodeError, KeyError, *_NO_ANSWER):  # leaders leave a copy out
                 if first := owner.repeated(draft):
                     return first
+        if draft["kind"] == "ask" and "quantity" not in draft:
+            with contextlib.suppress(NodeError, KeyError, *_NO_ANSWER):  # the item may not be issued yet
+                draft = owner.after_last_sale(draft)
 
         signed = self._begin(key, draft, named(reference)).attempts[-1]
         if signed["kind"] in ("ask", "buy", "session", "revoke") and "signer" not in signed:

@@ -20,6 +20,9 @@ import type { SentIntent, Wishes } from './wishes.js';
 // The optional members of each kind, besides the reference and the lifetime.
 const optional = { pay: ['from', 'memo'], ask: ['to', 'memo', 'quantity'], buy: ['from'], cancel: [], issue: ['to'], session: [], revoke: [] };
 
+// How far a node's word can date an ask ahead, in seconds. A later one could outlast the next sale.
+const maxAskDelay = 30n;
+
 /** What runs before a new intent is drafted. */
 interface Steps<I> {
   /** Runs for a wallet's own key. An intent that it returns stands for the wish. */
@@ -63,7 +66,15 @@ export class Intents {
 
   readonly ask: ParadoxClient['ask'] = async (w, options) => {
     const issued = intentIn(w.item);
-    const sent = await this.submit('ask', createAskIntent, { ...w, item: issued?.kind === 'issue' ? issued.item : (w.item as string) }, options);
+
+    // A slow clock would date the ask before the wallet's last sale of the item.
+    let least = 0n;
+    const prepare = async (owner: Owner, { item, quantity, created }: AskIntent): Promise<undefined> => {
+      const parted = BigInt(quantity === undefined ? await owner.partedAt(item).catch(() => 0) : 0);
+      least = parted < created + maxAskDelay ? parted + 1n : 0n;
+    };
+    const create: typeof createAskIntent = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
+    const sent = await this.submit('ask', create, { ...w, item: issued?.kind === 'issue' ? issued.item : (w.item as string) }, options, { prepare });
 
     const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed as AskIntent).catch(() => []); // the ask is made all the same
     if (cheaper.length === 0) {

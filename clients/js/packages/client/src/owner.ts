@@ -108,10 +108,10 @@ export class Owner {
   }
 
   /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
-  private partedAt(item: string): Promise<number> {
+  partedAt(item: string): Promise<number> {
     return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
       const owners = a.has('history') ? a.objects('history') : [];
-      const next = owners[owners.findIndex((o) => o.key('owner') === this.signer.address) - 1];
+      const next = owners[owners.findIndex((o, k) => k > 0 && o.key('owner') === this.signer.address) - 1];
       return next?.has('time') === true ? next.number('time') : 0;
     });
   }
