@@ -41,6 +41,8 @@ type order struct {
 	Amount    uint64    `json:"amount"`
 	Lifetime  int64     `json:"lifetime,omitempty"`
 	Reference string    `json:"reference,omitempty"`
+	// Behind is how many seconds the device's clock is slow.
+	Behind int64 `json:"behind"`
 	// Key replaces the device's session key.
 	Key ed25519.PrivateKey `json:"key,omitempty"`
 }
@@ -219,7 +221,7 @@ func (d *goDevice) draft(o order) intent.Intent {
 
 	i.Network = d.File.Hash()
 	i.From = publicOf(d.Wallet)
-	i.Created = time.Now().Unix()
+	i.Created = time.Now().Unix() - o.Behind
 	i.Expires = i.Created + cmp.Or(o.Lifetime, 1800)
 
 	return i

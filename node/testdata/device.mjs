@@ -22,11 +22,13 @@ const store = {
   list: async () => [...records.values()],
 };
 
+const trueTime = Date.now;
 const start = () => createParadoxClient({ network: JSON.stringify(config.file), nodes: [config.node], store, pollInterval: 100 });
 let client = start();
 
 function obey (order) {
   const { id, lifetime, reference } = order;
+  Date.now = () => trueTime() - 1000 * order.behind;
   const amount = BigInt(order.amount);
   const key = signerOf(order.key ?? config.key);
   const options = { signal: AbortSignal.timeout(orderTimeout) };

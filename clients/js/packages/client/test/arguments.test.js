@@ -64,6 +64,7 @@ test('an argument that would silently change what is signed is an error', async 
 
 test('a wish may have members of the program that do not change the intent', async () => {
   const { client } = setup();
+  const payment = { ...price, to: ben.address };
   for (const own of [{ demo: 'yes' }, { preference: 'fast' }, { ref: 'main' }, { wallet: payment.to }, { wallet: { name: 'Phantom' } }, { wallet: ann }, { item: { sku: 7 } }, { ttl: null }]) {
     const { signed } = await client.pay({ ...own, ...payment });
     assert.deepEqual([signed.from, signed.to, signed.memo], [ann.address, payment.to, undefined]);

@@ -1,0 +1,57 @@
+"""What the client signs after a node has superseded an intent."""
+
+import time
+import unittest
+from unittest import mock
+
+from paradox import IntentError, Keypair
+from test_payments import KEY, PAYEE, Scripted
+
+AGENT = Keypair(bytes([9]) * 32)
+STALLED = {"state": "pending", "pending": {"code": "session_expired", "stalled": True}}
+DROPPED = {"state": "dropped", "dropped": {"code": "nonce_used"}}
+
+
+class Stalled(unittest.TestCase):
+    def setUp(self):
+        self.client, self.answers = Scripted(), {}
+        self.addCleanup(self.client.outbox.close)
+        usual = self.client._ask_once
+
+        def answer(path, body):
+            return self.answers.get(path.split("/")[-1].split("?")[0]) or usual(path, body)
+
+        self.enterContext(mock.patch.object(self.client, "_ask_once", answer))
+
+    def pay(self, want):
+        id = self.client.send(AGENT, PAYEE, "USDC", "1", wallet=KEY.address).id
+        self.assertEqual([int(s["nonce"]) for s in self.client.sent], want)
+        return id
+
+    def retry(self):
+        first = self.pay([1])
+        self.answers[first] = STALLED
+        self.assertRaises(IntentError, self.client.wait, first)
+        return first, self.pay([1, 1])
+
+    def test_only_the_retry_of_a_stalled_payment_keeps_its_nonce(self):
+        self.retry()
+        self.pay([2])
+
+    def test_a_dropped_retry_is_continued_if_the_stalled_payment_has_settled(self):
+        first, second = self.retry()
+        self.answers |= {first: {"state": "settled"}, second: DROPPED}
+        self.client.wait(second)
+        self.pay([1, 1])
+
+    def test_a_payment_is_new_once_all_attempts_are_dropped(self):
+        first, second = self.retry()
+        self.answers |= {first: DROPPED, second: DROPPED}
+        self.client.wait(second)
+        self.pay([2])
+
+    def test_an_ask_is_dated_after_the_last_sale_unless_that_lies_far_ahead(self):
+        for ahead, want in ((20, True), (3600, False)):
+            sold = int(time.time()) + ahead
+            self.answers["axe"] = {"history": [{"owner": o, "time": sold} for o in (KEY.address, PAYEE, KEY.address)]}
+            self.assertEqual(self.client.ask(KEY, f"{KEY.address}/axe", "USDC", "1")["created"] > sold, want)
