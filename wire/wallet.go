@@ -74,6 +74,7 @@ type Item struct {
 	Owner   intent.Key  `json:"owner"`
 	OnChain bool        `json:"on_chain"`
 	Leaving bool        `json:"leaving,omitempty"`
+	Parted  int64       `json:"parted,omitempty"`
 	History []ItemOwner `json:"history"`
 	Next    string      `json:"next,omitempty"`
 	Incomplete

@@ -105,6 +105,8 @@ type Item struct {
 
 	// ConfirmedOwner is the buyer, while a sale of the item is confirmed and has not settled.
 	ConfirmedOwner *intent.Key `json:"confirmed_owner,omitempty"`
+	// Parted is when the owner last parted with the item, in Unix seconds, or 0.
+	Parted int64 `json:"parted,omitempty"`
 }
 
 // An ItemOwner is an owner of an item, with the intent by which the item became theirs, where the node still has it.

@@ -74,6 +74,10 @@ func (o *Owner) partedAt(ctx context.Context, wallet intent.Key, name string) (i
 		return 0, err
 	}
 
+	if item.Owner == wallet && item.Parted != 0 { // The history omits a sale and a return within one height.
+		return item.Parted, nil
+	}
+
 	for k := 1; k < len(item.History); k++ {
 		if item.History[k].Owner == wallet {
 			return item.History[k-1].Time, nil

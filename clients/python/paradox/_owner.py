@@ -149,7 +149,11 @@ class Owner:
 
     def _parted_at(self, item: str) -> int:
         """Returns the time of the wallet's last sale of an item, or 0. It covers sales without a cutoff at the node."""
-        history = self.client._ask(f"/api/items/{urllib.parse.quote(item, safe='/:')}?limit=200")["history"]
+        answer = self.client._ask(f"/api/items/{urllib.parse.quote(item, safe='/:')}?limit=200")
+        if "parted" in answer and answer["owner"] == self.key.address:
+            return int(answer["parted"])  # The history omits a sale and a return within one height.
+
+        history = answer["history"]
         at = next((k for k, h in enumerate(history) if k and h["owner"] == self.key.address), 0)
         return int(history[at - 1].get("time", 0)) if at else 0
 

@@ -4750,8 +4750,8 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   const programs = item ? [false, true] : [file.mints.find((m) => m.mint === mint)?.token2022];
   const own = programs.map((token2022) => associatedTokenAccount(wallet2, mint, token2022));
   const [before, after] = [others.slice(0, at), others.slice(at + 1)];
-  const fits = ([first, last]) => wrappings(expected).some(([wraps, unwraps]) => matches(before, [...wraps, ...first]) && matches(after, [...last, ...unwraps]));
-  if (!surroundings(call, expected, own).some(fits)) {
+  const fits2 = ([first, last]) => wrappings(expected).some(([wraps, unwraps]) => matches(before, [...wraps, ...first]) && matches(after, [...last, ...unwraps]));
+  if (!surroundings(call, expected, own).some(fits2)) {
     return "it does more than was asked for";
   }
   const vault = vaultAddress(file);
@@ -4764,7 +4764,7 @@ function vaultTransactionFault(file, transaction, expected, signed = false) {
   const unchecked = expected.move === "deposit" && !item && alone && call.data.length === depositSize;
   return expected.extended && unchecked ? "it does not have the chain check the entry's owner" : void 0;
 }
-var matches = (list2, pattern) => list2.length === pattern.length && pattern.every((fits, k) => fits(list2[k]));
+var matches = (list2, pattern) => list2.length === pattern.length && pattern.every((fits2, k) => fits2(list2[k]));
 var instruction = (program, data, ...accounts) => (i) => i.program === program && compareBytes(i.data, Uint8Array.from(data)) === 0 && accounts.every((a, k) => a !== void 0 && i.accounts[k] === a);
 function surroundings(call, { move, wallet: wallet2, item, checkedByRequest, feePayer }, own) {
   const nothing = [[], []];
@@ -4854,7 +4854,7 @@ var synonyms = {
   from: ["wallet"],
   to: ["buyer", "owner", "recipient"],
   lifetime: ["life", "ttl", "expires", "expiresin", "expiresat"],
-  reference: ["ref", "idempotencykey"],
+  reference: [],
   memo: [],
   quantity: [],
   amount: [],
@@ -4868,23 +4868,31 @@ function isTypo(a, b) {
     k++;
   }
   const swapped = a[k] === b[k + 1] && a[k + 1] === b[k] && a.slice(k + 2) === b.slice(k + 2);
-  return swapped || a.slice(k + 1) === b.slice(k + 1) || a.slice(k) === b.slice(k + 1) || a.slice(k + 1) === b.slice(k);
+  return k > 0 && (swapped || a.slice(k + 1) === b.slice(k + 1) || a.slice(k) === b.slice(k + 1) || a.slice(k + 1) === b.slice(k));
+}
+function fits(meant, value, wish) {
+  if (!["from", "to", "owner", "feePayer"].includes(meant)) {
+    return value !== null && value !== "" && typeof value !== "boolean";
+  }
+  const key = String(membersOf(value).address ?? value);
+  return /^\w{32,44}$/.test(key) && key !== membersOf(wish.signer).address && (meant !== "from" || key !== wish.to);
 }
 function checkWish(wish, optional2, options) {
   const given = membersOf(wish);
   if (typeof membersOf(given.signer).address !== "string") {
     throw wrongArgument("signer", "it must be a signer, which has an address");
   }
-  for (const name of ["reference", "memo", "item"]) {
+  for (const name of ["reference", "memo", "item"].filter((n) => optional2.includes(n === "item" ? "to" : n))) {
     const value = given[name] ?? "";
-    if (typeof value !== "string" && typeof value !== "bigint" && !Number.isFinite(value)) {
+    const hasText = typeof value === "object" && !Array.isArray(value) && !String(value).startsWith("[object ");
+    if (typeof value !== "string" && typeof value !== "bigint" && !Number.isFinite(value) && !hasText && !(name === "memo" && value === false)) {
       throw wrongArgument(name, "it must be a text");
     }
   }
   const hasOwnExpiry = "created" in given || optional2.includes("from") && given.expires instanceof Date;
-  const names = Object.keys(given).filter((name) => given[name] !== void 0 && given[name] !== membersOf(given.signer).address && !(name === "expires" && hasOwnExpiry));
+  const names = Object.keys(given).filter((name) => given[name] !== void 0 && !(name === "expires" && hasOwnExpiry));
   for (const meant of optional2.filter((name) => given[name] === void 0)) {
-    const mistaken = names.find((name) => {
+    const mistaken = names.filter((name) => fits(meant, given[name], given)).find((name) => {
       const plain = name.toLowerCase().replaceAll("_", "");
       return synonyms[meant]?.includes(plain) === true || plain === meant || meant !== "to" && isTypo(plain, meant.toLowerCase());
     });
@@ -5485,8 +5493,8 @@ function askNonces(nodes, from, signer, signal) {
   const path2 = `/api/user/nonce?wallet=${from}${signer === from ? "" : `&signer=${signer}`}`;
   return nodes.ask({ path: path2, signal }, (a) => {
     const [floor, next, above] = [a.amount("floor"), a.amount("next"), a.textOr("taken", "")];
-    const fits = next === 0n || next > floor && next <= floor + nonceWindow;
-    if (a.key("wallet") !== from || !fits || !/^[01]{0,1024}$/.test(above)) {
+    const fits2 = next === 0n || next > floor && next <= floor + nonceWindow;
+    if (a.key("wallet") !== from || !fits2 || !/^[01]{0,1024}$/.test(above)) {
       throw a.wrong(`next ${next} does not fit floor ${floor}, or it is of another wallet`);
     }
     return { floor, next, taken: new Set([...above].flatMap((c, k) => c === "1" ? [next + BigInt(k)] : [])) };
@@ -5550,7 +5558,7 @@ var Nonces = class {
         if (intent.from === from && signingKey(intent) === signer && record.link === void 0) {
           taken.add(intent.nonce);
         }
-      } else if (!record.named && record.sig === void 0 && record.earlier === void 0) {
+      } else if (!record.named && (record.stalled ? record.known || record.retryUntil === void 0 : record.sig === void 0 && record.earlier === void 0)) {
         await store.delete(record.reference);
       }
     }
@@ -6321,11 +6329,13 @@ var Follower = class {
   settings;
   nodes;
   onEnd;
+  onWaited;
   streams = 0;
-  constructor(settings, nodes, onEnd) {
+  constructor(settings, nodes, onEnd, onWaited) {
     this.settings = settings;
     this.nodes = nodes;
     this.onEnd = onEnd;
+    this.onWaited = onWaited;
   }
   /** Yields what became of an intent whenever that or its progress changes, until it is settled or dropped or the signal ends it. */
   async *follow(id, { signal, members = false, wait = false }) {
@@ -6356,6 +6366,9 @@ var Follower = class {
     let voided = false;
     for await (const status of this.follow(id, { signal, wait: confirms && this.settings.file.params.slice_ms !== void 0 })) {
       voided ||= status.voided === true;
+      if (status.state === "dropped" || isStalled(status)) {
+        await this.onWaited(status, true);
+      }
       if (status.state === "dropped") {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__DROPPED, { id, ...status.why });
       }
@@ -6364,6 +6377,7 @@ var Follower = class {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: status.node, id, code: status.why.code, field: "", detail, closing: false, unanimous: false });
       }
       if (status.state === "settled" || status.state === state || confirms && (status.confirmed !== void 0 || status.state === "accepted")) {
+        await this.onWaited(status, false);
         return voided ? { ...status, voided } : status;
       }
     }
@@ -6531,8 +6545,11 @@ var Owner = class {
   /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
   partedAt(item) {
     return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      if (a.has("parted") && a.key("owner") === this.signer.address) {
+        return a.number("parted");
+      }
       const owners = a.has("history") ? a.objects("history") : [];
-      const next = owners[owners.findIndex((o) => o.key("owner") === this.signer.address) - 1];
+      const next = owners[owners.findIndex((o, k) => k > 0 && o.key("owner") === this.signer.address) - 1];
       return next?.has("time") === true ? next.number("time") : 0;
     });
   }
@@ -6587,6 +6604,7 @@ var Owner = class {
 
 // packages/client/dist/intents.js
 var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
+var maxAskDelay = 30n;
 function describe(kind, from, signer, nonce, rest) {
   const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
   return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
@@ -6615,7 +6633,13 @@ var Intents = class {
   issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
   ask = async (w, options) => {
     const issued = intentIn(w.item);
-    const sent = await this.submit("ask", createAskIntent, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options);
+    let least = 0n;
+    const prepare = async (owner, { item, quantity, created }) => {
+      const parted = BigInt(quantity === void 0 ? await owner.partedAt(item).catch(() => 0) : 0);
+      least = parted < created + maxAskDelay ? parted + 1n : 0n;
+    };
+    const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
+    const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare });
     const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed).catch(() => []);
     if (cheaper.length === 0) {
       return sent;
@@ -8285,8 +8309,25 @@ var Wishes = class {
     await this.acknowledge({ reference, wish: plan.wish, named: plan.reference !== void 0, known: true, id: sent.id, text: text3, sig, ...form && { form } });
     return { ...sent, reference };
   }
+  /** A caller repeats a payment whose wait has failed. If it may be paid all the same, the next equal wish continues it. */
+  async noteWait({ id, intent, state }, failed) {
+    const { network, store } = this.settings;
+    if (intent?.kind !== "pay" || signingKey(intent) === intent.from) {
+      return;
+    }
+    if (!failed) {
+      return this.conclude(id, "settled", (r) => r.stalled === true);
+    }
+    const { sig, form } = intent;
+    const record = (await store.list()).find((r) => attemptsOf(r).some((a) => a.id === id)) ?? { reference: id, wish: "", named: false, known: true, id, text: intentText(network, intent), sig, ...form && { form } };
+    const mayBePaid = state === "pending" || record.earlier !== void 0 && await this.statuses(record).then((all) => all.some((s) => "accepted" in s), () => true);
+    if (mayBePaid && !record.named && !this.active.has(record.reference)) {
+      await store.set({ ...record, known: false, refused: true, stalled: true });
+      this.failures++;
+    }
+  }
   /** Makes the next equal wish a new one if the caller is shown the end of an intent whose answer was lost. */
-  async conclude(id, state) {
+  async conclude(id, state, counts = () => true) {
     if (this.noneOpenAt === this.failures || state !== "settled" && state !== "dropped") {
       return;
     }
@@ -8298,7 +8339,7 @@ var Wishes = class {
     for (const record of records ?? []) {
       const attempts = attemptsOf(record);
       const ended = attempts.some((a) => a.id === id) && (state === "settled" || attempts.length === 1);
-      if (ended && !this.active.has(record.reference)) {
+      if (ended && counts(record) && !this.active.has(record.reference)) {
         await this.close(record).catch(() => void 0);
       }
     }
@@ -8386,7 +8427,8 @@ var Wishes = class {
         known: false,
         id: intentId(network, draft2),
         text: intentText(network, draft2),
-        ...expired && { earlier: attemptsOf(expired) }
+        ...expired && { earlier: attemptsOf(expired) },
+        ...expired?.stalled && { stalled: true }
       };
       await store.set(record2);
       return record2;
@@ -8407,12 +8449,13 @@ var Wishes = class {
     const intent = parseIntentText(this.settings.network, record.text);
     const now = await this.time.now(signal);
     const over2 = intent.expires <= now;
-    const statuses = record.known || over2 || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
-    if (plan.reference === void 0 && hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s)) {
+    const statuses = record.known || record.stalled || over2 || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
+    const paidNothing = record.stalled === true && statuses.every((s) => s.state === "dropped");
+    if (plan.reference === void 0 && (paidNothing || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s))) {
       await this.close(record);
       return void 0;
     }
-    const last = statuses.at(-1);
+    const last = statuses.filter((s) => s.state !== "unknown").at(-1);
     if (last?.state === "pending" && last.why?.stalled && last.why.code === "session_expired" && signingKey(intent) !== intent.from) {
       await this.settings.clock.sleep(now > intent.created ? 0 : 1e3, signal);
       return this.begin(plan, record.reference, record, signal);
@@ -8454,9 +8497,9 @@ var Wishes = class {
     const path2 = `/api/user/nonce?wallet=${intent.from}`;
     return signingKey(intent) === intent.from && await this.nodes.ask({ path: path2, signal }, (a) => a.amount("next")) === intent.nonce;
   }
-  /** Notes that a node has an intent. A record without the caller's reference is not needed any more. */
+  /** Notes that a node has an intent. A record without the caller's reference is needed only while two of its signatures can settle. */
   async acknowledge(record) {
-    await (record.named ? this.settings.store.set({ ...record, known: true }) : this.settings.store.delete(record.reference));
+    await (record.named || record.stalled && record.earlier ? this.settings.store.set({ ...record, known: true }) : this.settings.store.delete(record.reference));
   }
   /** Signs a draft and keeps the signature. A record that is signed stays as it is. */
   async sign(draft, signer, signal) {
@@ -8552,7 +8595,7 @@ function createParadoxClient(config) {
   const wishes = new Wishes(settings, nodes, time);
   const { network, file, store } = settings;
   const show2 = (status) => wishes.conclude(status.id, status.state).then(() => status);
-  const follower = new Follower(settings, nodes, show2);
+  const follower = new Follower(settings, nodes, show2, (status, failed) => wishes.noteWait(status, failed));
   const vault = new Vault(settings, nodes);
   const intents = new Intents(settings, nodes, wishes, follower);
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;

@@ -110,6 +110,9 @@ export class Owner {
   /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
   partedAt(item: string): Promise<number> {
     return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      if (a.has('parted') && a.key('owner') === this.signer.address) { // the history omits a sale and a return within one height
+        return a.number('parted');
+      }
       const owners = a.has('history') ? a.objects('history') : [];
       const next = owners[owners.findIndex((o, k) => k > 0 && o.key('owner') === this.signer.address) - 1];
       return next?.has('time') === true ? next.number('time') : 0;
