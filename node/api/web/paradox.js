@@ -49,6 +49,7 @@ var PARADOX_ERROR__CLIENT__NOT_REFUNDABLE = 2022;
 var PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE = 2030;
 var PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED = 2040;
 var PARADOX_ERROR__CLIENT__BID = 2050;
+var PARADOX_ERROR__CLIENT__CANNOT_PAY = 2060;
 
 // packages/core/dist/errors.js
 var messages = {
@@ -100,6 +101,7 @@ var messages = {
   2030: "the node {node} lacks heights before {first}: {detail}",
   2040: "the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds",
   2050: "the bid or the lot cannot be used: {detail}",
+  2060: "the wallet {wallet} cannot pay: {detail}",
   3e3: "{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>",
   4e3: "gossip configuration: {field}: {detail}",
   4001: "no node takes gossip: {attempts}; name other addresses, or send over HTTP",
@@ -6107,6 +6109,499 @@ var Bids = class {
   }
 };
 
+// packages/client/dist/owner.js
+var maxSessions = 16;
+var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
+var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
+var Owner = class {
+  parts;
+  signer;
+  signal;
+  constructor(parts, signer, signal) {
+    this.parts = parts;
+    this.signer = signer;
+    this.signal = signal;
+  }
+  /** Returns the unsettled opening that a draft repeats. Without one, it makes room for the session. */
+  async beforeSession(draft) {
+    const { listed, opens, revokes } = await this.changes(draft.to);
+    const live = listed.filter((s) => s.expires > draft.created);
+    const current = live.find((s) => s.key === draft.to && s.mint === draft.mint);
+    await this.cancelAll(revokes.filter(isStalled));
+    const isSpent = (s) => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
+    const isRevoked = (s) => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
+    const first = opens.find((s) => termsOf(s.intent) === termsOf(draft) && !isStalled(s) && !isSpent(s) && !isRevoked(s));
+    if (first !== void 0) {
+      return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
+    }
+    const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
+    if (current === void 0 && live.length >= maxSessions && spent !== void 0) {
+      await this.settles((await this.parts.revoke(spent.key)).id);
+    }
+    return void 0;
+  }
+  /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
+  async beforeRevoke(key) {
+    const { listed, opens } = await this.changes(key);
+    const isListed = listed.some((s) => s.key === key);
+    const prompt = this.parts.settings.file.params.prompt_sessions !== void 0;
+    const kept = prompt && !isListed ? opens.find(isHeld) ?? opens.find((s) => s.state === "pending" && s.why === void 0) : void 0;
+    const cancel = await this.cancelAll(opens.filter((s) => (s !== kept || opens.length > 1) && !isHeld(s)));
+    if (isListed || kept !== void 0) {
+      return void 0;
+    }
+    const opened = await Promise.all(opens.map((s) => this.settles(s.id)));
+    return opened.includes(true) ? void 0 : cancel;
+  }
+  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
+  async beforeBuy(draft) {
+    const { intent: ask } = await this.status(draft.ask);
+    return ask?.kind === "ask" && ask.from !== draft.from ? this.cancelOldAsks(ask) : void 0;
+  }
+  /** Does the same for the item of another wallet's ask. */
+  async cancelOldAsks(ask) {
+    const own = await this.asksFor(ask);
+    if (own[0] !== void 0) {
+      const parted = await this.partedAt(own[0].ask.item);
+      const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));
+      await this.cancelAll(all.filter(({ intent, status }) => isStalled(status) || intent.created <= parted));
+    }
+    return void 0;
+  }
+  /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
+  async cheaperThan(ask) {
+    return (await this.asksFor(ask, "buyable")).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
+  }
+  async asksFor({ item, quantity }, show2 = "all") {
+    return quantity === void 0 ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: show2 }, this.signal) : [];
+  }
+  /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
+  partedAt(item) {
+    return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
+      if (a.has("parted") && a.key("owner") === this.signer.address) {
+        return a.number("parted");
+      }
+      const owners = a.has("history") ? a.objects("history") : [];
+      const next = owners[owners.findIndex((o, k) => k > 0 && o.key("owner") === this.signer.address) - 1];
+      return next?.has("time") === true ? next.number("time") : 0;
+    });
+  }
+  /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
+  async changes(key) {
+    const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
+      listed: a.objects("sessions").map(readSession),
+      ids: a.has("pending_sessions") ? [...a.objects("pending_sessions").filter((s) => s.key("key") === key).map((s) => s.text("id")), ...a.has("pending_revokes") ? a.texts("pending_revokes") : []] : a.texts("pending")
+      // a node before version 0.6.0
+    }));
+    const found = { session: [], revoke: [] };
+    for (const id of ids) {
+      const status = await this.status(parseIntentId(id));
+      const { intent: i, state } = status;
+      if ((i?.kind === "session" || i?.kind === "revoke") && i.from === this.signer.address && i.to === key && state !== "dropped") {
+        found[i.kind].push(state === "settled" ? { ...status, state: "accepted" } : status);
+      }
+    }
+    return { listed, opens: found.session, revokes: found.revoke };
+  }
+  /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */
+  async cancelAll(list2) {
+    let last;
+    for (const { intent } of list2) {
+      try {
+        last = await this.parts.cancel(intent);
+      } catch (error) {
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !["nonce_used", "equivocation"].includes(error.context.code)) {
+          throw error;
+        }
+      }
+    }
+    return last;
+  }
+  /** Waits for the end of an intent, and reports whether it has settled. */
+  async settles(id) {
+    try {
+      await this.parts.follower.waitFor(id, "settled", this.signal);
+      return true;
+    } catch (error) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED) || isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+        return false;
+      }
+      throw error;
+    }
+  }
+  /** Asks what became of an intent. */
+  status(id) {
+    return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
+  }
+};
+
+// packages/client/dist/intents.js
+var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
+var maxAskDelay = 30n;
+function describe(kind, from, signer, nonce, rest) {
+  const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
+  return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
+}
+function sessionKeyIn(value) {
+  const intent = intentIn(value);
+  const { key, address: address2 } = Object(value);
+  return intent?.kind === "session" ? intent.to : address2 ?? key ?? value;
+}
+var Intents = class {
+  settings;
+  nodes;
+  wishes;
+  follower;
+  // Two openings for one key go one after the other, so that the second finds the first.
+  keys = new Lock();
+  constructor(settings, nodes, wishes, follower) {
+    this.settings = settings;
+    this.nodes = nodes;
+    this.wishes = wishes;
+    this.follower = follower;
+  }
+  pay = (w, options) => this.submit("pay", createPayIntent, w, options);
+  /** Returns a `pay` that runs a check once the nonce is chosen. */
+  payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check });
+  issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
+  ask = async (w, options) => {
+    const issued = intentIn(w.item);
+    let least = 0n;
+    const prepare = async (owner, { item, quantity, created }) => {
+      const parted = BigInt(quantity === void 0 ? await owner.partedAt(item).catch(() => 0) : 0);
+      least = parted < created + maxAskDelay ? parted + 1n : 0n;
+    };
+    const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
+    const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare });
+    const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed).catch(() => []);
+    if (cheaper.length === 0) {
+      return sent;
+    }
+    const error = new Error(`a cheaper ask for the item stays open: ${cheaper.map((o) => o.id).join(", ")}; cancel it, or use changePrice`);
+    this.settings.onNotice({ node: sent.node, error });
+    return { ...sent, cheaper };
+  };
+  buy = async (w, options) => {
+    const offer = intentIn(w.ask);
+    const { mint = offer?.mint, amount = offer?.amount } = w;
+    if (mint === void 0 || amount === void 0) {
+      throw wrongArgument("amount", "a buy needs the mint and the amount, or the ask itself in place of its id");
+    }
+    const wish = { ...w, ask: idOf(this.settings.network, w.ask), mint, amount };
+    return this.submit("buy", createBuyIntent, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
+  };
+  cancel = async ({ intent, ...w }, options) => {
+    const { from, nonce } = await this.own("intent", intent, w.signer, options);
+    return this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
+  };
+  changePrice = async ({ ask, ...w }, options) => {
+    const { network } = this.settings;
+    const old = await this.own("ask", ask, w.signer, options);
+    if (old.kind !== "ask") {
+      throw wrongArgument("ask", `it is of the kind ${old.kind}`);
+    }
+    const id = idOf(network, ask);
+    const { item, quantity, to, memo, mint } = old;
+    const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...quantity && { quantity }, ...to && { to }, ...memo && { memo } };
+    if (Object.keys(w).some((name) => !["signer", "amount", "lifetime"].includes(name))) {
+      throw wrongArgument("amount", "changePrice takes only signer, ask, amount and lifetime");
+    }
+    createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
+    const owner = this.owner(w.signer, options);
+    const cancel = await owner.cancelAll([{ intent: old }]);
+    if (cancel !== void 0) {
+      await this.follower.waitFor(cancel.id, quantity === void 0 ? "confirmed" : "settled", options?.signal);
+    } else if ((await owner.status(id)).state === "unknown" || await owner.settles(id)) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: "", id, code: "ask_taken", field: "ask", detail: "it was sold", closing: false, unanimous: true });
+    }
+    return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
+  };
+  openSession = (w, options) => {
+    const key = sessionKeyIn(w.key);
+    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }));
+  };
+  revokeSession = async (w, options) => {
+    const key = parseKey(sessionKeyIn(w.key));
+    const prepare = (owner) => owner.beforeRevoke(key).catch((error) => {
+      this.settings.onNotice({ node: "", error: new Error("the pending sessions of the key may not be cancelled", { cause: error }) });
+      return void 0;
+    });
+    const revoke = () => this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
+    const sent = await revoke();
+    if (!sent.resumed || w.reference === sent.reference) {
+      return sent;
+    }
+    const cancel = await prepare(this.owner(w.signer, options));
+    const reopened = sent.state === "settled" && await hasSession(this.nodes, sent.signed.from, key, options?.signal);
+    return reopened ? revoke() : cancel ?? sent;
+  };
+  /** Returns the steps of a wallet's own key for one call. */
+  owner(signer, options) {
+    const { settings, nodes, follower } = this;
+    const cancel = (intent) => this.cancel({ signer, intent }, options);
+    const revoke = (key) => this.revokeSession({ signer, key }, options);
+    return new Owner({ settings, nodes, follower, cancel, revoke }, signer, options?.signal);
+  }
+  /** Returns the intent that an argument names. Each key has its own nonces, so it must be the signer's. */
+  async own(field, given, signer, options) {
+    const { settings, nodes } = this;
+    const intent = intentIn(given) ?? (await fetchStatus(settings, nodes, idOf(settings.network, given), options?.signal)).intent;
+    if (intent === void 0) {
+      throw wrongArgument(field, "no node knows it; pass the signed intent");
+    }
+    if ("kind" in intent && signingKey(intent) !== signer?.address) {
+      throw wrongArgument("signer", `only ${signingKey(intent)}, which has signed the intent, can withdraw it`);
+    }
+    return intent;
+  }
+  async submit(kind, create, w, options, steps2 = {}) {
+    checkWish(w, ["reference", "lifetime", ...optional[kind]], options);
+    const { signer, reference, renew = false, nonce, from: wallet2, ...rest } = w;
+    const from = parseKey(wallet2 ?? signer.address);
+    const { prepare, check } = steps2;
+    return this.wishes.submit({
+      signer,
+      from,
+      renew,
+      nonce,
+      check,
+      reference: String(reference ?? "").trim() === "" ? void 0 : reference,
+      wish: describe(kind, from, signer.address, nonce, rest),
+      build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
+      prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft) : void 0
+    }, options?.signal);
+  }
+};
+
+// packages/client/dist/payable.js
+var stepTimeout = 9e4;
+var leeway = 10;
+var maxSearched = 32;
+async function entryOf(client, wallet2, mint, options) {
+  return (await client.wallet(wallet2, options)).entries.find((e) => e.mint === mint.mint);
+}
+var fundsOf = (entry) => entry?.confirmed ?? entry?.spendable ?? 0n;
+var amountText = (base, mint) => `${formatDecimal(base, mint.decimals)} ${mint.symbol}`;
+function ignoreRefusal(error) {
+  if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && !isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED)) {
+    throw error;
+  }
+}
+async function ensureCanPay(parts, wish, options) {
+  checkWish(wish, ["feePayer", "maxPriorityFee", "session", "topUp"], options);
+  return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run());
+}
+var Preparation = class {
+  parts;
+  wish;
+  options;
+  taken = [];
+  client;
+  wallet;
+  mint;
+  /** The payment with its fee, in base units. */
+  cost;
+  constructor(parts, wish, options) {
+    this.parts = parts;
+    this.wish = wish;
+    this.options = options;
+    const { network } = parts.settings;
+    this.client = parts.client;
+    this.wallet = wish.signer.address;
+    this.mint = mintOf(network, wish.mint);
+    const amount = parseAmount(wish.amount, this.mint);
+    this.cost = amount + feeOf(network, amount);
+  }
+  async run() {
+    const wanted = this.wantedSession();
+    await this.until("the balance", () => this.advanceFunds());
+    if (wanted !== void 0) {
+      await this.until("the session", () => this.advanceSession(wanted));
+      return this.taken;
+    }
+    const blocker = await this.blockerOf(this.wallet);
+    if (blocker !== void 0) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__CANNOT_PAY, { wallet: this.wallet, detail: `its intent ${blocker} waits for funds; cover or cancel that` });
+    }
+    return this.taken;
+  }
+  /** Returns a pending intent of a key that the balance does not cover. The key's later payments would wait behind it. */
+  async blockerOf(key) {
+    const { entries, pending } = await this.client.wallet(this.wallet, this.options);
+    const funds = fundsOf(entries.find((e) => e.mint === this.mint.mint));
+    for (const id of pending.slice(0, maxSearched)) {
+      const status = await this.client.status(id, this.options);
+      const i = status.state === "pending" && status.why?.code === "uncovered" ? status.intent : void 0;
+      if ((i?.kind === "pay" || i?.kind === "buy") && signingKey(i) === key && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds) {
+        return id;
+      }
+    }
+    return void 0;
+  }
+  /** The seconds that a session must have left to be of use. */
+  get leastLifetime() {
+    const { slice_ms: slice, max_wait_ms: window } = this.client.file.params;
+    return leeway + (slice === void 0 ? 0 : Math.ceil(window / 1e3));
+  }
+  /** Checks the terms of the session, and returns them as an intent. */
+  wantedSession() {
+    if (this.wish.session === void 0) {
+      return void 0;
+    }
+    const { key, actions: actions2 = ["cancel", "pay"], ...terms } = this.wish.session;
+    checkWish({ ...terms, signer: this.wish.signer }, ["lifetime"]);
+    const frame = { from: this.wallet, mint: this.mint.mint, nonce: 1n, created: 1n };
+    const wanted = createSessionIntent(this.client.network, { ...terms, ...frame, key: sessionKeyIn(key), actions: actions2 });
+    if (wanted.maxVolume < this.cost) {
+      throw wrongArgument("maxVolume", `the payment with its fee needs ${amountText(this.cost, this.mint)}`);
+    }
+    if (wanted.expires - wanted.created < 2 * this.leastLifetime) {
+      throw wrongArgument("lifetime", `the session needs at least ${2 * this.leastLifetime} seconds on this network`);
+    }
+    return wanted;
+  }
+  /** Reports whether the balance covers the payment, and otherwise takes the next step. */
+  async advanceFunds() {
+    const { client, wallet: wallet2, mint, options } = this;
+    const counted = await entryOf(client, wallet2, mint, options);
+    const missing = this.cost - fundsOf(counted);
+    if (missing <= 0n) {
+      return true;
+    }
+    const { signer, feePayer, maxPriorityFee, onDraft, topUp, fund } = this.wish;
+    const move = { signer, feePayer, maxPriorityFee, onDraft, mint: mint.mint };
+    const { entry, withdrawal, tokens = 0n } = (await client.vaultWallet(wallet2, options)).mints.find((m) => m.mint === mint.mint) ?? {};
+    if (entry?.holds !== counted?.balance || withdrawal !== void 0 !== (counted?.requested ?? 0n) > 0n) {
+      return false;
+    }
+    if (entry === void 0 && (tokens >= missing || fund !== void 0)) {
+      return this.step("openEntry", () => client.openEntry(move, options));
+    }
+    const { requested = 0n, balance = 0n } = counted ?? {};
+    const freed = requested < balance ? requested : balance;
+    const takesAll = requested > balance;
+    if (tokens >= missing && !takesAll) {
+      const wanted = parseAmount(topUp ?? missing, mint);
+      const affordable = wanted < tokens ? wanted : tokens;
+      return this.step("deposit", () => client.deposit({ ...move, amount: affordable > missing ? affordable : missing }, options));
+    }
+    if (tokens + freed >= missing || takesAll && fund !== void 0) {
+      return this.step("cancelWithdrawal", () => client.cancelWithdrawal(move, options));
+    }
+    if (fund !== void 0) {
+      return this.step("fund", async () => fund(missing));
+    }
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__CANNOT_PAY, { wallet: wallet2, missing, detail: `its balance lacks ${amountText(missing, mint)}` });
+  }
+  /** Reports whether the key can sign the payment, and otherwise takes the next step. */
+  async advanceSession({ to: key, mint, maxVolume, actions: actions2, created, expires }) {
+    const { client, wallet: wallet2, options } = this;
+    const { signer } = this.wish;
+    const isWanted = (s) => s.key === key && s.mint === mint;
+    for (const pending of (await client.pendingSessions(wallet2, options)).filter(isWanted)) {
+      await client.waitForSession(pending, options).catch(ignoreRefusal);
+    }
+    const now = Number(await this.parts.time.now(options?.signal));
+    const current = (await client.sessions(wallet2, options)).find(isWanted);
+    if (current?.revoke && current.expires > now) {
+      return false;
+    }
+    if (current === void 0 || current.expires <= now || current.used === current.maxVolume) {
+      const terms = { signer, key, mint, maxVolume, actions: actions2, lifetime: Number(expires - created) };
+      return this.step("openSession", async () => client.waitForSession(await client.openSession(terms, options), options));
+    }
+    const allows = current.maxVolume - current.used >= this.cost && actions2.every((a) => current.actions.includes(a));
+    if (allows && current.expires > now + this.leastLifetime && await this.blockerOf(key) === void 0) {
+      return true;
+    }
+    if (this.taken.includes("openSession")) {
+      return false;
+    }
+    return this.step("revokeSession", () => client.revokeSession({ signer, key }, options).catch(ignoreRefusal));
+  }
+  /** Takes a step at most once, so that a node which is behind cannot make the wallet sign twice. */
+  async step(name, take) {
+    if (!this.taken.includes(name)) {
+      this.taken.push(name);
+      await this.wish.onStep?.(name);
+      await take();
+    }
+    return false;
+  }
+  /** Repeats `advance` until it reports success. Only the pauses count towards the time limit, since a person may be slow to sign. */
+  async until(what, advance) {
+    const { clock, pollInterval, file } = this.parts.settings;
+    for (let waited = 0; !await advance(); waited += pollInterval) {
+      if (waited >= stepTimeout + 2 * file.params.max_wait_ms) {
+        throw new ParadoxError(PARADOX_ERROR__CLIENT__CANNOT_PAY, { wallet: this.wallet, detail: `the nodes do not show ${what} that it needs; call again` });
+      }
+      await clock.sleep(pollInterval, this.options?.signal);
+    }
+  }
+};
+
+// packages/client/dist/charge.js
+async function charge(parts, wish, options) {
+  checkWish(wish, ["reference", "from", "memo", "lifetime"], options);
+  if (String(wish.reference ?? "").trim() === "") {
+    throw wrongArgument("reference", "a charge needs one, so that it can be repeated");
+  }
+  const { network, store } = parts.settings;
+  const from = parseKey(wish.from ?? wish.signer.address);
+  const reference = `${from}: ${wish.reference}`;
+  const mint = mintOf(network, wish.mint);
+  const amount = parseAmount(wish.amount, mint);
+  return parts.lock.run(reference, async () => {
+    if (await store.get(reference) === void 0) {
+      const missing = amount + feeOf(network, amount) - fundsOf(await entryOf(parts.client, from, mint, options));
+      if (missing > 0n) {
+        return { reference, paid: false, why: { code: "uncovered", detail: `the balance lacks ${amountText(missing, mint)}` } };
+      }
+    }
+    return { reference, ...await conclude(parts, { ...wish, reference }, options) };
+  });
+}
+async function conclude({ client, settings, time }, wish, options) {
+  const { store, clock, pollInterval } = settings;
+  let obstacle;
+  for (; ; await clock.sleep(pollInterval, options?.signal)) {
+    const now = await time.now(options?.signal);
+    let sent;
+    try {
+      sent = await client.pay({ ...wish, renew: false }, options);
+    } catch (error) {
+      if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED)) {
+        if (now < error.context.expires + margin) {
+          continue;
+        }
+        return { paid: false, why: obstacle ?? { code: "expired", detail: "no height took it in time" } };
+      }
+      const record = await store.get(wish.reference);
+      if (record === void 0 || !isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !(error.context.unanimous || record.sessionOver)) {
+        throw error;
+      }
+      await store.set({ ...record, refused: true, known: true });
+      return { paid: false, why: { code: error.context.code, detail: error.context.detail } };
+    }
+    for await (const status of client.follow(sent, options)) {
+      const height = "accepted" in status ? status.accepted.height : status.confirmed?.height;
+      if (height !== void 0) {
+        return { paid: true, id: sent.id, height: Number(height) };
+      }
+      if (status.state === "dropped" && sent.state === "dropped") {
+        return { paid: false, why: obstacle ?? status.why };
+      }
+      if (status.state !== "pending") {
+        break;
+      }
+      if (obstacle === void 0 && (isStalled(status) || status.why?.code === "uncovered" || status.why?.code === "no_entry")) {
+        obstacle = status.why;
+        await client.cancel({ signer: wish.signer, intent: sent }, options).catch(ignoreRefusal);
+      }
+    }
+  }
+}
+
 // packages/client/dist/clock.js
 var systemClock = {
   now: () => Date.now(),
@@ -6473,270 +6968,6 @@ var Follower = class {
     } finally {
       came.abort();
     }
-  }
-};
-
-// packages/client/dist/owner.js
-var maxSessions = 16;
-var isHeld = (s) => s.state === "accepted" || s.confirmed !== void 0;
-var termsOf = (i) => [i.mint, i.maxVolume, i.expires - i.created, ...i.actions].join();
-var Owner = class {
-  parts;
-  signer;
-  signal;
-  constructor(parts, signer, signal) {
-    this.parts = parts;
-    this.signer = signer;
-    this.signal = signal;
-  }
-  /** Returns the unsettled opening that a draft repeats. Without one, it makes room for the session. */
-  async beforeSession(draft) {
-    const { listed, opens, revokes } = await this.changes(draft.to);
-    const live = listed.filter((s) => s.expires > draft.created);
-    const current = live.find((s) => s.key === draft.to && s.mint === draft.mint);
-    await this.cancelAll(revokes.filter(isStalled));
-    const isSpent = (s) => isHeld(s) && current?.confirmed === true && current.used === current.maxVolume;
-    const isRevoked = (s) => revokes.some((r) => !isStalled(r) && r.intent.created >= s.intent.created);
-    const first = opens.find((s) => termsOf(s.intent) === termsOf(draft) && !isStalled(s) && !isSpent(s) && !isRevoked(s));
-    if (first !== void 0) {
-      return { id: first.id, signed: first.intent, reference: "", node: first.node, state: first.state, resumed: true };
-    }
-    const spent = live.find(({ key }) => key !== draft.to && live.every((s) => s.key !== key || s.used === s.maxVolume));
-    if (current === void 0 && live.length >= maxSessions && spent !== void 0) {
-      await this.settles((await this.parts.revoke(spent.key)).id);
-    }
-    return void 0;
-  }
-  /** Cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel. */
-  async beforeRevoke(key) {
-    const { listed, opens } = await this.changes(key);
-    const isListed = listed.some((s) => s.key === key);
-    const prompt = this.parts.settings.file.params.prompt_sessions !== void 0;
-    const kept = prompt && !isListed ? opens.find(isHeld) ?? opens.find((s) => s.state === "pending" && s.why === void 0) : void 0;
-    const cancel = await this.cancelAll(opens.filter((s) => (s !== kept || opens.length > 1) && !isHeld(s)));
-    if (isListed || kept !== void 0) {
-      return void 0;
-    }
-    const opened = await Promise.all(opens.map((s) => this.settles(s.id)));
-    return opened.includes(true) ? void 0 : cancel;
-  }
-  /** Cancels the wallet's asks for the item of a buy that date from before it last parted with that. */
-  async beforeBuy(draft) {
-    const { intent: ask } = await this.status(draft.ask);
-    return ask?.kind === "ask" && ask.from !== draft.from ? this.cancelOldAsks(ask) : void 0;
-  }
-  /** Does the same for the item of another wallet's ask. */
-  async cancelOldAsks(ask) {
-    const own = await this.asksFor(ask);
-    if (own[0] !== void 0) {
-      const parted = await this.partedAt(own[0].ask.item);
-      const all = await Promise.all(own.map(async ({ id, ask: intent }) => ({ intent, status: await this.status(id) })));
-      await this.cancelAll(all.filter(({ intent, status }) => isStalled(status) || intent.created <= parted));
-    }
-    return void 0;
-  }
-  /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
-  async cheaperThan(ask) {
-    return (await this.asksFor(ask, "buyable")).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
-  }
-  async asksFor({ item, quantity }, show2 = "all") {
-    return quantity === void 0 ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: show2 }, this.signal) : [];
-  }
-  /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
-  partedAt(item) {
-    return this.parts.nodes.ask({ path: `/api/items/${item}?limit=200`, signal: this.signal, accept: [404] }, (a) => {
-      if (a.has("parted") && a.key("owner") === this.signer.address) {
-        return a.number("parted");
-      }
-      const owners = a.has("history") ? a.objects("history") : [];
-      const next = owners[owners.findIndex((o, k) => k > 0 && o.key("owner") === this.signer.address) - 1];
-      return next?.has("time") === true ? next.number("time") : 0;
-    });
-  }
-  /** Returns the wallet's sessions, and its unsettled sessions and revokes of a key. */
-  async changes(key) {
-    const { listed, ids } = await this.parts.nodes.ask({ path: `/api/wallets/${this.signer.address}?limit=1`, signal: this.signal }, (a) => ({
-      listed: a.objects("sessions").map(readSession),
-      ids: a.has("pending_sessions") ? [...a.objects("pending_sessions").filter((s) => s.key("key") === key).map((s) => s.text("id")), ...a.has("pending_revokes") ? a.texts("pending_revokes") : []] : a.texts("pending")
-      // a node before version 0.6.0
-    }));
-    const found = { session: [], revoke: [] };
-    for (const id of ids) {
-      const status = await this.status(parseIntentId(id));
-      const { intent: i, state } = status;
-      if ((i?.kind === "session" || i?.kind === "revoke") && i.from === this.signer.address && i.to === key && state !== "dropped") {
-        found[i.kind].push(state === "settled" ? { ...status, state: "accepted" } : status);
-      }
-    }
-    return { listed, opens: found.session, revokes: found.revoke };
-  }
-  /** Cancels intents, and returns the last cancel. It skips those that have ended or are being cancelled. */
-  async cancelAll(list2) {
-    let last;
-    for (const { intent } of list2) {
-      try {
-        last = await this.parts.cancel(intent);
-      } catch (error) {
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || !["nonce_used", "equivocation"].includes(error.context.code)) {
-          throw error;
-        }
-      }
-    }
-    return last;
-  }
-  /** Waits for the end of an intent, and reports whether it has settled. */
-  async settles(id) {
-    try {
-      await this.parts.follower.waitFor(id, "settled", this.signal);
-      return true;
-    } catch (error) {
-      if (isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED) || isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
-        return false;
-      }
-      throw error;
-    }
-  }
-  /** Asks what became of an intent. */
-  status(id) {
-    return fetchStatus(this.parts.settings, this.parts.nodes, id, this.signal);
-  }
-};
-
-// packages/client/dist/intents.js
-var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
-var maxAskDelay = 30n;
-function describe(kind, from, signer, nonce, rest) {
-  const members = Object.entries({ ...rest, from, signer, nonce }).filter(([, v]) => v !== void 0).sort(([a], [b]) => a < b ? -1 : 1);
-  return `${kind} ${JSON.stringify(members, (_, v) => typeof v === "bigint" ? { bigint: `${v}` } : v)}`;
-}
-function sessionKeyIn(value) {
-  const intent = intentIn(value);
-  const { key, address: address2 } = Object(value);
-  return intent?.kind === "session" ? intent.to : address2 ?? key ?? value;
-}
-var Intents = class {
-  settings;
-  nodes;
-  wishes;
-  follower;
-  // Two openings for one key go one after the other, so that the second finds the first.
-  keys = new Lock();
-  constructor(settings, nodes, wishes, follower) {
-    this.settings = settings;
-    this.nodes = nodes;
-    this.wishes = wishes;
-    this.follower = follower;
-  }
-  pay = (w, options) => this.submit("pay", createPayIntent, w, options);
-  /** Returns a `pay` that runs a check once the nonce is chosen. */
-  payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check });
-  issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
-  ask = async (w, options) => {
-    const issued = intentIn(w.item);
-    let least = 0n;
-    const prepare = async (owner, { item, quantity, created }) => {
-      const parted = BigInt(quantity === void 0 ? await owner.partedAt(item).catch(() => 0) : 0);
-      least = parted < created + maxAskDelay ? parted + 1n : 0n;
-    };
-    const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
-    const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare });
-    const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed).catch(() => []);
-    if (cheaper.length === 0) {
-      return sent;
-    }
-    const error = new Error(`a cheaper ask for the item stays open: ${cheaper.map((o) => o.id).join(", ")}; cancel it, or use changePrice`);
-    this.settings.onNotice({ node: sent.node, error });
-    return { ...sent, cheaper };
-  };
-  buy = async (w, options) => {
-    const offer = intentIn(w.ask);
-    const { mint = offer?.mint, amount = offer?.amount } = w;
-    if (mint === void 0 || amount === void 0) {
-      throw wrongArgument("amount", "a buy needs the mint and the amount, or the ask itself in place of its id");
-    }
-    const wish = { ...w, ask: idOf(this.settings.network, w.ask), mint, amount };
-    return this.submit("buy", createBuyIntent, wish, options, { prepare: (owner, draft) => owner.beforeBuy(draft) });
-  };
-  cancel = async ({ intent, ...w }, options) => {
-    const { from, nonce } = await this.own("intent", intent, w.signer, options);
-    return this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
-  };
-  changePrice = async ({ ask, ...w }, options) => {
-    const { network } = this.settings;
-    const old = await this.own("ask", ask, w.signer, options);
-    if (old.kind !== "ask") {
-      throw wrongArgument("ask", `it is of the kind ${old.kind}`);
-    }
-    const id = idOf(network, ask);
-    const { item, quantity, to, memo, mint } = old;
-    const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...quantity && { quantity }, ...to && { to }, ...memo && { memo } };
-    if (Object.keys(w).some((name) => !["signer", "amount", "lifetime"].includes(name))) {
-      throw wrongArgument("amount", "changePrice takes only signer, ask, amount and lifetime");
-    }
-    createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
-    const owner = this.owner(w.signer, options);
-    const cancel = await owner.cancelAll([{ intent: old }]);
-    if (cancel !== void 0) {
-      await this.follower.waitFor(cancel.id, quantity === void 0 ? "confirmed" : "settled", options?.signal);
-    } else if ((await owner.status(id)).state === "unknown" || await owner.settles(id)) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: "", id, code: "ask_taken", field: "ask", detail: "it was sold", closing: false, unanimous: true });
-    }
-    return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
-  };
-  openSession = (w, options) => {
-    const key = sessionKeyIn(w.key);
-    return this.keys.run(`${w.signer?.address} ${key}`, () => this.submit("session", createSessionIntent, { ...w, key }, options, { prepare: (owner, draft) => owner.beforeSession(draft) }));
-  };
-  revokeSession = async (w, options) => {
-    const key = parseKey(sessionKeyIn(w.key));
-    const prepare = (owner) => owner.beforeRevoke(key).catch((error) => {
-      this.settings.onNotice({ node: "", error: new Error("the pending sessions of the key may not be cancelled", { cause: error }) });
-      return void 0;
-    });
-    const revoke = () => this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
-    const sent = await revoke();
-    if (!sent.resumed || w.reference === sent.reference) {
-      return sent;
-    }
-    const cancel = await prepare(this.owner(w.signer, options));
-    const reopened = sent.state === "settled" && await hasSession(this.nodes, sent.signed.from, key, options?.signal);
-    return reopened ? revoke() : cancel ?? sent;
-  };
-  /** Returns the steps of a wallet's own key for one call. */
-  owner(signer, options) {
-    const { settings, nodes, follower } = this;
-    const cancel = (intent) => this.cancel({ signer, intent }, options);
-    const revoke = (key) => this.revokeSession({ signer, key }, options);
-    return new Owner({ settings, nodes, follower, cancel, revoke }, signer, options?.signal);
-  }
-  /** Returns the intent that an argument names. Each key has its own nonces, so it must be the signer's. */
-  async own(field, given, signer, options) {
-    const { settings, nodes } = this;
-    const intent = intentIn(given) ?? (await fetchStatus(settings, nodes, idOf(settings.network, given), options?.signal)).intent;
-    if (intent === void 0) {
-      throw wrongArgument(field, "no node knows it; pass the signed intent");
-    }
-    if ("kind" in intent && signingKey(intent) !== signer?.address) {
-      throw wrongArgument("signer", `only ${signingKey(intent)}, which has signed the intent, can withdraw it`);
-    }
-    return intent;
-  }
-  async submit(kind, create, w, options, steps2 = {}) {
-    checkWish(w, ["reference", "lifetime", ...optional[kind]], options);
-    const { signer, reference, renew = false, nonce, from: wallet2, ...rest } = w;
-    const from = parseKey(wallet2 ?? signer.address);
-    const { prepare, check } = steps2;
-    return this.wishes.submit({
-      signer,
-      from,
-      renew,
-      nonce,
-      check,
-      reference: String(reference ?? "").trim() === "" ? void 0 : reference,
-      wish: describe(kind, from, signer.address, nonce, rest),
-      build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
-      prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft) : void 0
-    }, options?.signal);
   }
 };
 
@@ -8601,7 +8832,7 @@ function createParadoxClient(config) {
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
   const signedIn = (given) => "signed" in given ? given.signed : given;
-  return Object.freeze({
+  const client = Object.freeze({
     network,
     file,
     pay,
@@ -8616,6 +8847,8 @@ function createParadoxClient(config) {
     waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
     sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
+    ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
+    charge: (w, options) => charge(payer, w, options),
     send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
@@ -8655,6 +8888,8 @@ function createParadoxClient(config) {
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states()
   });
+  const payer = { client, settings, time, lock: new Lock() };
+  return client;
 }
 function readWallet(settings, a, key) {
   if (a.key("wallet") !== key) {

@@ -9,6 +9,8 @@ import { fetchAskPage, fetchAsks } from './asks.js';
 import type { AskFilter, AskPage, OpenAsk } from './asks.js';
 import { Bids } from './bids.js';
 import type { BidCalls } from './bids.js';
+import { charge } from './charge.js';
+import type { Charge, ChargeWish } from './charge.js';
 import { settle } from './config.js';
 import type { ParadoxClientConfig, Settings } from './config.js';
 import { readEvents } from './events.js';
@@ -22,6 +24,8 @@ import { Nodes } from './nodes.js';
 import type { NodeState } from './nodes.js';
 import type { OutboxRecord } from './outbox.js';
 import { pages } from './pages.js';
+import { ensureCanPay } from './payable.js';
+import type { CanPayStep, CanPayWish, PayerParts } from './payable.js';
 import { findPayments } from './payments.js';
 import type { Payment, PaymentFilter } from './payments.js';
 import { findRefund, findRefunds, refund } from './refund.js';
@@ -104,6 +108,10 @@ export interface ParadoxClient extends BidCalls {
   readonly file: NetworkFile;
 
   readonly pay: (wish: Wish<PayInput>, options?: Abortable) => Promise<SentIntent>;
+  /** Takes a wallet from any state to one in which it can pay an amount, and returns the steps that it needed. It can be repeated at any time. */
+  readonly ensureCanPay: (wish: CanPayWish, options?: Abortable) => Promise<readonly CanPayStep[]>;
+  /** Pays at most once per wallet and reference, and waits for the outcome. What the wallet cannot afford does not stay pending. After an error, call again. */
+  readonly charge: (wish: ChargeWish, options?: Abortable) => Promise<Charge>;
   /** Offers goods. If the wallet has cheaper asks for the item, they stay open: `cheaper` lists them, and `onNotice` is told. */
   readonly ask: (wish: Omit<Wish<AskInput>, 'item'> & { readonly item: string | SentIntent }, options?: Abortable) => Promise<SentIntent & { readonly cheaper?: readonly OpenAsk[] }>;
   /** Cancels an ask, waits for that, and offers the same at another price. It throws if the ask was sold first. A repeated call makes no further ask. */
@@ -223,7 +231,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
   const signedIn = (given: SignedIntent | SentIntent): SignedIntent => ('signed' in given ? given.signed : given);
-  return Object.freeze<ParadoxClient>({
+  const client = Object.freeze<ParadoxClient>({
     network,
     file,
     pay, ask, changePrice, buy, cancel, issue, openSession, revokeSession,
@@ -231,6 +239,8 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     waitForSession: (id, options) => waitForSession(settings, nodes, follower, idOf(network, id), options?.signal),
     sessions: (key, options) => fetchSessions(nodes, parseKey(key), options?.signal),
     pendingSessions: (key, options) => fetchPendingSessions(nodes, parseKey(key), options?.signal),
+    ensureCanPay: (w, options) => ensureCanPay(payer, w, options),
+    charge: (w, options) => charge(payer, w, options),
     send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
     resume: (options) => wishes.resumeAll(options?.signal),
@@ -270,6 +280,8 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     clocks: (options) => time.readings(options?.signal),
     nodes: () => nodes.states(),
   });
+  const payer: PayerParts = { client, settings, time, lock: new Lock() };
+  return client;
 }
 
 function readWallet(settings: Settings, a: Answer, key: Key): WalletState {

@@ -4,6 +4,8 @@ export type { Bid, Linked, Lot } from './bidlinks.js';
 export type { BidWish, LotWish } from './bids.js';
 export type { BidStatus } from './bidstatus.js';
 export type { Closed, Sale } from './closing.js';
+export type { Charge, ChargeWish } from './charge.js';
+export type { CanPayStep, CanPayWish } from './payable.js';
 export { voids } from './confirmed.js';
 export type { Confirmed, Void } from './confirmed.js';
 export type { Notice, ParadoxClientConfig } from './config.js';

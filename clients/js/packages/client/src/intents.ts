@@ -39,7 +39,7 @@ function describe(kind: string, from: Key, signer: Key, nonce: bigint | undefine
 }
 
 /** Returns the key that a text, a signer, a listed session or the result of an opening names. */
-function sessionKeyIn(value: unknown): string {
+export function sessionKeyIn(value: unknown): string {
   const intent = intentIn(value);
   const { key, address } = Object(value) as { key?: string; address?: string };
   return intent?.kind === 'session' ? intent.to : (address ?? key ?? (value as string));

@@ -61,6 +61,8 @@ export interface ParadoxErrorContexts {
     /** All nodes refused it; else it may yet be taken, and the same call sends the same intent again. */
     unanimous: boolean;
   };
+  /** `missing` is in base units, and is set if the wallet has too little. */
+  [codes.PARADOX_ERROR__CLIENT__CANNOT_PAY]: { wallet: string; missing?: bigint; detail: string };
   [codes.PARADOX_ERROR__CLIENT__UNCERTAIN]: { id: string; reference: string; attempts: readonly NodeAttempt[] };
   [codes.PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT]: {
     reference: string;
@@ -152,6 +154,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2030: 'the node {node} lacks heights before {first}: {detail}',
   2040: 'the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds',
   2050: 'the bid or the lot cannot be used: {detail}',
+  2060: 'the wallet {wallet} cannot pay: {detail}',
   3000: '{hook} is used outside of ParadoxProvider; wrap the tree in <ParadoxProvider client={client}>',
   4000: 'gossip configuration: {field}: {detail}',
   4001: 'no node takes gossip: {attempts}; name other addresses, or send over HTTP',
