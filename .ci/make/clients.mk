@@ -1,5 +1,5 @@
 ##@ Clients and pages
-.PHONY: js js-quick js-checks js-packages js-build python x402 web screenshot openapi solana
+.PHONY: js js-quick game js-checks js-packages js-build python x402 web screenshot openapi solana
 
 # make test-all runs clients/testdata/scenarios.json against the Go client and the command line.
 SCENARIOS = .ci/gotest -count 1 -run '^TestOneCallIsOnePayment$$' ./cli
@@ -11,12 +11,15 @@ NEXT = clients/js/test/x402/next
 js: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## the JavaScript packages in clients/js: types, vectors, sizes, packing, and the examples on a real network
 	CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) npm run test:live --prefix clients/js
 
-js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js with only sessions, the wallet page, the game's guide, x402 and the payment scenarios on a real network
+js-quick: js-checks clients/python/.venv/made $(CHROMIUM) $(CADDY) ## make js with only sessions, the wallet page, the game's server, x402 and the payment scenarios on a real network
 	cd clients/js && CHROMIUM=$(CHROMIUM) CADDY=$(CADDY) node --test --test-reporter=spec --test-concurrency=1 test/sessions.test.js test/wallet-page.test.js test/x402.test.js
-	node --test --test-reporter=spec clients/js/test/game-page.test.js
+	node --test --test-reporter=spec --test-concurrency=1 clients/js/test/payable.test.js clients/js/test/game-server.test.js
 	QUICK=1 node --test --test-reporter=spec clients/js/test/x402/table.js
 	SCENARIO_CLIENTS=js $(SCENARIOS)
 	SIGNED_CLIENT=js $(SIGNED)
+
+game: build js-packages ## a testnet, a sponsor and the example game for two, with their data in dist/game (needs Node 20.19)
+	PATH="$$PWD/bin:$$PATH" DATA=dist/game node clients/js/examples/game/start.js
 
 js-checks: build js-packages
 	npm run types --prefix clients/js

@@ -1,10 +1,33 @@
-// Types the commands of docs/build/game.md, which has a network and a directory of its own.
+// Follows docs/build/game.md: copies the game out of the checkout, plays it in two browsers, and runs the page's program.
 import assert from 'node:assert/strict';
+import { exec } from 'node:child_process';
+import { readFileSync, readdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { promisify } from 'node:util';
 
-import { bounded, follow } from './pages.js';
+import { playInBrowsers, settings } from './game/players.js';
+import { startGame } from './game/stage.js';
+import { blocksOf, bounded, directory, pages, running } from './pages.js';
 
-test('docs/build/game.md', bounded, async () => {
-  const said = await follow('game.md');
-  assert.match(said, /signed in\nmatch 1 is paid\nthe player owns sword\nwithdrew 6 TUSD, with 0 lamports in the wallet/, said);
+const source = join(pages, '../..');
+const type = async (text, env) => (await promisify(exec)(`set -eu\n${text}`, { cwd: directory, env })).stdout;
+
+test('the game has fewer than 600 lines', () => {
+  const files = readdirSync(join(source, 'clients/js/examples/game'), { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+  const lines = files.map((file) => readFileSync(join(file.parentPath, file.name), 'utf8')).join('').split('\n').length;
+  assert.ok(lines < 600, `got ${lines}`);
+});
+
+test('docs/build/game.md', bounded, async (t) => {
+  const [copy, start, program, run, ...others] = blocksOf('game.md');
+  assert.deepEqual(others, []);
+  await type(copy.text, { ...process.env, PARADOX_SOURCE: source });
+  const game = await startGame(start.text, directory, settings);
+  running.push(game);
+
+  await t.test('two players stake, win and auction across reloads, restarts and the end of a session', (t) => playInBrowsers(t, game));
+
+  writeFileSync(join(directory, program.mark.replace('file: ', '')), program.text);
+  assert.match(await type(run.text, game.env), /^the player has the sword\nnot paid: the balance lacks 3\.00500\d TUSD\n$/);
 });
