@@ -4,4 +4,17 @@
 // Nothing of a release is committed but its commit. The tests build it from the git history, ask
 // it what it offers, let it store data, and then ask the same of the tree. They also run its own
 // tests against the tree. They have the build tag compat, and `make compat` runs them.
+//
+// They compare:
+//
+//   - exported Go names, with apidiff, and the exports of the JavaScript and Python packages;
+//   - commands, flags, settings, variables, routes, JSON fields and metrics;
+//   - right lists and sheets (files_test.go), which the tree must read with the sums and references of each release
+//     that takes them;
+//   - stored data. The release founds a network and stores homes, sealed keys, a backup, a snapshot, a CAR, a receipt
+//     and outboxes. The tree must give the same answers about them, and continue the network with the release's
+//     clients, also after a stop within a window;
+//   - behaviour. The release's own client tests, as far as they use only exported names, and its guides in docs/build
+//     run against the tree. differences.txt lists those that may fail, each with its reason. `make compat-x402` runs
+//     the live x402 tests each night.
 package compat
