@@ -27,6 +27,7 @@ func TestClearingALedger(t *testing.T) {
 	run("a guess leaves a debt on the plan until it is answered", n.testGuessAboutADebt)
 	run("a doubt about a sheet is answered for its row", n.testGuessAboutARow)
 	run("a sheet that is paid late counts against the next one", n.testLateSheet)
+	run("a home without the record asks, and vouches for nothing", n.testHomeWithoutTheRecord)
 	run("a reference does not pay another invoice number", n.testReferenceWithAnotherNumber)
 	run("a single payment can follow a round on request", n.testPayAfterARound)
 	run("a sheet sees what an older plan of its list has paid", n.testSheetOfAnOlderPlan)

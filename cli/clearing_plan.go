@@ -31,6 +31,8 @@ sheet with paradox payout SHEET --wait-for-funds --deadline TIME. The sums leave
 
 func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 	return c.withRound(ctx, a, func(ctx context.Context, r *followedRound) error {
+		r.IsPlan = true
+
 		unanswered := c.ask(ctx, a, r)
 		if errors.Is(unanswered, errDeclined) || errors.Is(unanswered, errInterrupted) {
 			return unanswered
@@ -70,6 +72,7 @@ func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) erro
 		remedy := fmt.Sprintf("pass --paid %q if that was for this debt, or else --pay-again %[1]q", q.Handle)
 
 		switch {
+		case c.Yes && q.Verdict.Kind == paid.Paid && !q.Verdict.MayRecur: // It counts, and keeps its note.
 		case c.Yes && (!isGuess || q.Verdict.IsQuoted):
 			q.Answer(paid.SameDebt)
 		case a.readSecret != nil && !c.Yes:
@@ -86,7 +89,7 @@ func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) erro
 			errs = append(errs, badInput("%s; %s", r.describe(q.Debt), remedy))
 		case isGuess:
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s; it stays on the plan; %s", r.describe(q.Debt), remedy))
-		default:
+		case q.Verdict.MayRecur:
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is left out as paid; if it is a new debt, pass --pay-again %q",
 				q.Place(), q.Handle))
 		}
@@ -95,9 +98,9 @@ func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) erro
 	return errors.Join(errs[:min(len(errs), shownProblems)]...)
 }
 
-// confirmGuesses asks at a terminal whether rows count although the lists may speak against them.
+// confirmGuesses asks at a terminal whether rows count although a guess speaks against them.
 func (c clearingPlanCmd) confirmGuesses(ctx context.Context, a *app, r *followedRound) error {
-	reading := openitems.Reading{Warnings: r.Guesses()}
+	reading := openitems.Reading{Warnings: slices.Concat(r.Guesses(), r.LackingRecords())}
 	if len(reading.Warnings) == 0 || c.Yes || a.readSecret == nil {
 		return nil
 	}

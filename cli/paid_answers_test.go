@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
@@ -107,4 +109,35 @@ func (n *payingNetwork) testSheetOfAnOlderPlan(t *testing.T) {
 	n.elsewhere().must("payout", sheetOf(older, n.treasury), "--yes")
 	n.says(t, 2, []string{"belongs to another intent: 6 TUSD"}, "payout", sheetOf(newer, n.treasury), "--yes")
 	n.wantBalance(to, 6e6)
+}
+
+func (n *payingNetwork) testHomeWithoutTheRecord(t *testing.T) {
+	list := func(name, title, cells string) string {
+		return n.write(name+".csv", "debtor,creditor,amount,%s\n%s,%s,%s", title, n.treasury, payeeOf(title), cells)
+	}
+	settle := func(list string, flags ...string) {
+		n.must(planOf(list, flags...)...)
+		n.must("payout", sheetOf(list, n.treasury), "--yes")
+	}
+
+	settle(list("fee", "Invoice No", "2,W-1"))
+	settle(list("whole", "reference", "4,W-3"), "--funds", n.write("two.csv", "party,amount\n%s,2", n.treasury))
+
+	equal := list("equal", "Invoice No", "2,W-2")
+	half := list("half", "reference", "2,W-3")
+
+	for _, path := range []string{equal, half, list("larger", "Invoice No", "3,W-1")} {
+		n.elsewhere().atTerminal("\n").expect(1, "?", planOf(path)...)
+	}
+
+	n.elsewhere().atTerminal("n\n").expect(0, "gross    2 TUSD", planOf(half)...)
+
+	for path, want := range map[string]string{equal: ",presumably settled,", half: "is the rest after this payment"} {
+		n.elsewhere().must(planOf(path, "--yes")...)
+
+		got, err := os.ReadFile(filepath.Join(strings.TrimSuffix(path, ".csv"), statementsDir, n.treasury.String()+".csv"))
+		if err != nil || !strings.Contains(string(got), want) {
+			t.Errorf("got %v and\n%s\nwant %q in it", err, got, want)
+		}
+	}
 }

@@ -40,7 +40,8 @@ type Item struct {
 	Skipped string
 
 	// value is the amount, which is negative for a credit note.
-	value figure
+	value  figure
+	booked bookings
 }
 
 // Name returns what the list calls the row, or "".
@@ -300,6 +301,7 @@ func (r *Reader) readAmount(item *Item) {
 
 	if r.layout.isOpen {
 		item.Invoiced, _, _ = r.number(r.cell(r.grossColumn(item)))
+		item.booked = r.readBookings()
 
 		if cell := item.Cells[r.amount]; cell != "" && strings.Trim(cell, "$€£ -–") == "" {
 			item.BadAmount = nil // A dash is zero.

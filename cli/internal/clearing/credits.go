@@ -18,17 +18,19 @@ func (r *Round) applyCredits(rows []*Debt) error {
 
 	invoices := map[pair][]*Debt{}
 	named := map[mirrorKey][]*Debt{}
+	numbers := map[pair][]string{}
 
 	for _, d := range rows {
 		if d.credit {
 			notes = append(notes, d)
-			invoices[d.pair()] = nil
+			numbers[d.pair()] = append(numbers[d.pair()], d.Name())
 		}
 	}
 
 	for _, d := range rows {
-		if list, hasNotes := invoices[d.pair()]; hasNotes && !d.credit {
-			invoices[d.pair()] = append(list, d)
+		d.pairNotes = numbers[d.pair()]
+		if len(d.pairNotes) > 0 && !d.credit {
+			invoices[d.pair()] = append(invoices[d.pair()], d)
 			key := mirrorKey{pair: d.pair(), name: d.Name()}
 			named[key] = append(named[key], d)
 		}

@@ -115,8 +115,9 @@ func (r *Round) checked(d *Debt) string {
 
 // takenOff returns the cell by which the payer recognises a booked payment that only its own home knows.
 func (r *Round) takenOff(d *Debt) (amount string) {
-	if d.whole.total > d.whole.listed+paid.Sum(d.Verdict.Booked) && d.Name() != "" {
-		amount, _ = r.cells(d.whole.total-d.whole.listed+d.Verdict.Covered, d.Mint)
+	unpaid := max(d.whole.listed, d.whole.unpaid)
+	if d.whole.total > unpaid+paid.Sum(d.Verdict.Booked) && d.Name() != "" {
+		amount, _ = r.cells(d.whole.total-unpaid+d.Verdict.Covered, d.Mint)
 	}
 	return amount
 }

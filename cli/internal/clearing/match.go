@@ -19,6 +19,7 @@ func (d *Debt) asked() paid.Debt {
 		Transfer:  paid.Transfer{To: d.Creditor, Mint: d.Mint, Amount: d.Amount},
 		Reference: d.Reference, Memo: d.Reference, Invoice: d.Invoice, Number: d.Number,
 		Listed: d.whole.listed, Credited: d.whole.credited, Ahead: d.ahead, Total: d.whole.total,
+		Unpaid: d.whole.unpaid, Gap: d.other.gap, CreditNotes: d.pairNotes,
 		OnTopOf: d.onTopOf, Aliases: d.aliases, Rounds: d.rounds,
 	}
 }
@@ -31,19 +32,20 @@ func askedOf(debts []*Debt) (list []paid.Debt) {
 	return list
 }
 
-// A whole has the sums of an invoice, which can have a row per instalment. total is 0 if it is not known.
-type whole struct{ listed, credited, total uint64 }
+// A whole has the sums of an invoice, which can have a row per instalment. total and unpaid may be 0.
+type whole struct{ listed, credited, total, unpaid uint64 }
 
 // addUp gives each debt the sums of its invoice.
 func (r *Round) addUp() {
 	wholes := map[mirrorKey]*whole{}
 
 	for _, d := range r.Rows() {
-		d.whole = &whole{total: d.total}
+		d.whole = &whole{total: cmp.Or(d.total, d.other.total), unpaid: max(d.unpaid, d.other.unpaid)}
 
 		if key := (mirrorKey{pair: d.pair(), name: invoicename.Key(d.Number)}); wholes[key] != nil {
 			d.whole = wholes[key]
-			d.whole.total = 0
+			d.whole.total = d.other.total
+			d.whole.unpaid = d.other.unpaid
 		} else if d.Number != "" {
 			wholes[key] = d.whole
 		}
@@ -73,7 +75,21 @@ func (r *Round) match(payments map[intent.Key][]*paid.Payment, records map[strin
 			d.lacksPart = slices.ContainsFunc(d.onTopOf, func(mark string) bool { return !marks[mark] })
 			d.Verdict = history.Judge(d.asked())
 			d.settle()
+			r.explainBookings(d)
 		}
+	}
+}
+
+// explainBookings notes what a debt's amount is taken to reflect, and ends a dispute that this explains.
+func (r *Round) explainBookings(d *Debt) {
+	if d.other.gap > 0 && d.doubt == d.other.dispute && d.Verdict.HasBooked(d.other.gap) {
+		r.problems = slices.DeleteFunc(r.problems, func(text string) bool { return text == d.doubt })
+		d.doubt = ""
+	}
+
+	if booked := d.Verdict.Booked; len(booked) > len(d.onTopOf) && d.Verdict.Own == nil && d.Rest > 0 {
+		d.source.Notef("line %d counts as the rest after the %s paid for it; if only a credit note has lowered it, "+
+			"book the payment and plan again", d.Line, r.Format(paid.Sum(booked), d.Mint))
 	}
 }
 

@@ -38,8 +38,10 @@ func (b *books) pay(from, to intent.Key, amount uint64, memo string) {
 func (b *books) follow(t *testing.T, text, name string) *Round {
 	t.Helper()
 
-	r := mustRead(t, text, name)
+	return b.match(mustRead(t, text, name))
+}
 
+func (b *books) match(r *Round) *Round {
 	payments := map[intent.Key][]*paid.Payment{}
 
 	for debtor, list := range b.paid {

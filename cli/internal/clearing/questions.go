@@ -22,6 +22,12 @@ func (d *Debt) Answer(answer paid.Answer) {
 
 	switch v := &d.Verdict; answer {
 	case paid.SameDebt:
+		d.isAssumed = false
+
+		if v.Kind == paid.Unknown && v.Own == nil && len(v.Booked) == 0 {
+			d.conflict = "no record shows how much of it is paid; pass --earlier, or list only what is still owed"
+		}
+
 		for _, p := range v.Suspects {
 			d.aliases = append(d.aliases, p.Alias())
 		}
@@ -49,6 +55,25 @@ type Question struct {
 	MustAsk bool
 }
 
+// mayBeRest reports whether a round without a record has paid the debt's amount, which may have been its half.
+func (d *Debt) mayBeRest() bool {
+	v := &d.Verdict
+
+	return v.Kind == paid.Paid && v.MayBeBooked && v.Cause.Open == 0 && paid.IsOfRound(v.Cause.Memo)
+}
+
+// remark returns why a statement cannot vouch for the debt's state, or "".
+func (d *Debt) remark() string {
+	switch {
+	case d.isAssumed:
+		return "No record shows that this payment was for this invoice number."
+	case d.mayBeRest() && d.answer == paid.Unanswered:
+		return "No record shows whether the amount is the rest after this payment."
+	}
+
+	return ""
+}
+
 // Questions returns those that have no answer yet.
 func (r *Round) Questions() (list []Question) {
 	rows := map[string]int{}
@@ -61,7 +86,7 @@ func (r *Round) Questions() (list []Question) {
 		v := &d.Verdict
 		isInDoubt := v.Kind == paid.Conflicting || v.Kind == paid.Similar || (v.MayRecur && v.Kind != paid.Pending)
 
-		if !isInDoubt || v.Own != nil || d.answer != paid.Unanswered {
+		if (!isInDoubt && !d.mayBeRest()) || v.Own != nil || d.answer != paid.Unanswered {
 			continue
 		}
 
@@ -107,9 +132,18 @@ func (d *Debt) IsRemarkable() bool {
 	return d.State == PaidEarlier || d.State == PaidInPart || (d.Verdict.Own != nil && d.Verdict.Own.Amount > d.Amount)
 }
 
-// Cautions returns the notes on debts that the round's other messages do not cover.
-func (r *Round) Cautions() (notes []string) {
-	isUnknown := func(d *Debt) bool { return d.Verdict.Kind == paid.Unknown && d.Verdict.Own == nil }
+// LackingRecords returns the guesses that only the record of another home's round can decide. It leaves out a
+// payment that a recorded round has followed, because that round's plan has asked about it.
+func (r *Round) LackingRecords() []string {
+	return r.lackingRecords(func(d *Debt) bool {
+		checked := d.history.Checked(d.asked())
+
+		return checked == 0 || checked < d.Verdict.Cause.Height
+	})
+}
+
+func (r *Round) lackingRecords(counts func(*Debt) bool) (notes []string) {
+	isUnknown := func(d *Debt) bool { return d.Verdict.Kind == paid.Unknown && d.Verdict.Own == nil && counts(d) }
 	if at := slices.IndexFunc(r.Debts, isUnknown); at >= 0 {
 		notes = append(notes, fmt.Sprintf("%s and others may be paid in part: %s; pass the record.json of that round "+
 			"with --earlier, or check that the lists have booked it", r.Debts[at].Place(), r.Debts[at].Verdict.Explain(r.net)))
@@ -119,6 +153,13 @@ func (r *Round) Cautions() (notes []string) {
 		notes = append(notes, "no record shows that the payments of this round were for these invoice numbers; "+
 			"if they were for an earlier list with the same amounts, name this one with --round")
 	}
+
+	return notes
+}
+
+// Cautions returns the notes on debts that the round's other messages do not cover.
+func (r *Round) Cautions() []string {
+	notes := r.lackingRecords(func(*Debt) bool { return true })
 
 	for _, d := range r.Debts {
 		if d.conflict != "" && d.Rest == 0 {

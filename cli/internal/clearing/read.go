@@ -107,6 +107,10 @@ func ReadAll(files []File, o Options) (*Round, error) {
 		checkOverlaps(rows)
 	}
 
+	for _, d := range rows {
+		d.doubt = cmp.Or(d.doubt, d.other.dispute)
+	}
+
 	err := r.applyCredits(rows)
 	if err == nil {
 		err = r.name(o.Name)
@@ -241,14 +245,13 @@ func (rd *reader) debt(list *openitems.Debts, item *openitems.Item) (_ *Debt, m 
 		return nil, m, errors.New("it moves nothing between two parties; remove it")
 	}
 
-	invoiced, _ := item.Invoiced.BaseUnits(int(m.Decimals)) // Without it, nothing counts as booked.
-
 	d := &Debt{
 		File: list.Reading.File, Line: item.Line, Debtor: debtor, Creditor: creditor, Mint: m.Mint, Amount: base,
 		Invoice: item.Reference, Number: item.Number, State: Unsigned,
-		onTopOf: strings.Fields(item.Cells[onTopOfColumn]), total: invoiced,
-		source: list.Reading, side: list.Side(), credit: item.Credit, part: item.Part,
+		onTopOf: strings.Fields(item.Cells[onTopOfColumn]),
+		source:  list.Reading, side: list.Side(), credit: item.Credit, part: item.Part,
 	}
+	d.total, d.unpaid = item.Figures(int(m.Decimals))
 	d.takeObjections(item.Objections)
 
 	return d, m, nil

@@ -30,6 +30,14 @@ type entry struct {
 	isMirror bool
 }
 
+// An otherBook is what a second file adds to a debt's own row.
+type otherBook struct {
+	// total and unpaid are the invoice's figures, or 0. gap is how much more that file shows as open.
+	total, unpaid, gap uint64
+	// dispute is the doubt that stands unless payments explain the gap, or empty.
+	dispute string
+}
+
 // A reconciliation compares what the files of a round say about one pair.
 type reconciliation struct {
 	*reader
@@ -175,9 +183,19 @@ func (e *entry) absorb(mirror *entry) {
 	mirror.isMirror = true
 	e.sides |= mirror.sides
 
+	for _, d := range e.rows {
+		if len(mirror.rows) == 1 && len(d.onTopOf) == 0 {
+			d.other.total = mirror.total
+		}
+
+		if len(mirror.rows) == 1 && mirror.sum == e.sum {
+			d.other.unpaid = mirror.unpaid
+		}
+	}
+
 	for _, d := range mirror.rows {
 		d.source.Skip(d.Line, "the same invoice is in "+cmp.Or(e.File, "the debtor's export"))
-		e.object(d.doubt)
+		e.object(cmp.Or(d.doubt, d.other.dispute))
 		e.guess = cmp.Or(e.guess, d.guess)
 	}
 }
@@ -189,7 +207,7 @@ func (e *entry) object(doubt string) {
 }
 
 // mergeUnequal keeps the smaller of two entries of one invoice. That needs no answer if the invoice's total
-// agrees, because then one party has not booked a payment yet.
+// agrees or payments make up the difference, because then one party has not booked a payment yet.
 func (c reconciliation) mergeUnequal(a, b *entry, hasLoneCredit bool) {
 	text := fmt.Sprintf("%s is %s in %s, and %s in %s", c.describe(a),
 		c.round.Format(a.sum, a.Mint), a.Place(), c.round.Format(b.sum, b.Mint), b.Place())
@@ -203,10 +221,18 @@ func (c reconciliation) mergeUnequal(a, b *entry, hasLoneCredit bool) {
 	total := a.Amount + a.booked()
 	isBookedLate := a.booked() > 0 && (total == b.sum || total == b.Amount+b.booked()) && !hasLoneCredit
 
-	if isBookedLate || c.AllowSimilar {
+	dispute := text + "; make them agree, or pass --allow-similar to count the smaller amount"
+
+	switch {
+	case isBookedLate || c.AllowSimilar:
 		text += "; the smaller amount counts"
-	} else {
-		a.object(text + "; make them agree, or pass --allow-similar to count the smaller amount")
+	case hasLoneCredit || a.credit || a.other.gap > 0:
+		a.object(dispute)
+	default:
+		for _, d := range a.rows {
+			d.other.gap = b.sum - a.sum
+			d.other.dispute = dispute
+		}
 	}
 
 	c.round.Differences = append(c.round.Differences, text)

@@ -112,10 +112,14 @@ func (r *Round) Record() facts.Round {
 		planned := facts.Planned{
 			Debtor: d.Debtor, Creditor: d.Creditor, Invoice: d.Invoice, Pays: max(d.Pays, before.Pays),
 			Record: paid.Record{
-				Number: d.Number, Open: d.whole.listed, Credited: d.whole.credited,
+				Number: d.Number, Open: d.whole.listed, Credited: d.whole.credited, Unpaid: d.whole.unpaid,
 				OnTopOf: strings.Join(withMarks(d.onTopOf, d.Verdict.Booked), " "),
 			},
 		}
+		if n := len(d.creditNotes); n > 0 && slices.Contains(d.pairNotes, d.creditNotes[n-1]) {
+			planned.CreditNote = d.creditNotes[n-1]
+		}
+
 		for _, p := range d.Verdict.Earlier {
 			planned.PaidBy = append(planned.PaidBy, p.Alias())
 		}

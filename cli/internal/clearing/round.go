@@ -76,8 +76,9 @@ type Debt struct {
 	isAssumed bool
 	// lacksPart reports whether the node lists no payment for one of those marks.
 	lacksPart bool
-	// total is the invoice's amount before any payment, or 0 if the list does not have it.
-	total uint64
+	// total and unpaid are the row's [openitems.Item.Figures].
+	total, unpaid uint64
+	other         otherBook
 	// doubt is what the list has against the debt, and conflict what the network has. Both may be empty.
 	doubt, conflict string
 
@@ -89,8 +90,8 @@ type Debt struct {
 	guess string
 	// isConfirmed reports whether the books of both parties agree on the debt's invoice.
 	isConfirmed bool
-	// creditNotes has the names of those that make up Credited.
-	creditNotes []string
+	// creditNotes has the names of those that make up Credited, and pairNotes those of all between its parties.
+	creditNotes, pairNotes []string
 }
 
 // Place returns where the debt is listed.
@@ -129,6 +130,8 @@ type Round struct {
 	Warnings []string
 	// Date is the day on which the node was asked, for the statements.
 	Date string
+	// IsPlan reports whether the statements are those of a plan, which expects its debts to be open.
+	IsPlan bool
 	// Differences has all that the books of two parties disagree on.
 	Differences []string
 

@@ -63,6 +63,8 @@ type Line struct {
 	// CreditNotes names those that are taken off it.
 	CreditNotes string
 	Receipts    []Receipt
+	// Remark is a sentence that qualifies the state, or empty.
+	Remark string
 }
 
 // A Receipt names a settled payment. Link is where a node proves it.
@@ -154,8 +156,12 @@ func (r *Round) addLine(s *Section, d *Debt, other intent.Key, node string, name
 
 	line := Line{
 		Amounts: r.amounts(amounts, d.Mint), Other: other, Name: name(other), Invoice: sanitize.Line(d.Name()),
-		State: string(d.State), CreditNotes: sanitize.Line(strings.Join(d.creditNotes, ", ")),
+		State: string(d.State), CreditNotes: sanitize.Line(strings.Join(d.creditNotes, ", ")), Remark: d.remark(),
 	}
+	if d.isAssumed && r.IsPlan {
+		line.State = "presumably " + line.State
+	}
+
 	if d.State == Unsigned && d.Pays == 0 {
 		line.State = "open"
 	}
@@ -255,7 +261,7 @@ func (s *Statement) CSV() []byte {
 	for _, a := range s.Accounts {
 		add := func(l Line, amounts ...string) {
 			rows = append(rows, append(l.row(a.Symbol, amounts),
-				spreadsheet.Cell(l.CreditNotes), "clr-"+s.Round, spreadsheet.Cell(s.Title), s.Date, a.Net))
+				spreadsheet.Cell(l.CreditNotes), "clr-"+s.Round, spreadsheet.Cell(s.Title), s.Date, a.Net, l.Remark))
 		}
 
 		for _, l := range a.Payable.Lines {
@@ -276,7 +282,7 @@ func (s *Statement) CSV() []byte {
 	}
 
 	const header = "name,address,invoice,mint,owes,is owed,credit notes,paid earlier,pays,receives,stays open," +
-		"state,date,receipt,credit note numbers,round,round name,statement date,net of the round"
+		"state,date,receipt,credit note numbers,round,round name,statement date,net of the round,remark"
 
 	return encode(strings.Split(header, ","), rows)
 }

@@ -46,6 +46,10 @@ type Record struct {
 	// Open is what the list showed as open, or 0 if that is not known. Credit notes covered Credited of it.
 	Open     uint64 `json:"open,string"`
 	Credited uint64 `json:"credited,string,omitempty"`
+	// CreditNote is the number of the last of those, if it has one.
+	CreditNote string `json:"credit_note,omitempty"`
+	// Unpaid is the [Debt.Unpaid] of the list.
+	Unpaid uint64 `json:"unpaid,string,omitempty"`
 	// OnTopOf has the marks of the payments that Open took into account, with spaces between them.
 	OnTopOf string `json:"on_top_of,omitempty"`
 }
@@ -61,6 +65,12 @@ type Debt struct {
 	// Listed is what a list of debts shows as open, in all rows of the invoice and before Credited is taken off.
 	// Ahead is the amount of its rows above this one, and Total its amount before any payment. Each may be 0.
 	Listed, Credited, Ahead, Total uint64
+	// Unpaid is Total less the booked payments, without the booked credit notes, or 0 if the list does not show it.
+	Unpaid uint64
+	// Gap is how much more the other party's books show as open.
+	Gap uint64
+	// CreditNotes has the numbers of those that the list has between the parties.
+	CreditNotes []string
 	// OnTopOf has the marks of payments that the amount takes into account, or that were for another debt.
 	OnTopOf []string
 	// Aliases has the serials and ids under which the debt was planned or paid before.

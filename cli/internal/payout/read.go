@@ -249,7 +249,7 @@ func (rd *reader) read(r *Row, row *openitems.Item) error {
 func (rd *reader) readEarlier(r *Row, row *openitems.Item) {
 	r.onTopOf = slices.Collect(strings.FieldsSeq(row.Cells[onTopOfColumn]))
 	r.aliases = slices.Collect(strings.FieldsSeq(row.Cells[aliasesColumn]))
-	r.total, _ = row.Invoiced.BaseUnits(int(r.Mint.Decimals))
+	r.total, r.unpaid = row.Figures(int(r.Mint.Decimals))
 
 	if height, err := strconv.ParseUint(row.Cells[checkedColumn], 10, 64); err == nil {
 		r.checked = height

@@ -79,9 +79,9 @@ type Row struct {
 	// guess is what the file may have against the row, or empty.
 	guess string
 	part  openitems.Part
-	// onTopOf, aliases, checked and total are those of the row's [paid.Debt].
-	onTopOf, aliases []string
-	checked, total   uint64
+	// onTopOf, aliases, checked, total and unpaid are those of the row's [paid.Debt].
+	onTopOf, aliases       []string
+	checked, total, unpaid uint64
 	// answer is what the user has said about the row when asked.
 	answer paid.Answer
 	// replaces reports whether the outbox has a failed payment of another part of the row's debt.

@@ -19,7 +19,7 @@ func (r *Row) debt() paid.Debt {
 
 	return paid.Debt{
 		Transfer:  paid.Transfer{To: r.To, Mint: r.Mint.Mint, Amount: r.Amount},
-		Reference: r.Reference, Memo: r.Memo, Invoice: invoice, Number: r.number, Total: r.total,
+		Reference: r.Reference, Memo: r.Memo, Invoice: invoice, Number: r.number, Total: r.total, Unpaid: r.unpaid,
 		OnTopOf: r.onTopOf, Aliases: r.aliases, Checked: r.checked, Shown: r.recorded,
 	}
 }
