@@ -28,11 +28,7 @@ func (d *Debt) invoices() (list []invoice) {
 
 // isUnnamed reports whether only its amount can show that a debt is in another file. A reference that an
 // earlier round has given it is in nobody's books.
-func (d *Debt) isUnnamed() bool {
-	isCarried := paid.IsOfRound(d.Invoice)
-
-	return d.Number == "" && (d.Invoice == "" || isCarried)
-}
+func (d *Debt) isUnnamed() bool { return d.Number+public(d.Invoice) == "" }
 
 // keepSkipped remembers a row that does not count. One with an unknown party cannot be among the debts.
 func (rd *reader) keepSkipped(source *openitems.Reading, item *openitems.Item) {
@@ -101,5 +97,5 @@ func checkOverlaps(rows []*Debt) {
 // areDistinct reports whether two rows are different invoices, whatever else they share.
 func areDistinct(a, b *Debt) bool {
 	return (a.isConfirmed && b.isConfirmed) ||
-		(areOfOneSeries(a.Number, b.Number) && invoicename.Compare(a.Number, b.Number) == invoicename.Different)
+		(areOfOneSeries(a.Number, b.Number) && paid.OtherNumber(a.Number, b.Number))
 }

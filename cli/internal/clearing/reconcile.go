@@ -218,9 +218,7 @@ func (c reconciliation) mergeUnequal(a, b *entry, hasLoneCredit bool) {
 
 	a.absorb(b)
 
-	total := a.Amount + a.booked()
-	isBookedLate := a.booked() > 0 && (total == b.sum || total == b.Amount+b.booked()) && !hasLoneCredit
-
+	isBookedLate := a.total > a.Amount && (a.total == b.sum || a.total == max(b.total, b.Amount)) && !hasLoneCredit
 	dispute := text + "; make them agree, or pass --allow-similar to count the smaller amount"
 
 	switch {
@@ -311,6 +309,3 @@ func doubtEqualSums(wholes, parts []*entry) {
 		}
 	}
 }
-
-// booked returns how much of its invoice a row shows as paid.
-func (d *Debt) booked() uint64 { return d.total - min(d.total, d.Amount) }

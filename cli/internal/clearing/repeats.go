@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
-	"github.com/phantom-paradox/paradox/cli/internal/payout"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/openitems"
@@ -41,7 +40,7 @@ func checkRepeats(rows []*Debt) {
 		}
 
 		switch other := rows[first.ID]; {
-		case (d.isConfirmed && other.isConfirmed) || payout.AreOfOneRound(d.Invoice, other.Invoice):
+		case (d.isConfirmed && other.isConfirmed) || paid.AreOfOneRound(d.Invoice, other.Invoice):
 		case how.IsProof() || other.source != d.source:
 			doubtBoth(other, d, string(how)+"; remove one")
 		default:

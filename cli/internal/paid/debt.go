@@ -6,6 +6,7 @@
 package paid
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
 	"regexp"
@@ -105,6 +106,17 @@ func RoundOf(reference string) string {
 	return strings.Split(reference, "-")[1]
 }
 
+// Serial returns the first result of [Split].
+func Serial(reference string) string {
+	serial, _ := Split(reference)
+
+	return serial
+}
+
+// AreOfOneRound reports whether two references are those of different debts of one round, whose plan has
+// compared them with more columns than its sheets have.
+func AreOfOneRound(a, b string) bool { return Serial(a) != Serial(b) && RoundOf(a) == RoundOf(b) }
+
 // IsOfRound reports whether a round has given a debt the reference.
 func IsOfRound(reference string) bool { return roundText.MatchString(reference) }
 
@@ -120,17 +132,11 @@ func Published(invoice string) string {
 }
 
 // Alias returns the payment's serial if a round has made it, and otherwise its id.
-func (p Payment) Alias() string {
-	if serial, _ := Split(p.Memo); serial != "" {
-		return serial
-	}
-
-	return p.ID.String()
-}
+func (p Payment) Alias() string { return cmp.Or(Serial(p.Memo), p.ID.String()) }
 
 // Mark returns the word by which a list names the payment. That of a round's is known before it is signed.
 func (p Payment) Mark() string {
-	if serial, _ := Split(p.Memo); serial != "" {
+	if serial := Serial(p.Memo); serial != "" {
 		return fmt.Sprintf("%s/%d", serial, p.Amount)
 	}
 

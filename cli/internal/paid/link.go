@@ -1,6 +1,7 @@
 package paid
 
 import (
+	"cmp"
 	"slices"
 
 	client "github.com/phantom-paradox/paradox/clients/go"
@@ -53,13 +54,7 @@ func (d *Debt) isOther(p *Payment) bool {
 }
 
 // link compares a debt with a payment to its payee.
-func (d *Debt) link(p *Payment) link {
-	if l := d.proof(p); l != none {
-		return l
-	}
-
-	return d.guess(p)
-}
+func (d *Debt) link(p *Payment) link { return cmp.Or(d.proof(p), d.guess(p)) }
 
 // proof compares a debt with the names under which a payment was planned or signed.
 func (d *Debt) proof(p *Payment) link {
@@ -104,14 +99,10 @@ func (d *Debt) guess(p *Payment) link {
 
 	number := closest(d.Number)
 	invoice := closest(d.Invoice)
-
-	if d.isOther(p) {
-		return none
-	}
-
 	isPublic := d.Memo == d.Reference
 
 	switch {
+	case d.isOther(p):
 	case number == invoicename.Equal, isPublic && invoice == invoicename.Equal && invoicename.IsUnique(d.Invoice):
 		return quoted
 	case number >= invoicename.Respelled, isPublic && invoice >= invoicename.Reformatted,

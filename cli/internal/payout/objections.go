@@ -3,7 +3,6 @@ package payout
 import (
 	"cmp"
 	"fmt"
-	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
 	"github.com/phantom-paradox/paradox/internal/openitems"
@@ -48,16 +47,6 @@ func (s *Sheet) Guesses() []string {
 	return w.List()
 }
 
-// AreOfOneRound reports whether two references are those of different debts of one round, whose plan has
-// compared them with more columns than its sheets have.
-func AreOfOneRound(a, b string) bool {
-	isDebt := paid.IsOfRound(a)
-	a, _, _ = strings.Cut(a, " ")
-	b, _, _ = strings.Cut(b, " ")
-
-	return isDebt && a != b && strings.HasPrefix(b, strings.TrimRight(a, "0123456789"))
-}
-
 // checkRepeats objects to the open rows that seem to be another row once more.
 func (s *Sheet) checkRepeats() {
 	var seen openitems.Seen
@@ -71,7 +60,7 @@ func (s *Sheet) checkRepeats() {
 			Pair: string(r.To[:]) + r.Mint.Symbol, Amount: userfile.Amount{Digits: r.Amount},
 			Reference: r.debt().Invoice, Number: r.number, Part: r.part, ID: k,
 		})
-		if first == nil || AreOfOneRound(r.Reference, s.Rows[first.ID].Reference) {
+		if first == nil || paid.AreOfOneRound(r.Reference, s.Rows[first.ID].Reference) {
 			continue
 		}
 
