@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // A trueInvoice is an invoice as it really stands. Its amounts are whole TUSD.
@@ -16,57 +15,22 @@ type trueInvoice struct {
 	credited int
 	// bookedPaid and bookedCredit are what the debtor's books have taken off it.
 	bookedPaid, bookedCredit int
+	// bookedReceived is the creditor's bookedPaid. Both parties book a credit note at the same time.
+	bookedReceived int
 }
 
 func (i *trueInvoice) pair() [2]int { return [2]int{i.debtor, i.creditor} }
 
-// listed returns what the books show as open.
-func (i *trueInvoice) listed() int { return i.total - i.bookedPaid - i.bookedCredit }
-
 // open returns what is really open.
 func (i *trueInvoice) open() int { return i.total - i.received - i.bookedCredit - i.credited }
-
-// An exportLayout is how one program lists open bills. In a row, the arguments are the creditor, the number, the
-// total, what is paid and what is open. In a note, they are the creditor, the number and the amount.
-type exportLayout struct {
-	header, row, note, mapping string
-	lacksTotal                 bool
-}
-
-// exportLayouts has the columns that matter of the files in internal/clearing/testdata, and two plain lists.
-func exportLayouts() []exportLayout {
-	return []exportLayout{
-		{header: "creditor,reference,amount", row: "%s,%s,%[5]d", note: "%s,%s,-%d", lacksTotal: true},
-		{header: "Vendor,Invoice No,Open Balance", row: "%s,%s,%[5]d.00", note: "%s,%s,-%d.00", lacksTotal: true},
-		{
-			header: "ContactName,InvoiceNumber,Total,InvoiceAmountPaid,InvoiceAmountDue,LineAmount,Type",
-			row:    "%s,%s,%d.00,%d.00,%d.00,%[3]d.00,Bill", note: "%s,%s,-%d.00,0.00,-%[3]d.00,-%[3]d.00,Bill credit note",
-		},
-		{
-			header: "Transaction Type,Vendor,Num,Amount,Open Balance", mapping: `--column amount="Open Balance"`,
-			row: "Bill,%s,%s,%d.00,%[5]d.00", note: "Vendor Credit,%s,%s,-%d.00,-%[3]d.00",
-		},
-		{
-			header: "Invoice Partner Display Name,Number,Total Signed,Amount Due Signed,Status",
-			row:    "%s,%s,-%d.0,-%[5]d.0,Posted", note: "%s,%s,%d.0,%[3]d.0,Posted",
-			mapping: `--column amount="-Amount Due Signed"`,
-		},
-		{
-			header: "Party,Bill No,Invoiced Amount,Paid Amount,Debit Note,Outstanding Amount",
-			row:    "%s,%s,%d.0,%d.0,0.0,%d.0", note: "%s,%s,0.0,0.0,%d.0,-%[3]d.0",
-		},
-		{
-			header: "Beschriftung;Rechnungs-Nr.;Betrag Haben;Betrag Soll;Saldo;S/H", mapping: "--credit S/H=S",
-			row: "%s;%s;%d,00;%d,00;%d,00;H", note: "%s;%s;;%d,00;%[3]d,00;S",
-		},
-	}
-}
 
 // trueBooks has what some companies really owe each other.
 type trueBooks struct {
 	companies []company
-	layouts   []exportLayout
-	invoices  []*trueInvoice
+	// layouts has those of the companies' bills, and sales those of the companies that export their sales too.
+	layouts  []exportLayout
+	sales    map[int]exportLayout
+	invoices []*trueInvoice
 	// credits has, by debtor and creditor, the credit notes that the books have not set against an invoice.
 	credits map[[2]int]int
 }
@@ -79,33 +43,68 @@ func (b *trueBooks) bill(debtor, creditor, total int) *trueInvoice {
 }
 
 func (b *trueBooks) invoice(number string) *trueInvoice {
-	return b.invoices[slices.IndexFunc(b.invoices, func(i *trueInvoice) bool { return i.number == number })]
+	if at := slices.IndexFunc(b.invoices, func(i *trueInvoice) bool { return i.number == number }); at >= 0 {
+		return b.invoices[at]
+	}
+
+	return nil
 }
 
 // book enters an invoice's payments and credit notes in its debtor's books.
 func (b *trueBooks) book(i *trueInvoice) {
+	if i.credited > 0 { // The creditor keeps the order of its bookings too.
+		i.bookedReceived = i.received
+	}
+
 	b.credits[i.pair()] -= i.credited
 	i.bookedCredit += i.credited
 	i.credited = 0
 	i.bookedPaid = i.received
 }
 
-// export returns a company's open bills as its program lists them.
-func (b *trueBooks) export(debtor int) string {
-	layout := b.layouts[debtor]
-	lines := []string{layout.header}
+// layoutsOf returns those of the exports that show an invoice.
+func (b *trueBooks) layoutsOf(i *trueInvoice) []exportLayout {
+	if sales, found := b.sales[i.creditor]; found {
+		return []exportLayout{b.layouts[i.debtor], sales}
+	}
 
+	return []exportLayout{b.layouts[i.debtor]}
+}
+
+// openItems returns what the debtor's or the creditor's books show between a pair.
+func (b *trueBooks) openItems(pair [2]int, isCreditor bool) (items []openItem) {
 	for _, i := range b.invoices {
-		if to := b.companies[i.creditor].address; i.debtor == debtor && i.listed() > 0 {
-			lines = append(lines, fmt.Sprintf(layout.row, to, i.number, i.total, i.total-i.listed(), i.listed()))
+		item := openItem{number: i.number, total: i.total, paid: i.bookedPaid, credited: i.bookedCredit}
+		if isCreditor {
+			item.paid = i.bookedReceived
+		}
+
+		if i.pair() == pair && item.open() > 0 {
+			items = append(items, item)
 		}
 	}
 
-	for k, creditor := range b.companies {
-		if amount := b.credits[[2]int{debtor, k}]; amount > 0 {
-			lines = append(lines, fmt.Sprintf(layout.note, creditor.address, fmt.Sprint("CN-", k+1), amount))
-		}
+	if amount := b.credits[pair]; amount > 0 {
+		items = append(items, openItem{number: fmt.Sprintf("CN-%d%d", pair[0]+1, pair[1]+1), total: -amount})
 	}
 
-	return strings.Join(lines, "\n")
+	return items
+}
+
+// export returns a company's open bills or sales as its program lists them, and their sum.
+func (b *trueBooks) export(owner int, layout exportLayout) (lines []string, sum int) {
+	lines = []string{layout.header}
+
+	for k, other := range b.companies {
+		pair := [2]int{owner, k}
+		if layout.isSales {
+			pair = [2]int{k, owner}
+		}
+
+		rows, subtotal := layout.section(other.address.String(), b.openItems(pair, layout.isSales))
+		lines = append(lines, rows...)
+		sum += subtotal
+	}
+
+	return lines, sum
 }

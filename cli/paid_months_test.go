@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"testing"
 
@@ -62,14 +63,19 @@ func TestSixMonthsPayEachInvoiceOnce(t *testing.T) {
 func newHalfYear(n *payingNetwork, seed uint64) *halfYear {
 	h := &halfYear{
 		payingNetwork: n, random: rand.New(rand.NewPCG(seed, 9)), seen: map[intent.ID]bool{}, isQuiet: seed%5 == 2,
-		homes: []*payingNetwork{n, n.elsewhere(), n.elsewhere()}, trueBooks: trueBooks{credits: map[[2]int]int{}},
+		homes:     []*payingNetwork{n, n.elsewhere(), n.elsewhere()},
+		trueBooks: trueBooks{credits: map[[2]int]int{}, sales: map[int]exportLayout{}},
 	}
 	funds := map[intent.Key]uint64{}
 
-	for k := range 3 + h.random.IntN(2) {
+	for k := range 4 - int(seed/2%2) {
 		h.companies = append(h.companies, n.company(fmt.Sprint(k)))
-		h.layouts = append(h.layouts, exportLayouts()[(4*int(seed)+k)%len(exportLayouts())])
+		h.layouts = append(h.layouts, billLayouts()[(4*int(seed)+int(seed/8)+k)%len(billLayouts())])
 		funds[h.companies[k].address] = 240e6
+
+		if h.oneIn(3) {
+			h.sales[k] = salesLayouts()[(int(seed)+k)%len(salesLayouts())]
+		}
 	}
 
 	n.fund("capital", funds)
@@ -85,11 +91,11 @@ func (h *halfYear) runMonth(month int) {
 	h.name = fmt.Sprint("month-", month)
 	planner := h.anyHome()
 	answers := h.trade(planner)
-	paysAll := month == months || h.isQuiet
+	paysAll := month == months || h.isQuiet || (month == 1 && h.billWithoutNumber())
 	round := h.writeLists(planner, paysAll)
 	out := filepath.Join(h.dir, h.name)
 
-	h.t.Log(planner.must(slices.Concat([]string{"clearing", "plan", "--out", out}, round, answers)...))
+	h.plan(planner, slices.Concat([]string{"clearing", "plan", "--out", out}, round, answers))
 
 	if _, err := os.Stat(filepath.Join(out, "record.json")); err == nil {
 		h.earlier = append(h.earlier, "--earlier="+filepath.Join(out, "record.json"))
@@ -110,10 +116,60 @@ func (h *halfYear) runMonth(month int) {
 	}
 
 	for _, i := range h.invoices {
-		if h.isQuiet || h.oneIn(2) {
-			h.book(i)
-		}
+		h.keepBooks(i)
 	}
+}
+
+// plan runs a plan, which may stop only at a column that the user has not mapped yet.
+func (h *halfYear) plan(planner *payingNetwork, args []string) {
+	said, err := planner.command(args...).CombinedOutput()
+	h.t.Logf("%s", said)
+
+	if err == nil {
+		return
+	}
+
+	at := slices.IndexFunc(h.layouts, func(l exportLayout) bool { return l.remedy != "" && l.mapping == "" })
+	if at < 0 || !strings.Contains(string(said), "--column amount=") {
+		h.t.Fatalf("%s: got %v, want a plan without an override", h.name, err)
+	}
+
+	h.layouts[at].mapping = h.layouts[at].remedy
+	h.writeMapping()
+	h.plan(planner, args)
+}
+
+// keepBooks lets each party book an invoice's payments now or later. Where the exports can show it, a credit note
+// is sometimes booked ahead of a payment of the same amount.
+func (h *halfYear) keepBooks(i *trueInvoice) {
+	if h.isQuiet || i.number == "" || h.oneIn(2) {
+		h.book(i)
+	}
+
+	if h.isQuiet || h.oneIn(2) {
+		i.bookedReceived = i.received
+	}
+
+	isShown := !slices.ContainsFunc(h.layoutsOf(i), func(l exportLayout) bool { return !l.showsCredits })
+	if unbooked := i.received - i.bookedPaid; isShown && unbooked <= i.open() {
+		i.bookedCredit += unbooked
+	}
+}
+
+// billWithoutNumber may add such a bill to an export with a row per line, and reports whether it has.
+func (h *halfYear) billWithoutNumber() bool {
+	const unlikeOthers = 46
+
+	debtor := slices.IndexFunc(h.layouts, func(l exportLayout) bool { return l.hasLines })
+	creditor := (debtor + 1) % len(h.companies)
+
+	if _, hasSales := h.sales[creditor]; debtor < 0 || hasSales {
+		return false
+	}
+
+	h.bill(debtor, creditor, unlikeOthers).number = ""
+
+	return true
 }
 
 // trade draws a month's invoices, credit notes and direct payments. It returns the answers that the plan needs.
@@ -142,7 +198,7 @@ func (h *halfYear) trade(planner *payingNetwork) (answers []string) {
 // can show is a real ambiguity, for which it returns the answer.
 func (h *halfYear) payDirectly(i *trueInvoice, planner *payingNetwork) (answers []string) {
 	amount := i.total
-	if !h.layouts[i.debtor].lacksTotal && h.oneIn(2) {
+	if !slices.ContainsFunc(h.layoutsOf(i), func(l exportLayout) bool { return l.lacksTotal }) && h.oneIn(2) {
 		amount /= 2
 	}
 
@@ -166,6 +222,7 @@ func (h *halfYear) payDirectly(i *trueInvoice, planner *payingNetwork) (answers 
 	switch {
 	case h.oneIn(3), how == reference && home != planner:
 		h.book(i)
+		i.bookedReceived = i.received
 	case how == memo || home != planner:
 		return []string{"--paid", i.number}
 	}
@@ -216,22 +273,56 @@ func (h *halfYear) payWithKills(first, home *payingNetwork, args ...string) {
 	home.must(args...)
 }
 
-// writeLists writes the companies' exports, and returns the arguments that name the month's round.
-func (h *halfYear) writeLists(planner *payingNetwork, paysAll bool) (args []string) {
+// writeMapping writes the flags of all exports, and returns the file's path.
+func (h *halfYear) writeMapping() string {
 	mapping := ""
-	funds := "party,amount\n"
-
 	for k, c := range h.companies {
-		name := fmt.Sprintf("bills-%d.csv", k)
-		args = append(args, h.write(name, "%s", h.export(k)))
-		mapping += fmt.Sprintf("[%s]\n--debtor %s\n%s\n", name, c.address, h.layouts[k].mapping)
-		funds += fmt.Sprintf("%s,%d\n", c.address, h.random.IntN(4))
-		h.t.Logf("%s, %s:\n%s", h.name, name, h.export(k))
+		mapping += fmt.Sprintf("[sales-%d.*]\n--creditor %s\n[bills-%[1]d.*]\n--debtor %s\n%s\n",
+			k, c.address, h.layouts[k].mapping)
 	}
 
-	args = append(args, "--mint=TUSD", "--mapping", h.write("mapping.txt", "%s", mapping))
+	return h.write("mapping.txt", "%s", mapping)
+}
+
+// writeTable writes lines as CSV or as a workbook, and returns the path.
+func (h *halfYear) writeTable(name string, lines []string) string {
+	h.t.Logf("%s, %s:\n%s", h.name, name, strings.Join(lines, "\n"))
+
+	if h.oneIn(3) {
+		return h.writeWorkbook(name+".xlsx", lines)
+	}
+
+	return h.write(name+".csv", "%s", strings.Join(lines, "\n"))
+}
+
+// writeLists writes the companies' exports, and returns the arguments that name the month's round.
+func (h *halfYear) writeLists(planner *payingNetwork, paysAll bool) (args []string) {
+	var totals []string
+
+	funds := []string{"party,amount"}
+	export := func(name string, owner int, layout exportLayout) {
+		lines, sum := h.export(owner, layout)
+		path := h.writeTable(fmt.Sprint(name, owner), lines)
+		args = append(args, path)
+
+		if layout.remedy == "" && h.oneIn(2) {
+			totals = append(totals, fmt.Sprintf("--expect-total=%s=%d", path, sum))
+		}
+	}
+
+	for k, c := range h.companies {
+		funds = append(funds, fmt.Sprintf("%s,%d", c.address, h.random.IntN(4)))
+		export("bills-", k, h.layouts[k])
+
+		if layout, found := h.sales[k]; found {
+			export("sales-", k, layout)
+		}
+	}
+
+	args = append(args, totals...)
+	args = append(args, "--mint=TUSD", "--mapping", h.writeMapping())
 	if !paysAll && !h.oneIn(3) {
-		args = append(args, "--funds", h.write("funds.csv", "%s", funds))
+		args = append(args, "--funds", h.writeTable("funds", funds))
 	}
 
 	if !h.isQuiet && h.oneIn(2) {
@@ -276,6 +367,9 @@ func (h *halfYear) checkRound(planner *payingNetwork, round []string) {
 	byReference := map[string]*trueInvoice{}
 	for _, d := range status.Debts {
 		byReference[d.Reference] = h.invoice(d.Name())
+		if byReference[d.Reference] == nil {
+			h.t.Fatalf("%s: got a debt in %s, want only invoices", h.name, d.Place())
+		}
 	}
 
 	h.enterPayments(func(memo string) *trueInvoice { return byReference[memo] })
@@ -284,12 +378,19 @@ func (h *halfYear) checkRound(planner *payingNetwork, round []string) {
 		i.credited = i.total - i.received - i.bookedCredit
 	}
 
-	for _, d := range status.Debts {
-		i := h.invoice(d.Name())
-		i.credited = int(d.Credited / 1e6)
+	rests := map[*trueInvoice]int{}
+	credited := map[*trueInvoice]int{}
 
-		if int(d.Rest/1e6) != i.open() {
-			h.t.Fatalf("%s: got %q with a rest of %d, want %d TUSD open of %+v", h.name, d.State, d.Rest, i.open(), i)
+	for _, d := range status.Debts {
+		rests[h.invoice(d.Name())] += int(d.Rest / 1e6)
+		credited[h.invoice(d.Name())] += int(d.Credited / 1e6)
+	}
+
+	for i, rest := range rests {
+		i.credited = credited[i]
+
+		if rest != i.open() {
+			h.t.Fatalf("%s: got a rest of %d, want %d TUSD open of %+v", h.name, rest, i.open(), i)
 		}
 	}
 }
