@@ -33,6 +33,8 @@ type trueBooks struct {
 	invoices []*trueInvoice
 	// credits has, by debtor and creditor, the credit notes that the books have not set against an invoice.
 	credits map[[2]int]int
+	// notes has the amounts with which they were issued. The oldest are booked first.
+	notes map[[2]int][]int
 }
 
 func (b *trueBooks) bill(debtor, creditor, total int) *trueInvoice {
@@ -84,8 +86,13 @@ func (b *trueBooks) openItems(pair [2]int, isCreditor bool) (items []openItem) {
 		}
 	}
 
-	if amount := b.credits[pair]; amount > 0 {
-		items = append(items, openItem{number: fmt.Sprintf("CN-%d%d", pair[0]+1, pair[1]+1), total: -amount})
+	left := b.credits[pair]
+
+	for k, amount := range slices.Backward(b.notes[pair]) {
+		if left > 0 {
+			items = append(items, openItem{number: fmt.Sprint("CN-", k+1), total: -min(amount, left)})
+			left -= amount
+		}
 	}
 
 	return items

@@ -64,7 +64,7 @@ func newHalfYear(n *payingNetwork, seed uint64) *halfYear {
 	h := &halfYear{
 		payingNetwork: n, random: rand.New(rand.NewPCG(seed, 9)), seen: map[intent.ID]bool{}, isQuiet: seed%5 == 2,
 		homes:     []*payingNetwork{n, n.elsewhere(), n.elsewhere()},
-		trueBooks: trueBooks{credits: map[[2]int]int{}, sales: map[int]exportLayout{}},
+		trueBooks: trueBooks{credits: map[[2]int]int{}, notes: map[[2]int][]int{}, sales: map[int]exportLayout{}},
 	}
 	funds := map[intent.Key]uint64{}
 
@@ -185,7 +185,9 @@ func (h *halfYear) trade(planner *payingNetwork) (answers []string) {
 
 		switch h.random.IntN(4) {
 		case 0:
-			h.credits[i.pair()] += 1 + h.random.IntN(i.total)
+			amount := 1 + h.random.IntN(i.total)
+			h.credits[i.pair()] += amount
+			h.notes[i.pair()] = append(h.notes[i.pair()], amount)
 		case 1, 2:
 			answers = append(answers, h.payDirectly(i, planner)...)
 		}

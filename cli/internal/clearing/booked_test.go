@@ -49,13 +49,18 @@ func TestACreditNoteThatWasBookedBeforeARoundCountsOnce(t *testing.T) {
 	}
 }
 
-func TestANewCreditNoteIsNotTakenForTheBookedOne(t *testing.T) {
+func TestTheNumbersOfCreditNotesShowWhichAreBooked(t *testing.T) {
 	b := newBooks()
 	b.settle(setOff(t, b.follow(t, header+"A,B,100,F-1\nA,B,-20,CN-1", ""), "A,20"))
 
-	for note, want := range map[string]string{"CN-1": "pays AB 60.", "CN-2": "pays AB 40."} {
-		if got := outcome(b.follow(t, header+"A,B,80,F-1\nA,B,-20,"+note, ""), nil); got != want {
-			t.Errorf("with %s: got %s, want %s", note, got, want)
+	for rows, want := range map[string]string{
+		"A,B,80,F-1\nA,B,-20,CN-1":             "pays AB 60. 0 notes",
+		"A,B,80,F-1\nA,B,-20,CN-2":             "pays AB 40. 1 notes",
+		"A,B,30,F-2\nA,B,80,F-1\nA,B,-20,CN-1": "pays AB 10, AB 80. 0 notes",
+	} {
+		r := b.follow(t, header+rows, "")
+		if got := fmt.Sprintf("%s %d notes", outcome(r, nil), len(r.Cautions())); got != want {
+			t.Errorf("%q: got %s, want %s", rows, got, want)
 		}
 	}
 }

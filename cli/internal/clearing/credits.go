@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/openitems"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -18,17 +19,23 @@ func (r *Round) applyCredits(rows []*Debt) error {
 
 	invoices := map[pair][]*Debt{}
 	named := map[mirrorKey][]*Debt{}
-	numbers := map[pair][]string{}
+	amounts := map[pair]map[string]uint64{}
 
 	for _, d := range rows {
-		if d.credit {
-			notes = append(notes, d)
-			numbers[d.pair()] = append(numbers[d.pair()], d.Name())
+		if !d.credit {
+			continue
 		}
+
+		if amounts[d.pair()] == nil {
+			amounts[d.pair()] = map[string]uint64{}
+		}
+
+		notes = append(notes, d)
+		amounts[d.pair()][invoicename.Key(d.Name())] += d.Amount
 	}
 
 	for _, d := range rows {
-		d.pairNotes = numbers[d.pair()]
+		d.pairNotes = amounts[d.pair()]
 		if len(d.pairNotes) > 0 && !d.credit {
 			invoices[d.pair()] = append(invoices[d.pair()], d)
 			key := mirrorKey{pair: d.pair(), name: d.Name()}

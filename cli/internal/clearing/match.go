@@ -19,7 +19,7 @@ func (d *Debt) asked() paid.Debt {
 		Transfer:  paid.Transfer{To: d.Creditor, Mint: d.Mint, Amount: d.Amount},
 		Reference: d.Reference, Memo: d.Reference, Invoice: d.Invoice, Number: d.Number,
 		Listed: d.whole.listed, Credited: d.whole.credited, Ahead: d.ahead, Total: d.whole.total,
-		Unpaid: d.whole.unpaid, Gap: d.other.gap, CreditNotes: d.pairNotes,
+		Unpaid: d.whole.unpaid, Gap: d.other.gap, Notes: d.pairNotes,
 		OnTopOf: d.onTopOf, Aliases: d.aliases, Rounds: d.rounds,
 	}
 }

@@ -1,6 +1,7 @@
 package clearing
 
 import (
+	"maps"
 	"slices"
 	"strings"
 
@@ -116,9 +117,7 @@ func (r *Round) Record() facts.Round {
 				OnTopOf: strings.Join(withMarks(d.onTopOf, d.Verdict.Booked), " "),
 			},
 		}
-		if n := len(d.creditNotes); n > 0 && slices.Contains(d.pairNotes, d.creditNotes[n-1]) {
-			planned.CreditNote = d.creditNotes[n-1]
-		}
+		planned.Notes, planned.NotesOpen = d.recordedNotes()
 
 		for _, p := range d.Verdict.Earlier {
 			planned.PaidBy = append(planned.PaidBy, p.Alias())
@@ -128,4 +127,24 @@ func (r *Round) Record() facts.Round {
 	}
 
 	return facts.Round{Version: facts.RecordVersion, Network: r.net.Hash.String(), ID: r.ID, Debts: debts}
+}
+
+// maxRecordedNotes bounds the credit notes of a pair that the record of each of its invoices repeats.
+const maxRecordedNotes = 100
+
+// recordedNotes returns the credit notes between a credited debt's parties and their sum, if all have numbers.
+func (d *Debt) recordedNotes() (keys string, sum uint64) {
+	if d.whole.credited == 0 || len(d.pairNotes) > maxRecordedNotes {
+		return "", 0
+	}
+
+	for key, amount := range d.pairNotes {
+		if !invoicename.IsNumber(key) {
+			return "", 0
+		}
+
+		sum += amount
+	}
+
+	return strings.Join(slices.Sorted(maps.Keys(d.pairNotes)), ","), sum
 }

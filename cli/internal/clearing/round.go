@@ -90,8 +90,10 @@ type Debt struct {
 	guess string
 	// isConfirmed reports whether the books of both parties agree on the debt's invoice.
 	isConfirmed bool
-	// creditNotes has the names of those that make up Credited, and pairNotes those of all between its parties.
-	creditNotes, pairNotes []string
+	// creditNotes has the names of those that make up Credited.
+	creditNotes []string
+	// pairNotes is the debt's [paid.Debt.Notes].
+	pairNotes map[string]uint64
 }
 
 // Place returns where the debt is listed.

@@ -47,8 +47,9 @@ type Record struct {
 	// Open is what the list showed as open, or 0 if that is not known. Credit notes covered Credited of it.
 	Open     uint64 `json:"open,string"`
 	Credited uint64 `json:"credited,string,omitempty"`
-	// CreditNote is the number of the last of those, if it has one.
-	CreditNote string `json:"credit_note,omitempty"`
+	// Notes has the keys of all credit notes between the parties, with commas between them, and NotesOpen their sum.
+	Notes     string `json:"credit_notes,omitempty"`
+	NotesOpen uint64 `json:"credit_notes_open,string,omitempty"`
 	// Unpaid is the [Debt.Unpaid] of the list.
 	Unpaid uint64 `json:"unpaid,string,omitempty"`
 	// OnTopOf has the marks of the payments that Open took into account, with spaces between them.
@@ -70,8 +71,8 @@ type Debt struct {
 	Unpaid uint64
 	// Gap is how much more the other party's books show as open.
 	Gap uint64
-	// CreditNotes has the numbers of those that the list has between the parties.
-	CreditNotes []string
+	// Notes has the amounts of the list's credit notes between the parties, by the keys of their numbers.
+	Notes map[string]uint64
 	// OnTopOf has the marks of payments that the amount takes into account, or that were for another debt.
 	OnTopOf []string
 	// Aliases has the serials and ids under which the debt was planned or paid before.
