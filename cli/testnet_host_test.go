@@ -168,6 +168,7 @@ func TestAnUpdateKeepsWhatATestnetWasFoundedWith(t *testing.T) {
 		"": "", "--window=5000ms --members=4 --pace=alpenglow --faucet-units=5": "",
 		"--window=6s": "--window", "--name=other": "--name", "--pace=quick": "--pace", "--once": "--once",
 		"--prompt-sessions": "--prompt-sessions", "--members=3 --observers=1": "--members",
+		"--withdraw-delay=3m": "--withdraw-delay", "--drop-time=2m": "--drop-time", "--withdraw-delay=2m --drop-time=1m": "",
 	} {
 		err := checkTestnetUpdate(append(slices.Clone(base), "--window=5s"), slices.Concat(base, strings.Fields(flags)), nil)
 		if (err == nil) != (want == "") || !strings.HasPrefix(fmt.Sprint(err), want) {

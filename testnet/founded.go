@@ -50,7 +50,7 @@ func (o *Options) checkFounded(s *settings, f *network.File, remedy string) erro
 	return nil
 }
 
-// CheckUpdate reports an option with which Up would refuse to continue a public testnet that runs with the
+// CheckUpdate reports an option that Up would refuse or ignore for a public testnet that runs with the
 // options current. f is that testnet's network file; if it is nil, current is taken to have founded it.
 func (o *Options) CheckUpdate(current *Options, f *network.File) error {
 	s := &settings{Chain: Model, Pace: cmp.Or(current.Pace, Alpenglow)}
@@ -61,8 +61,28 @@ func (o *Options) CheckUpdate(current *Options, f *network.File) error {
 	}
 
 	if f == nil {
-		f = &network.File{Name: cmp.Or(current.Name, networkName), Params: current.Params()}
+		f = &network.File{
+			Name: cmp.Or(current.Name, networkName), Params: current.Params(),
+			WithdrawDelay: cmp.Or(uint64(current.WithdrawDelay/time.Second), network.LocalWithdrawDelay),
+			DropTime:      cmp.Or(uint64(current.DropTime/time.Second), network.LocalDropTime),
+		}
 		setWindow(f, current.Window)
 	}
-	return o.checkFounded(s, f, "leave the flag out, or found another testnet from another --home")
+
+	return cmp.Or(o.checkFounded(s, f, updateRemedy),
+		checkDelay("--withdraw-delay", o.WithdrawDelay, current.WithdrawDelay, f.WithdrawDelay),
+		checkDelay("--drop-time", o.DropTime, current.DropTime, f.DropTime))
+}
+
+const updateRemedy = "leave the flag out, or found another testnet from another --home"
+
+// checkDelay reports a change of a delay, which Up would ignore. founded is in seconds.
+func checkDelay(flag string, next, current time.Duration, founded uint64) error {
+	if next == 0 || next == current || uint64(next/time.Second) == founded {
+		return nil
+	}
+
+	problem := fmt.Sprintf("%s, but this testnet was founded with %s", next, time.Duration(founded)*time.Second)
+
+	return &OptionError{Flag: flag, Problem: problem, Remedy: updateRemedy}
 }
