@@ -9,7 +9,7 @@ endpoints:
 
 services:
   node:
-    image: ghcr.io/phantom-paradox/paradox:0.5.0
+    image: ghcr.io/phantom-paradox/paradox:0.6.0
     command:
       - /paradox
     args:
