@@ -18,7 +18,6 @@ import (
 	manet "github.com/multiformats/go-multiaddr/net"
 
 	chainrpc "github.com/phantom-paradox/paradox/chain/rpc"
-	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -253,10 +252,6 @@ func (s Source) Settings() map[string][]string {
 
 // Store writes the network file into a home, which remembers where it came from.
 func (s Source) Store(c *config.Config) error {
-	if err := makeHome(c.Home); err != nil {
-		return err
-	}
-
 	// A stored hash would keep later starts from comparing the home with the address that they are given.
 	settings := s.Settings()
 	if hosted.Host(s.File) == "" {
@@ -266,11 +261,11 @@ func (s Source) Store(c *config.Config) error {
 		}
 	}
 
-	_ = Remember(c.Home, settings) // A node starts without them, and its config.toml may be mounted read-only.
-	if err := atomicfile.Write(c.NetworkFile(), s.File.JSON(), 0o600); err != nil {
-		return fmt.Errorf("writing the network file: %w", err)
-	}
-	return nil
+	_, err := furnish(c, s.File, false, func() error {
+		_ = Remember(c.Home, settings) // A node starts without them, and its config.toml may be mounted read-only.
+		return nil
+	})
+	return err
 }
 
 // Resolve decides what a home takes from the address in c.Network, and writes nothing. kept is the home's network

@@ -69,10 +69,7 @@ func InitWith(c *config.Config, networkFile []byte, bootstrap []string, settings
 		return nil, err
 	}
 
-	if err := os.MkdirAll(c.Home, 0o700); err != nil {
-		return nil, fmt.Errorf("home: %w", err)
-	}
-	if err := tighten(c.Home); err != nil {
+	if err := makeHome(c.Home); err != nil {
 		return nil, err
 	}
 
@@ -80,10 +77,7 @@ func InitWith(c *config.Config, networkFile []byte, bootstrap []string, settings
 		return nil, err
 	}
 
-	pub, err := installKeys(c, func() error {
-		if err := atomicfile.Write(c.NetworkFile(), f.JSON(), 0o600); err != nil {
-			return fmt.Errorf("writing the network file: %w", err)
-		}
+	pub, err := furnish(c, f, true, func() error {
 		if err := writeConfig(c, bootstrap); err != nil {
 			return fmt.Errorf("writing config.toml: %w", err)
 		}
@@ -148,9 +142,29 @@ func writeConfig(c *config.Config, bootstrap []string) error {
 	return atomicfile.Write(c.File(), []byte(tomlOf(bootstrap)), 0o600)
 }
 
-// installKeys makes a vote log and calls complete, before the new keys that they are for appear in
-// the home. A home with keys is therefore whole.
-func installKeys(c *config.Config, complete func() error) (pub keys.Public, err error) {
+// furnish writes a home, for init and run alike: its settings and network file unless f is nil, and new keys with
+// their vote log if withKeys is set. The keys appear last, so a home with keys is whole.
+func furnish(c *config.Config, f *network.File, withKeys bool, configure func() error) (pub keys.Public, err error) {
+	complete := func() error {
+		if f == nil {
+			return nil
+		}
+		if err := configure(); err != nil {
+			return err
+		}
+		if err := atomicfile.Write(c.NetworkFile(), f.JSON(), 0o600); err != nil {
+			return fmt.Errorf("writing the network file: %w", err)
+		}
+		return nil
+	}
+
+	if err := makeHome(c.Home); err != nil {
+		return pub, err
+	}
+	if !withKeys {
+		return pub, complete()
+	}
+
 	if keys.Unfinished(c.KeyDir()) {
 		Tighten(c)
 	}
@@ -181,12 +195,8 @@ func Ensure(c *config.Config) (made bool, err error) {
 		return false, err
 	}
 
-	if err := makeHome(c.Home); err != nil {
-		return false, err
-	}
-
 	attempt.Forget(c.KeyDir()) // These keys are not the work of a command that was killed here.
-	_, err = installKeys(c, func() error { return nil })
+	_, err = furnish(c, nil, true, nil)
 	return err == nil, err
 }
 
