@@ -242,7 +242,8 @@ func TestALauncherNamesTheRemedyForAKilledAdmit(t *testing.T) {
 until kill -STOP $! && paradox network members --home demo/you | grep '^  host-stand-in'; do
 	kill -CONT $!; sleep 0.1
 done
-kill -KILL $!`)
+kill -KILL $!
+until { paradox health --json --home demo/you || true; } | grep 'must run it again'; do sleep 0.1; done`)
 	launcher.stop()
 
 	launcher = host.opens("paradox testnet up --home demo $PUBLIC", "the network stays up")

@@ -323,6 +323,9 @@ func live(t *testing.T, host *reader, v venue, released string) {
 		friend.node.until("has been reset")
 		friend.isRefused(exitUnhealthy, "has been reset", "paradox health")
 		friend.isRefused(exitUsage, "has been reset", "paradox balance")
+	} else {
+		friend.types("until { paradox health --json || true; } | grep 'has been reset'; do sleep 1; done")
+		friend.types("{ paradox balance --key anna.json --json 2>&1 || true; } | grep 'has been reset'")
 	}
 
 	friend.leaves()

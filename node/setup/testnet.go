@@ -73,8 +73,7 @@ func ExplainEndpoint(f *network.File, err error) error {
 	case errors.Is(err, chainrpc.ErrWrongCluster):
 		return fmt.Errorf("%w. %s", ErrReset, resetRemedy(f))
 	}
-	return fmt.Errorf("%w; the testnet at %s is stopped or has moved: if its host has a new line, run that in this home",
-		err, hosted.Host(f))
+	return fmt.Errorf("%w; the %s", err, hosted.Silence(f))
 }
 
 // A hostState is what a testnet's host says about it.

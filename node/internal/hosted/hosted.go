@@ -32,3 +32,12 @@ func Host(f *network.File) string {
 	}
 	return u.Scheme + "://" + u.Host
 }
+
+// Silence explains why a public testnet does not answer. Only its host's new line tells a move from a reset.
+func Silence(f *network.File) string {
+	return "testnet at " + Host(f) + " is stopped or has moved, or it has been reset at another address: " +
+		"if its host has a new line, run that in this home"
+}
+
+// StandIn is the name of the member that package testnet runs during an admission.
+const StandIn = "host-stand-in"

@@ -147,7 +147,8 @@ func (hm *Monitor) Health(context.Context) (*wire.Health, error) {
 		checks := []wire.Check{
 			hm.chainCheck(s, now), hm.peersCheck(), reachabilityCheck(hm.Host.Reachability(), s.Member), hm.diskCheck(),
 			descriptorsCheck(),
-			certificateCheck(hm.Host.Certificate(), now), hm.votingCheck(s), hm.roundsCheck(s, now), hm.syncCheck(s),
+			certificateCheck(hm.Host.Certificate(), now), hm.votingCheck(s),
+			withAdmission(hm.roundsCheck(s, now), hm.File, committee), hm.syncCheck(s),
 			hm.settlerCheck(s), hm.timesCheck(s, now),
 			hm.pinningCheck(now), hm.evidenceCheck(), spreadCheck(committee, hm.places()),
 			versionsCheck(committee, hm.speakers(committee), hm.Self, hm.Host.Versions()),
@@ -179,8 +180,8 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 	}
 	if err := hm.Vault.Err(); err != nil {
 		return check(name, wire.Unhealthy, err.Error()+hm.limits(),
-			"Check the Solana RPC endpoints (chain.rpc): "+hm.endpoints()+
-				". This node does not vote until its event chain meets the vault.")
+			hm.chainRemedy("Check the Solana RPC endpoints (chain.rpc): "+hm.endpoints()+
+				". This node does not vote until its event chain meets the vault."))
 	}
 
 	if text := hm.contradicted(); text != "" {
@@ -193,7 +194,7 @@ func (hm *Monitor) chainCheck(s *consensus.Status, now time.Time) wire.Check {
 	if still := max(now.Sub(hm.moved), hm.slotAge()); still >= slotStale {
 		return check(name, wire.Degraded,
 			fmt.Sprintf("the finalised slot has been %d for %s", s.Slot, still.Round(time.Second))+hm.unread()+hm.limits(),
-			"The RPC endpoint lags or Solana has halted; name another endpoint in chain.rpc: "+hm.endpoints())
+			hm.chainRemedy("The RPC endpoint lags or Solana has halted; name another endpoint in chain.rpc: "+hm.endpoints()))
 	}
 
 	if c, found := hm.wrongClusterCheck(); found {
