@@ -19,6 +19,8 @@ import (
 // signedDraftFile is the draft that a home has signed last. A repeated command completes it.
 const signedDraftFile = "signed-draft.json"
 
+const correctedNote = "A founder has corrected a card, so there is a new draft with a new code.\n"
+
 type networkAcceptCmd struct {
 	Invitation string `arg:"" help:"The word that paradox network found has printed."`
 
@@ -64,7 +66,15 @@ func (n networkAcceptCmd) Run(ctx context.Context, a *app, c *config.Loaded) err
 	ctx, cancel := context.WithTimeout(ctx, n.Wait)
 	defer cancel()
 
-	guest.Agree = func(f *network.File, code string) error { return n.agree(ctx, me, f, code) }
+	note := "To correct your own card, press Ctrl-C and repeat the command with other flags; the others wait.\n"
+	guest.Agree = func(f *network.File, code string) error {
+		if !me.Yes {
+			a.note("%s", note)
+		}
+
+		note = correctedNote
+		return n.agree(ctx, me, f, code)
+	}
 
 	a.note("You ask as %s, with the key %s. Waiting for the first founder to accept all cards.\n", me.As, me.key())
 	if err := guest.Attend(ctx); err != nil {

@@ -88,6 +88,10 @@ func (n networkFoundCmd) host(ctx context.Context, me *participant, card *networ
 	defer h.Close()
 
 	f, err := me.meet(ctx, h, v, all)
+	for errors.Is(err, meeting.ErrCorrected) {
+		me.a.note(correctedNote)
+		f, err = me.meet(ctx, h, v, all)
+	}
 	if err != nil {
 		h.BreakOff(context.WithoutCancel(ctx))
 		return me.explain(ctx, err)

@@ -21,6 +21,8 @@ const (
 	// pollEvery is how often a guest asks, and redialEvery how often while the host does not answer.
 	pollEvery   = 200 * time.Millisecond
 	redialEvery = time.Second
+	// maxDrafts bounds the codes that a dishonest host can draw from one command.
+	maxDrafts = 8
 )
 
 // errBrokenOff means that the host no longer has the draft that it has sent.
@@ -59,6 +61,16 @@ func (g *Guest) Attend(ctx context.Context) error {
 	}
 	defer h.Close()
 
+	for range maxDrafts {
+		if err = g.attendDraft(ctx, h); !errors.Is(err, ErrCorrected) {
+			break
+		}
+	}
+	return err
+}
+
+// attendDraft takes part with a new nonce, for one draft.
+func (g *Guest) attendDraft(ctx context.Context, h host.Host) error {
 	nonce := newNonce()
 	v := &visit{Guest: g, peer: h}
 	v.request = request{Secret: g.Invitation.secret, Card: g.Card.JSON(), Commitment: commit(g.Card.Key, nonce)}
@@ -71,8 +83,11 @@ func (g *Guest) Attend(ctx context.Context) error {
 	signed := g.Signed
 	if a.Signatures == nil {
 		if signed, err = v.sign(ctx, a, nonce); err != nil {
-			v.request.Declined = true
-			v.part(ctx)
+			// An interrupted guest may come back with another card.
+			if !errors.Is(err, ErrCorrected) && !errors.Is(ctx.Err(), context.Canceled) {
+				v.request.Declined = true
+				v.part(ctx)
+			}
 			return err
 		}
 		if a, err = v.poll(ctx, func(*answer) bool { return false }); err != nil {
@@ -122,6 +137,8 @@ func (v *visit) poll(ctx context.Context, enough func(*answer) bool) (*answer, e
 			}
 		case a.Refusal != "":
 			return nil, fmt.Errorf("the first founder answers: %.300q", a.Refusal)
+		case a.Again:
+			return nil, ErrCorrected
 		case a.Signatures == nil && v.draft != nil && !bytes.Equal(a.Draft, v.draft):
 			return nil, errBrokenOff
 		case a.Signatures != nil || enough(a):

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/ed25519"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -19,6 +20,9 @@ import (
 
 // partingTime is how long a host that has broken off stays, for its guests to learn of it.
 const partingTime = 3 * pollEvery
+
+// ErrCorrected means that a corrected card has ended the draft. The meeting continues with Gather.
+var ErrCorrected = errors.New("a founder has corrected a card")
 
 // HostConfig is what the first founder brings to a meeting.
 type HostConfig struct {
@@ -80,6 +84,17 @@ func (h *Host) await(ctx context.Context, done func(*table) bool) error {
 	}
 }
 
+// awaitDraft is await, and returns ErrCorrected if the draft is withdrawn.
+func (h *Host) awaitDraft(ctx context.Context, done func(*table) bool) (err error) {
+	ended := h.await(ctx, func(t *table) bool {
+		if t.file == nil {
+			err = ErrCorrected
+		}
+		return err != nil || done(t)
+	})
+	return cmp.Or(ended, err)
+}
+
 // Gather calls accept for each card that comes, until the draft has a number of founders. It returns the
 // draft and its code. note gets the reason for which a card cannot be a founder's.
 func (h *Host) Gather(
@@ -94,7 +109,7 @@ func (h *Host) Gather(
 		if next == nil {
 			var code string
 
-			err := h.await(ctx, func(t *table) bool {
+			err := h.awaitDraft(ctx, func(t *table) bool {
 				code = t.reveal()
 				return code != ""
 			})
@@ -112,7 +127,8 @@ func (h *Host) Gather(
 func (h *Host) nextCard(ctx context.Context, founders int) (f *network.File, next *seat, err error) {
 	ended := h.await(ctx, func(t *table) bool {
 		complete := len(t.founders) >= founders
-		if !complete && t.next() == nil {
+		outdated := slices.ContainsFunc(t.founders, func(s *seat) bool { return s.outdated })
+		if (complete && outdated) || (!complete && t.next() == nil) {
 			return false
 		}
 
@@ -151,7 +167,7 @@ func (h *Host) consider(f *network.File, next *seat, accept func(*network.Card) 
 func (h *Host) Collect(ctx context.Context) (*network.File, error) {
 	var f network.File
 
-	err := h.await(ctx, func(t *table) bool {
+	err := h.awaitDraft(ctx, func(t *table) bool {
 		f = *t.file
 		f.Signatures = slices.Clone(f.Signatures)
 		return len(f.Signatures) == len(f.Members)-1

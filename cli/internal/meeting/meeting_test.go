@@ -453,3 +453,40 @@ func TestACorrectedCardTakesThePlaceOfTheFirst(t *testing.T) {
 		}
 	}
 }
+
+func TestACardCanBeCorrectedAtTheSightOfTheDraft(t *testing.T) {
+	t.Parallel()
+	r := newRoom(t, emptyDraft())
+	first := r.lead(3)
+	carol := r.attend("carol", r.at(r.peer))
+
+	ctx, interrupt := context.WithCancel(r.ctx)
+	defer interrupt()
+
+	hasty := &room{r.Host, t, ctx}
+	<-hasty.attend("bob", r.at(r.peer), func(g *Guest) {
+		g.Card = must(network.NewCard(g.Key, network.Member{Name: "bop", VRF: g.Card.VRF, Weight: 1}, nil))
+		g.Agree = func(*network.File, string) error {
+			interrupt()
+			return ctx.Err()
+		}
+	})
+
+	known := r.table.founders[0].nonce
+	bob := r.attend("bob", r.at(r.peer))
+
+	if err := (<-first).err; !errors.Is(err, ErrCorrected) {
+		t.Fatalf("got %v, want %v", err, ErrCorrected)
+	}
+
+	alice := <-r.lead(3)
+	for _, got := range []outcome{alice, <-bob, <-carol} {
+		if got.err != nil || got.code != alice.code || got.file.Members[2].Name != "bob" {
+			t.Errorf("got %+v, want the code %s and bob's second card", got, alice.code)
+		}
+	}
+
+	if r.table.founders[0].nonce == known {
+		t.Error("got the revealed nonce again, want a new one")
+	}
+}

@@ -43,6 +43,8 @@ type request struct {
 // An answer has all that the host has said so far. Its lists are in the order of the draft's members.
 type answer struct {
 	Refusal string `json:"refusal,omitempty"`
+	// Again asks for a new commitment, because a corrected card has ended the draft.
+	Again bool `json:"again,omitempty"`
 
 	Draft       []byte        `json:"draft,omitempty"`
 	Commitments []intent.Hash `json:"commitments,omitempty"`

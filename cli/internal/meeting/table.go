@@ -22,6 +22,7 @@ const (
 	refusedSecret = "the invitation is not valid for this founding"
 	refusedCard   = "the first founder has not accepted your card"
 	refusedLate   = "the founders are complete without you"
+	refusedOld    = "you have corrected this card with another command"
 )
 
 // A seat is one founder, or one who asks to be.
@@ -34,6 +35,8 @@ type seat struct {
 	refusal  string
 	signed   bool
 	done     bool
+	// outdated is set while the commitment is that for a withdrawn draft.
+	outdated bool
 }
 
 // A table is the state of a meeting at its host. It does no I/O.
@@ -76,6 +79,10 @@ func (t *table) respond(secret string, from intent.Key, r *request) answer {
 	case t.said.Signatures != nil:
 		s.done = s.done || r.Done
 		return answer{Signatures: t.said.Signatures}
+	case t.ended == nil && s.isCorrectedBy(r) && r.Nonce != (intent.Hash{}):
+		return answer{Refusal: refusedOld}
+	case t.ended == nil && s.outdated && r.Commitment == s.commitment:
+		return answer{Again: true}
 	case s.signed && r.Commitment != s.commitment: // It has started again, and only waits for the signatures.
 		return answer{}
 	case t.ended == nil && !s.signed:
@@ -88,21 +95,44 @@ func (t *table) respond(secret string, from intent.Key, r *request) answer {
 	return t.said
 }
 
-// withdrawCorrected takes a guest's seat away if it sends another card before the draft is fixed. The new card is
+// withdrawCorrected takes a guest's seat away if it sends another card before it has signed. The new card is
 // then considered like any other.
 func (t *table) withdrawCorrected(from intent.Key, r *request) {
 	s := t.seats[from]
-	if s == nil || s == t.founders[0] || t.file != nil {
+	if s == nil || s == t.founders[0] || s.signed || t.said.Signatures != nil {
 		return
 	}
-	if card, err := network.ParseCard(r.Card); err != nil || card.Key != from || card.Sig == s.card.Sig {
+	if r.Nonce != (intent.Hash{}) || !s.isCorrectedBy(r) { // A command that has revealed its nonce is the older one.
 		return
+	}
+	if s.accepted && t.file != nil {
+		t.withdrawDraft()
 	}
 
 	isOld := func(other *seat) bool { return other == s }
 	t.waiting = slices.DeleteFunc(t.waiting, isOld)
 	t.founders = slices.DeleteFunc(t.founders, isOld)
 	delete(t.seats, from)
+}
+
+// isCorrectedBy reports whether a request has another card of the seat's key.
+func (s *seat) isCorrectedBy(r *request) bool {
+	card, err := network.ParseCard(r.Card)
+	return err == nil && card.Key == s.card.Key && card.Sig != s.card.Sig
+}
+
+// withdrawDraft forgets the draft with its signatures. Its nonces are known, so the next code needs new ones.
+func (t *table) withdrawDraft() {
+	t.file = nil
+	t.said = answer{}
+
+	own := t.founders[0]
+	own.nonce = newNonce()
+	own.commitment = commit(own.card.Key, own.nonce)
+
+	for _, s := range t.founders[1:] {
+		*s = seat{card: s.card, commitment: s.commitment, accepted: true, outdated: true}
+	}
 }
 
 // draft returns a draft without members with the accepted cards added.
@@ -151,6 +181,7 @@ func (t *table) advance(s *seat, r *request) error {
 	case r.Declined:
 		return fmt.Errorf("%s has declined", name)
 	case t.file == nil: // A guest that has started again has another nonce.
+		s.outdated = false
 		s.commitment = r.Commitment
 		return nil
 	case r.Commitment != s.commitment:
