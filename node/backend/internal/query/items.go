@@ -46,7 +46,8 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 		issuer, _, _ := intent.ItemIssuer(item)
 		_, onChain := ledger.DepositedMint(item)
 		out := &wire.Item{Item: item, Issuer: issuer, Owner: owner, OnChain: onChain, Leaving: leaving,
-			Parted: max(cutoff.Parted, cutoff.Ended.Created), History: []wire.ItemOwner{}, ConfirmedOwner: confirmedOwner(s.Union, item, owner)}
+			Parted: max(cutoff.Parted, cutoff.Ended.Created), History: []wire.ItemOwner{},
+			ConfirmedOwner: confirmedOwner(s.Union, item, owner)}
 
 		err = rd.Records.ItemOwners(item, func(height uint64, owner intent.Key) bool {
 			if height >= below || height > s.Height { // the records have a height before the status
