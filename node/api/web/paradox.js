@@ -5674,12 +5674,27 @@ var Inquiry = class {
         return void 0;
       }
       const owner = a.key(a.has("confirmed_owner") ? "confirmed_owner" : "owner");
+      if (owner === a.key("owner") && a.has("parted")) {
+        return { owner, parted: a.number("parted") };
+      }
       const history = a.objects("history");
       const sale = history.find((_, k) => history[k + 1]?.key("owner") === owner);
       return { owner, parted: sale?.has("time") === true ? sale.number("time") : 0 };
     });
     demand(found !== void 0, `there is no item ${item}; a new one must settle first`);
     return found;
+  }
+  /** Returns the time for new terms. It waits if the owner's last sale of the item is dated slightly ahead, since that would supersede them. */
+  async openingTime(item) {
+    demand(splitItem(item) !== void 0, "the item must be ISSUER/NAME");
+    const { parted } = await this.item(item);
+    for (; ; ) {
+      const now = await this.now();
+      if (now > parted || now + tolerance <= parted) {
+        return now;
+      }
+      await this.pause();
+    }
   }
   /** Returns the reason why a seller cannot sell on the terms in a try, if there is one. */
   async sellerObstacle(t, attempt = 0) {
@@ -5880,9 +5895,9 @@ var day = 86400n;
 var maxBids = 1e3;
 var band = 256n;
 function pickNonce({ floor, isFree }, top, count, reserved = /* @__PURE__ */ new Set()) {
-  const start = top - 1n - BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
-  for (let k = 0n; k < reach; k++) {
-    const first = floor + 1n + (start + reach - k) % reach;
+  const shuffle = BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
+  for (let k = 0n; k < nonceWindow; k++) {
+    const first = floor + (top + nonceWindow - (k ^ shuffle)) % nonceWindow;
     if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree(n) && !reserved.has(n))) {
       return first;
     }
@@ -5933,11 +5948,12 @@ var Bids = class {
     const { network } = this.settings;
     const seller = w.signer.address;
     const mint = mintOf(network, w.mint);
-    const opened = await q.now();
+    const item = itemOf(seller, w.item ?? "");
+    const opened = await q.openingTime(item);
     const ends = opened + seconds3("duration", w.duration);
     const terms = {
       seller,
-      item: itemOf(seller, String(w.item)),
+      item,
       mint: mint.mint,
       least: parseAmount(w.least, mint),
       step: parseAmount(w.step ?? 1n, mint),
@@ -5950,19 +5966,30 @@ var Bids = class {
     checkTerms(network, terms);
     const obstacle = await q.sellerObstacle(terms);
     demand(obstacle === void 0, obstacle ?? "");
-    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
+    const reserved = await this.reserved(seller, seller, q);
+    await this.makeRoom(w.signer, terms.tries, reserved, q);
+    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, reserved);
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
     const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
     await this.keep("lot", lot, frame);
     return lot;
   }
+  /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
+  async makeRoom(signer, count, reserved, q) {
+    const { floor, isFree } = await q.nonces(signer.address);
+    const free = Array.from({ length: Number(reach) }, (_, k) => floor + 1n + BigInt(k)).filter(isFree);
+    if (!free.some((n, k) => n > floor + reach - 2n * band && free[k + count - 1] === n + BigInt(count - 1))) {
+      const gaps = free.filter((n) => !reserved.has(n)).slice(0, count);
+      await this.intents.owner(signer, { signal: q.signal }).cancelAll(gaps.map((nonce) => ({ intent: { from: signer.address, nonce } })));
+    }
+  }
   async bid(w, q) {
     const { network } = this.settings;
     if (w.lot !== void 0 && (w.item ?? w.mint ?? w.lifetime) !== void 0) {
       throw wrongArgument("lot", "it sets the item, the mint and the lifetime");
     }
-    const placed = await q.now();
+    const placed = await (w.lot === void 0 ? q.openingTime(String(w.item)) : q.now());
     const terms = w.lot === void 0 ? await this.directTerms(w, placed, q) : readLot(network, w.lot);
     const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
     checkOffer(network, terms, draft);
@@ -5988,7 +6015,6 @@ var Bids = class {
   }
   async directTerms(w, now, q) {
     const { network } = this.settings;
-    demand(splitItem(String(w.item)) !== void 0, "a bid needs a lot, or an item as ISSUER/NAME");
     const mint = mintOf(network, w.mint);
     const { owner: seller } = await q.item(w.item);
     const terms = {

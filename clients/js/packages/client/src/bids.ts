@@ -1,7 +1,7 @@
 // The calls for bids and auctions (docs/spec/bids.md).
 import {
   PARADOX_ERROR__CLIENT__BID, createCancelIntent, intentId, intentText, isParadoxError, itemOf, mintOf, parseAmount, parseIntentText, parseKey,
-  signIntent, signText, signingKey, splitItem,
+  signIntent, signText, signingKey,
 } from '@phantom-paradox/core';
 import type { Amount, Intent, Key, Signer } from '@phantom-paradox/core';
 
@@ -17,7 +17,7 @@ import type { Settings } from './config.js';
 import type { Intents } from './intents.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
-import { margin } from './nonces.js';
+import { margin, nonceWindow } from './nonces.js';
 import type { Sender } from './sender.js';
 import { isStalled } from './status.js';
 import type { NetworkTime } from './time.js';
@@ -73,11 +73,11 @@ const maxBids = 1000;
 // A key's own lots and bids begin their search for nonces in the top band, and direct bids of others in the one below.
 const band = 256n;
 
-/** Returns the first of `count` consecutive free nonces. Payments take the lowest, so it searches downwards, from a random start. */
+/** Returns the first of `count` consecutive free nonces. Payments take the lowest, so it searches downwards, each band in a random order. */
 function pickNonce({ floor, isFree }: NonceView, top: bigint, count: number, reserved = new Set<bigint>()): bigint {
-  const start = top - 1n - BigInt(crypto.getRandomValues(new Uint8Array(1))[0]!);
-  for (let k = 0n; k < reach; k++) {
-    const first = floor + 1n + ((start + reach - k) % reach);
+  const shuffle = BigInt(crypto.getRandomValues(new Uint8Array(1))[0]!);
+  for (let k = 0n; k < nonceWindow; k++) {
+    const first = floor + ((top + nonceWindow - (k ^ shuffle)) % nonceWindow);
     if (Array.from({ length: count }, (_, n) => first + BigInt(n)).every((n) => isFree(n) && !reserved.has(n))) {
       return first;
     }
@@ -132,17 +132,20 @@ export class Bids {
     const { network } = this.settings;
     const seller = w.signer.address;
     const mint = mintOf(network, w.mint);
-    const opened = await q.now();
+    const item = itemOf(seller, w.item ?? '');
+    const opened = await q.openingTime(item);
     const ends = opened + seconds('duration', w.duration);
     const terms = {
-      seller, item: itemOf(seller, String(w.item)), mint: mint.mint, least: parseAmount(w.least, mint), step: parseAmount(w.step ?? 1n, mint),
+      seller, item, mint: mint.mint, least: parseAmount(w.least, mint), step: parseAmount(w.step ?? 1n, mint),
       opened, ends, expires: ends + this.usualLifetime(), nonce: 1n, tries: w.tries ?? 3,
     };
     checkTerms(network, terms);
     const obstacle = await q.sellerObstacle(terms);
     demand(obstacle === undefined, obstacle ?? '');
 
-    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
+    const reserved = await this.reserved(seller, seller, q);
+    await this.makeRoom(w.signer, terms.tries, reserved, q);
+    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, reserved);
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
     const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
 
@@ -151,12 +154,22 @@ export class Bids {
     return lot;
   }
 
+  /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
+  private async makeRoom(signer: Signer, count: number, reserved: Set<bigint>, q: Inquiry): Promise<void> {
+    const { floor, isFree } = await q.nonces(signer.address);
+    const free = Array.from({ length: Number(reach) }, (_, k) => floor + 1n + BigInt(k)).filter(isFree);
+    if (!free.some((n, k) => n > floor + reach - 2n * band && free[k + count - 1] === n + BigInt(count - 1))) {
+      const gaps = free.filter((n) => !reserved.has(n)).slice(0, count);
+      await this.intents.owner(signer, { signal: q.signal }).cancelAll(gaps.map((nonce) => ({ intent: { from: signer.address, nonce } as Intent })));
+    }
+  }
+
   private async bid(w: BidWish, q: Inquiry): Promise<Bid> {
     const { network } = this.settings;
     if (w.lot !== undefined && (w.item ?? w.mint ?? w.lifetime) !== undefined) {
       throw wrongArgument('lot', 'it sets the item, the mint and the lifetime');
     }
-    const placed = await q.now();
+    const placed = await (w.lot === undefined ? q.openingTime(String(w.item)) : q.now());
     const terms = w.lot === undefined ? await this.directTerms(w, placed, q) : readLot(network, w.lot);
     const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
     checkOffer(network, terms, draft);
@@ -186,7 +199,6 @@ export class Bids {
 
   private async directTerms(w: BidWish & { lot?: undefined }, now: bigint, q: Inquiry): Promise<Terms> {
     const { network } = this.settings;
-    demand(splitItem(String(w.item)) !== undefined, 'a bid needs a lot, or an item as ISSUER/NAME');
     const mint = mintOf(network, w.mint);
     const { owner: seller } = await q.item(w.item);
     const terms = {

@@ -1,5 +1,5 @@
 // What the nodes know that bears on a lot or a bid. Only a sale is proven; the rest is their word.
-import { feeOf, intentId, parseIntentId, signingKey } from '@phantom-paradox/core';
+import { feeOf, intentId, parseIntentId, signingKey, splitItem } from '@phantom-paradox/core';
 import type { Intent, IntentId, Key } from '@phantom-paradox/core';
 
 import { askOf, demand } from './bidlinks.js';
@@ -92,12 +92,28 @@ export class Inquiry {
         return undefined;
       }
       const owner = a.key(a.has('confirmed_owner') ? 'confirmed_owner' : 'owner');
+      if (owner === a.key('owner') && a.has('parted')) {
+        return { owner, parted: a.number('parted') };
+      }
       const history = a.objects('history');
       const sale = history.find((_, k) => history[k + 1]?.key('owner') === owner);
       return { owner, parted: sale?.has('time') === true ? sale.number('time') : 0 };
     });
     demand(found !== undefined, `there is no item ${item}; a new one must settle first`);
     return found;
+  }
+
+  /** Returns the time for new terms. It waits if the owner's last sale of the item is dated slightly ahead, since that would supersede them. */
+  async openingTime(item: string): Promise<bigint> {
+    demand(splitItem(item) !== undefined, 'the item must be ISSUER/NAME');
+    const { parted } = await this.item(item);
+    for (;;) {
+      const now = await this.now();
+      if (now > parted || now + tolerance <= parted) {
+        return now;
+      }
+      await this.pause();
+    }
   }
 
   /** Returns the reason why a seller cannot sell on the terms in a try, if there is one. */

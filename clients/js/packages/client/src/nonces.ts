@@ -6,8 +6,8 @@ import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
 import type { NetworkTime } from './time.js';
 
-// The nonces of a key that lie above its floor; the network refuses more.
-const nonceWindow = 1024n;
+/** The nonces of a key that lie above its floor; the network refuses more. */
+export const nonceWindow = 1024n;
 
 /** How long after its end an intent counts as over, in seconds: leaders' clocks differ. */
 export const margin = 60n;
