@@ -51,12 +51,17 @@ func (o *Owner) cancelOldAsks(ctx context.Context, buy *intent.Intent) error {
 		return err
 	}
 
-	own, err := o.asksFor(ctx, buy.From, &ask.signed.Intent, "all")
+	return o.cancelOldAsksFor(ctx, buy, &ask.signed.Intent)
+}
+
+// cancelOldAsksFor is cancelOldAsks for an ask that the node need not know.
+func (o *Owner) cancelOldAsksFor(ctx context.Context, buy, ask *intent.Intent) error {
+	own, err := o.asksFor(ctx, buy.From, ask, "all")
 	if err != nil || len(own) == 0 {
 		return err
 	}
 
-	parted, err := o.partedAt(ctx, buy.From, ask.signed.Item)
+	parted, err := o.partedAt(ctx, buy.From, ask.Item)
 	if err != nil {
 		return err
 	}

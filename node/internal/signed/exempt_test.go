@@ -30,6 +30,7 @@ var exempt = map[string]string{
 	`node/membership\.wireApprovals`:                  carries,
 	`node/succession\.wireStatements`:                 carries,
 	`node/api/internal/signin\.\w+|wire\.SignIn`:      "the node compares the signed text as a whole with one of its own",
+	`clients/go\.Lot`:                                 "TestNoCharacterOfALotOrABidCanChange alters its link",
 	`akash(/practice)?\.\w+`:                          "Akash's formats, which are not those of a network",
 	`agreement/(agreementtest|sim)\.\w+`:              forTests,
 	`chain/localnet(/bank)?\.\w+`:                     forTests,

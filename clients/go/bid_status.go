@@ -1,0 +1,271 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+const (
+	// bidReach is how far above the floor a lot or a bid has its nonce. The window's last eighth closes heights early.
+	bidReach = ledger.NonceWindow * 7 / 8
+	// maxPendingShown is how many of a wallet's pending intents a node lists.
+	maxPendingShown = 200
+	// clockTolerance is how far a clock may be ahead, in seconds, as at a node's admission.
+	clockTolerance = 30
+)
+
+// A BidState is what has become of a bid.
+type BidState string
+
+// The states of a bid. One that is over cannot be accepted now; only a withdrawal or its expiry makes that final.
+const (
+	BidOpen      BidState = "open"
+	BidUncovered BidState = "uncovered"
+	BidClosing   BidState = "closing"
+	BidWon       BidState = "won"
+	BidOver      BidState = "over"
+)
+
+// BidStatus is the state of a bid with its reason. Only [BidWon] is proven.
+type BidStatus struct {
+	State  BidState `json:"state"`
+	Detail string   `json:"detail"`
+	// Sale is the id of the ask that the bid has bought.
+	Sale *intent.ID `json:"sale,omitempty"`
+}
+
+// An ObstacleError is the reason why the state of the network does not allow a bid or a sale.
+type ObstacleError struct{ BidStatus }
+
+func (e *ObstacleError) Error() string { return e.Detail }
+
+func obstacle(format string, args ...any) error {
+	return &ObstacleError{BidStatus: BidStatus{State: BidOver, Detail: fmt.Sprintf(format, args...)}}
+}
+
+const noTryLeft = "the seller has no try left"
+
+// Status asks what has become of a bid. It needs only Node and File.
+func (t *Trader) Status(ctx context.Context, b *Bid) (BidStatus, error) {
+	status := BidStatus{State: BidOpen, Detail: "it waits for the seller"}
+
+	err := t.checkBid(ctx, b)
+	if why, ok := errors.AsType[*ObstacleError](err); ok {
+		status = why.BidStatus
+	} else if err != nil {
+		return BidStatus{}, err
+	}
+
+	// The sale is looked up last, since it causes obstacles itself.
+	submitted, err := t.submission(ctx, b)
+
+	return cmp.Or(submitted, status), err
+}
+
+// submission returns the status of a bid that the seller has submitted and that has not failed, or the zero value.
+func (t *Trader) submission(ctx context.Context, b *Bid) (status BidStatus, err error) {
+	for try := range b.Lot.Tries {
+		switch s, taken, err := t.lookUp(ctx, b.Ask(t.File.Intents(), try)); {
+		case err != nil:
+			return status, err
+		case taken:
+			return BidStatus{State: BidWon, Detail: "it has bought the item", Sale: &s.ID}, nil
+		case s.State == Pending:
+			status = BidStatus{State: BidClosing, Detail: "the seller has submitted it"}
+		}
+	}
+
+	return status, nil
+}
+
+// lookUp returns the status of an intent, whose state is empty if the node does not know it. taken reports whether it
+// is proven to be confirmed, accepted or settled.
+func (t *Trader) lookUp(ctx context.Context, i *intent.Intent) (s *IntentStatus, taken bool, err error) {
+	id, err := i.ID(t.File.Intents())
+	if err != nil {
+		return nil, false, err
+	}
+
+	switch s, err = t.Node.Intent(ctx, id); {
+	case isNotFound(err):
+		return &IntentStatus{ID: id}, false, nil
+	case err != nil:
+	case s.State == Accepted || s.State == Settled:
+		_, err = t.Node.VerifyReceipt(ctx, t.File, s)
+	case s.State == Pending && len(s.Confirmed) > 0:
+		if _, err = t.Node.VerifyConfirmed(ctx, t.File, s, time.Now()); errors.Is(err, ErrLapsed) {
+			return s, false, nil
+		}
+	default:
+		return s, false, nil
+	}
+
+	return s, err == nil, err
+}
+
+func isNotFound(err error) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return errors.Is(err, ErrUnknown) || (ok && p.StatusCode == http.StatusNotFound)
+}
+
+// holder returns the unsettled intent that has the nonce of another, a cancel before others, or nil. sure is false if
+// the node's list was cut.
+func (t *Trader) holder(ctx context.Context, of *intent.Intent) (holder *intent.Intent, sure bool, err error) {
+	w, err := t.Node.Wallet(ctx, of.From)
+	if err != nil {
+		return nil, false, err
+	}
+
+	for _, id := range w.Pending[:min(len(w.Pending), maxPendingShown)] {
+		switch s, err := t.owner().show(ctx, id); {
+		case isNotFound(err):
+		case err != nil:
+			return nil, false, err
+		case s.signed.From != of.From || s.signed.Nonce != of.Nonce || s.signed.SigningKey() != of.SigningKey():
+		case holder == nil || s.signed.Kind == intent.Cancel:
+			holder = &s.signed.Intent
+		}
+	}
+
+	return holder, len(w.Pending) < maxPendingShown, nil
+}
+
+// freeForBids returns how many of count nonces from first on a lot or a bid can use.
+func freeForBids(w *Nonce, first, count uint64) (free uint64) {
+	for n := first; n < first+count; n++ {
+		if w.Next != 0 && n >= w.Next && n <= w.Floor+bidReach && !isTaken(w, n) {
+			free++
+		}
+	}
+
+	return free
+}
+
+// anyFree reports whether one of count nonces of a key is free.
+func (t *Trader) anyFree(ctx context.Context, wallet, signer intent.Key, first, count uint64) (bool, error) {
+	w, err := t.Node.Nonce(ctx, wallet, signer)
+	return err == nil && freeForBids(w, first, count) > 0, err
+}
+
+// window returns the network's window in seconds, or 0. A height's time is that far ahead.
+func (t *Trader) window() int64 {
+	if t.File.Params.Slice == 0 {
+		return 0
+	}
+
+	return (t.File.Params.MaxWait + 999) / 1000
+}
+
+// itemOwner returns an item's owner after all that is confirmed, and the time of the height in which that wallet last
+// parted with it, or 0.
+func (t *Trader) itemOwner(ctx context.Context, name string) (owner intent.Key, parted int64, err error) {
+	item, err := t.Node.Item(ctx, name, "")
+	if isNotFound(err) {
+		return owner, 0, obstacle("there is no item %s; a new one must settle first", name)
+	} else if err != nil {
+		return owner, 0, err
+	}
+
+	owner = *cmp.Or(item.ConfirmedOwner, &item.Owner)
+	parted, err = t.owner().partedAt(ctx, owner, name)
+
+	return owner, parted, err
+}
+
+// openingTime returns the time for new terms. It waits if the owner's last sale of the item is dated slightly ahead,
+// since that would supersede them.
+func (t *Trader) openingTime(ctx context.Context, item string) int64 {
+	_, parted, err := t.itemOwner(ctx, item) // The checks of the terms report an error.
+	for err == nil && time.Now().Unix() <= parted && parted-time.Now().Unix() < clockTolerance {
+		err = pauseBids(ctx)
+	}
+
+	return time.Now().Unix()
+}
+
+func (t *Trader) checkBid(ctx context.Context, b *Bid) error {
+	l := &b.Lot
+	if err := t.checkSeller(ctx, l, 0); err != nil {
+		return err
+	}
+
+	if free, err := t.anyFree(ctx, l.Seller, l.Seller, l.Nonce, l.Tries); !free {
+		return cmp.Or(err, obstacle(noTryLeft))
+	}
+
+	return t.checkBidder(ctx, b)
+}
+
+// checkSeller returns an [*ObstacleError] if the seller cannot sell on the terms in a try.
+func (t *Trader) checkSeller(ctx context.Context, l *Lot, try uint64) error {
+	switch owner, parted, err := t.itemOwner(ctx, l.Item); {
+	case err != nil:
+		return err
+	case time.Now().Unix()+t.window()+2 >= l.Expires:
+		return obstacle("it has expired, or would before it could settle")
+	case owner != l.Seller:
+		return obstacle("the item belongs to %s", owner)
+	case parted > l.Opened+t.window() || (try > 0 && parted >= l.Ends):
+		return obstacle("it dates from before the seller last parted with the item")
+	}
+
+	w, err := t.Node.Wallet(ctx, l.Seller)
+	if err == nil && !slices.ContainsFunc(w.Entries, func(e Account) bool { return e.Mint == l.Mint }) {
+		return obstacle("the seller has no entry for the mint; a deposit opens one")
+	}
+
+	return err
+}
+
+// checkBidder returns an [*ObstacleError] if the bidder cannot pay.
+func (t *Trader) checkBidder(ctx context.Context, b *Bid) error {
+	w, err := t.Node.Wallet(ctx, b.Bidder)
+	if err != nil {
+		return err
+	}
+
+	cost := b.Amount + intent.Fee(b.Amount, t.File.Intents().FeeBps)
+	if err := t.checkSession(w, b, cost); err != nil {
+		return err
+	}
+
+	if free, err := t.anyFree(ctx, b.Bidder, b.Signer, b.Nonce, 1); !free {
+		return cmp.Or(err, obstacle("it is withdrawn, or another intent has its nonce"))
+	}
+
+	covers := func(e Account) bool { return e.Mint == b.Lot.Mint && *cmp.Or(e.Confirmed, &e.Spendable) >= cost }
+	if !slices.ContainsFunc(w.Entries, covers) {
+		return &ObstacleError{BidStatus: BidStatus{State: BidUncovered, Detail: "the balance does not cover price and fee"}}
+	}
+
+	return nil
+}
+
+func (t *Trader) checkSession(w *Wallet, b *Bid, cost uint64) error {
+	if b.Signer == b.Bidder {
+		return nil
+	}
+
+	sale := max(time.Now().Unix(), b.Lot.Ends) + t.window() + 2
+
+	for _, s := range w.Sessions {
+		switch {
+		case s.Key != b.Signer || s.Mint != b.Lot.Mint:
+		case s.Revoke != "" || !slices.Contains(s.Actions, "buy") || s.Expires <= sale:
+		case s.MaxVolume-*cmp.Or(s.ConfirmedUsed, &s.Used) < cost:
+			return obstacle("price and fee exceed what the session has left")
+		default:
+			return nil
+		}
+	}
+
+	return obstacle("the key needs a session that may buy and that lasts until the sale")
+}

@@ -1,0 +1,191 @@
+package client
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"path/filepath"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/ledger"
+)
+
+const (
+	// bidsDir is the directory of an outbox that has the links of its lots and bids. It has a lock of its own, so that
+	// they hold up no payment.
+	bidsDir = "bids"
+	// bidDay is how long a link is kept after it has expired, and the longest default lifetime, in seconds.
+	bidDay = 86_400
+	// nonceBand is the width of the band in which a search for nonces begins. A key's own lots and bids have the top
+	// one, and the direct bids of others have the one below.
+	nonceBand = 256
+)
+
+// lock keeps other calls from choosing nonces until the result is closed.
+func (t *Trader) lock(ctx context.Context) (*Outbox, error) {
+	if err := demand(t.Dir != "", "the trader has no directory"); err != nil {
+		return nil, err
+	}
+
+	return t.Node.AwaitOutbox(ctx, filepath.Join(t.Dir, bidsDir))
+}
+
+func (t *Trader) keep(link, suffix string) error {
+	return atomicfile.Write(filepath.Join(t.Dir, bidsDir, nameOf(link)+suffix), []byte(link), 0o600)
+}
+
+// Lots returns the lots that were signed with this directory, until a day after they expire.
+func (t *Trader) Lots() ([]*Lot, error) {
+	return readKept(t, ".lot", ParseLot, func(l *Lot) int64 { return l.Expires })
+}
+
+// Bids is like Lots, for bids.
+func (t *Trader) Bids() ([]*Bid, error) {
+	return readKept(t, ".bid", ParseBid, func(b *Bid) int64 { return b.Lot.Expires })
+}
+
+func readKept[T any](
+	t *Trader, suffix string, parse func(*intent.Network, string) (T, error), expires func(T) int64,
+) (list []T, err error) {
+	files, err := os.ReadDir(filepath.Join(t.Dir, bidsDir))
+
+	for _, f := range files {
+		path := filepath.Join(t.Dir, bidsDir, f.Name())
+		if filepath.Ext(path) != suffix {
+			continue
+		}
+
+		link, err := os.ReadFile(path)
+		if err != nil {
+			return nil, err
+		}
+
+		switch kept, err := parse(t.File.Intents(), string(link)); {
+		case err != nil:
+			return nil, fmt.Errorf("%s is damaged: %w", path, err)
+		case expires(kept)+bidDay < time.Now().Unix():
+			_ = os.Remove(path) // The next call tries again.
+		default:
+			list = append(list, kept)
+		}
+	}
+
+	return list, unlessMissing(err)
+}
+
+func mayStillSettle(expires int64) bool { return time.Since(time.Unix(expires, 0)) <= holdMargin }
+
+// siblings returns the unexpired bids of the same key on the same item, among the stored ones and some others.
+func (t *Trader) siblings(of *Bid, others ...*Bid) (list []*Bid, err error) {
+	stored, err := t.Bids()
+	for _, b := range append(stored, others...) {
+		if b.Bidder == of.Bidder && b.Signer == of.Signer && b.Lot.Item == of.Lot.Item && mayStillSettle(b.Lot.Expires) {
+			list = append(list, b)
+		}
+	}
+
+	return list, err
+}
+
+// reserved returns the nonces of the key that the directory's intents, lots and bids of a wallet may still use.
+func (t *Trader) reserved(wallet intent.Key) (map[uint64]bool, error) {
+	nonces := map[uint64]bool{}
+	add := func(i *intent.Intent) {
+		if i.From == wallet && i.SigningKey() == t.Key && mayStillSettle(i.Expires) {
+			nonces[i.Nonce] = true
+		}
+	}
+
+	records, recordsErr := (&Outbox{dir: t.Dir}).readAll()
+	for _, r := range records {
+		add(&r.last().Intent)
+	}
+
+	bids, bidsErr := t.Bids()
+	for _, b := range bids {
+		add(&b.Buys[0].Intent)
+	}
+
+	lots, err := t.Lots()
+	for _, l := range lots {
+		for try := range l.Tries {
+			add(&intent.Intent{From: l.Seller, Nonce: l.Nonce + try, Expires: l.Expires})
+		}
+	}
+
+	return nonces, cmp.Or(unlessMissing(recordsErr), bidsErr, err)
+}
+
+// makeRoom cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without
+// payments the floor would stay for good.
+func (t *Trader) makeRoom(ctx context.Context, count uint64) error {
+	w, err := t.Node.Nonce(ctx, t.Key, t.Key)
+	if err != nil {
+		return err
+	}
+
+	for k := range uint64(2 * nonceBand) {
+		if freeForBids(w, w.Floor+bidReach-k, count) == count {
+			return nil
+		}
+	}
+
+	reserved, err := t.reserved(t.Key)
+	cancel := t.owner().beside(&intent.Intent{From: t.Key, Created: time.Now().Unix()}, intent.Cancel)
+
+	for k := uint64(1); err == nil && count > 0 && k <= bidReach; k++ {
+		cancel.Nonce = w.Floor + k
+		if freeForBids(w, cancel.Nonce, 1) == 1 && !reserved[cancel.Nonce] {
+			err = t.owner().sendAsItIs(ctx, &cancel).Err
+			count--
+		}
+	}
+
+	return err
+}
+
+// ownNonce returns the nonce of a sibling if that is still free, or else the first of count new ones.
+func (t *Trader) ownNonce(ctx context.Context, wallet intent.Key, count uint64, siblings []*Bid) (uint64, error) {
+	w, err := t.Node.Nonce(ctx, wallet, t.Key)
+	if err != nil {
+		return 0, err
+	}
+
+	for _, b := range siblings {
+		if freeForBids(w, b.Nonce, 1) == 1 {
+			return b.Nonce, nil
+		}
+	}
+
+	reserved, err := t.reserved(wallet)
+	if err != nil {
+		return 0, err
+	}
+
+	return pickNonce(w, bidReach, count, reserved)
+}
+
+// pickNonce returns the first of count consecutive free nonces. Payments take the lowest, so it searches downwards,
+// band by band, and within a band in a random order.
+func pickNonce(w *Nonce, top, count uint64, reserved map[uint64]bool) (uint64, error) {
+	shuffle := rand.Uint64N(nonceBand)
+
+	for k := range uint64(ledger.NonceWindow) {
+		first := w.Floor + (top+ledger.NonceWindow-(k^shuffle))%ledger.NonceWindow
+		fits := freeForBids(w, first, count) == count
+
+		for n := range count {
+			fits = fits && !reserved[first+n]
+		}
+
+		if fits {
+			return first, nil
+		}
+	}
+
+	return 0, ErrNonceWindowFull
+}
