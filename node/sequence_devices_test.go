@@ -45,6 +45,11 @@ type order struct {
 	Behind int64 `json:"behind"`
 	// Key replaces the device's session key.
 	Key ed25519.PrivateKey `json:"key,omitempty"`
+
+	// Link is a lot or a bid, and Bids are the links that the user knows. ByKey has the session key sign.
+	Link  string   `json:"link,omitempty"`
+	Bids  []string `json:"bids,omitempty"`
+	ByKey bool     `json:"byKey,omitempty"`
 }
 
 // A reply has the id of an intent, the reason why it is refused, stalled or dropped, or another error.
@@ -52,6 +57,8 @@ type reply struct {
 	ID    intent.ID   `json:"id"`
 	Code  intent.Code `json:"code"`
 	Error string      `json:"error"`
+	// Link is the lot or the bid that was signed, or the bid that has won.
+	Link string `json:"link"`
 
 	device device
 }
@@ -148,6 +155,8 @@ func (d *goDevice) obey(ctx context.Context, o order) (reply, error) {
 	switch o.Do {
 	case "restart":
 		return reply{}, d.restart(ctx)
+	case "lot", "bid", "withdraw", "accept", "close", "bid status":
+		return d.trade(ctx, o)
 	case "usable":
 		return replyOfWait(d.node.AwaitSession(ctx, d.File, o.ID, nil))
 	case "confirmed":
@@ -208,9 +217,10 @@ func (d *goDevice) draft(o order) intent.Intent {
 	mint := &d.File.Mints[0].Mint
 	key := new(publicOf(o.Key))
 	ask := intent.Intent{Kind: intent.Ask, Item: d.Item, Mint: mint, Amount: o.Amount}
+	actions := []intent.Action{"buy", "cancel", "pay"}
 
 	i := map[string]intent.Intent{
-		"open":    {Kind: intent.Session, To: key, Mint: mint, MaxVolume: o.Amount, Actions: []intent.Action{"pay"}},
+		"open":    {Kind: intent.Session, To: key, Mint: mint, MaxVolume: o.Amount, Actions: actions},
 		"revoke":  {Kind: intent.Revoke, To: key},
 		"pay":     {Kind: intent.Pay, Signer: key, To: &d.Shop, Mint: mint, Amount: o.Amount},
 		"ask":     ask,

@@ -16,7 +16,9 @@ type consent struct {
 	owner, former int
 	// offers are all that were ever made.
 	offers []*offer
-	// moves are the payments and buys that may settle.
+	// bids are all that were ever made.
+	bids []*bid
+	// moves are the payments and buys that may settle, and the asks of the bids that may.
 	moves map[intent.ID]bool
 }
 
@@ -35,7 +37,18 @@ func (m *consent) approve(user int, limit uint64) {
 	}
 }
 
-func (m *consent) revoke(user int) { m.left[user] = 0 }
+func (m *consent) revoke(user int) {
+	m.left[user] = 0
+	m.withdrawBids(user, true)
+}
+
+// spend counts what a key has paid. A session that is used up has ended.
+func (m *consent) spend(user int, amount uint64) {
+	m.left[user] -= amount
+	if m.left[user] == 0 {
+		m.revoke(user)
+	}
+}
 
 // paid checks the end of a payment by a user's key.
 func (m *consent) paid(user int, amount uint64, r reply) error {
@@ -44,7 +57,7 @@ func (m *consent) paid(user int, amount uint64, r reply) error {
 	}
 
 	if r.ok() {
-		m.left[user] -= amount
+		m.spend(user, amount)
 		m.moves[r.ID] = true
 	}
 
@@ -67,13 +80,66 @@ func (m *consent) bought(buyer int, o *offer, r reply) error {
 	}
 
 	if r.ok() {
-		for _, other := range m.market() {
-			m.withdraw(other)
-		}
+		m.handOver(buyer, r.ID)
+	}
 
-		m.former = m.owner
-		m.owner = buyer
-		m.moves[r.ID] = true
+	return nil
+}
+
+// handOver ends all offers and bids with a sale.
+func (m *consent) handOver(buyer int, sale intent.ID) {
+	for _, o := range m.market() {
+		m.withdraw(o)
+	}
+
+	for _, b := range m.bids {
+		b.open = false
+	}
+
+	m.former = m.owner
+	m.owner = buyer
+	m.moves[sale] = true
+}
+
+// A bid is open until its key withdraws one, the session of that key ends, or the item is sold.
+type bid struct {
+	link, lot        string
+	bidder, seller   int
+	price            uint64
+	byKey, open, won bool
+}
+
+// beyondMeans is a price that no user can pay.
+const beyondMeans = 5_000_000
+
+func (m *consent) withdrawBids(user int, byKey bool) {
+	for _, b := range m.bids {
+		b.open = b.open && (b.bidder != user || b.byKey != byKey)
+	}
+}
+
+// closed checks the end of a closing with some bids. A repeated one reports the first one's sale.
+func (m *consent) closed(bids []*bid, r reply) error {
+	best := &bid{}
+
+	for _, b := range bids {
+		covered := b.price < beyondMeans && (!b.byKey || b.price <= m.left[b.bidder])
+		if b.won || (b.open && covered && b.price > best.price) {
+			best = b
+		}
+	}
+
+	if r.Link != best.link || (best.won && !m.moves[r.ID]) {
+		return fmt.Errorf("the closing: got %v with the winner %q, want %q", r, r.Link, best.link)
+	}
+
+	if best.open {
+		best.won = true
+		m.handOver(best.bidder, r.ID)
+
+		if best.byKey {
+			m.spend(best.bidder, best.price)
+		}
 	}
 
 	return nil
@@ -91,8 +157,9 @@ func (m *consent) market() []*offer {
 
 // ended checks whether an intent has settled by the end of the sequence.
 func (m *consent) ended(id intent.ID, i *intent.Signed, settled bool) error {
-	if (i.Kind == intent.Pay || i.Kind == intent.Buy) && settled != m.moves[id] {
-		return fmt.Errorf("the %s of %d has settled: got %v, want %v", i.Kind, i.Amount, settled, m.moves[id])
+	agreed := m.moves[id] || (i.Ask != nil && m.moves[*i.Ask])
+	if (i.Kind == intent.Pay || i.Kind == intent.Buy) && settled != agreed {
+		return fmt.Errorf("the %s of %d has settled: got %v, want %v", i.Kind, i.Amount, settled, agreed)
 	}
 
 	return nil

@@ -25,6 +25,10 @@ func sequenceSteps() []sequenceStep {
 		{name: "cancel", weight: 1, do: (*sequence).cancel},
 		{name: "buy", weight: 2, do: func(s *sequence) { s.buy(s.stranger(), s.oneOf(s.model.ofOwner())) }},
 		{name: "buy back", weight: 3, do: (*sequence).buyBack},
+		{name: "bid", weight: 2, do: func(s *sequence) { s.bidDirectly() }},
+		{name: "withdraw a bid", weight: 1, do: func(s *sequence) { s.withdrawBid(s.anyBid()) }},
+		{name: "accept a bid", weight: 2, do: func(s *sequence) { s.accept(s.anyBid()) }},
+		{name: "auction", weight: 1, do: (*sequence).auction},
 		{name: "lose an answer", weight: 2, do: func(s *sequence) { s.losing.Store(true) }},
 		{name: "restart", weight: 1, do: (*sequence).restart},
 	}

@@ -61,6 +61,8 @@ type sequence struct {
 	losing atomic.Bool
 	// submitted has every *intent.Signed that a client has sent.
 	submitted sync.Map
+	// meddle runs before a submitted intent reaches its node.
+	meddle atomic.Pointer[func(*intent.Signed)]
 }
 
 func newSequence(t *testing.T, mode string, newDevice deviceMaker) *sequence {
@@ -124,6 +126,10 @@ func (s *sequence) line(node int) string {
 
 		for _, signed := range list {
 			s.submitted.Store(signed, true)
+
+			if meddle := s.meddle.Load(); meddle != nil {
+				(*meddle)(signed)
+			}
 		}
 
 		if len(list) > 0 && s.losing.Swap(false) {
@@ -186,7 +192,7 @@ func (s *sequence) must(r reply) reply {
 // call gives an order to one of a user's devices, and repeats it if its answer is lost. The session key has one device.
 func (s *sequence) call(user int, o order) reply {
 	d := s.devices[user][s.IntN(len(s.devices[user]))]
-	if o.Do == "pay" {
+	if o.Do == "pay" || o.ByKey {
 		d = s.devices[user][0]
 	}
 

@@ -6,6 +6,7 @@ const bundle = readFileSync(new URL('../api/web/paradox.js', import.meta.url), '
 const { createKeypairSigner, createParadoxClient } = await import(`data:text/javascript;base64,${bundle}`);
 
 const orderTimeout = 120_000;
+const bidError = 2050;
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const config = JSON.parse((await lines.next()).value);
 
@@ -27,14 +28,22 @@ const start = () => createParadoxClient({ network: JSON.stringify(config.file), 
 let client = start();
 
 function obey (order) {
-  const { id, lifetime, reference } = order;
+  const { id, lifetime, reference, link, bids = [] } = order;
   Date.now = () => trueTime() - 1000 * order.behind;
   const amount = BigInt(order.amount);
   const key = signerOf(order.key ?? config.key);
   const options = { signal: AbortSignal.timeout(orderTimeout) };
+  const bidder = { signer: order.byKey ? key : signer, from: signer.address };
+  const sold = (sale) => ({ id: sale?.id, link: sale?.bid.link });
 
   return {
-    open: () => client.openSession({ signer, key: key.address, mint, maxVolume: amount, actions: ['pay'], lifetime }, options),
+    lot: () => client.openLot({ signer, item: config.item, mint, least: amount, duration: lifetime, page: '' }, options),
+    bid: () => client.bid({ ...bidder, ...(link ? { lot: link } : { item: config.item, mint }), amount, bids, page: '' }, options),
+    withdraw: () => client.withdrawBid({ ...bidder, bid: link }, options).then(sold),
+    accept: () => client.acceptBid({ signer, bid: link }, options).then(sold),
+    close: () => client.closeLot({ signer, lot: link, bids }, options).then(({ sale }) => sold(sale)),
+    'bid status': () => client.bidStatus(link, options).then(({ state }) => ({ link: state })),
+    open: () => client.openSession({ signer, key: key.address, mint, maxVolume: amount, actions: ['buy', 'cancel', 'pay'], lifetime }, options),
     revoke: () => client.revokeSession({ signer, key: key.address }, options),
     pay: () => client.pay({ signer: key, from: signer.address, to: config.shop, mint, amount, reference }, options),
     ask: () => client.ask({ signer, item: config.item, mint, amount }, options),
@@ -53,8 +62,11 @@ function obey (order) {
 
 for await (const line of lines) {
   const reply = await obey(JSON.parse(line)).then(
-    ({ id }) => ({ id }),
-    ({ context, message }) => (context?.id && context.code ? { code: context.code } : { error: message }),
+    ({ id, link }) => ({ id, link }),
+    ({ code, context, message }) => {
+      const reason = code === bidError ? context.detail : context?.id && context.code;
+      return reason ? { code: reason } : { error: message };
+    },
   );
   console.log(JSON.stringify(reply));
 }

@@ -1,0 +1,215 @@
+package node
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
+	"github.com/phantom-paradox/paradox/wire"
+)
+
+func (s *sequence) parsed(b *bid) *client.Bid {
+	parsed, err := client.ParseBid(s.net, b.link)
+	s.check(err)
+
+	return parsed
+}
+
+// submitAsk does what a closing does first.
+func (s *sequence) submitAsk(b *bid, try uint64) intent.ID {
+	id := s.take(1, s.signAs(consensustest.NewWallet(b.seller).Key, *s.parsed(b).Ask(s.net, try)))[0]
+	s.wait("both nodes have the ask", func() bool { return s.nodes[0].pool.Known(id) })
+
+	return id
+}
+
+func (s *sequence) wantBid(b *bid, want client.BidState) {
+	s.t.Helper()
+
+	if got := s.must(s.call(b.bidder, order{Do: "bid status", Link: b.link})).Link; got != string(want) {
+		s.t.Fatalf("the bid of %d: got %s, want %s", b.price, got, want)
+	}
+}
+
+func (s *sequence) wantRefusal(user int, o order, want string) {
+	s.t.Helper()
+
+	if got := s.devices[user][0](o); !strings.Contains(got.String(), want) {
+		s.t.Fatalf("%s: got %v, want %q", o.Do, got, want)
+	}
+}
+
+// lonerPays returns a payment of the loner with a chosen nonce.
+func (s *sequence) lonerPays(nonce, amount uint64) *intent.Signed {
+	w := consensustest.NewWallet(loner)
+	now := time.Now().Unix()
+
+	return s.signAs(w.Key, intent.Intent{
+		Kind: intent.Pay, From: w.Public, To: &consensustest.NewWallet(sequenceUsers).Public, Mint: &s.file.Mints[0].Mint,
+		Amount: amount, Fee: intent.Fee(amount, s.net.FeeBps), Nonce: nonce, Created: now, Expires: now + 1200,
+	})
+}
+
+func TestAClosingGoesOnAfterASubmittedBidFails(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		bids := s.lotWith(&bid{bidder: loner, price: 900}, &bid{bidder: 1, price: 5})
+
+		s.meddle.Store(new(func(i *intent.Signed) {
+			if i.Kind == intent.Ask && i.Amount == 900 {
+				s.devices[loner][0](order{Do: "withdraw", Link: bids[0].link})
+			}
+		}))
+		s.model.withdrawBids(loner, false)
+		s.closeLot(bids...)
+		s.wantBid(bids[1], client.BidWon)
+		s.wantRefusal(1, order{Do: "withdraw", Link: bids[1].link}, "too late")
+
+		// The seller crashes after its first ask, and the bidder spends its money. Its lower bid gets no try.
+		bids = s.lotWith(&bid{bidder: loner, price: 900_000}, &bid{bidder: loner, price: 9}, &bid{bidder: 0, price: 5})
+		first := s.submitAsk(bids[0], 0)
+
+		s.wantBid(bids[0], client.BidClosing)
+		s.settled(s.take(1, s.lonerPays(1, 500_000)))
+		s.wantRefusal(1, order{Do: "close", Link: bids[0].lot, Bids: linksOf(bids[2:])}, "close with all bids")
+		s.model.withdrawBids(loner, false)
+		s.losing.Store(true)
+		s.closeLot(bids...)
+		s.wantCode(s.await(reply{ID: first, device: s.devices[0][0]}, "settled"), intent.Cancelled)
+	})
+}
+
+func TestALotSellsOnce(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		bids := s.lotWith(&bid{bidder: 1, price: 7}, &bid{bidder: loner, price: 7}, &bid{bidder: 1, price: beyondMeans})
+
+		want := s.parsed(bids[0]).Nonce
+		if got := s.parsed(bids[2]).Nonce; got != want {
+			s.t.Fatalf("the nonce of a raise: got %d, want %d", got, want)
+		}
+
+		s.wantBid(bids[2], client.BidUncovered)
+		s.wantRefusal(0, order{Do: "accept", Link: bids[1].link}, "on a lot")
+
+		other := make(chan reply, 1)
+		closing := order{Do: "close", Link: bids[0].lot, Bids: linksOf(bids)}
+
+		go func() { other <- s.devices[0][1](closing) }()
+
+		s.check(s.model.closed(bids, s.devices[0][0](closing)))
+		s.check(s.model.closed(bids, <-other))
+		s.align()
+		s.wantBid(bids[1], client.BidOver)
+
+		s.settle()
+		s.buy(0, s.offer())
+		s.settle()
+		s.closeLot(bids...)
+
+		closing.Bids = []string{bids[1].link}
+		s.wantRefusal(0, closing, "it dates from before the seller last parted")
+	})
+}
+
+func TestASessionKeyBidsWithinItsSession(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		s.open(loner, 1)
+		s.wantRefusal(loner, order{Do: "bid", ByKey: true, Amount: sessionLimit + 1}, "exceed what the session has left")
+
+		old := &bid{bidder: loner, byKey: true, price: 9}
+		s.place(old)
+		s.revoke(loner)
+		s.open(loner, 1)
+		s.accept(old)
+		s.closeLot(s.lotWith(&bid{bidder: loner, byKey: true, price: sessionLimit})...)
+	})
+}
+
+func TestABidHoldsUpNoPayment(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		b := &bid{bidder: loner, price: 9}
+		s.place(b)
+
+		nonce := s.parsed(b).Nonce
+		if nonce <= ledger.NonceWindow/2 {
+			s.t.Fatalf("got the nonce %d, want one in the window's upper half", nonce)
+		}
+
+		for n := uint64(1); n < nonce; {
+			var list []*intent.Signed
+			for ; n < nonce && len(list) < intent.MaxListLen; n++ {
+				list = append(list, s.lonerPays(n, 1))
+			}
+
+			s.take(1, list...)
+		}
+
+		s.wait("the payments have settled", func() bool { return len(s.nodes[1].pool.All()) == 0 })
+		s.wantBid(b, client.BidOpen)
+
+		// The wallet's next intent takes the bid's nonce, and a withdrawal must not cancel it.
+		s.must(s.call(loner, order{Do: "ask", Amount: 1}))
+		s.wantBid(b, client.BidOver)
+		s.wantRefusal(loner, order{Do: "withdraw", Link: b.link}, "a pending ask has")
+	})
+}
+
+func TestASellerWhoNeverPaysKeepsRoomForLots(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		s.buy(loner, s.offer())
+
+		var sales []*intent.Signed
+		for nonce := uint64(300); nonce < 900; nonce += 3 {
+			sales = append(sales, s.lonerPays(nonce, 1))
+		}
+
+		s.settled(s.take(1, sales...))
+		s.must(s.call(loner, order{Do: "lot", Amount: 1, Lifetime: 600}))
+
+		if got := read[wire.Nonce](s.cluster, 1, "/api/user/nonce?wallet="+sales[0].From.String()).Next; got != 5 {
+			s.t.Errorf("the next nonce after a buy and three cancels: got %d, want 5", got)
+		}
+	})
+}
+
+func TestASellerRefusesChosenNoncesAndTimes(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		link := s.must(s.devices[0][0](order{Do: "lot", Amount: 1, Lifetime: 600})).Link
+		lot, err := client.ParseLot(s.net, link)
+		s.check(err)
+		s.wantRefusal(0, order{Do: "close", Link: link}, "too early")
+
+		honest := &bid{bidder: loner, price: 9}
+		s.place(honest)
+
+		for _, c := range []struct {
+			nonce uint64
+			shift int64
+			want  string
+		}{
+			{lot.Nonce + 1, 0, "names a nonce"},
+			{ledger.NonceWindow, 0, "no try left"},
+			{500, 600, "too early"},
+			{500, -7200, "has expired"},
+		} {
+			b := s.parsed(honest)
+			b.Lot.Nonce = c.nonce
+			buy := b.Buys[0].Intent
+
+			for _, at := range []*int64{&b.Placed, &b.Lot.Opened, &b.Lot.Ends, &b.Lot.Expires, &buy.Created, &buy.Expires} {
+				*at += c.shift
+			}
+
+			*buy.Ask, err = b.Ask(s.net, 0).ID(s.net)
+			s.check(err)
+
+			b.Buys[0] = s.signAs(consensustest.NewWallet(loner).Key, buy)
+			s.wantRefusal(0, order{Do: "accept", Link: b.Link(s.net, "")}, c.want)
+		}
+
+		s.accept(honest)
+	})
+}
