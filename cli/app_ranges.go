@@ -17,6 +17,7 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/timetext"
 	"github.com/phantom-paradox/paradox/internal/userfile"
+	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/membership"
 )
@@ -74,6 +75,8 @@ func flagRanges() []flagRange {
 		{"testnet", named("decimals"), 0, 18, byCommand},
 		{"testnet", named("every"), 1, ages, byParser},
 
+		{"auction", named("for"), 1, network.MaxLife, wholeSeconds},
+		{"auction", named("tries"), 1, ledger.MaxTries, byParser},
 		{"vault settle", named("price"), 0, settle.HighestPrice, byParser},
 
 		{"", named("members"), 1, network.MaxMembers, byCommand},
