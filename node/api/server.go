@@ -115,7 +115,8 @@ func New(c Config) (*Server, error) {
 	s.operators.node, _ = c.Backend.(AdminBackend)
 	var err error
 	s.site, err = pages.New(pages.Config{Source: c.Backend, Files: web, Network: c.Network, File: c.File,
-		Version: c.Version, Logger: c.Logger, Explorer: c.Explorer, Faucet: c.Faucet != ""})
+		Version: c.Version, Logger: c.Logger, Explorer: c.Explorer, Faucet: c.Faucet != "",
+		Window: s.window != nil, Clock: s.clock})
 
 	if err != nil {
 		return nil, fmt.Errorf("api: the status page: %w", err)

@@ -131,8 +131,8 @@ func (q *AskQuery) selects(s *intent.Signed, issuer string) bool {
 		(q.Tokens == nil || *q.Tokens == (s.Quantity > 0))
 }
 
-// nameContains reports whether the name of an item contains a text in lower case. It allocates nothing, because a search
-// calls it under the pool's lock.
+// nameContains reports whether the name of an item contains a text in lower case. It allocates nothing, because a
+// search calls it under the pool's lock.
 func nameContains(item string, text []byte) bool {
 	if len(text) == 0 {
 		return true

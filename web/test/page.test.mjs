@@ -400,7 +400,7 @@ test('pages are accessible', bounded, async (t) => {
   const { height } = round.header
   const [{ mint }] = (await api('/api/network')).mints
   const checkout = `/wallet?#pay:${intent.from}?amount=1&memo=order&spl-token=${mint}`
-  const paths = ['/', '/rounds', `/round/${height}`, `/wallet/${intent.from}`, `/wallet/${intent.from}/${height}`, `/intent/${id}`, '/market', '/members', '/health', '/receipt', '/nothing', '/wallet', checkout]
+  const paths = ['/', '/rounds', `/round/${height}`, `/wallet/${intent.from}`, `/wallet/${intent.from}/${height}`, `/intent/${id}`, '/market', '/market?goods=tokens', '/members', '/health', '/receipt', '/nothing', '/wallet', checkout]
   for (const [width, colorScheme] of [[1280, 'light'], [390, 'dark']]) {
     const { page } = await look(t, { viewport: { width, height: 844 }, colorScheme })
     for (const path of paths) {

@@ -8,24 +8,25 @@ const web = new URL('../../../node/api/web/', import.meta.url);
 const contents = `
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, formatRequestLink, parseCheckoutLink, progressLine, signInWith, voids, watchWallets,
+  describeStatus, entryRent, formatRequestLink, parseCheckoutLink, signInWith, voids, watchWallets,
 } from '@phantom-paradox/client';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN,
-  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
+  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
-  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, itemOf, mintOf, networkHash,
+  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, mintOf, networkHash,
   parseAmount, parseKey, parseNetworkFile, splitItem, wrappedSol,
 } from '@phantom-paradox/core';
 export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;
 const types = `export type {
+  AskFilter, AskPage, Bid, Lot,
   Confirmed, ConfirmedPayment, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, Refund, SentIntent, StandardWallet, VaultEntry, VaultFunds,
   VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '@phantom-paradox/client';
-export type { Intent, Mint, PayIntent, Signer } from '@phantom-paradox/core';
+export type { AskIntent, Intent, Mint, PayIntent, Signer } from '@phantom-paradox/core';
 `;
 // The licences ask that their texts go along with the code.
 const bundled = ['@noble/curves', '@noble/hashes', 'uqr'];

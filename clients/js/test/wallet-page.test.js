@@ -720,7 +720,7 @@ test('a payment beyond the balance is warned of, waits, and can be cancelled lik
   await sees(page, '#notice-text', 'is waiting for funds');
   const row = page.locator('#intents li', { hasText: 'Pay 1250' });
   await row.getByText(/it needs 1251.25 TUSD, and the wallet can spend \d/).waitFor();
-  await row.getByText(/held by \d of 4 members/).waitFor();
+  await row.getByText(/pending at \d of 4 members/).waitFor();
   await page.locator('#pay [name=amount]').fill('0.1');
   await page.locator('#pay .warning', { hasText: 'Earlier payments that are still waiting need 1251.25 TUSD' }).waitFor();
   assert.match(await page.textContent('#waiting'), /Payments of 1251.25 TUSD are waiting/, 'the warning in the deposit form');

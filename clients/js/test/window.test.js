@@ -32,7 +32,7 @@ test('the pages show a payment as confirmed long before it settles', { timeout: 
 
   await page.getByRole('link', { name: 'Go to my wallet' }).click();
   await sees('#balances .more', '994.995 TUSD can be spent now');
-  await sees('#intents .steps', 'confirmed in height 1');
+  await sees('#intents .steps .done', /^confirmed$/);
   assert.equal(await page.locator('#intents button').count(), 0, 'a confirmed payment offers no cancel');
 
   const link = await page.locator('#intents a').first().getAttribute('href');
@@ -47,7 +47,7 @@ test('the pages show a payment as confirmed long before it settles', { timeout: 
   assert.deepEqual([payment.id, payment.state, await client.findPayment(request)], [status.id, 'confirmed', undefined]);
   const phone = await browser.newPage({ viewport: { width: 390, height: 664 } });
   await phone.goto(request.link);
-  await phone.locator('#checkout-state', { hasText: 'is on its way' }).waitFor({ timeout: deadline });
+  await phone.locator('#checkout-state', { hasText: 'is confirmed' }).waitFor({ timeout: deadline });
   assert.equal(await phone.locator('#checkout-form').isVisible(), false, 'the form that pays');
   if (process.env.SHOTS) await phone.screenshot({ path: `${process.env.SHOTS}/checkout-confirmed.png` });
 

@@ -46,6 +46,9 @@ export function connected() {
   return signer;
 }
 
+/** Returns the account's items after all confirmed sales and purchases. */
+export const ownItems = (of = state) => of?.confirmedItems ?? of?.items ?? [];
+
 /** Reads the state of the connected account now. */
 export async function readState() {
   const { address } = connected();
@@ -130,6 +133,14 @@ export const signIntent = (task) =>
       ? "Stopped, but what you had already signed may still go through. Reload to see it under Activity."
       : "Stopped. Nothing was sent, and nothing will be if you still sign it.";
   });
+
+/**
+ * Runs a task that signs, sends and waits, perhaps several times.
+ * @template T
+ * @param {(options: { signal: AbortSignal }) => Promise<T>} task
+ */
+export const signSteps = (task) =>
+  withWallet(task, async () => "Stopped. What you had already signed may still go through.", "This takes a moment.");
 
 /** Reports whether the connected wallet can make transactions with the vault. */
 export const canTransact = () => Boolean(signer?.signTransaction ?? signer?.signAndSendTransaction);

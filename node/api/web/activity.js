@@ -3,10 +3,10 @@
 import { connected, onAccount, onState, refresh, signIntent, signer, state } from "./account.js";
 import { button, field, formAt, link, short, showRows } from "./controls.js";
 import { at, make } from "./dom.js";
-import { itemName } from "./names.js";
+import { goodsName, itemName } from "./names.js";
 import { client, money, node, storageKey } from "./network.js";
 import { attempt, report, warn } from "./notice.js";
-import { describeStatus, progressLine, voids } from "./paradox.js";
+import { describeStatus, voids } from "./paradox.js";
 import { poll } from "./poll.js";
 
 /** @import { Confirmed, Intent, IntentStatus, SentIntent } from "./paradox.js" */
@@ -75,7 +75,7 @@ const queued = (status) =>
 export const unsettled = () =>
   rows.flatMap(({ id, intent, status }) =>
     intent && state?.pending.some((pending) => pending === id)
-      ? [{ id, intent, queued: queued(status), stalled: status?.state === "pending" && status.why?.stalled === true }]
+      ? [{ id, intent, queued: queued(status) }]
       : [],
   );
 
@@ -84,10 +84,8 @@ function describe(intent) {
   switch (intent.kind) {
     case "pay":
       return `Pay ${money(intent.amount, intent.mint)} to ${short(intent.to)}`;
-    case "ask": {
-      const goods = intent.quantity === undefined ? itemName(intent.item) : money(intent.quantity, intent.item);
-      return `Offer ${goods} for ${money(intent.amount, intent.mint)}`;
-    }
+    case "ask":
+      return `Offer ${goodsName(intent)} for ${money(intent.amount, intent.mint)}`;
     case "buy":
       return `Buy for ${money(intent.amount, intent.mint)}`;
     case "session":
@@ -95,7 +93,7 @@ function describe(intent) {
     case "revoke":
       return `End the sessions of ${short(intent.to)}`;
     case "issue":
-      return `Create ${itemName(intent.item)}`;
+      return `Issue ${itemName(intent.item)}`;
     case "cancel":
       return "Cancel";
   }
@@ -114,6 +112,12 @@ export function explainStatus(status) {
   }
   const proof = "accepted" in status ? "receipt" : status.confirmed && "confirmation";
   const checked = proof ? ` The ${proof} was checked in this browser.` : "";
+  if (status.state === "pending" && status.confirmed && status.intent?.kind === "issue") {
+    return `It is confirmed. You can sell the item once height ${status.confirmed.height} has settled.${checked}`;
+  }
+  if (status.state === "accepted") {
+    return `It is accepted, and settles once Solana has finalised height ${status.accepted.height}.${checked}`;
+  }
   return describeStatus(status, client.network) + checked;
 }
 
@@ -139,8 +143,8 @@ export function track({ id, signed: intent }, { what = describe(intent), announc
  * @param {(options: { signal: AbortSignal }) => Promise<SentIntent>} send
  * @param {string} [what]
  */
-export async function submit(send, what) {
-  const sent = await signIntent(send);
+export async function submit(send, what, sign = signIntent) {
+  const sent = await sign(send);
   track(sent, { what, announce: true });
   const next =
     sent.signed.kind === "ask" ? "It stays open until it is bought, cancelled or expired." : "Waiting for the network…";
@@ -149,17 +153,27 @@ export async function submit(send, what) {
 }
 
 /**
- * Reports whether a cancel of an intent is under way.
+ * Returns the cancels of an intent that are under way.
  * @param {Intent} intent
  */
-const cancelling = (intent) =>
-  rows.some(
+const cancelsOf = (intent) =>
+  rows.filter(
     (row) =>
       row.intent?.kind === "cancel" &&
       !ended(row) &&
       row.intent.nonce === intent.nonce &&
       sessionKeyOf(row.intent) === sessionKeyOf(intent),
   );
+
+/** @param {Intent} intent */
+const cancelling = (intent) => cancelsOf(intent).length > 0;
+
+/** Returns the account's offers that are neither sold, nor stalled, nor cancelled with a confirmation. */
+export const openOffers = () =>
+  rows.flatMap(({ id, intent, status }) => {
+    if (intent?.kind !== "ask" || status?.state !== "pending" || status.confirmed || status.why?.stalled) return [];
+    return cancelsOf(intent).some((cancel) => cancel.status?.confirmed) ? [] : [{ id, ask: intent }];
+  });
 
 /**
  * Returns the button that cancels a pending intent of the account.
@@ -191,19 +205,33 @@ function fillRevoke(key) {
   field(formAt("revoke"), "key").focus();
 }
 
+/**
+ * Draws the states of an intent, and marks those that it has reached.
+ * @param {IntentStatus} status
+ */
+function drawStates({ state, confirmed }) {
+  const states = ["pending", ...(client.file.params.slice_ms ? ["confirmed"] : []), "accepted", "settled"];
+  const reached = states.indexOf(state === "pending" && confirmed ? "confirmed" : state);
+  return make("ol", "steps", ...states.map((name, k) => make("li", k <= reached ? "done" : "open", name)));
+}
+
 /** @param {Row} row */
 function drawRow({ id, what, intent, status }) {
   const head = make("div", "head", make("b", "", what ?? "…"), link(short(id), `${node}/intent/${id}`, "mono"));
   const row = make("li", "", head);
   if (intent?.kind === "pay" && intent.memo) row.append(make("p", "soft", `“${intent.memo}”`));
-  if (status?.state !== "settled" && status?.state !== "dropped") {
-    const steps = status ? progressLine(status) : [];
-    row.append(make("ol", "steps", ...steps.map((step) => make("li", step.state, step.text))));
+  if (status?.state === "pending" && intent && cancelsOf(intent).some((cancel) => cancel.status?.confirmed)) {
+    row.append(make("p", "soft", "Its cancel is confirmed."));
+    return row;
   }
+  if (status?.state === "pending" || status?.state === "accepted") row.append(drawStates(status));
   const good = status?.state === "settled" || status?.confirmed !== undefined;
   row.append(make("p", good ? "good" : "soft", status ? explainStatus(status) : "Checking…"));
 
   if (status?.state !== "pending" || status.confirmed || intent === undefined) return row;
+  const { held, answered = 0 } = status.progress?.members ?? {};
+  if (answered > 1) row.append(make("p", "soft", `It is pending at ${held} of ${answered} members.`));
+
   const key = sessionKeyOf(intent);
   if (key === undefined) head.append(cancelButton(id, intent));
   else if (queued(status)) {

@@ -279,7 +279,7 @@ import { shareStream } from "./stream.js";
       keyed("confirmed", make("div", "tile", make("h3", "", title), make("p", "big", seconds(a.confirmed_ms)), make("p", "more", "the median of the last payments")));
     list(at("charts"), [
       windowed ? confirmed : chart("confirmed", title, time("decided_ms"), seconds),
-      chart("final", "Time to final on Solana", final, seconds),
+      chart("final", "Time to settle on Solana", final, seconds),
       chart("rate", "Intents a second", rate, (v) => (v < 10 ? v.toFixed(1) : String(Math.round(v))))
     ].filter(Boolean));
   }

@@ -46,7 +46,7 @@ const titles = {
   already: "Already paid",
   expired: "This request has expired",
 };
-const settling = "The network is settling your payment.";
+const isPending = "Your payment is pending.";
 
 const form = formAt("checkout-form");
 
@@ -144,10 +144,10 @@ const hasExpired = ({ expires }) => expires !== undefined && Date.now() >= +expi
 async function unpaid(checkout, own) {
   if (own) {
     const waits = own.state === "pending" && own.why !== undefined;
-    return { stage: "paying", says: waits ? explainStatus(own) : settling };
+    return { stage: "paying", says: waits ? explainStatus(own) : isPending };
   }
   if (await mayStillSettle(checkout)) {
-    return { stage: "paying", says: "A payment is delayed, and may still arrive. Do not pay again yet." };
+    return { stage: "paying", says: "A payment is taking longer than usual to settle. Do not pay again yet." };
   }
   if (hasExpired(checkout.request)) {
     return { stage: "expired", says: "It can no longer be paid. Ask the payee for a new link." };
@@ -166,10 +166,10 @@ async function unpaid(checkout, own) {
 function paid({ id, from, intent, state }, own, news) {
   const [payer, amount, enough] = [short(from), money(intent.amount, intent.mint), "You do not need to pay again."];
   if (state === "settled") {
-    return { stage: news, says: `${payer} paid ${amount}. ${news === "paid" ? "The payment is final." : enough}` };
+    return { stage: news, says: `${payer} paid ${amount}. ${news === "paid" ? "The payment is settled." : enough}` };
   }
-  if (own?.id === id) return { stage: "paying", says: own.confirmed ? explainStatus(own) : settling };
-  return { stage: "paying", says: `A payment of ${amount} from ${payer} is on its way. ${enough}` };
+  if (own?.id === id) return { stage: "paying", says: explainStatus(own) };
+  return { stage: "paying", says: `A payment of ${amount} from ${payer} is ${state}. ${enough}` };
 }
 
 /**
@@ -260,7 +260,7 @@ async function send(checkout, payment) {
       }),
   );
   track(sent);
-  if (!checkout.payment) Object.assign(checkout, { stage: "paying", says: settling });
+  if (!checkout.payment) Object.assign(checkout, { stage: "paying", says: isPending });
   draw();
   look();
 }

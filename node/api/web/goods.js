@@ -1,11 +1,11 @@
 // The account's items: where each one is, and what can be done with it there.
-import { onState, state } from "./account.js";
-import { cancelButton, onActivity, unsettled } from "./activity.js";
+import { onState, ownItems, state } from "./account.js";
+import { cancelButton, onActivity, openOffers } from "./activity.js";
 import { button, drawCells, showRows } from "./controls.js";
 import { at, make, plain } from "./dom.js";
-import { sell } from "./market.js";
-import { itemName, mintBesideName, tokenOf } from "./names.js";
+import { itemLink, mintBesideName, tokenOf } from "./names.js";
 import { money } from "./network.js";
+import { priceButton, sell } from "./sell.js";
 import { describeWithdrawal, moveButton, onVault, tokens } from "./vault.js";
 
 /**
@@ -39,15 +39,18 @@ function placeOf(item) {
     const take = moveButton("Take it", "withdraw", { item }, !token.withdrawal.ready);
     return [describeWithdrawal(token.withdrawal), take, moveButton("Keep it in", "cancelWithdrawal", { item })];
   }
-  if (!state?.items.includes(item)) return ["in the vault, as soon as Solana has finalised it"];
+  const settled = state?.items.includes(item);
+  if (!ownItems().includes(item)) {
+    return [settled ? "sold; the sale is confirmed" : "in the vault, as soon as Solana has finalised it"];
+  }
 
-  const where = tokenOf(item) ? "in the vault" : "in this network only";
-  const withdraw = tokenOf(item) ? [moveButton("Withdraw", "requestWithdrawal", { item })] : [];
-  for (const { id, intent, stalled } of unsettled()) {
-    if (intent.kind !== "ask" || intent.item !== item || stalled) continue;
-    const cancel = cancelButton(id, intent);
+  const where = (tokenOf(item) ? "in the vault" : "in this network only") + (settled ? "" : "; your purchase is confirmed");
+  const withdraw = tokenOf(item) && settled ? [moveButton("Withdraw", "requestWithdrawal", { item })] : [];
+  for (const { id, ask } of openOffers()) {
+    if (ask.item !== item) continue;
+    const cancel = cancelButton(id, ask);
     cancel.dataset.id = id;
-    return [`for sale for ${money(intent.amount, intent.mint)}, ${where}`, cancel, ...withdraw];
+    return [`for sale for ${money(ask.amount, ask.mint)}, ${where}`, priceButton(id, ask), cancel, ...withdraw];
   }
   return [where, button("Sell", () => sell(item)), ...withdraw];
 }
@@ -55,13 +58,13 @@ function placeOf(item) {
 /** @param {string} item */
 function drawItem(item) {
   const [where, ...buttons] = placeOf(item);
-  const what = make("div", "", make("b", "", itemName(item)), make("span", "soft", mintBesideName(item) + where));
+  const what = make("div", "", make("b", "", itemLink(item)), make("span", "soft", mintBesideName(item) + where));
   what.title = plain(item);
   return make("li", "", mark(item), what, ...buttons);
 }
 
 function draw() {
-  const items = new Set([...tokens.map((token) => token.item), ...(state?.items ?? [])]);
+  const items = new Set([...tokens.map((token) => token.item), ...(state?.items ?? []), ...ownItems()]);
   showRows(at("own"), [...items].map(drawItem));
   at("goods").hidden = items.size === 0;
 }

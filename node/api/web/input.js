@@ -96,7 +96,7 @@ export function readAmount(form, mint, name = "amount") {
  * Returns a Solana address other than the person's own.
  * @param {HTMLFormElement} form
  * @param {string} name
- * @param {string} own
+ * @param {string} [own]
  */
 export function readAddress(form, name, own) {
   const input = field(form, name);

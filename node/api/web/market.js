@@ -1,125 +1,81 @@
-// The market: the open offers, and the form that makes one.
-import { connected, onAccount, onState, readState, signer, state } from "./account.js";
-import { cancelButton, onActivity, submit } from "./activity.js";
-import { button, field, formAt, short, showRows } from "./controls.js";
-import { at, make, plain } from "./dom.js";
-import { FieldError, readAmount } from "./input.js";
-import { itemName, mintBesideName, tokenNames, tokenOf } from "./names.js";
-import { client, mintNamed, money } from "./network.js";
-import { attempt, onSubmit } from "./notice.js";
-import { itemOf, splitItem } from "./paradox.js";
+// The market: a search of the open offers, one page at a time.
+import { onAccount, onState, ownItems, signer, state } from "./account.js";
+import { onActivity } from "./activity.js";
+import { field, formAt, showRows } from "./controls.js";
+import { at } from "./dom.js";
+import { readAddress } from "./input.js";
+import { client } from "./network.js";
+import { explain, onSubmit } from "./notice.js";
+import { drawAsk, nameTokens } from "./offers.js";
 import { poll } from "./poll.js";
-import { quote } from "./quote.js";
 
-/** @import { OpenAsk } from "./paradox.js" */
+/** @import { AskFilter, AskPage } from "./paradox.js" */
 
-/** The pause between two polls of the offers, in milliseconds. Each verifies all of their signatures. */
-const pause = 10_000;
-/** How many sellers one poll asks for names. Calls to the chain are limited, and deposits need them too. */
-const sellersPerPoll = 3;
+/** The pause between two polls of the offers, in milliseconds. Each verifies their signatures. */
+const pause = 5000;
+/** How many offers a page has. The forms below them must stay within reach on a phone. */
+const limit = 10;
 
-const form = formAt("sell");
-
-/** @type {readonly OpenAsk[] | undefined} */
-let asks;
+const form = formAt("search");
 
 /**
- * Shows the form that sells an item.
- * @param {string} item
+ * The search, the cursors of its pages up to the one that is shown, and that page once it has been read.
+ * @type {{ filter: AskFilter, cursors: (string | undefined)[], page?: AskPage }}
  */
-export function sell(item) {
-  at("tab-market").click();
-  field(form, "item").value = item;
-  field(form, "amount").focus();
-}
+let view = { filter: { goods: "items", order: "price" }, cursors: [] };
 
-/**
- * Looks up the names of offered tokens.
- * @param {readonly OpenAsk[]} offers
- */
-async function nameTokens(offers) {
-  const unnamed = offers.map(({ ask }) => ask).filter(({ item }) => tokenOf(item) && !tokenNames.has(item));
-  for (const seller of [...new Set(unnamed.map((ask) => ask.from))].slice(0, sellersPerPoll)) {
-    for (const ask of unnamed) if (ask.from === seller) tokenNames.set(ask.item, "");
-    for (const { item, name } of await client.vaultItems(seller).catch(() => [])) tokenNames.set(item, name);
-  }
-}
-
-/** @param {OpenAsk} offer @param {string} name */
-async function buy({ id, ask: { mint, amount } }, name) {
-  await readState();
-  const { warning } = quote(amount, mint);
-  if (warning) throw new Error(`${warning} Nothing was signed.`);
-  const what = `Buy ${name} for ${money(amount, mint)}`;
-  await submit((options) => client.buy({ signer: connected(), ask: id, mint, amount }, options), what);
-}
-
-/** @param {OpenAsk} offer */
-function drawAsk(offer) {
-  const { id, ask } = offer;
-  const name = ask.quantity === undefined ? itemName(ask.item) : money(ask.quantity, ask.item);
-  const price = money(ask.amount, ask.mint);
-  const [issuer] = ask.item.split("/");
-  const origin =
-    ask.quantity !== undefined || issuer === ask.from
-      ? ""
-      : tokenOf(ask.item)
-        ? ", its token is in the vault"
-        : `, made by ${short(issuer)}`;
-
-  const own = ask.from === signer?.address;
-  const { fee, balance } = quote(ask.amount, ask.mint);
-  const cost = own
-    ? `your offer for ${price}`
-    : `plus a fee of ${money(fee, ask.mint)}; you have ${money(balance ?? 0n, ask.mint)}`;
-  const from = make("span", "soft", `${mintBesideName(ask.item)}from ${short(ask.from)}${origin}`);
-  const what = make("div", "", make("b", "", name), from, make("span", "soft", cost));
-  what.title = plain(ask.item);
-
-  const reserved = ask.to !== undefined && ask.to !== signer?.address;
-  const action = own
-    ? cancelButton(id, ask)
-    : button(`Buy for ${price}`, (pressed) => attempt(pressed, () => buy(offer, name)), reserved);
-  const row = make("li", "", what, action);
-  row.dataset.id = id;
-  return row;
+function describeEmpty() {
+  if (view.page?.next) return "Nothing was found so far. The search continues on the next page.";
+  if (view.cursors.length > 0) return "There are no further offers.";
+  return view.filter.name || view.filter.issuer ? "No offer matches this search." : "Nothing is for sale.";
 }
 
 function draw() {
-  if (asks !== undefined) showRows(at("asks"), asks.map(drawAsk), "Nothing is for sale.");
+  if (view.page === undefined) return;
+  showRows(at("asks"), view.page.asks.map(drawAsk), describeEmpty());
+  at("asks-back").hidden = view.cursors.length === 0;
+  at("asks-next").hidden = view.page.next === undefined;
 }
 
-const look = poll(async () => {
-  if (signer === undefined || at("market").hidden) return undefined;
-  asks = await client.asks();
-  draw();
-  await nameTokens(asks);
-  draw();
-  return pause;
-});
+const look = poll(
+  async () => {
+    if (signer === undefined || at("market").hidden) return undefined;
+    const asked = view;
+    asked.page = await client.askPage({ ...asked.filter, limit, after: asked.cursors.at(-1) });
+    draw();
+    await nameTokens(asked.page.asks);
+    draw();
+    return pause;
+  },
+  (error) => view.page ?? showRows(at("asks"), [], explain(error)),
+);
 
-async function offer() {
-  const seller = connected();
-  const item = itemOf(seller.address, field(form, "item").value.trim());
-  if (splitItem(item) === undefined)
-    throw new FieldError(field(form, "item"), "Choose one of your items from the list.");
-
-  const mint = mintNamed(field(form, "mint").value);
-  const ask = { signer: seller, item, mint: mint.mint, amount: readAmount(form, mint) };
-  await submit((options) => client.ask(ask, options));
-  field(form, "item").value = field(form, "amount").value = "";
+/** @param {typeof view.cursors} cursors */
+function turnTo(cursors, filter = view.filter) {
+  view = { filter, cursors };
+  form.scrollIntoView({ block: "nearest" });
   look();
+}
+
+async function search() {
+  const [goods, order, name, issuer] = ["goods", "order", "name", "issuer"].map((n) => field(form, n).value.trim());
+  at("search-items").hidden = goods !== "items";
+  const ofItems = goods === "items" && { name, issuer: issuer && readAddress(form, "issuer") };
+  turnTo([], /** @type {AskFilter} */ ({ goods, order, ...ofItems }));
 }
 
 /** Wires the market. */
 export function startMarket() {
-  onSubmit(form, offer);
+  onSubmit(form, search);
+  for (const select of form.querySelectorAll("select")) select.onchange = () => form.requestSubmit();
+  at("asks-back").onclick = () => turnTo(view.cursors.slice(0, -1));
+  at("asks-next").onclick = () => view.page && turnTo([...view.cursors, view.page.next]);
+
   at("tab-market").addEventListener("click", look);
   onAccount(look);
   onActivity(draw);
+  onState(draw);
   onState((before) => {
-    if (`${before?.pending} ${before?.items}` === `${state?.pending} ${state?.items}`) return;
-    at("items").replaceChildren(...(state?.items ?? []).map((item) => new Option("", item)));
-    look();
+    if (`${before?.pending} ${before && ownItems(before)}` !== `${state?.pending} ${ownItems()}`) look();
   });
 }

@@ -1,5 +1,6 @@
 // The names of items. Anyone can give any name to a token, so pages show its mint beside the name.
-import { short } from "./controls.js";
+import { link, short } from "./controls.js";
+import { money, node } from "./network.js";
 
 /** The names from the tokens' metadata, by item; empty where a token has none. @type {Map<string, string>} */
 export const tokenNames = new Map();
@@ -21,3 +22,19 @@ export function itemName(item) {
  * @param {string} item
  */
 export const mintBesideName = (item) => (tokenNames.get(item) ? `${short(tokenOf(item) ?? item)}, ` : "");
+
+/**
+ * Returns what tells an item from others of its name.
+ * @param {string} item
+ */
+export const originOf = (item) =>
+  tokenOf(item) ? `${mintBesideName(item)}its token is in the vault` : `issued by ${short(item.split("/")[0])}`;
+
+/** @param {string} item */
+export const itemLink = (item) => link(itemName(item), `${node}/item/${item}`);
+
+/**
+ * Returns what an ask sells: an item by its name, or an amount of tokens.
+ * @param {import("./paradox.js").AskIntent} ask
+ */
+export const goodsName = ({ item, quantity }) => (quantity === undefined ? itemName(item) : money(quantity, item));

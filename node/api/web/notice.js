@@ -2,6 +2,7 @@
 import { at, plain } from "./dom.js";
 import { FieldError, clearMistake } from "./input.js";
 import {
+  PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__NODE_PROBLEM,
   PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED,
@@ -82,6 +83,7 @@ export function explain(error) {
   if (isParadoxError(error, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED)) {
     return "The transaction expired before Solana took it. No money moved.";
   }
+  if (isParadoxError(error, PARADOX_ERROR__CLIENT__BID)) return sentence(error.context.detail);
   if (isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) return "Your wallet did not sign. Nothing was sent.";
   if (isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED)) {
     return "The node did not answer. Check your connection, and try again.";

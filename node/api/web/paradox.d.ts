@@ -1,20 +1,21 @@
 // Made by clients/js/scripts/page.mjs. Do not edit.
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, formatRequestLink, parseCheckoutLink, progressLine, signInWith, voids, watchWallets,
+  describeStatus, entryRent, formatRequestLink, parseCheckoutLink, signInWith, voids, watchWallets,
 } from '../../../clients/js/packages/client/dist/index.js';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
   PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, PARADOX_ERROR__CLIENT__UNCERTAIN,
-  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT,
+  PARADOX_ERROR__CLIENT__REFERENCE_CONFLICT, PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST, PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED, PARADOX_ERROR__SIGNER__REFUSED,
-  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, itemOf, mintOf, networkHash,
+  createKeypairSigner, decodeHex, encodeHex, feeOf, findMint, formatDecimal, isOnCurve, isParadoxError, mintOf, networkHash,
   parseAmount, parseKey, parseNetworkFile, splitItem, wrappedSol,
 } from '../../../clients/js/packages/core/dist/index.js';
 export { maxProofBytes, proofSteps } from '../../../clients/js/packages/core/dist/proof/index.js';
 export { encode } from '../../../clients/js/node_modules/uqr/dist/index.mjs';
 export type {
+  AskFilter, AskPage, Bid, Lot,
   Confirmed, ConfirmedPayment, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, Refund, SentIntent, StandardWallet, VaultEntry, VaultFunds,
   VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '../../../clients/js/packages/client/dist/index.js';
-export type { Intent, Mint, PayIntent, Signer } from '../../../clients/js/packages/core/dist/index.js';
+export type { AskIntent, Intent, Mint, PayIntent, Signer } from '../../../clients/js/packages/core/dist/index.js';

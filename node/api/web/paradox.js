@@ -5066,7 +5066,6 @@ var Answer = class _Answer {
 };
 
 // packages/client/dist/progress.js
-var steps = ["held", "proposed", "decided", "on_chain", "final"];
 var numberOr = (a, name) => a.has(name) ? a.number(name) : void 0;
 function readProgress(status) {
   if (!status.has("progress")) {
@@ -5085,23 +5084,6 @@ function readProgress(status) {
     applied: numberOr(a, "applied") ?? 0,
     members: members && { held: members.number("held"), answered: members.number("answered") }
   };
-}
-var stepOfState = { unknown: void 0, pending: "held", accepted: "decided", settled: "final", dropped: "dropped" };
-function progressLine(status) {
-  const { progress } = status;
-  const step = progress?.step ?? stepOfState[status.state];
-  const lost = step === "dropped" || step === void 0;
-  const done = lost ? step === "dropped" ? 1 : 0 : steps.indexOf(step) + 1;
-  const height = "accepted" in status ? status.accepted.height : progress?.height;
-  const texts = {
-    held: progress?.members ? `held by ${progress.members.held} of ${progress.members.answered} members` : "held",
-    proposed: status.confirmed ? `confirmed in height ${status.confirmed.height}` : height === void 0 ? "in a height" : `in height ${height}`,
-    decided: "decided",
-    on_chain: progress !== void 0 && progress.applied > 0 && progress.applied < progress.chunks ? `on chain, ${progress.applied} of ${progress.chunks}` : "on chain",
-    final: "final"
-  };
-  const line = steps.map((name, k) => ({ name, text: texts[name], state: k < done ? "done" : k > done ? "open" : lost ? "lost" : "now" }));
-  return [{ name: "signed", text: "signed", state: "done" }, ...line];
 }
 function describeWait(progress, network) {
   const mint = network && progress?.funds && findMint(network, progress.funds.mint);
@@ -6380,11 +6362,11 @@ var Intents = class {
     }
     return intent;
   }
-  async submit(kind, create, w, options, steps2 = {}) {
+  async submit(kind, create, w, options, steps = {}) {
     checkWish(w, ["reference", "lifetime", ...optional[kind]], options);
     const { signer, reference, renew = false, nonce, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
-    const { prepare, check } = steps2;
+    const { prepare, check } = steps;
     return this.wishes.submit({
       signer,
       from,
@@ -10107,6 +10089,7 @@ function addBorder(input, border = 1) {
   return input;
 }
 export {
+  PARADOX_ERROR__CLIENT__BID,
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE,
   PARADOX_ERROR__CLIENT__INVALID_REQUEST,
   PARADOX_ERROR__CLIENT__NODE_PROBLEM,
@@ -10129,13 +10112,13 @@ export {
   describeStatus,
   encode,
   encodeHex,
+  entryRent,
   feeOf,
   findMint,
   formatDecimal,
   formatRequestLink,
   isOnCurve,
   isParadoxError,
-  itemOf,
   maxProofBytes,
   mintOf,
   networkHash,
@@ -10143,7 +10126,6 @@ export {
   parseCheckoutLink,
   parseKey,
   parseNetworkFile,
-  progressLine,
   proofSteps,
   signInWith,
   splitItem,

@@ -32,7 +32,7 @@ const look = poll(async () => {
     const amount = money(payment.intent.amount, payment.intent.mint);
     at("request-state").textContent = `${awaited ? "Confirmed" : "Paid"}: ${amount} from ${short(payment.from)}`;
   } else if (!payment && request && at("requested").className === "paid") {
-    at("request-state").textContent = "The confirmation no longer counts. The payment may still arrive.";
+    at("request-state").textContent = "The payment is pending again. Wait until it is confirmed or settled.";
     at("requested").className = "";
   }
   return awaited && pause;

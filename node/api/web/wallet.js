@@ -1,8 +1,11 @@
 // The wallet page. It trusts the network file and what it can prove by it. Each part has a file of its own.
 import { startAccount } from "./account.js";
 import { startActivity } from "./activity.js";
+import { startAuctions } from "./auctions.js";
+import { startBids } from "./bids.js";
 import { startCheckout } from "./checkout.js";
 import { startConnect } from "./connect.js";
+import { startDeal } from "./deal.js";
 import { at } from "./dom.js";
 import { startFunds } from "./funds.js";
 import { startGoods } from "./goods.js";
@@ -13,6 +16,7 @@ import { startPay } from "./pay.js";
 import { startPractice } from "./practice.js";
 import { startReceived } from "./received.js";
 import { startRequest } from "./request.js";
+import { startSell } from "./sell.js";
 import { startSessions } from "./sessions.js";
 import { startVault } from "./vault.js";
 
@@ -38,8 +42,12 @@ async function start() {
   startRequest();
   startReceived();
   startMarket();
+  startSell();
+  startBids();
+  startAuctions();
   startSessions();
   startCheckout();
+  startDeal();
   startConnect();
 
   // The page works without these two, and the next visit tries them again.

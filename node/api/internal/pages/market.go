@@ -1,9 +1,13 @@
 package pages
 
 import (
+	"cmp"
 	"context"
-	"encoding/json"
+	"fmt"
+	"math/big"
 	"net/http"
+	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -11,150 +15,160 @@ import (
 	"github.com/phantom-paradox/paradox/wire"
 )
 
-// The pages that list things: rounds, asks, members; and that of an item.
+// The market and the page of an item. Their Buy and Bid lead to the wallet page, which verifies the ask itself.
+
+// A search is the form of the market.
+type search struct {
+	param.AskQuery
+
+	// First and Next are the addresses of other pages of the result, if there are any.
+	First, Next string
+}
 
 // A listedAsk is an open ask in a list.
 type listedAsk struct {
-	ID      intent.ID
-	Goods   string // an item's name, or an amount of a mint
-	Item    string // path of the item's page; "" of fungible goods
-	Price   string
-	Seller  intent.Key
-	Expires int64
+	*intent.Signed
+
+	ID intent.ID
+	// Goods is an item's name, or an amount of tokens.
+	Goods string
+	// Issuer is nil for tokens, and Unit is empty for an item.
+	Issuer            *intent.Key
+	Price, Unit, Ends string
 }
 
-func (s *Site) roundsPage(ctx context.Context, r *http.Request, l *leaf) error {
-	list, err := s.Source.Rounds(ctx, wire.Page{Limit: pageIntents, After: cursor(r)})
-	if err != nil {
-		return err
-	}
-	l.Title, l.Raw, l.Rounds, l.Next = "Heights", "/api/rounds", list.Rounds, list.Next
-	l.Paged, l.Notice = cursor(r) != "", list.Notice
-	l.Live = !l.Paged
-	return nil
-}
+// OnChain reports whether the ask sells an item whose token is in the vault. Those have no issuer of their own.
+func (a listedAsk) OnChain() bool { return a.Issuer != nil && *a.Issuer == intent.Key{} }
 
 func (s *Site) marketPage(ctx context.Context, r *http.Request, l *leaf) error {
-	list, err := s.Source.Asks(ctx, wire.AskFilter{}, wire.Page{Limit: pageIntents, After: cursor(r)})
+	kept := url.Values{}
+	get := func(name string) string {
+		if value := strings.TrimSpace(r.URL.Query().Get(name)); value != "" {
+			kept.Set(name, value)
+		}
+
+		return kept.Get(name)
+	}
+
+	l.Search.AskQuery = param.AskQuery{Item: get("item"), Name: get("name"), Issuer: get("issuer"), Mint: get("mint"),
+		Goods: cmp.Or(get("goods"), "items"), Order: cmp.Or(get("order"), "price")}
+
+	filter, err := l.Search.Filter()
 	if err != nil {
 		return err
 	}
-	l.Title, l.Raw, l.Next = "Market", "/api/asks", list.Next
-	for i := range list.Asks {
-		l.Asks = append(l.Asks, l.ask(&list.Asks[i]))
+
+	next, err := s.listAsks(ctx, l, filter, cursor(r))
+	if err != nil {
+		return err
 	}
+
+	l.Title = "Market"
+	l.Raw = "/api/asks"
+
+	if cursor(r) != "" {
+		l.Search.First = "/market?" + kept.Encode()
+	}
+
+	if next != "" {
+		kept.Set("after", next)
+		l.Search.Next = "/market?" + kept.Encode()
+	}
+
 	return nil
-}
-
-func (l *leaf) ask(o *wire.OpenAsk) listedAsk {
-	out := listedAsk{ID: o.ID}
-	var f struct {
-		Item, Amount, Quantity string
-		Mint                   *intent.Key
-		From                   intent.Key
-		Expires                int64
-	}
-	if json.Unmarshal(o.Intent, &f) != nil || f.Mint == nil {
-		return out
-	}
-
-	out.Goods, out.Seller, out.Expires = f.Item, f.From, f.Expires
-	out.Price = l.Amount(f.Mint, f.Amount) + " " + l.mint(*f.Mint).Symbol
-	if goods, err := intent.ParseKey(f.Item); err == nil {
-		out.Goods = l.Amount(goods, f.Quantity) + " " + l.mint(goods).Symbol
-	} else if _, name, ok := strings.Cut(f.Item, "/"); ok {
-		out.Goods, out.Item = name, "/item/"+f.Item
-	}
-	return out
 }
 
 func (s *Site) itemPage(ctx context.Context, r *http.Request, l *leaf) error {
-	item := r.PathValue("issuer") + "/" + r.PathValue("name")
-	if err := param.Item(item); err != nil {
+	name := r.PathValue("issuer") + "/" + r.PathValue("name")
+	if err := param.Item(name); err != nil {
 		return err
 	}
-	var err error
-	if l.Item, err = s.Source.Item(ctx, item, wire.Page{Limit: pageIntents, After: cursor(r)}); err != nil {
-		return err
-	}
-	l.Title, l.Raw, l.Next = "Item "+r.PathValue("name"), "/api/items/"+item, l.Item.Next
-	l.Notice = l.Item.Notice
-	return nil
-}
 
-func (s *Site) membersPage(ctx context.Context, _ *http.Request, l *leaf) error {
-	list, err := s.Source.Evidence(ctx)
+	item, err := s.Source.Item(ctx, name, wire.Page{Limit: pageIntents, After: cursor(r)})
 	if err != nil {
 		return err
 	}
-	l.Title, l.Raw = "Members", "/api/network"
-	l.Members, l.Changes, l.Evidence = l.network.Members, l.network.Changes, list.Evidence
-	l.Online, err = s.online(ctx)
+
+	l.Item = item
+	l.Title = "Item " + r.PathValue("name")
+	l.Raw = "/api/items/" + name
+	l.Notice = item.Notice
+
+	// Anyone can sign asks for the item, and those must not push the owner's off the page.
+	_, err = s.listAsks(ctx, l, wire.AskFilter{Item: name, From: cmp.Or(item.ConfirmedOwner, &item.Owner)}, "")
+	slices.SortStableFunc(l.Asks, func(a, b listedAsk) int {
+		return cmp.Or(slices.Compare(a.Mint[:], b.Mint[:]), cmp.Compare(a.Amount, b.Amount))
+	})
+
 	return err
 }
 
-// allPeers is more than the connections that a node keeps.
-const allPeers = 1 << 16
-
-// online returns the names of the members that this node is, or is connected to.
-func (s *Site) online(ctx context.Context) (map[string]bool, error) {
-	status, err := s.Source.Status(ctx)
+// listAsks adds a page of asks to a leaf, and returns the cursor of the next.
+func (s *Site) listAsks(ctx context.Context, l *leaf, f wire.AskFilter, after string) (string, error) {
+	list, err := s.Source.Asks(ctx, f, wire.Page{Limit: pageIntents, After: after})
 	if err != nil {
-		return nil, err
-	}
-	peers, err := s.Source.Peers(ctx, wire.Page{Limit: allPeers})
-	if err != nil {
-		return nil, err
+		return "", err
 	}
 
-	names := map[string]bool{status.Member: true}
-	for _, p := range peers.Peers {
-		names[p.Member] = true
+	for _, open := range list.Asks {
+		ask, err := intent.ParseJSON(open.Intent, s.Network)
+		if err != nil {
+			return "", fmt.Errorf("reading the ask %s: %w", open.ID, err)
+		}
+
+		row := listedAsk{Signed: ask, ID: open.ID, Ends: endsIn(ask.Expires - s.Clock().Unix()),
+			Price: l.Amount(ask.Mint, ask.Amount) + " " + l.Symbol(ask.Mint)}
+
+		if issuer, name, ok := intent.ItemIssuer(ask.Item); ok {
+			row.Issuer = &issuer
+			row.Goods = name
+		} else if token, ok := intent.ItemMint(ask.Item); ok {
+			row.Goods = l.Amount(token, ask.Quantity) + " " + l.Symbol(&token)
+			row.Unit = unitPrice(ask.Amount, l.mint(*ask.Mint), ask.Quantity, l.mint(token))
+		}
+
+		l.Asks = append(l.Asks, row)
 	}
-	return names, nil
+
+	return list.Next, nil
 }
 
-// receiptPage has no content of the node's: the browser checks what it is given.
-func (s *Site) receiptPage(_ context.Context, _ *http.Request, l *leaf) error {
-	l.Title = "Check a receipt"
-	return nil
+// unitPrice returns the price of one whole token, rounded up. It has the decimals of the mint, or as many more as four
+// digits need. amount and quantity are in base units, and above zero.
+func unitPrice(amount uint64, mint intent.Mint, quantity uint64, token intent.Mint) string {
+	ten := big.NewInt(10)
+	divisor := new(big.Int).SetUint64(quantity)
+	scaled := new(big.Int).Exp(ten, big.NewInt(int64(token.Decimals)), nil)
+	scaled.Mul(scaled, new(big.Int).SetUint64(amount))
+
+	decimals := mint.Decimals
+	for least := new(big.Int).Mul(divisor, big.NewInt(1000)); scaled.Cmp(least) < 0; decimals++ {
+		scaled.Mul(scaled, ten)
+	}
+
+	scaled.Add(scaled, new(big.Int).SetUint64(quantity-1)).Div(scaled, divisor)
+
+	return inUnits(scaled.String(), decimals) + " " + mint.Symbol + " per " + token.Symbol
 }
 
-// Total returns the weight of all members.
-func (l *leaf) Total() (sum uint32) {
-	for _, m := range l.network.Members {
-		sum += uint32(m.Weight)
-	}
-	return sum
-}
+// endsIn returns a number of seconds as a phrase such as "ends in 3 h".
+func endsIn(seconds int64) string {
+	const (
+		minute = 60
+		hour   = 60 * minute
+		day    = 24 * hour
+	)
 
-// Threshold returns the weight that a quorum exceeds.
-func (l *leaf) Threshold() uint32 { return l.network.Threshold }
-
-// Wanted reports whether a request comes from a person's browser rather than from a program.
-func Wanted(r *http.Request) bool {
-	return r.Method == http.MethodGet && strings.HasPrefix(r.Header.Get("Accept"), "text/html")
-}
-
-// Health shows the node's health to a person. The status is the one that programs get.
-func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
-	ctx, cancel := context.WithTimeout(r.Context(), pageTime)
-	defer cancel()
-	h, err := s.Source.Health(ctx)
-	if err != nil {
-		s.Problem(w, r, err)
-		return
-	}
-	l := s.newLeaf()
-	l.Title, l.Raw, l.Health, l.Again = "Health", "/health", h, h.Status != wire.Healthy
-	l.Live = true
-	if l.Status, err = s.Source.Status(ctx); err != nil {
-		l.Status = nil // the checks say why
+	switch {
+	case seconds <= 0:
+		return "has ended"
+	case seconds < minute:
+		return "ends in under a minute"
+	case seconds < 2*hour:
+		return fmt.Sprintf("ends in %d min", seconds/minute)
+	case seconds < 2*day:
+		return fmt.Sprintf("ends in %d h", (seconds+hour/2)/hour)
 	}
 
-	status := http.StatusOK
-	if h.Status == wire.Unhealthy {
-		status = http.StatusServiceUnavailable
-	}
-	s.writePage(w, r, status, "health", l)
+	return fmt.Sprintf("ends in %d days", (seconds+day/2)/day)
 }

@@ -45,6 +45,7 @@ type leaf struct {
 	Activity *wire.Activity
 	Rounds   []wire.Round
 	Asks     []listedAsk
+	Search   search
 	Item     *wire.Item
 	Members  []wire.Member
 	Online   map[string]bool // Online has the names of this node and the members that it is connected to.
@@ -365,13 +366,13 @@ func (s *Site) intentPage(ctx context.Context, r *http.Request, l *leaf) error {
 
 	l.Title, l.Raw, l.Fields = "Intent "+short(id), "/api/intents/"+id.String(), l.fields(l.Intent.Intent)
 	l.Again = l.Intent.State == wire.Pending || l.Intent.State == wire.Accepted
-	l.Steps = progressLine(l.Intent.Progress)
+	l.Steps = progressLine(l.Intent, s.Window)
 
 	switch i := l.Intent; {
 	case i.State == wire.Settled:
-		l.Mood, l.Why = wire.Healthy, "applied on chain and finalised"
+		l.Mood, l.Why = wire.Healthy, "Solana has finalised its height"
 	case i.State == wire.Accepted:
-		l.Mood, l.Why = wire.Degraded, "decided by the committee; revocable until it is settled"
+		l.Mood, l.Why = wire.Degraded, "the committee has accepted it; it is settled once Solana has finalised its height"
 	case i.Confirmed != nil:
 		l.Mood, l.Why = wire.Healthy, fmt.Sprintf("confirmed by a quorum; it settles with height %d", i.Confirmed.Height)
 	case i.Pending != nil:
@@ -450,35 +451,31 @@ func (l *leaf) fields(raw wire.IntentJSON) []field {
 	return out
 }
 
-// A step is a part of the progress line of a page; its state is done, now, open or lost.
+// A step is a part of the progress line of a page; its state is done or open.
 type step struct{ Text, State string }
 
-// progressLine returns the progress line: signed, held, in height h, decided, on chain, final. It
-// is empty where there is no progress.
-func progressLine(p *wire.Progress) []step {
-	if p == nil {
+// progressLine returns the states of an intent: pending, confirmed if the network has a window, accepted and settled.
+func progressLine(i *wire.IntentStatus, window bool) []step {
+	names := []string{"pending", "accepted", "settled"}
+	if window {
+		names = slices.Insert(names, 1, "confirmed")
+	}
+
+	reached := string(i.State)
+	if i.State == wire.Pending && i.Confirmed != nil {
+		reached = "confirmed"
+	}
+	last := slices.Index(names, reached)
+	if last < 0 {
 		return nil
 	}
 
-	names := []wire.Step{wire.StepHeld, wire.StepProposed, wire.StepDecided, wire.StepOnChain, wire.StepFinal}
-	texts := []string{"held", "in a height", "decided", "on chain", "final"}
-	if p.Height > 0 {
-		texts[1] = fmt.Sprintf("in height %d", p.Height)
-	}
-
-	done, next := slices.Index(names, p.Step)+1, "now"
-	if p.Step == wire.StepDropped {
-		done, next = 1, "lost"
-	}
-	out := []step{{"signed", "done"}}
-	for k, text := range texts {
-		state := "open"
-		if k < done {
-			state = "done"
-		} else if k == done {
-			state = next
+	out := make([]step, len(names))
+	for k, name := range names {
+		out[k] = step{Text: name, State: "open"}
+		if k <= last {
+			out[k].State = "done"
 		}
-		out = append(out, step{text, state})
 	}
 	return out
 }

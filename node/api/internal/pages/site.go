@@ -57,6 +57,8 @@ type Config struct {
 	Version string
 	Logger  *slog.Logger
 	Faucet  bool // Faucet is set if the node has a test network's faucet.
+	Window  bool // Window is set if the network confirms intents before their height.
+	Clock   func() time.Time
 
 	// Explorer returns the address of a page that shows a transaction. It may be nil.
 	Explorer func(signature string) string

@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/holdings"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
 	"github.com/phantom-paradox/paradox/wire"
@@ -38,6 +39,11 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Voided = history.Voided
 	l.Notice = history.Notice
 	return nil
+}
+
+// Holdings returns the wallet's items, with a note for those whose sale or purchase has not settled.
+func (l *leaf) Holdings() map[string]string {
+	return holdings.Notes(l.Wallet.Items, l.Wallet.ConfirmedItems)
 }
 
 // Mints returns the network's mints.

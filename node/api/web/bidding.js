@@ -1,0 +1,73 @@
+// The form that bids on an item or a lot.
+import { connected, signIntent } from "./account.js";
+import { showBids } from "./auctions.js";
+import { pageAddress } from "./bids.js";
+import { keptBids } from "./bidstore.js";
+import { field, formAt } from "./controls.js";
+import { at } from "./dom.js";
+import { FieldError, readAmount } from "./input.js";
+import { client, mintNamed, money } from "./network.js";
+import { onSubmit, report } from "./notice.js";
+import { checkFunds } from "./offers.js";
+import { formatDecimal } from "./paradox.js";
+import { quote, showQuote } from "./quote.js";
+
+/** @import { Lot } from "./paradox.js" */
+
+const form = formAt("bid");
+
+/** @param {Lot} [lot] */
+function readPrice(lot) {
+  const mint = mintNamed(lot?.mint ?? field(form, "mint").value);
+  const amount = readAmount(form, mint);
+  if (lot === undefined) return { mint: mint.mint, amount };
+
+  const allowed = amount < lot.least ? lot.least : amount - ((amount - lot.least) % lot.step);
+  if (amount !== allowed) {
+    const rule = `Bids begin at ${money(lot.least, lot.mint)} and rise in steps of ${money(lot.step, lot.mint)}.`;
+    throw new FieldError(field(form, "amount"), rule, formatDecimal(allowed, mint.decimals));
+  }
+  return { mint: mint.mint, amount };
+}
+
+/** @param {{ item: string, lot?: Lot }} target */
+async function bid({ item, lot }) {
+  const [signer, { mint, amount }] = [connected(), readPrice(lot)];
+  await checkFunds(amount, mint);
+
+  const terms = lot ? { lot, bids: keptBids().filter((kept) => kept.lot?.id === lot.id) } : { item, mint };
+  await signIntent((options) => client.bid({ signer, amount, page: pageAddress, ...terms }, options));
+  showBids();
+  report("Your bid is signed. Now send its link or its file to the seller.");
+}
+
+/** @param {Lot} [lot] */
+function drawCost(lot) {
+  try {
+    const { amount, mint } = readPrice(lot);
+    showQuote(at("bid-quote"), quote(amount, mint));
+  } catch {
+    at("bid-quote").replaceChildren(); // the person may still be typing
+  }
+}
+
+/**
+ * Shows the form for an item or a lot, or hides it.
+ * @param {{ item: string, lot?: Lot }} [target]
+ */
+export function showBidForm(target) {
+  form.hidden = target === undefined;
+  if (target === undefined) {
+    form.reset();
+    return;
+  }
+
+  const { lot } = target;
+  field(form, "mint").disabled = lot !== undefined;
+  if (lot) field(form, "mint").value = mintNamed(lot.mint).symbol;
+  at("bid-tries").textContent = lot && lot.tries > 1 ? `You sign ${lot.tries} times, and pay at most once.` : "";
+
+  onSubmit(form, () => bid(target));
+  form.oninput = () => drawCost(lot);
+  drawCost(lot);
+}

@@ -1,0 +1,193 @@
+// The lists of the account's bids, of its lots, and of the bids that it has received.
+import { connected, onAccount, refresh, signSteps, signer } from "./account.js";
+import { keptBids, removeBid, signedBy } from "./bidstore.js";
+import { button, copies, link, short, showRows } from "./controls.js";
+import { at, make } from "./dom.js";
+import { itemLink, itemName, originOf } from "./names.js";
+import { client, money } from "./network.js";
+import { attempt, failed, report } from "./notice.js";
+import { poll } from "./poll.js";
+import { endsIn, secondsUntil } from "./time.js";
+
+/** @import { Bid, Lot, ParadoxClient } from "./paradox.js" */
+
+/** The pause between two polls, in milliseconds, and how many bids one asks about. Each takes some ten requests. */
+const [pause, perPoll] = [2000, 3];
+
+/** The address that the links of lots and bids lead to. */
+export const pageAddress = location.origin + location.pathname;
+
+/** What the node last said about each bid, by id. @type {Map<string, Awaited<ReturnType<ParadoxClient["bidStatus"]>>>} */
+const statuses = new Map();
+/** The time of each bid's next turn in a poll, by id. @type {Map<string, number>} */
+const due = new Map();
+
+const words = { open: "Open", uncovered: "Not covered", closing: "Closing", won: "Won", over: "Over" };
+
+/** @param {Bid} bid */
+const stateOf = (bid) => statuses.get(bid.id)?.state;
+
+/** @param {Bid} bid */
+const hasEnded = (bid) => stateOf(bid) === "won" || stateOf(bid) === "over";
+
+/** @template {{ id: string }} T @param {T[]} list */
+const distinct = (list) => [...new Map(list.map((one) => [one.id, one])).values()];
+
+/** @param {Lot} lot */
+export const describeLot = ({ least, step, mint, ends }) =>
+  `from ${money(least, mint)}${step > 1n ? ` in steps of ${money(step, mint)}` : ""}, ${endsIn(ends)}`;
+
+/** @param {Bid} bid */
+const describeSale = (bid) => `Sold ${itemName(bid.item)} to ${short(bid.bidder)} for ${money(bid.amount, bid.mint)}.`;
+
+/**
+ * Returns a button that has something signed, and reports the text that its task returns.
+ * @param {string} label
+ * @param {(options: { signal: AbortSignal }) => Promise<string>} task
+ */
+const signButton = (label, task) =>
+  button(label, (pressed) =>
+    attempt(pressed, async () => {
+      report(await signSteps(task));
+      due.clear();
+      refresh();
+      refreshBids();
+    }),
+  );
+
+/**
+ * Returns the buttons that pass on a lot or a bid. The link leads to this page, wherever it came from.
+ * @param {Lot | Bid} signed
+ */
+function shareButtons(signed) {
+  const address = `${pageAddress}#${signed.link.split("#").at(-1)}`;
+  const copy = button("Copy link", () => {});
+  copies(copy, () => address);
+  if (!("bidder" in signed)) return [copy];
+
+  const file = link("", `data:text/plain,${encodeURIComponent(`${address}\n`)}`);
+  file.setAttribute("download", `bid-${signed.id.slice(-8)}.txt`);
+  return [copy, button("Save file", () => file.click())];
+}
+
+/** @param {Lot | Bid} signed @param {(Node | string)[]} title @param {string[]} lines @param {HTMLElement[]} buttons */
+function drawRow(signed, title, lines, buttons) {
+  const what = make("div", "", make("b", "", ...title), ...lines.map((line) => make("span", "soft", line)));
+  const row = make("li", "", what, make("p", "", ...buttons));
+  row.dataset.id = signed.id;
+  return row;
+}
+
+/** @param {Bid} bid */
+function describeState(bid) {
+  const status = statuses.get(bid.id);
+  if (status === undefined) return "Checking…";
+  return status.state === "open" ? `Open, ${endsIn(bid.expires)}` : `${words[status.state]}: ${status.detail}`;
+}
+
+/** @param {Bid} bid */
+function drawMade(bid) {
+  const withdraw = signButton("Withdraw", async (options) => {
+    await client.withdrawBid({ signer: connected(), bid }, options);
+    return `Your bid on ${itemName(bid.item)} is withdrawn.`;
+  });
+  const auction = bid.lot ? `; the auction ${endsIn(bid.lot.ends)}` : "";
+  const lines = [`${originOf(bid.item)}, sold by ${short(bid.seller)}${auction}`, describeState(bid)];
+  const buttons = hasEnded(bid) ? [] : [...shareButtons(bid), withdraw];
+  return drawRow(bid, [`${money(bid.amount, bid.mint)} for `, itemLink(bid.item)], lines, buttons);
+}
+
+/** @param {Bid} bid */
+function drawReceived(bid) {
+  const price = money(bid.amount, bid.mint);
+  const remove = button("Remove", () => {
+    removeBid(bid);
+    refreshBids();
+  });
+  const buttons = stateOf(bid) === "won" || stateOf(bid) === "closing" ? [] : [remove];
+  if (bid.lot) {
+    const row = drawRow(bid, [`${price} from ${short(bid.bidder)}`], [describeState(bid)], buttons);
+    return Object.assign(row, { className: "on-lot" });
+  }
+
+  const accept = signButton(`Sell for ${price}`, async (options) => {
+    await client.acceptBid({ signer: connected(), bid }, options);
+    return describeSale(bid);
+  });
+  const lines = [`${originOf(bid.item)}, bid by ${short(bid.bidder)}`, describeState(bid)];
+  return drawRow(bid, [`${price} for `, itemLink(bid.item)], lines, hasEnded(bid) ? buttons : [accept, ...buttons]);
+}
+
+/** @param {Lot} lot @param {{ signal: AbortSignal }} options */
+async function close(lot, options) {
+  const bids = keptBids().filter((bid) => bid.lot?.id === lot.id);
+  const { sale, skipped } = await client.closeLot({ signer: connected(), lot, bids }, options);
+  if (sale === undefined) throw new Error(`Nothing was sold: ${skipped[0]?.reason ?? "add the bids below first"}`);
+  return describeSale(sale.bid);
+}
+
+/**
+ * Returns how far a lot is, followed by its buttons.
+ * @param {Lot} lot
+ * @param {Bid[]} bids
+ * @returns {[string, ...HTMLElement[]]}
+ */
+function stageOf(lot, bids) {
+  const winner = bids.find((bid) => stateOf(bid) === "won");
+  if (winner) return [describeSale(winner)];
+  if (secondsUntil(lot.ends) > 0) return ["Send its link to bidders, and close it when it ends.", ...shareButtons(lot)];
+
+  const { slice_ms: slices, max_wait_ms: wait } = client.file.params;
+  const last = lot.expires - BigInt(slices ? Math.ceil(wait / 1000) : 0); // the sale must settle in time
+  if (secondsUntil(last) <= 0) return ["It can no longer be closed."];
+  return [`The time to close it ${endsIn(last)}.`, signButton("Close and sell", (options) => close(lot, options))];
+}
+
+/** @param {Lot} lot @param {Bid[]} received */
+function drawLot(lot, received) {
+  const bids = received.filter((bid) => bid.lot?.id === lot.id).sort((a, b) => Number(b.amount - a.amount));
+  const [stage, ...buttons] = stageOf(lot, bids);
+  const lines = [`${originOf(lot.item)}, ${describeLot(lot)}`, stage];
+  return [drawRow(lot, ["Auction of ", itemLink(lot.item)], lines, buttons), ...bids.map(drawReceived)];
+}
+
+/** @param {Bid[]} bids @param {readonly Lot[]} opened */
+function draw(bids, opened) {
+  const made = bids.filter((bid) => bid.bidder === signer?.address).sort((a, b) => Number(b.placed - a.placed));
+  showRows(at("made-bids"), made.map(drawMade), "To bid, open an item's page or the link of an auction.");
+
+  // A bid contains its lot, so another device can close that.
+  const received = bids.filter((bid) => bid.seller === signer?.address);
+  const lots = distinct([...opened, ...received.flatMap((bid) => bid.lot ?? [])]).sort((a, b) => Number(b.ends - a.ends));
+  const direct = received.filter((bid) => bid.lot === undefined).map(drawReceived);
+  showRows(at("lots"), [...lots.flatMap((lot) => drawLot(lot, received)), ...direct], "There are none in this browser.");
+}
+
+/** @param {Bid} bid */
+async function update(bid) {
+  due.set(bid.id, Date.now() + (hasEnded(bid) ? 15 * pause : 0));
+  statuses.set(bid.id, await client.bidStatus(bid));
+}
+
+/** Reads the lists as soon as possible. */
+export const refreshBids = poll(async () => {
+  if (signer === undefined || at("bids").hidden) return undefined;
+  const { address } = signer;
+  const [kept, { made, lots }] = [keptBids(), await signedBy(address)];
+  const bids = distinct([...kept, ...made]);
+  if (signer?.address === address) draw(bids, lots);
+
+  const next = bids.toSorted((a, b) => (due.get(a.id) ?? 0) - (due.get(b.id) ?? 0) || Number(b.amount - a.amount));
+  await Promise.allSettled(next.slice(0, perPoll).map(update)); // the page has its own notice of a silent node
+  if (signer?.address === address) draw(bids, lots);
+  return pause;
+}, failed);
+
+/** Keeps the lists up to date. */
+export function startBids() {
+  at("tab-bids").addEventListener("click", refreshBids);
+  onAccount(() => {
+    draw([], []);
+    refreshBids();
+  });
+}

@@ -1,0 +1,115 @@
+// The forms that issue an item, offer one, and change the price of an offer.
+import { connected, onAccount, onState, ownItems, signSteps } from "./account.js";
+import { submit } from "./activity.js";
+import { button, field, formAt, showRows } from "./controls.js";
+import { at, plain } from "./dom.js";
+import { FieldError, readAmount } from "./input.js";
+import { goodsName, itemName, originOf } from "./names.js";
+import { client, mintNamed, money } from "./network.js";
+import { onSubmit } from "./notice.js";
+import { PARADOX_ERROR__SIGNER__REFUSED, isParadoxError, splitItem } from "./paradox.js";
+
+/** @import { AskIntent } from "./paradox.js" */
+
+const [sellForm, priceForm, issueForm] = ["sell", "reprice", "issue"].map(formAt);
+
+/**
+ * Shows the form that sells an item.
+ * @param {string} item
+ */
+export function sell(item) {
+  at("tab-market").click();
+  field(sellForm, "item").value = item;
+  field(sellForm, "amount").focus();
+}
+
+/**
+ * Returns the item that the person has picked in a form.
+ * @param {HTMLFormElement} form
+ */
+export function readItem(form) {
+  const choice = field(form, "item");
+  if (choice.value === "") throw new FieldError(choice, "Choose one of your items.");
+  return choice.value;
+}
+
+/** Lists the account's items in each form. If the chosen one has gone, no other takes its place. */
+function drawChoices() {
+  const items = ownItems().toSorted();
+  for (const select of document.querySelectorAll("select")) {
+    if (select.name !== "item") continue;
+    const chosen = select.value;
+    const options = items.map((item) => new Option(plain(`${itemName(item)} (${originOf(item)})`), item));
+    showRows(select, [new Option(items.length > 0 ? "Choose an item" : "You have no items", ""), ...options]);
+    if (select.value !== chosen) select.value = items.includes(chosen) ? chosen : "";
+  }
+}
+
+async function offer() {
+  const mint = mintNamed(field(sellForm, "mint").value);
+  const ask = { signer: connected(), item: readItem(sellForm), mint: mint.mint, amount: readAmount(sellForm, mint) };
+  await submit((options) => client.ask(ask, options));
+  field(sellForm, "item").value = field(sellForm, "amount").value = "";
+}
+
+function closePriceForm() {
+  priceForm.hidden = true;
+  priceForm.reset();
+}
+
+/** @param {string} id @param {AskIntent} ask */
+async function changePrice(id, ask) {
+  const wish = { signer: connected(), ask: id, amount: readAmount(priceForm, mintNamed(ask.mint)) };
+  try {
+    await submit((options) => client.changePrice(wish, options), undefined, signSteps);
+  } catch (error) {
+    if (!isParadoxError(error, PARADOX_ERROR__SIGNER__REFUSED)) throw error;
+    if ((await client.asks({ from: ask.from, item: ask.item })).some((open) => open.id === id)) throw error;
+
+    closePriceForm();
+    throw new Error("The old offer has ended, and your wallet did not sign the new one. Offer it again.", {
+      cause: error,
+    });
+  }
+  closePriceForm();
+}
+
+/**
+ * Returns the button that shows the form for a new price.
+ * @param {string} id
+ * @param {AskIntent} ask
+ */
+export const priceButton = (id, ask) =>
+  button("Change price", () => {
+    const wait = ask.quantity === undefined ? "" : " Keep this page open until the cancel has settled.";
+    at("reprice-text").textContent = plain(
+      `${goodsName(ask)} is on offer for ${money(ask.amount, ask.mint)}. ` +
+        `You sign twice: to cancel this offer, and to make the new one.${wait}`,
+    );
+    onSubmit(priceForm, () => changePrice(id, ask));
+
+    at("tab-market").click();
+    priceForm.reset();
+    priceForm.hidden = false;
+    field(priceForm, "amount").focus();
+  });
+
+async function issue() {
+  const [signer, name] = [connected(), field(issueForm, "name")];
+  const item = `${signer.address}/${name.value.trim()}`;
+  if (splitItem(item) === undefined) {
+    throw new FieldError(name, "A name has 1 to 64 English letters, digits, dots, hyphens or underscores.");
+  }
+  await submit((options) => client.issue({ signer, item }, options));
+  issueForm.reset();
+}
+
+/** Wires the forms. */
+export function startSell() {
+  onSubmit(sellForm, offer);
+  onSubmit(issueForm, issue);
+  at("reprice-keep").onclick = closePriceForm;
+  onAccount(closePriceForm);
+  onAccount(drawChoices);
+  onState(drawChoices);
+}
