@@ -3,151 +3,226 @@ package ledger
 import (
 	"bytes"
 	"fmt"
+	"math"
+	"slices"
 	"sync"
 
-	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger/internal/rows"
+	"github.com/phantom-paradox/paradox/network"
 )
 
-// CacheSize is the number of values that a node's Cache holds. A wallet that pays has three: its account,
-// its entry and its nonce window. They take about 250 bytes each with their keys, so the largest cache
-// has 16 MB, and always holds the 10,000 wallets that have paid last.
+// CacheSize is a size for [NewCache] that holds at least 20,000 wallets. A wallet that pays has three values: its
+// account, its entry and its nonce window.
 const CacheSize = 1 << 16
 
-// cachedLists is the number of lists of a wallet's sessions or nonce windows that a Cache holds. Most have a few hundred bytes, the longest 20 kB.
-const cachedLists = 1024
+// valueBytes is the memory that NewCache allows for a value with its key.
+const valueBytes = 128
 
-// A Cache is a Store that remembers the values that were read from the Store below, and that it has none.
-// It is exact: Get returns what the Store below holds, as long as Update or Invalidate is called after
-// every write to it. Absent keys have a bound of their own, so a stranger who asks for many unknown
-// wallets does not displace those that pay. It is safe for concurrent use.
+// A Cache is a Store that remembers the values of the Store below, and which keys that lacks. When it is full, it
+// keeps what was used last. It is exact: Get returns what the Store below holds, as long as Update or Invalidate is
+// called after every write to it. It is safe for concurrent use.
 type Cache struct {
 	below Store
+	keys  keyPacker
 
-	mu     sync.Mutex
-	values shelf[byte]
-	lists  shelf[Change] // by listPrefix, in the order of their keys
-	// writes counts the writes. A value that was read before the last one may be old, so it is not kept.
+	mu sync.Mutex
+	// rows has the values of each row as a list, by their places (cachekey.go).
+	rows *rows.Table
+	// writes counts the writes. A row that was read before the last one may be old, so it is not kept.
 	writes uint64
 }
 
-// A shelf has the cached results of one kind of read.
-type shelf[E any] struct {
-	present *generations[[]E]
-	absent  *generations[[]E] // its values are nil
-}
-
-func newShelf[E any](size int) shelf[E] {
-	return shelf[E]{newGenerations[[]E](size), newGenerations[[]E](size / 4)}
-}
-
-func (s shelf[E]) get(key []byte) ([]E, bool) {
-	if v, ok := s.present.get(key); ok {
-		return v, true
-	}
-	return s.absent.get(key)
-}
-
-func (s shelf[E]) put(key []byte, v []E) {
-	if v == nil {
-		s.present.remove(key)
-		s.absent.put(key, nil)
-	} else {
-		s.absent.remove(key)
-		s.present.put(key, v)
-	}
-}
-
-func (s shelf[E]) remove(key []byte) {
-	s.present.remove(key)
-	s.absent.remove(key)
-}
-
-// NewCache returns a cache of a Store, which holds at most size values and a quarter as many absent keys.
+// NewCache returns an empty cache of a Store, with the memory for about size values.
 func NewCache(below Store, size int) (*Cache, error) {
 	if size < 1 {
 		return nil, fmt.Errorf("a cache of %d values: the size must be positive", size)
 	}
-	return &Cache{below: below, values: newShelf[byte](size), lists: newShelf[Change](cachedLists)}, nil
+	return &Cache{below: below, rows: rows.New(min(size, math.MaxInt/valueBytes) * valueBytes)}, nil
 }
 
-// Get implements Store. Callers must not change the value.
-func (c *Cache) Get(key []byte) ([]byte, error) { return readThrough(c, c.values, key, Store.Get) }
-
-// readThrough returns what one of c's shelves holds for a key, or else reads it.
-func readThrough[E any](c *Cache, s shelf[E], key []byte, read func(Store, []byte) ([]E, error)) ([]E, error) {
-	c.mu.Lock()
-	v, ok := s.get(key)
-	writes := c.writes
-	c.mu.Unlock()
-	if ok {
-		return v, nil
+// LoadCache returns a cache of at most limit bytes, which it fills from a Store that nobody writes meanwhile. As long
+// as the whole state fits, Get never reads the Store. A wallet with one mint takes 164 bytes.
+//
+// What cannot be read now is left to the Get that needs it, which reports the error.
+func LoadCache(f *network.File, below Store, limit int) *Cache {
+	c := &Cache{below: below, rows: rows.New(limit)}
+	for _, m := range f.Mints[:min(len(f.Mints), maxCodedMints)] {
+		c.keys = append(c.keys, m.Mint)
 	}
 
-	v, err := read(c.below, key)
+	var (
+		buf     keyBuffer
+		current []byte
+		row     rows.List
+	)
+
+	fits := true
+	err := below.Iterate(nil, func(key, value []byte) bool {
+		name, place := c.keys.pack(&buf, key)
+		if len(row) > 0 && !bytes.Equal(name, current) {
+			fits = c.rows.Add(current, row)
+			row = row[:0]
+		}
+
+		current = append(current[:0], name...)
+		row = row.Append(place, value)
+
+		return fits
+	})
+
+	if err == nil && fits && (len(row) == 0 || c.rows.Add(current, row)) {
+		c.rows.MarkWhole()
+	}
+
+	return c
+}
+
+// Size returns the bytes that the cache holds.
+func (c *Cache) Size() int {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if err == nil && c.writes == writes {
-		s.put(key, v)
-	}
-	return v, err
+
+	return c.rows.Size()
+}
+
+// Get implements Store.
+func (c *Cache) Get(key []byte) (value []byte, err error) {
+	var buf keyBuffer
+
+	name, place := c.keys.pack(&buf, key)
+	err = c.visitRow(key, name, func(row rows.List) { value = bytes.Clone(row.Get(place)) })
+
+	return value, err
 }
 
 // Iterate implements Store. The sessions and the nonce windows of a wallet, which admission reads, come from the cache.
 func (c *Cache) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
-	of := listPrefix(prefix)
-	if of == nil {
+	name := listPrefix(prefix)
+	if name == nil {
 		return c.below.Iterate(prefix, fn)
 	}
 
-	list, err := readThrough(c, c.lists, of, readList)
-	if err != nil {
+	var row rows.List
+	if err := c.visitRow(prefix, name, func(held rows.List) { row = slices.Clone(held) }); err != nil {
 		return err
 	}
-	for _, row := range list {
-		if bytes.HasPrefix(row.Key, prefix) && !fn(row.Key, row.Value) {
+
+	var found []Change
+
+	for len(row) > 0 {
+		place, value, rest := row.Next()
+		if key := c.keys.unpack(name, place); bytes.HasPrefix(key, prefix) {
+			found = append(found, Change{Key: key, Value: slices.Clip(value)})
+		}
+
+		row = rest
+	}
+
+	slices.SortFunc(found, func(a, b Change) int { return bytes.Compare(a.Key, b.Key) })
+
+	for _, pair := range found {
+		if !fn(pair.Key, pair.Value) {
 			break
 		}
 	}
+
 	return nil
 }
 
-// listPrefix returns the kind and the wallet with which the key of a session or a window begins, and nil for other keys.
-func listPrefix(key []byte) []byte {
-	const size = 1 + len(intent.Key{})
-	if len(key) < size || key[0] != kindSession && key[0] != kindWindow {
+// visitRow passes the row of a key to visit, which must not keep it. It reads the row if memory lacks it.
+func (c *Cache) visitRow(key, name []byte, visit func(rows.List)) error {
+	c.mu.Lock()
+	writes := c.writes
+	held, known := c.rows.Get(name)
+	if known {
+		visit(held)
+	}
+	c.mu.Unlock()
+
+	if known {
 		return nil
 	}
-	return key[:size]
+
+	row, err := c.readRow(key)
+	if err != nil {
+		return err
+	}
+
+	visit(row)
+
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	if c.writes == writes {
+		c.rows.Put(name, row)
+	}
+
+	return nil
 }
 
-func readList(s Store, prefix []byte) (list []Change, err error) {
-	err = s.Iterate(prefix, func(key, value []byte) bool {
-		list = append(list, Change{Key: bytes.Clone(key), Value: bytes.Clone(value)})
-		return true
-	})
-	return list, err
+// readRow reads the row of a key from the Store below.
+func (c *Cache) readRow(key []byte) (row rows.List, err error) {
+	if prefix := listPrefix(key); prefix != nil {
+		err = c.below.Iterate(prefix, func(key, value []byte) bool {
+			_, place := c.keys.pack(new(keyBuffer), key)
+			row = row.Append(place, value)
+
+			return true
+		})
+
+		return row, err
+	}
+
+	value, err := c.below.Get(key)
+	if value != nil {
+		row = row.Append(nil, value)
+	}
+
+	return row, err
 }
 
-// Update takes over changes that were written to the Store below, since the wallets of one height are
-// likely to be those of the next. Their values must not change afterwards.
+// Update takes over changes that were written to the Store below.
 func (c *Cache) Update(changes []Change) {
-	c.written(changes, func(w Change) { c.values.put(w.Key, w.Value) })
+	c.mu.Lock()
+	defer c.mu.Unlock()
+
+	c.writes++
+
+	var (
+		buf keyBuffer
+		row rows.List
+	)
+
+	for _, change := range changes {
+		name, place := c.keys.pack(&buf, change.Key)
+		row = row[:0]
+
+		if listPrefix(change.Key) != nil {
+			old, known := c.rows.Get(name)
+			if !known {
+				continue
+			}
+
+			row = row.AppendWithout(old, place)
+		}
+
+		if change.Value != nil {
+			row = row.Append(place, change.Value)
+		}
+
+		c.rows.Put(name, row)
+	}
 }
 
 // Invalidate forgets the keys of changes that were written to the Store below. The next Get reads them there.
 func (c *Cache) Invalidate(changes []Change) {
-	c.written(changes, func(w Change) { c.values.remove(w.Key) })
-}
-
-// written calls note for each change, and forgets the lists that the changes belong to.
-func (c *Cache) written(changes []Change, note func(Change)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
+
 	c.writes++
-	for _, w := range changes {
-		note(w)
-		if list := listPrefix(w.Key); list != nil {
-			c.lists.remove(list)
-		}
+
+	for _, change := range changes {
+		name, _ := c.keys.pack(new(keyBuffer), change.Key)
+		c.rows.Forget(name)
 	}
 }

@@ -521,7 +521,7 @@ func startEngine(v chainLayer) (*consensus.Engine, error) {
 		Connected:   v.peers.Connected,
 		PinRemotely: (&blocks.Remote{Pinner: v.pinner, Logger: v.log, Jobs: v.store.Jobs()}).Pin,
 		Status:      v.status, HeightEvents: v.heights, Wake: v.wake, Standings: v.peers.Standings,
-		Slices: v.peers.Slices, Verify: v.votes.Verify,
+		Slices: v.peers.Slices, Verify: v.votes.Verify, StateMemory: v.cfg.Settings.State.Bytes(),
 	}
 
 	if v.states != nil {

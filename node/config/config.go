@@ -38,6 +38,8 @@ type Config struct {
 
 	History History `koanf:"history" embed:"" prefix:"history-"`
 
+	State State `koanf:"state" embed:"" prefix:"state-"`
+
 	Webhook Webhook `koanf:"webhook" embed:"" prefix:"webhook-"`
 
 	Join Join `koanf:"join" kong:"-"`

@@ -86,6 +86,7 @@ func (c *Config) faults() []error {
 	errs = append(errs, c.Chain.check()...)
 	errs = append(errs, c.IPFS.check()...)
 	errs = append(errs, c.History.check()...)
+	errs = append(errs, c.State.check())
 	errs = append(errs, c.Webhook.check()...)
 	errs = append(errs, c.Proxy.check()...)
 	errs = append(errs, c.API.checkFaucet()...)

@@ -49,6 +49,8 @@ type Config struct {
 	Blocks        Blocks
 	Pins          *admission.BundlePins
 	Executor      *batch.Executor
+	// StateMemory bounds the part of the settled state that is held in memory, in bytes. Zero means 256 MiB.
+	StateMemory int
 
 	// The chain.
 	Vault   Vault

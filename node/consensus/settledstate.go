@@ -1,6 +1,7 @@
 package consensus
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -10,6 +11,9 @@ import (
 	"github.com/phantom-paradox/paradox/node/snapshot"
 	"github.com/phantom-paradox/paradox/storage"
 )
+
+// defaultStateMemory holds a million and a half wallets.
+const defaultStateMemory = 256 << 20
 
 // A settledState is the state after the newest height that this node has merged, or taken from a peer. The
 // vault has shown it settled, or follower.checkOrigin still has to find that out.
@@ -23,10 +27,12 @@ type settledState struct {
 	bucket   *storage.Bucket
 	cache    *ledger.Cache
 	versions *stateVersions
+	// memory is Config.StateMemory.
+	memory int
 }
 
 func loadSettled(c *Config) (*settledState, error) {
-	s := &settledState{}
+	s := &settledState{memory: c.StateMemory}
 	if err := s.load(c.File, c.InitialStates); err != nil {
 		return nil, err
 	}
@@ -40,10 +46,7 @@ func loadSettled(c *Config) (*settledState, error) {
 }
 
 func (s *settledState) load(file *network.File, bucket *storage.Bucket) error {
-	cache, err := ledger.NewCache(bucket, ledger.CacheSize)
-	if err != nil {
-		return err
-	}
+	cache := ledger.LoadCache(file, bucket, cmp.Or(s.memory, defaultStateMemory))
 	versions := newStateVersions(cache)
 	state, err := ledger.Load(file, versions.newest)
 	if err != nil {
