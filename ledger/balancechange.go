@@ -32,23 +32,20 @@ type vaultFlow struct{ in, out netting.Int128 }
 
 // recordFlow records a deposit or a withdrawal of an opening.
 func (o *Opening) recordFlow(e *Event) {
-	if o.vaultFlows == nil {
-		o.vaultFlows = make(map[entryRef]vaultFlow)
-	}
 	at := entryRef{e.Mint, e.Entry}
-	v := o.vaultFlows[at]
+	v := o.run.flows[at]
 	if e.Tag == EventDeposit {
 		v.in = v.in.AddUint64(e.Amount)
 	} else {
 		v.out = v.out.AddUint64(e.Amount)
 	}
-	o.vaultFlows[at] = v
+	o.run.flows[at] = v
 }
 
 // BalanceChanges returns the changes of the entries that the vault's events or the batch moved, sorted by mint and number. An
 // entry without one closes with the balance with which it closed before.
 func (r *Result) BalanceChanges() ([]BalanceChange, error) {
-	out := make([]BalanceChange, 0, len(r.Deltas)+len(r.opening.vaultFlows))
+	out := make([]BalanceChange, 0, len(r.Deltas)+len(r.events.flows))
 	for k := range r.Deltas {
 		d := &r.Deltas[k]
 		e, err := writtenEntry(r.writes, d.Mint, d.Entry)
@@ -59,7 +56,7 @@ func (r *Result) BalanceChanges() ([]BalanceChange, error) {
 		if !ok {
 			return nil, fmt.Errorf("entry %d of %s closes with %d after a change of %s", d.Entry, d.Mint, e.Balance, d.Amount)
 		}
-		v := r.opening.vaultFlows[entryRef{d.Mint, d.Entry}]
+		v := r.events.flows[entryRef{d.Mint, d.Entry}]
 		out = append(out, BalanceChange{Mint: d.Mint, Entry: d.Entry, Deposited: v.in, Withdrawn: v.out,
 			Earned: r.earned[entryRef{d.Mint, d.Entry}], Opening: opening, Closing: e.Balance})
 	}
@@ -68,15 +65,15 @@ func (r *Result) BalanceChanges() ([]BalanceChange, error) {
 	for k := range out {
 		changed[entryRef{out[k].Mint, out[k].Entry}] = true
 	}
-	for at, v := range r.opening.vaultFlows {
+	for at, v := range r.events.flows {
 		if changed[at] {
 			continue
 		}
 
 		var e Entry // without a balance, if it is closed
-		if now, written := r.opening.events.writes[string(entryKey(at.mint, at.entry))]; !written || now != nil {
+		if now, written := r.events.writes[string(entryKey(at.mint, at.entry))]; !written || now != nil {
 			var err error
-			if e, err = writtenEntry(r.opening.events.writes, at.mint, at.entry); err != nil {
+			if e, err = writtenEntry(r.events.writes, at.mint, at.entry); err != nil {
 				return nil, err
 			}
 		}

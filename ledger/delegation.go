@@ -63,11 +63,12 @@ func (o *Opening) delegatedWallet(wallet intent.Key) (*delegatedWallet, error) {
 	if d := o.delegated[wallet]; d != nil {
 		return d, nil
 	}
-	sessions, err := o.state.Sessions(wallet)
+	before := StateReader{table: o.run.below}
+	sessions, err := before.Sessions(wallet)
 	if err != nil {
 		return nil, err
 	}
-	keys, err := o.state.windowKeys(wallet, o.head.time)
+	keys, err := before.windowKeys(wallet, o.head.time)
 	if err != nil {
 		return nil, err
 	}
@@ -100,7 +101,7 @@ func (o *Opening) applyDelegated(e *Event) error {
 		return nil // the window of a wallet's own key must never be forgotten
 	}
 
-	o.lastEvents[wallet] = e.Number
+	o.run.lastEvents[wallet] = e.Number
 	d, err := o.delegatedWallet(wallet)
 	if err != nil {
 		return err
@@ -116,8 +117,8 @@ func (o *Opening) applyDelegated(e *Event) error {
 	}
 
 	if old != nil && opened == nil {
-		o.withdrawn.add(Subject{Wallet: wallet, Key: key}, Cutoff{})
-		o.withdrawn.add(Subject{Wallet: wallet, Key: key, Mint: e.Mint}, Cutoff{Ended: Stamp{Created: o.head.time}})
+		o.run.withdrawn.add(Subject{Wallet: wallet, Key: key}, Cutoff{})
+		o.run.withdrawn.add(Subject{Wallet: wallet, Key: key, Mint: e.Mint}, Cutoff{Ended: Stamp{Created: o.head.time}})
 	}
 
 	if opened == nil {

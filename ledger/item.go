@@ -102,7 +102,7 @@ func (o *Opening) applyItemEvent(e *Event) error {
 		}
 
 		// No ask is admitted while the request stands, and the height before has usually acknowledged that.
-		o.withdrawn.add(Subject{Wallet: e.Owner, Item: item}, Cutoff{Ended: Stamp{Created: o.head.time}})
+		o.run.withdrawn.add(Subject{Wallet: e.Owner, Item: item}, Cutoff{Ended: Stamp{Created: o.head.time}})
 		return o.events.putItem(item, old, nil)
 	}
 	return o.events.putItem(item, old, &now)

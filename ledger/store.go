@@ -3,6 +3,7 @@ package ledger
 import (
 	"bytes"
 	"slices"
+	"sort"
 	"strings"
 	"sync"
 )
@@ -70,10 +71,7 @@ func sortedKeys(m map[string][]byte) []string {
 // withPrefix returns the run of sorted keys that begin with prefix.
 func withPrefix(sorted []string, prefix string) []string {
 	from, _ := slices.BinarySearch(sorted, prefix)
-	n := 0
-	for from+n < len(sorted) && strings.HasPrefix(sorted[from+n], prefix) {
-		n++
-	}
+	n := sort.Search(len(sorted)-from, func(i int) bool { return !strings.HasPrefix(sorted[from+i], prefix) })
 	return sorted[from : from+n]
 }
 
@@ -83,8 +81,8 @@ type layer struct {
 	below  Store
 	writes map[string][]byte // nil: deleted
 
-	once   sync.Once // the first Iterate after freezing sorts
-	sorted []string
+	mu     sync.Mutex
+	sorted map[string][]string // the keys of each kind that was iterated
 }
 
 func newLayer(below Store) *layer { return &layer{below: below, writes: make(map[string][]byte)} }
@@ -98,8 +96,11 @@ func (l *layer) Get(key []byte) ([]byte, error) {
 
 // Iterate merges the writes with what lies below. Only a frozen layer may be iterated.
 func (l *layer) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
-	l.once.Do(func() { l.sorted = sortedKeys(l.writes) })
-	own := withPrefix(l.sorted, string(prefix))
+	own := l.keysOf(prefix)
+	if len(own) == 0 {
+		return l.below.Iterate(prefix, fn)
+	}
+
 	more := true
 	emit := func(k string) {
 		if v := l.writes[k]; v != nil {
@@ -128,6 +129,30 @@ func (l *layer) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
 		emit(own[0])
 	}
 	return err
+}
+
+// keysOf returns the sorted keys of a frozen layer that have a prefix. It sorts only their kind, because most keys are
+// of kinds that nobody iterates.
+func (l *layer) keysOf(prefix []byte) []string {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	kind := string(prefix[:min(1, len(prefix))])
+	keys, known := l.sorted[kind]
+	if !known {
+		for k := range l.writes {
+			if strings.HasPrefix(k, kind) {
+				keys = append(keys, k)
+			}
+		}
+		slices.Sort(keys)
+
+		if l.sorted == nil {
+			l.sorted = map[string][]string{}
+		}
+		l.sorted[kind] = keys
+	}
+	return withPrefix(keys, string(prefix))
 }
 
 // put writes a value; nil deletes the key.

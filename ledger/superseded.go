@@ -26,7 +26,8 @@ func (v *cutoffView) cutoff(s Subject) Cutoff {
 		stored, err := v.settled.Cutoff(s)
 		v.fail(err)
 
-		c = stored.with(v.o.Plain().withdrawn[s]).with(v.o.under.cutoffs[s])
+		withdrawn, _ := v.o.Plain().run.cutoff(s)
+		c = stored.with(withdrawn).with(v.o.under.cutoffs[s])
 		v.read[s] = c
 	}
 

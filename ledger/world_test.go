@@ -207,6 +207,7 @@ func (w *world) opening() *Opening {
 	if o.Cut() != w.cut {
 		w.t.Fatalf("the opening's cut: got %v, want the chain's %v", o.Cut(), w.cut)
 	}
+	w.checkInSteps()
 	return o
 }
 

@@ -40,10 +40,12 @@ func contradicts(err error) bool {
 	return errors.Is(err, ledger.ErrBehind) || errors.Is(err, ledger.ErrChain) || errors.Is(err, ledger.ErrConflict)
 }
 
-// openAt opens the state at a header's cut. batch.ErrBehind: the watcher has not seen it yet.
-func openAt(v Vault, base *ledger.State, cut ledger.Cut) (*ledger.Opening, error) {
+// openAt opens the state at a header's cut, from the nearest of the known openings.
+// batch.ErrBehind: the watcher has not seen it yet.
+func openAt(v Vault, base *ledger.State, cut ledger.Cut, known ...*ledger.Opening) (*ledger.Opening, error) {
 	head, _ := v.Head()
-	after := base.Cut().Number
+	from := nearestOpener(base, cut.Number, known...)
+	after := from.after
 	if cut.Number > head.Number {
 		return nil, fmt.Errorf("%w: up to event %d, this node has %d", batch.ErrBehind, cut.Number, head.Number)
 	}
@@ -58,7 +60,7 @@ func openAt(v Vault, base *ledger.State, cut ledger.Cut) (*ledger.Opening, error
 		}
 	}
 
-	op, err := base.Open(events)
+	op, err := from.open(events)
 	switch {
 	case errors.Is(err, ledger.ErrNotSettled), contradicts(err):
 		return nil, fmt.Errorf("%w: %w", batch.ErrInvalid, err)

@@ -62,7 +62,7 @@ func (e *Engine) followOnce() bool {
 
 // open opens the state at the newest cut: new intents are checked against it, and it has the current instance.
 func (e *Engine) open(list []ledger.Event, newer bool) {
-	op, err := e.settled.Open(list)
+	op, err := e.follower.next().open(list)
 	switch {
 	case errors.Is(err, ledger.ErrNotSettled):
 		return // the watcher is behind the node's own state

@@ -2,10 +2,10 @@ package consensus
 
 import "github.com/phantom-paradox/paradox/ledger"
 
-// maxRecentEvents bounds the events in memory, at some 250 bytes each. Those behind them are read from disk each time.
+// maxRecentEvents bounds the events in memory, at some 250 bytes each. Memory gives up the older ones first.
 const maxRecentEvents = 1 << 14
 
-// recentEvents are the vault's events after the settled state's cut. The loop asks for them many times a second, and they change only when
+// recentEvents are a run of the vault's events after the settled state's cut. The loop asks for them many times a second, and they change only when
 // the vault shows new ones. The zero value is empty.
 type recentEvents struct {
 	after uint64 // number of the event before the first
@@ -17,6 +17,10 @@ func (r *recentEvents) read(v Vault, after, to uint64) ([]ledger.Event, error) {
 	if after < r.after || after > r.after+uint64(len(r.list)) {
 		*r = recentEvents{after: after}
 	}
+	if to-r.after > maxRecentEvents {
+		r.forget(after)
+	}
+
 	from := after - r.after
 	if newest := r.after + uint64(len(r.list)); to > newest {
 		page, err := v.Events(newest, to)

@@ -31,7 +31,7 @@ func (c *catchUp) noteMiss(ctx context.Context, f *follower) (list []ledger.Even
 // eventsToReopen returns the events before the one that settles the next height. ok is set if that is the vault's
 // newest height, and this node is one of its members and connected to a quorum of them.
 func (c *catchUp) eventsToReopen(ctx context.Context, f *follower) (list []ledger.Event, ok bool) {
-	list, shown, ok := f.read(ctx)
+	_, shown, ok := f.read(ctx)
 	if !ok || shown == nil {
 		return nil, false
 	}
@@ -41,9 +41,12 @@ func (c *catchUp) eventsToReopen(ctx context.Context, f *follower) (list []ledge
 		return nil, false
 	}
 
-	list = list[:shown.Number-list[0].Number]
+	list, err := f.readPage(f.next().after, shown.Number-1)
+	if err != nil {
+		return nil, false
+	}
 
-	op, err := f.settled.Open(list)
+	op, err := f.next().open(list)
 
 	return list, err == nil && network.IndexOf(op.Members(), c.Self) >= 0 && c.ConnectedToQuorum(op.Members())
 }

@@ -27,6 +27,11 @@ func executed(p *height.Proposal) *batch.Proposal { return (*batch.Proposal)(p) 
 func (e *Engine) taskFor(effect height.Effect) task {
 	status := e.machine.Status()
 	w := &worker{workerConfig: e.forWorker(), base: *e.settled, members: status.Members, pins: e.pins}
+	w.openings = []*ledger.Opening{e.follower.gate, e.follower.aged}
+	if status.Union != nil {
+		w.openings = append(w.openings, status.Union.Opening())
+	}
+
 	version, began := e.Pool.Version(), e.Clock()
 
 	switch x := effect.(type) {

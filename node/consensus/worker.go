@@ -17,6 +17,8 @@ type worker struct {
 	base    settledState
 	members []network.Member
 	pins    *pins
+	// openings are those that the loop has. Each can be nil.
+	openings []*ledger.Opening
 }
 
 func (w *worker) dryRun(q height.DryRun) (batch.DryRun, error) {
@@ -84,7 +86,7 @@ func (w *worker) open(b height.Basis) (op *ledger.Opening, err error) {
 		return nil, fmt.Errorf("%w: %w", batch.ErrBehind, why)
 	}
 	if op = b.Opening; op == nil {
-		if op, err = openAt(w.Vault, w.base.State, b.Cut); err != nil {
+		if op, err = openAt(w.Vault, w.base.State, b.Cut, w.openings...); err != nil {
 			return nil, err
 		}
 	}

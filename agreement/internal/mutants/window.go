@@ -62,7 +62,7 @@ func weakerLeaders() []windowMutant {
 
 // windowFaults are faults where a window meets the vault, the pool and the operator.
 func windowFaults() []windowMutant {
-	const oldest = "request = height.OldestRequest(list, f.gate.Floor())"
+	const oldest = "request = f.searched.request"
 
 	return []windowMutant{
 		{mutant{"void-not-stored", voids, "v.Records.PutVoid(void, intents)", "error(nil)"}, aSeed()},
@@ -75,6 +75,7 @@ func windowFaults() []windowMutant {
 			inEngine("TestAPaymentOfTheDefaultLifetimeSettlesAfterADrop")},
 		{mutant{"no-fall-back", sliceRules, "f.Objects() && f.Pool.Oldest != 0", "false"}, aSeed()},
 		{mutant{"age-by-slots", "node/consensus/follower.go", oldest, oldest + `
+			list, _ := f.readPage(f.searched.from, head.Number)
 			for _, e := range list {
 				if e.Number == request && f.Vault.TimeAt(e.Slot) > shown-int64(f.File.WithdrawDelay/2) {
 					request = 0
