@@ -91,6 +91,9 @@ func (f *Follower) Cut() ledger.Cut { return ledger.Cut{Number: f.v.EventNumber,
 // Generation is the vault's.
 func (f *Follower) Generation() uint32 { return f.v.Generation }
 
+// Floor is the vault's.
+func (f *Follower) Floor() uint64 { return f.v.Floor }
+
 // Epoch is the vault's.
 func (f *Follower) Epoch() uint32 { return f.v.Epoch }
 

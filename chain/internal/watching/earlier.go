@@ -74,6 +74,7 @@ func (l *eventLog) join() error {
 	later := l.marks
 	l.began = ledger.Cut{}
 	l.marks = nil
+	l.savedMarks = 0
 	l.earlier = nil
 
 	for block := range slices.Chunk(earlier, markEvents) {

@@ -2,6 +2,7 @@ package watching
 
 import (
 	"slices"
+	"sync/atomic"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/intent"
@@ -14,6 +15,8 @@ type Index struct {
 	began  ledger.Cut // began is the cut after which the log has all events.
 	marks  []mark     // marks has those of the older events, ascending.
 	points []point    // points has those of the events after the last mark, or else after began.
+	// damaged is set once a block has not led to its stored mark. All copies share it.
+	damaged *atomic.Bool
 }
 
 // A point is the summary of an event that the watcher keeps in memory.
@@ -81,6 +84,10 @@ func (x *Index) Events(after, to uint64) ([]ledger.Event, error) {
 	to = min(to, x.newest())
 	if after < x.began.Number && after < to {
 		return nil, chain.ErrEarlierEvents
+	}
+
+	if err := x.checkBlocks(after, to); err != nil {
+		return nil, err
 	}
 
 	var out []ledger.Event

@@ -1,8 +1,8 @@
 package watching
 
 import (
+	"cmp"
 	"encoding/binary"
-	"errors"
 	"fmt"
 
 	"github.com/phantom-paradox/paradox/chain"
@@ -11,7 +11,8 @@ import (
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
-// load reads the log, checks its chain, and returns the replay that was not verified yet, or nil.
+// load reads the log, checks its chain, and returns the replay that was not verified yet, or nil. Stored marks
+// spare it the old events.
 func (l *eventLog) load() (*replay, error) {
 	founding := chain.Founding(l.cfg.File)
 	l.verified = &replay{source: noSource, follower: vault.NewFollower(l.addr, founding)}
@@ -36,6 +37,12 @@ func (l *eventLog) load() (*replay, error) {
 		}
 	}
 
+	if !l.hashesAll {
+		if err := l.loadMarks(l.lastOldEvent()); err != nil {
+			return nil, err
+		}
+	}
+
 	epoch, err := l.loadPoints()
 	if err != nil {
 		return nil, err
@@ -52,6 +59,7 @@ func (l *eventLog) load() (*replay, error) {
 		return nil, err
 	}
 
+	l.saveMarks()
 	l.discard(spareArea)
 	l.discard(peerArea)
 	l.discard(earlierArea)
@@ -89,7 +97,12 @@ func (l *eventLog) restage(t *replay) error {
 	t.checkpoints = map[uint64]*checkpoint{}
 
 	// The follower has left out the requests that events made, verified or not.
-	for n := l.began.Number + 1; n <= t.number(); n++ {
+	after := max(l.began.Number, min(t.recallsAfter(), t.base.Number))
+	if err := l.checkBlocks(after, t.number()); err != nil {
+		return err
+	}
+
+	for n := after + 1; n <= t.number(); n++ {
 		from := replayArea
 		if n <= t.base.Number {
 			from = logArea
@@ -112,32 +125,36 @@ func (l *eventLog) restage(t *replay) error {
 	return nil
 }
 
-// loadPoints reads the chain of the verified events, and returns the epoch after them.
+// lastOldEvent returns the number up to which neither a round, nor the follower, nor the node's state needs events.
+func (l *eventLog) lastOldEvent() uint64 {
+	newest := l.verified.number()
+
+	return min(newest-min(newest, recentEvents), l.verified.recallsAfter(), cmp.Or(l.cfg.SettledCut, newest))
+}
+
+// loadPoints reads the chain of the verified events after the marks, and returns the epoch after them.
 func (l *eventLog) loadPoints() (epoch uint32, err error) {
-	var bad error
-	err = l.store.Iterate([]byte(eventPrefix), func(k, v []byte) bool {
-		n := l.newest() + 1
-		if n > l.verified.number() {
-			return false
-		}
-		if len(k) == len(eventPrefix)+8 && binary.BigEndian.Uint64(k[len(eventPrefix):]) <= l.began.Number {
-			return true // It is before the beginning, and not all of those are here yet.
-		}
+	if n := len(l.marks); n > 0 && l.marks[n-1].settled > 0 {
+		last, _ := l.oldSettled(l.marks[n-1].settled)
+		epoch = last.Epoch
+	}
 
-		e, err := decodeEvent(n, v)
-		if err != nil || len(k) != len(eventPrefix)+8 || binary.BigEndian.Uint64(k[len(eventPrefix):]) != n {
-			bad = errors.Join(fmt.Errorf("watcher: %w: event %d is missing", errDamaged, n), err)
-			return false
-		}
-
+	at := l.markCut(len(l.marks)).Hash
+	err = logArea.scan(l.store, l.newest(), l.verified.number(), func(e *ledger.Event) {
 		if e.Tag == ledger.EventSettled {
 			epoch = e.Epoch
 		}
-		l.verified.recall(&e)
-		l.addPoints([]point{pointOf(&e, l.cut(n-1).Hash)})
-		return true
+
+		p := pointOf(e, at)
+		at = p.hash
+
+		l.verified.recall(e)
+		l.addPoints([]point{p})
 	})
-	return epoch, errors.Join(err, bad)
+	if err != nil {
+		return 0, fmt.Errorf("watcher: %w", err)
+	}
+	return epoch, nil
 }
 
 // beginning is the change of the log by which it begins at a cut; the zero cut: at the first event.

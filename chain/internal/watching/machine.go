@@ -91,6 +91,12 @@ func Open(cfg Config, store chain.Store) (*Machine, error) {
 	log := newEventLog(&cfg, store)
 
 	stored, err := log.load()
+	if log.damaged.Load() || (errors.Is(err, errDamaged) && log.savedMarks > 0) { // The damage may be in a mark.
+		log = newEventLog(&cfg, store)
+		log.hashesAll = true
+		stored, err = log.load()
+	}
+
 	if errors.Is(err, errDamaged) {
 		cfg.Logger.Warn("watcher: the log of the vault's events is damaged; "+
 			"nothing is lost, and it is read again from the chain", "err", err)
@@ -150,6 +156,7 @@ func (m *Machine) run(sc *routine.Scope) {
 			err = m.log.join()
 		}
 
+		m.log.saveMarks()
 		m.cfg.Polled(sc.Unless(err))
 		m.fill(sc)
 

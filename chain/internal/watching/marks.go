@@ -3,6 +3,7 @@ package watching
 import (
 	"slices"
 	"sort"
+	"sync/atomic"
 
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -12,7 +13,7 @@ const (
 	// recentEvents is how many of the newest events have a point each: rounds ask for these.
 	recentEvents = 8192
 	// markEvents is how many older events share one mark, and so the most that one lookup reads. A
-	// million events take 47 kB.
+	// million events take 60 kB.
 	markEvents = 1024
 )
 
@@ -20,6 +21,8 @@ const (
 type mark struct {
 	end     ledger.Cut // of its last event
 	settled uint64     // the highest height that is settled up to there
+	// hashed is nil unless the mark comes from the store. It is set once the block has led to end.
+	hashed *atomic.Bool
 }
 
 // markCut returns the cut behind the first n marks.
@@ -52,6 +55,10 @@ func (x *Index) fold() {
 // oldCut returns the cut of an event up to the last mark, or the zero cut if the log cannot be read.
 func (x *Index) oldCut(number uint64) ledger.Cut {
 	at := x.markCut(sort.Search(len(x.marks), func(i int) bool { return x.marks[i].end.Number > number }))
+	if number > x.began.Number && x.checkBlocks(number-1, number) != nil {
+		return ledger.Cut{}
+	}
+
 	for at.Number < number {
 		e, err := logArea.read(x.stored, at.Number+1)
 		if err != nil {

@@ -1,6 +1,8 @@
 package watching
 
 import (
+	"bytes"
+	"cmp"
 	"encoding/binary"
 	"fmt"
 
@@ -33,6 +35,37 @@ func (a area) read(store Reader, n uint64) (ledger.Event, error) {
 		return ledger.Event{}, fmt.Errorf("reading event %d: %w", n, err)
 	}
 	return decodeEvent(n, b)
+}
+
+// scan passes the events with after < number <= to to visit, in order. It is faster than reading each.
+func (a area) scan(store Reader, after, to uint64, visit func(*ledger.Event)) error {
+	for after < to {
+		var bad error
+
+		// A store iterates by prefix only, and 256 events share all but the last byte of their keys.
+		first := a.key(after + 1)
+		last := min(to, (after+1)|0xff)
+
+		err := store.Iterate(first[:len(first)-1], func(key, value []byte) bool {
+			if !bytes.Equal(key, a.key(after+1)) {
+				return true
+			}
+
+			var e ledger.Event
+			if e, bad = decodeEvent(after+1, value); bad == nil {
+				visit(&e)
+				after++
+			}
+			return bad == nil && after < last
+		})
+		if err != nil {
+			return fmt.Errorf("reading event %d: %w", after+1, err)
+		}
+		if after < last {
+			return cmp.Or(bad, fmt.Errorf("%w: event %d is missing; %s", errDamaged, after+1, remedy))
+		}
+	}
+	return nil
 }
 
 // staged is a run of events that follow a cut and are not proved yet.
