@@ -25,9 +25,9 @@ const (
 	pausedIntents  = 3
 	// minBacklog is the number of intents waiting for heights from which bundles grow. A bundle costs every node a
 	// commit and a round of gossip whatever its length, and under a backlog its intents would wait in the pool anyway.
-	minBacklog = 512
+	minBacklog = 128
 	// maxPauses and maxGrowth bound how long a bundle grows, since its intents can miss a height meanwhile.
-	maxPauses = 4
+	maxPauses = 8
 	maxGrowth = time.Second
 	// grownIntents is the length from which a bundle's own cost no longer matters.
 	grownIntents = intent.MaxListLen / 2

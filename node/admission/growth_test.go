@@ -110,14 +110,14 @@ func TestBundlesGrowUnderABacklog(t *testing.T) {
 		arrivals []arrival
 		want     []sent
 	}{
-		"for four pauses":        {4, stream(96, 1), []sent{{0, 3}, {192, 48}, {384, 48}}},
+		"for eight pauses":       {4, stream(192, 1), []sent{{0, 3}, {384, 96}, {768, 96}}},
 		"while intents arrive":   {4, stream(13, 1), []sent{{0, 3}, {96, 13}}},
 		"until half full":        {4, stream(48, 6), []sent{{0, 3}, {96, 144}, {192, 144}}},
 		"not after a long list":  {4, stream(1, 250), []sent{{0, 3}, {48, 250}}},
 		"for a second at most":   {40, []arrival{{0, 3}, {1, 3}, {500, 3}, {950, 3}}, []sent{{0, 3}, {960, 9}}},
 		"not after a long pause": {64, []arrival{{0, 3}, {1, 3}}, []sent{{0, 3}, {768, 3}}},
 	} {
-		got := bundling{grow: true, members: c.members, backlog: 512, arrivals: c.arrivals}.run(t)
+		got := bundling{grow: true, members: c.members, backlog: 128, arrivals: c.arrivals}.run(t)
 		if !slices.Equal(got, c.want) {
 			t.Errorf("%s: got bundles %v, want %v", name, got, c.want)
 		}
@@ -128,7 +128,7 @@ func TestBundlesDoNotGrowWithoutABacklogOrWithAWindow(t *testing.T) {
 	want := []sent{{0, 3}, {48, 12}, {96, 12}, {144, 12}, {192, 12}}
 	for name, b := range map[string]bundling{
 		"a window":                   {backlog: 2000},
-		"few intents":                {grow: true, backlog: 450},
+		"few intents":                {grow: true, backlog: 66},
 		"intents that cannot settle": {grow: true, backlog: 2000, code: intent.Uncovered},
 	} {
 		b.members, b.arrivals = 4, stream(48, 1)
@@ -141,7 +141,7 @@ func TestBundlesDoNotGrowWithoutABacklogOrWithAWindow(t *testing.T) {
 func TestALoneIntentDoesNotWaitForABacklog(t *testing.T) {
 	for at := 1; at < 250; at += 10 {
 		for _, before := range []int{1, 100} {
-			b := bundling{grow: true, members: 4, backlog: 512, arrivals: []arrival{{0, before}, {at, 1}}}
+			b := bundling{grow: true, members: 4, backlog: 128, arrivals: []arrival{{0, before}, {at, 1}}}
 			pause := 16 * min(before, 3)
 			if got, want := b.run(t), []sent{{0, before}, {max(at, pause), 1}}; !slices.Equal(got, want) {
 				t.Errorf("at %d ms: got bundles %v, want %v", at, got, want)
