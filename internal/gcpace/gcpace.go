@@ -1,5 +1,6 @@
-// Package gcpace makes Go's collector run earlier once the heap is large. By default garbage grows as
-// large as the live heap, so a node with a full pool would need twice the pool's memory.
+// Package gcpace makes Go's collector run later while the heap is small, and earlier once it is large. By default
+// garbage grows as large as the live heap, so a node with a full pool would need twice the pool's memory, and one with
+// an empty pool would collect several times a second.
 package gcpace
 
 import (
@@ -11,10 +12,12 @@ import (
 )
 
 const (
-	// maxGarbage is the garbage, in bytes, above which the collector runs earlier than by default.
-	maxGarbage = 64 << 20
+	// maxGarbage is the garbage, in bytes, at which the collector runs, within the two bounds below.
+	maxGarbage = 128 << 20
 	// defaultPercent is Go's own GOGC.
 	defaultPercent = 100
+	// maxPercent keeps a small node small.
+	maxPercent = 300
 	// minPercent bounds the collector's work per allocated byte, however large the heap is. A memory
 	// limit has no such bound.
 	minPercent = 40
@@ -53,5 +56,5 @@ func nextCycle() <-chan struct{} {
 
 // percent returns GOGC for a live heap of so many bytes.
 func percent(live uint64) int {
-	return int(max(minPercent, min(defaultPercent, 100*maxGarbage/max(live, 1))))
+	return int(max(minPercent, min(maxPercent, 100*maxGarbage/max(live, 1))))
 }

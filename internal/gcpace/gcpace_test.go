@@ -10,7 +10,7 @@ import (
 )
 
 func TestGarbageIsBoundedUntilThatCostsTooMuch(t *testing.T) {
-	for mib, want := range map[uint64]int{0: 100, 64: 100, 128: 50, 160: 40, 4096: 40} {
+	for mib, want := range map[uint64]int{0: 300, 64: 200, 256: 50, 320: 40, 4096: 40} {
 		if got := percent(mib << 20); got != want {
 			t.Errorf("%d MiB live: got %d %%, want %d", mib, got, want)
 		}
@@ -41,10 +41,10 @@ func TestTheCollectorFollowsTheHeap(t *testing.T) {
 			runtime.GC()
 		}
 	}
-	large := make([]byte, 4*maxGarbage)
+	large := make([]byte, 3*maxGarbage)
 	await(minPercent)
 	runtime.KeepAlive(large)
-	await(defaultPercent)
+	await(maxPercent)
 }
 
 func TestTheOperatorsSettingStays(t *testing.T) {
