@@ -18,14 +18,22 @@ const latticeBytes = 2048
 
 // A lattice is the LtHash16 of a set: the sum, lane by lane modulo 2^16, of the BLAKE3 XOF of its elements. Adding and
 // removing are inverse operations and commute.
-type lattice [latticeBytes / 2]uint16
+// Each word has four lanes, the lowest first.
+type lattice [latticeBytes / 8]uint64
+
+// topBits has the highest bit of each lane. Those are computed apart, so that no carry or borrow leaves its lane.
+const topBits = 0x8000_8000_8000_8000
+
+func addLanes(a, b uint64) uint64 { return (a&^topBits + b&^topBits) ^ ((a ^ b) & topBits) }
+
+func subtractLanes(a, b uint64) uint64 { return ((a | topBits) - b&^topBits) ^ ((a ^ ^b) & topBits) }
 
 // add adds an element to the set. key includes the kind.
 func (l *lattice) add(key string, value []byte) {
 	var x [latticeBytes]byte
 	expand(key, value, &x)
 	for i := range l {
-		l[i] += binary.LittleEndian.Uint16(x[2*i:])
+		l[i] = addLanes(l[i], binary.LittleEndian.Uint64(x[8*i:8*i+8]))
 	}
 }
 
@@ -34,14 +42,14 @@ func (l *lattice) remove(key string, value []byte) {
 	var x [latticeBytes]byte
 	expand(key, value, &x)
 	for i := range l {
-		l[i] -= binary.LittleEndian.Uint16(x[2*i:])
+		l[i] = subtractLanes(l[i], binary.LittleEndian.Uint64(x[8*i:8*i+8]))
 	}
 }
 
 // merge adds the sum of another set.
 func (l *lattice) merge(m *lattice) {
 	for i := range l {
-		l[i] += m[i]
+		l[i] = addLanes(l[i], m[i])
 	}
 }
 
@@ -79,7 +87,7 @@ func expandLong(b []byte) []byte {
 func (l *lattice) bytes() []byte {
 	b := make([]byte, latticeBytes)
 	for i, v := range l {
-		binary.LittleEndian.PutUint16(b[2*i:], v)
+		binary.LittleEndian.PutUint64(b[8*i:], v)
 	}
 	return b
 }
@@ -92,7 +100,7 @@ func parseLattice(b []byte) (l lattice, err error) {
 		return l, fmt.Errorf("%w: a lattice sum of %d bytes", ErrEncoding, len(b))
 	}
 	for i := range l {
-		l[i] = binary.LittleEndian.Uint16(b[2*i:])
+		l[i] = binary.LittleEndian.Uint64(b[8*i:])
 	}
 	return l, nil
 }

@@ -27,6 +27,8 @@ type Table struct {
 	size, limit int
 	// hand is the bucket that last gave up a row for another bucket.
 	hand int
+	// fetched has no meaning. It keeps the compiler from removing the reads of prefetch.
+	fetched byte
 }
 
 type bucket struct {
@@ -67,6 +69,7 @@ func (t *Table) MarkWhole() {
 // Get returns the body of a row, if the table knows it. The body is valid until the next call.
 func (t *Table) Get(name []byte) (body []byte, known bool) {
 	b := t.bucketOf(name)
+	t.prefetch(b)
 
 	from, to, body := b.rows.find(name)
 	if body == nil || b.whole || from == 0 {
@@ -83,6 +86,7 @@ func (t *Table) Get(name []byte) (body []byte, known bool) {
 // Put sets a row, and drops others if it needs their space. The body must not be one that Get has returned.
 func (t *Table) Put(name, body []byte) {
 	b := t.bucketOf(name)
+	t.prefetch(b)
 
 	from, to, old := b.rows.find(name)
 	if old != nil && len(old) == len(body) {
@@ -117,6 +121,15 @@ func (t *Table) Forget(name []byte) {
 
 func (t *Table) bucketOf(name []byte) *bucket {
 	return &t.buckets[maphash.Bytes(t.seed, name)%uint64(len(t.buckets))]
+}
+
+// prefetch lets the processor load a bucket's cache lines side by side. A scan would wait for one after the other.
+func (t *Table) prefetch(b *bucket) {
+	const cacheLine = 64
+
+	for i := 0; i < len(b.rows); i += cacheLine {
+		t.fetched += b.rows[i]
+	}
 }
 
 // makeSpace drops the last rows of a bucket, and then those of others, until size more bytes fit.
