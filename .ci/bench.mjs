@@ -10,6 +10,7 @@ import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import { promisify } from 'node:util'
 import { heightsDuring, sustained } from './bench-heights.mjs'
+import { mixedRatio, processorSeconds, statusOf, withMembers } from './bench-members.mjs'
 import { sessionRows } from './bench-sessions.mjs'
 
 const generator = join(dirname(fileURLToPath(import.meta.url)), '..', 'bin', 'paradox')
@@ -64,22 +65,11 @@ async function flood (home, count, flags) {
   return r
 }
 
-// processorSeconds returns the processor time of a testnet's nodes, on average.
-async function processorSeconds (home) {
-  const nodes = nodesOf(home)
-  let sum = 0
-  for (const node of nodes) {
-    const metrics = await (await fetch(`http://${node.api}/metrics`)).text()
-    sum += Number(metrics.match(/^process_cpu_seconds_total (\S+)/m)[1])
-  }
-  return sum / nodes.length
-}
-
 async function idle (home) {
   await setTimeout(5000) // for what follows the last height
-  const before = await processorSeconds(home)
+  const before = await processorSeconds(nodesOf(home))
   await setTimeout(1000 * idleSeconds)
-  return { share: (await processorSeconds(home) - before) / idleSeconds }
+  return { share: (await processorSeconds(nodesOf(home)) - before) / idleSeconds }
 }
 
 // setPace changes the pace of a stopped testnet's chain, and returns the one that it had.
@@ -112,23 +102,40 @@ async function copyFunded (original, home, flags, count, binary) {
   cpSync(original, home, { recursive: true })
 }
 
+// keptFunded gives a turn a funded network that FUNDED keeps between runs. AGAINST founds it, because a newer binary
+// opens the homes of an older one.
+const keptAt = (name) => join(process.env.FUNDED || dir, name)
+const keptFunded = (name, home, flags, count) => copyFunded(keptAt(name), home, flags, count, against || paradox)
+
+const localHome = (home) => keptFunded('local', home, [], wallets)
+
 // local runs four members with the local parameters and the funded wallets during use.
 async function local (home, use, binary = paradox) {
-  await copyFunded(join(dir, binary === paradox ? 'funded' : 'funded-against'), home, [], wallets, binary)
+  await localHome(home)
   return whileUp(home, [], use, binary)
 }
 
 const founding = (pace) => ['--founding-params', '--pace', pace]
 
-// keptFunded gives a turn a funded network that FUNDED keeps between runs.
-const keptFunded = (name, home, flags, count) => copyFunded(join(process.env.FUNDED || dir, name), home, flags, count, paradox)
+const crowdedHome = (home, count, maxWallets) =>
+  keptFunded(`solana-${count}-${maxWallets}`, home, [...founding('solana'), '--max-wallets', maxWallets], count)
 
-// crowded settles a flood at Solana's pace. Equal weights leave netting the least to save. The clock runs until all have
-// settled, because the processor time that a backlog took to admit would otherwise count against the rate.
+// Equal weights leave netting the least to save.
+const crowdedLoad = (home, count) => flood(home, crowd, { wallets: count, weights: 'uniform', list: 250, 'in-flight': 16, settle: '5m' })
+
+// crowded settles a flood at Solana's pace. The clock runs until all have settled, because the processor time that a
+// backlog took to admit would otherwise count against the rate.
 async function crowded (home, count, maxWallets) {
-  await keptFunded(`solana-${count}-${maxWallets}`, home, [...founding('solana'), '--max-wallets', maxWallets], count)
-  const r = await whileUp(home, [], () => flood(home, crowd, { wallets: count, weights: 'uniform', list: 250, 'in-flight': 16, settle: '5m' }))
+  await crowdedHome(home, count, maxWallets)
+  const r = await whileUp(home, [], () => crowdedLoad(home, count))
   return { ...r, rate: r.settled_rate, seconds: crowd / r.settled_rate / r.heights }
+}
+
+// populated returns the metrics of BenchmarkPopulation, by their units.
+async function populated (count) {
+  const { stdout } = await run('go', ['-C', join(dirname(generator), '..'), 'test', '-vet=off', './node', '-run', '^$',
+    '-bench', 'Population', '-benchtime', `${crowd}x`, '-args', '-population', count])
+  return Object.fromEntries([...stdout.matchAll(/\t *([\d.]+) (\S+)/g)].map(([, value, unit]) => [unit, Number(value)]))
 }
 
 // limited measures the rate of full heights at 13 s of finality, with a load a little above what they can take. The
@@ -151,7 +158,7 @@ const diskBytes = async (home) => 1024 * parseInt((await run('du', ['-sk', join(
 // pooled measures a backlog, and adds what a payment has left on the disk of a stopped member.
 async function pooled (home) {
   const r = await local(home, () => flood(home, backlog, { list: 250, 'in-flight': 16 }))
-  return { ...r, disk: (await diskBytes(home) - await diskBytes(join(dir, 'funded'))) / backlog }
+  return { ...r, disk: (await diskBytes(home) - await diskBytes(keptAt('local'))) / backlog }
 }
 
 // committee runs 21 members with ten payments a second.
@@ -225,46 +232,21 @@ function pauses (home, pace, around = (_, use) => use()) {
   })
 }
 
-// waitUntil polls a condition for at most two minutes.
-async function waitUntil (what, holds) {
-  for (const end = Date.now() + 2 * minutes; !await holds().catch(() => false); await setTimeout(100)) {
-    if (Date.now() > end) throw new Error(`waited in vain until ${what}`)
-  }
-}
-
 // oneDown kills the member that leads the next height, and submits to the other three for three windows.
 // It runs the nodes itself, because the launcher would start that member again.
 async function oneDown (home) {
   const few = { wallets: 100, list: 1, settle: '0s' }
   await paced(home, true, () => load(home, { ...few, rate: 1, duration: '1s', settle: '1m' })) // funds the wallets
-  const nodes = nodesOf(home)
-  const status = async (node) => (await fetch(`http://${node.api}/api/status`)).json()
-  const started = new Map()
-  const start = (name, ...args) => {
-    const child = spawn(paradox, args, { stdio: 'ignore' })
-    started.set(name, { child, ended: once(child, 'exit') })
-  }
 
-  try {
-    start('chain', 'testnet', 'chain', '--home', home)
-    await waitUntil('the chain answers', () => fetch(`http://${JSON.parse(readFileSync(join(home, 'testnet.json'), 'utf8')).rpc}`))
-    for (const node of nodes) start(node.name, 'run', '--home', join(home, 'nodes', node.name))
-    await waitUntil('the members are connected', async () =>
-      (await Promise.all(nodes.map(status))).every((s) => s.synced && s.leader_name && s.peers === nodes.length - 1))
-
-    const down = (await status(nodes[0])).leader_name
-    started.get(down).child.kill('SIGKILL')
+  return withMembers(home, [paradox], async (nodes, kill) => {
+    const down = (await statusOf(nodes[0])).leader_name
+    kill(down)
     await setTimeout(5000)
     const node = nodes.filter((n) => n.name !== down).map((n) => `http://${n.api}`).join(',')
     const r = await load(home, { ...few, rate: 20, duration: '89s', node })
     if (r.confirmed.count !== r.intents) throw new Error(`not all payments were confirmed: ${JSON.stringify(r)}`)
     return r
-  } finally {
-    for (const { child, ended } of [...started.values()].reverse()) {
-      child.kill('SIGINT')
-      await ended
-    }
-  }
+  })
 }
 
 // burst returns the rate of a flood in lists, up to the last confirmation or decision of a list's last payment.
@@ -321,6 +303,28 @@ const crowdedRow = (count) => ({
   }]
 })
 
+const mixedRow = (title, newHome, load) => ({
+  title: `two members of each binary in one network: ${title}`,
+  measure: (home) => mixedRatio(paradox, against, (run) => newHome(`${home}-${run}`).then(() => `${home}-${run}`), load),
+  text: (m) => [
+    `${number(m(Number), 2)} (${number(m(Number, Math.min), 2)} to ${number(m(Number, Math.max), 2)}) of the other's processor time`
+  ]
+})
+
+const populationRow = (count) => ({
+  title: `one member, ${number(count)} wallets`,
+  measure: () => populated(count),
+  text: (m) => [
+    `${number(m((r) => r['cpu-µs/intent']))} µs of processor time each`,
+    `it votes ${number(m((r) => r['s-to-vote']), 1)} s after its start`,
+    `at most ${number(m((r) => r['MiB-resident'], Math.max))} MiB resident`
+  ]
+})
+
+const smallerPopulation = (count) => ({
+  ...populationRow(count), subject: 'the million', ratios: (ratio) => `${ratio((r) => r['cpu-µs/intent'])} times its cost`
+})
+
 const limitedRow = (count) => ({
   title: `full heights at 13 s of finality, ${number(count)} wallets`,
   measure: (home) => limited(home, count),
@@ -353,13 +357,12 @@ const rows = {
   lists: rateRow('payments in lists of 250', 250, 256),
   singles: rateRow('single payments of 64 callers, plain HTTP', 1, 64),
   joined: rateRow('single payments of 64 callers, Go client', 1, 64, true),
-  kvstore: {
-    title: "CometBFT's kvstore",
-    measure: async () => ({ lists: await cometbft('kvstore', 250, 256), singles: await cometbft('kvstore', 1, 64) }),
-    text: (m) => [`${number(m((r) => r.lists.rate))} a second in lists`, `${number(m((r) => r.singles.rate))} as singles`]
-  },
-  'alpenglow-10k': crowdedRow(10_000),
-  'alpenglow-100k': crowdedRow(100_000),
+  'solana-10k': crowdedRow(10_000),
+  'solana-100k': crowdedRow(100_000),
+  'mixed-lists': mixedRow('lists', localHome, (home) => flood(home, payments, { list: 250, 'in-flight': 256 })),
+  'mixed-singles': mixedRow('singles', localHome, (home) => flood(home, payments, { list: 1, 'in-flight': 64, join: false })),
+  'mixed-100k': mixedRow('100,000 wallets', (home) => crowdedHome(home, 100_000, largeHeight), (home) => crowdedLoad(home, 100_000)),
+  million: { ...populationRow(1_000_000), peers: [smallerPopulation(100_000), smallerPopulation(10_000)] },
   'towerbft-10k': limitedRow(10_000),
   'towerbft-100k': limitedRow(100_000),
   founder: {
@@ -421,7 +424,7 @@ const rows = {
       `they change ${number(m((r) => r.window.changes))} balances against ${number(m((r) => r.tick.changes))}`
     ]
   },
-  'pause-alpenglow': pauseRow("at Solana's pace", 'solana'),
+  'pause-solana': pauseRow("at Solana's pace", 'solana'),
   'pause-towerbft': pauseRow('at 13 s of finality', 'towerbft'),
   'pause-sessions': pauseRow('at 13 s of finality, while a session opens every 15 s', 'towerbft', openSessions),
   ...sessionRows(generator, whileUp, founding('solana')),
@@ -498,15 +501,18 @@ function refuse (problem) {
   process.exit(2)
 }
 
-const chosen = process.env.ROWS ? process.env.ROWS.split(',') : Object.keys(rows)
+// The rows at Solana's pace also answer to the name of its consensus, Alpenglow.
+const usual = Object.keys(rows).filter((name) => against || !name.startsWith('mixed-'))
+const chosen = process.env.ROWS ? process.env.ROWS.replaceAll('alpenglow', 'solana').split(',') : usual
 const unknown = chosen.filter((name) => !Object.hasOwn(rows, name))
 if (unknown.length > 0) refuse(`ROWS: there is no row ${unknown.join(', ')}; choose from ${Object.keys(rows).join(', ')}`)
+if (!against && chosen.some((name) => !usual.includes(name))) refuse('the mixed rows need another binary: set AGAINST=FILE')
 if (!Number.isInteger(turns) || turns < 1) refuse(`TURNS: ${process.env.TURNS} is not a positive whole number`)
 for (const [name, binary] of [['PARADOX', paradox], ['AGAINST', against]]) {
   try {
     if (binary) accessSync(binary, constants.X_OK)
   } catch {
-    refuse(`${name}: ${binary} is not a program; build one with go build -o FILE ./cmd/paradox`)
+    refuse(`${name}: ${binary} is not a program; build one with go build -o FILE .`)
   }
 }
 

@@ -91,8 +91,15 @@ func (h *archived) change(to []network.Member, list ...*intent.Signed) {
 	root := sel.Root.Encode()
 	h.last = ledger.BlockCID(root)
 	header := res.Header(in, ledger.HeaderFields{Leader: members[m].Key, VRFProof: proof, Batch: h.last, Bytes: sel.Bytes})
+	h.blocks = append(h.blocks, bundle, root)
+	h.settle(res, header)
+}
+
+// settle certifies an executed height, and merges it once the vault has it.
+func (h *archived) settle(res *ledger.Result, header *ledger.Header) {
+	h.c.t.Helper()
 	cert := &ledger.Certificate{Body: header.Body()}
-	for i := range members {
+	for i := range h.state.Members() {
 		k := h.c.keys[i].Member
 		cert.Signatures = append(cert.Signatures, ledger.MemberSignature{Member: publicOf(k),
 			Sig: intent.Signature(ed25519.Sign(k, ledger.CommitMessage(h.c.net.Hash, header.Instance, 0, header.Digest())))})
@@ -100,12 +107,13 @@ func (h *archived) change(to []network.Member, list ...*intent.Signed) {
 
 	h.view.Settle(settle.Job{Header: header, Certificate: cert})
 	h.must(h.store.Apply(res.Changes(header.Digest())))
-	h.state, err = ledger.Load(h.c.file, &h.store)
+	state, err := ledger.Load(h.c.file, &h.store)
 	h.must(err)
-	if to != nil {
+	h.state = state
+	if header.Members != nil {
 		h.epochs = append(h.epochs, *cert)
 	}
-	h.certs, h.blocks = append(h.certs, cert), append(h.blocks, bundle, root)
+	h.certs = append(h.certs, cert)
 }
 
 // from is what an honest peer answers.

@@ -4,9 +4,11 @@ package consensustest
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
+	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/chain/settle"
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/notify"
@@ -25,6 +27,7 @@ type Vault struct {
 	mu         sync.Mutex
 	cut        ledger.Cut
 	events     []ledger.Event
+	forgotten  uint64 // the number before that of the first of events
 	slot       uint64
 	skipped    int64 // seconds that Pass has let go by
 	height     uint64
@@ -201,6 +204,14 @@ func (v *Vault) Drop(height uint64, digest intent.Hash) {
 	v.emit(ledger.Event{Tag: ledger.EventDropped, Height: height, Digest: digest, Generation: v.generation})
 }
 
+// Forget frees the memory of the events up to a number.
+func (v *Vault) Forget(through uint64) {
+	v.mu.Lock()
+	defer v.mu.Unlock()
+	v.events = slices.Clone(v.events[through-v.forgotten:])
+	v.forgotten = through
+}
+
 // LandedBy names the wallet that lands the chunks from now on.
 func (v *Vault) LandedBy(settler intent.Key) {
 	v.mu.Lock()
@@ -314,11 +325,18 @@ func (w *View) SetTime(unix int64) {
 func (w *View) Events(after, to uint64) ([]ledger.Event, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return append([]ledger.Event(nil), w.events[after:to]...), nil
+	if after < w.forgotten {
+		return nil, chain.ErrEarlierEvents
+	}
+	return append([]ledger.Event(nil), w.events[after-w.forgotten:to-w.forgotten]...), nil
 }
 
-// LogStart returns 0: a view has all events.
-func (w *View) LogStart() uint64 { return 0 }
+// LogStart returns the number after which the view has all events.
+func (w *View) LogStart() uint64 {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.forgotten
+}
 
 // Tenures returns the entries that were opened for a wallet.
 func (w *View) Tenures(owner intent.Key) ([]ledger.Tenure, error) {
