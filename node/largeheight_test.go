@@ -31,8 +31,7 @@ const (
 	// paymentsPerFunder stays within a wallet's nonce window, and with grant within its opening funds.
 	paymentsPerFunder = 1000
 	grant             = 900
-	// largeWait bounds a view and each wait of the test. Four members share the machine, and the first height applies
-	// the events of all new entries.
+	// largeWait bounds each wait of the test. Four members share the machine.
 	largeWait = 8 * time.Minute
 )
 
@@ -50,8 +49,8 @@ func onSVM(t *testing.T, payments int) *onChain {
 		f.Params.MaxIntents = payments
 		f.Params.MaxBatchBytes = network.MaxBatchBytes
 		f.Params.MaxWait = network.MaxMillis
-		f.Params.ViewTimeout = largeWait.Milliseconds()
-		f.Params.ViewTimeoutMax = largeWait.Milliseconds()
+		f.Params.ViewTimeout = network.DefaultParams().ViewTimeout
+		f.Params.ViewTimeoutMax = network.DefaultParams().ViewTimeoutMax
 	})
 	w.longWait = largeWait
 
