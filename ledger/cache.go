@@ -41,7 +41,7 @@ func NewCache(below Store, size int) (*Cache, error) {
 }
 
 // LoadCache returns a cache of at most limit bytes, which it fills from a Store that nobody writes meanwhile. As long
-// as the whole state fits, Get never reads the Store. A wallet with one mint takes 164 bytes.
+// as the whole state fits, Get never reads the Store. A wallet with one mint takes 166 bytes.
 //
 // What cannot be read now is left to the Get that needs it, which reports the error.
 func LoadCache(f *network.File, below Store, limit int) *Cache {

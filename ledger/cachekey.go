@@ -7,14 +7,14 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 )
 
-// A Cache has one row for all accounts of a wallet, one for its sessions and one for its nonce windows. Every other key
-// has a row of its own. So a key has two parts: the name of its row, and its place there.
+// A Cache has one row for the sessions of a wallet and one for its nonce windows, whose numbers have limits. Every
+// other key has a row of its own. So a key has two parts: the name of its row, and its place there.
 
 const wordBytes = len(intent.Key{})
 
 // listPrefix returns the kind and the wallet of a key that shares its row, and nil for other keys.
 func listPrefix(key []byte) []byte {
-	if len(key) <= wordBytes || (key[0] != kindSession && key[0] != kindWindow && key[0] != kindAccount) {
+	if len(key) <= wordBytes || (key[0] != kindSession && key[0] != kindWindow) {
 		return nil
 	}
 

@@ -113,7 +113,7 @@ func walletsOnDisk(count int) (*scannedStore, func(c *Cache, n int)) {
 }
 
 func TestAStateThatFitsIsNeverReadFromDisk(t *testing.T) {
-	const wallets, each = 2000, 164
+	const wallets, each = 2000, 166
 
 	below, pay := walletsOnDisk(wallets)
 	c := LoadCache(testFile(), below, wallets*each)

@@ -10,7 +10,7 @@ const leastStateMemory = 1 << 20
 // State has the settings of the settled state.
 type State struct {
 	//nolint:lll // A tag cannot be wrapped.
-	Memory string `koanf:"memory" default:"256MiB" help:"Memory for balances, nonces, sessions and items. A wallet with one mint takes 164 bytes; what does not fit is read from the disk." placeholder:"SIZE"`
+	Memory string `koanf:"memory" default:"256MiB" help:"Memory for balances, nonces, sessions and items. A wallet with one mint takes 166 bytes; what does not fit is read from the disk." placeholder:"SIZE"`
 }
 
 // Bytes returns the bound in bytes, or 0 if it is not set. Check has found the setting good.
