@@ -15,7 +15,8 @@ type writer struct {
 	olds    map[string][]byte     // values before the layer, of the hashed elements written; nil: none
 	totals  map[intent.Key]*total // read on first use, written by flush
 	issuers map[string]*uint64
-	further map[ownerMint][]uint32 // entries of an owner above the lowest, ascending; read on first use
+	further map[ownerMint][]uint32 // entries of an owner above the lowest, ascending
+	listed  map[ownerMint]bool     // set once further also has those below the layer
 }
 
 // An ownerMint identifies the entries that a wallet has of one mint.
@@ -24,7 +25,7 @@ type ownerMint struct{ owner, mint intent.Key }
 func newWriter(below Store) *writer {
 	return &writer{
 		layer: newLayer(below), olds: make(map[string][]byte), totals: make(map[intent.Key]*total),
-		issuers: make(map[string]*uint64), further: make(map[ownerMint][]uint32),
+		issuers: make(map[string]*uint64), further: make(map[ownerMint][]uint32), listed: make(map[ownerMint]bool),
 	}
 }
 
@@ -145,10 +146,7 @@ func (w *writer) indexAccount(e Entry) error {
 		return nil
 	}
 
-	list, err := w.furtherEntries(of)
-	if err != nil {
-		return err
-	}
+	list := w.further[of]
 	number := e.Number
 	if lowest := binary.BigEndian.Uint32(v); number < lowest {
 		w.put(key, binary.BigEndian.AppendUint32(nil, number))
@@ -169,13 +167,13 @@ func (w *writer) unindexAccount(e Entry) error {
 	if err != nil {
 		return err
 	}
-	list, err := w.furtherEntries(of)
-	if err != nil {
-		return err
-	}
 
 	gone := e.Number
 	if v != nil && binary.BigEndian.Uint32(v) == e.Number {
+		list, err := w.furtherEntries(of)
+		if err != nil {
+			return err
+		}
 		if len(list) == 0 {
 			w.put(key, nil)
 			return nil
@@ -184,23 +182,27 @@ func (w *writer) unindexAccount(e Entry) error {
 		w.put(key, binary.BigEndian.AppendUint32(nil, gone))
 	}
 
-	w.further[of] = slices.DeleteFunc(list, func(n uint32) bool { return n == gone })
+	w.further[of] = slices.DeleteFunc(w.further[of], func(n uint32) bool { return n == gone })
 	w.put(furtherKey(of, gone), nil)
 	return nil
 }
 
 // furtherEntries returns the entries of an owner above the lowest. Most owners have none.
 func (w *writer) furtherEntries(of ownerMint) ([]uint32, error) {
-	if list, ok := w.further[of]; ok {
+	list := w.further[of]
+	if w.listed[of] {
 		return list, nil
 	}
-	var list []uint32
 	prefix := pairKey(kindFurther, of.owner, of.mint)
 	err := w.below.Iterate(prefix, func(key, _ []byte) bool {
-		list = append(list, binary.BigEndian.Uint32(key[len(prefix):]))
+		if _, written := w.writes[string(key)]; !written {
+			list = append(list, binary.BigEndian.Uint32(key[len(prefix):]))
+		}
 		return true
 	})
+	slices.Sort(list)
 	w.further[of] = list
+	w.listed[of] = true
 	return list, err
 }
 
