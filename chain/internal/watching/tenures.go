@@ -66,6 +66,10 @@ func (l *eventLog) completeIndex(last uint64) error {
 		from = binary.BigEndian.Uint64(b)
 	}
 
+	if err := l.checkBlocks(from, last); err != nil {
+		return fmt.Errorf("watcher: %w", err)
+	}
+
 	var changes []ledger.Change
 	for n := from + 1; n <= last; n++ {
 		e, err := logArea.read(l.store, n)
