@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"sort"
 	"sync/atomic"
 
@@ -16,8 +17,8 @@ import (
 // and repairs the log.
 //
 // The key "w/m" and the number before a block (u64, big-endian) holds its mark: the last number and the settled height
-// in the same way, and the hash. Marks are points of the vault's one chain, so they stay true whatever another release
-// does to the log.
+// in the same way, the hash, and the CRC-32 of these. Marks are points of the vault's one chain, so they stay true
+// whatever another release does to the log.
 const (
 	markPrefix area = "w/m"
 	markBytes       = 8 + 8 + len(intent.Hash{})
@@ -31,7 +32,8 @@ func (l *eventLog) loadMarks(upTo uint64) error {
 			return fmt.Errorf("watcher: reading the log: %w", err)
 		}
 
-		if len(b) != markBytes {
+		if len(b) != markBytes+crc32.Size ||
+			binary.BigEndian.Uint32(b[markBytes:]) != crc32.ChecksumIEEE(b[:markBytes]) {
 			break
 		}
 
@@ -58,6 +60,7 @@ func (l *eventLog) saveMarks() {
 		m := &l.marks[i]
 		value := binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(nil, m.end.Number), m.settled)
 		value = append(value, m.end.Hash[:]...)
+		value = binary.BigEndian.AppendUint32(value, crc32.ChecksumIEEE(value))
 		changes = append(changes, ledger.Change{Key: markPrefix.key(l.markCut(i).Number), Value: value})
 	}
 

@@ -1,7 +1,9 @@
 package watching
 
 import (
+	"encoding/binary"
 	"errors"
+	"hash/crc32"
 	"log/slog"
 	"reflect"
 	"testing"
@@ -161,7 +163,10 @@ func TestADamagedMarkLosesNoEvent(t *testing.T) {
 	for _, after := range []uint64{markEvents, oldLogEvents - recentEvents - markEvents} {
 		l := newOldLog(t, oldLogEvents)
 		l.start()
-		l.flipLastByte(markPrefix.key(after))
+
+		value, _ := l.Get(markPrefix.key(after))
+		value[markBytes-1]++
+		binary.BigEndian.PutUint32(value[markBytes:], crc32.ChecksumIEEE(value[:markBytes]))
 
 		log := l.start()
 		_, _ = log.Events(0, oldLogEvents)
