@@ -72,7 +72,7 @@ func (t *Table) Get(name []byte) (body []byte, known bool) {
 	t.prefetch(b)
 
 	from, to, body := b.rows.find(name)
-	if body == nil || b.whole || from == 0 {
+	if len(body) == 0 || b.whole || from == 0 { // A name without a row never moves to the front.
 		return body, body != nil || b.whole
 	}
 
