@@ -1,6 +1,10 @@
 package ledger
 
-import "testing"
+import (
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
 
 // Anyone can open any number of entries for one owner. Allocations stand for the work.
 func TestAnEntryCostsTheSameBehindManyOfItsOwner(t *testing.T) {
@@ -22,5 +26,38 @@ func TestAnEntryCostsTheSameBehindManyOfItsOwner(t *testing.T) {
 
 	if early, late := cost(10), cost(5000); late > 2*early {
 		t.Errorf("behind 5,000 entries: got %.0f allocations, want about %.0f", late, early)
+	}
+}
+
+func TestTheIndexOfAccountsDependsOnlyOnTheOpenEntries(t *testing.T) {
+	r, store := rand.New(rand.NewPCG(1, 0)), &MemStore{}
+
+	var open [6]bool
+
+	for step := range 1000 {
+		w, fresh := newWriter(store), newWriter(&MemStore{})
+
+		for range r.IntN(10) {
+			e := Entry{Number: r.Uint32N(uint32(len(open)))}
+			if open[e.Number] {
+				_ = w.removeEntry(e)
+			} else {
+				_ = w.putEntry(nil, e)
+			}
+
+			open[e.Number] = !open[e.Number]
+		}
+
+		for n, is := range open {
+			if is {
+				_ = fresh.putEntry(nil, Entry{Number: uint32(n)})
+			}
+		}
+
+		_ = store.Apply(changes(w.writes))
+
+		if got, want := rowsOf(store, nil), rowsOf(fresh, nil); !slices.Equal(got, want) {
+			t.Fatalf("step %d: got %x, want %x", step, got, want)
+		}
 	}
 }
