@@ -119,3 +119,30 @@ func TestAPartWithoutARecordIsNotPaidAgainstTheUsersWord(t *testing.T) {
 		t.Errorf("after a recorded round: got %q, want no further question", got)
 	}
 }
+
+func TestACreditNoteThatOnlyOnePartyHasBookedCountsOnce(t *testing.T) {
+	const titles = "Contact,Invoice No,Open Balance,Total,Amount Paid\n"
+
+	b := newBooks()
+	b.settle(setOff(t, b.follow(t, header+"A,B,100,F-1", ""), "A,30"))
+
+	for _, c := range []struct{ bills, sales, want string }{
+		{bills: "70,100,30", sales: "80,100,0", want: "credit notes of 20 USD"},
+		{bills: "50,100,30", sales: "80,100,0", want: "pays AB 50."},
+		{bills: "45,100,55", sales: "80,100,0", want: "pays AB 45."},
+		{bills: "50,100,50", sales: "80,100,0", want: "pays AB 50."},
+		{bills: "70,100,30", sales: "70,100,0", want: "pays AB 40."},
+		{bills: "70,100,30\nB,CN-1,-30,,", sales: "70,100,0", want: "pays AB 40."},
+		{bills: "70,100,0", sales: "70,100,30\nA,CN-1,-30,,", want: "pays AB 40."},
+		{bills: "70,100,0\nB,CN-2,-30,,", sales: "70,100,30", want: "pays AB 10."},
+	} {
+		r, err := readMapped(bothBooks, titles+"B,F-1,"+c.bills, titles+"A,F-1,"+c.sales)
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		if got := outcome(b.match(r), nil); !strings.Contains(got, c.want) {
+			t.Errorf("%q and %q: got %s, want %s", c.bills, c.sales, got, c.want)
+		}
+	}
+}

@@ -88,6 +88,12 @@ func (r *Round) explainBookings(d *Debt) {
 	}
 
 	if booked := d.Verdict.Booked; len(booked) > len(d.onTopOf) && d.Verdict.Own == nil && d.Rest > 0 {
+		if d.other.credited > 0 && len(d.onTopOf) == 0 && d.whole.total > 0 &&
+			d.whole.listed+paid.Sum(booked)+d.other.credited > d.whole.total {
+			d.conflict = "it lacks a credit note or a payment, since the other party has booked credit notes of " +
+				r.Format(d.other.credited, d.Mint) + "; make the books agree"
+		}
+
 		d.source.Notef("line %d counts as the rest after the %s paid for it; if only a credit note has lowered it, "+
 			"book the payment and plan again", d.Line, r.Format(paid.Sum(booked), d.Mint))
 	}

@@ -34,6 +34,8 @@ type entry struct {
 type otherBook struct {
 	// total and unpaid are the invoice's figures, or 0. gap is how much more that file shows as open.
 	total, unpaid, gap uint64
+	// credited is what credit notes have taken off the invoice in a file that shows more as open.
+	credited uint64
 	// dispute is the doubt that stands unless payments explain the gap, or empty.
 	dispute string
 }
@@ -56,6 +58,7 @@ func (rd *reader) reconcile(rows []*Debt) []*Debt {
 		// One book may have taken a credit note off an invoice, while the other lists it.
 		hasLoneCredit := slices.ContainsFunc(entries, func(e *entry) bool { return e.credit && e.isOneSided() })
 
+		c.discountListedCredits()
 		c.link(false, func(a, b *entry) { c.mergeUnequal(a, b, hasLoneCredit) })
 		c.listOneSided()
 
@@ -218,6 +221,10 @@ func (c reconciliation) mergeUnequal(a, b *entry, hasLoneCredit bool) {
 
 	a.absorb(b)
 
+	if b.unpaid > b.sum && len(b.rows) == 1 && !c.AllowSimilar {
+		a.other.credited = b.unpaid - b.sum
+	}
+
 	isBookedLate := a.total > a.Amount && (a.total == b.sum || a.total == max(b.total, b.Amount)) && !hasLoneCredit
 	dispute := text + "; make them agree, or pass --allow-similar to count the smaller amount"
 
@@ -234,6 +241,33 @@ func (c reconciliation) mergeUnequal(a, b *entry, hasLoneCredit bool) {
 	}
 
 	c.round.Differences = append(c.round.Differences, text)
+}
+
+// discountListedCredits keeps a credit note from counting twice where two books agree on an open amount, although
+// one has booked the note and the other still lists it.
+func (c reconciliation) discountListedCredits() {
+	listed := map[openitems.Side]uint64{}
+
+	for _, e := range c.entries {
+		if e.credit && e.isOneSided() {
+			listed[e.sides] += e.sum
+		}
+	}
+
+	for _, e := range c.entries {
+		least, most := min(e.unpaid, e.other.unpaid), max(e.unpaid, e.other.unpaid)
+
+		behind := e.side
+		if e.unpaid > least {
+			behind = e.sides &^ e.side
+		}
+
+		if least > 0 && len(e.rows) == 1 && most-least <= listed[behind] {
+			listed[behind] -= most - least
+			e.unpaid = least
+			e.other.unpaid = least
+		}
+	}
 }
 
 func (c reconciliation) describe(e *entry) string {
