@@ -120,9 +120,10 @@ class Parts(unittest.IsolatedAsyncioTestCase):
         server = x402ResourceServer(seller.facilitator).register(seller.network, seller.scheme)
         option = PaymentOption(scheme="exact", network=seller.network, pay_to=PAYEE, price=f"1 {MINT.symbol}")
         app = FastAPI()
-        keys = ("GET /feed/{name}", "/paid/*", "GET /page")
+        keys = ("GET /feed/{name}", "GET /paid/b", "/paid/*", "GET /page")
         seller.protect(app, dict.fromkeys(keys, RouteConfig(accepts=option)), server)
         app.get("/page")(lambda: "sold")
+        app.get("/paid/b")(lambda: "sold")
 
         async def accept(socket):
             await socket.accept()

@@ -189,14 +189,14 @@ class Seller:
             # Upstream gets each route also as a price for all requests, so its own reading of the key does not matter.
             keyed = routes if isinstance(routes, dict) and "accepts" not in routes else {}
             prices = Prices(keyed)
+            sockets = Prices(key for key in keyed if not names_http_route(app.router, key))
             paying = {None: upstream(routes)} | {key: upstream({key: cost, "*": cost}) for key, cost in keyed.items()}
 
             def choose(scope: Scope) -> ASGIApp:
-                key = prices.find(scope)
                 prices_all = bool(routes) and not keyed
-                if scope["type"] == "websocket" and (prices_all or (key and not names_http_route(app.router, key))):
+                if scope["type"] == "websocket" and (prices_all or sockets.find(scope)):
                     return WebSocketClose(1008, "the route has a price, which a WebSocket cannot pay")
-                return paying[key]
+                return paying[prices.find(scope)]
 
             return lambda scope, *rest: self._admit(app, choose(scope), scope, *rest)
 
