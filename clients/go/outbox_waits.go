@@ -55,6 +55,7 @@ func (o *Outbox) noteWait(ctx context.Context, key nonceKey, sig string, state S
 
 	return o.withUnnamed(key, sig, func(r *record) error {
 		switch {
+		case state == Dropped && r.suffix == sentSuffix && r.last().Sig.String() != sig: // It has had its retry.
 		case repeats:
 			r.refused = true
 			o.markRefused(r)

@@ -103,3 +103,18 @@ func TestADroppedRetryIsContinuedIfTheStalledPaymentHasSettled(t *testing.T) {
 		}
 	}
 }
+
+func TestAWaitForAReplacedAttemptDoesNotSwallowTheNextPayment(t *testing.T) {
+	p, first := newStalledPayer(t)
+	clear(p.nonces)
+
+	retry := p.pay()
+	p.set(first.Signed, Dropped)
+	p.set(retry.Signed, Settled)
+	p.await(retry)
+	p.await(first)
+
+	if got := p.pay(); got.Resumed {
+		t.Errorf("got the %s retry again, want a new payment", got.State)
+	}
+}

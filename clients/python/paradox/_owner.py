@@ -144,7 +144,8 @@ class Owner:
             return
 
         parted = self._parted_at(own[0].signed["item"])
-        earlier = (s for s in own if (s.signed["created"], s.signed["nonce"]) < (buy["created"], buy["nonce"]))
+        # An ask can be dated ahead of the clock, so a lower nonce counts too.
+        earlier = (s for s in own if s.signed["created"] < buy["created"] or s.signed["nonce"] < buy["nonce"])
         self._cancel(s for s in earlier if s.status.stalled or s.signed["created"] <= parted)
 
     def _parted_at(self, item: str) -> int:

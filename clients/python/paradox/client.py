@@ -733,7 +733,8 @@ class Client:
     def _note_wait(self, status: Status) -> None:
         """Makes the next equal `send` continue a payment whose wait has failed although it may be paid."""
         attempts = self.outbox.delegated(status.id)
-        replaced = status.state == "dropped" and any(self._may_have_paid(id) for id in attempts if id != status.id)
+        earlier = attempts[:-1] if attempts[-1:] == [status.id] else []  # Any other attempt has had its retry.
+        replaced = status.state == "dropped" and any(map(self._may_have_paid, earlier))
         if attempts and (status.stalled or replaced):
             self.outbox.mark(status.id, "open")
         elif attempts and (status.confirmed or status.header):

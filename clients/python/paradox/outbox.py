@@ -226,7 +226,7 @@ class Outbox:
         with contextlib.suppress(sqlite3.Error), self._transaction() as db:  # a closed outbox must not fail a query
             query = (
                 "SELECT id, wish FROM intents WHERE name ="
-                " (SELECT name FROM intents WHERE id = ? AND named = 0 AND state IN ('sent', 'open'))"
+                " (SELECT name FROM intents WHERE id = ? AND named = 0 AND state IN ('sent', 'open')) ORDER BY rowid"
             )
             rows = [(attempt, json.loads(wish)) for attempt, wish in db.execute(query, (id,))]
             return [attempt for attempt, wish in rows if wish["kind"] == "pay" and "signer" in wish]

@@ -5,6 +5,7 @@ import unittest
 from unittest import mock
 
 from paradox import IntentError, Keypair
+from paradox._owner import Owner
 from test_payments import KEY, PAYEE, Scripted
 
 AGENT = Keypair(bytes([9]) * 32)
@@ -55,3 +56,20 @@ class Stalled(unittest.TestCase):
             sold = int(time.time()) + ahead
             self.answers["axe"] = {"history": [{"owner": o, "time": sold} for o in (KEY.address, PAYEE, KEY.address)]}
             self.assertEqual(self.client.ask(KEY, f"{KEY.address}/axe", "USDC", "1")["created"] > sold, want)
+
+    def test_a_wait_for_a_replaced_attempt_does_not_swallow_the_next_payment(self):
+        first, second = self.retry()
+        self.answers |= {first: DROPPED, second: {"state": "pending"}}
+        self.client.wait(first)
+        self.pay([2])
+
+    def test_a_buy_cancels_an_old_ask_that_was_dated_ahead(self):
+        owner = Owner(self.client, KEY)
+        ask = mock.Mock(signed={"item": "axe", "created": 120, "nonce": 4})
+        self.answers["axe"] = {"history": []}
+        self.enterContext(mock.patch.multiple(Owner, show=lambda *_: [ask], _asks_for=lambda *_: [ask]))
+        for nonce, want in ((5, [ask]), (3, [])):
+            cancelled = []
+            with mock.patch.object(Owner, "_cancel", cancelled.extend):
+                owner.make_way({"kind": "buy", "ask": "other", "created": 110, "nonce": nonce})
+            self.assertEqual(cancelled, want)

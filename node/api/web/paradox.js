@@ -8559,7 +8559,7 @@ var Wishes = class {
     }
     const { sig, form } = intent;
     const record = (await store.list()).find((r) => attemptsOf(r).some((a) => a.id === id)) ?? { reference: id, wish: "", named: false, known: true, id, text: intentText(network, intent), sig, ...form && { form } };
-    const mayBePaid = state === "pending" || record.earlier !== void 0 && await this.statuses(record).then((all) => all.some((s) => "accepted" in s), () => true);
+    const mayBePaid = state === "pending" || record.id === id && record.earlier !== void 0 && await this.statuses(record).then((all) => all.some((s) => "accepted" in s), () => true);
     if (mayBePaid && !record.named && !this.active.has(record.reference)) {
       await store.set({ ...record, known: false, refused: true, stalled: true });
       this.failures++;

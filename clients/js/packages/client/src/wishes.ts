@@ -159,7 +159,7 @@ export class Wishes {
       { reference: id, wish: '', named: false, known: true, id, text: intentText(network, intent), sig, ...(form && { form }) };
 
     // An earlier signature can settle in the place of a dropped one.
-    const mayBePaid = state === 'pending' || (record.earlier !== undefined && (await this.statuses(record).then((all) => all.some((s) => 'accepted' in s), () => true)));
+    const mayBePaid = state === 'pending' || (record.id === id && record.earlier !== undefined && (await this.statuses(record).then((all) => all.some((s) => 'accepted' in s), () => true)));
     if (mayBePaid && !record.named && !this.active.has(record.reference)) {
       await store.set({ ...record, known: false, refused: true, stalled: true });
       this.failures++;

@@ -48,3 +48,13 @@ test('the record of a stalled payment goes once it has expired', async () => {
   await client.pay({ ...payment, amount: '2' });
   assert.deepEqual(await client.outbox(), []);
 });
+
+test('a wait for a replaced attempt does not swallow the next payment', async () => {
+  const { client, node, id } = await stall();
+  const retry = await client.pay(payment);
+  node.states.set(id, dropped);
+  node.settle(retry.id, 3);
+  await client.waitFor(retry, 'settled');
+  await assert.rejects(client.waitFor(id, 'settled'), /dropped/);
+  assert.equal((await client.pay(payment)).resumed, false);
+});
