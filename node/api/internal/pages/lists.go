@@ -102,7 +102,9 @@ func (s *Site) Health(w http.ResponseWriter, r *http.Request) {
 	l.Health = h
 	l.Again = h.Status != wire.Healthy
 	l.Live = true
-	if l.Status, err = s.Source.Status(ctx); err != nil {
+
+	l.Status, err = s.Source.Status(ctx)
+	if err != nil {
 		l.Status = nil // the checks say why
 	}
 
