@@ -23,7 +23,7 @@ type walletDepositCmd struct {
 
 func (walletDepositCmd) Help() string {
 	return `The tokens come from the wallet's associated token account. A wallet's first deposit of a mint opens its
-entry in the vault, whose rent stays there. The network counts a deposit some seconds after the cluster has finalised
+entry in the vault, which locks up rent. The network counts a deposit some seconds after the cluster has finalised
 it. A deposit of wrapped SOL wraps what the token account lacks.
 
 An item is a Metaplex NFT, or another token of supply one without decimals of which no key can make another or freeze
