@@ -19,7 +19,8 @@ func (w *world) checkInSteps() {
 
 	var steps []*Opening
 
-	open, from := w.state.Open, 0
+	open := w.state.Open
+	from := 0
 
 	for to := 0; from < len(w.events); to = min(len(w.events), to+1+to%3) {
 		o, err := open(w.events[from:to])
@@ -32,7 +33,8 @@ func (w *world) checkInSteps() {
 		w.must(err)
 
 		steps = append(steps, o)
-		open, from = o.Extend, to
+		open = o.Extend
+		from = to
 	}
 
 	if len(steps) > 0 {
@@ -48,7 +50,8 @@ func (w *world) checkAsAtOnce(got *Opening) {
 	want, err := w.state.Open(w.events[:count])
 	w.must(err)
 
-	run, middle := got.run.flattened(), got.Cut().Number-count/2
+	run := got.run.flattened()
+	middle := got.Cut().Number - count/2
 	gotRequests, _ := got.HasOpenRequests()
 	wantRequests, _ := want.HasOpenRequests()
 
@@ -88,7 +91,9 @@ func TestEventsThatComeSinglyAreCopiedALogarithmicNumberOfTimes(t *testing.T) {
 	const events = 4000
 
 	w := newWorld(t, testFile())
-	o, copied, most := w.opening(), 0, bits.Len(events)
+	o := w.opening()
+	copied := 0
+	most := bits.Len(events)
 
 	for n := range events {
 		w.open(keyOf("player", n), w.file.Mints[0].Mint)

@@ -4,7 +4,9 @@ import "testing"
 
 // Anyone can add a purse to the vault, and each gives the fee owner another account.
 func TestAccountsInForeignMintsAddNothingToTheCostOfAnAccount(t *testing.T) {
-	file, below, w := testFile(), &scannedStore{}, newWriter(&MemStore{})
+	file := testFile()
+	below := &scannedStore{}
+	w := newWriter(&MemStore{})
 
 	for n := range 5000 {
 		_ = w.putEntry(nil, Entry{Mint: keyOf("foreign", n), Owner: file.FeeOwner})

@@ -24,18 +24,21 @@ func TestAnEntryCostsTheSameBehindManyOfItsOwner(t *testing.T) {
 		})
 	}
 
-	if early, late := cost(10), cost(5000); late > 2*early {
+	late := cost(5000)
+	if early := cost(10); late > 2*early {
 		t.Errorf("behind 5,000 entries: got %.0f allocations, want about %.0f", late, early)
 	}
 }
 
 func TestTheIndexOfAccountsDependsOnlyOnTheOpenEntries(t *testing.T) {
-	r, store := rand.New(rand.NewPCG(1, 0)), &MemStore{}
+	r := rand.New(rand.NewPCG(1, 0))
+	store := &MemStore{}
 
 	var open [6]bool
 
 	for step := range 1000 {
-		w, fresh := newWriter(store), newWriter(&MemStore{})
+		w := newWriter(store)
+		fresh := newWriter(&MemStore{})
 
 		for range r.IntN(10) {
 			e := Entry{Number: r.Uint32N(uint32(len(open)))}
@@ -56,7 +59,8 @@ func TestTheIndexOfAccountsDependsOnlyOnTheOpenEntries(t *testing.T) {
 
 		_ = store.Apply(changes(w.writes))
 
-		if got, want := rowsOf(store, nil), rowsOf(fresh, nil); !slices.Equal(got, want) {
+		want := rowsOf(fresh, nil)
+		if got := rowsOf(store, nil); !slices.Equal(got, want) {
 			t.Fatalf("step %d: got %x, want %x", step, got, want)
 		}
 	}

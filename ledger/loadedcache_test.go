@@ -87,14 +87,16 @@ func checkKey(t *testing.T, c *Cache, below Store, key []byte) {
 		t.Fatalf("key %x: got %x, %v, want %x", key, got, err, want)
 	}
 
-	if got, want := rowsOf(c, key), rowsOf(below, key); !slices.Equal(got, want) {
-		t.Fatalf("prefix %x: got %x, want %x", key, got, want)
+	wantRows := rowsOf(below, key)
+	if got := rowsOf(c, key); !slices.Equal(got, wantRows) {
+		t.Fatalf("prefix %x: got %x, want %x", key, got, wantRows)
 	}
 }
 
 // walletsOnDisk returns a store of wallets that have paid, and a function that reads all that a payment needs of one.
 func walletsOnDisk(count int) (*scannedStore, func(c *Cache, n int)) {
-	file, below := testFile(), &scannedStore{}
+	file := testFile()
+	below := &scannedStore{}
 
 	for n := range count {
 		e := Entry{Mint: file.Mints[0].Mint, Number: uint32(n), Owner: keyOf("player", n), Balance: 1}
@@ -105,7 +107,8 @@ func walletsOnDisk(count int) (*scannedStore, func(c *Cache, n int)) {
 	}
 
 	return below, func(c *Cache, n int) {
-		v, wallet := StateReader{file: file, table: c}, keyOf("player", n)
+		v := StateReader{file: file, table: c}
+		wallet := keyOf("player", n)
 		_, _ = v.Accounts(wallet)
 		_, _ = v.NonceWindow(wallet, wallet)
 		_, _ = v.Sessions(wallet)

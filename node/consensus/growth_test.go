@@ -62,7 +62,8 @@ func TestANewEventCostsTheSameBehindManyUnsettledOnes(t *testing.T) {
 
 		counted.read = 0
 
-		if _, err := openAt(counted, m.Engine.settled.State, m.vault.Cut(), m.follower.gate); err != nil || counted.read != 1 {
+		_, err := openAt(counted, m.Engine.settled.State, m.vault.Cut(), m.follower.gate)
+		if err != nil || counted.read != 1 {
 			t.Errorf("a proposal with one more event: got %v and %d events read, want 1", err, counted.read)
 		}
 	})

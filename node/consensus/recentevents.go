@@ -5,8 +5,8 @@ import "github.com/phantom-paradox/paradox/ledger"
 // maxRecentEvents bounds the events in memory, at some 250 bytes each. Memory gives up the older ones first.
 const maxRecentEvents = 1 << 14
 
-// recentEvents are a run of the vault's events after the settled state's cut. The loop asks for them many times a second, and they change only when
-// the vault shows new ones. The zero value is empty.
+// recentEvents are a run of the vault's events after the settled state's cut. The loop asks for them many
+// times a second, and they change only when the vault shows new ones. The zero value is empty.
 type recentEvents struct {
 	after uint64 // number of the event before the first
 	list  []ledger.Event

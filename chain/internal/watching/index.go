@@ -2,7 +2,6 @@ package watching
 
 import (
 	"slices"
-	"sync/atomic"
 
 	"github.com/phantom-paradox/paradox/chain"
 	"github.com/phantom-paradox/paradox/intent"
@@ -16,7 +15,7 @@ type Index struct {
 	marks  []mark     // marks has those of the older events, ascending.
 	points []point    // points has those of the events after the last mark, or else after began.
 	// damaged is set once a block has not led to its stored mark. All copies share it.
-	damaged *atomic.Bool
+	damaged *finding
 }
 
 // A point is the summary of an event that the watcher keeps in memory.

@@ -3,7 +3,6 @@ package watching
 import (
 	"slices"
 	"sort"
-	"sync/atomic"
 
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -22,7 +21,7 @@ type mark struct {
 	end     ledger.Cut // of its last event
 	settled uint64     // the highest height that is settled up to there
 	// hashed is nil unless the mark comes from the store. It is set once the block has led to end.
-	hashed *atomic.Bool
+	hashed *finding
 }
 
 // markCut returns the cut behind the first n marks.

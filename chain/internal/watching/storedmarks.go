@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"hash/crc32"
 	"sort"
-	"sync/atomic"
+	"sync/atomic" //nolint:depguard // See finding.
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
@@ -23,6 +23,10 @@ const (
 	markPrefix area = "w/m"
 	markBytes       = 8 + 8 + len(intent.Hash{})
 )
+
+// A finding is what the check of a block has shown. Views check blocks on their callers' goroutines, so findings are
+// the only memory that the machine shares.
+type finding = atomic.Bool
 
 // loadMarks reads the marks that follow the log's beginning without a gap, up to an event.
 func (l *eventLog) loadMarks(upTo uint64) error {
@@ -43,7 +47,7 @@ func (l *eventLog) loadMarks(upTo uint64) error {
 		}
 
 		settled = max(settled, binary.BigEndian.Uint64(b[8:]))
-		l.marks = append(l.marks, mark{end: end, settled: settled, hashed: new(atomic.Bool)})
+		l.marks = append(l.marks, mark{end: end, settled: settled, hashed: new(finding)})
 	}
 
 	return nil

@@ -90,7 +90,8 @@ func (l *oldLog) wantWhole(log *eventLog) {
 		l.t.Fatalf("got %d events, %v, want all %d as they were", len(got), err, oldLogEvents)
 	}
 
-	if got, want := log.verified.follower.Encode(), l.follower.Encode(); !reflect.DeepEqual(got, want) {
+	want := l.follower.Encode()
+	if got := log.verified.follower.Encode(); !reflect.DeepEqual(got, want) {
 		l.t.Fatalf("got a follower of %d bytes, want the one of %d with all open requests", len(got), len(want))
 	}
 }

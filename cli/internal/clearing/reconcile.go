@@ -255,7 +255,8 @@ func (c reconciliation) discountListedCredits() {
 	}
 
 	for _, e := range c.entries {
-		least, most := min(e.unpaid, e.other.unpaid), max(e.unpaid, e.other.unpaid)
+		least := min(e.unpaid, e.other.unpaid)
+		most := max(e.unpaid, e.other.unpaid)
 
 		behind := e.side
 		if e.unpaid > least {

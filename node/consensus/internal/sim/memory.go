@@ -43,7 +43,8 @@ func (c *oracle) checkMemory(p *process, s *consensus.Status) {
 	}
 
 	must(disk.AllEntries(func(e ledger.Entry) bool {
-		if got, want := describeWallet(s.State, e.Owner), describeWallet(disk, e.Owner); got != want {
+		want := describeWallet(disk, e.Owner)
+		if got := describeWallet(s.State, e.Owner); got != want {
 			c.w.fail("%v has %s in memory, and %s on disk", p.node, got, want)
 		}
 
