@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 
-import { readKeypairFile } from '@phantom-paradox/client/node';
+import { createFileStore, readKeypairFile } from '@phantom-paradox/client/node';
 import { createKeypairSigner, encodeHex } from '@phantom-paradox/core';
 
 import { startGame, until } from './game/stage.js';
@@ -136,7 +136,10 @@ test('an auction takes only the lot of its sender, and keeps only covered bids o
     await assert.rejects(post(signer, 'bid', { id, amount }));
   }
   assert.deepEqual(game.state().auctions[0].bids.map((bid) => [bid.bidder, bid.amount]), [[ben.address, '1000000']]);
+  const kept = await createFileStore(join(game.data, 'outbox')).list();
+  assert.equal(kept.filter((record) => record.link).length, 1, 'the bids that the server has signed');
 
   await game.client.revokeSession({ signer: ben, key: game.config.key });
   await hears(ann, 'not sold');
+  await assert.rejects(post(ann, 'list', { link: (await game.client.openLot({ ...terms, step: 1n })).link }), /step/);
 });

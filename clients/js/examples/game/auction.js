@@ -1,7 +1,7 @@
 // Auctions of cups. The server keeps the lots and bids, which nodes do not carry. Only the seller's wallet can open and close one.
-import { mintOf } from '@phantom-paradox/core';
+import { feeOf, mintOf } from '@phantom-paradox/core';
 
-import { client, mint, sessionKey, studio } from './bank.js';
+import { client, mint, sessionKey, studio, units } from './bank.js';
 import { save, state, tell } from './state.js';
 
 const [maxAuctions, maxBids, maxDuration] = [50, 20, 600_000];
@@ -15,6 +15,7 @@ export async function list (/** @type {string} */ wallet, /** @type {{ link: str
   const isOwn = seller === wallet && item.startsWith(`${studio.address}/`) && confirmedItems.includes(item);
   if (!isOwn || lot.mint !== mintOf(client.network, mint).mint) throw new Error(`You can sell only your own cups, for ${mint}.`);
   if (ends > Date.now() + maxDuration) throw new Error('The auction is too long.');
+  if (lot.step < units('0.5')) throw new Error('The step is too small.');
   if (state.auctions.length >= maxAuctions || state.auctions.some((a) => a.item === item)) throw new Error('An auction must end first.');
   state.auctions.push({ id, link, seller, item, ends, next: `${lot.least}`, bids: [] });
   save();
@@ -28,6 +29,11 @@ export async function bid (/** @type {string} */ wallet, /** @type {{ id: string
     return auction;
   };
   const lot = client.readLot(current().link);
+
+  // The outbox keeps every signed bid for a day, so the balance and the step must bound their number.
+  const entry = (await client.wallet(wallet)).entries.find((e) => e.mint === lot.mint);
+  const cost = BigInt(amount) + feeOf(client.network, BigInt(amount));
+  if ((entry?.confirmed ?? entry?.spendable ?? 0n) < cost) throw new Error('You cannot afford this.');
   const signed = await client.bid({ signer: sessionKey, from: wallet, lot, amount: BigInt(amount) });
   const status = await client.bidStatus(signed);
   if (status.state !== 'open') throw new Error(`The bid does not count: ${status.detail}.`);
