@@ -1,6 +1,11 @@
 package node
 
 import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -9,7 +14,6 @@ import (
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/consensus/consensustest"
-	"github.com/phantom-paradox/paradox/wire"
 )
 
 func (s *sequence) parsed(b *bid) *client.Bid {
@@ -54,15 +58,26 @@ func (s *sequence) lonerPays(nonce, amount uint64) *intent.Signed {
 	})
 }
 
+// withdrawAtTheAsk cancels a bid just before the next submission. A wait there could outlast the client's request.
+func (s *sequence) withdrawAtTheAsk(b *bid) {
+	w := consensustest.NewWallet(b.bidder)
+	now := time.Now().Unix()
+	cancel := s.signAs(w.Key, intent.Intent{
+		Kind: intent.Cancel, From: w.Public, Nonce: s.parsed(b).Nonce, Created: now, Expires: now + 1200,
+	})
+
+	s.meddle.Store(new(func(*intent.Signed) {
+		s.meddle.Store(nil)
+		s.take(0, cancel)
+		s.take(1, cancel)
+	}))
+}
+
 func TestAClosingGoesOnAfterASubmittedBidFails(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
 		bids := s.lotWith(&bid{bidder: loner, price: 900}, &bid{bidder: 1, price: 5})
 
-		s.meddle.Store(new(func(i *intent.Signed) {
-			if i.Kind == intent.Ask && i.Amount == 900 {
-				s.devices[loner][0](order{Do: "withdraw", Link: bids[0].link})
-			}
-		}))
+		s.withdrawAtTheAsk(bids[0])
 		s.model.withdrawBids(loner, false)
 		s.closeLot(bids...)
 		s.wantBid(bids[1], client.BidWon)
@@ -157,24 +172,6 @@ func TestABidHoldsUpNoPayment(t *testing.T) {
 	})
 }
 
-func TestASellerWhoNeverPaysKeepsRoomForLots(t *testing.T) {
-	inBothClients(t, func(s *sequence) {
-		s.buy(loner, s.offer())
-
-		var sales []*intent.Signed
-		for nonce := uint64(300); nonce < 900; nonce += 3 {
-			sales = append(sales, s.lonerPays(nonce, 1))
-		}
-
-		s.settled(s.take(1, sales...))
-		s.must(s.call(loner, order{Do: "lot", Amount: 1, Lifetime: 600}))
-
-		if got := read[wire.Nonce](s.cluster, 1, "/api/user/nonce?wallet="+sales[0].From.String()).Next; got != 5 {
-			s.t.Errorf("the next nonce after a buy and three cancels: got %d, want 5", got)
-		}
-	})
-}
-
 func TestASellerRefusesChosenNoncesAndTimes(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
 		link := s.must(s.devices[0][0](order{Do: "lot", Amount: 1, Lifetime: 600})).Link
@@ -211,5 +208,126 @@ func TestASellerRefusesChosenNoncesAndTimes(t *testing.T) {
 		}
 
 		s.accept(honest)
+	})
+}
+
+func TestMakingRoomForALotCancelsNoPayment(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		s.buy(loner, s.offer())
+
+		var sales []*intent.Signed
+		for nonce := uint64(300); nonce < 900; nonce += 3 {
+			sales = append(sales, s.lonerPays(nonce, 1))
+		}
+
+		s.settled(s.take(1, sales...))
+
+		paid := make(chan []intent.ID, 1)
+
+		s.meddle.Store(new(func(i *intent.Signed) {
+			s.meddle.Store(nil)
+
+			paid <- s.take(1, s.lonerPays(i.Nonce+1, 1))
+		}))
+		s.must(s.call(loner, order{Do: "lot", Amount: 1, Lifetime: 600}))
+
+		var got []uint64
+
+		for key := range s.submitted.Range {
+			if i, _ := key.(*intent.Signed); i.Kind == intent.Cancel {
+				got = append(got, i.Nonce)
+			}
+		}
+
+		slices.Sort(got)
+
+		if want := []uint64{2, 4, 5}; !slices.Equal(got, want) {
+			s.t.Fatalf("the cancelled nonces, with a buy at 1 and a payment at 3: got %v, want %v", got, want)
+		}
+
+		s.settled(<-paid)
+	})
+}
+
+func TestAStrangersCopyOfABidDoesNotSpoilARepeatedClosing(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		bids := s.lotWith(&bid{bidder: loner, price: 900}, &bid{bidder: 1, price: 5})
+		rival := consensustest.NewWallet(1)
+		twin := s.parsed(bids[0])
+		twin.Signer = rival.Public
+
+		for try, buy := range twin.Buys {
+			buy.Signer = &rival.Public
+			twin.Buys[try] = s.signAs(rival.Key, buy.Intent)
+		}
+
+		forged := twin.Link(s.net, "")
+
+		s.submitAsk(bids[0], 0)
+		s.sell(order{Do: "close", Link: bids[0].lot, Bids: []string{forged, bids[0].link, forged, bids[1].link}}, bids...)
+	})
+}
+
+func TestALotOutlastsTriesThatPaymentsTake(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		s.buy(loner, s.offer())
+		s.nextSecond()
+
+		// The best bid is on another lot.
+		other := s.lotWith(&bid{bidder: 1, price: 70})[0]
+		bids := s.lotWith(&bid{bidder: 1, price: 7})
+		first := s.parsed(bids[0]).Lot.Nonce
+		payments := s.take(1, s.lonerPays(first, 1), s.lonerPays(first+1, 1))
+
+		s.sell(order{Do: "close", Link: bids[0].lot, Bids: []string{other.link, bids[0].link}}, bids...)
+		s.settled(payments)
+		s.wantRefusal(loner, order{Do: "close", Link: other.lot, Bids: []string{other.link}}, "the item belongs to")
+		s.wantRefusal(0, order{Do: "close", Link: other.lot}, "only the seller")
+		s.wantRefusal(0, order{Do: "withdraw", Link: other.link}, "which has signed the bid")
+	})
+}
+
+func TestAClosingEndsWhenItsTriesHaveFailed(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		s.buy(loner, s.offer())
+		s.nextSecond()
+
+		bids := s.lotWith(&bid{bidder: 1, price: 7}, &bid{bidder: 0, price: 5})
+		first := s.parsed(bids[0]).Lot.Nonce
+
+		s.settled(s.take(1, s.lonerPays(first, 1), s.lonerPays(first+1, 1)))
+		s.withdrawAtTheAsk(bids[0])
+
+		if got := s.must(s.call(loner, order{Do: "close", Link: bids[0].lot, Bids: linksOf(bids)})).Link; got != "" {
+			s.t.Fatalf("got the winner %s, want none", got)
+		}
+
+		s.settle()
+		s.wantBid(bids[0], client.BidOver)
+		s.wantBid(bids[1], client.BidOver)
+	})
+}
+
+func TestAClosingKeepsTheBestBidWhileANodeLacksItsAsk(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		bids := s.lotWith(&bid{bidder: loner, price: 900}, &bid{bidder: 1, price: 5})
+		api := s.apis[0].Load()
+
+		// It answers once as a node that the ask has not reached (ledger/admit.go).
+		behind := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			s.apis[0].Store(api)
+			w.Header().Set("Content-Type", "application/json")
+			w.WriteHeader(http.StatusUnprocessableEntity)
+			fmt.Fprintf(w, `{"results":[{"code":%q,"field":"ask","detail":"no ask rests here"}]}`, intent.UnknownAsk)
+		}))
+		defer behind.Close()
+
+		s.meddle.Store(new(func(i *intent.Signed) {
+			if i.Kind == intent.Buy {
+				s.meddle.Store(nil)
+				s.apis[0].Store(&url.URL{Scheme: "http", Host: behind.Listener.Addr().String()})
+			}
+		}))
+		s.check(s.model.closed(bids, s.devices[0][0](order{Do: "close", Link: bids[0].lot, Bids: linksOf(bids)})))
 	})
 }

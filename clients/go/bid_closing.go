@@ -165,7 +165,7 @@ func (c *closing) submitted(ctx context.Context, try uint64) (*Bid, error) {
 		case s.State == Dropped:
 			c.failed[b.Bidder] = true
 		case s.State != "":
-			return b, nil
+			return c.payerOf(ctx, b, try)
 		}
 	}
 
@@ -175,6 +175,27 @@ func (c *closing) submitted(ctx context.Context, try uint64) (*Bid, error) {
 	}
 
 	return nil, err
+}
+
+// payerOf returns the bid that can pay the ask of first, or else first. An ask names no signer, so any key can sign
+// a bid with the same one.
+func (c *closing) payerOf(ctx context.Context, first *Bid, try uint64) (*Bid, error) {
+	for _, b := range c.ranked {
+		if *b.Buys[try].Ask != *first.Buys[try].Ask {
+			continue
+		}
+
+		s, _, err := c.lookUp(ctx, &b.Buys[try].Intent)
+		if err == nil && (s.State == "" || s.State == Dropped) {
+			err = c.checkBidder(ctx, b)
+		}
+
+		if _, ok := errors.AsType[*ObstacleError](err); !ok {
+			return b, err
+		}
+	}
+
+	return first, nil
 }
 
 // complete reports whether a submitted ask is sold. Otherwise it has ended, so the next try cannot sell beside it.

@@ -3,6 +3,7 @@ package client
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/internal/filelock"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -134,15 +136,28 @@ func (t *Trader) makeRoom(ctx context.Context, count uint64) error {
 		}
 	}
 
-	reserved, err := t.reserved(t.Key)
-	cancel := t.owner().beside(&intent.Intent{From: t.Key, Created: time.Now().Unix()}, intent.Cancel)
-
-	for k := uint64(1); err == nil && count > 0 && k <= bidReach; k++ {
-		cancel.Nonce = w.Floor + k
-		if freeForBids(w, cancel.Nonce, 1) == 1 && !reserved[cancel.Nonce] {
-			err = t.owner().sendAsItIs(ctx, &cancel).Err
-			count--
+	for open := range t.Node.outboxes.Range {
+		if box, ok := open.(*Outbox); ok && filepath.Clean(box.dir) == filepath.Clean(t.Dir) {
+			return t.skipNonces(ctx, box, count)
 		}
+	}
+
+	box, err := t.Node.OpenOutbox(t.Dir)
+	if errors.Is(err, filelock.ErrHeld) {
+		return nil // Another program is paying, which raises the floor too.
+	} else if err != nil {
+		return err
+	}
+	defer box.Close()
+
+	return t.skipNonces(ctx, box, count)
+}
+
+// skipNonces lets the outbox choose the nonces of some cancels, so that it gives none of them to a payment.
+func (t *Trader) skipNonces(ctx context.Context, box *Outbox, count uint64) (err error) {
+	o := box.Owner(t.File, t.owner().Sign)
+	for ; err == nil && count > 0; count-- {
+		err = o.Submit(ctx, "", o.beside(&intent.Intent{From: t.Key, Created: time.Now().Unix()}, intent.Cancel)).Err
 	}
 
 	return err

@@ -5811,11 +5811,21 @@ var Closing = class {
       if (status.state === "dropped") {
         this.failed.add(bid.bidder);
       } else if (status.state !== "unknown") {
-        return bid;
+        return await this.payer(ranked.filter((b) => b.buys[attempt].ask === status.id), attempt) ?? bid;
       }
     }
     const holder = ranked[0] && (await this.inquiry.holder(this.ask(ranked[0], attempt))).holder;
     demand(holder?.kind !== "ask" || holder.item !== this.terms.item, "an earlier closing has submitted another bid; close with all bids");
+    return void 0;
+  }
+  /** Returns the one that can pay among bids with the same ask. An ask names no signer, so any key can sign such a bid. */
+  async payer(bids, attempt) {
+    for (const bid of bids) {
+      const { state } = await this.inquiry.status(bid.buys[attempt]);
+      if (state !== "unknown" && state !== "dropped" || await this.inquiry.bidderObstacle(this.terms, bid) === void 0) {
+        return bid;
+      }
+    }
     return void 0;
   }
   /** Reports whether a submitted ask is sold. Otherwise it has ended, so the next try cannot sell beside it. */
@@ -5860,9 +5870,10 @@ var Closing = class {
         }
       } catch (error) {
         if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
-          return `${error.context.code}: ${error.context.detail}`;
-        }
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
+          if (!passing.includes(error.context.code)) {
+            return `${error.context.code}: ${error.context.detail}`;
+          }
+        } else if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
           throw error;
         }
       }
@@ -5948,9 +5959,8 @@ var Bids = class {
     checkTerms(network, terms);
     const obstacle = await q.sellerObstacle(terms);
     demand(obstacle === void 0, obstacle ?? "");
-    const reserved = await this.reserved(seller, seller, q);
-    await this.makeRoom(w.signer, terms.tries, reserved, q);
-    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, reserved);
+    await this.makeRoom(w.signer, terms.tries, q);
+    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
     const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
@@ -5958,12 +5968,13 @@ var Bids = class {
     return lot;
   }
   /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
-  async makeRoom(signer, count, reserved, q) {
+  async makeRoom(signer, count, q) {
     const { floor, isFree } = await q.nonces(signer.address);
     const free = Array.from({ length: Number(reach) }, (_, k) => floor + 1n + BigInt(k)).filter(isFree);
     if (!free.some((n, k) => n > floor + reach - 2n * band && free[k + count - 1] === n + BigInt(count - 1))) {
-      const gaps = free.filter((n) => !reserved.has(n)).slice(0, count);
-      await this.intents.owner(signer, { signal: q.signal }).cancelAll(gaps.map((nonce) => ({ intent: { from: signer.address, nonce } })));
+      for (let k = 0; k < count; k++) {
+        await this.intents.skipNonce(signer, { signal: q.signal });
+      }
     }
   }
   async bid(w, q) {
@@ -6302,6 +6313,8 @@ var Intents = class {
     const { from, nonce } = await this.own("intent", intent, w.signer, options);
     return this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
   };
+  /** Cancels the nonce that the key's next payment would get. */
+  skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
   changePrice = async ({ ask, ...w }, options) => {
     const { network } = this.settings;
     const old = await this.own("ask", ask, w.signer, options);

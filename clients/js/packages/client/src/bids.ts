@@ -143,9 +143,8 @@ export class Bids {
     const obstacle = await q.sellerObstacle(terms);
     demand(obstacle === undefined, obstacle ?? '');
 
-    const reserved = await this.reserved(seller, seller, q);
-    await this.makeRoom(w.signer, terms.tries, reserved, q);
-    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, reserved);
+    await this.makeRoom(w.signer, terms.tries, q);
+    terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
     const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
 
@@ -155,12 +154,13 @@ export class Bids {
   }
 
   /** Cancels the lowest free nonces if no lot fits into the top bands. Unused tries leave gaps, and without payments the floor would stay for good. */
-  private async makeRoom(signer: Signer, count: number, reserved: Set<bigint>, q: Inquiry): Promise<void> {
+  private async makeRoom(signer: Signer, count: number, q: Inquiry): Promise<void> {
     const { floor, isFree } = await q.nonces(signer.address);
     const free = Array.from({ length: Number(reach) }, (_, k) => floor + 1n + BigInt(k)).filter(isFree);
     if (!free.some((n, k) => n > floor + reach - 2n * band && free[k + count - 1] === n + BigInt(count - 1))) {
-      const gaps = free.filter((n) => !reserved.has(n)).slice(0, count);
-      await this.intents.owner(signer, { signal: q.signal }).cancelAll(gaps.map((nonce) => ({ intent: { from: signer.address, nonce } as Intent })));
+      for (let k = 0; k < count; k++) {
+        await this.intents.skipNonce(signer, { signal: q.signal });
+      }
     }
   }
 

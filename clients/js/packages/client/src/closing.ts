@@ -26,7 +26,7 @@ export interface Closed {
 // How long a buy may wait without a reason, besides the wait for a height, in milliseconds.
 const buyTimeout = 60_000;
 
-// The codes of a pending buy that pass by themselves.
+// The codes of a pending or refused buy that pass by themselves.
 const passing: readonly string[] = ['', 'deferred', 'undone', 'not_yet_valid', 'unknown_ask'];
 
 /** A Closing is one call of the seller. */
@@ -111,12 +111,23 @@ export class Closing {
       if (status.state === 'dropped') {
         this.failed.add(bid.bidder);
       } else if (status.state !== 'unknown') {
-        return bid;
+        return (await this.payer(ranked.filter((b) => b.buys[attempt]!.ask === status.id), attempt)) ?? bid;
       }
     }
 
     const holder = ranked[0] && (await this.inquiry.holder(this.ask(ranked[0], attempt))).holder;
     demand(holder?.kind !== 'ask' || holder.item !== this.terms.item, 'an earlier closing has submitted another bid; close with all bids');
+    return undefined;
+  }
+
+  /** Returns the one that can pay among bids with the same ask. An ask names no signer, so any key can sign such a bid. */
+  private async payer(bids: readonly Bid[], attempt: number): Promise<Bid | undefined> {
+    for (const bid of bids) {
+      const { state } = await this.inquiry.status(bid.buys[attempt]!);
+      if ((state !== 'unknown' && state !== 'dropped') || (await this.inquiry.bidderObstacle(this.terms, bid)) === undefined) {
+        return bid;
+      }
+    }
     return undefined;
   }
 
@@ -166,9 +177,10 @@ export class Closing {
         }
       } catch (error) {
         if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
-          return `${error.context.code}: ${error.context.detail}`;
-        }
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
+          if (!passing.includes(error.context.code)) {
+            return `${error.context.code}: ${error.context.detail}`;
+          }
+        } else if (!isParadoxError(error, PARADOX_ERROR__CLIENT__UNCERTAIN)) {
           throw error;
         }
       }

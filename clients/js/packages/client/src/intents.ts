@@ -100,6 +100,9 @@ export class Intents {
     return this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce }, options);
   };
 
+  /** Cancels the nonce that the key's next payment would get. */
+  readonly skipNonce = (signer: Signer, options: Abortable): Promise<SentIntent> => this.submit<CancelInput, Intent>('cancel', createCancelIntent, { signer }, options);
+
   readonly changePrice: ParadoxClient['changePrice'] = async ({ ask, ...w }, options) => {
     const { network } = this.settings;
     const old = await this.own('ask', ask, w.signer, options);
