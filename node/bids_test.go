@@ -331,3 +331,22 @@ func TestAClosingKeepsTheBestBidWhileANodeLacksItsAsk(t *testing.T) {
 		s.check(s.model.closed(bids, s.devices[0][0](order{Do: "close", Link: bids[0].lot, Bids: linksOf(bids)})))
 	})
 }
+
+func TestABidderWithTwoDevicesGetsOneTry(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		bids := s.lotWith(&bid{bidder: 1, price: 9}, &bid{bidder: 1, price: 7}, &bid{bidder: loner, price: 5})
+		second := s.parsed(bids[1])
+		second.Nonce--
+
+		for try, buy := range second.Buys {
+			buy.Nonce = second.Nonce
+			second.Buys[try] = s.signAs(consensustest.NewWallet(1).Key, buy.Intent)
+		}
+
+		bids[1].link = second.Link(s.net, "")
+
+		s.withdrawAtTheAsk(bids[0])
+		s.model.withdrawBids(1, false)
+		s.closeLot(bids...)
+	})
+}
