@@ -73,6 +73,23 @@ func TestClientsCancelWhatAnOlderLeaderCouldTake(t *testing.T) {
 	})
 }
 
+func TestAContinuedRevokeEndsAPendingSession(t *testing.T) {
+	t.Parallel()
+
+	for language, newDevice := range map[string]deviceMaker{"go": newGoDevice, "js": newJSDevice} {
+		t.Run(language, func(t *testing.T) {
+			s := newSequence(t, "window", newDevice)
+
+			s.losing.Store(true)
+			s.revoke(loner)
+			s.must(s.approve(loner, 1)[0])
+			s.must(s.await(s.call(loner, order{Do: "revoke"}), "settled"))
+			s.settle()
+			s.pay(loner, 1)
+		})
+	}
+}
+
 func TestAReferenceOutlastsItsSession(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
 		other := seedKey("other session", 0)

@@ -6348,7 +6348,12 @@ var Intents = class {
       return void 0;
     });
     const revoke = () => this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
-    const sent = await revoke();
+    const sent = await revoke().catch(async (error) => {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || error.context.code !== "unknown_session" || error.context.unanimous) {
+        throw error;
+      }
+      return await prepare(this.owner(w.signer, options)) ?? revoke();
+    });
     if (!sent.resumed || w.reference === sent.reference) {
       return sent;
     }
