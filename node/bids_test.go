@@ -131,6 +131,10 @@ func TestALotSellsOnce(t *testing.T) {
 
 func TestASessionKeyBidsWithinItsSession(t *testing.T) {
 	inBothClients(t, func(s *sequence) {
+		// The later revoke must not continue this one, which is dated before the bid.
+		s.losing.Store(true)
+		s.revoke(loner)
+		s.nextSecond()
 		s.open(loner, 1)
 		s.wantRefusal(loner, order{Do: "bid", ByKey: true, Amount: sessionLimit + 1}, "exceed what the session has left")
 

@@ -73,7 +73,7 @@ func TestClientsCancelWhatAnOlderLeaderCouldTake(t *testing.T) {
 	})
 }
 
-func TestAContinuedRevokeEndsAPendingSession(t *testing.T) {
+func TestARevokeAfterALostOneEndsAPendingSession(t *testing.T) {
 	t.Parallel()
 
 	for language, newDevice := range map[string]deviceMaker{"go": newGoDevice, "js": newJSDevice} {

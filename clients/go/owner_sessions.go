@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -136,6 +137,7 @@ func (o *Owner) revoke(ctx context.Context, draft intent.Intent) Sent {
 		return *cancel
 	}
 
+	err = errors.Join(err, o.dropLostRevokes(ctx, &draft))
 	sent := o.Submit(ctx, "", draft) // No error may keep a wallet from stopping a key.
 
 	// The revoke whose answer was lost does not end a session that has been opened since.
@@ -151,6 +153,27 @@ func (o *Owner) revoke(ctx context.Context, draft intent.Intent) Sent {
 	}
 
 	return sent
+}
+
+// dropLostRevokes keeps a draft from continuing a revoke that the node does not have. That one would supersede only
+// what was signed before it.
+func (o *Owner) dropLostRevokes(ctx context.Context, draft *intent.Intent) error {
+	return o.Conclude(func(s *intent.Signed) State {
+		if s.Kind != intent.Revoke || s.From != draft.From || *s.To != *draft.To {
+			return ""
+		}
+
+		id, err := s.ID(o.File.Intents())
+		if err == nil {
+			_, err = o.Node.Intent(ctx, id)
+		}
+
+		if isNotFound(err) {
+			return Dropped
+		}
+
+		return ""
+	})
 }
 
 // cancelSessions cancels the pending sessions of a key. If that leaves nothing to revoke, it returns the last cancel.

@@ -6348,12 +6348,7 @@ var Intents = class {
       return void 0;
     });
     const revoke = () => this.submit("revoke", createRevokeIntent, { ...w, key }, options, { prepare });
-    const sent = await revoke().catch(async (error) => {
-      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || error.context.code !== "unknown_session" || error.context.unanimous) {
-        throw error;
-      }
-      return await prepare(this.owner(w.signer, options)) ?? revoke();
-    });
+    const sent = await revoke();
     if (!sent.resumed || w.reference === sent.reference) {
       return sent;
     }
@@ -8706,9 +8701,11 @@ var Wishes = class {
     const intent = parseIntentText(this.settings.network, record.text);
     const now = await this.time.now(signal);
     const over2 = intent.expires <= now;
-    const statuses = record.known || record.stalled || over2 || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
+    const isRevoke = intent.kind === "revoke";
+    const statuses = record.known || record.stalled || over2 || isRevoke || record.earlier !== void 0 ? await this.statuses(record, signal) : [];
     const paidNothing = record.stalled === true && statuses.every((s) => s.state === "dropped");
-    if (plan.reference === void 0 && (paidNothing || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s))) {
+    const outdated = isRevoke && statuses.every((s) => s.state === "unknown");
+    if (plan.reference === void 0 && (paidNothing || outdated || hasLapsed(record, intent, now) && statuses.some((s) => "accepted" in s))) {
       await this.close(record);
       return void 0;
     }

@@ -1,7 +1,7 @@
 // The calls of a client that sign intents.
 import {
   PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent,
-  createRevokeIntent, createSessionIntent, isParadoxError, parseKey, signingKey,
+  createRevokeIntent, createSessionIntent, parseKey, signingKey,
 } from '@phantom-paradox/core';
 import type { AskIntent, CancelInput, Intent, IntentFrame, Key, Network, Signer } from '@phantom-paradox/core';
 
@@ -141,13 +141,7 @@ export class Intents {
       return undefined; // nothing may keep a wallet from stopping a key
     });
     const revoke = (): Promise<SentIntent> => this.submit('revoke', createRevokeIntent, { ...w, key }, options, { prepare });
-    const sent = await revoke().catch(async (error: unknown) => {
-      // An earlier revoke is continued without `prepare`, and a node refuses it while the session is only pending.
-      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || error.context.code !== 'unknown_session' || error.context.unanimous) {
-        throw error;
-      }
-      return (await prepare(this.owner(w.signer, options))) ?? revoke();
-    });
+    const sent = await revoke();
     if (!sent.resumed || w.reference === sent.reference) {
       return sent;
     }

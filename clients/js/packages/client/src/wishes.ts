@@ -298,10 +298,13 @@ export class Wishes {
     const intent = parseIntentText(this.settings.network, record.text);
     const now = await this.time.now(signal);
     const over = intent.expires <= now;
-    const statuses = record.known || record.stalled || over || record.earlier !== undefined ? await this.statuses(record, signal) : [];
+    const isRevoke = intent.kind === 'revoke';
+    const statuses = record.known || record.stalled || over || isRevoke || record.earlier !== undefined ? await this.statuses(record, signal) : [];
 
     const paidNothing = record.stalled === true && statuses.every((s) => s.state === 'dropped');
-    if (plan.reference === undefined && (paidNothing || (hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s)))) {
+    // A revoke supersedes only what was signed before it, so one that no node has is signed anew.
+    const outdated = isRevoke && statuses.every((s) => s.state === 'unknown');
+    if (plan.reference === undefined && (paidNothing || outdated || (hasLapsed(record, intent, now) && statuses.some((s) => 'accepted' in s)))) {
       await this.close(record);
       return undefined;
     }
