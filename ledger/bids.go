@@ -44,10 +44,10 @@ func (v *cutoffView) supersededBid(buy, ask *intent.Intent) *intent.Error {
 		return nil
 	}
 
-	revoked := v.cutoff(Subject{Wallet: buy.From, Key: *buy.Signer}).Ended
-	ended := v.cutoff(Subject{Wallet: buy.From, Key: *buy.Signer, Mint: *buy.Mint}).Ended
+	revoked := v.cutoff(Subject{Wallet: buy.From, Key: *buy.Signer})
+	ended := v.cutoff(Subject{Wallet: buy.From, Key: *buy.Signer, Mint: *buy.Mint}).with(revoked)
 
-	if placed <= max(revoked.Created, ended.Created) {
+	if placed <= ended.Ended.Created || placed < ended.Revoked {
 		return refuse(intent.SessionExpired, "signer", "the bid was signed under an earlier session of the key")
 	}
 

@@ -67,3 +67,34 @@ func TestAReopenedKeyRevivesNoBid(t *testing.T) {
 	fresh := k.accepts(k.state.Time(), 701)
 	k.selects(k.opening(), fresh, byKey(fresh))
 }
+
+// A revoke can come from a slow clock or be sent late, and the end of a delegation has no date at all.
+func TestAKeyThatEndsWithAnOldDateRevivesNoBid(t *testing.T) {
+	for _, how := range []string{"revoke", "on chain", "on chain and unsettled"} {
+		t.Run(how, func(t *testing.T) {
+			k := newKeeper(t)
+			k.settles(k.session(k.ben, k.key, 100, "buy"))
+
+			revoke := k.revoke(k.ben, k.key)
+			old := k.accepts(k.state.Time()+5, 700)
+			mint, entry := k.entryOf(k.ben, 0)
+			k.idle = 10
+
+			if how == "revoke" {
+				k.settles(revoke)
+			} else {
+				k.delegate(mint, entry, Delegation{Key: k.key})
+			}
+
+			k.delegate(mint, entry, Delegation{Key: k.key, Actions: 1, Volume: 100, End: latestEnd})
+
+			if how == "on chain" {
+				k.settles(k.pay(k.cat, k.ben, 1))
+			}
+
+			buy := intent.Intent{Kind: intent.Buy, From: k.ben, Signer: &k.key, Mint: &mint, Amount: 5, Ask: &old.ID}
+			k.pools(old, k.intent(buy))
+			k.selects(k.opening())
+		})
+	}
+}

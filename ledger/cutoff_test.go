@@ -92,7 +92,7 @@ func (k *keeper) selects(o *Opening, want ...BatchIntent) {
 		k.pools(b)
 	}
 
-	s, err := o.Select(candidates(k.pool), SelectParams{Time: o.MinTime() + 1, Cutoffs: k})
+	s, err := o.Select(candidates(k.pool), SelectParams{Time: o.MinTime() + 1 + k.idle, Cutoffs: k})
 	k.must(err)
 
 	for _, b := range k.pool {

@@ -27,7 +27,7 @@ func (v *cutoffView) cutoff(s Subject) Cutoff {
 		v.fail(err)
 
 		withdrawn, _ := v.o.Plain().run.cutoff(s)
-		c = stored.with(withdrawn).with(v.o.under.cutoffs[s])
+		c = stored.with(v.dated(s, withdrawn)).with(v.o.under.cutoffs[s])
 		v.read[s] = c
 	}
 

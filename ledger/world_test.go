@@ -70,6 +70,7 @@ type world struct {
 	net   *intent.Network
 	store *MemStore
 	state *State
+	idle  int64 // seconds by which each height is late
 
 	entries map[intent.Key][]Entry    // the vault's, by mint; one without an owner is closed
 	items   map[intent.Key]*itemState // the vault's, by mint
@@ -449,7 +450,7 @@ func (w *world) revoke(from, key intent.Key) BatchIntent {
 }
 
 func (w *world) input(list ...BatchIntent) *Input {
-	in := &Input{Intents: list, Time: w.state.Time() + 1}
+	in := &Input{Intents: list, Time: w.state.Time() + 1 + w.idle}
 	binary.LittleEndian.PutUint64(in.VRFOutput[:], w.state.Height()+77)
 	return in
 }

@@ -354,3 +354,23 @@ func TestABidderWithTwoDevicesGetsOneTry(t *testing.T) {
 		s.closeLot(bids...)
 	})
 }
+
+func TestALotSellsOnceAlthoughItsSaleIsVoided(t *testing.T) {
+	inBothClients(t, func(s *sequence) {
+		bids := s.lotWith(&bid{bidder: loner, price: 900}, &bid{bidder: 1, price: 5})
+
+		s.settle()
+		s.vault.Refuse(true)
+		s.closeLot(bids...)
+		s.wait("the sale is decided", func() bool { return s.nodes[0].status.Status().Provisional })
+
+		s.vault.Drop(s.nodes[0].status.Status().RoundHeight, intent.Hash{1})
+		s.vault.Refuse(false)
+		s.seen()
+
+		s.closeLot(bids...)
+		s.settle()
+		s.wantBid(bids[0], client.BidWon)
+		s.wantBid(bids[1], client.BidOver)
+	})
+}
