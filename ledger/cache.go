@@ -23,7 +23,7 @@ const valueBytes = 128
 // called after every write to it. It is safe for concurrent use.
 type Cache struct {
 	below Store
-	keys  keyPacker
+	keys  *keyPacker
 
 	mu sync.Mutex
 	// rows has the values of each row as a list, by their places (cachekey.go).
@@ -37,7 +37,7 @@ func NewCache(below Store, size int) (*Cache, error) {
 	if size < 1 {
 		return nil, fmt.Errorf("a cache of %d values: the size must be positive", size)
 	}
-	return &Cache{below: below, rows: rows.New(min(size, math.MaxInt/valueBytes) * valueBytes)}, nil
+	return &Cache{below: below, keys: &keyPacker{}, rows: rows.New(min(size, math.MaxInt/valueBytes) * valueBytes)}, nil
 }
 
 // LoadCache returns a cache of at most limit bytes, which it fills from a Store that nobody writes meanwhile. As long
@@ -45,9 +45,9 @@ func NewCache(below Store, size int) (*Cache, error) {
 //
 // What cannot be read now is left to the Get that needs it, which reports the error.
 func LoadCache(f *network.File, below Store, limit int) *Cache {
-	c := &Cache{below: below, rows: rows.New(limit)}
+	c := &Cache{below: below, keys: &keyPacker{}, rows: rows.New(limit)}
 	for _, m := range f.Mints[:min(len(f.Mints), maxCodedMints)] {
-		c.keys = append(c.keys, m.Mint)
+		c.keys.mints = append(c.keys.mints, m.Mint)
 	}
 
 	var (

@@ -34,10 +34,10 @@ const (
 type keyBuffer [128]byte
 
 // A keyPacker shortens keys. It has the mints that have a code.
-type keyPacker []intent.Key
+type keyPacker struct{ mints []intent.Key }
 
 // pack returns the two parts of a key.
-func (p keyPacker) pack(buf *keyBuffer, key []byte) (name, place []byte) {
+func (p *keyPacker) pack(buf *keyBuffer, key []byte) (name, place []byte) {
 	if name = listPrefix(key); name != nil {
 		return name, p.appendWords(buf[:0], key[len(name):], name[1:])
 	}
@@ -48,12 +48,12 @@ func (p keyPacker) pack(buf *keyBuffer, key []byte) (name, place []byte) {
 	return p.appendWords(append(append(buf[:0], 0), kind...), key[len(kind):], nil), nil
 }
 
-func (p keyPacker) appendWords(out, words, wallet []byte) []byte {
+func (p *keyPacker) appendWords(out, words, wallet []byte) []byte {
 	for len(words) >= wordBytes {
 		word := words[:wordBytes]
 		words = words[wordBytes:]
 
-		switch mint := slices.Index(p, intent.Key(word)); {
+		switch mint := slices.Index(p.mints, intent.Key(word)); {
 		case mint >= 0:
 			out = append(out, byte(codeMint+mint))
 		case bytes.Equal(word, wallet):
@@ -71,7 +71,7 @@ func (p keyPacker) appendWords(out, words, wallet []byte) []byte {
 }
 
 // unpack returns the key at a place of a wallet's list.
-func (p keyPacker) unpack(name, place []byte) []byte {
+func (p *keyPacker) unpack(name, place []byte) []byte {
 	key := append(make([]byte, 0, 1+3*wordBytes), name...)
 
 	for len(place) > 0 {
@@ -86,7 +86,7 @@ func (p keyPacker) unpack(name, place []byte) []byte {
 		case codeWallet:
 			key = append(key, name[1:]...)
 		default:
-			key = append(key, p[code-codeMint][:]...)
+			key = append(key, p.mints[code-codeMint][:]...)
 		}
 	}
 
