@@ -40,8 +40,8 @@ func NewCache(below Store, size int) (*Cache, error) {
 	return &Cache{below: below, keys: &keyPacker{}, rows: rows.New(min(size, math.MaxInt/valueBytes) * valueBytes)}, nil
 }
 
-// LoadCache returns a cache of at most limit bytes, which it fills from a Store that nobody writes meanwhile. As long
-// as the whole state fits, Get never reads the Store. A wallet with one mint takes 166 bytes.
+// LoadCache returns a cache of at most limit bytes, which it fills from a Store that must not change meanwhile.
+// As long as the whole state fits, Get never reads the Store. A wallet with one mint takes 166 bytes.
 //
 // What cannot be read now is left to the Get that needs it, which reports the error.
 func LoadCache(f *network.File, below Store, limit int) *Cache {

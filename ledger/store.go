@@ -132,7 +132,7 @@ func (l *layer) Iterate(prefix []byte, fn func(key, value []byte) bool) error {
 }
 
 // keysOf returns the sorted keys of a frozen layer that have a prefix. It sorts only their kind, because most keys are
-// of kinds that nobody iterates.
+// of kinds that are never iterated.
 func (l *layer) keysOf(prefix []byte) []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
