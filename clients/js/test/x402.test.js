@@ -349,7 +349,13 @@ describe('the seller', () => {
 
   test('warns of a second copy of upstream, and guards its routes once it is given', async (t) => {
     const warn = t.mock.method(console, 'warn', () => {});
-    const copy = createRequire(import.meta.url)('@x402/express');
+    // Like a bundled copy, this one is not in the cache of modules, where the seller would find it.
+    const load = createRequire(import.meta.url);
+    const forget = () => Object.keys(load.cache).filter((file) => file.includes('@x402')).forEach((file) => delete load.cache[file]);
+    forget();
+    const copy = load('@x402/express');
+    forget();
+
     for (const [httpServer, head] of [[undefined, 200], [copy.x402HTTPResourceServer, 402]]) {
       const { seller, routes, server } = await shop({ httpServer });
       const url = await listen(express().use(seller.middleware, copy.paymentMiddleware({ 'GET /': routes['/*'] }, server), service().handle));
