@@ -102,6 +102,9 @@ class Preparation {
 
   async run(): Promise<CanPayStep[]> {
     const wanted = this.wantedSession(); // wrong terms must not cost a deposit or the old session
+    if (this.client.file.params.slice_ms === undefined) {
+      await this.awaitSettlement(); // until then, the balance and the session do not count the last payment
+    }
     await this.until('the balance', () => this.advanceFunds());
     if (wanted !== undefined) {
       await this.until('the session', () => this.advanceSession(wanted));
@@ -114,6 +117,17 @@ class Preparation {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__CANNOT_PAY, { wallet: this.wallet, detail: `its intent ${blocker} waits for funds; cover or cancel that` });
     }
     return this.taken;
+  }
+
+  /** Waits until the wallet's confirmed or accepted intents have settled. They are all in one height. */
+  private async awaitSettlement(): Promise<void> {
+    const pending = async (): Promise<readonly IntentId[]> => (await this.client.wallet(this.wallet, this.options)).pending;
+    for (const id of (await pending()).slice(0, maxSearched)) {
+      const status = await this.client.status(id, this.options);
+      if ('accepted' in status || status.confirmed !== undefined) {
+        return this.until('the settlement', async () => !(await pending()).includes(id));
+      }
+    }
   }
 
   /** Returns a pending intent of a key that the balance does not cover. The key's later payments would wait behind it. */
@@ -210,6 +224,9 @@ class Preparation {
       return false;
     }
     if (current === undefined || current.expires <= now || current.used === current.maxVolume) {
+      if (current !== undefined && current.expires > now) {
+        await this.awaitSettlement(); // a node replaces only a session that is spent in the settled state
+      }
       const terms = { signer, key, mint, maxVolume, actions, lifetime: Number(expires - created) };
       return this.step('openSession', async () => client.waitForSession(await client.openSession(terms, options), options));
     }
