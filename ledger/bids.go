@@ -37,6 +37,9 @@ func (c Cutoff) supersedesBid(ask *intent.Intent) bool {
 	return ok && stampOf(ask).before(laterStamp(afterTries, c.Bought))
 }
 
+// BidsUntil returns the time up to which the cutoff of a key supersedes its bids, in unix seconds.
+func (c Cutoff) BidsUntil() int64 { return max(c.Ended.Created, c.Revoked-1) }
+
 // supersededBid returns the refusal of a buy that a session key has signed as a bid before its session ended, or nil.
 func (v *cutoffView) supersededBid(buy, ask *intent.Intent) *intent.Error {
 	placed, ok := bidPlaced(ask)
@@ -47,7 +50,7 @@ func (v *cutoffView) supersededBid(buy, ask *intent.Intent) *intent.Error {
 	revoked := v.cutoff(Subject{Wallet: buy.From, Key: *buy.Signer})
 	ended := v.cutoff(Subject{Wallet: buy.From, Key: *buy.Signer, Mint: *buy.Mint}).with(revoked)
 
-	if placed <= ended.Ended.Created || placed < ended.Revoked {
+	if placed <= ended.BidsUntil() {
 		return refuse(intent.SessionExpired, "signer", "the bid was signed under an earlier session of the key")
 	}
 

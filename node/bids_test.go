@@ -142,6 +142,7 @@ func TestASessionKeyBidsWithinItsSession(t *testing.T) {
 		s.place(old)
 		s.revoke(loner)
 		s.open(loner, 1)
+		s.wantBid(old, client.BidOver)
 		s.accept(old)
 		s.closeLot(s.lotWith(&bid{bidder: loner, byKey: true, price: sessionLimit})...)
 	})

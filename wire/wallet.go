@@ -56,6 +56,7 @@ type Session struct {
 	ConfirmedUsed *Decimal    `json:"confirmed_used,omitempty"`
 	Confirmed     bool        `json:"confirmed,omitempty"`
 	Revoke        RevokeState `json:"revoke,omitempty" enum:"pending,confirmed"`
+	BidsAfter     int64       `json:"bids_after,omitempty"`
 }
 
 // RevokeState is how far an unsettled revoke of a session's key has come.

@@ -262,6 +262,8 @@ func (t *Trader) checkSession(w *Wallet, b *Bid, cost uint64) error {
 		case s.Revoke != "" || !slices.Contains(s.Actions, "buy") || s.Expires <= sale:
 		case s.MaxVolume-*cmp.Or(s.ConfirmedUsed, &s.Used) < cost:
 			return obstacle("price and fee exceed what the session has left")
+		case b.Placed <= s.BidsAfter:
+			return obstacle("it was signed under an earlier session of the key")
 		default:
 			return nil
 		}

@@ -116,6 +116,8 @@ type Session struct {
 	Confirmed bool `json:"confirmed,omitempty"`
 	// Revoke is set while the wallet's revoke of the key is not settled.
 	Revoke wire.RevokeState `json:"revoke,omitempty"`
+	// BidsAfter is the time after which the key's bids must be signed, since its earlier session ended then.
+	BidsAfter int64 `json:"bids_after,omitempty"`
 }
 
 // Voting is a node's role in the committee's votes.

@@ -24,7 +24,7 @@ intents:
     - {code: bad_fee, status: 422, meaning: "The fee is not exactly the one that is due."}
     - {code: unknown_mint, status: 422, meaning: "A mint is not in the network file."}
     - {code: unknown_ask, status: 422, meaning: "The ask is not in this node's pool."}
-    - {code: ask_taken, status: 409, meaning: "Another buy comes first, or the ask is sold or cancelled."}
+    - {code: ask_taken, status: 409, meaning: "Another buy comes first, or the ask is sold, cancelled or superseded."}
     - {code: ask_mismatch, status: 422, meaning: "The mint, amount or buyer differs from the ask's."}
     - {code: unknown_item, status: 422, meaning: "The item was never issued."}
     - {code: item_exists, status: 409, meaning: "The item has already been issued."}

@@ -643,6 +643,7 @@ schemas:
     symbol: The mint's symbol.
   Session:
     actions: The kinds of intent that the key can sign.
+    bids_after: When an earlier session of the key ended, in unix seconds. Only bids that were signed later count.
     confirmed: >-
       True if the session is confirmed and not yet settled. Only a network with `prompt_sessions` lists such sessions, and their keys can sign.
       A void removes them until they are confirmed again. One that replaces a session of the same key and mint is listed once it is settled.

@@ -37,6 +37,15 @@ func (rd *Reader) sessions(
 		if u != nil {
 			out[k].ConfirmedUsed = new(wire.Decimal(u.Used(wallet, x)))
 		}
+
+		for _, mint := range []intent.Key{{}, x.Mint} {
+			cutoff, err := rd.Records.Cutoff(ledger.Subject{Wallet: wallet, Key: x.Key, Mint: mint})
+			if err != nil {
+				return nil, fmt.Errorf("reading the sessions of %s: %w", wallet, err)
+			}
+
+			out[k].BidsAfter = max(out[k].BidsAfter, cutoff.BidsUntil())
+		}
 	}
 
 	return out, nil

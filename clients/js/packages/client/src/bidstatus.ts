@@ -8,6 +8,7 @@ import type { Settings } from './config.js';
 import type { Nodes } from './nodes.js';
 import { askNonces } from './nonces.js';
 import { readSession } from './sessions.js';
+import type { Session } from './sessions.js';
 import { fetchStatus } from './status.js';
 import type { IntentStatus } from './status.js';
 import type { NetworkTime } from './time.js';
@@ -146,6 +147,9 @@ export class Inquiry {
       if (session.maxVolume - session.used < cost) {
         return over('price and fee exceed what the session has left');
       }
+      if (offer.placed <= session.bidsAfter) {
+        return over('it was signed under an earlier session of the key');
+      }
     }
     if (!(await this.nonces(offer.bidder, offer.signer)).isFree(offer.nonce)) {
       return over('it is withdrawn, or another intent has its nonce');
@@ -176,10 +180,11 @@ export class Inquiry {
     return (await this.submission(bid)) ?? obstacle ?? { state: 'open', detail: 'it waits for the seller' };
   }
 
-  private account(wallet: Key, mint: Key): Promise<{ funds: bigint | undefined; sessions: ReturnType<typeof readSession>[] }> {
+  private account(wallet: Key, mint: Key): Promise<{ funds: bigint | undefined; sessions: (Session & { bidsAfter: number })[] }> {
     return this.nodes.ask({ path: `/api/wallets/${wallet}?limit=1`, signal: this.signal }, (a) => {
       const entry = a.objects('entries').find((e) => e.key('mint') === mint);
-      return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), sessions: a.objects('sessions').map(readSession) };
+      const sessions = a.objects('sessions').map((s) => ({ ...readSession(s), bidsAfter: s.has('bids_after') ? s.number('bids_after') : 0 }));
+      return { funds: entry?.amount(entry.has('confirmed') ? 'confirmed' : 'spendable'), sessions };
     });
   }
 }
