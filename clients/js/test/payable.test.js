@@ -125,6 +125,7 @@ for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
       await pays(player, 'match 1');
       const own = await overspend(player);
       await assert.rejects(ensure(player, { session: undefined }), new RegExp(`${own} waits for funds`));
+      await assert.rejects(ensure(player, { session }), new RegExp(`${own} waits for funds`));
     });
 
     test('an empty wallet and wrong terms cost no step', async () => {
@@ -145,6 +146,18 @@ for (const flags of [['--window', '1s', '--prompt-sessions'], []]) {
       assert.match((await slow.charge(stake(player, 'match 2'))).why?.detail, /lacks 0\.5055/);
       await client.waitFor(await give(player, '2'), 'settled');
       assert.equal(await funds(player), 2_495_500n);
+    });
+
+    test('a charge that its key cannot cancel ends with the reason, and is paid once when it is covered', async () => {
+      const player = await newPlayer({ session: { key, maxVolume: '9', actions: ['pay'] } });
+      const slow = intercepted(async (send) => {
+        await client.waitFor(await client.pay({ signer: player, to: studio.address, mint, amount: '4.5' }), 'settled');
+        return send();
+      });
+      await assert.rejects(slow.charge(stake(player, 'match 1')), /uncovered.*stays pending/);
+      await client.waitFor(await give(player, '2'), 'settled');
+      await until(async () => (await client.wallet(player.address)).pending.length === 0);
+      assert.deepEqual([(await slow.charge(stake(player, 'match 1'))).paid, await funds(player)], [true, 1_494_500n]);
     });
 
     test('a charge that is reported as unpaid is not resumed', async () => {

@@ -68,7 +68,10 @@ function cup (/** @type {string} */ item, /** @type {View['auctions'][0] | undef
   const price = best ? `${best.bidder === signer.address ? 'Your' : 'Best'} bid: ${money(best.amount)}` : 'No bids';
   if (Date.now() > ends) {
     // Only the bid that the seller sees: a high one that is withdrawn at the last moment must not hand the cup to a low one.
-    const sell = button('Sell', () => client.closeLot({ signer, lot: link, bids: [best.link] }), { id: best?.link });
+    const sell = button('Sell', async () => {
+      const { sale, skipped } = await client.closeLot({ signer, lot: link, bids: [best.link] });
+      if (!sale) throw new Error(`The bid has failed: ${skipped[0].reason}.`);
+    }, { id: best?.link });
     return row(`${price}, ended`, best && seller === signer.address ? sell : '');
   }
   const raise = button(`Bid ${money(next)}`, () => prepare(BigInt(next), onStep).then(() => post('bid', { id, amount: next })), { id });

@@ -1,16 +1,17 @@
 // A payment that ends as paid or as unpaid. A plain one that its wallet cannot afford stays pending, and holds up the wallet's later ones.
 import {
-  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, feeOf, isParadoxError, mintOf, parseAmount, parseKey,
+  PARADOX_ERROR__CLIENT__REFERENCE_EXPIRED, PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, feeOf, isParadoxError, mintOf, parseAmount, parseKey,
 } from '@phantom-paradox/core';
 import type { IntentId, PayInput } from '@phantom-paradox/core';
 
 import { checkWish, wrongArgument } from './arguments.js';
 import type { Abortable, Wish } from './client.js';
 import { margin } from './nonces.js';
-import { amountText, entryOf, fundsOf, ignoreRefusal } from './payable.js';
+import { amountText, entryOf, fundsOf } from './payable.js';
 import type { PayerParts } from './payable.js';
 import { isStalled } from './status.js';
 import type { Why } from './status.js';
+import type { SentIntent } from './wishes.js';
 
 /** A payment whose reference needs to be unique only for its wallet. */
 export type ChargeWish = Omit<Wish<PayInput>, 'renew'> & { readonly reference: string };
@@ -51,7 +52,7 @@ async function conclude({ client, settings, time }: PayerParts, wish: ChargeWish
 
   for (; ; await clock.sleep(pollInterval, options?.signal)) {
     const now = await time.now(options?.signal);
-    let sent;
+    let sent: SentIntent;
     try {
       sent = await client.pay({ ...wish, renew: false }, options);
     } catch (error) {
@@ -84,8 +85,19 @@ async function conclude({ client, settings, time }: PayerParts, wish: ChargeWish
       }
       if (obstacle === undefined && (isStalled(status) || status.why?.code === 'uncovered' || status.why?.code === 'no_entry')) {
         obstacle = status.why;
-        await client.cancel({ signer: wish.signer, intent: sent }, options).catch(ignoreRefusal); // then it ends by expiry
+        await client.cancel({ signer: wish.signer, intent: sent }, options).catch((error: unknown) => checkCancel(error, sent.id, status.why!));
       }
     }
+  }
+}
+
+/** Ends the wait for a payment that the key cannot cancel. It returns if the payment has ended or is being cancelled. */
+function checkCancel(error: unknown, id: IntentId, why: Why): void {
+  if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+    throw error;
+  }
+  if (!['nonce_used', 'equivocation'].includes(error.context.code)) {
+    const detail = `${why.detail}; it stays pending until it expires, since its cancel was refused: ${error.context.detail}`;
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...error.context, id, code: why.code, field: '', detail, unanimous: false });
   }
 }

@@ -66,7 +66,7 @@ export const fundsOf = (entry: Entry | undefined): bigint => entry?.confirmed ??
 export const amountText = (base: bigint, mint: Mint): string => `${formatDecimal(base, mint.decimals)} ${mint.symbol}`;
 
 /** Rethrows an error unless it says that the network does not take an intent. */
-export function ignoreRefusal(error: unknown): void {
+function ignoreRefusal(error: unknown): void {
   if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && !isParadoxError(error, PARADOX_ERROR__CLIENT__DROPPED)) {
     throw error;
   }
@@ -108,11 +108,10 @@ class Preparation {
     await this.until('the balance', () => this.advanceFunds());
     if (wanted !== undefined) {
       await this.until('the session', () => this.advanceSession(wanted));
-      return this.taken;
     }
 
-    // The owner may still want a payment of its own key, so that is not cancelled here.
-    const blocker = await this.blockerOf(this.wallet);
+    // The owner may still want a payment of another key, so that is not cancelled here.
+    const blocker = await this.blockerOf();
     if (blocker !== undefined) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__CANNOT_PAY, { wallet: this.wallet, detail: `its intent ${blocker} waits for funds; cover or cancel that` });
     }
@@ -130,14 +129,15 @@ class Preparation {
     }
   }
 
-  /** Returns a pending intent of a key that the balance does not cover. The key's later payments would wait behind it. */
-  private async blockerOf(key: Key): Promise<IntentId | undefined> {
+  /** Returns a pending intent, of one key or of any, that the balance does not cover. Later payments would wait behind it. */
+  private async blockerOf(key?: Key): Promise<IntentId | undefined> {
     const { entries, pending } = await this.client.wallet(this.wallet, this.options);
     const funds = fundsOf(entries.find((e) => e.mint === this.mint.mint));
     for (const id of pending.slice(0, maxSearched)) {
       const status = await this.client.status(id, this.options);
       const i = status.state === 'pending' && status.why?.code === 'uncovered' ? status.intent : undefined;
-      if ((i?.kind === 'pay' || i?.kind === 'buy') && signingKey(i) === key && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds) {
+      const exceeds = (i?.kind === 'pay' || i?.kind === 'buy') && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds;
+      if (exceeds && (key === undefined || signingKey(i) === key)) {
         return id;
       }
     }
