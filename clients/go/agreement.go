@@ -35,7 +35,8 @@ func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int)
 				continue
 			}
 			told = append(told, w)
-			if countSame(told, w) >= nodes {
+			if same := sameAs(told, w); len(same) >= nodes {
+				w.ConfirmedItems = confirmedByAll(same)
 				return w, nil
 			}
 		}
@@ -43,7 +44,7 @@ func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int)
 		if len(told) > 1 {
 			disagree = nil
 			if slices.ContainsFunc(told, func(w *Wallet) bool {
-				return w.Height == told[0].Height && countSame(told[:1], w) == 0
+				return w.Height == told[0].Height && len(sameAs(told[:1], w)) == 0
 			}) {
 				disagree = ErrDisagree
 			}
@@ -57,14 +58,28 @@ func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int)
 	}
 }
 
-// countSame returns how many of the answers tell the same balances and items of the same height.
-func countSame(told []*Wallet, w *Wallet) (n int) {
+// sameAs returns the answers that tell the same balances and items of the same height.
+func sameAs(told []*Wallet, w *Wallet) (same []*Wallet) {
 	for _, other := range told {
 		if other.Height == w.Height && reflect.DeepEqual(other.Entries, w.Entries) && slices.Equal(other.Items, w.Items) {
-			n++
+			same = append(same, other)
 		}
 	}
-	return n
+	return same
+}
+
+// confirmedByAll returns the confirmed items that every answer has, or nil if one reports none.
+func confirmedByAll(told []*Wallet) []string {
+	items := slices.Clone(told[0].ConfirmedItems)
+	for _, w := range told {
+		if w.ConfirmedItems == nil {
+			return nil
+		}
+		items = slices.DeleteFunc(items, func(item string) bool { return !slices.Contains(w.ConfirmedItems, item) })
+	}
+
+	slices.Sort(items)
+	return slices.Compact(items)
 }
 
 // only returns a client of one of the nodes.

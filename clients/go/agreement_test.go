@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"reflect"
 	"sync/atomic"
 	"testing"
 
@@ -66,5 +67,32 @@ func TestOneNodeOfTwoMakesNoAgreement(t *testing.T) {
 		}
 		c.Close()
 		cancel()
+	}
+}
+
+func TestAgreedConfirmedItemsAreThoseOfEnoughNodes(t *testing.T) {
+	node := func(items string) string {
+		return serve(t, func(w http.ResponseWriter, _ *http.Request) {
+			fmt.Fprintf(w, `{"wallet":%q,"height":7,"confirmed_items":%s}`, intent.Key{5}, items)
+		}).Address()
+	}
+
+	for other, want := range map[string][]string{`["axe","axe","cap"]`: {"axe"}, `[]`: {}, `null`: nil} {
+		a := node(`["axe","bow"]`)
+		b := node(other)
+
+		for _, order := range [][2]string{{a, b}, {b, a}} {
+			c, err := New(order[0], order[1])
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			w, err := c.AgreedWallet(t.Context(), intent.Key{5}, 2)
+			if err != nil || !reflect.DeepEqual(w.ConfirmedItems, want) {
+				t.Errorf("beside %s: got %+v, %v, want the confirmed items %#v", other, w, err, want)
+			}
+
+			c.Close()
+		}
 	}
 }
