@@ -17,6 +17,7 @@ import (
 type walletDepositCmd struct {
 	Amount           string `arg:"" optional:"" help:"The amount in the mint's own unit, such as 1.5."`
 	Mint             string `arg:"" optional:"" help:"The mint's symbol or key."`
+	Node             string `help:"The node for cancelling an item's old asks." placeholder:"URL"`
 	itemFlag         `embed:""`
 	transactionFlags `embed:""`
 }

@@ -2,15 +2,19 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/gagliardetto/solana-go"
 
 	"github.com/phantom-paradox/paradox/chain/vault"
 	"github.com/phantom-paradox/paradox/chain/wallet"
 	"github.com/phantom-paradox/paradox/cli/internal/holder"
+	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/ledger"
 )
 
@@ -87,6 +91,9 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 	if err != nil {
 		return err
 	}
+	if err := d.cancelOldAsks(ctx, t); err != nil { // A deposit needs no node.
+		t.a.note("Warning: if you have offered this item before, that ask may sell it again: %s\n", sanitize.Line(err.Error()))
+	}
 	if err := t.wallet.DepositItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), i); err != nil {
 		return withTransaction(err)
 	}
@@ -95,6 +102,36 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 		t.printTransactions(w)
 		fmt.Fprintf(w, "Its name in asks is %s\n", ledger.DepositedItem(mint))
 	})
+}
+
+// oldAsksWait bounds the time for which a silent node can delay a deposit.
+const oldAsksWait = 10 * time.Second
+
+// cancelOldAsks cancels the wallet's asks from the item's earlier stay in the vault.
+func (d walletDepositCmd) cancelOldAsks(ctx context.Context, t *vaultClient) error {
+	ctx, cancel := context.WithTimeout(ctx, min(oldAsksWait, d.Timeout/4))
+	defer cancel()
+
+	node, err := nodeAddress{Node: d.Node}.connect(ctx, t.a)
+	if err != nil {
+		return err
+	}
+	defer node.Close()
+
+	served, err := node.Network(ctx)
+	if err != nil {
+		return err
+	}
+	if served.Hash != t.net.Hash {
+		return errors.New("the node is of another network")
+	}
+
+	sign := func(i *intent.Intent) (*intent.Signed, error) {
+		t.a.note("%s\n", whyCancel(intent.Buy))
+		return intent.Sign(t.key, t.net, *i)
+	}
+	owner := client.Owner{Node: node, File: t.file, Sign: sign}
+	return owner.CancelAsks(ctx, t.address(), ledger.DepositedItem(*d.Item), t.a.now())
 }
 
 func (r walletRequestCmd) item(ctx context.Context, t *vaultClient) error {

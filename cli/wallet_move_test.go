@@ -74,7 +74,7 @@ func newCrossing(t *testing.T) *crossing {
 	c.wallet(0, "", "deposit", "3", "GEM", "-y")
 	c.wallet(0, "", "deposit", "5", "OLD", "-y")
 	c.good(c.client.CreateItem(ctx, c.payer, seeded('i'), solana.PublicKey(c.me)))
-	c.wallet(0, "", "deposit", "--item", c.item.String(), "-y")
+	c.wallet(0, "", "deposit", "--item", c.item.String(), "--node", c.noNode(), "-y")
 	return c
 }
 

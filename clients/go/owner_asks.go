@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"net/url"
+	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/internal/usererr"
@@ -67,6 +68,21 @@ func (o *Owner) cancelOldAsksFor(ctx context.Context, buy, ask *intent.Intent) e
 	}
 
 	_, err = o.cancel(ctx, buy, only(own, func(s shown) bool { return s.Stalled() || s.signed.Created <= parted })...)
+
+	return err
+}
+
+// CancelAsks cancels a wallet's asks for a unique item. Call it before the item is deposited, since an ask from its
+// last stay in the vault could sell it again. It uses only Node, File and Sign.
+func (o *Owner) CancelAsks(ctx context.Context, wallet intent.Key, item string, now time.Time) error {
+	like := &intent.Intent{Kind: intent.Ask, From: wallet, Item: item, Created: now.Unix()}
+
+	own, err := o.asksFor(ctx, wallet, like, "all")
+	if err != nil {
+		return err
+	}
+
+	_, err = o.cancel(ctx, like, own...)
 
 	return err
 }

@@ -652,7 +652,9 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   await pressItem(seller, 'Deposit');
   await seller.locator('#notice-text', { hasText: 'the user said no' }).waitFor();
   await seller.evaluate(() => { window.ghost = {}; });
+  await seller.route(/\/api\/asks\?.*item=.*show=all/, (route) => route.fulfill({ status: 404 }), { times: 1 });
   await pressItem(seller, 'Deposit');
+  await seller.locator('#notice-text', { hasText: 'that offer may still sell it' }).waitFor();
 
   await pressItem(seller, 'Sell');
   await seller.locator('#sell [name=amount]').fill('0.4');

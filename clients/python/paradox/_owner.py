@@ -3,6 +3,7 @@
 docs/decisions/0053-superseded-intents.md has the reasons."""
 
 import urllib.parse
+import warnings
 from collections.abc import Iterable
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
@@ -62,6 +63,13 @@ class Owner:
         elif i["kind"] == "buy":
             self._cancel_old_asks(i)
         return None
+
+    def before_deposit(self, item: str) -> None:
+        """Cancels the asks for an item that is outside the vault. A failure only warns: a deposit needs no intent."""
+        try:
+            self._cancel(self._asks_for({"kind": "ask", "item": item}, "all"))
+        except Exception as error:
+            warnings.warn(f"old asks for the item may not be cancelled: {error}", stacklevel=4)
 
     def after_last_sale(self, ask: Intent) -> Intent:
         """Dates a new ask after the wallet's last sale of the item, which a slow clock has not reached."""

@@ -8,6 +8,7 @@ from dataclasses import dataclass, replace
 from typing import Any
 
 from ._drafts import Move, check_draft
+from ._owner import Owner
 from .client import _NO_ANSWER, Client
 from .encoding import base58, unbase58
 from .errors import EncodingError, NodeError, TransactionError, TransactionUncertainError
@@ -93,7 +94,9 @@ class Vault:
         return Move(name, self._key.public, payer, unbase58(mint, 32), item, 0, units, self._max_priority_fee)
 
     def _make(self, move: Move) -> str:
-        draft = self._draft(move)
+        draft = self._draft(move)  # A node refuses to draft the deposit of an item that is in the vault.
+        if move.name == "deposit" and move.item:
+            Owner(self._client, self._key).before_deposit(_DEPOSITED + base58(move.mint))
         if move.name == "deposit" and not move.item and draft.get("move") == "open":
             self._send(replace(move, name="open", amount=0), draft)
             draft = self._draft(move)

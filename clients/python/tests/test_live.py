@@ -11,7 +11,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from paradox import Client, FeePayer, IntentError, Keypair, ReferenceConflictError, Vault, deposited_item, read_network
+from paradox import Client, FeePayer, IntentError, Keypair, NodeError, ReferenceConflictError, Vault, deposited_item, read_network
 
 BINARY = Path(os.environ.get("PARADOX", Path(__file__).resolve().parents[3] / "bin" / "paradox"))
 DEADLINE = 180  # seconds; a bound, not an expectation
@@ -182,6 +182,25 @@ class Live(OnANetwork):
         when_ready(vault.close, "TUSD")
         self.assertEqual(self.client._ask(f"/api/vault/wallets/{key.address}"), before)
         when_ready(vault.withdraw, item, item=True)
+
+    def test_a_deposit_cancels_the_old_asks_for_its_item(self):
+        ann = self.wallet("ann", 1)
+        mint = json.loads(self.paradox("testnet", "fund", ann.address, "--home", self.home, "--item", "--json"))["item"]
+        vault, item = Vault(self.client, ann), deposited_item(mint)
+        with mock.patch("paradox._owner.Owner._asks_for", side_effect=OSError), self.assertWarnsRegex(UserWarning, "old asks"):
+            vault.deposit(item, item=True)
+        self.has(ann, [item])
+        [ask] = self.client.submit([self.client.ask(ann, item, "TUSD", "1")])
+        with self.assertRaisesRegex(NodeError, "in the vault already"):
+            vault.deposit(item, item=True)
+
+        vault.request(item, item=True)
+        self.paradox("wallet", "withdraw", "--item", mint, "--wait", "--key", self.home / "ann.json", "--yes")
+        self.has(ann, [])
+        self.assertEqual(self.client.status(ask).state, "pending")
+
+        vault.deposit(item, item=True)
+        self.assertEqual(self.client.wait(ask, timeout=DEADLINE).code, "cancelled")
 
     def test_a_payment_is_settled_once_and_proven(self):
         payer, payee = self.wallet("payer", 20), self.wallet("payee", 1)

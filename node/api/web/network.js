@@ -1,5 +1,6 @@
 // The network of the wallet page: its file, its client, and what this browser stores about it.
 import { at, make, plain } from "./dom.js";
+import { warn } from "./notice.js";
 import {
   createParadoxClient,
   createWebStore,
@@ -31,13 +32,22 @@ export async function openNetwork() {
   // Several networks can share a host under different paths, and with it the browser's storage.
   const shared = createWebStore(localStorage);
   const list = async () => (await shared.list()).filter((record) => record.text.includes(hash));
-  client = createParadoxClient({ nodes, network: file, store: { ...shared, list } });
+  client = createParadoxClient({ nodes, network: file, store: { ...shared, list }, onNotice });
 
   at("network").textContent = plain(file.name);
   at("hash").textContent = hash;
   for (const select of document.querySelectorAll("select[name=mint]")) {
     select.append(...file.mints.map((mint) => make("option", "", mint.symbol)));
   }
+}
+
+/**
+ * Shows the one notice of the client that no other part of the page reports.
+ * @param {{ error: Error }} notice
+ */
+function onNotice({ error }) {
+  if (error.message.startsWith("old asks"))
+    warn("If you have offered this item before, that offer may still sell it. It could not be cancelled.");
 }
 
 /**

@@ -5705,6 +5705,9 @@ var Inquiry = class {
       if (session.maxVolume - session.used < cost) {
         return over("price and fee exceed what the session has left");
       }
+      if (offer.placed <= session.bidsAfter) {
+        return over("it was signed under an earlier session of the key");
+      }
     }
     if (!(await this.nonces(offer.bidder, offer.signer)).isFree(offer.nonce)) {
       return over("it is withdrawn, or another intent has its nonce");
@@ -5732,7 +5735,8 @@ var Inquiry = class {
   account(wallet2, mint) {
     return this.nodes.ask({ path: `/api/wallets/${wallet2}?limit=1`, signal: this.signal }, (a) => {
       const entry = a.objects("entries").find((e) => e.key("mint") === mint);
-      return { funds: entry?.amount(entry.has("confirmed") ? "confirmed" : "spendable"), sessions: a.objects("sessions").map(readSession) };
+      const sessions = a.objects("sessions").map((s) => ({ ...readSession(s), bidsAfter: s.has("bids_after") ? s.number("bids_after") : 0 }));
+      return { funds: entry?.amount(entry.has("confirmed") ? "confirmed" : "spendable"), sessions };
     });
   }
 };
@@ -6187,6 +6191,15 @@ var Owner = class {
     }
     return void 0;
   }
+  /** Cancels the wallet's asks for an item that is outside the vault. A failure is only reported, since a deposit needs no intent. */
+  async beforeDeposit(item) {
+    try {
+      await this.cancelAll((await this.asksFor({ item })).map(({ ask: intent }) => ({ intent })));
+    } catch (cause) {
+      this.signal?.throwIfAborted();
+      this.parts.settings.onNotice({ node: "", error: new Error("old asks for the item may not be cancelled", { cause }) });
+    }
+  }
   /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
   async cheaperThan(ask) {
     return (await this.asksFor(ask, "buyable")).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
@@ -6435,25 +6448,38 @@ var Preparation = class {
   }
   async run() {
     const wanted = this.wantedSession();
+    if (this.client.file.params.slice_ms === void 0) {
+      await this.awaitSettlement();
+    }
     await this.until("the balance", () => this.advanceFunds());
     if (wanted !== void 0) {
       await this.until("the session", () => this.advanceSession(wanted));
-      return this.taken;
     }
-    const blocker = await this.blockerOf(this.wallet);
+    const blocker = await this.blockerOf();
     if (blocker !== void 0) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__CANNOT_PAY, { wallet: this.wallet, detail: `its intent ${blocker} waits for funds; cover or cancel that` });
     }
     return this.taken;
   }
-  /** Returns a pending intent of a key that the balance does not cover. The key's later payments would wait behind it. */
+  /** Waits until the wallet's confirmed or accepted intents have settled. They are all in one height. */
+  async awaitSettlement() {
+    const pending = async () => (await this.client.wallet(this.wallet, this.options)).pending;
+    for (const id of (await pending()).slice(0, maxSearched)) {
+      const status = await this.client.status(id, this.options);
+      if ("accepted" in status || status.confirmed !== void 0) {
+        return this.until("the settlement", async () => !(await pending()).includes(id));
+      }
+    }
+  }
+  /** Returns a pending intent, of one key or of any, that the balance does not cover. Later payments would wait behind it. */
   async blockerOf(key) {
     const { entries, pending } = await this.client.wallet(this.wallet, this.options);
     const funds = fundsOf(entries.find((e) => e.mint === this.mint.mint));
     for (const id of pending.slice(0, maxSearched)) {
       const status = await this.client.status(id, this.options);
       const i = status.state === "pending" && status.why?.code === "uncovered" ? status.intent : void 0;
-      if ((i?.kind === "pay" || i?.kind === "buy") && signingKey(i) === key && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds) {
+      const exceeds = (i?.kind === "pay" || i?.kind === "buy") && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds;
+      if (exceeds && (key === void 0 || signingKey(i) === key)) {
         return id;
       }
     }
@@ -6528,6 +6554,9 @@ var Preparation = class {
       return false;
     }
     if (current === void 0 || current.expires <= now || current.used === current.maxVolume) {
+      if (current !== void 0 && current.expires > now) {
+        await this.awaitSettlement();
+      }
       const terms = { signer, key, mint, maxVolume, actions: actions2, lifetime: Number(expires - created) };
       return this.step("openSession", async () => client.waitForSession(await client.openSession(terms, options), options));
     }
@@ -6617,9 +6646,18 @@ async function conclude({ client, settings, time }, wish, options) {
       }
       if (obstacle === void 0 && (isStalled(status) || status.why?.code === "uncovered" || status.why?.code === "no_entry")) {
         obstacle = status.why;
-        await client.cancel({ signer: wish.signer, intent: sent }, options).catch(ignoreRefusal);
+        await client.cancel({ signer: wish.signer, intent: sent }, options).catch((error) => checkCancel(error, sent.id, status.why));
       }
     }
+  }
+}
+function checkCancel(error, id, why) {
+  if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+    throw error;
+  }
+  if (!["nonce_used", "equivocation"].includes(error.context.code)) {
+    const detail = `${why.detail}; it stays pending until it expires, since its cancel was refused: ${error.context.detail}`;
+    throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...error.context, id, code: why.code, field: "", detail, unanimous: false });
   }
 }
 
@@ -7903,6 +7941,7 @@ var everything = 2n ** 64n - 1n;
 var standing = 2n ** 63n - 1n;
 var heldUpPause = 1e3;
 var promptly = 2e4;
+var briefly = 3e3;
 var staleAfter = 140;
 var json = "application/json";
 var asBytes = (text3) => Uint8Array.from(atob(text3), (c) => c.charCodeAt(0));
@@ -7968,13 +8007,15 @@ var addsUpIfHeld = ({ move, item, feePayer, renew = standing }) => feePayer !== 
 var Vault = class {
   settings;
   nodes;
+  beforeItem;
   /** The number of transactions in a row that went out and expired. A node doubles its price for each. */
   expired = 0;
   lanes = new Lock();
   openings = 0;
-  constructor(settings, nodes) {
+  constructor(settings, nodes, beforeItem) {
     this.settings = settings;
     this.nodes = nodes;
+    this.beforeItem = beforeItem;
   }
   /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
   async make(move, wish, signal) {
@@ -7989,7 +8030,12 @@ var Vault = class {
       return made;
     };
     for (; ; opened = true) {
-      const first = await next();
+      let first = await next();
+      if (move === "deposit" && expected.item) {
+        const drafted = this.settings.clock.now();
+        await this.beforeItem(wish.signer, `${"1".repeat(32)}/${expected.mint}`, signal);
+        first = this.settings.clock.now() - drafted < briefly ? first : await next();
+      }
       if (first === void 0) {
         return "";
       }
@@ -8850,8 +8896,8 @@ function createParadoxClient(config) {
   const { network, file, store } = settings;
   const show2 = (status) => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show2, (status, failed) => wishes.noteWait(status, failed));
-  const vault = new Vault(settings, nodes);
   const intents = new Intents(settings, nodes, wishes, follower);
+  const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
   const signedIn = (given) => "signed" in given ? given.signed : given;
@@ -8957,13 +9003,24 @@ async function agreed(settings, nodes, key, agreement, signal) {
     const differs = (a, b) => a.height === b.height && balances(a) !== balances(b);
     const disagree = all.some((a) => all.some((b) => differs(a.answer, b.answer)));
     for (const { answer } of all) {
-      if (!disagree && all.filter((o) => o.answer.height === answer.height).length >= agreement) {
-        return answer;
+      const same = all.map((o) => o.answer).filter((o) => o.height === answer.height);
+      if (!disagree && same.length >= agreement) {
+        return vouchedFor(answer, same, agreement);
       }
     }
     await settings.clock.sleep(settings.pollInterval, signal);
   }
   throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the wallet ${key}: fewer than ${agreement} tell the same of one height`, answers });
+}
+function vouchedFor({ wallet: wallet2, height, entries, items, pending }, all, agreement) {
+  const atLeast = (mint, field) => all.flatMap((s) => s.entries.find((e) => e.mint === mint)?.[field] ?? []).sort((a, b) => Number(b - a))[agreement - 1];
+  const vouched = entries.map(({ mint, symbol, balance, requested }) => {
+    const confirmed = atLeast(mint, "confirmed");
+    return { mint, symbol, balance, requested, spendable: atLeast(mint, "spendable") ?? 0n, ...confirmed !== void 0 && { confirmed } };
+  });
+  const lists = all.flatMap((s) => s.confirmedItems ? [s.confirmedItems] : []);
+  const confirmedItems = [...new Set(lists.flat())].filter((item) => lists.filter((l) => l.includes(item)).length >= agreement);
+  return { wallet: wallet2, height, entries: vouched, items, pending, ...lists.length >= agreement && { confirmedItems } };
 }
 
 // packages/client/dist/refusals.js

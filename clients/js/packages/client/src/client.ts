@@ -226,8 +226,8 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
 
   const show = (status: IntentStatus): Promise<IntentStatus> => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show, (status, failed) => wishes.noteWait(status, failed));
-  const vault = new Vault(settings, nodes);
   const intents = new Intents(settings, nodes, wishes, follower);
+  const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
   const signedIn = (given: SignedIntent | SentIntent): SignedIntent => ('signed' in given ? given.signed : given);
@@ -335,11 +335,26 @@ async function agreed(settings: Settings, nodes: Nodes, key: Key, agreement: num
     const differs = (a: WalletState, b: WalletState): boolean => a.height === b.height && balances(a) !== balances(b);
     const disagree = all.some((a) => all.some((b) => differs(a.answer, b.answer)));
     for (const { answer } of all) {
-      if (!disagree && all.filter((o) => o.answer.height === answer.height).length >= agreement) {
-        return answer;
+      const same = all.map((o) => o.answer).filter((o) => o.height === answer.height);
+      if (!disagree && same.length >= agreement) {
+        return vouchedFor(answer, same, agreement);
       }
     }
     await settings.clock.sleep(settings.pollInterval, signal);
   }
   throw new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what: `the wallet ${key}: fewer than ${agreement} tell the same of one height`, answers });
+}
+
+/** Limits what honest nodes of one height can differ in to what `agreement` of them report: amounts that are not settled, and confirmed items. */
+function vouchedFor({ wallet, height, entries, items, pending }: WalletState, all: readonly WalletState[], agreement: number): WalletState {
+  const atLeast = (mint: Key, field: 'spendable' | 'confirmed'): bigint | undefined =>
+    all.flatMap((s) => s.entries.find((e) => e.mint === mint)?.[field] ?? []).sort((a, b) => Number(b - a))[agreement - 1];
+  const vouched = entries.map(({ mint, symbol, balance, requested }) => {
+    const confirmed = atLeast(mint, 'confirmed');
+    return { mint, symbol, balance, requested, spendable: atLeast(mint, 'spendable') ?? 0n, ...(confirmed !== undefined && { confirmed }) };
+  });
+
+  const lists = all.flatMap((s) => (s.confirmedItems ? [s.confirmedItems] : []));
+  const confirmedItems = [...new Set(lists.flat())].filter((item) => lists.filter((l) => l.includes(item)).length >= agreement);
+  return { wallet, height, entries: vouched, items, pending, ...(lists.length >= agreement && { confirmedItems }) };
 }

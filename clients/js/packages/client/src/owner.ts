@@ -98,12 +98,22 @@ export class Owner {
     return undefined;
   }
 
+  /** Cancels the wallet's asks for an item that is outside the vault. A failure is only reported, since a deposit needs no intent. */
+  async beforeDeposit(item: string): Promise<void> {
+    try {
+      await this.cancelAll((await this.asksFor({ item })).map(({ ask: intent }) => ({ intent })));
+    } catch (cause) {
+      this.signal?.throwIfAborted();
+      this.parts.settings.onNotice({ node: '', error: new Error('old asks for the item may not be cancelled', { cause }) });
+    }
+  }
+
   /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
   async cheaperThan(ask: AskIntent): Promise<OpenAsk[]> {
     return (await this.asksFor(ask, 'buyable')).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
   }
 
-  private async asksFor({ item, quantity }: AskIntent, show: 'buyable' | 'all' = 'all'): Promise<OpenAsk[]> {
+  private async asksFor({ item, quantity }: Pick<AskIntent, 'item' | 'quantity'>, show: 'buyable' | 'all' = 'all'): Promise<OpenAsk[]> {
     return quantity === undefined ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show }, this.signal) : [];
   }
 

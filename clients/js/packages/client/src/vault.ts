@@ -140,6 +140,8 @@ const heldUpPause = 1_000;
 
 // A draft that was signed within so many milliseconds is sent without asking for its age.
 const promptly = 20_000;
+// A draft that has waited for so many milliseconds before its wallet is asked is made anew.
+const briefly = 3000;
 // The blocks after which a draft is no longer sent. Its blockhash lives for 150, and it needs some of them to land.
 const staleAfter = 140;
 
@@ -241,6 +243,8 @@ export class Vault {
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
+    /** Is awaited before the deposit of an item is signed. It gets the item's name in intents. */
+    private readonly beforeItem: (signer: Signer, item: string, signal: AbortSignal | undefined) => Promise<void>,
   ) {}
 
   /** Makes a move and gives the transaction's signature once the chain has confirmed it. A first deposit has the wallet sign twice: it opens the entry first. */
@@ -257,7 +261,12 @@ export class Vault {
       return made;
     };
     for (; ; opened = true) {
-      const first = await next();
+      let first = await next(); // a node refuses to draft the deposit of an item that is in the vault
+      if (move === 'deposit' && expected.item) {
+        const drafted = this.settings.clock.now();
+        await this.beforeItem(wish.signer, `${'1'.repeat(32)}/${expected.mint}`, signal);
+        first = this.settings.clock.now() - drafted < briefly ? first : await next();
+      }
       if (first === undefined) {
         return ''; // The same request again would end the protection of the first.
       }

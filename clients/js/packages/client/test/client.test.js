@@ -565,6 +565,25 @@ test('one node of two makes no agreement', async () => {
   await assert.rejects(agreed(), fails(core.PARADOX_ERROR__CLIENT__NODES_DISAGREE));
 });
 
+test('an agreement has only the confirmed amounts and items that enough nodes tell', async () => {
+  const { client, nodes } = setup(['one', 'two', 'three']);
+  const telling = (spendable, confirmed, items) => (key) =>
+    json({ wallet: key, height: 7, entries: [{ mint: mint.mint, balance: '500', requested: '0', spendable, confirmed }], items: [], confirmed_items: items, pending: [] });
+  const agreed = async (agreement) => {
+    const { entries: [entry], confirmedItems } = await client.wallet(alice.address, { agreement });
+    return [entry.spendable, entry.confirmed, confirmedItems];
+  };
+
+  nodes.one.wallet = telling('9999', '9999', ['axe', 'crown', 'crown']);
+  nodes.two.wallet = telling('500', '400', ['axe', 'bow']);
+  assert.deepEqual(await agreed(2), [500n, 400n, ['axe']]);
+  assert.deepEqual(await agreed(3), [500n, undefined, undefined]);
+
+  nodes.three.wallet = telling('500', '0', ['bow']);
+  assert.deepEqual(await agreed(2), [500n, 400n, ['axe', 'bow']]);
+  assert.deepEqual(await agreed(3), [500n, 0n, []]);
+});
+
 test('a node that sees a deposit before the others is no liar', async () => {
   const { client, nodes } = setup();
   const wallet = nodes.two.wallet;
