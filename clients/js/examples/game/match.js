@@ -27,7 +27,7 @@ export function play (/** @type {string} */ wallet) {
 
 async function takeStake (/** @type {import('./state.js').Seat} */ seat, /** @type {{ signal: AbortSignal }} */ options) {
   const payment = { from: seat.wallet, to: studio.address };
-  const charge = await client.charge({ ...payment, signer: sessionKey, mint, amount: stake, reference: seat.id, lifetime: 120 }, options);
+  const charge = await client.charge({ ...payment, signer: sessionKey, mint, amount: stake, reference: seat.id }, options);
   if (charge.paid) {
     seat.paidAt = Date.now();
     record({ ...payment, amount: `${stake}`, height: charge.height });
