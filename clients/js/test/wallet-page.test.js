@@ -652,7 +652,7 @@ test('an item goes into the vault, is sold, and its buyer takes it out; each see
   await pressItem(seller, 'Deposit');
   await seller.locator('#notice-text', { hasText: 'the user said no' }).waitFor();
   await seller.evaluate(() => { window.ghost = {}; });
-  await seller.route(/\/api\/asks\?.*item=.*show=all/, (route) => route.fulfill({ status: 404 }), { times: 1 });
+  await seller.route(/\/api\/asks\?.*item=.*show=all/, (route) => route.fulfill({ json: { asks: 0 } }), { times: 1 });
   await pressItem(seller, 'Deposit');
   await seller.locator('#notice-text', { hasText: 'that offer may still sell it' }).waitFor();
 
