@@ -92,7 +92,8 @@ func (d walletDepositCmd) item(ctx context.Context, t *vaultClient) error {
 		return err
 	}
 	if err := d.cancelOldAsks(ctx, t); err != nil { // A deposit needs no node.
-		t.a.note("Warning: if you have offered this item before, that ask may sell it again: %s\n", sanitize.Line(err.Error()))
+		t.a.note("Warning: if you have offered this item before, that ask may sell it again: %s\n",
+			sanitize.Line(err.Error()))
 	}
 	if err := t.wallet.DepositItem(ctx, solana.PrivateKey(t.payer), solana.PrivateKey(t.key), i); err != nil {
 		return withTransaction(err)
