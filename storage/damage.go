@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"sync"
 
@@ -64,12 +65,20 @@ func Check(ctx context.Context, dir string) (damage []string, err error) {
 		return checkLiveTables(ctx, path)
 	}
 
+	locked := false
+	if runtime.GOOS == "windows" {
+		if lock, err := lockDir(dir); err == nil {
+			defer func() { _ = lock.release() }() // closing it ends the lock in any case
+			locked = true
+		}
+	}
+
 	e, err := examine(ctx, path)
 	if err != nil {
 		return nil, err
 	}
 
-	if db := e.openReadOnly(); db != nil {
+	if db := e.openReadOnly(locked); db != nil {
 		lost, err := findLost(ctx, db, badger.IteratorOptions{})
 		if len(lost) > 0 {
 			damage = []string{plural.Count(len(lost), "stored value") + " cannot be read"}

@@ -65,12 +65,13 @@ func peekReadOnly(dir string) (db *badger.DB, err error) {
 	if err != nil {
 		return nil, err
 	}
-	return e.openReadOnly(), nil
+	return e.openReadOnly(false), nil
 }
 
-// openReadOnly opens a database that was closed and is intact. It returns nil for any other, and on systems where
-// Badger has no read-only mode. Even in that mode Badger deletes the tables that are not listed.
-func (e *examination) openReadOnly() (db *badger.DB) {
+// openReadOnly opens a database that was closed and is intact. It returns nil for any other, and on Windows, where
+// Badger has no lock for readers, unless the caller holds the store's lock. Even a read-only Badger deletes the tables
+// that are not listed.
+func (e *examination) openReadOnly(locked bool) (db *badger.DB) {
 	defer func() {
 		if recover() != nil {
 			db = nil
@@ -84,7 +85,7 @@ func (e *examination) openReadOnly() (db *badger.DB) {
 	}
 
 	db, err = badger.Open(badger.DefaultOptions(path).WithReadOnly(true).WithLogger(nil).WithMetricsEnabled(false).
-		WithCompression(options.None).WithBlockCacheSize(0).WithVerifyValueChecksum(true))
+		WithCompression(options.None).WithBlockCacheSize(0).WithVerifyValueChecksum(true).WithBypassLockGuard(locked))
 	if err != nil {
 		return nil
 	}

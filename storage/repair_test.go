@@ -93,7 +93,7 @@ func (x specimen) copy(t *testing.T) specimen {
 	t.Helper()
 
 	dir := t.TempDir()
-	check(t, os.CopyFS(dir, os.DirFS(x.dir)))
+	check(t, copyStore(dir, os.DirFS(x.dir)))
 	return specimen{dir, x.values}
 }
 
