@@ -54,6 +54,7 @@ func TestAnIdleWatcherPollsThreeTimesAMinute(t *testing.T) {
 		minute := func(what string, least, most int32) {
 			q.calls.Store(0)
 			time.Sleep(time.Minute) // The clock is synctest's.
+			synctest.Wait()         // A poll can be due at the same instant.
 			if got := q.calls.Load(); got < least || got > most || w.Err() != nil {
 				t.Errorf("%s: got %d calls in a minute (%v), want %d to %d", what, got, w.Err(), least, most)
 			}
