@@ -69,6 +69,7 @@ func Check(ctx context.Context, dir string) (damage []string, err error) {
 	if runtime.GOOS == "windows" {
 		if lock, err := lockDir(dir); err == nil {
 			defer func() { _ = lock.release() }() // closing it ends the lock in any case
+
 			locked = true
 		}
 	}
