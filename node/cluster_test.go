@@ -9,6 +9,7 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"sync"
 	"testing"
@@ -329,6 +330,11 @@ func (c *cluster) take(i int, list ...*intent.Signed) (ids []intent.ID) {
 }
 
 func TestMain(m *testing.M) {
+	// These tests mostly wait for timers. Two at a time would outlast the ten minutes of a plain go test.
+	if runtime.GOMAXPROCS(0) < 4 {
+		_ = flag.Set("test.parallel", "4") // The command line is parsed later, and overrides it.
+	}
+
 	// One sweeper a process, of the library that measures bandwidth.
 	goleak.VerifyTestMain(m, goleak.IgnoreAnyFunction("github.com/libp2p/go-flow-metrics.(*sweeper).run"))
 }
