@@ -94,6 +94,8 @@ func newClusterWith(t testing.TB, members int, change func(*network.File)) *clus
 	})
 
 	for i, m := range committee {
+		m.Key = seedKey(t.Name()+" member", i) // Clusters that run at the same time must not share peer IDs.
+		f.Members[i].Key = publicOf(m.Key)
 		c.keys = append(c.keys, &keys.Keys{Member: m.Key, VRF: m.VRF, FeePayer: seedKey("payer", i)})
 	}
 	c.file, c.net, c.vault = f, f.Intents(), consensustest.New(f)
@@ -187,7 +189,7 @@ func (c *cluster) observer() {
 // newcomer makes the keys of a node without a vote.
 func (c *cluster) newcomer() {
 	n := len(c.keys)
-	m := consensustest.NewMember(c.t, "observer", n)
+	m := consensustest.NewMember(c.t, c.t.Name()+" observer", n)
 	c.keys, c.nodes = append(c.keys, &keys.Keys{Member: m.Key, VRF: m.VRF, FeePayer: seedKey("payer", n)}), append(c.nodes, nil)
 }
 

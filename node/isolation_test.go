@@ -1,0 +1,35 @@
+package node
+
+import (
+	"testing"
+
+	"github.com/libp2p/go-libp2p/core/peer"
+
+	"github.com/phantom-paradox/paradox/p2p"
+)
+
+// Members keep dialling a stopped node, whose port the system may give to a node of another test. If that node answered,
+// it would ban the caller's key as that of another network, and with it any member of its own that has the same key.
+func TestAClusterCannotReachAnotherAtAReusedPort(t *testing.T) {
+	other := newCluster(t, 1)
+	other.start(0)
+	other.observer()
+
+	t.Run("caller", func(t *testing.T) {
+		c := newCluster(t, 1)
+		c.newcomer()
+		c.observer()
+
+		for i, n := range other.nodes {
+			stopped, err := p2p.PeerID(c.keys[i].Member[32:])
+			if err != nil {
+				t.Fatal(err)
+			}
+
+			reused := peer.AddrInfo{ID: stopped, Addrs: n.host.Info().Addrs}
+			if c.nodes[2].host.LibP2P().Connect(t.Context(), reused) == nil {
+				t.Errorf("node %d: got a connection to the other cluster, want none", i)
+			}
+		}
+	})
+}
