@@ -49,7 +49,7 @@ func TestTheConfigurationIsCheckedWithARemedy(t *testing.T) {
 }
 
 func TestThePeerIDIsTheKey(t *testing.T) {
-	h := newHost(t, "a", nil)
+	h := newHost(t, "a", func(c *Config) { c.Key = testKey("a") })
 	public := testKey("a").Public().(ed25519.PublicKey)
 	id, err := PeerID(public)
 	check(t, err)
@@ -249,7 +249,7 @@ func TestNodesFindEachOther(t *testing.T) {
 	const n = 5
 	ids := make([]peer.ID, n)
 	for i := range n {
-		id, err := PeerID(testKey(fmt.Sprint("node", i)).Public().(ed25519.PublicKey))
+		id, err := PeerID(testKey(fmt.Sprint(t.Name(), "node", i)).Public().(ed25519.PublicKey))
 		check(t, err)
 		ids[i] = id
 	}

@@ -56,6 +56,8 @@ func testConfig(name string) Config {
 func newHost(t *testing.T, name string, change func(*Config)) *Host {
 	t.Helper()
 	c := testConfig(name)
+	c.Key = testKey(t.Name() + name) // A host of another test must not answer for this one at a reused port.
+
 	if change != nil {
 		change(&c)
 	}
