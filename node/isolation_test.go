@@ -8,7 +8,7 @@ import (
 	"github.com/phantom-paradox/paradox/p2p"
 )
 
-// Members keep dialling a stopped node, whose port the system may give to a node of another test. If that node answered,
+// Members keep dialling a stopped node, whose port the system may give to another test's node. If that node answered,
 // it would ban the caller's key as that of another network, and with it any member of its own that has the same key.
 func TestAClusterCannotReachAnotherAtAReusedPort(t *testing.T) {
 	other := newCluster(t, 1)
