@@ -1,9 +1,11 @@
 package node
 
 import (
+	"errors"
 	"testing"
 
 	"github.com/libp2p/go-libp2p/core/peer"
+	"github.com/libp2p/go-libp2p/core/sec"
 
 	"github.com/phantom-paradox/paradox/p2p"
 )
@@ -27,8 +29,15 @@ func TestAClusterCannotReachAnotherAtAReusedPort(t *testing.T) {
 			}
 
 			reused := peer.AddrInfo{ID: stopped, Addrs: n.host.Info().Addrs}
-			if c.nodes[2].host.LibP2P().Connect(t.Context(), reused) == nil {
-				t.Errorf("node %d: got a connection to the other cluster, want none", i)
+
+			// A handshake can time out on a busy machine, which shows nothing about the keys.
+			c.wait("the other cluster has shown its key", func() bool {
+				err = c.nodes[2].host.LibP2P().Connect(t.Context(), reused)
+				return err == nil || errors.As(err, new(sec.ErrPeerIDMismatch))
+			})
+
+			if err == nil {
+				t.Errorf("node %d: got a connection to the other cluster, want a mismatch of peer IDs", i)
 			}
 		}
 	})
