@@ -33,9 +33,9 @@ const (
 // The releases of the test, by the version that they report.
 const (
 	releaseOld   = "0.1.0-old"   // one of the commits above
-	releaseNew   = "0.6.0-dev"   // this tree
-	releaseNext  = "0.7.0-next"  // this tree, speaking protocol versions 1 to 2
-	releaseLater = "0.8.0-later" // this tree, speaking version 2 only
+	releaseNew   = "0.7.0-dev"   // this tree
+	releaseNext  = "0.8.0-next"  // this tree, speaking protocol versions 1 to 2
+	releaseLater = "0.9.0-later" // this tree, speaking version 2 only
 )
 
 // releaseWait is how long a release may take to build with nothing cached, while the machine does other things.
