@@ -3,6 +3,8 @@ package cli
 import (
 	"fmt"
 	"slices"
+
+	"github.com/phantom-paradox/paradox/internal/truebooks"
 )
 
 // A trueInvoice is an invoice as it really stands. Its amounts are whole TUSD.
@@ -28,8 +30,8 @@ func (i *trueInvoice) open() int { return i.total - i.received - i.bookedCredit 
 type trueBooks struct {
 	companies []company
 	// layouts has those of the companies' bills, and sales those of the companies that export their sales too.
-	layouts  []exportLayout
-	sales    map[int]exportLayout
+	layouts  []truebooks.Layout
+	sales    map[int]truebooks.Layout
 	invoices []*trueInvoice
 	// credits has, by debtor and creditor, the credit notes that the books have not set against an invoice.
 	credits map[[2]int]int
@@ -65,23 +67,23 @@ func (b *trueBooks) book(i *trueInvoice) {
 }
 
 // layoutsOf returns those of the exports that show an invoice.
-func (b *trueBooks) layoutsOf(i *trueInvoice) []exportLayout {
+func (b *trueBooks) layoutsOf(i *trueInvoice) []truebooks.Layout {
 	if sales, found := b.sales[i.creditor]; found {
-		return []exportLayout{b.layouts[i.debtor], sales}
+		return []truebooks.Layout{b.layouts[i.debtor], sales}
 	}
 
-	return []exportLayout{b.layouts[i.debtor]}
+	return []truebooks.Layout{b.layouts[i.debtor]}
 }
 
 // openItems returns what the debtor's or the creditor's books show between a pair.
-func (b *trueBooks) openItems(pair [2]int, isCreditor bool) (items []openItem) {
+func (b *trueBooks) openItems(pair [2]int, isCreditor bool) (items []truebooks.Item) {
 	for _, i := range b.invoices {
-		item := openItem{number: i.number, total: i.total, paid: i.bookedPaid, credited: i.bookedCredit}
+		item := truebooks.Item{Number: i.number, Total: i.total, Paid: i.bookedPaid, Credited: i.bookedCredit}
 		if isCreditor {
-			item.paid = i.bookedReceived
+			item.Paid = i.bookedReceived
 		}
 
-		if i.pair() == pair && item.open() > 0 {
+		if i.pair() == pair && item.Open() > 0 {
 			items = append(items, item)
 		}
 	}
@@ -90,7 +92,7 @@ func (b *trueBooks) openItems(pair [2]int, isCreditor bool) (items []openItem) {
 
 	for k, amount := range slices.Backward(b.notes[pair]) {
 		if left > 0 {
-			items = append(items, openItem{number: fmt.Sprint("CN-", k+1), total: -min(amount, left)})
+			items = append(items, truebooks.Item{Number: fmt.Sprint("CN-", k+1), Total: -min(amount, left)})
 			left -= amount
 		}
 	}
@@ -99,16 +101,16 @@ func (b *trueBooks) openItems(pair [2]int, isCreditor bool) (items []openItem) {
 }
 
 // export returns a company's open bills or sales as its program lists them, and their sum.
-func (b *trueBooks) export(owner int, layout exportLayout) (lines []string, sum int) {
-	lines = []string{layout.header}
+func (b *trueBooks) export(owner int, layout truebooks.Layout) (lines []string, sum int) {
+	lines = []string{layout.Header}
 
 	for k, other := range b.companies {
 		pair := [2]int{owner, k}
-		if layout.isSales {
+		if layout.IsSales {
 			pair = [2]int{k, owner}
 		}
 
-		rows, subtotal := layout.section(other.address.String(), b.openItems(pair, layout.isSales))
+		rows, subtotal := layout.Section(other.address.String(), b.openItems(pair, layout.IsSales))
 		lines = append(lines, rows...)
 		sum += subtotal
 	}

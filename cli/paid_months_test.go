@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/truebooks"
 )
 
 // months is how many rounds the companies clear. The last one pays all that is open.
@@ -64,17 +65,17 @@ func newHalfYear(n *payingNetwork, seed uint64) *halfYear {
 	h := &halfYear{
 		payingNetwork: n, random: rand.New(rand.NewPCG(seed, 9)), seen: map[intent.ID]bool{}, isQuiet: seed%5 == 2,
 		homes:     []*payingNetwork{n, n.elsewhere(), n.elsewhere()},
-		trueBooks: trueBooks{credits: map[[2]int]int{}, notes: map[[2]int][]int{}, sales: map[int]exportLayout{}},
+		trueBooks: trueBooks{credits: map[[2]int]int{}, notes: map[[2]int][]int{}, sales: map[int]truebooks.Layout{}},
 	}
 	funds := map[intent.Key]uint64{}
 
 	for k := range 4 - int(seed/2%2) {
 		h.companies = append(h.companies, n.company(fmt.Sprint(k)))
-		h.layouts = append(h.layouts, billLayouts()[(4*int(seed)+int(seed/8)+k)%len(billLayouts())])
+		h.layouts = append(h.layouts, truebooks.BillLayouts()[(4*int(seed)+int(seed/8)+k)%len(truebooks.BillLayouts())])
 		funds[h.companies[k].address] = 240e6
 
 		if h.oneIn(3) {
-			h.sales[k] = salesLayouts()[(int(seed)+k)%len(salesLayouts())]
+			h.sales[k] = truebooks.SalesLayouts()[(int(seed)+k)%len(truebooks.SalesLayouts())]
 		}
 	}
 
@@ -129,12 +130,12 @@ func (h *halfYear) plan(planner *payingNetwork, args []string) {
 		return
 	}
 
-	at := slices.IndexFunc(h.layouts, func(l exportLayout) bool { return l.remedy != "" && l.mapping == "" })
+	at := slices.IndexFunc(h.layouts, func(l truebooks.Layout) bool { return l.Remedy != "" && l.Mapping == "" })
 	if at < 0 || !strings.Contains(string(said), "--column amount=") {
 		h.t.Fatalf("%s: got %v, want a plan without an override", h.name, err)
 	}
 
-	h.layouts[at].mapping = h.layouts[at].remedy
+	h.layouts[at].Mapping = h.layouts[at].Remedy
 	h.writeMapping()
 	h.plan(planner, args)
 }
@@ -150,7 +151,7 @@ func (h *halfYear) keepBooks(i *trueInvoice) {
 		i.bookedReceived = i.received
 	}
 
-	isShown := !slices.ContainsFunc(h.layoutsOf(i), func(l exportLayout) bool { return !l.showsCredits })
+	isShown := !slices.ContainsFunc(h.layoutsOf(i), func(l truebooks.Layout) bool { return !l.ShowsCredits })
 	if unbooked := i.received - i.bookedPaid; isShown && unbooked <= i.open() {
 		i.bookedCredit += unbooked
 	}
@@ -160,7 +161,7 @@ func (h *halfYear) keepBooks(i *trueInvoice) {
 func (h *halfYear) billWithoutNumber() bool {
 	const unlikeOthers = 46
 
-	debtor := slices.IndexFunc(h.layouts, func(l exportLayout) bool { return l.hasLines })
+	debtor := slices.IndexFunc(h.layouts, func(l truebooks.Layout) bool { return l.HasLines })
 	creditor := (debtor + 1) % len(h.companies)
 
 	if _, hasSales := h.sales[creditor]; debtor < 0 || hasSales {
@@ -200,7 +201,7 @@ func (h *halfYear) trade(planner *payingNetwork) (answers []string) {
 // can show is a real ambiguity, for which it returns the answer.
 func (h *halfYear) payDirectly(i *trueInvoice, planner *payingNetwork) (answers []string) {
 	amount := i.total
-	if !slices.ContainsFunc(h.layoutsOf(i), func(l exportLayout) bool { return l.lacksTotal }) && h.oneIn(2) {
+	if !slices.ContainsFunc(h.layoutsOf(i), func(l truebooks.Layout) bool { return l.LacksTotal }) && h.oneIn(2) {
 		amount /= 2
 	}
 
@@ -280,7 +281,7 @@ func (h *halfYear) writeMapping() string {
 	mapping := ""
 	for k, c := range h.companies {
 		mapping += fmt.Sprintf("[sales-%d.*]\n--creditor %s\n[bills-%[1]d.*]\n--debtor %s\n%s\n",
-			k, c.address, h.layouts[k].mapping)
+			k, c.address, h.layouts[k].Mapping)
 	}
 
 	return h.write("mapping.txt", "%s", mapping)
@@ -302,12 +303,12 @@ func (h *halfYear) writeLists(planner *payingNetwork, paysAll bool) (args []stri
 	var totals []string
 
 	funds := []string{"party,amount"}
-	export := func(name string, owner int, layout exportLayout) {
+	export := func(name string, owner int, layout truebooks.Layout) {
 		lines, sum := h.export(owner, layout)
 		path := h.writeTable(fmt.Sprint(name, owner), lines)
 		args = append(args, path)
 
-		if layout.remedy == "" && h.oneIn(2) {
+		if layout.Remedy == "" && h.oneIn(2) {
 			totals = append(totals, fmt.Sprintf("--expect-total=%s=%d", path, sum))
 		}
 	}
