@@ -116,6 +116,10 @@ func (o *Opening) applyDelegated(e *Event) error {
 		o.events.putSession(wallet, old, opened)
 	}
 
+	if old != nil {
+		o.run.withdrawn.add(Subject{Wallet: wallet, Key: key, Mint: e.Mint}, Cutoff{Revoked: old.Expires})
+	}
+
 	if old != nil && opened == nil {
 		o.run.withdrawn.add(Subject{Wallet: wallet, Key: key}, Cutoff{})
 		o.run.withdrawn.add(Subject{Wallet: wallet, Key: key, Mint: e.Mint}, Cutoff{Ended: Stamp{Created: o.head.time}})

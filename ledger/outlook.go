@@ -82,8 +82,9 @@ func (l *Outlook) askOf(i *intent.Intent) *intent.Intent {
 // expectBuysOf counts a wallet's waiting buys, since it may offer an item that it is about to get back.
 func (l *Outlook) expectBuysOf(wallet intent.Key) {
 	for _, b := range l.pool.Waiting(wallet) {
-		if ask := l.askOf(&b.Signed.Intent); ask != nil && b.Signed.Kind == intent.Buy {
-			l.view.expected.add(Subject{Wallet: wallet, Item: ask.Item}, Cutoff{Bought: l.view.buyStamp(&b.Signed.Intent)})
+		buy := &b.Signed.Intent
+		if ask := l.askOf(buy); ask != nil && buy.Kind == intent.Buy && l.view.supersededBuy(buy, ask) == nil {
+			l.view.expectBuy(buy, ask)
 		}
 	}
 }
@@ -96,9 +97,8 @@ func (l *Outlook) AdmitBuy(buy *intent.Intent) error {
 	}
 
 	v := newCutoffView(l.view.checker, l.view.settled)
-	v.expected.add(Subject{Wallet: ask.From, Item: ask.Item}, Cutoff{Bought: stampOf(ask)})
 
-	return toError(v.checker, cmp.Or(v.supersededAsk(ask), v.supersededBid(buy, ask)))
+	return toError(v.checker, v.supersededBuy(buy, ask))
 }
 
 // Buyable reports whether an ask can be bought at a time, in unix seconds: it is valid, it is not superseded, and its

@@ -87,6 +87,10 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 	if err := ev.evaluate(set); err != nil {
 		return nil, err
 	}
+	set, err := ev.withoutUncoveredBids(set)
+	if err != nil {
+		return nil, err
+	}
 	if funded := ev.withoutUnfundedBuys(set); len(funded) < len(set) {
 		if err := ev.evaluate(funded); err != nil {
 			return nil, err

@@ -36,15 +36,26 @@ func (v *cutoffView) cutoff(s Subject) Cutoff {
 
 // supersededAsk returns the refusal of an ask that a cutoff supersedes, which is also that of its buys, or nil.
 func (v *cutoffView) supersededAsk(ask *intent.Intent) *intent.Error {
+	return v.supersededAfter(Stamp{}, ask)
+}
+
+// supersededAfter is supersededAsk after the seller has bought the item with a further buy.
+func (v *cutoffView) supersededAfter(buy Stamp, ask *intent.Intent) *intent.Error {
 	if ask.Quantity != 0 {
 		return nil
 	}
 
-	if c := v.cutoff(Subject{Wallet: ask.From, Item: ask.Item}); c.supersedesAsk(stampOf(ask)) || c.supersedesBid(ask) {
+	c := v.cutoff(Subject{Wallet: ask.From, Item: ask.Item}).with(Cutoff{Bought: buy})
+	if c.supersedesAsk(stampOf(ask)) || c.supersedesBid(ask) {
 		return refuse(intent.AskTaken, "ask", "the ask dates from before its seller last parted with the item")
 	}
 
 	return nil
+}
+
+// supersededBuy returns the refusal of a buy that is superseded whatever its seller buys next, or nil.
+func (v *cutoffView) supersededBuy(buy, ask *intent.Intent) *intent.Error {
+	return cmp.Or(v.supersededAfter(stampOf(ask), ask), v.supersededBid(buy, ask))
 }
 
 // supersededOfKey returns the refusal of a session, or of a session key's move, that a cutoff supersedes, or nil.
@@ -80,26 +91,50 @@ func (ev *batchEvaluation) withoutSuperseded(set []int32, settled Cutoffs) []int
 	v := newCutoffView(ev.checker, settled)
 
 	for _, n := range set {
-		i := ev.intents[n]
-		if i.Kind == intent.Revoke {
+		if ev.intents[n].Kind == intent.Revoke {
 			ev.noteCutoffs(v.expected, n)
-		}
-
-		if ask := ev.itemAskOf(n); ask != nil {
-			v.expected.add(Subject{Wallet: i.From, Item: ask.Item}, Cutoff{Bought: ev.buyStamp(i)})
 		}
 	}
 
-	set = slices.DeleteFunc(set, func(n int32) bool {
-		ev.refused[n] = v.supersededOfKey(ev.ids[n], ev.intents[n])
-		if ask := ev.itemAskOf(n); ask != nil && ev.refused[n] == nil {
-			ev.refused[n] = cmp.Or(v.supersededAsk(ask), v.supersededBid(ev.intents[n], ask))
+	set = ev.without(set, func(n int32) *intent.Error {
+		e := v.supersededOfKey(ev.ids[n], ev.intents[n])
+		if ask := ev.itemAskOf(n); ask != nil && e == nil {
+			return v.supersededBuy(ev.intents[n], ask)
 		}
 
-		return ev.refused[n] != nil
+		return e
+	})
+	set = ev.withoutBuyBacks(set)
+
+	// Only the buys that are left count, since anyone who has kept a dead one can pool it.
+	for _, n := range set {
+		if ask := ev.itemAskOf(n); ask != nil {
+			v.expectBuy(ev.intents[n], ask)
+		}
+	}
+
+	set = ev.without(set, func(n int32) *intent.Error {
+		if ask := ev.itemAskOf(n); ask != nil {
+			return v.supersededAsk(ask)
+		}
+
+		return nil
 	})
 
 	return ev.withoutSecondSales(set, v.expected)
+}
+
+// expectBuy counts a buy that is still to be taken.
+func (v *cutoffView) expectBuy(buy, ask *intent.Intent) {
+	v.expected.add(Subject{Wallet: buy.From, Item: ask.Item}, Cutoff{Bought: v.buyStamp(buy)})
+}
+
+// without removes from a set the candidates that have a refusal, and records it.
+func (ev *batchEvaluation) without(set []int32, refusal func(n int32) *intent.Error) []int32 {
+	return slices.DeleteFunc(set, func(n int32) bool {
+		ev.refused[n] = refusal(n)
+		return ev.refused[n] != nil
+	})
 }
 
 // withoutSecondSales keeps a wallet from selling an item, buying it back and losing it to another old ask, all within
