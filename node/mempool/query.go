@@ -203,6 +203,7 @@ func (p *Pool) ByNonce(from, signer intent.Key, nonce uint64) (Entry, bool) {
 }
 
 // First returns the free intent with the lowest nonce among those of a wallet and mint for which match returns true.
+// It leaves out bids, since nothing waits behind one.
 func (p *Pool) First(wallet, mint intent.Key, match func(*Entry) bool) (Entry, bool) {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
@@ -213,7 +214,7 @@ func (p *Pool) First(wallet, mint intent.Key, match func(*Entry) bool) (Entry, b
 
 	var first *Entry
 	for e := w.first; e != nil; e = e.next {
-		if e.ReservedBy != 0 || e.Signed.Mint == nil || *e.Signed.Mint != mint {
+		if e.ReservedBy != 0 || e.Signed.Mint == nil || *e.Signed.Mint != mint || p.isBid(e) {
 			continue
 		}
 		if (first == nil || e.Signed.Nonce < first.Signed.Nonce) && match(e) {
@@ -236,12 +237,13 @@ func (p *Pool) Covered(wallet, mint intent.Key, amount uint64) bool {
 
 // WalletNonces returns the nonces that the pool's intents of a signing key use. An intent that is being written does
 // not count: Get does not have it yet, so its wallet would conclude that another intent has taken the nonce.
+// Nor does a dead bid count.
 func (p *Pool) WalletNonces(from, signer intent.Key) map[uint64]bool {
 	out := map[uint64]bool{}
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	for use, e := range p.wallets.noncesOf(from, signer) {
-		if _, pooled := p.entries[e.ID]; pooled {
+		if _, pooled := p.entries[e.ID]; pooled && !p.isDeadBid(e) {
 			out[uint64(use&^cancelBit)] = true
 		}
 	}
