@@ -1,23 +1,31 @@
 """Checks the arguments that decide what is signed. Python does not enforce their annotations."""
 
 import difflib
+import re
+import warnings
 
 from .errors import IntentError
 from .intent import Intent
 
 _TEXTS = ("kind", "from", "signer", "to", "mint", "item", "ask", "memo")
-_NUMBERS = ("amount", "fee", "quantity", "max_volume", "nonce")
-_OTHERS = ("network", "actions", "created", "expires", "v", "sig")
+_NUMBERS = ("amount", "fee", "quantity", "max_volume")
+_OTHERS = ("network", "nonce", "actions", "created", "expires", "v", "sig")
 # The fields that a wish can lack without an error, each with the names that other calls have for it.
 _SYNONYMS = {
     "to": ("buyer", "recipient"), "expires": ("lifetime", "life", "ttl", "expires_in", "expires_at"),
     "memo": (), "quantity": (),
 }
-_MIN_HASH_LENGTH = 32  # in base58; a shorter text is a network's name
+_NETWORK = re.compile(r"(\S+ )?[1-9A-HJ-NP-Za-km-z]{32,44}")  # as an intent names it: a hash, or a name and a hash
+_MIN_UNIX_TIME = 1_000_000_000  # in 2001; a smaller number is a duration, a year or a date
 
 
 def _malformed(field: str, detail: str) -> IntentError:
     return IntentError("bad_encoding", field, detail)
+
+
+def _warn_ignored(field: str, reason: str) -> None:
+    # The level is that of the caller of Client.sign.
+    warnings.warn(f"the wish's field {field} is ignored: {reason}", stacklevel=5)
 
 
 def _check_number(field: str, value: object) -> None:
@@ -26,7 +34,7 @@ def _check_number(field: str, value: object) -> None:
 
 
 def _is_misnamed(name: str, fields: Intent) -> bool:
-    """Reports whether an unknown field was meant for the intent. Programs also keep data of their own in a wish."""
+    """Reports whether an unknown field may be meant for the intent. Programs also keep their own data in a wish."""
     if name in ("reference", "intent"):
         return fields[name] != fields.get("memo") and "nonce" not in fields
     optional = {"ask": ("to", "memo", "quantity"), "pay": ("memo",)}.get(str(fields.get("kind")), ())
@@ -36,14 +44,14 @@ def _is_misnamed(name: str, fields: Intent) -> bool:
 
 
 def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
-    """Returns a wish without the fields that are None. It refuses a field that the signature would not cover as given.
+    """Returns a wish without the fields that are None. It warns of an ignored field that looks like a mistake.
 
     A wish may be a copy of a signed intent, whose nonce and signer are then replaced, except in a cancel.
     """
     fields = {name: value for name, value in wish.items() if value is not None}
     for name, value in fields.items():
         if name not in (*_TEXTS, *_NUMBERS, *_OTHERS) and _is_misnamed(str(name), fields):
-            raise _malformed(str(name), "is not a field of an intent; docs/spec/intent.md lists them")
+            _warn_ignored(str(name), "docs/spec/intent.md lists the fields of an intent")
         if name in _NUMBERS and value:
             _check_number(name, value)
         if name in _TEXTS and value is not False and not isinstance(value, str):
@@ -53,30 +61,35 @@ def checked_wish(wish: Intent, network: str, signer: str) -> Intent:
         if name not in fields:
             raise _malformed(name, "is missing")
     given = fields.get("network")
-    if isinstance(given, str) and len(given) >= _MIN_HASH_LENGTH and network not in given:
+    if isinstance(given, str) and _NETWORK.fullmatch(given) and network not in given:
         raise IntentError("wrong_network", "network", f"is {fields['network']}; this client's is {network}")
 
     if fields["kind"] == "cancel":
         if "nonce" not in fields:
             raise _malformed("nonce", "is missing; a cancel has the nonce that it withdraws, which Client.cancel finds")
+        _check_number("nonce", fields["nonce"])
         if fields.get("signer", signer) != signer:
             raise _malformed("signer", f"is {fields['signer']}; only that key can cancel its intents")
     elif fields.get("nonce") and "sig" not in fields:
-        raise _malformed("nonce", "is chosen by the client; leave it out, or sign with paradox.intent.sign")
+        _warn_ignored("nonce", "the client chooses it; paradox.intent.sign takes a given one")
     return fields
 
 
-def expiry(wish: Intent, lifetime: int | None, default: int, now: int) -> int:
-    """Returns when a wish expires. If both a lifetime and an unsigned wish name an end, the earlier one counts."""
+def expiry(wish: Intent, lifetime: int | None, default: int, longest: int, now: int) -> int:
+    """Returns when a wish expires. If both a lifetime and an unsigned wish name an end, the earlier one counts.
+
+    An `expires` that is not a unix time, or is more than `longest` seconds away, is the program's own data.
+    """
     ends = []
     if lifetime is not None:
         _check_number("lifetime", lifetime)
         ends.append(now + lifetime)
-    if wish.get("expires") and "sig" not in wish:
-        end = int(wish["expires"]) if isinstance(wish["expires"], float) else wish["expires"]
-        _check_number("expires", end)
-        if end > now or "created" not in wish:  # Otherwise both times are left over from an earlier intent.
-            ends.append(end)
+
+    if (end := wish.get("expires")) and "sig" not in wish:
+        if not isinstance(end, int | float) or not _MIN_UNIX_TIME <= end < now + longest + 1:
+            _warn_ignored("expires", f"it is not a unix time within the next {longest} seconds")
+        elif int(end) > now or "created" not in wish:  # Otherwise both times are left over from an earlier intent.
+            ends.append(int(end))
     return min(ends, default=now + default)
 
 

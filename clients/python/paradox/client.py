@@ -535,7 +535,9 @@ class Client:
     def _draft(self, key: Keypair, wish: intent.Intent, lifetime: int | None) -> intent.Intent:
         now = int(time.time())
         i = checked_wish(wish, self.network.hash, key.address)
-        i |= {"network": self.network.hash, "created": now, "expires": expiry(i, lifetime, self.file.lifetime, now)}
+        longest = self.network.max_age.get(i["kind"], self.network.max_age["default"])
+        end = expiry(i, lifetime, self.file.lifetime, longest, now)
+        i |= {"network": self.network.hash, "created": now, "expires": end}
         if i["from"] != key.address:
             i["signer"] = key.address
         if i["kind"] != "cancel":

@@ -56,13 +56,9 @@ class Arguments(unittest.TestCase):
         for field, wish in [
             ("nonce", CANCEL),
             ("nonce", CANCEL | {"nonce": None}),
-            ("intent", CANCEL | {"intent": ASK}),
+            ("nonce", CANCEL | {"nonce": "7"}),
             ("signer", CANCEL | {"from": PAYEE, "nonce": 1, "signer": AGENT.address}),
-            ("buyer", ASK | {"buyer": PAYEE}),
-            ("quantitiy", ASK | {"quantitiy": 3}),
-            ("reference", ASK | {"reference": "order 7"}),
-            ("lifetime", SESSION | {"lifetime": 60}),
-            ("nonce", ASK | {"nonce": 7}),
+            ("expires", ASK | {"expires": int(time.time()) - 60}),
             ("network", ASK | {"network": PAYEE}),
             ("memo", ASK | {"memo": 0}),
             ("amount", ASK | {"amount": 1.5}),
@@ -73,10 +69,24 @@ class Arguments(unittest.TestCase):
                 self.assertRaisesRegex(IntentError, f": {field} ", self.client.sign, KEY, wish)
         self.assertRaisesRegex(IntentError, "lifetime", self.client.sign, KEY, ASK, True)
 
+    def test_a_field_that_looks_like_a_mistake_is_ignored_with_a_warning(self):
+        for field, value in [
+            ("buyer", PAYEE), ("quantities", [3]), ("reference", "order 7"), ("intent", "sale"), ("life", 50),
+            ("nonce", 700), ("nonce", "c0ffee"), ("expires_at", 5), ("expires", "2031-05-01"), ("expires", 30),
+            ("expires", True), ("expires", time.time() * 1000), ("expires", float("inf")),
+        ]:
+            with self.subTest(field=field, value=value):
+                with self.assertWarnsRegex(UserWarning, f"field {field} is ignored") as caught:
+                    signed = self.client.sign(KEY, ASK | {field: value})
+                self.assertEqual(caught.filename, __file__)
+                self.assertEqual((signed.get("to"), signed["expires"] - signed["created"]), (None, FILE.lifetime))
+                self.assertLess(signed["nonce"], 700)
+
     def test_a_wish_may_have_what_does_not_change_the_intent(self):
         for more in [
             {"order": 7, "demo": True}, {"buyer": "Ben", "to": PAYEE}, {"reference": "7", "memo": "7"}, {"memo": False},
-            {"network": FILE.network.name}, {"created": time.time()}, {"created": 1, "expires": 2},
+            {"network": FILE.network.name}, {"created": time.time()}, {"created": 1, "expires": 1_700_000_000},
+            {"network": f"solana:{PAYEE}"},
         ]:
             with self.subTest(more):
                 signed = self.client.sign(KEY, ASK | more)

@@ -1,7 +1,9 @@
-// Reads the arguments of callers without types. The client's own results stand for what they name, and a mistake that would silently change
-// what is signed is an error. Other members are ignored, since programs spread their own objects into wishes.
+// Reads the arguments of callers without types. The client's own results stand for what they name. Unknown members are
+// ignored, since programs spread their own objects into wishes, and one that looks like a mistake gets a notice.
 import { PARADOX_ERROR__INTENT__INVALID, ParadoxError, intentId, parseIntentId } from '@phantom-paradox/core';
 import type { Intent, IntentId, Network } from '@phantom-paradox/core';
+
+import type { Settings } from './config.js';
 
 /** An intent, its id, or a result of the client that has the id. */
 export type Identified = string | Intent | { readonly id: string };
@@ -41,6 +43,13 @@ function isTypo(a: string, b: string): boolean {
   return k > 0 && (swapped || a.slice(k + 1) === b.slice(k + 1) || a.slice(k) === b.slice(k + 1) || a.slice(k + 1) === b.slice(k));
 }
 
+/** Reports whether a name is a synonym of a member, or is spelled almost like it. */
+function resembles(name: string, meant: string): boolean {
+  const plain = name.toLowerCase().replaceAll('_', '');
+  const isAlike = meant === 'to' ? plain === meant : isTypo(plain, meant.toLowerCase());
+  return isAlike || synonyms[meant]?.includes(plain) === true;
+}
+
 /** Reports whether a value could be meant for a member. A key that the wish already has in another role could not. */
 function fits(meant: string, value: unknown, wish: Members): boolean {
   if (!['from', 'to', 'owner', 'feePayer'].includes(meant)) {
@@ -50,8 +59,18 @@ function fits(meant: string, value: unknown, wish: Members): boolean {
   return /^\w{32,44}$/.test(key) && key !== membersOf(wish.signer).address && (meant !== 'from' || key !== wish.to);
 }
 
-/** Throws if a wish has a member that was meant as one of the optional ones, or one whose value would turn into another text. */
-export function checkWish(wish: object, optional: readonly string[], options?: object): void {
+// Without its reference a repeated call pays twice, and without its amount a refund returns everything.
+const guardsMoney: readonly string[] = ['reference', 'amount'];
+
+/** Reports whether a name has a typo inside. One that only ends differently, such as `amounts`, is another word. */
+const isMisspelled = (name: string, meant: string): boolean =>
+  isTypo(name, meant) && name.at(-1) === meant.at(-1) && name !== meant;
+
+/**
+ * Sends a notice for each member of a wish that may have been meant as one of the optional ones. It throws if a value
+ * would turn into another text, or if a member that guards money is misspelled or misplaced.
+ */
+export function checkWish(settings: Settings, wish: object, optional: readonly string[], options?: object): void {
   const given = membersOf(wish);
   if (typeof membersOf(given.signer).address !== 'string') {
     throw wrongArgument('signer', 'it must be a signer, which has an address');
@@ -69,16 +88,21 @@ export function checkWish(wish: object, optional: readonly string[], options?: o
   const hasOwnExpiry = 'created' in given || (optional.includes('from') && given.expires instanceof Date);
   const names = Object.keys(given).filter((name) => given[name] !== undefined && !(name === 'expires' && hasOwnExpiry));
 
+  const report = (error: Error, stops: boolean): void => {
+    if (stops) {
+      throw error;
+    }
+    settings.onNotice({ node: '', error });
+  };
+
   for (const meant of optional.filter((name) => given[name] === undefined)) {
-    const mistaken = names.filter((name) => fits(meant, given[name], given)).find((name) => {
-      const plain = name.toLowerCase().replaceAll('_', '');
-      return synonyms[meant]?.includes(plain) === true || plain === meant || (meant !== 'to' && isTypo(plain, meant.toLowerCase()));
-    });
-    if (mistaken !== undefined) {
-      throw wrongArgument(mistaken, `the call would ignore it; use ${meant}`);
+    const guards = guardsMoney.includes(meant);
+    for (const name of names.filter((n) => resembles(n, meant) && fits(meant, given[n], given))) {
+      const detail = `the call ignores it; use ${meant} if you meant that`;
+      report(wrongArgument(name, detail), guards && isMisspelled(name, meant));
     }
     if (membersOf(options)[meant] !== undefined) {
-      throw wrongArgument(meant, 'it belongs to the first argument');
+      report(wrongArgument(meant, 'it belongs to the first argument'), guards);
     }
   }
 }

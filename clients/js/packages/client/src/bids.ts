@@ -110,7 +110,7 @@ export class Bids {
     const { network } = this.settings;
     const inquiry = (options?: Abortable): Inquiry => new Inquiry(this.settings, this.nodes, this.time, options?.signal);
     const signing = <W extends { signer: Signer }, T>(optional: string[], call: (w: W, q: Inquiry) => Promise<T>) => async (w: W, options?: Abortable): Promise<T> => {
-      checkWish(w, optional, options);
+      checkWish(this.settings, w, optional, options);
       return call(w, inquiry(options));
     };
 

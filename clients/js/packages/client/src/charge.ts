@@ -23,7 +23,7 @@ export type Charge = Outcome & { readonly reference: string };
 
 /** Makes at most one payment per wallet and reference, and waits for its outcome. */
 export async function charge(parts: PayerParts, wish: ChargeWish, options?: Abortable): Promise<Charge> {
-  checkWish(wish, ['reference', 'from', 'memo', 'lifetime'], options);
+  checkWish(parts.settings, wish, ['reference', 'from', 'memo', 'lifetime'], options);
   if (String(wish.reference ?? '').trim() === '') {
     throw wrongArgument('reference', 'a charge needs one, so that it can be repeated');
   }

@@ -7,7 +7,10 @@ import type { Exchange } from './nodes.js';
 import { createMemoryStore } from './outbox.js';
 import type { OutboxStore } from './outbox.js';
 
-/** A Notice reports a node that failed, lied, or has a wrong clock, where the call itself went on with another node. */
+/**
+ * A Notice reports a problem that did not stop a call: a node that failed, lied, or has a wrong clock, or a member of a
+ * wish that looks like a mistake. `node` is empty if the problem is not a node's.
+ */
 export interface Notice {
   readonly node: string;
   readonly error: ParadoxError<ParadoxErrorCode> | Error;

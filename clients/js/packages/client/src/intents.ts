@@ -104,6 +104,7 @@ export class Intents {
   readonly skipNonce = (signer: Signer, options: Abortable): Promise<SentIntent> => this.submit<CancelInput, Intent>('cancel', createCancelIntent, { signer }, options);
 
   readonly changePrice: ParadoxClient['changePrice'] = async ({ ask, ...w }, options) => {
+    checkWish(this.settings, w, ['lifetime'], options);
     const { network } = this.settings;
     const old = await this.own('ask', ask, w.signer, options);
     if (old.kind !== 'ask') {
@@ -112,7 +113,7 @@ export class Intents {
     const id = idOf(network, ask);
     const { item, quantity, to, memo, mint } = old;
     const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...(quantity && { quantity }), ...(to && { to }), ...(memo && { memo }) };
-    if (Object.keys(w).some((name) => !['signer', 'amount', 'lifetime'].includes(name))) {
+    if (['item', 'mint', 'quantity', 'to', 'memo'].some((name) => name in w)) {
       throw wrongArgument('amount', 'changePrice takes only signer, ask, amount and lifetime');
     }
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created }); // a wrong price must not cost the old ask
@@ -176,7 +177,7 @@ export class Intents {
   private async submit<Input extends IntentFrame, I extends Intent>(
     kind: I['kind'], create: (network: Network, input: Input) => I, w: Wish<Input> & { readonly nonce?: bigint }, options: Abortable | undefined, steps: Steps<I> = {},
   ): Promise<SentIntent> {
-    checkWish(w, ['reference', 'lifetime', ...optional[kind]], options);
+    checkWish(this.settings, w, ['reference', 'lifetime', ...optional[kind]], options);
     const { signer, reference, renew = false, nonce, from: wallet, ...rest } = w;
     const from = parseKey(wallet ?? signer.address);
     const { prepare, check } = steps;

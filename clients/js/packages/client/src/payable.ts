@@ -74,7 +74,7 @@ function ignoreRefusal(error: unknown): void {
 
 /** Takes the steps that a wallet needs before it can pay, and returns them. Calls for one wallet run one after the other. */
 export async function ensureCanPay(parts: PayerParts, wish: CanPayWish, options?: Abortable): Promise<CanPayStep[]> {
-  checkWish(wish, ['feePayer', 'maxPriorityFee', 'session', 'topUp'], options);
+  checkWish(parts.settings, wish, ['feePayer', 'maxPriorityFee', 'session', 'topUp'], options);
   return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run());
 }
 
@@ -156,7 +156,7 @@ class Preparation {
       return undefined;
     }
     const { key, actions = ['cancel', 'pay'], ...terms } = this.wish.session;
-    checkWish({ ...terms, signer: this.wish.signer }, ['lifetime']);
+    checkWish(this.parts.settings, { ...terms, signer: this.wish.signer }, ['lifetime']);
     const frame = { from: this.wallet, mint: this.mint.mint, nonce: 1n, created: 1n };
     const wanted = createSessionIntent(this.client.network, { ...terms, ...frame, key: sessionKeyIn(key), actions });
 

@@ -168,7 +168,7 @@ const hasLostNonce = (error: unknown): boolean =>
 /** Pays a settled payment back, once for each reference. Of `payment` only the id is believed. */
 export async function refund(r: Refunder, payment: string | { readonly id: string }, options: RefundOptions): Promise<Refund> {
   const { settings, nodes } = r;
-  checkWish(options, ['amount', 'reference']);
+  checkWish(settings, options, ['amount', 'reference']);
   const id = idOf(settings.network, payment);
   const status = await fetchStatus(settings, nodes, id, options.signal, { all: true });
   const { intent } = status;

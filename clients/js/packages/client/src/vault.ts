@@ -337,7 +337,7 @@ export class Vault {
   }
 
   private expected(move: VaultMove, wish: VaultItemWish | (VaultWish & { readonly amount?: Amount })): ExpectedMove {
-    checkWish(wish, ['feePayer', 'maxPriorityFee']);
+    checkWish(this.settings, wish, ['feePayer', 'maxPriorityFee']);
     const wallet = wish.signer.address;
     if ('item' in wish) {
       return { ...allowance(wish), move, wallet, mint: parseKey(wish.item.replace(/^1{32}\//, '')), item: true };
@@ -376,7 +376,7 @@ export class Vault {
   }
 
   private opening(wish: EntryWish): ExpectedMove {
-    checkWish(wish, ['owner', 'feePayer', 'maxPriorityFee']);
+    checkWish(this.settings, wish, ['owner', 'feePayer', 'maxPriorityFee']);
     const { signer, mint, owner } = wish;
     return { ...allowance(wish), move: 'open', wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
   }

@@ -47,9 +47,6 @@ test('an argument that would silently change what is signed is an error', async 
     [() => client.pay({ ...payment, reference: { order: 7 } }), /must be a text/],
     [() => client.pay({ ...payment, refrence: 'order 7' }), /use reference/],
     [() => client.pay(payment, { reference: 'order 7' }), /first argument/],
-    [() => client.pay({ ...payment, wallet: signerOf('carol').address }), /use from/],
-    [() => client.ask({ ...price, item: 'axe', buyer: ben.address }), /use to/],
-    [() => client.ask({ ...price, item: 'axe', expires: 1_800_000_060 }), /use lifetime/],
     [() => client.buy({ signer: ben, ask: ask.id }), /needs the mint and the amount/],
     [() => client.changePrice({ signer: ann, ask, amount: '0' }), /zero/],
     [() => client.refund(ask, { signer: ann, ammount: '1' }), /use amount/],
@@ -68,6 +65,30 @@ test('a wish may have members of the program that do not change the intent', asy
   for (const own of [{ demo: 'yes' }, { preference: 'fast' }, { ref: 'main' }, { wallet: payment.to }, { wallet: { name: 'Phantom' } }, { wallet: ann }, { item: { sku: 7 } }, { ttl: null }]) {
     const { signed } = await client.pay({ ...own, ...payment });
     assert.deepEqual([signed.from, signed.to, signed.memo], [ann.address, payment.to, undefined]);
+  }
+});
+
+test('a member that resembles an optional one is ignored with a notice', async () => {
+  const { client, notices } = setup();
+  const carol = signerOf('carol').address;
+  const wishes = { pay: { ...price, to: ben.address }, ask: { ...price, item: 'axe' }, issue: { signer: ann, item: 'axe' } };
+  const terms = ({ signed }) => [signed.from, signed.to, signed.memo, signed.expires - signed.created];
+
+  for (const [kind, own, meant] of [
+    ['pay', { expiresAt: new Date() }, 'lifetime'],
+    ['pay', { ttl: 5 }, 'lifetime'],
+    ['pay', { wallet: carol }, 'from'],
+    ['pay', { memos: ['a'] }, 'memo'],
+    ['pay', { references: ['a'] }, 'reference'],
+    ['pay', { Reference: 'a' }, 'reference'],
+    ['ask', { buyer: carol }, 'to'],
+    ['ask', { expires: 1_800_000_060 }, 'lifetime'],
+    ['issue', { life: 50 }, 'lifetime'],
+    ['issue', { owner: carol }, 'to'],
+  ]) {
+    const want = terms(await client[kind](wishes[kind]));
+    assert.deepEqual(terms(await client[kind]({ ...own, ...wishes[kind] })), want);
+    assert.match(notices.splice(0).join(), new RegExp(`use ${meant}`));
   }
 });
 
