@@ -20,17 +20,28 @@ import (
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/config"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 type asksCmd struct {
 	Item      string `help:"Only this item: ISSUER/NAME." placeholder:"ITEM"`
 	Issuer    string `help:"Only items of this issuer." placeholder:"KEY"`
+	Seller    string `help:"Only asks of this seller." placeholder:"KEY"`
 	Mint      string `help:"Only prices in this mint: its symbol or key." placeholder:"MINT"`
 	nodeFlags `embed:""`
 }
 
-// maxAsks bounds how many asks one command lists.
-const maxAsks = 1000
+func (asksCmd) Help() string {
+	return `The list has all asks that can still sell. One that cannot be bought now, for example because its seller lacks
+the goods, is marked, and has "buyable": false in JSON.`
+}
+
+const (
+	// maxAsks bounds how many asks that can be bought one command lists.
+	maxAsks = 1000
+	// maxAskPages bounds its requests. Anyone can sign asks without the goods, so those do not count towards maxAsks.
+	maxAskPages = 500
+)
 
 // An openAsk is an ask as the command lists it.
 type openAsk struct {
@@ -41,6 +52,7 @@ type openAsk struct {
 	Mint     string    `json:"mint"`
 	Seller   string    `json:"seller"`
 	Expires  int64     `json:"expires"`
+	Buyable  bool      `json:"buyable"`
 }
 
 func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
@@ -56,6 +68,13 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 		}
 		c.Issuer = issuer.String()
 	}
+	if c.Seller != "" {
+		seller, err := book.Key(c.Seller)
+		if err != nil {
+			return fmt.Errorf("--seller: %w", err)
+		}
+		c.Seller = seller.String()
+	}
 	c.Item = book.Item(c.Item)
 
 	node, err := c.connect(ctx, a)
@@ -69,7 +88,8 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 		return c.explainUnreachable(err)
 	}
 
-	filter := url.Values{"item": {c.Item}, "issuer": {c.Issuer}, "limit": {strconv.Itoa(historyPage)}}
+	filter := url.Values{"item": {c.Item}, "issuer": {c.Issuer}, "from": {c.Seller}, "show": {"all"},
+		"limit": {strconv.Itoa(historyPage)}}
 	if c.Mint != "" {
 		m, err := draft.Mint(&intent.Network{Name: n.Name, Mints: n.Mints}, c.Mint)
 		if err != nil {
@@ -78,22 +98,44 @@ func (c asksCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) error {
 		filter.Set("mint", m.Mint.String())
 	}
 
-	list := []openAsk{}
-	for after, more := "", true; more && len(list) < maxAsks; {
-		page, err := node.Asks(ctx, filter, after)
-		if err != nil {
-			return c.explainUnreachable(err)
-		}
-		for i := range page.Asks {
-			list = append(list, newOpenAsk(&page.Asks[i]))
-		}
-		more, after = page.Next != "" && page.Next != after, page.Next
+	list, err := listAsks(ctx, a, node, filter)
+	if err != nil {
+		return c.explainUnreachable(err)
 	}
 	return a.print(list, func(w io.Writer) { asksTable(w, list, n.Mints, book) })
 }
 
+// listAsks returns the asks that can still sell, and warns if it leaves any out.
+func listAsks(ctx context.Context, a *app, node *client.Client, filter url.Values) ([]openAsk, error) {
+	list := []openAsk{}
+	after := ""
+	for pages, buyable := 0, 0; pages < maxAskPages && buyable < maxAsks; pages++ {
+		page, err := node.Asks(ctx, filter, after)
+		if err != nil {
+			return nil, err
+		}
+
+		for _, ask := range page.Asks {
+			if ask.Unbuyable != wire.UnbuyableForGood {
+				list = append(list, newOpenAsk(&ask))
+			}
+			if ask.Unbuyable == "" {
+				buyable++
+			}
+		}
+
+		if page.Next == "" || page.Next == after {
+			return list, nil
+		}
+		after = page.Next
+	}
+
+	fmt.Fprintln(a.err, "There are more asks than these. Narrow the list with --seller, --item, --issuer or --mint.")
+	return list, nil
+}
+
 func newOpenAsk(o *client.OpenAsk) openAsk {
-	out := openAsk{ID: o.ID}
+	out := openAsk{ID: o.ID, Buyable: o.Unbuyable == ""}
 	var f struct {
 		Item, Quantity, Amount, Mint, From string
 		Expires                            int64
@@ -122,6 +164,10 @@ func asksTable(w io.Writer, list []openAsk, mints []intent.Mint, book contacts) 
 		}
 		if mint, err := intent.ParseKey(x.Mint); err == nil {
 			price = units(&mint, x.Price)
+		}
+
+		if !x.Buyable {
+			price += " (cannot be bought now)"
 		}
 
 		seller := sanitize.Line(x.Seller)

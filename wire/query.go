@@ -16,7 +16,10 @@ type AskFilter struct {
 	From   *intent.Key // the wallet that sells
 
 	ByPrice bool // the lowest price per unit first; Item and Mint are set, or Goods is
-	All     bool // also the asks that cannot be bought now
+
+	// By default, a list has the asks that can be bought now, and a list with From all that can still sell.
+	All     bool // also the asks that cannot be bought, now or ever
+	Buyable bool // only the asks that can be bought now, also with From
 
 	Name       string // a part of the item's name, in upper or lower case
 	Goods      Goods

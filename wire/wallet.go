@@ -102,9 +102,19 @@ type Asks struct {
 
 // OpenAsk is an ask that waits for a buyer.
 type OpenAsk struct {
-	ID     intent.ID  `json:"id"`
-	Intent IntentJSON `json:"intent"`
+	ID        intent.ID  `json:"id"`
+	Intent    IntentJSON `json:"intent"`
+	Unbuyable Unbuyable  `json:"unbuyable,omitempty" enum:"for_now,for_good"`
 }
+
+// Unbuyable marks an ask that cannot be bought now. It is empty for one that can.
+type Unbuyable string
+
+// The values of Unbuyable.
+const (
+	UnbuyableForNow  Unbuyable = "for_now"  // It can sell later, as when its seller gets the goods.
+	UnbuyableForGood Unbuyable = "for_good" // It has expired or is superseded, or its nonce is used.
+)
 
 // Statement is a wallet's account of a settled height.
 type Statement struct {

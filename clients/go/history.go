@@ -7,6 +7,7 @@ import (
 	"strconv"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/wire"
 )
 
 // The directions in which an intent or an event of the vault moves what a wallet has.
@@ -135,6 +136,8 @@ type Asks struct {
 type OpenAsk struct {
 	ID     intent.ID       `json:"id"`
 	Intent json.RawMessage `json:"intent"`
+	// Unbuyable is set if the node reports that the ask cannot be bought now.
+	Unbuyable wire.Unbuyable `json:"unbuyable,omitempty"`
 }
 
 // Asks returns a page of the open asks. filter has the query parameters of GET /api/asks.

@@ -82,7 +82,7 @@ operations:
       name: A part of the item's name, in upper or lower case.
       goods: Only asks for `items`, or only those for `tokens`.
       order: The default is `id`. `price` puts the lowest price per unit first, and `price_desc` the highest. Both require `item` and `mint`, or `goods`, with which the asks are grouped by their mints.
-      show: The default is `buyable`. `all` adds the asks that are superseded, or whose sellers lack the goods.
+      show: Use `buyable` for the asks that can be bought now, and `all` to add every `unbuyable` one. The default is `buyable`, except that a list with `from` has all asks that can still sell.
   getItem:
     summary: Get an item, its owner and its sales
     parameters:
@@ -500,6 +500,7 @@ schemas:
   OpenAsk:
     id: The ask's id, which a buyer names in `ask`.
     intent: The signed ask.
+    unbuyable: Omitted if the ask can be bought now. With `for_now` it can sell later, as when its seller gets the goods. With `for_good` it has expired or is superseded, or its nonce is used.
   Outcome:
     accepted: The number of accepted intents.
     changes: The number of balances that change.

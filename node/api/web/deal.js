@@ -41,7 +41,8 @@ async function ofAsk(id) {
   const deal = { title: `Buy ${goodsName(ask)}`, item: ask.item };
   if ("accepted" in status || status.confirmed) return { ...deal, says: "It has been sold." };
 
-  const asks = (await client.asks({ from: ask.from, item: ask.item, mint: ask.mint })).filter((open) => open.id === id);
+  const buyable = await client.asks({ from: ask.from, item: ask.item, mint: ask.mint, show: "buyable" });
+  const asks = buyable.filter((open) => open.id === id);
   return { ...deal, asks, says: asks.length > 0 ? "" : "This offer is no longer open." };
 }
 

@@ -4872,6 +4872,11 @@ function isTypo(a, b) {
   const swapped = a[k] === b[k + 1] && a[k + 1] === b[k] && a.slice(k + 2) === b.slice(k + 2);
   return k > 0 && (swapped || a.slice(k + 1) === b.slice(k + 1) || a.slice(k) === b.slice(k + 1) || a.slice(k + 1) === b.slice(k));
 }
+function resembles(name, meant) {
+  const plain = name.toLowerCase().replaceAll("_", "");
+  const isAlike = meant === "to" ? plain === meant : isTypo(plain, meant.toLowerCase());
+  return isAlike || synonyms[meant]?.includes(plain) === true;
+}
 function fits(meant, value, wish) {
   if (!["from", "to", "owner", "feePayer"].includes(meant)) {
     return value !== null && value !== "" && typeof value !== "boolean";
@@ -4879,7 +4884,9 @@ function fits(meant, value, wish) {
   const key = String(membersOf(value).address ?? value);
   return /^\w{32,44}$/.test(key) && key !== membersOf(wish.signer).address && (meant !== "from" || key !== wish.to);
 }
-function checkWish(wish, optional2, options) {
+var guardsMoney = ["reference", "amount"];
+var isMisspelled = (name, meant) => isTypo(name, meant) && name.at(-1) === meant.at(-1) && name !== meant;
+function checkWish(settings, wish, optional2, options) {
   const given = membersOf(wish);
   if (typeof membersOf(given.signer).address !== "string") {
     throw wrongArgument("signer", "it must be a signer, which has an address");
@@ -4893,16 +4900,20 @@ function checkWish(wish, optional2, options) {
   }
   const hasOwnExpiry = "created" in given || optional2.includes("from") && given.expires instanceof Date;
   const names = Object.keys(given).filter((name) => given[name] !== void 0 && !(name === "expires" && hasOwnExpiry));
+  const report = (error, stops) => {
+    if (stops) {
+      throw error;
+    }
+    settings.onNotice({ node: "", error });
+  };
   for (const meant of optional2.filter((name) => given[name] === void 0)) {
-    const mistaken = names.filter((name) => fits(meant, given[name], given)).find((name) => {
-      const plain = name.toLowerCase().replaceAll("_", "");
-      return synonyms[meant]?.includes(plain) === true || plain === meant || meant !== "to" && isTypo(plain, meant.toLowerCase());
-    });
-    if (mistaken !== void 0) {
-      throw wrongArgument(mistaken, `the call would ignore it; use ${meant}`);
+    const guards = guardsMoney.includes(meant);
+    for (const name of names.filter((n) => resembles(n, meant) && fits(meant, given[n], given))) {
+      const detail = `the call ignores it; use ${meant} if you meant that`;
+      report(wrongArgument(name, detail), guards && isMisspelled(name, meant));
     }
     if (membersOf(options)[meant] !== void 0) {
-      throw wrongArgument(meant, "it belongs to the first argument");
+      report(wrongArgument(meant, "it belongs to the first argument"), guards);
     }
   }
 }
@@ -5277,7 +5288,8 @@ function readAsks(settings, page, filter) {
     if (ask.kind !== "ask") {
       throw a.wrong(`${id} is not an ask`);
     }
-    return selects(filter, ask) ? [{ id, ask }] : [];
+    const unbuyable = a.raw("unbuyable") === "for_good" ? "for_good" : "for_now";
+    return selects(filter, ask) ? [{ id, ask, ...a.has("unbuyable") && { unbuyable } }] : [];
   });
 }
 function fetchAskPage(settings, nodes, filter, signal) {
@@ -5925,7 +5937,7 @@ var Bids = class {
     const { network } = this.settings;
     const inquiry = (options) => new Inquiry(this.settings, this.nodes, this.time, options?.signal);
     const signing = (optional2, call) => async (w, options) => {
-      checkWish(w, optional2, options);
+      checkWish(this.settings, w, optional2, options);
       return call(w, inquiry(options));
     };
     return {
@@ -6329,6 +6341,7 @@ var Intents = class {
   /** Cancels the nonce that the key's next payment would get. */
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
   changePrice = async ({ ask, ...w }, options) => {
+    checkWish(this.settings, w, ["lifetime"], options);
     const { network } = this.settings;
     const old = await this.own("ask", ask, w.signer, options);
     if (old.kind !== "ask") {
@@ -6337,7 +6350,7 @@ var Intents = class {
     const id = idOf(network, ask);
     const { item, quantity, to, memo, mint } = old;
     const terms = { item, mint, amount: w.amount, lifetime: w.lifetime ?? Number(old.expires - old.created), ...quantity && { quantity }, ...to && { to }, ...memo && { memo } };
-    if (Object.keys(w).some((name) => !["signer", "amount", "lifetime"].includes(name))) {
+    if (["item", "mint", "quantity", "to", "memo"].some((name) => name in w)) {
       throw wrongArgument("amount", "changePrice takes only signer, ask, amount and lifetime");
     }
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
@@ -6389,7 +6402,7 @@ var Intents = class {
     return intent;
   }
   async submit(kind, create, w, options, steps = {}) {
-    checkWish(w, ["reference", "lifetime", ...optional[kind]], options);
+    checkWish(this.settings, w, ["reference", "lifetime", ...optional[kind]], options);
     const { signer, reference, renew = false, nonce, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
     const { prepare, check } = steps;
@@ -6422,7 +6435,7 @@ function ignoreRefusal(error) {
   }
 }
 async function ensureCanPay(parts, wish, options) {
-  checkWish(wish, ["feePayer", "maxPriorityFee", "session", "topUp"], options);
+  checkWish(parts.settings, wish, ["feePayer", "maxPriorityFee", "session", "topUp"], options);
   return parts.lock.run(wish.signer.address, () => new Preparation(parts, wish, options).run());
 }
 var Preparation = class {
@@ -6496,7 +6509,7 @@ var Preparation = class {
       return void 0;
     }
     const { key, actions: actions2 = ["cancel", "pay"], ...terms } = this.wish.session;
-    checkWish({ ...terms, signer: this.wish.signer }, ["lifetime"]);
+    checkWish(this.parts.settings, { ...terms, signer: this.wish.signer }, ["lifetime"]);
     const frame = { from: this.wallet, mint: this.mint.mint, nonce: 1n, created: 1n };
     const wanted = createSessionIntent(this.client.network, { ...terms, ...frame, key: sessionKeyIn(key), actions: actions2 });
     if (wanted.maxVolume < this.cost) {
@@ -6592,7 +6605,7 @@ var Preparation = class {
 
 // packages/client/dist/charge.js
 async function charge(parts, wish, options) {
-  checkWish(wish, ["reference", "from", "memo", "lifetime"], options);
+  checkWish(parts.settings, wish, ["reference", "from", "memo", "lifetime"], options);
   if (String(wish.reference ?? "").trim() === "") {
     throw wrongArgument("reference", "a charge needs one, so that it can be repeated");
   }
@@ -7597,7 +7610,7 @@ async function submit(r, paid, memo, amount, { signer, signal }) {
 var hasLostNonce = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) && error.context.code === "nonce_used" && error.context.unanimous;
 async function refund(r, payment, options) {
   const { settings, nodes } = r;
-  checkWish(options, ["amount", "reference"]);
+  checkWish(settings, options, ["amount", "reference"]);
   const id = idOf(settings.network, payment);
   const status = await fetchStatus(settings, nodes, id, options.signal, { all: true });
   const { intent } = status;
@@ -8097,7 +8110,7 @@ var Vault = class {
     return requested === void 0 || (await this.nodes.askAll({ path: `/api/vault/wallets/${wallet2}`, signal }, shows)).some((t) => t.answer);
   }
   expected(move, wish) {
-    checkWish(wish, ["feePayer", "maxPriorityFee"]);
+    checkWish(this.settings, wish, ["feePayer", "maxPriorityFee"]);
     const wallet2 = wish.signer.address;
     if ("item" in wish) {
       return { ...allowance(wish), move, wallet: wallet2, mint: parseKey(wish.item.replace(/^1{32}\//, "")), item: true };
@@ -8131,7 +8144,7 @@ var Vault = class {
     return (await this.draft(this.opening(wish), signal)).cost;
   }
   opening(wish) {
-    checkWish(wish, ["owner", "feePayer", "maxPriorityFee"]);
+    checkWish(this.settings, wish, ["owner", "feePayer", "maxPriorityFee"]);
     const { signer, mint, owner } = wish;
     return { ...allowance(wish), move: "open", wallet: signer.address, mint: mintOf(this.settings.network, mint).mint, owner: parseKey(owner ?? signer.address) };
   }

@@ -95,7 +95,8 @@ func (s *Site) itemPage(ctx context.Context, r *http.Request, l *leaf) error {
 	l.Notice = item.Notice
 
 	// Anyone can sign asks for the item, and those must not push the owner's off the page.
-	_, err = s.listAsks(ctx, l, wire.AskFilter{Item: name, From: cmp.Or(item.ConfirmedOwner, &item.Owner)}, "")
+	owner := cmp.Or(item.ConfirmedOwner, &item.Owner)
+	_, err = s.listAsks(ctx, l, wire.AskFilter{Item: name, From: owner, Buyable: true}, "")
 	slices.SortStableFunc(l.Asks, func(a, b listedAsk) int {
 		return cmp.Or(slices.Compare(a.Mint[:], b.Mint[:]), cmp.Compare(a.Amount, b.Amount))
 	})

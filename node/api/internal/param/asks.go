@@ -24,6 +24,7 @@ type AskQuery struct {
 // Filter checks the parameters, and returns their filter.
 func (q *AskQuery) Filter() (wire.AskFilter, error) {
 	f := wire.AskFilter{Item: q.Item, Name: q.Name, Goods: wire.Goods(q.Goods), All: q.Show == "all"}
+	f.Buyable = q.Show == "buyable"
 	f.Descending = q.Order == "price_desc"
 	f.ByPrice = q.Order == "price" || f.Descending
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/mempool"
 	"github.com/phantom-paradox/paradox/wire"
 )
@@ -19,7 +20,7 @@ const (
 	groupCursor = "%d.%d.%s"
 )
 
-// Asks returns the pool's asks that no height has accepted and, unless the filter wants all, that can be bought.
+// Asks returns the pool's asks that no height has accepted and that the filter selects.
 func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.Asks, error) {
 	after, err := parseAskCursor(p.After, f, rd.Net.Mints)
 	if err != nil {
@@ -31,7 +32,7 @@ func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.
 	if f.Goods != "" {
 		q.Tokens = new(f.Goods == wire.GoodsTokens)
 	}
-	list, next, err := rd.listedAsks(f.All, q)
+	list, next, err := rd.listedAsks(f, q)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +46,7 @@ func (rd *Reader) Asks(_ context.Context, f wire.AskFilter, p wire.Page) (*wire.
 		if err != nil {
 			return nil, fmt.Errorf("pooled intent %s: %w", e.ID, err)
 		}
-		out.Asks = append(out.Asks, wire.OpenAsk{ID: e.ID, Intent: text})
+		out.Asks = append(out.Asks, wire.OpenAsk{ID: e.ID, Intent: text, Unbuyable: e.unbuyable})
 	}
 	return out, nil
 }
@@ -57,18 +58,46 @@ const maxHiddenAsks = 1024
 // The pool's lock is free between two walks.
 const maxLongWalks = 2
 
-// listedAsks returns a page of the asks that a query selects, and the cursor of the next page.
-func (rd *Reader) listedAsks(all bool, q mempool.AskQuery) (page []mempool.Entry, next *mempool.AskCursor, err error) {
-	if all {
-		page, next = rd.Pool.Asks(q)
-		return page, next, nil
+type buysByWallet map[intent.Key][]ledger.BatchIntent
+
+// waitingBuys is the pool as one list of asks needs it. It reads a seller's intents once, and not for each ask.
+type waitingBuys struct {
+	*mempool.Pool
+	of buysByWallet
+}
+
+// Waiting returns a wallet's pooled buys, which can bring an item back to it.
+func (w waitingBuys) Waiting(wallet intent.Key) []ledger.BatchIntent {
+	buys, ok := w.of[wallet]
+	if ok {
+		return buys
 	}
 
-	_, s, err := rd.State()
-	if err != nil {
+	for _, b := range w.Pool.Waiting(wallet) {
+		if b.Signed.Kind == intent.Buy {
+			buys = append(buys, b)
+		}
+	}
+	w.of[wallet] = buys
+	return buys
+}
+
+// A listedAsk is a pooled ask with its mark.
+type listedAsk struct {
+	mempool.Entry
+	unbuyable wire.Unbuyable
+}
+
+// listedAsks returns a page of the asks that a query selects, and the cursor of the next page.
+func (rd *Reader) listedAsks(
+	f wire.AskFilter, q mempool.AskQuery,
+) (page []listedAsk, next *mempool.AskCursor, err error) {
+	var outlook *ledger.Outlook
+	if _, s, err := rd.State(); err == nil {
+		outlook = s.Opening.Outlook(s.Union, rd.Records, waitingBuys{Pool: rd.Pool, of: buysByWallet{}})
+	} else if !f.All {
 		return nil, nil, err
 	}
-	outlook := s.Opening.Outlook(s.Union, rd.Records, rd.Pool)
 
 	for hidden, walks := 0, 0; ; q.After = *next {
 		var list []mempool.Entry
@@ -78,11 +107,11 @@ func (rd *Reader) listedAsks(all bool, q mempool.AskQuery) (page []mempool.Entry
 		}
 
 		for _, e := range list {
-			switch ok, err := outlook.Buyable(&e.Signed.Intent, rd.Clock().Unix()); {
+			switch mark, listed, err := markAsk(outlook, f, &e, rd.Clock().Unix()); {
 			case err != nil:
 				return nil, nil, fmt.Errorf("checking the ask %s: %w", e.ID, err)
-			case ok:
-				page = append(page, e)
+			case listed:
+				page = append(page, listedAsk{Entry: e, unbuyable: mark})
 				q.Limit--
 			default:
 				hidden++
@@ -93,6 +122,29 @@ func (rd *Reader) listedAsks(all bool, q mempool.AskQuery) (page []mempool.Entry
 			return page, next, nil
 		}
 	}
+}
+
+// markAsk returns the mark of an ask, and whether a list has it. outlook is nil while the node has no state.
+func markAsk(
+	outlook *ledger.Outlook, f wire.AskFilter, e *mempool.Entry, now int64,
+) (mark wire.Unbuyable, listed bool, err error) {
+	if outlook == nil {
+		return "", true, nil
+	}
+
+	// A seller who cancels what is listed must be left with nothing that can sell.
+	forSeller := f.From != nil && !f.Buyable
+
+	buyable, err := outlook.Buyable(&e.Signed.Intent, now)
+	if err != nil || buyable || (!forSeller && !f.All) {
+		return "", buyable, err
+	}
+
+	canSell, err := outlook.CanStillSell(e.ID, &e.Signed.Intent, now)
+	if canSell {
+		return wire.UnbuyableForNow, true, err
+	}
+	return wire.UnbuyableForGood, f.All, err
 }
 
 func askCursor(c mempool.AskCursor, f wire.AskFilter, mints []intent.Mint) string {

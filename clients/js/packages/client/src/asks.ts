@@ -12,6 +12,8 @@ import { provenIntent } from './status.js';
 export interface OpenAsk {
   readonly id: IntentId;
   readonly ask: SignedIntent<AskIntent>;
+  /** Set if the node reports that it cannot be bought now. With `for_now` it can sell later, as after a deposit. */
+  readonly unbuyable?: 'for_now' | 'for_good';
 }
 
 /** Selects asks. */
@@ -26,7 +28,7 @@ export interface AskFilter {
   readonly goods?: 'items' | 'tokens';
   /** An order by the price per unit needs `item` and `mint`, or `goods`. */
   readonly order?: 'id' | 'price' | 'price_desc';
-  /** `all` adds the open asks that cannot be bought now. */
+  /** `all` adds every `unbuyable` ask. The default is `buyable`, but a list with `from` has all that can still sell. */
   readonly show?: 'buyable' | 'all';
 }
 
@@ -53,7 +55,8 @@ function readAsks(settings: Settings, page: Answer, filter: AskFilter): OpenAsk[
     if (ask.kind !== 'ask') {
       throw a.wrong(`${id} is not an ask`);
     }
-    return selects(filter, ask) ? [{ id, ask }] : [];
+    const unbuyable = a.raw('unbuyable') === 'for_good' ? 'for_good' : 'for_now';
+    return selects(filter, ask) ? [{ id, ask, ...(a.has('unbuyable') && { unbuyable }) }] : [];
   });
 }
 

@@ -1,0 +1,23 @@
+package cli
+
+import (
+	"encoding/json"
+	"testing"
+)
+
+func TestAnAskThatIsShortOfGoodsIsListedAndMarked(t *testing.T) {
+	t.Parallel()
+
+	n := newPayingNetwork(t)
+	n.must("wallet", "deposit", "1", "GEM", "-y")
+	n.must("intent", "ask", "GEM", "5", "TUSD", "--quantity=1000000000", "-y")
+	n.says(t, 0, []string{"cannot be bought now"}, "asks", "--seller", n.treasury.String())
+
+	var listed []openAsk
+
+	n.good(json.Unmarshal([]byte(n.must("asks", "--json")), &listed))
+
+	if len(listed) != 1 || listed[0].Buyable {
+		t.Errorf("got %+v, want one ask that is not buyable", listed)
+	}
+}
