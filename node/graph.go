@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"path/filepath"
 	"slices"
 	"time"
@@ -241,12 +242,18 @@ func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 		automatic = &p2p.AutoTLS{Dir: g.cfg.Settings.CertificateDir()}
 	}
 
+	var apiAddress netip.AddrPort
+	if g.api != nil {
+		apiAddress, _ = netip.ParseAddrPort(g.api.Addr().String()) // Only a TCP listener has a port to share.
+	}
+
 	bucket, err := g.store.Bucket("peers")
 	if err != nil {
 		return nil, err
 	}
 	host, err := p2p.New(ctx, p2p.Config{TLS: certificate, AutoTLS: automatic, Key: g.cfg.Keys.Member, Prefix: g.cfg.File.Prefix(), Listen: s.Listen, Announce: s.Announce,
 		Bootstrap: append(slices.Clone(s.Bootstrap), g.cfg.File.Bootstrap...), Public: s.Public, MDNS: s.MDNS, Agent: "paradox/" + g.cfg.Version, Logger: g.log.With("part", "p2p"),
+		HTTP:   apiAddress,
 		Limits: p2p.Limits{ConnsPerAddress: s.ConnsPerAddress}, PeerStorage: peerStorage{bucket, g.store.Jobs()}})
 	if err != nil {
 		return nil, err
@@ -615,7 +622,7 @@ func serve(r rounds) (*backend.Backend, error) {
 	if hosted.Host(&file) == "" {
 		file.RPC = clusters.Keyless(file.RPC)
 	}
-	server, err := api.New(api.Config{Backend: b, Explorer: explorerOf(r.cfg),
+	server, err := api.New(api.Config{Backend: b, WebSocket: r.host.WebSocketHandler(), Explorer: explorerOf(r.cfg),
 		Network: r.cfg.File.Intents(), File: file.JSON(),
 		Version: r.cfg.Version, Rate: r.cfg.Settings.API.Rate, Proxies: proxies, Faucet: r.cfg.Settings.API.Faucet,
 		Registry: r.metrics.Registry, Logger: r.log.With("part", "api"), Operators: operators, Domains: r.cfg.Settings.Admin.Domains})
@@ -624,5 +631,20 @@ func serve(r rounds) (*backend.Backend, error) {
 	}
 	r.log.Info("the HTTP API and the status page", "address", "http://"+r.api.Addr().String())
 	r.life.task(func(ctx context.Context) error { return server.Serve(ctx, r.api) })
-	return b, nil
+	return b, serveWallets(r, server)
+}
+
+// serveWallets serves the wallets' part of the API to peers, if the operator has asked for that.
+func serveWallets(r rounds, server *api.Server) error {
+	if !r.cfg.Settings.P2P.Wallets {
+		return nil
+	}
+
+	streams, err := r.host.Listen("api/1")
+	if err != nil {
+		return err
+	}
+
+	r.life.task(func(ctx context.Context) error { return server.ServePeers(ctx, streams) })
+	return nil
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -33,6 +34,10 @@ type Config struct {
 	PeerStorage PeerStorage   // of peers, for the next start; nil: none
 	DNS         *net.Resolver // for domains and DNS names in addresses; nil: the machine's
 	Logger      *slog.Logger
+
+	// HTTP is where the caller's HTTP server listens. A /ws address of Listen on the same port opens no socket: the
+	// server passes its requests for a WebSocket to Host.WebSocketHandler.
+	HTTP netip.AddrPort
 
 	options []libp2p.Option // further ones, which come last: tests say what peers on the internet would find out
 }

@@ -24,7 +24,6 @@ import (
 	quic "github.com/libp2p/go-libp2p/p2p/transport/quic"
 	"github.com/libp2p/go-libp2p/p2p/transport/tcp"
 	libp2pwebrtc "github.com/libp2p/go-libp2p/p2p/transport/webrtc"
-	ws "github.com/libp2p/go-libp2p/p2p/transport/websocket"
 	libp2pwebtransport "github.com/libp2p/go-libp2p/p2p/transport/webtransport"
 	"github.com/multiformats/go-multiaddr"
 	manet "github.com/multiformats/go-multiaddr/net"
@@ -54,6 +53,7 @@ type Host struct {
 	bootstrappers []bootstrapper
 	resolver      domainResolver
 	requests      *requestSlots
+	hijacked      chan manet.Conn // hijacked carries the connections of serveWebSocket to their listener.
 
 	ctx             context.Context
 	cancel          context.CancelFunc
@@ -82,6 +82,7 @@ func New(ctx context.Context, c Config) (*Host, error) {
 		cfg: cfg, log: cfg.Logger, gater: newConnGater(), peers: newPeerTable(), events: newEventBus(),
 		refusals:        &refusals{log: cfg.Logger, count: map[RefusalReason]uint64{}},
 		maintenanceWake: notify.New(), bandwidth: metrics.NewBandwidthCounter(), validations: newValidationLimiter(),
+		hijacked: make(chan manet.Conn),
 	}
 	h.rates = newRateLimits(cfg.Limits, h.reconnect.contains)
 	h.requests = newRequestSlots(h.reconnect.contains)
@@ -128,7 +129,7 @@ func (h *Host) startHost() error {
 		libp2p.MultiaddrResolver(h.resolver),
 		libp2p.Transport(tcp.NewTCPTransport, tcp.DisableReuseport()), // a port in use must fail, not get a second listener
 		libp2p.Transport(quic.NewTransport),
-		libp2p.Transport(ws.New, ws.WithTLSConfig(h.listenerTLS())),
+		libp2p.Transport(h.newWebSocketTransport),
 		libp2p.Transport(libp2pwebtransport.New),
 		libp2p.DisableMetrics(), // libp2p's are global: fifty hosts in a process would share them
 	}

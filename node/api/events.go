@@ -57,10 +57,11 @@ func (s *Server) events(ctx context.Context, in *eventsIn) (*huma.StreamResponse
 
 // enterStream takes a place among the open event streams. The returned function gives it back.
 func (s *Server) enterStream(ctx context.Context) (leave func(), err error) {
-	free, ok := s.streams.enterAs(s.limits.clientOf(requestOf(ctx)))
+	streams := s.longRequests(ctx, &s.streams)
+	free, ok := streams.enterAs(s.limits.clientOf(requestOf(ctx)))
 	if !ok {
 		p := problem.New(http.StatusServiceUnavailable, problem.CodeBusy, fmt.Sprintf("there are too many open "+
-			"event streams; the limits are %d per node and %d per address", maxStreams, maxClientStreams))
+			"event streams; the limits are %d per node and %d per address", streams.most, streams.mostEach))
 		p.Remedy, p.RetryAfter = "Wait, or ask another node.", heartbeat
 		return nil, p
 	}
@@ -156,7 +157,7 @@ func (s *Server) stream(ctx context.Context, w http.ResponseWriter, wallet *inte
 			} else if wallet != nil {
 				e, ok = s.ofWallet(ctx, e, *wallet)
 			}
-			if !ok {
+			if !ok || (fromPeer(ctx) && isOperatorEvent(e.Kind)) {
 				continue
 			}
 

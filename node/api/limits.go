@@ -95,7 +95,12 @@ func (l *limits) clientOf(r *http.Request) client {
 	if addr, proxied := l.proxies.Client(r); proxied {
 		return client{who: forwarded.Household(addr)}
 	}
-	return peerAt(r.RemoteAddr, l.proxies)
+
+	c := peerAt(r.RemoteAddr, l.proxies)
+	if !c.who.IsValid() && fromPeer(r.Context()) { // A peer is never the operator, even on this machine.
+		return client{who: netip.MustParsePrefix("127.0.0.0/8"), shared: true}
+	}
+	return c
 }
 
 func (l *limits) of(c client) *bucket {

@@ -331,8 +331,7 @@ func (s *Server) registerNode(o operations) {
 		func(ctx context.Context, in *peersIn) (*Peers, error) {
 			return paged(in.Paging, func(p Page) (*Peers, error) { return s.backend.Peers(ctx, p) })
 		})
-	get(o, "/api/status", "getStatus", "node", "",
-		func(ctx context.Context, _ *none) (*Status, error) { return s.backend.Status(ctx) })
+	get(o, "/api/status", "getStatus", "node", "", s.status)
 
 	get(o, "/api/activity", "getActivity", "node", "",
 		func(ctx context.Context, _ *none) (*Activity, error) { return s.backend.Activity(ctx) })

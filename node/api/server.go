@@ -60,6 +60,9 @@ type Config struct {
 	// Faucet is the address of a test network's faucet. With one, the wallet page offers a practice
 	// wallet and test money.
 	Faucet string
+
+	// WebSocket takes over requests for a WebSocket at the root path, with the client's address. It may be nil.
+	WebSocket func(w http.ResponseWriter, r *http.Request, client netip.Addr)
 }
 
 // A Server serves one node. It is an http.Handler; Serve runs it on a listener.
@@ -83,6 +86,9 @@ type Server struct {
 	waiters   counter       // waiters counts the requests that wait for a confirmation.
 	closing   chan struct{} // closed when streams must end
 	once      sync.Once
+
+	peerWaits counter // peerWaits counts the event streams and the waiting requests of peers.
+	webSocket func(http.ResponseWriter, *http.Request, netip.Addr)
 }
 
 // New makes a server.
@@ -109,6 +115,8 @@ func New(c Config) (*Server, error) {
 		streams:   newCounter(maxStreams, maxClientStreams), closing: make(chan struct{})}
 	s.limits.proxies = c.Proxies
 	s.wishes = newWishes()
+	s.peerWaits = newCounter(maxPeerRequests/waitShare, maxAddressRequests/waitShare)
+	s.webSocket = c.WebSocket
 	if w, ok := c.Backend.(WindowBackend); ok && w.HasWindow() {
 		s.window, s.waiters = w, newCounter(apiConns()/waitShare, maxClientConns/waitShare)
 	}
@@ -137,7 +145,7 @@ func New(c Config) (*Server, error) {
 	if err := s.registerReference(); err != nil {
 		return nil, fmt.Errorf("api: the description of the API: %w", err)
 	}
-	s.handler = s.recover(s.guard(http.HandlerFunc(s.route)))
+	s.handler = s.recover(s.guard(http.HandlerFunc(s.routeOrUpgrade)))
 	return s, nil
 }
 

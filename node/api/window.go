@@ -51,7 +51,7 @@ func (s *Server) waits(in WaitIn) (bool, error) {
 // awaitConfirmed waits for intents, for at most confirmWait. It returns at once if too many requests
 // wait already: their answers are true either way, and the client asks again.
 func (s *Server) awaitConfirmed(ctx context.Context, r *http.Request, ids ...intent.ID) {
-	leave, ok := s.waiters.enterAs(s.limits.clientOf(r))
+	leave, ok := s.longRequests(ctx, &s.waiters).enterAs(s.limits.clientOf(r))
 	if !ok {
 		return
 	}

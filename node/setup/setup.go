@@ -228,7 +228,7 @@ func tomlOf(bootstrap []string) string {
 		}
 		fmt.Fprintf(&b, "%q", s)
 	}
-	b.WriteString("]\n")
+	b.WriteString("]\nwallets = true\n")
 	return b.String()
 }
 
