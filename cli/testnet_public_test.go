@@ -107,7 +107,7 @@ func TestAFriendJoinsAPublicTestnet(t *testing.T) {
 
 	served := getBody(t, url+"/network.json")
 	f, err := network.Parse(served)
-	if err != nil || len(f.Bootstrap) != 2 || strings.Contains(string(served), "127.0.0.1") {
+	if err != nil || len(f.Bootstrap) != 3 || strings.Contains(string(served), "127.0.0.1") {
 		t.Errorf("got %v and\n%s\nwant a network file with public addresses only", err, served)
 	}
 

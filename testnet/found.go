@@ -152,6 +152,7 @@ func makeNetwork(home string, s *settings, members []network.Member, wallets map
 			f.Bootstrap = append(f.Bootstrap, s.Nodes[n].addr())
 		}
 	}
+	f.Bootstrap = append(f.Bootstrap, s.missingWebSockets(f)...)
 
 	setWindow(f, s.window)
 	if s.delay > 0 {
@@ -186,6 +187,7 @@ rate = 100000
 [p2p]
 listen = ["/ip4/127.0.0.1/tcp/%d", "/ip4/127.0.0.1/udp/%d/quic-v1", "/ip4/127.0.0.1/tcp/%d/ws"]
 public = false
+wallets = true
 
 [clock]
 ntp = []

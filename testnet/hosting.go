@@ -9,6 +9,7 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -157,11 +158,19 @@ func (r *running) publicEnvironment(n int) []string {
 		return nil
 	}
 
+	record := &r.settings.Nodes[n]
+	listen := []string{tcpAddress("127.0.0.1", record.P2P), r.gateway.peers[n], record.webSocket()}
+	announce := r.gateway.announce[n]
+	if n == 0 { // The gateway leads to this node's API.
+		listen = slices.Compact(append(listen, record.apiWebSocket()))
+		announce += "," + r.gateway.webSocket
+	}
+
 	node, akash, wallet := r.joinLines()
 	return []string{
 		trustLauncher, publicRate, publicHistorySize,
-		"PARADOX_P2P_LISTEN=" + tcpAddress("127.0.0.1", r.settings.Nodes[n].P2P) + "," + r.gateway.peers[n],
-		"PARADOX_P2P_ANNOUNCE=" + r.gateway.announce[n],
+		"PARADOX_P2P_LISTEN=" + strings.Join(listen, ","),
+		"PARADOX_P2P_ANNOUNCE=" + announce,
 		"PARADOX_JOIN_NODE=" + node, "PARADOX_JOIN_AKASH=" + akash, "PARADOX_JOIN_WALLET=" + wallet,
 	}
 }
@@ -175,6 +184,7 @@ func (r *running) publicFile() (http.HandlerFunc, error) {
 	for n := range r.settings.members() {
 		file.Bootstrap = append(file.Bootstrap, r.gateway.announce[n]+"/p2p/"+r.settings.Nodes[n].Peer)
 	}
+	file.Bootstrap = append(file.Bootstrap, r.gateway.webSocket+"/p2p/"+r.settings.Nodes[0].Peer)
 	if err := file.Validate(); err != nil {
 		return nil, fmt.Errorf("--public: %w", err)
 	}

@@ -43,6 +43,9 @@ type publicAddresses struct {
 	proxies  forwarded.Proxies
 	peers    []string // peers has the multiaddr at which each node listens.
 	announce []string // announce has the multiaddr at which others reach each node.
+
+	// webSocket is the multiaddr at which others reach the first node through the gateway.
+	webSocket string
 }
 
 // hostName matches a DNS name. The host becomes part of commands that people paste into a shell.
@@ -75,6 +78,7 @@ func (p *Public) addresses(nodes int) (*publicAddresses, error) {
 	}
 
 	a := &publicAddresses{url: root.String(), listen: net.JoinHostPort(bind, strconv.Itoa(port))}
+	a.webSocket = webSocketAt(root)
 	for n := range nodes {
 		a.peers = append(a.peers, tcpAddress(bind, port+1+n))
 		a.announce = append(a.announce, tcpAddress(host, port+1+n))

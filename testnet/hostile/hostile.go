@@ -89,7 +89,7 @@ func New(ctx context.Context, kind Kind, cfg Config, number int) (*Peer, error) 
 
 	p := &Peer{Kind: kind, cfg: cfg, host: h, stop: func() {}}
 	for _, address := range cfg.File.Bootstrap {
-		if info, err := peer.AddrInfoFromString(address); err == nil {
+		if info, err := peer.AddrInfoFromString(address); err == nil && !slices.Contains(p.victims, info.ID) {
 			p.victims = append(p.victims, info.ID)
 		}
 	}

@@ -1,0 +1,104 @@
+package testnet
+
+import (
+	"fmt"
+	"net/netip"
+	"net/url"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+	"github.com/phantom-paradox/paradox/network"
+	"github.com/phantom-paradox/paradox/node/config"
+)
+
+// This file has the addresses at which pages dial a testnet's nodes.
+
+// apiWebSocket returns the multiaddr of a WebSocket on the port of the node's API.
+func (r *nodeRecord) apiWebSocket() string {
+	api, _ := netip.ParseAddrPort(r.API) // The launcher wrote it.
+
+	return tcpAddress("127.0.0.1", int(api.Port())) + "/ws"
+}
+
+// webSocket returns the multiaddr at which a page on this machine dials the node.
+func (r *nodeRecord) webSocket() string {
+	if r.WebSocket == 0 {
+		return r.apiWebSocket()
+	}
+
+	return tcpAddress("127.0.0.1", r.WebSocket) + "/ws"
+}
+
+// webSocketAt returns the multiaddr of a WebSocket at the root of a web server.
+func webSocketAt(root *url.URL) string {
+	port := 80
+	protocol := "/ws"
+
+	if root.Scheme == "https" {
+		port = 443
+		protocol = "/tls/ws"
+	}
+
+	if named, err := strconv.Atoi(root.Port()); err == nil {
+		port = named
+	}
+
+	return tcpAddress(root.Hostname(), port) + protocol
+}
+
+// missingWebSockets returns the members' WebSockets that a network file does not list.
+func (s *settings) missingWebSockets(f *network.File) []string {
+	var missing []string
+
+	for _, node := range s.Nodes {
+		address := node.webSocket() + "/p2p/" + node.Peer
+		if node.Member && !slices.Contains(f.Bootstrap, address) {
+			missing = append(missing, address)
+		}
+	}
+
+	return missing
+}
+
+// listWebSockets adds the WebSockets to the file of a testnet that was founded without them, if the list has room.
+// The network's hash does not cover addresses.
+func (r *running) listWebSockets() error {
+	missing := r.settings.missingWebSockets(r.file)
+	extended := *r.file
+	extended.Bootstrap = slices.Concat(r.file.Bootstrap, missing)
+
+	if fits := extended.Validate() == nil; len(missing) == 0 || !fits {
+		return nil
+	}
+
+	if err := atomicfile.Write(filepath.Join(r.home, networkFile), extended.JSON(), 0o600); err != nil {
+		return fmt.Errorf("adding WebSockets to the network file: %w", err)
+	}
+
+	r.file = &extended
+
+	return nil
+}
+
+// walletEnvironment returns the settings for wallets that an earlier release did not write for a node. They stay out
+// of its config.toml, so that the earlier release still reads it.
+func (r *running) walletEnvironment(node *nodeRecord) []string {
+	c, err := config.Load(config.Sources{Flags: map[string]any{"home": r.nodeHome(node)}})
+	if err != nil {
+		return nil // The node reports a fault in its settings itself.
+	}
+
+	var env []string
+	if c.Origin["p2p.wallets"] == config.FromDefault {
+		env = append(env, "PARADOX_P2P_WALLETS=true")
+	}
+
+	if node.WebSocket == 0 {
+		env = append(env, "PARADOX_P2P_LISTEN="+strings.Join(append(c.P2P.Listen, node.webSocket()), ","))
+	}
+
+	return env
+}
