@@ -15,6 +15,7 @@ var datePattern = regexp.MustCompile(`^([-./\d]{6,}|\d{1,2}[-. ]+\pL{3,9}[-. ]+\
 // checkColumns adds what the columns that are not read have against a row's amount.
 func (r *Reader) checkColumns(item *Item) {
 	isOpen := r.layout.isOpen || r.checkOpen(item)
+	r.noteOwed()
 
 	for _, k := range r.layout.states {
 		r.checkState(item, k, isOpen)
@@ -29,7 +30,7 @@ func (r *Reader) checkColumns(item *Item) {
 	}
 
 	for _, k := range r.layout.flags {
-		isCreditFlag := isIn("iscreditnote creditnote isreturn", r.layout.unread[k])
+		isCreditFlag := isIn(creditFlagTitles, r.layout.unread[k])
 		if (isYes(r.cell(k)) || r.cell(k) == "1") && (!isCreditFlag || !item.Credit) && !r.isSelected(k) {
 			r.objectToState(item, k, r.layout.unread[k])
 		}
@@ -44,13 +45,20 @@ func (r *Reader) checkColumns(item *Item) {
 	}
 }
 
-// isDebt reports whether a row's columns describe what is owed. Those of another payment may describe its
-// cause, such as the order that is refunded.
-func (r *Reader) isDebt(item *Item) bool { return item.Part.IsInvoice || !r.form.Payments }
-
+// objectToState objects to a row that a state or a flag calls not owed.
 func (r *Reader) objectToState(item *Item, column int, state string) {
-	isProof := item.Part.IsInvoice || (r.isDebt(item) && !isIn(inactive, state) && !r.layout.isType(column))
-	r.object(item, isProof, column, "--where "+r.condition(column, "!=")+" leaves such rows out")
+	remedy := "--where " + r.condition(column, "!=") + " leaves such rows out"
+
+	switch {
+	case item.Part.IsInvoice:
+		r.object(item, true, column, remedy)
+	case isIn(withdrawn, state) || (r.layout.isType(column) && isIn(notOwed, state)):
+		r.objectByContrast(item, column, remedy)
+	case isIn(creditFlagTitles, state):
+		r.object(item, r.isAboutRow(item), column, remedy)
+	default:
+		r.object(item, !isIn(inactive, state), column, remedy)
+	}
 }
 
 // condition returns the value of a flag that compares a column with its cell in the latest row.
@@ -78,7 +86,7 @@ func (r *Reader) checkOpen(item *Item) (isOpen bool) {
 			item.Objections = before
 			return true
 		case isRest || (isOpenColumn && (isLess || !hasSameSign)):
-			r.object(item, r.isDebt(item), k, remedy())
+			r.object(item, r.isAboutRow(item), k, remedy())
 		case isOpenColumn && !r.form.Payments: // Outside an export, the row may be an instalment.
 			r.object(item, r.Side() != BothSides, k, remedy())
 		default:
@@ -108,7 +116,7 @@ func (r *Reader) checkState(item *Item, column int, isOpen bool) {
 	case isIn(notOwed, state) || isIn(inactive, state) || (state == "submitted" && r.layout.isXero):
 		r.objectToState(item, column, state)
 	case !isOpen && isIn(partlyOwed, state):
-		r.object(item, r.isDebt(item), column, "--column amount=TITLE reads what is open")
+		r.object(item, r.isAboutRow(item), column, "--column amount=TITLE reads what is open")
 	case r.Side() == DebtorSide && isIn(receivables, state), r.Side() == CreditorSide && isIn(payables, state):
 		r.object(item, true, column, "--debtor is for a company's bills and --creditor for its sales")
 	case state != "" && !item.Credit && !isIn(owed, state) && !isIn(partlyOwed, state):
@@ -126,7 +134,11 @@ func (r *Reader) objectToCredit(item *Item, column int) {
 		remedy = "a payout cannot pay a credit, so take it off an invoice's amount"
 	}
 
-	r.object(item, r.isDebt(item), column, remedy)
+	if r.isDebt(item) {
+		r.object(item, true, column, remedy)
+	} else {
+		r.objectByContrast(item, column, remedy)
+	}
 }
 
 // checkSide objects if one debt is a debit and another a credit. Which of the two lowers the debt
@@ -144,7 +156,9 @@ func (r *Reader) checkSide(item *Item, column int) {
 	if !known {
 		r.sides[column] = cell
 	} else if isIn(credits, first) != isCredit {
-		r.object(item, r.isDebt(item), column, "other rows are on the other side, so name the credit notes with "+
+		mayBeCard := r.layout.isType(column) && !isIn(invoices, first) && !isIn(invoices, cell)
+		isProof := r.isDebt(item) || (!mayBeCard && !r.isRefund())
+		r.object(item, isProof, column, "other rows are on the other side, so name the credit notes with "+
 			"--credit "+userfile.Quote(r.layout.titles[column]+"=VALUE"))
 	}
 }
@@ -160,10 +174,9 @@ func (r *Reader) checkPaid(item *Item) {
 		switch {
 		case r.isSelected(k) || (isNumber && (paid.isZero() || isTakenOff)):
 		case isYes(cell) || (isDate && !r.form.Payments):
-			r.object(item, r.isDebt(item), k,
-				"--where "+userfile.Quote(r.layout.titles[k]+"=")+" keeps the rows where it is empty")
+			r.object(item, true, k, "--where "+userfile.Quote(r.layout.titles[k]+"=")+" keeps the rows where it is empty")
 		case isNumber && !paid.abs().exceeds(item.value.abs()):
-			r.object(item, r.isDebt(item), k, "--column amount=TITLE reads what is open")
+			r.object(item, r.isAboutRow(item), k, "--column amount=TITLE reads what is open")
 		case isDate || isNumber:
 			r.noteOnce(item, k, "is not taken for a payment of the row")
 		}

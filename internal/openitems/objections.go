@@ -27,8 +27,13 @@ func (o *Objections) add(isProof bool, text string) {
 
 // object adds an objection that a cell of the latest row causes.
 func (r *Reader) object(item *Item, isProof bool, column int, remedy string) {
-	item.add(isProof, fmt.Sprintf("the column %s says %s; %s, and --ignore-column %[1]s passes over the column",
-		userfile.Quote(r.layout.titles[column]), userfile.Quote(r.cell(column)), remedy))
+	item.add(isProof, r.objection(column, remedy))
+}
+
+// objection returns the text of an objection that a cell of the latest row causes.
+func (r *Reader) objection(column int, remedy string) string {
+	return fmt.Sprintf("the column %s says %s; %s, and --ignore-column %[1]s passes over the column",
+		userfile.Quote(r.layout.titles[column]), userfile.Quote(r.cell(column)), remedy)
 }
 
 // objectLate adds an objection to a row that the caller has already.

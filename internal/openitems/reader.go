@@ -73,6 +73,9 @@ type Reader struct {
 	// unknown has, by title, the states that are neither evidence nor known to mean an open debt.
 	unknown map[string]*unknownStates
 
+	// contrasts are by the title of their column.
+	contrasts map[string]*contrast
+
 	// These have what the checks across rows remember. groups are by the party of an export.
 	bill         bill
 	run          run
@@ -87,7 +90,7 @@ func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
 	r := &Reader{
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
 		form:    form, options: o, header: -1, noted: map[string]bool{}, unknown: map[string]*unknownStates{},
-		Late: map[int]Objections{}, groups: map[string]*group{},
+		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{},
 	}
 	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })
 	r.reference = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Names[0] == "reference" })
@@ -126,6 +129,7 @@ func (r *Reader) Next() (Item, error) {
 func (r *Reader) finish() error {
 	r.closeBill()
 	r.checkSigns()
+	r.checkContrasts()
 
 	for _, total := range r.options.ExpectTotal {
 		if err := r.checkExpected(total); err != nil {

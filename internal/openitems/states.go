@@ -14,12 +14,13 @@ const (
 	notOwed = "paid fullypaid paidinfull alreadypaid inpayment settled void voided writtenoff writeoff disputed" +
 		" dispute indispute underdispute contested bezahlt ausgeglichen strittig bestritten payé payée pagado paidlate" +
 		" paidearly paidoff fullysettled credited fullycredited uncollectible baddebt beglichen paye payee réglé réglée" +
-		" soldé soldée lettré litige enlitige pagada pagato pagata betaald voldaan betwist betald zapłacona"
-	// inactive are also the states of orders, tickets and contracts, for which something can well be owed.
-	inactive = "closed cancel cancelled canceled deleted reversed rejected onhold hold blocked refunded duplicate" +
-		" storniert storno gesperrt annulé annulée anulado anulada cancelado cancelada annullato annullata geannuleerd" +
-		" draft awaitingapproval pendingapproval needsapproval toapprove unapproved notapproved unposted proforma" +
-		" entwurf brouillon borrador bozza concept"
+		" soldé soldée lettré litige enlitige pagada pagato pagata betaald voldaan betwist betald zapłacona" +
+		" onhold hold blocked gesperrt"
+	// withdrawn and inactive are also the states of orders, tickets and contracts, for which something can be owed.
+	withdrawn = "cancel cancelled canceled deleted reversed rejected refunded duplicate" +
+		" storniert storno annulé annulée anulado anulada cancelado cancelada annullato annullata geannuleerd"
+	inactive = withdrawn + " closed draft awaitingapproval pendingapproval needsapproval toapprove unapproved" +
+		" notapproved unposted proforma entwurf brouillon borrador bozza concept"
 	partlyOwed = "partial partiallypaid partlypaid partpaid paidinpart teilbezahlt teilweisebezahlt creditnoteissued" +
 		" debitnoteissued"
 	creditNotes = "creditnote creditmemo creditmemorandum cn vendorcredit suppliercredit billcreditnote salescreditnote" +

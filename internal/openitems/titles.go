@@ -28,9 +28,10 @@ const (
 	// debitTitles and creditTitles are the two sides of an account.
 	debitTitles  = "betragsoll sollbetrag umsatzsoll soll debit debitamount débit"
 	creditTitles = "betraghaben habenbetrag umsatzhaben haben credit creditamount crédit"
-	flagTitles   = "disputed isdisputed indispute dispute void voided cancelled canceled storniert onhold" +
-		" iscreditnote creditnote isreturn"
-	signTitles = "sh sollhaben sollhabenkennzeichen sollhabenkz shkz shsaldo dc drcr crdr debitcredit creditdebit sign" +
+	flagTitles   = "disputed isdisputed indispute dispute void voided cancelled canceled storniert onhold " +
+		creditFlagTitles
+	creditFlagTitles = "iscreditnote creditnote isreturn"
+	signTitles       = "sh sollhaben sollhabenkennzeichen sollhabenkz shkz shsaldo dc drcr crdr debitcredit creditdebit sign" +
 		" vorzeichen cdtdbtind"
 
 	numberTitles = "invoiceno invoicenumber invoicenum invoicenr invno invnumber invoice invoiceref invoicereference" +
