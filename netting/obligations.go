@@ -186,7 +186,7 @@ func (o *obligations) row() error {
 		if n := len(row.Cells[i]); n == 0 || n > MaxObligationName {
 			problem := fmt.Sprintf("%s has %d bytes; want 1 to %d", column, n, MaxObligationName)
 			if n == 0 {
-				problem += ", or remove the row if it is a total or a note"
+				problem += "; if the row is a total, it differs from the sum of the rows above it"
 			}
 			return &userfile.Error{Line: row.Line, Problem: problem}
 		}

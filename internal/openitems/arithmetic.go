@@ -22,12 +22,63 @@ func (r *Reader) checkOpenAmount(item *Item) {
 	case totalAt >= 0 && !paid.isZero() && amount.isNear(rest):
 		return
 	case totalAt >= 0 && amount.exceeds(rest) && !amount.isNear(rest) && !r.hasCharge(amount.minus(rest)):
-		r.object(item, r.isDebt(item), totalAt, fmt.Sprintf("%s of that is paid, so %s cannot be open; "+
-			"--column amount=TITLE reads what is", paid, amount))
+		r.objectToExcess(item, totalAt, paid)
 	}
 
 	if !r.checkOtherOpen(item, paid) && totalAt < 0 && paidAt >= 0 && r.layout.isDue && !paid.exceeds(amount) {
 		r.object(item, false, paidAt, "nothing shows whether that is taken off the amount already")
+	}
+}
+
+// objectToExcess objects to an open amount that exceeds the row's total less what is paid.
+func (r *Reader) objectToExcess(item *Item, totalAt int, paid figure) {
+	amount := item.value.abs()
+	rest := r.size(totalAt).minus(paid)
+	excess := amount.minus(rest)
+	text := r.objection(totalAt, fmt.Sprintf("%s of that is paid, so %s cannot be open without a further charge; "+
+		"--column amount=TITLE reads what is", paid, amount))
+
+	omitsBooking := slices.ContainsFunc(slices.Concat(r.layout.payments, r.layout.credited), func(k int) bool {
+		return r.size(k).isNear(excess)
+	})
+	if omitsBooking || (!paid.isZero() && !paid.exceeds(excess)) {
+		item.add(r.isDebt(item), text)
+		return
+	}
+
+	// Interest, or a tax that the file lacks, adds up to a quarter.
+	twice := excess.plus(excess)
+	mayBeCharge := !twice.plus(twice).exceeds(rest)
+	r.suspect(item, r.isDebt(item) && !mayBeCharge, text)
+}
+
+// A balance is a row's open amount, and by how much that exceeds what the row's other figures leave open.
+type balance struct {
+	line         int
+	open, excess figure
+}
+
+// balanceOf returns the balance of the latest row.
+func (r *Reader) balanceOf(item *Item) balance {
+	b := balance{line: item.Line, open: item.value.abs()}
+
+	if totalAt := r.largest(r.layout.totals); totalAt >= 0 && r.isDebt(item) && !item.Credit {
+		paid := r.size(r.largest(r.layout.payments)).plus(r.size(r.largest(r.layout.credited)))
+		if excess := b.open.plus(paid).minus(r.size(totalAt)); r.layout.isOpen && !r.hasCharge(excess) {
+			b.excess = excess
+		}
+	}
+
+	return b
+}
+
+// checkCarried objects to either of two neighbouring rows whose excess is the other's amount, and so not a charge.
+func (r *Reader) checkCarried(a, b balance) {
+	for _, pair := range [][2]balance{{a, b}, {b, a}} {
+		if row, other := pair[0], pair[1]; !row.excess.isNear(figure{}) && row.excess == other.open {
+			r.suspectLate(row.line, true, fmt.Sprintf("its amount includes that of line %d, so it is a running balance; "+
+				"--column amount=TITLE reads the row's own", other.line))
+		}
 	}
 }
 
@@ -88,6 +139,7 @@ type run struct {
 	cells, parties []string
 	name           string
 	value          figure
+	balance        balance
 	// repeated has, by column, the sums of the latest rows that have the same amount. first is the line of
 	// the first such row.
 	repeated map[int]figure
@@ -113,6 +165,10 @@ func (r *Reader) checkColumnSums(item *Item) {
 		r.run.repeated = nil
 		r.run.first = item.Line
 	}
+
+	latest := r.balanceOf(item)
+	r.checkCarried(r.run.balance, latest)
+	r.run.balance = latest
 
 	r.run.cells = append(r.run.cells[:0], r.Cells()...)
 	r.run.parties = append(r.run.parties[:0], item.Cells[:r.amount]...)
@@ -143,8 +199,8 @@ func (r *Reader) checkRunningBalance(item *Item) {
 	}
 
 	if column >= 0 && !isOwn && !r.sumOfBuckets().abs().isNear(item.value.abs()) {
-		r.object(item, true, column, "the amount changes by that much, so it is a running balance; "+
-			"--column amount=TITLE reads the row's own")
+		r.suspect(item, true, r.objection(column, "the amount changes by that much, so it is a running balance; "+
+			"--column amount=TITLE reads the row's own"))
 	}
 }
 
@@ -183,17 +239,37 @@ func (r *Reader) checkRepeatedSum(item *Item) {
 		r.run.repeated[k] = sum
 
 		if whole := r.whole(item); sum.abs() == whole || r.hasCharge(whole.minus(sum.abs())) {
-			isProof := item.Part.IsInvoice && (item.Name() == r.run.name || (r.layout.isWhole && item.Invoiced.Digits == 0))
-			r.object(item, isProof, k, fmt.Sprintf("from line %d on it adds up to the amount, which each row repeats; "+
-				"--column amount=TITLE reads the row's own", r.run.first))
+			stops := r.seemsRepeatedSum(item, k)
+			r.suspect(item, stops, r.objection(k, fmt.Sprintf("from line %d on it adds up to the amount, which each "+
+				"row repeats; --column amount=TITLE reads the row's own", r.run.first)))
 
 			for line := r.run.first; line < item.Line; line++ {
-				r.objectLate(line, isProof, fmt.Sprintf("its amount is a sum of several rows; see line %d", item.Line))
+				r.suspectLate(line, stops, fmt.Sprintf("its amount is a sum of several rows; see line %d", item.Line))
 			}
 
 			r.run.first = item.Line
 		}
 	}
+}
+
+// seemsRepeatedSum reports whether it is more than a guess that a column has the own amounts of equal rows. Rows
+// with different names are different debts, so the column must then hold money.
+func (r *Reader) seemsRepeatedSum(item *Item, column int) bool {
+	switch {
+	case !item.Part.IsInvoice:
+		return false
+	case item.Name() == r.run.name:
+		return true
+	case !r.layout.isWhole || item.Invoiced.Digits > 0:
+		return false
+	case item.Name() == "" || r.run.name == "" || slices.Contains(r.layout.totals, column):
+		return true
+	}
+
+	own, _, _ := r.number(r.cell(column))
+	varies := r.cell(column) != cellOf(r.run.cells, column)
+
+	return varies && (own.Places == 2 || own.Unit != "" || moneyPattern.MatchString(r.layout.unread[column]))
 }
 
 // whole returns the amount of a row's invoice before any payment, as far as the row shows it.

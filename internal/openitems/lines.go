@@ -108,6 +108,6 @@ func (r *Reader) closeBill() {
 	missing := b.total.minus(b.sum.abs())
 	mayBeTax := !b.mustAddUp && missing.top >= 0 && b.sum.abs().exceeds(missing.plus(missing).plus(missing))
 
-	r.objectLate(b.line, !mayBeTax, fmt.Sprintf("the invoice is for %s, and its lines add up to %s; export it whole, "+
+	r.suspectLate(b.line, !mayBeTax, fmt.Sprintf("the invoice is for %s, and its lines add up to %s; export it whole, "+
 		"or keep one row per invoice and pass --ignore-column %s", b.total, b.sum.abs(), userfile.Quote(b.title)))
 }

@@ -36,6 +36,27 @@ func (r *Reader) objection(column int, remedy string) string {
 		userfile.Quote(r.layout.titles[column]), userfile.Quote(r.cell(column)), remedy)
 }
 
+// expectRemedy ends an objection that rests on figures which may only coincide.
+const expectRemedy = "; if the rows are right, confirm their sum with --expect-total"
+
+// hasExpectedTotal reports whether the user has given the list's sum. That ends the doubts that a coincidence can
+// cause, because a list with any other sum ends in an error.
+func (r *Reader) hasExpectedTotal() bool { return len(r.options.ExpectTotal) > 0 }
+
+// suspect adds an objection that rests on figures which may only coincide.
+func (r *Reader) suspect(item *Item, stops bool, text string) {
+	if !r.hasExpectedTotal() {
+		item.add(stops, text+expectRemedy)
+	}
+}
+
+// suspectLate is suspect for a row that the caller has already.
+func (r *Reader) suspectLate(line int, stops bool, text string) {
+	if !r.hasExpectedTotal() {
+		r.objectLate(line, stops, text+expectRemedy)
+	}
+}
+
 // objectLate adds an objection to a row that the caller has already.
 func (r *Reader) objectLate(line int, isProof bool, text string) {
 	if o := r.Late[line]; line > 0 && len(r.Late) < maxSeen {

@@ -1,6 +1,7 @@
 package openitems
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"io"
@@ -83,14 +84,29 @@ type Reader struct {
 	group        group
 	groups       map[string]*group
 	hasSubtotals bool
+	policy       subtotalPolicy
+	survey       survey
 }
 
 // NewReader finds the header of a list. The caller bounds the size of in.
 func NewReader(in io.Reader, form Form, o Options) (*Reader, error) {
+	if o.Debtor == "" && o.Creditor == "" { // Only an export has subtotals that are skipped.
+		return newReader(in, form, o, subtotalPolicy{})
+	}
+
+	head, err := io.ReadAll(io.LimitReader(in, maxSurveyed))
+	if err != nil {
+		return nil, err
+	}
+
+	return newReader(io.MultiReader(bytes.NewReader(head), in), form, o, choosePolicy(head, form, o))
+}
+
+func newReader(in io.Reader, form Form, o Options, policy subtotalPolicy) (*Reader, error) {
 	r := &Reader{
 		Reading: &Reading{Columns: Columns{Ignored: []string{}}, applied: map[string]bool{}},
 		form:    form, options: o, header: -1, noted: map[string]bool{}, unknown: map[string]*unknownStates{},
-		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{},
+		Late: map[int]Objections{}, groups: map[string]*group{}, contrasts: map[string]*contrast{}, policy: policy,
 	}
 	r.amount = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Amount })
 	r.reference = slices.IndexFunc(form.Columns, func(c userfile.Column) bool { return c.Names[0] == "reference" })
@@ -153,6 +169,7 @@ func (r *Reader) takeHeader() {
 	}
 
 	r.layout = newLayout(r.Table, r.title(r.amount), r.Side() != BothSides, r.form.Payments)
+	r.layout.referencesAreInvoices = r.reference >= 0 && isCalledInvoice(r.title(r.reference))
 	r.sides = map[int]string{}
 	r.where = r.filters("--where", r.options.Where)
 	r.credit = r.filters("--credit", r.options.Credit)
@@ -229,6 +246,7 @@ func (r *Reader) fill(item *Item) bool {
 	}
 
 	r.readAmount(item)
+	r.survey.endsInTotal = false
 
 	if r.skipLine(item) || r.skipSubtotal(item) {
 		return false
@@ -273,6 +291,7 @@ func (r *Reader) name(item *Item) {
 	}
 
 	item.Part.IsInvoice = r.layout.hasInvoices || isCalledInvoice(item.Reference)
+	item.Part.ReferenceIsInvoice = r.layout.referencesAreInvoices || isCalledInvoice(item.Reference)
 
 	for _, k := range r.layout.parts {
 		item.Part.label += r.cell(k) + "\n"

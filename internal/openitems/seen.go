@@ -20,6 +20,8 @@ const (
 type Part struct {
 	// IsInvoice reports whether the titles or the row's name show that it is an invoice, or a part of one.
 	IsInvoice bool
+	// ReferenceIsInvoice reports whether the reference names the invoice itself, and cannot be that of an order.
+	ReferenceIsInvoice bool
 	// label has the due date or the item. share is nil if the row does not have the invoice's total.
 	label string
 	share *share

@@ -18,7 +18,10 @@ type group struct {
 	// whole also has the rows before that subtotal.
 	sum, whole figure
 	// last has the cells of the latest row.
-	last []string
+	last    []string
+	balance balance
+	// subtotals counts those of the same parties so far.
+	subtotals int
 
 	// head has the cells of the first row, if that has no number and so may be the sum of the others.
 	head      []string
@@ -56,7 +59,9 @@ const (
 	likeEither
 	// likeLabelled means that it has a text which may be the label of a total, or a memo.
 	likeLabelled
-	// likeSum means that it lacks several texts, or is labelled as a total.
+	// likeBare means that it lacks several texts, and has none of its own.
+	likeBare
+	// likeSum means that it is labelled as a total.
 	likeSum
 )
 
@@ -94,8 +99,10 @@ func (r *Reader) likenessOf(item *Item, cells, debt []string) likeness {
 	}
 
 	switch {
-	case isLabelled, own == 0 && lacks > 1:
+	case isLabelled:
 		return most
+	case own == 0 && lacks > 1:
+		return min(most, likeBare)
 	case lacks > own:
 		return min(most, likeEither)
 	}
@@ -138,7 +145,7 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 	mayBeSum := !item.value.isZero() && (!invoicename.IsNumber(item.Name()) || hasTotalLabel(item.Name()))
 
 	if mayBeSum && len(g.last) > 0 && r.checkSubtotal(item, g) {
-		*g = group{whole: g.whole, last: g.last}
+		*g = group{whole: g.whole, last: g.last, subtotals: g.subtotals + 1}
 		r.hasSubtotals = true
 		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
 
@@ -151,21 +158,36 @@ func (r *Reader) skipSubtotal(item *Item) bool {
 		g.headValue = item.value
 	}
 
+	latest := r.balanceOf(item)
+	r.checkCarried(g.balance, latest)
+	g.balance = latest
+
 	g.rows++
 	g.sum = g.sum.plus(item.value)
 	g.whole = g.whole.plus(item.value)
 	g.last = append(g.last[:0], r.Cells()...)
 
 	if g.headLine > 0 && g.sum.minus(g.headValue) == g.headValue {
-		if isSuspect, isProof := r.weighSum(item, r.likenessOf(item, g.head, g.last), g.rows-1); isSuspect {
-			r.objectLate(g.headLine, isProof, "its amount is the sum of its parties' rows below it; "+sumRemedy)
-		}
+		r.checkHead(item, g)
 	}
 
 	return false
 }
 
-const sumRemedy = "remove it if it is a subtotal, or else give it a number"
+const sumRemedy = "leave it out with --where if it is a subtotal, or else give it a number"
+
+// checkHead objects to the first row of a group, which has the sum of the others.
+func (r *Reader) checkHead(item *Item, g *group) {
+	const text = "its amount is the sum of its parties' rows below it; " + sumRemedy
+
+	like := r.likenessOf(item, g.head, g.last)
+
+	if isSuspect, isProof := r.weighSum(item, like, g.rows-1); like == likeSum {
+		r.objectLate(g.headLine, isProof, text)
+	} else if isSuspect {
+		r.suspectLate(g.headLine, isProof, text)
+	}
+}
 
 // checkSubtotal reports whether a row is certainly the sum of its group, and objects if it may be.
 func (r *Reader) checkSubtotal(item *Item, g *group) bool {
@@ -177,15 +199,29 @@ func (r *Reader) checkSubtotal(item *Item, g *group) bool {
 	}
 
 	like := r.likenessOf(item, r.Cells(), g.last)
+	isSuspect, isProof := r.weighSum(item, like, g.rows)
 
-	switch isSuspect, isProof := r.weighSum(item, like, g.rows); {
-	case isSum && isExport && like == likeSum && !invoicename.IsNumber(item.Name()):
-		return true
-	case isSum && isSuspect:
-		item.add(isProof, "its amount is the sum of its parties' rows above it; "+sumRemedy)
-	case like >= likeLabelled:
-		item.add(like == likeSum && (r.hasSubtotals || slices.ContainsFunc(r.Cells(), isLabel)),
-			fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.whole, sumRemedy))
+	if isSum && isExport && like >= likeBare && !invoicename.IsNumber(item.Name()) {
+		grade := r.gradeOf(like, g)
+		r.survey.found[grade] = true
+		r.survey.lacksDates = r.survey.lacksDates || r.lacksDate(g)
+
+		if grade >= r.policy.skipFrom {
+			return true
+		}
+	}
+
+	text := "its amount is the sum of its parties' rows above it; " + sumRemedy
+	if !isSum {
+		isSuspect = like >= likeLabelled
+		isProof = like >= likeBare && (r.hasSubtotals || slices.ContainsFunc(r.Cells(), isLabel))
+		text = fmt.Sprintf("it looks like a subtotal, but its party's rows above it add up to %s; %s", g.whole, sumRemedy)
+	}
+
+	if like == likeSum {
+		item.add(isProof, text)
+	} else if isSuspect {
+		r.suspect(item, isProof && (!r.policy.isConfirmed || g.rows > 1), text)
 	}
 
 	return false
@@ -197,10 +233,10 @@ func (r *Reader) weighSum(item *Item, like likeness, rows int) (isSuspect, isPro
 	case like == likeDebt:
 		return false, false
 	case item.Part.IsInvoice:
-		return true, like == likeSum || rows > 1 || r.hasSubtotals
+		return true, like >= likeBare || rows > 1 || r.hasSubtotals
 	}
 
-	return like >= likeLabelled || rows > 1, like == likeSum && rows > 1
+	return like >= likeLabelled || rows > 1, like >= likeBare && rows > 1
 }
 
 // hasTotalLabel reports whether a cell begins or ends with a word for a total, as "Acme Total" does.

@@ -69,6 +69,10 @@ var (
 	ratePattern = regexp.MustCompile(`(?i)%|rate|percent|satz`)
 	// timePattern matches the columns whose numbers are days.
 	timePattern = regexp.MustCompile(`days|^(age|aging|pastdue|tage|datepaid|paidon|paiddate|bezahltam)$`)
+	// countPattern matches the columns that count something other than money.
+	countPattern = regexp.MustCompile(`terms$|^(qty|quantity|hours|menge)$`)
+	// moneyPattern matches the titles that suggest an amount of money.
+	moneyPattern = regexp.MustCompile(`amount|amt|total|value|^net|betrag`)
 	// bucketPattern matches the columns that split an amount by its age, such as "Current" and "31-60".
 	bucketPattern = regexp.MustCompile(`^(over|above|upto|über|bis|days|age|period|range)?\d|` +
 		`^(current|older|future|not(yet)?due|atdate|nichtfällig|älter)$|` +
@@ -124,6 +128,8 @@ type layout struct {
 	isDue, isWhole, isBalance bool
 	// hasInvoices reports whether the titles show a list of invoices. In Xero's, "submitted" awaits approval.
 	hasInvoices, isXero bool
+	// referencesAreInvoices reports whether the reference is read from a column such as "Invoice".
+	referencesAreInvoices bool
 
 	// totals, payments, credited and charges are the columns with such figures in the amount's unit. parts tell
 	// the rows of one invoice apart, and the meaning of others is not known.
@@ -185,6 +191,7 @@ func (l *layout) findFigures() {
 	for k, title := range l.unread {
 		switch {
 		case title == "" || slices.Contains(l.numbers, k) || k == l.reference || timePattern.MatchString(title):
+		case countPattern.MatchString(title):
 		case termPattern.MatchString(title) || (!l.isWhole && itemPattern.MatchString(title)):
 			l.parts = append(l.parts, k)
 		case !l.hasUnitOfAmount(k) || slices.Contains(l.open, k):

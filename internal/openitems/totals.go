@@ -71,6 +71,7 @@ func (r *Reader) skipTotal(item *Item) bool {
 	}
 
 	if value := figureOf(total, false); r.all.has(value) || r.selected.has(value) {
+		r.survey.endsInTotal = value == r.all.whole.abs() || value == r.selected.whole.abs()
 		r.all.section = figure{}
 		r.selected.section = figure{}
 		r.Reading.Skip(item.Line, "a total, which equals the sum of its rows")
@@ -78,8 +79,8 @@ func (r *Reader) skipTotal(item *Item) bool {
 		return true
 	}
 
-	problem := fmt.Sprintf("the total is %s, and the rows above it add up to %s; is a row missing? "+
-		"If not, remove the total", userfile.Quote(cell), r.all.whole)
+	problem := fmt.Sprintf("the total is %s, and the rows above it add up to %s; "+
+		"look for a missing row, or for one that the total leaves out", userfile.Quote(cell), r.all.whole)
 
 	switch {
 	case !isTotal:
