@@ -129,7 +129,7 @@ func (r *Round) open() map[intent.Key]int {
 
 // Problems returns what speaks against paying the debts that are not settled, up to maxProblems.
 func (r *Round) Problems() []string {
-	problems := slices.Clone(r.problems)
+	problems := slices.Concat(r.problems, r.sharedPayments())
 	for _, d := range r.Rows() {
 		switch {
 		case d.Earlier && d.State != PaidEarlier && d.State != PaidInPart:

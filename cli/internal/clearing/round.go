@@ -171,16 +171,17 @@ func (r *Round) name(name string) error {
 			return bytes.Compare(a.Creditor[:], b.Creditor[:])
 		}
 		return cmp.Or(strings.Compare(a.Invoice, b.Invoice), compareKeys(a.Mint, b.Mint),
-			cmp.Compare(a.Amount, b.Amount), a.Line-b.Line)
+			cmp.Compare(a.Amount, b.Amount), compareInOrder(a, b), a.Line-b.Line)
 	})
+
+	if err := checkSharedReferences(sorted); err != nil {
+		return err
+	}
 
 	hash, gross := sha256.New(), map[intent.Key]uint64{}
 	fmt.Fprintf(hash, "paradox/clearing/1 %q\n", name)
 
-	for k, d := range sorted {
-		if last := sorted[max(k-1, 0)]; k > 0 && d.Invoice != "" && last.invoice() == d.invoice() {
-			return usererr.Input.Errorf("%s have the same parties and reference", places(last, d))
-		}
+	for _, d := range sorted {
 		// Half the range leaves room for fees.
 		if gross[d.Mint] += d.Amount; max(gross[d.Mint], d.Amount) > math.MaxInt64/2 {
 			return usererr.Input.Errorf("%s: the debts add up to more than a wallet can hold", d.Place())
