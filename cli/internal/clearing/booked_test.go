@@ -146,3 +146,16 @@ func TestACreditNoteThatOnlyOnePartyHasBookedCountsOnce(t *testing.T) {
 		}
 	}
 }
+
+// Rounds pay 20, which is booked, and 50, which is not. Then the last 30 is paid by bank, and booked.
+func TestABookedPaymentStaysBooked(t *testing.T) {
+	const ledger = "debtor,creditor,Invoice No,Total,Amount Paid,Open Balance\nA,B,F-1,100.00,"
+
+	b := newBooks()
+	b.settle(setOff(t, b.follow(t, ledger+"0,100", "march"), "A,20"))
+	b.settle(setOff(t, b.follow(t, ledger+"20,80", "april"), "A,50"))
+
+	if got := b.follow(t, ledger+"50,50", "may").Debts[0].Pays; got != 0 {
+		t.Errorf("got %d base units paid, want none", got)
+	}
+}
