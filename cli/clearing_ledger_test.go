@@ -23,6 +23,7 @@ func TestClearingALedger(t *testing.T) {
 	}
 
 	run("an invoice that the home has paid is not paid by a round", n.testPaidOutsideTheRound)
+	run("a plan counts a payment whose memo is the invoice's number", n.testNumberAsMemo)
 	run("a fee that recurs is asked about", n.testRecurringFee)
 	run("a guess leaves a debt on the plan until it is answered", n.testGuessAboutADebt)
 	run("a doubt about a sheet is answered for its row", n.testGuessAboutARow)

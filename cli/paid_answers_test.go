@@ -141,3 +141,20 @@ func (n *payingNetwork) testHomeWithoutTheRecord(t *testing.T) {
 		}
 	}
 }
+
+func (n *payingNetwork) testNumberAsMemo(t *testing.T) {
+	const rows = "debtor,creditor,amount,reference\n%s,%s,%d,M-7\n%[1]s,%[2]s,2,M-8"
+
+	to := payeeOf("memo")
+	n.fund("memo", map[intent.Key]uint64{to: 1e6})
+	n.must("pay", "10", "TUSD", to.String(), "--memo=M-7", "--wait=settled", "--yes")
+
+	larger := n.write("more.csv", rows, n.treasury, to, 15)
+	n.says(t, 2, []string{`pass --paid "M-7"`}, planOf(larger)...)
+	n.says(t, 0, []string{"gross    17 TUSD"}, planOf(larger, "--pay-again=M-7")...)
+
+	list := n.write("quoted.csv", rows, n.treasury, to, 10)
+	n.must(planOf(list)...)
+	n.must("payout", sheetOf(list, n.treasury), "--allow-similar", "--yes")
+	n.wantBalance(to, 13e6)
+}

@@ -33,7 +33,12 @@ func (d *Debt) Answer(answer paid.Answer) {
 		}
 
 		d.Verdict = d.history.Judge(d.asked())
+		if v.IsContested {
+			d.conflict = "it was paid in another mint; list only what is still owed, under a new reference"
+		}
 	case paid.OtherDebt:
+		d.Verdict = d.history.Judge(d.asked())
+
 		if v.Kind != paid.Similar { // The doubt is about the payments that count.
 			d.Verdict = paid.Verdict{Own: v.Own, Booked: slices.Concat(v.Booked, v.Earlier), Suspects: v.Suspects}
 		}
@@ -55,11 +60,11 @@ type Question struct {
 	MustAsk bool
 }
 
-// mayBeRest reports whether a round without a record has paid the debt's amount, which may have been its half.
+// mayBeRest reports whether a payment without a record has the debt's amount, which may have been its half.
 func (d *Debt) mayBeRest() bool {
 	v := &d.Verdict
 
-	return v.Kind == paid.Paid && v.MayBeBooked && v.Cause.Open == 0 && paid.IsOfRound(v.Cause.Memo)
+	return v.Kind == paid.Paid && v.MayBeBooked && v.Cause.Open == 0 && (paid.IsOfRound(v.Cause.Memo) || v.IsByMemo)
 }
 
 // remark returns why a statement cannot vouch for the debt's state, or "".
@@ -95,7 +100,8 @@ func (r *Round) Questions() (list []Question) {
 			q.Handle = d.Place()
 		}
 
-		q.MustAsk = v.Kind == paid.Conflicting || (v.MayRecur && r.isNamed && !invoicename.IsNumber(d.Invoice))
+		q.MustAsk = v.Kind == paid.Conflicting || v.IsContested ||
+			(v.MayRecur && r.isNamed && !invoicename.IsNumber(d.Invoice))
 		list = append(list, q)
 	}
 

@@ -1,8 +1,9 @@
 // Package paid decides whether a debt is paid. It reads nothing itself: package facts gathers what is known.
 //
 // A debt is its debtor, payee, mint and invoice number. A payment belongs to it by proof or by a guess. Proof is
-// a record of this very debt: a round's, or the reference under which the home signed. A plain payment's memo
-// and any resemblance are guesses. Only proof, or the user's answer to a guess, lowers what is owed.
+// a record of this very debt: a round's, or the reference under which the home signed. A plan also counts
+// a memo that is the invoice's exact number. Other memos and any resemblance are guesses. Only proof, or the user's
+// answer to a guess, lowers what is owed.
 package paid
 
 import (
@@ -81,6 +82,8 @@ type Debt struct {
 	Rounds []string
 	// Checked is the height up to which a plan has found that the unmarked payments of rounds were for other debts.
 	Checked uint64
+	// CountsMemos reports whether a plain payment counts if its memo is the debt's exact, unique number.
+	CountsMemos bool
 	// Shown is the payment that the file itself names, as a result file does, or nil.
 	Shown *intent.ID
 }

@@ -20,6 +20,8 @@ type History struct {
 	// recordedTo has, by payee, the height of a round's latest payment whose record says more than its memo.
 	recordedTo map[intent.Key]uint64
 	references map[name]bool
+	// shared has the references that the user wrote for several invoices, such as the number of their order.
+	shared map[name]bool
 }
 
 // A name is a text that has a meaning for one payee.
@@ -42,6 +44,7 @@ func NewHistory(payments []*Payment, debts []Debt) *History {
 	h := &History{
 		byMemo: map[string][]*Payment{}, byName: map[name][]*Payment{}, byTransfer: map[Transfer]*twins{},
 		unrecorded: map[intent.Key]*Payment{}, recordedTo: map[intent.Key]uint64{}, references: map[name]bool{},
+		shared: sharedInvoices(debts),
 	}
 	for _, d := range debts {
 		h.references[name{to: d.To, text: d.Reference}] = d.Reference != ""
@@ -55,6 +58,28 @@ func NewHistory(payments []*Payment, debts []Debt) *History {
 	}
 
 	return h
+}
+
+func sharedInvoices(debts []Debt) map[name]bool {
+	shared := map[name]bool{}
+	numbers := map[name]string{}
+
+	for _, d := range debts {
+		if key := (name{to: d.To, text: d.Invoice}); d.Invoice != "" && d.Number != "" {
+			shared[key] = shared[key] || OtherNumber(numbers[key], d.Number)
+			numbers[key] = d.Number
+		}
+	}
+
+	return shared
+}
+
+// mayBeForSibling reports whether all that links a payment to a debt is a reference that other invoices have too.
+func (h *History) mayBeForSibling(d Debt, p *Payment) bool {
+	isShared := h.shared[name{to: d.To, text: d.Invoice}]
+	d.Invoice = ""
+
+	return isShared && d.link(p) == none
 }
 
 // claim returns the reference of the debt whose own payment p is, or "".

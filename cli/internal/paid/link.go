@@ -16,6 +16,8 @@ const (
 	// resembled and quoted are guesses: the names are alike, or a plain payment has the very name.
 	resembled
 	quoted
+	// numbered is a plain payment whose memo is the exact, unique number of a debt that counts memos.
+	numbered
 	// repeated is a round's record of a name that may recur, such as "Management fee".
 	repeated
 	// partly is a record that has one of the debt's names and differs in the other, as an instalment's does.
@@ -103,6 +105,8 @@ func (d *Debt) guess(p *Payment) link {
 
 	switch {
 	case d.isOther(p):
+	case d.CountsMemos && invoicename.IsUnique(p.Memo) && (p.Memo == d.Invoice || p.Memo == d.Number):
+		return numbered
 	case number == invoicename.Equal, isPublic && invoice == invoicename.Equal && invoicename.IsUnique(d.Invoice):
 		return quoted
 	case number >= invoicename.Respelled, isPublic && invoice >= invoicename.Reformatted,
