@@ -60,6 +60,8 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 	}
 
 	switch v := paid.NewHistory(payments, debts).Judge(debts[0]); {
+	case v.FitsRest:
+		k.warning = fmt.Sprintf("%q: it comes on top of the payment of %s", name, v.Cause.Describe(k.net))
 	case len(v.Earlier) > 0 && s.reference != "":
 		return badInput("--reference %q: %s; to pay this in addition, pass --pay-again", name, v.Explain(k.net))
 	case v.Own != nil:

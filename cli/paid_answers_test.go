@@ -158,3 +158,16 @@ func (n *payingNetwork) testNumberAsMemo(t *testing.T) {
 	n.must("payout", sheetOf(list, n.treasury), "--allow-similar", "--yes")
 	n.wantBalance(to, 13e6)
 }
+
+func (n *payingNetwork) testInstalmentAfterARound(t *testing.T) {
+	to := payeeOf("instalment")
+	list := n.write("parts.csv", "debtor,creditor,amount,reference\n%s,%s,10,I-1", n.treasury, to)
+	n.must(planOf(list, "--funds", n.write("some.csv", "party,amount\n%s,6", n.treasury))...)
+	n.must("payout", sheetOf(list, n.treasury), "--yes")
+
+	args := []string{"TUSD", to.String(), "--reference=I-1", "--wait=settled", "--yes"}
+	n.says(t, 2, []string{"--pay-again"}, append([]string{"pay", "4.01"}, args...)...)
+	n.says(t, 0, []string{"on top of the payment of 6 TUSD"}, append([]string{"pay", "2.5"}, args...)...)
+	n.says(t, 0, []string{"gross    1.5 TUSD"}, planOf(list, "--round=rest")...)
+	n.wantBalance(to, 8.5e6)
+}

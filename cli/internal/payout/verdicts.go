@@ -97,6 +97,8 @@ func (p *Payout) resolve(r *Row, v *paid.Verdict, used map[intent.ID]bool) (err 
 	case answer != paid.Unanswered:
 	case p.Allow.Similar, v.MayRecur && r.Memo != r.Reference && !invoicename.IsNumber(r.Reference):
 		answer = paid.OtherDebt
+	case v.Kind == paid.Conflicting && v.FitsRest && r.debt().MayBeInstalment(v.Earlier):
+		answer = paid.OtherDebt
 	case v.Kind == paid.Paid && !v.MayRecur:
 		answer = paid.SameDebt
 	case p.Ask != nil && (v.Kind == paid.Similar || v.Kind == paid.Unknown || v.MayRecur):
