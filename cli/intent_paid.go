@@ -33,7 +33,7 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 
 	sources := k.sources(i.From, facts.NewRounds(k.config.Home, k.net))
 
-	known, err := sources.Read(ctx, i.To)
+	known, err := sources.ReadPayee(ctx, *i.To)
 	if known == nil {
 		return err
 	} else if err != nil {
@@ -59,7 +59,7 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 		return k.explainUnreachable(err)
 	}
 
-	switch v := paid.NewHistory(payments, debts).Judge(debts[0]); {
+	switch v := paid.JudgeOne(debts[0], payments); {
 	case v.FitsRest:
 		k.warning = fmt.Sprintf("%q: it comes on top of the payment of %s", name, v.Cause.Describe(k.net))
 	case len(v.Earlier) > 0 && s.reference != "":

@@ -90,7 +90,7 @@ func readParties(
 			s := sources(party, rounds)
 			w, err := s.Node.Wallet(reading, party)
 			if err == nil && len(owed[party]) > 0 {
-				known, err = s.Read(reading, nil)
+				known, err = s.Read(reading)
 			}
 
 			mu.Lock()

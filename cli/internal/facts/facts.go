@@ -11,7 +11,6 @@ import (
 	"errors"
 	"io/fs"
 	"maps"
-	"math"
 	"net/url"
 	"os"
 	"slices"
@@ -23,9 +22,6 @@ import (
 	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/lookalike"
 )
-
-// recentPages bounds the pages that are read before a single payment, so that it stays quick.
-const recentPages = 10
 
 // Sources are the places that know of one wallet's payments.
 type Sources struct {
@@ -58,6 +54,8 @@ type Facts struct {
 	height   uint64
 	// lastMissing is the newest height whose payments the node may not have listed, or 0.
 	lastMissing uint64
+	// gaps are the heights that the node says it lacks.
+	gaps gaps
 	// doubted is the account that the user's word would advance, or nil.
 	doubted *account
 }
@@ -67,46 +65,39 @@ func (s Sources) open() (*Facts, error) {
 
 	return &Facts{
 		Sources: s, outbox: client.ReadOutbox(s.Dir), numbers: numbers, maxPages: maxHistoryPages,
-		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{},
+		listed: map[intent.ID]*paid.Payment{}, own: map[intent.ID]*paid.Payment{}, gaps: gaps{},
 		filter: url.Values{"kind": {string(intent.Pay)}, "direction": {client.Outward}},
 	}, err
 }
 
-// Read reads the wallet's payments. With a payee, it reads only the recent ones to that wallet. If only the
-// node fails, the result is not nil, and has what the home knows.
-func (s Sources) Read(ctx context.Context, payee *intent.Key) (*Facts, error) {
+// Read reads the wallet's payments.
+func (s Sources) Read(ctx context.Context) (*Facts, error) {
 	f, err := s.open()
 	if err != nil {
 		return nil, err
 	}
 
-	if payee != nil {
-		f.filter.Set("with", payee.String())
-		f.maxPages = recentPages
-	}
-
-	_, unread := f.Update(ctx)
-	if unread != nil {
-		f.Incomplete = unread.Error()
-		f.lastMissing = math.MaxUint64
+	if _, err := f.Update(ctx); err != nil {
+		return nil, err
 	}
 
 	if f.lastMissing == 0 {
 		return f, nil
 	}
 
-	m, err := readMemory(s.Dir)
+	return f, f.fillGaps()
+}
+
+// fillGaps adds all payments that the home knows, for the heights that the node lacks.
+func (f *Facts) fillGaps() error {
+	m, err := readMemory(f.Dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
 
 	m.exchange(f)
 
-	if err := f.outbox.Each(func(s *intent.Signed, settled bool) { f.Add(s, settled, "") }); err != nil {
-		return nil, err
-	}
-
-	return f, unread
+	return f.outbox.Each(func(s *intent.Signed, settled bool) { f.Add(s, settled, "") })
 }
 
 // Add notes an intent of the outbox with its reference, which may be empty, and returns it as a payment.

@@ -16,6 +16,8 @@ import (
 const (
 	// historyPage is the most entries that a node gives at once.
 	historyPage = 200
+	// newsPage is the size of the first page after an earlier reading, since which few payments are usually new.
+	newsPage = 2 * maxUncached
 	// maxHistoryPages bounds one reading of a history, and so its memory, to a million payments.
 	maxHistoryPages = 5000
 	// unsettledOfOlderNodes is the number of unsettled payments after which older nodes cut their list.
@@ -62,8 +64,13 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 	top := f.height
 	after := ""
 
-	for range f.maxPages {
-		if page, err = f.Node.History(ctx, f.Wallet, f.filter, historyPage, after); err != nil {
+	for k := range f.maxPages {
+		limit := historyPage
+		if k == 0 && f.height > 0 {
+			limit = newsPage
+		}
+
+		if page, err = f.Node.History(ctx, f.Wallet, f.filter, limit, after); err != nil {
 			return isForeign, fmt.Errorf("reading the wallet's payments: %w", err)
 		}
 		if err := page.Incomplete(); err != nil {
@@ -72,6 +79,7 @@ func (f *Facts) Update(ctx context.Context) (isForeign bool, _ error) {
 
 		for _, gap := range page.Missing {
 			f.lastMissing = max(f.lastMissing, gap.Last)
+			f.gaps[gap.First] = gap.Last
 		}
 
 		isForeign = f.list(slices.Concat(page.Unsettled, page.History)) || isForeign

@@ -141,16 +141,9 @@ func (h *History) WithMemo(reference string) []*Payment {
 	})
 }
 
-// named returns the payments that may have one of a debt's names, the older ones first.
-func (h *History) named(d *Debt) (found []*Payment) {
-	serial, _ := Split(d.Reference)
-	texts := append([]string{d.Invoice, d.Number, Published(d.Invoice), Published(d.Number), serial}, d.Aliases...)
-
-	if t := h.byTransfer[d.Transfer]; t != nil {
-		invoice, _ := t.names.Find(d.Invoice)
-		number, _ := t.names.Find(d.Number)
-		texts = append(texts, invoice, number)
-	}
+// names returns those under which a debt may have been paid.
+func (d *Debt) names() []string {
+	texts := []string{d.Invoice, d.Number, Published(d.Invoice), Published(d.Number), Serial(d.Reference)}
 
 	if d.Memo != d.Reference {
 		texts = append(texts, lookalike.Originals(d.Reference)...)
@@ -158,6 +151,43 @@ func (h *History) named(d *Debt) (found []*Payment) {
 
 	if d.Shown != nil {
 		texts = append(texts, d.Shown.String())
+	}
+
+	return append(texts, d.Aliases...)
+}
+
+// maxResembled is the number of recent payments that [JudgeOne] searches for a mere resemblance, which is slow.
+const maxResembled = 200
+
+// JudgeOne returns the verdict on a single payment. It takes the earlier ones as [NewHistory] does.
+func JudgeOne(d Debt, payments []*Payment) Verdict {
+	keys := map[string]bool{}
+	for _, text := range d.names() {
+		keys[invoicename.Key(text)] = true
+	}
+
+	isName := func(text string) bool { return text != "" && keys[invoicename.Key(text)] }
+
+	var relevant []*Payment
+
+	for k, p := range payments {
+		serial, invoice := Split(p.Memo)
+		if len(payments)-k <= maxResembled || slices.ContainsFunc([]string{invoice, p.Reference, p.Number, serial}, isName) {
+			relevant = append(relevant, p)
+		}
+	}
+
+	return NewHistory(relevant, []Debt{d}).Judge(d)
+}
+
+// named returns the payments that may have one of a debt's names, the older ones first.
+func (h *History) named(d *Debt) (found []*Payment) {
+	texts := d.names()
+
+	if t := h.byTransfer[d.Transfer]; t != nil {
+		invoice, _ := t.names.Find(d.Invoice)
+		number, _ := t.names.Find(d.Number)
+		texts = append(texts, invoice, number)
 	}
 
 	for _, text := range texts {

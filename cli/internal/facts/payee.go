@@ -1,0 +1,210 @@
+package facts
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"encoding/gob"
+	"fmt"
+	"maps"
+	"math"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/phantom-paradox/paradox/cli/internal/paid"
+	client "github.com/phantom-paradox/paradox/clients/go"
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+)
+
+const (
+	// recentPages bounds the pages that are read before a single payment, so that it stays quick. Ten are full ones.
+	recentPages = 11
+	// cacheDir has one cache per payee, in the directory of the wallet's outbox. A new format needs a new name.
+	cacheDir = "payees"
+	// maxUncached is the number of new payments from which writing the cache costs less than reading them again.
+	maxUncached = 8
+	// maxCached bounds the payments of a cache, and so the time to read it. Those of rounds are kept beyond that.
+	maxCached = 5000
+)
+
+// gaps has the last height of each gap in a node's history, by its first.
+type gaps map[uint64]uint64
+
+// contain reports whether all heights of some other gaps are still missing.
+func (g gaps) contain(others gaps) bool {
+	left := maps.Clone(others)
+	for first, last := range g {
+		maps.DeleteFunc(left, func(otherFirst, otherLast uint64) bool { return first <= otherFirst && otherLast <= last })
+	}
+
+	return len(left) == 0
+}
+
+// A cache has the settled payments to one payee, as a node has listed them. It can be deleted at any time.
+type cache struct {
+	// Node is the node's address, and Gaps are the heights that it lacked. Another node may know more.
+	Node string
+	Gaps gaps
+	// Height is that of the newest payment. Incomplete is the reason why older ones may be missing, or empty.
+	Height     uint64
+	Incomplete string
+	// Accounted is the result of [Facts.lastAccounted] when the cache was written.
+	Accounted int64
+	Payments  []cachedPayment
+}
+
+// A cachedPayment has the part of a [paid.Payment] that a cache stores.
+type cachedPayment struct {
+	ID, Mint, Memo string
+	Amount, Height uint64
+	Time           int64
+}
+
+// ReadPayee reads the wallet's payments to one payee. It caches them in the home, so that the node is asked only for
+// the new ones. If only the node fails, the result is not nil, and has what the home knows. The caller holds the outbox.
+func (s Sources) ReadPayee(ctx context.Context, payee intent.Key) (*Facts, error) {
+	f, err := s.open()
+	if err != nil {
+		return nil, err
+	}
+
+	path := filepath.Join(s.Dir, cacheDir, fmt.Sprintf("%x", payee[:]))
+	c := readCache(path)
+
+	f.filter.Set("with", payee.String())
+	f.maxPages = recentPages
+
+	unread := f.updateSince(ctx, c)
+	if unread != nil {
+		f.Incomplete = unread.Error()
+		f.lastMissing = math.MaxUint64
+	}
+
+	c.addTo(f, payee)
+
+	homeMayKnowMore := f.lastMissing > c.Height || (f.Incomplete != "" && f.lastAccounted() != c.Accounted)
+	if homeMayKnowMore {
+		f.lastMissing = math.MaxUint64
+
+		if err := f.fillGaps(); err != nil {
+			return nil, err
+		}
+	}
+
+	if unread == nil && (homeMayKnowMore || f.countAbove(c.Height) >= maxUncached) {
+		_ = f.cacheOf(payee).write(path) // Without the cache, the next payment only takes longer.
+	}
+
+	return f, unread
+}
+
+// updateSince reads what the node lists beyond a cache. It empties one that may lack what this node has.
+func (f *Facts) updateSince(ctx context.Context, c *cache) error {
+	f.height = c.Height
+
+	if _, err := f.Update(ctx); err != nil {
+		return err
+	}
+
+	if c.Height == 0 || (c.Node == f.Node.Address() && f.gaps.contain(c.Gaps)) {
+		return nil
+	}
+
+	*c = cache{}
+
+	return f.updateSince(ctx, c)
+}
+
+// lastAccounted returns when a payout last stored the home's memory, in Unix nanoseconds, or 0.
+func (f *Facts) lastAccounted() int64 {
+	info, err := os.Stat(filepath.Join(f.Dir, memoryFile))
+	if err != nil {
+		return 0
+	}
+
+	return info.ModTime().UnixNano()
+}
+
+func (f *Facts) countAbove(height uint64) (count int) {
+	for _, p := range f.listed {
+		if p.Height > height {
+			count++
+		}
+	}
+
+	return count
+}
+
+func (f *Facts) cacheOf(payee intent.Key) *cache {
+	c := &cache{
+		Node: f.Node.Address(), Gaps: f.gaps, Height: f.height, Incomplete: f.Incomplete, Accounted: f.lastAccounted(),
+	}
+	all := maps.Clone(f.own)
+	maps.Copy(all, f.listed)
+
+	newestFirst := func(a, b *paid.Payment) int { return cmp.Compare(b.Time, a.Time) }
+
+	for _, p := range slices.SortedFunc(maps.Values(all), newestFirst) {
+		switch {
+		case p.To != payee || p.State != client.Settled:
+		case len(c.Payments) >= maxCached && !paid.IsOfRound(p.Memo):
+			c.Incomplete = fmt.Sprintf("only the newest %d payments to the payee are compared", maxCached)
+		default:
+			c.Payments = append(c.Payments, cachedPayment{
+				ID: string(p.ID[:]), Mint: string(p.Mint[:]), Memo: p.Memo, Amount: p.Amount, Height: p.Height, Time: p.Time,
+			})
+		}
+	}
+
+	return c
+}
+
+func (c *cache) addTo(f *Facts, payee intent.Key) {
+	f.Incomplete = cmp.Or(f.Incomplete, c.Incomplete)
+
+	for _, cached := range c.Payments {
+		p := &paid.Payment{
+			Transfer: paid.Transfer{To: payee, Amount: cached.Amount},
+			Memo:     cached.Memo, State: client.Settled, Height: cached.Height, Time: cached.Time,
+		}
+		copy(p.ID[:], cached.ID)
+		copy(p.Mint[:], cached.Mint)
+
+		f.listed[p.ID] = p
+	}
+}
+
+// readCache reads a cache, which its SHA-256 hash precedes. A missing or damaged one is empty.
+func readCache(path string) *cache {
+	stored, err := os.ReadFile(path)
+	if err != nil || len(stored) < sha256.Size {
+		return new(cache)
+	}
+
+	c := new(cache)
+
+	body := stored[sha256.Size:]
+	if sha256.Sum256(body) != [sha256.Size]byte(stored) || gob.NewDecoder(bytes.NewReader(body)).Decode(c) != nil {
+		return new(cache)
+	}
+
+	return c
+}
+
+func (c *cache) write(path string) error {
+	var body bytes.Buffer
+	if err := gob.NewEncoder(&body).Encode(c); err != nil {
+		return err
+	}
+
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return err
+	}
+
+	hash := sha256.Sum256(body.Bytes())
+
+	return atomicfile.Write(path, append(hash[:], body.Bytes()...), 0o600)
+}
