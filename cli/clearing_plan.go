@@ -67,15 +67,13 @@ func (c clearingPlanCmd) Run(ctx context.Context, a *app) error {
 func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) error {
 	var errs []error
 
+	r.Decide(c.Yes, a.readSecret != nil && !c.Yes)
+
 	for _, q := range r.Questions() {
-		isGuess := q.Verdict.Kind == paid.Similar
 		remedy := fmt.Sprintf("pass --paid %q if that was for this debt, or else --pay-again %[1]q", q.Handle)
 
 		switch {
-		case c.Yes && q.Verdict.Kind == paid.Paid && !q.Verdict.MayRecur: // It counts, and keeps its note.
-		case c.Yes && (!isGuess || q.Verdict.IsQuoted):
-			q.Answer(paid.SameDebt)
-		case a.readSecret != nil && !c.Yes:
+		case q.Decision.Action == paid.Ask:
 			answer, err := a.askAboutPayment(ctx, r.describe(q.Debt))
 			if err != nil {
 				return err
@@ -87,9 +85,9 @@ func (c clearingPlanCmd) ask(ctx context.Context, a *app, r *followedRound) erro
 			r.Warnings = append(r.Warnings, fmt.Sprintf("for the same plan, others pass %s %q", flag, q.Handle))
 		case q.MustAsk:
 			errs = append(errs, badInput("%s; %s", r.describe(q.Debt), remedy))
-		case isGuess:
+		case q.Decision.Reason == paid.Resembles:
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s; it stays on the plan; %s", r.describe(q.Debt), remedy))
-		case q.Verdict.MayRecur:
+		case q.Decision.Reason == paid.MayRecur:
 			r.Warnings = append(r.Warnings, fmt.Sprintf("%s is left out as paid; if it is a new debt, pass --pay-again %q",
 				q.Place(), q.Handle))
 		}

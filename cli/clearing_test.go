@@ -206,7 +206,7 @@ func (n *payingNetwork) endAll(companies []company, out string, flags ...string)
 // paymentsOf returns what the node lists of a wallet's payments.
 func (n *payingNetwork) paymentsOf(wallet intent.Key) []*paid.Payment {
 	s := facts.Sources{Node: n.node, Wallet: wallet, Dir: n.dir, Rounds: facts.NewRounds(n.dir, n.file.Intents())}
-	known, err := s.Read(n.t.Context(), nil)
+	known, err := s.Read(n.t.Context())
 	n.good(err)
 	payments, err := known.Payments(n.t.Context(), nil)
 	n.good(err)

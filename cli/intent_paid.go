@@ -59,14 +59,16 @@ func (s signFlags) checkPaid(ctx context.Context, k *intentSubmitter, i *intent.
 		return k.explainUnreachable(err)
 	}
 
-	switch v := paid.JudgeOne(debts[0], payments); {
-	case v.FitsRest:
-		k.warning = fmt.Sprintf("%q: it comes on top of the payment of %s", name, v.Cause.Describe(k.net))
-	case len(v.Earlier) > 0 && s.reference != "":
+	v := paid.JudgeOne(debts[0], payments)
+
+	switch d := paid.Decide(v, paid.Situation{Command: paid.SinglePayment}); {
+	case d.Action == paid.Stop:
 		return badInput("--reference %q: %s; to pay this in addition, pass --pay-again", name, v.Explain(k.net))
-	case v.Own != nil:
-		k.warning = fmt.Sprintf("%q: it resembles the payment of %s", name, v.Own.Describe(k.net))
-	case v.Kind != paid.New:
+	case d.Reason == paid.OnTop:
+		k.warning = fmt.Sprintf("%q: it comes on top of the payment of %s", name, d.Cause.Describe(k.net))
+	case d.Reason == paid.Resembles:
+		k.warning = fmt.Sprintf("%q: it resembles the payment of %s", name, d.Cause.Describe(k.net))
+	case d.Reason != "":
 		k.warning = fmt.Sprintf("%q: %s", name, v.Explain(k.net))
 	}
 

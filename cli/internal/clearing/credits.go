@@ -149,7 +149,7 @@ func (r *Round) MoveCredits() {
 		r.Warnings = append(r.Warnings, fmt.Sprintf("%s is paid already, so %s of its credit notes goes to other "+
 			"invoices or is carried forward", d.Place(), r.Format(excess, d.Mint)))
 
-		d.Verdict.Covered += excess
+		d.covered += excess
 		d.setCredited(d.Credited - excess)
 
 		if note.spend(invoices[d.pair()]); note.Amount > 0 {

@@ -88,18 +88,7 @@ func (d *Debt) marks(part uint64) string {
 	if part > 0 {
 		payments = append(payments, paid.Payment{Transfer: paid.Transfer{Amount: part}, Memo: d.Reference})
 	}
-	return wordsCell(withMarks(d.onTopOf, payments))
-}
-
-// withMarks returns marks with those of some payments.
-func withMarks(marks []string, payments []paid.Payment) []string {
-	marks = slices.Clone(marks)
-	for _, p := range payments {
-		if !slices.Contains(marks, p.Mark()) {
-			marks = append(marks, p.Mark())
-		}
-	}
-	return marks
+	return wordsCell(paid.WithMarks(d.onTopOf, payments))
 }
 
 // checked returns the cell that spares the payer the doubts which the plan's records have ruled out.
@@ -117,7 +106,7 @@ func (r *Round) checked(d *Debt) string {
 func (r *Round) takenOff(d *Debt) (amount string) {
 	unpaid := max(d.whole.listed, d.whole.unpaid)
 	if d.whole.total > unpaid+paid.Sum(d.Verdict.Booked) && d.Name() != "" {
-		amount, _ = r.cells(d.whole.total-unpaid+d.Verdict.Covered, d.Mint)
+		amount, _ = r.cells(d.whole.total-unpaid+d.covered, d.Mint)
 	}
 	return amount
 }

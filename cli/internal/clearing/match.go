@@ -20,7 +20,7 @@ func (d *Debt) asked() paid.Debt {
 		Reference: d.Reference, Memo: d.Reference, Invoice: d.Invoice, Number: d.Number,
 		Listed: d.whole.listed, Credited: d.whole.credited, Ahead: d.ahead, Total: d.whole.total,
 		Unpaid: d.whole.unpaid, Gap: d.other.gap, Notes: d.pairNotes,
-		OnTopOf: d.onTopOf, Aliases: d.aliases, Rounds: d.rounds, CountsMemos: d.answer != paid.OtherDebt,
+		OnTopOf: d.onTopOf, Aliases: d.aliases, Rounds: d.rounds,
 	}
 }
 
@@ -73,8 +73,9 @@ func (r *Round) match(payments map[intent.Key][]*paid.Payment, records map[strin
 		for _, d := range debts {
 			d.history = history
 			d.lacksPart = slices.ContainsFunc(d.onTopOf, func(mark string) bool { return !marks[mark] })
-			d.Verdict = history.Judge(d.asked())
-			d.settle()
+			d.judged = new(history.Judge(d.asked()))
+			d.situation = paid.Situation{Command: paid.Plan, IsNamedRound: r.isNamed}
+			d.decide()
 			r.explainBookings(d)
 		}
 	}
@@ -94,9 +95,20 @@ func (r *Round) explainBookings(d *Debt) {
 				r.Format(d.other.credited, d.Mint) + "; make the books agree"
 		}
 
-		d.source.Notef("line %d counts as the rest after the %s paid for it; if only a credit note has lowered it, "+
-			"book the payment and plan again", d.Line, r.Format(paid.Sum(booked), d.Mint))
+		d.source.Notef("line %d counts as the rest after the %s paid for it (%s); if a bank payment or a credit note "+
+			"has lowered it instead, book what is missing and plan again",
+			d.Line, r.Format(paid.Sum(booked), d.Mint), r.nameAll(booked))
 	}
+}
+
+// nameAll returns the amount, the date and the reference or the id of each payment.
+func (r *Round) nameAll(payments []paid.Payment) string {
+	var names []string
+	for _, p := range payments {
+		names = append(names, fmt.Sprintf("%s on %s as %s", r.Format(p.Amount, p.Mint), p.Date(), p.Alias()))
+	}
+
+	return strings.Join(names, ", ")
 }
 
 // serial returns a debt's reference without its invoice.
@@ -105,13 +117,30 @@ func (d *Debt) serial() string {
 	return serial
 }
 
-// settle sets a debt's state and amounts from its verdict.
+// decide takes the decision on a debt in its situation. Its conflict stops the round unless nothing is left to pay.
+func (d *Debt) decide() {
+	d.decision = paid.Decide(*d.judged, d.situation)
+	d.Verdict = *d.decision.Verdict
+	d.covered = d.Verdict.Covered
+	d.aliases = d.Verdict.Debt.Aliases
+	d.onTopOf = d.Verdict.Debt.OnTopOf
+
+	switch cause := d.decision.Cause; d.decision.Reason {
+	case paid.Clashes:
+		d.conflict = fmt.Sprintf("its reference also belongs to the %s payment %s of %d base units; "+
+			"list only what is still owed, under a new reference", cause.State, cause.ID, cause.Amount)
+	case paid.OtherMint:
+		d.conflict = "it was paid in another mint; list only what is still owed, under a new reference"
+	case paid.NoAmount:
+		d.conflict = "no record shows how much of it is paid; pass --earlier, or list only what is still owed"
+	}
+
+	d.settle()
+}
+
+// settle sets a debt's state and amounts from the decision on it.
 func (d *Debt) settle() {
 	v := &d.Verdict
-	if v.Clash != nil {
-		d.conflict = fmt.Sprintf("its reference also belongs to the %s payment %s of %d base units; "+
-			"list only what is still owed, under a new reference", v.Clash.State, v.Clash.ID, v.Clash.Amount)
-	}
 
 	if d.Amount == 0 { // Credit notes cover it.
 		d.Pays = 0
@@ -133,10 +162,10 @@ func (d *Debt) settle() {
 	case v.Own != nil:
 		d.Pays = v.Own.Amount
 		d.State = v.Own.State
-	case v.Kind == paid.Pending:
+	case d.decision.Reason == paid.MaySettle:
 		d.Rest = d.Amount
-		d.State = cmp.Or(v.Cause.State, client.Pending)
-	case v.Covered > 0:
+		d.State = cmp.Or(d.decision.Cause.State, client.Pending)
+	case d.covered > 0:
 		d.State = PaidEarlier
 	}
 

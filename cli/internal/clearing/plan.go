@@ -25,7 +25,7 @@ const (
 )
 
 // due returns what earlier payments have left of a debt.
-func (d *Debt) due() uint64 { return d.Amount - min(d.Verdict.Covered, d.Amount) }
+func (d *Debt) due() uint64 { return d.Amount - min(d.covered, d.Amount) }
 
 // isDone reports whether the debt's payment in this round is settled.
 func (d *Debt) isDone() bool { return d.Verdict.Own != nil && d.Verdict.Own.State == client.Settled }

@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
-	"github.com/phantom-paradox/paradox/internal/invoicename"
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
@@ -18,53 +17,32 @@ func (d *Debt) Names() []string { return []string{d.Place(), d.Number, d.Invoice
 
 // Answer applies the user's word on the payments that are in doubt for a debt.
 func (d *Debt) Answer(answer paid.Answer) {
-	d.answer = answer
-
-	switch v := &d.Verdict; answer {
-	case paid.SameDebt:
+	if answer == paid.SameDebt {
 		d.isAssumed = false
-
-		if v.Kind == paid.Unknown && v.Own == nil && len(v.Booked) == 0 {
-			d.conflict = "no record shows how much of it is paid; pass --earlier, or list only what is still owed"
-		}
-
-		for _, p := range v.Suspects {
-			d.aliases = append(d.aliases, p.Alias())
-		}
-
-		d.Verdict = d.history.Judge(d.asked())
-		if v.IsContested {
-			d.conflict = "it was paid in another mint; list only what is still owed, under a new reference"
-		}
-	case paid.OtherDebt:
-		d.Verdict = d.history.Judge(d.asked())
-
-		if v.Kind != paid.Similar { // The doubt is about the payments that count.
-			d.Verdict = paid.Verdict{Own: v.Own, Booked: slices.Concat(v.Booked, v.Earlier), Suspects: v.Suspects}
-		}
-
-		for ; len(v.Suspects) > 0; v.Suspects = d.history.Judge(d.asked()).Suspects {
-			d.onTopOf = withMarks(d.onTopOf, v.Suspects)
-		}
 	}
 
-	d.settle()
+	d.situation.Answer = answer
+	d.decide()
+}
+
+// Decide decides on all debts again, for a plan that has --yes or can ask the user.
+func (r *Round) Decide(yes, canAsk bool) {
+	for _, d := range r.Rows() {
+		d.situation.Yes = yes
+		d.situation.CanAsk = canAsk
+		d.decide()
+	}
 }
 
 // A Question is whether earlier payments were for a debt.
 type Question struct {
 	*Debt
+	// Decision is what the plan does while it has no answer.
+	Decision paid.Decision
 	// Handle names only this debt in an answer.
 	Handle string
-	// MustAsk means that payments are on record for the debt, and that the list suggests another one.
+	// MustAsk reports whether the plan stops for want of an answer.
 	MustAsk bool
-}
-
-// mayBeRest reports whether a payment without a record has the debt's amount, which may have been its half.
-func (d *Debt) mayBeRest() bool {
-	v := &d.Verdict
-
-	return v.Kind == paid.Paid && v.MayBeBooked && v.Cause.Open == 0 && (paid.IsOfRound(v.Cause.Memo) || v.IsByMemo)
 }
 
 // remark returns why a statement cannot vouch for the debt's state, or "".
@@ -72,7 +50,7 @@ func (d *Debt) remark() string {
 	switch {
 	case d.isAssumed:
 		return "No record shows that this payment was for this invoice number."
-	case d.mayBeRest() && d.answer == paid.Unanswered:
+	case d.decision.Warns(paid.MayBeRest):
 		return "No record shows whether the amount is the rest after this payment."
 	}
 
@@ -88,20 +66,15 @@ func (r *Round) Questions() (list []Question) {
 	}
 
 	for _, d := range r.Rows() {
-		v := &d.Verdict
-		isInDoubt := v.Kind == paid.Conflicting || v.Kind == paid.Similar || (v.MayRecur && v.Kind != paid.Pending)
-
-		if (!isInDoubt && !d.mayBeRest()) || v.Own != nil || d.answer != paid.Unanswered {
+		if !d.decision.IsInDoubt() {
 			continue
 		}
 
-		q := Question{Debt: d, Handle: d.Name()}
+		q := Question{Debt: d, Decision: d.decision, Handle: d.Name(), MustAsk: d.decision.Action == paid.Stop}
 		if q.Handle == "" || rows[strings.ToLower(q.Handle)] > 1 {
 			q.Handle = d.Place()
 		}
 
-		q.MustAsk = v.Kind == paid.Conflicting || v.IsContested ||
-			(v.MayRecur && r.isNamed && !invoicename.IsNumber(d.Invoice))
 		list = append(list, q)
 	}
 
@@ -121,7 +94,7 @@ func (r *Round) Describe(d *Debt) string {
 		text += ", " + userfile.Quote(d.Name())
 	}
 
-	if d.Verdict.Kind == paid.Similar && d.answer == paid.Unanswered && d.Verdict.Own == nil {
+	if d.decision.Reason == paid.Resembles {
 		return fmt.Sprintf("%s, %s: %s", text, r.Format(d.Amount, d.Mint), d.Verdict.Explain(r.net))
 	}
 
@@ -144,12 +117,12 @@ func (r *Round) LackingRecords() []string {
 	return r.lackingRecords(func(d *Debt) bool {
 		checked := d.history.Checked(d.asked())
 
-		return checked == 0 || checked < d.Verdict.Cause.Height
+		return checked == 0 || checked < d.decision.Cause.Height
 	})
 }
 
 func (r *Round) lackingRecords(counts func(*Debt) bool) (notes []string) {
-	isUnknown := func(d *Debt) bool { return d.Verdict.Kind == paid.Unknown && d.Verdict.Own == nil && counts(d) }
+	isUnknown := func(d *Debt) bool { return d.decision.Warns(paid.NoRecord) && counts(d) }
 	if at := slices.IndexFunc(r.Debts, isUnknown); at >= 0 {
 		notes = append(notes, fmt.Sprintf("%s and others may be paid in part: %s; pass the record.json of that round "+
 			"with --earlier, or check that the lists have booked it", r.Debts[at].Place(), r.Debts[at].Verdict.Explain(r.net)))
@@ -172,11 +145,11 @@ func (r *Round) Cautions() []string {
 			notes = append(notes, d.Place()+": "+d.conflict)
 		}
 
-		if d.State == Unsigned && d.Verdict.Kind == paid.New && d.Verdict.Reason != "" {
+		if d.State == Unsigned && d.decision.Warns(paid.CountsAsNew) {
 			notes = append(notes, d.Place()+": "+d.Verdict.Explain(r.net))
 		}
 
-		if d.Verdict.MayBeBooked && !d.Verdict.MayRecur && d.Verdict.Own == nil {
+		if d.decision.Warns(paid.MayBeBooked) {
 			notes = append(notes, fmt.Sprintf("%s: no figure shows whether the books have taken its earlier payment off; "+
 				"if the amount is the rest after that, pass --pay-again %[1]q", d.Place()))
 		}

@@ -114,7 +114,7 @@ func (r *Round) Record() facts.Round {
 			Debtor: d.Debtor, Creditor: d.Creditor, Invoice: d.Invoice, Pays: max(d.Pays, before.Pays),
 			Record: paid.Record{
 				Number: d.Number, Open: d.whole.listed, Credited: d.whole.credited, Unpaid: d.whole.unpaid,
-				OnTopOf: strings.Join(withMarks(d.onTopOf, d.Verdict.Booked), " "),
+				OnTopOf: strings.Join(paid.WithMarks(d.onTopOf, d.Verdict.Booked), " "),
 			},
 		}
 		planned.Notes, planned.NotesOpen = d.recordedNotes()

@@ -58,7 +58,7 @@ func (r *Round) Guesses() []string {
 			w.Add(d.guess)
 		}
 
-		if v := &d.Verdict; v.MayBeUnbooked && v.Own == nil && d.Rest > 0 {
+		if v := &d.Verdict; d.decision.Warns(paid.MayBeUnbooked) && d.Rest > 0 {
 			w.Add(fmt.Sprintf("%s has fallen by more than the %s paid for it, so nothing shows that this is booked; "+
 				"if it is not, book it and plan again, or it is paid twice", d.Place(), r.Format(paid.Sum(v.Booked), d.Mint)))
 		}

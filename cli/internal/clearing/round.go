@@ -62,10 +62,15 @@ type Debt struct {
 	// Earlier reports whether that payment was made outside the round.
 	Earlier bool `json:"earlier,omitempty"`
 
-	// Verdict is what the debtor's history says about the debt, and answer what the user has said to that.
+	// Verdict is what the debtor's history says about the debt after the user's answer, and judged what it said before.
 	Verdict paid.Verdict `json:"-"`
+	judged  *paid.Verdict
 	history *paid.History
-	answer  paid.Answer
+	// decision follows from judged and situation.
+	situation paid.Situation
+	decision  paid.Decision
+	// covered is the part of Amount that payments outside the round pay.
+	covered uint64
 	// onTopOf, aliases, rounds, whole and ahead are for the debt's [paid.Debt].
 	onTopOf, aliases, rounds []string
 	whole                    *whole

@@ -1,6 +1,7 @@
 package paid
 
 import (
+	"slices"
 	"strings"
 )
 
@@ -35,4 +36,46 @@ func (a Answers) For(names ...string) Answer {
 	}
 
 	return Unanswered
+}
+
+// answered returns the verdict that holds after the user's word. Its debt carries that word to sheets and records.
+func (v *Verdict) answered(answer Answer) *Verdict {
+	switch answer {
+	case SameDebt:
+		return v.asSameDebt()
+	case OtherDebt:
+		return v.asOtherDebt()
+	default:
+		return v
+	}
+}
+
+func (v *Verdict) asSameDebt() *Verdict {
+	d := *v.Debt
+	d.Aliases = slices.Clone(d.Aliases)
+
+	for _, p := range v.suspects {
+		d.Aliases = append(d.Aliases, p.Alias())
+	}
+
+	return new(v.history.Judge(d))
+}
+
+// asOtherDebt dismisses the guesses and the memos. Only if there are none is the answer about the payments on record.
+func (v *Verdict) asOtherDebt() *Verdict {
+	d := *v.Debt
+	d.distrustsMemos = true
+	after := v.history.Judge(d)
+
+	for suspects := after.suspects; len(suspects) > 0; suspects = v.history.Judge(d).suspects {
+		d.OnTopOf = WithMarks(d.OnTopOf, suspects)
+	}
+
+	if after.Kind != Similar {
+		after = Verdict{Kind: New, Own: after.Own, clash: after.clash, Booked: slices.Concat(after.Booked, after.Earlier)}
+	}
+
+	after.Debt = &d
+
+	return &after
 }

@@ -11,6 +11,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -82,11 +83,18 @@ type Debt struct {
 	Rounds []string
 	// Checked is the height up to which a plan has found that the unmarked payments of rounds were for other debts.
 	Checked uint64
-	// CountsMemos reports whether a plain payment counts if its memo is the debt's exact, unique number.
-	CountsMemos bool
 	// Shown is the payment that the file itself names, as a result file does, or nil.
 	Shown *intent.ID
+
+	// distrustsMemos reports whether the user has called the debt a new one, so that no memo counts for it.
+	distrustsMemos bool
 }
+
+// isPublic reports whether the debt's reference is also its memo.
+func (d *Debt) isPublic() bool { return d.Memo == d.Reference }
+
+// isPlanned reports whether the debt is on the list of a round, and not a payment that is about to be signed.
+func (d *Debt) isPlanned() bool { return d.Listed > 0 }
 
 // roundText matches the reference that a round gives a debt.
 var roundText = regexp.MustCompile(`^(clr-[0-9a-f]{16}-\d+)(?: (.+))?$`)
@@ -145,6 +153,19 @@ func (p Payment) Mark() string {
 	}
 
 	return p.ID.String()
+}
+
+// WithMarks returns marks with those of some payments.
+func WithMarks(marks []string, payments []Payment) []string {
+	marks = slices.Clone(marks)
+
+	for _, p := range payments {
+		if !slices.Contains(marks, p.Mark()) {
+			marks = append(marks, p.Mark())
+		}
+	}
+
+	return marks
 }
 
 // Date returns the day of the payment in UTC.

@@ -16,7 +16,7 @@ const (
 	// resembled and quoted are guesses: the names are alike, or a plain payment has the very name.
 	resembled
 	quoted
-	// numbered is a plain payment whose memo is the exact, unique number of a debt that counts memos.
+	// numbered is a plain payment whose memo is the exact, unique number of a planned debt.
 	numbered
 	// repeated is a round's record of a name that may recur, such as "Management fee".
 	repeated
@@ -43,7 +43,7 @@ func (d *Debt) hasChecked(p *Payment) bool {
 func (d *Debt) wouldHaveMarked(p Payment) bool {
 	serial, invoice := Split(p.Memo)
 
-	return d.Listed == 0 && IsOfRound(d.Reference) && p.Open == 0 && serial != "" && invoice != "" && invoice == d.Invoice
+	return !d.isPlanned() && IsOfRound(d.Reference) && p.Open == 0 && serial != "" && invoice != "" && invoice == d.Invoice
 }
 
 // isOther reports whether a payment was for another number, by the home's records or else by those of the plan.
@@ -101,11 +101,12 @@ func (d *Debt) guess(p *Payment) link {
 
 	number := closest(d.Number)
 	invoice := closest(d.Invoice)
-	isPublic := d.Memo == d.Reference
+	isPublic := d.isPublic()
+	countsMemos := d.isPlanned() && !d.distrustsMemos
 
 	switch {
 	case d.isOther(p):
-	case d.CountsMemos && invoicename.IsUnique(p.Memo) && (p.Memo == d.Invoice || p.Memo == d.Number):
+	case countsMemos && invoicename.IsUnique(p.Memo) && (p.Memo == d.Invoice || p.Memo == d.Number):
 		return numbered
 	case number == invoicename.Equal, isPublic && invoice == invoicename.Equal && invoicename.IsUnique(d.Invoice):
 		return quoted

@@ -47,7 +47,7 @@ func TestOnlyProofLowersADebt(t *testing.T) {
 		"pending 0":     {waiting},
 		"conflicting 0": {settled(100, serial+" A-1", Record{Number: "BILL/7"}), settled(120, serial+" A-1", Record{})},
 		"similar 100": {
-			settled(100, "A-1", Record{}), settled(30, "a 01", Record{}), settled(100, serial, Record{}), gems,
+			settled(30, "a 01", Record{}), settled(100, serial, Record{}), gems,
 		},
 		"unknown 100": {settled(60, serial, Record{})},
 		"new 100":     {settled(100, serial, Record{Number: "A-2"}), settled(100, "A-2", Record{})},
@@ -101,7 +101,7 @@ func TestAPlansCheckCoversOnlyWhatItHasSeen(t *testing.T) {
 		{checked: 5, memo: serial, want: "new 25"},
 		{checked: 5, memo: serial + " fee", want: "new 25"},
 		{checked: 4, memo: serial, want: "similar 25"},
-		{checked: 5, memo: "F-2", want: "similar 25"},
+		{checked: 5, memo: "F-2", want: "paid 0"},
 	} {
 		d := Debt{Invoice: "fee", Number: "F-2", Listed: 25, Checked: c.checked}
 		if got := judged(d, settled(25, c.memo, Record{})); got != c.want {

@@ -8,9 +8,7 @@ import (
 	"strconv"
 
 	"github.com/phantom-paradox/paradox/cli/internal/paid"
-	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/intent"
-	"github.com/phantom-paradox/paradox/internal/invoicename"
 )
 
 // debt returns the row as a debt.
@@ -58,72 +56,75 @@ func (p *Payout) judge(ctx context.Context, rows []*Row) error {
 
 // apply gives each of some rows the state that follows from its verdict.
 func (p *Payout) apply(h *paid.History, rows []*Row) error {
-	used := map[intent.ID]bool{}
+	taken := map[intent.ID]bool{}
 
 	for _, r := range rows {
-		switch v := h.Judge(r.debt()); {
-		case r.State == Invalid:
+		if r.State == Invalid {
 			if same := h.WithMemo(r.Reference); len(same) > 0 {
 				p.conflict(r, same[0])
 			}
-		case v.Own != nil && v.Own.Amount == r.Amount:
-			r.adopt(v.Own)
-		case cmp.Or(v.Own, v.Clash) != nil && r.Memo == r.Reference:
-			p.conflict(r, cmp.Or(v.Own, v.Clash))
-		case v.Kind != paid.New && (v.Kind != paid.Unknown || paid.IsOfRound(r.Reference)):
-			if err := p.resolve(r, &v, used); err != nil {
-				return err
-			}
-		case v.Reason != "":
-			r.Note = "counts as a new debt, although " + v.Explain(p.Network)
-		case len(v.Booked) > 0:
-			r.Note = "comes on top of the payment of " + v.Booked[len(v.Booked)-1].Describe(p.Network)
+
+			continue
+		}
+
+		d, err := p.decide(r, h.Judge(r.debt()), taken)
+		if err != nil {
+			return err
+		}
+
+		switch {
+		case d.Action == paid.Pay:
+			r.Note = cmp.Or(p.word(r, d), r.Note)
+		case d.Action == paid.Skip:
+			r.Note = cmp.Or(p.word(r, d), r.Note)
+			r.adopt(d.Cause)
+			taken[d.Cause.ID] = true
+		case d.Reason == paid.Clashes:
+			p.conflict(r, d.Cause)
+		default:
+			r.object(d.Cause, p.word(r, d))
 		}
 	}
 
 	return nil
 }
 
-// resolve deals with a row that payments under another reference have paid, or may have. used has the payments
-// that other rows have taken as theirs.
-func (p *Payout) resolve(r *Row, v *paid.Verdict, used map[intent.ID]bool) (err error) {
-	reason := v.Explain(p.Network)
-	isWhole := v.Cause.State == client.Settled && v.Cause.Mint == r.Mint.Mint && !used[v.Cause.ID] &&
-		(v.Covered == r.Amount || v.Cause.Amount == r.Amount)
-
-	answer := cmp.Or(r.answer, p.Answers.For(r.Names()...))
-
-	switch {
-	case answer != paid.Unanswered:
-	case p.Allow.Similar, v.MayRecur && r.Memo != r.Reference && !invoicename.IsNumber(r.Reference):
-		answer = paid.OtherDebt
-	case v.Kind == paid.Conflicting && v.FitsRest && r.debt().MayBeInstalment(v.Earlier):
-		answer = paid.OtherDebt
-	case v.Kind == paid.Paid && !v.MayRecur:
-		answer = paid.SameDebt
-	case p.Ask != nil && (v.Kind == paid.Similar || v.Kind == paid.Unknown || v.MayRecur):
-		answer, err = p.Ask(fmt.Sprintf("line %d: %s", r.Line, reason))
-		r.answer = answer
+// decide returns the decision on a row, and asks the user if that is needed.
+func (p *Payout) decide(r *Row, v paid.Verdict, taken map[intent.ID]bool) (_ paid.Decision, err error) {
+	s := paid.Situation{
+		Command: paid.Payout, Answer: cmp.Or(r.answer, p.Answers.For(r.Names()...)), CanAsk: p.Ask != nil,
+		AllowSimilar: p.Allow.Similar, Taken: taken,
+	}
+	if d := paid.Decide(v, s); d.Action != paid.Ask {
+		return d, nil
 	}
 
-	remedy := "list only what is still owed"
-	if isWhole {
-		remedy = fmt.Sprintf("pass --paid %q", r.Reference)
-	}
+	r.answer, err = p.Ask(fmt.Sprintf("line %d: %s", r.Line, v.Explain(p.Network)))
+	s.Answer = r.answer
 
-	switch {
-	case answer == paid.OtherDebt:
-		r.Note = "counts as a new debt, although " + reason
-	case answer == paid.Unanswered && v.Kind == paid.Unknown:
-		r.Note = "counts as a new debt, although " + reason + "; if the invoice was planned again, pay only the newest sheet"
-	case answer == paid.SameDebt && isWhole:
-		used[v.Cause.ID] = true
-		r.adopt(&v.Cause)
-		r.Note = "is not paid again: " + reason
+	return paid.Decide(v, s), err
+}
+
+// word returns the reason for a decision with its remedy, or "" if the row's state says all.
+func (p *Payout) word(r *Row, d paid.Decision) string {
+	const objection = "%s; if that was for this row, %s; to pay it all the same, pass --pay-again %q, " +
+		"or --allow-similar for all rows"
+
+	switch v := d.Verdict; d.Reason {
+	case paid.OnTop:
+		return "comes on top of the payment of " + d.Cause.Describe(p.Network)
+	case paid.CountsAsNew:
+		return "counts as a new debt, although " + v.Explain(p.Network)
+	case paid.NoRecord:
+		return "counts as a new debt, although " + v.Explain(p.Network) +
+			"; if the invoice was planned again, pay only the newest sheet"
+	case paid.PaidBefore:
+		return "is not paid again: " + v.Explain(p.Network)
+	case paid.MayBePaid:
+		return fmt.Sprintf(objection, v.Explain(p.Network), fmt.Sprintf("pass --paid %q", r.Reference), r.Reference)
+	case paid.MayBeInPart:
+		return fmt.Sprintf(objection, v.Explain(p.Network), "list only what is still owed", r.Reference)
 	default:
-		r.object(&v.Cause, fmt.Sprintf("%s; if that was for this row, %s; to pay it all the same, pass --pay-again %q, "+
-			"or --allow-similar for all rows", reason, remedy, r.Reference))
+		return ""
 	}
-
-	return err
 }
