@@ -217,7 +217,7 @@ func (s story) fault(r *Round) string {
 	isForgotten := func(p paid.Payment) bool { return slices.Contains(r.Rows()[0].Verdict.Earlier, p) }
 
 	switch {
-	case !s.isStale && planned(r) > s.owed() && slices.ContainsFunc(s.booked, isForgotten):
+	case !stops(r) && !s.isStale && planned(r) > s.owed() && slices.ContainsFunc(s.booked, isForgotten):
 		return "a booked payment counts as unbooked"
 	case stops(r) && !s.hasOutside && !s.hasMemo && !s.lacksRecord:
 		return "it stops although the records explain all"

@@ -157,7 +157,7 @@ func (v *Verdict) decideDoubtfulRow(s Situation) Decision {
 	case s.Answer != Unanswered:
 	case s.AllowSimilar, v.mayRecur && !d.isPublic() && !invoicename.IsNumber(d.Reference):
 		s.Answer = OtherDebt
-	case v.Kind != Paid && v.fitsRest && d.mayBeInstalment(v.Earlier):
+	case v.fitsRest && d.mayBeInstalment(v.Earlier):
 		return v.decision(Pay, OnTop, cause)
 	case v.Kind == Paid && !v.mayRecur:
 		s.Answer = SameDebt

@@ -31,7 +31,7 @@ func OtherNumber(a, b string) bool {
 }
 
 func (d *Debt) isOnTopOf(p *Payment) bool {
-	return len(d.OnTopOf) > 0 && slices.Contains(d.OnTopOf, p.Mark())
+	return slices.Contains(d.OnTopOf, p.Mark())
 }
 
 func (d *Debt) hasChecked(p *Payment) bool {
@@ -71,7 +71,8 @@ func (d *Debt) proof(p *Payment) link {
 	from, _ := Split(name)
 	isName := func(text string) bool { return name != "" && (name == text || name == Published(text)) }
 	isNumber := func(text string) bool { return invoicename.Compare(text, p.Number) >= invoicename.Respelled }
-	haveOwnNames := d.Invoice != "" && name != "" && carried+from == "" && !isName(d.Invoice) && !isName(d.Number)
+	areBothWritten := d.Invoice != "" && name != "" && carried == "" && from == ""
+	haveOwnNames := areBothWritten && !isName(d.Invoice) && !isName(d.Number)
 
 	switch {
 	case slices.Contains(d.Aliases, p.Alias()), isName(own), carried != "" && (carried == serial || carried == from):

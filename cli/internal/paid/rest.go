@@ -49,7 +49,9 @@ func (d *Debt) unbooked(payments, marked []Payment) (_ []Payment, isProven bool)
 	}
 
 	f := fall{from: openAtRecord, payments: payments, mayExceed: d.mayHaveFallenFurther(payments)}
-	if d.isPlanned() && d.Listed <= last.Open { // Only a list that is older than the record lacks its bookings.
+
+	// A list that is older than the record lacks its bookings. Once all is paid, it does not matter which are booked.
+	if d.isPlanned() && d.Listed <= last.Open && Sum(all) != openAtRecord {
 		f.payments = last.unbooked(payments)
 		f.from -= Sum(payments) - Sum(f.payments)
 	}
@@ -215,10 +217,11 @@ func (d *Debt) isAmountOf(payments []Payment) bool {
 }
 
 // fitsRest reports whether payments have left room for a debt's amount, as one more instalment of its invoice.
-func (d *Debt) fitsRest(payments []Payment) bool {
+// proven are those of them that are more than a guess.
+func (d *Debt) fitsRest(payments, proven []Payment) bool {
 	last := lastRecord(payments)
 	if last.Open == 0 { // The rest is not known, so only an amount that cannot be the whole invoice fits.
-		return d.Amount < Sum(payments) && !slices.ContainsFunc(payments, d.hasAmountOf)
+		return d.Amount < Sum(proven) && !slices.ContainsFunc(payments, d.hasAmountOf)
 	}
 
 	return d.Amount <= saturatingSub(last.Open, last.Credited+Sum(last.unbooked(payments)))
