@@ -231,7 +231,7 @@ func (v *Verdict) planWith(doubt Reason, s Situation) Decision {
 	switch {
 	case doubt != "" && s.CanAsk:
 		return v.decision(Ask, doubt, &v.cause)
-	case doubt == MayBePaid, doubt != "" && (v.isContested || isNewPhrase):
+	case doubt == MayBePaid, doubt != "" && (v.isInOtherMint || isNewPhrase):
 		return v.decision(Stop, doubt, &v.cause)
 	case v.Kind == Pending && v.Own == nil:
 		return v.decision(Stop, MaySettle, &v.cause)
@@ -241,7 +241,7 @@ func (v *Verdict) planWith(doubt Reason, s Situation) Decision {
 		return v.decision(Skip, Signed, v.Own)
 	case rest == 0:
 		return v.decision(Skip, cmp.Or(doubt, PaidBefore), &v.cause)
-	case s.Answer == SameDebt && v.isContested:
+	case s.Answer == SameDebt && v.isInOtherMint:
 		return v.decision(Stop, OtherMint, &v.cause)
 	case s.Answer == SameDebt && v.Kind == Unknown && len(v.Booked) == 0 && !v.isByMemo:
 		return v.decision(Stop, NoAmount, &v.cause)

@@ -20,8 +20,6 @@ type History struct {
 	// recordedTo has, by payee, the height of a round's latest payment whose record says more than its memo.
 	recordedTo map[intent.Key]uint64
 	references map[name]bool
-	// numbers has, by reference, the numbers of the debts that have it. The invoices of one order can share one.
-	numbers map[name]map[string]bool
 }
 
 // A name is a text that has a meaning for one payee.
@@ -44,17 +42,9 @@ func NewHistory(payments []*Payment, debts []Debt) *History {
 	h := &History{
 		byMemo: map[string][]*Payment{}, byName: map[name][]*Payment{}, byTransfer: map[Transfer]*twins{},
 		unrecorded: map[intent.Key]*Payment{}, recordedTo: map[intent.Key]uint64{}, references: map[name]bool{},
-		numbers: map[name]map[string]bool{},
 	}
 	for _, d := range debts {
 		h.references[name{to: d.To, text: d.Reference}] = d.Reference != ""
-
-		invoice := name{to: d.To, text: d.Invoice}
-		if h.numbers[invoice] == nil {
-			h.numbers[invoice] = map[string]bool{}
-		}
-
-		h.numbers[invoice][invoicename.Key(d.Number)] = true
 	}
 
 	for _, p := range payments {
@@ -65,14 +55,6 @@ func NewHistory(payments []*Payment, debts []Debt) *History {
 	}
 
 	return h
-}
-
-// mayBeForSibling reports whether all that links a payment to a debt is a reference that other invoices have too.
-func (h *History) mayBeForSibling(d Debt, p *Payment) bool {
-	isShared := len(h.numbers[name{to: d.To, text: d.Invoice}]) > 1
-	d.Invoice = ""
-
-	return isShared && d.link(p) == none
 }
 
 // claim returns the reference of the debt whose own payment p is, or "".

@@ -176,11 +176,6 @@ func (r tableRow) decide() []string {
 	d, command := c.debt(payments)
 	s := c.situation(command)
 
-	debts := []Debt{d}
-	for number := range strings.FieldsSeq(c.text("beside")) {
-		debts = append(debts, Debt{Invoice: d.Invoice, Number: number})
-	}
-
 	if len(c) > 0 {
 		return []string{fmt.Sprint("unknown properties: ", c)}
 	}
@@ -189,7 +184,7 @@ func (r tableRow) decide() []string {
 		return linesOf(Decide(JudgeOne(d, payments), s))
 	}
 
-	return linesOf(Decide(NewHistory(payments, debts).Judge(d), s))
+	return linesOf(Decide(NewHistory(payments, []Debt{d}).Judge(d), s))
 }
 
 func linesOf(d Decision) []string {
