@@ -19,6 +19,7 @@ import (
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/counted"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/internal/spreadsheet"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -42,6 +43,7 @@ func (historyCmd) Help() string {
 	return `Payments, sales, deposits and withdrawals, the newest first, with amount, counterparty, memo and the balance after the height: all intents of
 a height take effect at once. What is not settled yet comes first; paradox intent list has the reasons why intents wait. A sale of fungible
 goods has a line for the money and one for the goods. A deposit counts in the next height, which begins when there is an intent to settle.
+The table is sorted by height. JSON and CSV have the API's order, in which settled entries are added only at the top.
 A node answers from what it kept, and names the heights that it lacks and the archives that have them.
 paradox wallet history reads deposits, withdrawals and settlements from the chain alone.`
 }
@@ -119,11 +121,19 @@ func (h historyCmd) Run(ctx context.Context, a *app, loaded *config.Loaded) erro
 
 	answer["wallet"], answer["history"] = who, list
 	return a.print(answer, func(w io.Writer) {
-		historyTable(w, who, list, n.Mints, book)
+		historyTable(w, who, counted.Sorted(list, countingHeight), n.Mints, book)
 		if more {
 			fmt.Fprintf(w, "\nThere is more: --limit 0 prints all, --csv FILE writes them.\n")
 		}
 	})
+}
+
+// countingHeight returns the height that counts a settled entry, or 0 if there is none.
+func countingHeight(x *client.Happening) uint64 {
+	if x.State != client.Settled {
+		return 0
+	}
+	return cmp.Or(x.Height, x.Due)
 }
 
 // filter returns the flags as the API's query parameters.

@@ -128,7 +128,7 @@ func TestADepositThatNoHeightHasCounted(t *testing.T) {
 	}
 }
 
-func TestTheHistoryIsInTheOrderInWhichItIsCounted(t *testing.T) {
+func TestTheHistoryGrowsOnlyAtItsTop(t *testing.T) {
 	c := newCluster(t, 1)
 	c.start(0)
 	payer, mint := consensustest.NewWallet(0), c.file.Mints[0].Mint
@@ -158,7 +158,7 @@ func TestTheHistoryIsInTheOrderInWhichItIsCounted(t *testing.T) {
 			got = append(got, *x.Amount)
 		}
 	}
-	if want := []uint64{2, 1, 10, 1000}; !slices.Equal(got, want) {
+	if want := []uint64{10, 2, 1, 1000}; !slices.Equal(got, want) {
 		t.Errorf("got the amounts %v, want %v", got, want)
 	}
 }

@@ -32,6 +32,7 @@ operations:
     summary: Get a wallet's entries, items and sessions
   getHistory:
     summary: List a wallet's intents and vault events, newest first
+    description: The order is that of the vault's events, so `history` grows only at its top, and a reader can poll it down to the newest entry that it has. A deposit can therefore be listed below a height that does not count it yet.
     parameters:
       format: Use `csv` for a spreadsheet. The Link header then has the next page.
       all: With `csv`, returns all pages in one file.

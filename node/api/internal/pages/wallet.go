@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/counted"
 	"github.com/phantom-paradox/paradox/internal/holdings"
 	"github.com/phantom-paradox/paradox/ledger"
 	"github.com/phantom-paradox/paradox/node/api/internal/param"
@@ -35,7 +36,8 @@ func (s *Site) walletPage(ctx context.Context, r *http.Request, l *leaf) error {
 	if err != nil {
 		return err
 	}
-	l.Title, l.Raw, l.History, l.Unsettled, l.Next = "Wallet "+short(key), "/api/wallets/"+key.String(), history.History, history.Unsettled, history.Next
+	l.Title, l.Raw, l.Unsettled, l.Next = "Wallet "+short(key), "/api/wallets/"+key.String(), history.Unsettled, history.Next
+	l.History = counted.Sorted(history.History, func(x *wire.Happening) uint64 { return cmp.Or(x.Height, x.Due) })
 	l.Voided = history.Voided
 	l.Notice = history.Notice
 	return nil

@@ -93,6 +93,8 @@ func (p moment) below() uint32 {
 
 // History returns a page of a wallet's history, newest first: the vault's events about the wallet, and the wallet's intents that
 // settled heights accepted. The first page also has what is not settled yet.
+//
+// The order is that of the vault's events, so the list grows only at its top. Readers that poll it rely on that.
 func (rd *Reader) History(
 	ctx context.Context, key intent.Key, f wire.HistoryFilter, p wire.Page,
 ) (*wire.History, error) {
@@ -117,7 +119,9 @@ func (rd *Reader) History(
 // begin reads what a page needs before its walk, and adds what is not settled unless the page has a cursor.
 func (h *history) begin(ctx context.Context, v *ledger.StateReader, cursor string) (err error) {
 	rd, s := h.rd, h.status
-	h.from = moment{event: s.Events, whole: true}
+
+	// A later event can follow a height that this node has yet to execute, whose entries would then appear below it.
+	h.from = moment{event: s.Opening.Cut().Number, whole: true}
 	if cursor != "" {
 		if h.from, err = parseMoment(cursor); err != nil {
 			return err
@@ -164,16 +168,12 @@ type history struct {
 	out      *wire.History
 
 	intents    *recordedIntents
-	gaps       records.Gaps   // gaps are those at the start of the page.
-	unreadable []uint64       // unreadable are held heights with an intent whose bytes are gone.
-	tooOld     uint64         // tooOld is an event up to which everything is older than the filter allows.
-	untaken    uint64         // untaken is the newest event that takeLate has not covered.
-	step       []ledger.Event // step has the events that walk has read last.
-	late       int            // late counts the events that takeLate has read.
+	gaps       records.Gaps // gaps are those at the start of the page.
+	unreadable []uint64     // unreadable are held heights with an intent whose bytes are gone.
+	tooOld     uint64       // tooOld is an event up to which everything is older than the filter allows.
 }
 
 func (h *history) walk(ctx context.Context, at moment) error {
-	h.untaken = at.event
 	for scanned := 0; at.event > 0; scanned += historyStep {
 		if scanned == maxHistoryScan {
 			h.out.Next = strconv.FormatUint(at.event+1, 10)
@@ -188,14 +188,10 @@ func (h *history) walk(ctx context.Context, at moment) error {
 			return fmt.Errorf("reading events after %d up to %d: %w", from, at.event, err)
 		}
 
-		h.step = list
 		for i := len(list) - 1; i >= 0; i-- {
 			e := &list[i]
 			if e.Number <= h.tooOld {
 				return nil
-			}
-			if e.Number > h.untaken {
-				continue
 			}
 
 			here := moment{event: e.Number, whole: true}
@@ -207,7 +203,7 @@ func (h *history) walk(ctx context.Context, at moment) error {
 				return err
 			}
 		}
-		at = moment{event: min(from, h.untaken), whole: true}
+		at = moment{event: from, whole: true}
 	}
 	return nil
 }
@@ -224,32 +220,21 @@ func (h *history) take(ctx context.Context, e *ledger.Event, at moment) (full bo
 			return false, nil
 		}
 
-		if full, err := h.takeLate(ctx, e, at); full || err != nil {
-			return full, err
-		}
 		if full, err := h.takeLanding(e, at); full || err != nil {
 			return full, err
 		}
 		return h.takeHeight(ctx, e, at)
 	}
-	if !at.whole {
-		return false, nil
-	}
-	return h.takeEvent(ctx, e, moment{event: e.Number + 1, whole: true})
-}
-
-// takeEvent is take for an event that settles no height. A page that begins at next has the event first.
-func (h *history) takeEvent(ctx context.Context, e *ledger.Event, next moment) (full bool, err error) {
 	x, ok := happeningOf(e)
 	checksOwner := e.Tag == ledger.EventDelegated && e.Delegation.Key == h.key // of a deposit; it permits nothing
 	undated := h.filter
 	undated.Since, undated.Until = 0, 0
-	if !ok || !h.mine(e) || checksOwner || !undated.Matches(&x) {
+	if !ok || !at.whole || !h.mine(e) || checksOwner || !undated.Matches(&x) {
 		return false, nil
 	}
 
 	if len(h.out.History) == h.limit || h.dating.spent > datingWait {
-		h.out.Next = next.String()
+		h.out.Next = strconv.FormatUint(e.Number+1, 10)
 		return true, nil
 	}
 
