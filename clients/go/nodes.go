@@ -41,15 +41,12 @@ func (c *Client) do(req *http.Request) (int, []byte, http.Header, error) {
 // exchange sends a request, and repeats it for as long as the client waits for a rate limit. lost
 // reports whether the request may have reached a node whose answer did not come back.
 func (c *Client) exchange(req *http.Request) (a answer, lost bool, err error) {
-	ask := func(req *http.Request) (answer, error) {
-		a, err := c.roundTrip(req)
-		lost = lost || err != nil && !isDialError(err)
-		return a, err
-	}
-
 	ctx := req.Context()
 	for left := c.retryWait; ; {
-		if a, err = try(c, req, ask); err != nil {
+		var lostNow bool
+		a, lostNow, err = c.firstAnswer(req)
+		lost = lost || lostNow
+		if err != nil {
 			return a, lost, err
 		}
 
@@ -64,6 +61,32 @@ func (c *Client) exchange(req *http.Request) (a answer, lost bool, err error) {
 			return a, lost, nil
 		}
 	}
+}
+
+// errUnavailable makes try go on to the next node.
+var errUnavailable = errors.New("the node is unavailable")
+
+// firstAnswer sends a request to one node after the other. A 503 to a request for nonces or about intents is the
+// answer only if no node has a better one. Other requests, such as that for its health, can be meant for that node.
+func (c *Client) firstAnswer(req *http.Request) (a answer, lost bool, err error) {
+	anyNode := strings.HasSuffix(req.URL.Path, "/api/user/nonce") || strings.Contains(req.URL.Path, "/api/intents")
+
+	var unavailable *answer
+	a, err = try(c, req, func(req *http.Request) (answer, error) {
+		a, err := c.roundTrip(req)
+		lost = lost || err != nil && !isDialError(err)
+		if anyNode && a.status == http.StatusServiceUnavailable {
+			unavailable = &a
+			return a, errUnavailable
+		}
+		return a, err
+	})
+	if err != nil && unavailable != nil {
+		return *unavailable, lost, nil
+	}
+
+	// A 503 can come from a proxy whose node has taken the intent, so the next node's refusal is not final.
+	return a, lost || unavailable != nil, err
 }
 
 // retryAfter returns how long an answer of 429 asks to wait, and 0 for any other answer.

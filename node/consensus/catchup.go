@@ -26,6 +26,8 @@ type catchUp struct {
 	failures grace.Failures
 	// misses counts the attempts in a row at the next height in which a quorum had no certificate.
 	misses int
+	// unexecutable is the newest settled height that this node has found invalid, or 0.
+	unexecutable uint64
 	// certificates has headers above the settled height only, each of which the vault shows.
 	certificates map[uint64]*ledger.Certificate
 	prefetcher   batch.Prefetcher
@@ -147,6 +149,9 @@ func (c *catchUp) end(ctx context.Context, at uint64, p progress) {
 		return
 	}
 
+	if p.differs {
+		c.unexecutable = at
+	}
 	c.after = c.Clock().Add(retryCatchUp)
 	if level, news := c.failures.Record(c.Clock(), fmt.Sprint(p.doing, at)); news {
 		c.Logger.Log(ctx, level, p.doing, "height", at, "err", p.err)

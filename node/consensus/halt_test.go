@@ -34,6 +34,9 @@ func TestAMemberThatCannotExecuteADecisionSaysSoAndIsSilent(t *testing.T) {
 	if s := x.Status.Status(); s.Synced || s.Voting != Silent || !strings.Contains(s.Why, "computes otherwise") {
 		t.Errorf("got the status %+v, want it not synced and silent, with the reason", s)
 	}
+	if x.Status.Ready() {
+		t.Error("got a node that is ready for intents, want it to refuse them")
+	}
 }
 
 var errUnreadable = errors.New("the vote log cannot be read")

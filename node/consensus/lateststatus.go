@@ -31,7 +31,10 @@ func NewLatestStatus() *LatestStatus {
 func (p *LatestStatus) Status() *Status { return p.newest.Load() }
 
 // Ready reports whether the node knows a state against which intents can be checked.
-func (p *LatestStatus) Ready() bool { return p.Status().Opening != nil }
+func (p *LatestStatus) Ready() bool {
+	s := p.Status()
+	return s.Opening != nil && !s.Stranded
+}
 
 // Publish replaces the status; s must not change any more.
 func (p *LatestStatus) Publish(s *Status) { p.newest.Store(s) }

@@ -1,6 +1,8 @@
 package consensus
 
 import (
+	"fmt"
+
 	"github.com/phantom-paradox/paradox/network"
 	"github.com/phantom-paradox/paradox/node/consensus/internal/height"
 	"github.com/phantom-paradox/paradox/node/membership"
@@ -30,10 +32,16 @@ func (e *Engine) publish() {
 
 	head, slot := e.Vault.Head()
 	state, f, halt, m := e.settled.State, e.follower, e.VoteLog.HaltState(), e.machine.Status()
+	unexecutable := e.catchUp.unexecutable == state.Height()+1
+	if unexecutable {
+		f.openBeforeShown()
+	}
+
 	s := &Status{
 		Height: state.Height(), Epoch: state.Epoch(), Generation: state.Generation(),
 		StateDigest: state.Digest(), Cut: state.Cut(), State: state, Events: head.Number, Slot: slot,
 		Pool: e.Pool.Stats(), Opening: f.gate, At: e.Clock(), Halted: halt.Reason, Moved: halt.Moved, Why: halt.Reason,
+		Stranded: unexecutable || (m.Stuck != nil && m.State == state),
 	}
 	if e.merged != nil {
 		s.justSettled = e.merged.ids
@@ -52,6 +60,8 @@ func (e *Engine) publish() {
 	switch err := e.Vault.Err(); {
 	case err != nil:
 		s.Why = "the vault cannot be followed: " + err.Error()
+	case unexecutable:
+		s.Why = fmt.Sprintf("height %d is settled, but this node cannot execute it; it may need an upgrade", s.Height+1)
 	case f.behind, f.skipped():
 		s.Why = "catching up with settled heights"
 	case m.Stuck != nil:

@@ -70,6 +70,10 @@ type Status struct {
 	Moved  bool   // the halt is permanent: the key votes from another home
 	Why    string // the reason why it is not synced, or does not vote
 
+	// Stranded is set while the node cannot execute the height after State, which the committee has decided. That
+	// height may be of a later format. Waiting does not help, as it does for a node that lags.
+	Stranded bool
+
 	// SilentUntil is the height that must be settled before a member without its vote log votes again; 0 if its log is whole, or the vault has
 	// not shown the height yet.
 	SilentUntil uint64

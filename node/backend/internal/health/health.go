@@ -452,6 +452,10 @@ func (hm *Monitor) syncCheck(s *consensus.Status) wire.Check {
 		return check(name, wire.Healthy, fmt.Sprintf("settled height %d", s.Height), "")
 	}
 
+	if s.Stranded {
+		return check(name, wire.Degraded, s.Why, "Install the release that the members run, and look at the log.")
+	}
+
 	remedy := "Wait; if it lasts, look at the checks chain and peers."
 	if hm.Settings.History.Archive {
 		remedy += fmt.Sprintf(" An archive skips no height, so it needs a peer or a gateway that keeps height %d; "+

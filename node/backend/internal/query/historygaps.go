@@ -2,6 +2,7 @@ package query
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -14,7 +15,9 @@ import (
 func (h *history) noteMissing() error {
 	switch h.filter.Kind {
 	case "open", "deposit", "request", "withdraw", "close", "delegate":
-		return nil // every node has all events of the vault
+		if !h.status.Stranded {
+			return nil // every node has all events of the vault
+		}
 	}
 
 	gaps, err := h.rd.Records.Gaps()
@@ -32,9 +35,38 @@ func (h *history) noteMissing() error {
 			missing = append(missing, records.Gap{First: height, Last: height})
 		}
 	}
+
+	unexecuted, err := h.unexecuted()
+	if err != nil {
+		return err
+	}
+	missing = append(missing, unexecuted...)
 	slices.SortFunc(missing, func(a, b records.Gap) int { return cmp.Compare(a.First, b.First) })
 	h.out.Incomplete = h.rd.incomplete(missing)
 	return nil
+}
+
+// unexecuted returns the heights that a stranded node lacks. Without them, its clients would take a payment or a refund
+// in one of those heights for one that was never made. The last is the newest among the vault's recent events.
+func (h *history) unexecuted() (records.Gaps, error) {
+	s := h.status
+	if !s.Stranded {
+		return nil, nil
+	}
+
+	after := max(s.Cut.Number, s.Events-min(s.Events, historyStep))
+	recent, err := h.rd.Vault.Events(after, s.Events)
+	if err != nil {
+		return nil, fmt.Errorf("reading events after %d up to %d: %w", after, s.Events, err)
+	}
+
+	gap := records.Gap{First: s.Height + 1, Last: s.Height + 1}
+	for i := range recent {
+		if recent[i].Tag == ledger.EventSettled {
+			gap.Last = max(gap.Last, recent[i].Height)
+		}
+	}
+	return records.Gaps{gap}, nil
 }
 
 // beforeEntries reports whether the filter selects only movements of money, and a gap ends before

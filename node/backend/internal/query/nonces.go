@@ -8,6 +8,7 @@ import (
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
+	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -23,10 +24,14 @@ func (rd *Reader) Nonce(ctx context.Context, wallet, signer intent.Key) (next, f
 // Nonces returns which nonces of a key neither the state nor the pool has used.
 func (rd *Reader) Nonces(_ context.Context, wallet, signer intent.Key) (*wire.Nonce, error) {
 	pending := rd.Pool.WalletNonces(wallet, signer) // first, because a nonce is in the state before it leaves the pool
-	v, _, err := rd.State()
+	v, s, err := rd.State()
 	if err != nil {
 		return nil, err
 	}
+	if s.Stranded { // later heights have used nonces that this node will not learn of
+		return nil, view.NotReady(s)
+	}
+
 	w, err := v.NonceWindow(wallet, signer)
 	if err != nil {
 		return nil, fmt.Errorf("reading the nonces of %s: %w", wallet, err)
