@@ -115,6 +115,9 @@ func listAsks(ctx context.Context, a *app, node *client.Client, filter url.Value
 			return nil, err
 		}
 
+		for _, id := range page.Unreadable {
+			fmt.Fprintf(a.err, "The ask %s is left out: %v.\n", id, client.ErrUnreadable)
+		}
 		for _, ask := range page.Asks {
 			if ask.Unbuyable != wire.UnbuyableForGood {
 				list = append(list, newOpenAsk(&ask))

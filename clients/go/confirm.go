@@ -36,6 +36,10 @@ func (s *IntentStatus) VerifyConfirmed(f *network.File, now time.Time) (*ledger.
 func (s *IntentStatus) confirmedSlice(
 	f *network.File, least ledger.Committee, now time.Time,
 ) (*ledger.Confirmation, *ledger.Slice, error) {
+	if err := s.CheckReadable(); err != nil {
+		return nil, nil, err
+	}
+
 	c, err := s.confirmation()
 	if err != nil {
 		return nil, nil, fmt.Errorf("%s is %s: %w: %w", s.ID, s.State, ErrUnproven, err)

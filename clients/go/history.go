@@ -130,6 +130,8 @@ func (c *Client) Item(ctx context.Context, item, after string) (*Item, error) {
 type Asks struct {
 	Asks []OpenAsk `json:"asks"`
 	Next string    `json:"next,omitempty"`
+	// Unreadable has the asks that are left out because they are of a later format.
+	Unreadable []intent.ID `json:"-"`
 }
 
 // An OpenAsk is an ask that waits for a buyer.
@@ -149,7 +151,14 @@ func (c *Client) Asks(ctx context.Context, filter url.Values, after string) (*As
 	if after != "" {
 		q.Set("after", after)
 	}
-	return get[Asks](ctx, c, "/api/asks?"+q.Encode())
+
+	page, err := get[Asks](ctx, c, "/api/asks?"+q.Encode())
+	if err != nil {
+		return nil, err
+	}
+
+	page.setUnreadableAside()
+	return page, nil
 }
 
 // maxItems bounds the items of a wallet that Items reads.

@@ -28,7 +28,8 @@ type Payment struct {
 // Payments yields the settled payments to a wallet, the newest first; with a memo, those that have it, which is how a merchant finds who has paid an
 // invoice. A node names them, and each is checked by its signature and its receipt. That none is left out is not proven. An error is the last pair.
 //
-// If the node lacks heights that may have such a payment, the last pair has an [*IncompleteError].
+// If the node lacks heights that may have such a payment, the last pair has an [*IncompleteError]. A payment of a
+// later format is left out, and the last pair then has [ErrUnreadable].
 func (c *Client) Payments(ctx context.Context, f *network.File, to intent.Key, memo string) iter.Seq2[*Payment, error] {
 	return c.PaymentsSince(ctx, f, to, memo, time.Time{})
 }
@@ -55,7 +56,7 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request, unset
 	}
 
 	return func(yield func(*Payment, error) bool) {
-		var incomplete error
+		var incomplete, unreadable error
 		listed, cursors := map[intent.ID]bool{}, map[string]bool{}
 		for after := ""; ; {
 			page, err := c.History(ctx, to, filter, 100, after)
@@ -74,6 +75,10 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request, unset
 				listed[*h.ID] = true
 
 				p, err := c.payment(ctx, f, *h.ID, r, k < len(page.Unsettled))
+				if errors.Is(err, ErrUnreadable) {
+					unreadable = err
+					continue
+				}
 				if p == nil && err == nil {
 					continue
 				}
@@ -93,8 +98,8 @@ func (c *Client) payments(ctx context.Context, f *network.File, r Request, unset
 			cursors[after] = true
 		}
 
-		if incomplete != nil {
-			yield(nil, fmt.Errorf("payments to %s: %w", to, incomplete))
+		if err := errors.Join(incomplete, unreadable); err != nil {
+			yield(nil, fmt.Errorf("payments to %s: %w", to, err))
 		}
 	}
 }
@@ -106,6 +111,9 @@ func (c *Client) payment(
 ) (*Payment, error) {
 	status, err := c.Intent(ctx, id)
 	if err != nil {
+		return nil, err
+	}
+	if err := status.CheckReadable(); err != nil {
 		return nil, err
 	}
 
@@ -136,6 +144,10 @@ func (c *Client) payment(
 
 // payment returns the intent of a status if it is a signed payment with the id.
 func (s *IntentStatus) payment(n *intent.Network, id intent.ID) (*intent.Signed, error) {
+	if err := s.CheckReadable(); err != nil {
+		return nil, err
+	}
+
 	signed, err := intent.ParseJSON(s.Intent, n)
 	if err == nil {
 		err = signed.Verify(n)

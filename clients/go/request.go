@@ -198,7 +198,8 @@ func (r *Request) read(n *intent.Network, q url.Values) error {
 }
 
 // FindPayment returns the settled payment that has a request's payee, mint and reference, and at least
-// its amount, or nil. If there is none and the node lacks heights, the error is an [*IncompleteError].
+// its amount, or nil. If there is none and the node lacks heights, the error is an [*IncompleteError]. If there is
+// none but one of a later format, it is [ErrUnreadable].
 func (c *Client) FindPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
 	return c.findPayment(ctx, f, *r, false)
 }
@@ -224,7 +225,8 @@ func (c *Client) findPayment(ctx context.Context, f *network.File, r Request, un
 }
 
 // AwaitPayment waits until [Client.FindPayment] finds a payment, or ctx ends. It keeps asking a node that
-// does not answer, is busy, or lacks old heights; when ctx ends, the error has the last such cause.
+// does not answer, is busy, lacks old heights or shows an unreadable payment; when ctx ends, the error has the last
+// such cause.
 func (c *Client) AwaitPayment(ctx context.Context, f *network.File, r *Request) (*Payment, error) {
 	return c.awaitPayment(ctx, f, r, false)
 }
@@ -237,7 +239,8 @@ func (c *Client) AwaitConfirmedPayment(ctx context.Context, f *network.File, r *
 func (c *Client) awaitPayment(ctx context.Context, f *network.File, r *Request, unsettled bool) (*Payment, error) {
 	for {
 		p, err := c.findPayment(ctx, f, *r, unsettled)
-		if p != nil || err != nil && !outlasts(err, false) && !errors.As(err, new(*IncompleteError)) {
+		partial := errors.As(err, new(*IncompleteError)) || errors.Is(err, ErrUnreadable)
+		if p != nil || err != nil && !outlasts(err, false) && !partial {
 			return p, err
 		}
 

@@ -22,6 +22,9 @@ func (s *IntentStatus) Verify(f *network.File) (*ledger.Header, error) {
 
 // receipt returns the verified receipt of a status, and its header.
 func (s *IntentStatus) receipt(f *network.File, least ledger.Committee) (*ledger.Receipt, *ledger.Header, error) {
+	if err := s.CheckReadable(); err != nil {
+		return nil, nil, err
+	}
 	if s.Accepted == nil || len(s.Accepted.Proof) == 0 {
 		return nil, nil, fmt.Errorf("%s is %s: %w: the answer has no receipt", s.ID, s.State, ErrUnproven)
 	}
@@ -46,10 +49,13 @@ func (s *IntentStatus) receipt(f *network.File, least ledger.Committee) (*ledger
 	return nil, nil, s.unproven(err)
 }
 
-// unproven marks the fault of a status's proof as ErrUnproven. It returns nil for nil.
+// unproven marks the fault of a status's proof as ErrUnproven, unless its intent is unreadable. It returns nil for nil.
 func (s *IntentStatus) unproven(fault error) error {
 	if fault == nil {
 		return nil
+	}
+	if err := s.CheckReadable(); err != nil {
+		return err
 	}
 	return fmt.Errorf("%s: %w: %w", s.ID, ErrUnproven, fault)
 }

@@ -2,7 +2,7 @@
 import { onAccount, onState, ownItems, signer, state } from "./account.js";
 import { onActivity } from "./activity.js";
 import { field, formAt, showRows } from "./controls.js";
-import { at } from "./dom.js";
+import { at, make } from "./dom.js";
 import { readAddress } from "./input.js";
 import { client } from "./network.js";
 import { explain, onSubmit } from "./notice.js";
@@ -32,7 +32,9 @@ function describeEmpty() {
 
 function draw() {
   if (view.page === undefined) return;
-  showRows(at("asks"), view.page.asks.map(drawAsk), describeEmpty());
+  const rows = view.page.asks.map(drawAsk);
+  if (view.page.unreadable) rows.push(make("li", "empty", "Some offers are left out: they need a newer wallet page."));
+  showRows(at("asks"), rows, describeEmpty());
   at("asks-back").hidden = view.cursors.length === 0;
   at("asks-next").hidden = view.page.next === undefined;
 }

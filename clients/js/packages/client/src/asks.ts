@@ -7,6 +7,7 @@ import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
 import { pages } from './pages.js';
 import { provenIntent } from './status.js';
+import { unreadableIn } from './unreadable.js';
 
 /** An open offer. */
 export interface OpenAsk {
@@ -36,6 +37,8 @@ export interface AskFilter {
 export interface AskPage {
   readonly asks: readonly OpenAsk[];
   readonly next: string | undefined;
+  /** The asks that are left out because they are of a later format, if there are any. Each is a notice too. */
+  readonly unreadable?: readonly IntentId[];
 }
 
 const queryOf = (filter: AskFilter): URLSearchParams => new URLSearchParams(Object.entries(filter).filter(([, value]) => value !== undefined));
@@ -48,9 +51,17 @@ function selects(filter: AskFilter, { item, mint, from }: AskIntent): boolean {
   return named && (Object.keys(signed) as (keyof typeof signed)[]).every((field) => !filter[field] || filter[field] === signed[field]);
 }
 
-function readAsks(settings: Settings, page: Answer, filter: AskFilter): OpenAsk[] {
-  return page.objects('asks').flatMap((a) => {
+function readAsks(settings: Settings, page: Answer, filter: AskFilter): AskPage {
+  const unreadable: IntentId[] = [];
+  const asks = page.objects('asks').flatMap((a): OpenAsk[] => {
     const id = a.id('id');
+    const error = unreadableIn(a, id);
+    if (error !== undefined) {
+      unreadable.push(id);
+      settings.onNotice({ node: a.node, error });
+      return [];
+    }
+
     const ask = provenIntent(settings, a, JSON.stringify(a.raw('intent')), id);
     if (ask.kind !== 'ask') {
       throw a.wrong(`${id} is not an ask`);
@@ -58,18 +69,19 @@ function readAsks(settings: Settings, page: Answer, filter: AskFilter): OpenAsk[
     const unbuyable = a.raw('unbuyable') === 'for_good' ? 'for_good' : 'for_now';
     return selects(filter, ask) ? [{ id, ask, ...(a.has('unbuyable') && { unbuyable }) }] : [];
   });
+  return { asks, next: page.textOr('next', '') || undefined, ...(unreadable.length > 0 && { unreadable }) };
 }
 
 /** Reads one page of the asks that a filter selects, and verifies their signatures. */
 export function fetchAskPage(settings: Settings, nodes: Nodes, filter: AskFilter, signal?: AbortSignal): Promise<AskPage> {
-  return nodes.ask({ path: `/api/asks?${queryOf(filter)}`, signal }, (a) => ({ asks: readAsks(settings, a, filter), next: a.textOr('next', '') || undefined }));
+  return nodes.ask({ path: `/api/asks?${queryOf(filter)}`, signal }, (a) => readAsks(settings, a, filter));
 }
 
 /** Reads all pages of the asks that a filter selects, and verifies their signatures. */
 export async function fetchAsks(settings: Settings, nodes: Nodes, filter: AskFilter, signal?: AbortSignal): Promise<OpenAsk[]> {
   const list = new Map<IntentId, OpenAsk>();
   for await (const page of pages(nodes, '/api/asks', queryOf(filter), signal)) {
-    for (const open of readAsks(settings, page, filter)) {
+    for (const open of readAsks(settings, page, filter).asks) {
       list.set(open.id, open);
     }
   }

@@ -9,6 +9,11 @@ import type { Answer } from './json.js';
 // How far an intent's time may be after that of its height, in seconds.
 const createdAhead = 30n;
 
+/** Reports whether a proof is of an epoch before `least`. It is refused, but an honest node has such proofs too. */
+export function isBeforeLeast({ least }: Settings, proof?: { readonly epochs: readonly Certificate[] }): boolean {
+  return proof !== undefined && proof.epochs.length < (least?.epoch ?? 0);
+}
+
 /** Committees keeps what a client has verified about the changes of a network's members (docs/spec/answers.md). */
 export class Committees {
   /** The longest verified chain. It only grows. */

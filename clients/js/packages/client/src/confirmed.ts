@@ -1,6 +1,7 @@
 import { PARADOX_ERROR__CLIENT__NODE_LIED, ParadoxError, isAhead, parseConfirmation, verifyConfirmation } from '@phantom-paradox/core';
 import type { Confirmation, IntentId, Slice } from '@phantom-paradox/core';
 
+import { isBeforeLeast } from './committees.js';
 import type { Settings } from './config.js';
 import type { Answer } from './json.js';
 import type { Nodes } from './nodes.js';
@@ -37,8 +38,9 @@ export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer,
 
   const committees = await nodes.committees(signal);
   const now = settings.clock.now() / 1000;
+  let confirmation: Confirmation | undefined;
   try {
-    const confirmation = parseConfirmation(a.raw('confirmed'));
+    confirmation = parseConfirmation(a.raw('confirmed'));
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
@@ -53,6 +55,9 @@ export async function readConfirmed(settings: Settings, nodes: Nodes, a: Answer,
     return counts ? { confirmed: { ...slice, confirmation } } : {};
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
+    if (isBeforeLeast(settings, confirmation)) {
+      throw a.wrong(`the confirmation of ${id}: ${detail}`);
+    }
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
   }
 }

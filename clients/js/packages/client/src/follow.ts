@@ -8,6 +8,7 @@ import { readData, readMessages } from './events.js';
 import type { Nodes } from './nodes.js';
 import { fetchStatus, isStalled, readStatus } from './status.js';
 import type { IntentStatus } from './status.js';
+import { isUnreadable } from './unreadable.js';
 
 // Every so many polls all nodes are asked about an intent that waits.
 const everyNode = 4;
@@ -111,6 +112,11 @@ export class Follower {
         }
         if (this.nodes.order().length === 0) {
           throw error; // every node lied, or is of another network: to ask again is no use
+        }
+        // One node's word must not end the wait while the others are only down.
+        const now = this.settings.clock.now();
+        if (isUnreadable(error) && this.nodes.states().every((n) => n.banned || n.restsUntil <= now)) {
+          throw error;
         }
         this.settings.onNotice({ node: '', error: error instanceof Error ? error : new Error(String(error)) });
       }

@@ -7,6 +7,7 @@ import type { NodeAttempt } from '@phantom-paradox/core';
 import { Committees } from './committees.js';
 import type { Settings } from './config.js';
 import { Answer } from './json.js';
+import { isUnreadable } from './unreadable.js';
 
 // The longest answer, in bytes: the largest is a page of 200 rounds.
 const longestAnswer = 16 << 20;
@@ -204,8 +205,8 @@ export class Nodes {
       node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1000 : restAfterFailure, longestRest);
     } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
       node.banned = error;
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
-      return true; // a refusal is no fault of the node, and another may know better
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
+      return true; // it is no fault of the node, and another may know better
     } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
       return false;
     } else {

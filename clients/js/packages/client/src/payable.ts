@@ -12,6 +12,7 @@ import { sessionKeyIn } from './intents.js';
 import type { Lock } from './lock.js';
 import type { Session } from './sessions.js';
 import type { NetworkTime } from './time.js';
+import { isUnreadable, keepUnreadable } from './unreadable.js';
 import type { VaultWish } from './vault.js';
 
 /** A step towards paying. `fund` is the wish's function, and the others are calls of the client, which the wallet signs. */
@@ -122,7 +123,10 @@ class Preparation {
   private async awaitSettlement(): Promise<void> {
     const pending = async (): Promise<readonly IntentId[]> => (await this.client.wallet(this.wallet, this.options)).pending;
     for (const id of (await pending()).slice(0, maxSearched)) {
-      const status = await this.client.status(id, this.options);
+      const status = await this.client.status(id, this.options).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        continue;
+      }
       if ('accepted' in status || status.confirmed !== undefined) {
         return this.until('the settlement', async () => !(await pending()).includes(id));
       }
@@ -134,7 +138,10 @@ class Preparation {
     const { entries, pending } = await this.client.wallet(this.wallet, this.options);
     const funds = fundsOf(entries.find((e) => e.mint === this.mint.mint));
     for (const id of pending.slice(0, maxSearched)) {
-      const status = await this.client.status(id, this.options);
+      const status = await this.client.status(id, this.options).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        continue;
+      }
       const i = status.state === 'pending' && status.why?.code === 'uncovered' ? status.intent : undefined;
       const exceeds = (i?.kind === 'pay' || i?.kind === 'buy') && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds;
       if (exceeds && (key === undefined || signingKey(i) === key)) {

@@ -9,6 +9,7 @@ import type { Nodes } from './nodes.js';
 import { pages } from './pages.js';
 import { fetchStatus } from './status.js';
 import type { Acceptance, IntentStatus } from './status.js';
+import { isUnreadable, keepUnreadable } from './unreadable.js';
 
 // A page covers up to 4,096 events of the vault, so these cover hundreds of millions.
 const mostHistoryPages = 100_000;
@@ -43,6 +44,7 @@ export interface ConfirmedPayment extends Omit<Payment, 'accepted'> {
 /**
  * Yields the settled payments to a wallet, the newest first. A node names them, and each is checked by its signature and its receipt; that none is left
  * out is not proven. If the node lacks heights that may have one, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE follows the last payment.
+ * A payment of a later format is left out, and PARADOX_ERROR__CLIENT__UNREADABLE then follows.
  * Payments of less than `least` base units are left out.
  */
 export async function* findPayments(settings: Settings, nodes: Nodes, filter: PaymentFilter, signal?: AbortSignal, least = 1n): AsyncGenerator<Payment, void, void> {
@@ -101,10 +103,11 @@ interface Search {
   readonly doubt: string;
 }
 
-/** Yields the status of each wanted entry of a history, and then throws if the node lacks heights that may have one. */
+/** Yields the status of each wanted entry of a history, and then throws if one was unreadable or may be missing. */
 export async function* searchHistory(settings: Settings, nodes: Nodes, search: Search, signal?: AbortSignal): AsyncGenerator<IntentStatus, void, void> {
   const cursors = new Set<string>();
   let incomplete: Error | undefined;
+  let unreadable: Error | undefined;
   for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, Infinity)) {
     const next = page.textOr('next', '');
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
@@ -116,14 +119,20 @@ export async function* searchHistory(settings: Settings, nodes: Nodes, search: S
     }
 
     for (const h of [...(search.unsettled ? page.objects('unsettled') : []), ...page.objects('history')].filter(search.wanted)) {
-      const status = await fetchStatus(settings, nodes, h.id('id'), signal);
+      const status = await fetchStatus(settings, nodes, h.id('id'), signal).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        unreadable = status;
+        continue;
+      }
       if (status.state === 'unknown' && status.first !== undefined) {
         incomplete = incompleteError(status.node, status, search.doubt); // its height was deleted meanwhile
       }
       yield status;
     }
   }
-  if (incomplete !== undefined) {
-    throw incomplete;
+
+  const doubt = unreadable ?? incomplete;
+  if (doubt !== undefined) {
+    throw doubt;
   }
 }

@@ -9,6 +9,7 @@ import type { Settings } from './config.js';
 import type { Nodes } from './nodes.js';
 import { findPayments, searchPayments } from './payments.js';
 import type { ConfirmedPayment, Payment } from './payments.js';
+import { isUnreadable } from './unreadable.js';
 
 // How long before a request's `since` a payment counts, in milliseconds: a shop's clock may be ahead.
 const clockMargin = 300_000;
@@ -175,13 +176,13 @@ export async function findPayment<S extends PaidState>(
   return undefined;
 }
 
-/** Waits until a request is paid. It outlasts nodes that fail or lack old heights, and reports those as notices. */
+/** Waits until a request is paid. It outlasts failing nodes, missing heights and unreadable payments, with notices. */
 export async function waitForPayment<S extends PaidState>(
   settings: Settings, nodes: Nodes, input: RequestInput, options: PaidOptions<S> = {},
 ): Promise<PaymentIn<S>> {
   const { signal } = options;
   const request = checkRequest(settings.network, input);
-  for (let warned = false; ; await settings.clock.sleep(settings.pollInterval, signal)) {
+  for (const warned = new Set<number>(); ; await settings.clock.sleep(settings.pollInterval, signal)) {
     try {
       const payment = await findPayment(settings, nodes, request, options);
       if (payment !== undefined) {
@@ -192,8 +193,9 @@ export async function waitForPayment<S extends PaidState>(
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__INVALID_REQUEST) || nodes.order().length === 0) {
         throw error;
       }
-      if (isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE) && !warned) {
-        warned = true;
+      const isPartial = isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE) || isUnreadable(error);
+      if (isPartial && !warned.has(error.code)) {
+        warned.add(error.code);
         settings.onNotice({ node: error.context.node, error });
       }
     }

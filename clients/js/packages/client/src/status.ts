@@ -3,15 +3,18 @@ import {
 } from '@phantom-paradox/core';
 import type { Header, IntentId, Network, Receipt, RefusalCode, SignedIntent } from '@phantom-paradox/core';
 
+import { isBeforeLeast } from './committees.js';
 import type { Committees } from './committees.js';
 import type { Settings } from './config.js';
 import { readConfirmed, readVoid } from './confirmed.js';
 import type { Confirmed, Void } from './confirmed.js';
 import { readIncomplete } from './incomplete.js';
 import { Answer } from './json.js';
-import type { Nodes } from './nodes.js';
+import type { Nodes, Question } from './nodes.js';
 import { describeWait, readProgress } from './progress.js';
 import type { Progress } from './progress.js';
+import { unreadableIn } from './unreadable.js';
+import type { Unreadable } from './unreadable.js';
 
 /** Why an intent waits, or was dropped. */
 export interface Why {
@@ -75,10 +78,29 @@ const ranks: readonly IntentState[] = ['settled', 'accepted', 'pending', 'droppe
 /**
  * Asks the nodes about an intent. The first answer counts where it is proven; that an intent is unknown or dropped counts only when no
  * other node tells otherwise, and with `all` the same holds of one that waits: a node can be behind, or keep a decision to itself.
+ * It throws UNREADABLE if a node shows the intent in a later format, and none shows it in a known one.
  */
 export async function fetchStatus(settings: Settings, nodes: Nodes, id: IntentId, signal?: AbortSignal, { all = false, members = false, wait = false } = {}): Promise<IntentStatus> {
   const question = { path: `/api/intents/${id}${wait ? '?wait=confirmed' : members ? '?members=true' : ''}`, signal, accept: [404] };
-  const read = (a: Answer): Promise<IntentStatus> => readStatus(settings, nodes, a, id, signal);
+  let unreadable: Unreadable | undefined;
+  const read = (a: Answer): Promise<IntentStatus> => {
+    unreadable ??= unreadableIn(a, id);
+    return readStatus(settings, nodes, a, id, signal);
+  };
+
+  const status = await bestStatus(nodes, question, read, all).catch((error: unknown) => {
+    signal?.throwIfAborted();
+    throw unreadable ?? error;
+  });
+  if (unreadable !== undefined && status.intent === undefined) {
+    throw unreadable; // a node of an earlier release does not know such an intent
+  }
+  return status;
+}
+
+async function bestStatus(
+  nodes: Nodes, question: Question, read: (a: Answer) => Promise<IntentStatus>, all: boolean,
+): Promise<IntentStatus> {
   const status = await nodes.ask(question, read);
   if (status.state === 'settled' || status.state === 'accepted' || status.confirmed !== undefined || (status.state === 'pending' && !all && !isStalled(status)) || nodes.order().length < 2) {
     return status;
@@ -133,6 +155,11 @@ function readIntent(settings: Settings, a: Answer, id: IntentId): { intent?: Sig
 
 /** Reads an intent from a node's JSON and checks its signature and its id. */
 export function provenIntent(settings: Settings, a: Answer, json: string, id: IntentId): SignedIntent {
+  const unreadable = unreadableIn(a, id);
+  if (unreadable !== undefined) {
+    throw unreadable;
+  }
+
   let intent: SignedIntent;
   let actual: IntentId;
   try {
@@ -150,15 +177,34 @@ export function provenIntent(settings: Settings, a: Answer, json: string, id: In
 async function readAcceptance(settings: Settings, nodes: Nodes, a: Answer, id: IntentId, signal?: AbortSignal): Promise<Acceptance> {
   const accepted = a.object('accepted');
   const height = accepted.number('height');
-  const value = accepted.has('proof') ? accepted.raw('proof') : await fetchProof(nodes, a, height, id, signal);
-  return proven(settings, await nodes.committees(signal), a, value, id, height, accepted.text('batch'));
+  const batch = accepted.text('batch');
+  const committees = await nodes.committees(signal);
+  const created = (): bigint | undefined => readIntent(settings, a, id).intent?.created;
+  const verify = (source: Answer, value: unknown): Proof => proven(settings, committees, source, value, id, created);
+
+  const { node, header, receipt } = accepted.has('proof')
+    ? verify(a, accepted.raw('proof'))
+    : await fetchProof(nodes, a, height, id, verify, signal);
+  if (header.height !== BigInt(height) || header.batch !== batch) {
+    const detail = `its proof is of height ${header.height} and batch ${header.batch}, it told of ${height} and ${batch}`;
+    // Another node's proof can be of a height that the chain has undone.
+    throw node === a.node ? lie(a, `the acceptance of ${id}`, detail) : a.wrong(detail);
+  }
+  return { height, header, receipt };
 }
 
-/** Asks for a proof that the status left out: of whichever node has it, since it proves itself. */
-async function fetchProof(nodes: Nodes, a: Answer, height: number, id: IntentId, signal?: AbortSignal): Promise<unknown> {
+/** A verified receipt, and the node that has sent it. */
+type Proof = Omit<Acceptance, 'height'> & { readonly node: string };
+
+/** Asks for a proof that the status left out, of whichever node has it. A false one counts against that node. */
+async function fetchProof(
+  nodes: Nodes, a: Answer, height: number, id: IntentId, verify: (source: Answer, value: unknown) => Proof,
+  signal?: AbortSignal,
+): Promise<Proof> {
   const path = `/api/rounds/${height}/proof/${id}`;
+  const read = (p: Answer): Proof => verify(p, Object.fromEntries(receiptMembers.map((m) => [m, p.raw(m)])));
   try {
-    return await nodes.ask({ path, signal }, (p) => Object.fromEntries(receiptMembers.map((m) => [m, p.raw(m)])));
+    return await nodes.ask({ path, signal }, read);
   } catch (error) {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
       throw a.wrong(`it tells that ${id} is accepted in height ${height}, and no node has a proof`);
@@ -170,24 +216,24 @@ async function fetchProof(nodes: Nodes, a: Answer, height: number, id: IntentId,
 // What a receipt is made of.
 const receiptMembers = ['id', 'leaf', 'index', 'size', 'path', 'header_body', 'certificate', 'epochs'] as const;
 
-function proven(settings: Settings, committees: Committees, a: Answer, value: unknown, id: IntentId, height: number, batch: string): Acceptance {
+function proven(
+  settings: Settings, committees: Committees, a: Answer, value: unknown, id: IntentId, created: () => bigint | undefined,
+): Proof {
   const claim = `the acceptance of ${id}`;
-  let receipt: Receipt;
+  let receipt: Receipt | undefined;
   let header: Header;
   try {
     receipt = parseReceipt(value);
     header = verifyReceipt(settings.file, receipt, { least: settings.least });
-    committees.admitReceipt(receipt.epochs, header, committees.hasEnded(header.epoch) ? readIntent(settings, a, id).intent?.created : undefined);
+    committees.admitReceipt(receipt.epochs, header, committees.hasEnded(header.epoch) ? created() : undefined);
   } catch (cause) {
-    throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    throw isBeforeLeast(settings, receipt) ? a.wrong(`${claim}: ${detail}`) : lie(a, claim, detail, cause);
   }
   if (receipt.id !== id) {
     throw lie(a, claim, `its proof is that of ${receipt.id}`);
   }
-  if (header.height !== BigInt(height) || header.batch !== batch) {
-    throw lie(a, claim, `its proof is of height ${header.height} and batch ${header.batch}, it told of ${height} and ${batch}`);
-  }
-  return { height, header, receipt };
+  return { node: a.node, header, receipt };
 }
 
 const sentences: { readonly [code: string]: string } = {
@@ -203,6 +249,7 @@ const sentences: { readonly [code: string]: string } = {
   unknown_ask: 'The offer is not known yet: it waits for it until it expires.',
   unknown_item: 'No height has the item yet: it waits for it until it expires.',
   not_the_owner: 'The seller does not hold the item yet: it waits for that until it expires.',
+  too_large: 'The issuer has made as many items as the network allows (max_items): issue from another wallet.',
   item_exists: 'There is such an item already: choose another name.',
   unknown_session: 'The key has no session: open one, and sign again.',
   session_expired: 'The session is over: open another one, and sign again.',

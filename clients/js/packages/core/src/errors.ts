@@ -88,6 +88,7 @@ export interface ParadoxErrorContexts {
     archives: readonly string[];
     detail: string;
   };
+  [codes.PARADOX_ERROR__CLIENT__UNREADABLE]: { node: string; id: string; version: number };
   [codes.PARADOX_ERROR__CLIENT__NODES_DISAGREE]: { what: string; answers: readonly { node: string; answer: string }[] };
   [codes.PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL]: { wallet: string; signer: string };
   [codes.PARADOX_ERROR__CLIENT__DROPPED]: { id: string; code: RefusalCode; detail: string };
@@ -152,6 +153,7 @@ const messages: { readonly [C in ParadoxErrorCode]: string } = {
   2021: 'the webhook call is not valid: {detail}',
   2022: 'the payment {id} cannot be refunded: {detail}',
   2030: 'the node {node} lacks heights before {first}: {detail}',
+  2031: 'the node {node} shows the intent {id} in version {version}, which this client cannot read; upgrade the client',
   2040: 'the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds',
   2050: 'the bid or the lot cannot be used: {detail}',
   2060: 'the wallet {wallet} cannot pay: {detail}',
