@@ -90,7 +90,7 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 		switch {
 		case c.known:
 			verdicts[i].State = a.stateOf(c.id)
-		case errors.Is(c.err, ErrNotReady):
+		case isOwnFault(c.err):
 			return nil, c.err
 		case c.err != nil:
 			verdicts[i] = a.refusal(c.id, c.err)
@@ -106,7 +106,7 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 			verdicts[at[k]].State = outcome.Pending
 			a.witness(candidates[k].Signed)
 			fresh++
-		case errors.Is(err, mempool.ErrDisk), errors.Is(err, ErrNotReady):
+		case isOwnFault(err):
 			return nil, err
 		default:
 			verdicts[at[k]] = a.refusal(checked[at[k]].id, err)
@@ -122,6 +122,10 @@ func (a *Admitter) Submit(ctx context.Context, list []*intent.Signed) ([]outcome
 	a.count(verdicts)
 	return verdicts, nil
 }
+
+// isOwnFault reports whether an error is the node's, such as a state that it cannot read. It must not become the
+// refusal of an intent, which a client would take for a lie.
+func isOwnFault(err error) bool { return err != nil && !errors.As(err, new(*intent.Error)) }
 
 // checkSubmitted makes the checks of new intents that gossip leaves out.
 func (a *Admitter) checkSubmitted(list []Checked) {

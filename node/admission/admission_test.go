@@ -2,6 +2,7 @@ package admission_test
 
 import (
 	"errors"
+	"io"
 	"log/slog"
 	"testing"
 	"time"
@@ -126,5 +127,19 @@ func TestAGossipedIntentIsDurableOnceItIsAcknowledged(t *testing.T) {
 		if _, got := pool.ByWire(s.Encode()); got != (i < 2) {
 			t.Errorf("intent %d after the restart: got pooled %t, want %t", i, got, i < 2)
 		}
+	}
+}
+
+type unreadableState struct{ stateGate }
+
+func (unreadableState) Admit(*intent.Intent, int64, ledger.AskLookup) error {
+	return io.ErrUnexpectedEOF
+}
+
+func TestAFaultOfTheNodeIsNotARefusal(t *testing.T) {
+	d := newFixture(t)
+	d.Pool.SetGate(unreadableState{d.gate})
+	if got, err := d.Submit(t.Context(), d.payments(1)); err == nil {
+		t.Errorf("got %+v, want the error of the state", got)
 	}
 }
