@@ -36,6 +36,7 @@ type draftFlags struct {
 	Window time.Duration `help:"Confirm at once, and settle the net after this time, such as 30s." placeholder:"TIME"`
 
 	PromptSessions bool `help:"With a window: a session signs as soon as it is confirmed. Needs release 0.5.0."`
+	MaxItems       int  `help:"Items that one issuer can ever make; default: 1024." placeholder:"N"`
 	MaxWallets     int  `help:"Balances per height, up to 60000; default: 3000. More need release 0.5.0." placeholder:"N"`
 
 	WithdrawDelay delayFlag `help:"Time or slots until a withdrawal needs no consent; default: 1h." placeholder:"TIME"`
@@ -61,7 +62,7 @@ func (n draftFlags) options(a *app) ceremony.Options {
 		WithdrawDelay: n.WithdrawDelay.duration(a, "--withdraw-delay", network.Version1Slot),
 		DropTime:      n.DropTime.duration(a, "--drop-time", network.Version1Slot),
 		Gap:           n.Gap, CutMargin: n.CutMargin, MinIntents: n.MinIntents, MaxIntents: n.MaxIntents, TickSeconds: n.Tick,
-		PromptSessions: n.PromptSessions, MaxWallets: n.MaxWallets, MaxBatchBytes: n.MaxBatchBytes,
+		PromptSessions: n.PromptSessions, MaxWallets: n.MaxWallets, MaxBatchBytes: n.MaxBatchBytes, MaxItems: n.MaxItems,
 		Window: n.Window, Now: a.now(), Note: a.note,
 	}
 }

@@ -21,3 +21,11 @@ func TestAnAskThatIsShortOfGoodsIsListedAndMarked(t *testing.T) {
 		t.Errorf("got %+v, want one ask that is not buyable", listed)
 	}
 }
+
+func TestATestnetHasTheGivenLimitOfItems(t *testing.T) {
+	t.Parallel()
+
+	n := newPayingNetwork(t, "--max-items=1")
+	n.must("intent", "issue", "axe", "--wait=settled", "-y")
+	n.says(t, exitFailed, []string{"all of its 1 items"}, "intent", "issue", "bow", "--wait=settled", "-y")
+}

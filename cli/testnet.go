@@ -88,7 +88,7 @@ func (t testnetUpCmd) options(a *app, k *kong.Context) (*testnet.Options, error)
 		Members: members, Observers: t.Observers, Intents: t.intents(k), Rate: t.Rate, Seed: t.Seed,
 		IntentsFile: t.IntentsFile, Once: t.Once, Wait: t.Wait, Window: t.Window, LAN: t.LAN, Public: public,
 		Name: t.Name, PromptSessions: t.PromptSessions, MaxWallets: t.MaxWallets, Faucet: limits, AwaitBackup: t.AwaitKeys,
-		MaxIntents: t.MaxIntents, MaxBatchBytes: t.MaxBatchBytes,
+		MaxIntents: t.MaxIntents, MaxBatchBytes: t.MaxBatchBytes, MaxItems: t.MaxItems,
 
 		FoundingParams: t.FoundingParams,
 		WithdrawDelay:  t.WithdrawDelay.duration(a, "--withdraw-delay", testnetSlot),

@@ -22,6 +22,7 @@ type testnetFlags struct {
 
 	PromptSessions bool `help:"With --window: a session signs as soon as it is confirmed."`
 	MaxWallets     int  `help:"Balances that a height may change, up to 60000; default: 3000." placeholder:"N"`
+	MaxItems       int  `help:"Items that one issuer can ever make; default: 1024." placeholder:"N"`
 	MaxIntents     int  `help:"Intents per height; default: 10000." placeholder:"N"`
 	MaxBatchBytes  int  `help:"Size of a batch; default: 4194304." placeholder:"BYTES"`
 
@@ -33,7 +34,7 @@ type testnetFlags struct {
 
 // givenTestnetFlags returns the testnetFlags of a command line as arguments.
 func givenTestnetFlags(k *kong.Context) (args []string) {
-	names := []string{"name", "window", "prompt-sessions", "max-wallets", "max-intents", "max-batch-bytes"}
+	names := []string{"name", "window", "prompt-sessions", "max-wallets", "max-items", "max-intents", "max-batch-bytes"}
 	for _, f := range k.Flags() {
 		if isGiven(k, f.Name) && (slices.Contains(names, f.Name) || strings.HasPrefix(f.Name, "faucet-")) {
 			args = append(args, fmt.Sprintf("--%s=%v", f.Name, reflect.Indirect(f.Target)))

@@ -38,6 +38,8 @@ func (o *Options) checkFounded(s *settings, f *network.File, remedy string) erro
 		return differs("--prompt-sessions", "this testnet was founded without them")
 	case o.MaxWallets != 0 && o.MaxWallets != p.MaxWallets:
 		return differs("--max-wallets", but+"with %d", o.MaxWallets, p.MaxWallets)
+	case o.MaxItems != 0 && o.MaxItems != p.MaxItems:
+		return differs("--max-items", but+"with %d", o.MaxItems, p.MaxItems)
 	case o.MaxIntents != 0 && o.MaxIntents != p.MaxIntents:
 		return differs("--max-intents", but+"with %d", o.MaxIntents, p.MaxIntents)
 	case o.MaxBatchBytes != 0 && o.MaxBatchBytes != p.MaxBatchBytes:

@@ -28,6 +28,7 @@ func (s *settings) params(measured *inspect.Pace) network.Params {
 
 	p.Tick = min(tick.Milliseconds(), p.MaxWait)
 	p.MaxWallets = cmp.Or(s.maxWallets, p.MaxWallets)
+	p.MaxItems = cmp.Or(s.maxItems, p.MaxItems)
 	p.MaxIntents = cmp.Or(s.maxIntents, p.MaxIntents)
 	p.MaxBatchBytes = cmp.Or(s.maxBatchBytes, p.MaxBatchBytes)
 	if s.promptSessions {
@@ -40,6 +41,7 @@ func (s *settings) params(measured *inspect.Pace) network.Params {
 func (s *settings) takeParams(o *Options) {
 	s.foundingParams = o.FoundingParams
 	s.maxWallets = o.MaxWallets
+	s.maxItems = o.MaxItems
 	s.maxIntents = o.MaxIntents
 	s.maxBatchBytes = o.MaxBatchBytes
 	s.promptSessions = o.PromptSessions
@@ -52,9 +54,9 @@ func (o *Options) Params() network.Params {
 	return s.params(nil)
 }
 
-// checkBatch reports bounds of a batch that a network file cannot have, before anything is founded.
+// checkBatch reports bounds of a batch, or of an issuer, that a network file cannot have, before anything is founded.
 func (o *Options) checkBatch() error {
-	p := (&Options{MaxIntents: o.MaxIntents, MaxBatchBytes: o.MaxBatchBytes}).Params()
+	p := (&Options{MaxIntents: o.MaxIntents, MaxBatchBytes: o.MaxBatchBytes, MaxItems: o.MaxItems}).Params()
 	return p.Validate()
 }
 

@@ -68,6 +68,7 @@ func TestATestnetKeepsItsSessionsAndBalances(t *testing.T) {
 	}{
 		{home, Options{}, ""},
 		{home, Options{PromptSessions: true, MaxWallets: 20_000}, ""},
+		{home, Options{MaxItems: 5000}, "--max-items"},
 		{home, Options{MaxWallets: 3000}, "--max-wallets"},
 		{plain, Options{PromptSessions: true}, "--prompt-sessions"},
 	} {

@@ -58,6 +58,7 @@ type settings struct {
 	maxWallets     int
 	maxIntents     int
 	maxBatchBytes  int
+	maxItems       int
 	promptSessions bool
 }
 

@@ -64,6 +64,8 @@ type Options struct {
 	MaxWallets int
 	// MaxIntents and MaxBatchBytes bound a batch of a new network. 0 means the default.
 	MaxIntents, MaxBatchBytes int
+	// MaxItems is the number of items that one issuer of a new network can ever make. 0 means the default.
+	MaxItems int
 
 	// FoundingParams gives a new network the parameters that `network create` proposes at its pace,
 	// instead of the shorter local ones.

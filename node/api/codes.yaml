@@ -31,7 +31,7 @@ intents:
     - {code: not_the_owner, status: 422, meaning: "An issue names another wallet as issuer, or the seller does not hold the item or is withdrawing it."}
     - {code: rate_limited, status: 429, meaning: "A rate limit of the node is reached. Try later, or at another node."}
     - {code: pool_full, status: 429, meaning: "The node's pool has no capacity for the intent. Try later, or at another node."}
-    - {code: too_large, status: 413, meaning: "There are too many bytes, or too many intents in a list."}
+    - {code: too_large, status: 413, meaning: "There are too many bytes, or too many intents in a list. With the field `item`, the issuer has made its `max_items` items."}
     - {code: uncovered, meaning: "The intent is pending until the funds arrive."}
     - {code: deferred, meaning: "The intent is pending because this height has reached a limit."}
     - {code: cancelled, meaning: "A cancel has withdrawn the intent."}

@@ -87,3 +87,11 @@ func TestADraftWarnsOfLimitsThatBindAndOfKeys(t *testing.T) {
 		}
 	}
 }
+
+func TestADraftHasTheGivenLimitOfItems(t *testing.T) {
+	for given, want := range map[int]int{0: 1024, 50_000: 50_000} {
+		if f, err := draftWith(Options{MaxItems: given}); err != nil || f.Params.MaxItems != want {
+			t.Errorf("--max-items %d: got %+v, %v, want the limit %d", given, f, err, want)
+		}
+	}
+}

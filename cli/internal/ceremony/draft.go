@@ -50,6 +50,8 @@ type Options struct {
 	MaxWallets int
 	// MaxBatchBytes is the size that a batch may have.
 	MaxBatchBytes int
+	// MaxItems is the number of items that one issuer can ever make.
+	MaxItems int
 
 	// Now is the time of the founding, and Note receives remarks for people.
 	Now  time.Time
@@ -190,6 +192,7 @@ func (o *Options) applyNumbers(f *network.File) {
 	f.FeeBps, p.SettlerBps = *cmp.Or(o.FeeBps, &f.FeeBps), *cmp.Or(o.SettlerBps, &p.SettlerBps)
 	f.Gap, p.CutMargin = cmp.Or(o.Gap, f.Gap), cmp.Or(o.CutMargin, p.CutMargin)
 	p.MinIntents, p.MaxIntents = cmp.Or(max(o.MinIntents, 0), p.MinIntents), cmp.Or(max(o.MaxIntents, 0), p.MaxIntents)
+	p.MaxItems = cmp.Or(o.MaxItems, p.MaxItems)
 	p.MaxBatchBytes = cmp.Or(o.MaxBatchBytes, p.MaxBatchBytes)
 
 	if o.WithdrawDelay > 0 {
