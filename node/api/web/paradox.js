@@ -47,6 +47,7 @@ var PARADOX_ERROR__CLIENT__INVALID_REQUEST = 2020;
 var PARADOX_ERROR__CLIENT__INVALID_WEBHOOK = 2021;
 var PARADOX_ERROR__CLIENT__NOT_REFUNDABLE = 2022;
 var PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE = 2030;
+var PARADOX_ERROR__CLIENT__UNREADABLE = 2031;
 var PARADOX_ERROR__CLIENT__TRANSACTION_EXPIRED = 2040;
 var PARADOX_ERROR__CLIENT__BID = 2050;
 var PARADOX_ERROR__CLIENT__CANNOT_PAY = 2060;
@@ -99,6 +100,7 @@ var messages = {
   2021: "the webhook call is not valid: {detail}",
   2022: "the payment {id} cannot be refunded: {detail}",
   2030: "the node {node} lacks heights before {first}: {detail}",
+  2031: "the node {node} shows the intent {id} in version {version}, which this client cannot read; upgrade the client",
   2040: "the transaction {signature} expired before it landed, and nothing was moved; try again, and sign within 30 seconds",
   2050: "the bid or the lot cannot be used: {detail}",
   2060: "the wallet {wallet} cannot pay: {detail}",
@@ -4933,6 +4935,104 @@ async function* pages(nodes, path2, query, signal, most = mostPages) {
   }
 }
 
+// packages/client/dist/committees.js
+var createdAhead = 30n;
+function isBeforeLeast({ least }, proof) {
+  return proof !== void 0 && proof.epochs.length < (least?.epoch ?? 0);
+}
+var Committees = class {
+  settings;
+  /** The longest verified chain. It only grows. */
+  changes = [];
+  /** By node, the committee that a node of an earlier release names without a proof. */
+  claims = /* @__PURE__ */ new Map();
+  /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
+  fork;
+  constructor(settings) {
+    this.settings = settings;
+  }
+  /** Takes in an answer of /api/network. One that is malformed or does not verify is ignored. */
+  hear(a) {
+    const { file, least } = this.settings;
+    let epochs;
+    try {
+      if (!a.has("epochs")) {
+        const members = a.objects("members").map((m) => ({ key: m.key("key"), weight: m.number("weight") }));
+        this.claims.set(a.node, { epoch: a.number("epoch"), members });
+        return;
+      }
+      this.claims.delete(a.node);
+      epochs = parseEpochs(a.raw("epochs"));
+      verifyEpochs(file, epochs);
+      checkLeast(file, epochs, least);
+    } catch {
+      return;
+    }
+    try {
+      this.learn(epochs);
+    } catch (cause) {
+      const what = "the committee; keep only nodes whose members are those of `paradox vault status`";
+      const answers = [{ node: a.node, answer: cause.message }];
+      this.fork = new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what, answers });
+    }
+  }
+  /** Throws if nodes have proved different members for one epoch. */
+  checkAgreed() {
+    if (this.fork !== void 0) {
+      throw this.fork;
+    }
+  }
+  newest() {
+    return verifyEpochs(this.settings.file, this.changes);
+  }
+  /** Reports whether an epoch is known to have ended. */
+  hasEnded(epoch) {
+    return epoch < this.changes.length;
+  }
+  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch, or is of an ended one and older than its intent. */
+  admitReceipt(epochs, header2, created = 0n) {
+    const end = this.admit(epochs, header2.height);
+    if (end !== void 0 && header2.time > end.time) {
+      throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
+    }
+    if (end !== void 0 && created > header2.time + createdAhead) {
+      throw new Error("it is signed by a past committee: the intent is newer than its receipt");
+    }
+  }
+  /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
+  admitConfirmation(epochs, height) {
+    if (this.admit(epochs, height) !== void 0) {
+      return false;
+    }
+    try {
+      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
+      return true;
+    } catch {
+      return false;
+    }
+  }
+  /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */
+  admit(epochs, height) {
+    this.learn(epochs);
+    const change = this.changes[epochs.length];
+    const end = change && decodeHeader(change.body);
+    if (end !== void 0 && height > end.height) {
+      throw new Error(`it is signed by a past committee: it is of height ${height}, and epoch ${end.epoch} ended with height ${end.height}`);
+    }
+    return end;
+  }
+  /** Keeps a verified chain if it continues the known one, and throws if it departs from it. */
+  learn(epochs) {
+    const at = epochs.findIndex((c, k) => encodeHex(c.body) !== encodeHex((this.changes[k] ?? c).body));
+    if (at >= 0) {
+      throw new Error(`its change to epoch ${at + 1} is not the one that was verified before`);
+    }
+    if (epochs.length > this.changes.length) {
+      this.changes = epochs;
+    }
+  }
+};
+
 // packages/client/dist/confirmed.js
 function readVoid(a) {
   if (!a.has("voided")) {
@@ -4947,8 +5047,9 @@ async function readConfirmed(settings, nodes, a, id, signal) {
   }
   const committees = await nodes.committees(signal);
   const now = settings.clock.now() / 1e3;
+  let confirmation;
   try {
-    const confirmation = parseConfirmation(a.raw("confirmed"));
+    confirmation = parseConfirmation(a.raw("confirmed"));
     if (confirmation.id !== id) {
       throw new Error(`its proof is that of ${confirmation.id}`);
     }
@@ -4961,6 +5062,9 @@ async function readConfirmed(settings, nodes, a, id, signal) {
     return counts ? { confirmed: { ...slice, confirmation } } : {};
   } catch (cause) {
     const detail = cause instanceof Error ? cause.message : String(cause);
+    if (isBeforeLeast(settings, confirmation)) {
+      throw a.wrong(`the confirmation of ${id}: ${detail}`);
+    }
     throw new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the confirmation of ${id}`, detail }, { cause });
   }
 }
@@ -5112,6 +5216,23 @@ function describeWait(progress, network) {
   }
 }
 
+// packages/client/dist/unreadable.js
+var newestVersion = 3;
+var isUnreadable = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__UNREADABLE);
+function unreadableIn(a, id) {
+  const { v: version } = Object(a.raw("intent"));
+  if (typeof version !== "number" || !Number.isInteger(version) || version <= newestVersion) {
+    return void 0;
+  }
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNREADABLE, { node: a.node, id, version });
+}
+function keepUnreadable(error) {
+  if (!isUnreadable(error)) {
+    throw error;
+  }
+  return error;
+}
+
 // packages/client/dist/status.js
 var isStalled = (s) => s.state === "pending" && s.why?.stalled === true;
 function lie(a, claim, detail, cause) {
@@ -5120,7 +5241,21 @@ function lie(a, claim, detail, cause) {
 var ranks = ["settled", "accepted", "pending", "dropped", "unknown"];
 async function fetchStatus(settings, nodes, id, signal, { all = false, members = false, wait = false } = {}) {
   const question = { path: `/api/intents/${id}${wait ? "?wait=confirmed" : members ? "?members=true" : ""}`, signal, accept: [404] };
-  const read = (a) => readStatus(settings, nodes, a, id, signal);
+  let unreadable3;
+  const read = (a) => {
+    unreadable3 ??= unreadableIn(a, id);
+    return readStatus(settings, nodes, a, id, signal);
+  };
+  const status = await bestStatus(nodes, question, read, all).catch((error) => {
+    signal?.throwIfAborted();
+    throw unreadable3 ?? error;
+  });
+  if (unreadable3 !== void 0 && status.intent === void 0) {
+    throw unreadable3;
+  }
+  return status;
+}
+async function bestStatus(nodes, question, read, all) {
   const status = await nodes.ask(question, read);
   if (status.state === "settled" || status.state === "accepted" || status.confirmed !== void 0 || status.state === "pending" && !all && !isStalled(status) || nodes.order().length < 2) {
     return status;
@@ -5166,6 +5301,10 @@ function readIntent2(settings, a, id) {
   return { intent: provenIntent(settings, a, JSON.stringify(a.raw("intent")), id) };
 }
 function provenIntent(settings, a, json2, id) {
+  const unreadable3 = unreadableIn(a, id);
+  if (unreadable3 !== void 0) {
+    throw unreadable3;
+  }
   let intent;
   let actual;
   try {
@@ -5182,13 +5321,22 @@ function provenIntent(settings, a, json2, id) {
 async function readAcceptance(settings, nodes, a, id, signal) {
   const accepted = a.object("accepted");
   const height = accepted.number("height");
-  const value = accepted.has("proof") ? accepted.raw("proof") : await fetchProof(nodes, a, height, id, signal);
-  return proven(settings, await nodes.committees(signal), a, value, id, height, accepted.text("batch"));
+  const batch = accepted.text("batch");
+  const committees = await nodes.committees(signal);
+  const created = () => readIntent2(settings, a, id).intent?.created;
+  const verify = (source, value) => proven(settings, committees, source, value, id, created);
+  const { node, header: header2, receipt } = accepted.has("proof") ? verify(a, accepted.raw("proof")) : await fetchProof(nodes, a, height, id, verify, signal);
+  if (header2.height !== BigInt(height) || header2.batch !== batch) {
+    const detail = `its proof is of height ${header2.height} and batch ${header2.batch}, it told of ${height} and ${batch}`;
+    throw node === a.node ? lie(a, `the acceptance of ${id}`, detail) : a.wrong(detail);
+  }
+  return { height, header: header2, receipt };
 }
-async function fetchProof(nodes, a, height, id, signal) {
+async function fetchProof(nodes, a, height, id, verify, signal) {
   const path2 = `/api/rounds/${height}/proof/${id}`;
+  const read = (p) => verify(p, Object.fromEntries(receiptMembers.map((m) => [m, p.raw(m)])));
   try {
-    return await nodes.ask({ path: path2, signal }, (p) => Object.fromEntries(receiptMembers.map((m) => [m, p.raw(m)])));
+    return await nodes.ask({ path: path2, signal }, read);
   } catch (error) {
     if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
       throw a.wrong(`it tells that ${id} is accepted in height ${height}, and no node has a proof`);
@@ -5197,24 +5345,22 @@ async function fetchProof(nodes, a, height, id, signal) {
   }
 }
 var receiptMembers = ["id", "leaf", "index", "size", "path", "header_body", "certificate", "epochs"];
-function proven(settings, committees, a, value, id, height, batch) {
+function proven(settings, committees, a, value, id, created) {
   const claim = `the acceptance of ${id}`;
   let receipt;
   let header2;
   try {
     receipt = parseReceipt(value);
     header2 = verifyReceipt(settings.file, receipt, { least: settings.least });
-    committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? readIntent2(settings, a, id).intent?.created : void 0);
+    committees.admitReceipt(receipt.epochs, header2, committees.hasEnded(header2.epoch) ? created() : void 0);
   } catch (cause) {
-    throw lie(a, claim, cause instanceof Error ? cause.message : String(cause), cause);
+    const detail = cause instanceof Error ? cause.message : String(cause);
+    throw isBeforeLeast(settings, receipt) ? a.wrong(`${claim}: ${detail}`) : lie(a, claim, detail, cause);
   }
   if (receipt.id !== id) {
     throw lie(a, claim, `its proof is that of ${receipt.id}`);
   }
-  if (header2.height !== BigInt(height) || header2.batch !== batch) {
-    throw lie(a, claim, `its proof is of height ${header2.height} and batch ${header2.batch}, it told of ${height} and ${batch}`);
-  }
-  return { height, header: header2, receipt };
+  return { node: a.node, header: header2, receipt };
 }
 var sentences = {
   uncovered: "The funds are not there yet: it waits for a payment or a deposit until it expires.",
@@ -5229,6 +5375,7 @@ var sentences = {
   unknown_ask: "The offer is not known yet: it waits for it until it expires.",
   unknown_item: "No height has the item yet: it waits for it until it expires.",
   not_the_owner: "The seller does not hold the item yet: it waits for that until it expires.",
+  too_large: "The issuer has made as many items as the network allows (max_items): issue from another wallet.",
   item_exists: "There is such an item already: choose another name.",
   unknown_session: "The key has no session: open one, and sign again.",
   session_expired: "The session is over: open another one, and sign again.",
@@ -5282,8 +5429,15 @@ function selects(filter, { item, mint, from }) {
   return named && Object.keys(signed).every((field) => !filter[field] || filter[field] === signed[field]);
 }
 function readAsks(settings, page, filter) {
-  return page.objects("asks").flatMap((a) => {
+  const unreadable3 = [];
+  const asks = page.objects("asks").flatMap((a) => {
     const id = a.id("id");
+    const error = unreadableIn(a, id);
+    if (error !== void 0) {
+      unreadable3.push(id);
+      settings.onNotice({ node: a.node, error });
+      return [];
+    }
     const ask = provenIntent(settings, a, JSON.stringify(a.raw("intent")), id);
     if (ask.kind !== "ask") {
       throw a.wrong(`${id} is not an ask`);
@@ -5291,14 +5445,15 @@ function readAsks(settings, page, filter) {
     const unbuyable = a.raw("unbuyable") === "for_good" ? "for_good" : "for_now";
     return selects(filter, ask) ? [{ id, ask, ...a.has("unbuyable") && { unbuyable } }] : [];
   });
+  return { asks, next: page.textOr("next", "") || void 0, ...unreadable3.length > 0 && { unreadable: unreadable3 } };
 }
 function fetchAskPage(settings, nodes, filter, signal) {
-  return nodes.ask({ path: `/api/asks?${queryOf(filter)}`, signal }, (a) => ({ asks: readAsks(settings, a, filter), next: a.textOr("next", "") || void 0 }));
+  return nodes.ask({ path: `/api/asks?${queryOf(filter)}`, signal }, (a) => readAsks(settings, a, filter));
 }
 async function fetchAsks(settings, nodes, filter, signal) {
   const list2 = /* @__PURE__ */ new Map();
   for await (const page of pages(nodes, "/api/asks", queryOf(filter), signal)) {
-    for (const open of readAsks(settings, page, filter)) {
+    for (const open of readAsks(settings, page, filter).asks) {
       list2.set(open.id, open);
     }
   }
@@ -6478,7 +6633,10 @@ var Preparation = class {
   async awaitSettlement() {
     const pending = async () => (await this.client.wallet(this.wallet, this.options)).pending;
     for (const id of (await pending()).slice(0, maxSearched)) {
-      const status = await this.client.status(id, this.options);
+      const status = await this.client.status(id, this.options).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        continue;
+      }
       if ("accepted" in status || status.confirmed !== void 0) {
         return this.until("the settlement", async () => !(await pending()).includes(id));
       }
@@ -6489,7 +6647,10 @@ var Preparation = class {
     const { entries, pending } = await this.client.wallet(this.wallet, this.options);
     const funds = fundsOf(entries.find((e) => e.mint === this.mint.mint));
     for (const id of pending.slice(0, maxSearched)) {
-      const status = await this.client.status(id, this.options);
+      const status = await this.client.status(id, this.options).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        continue;
+      }
       const i = status.state === "pending" && status.why?.code === "uncovered" ? status.intent : void 0;
       const exceeds = (i?.kind === "pay" || i?.kind === "buy") && i.mint === this.mint.mint && i.amount + (i.fee ?? 0n) > funds;
       if (exceeds && (key === void 0 || signingKey(i) === key)) {
@@ -6965,6 +7126,10 @@ var Follower = class {
         if (this.nodes.order().length === 0) {
           throw error;
         }
+        const now = this.settings.clock.now();
+        if (isUnreadable(error) && this.nodes.states().every((n) => n.banned || n.restsUntil <= now)) {
+          throw error;
+        }
         this.settings.onNotice({ node: "", error: error instanceof Error ? error : new Error(String(error)) });
       }
       if (status !== void 0) {
@@ -7039,101 +7204,6 @@ var Follower = class {
       return await Promise.race([news, pause]);
     } finally {
       came.abort();
-    }
-  }
-};
-
-// packages/client/dist/committees.js
-var createdAhead = 30n;
-var Committees = class {
-  settings;
-  /** The longest verified chain. It only grows. */
-  changes = [];
-  /** By node, the committee that a node of an earlier release names without a proof. */
-  claims = /* @__PURE__ */ new Map();
-  /** Set for good once a node's chain contradicts `changes`, because either may be the true one. */
-  fork;
-  constructor(settings) {
-    this.settings = settings;
-  }
-  /** Takes in an answer of /api/network. One that is malformed or does not verify is ignored. */
-  hear(a) {
-    const { file, least } = this.settings;
-    let epochs;
-    try {
-      if (!a.has("epochs")) {
-        const members = a.objects("members").map((m) => ({ key: m.key("key"), weight: m.number("weight") }));
-        this.claims.set(a.node, { epoch: a.number("epoch"), members });
-        return;
-      }
-      this.claims.delete(a.node);
-      epochs = parseEpochs(a.raw("epochs"));
-      verifyEpochs(file, epochs);
-      checkLeast(file, epochs, least);
-    } catch {
-      return;
-    }
-    try {
-      this.learn(epochs);
-    } catch (cause) {
-      const what = "the committee; keep only nodes whose members are those of `paradox vault status`";
-      const answers = [{ node: a.node, answer: cause.message }];
-      this.fork = new ParadoxError(PARADOX_ERROR__CLIENT__NODES_DISAGREE, { what, answers });
-    }
-  }
-  /** Throws if nodes have proved different members for one epoch. */
-  checkAgreed() {
-    if (this.fork !== void 0) {
-      throw this.fork;
-    }
-  }
-  newest() {
-    return verifyEpochs(this.settings.file, this.changes);
-  }
-  /** Reports whether an epoch is known to have ended. */
-  hasEnded(epoch) {
-    return epoch < this.changes.length;
-  }
-  /** Takes in a verified receipt. It throws for one that lies after the end of its epoch, or is of an ended one and older than its intent. */
-  admitReceipt(epochs, header2, created = 0n) {
-    const end = this.admit(epochs, header2.height);
-    if (end !== void 0 && header2.time > end.time) {
-      throw new Error(`it is signed by a past committee: its time is after the end of epoch ${end.epoch}`);
-    }
-    if (end !== void 0 && created > header2.time + createdAhead) {
-      throw new Error("it is signed by a past committee: the intent is newer than its receipt");
-    }
-  }
-  /** Takes in a verified confirmation, and reports whether its committee may still confirm. */
-  admitConfirmation(epochs, height) {
-    if (this.admit(epochs, height) !== void 0) {
-      return false;
-    }
-    try {
-      this.claims.forEach((claim) => checkLeast(this.settings.file, epochs, claim));
-      return true;
-    } catch {
-      return false;
-    }
-  }
-  /** Returns the header that ended the epoch of a proof, if one has. It throws for a height after that one. */
-  admit(epochs, height) {
-    this.learn(epochs);
-    const change = this.changes[epochs.length];
-    const end = change && decodeHeader(change.body);
-    if (end !== void 0 && height > end.height) {
-      throw new Error(`it is signed by a past committee: it is of height ${height}, and epoch ${end.epoch} ended with height ${end.height}`);
-    }
-    return end;
-  }
-  /** Keeps a verified chain if it continues the known one, and throws if it departs from it. */
-  learn(epochs) {
-    const at = epochs.findIndex((c, k) => encodeHex(c.body) !== encodeHex((this.changes[k] ?? c).body));
-    if (at >= 0) {
-      throw new Error(`its change to epoch ${at + 1} is not the one that was verified before`);
-    }
-    if (epochs.length > this.changes.length) {
-      this.changes = epochs;
     }
   }
 };
@@ -7273,7 +7343,7 @@ var Nodes = class {
       node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1e3 : restAfterFailure, longestRest);
     } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
       node.banned = error;
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
       return true;
     } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
       return false;
@@ -7477,6 +7547,7 @@ async function* searchPayments(settings, nodes, filter, least, unsettled, signal
 async function* searchHistory(settings, nodes, search, signal) {
   const cursors = /* @__PURE__ */ new Set();
   let incomplete;
+  let unreadable3;
   for await (const page of pages(nodes, `/api/wallets/${search.wallet}/history`, search.query, signal, Infinity)) {
     const next = page.textOr("next", "");
     if (cursors.has(next) || cursors.size === mostHistoryPages) {
@@ -7487,15 +7558,20 @@ async function* searchHistory(settings, nodes, search, signal) {
       incomplete = incompleteError(page.node, readIncomplete(page), search.doubt);
     }
     for (const h of [...search.unsettled ? page.objects("unsettled") : [], ...page.objects("history")].filter(search.wanted)) {
-      const status = await fetchStatus(settings, nodes, h.id("id"), signal);
+      const status = await fetchStatus(settings, nodes, h.id("id"), signal).catch(keepUnreadable);
+      if (isUnreadable(status)) {
+        unreadable3 = status;
+        continue;
+      }
       if (status.state === "unknown" && status.first !== void 0) {
         incomplete = incompleteError(status.node, status, search.doubt);
       }
       yield status;
     }
   }
-  if (incomplete !== void 0) {
-    throw incomplete;
+  const doubt = unreadable3 ?? incomplete;
+  if (doubt !== void 0) {
+    throw doubt;
   }
 }
 
@@ -7728,7 +7804,7 @@ async function findPayment(settings, nodes, input, { signal, state } = {}) {
 async function waitForPayment(settings, nodes, input, options = {}) {
   const { signal } = options;
   const request = checkRequest(settings.network, input);
-  for (let warned = false; ; await settings.clock.sleep(settings.pollInterval, signal)) {
+  for (const warned = /* @__PURE__ */ new Set(); ; await settings.clock.sleep(settings.pollInterval, signal)) {
     try {
       const payment = await findPayment(settings, nodes, request, options);
       if (payment !== void 0) {
@@ -7739,8 +7815,9 @@ async function waitForPayment(settings, nodes, input, options = {}) {
       if (isParadoxError(error, PARADOX_ERROR__CLIENT__INVALID_REQUEST) || nodes.order().length === 0) {
         throw error;
       }
-      if (isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE) && !warned) {
-        warned = true;
+      const isPartial = isParadoxError(error, PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE) || isUnreadable(error);
+      if (isPartial && !warned.has(error.code)) {
+        warned.add(error.code);
         settings.onNotice({ node: error.context.node, error });
       }
     }
