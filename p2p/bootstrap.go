@@ -211,6 +211,7 @@ func (h *Host) dialBootstrap(ctx context.Context, p peer.AddrInfo) error {
 	if reason := h.gater.banned(p.ID); reason != "" {
 		return fmt.Errorf("refused: %s", reason)
 	}
+	h.private.vouchConfigured(p)
 	return h.connectWithoutBackoff(ctx, p)
 }
 

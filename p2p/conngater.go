@@ -7,7 +7,6 @@ import (
 	"github.com/libp2p/go-libp2p/core/control"
 	"github.com/libp2p/go-libp2p/core/network"
 	"github.com/libp2p/go-libp2p/core/peer"
-	"github.com/multiformats/go-multiaddr"
 )
 
 // maxBans bounds the memory of bans; the one that ends first is evicted.
@@ -60,7 +59,6 @@ func (g *connGater) banned(p peer.ID) string {
 }
 
 func (g *connGater) InterceptPeerDial(p peer.ID) bool                                { return g.banned(p) == "" }
-func (g *connGater) InterceptAddrDial(peer.ID, multiaddr.Multiaddr) bool             { return true }
 func (g *connGater) InterceptAccept(network.ConnMultiaddrs) bool                     { return true }
 func (g *connGater) InterceptUpgraded(network.Conn) (bool, control.DisconnectReason) { return true, 0 }
 func (g *connGater) InterceptSecured(_ network.Direction, p peer.ID, _ network.ConnMultiaddrs) bool {

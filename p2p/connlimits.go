@@ -264,7 +264,7 @@ func (l *addressLimiter) admit(p peer.ID, from multiaddr.Multiaddr) (refused Ref
 	}
 
 	switch {
-	case found.subnet >= l.most, found.site >= max(l.most, l.mostInAll/2):
+	case found.subnet >= l.most, found.site >= siteConns(l.most, l.mostInAll):
 		return RefusedAddress
 	case found.all >= l.mostInAll:
 		return RefusedFull
@@ -272,6 +272,9 @@ func (l *addressLimiter) admit(p peer.ID, from multiaddr.Multiaddr) (refused Ref
 	l.pending[from.String()] = pendingConn{subnet, now().Add(pendingTimeout)}
 	return ""
 }
+
+// siteConns returns the limit of a site, from those of an address and of the host.
+func siteConns(ofAddress, ofHost int) int { return max(ofAddress, ofHost/2) }
 
 // A tally counts connections: those of a subnet, of its site, and all.
 type tally struct{ subnet, site, all int }
@@ -287,12 +290,18 @@ func (t *tally) add(from, subnet netip.Prefix) {
 	}
 }
 
-// inboundGater is a connGater that also enforces the limit per address, and counts refusals.
+// inboundGater is a connGater that also enforces the limit per address, counts refusals, and checks dials.
 type inboundGater struct {
 	*connGater
 
 	limiter  *addressLimiter
 	refusals *refusals
+	mayDial  func(peer.ID, multiaddr.Multiaddr) bool
+}
+
+// InterceptAddrDial is called for each resolved address before it is dialled.
+func (g *inboundGater) InterceptAddrDial(p peer.ID, a multiaddr.Multiaddr) bool {
+	return g.mayDial(p, a)
 }
 
 // InterceptSecured is called after the security handshake, when the peer is known.

@@ -151,6 +151,7 @@ func (h *Host) inspect(from peer.ID, rpc *pubsub.RPC) error {
 	}
 	rpc.Publish = h.rates.filter(from, h.chargedAddress(from, h.peers.ip(from)), messages)
 	if !h.reconnect.contains(from) {
+		h.noteUse(from)
 		rpc.Publish = h.validations.filter(from, rpc.GetPublish())
 	}
 	return nil

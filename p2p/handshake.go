@@ -122,10 +122,21 @@ func (h *Host) onIdentified(e any) {
 	var conns []network.Conn
 	switch e := e.(type) {
 	case event.EvtPeerIdentificationCompleted:
-		if e.Conn != nil && slices.Contains(e.Protocols, HandshakeProtocol) {
-			conns = append(conns, e.Conn)
+		if e.Conn == nil {
+			return
 		}
+
+		h.connected(e.Conn)
+		if !slices.Contains(e.Protocols, HandshakeProtocol) {
+			h.noteWallet(e.Peer)
+			return
+		}
+
+		h.noteAnnounced(e.Conn, e.ListenAddrs)
+		h.trimWallets()
+		conns = append(conns, e.Conn)
 	case event.EvtPeerIdentificationFailed:
+		h.noteWallet(e.Peer)
 		conns = h.host.Network().ConnsToPeer(e.Peer)
 	}
 	for _, c := range conns {

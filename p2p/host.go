@@ -47,6 +47,7 @@ type Host struct {
 	validations   *validationLimiter
 	refusals      *refusals
 	gater         *connGater
+	private       *privateDials
 	peers         *peerTable
 	events        *eventBus
 	process       *processIdentity
@@ -85,6 +86,7 @@ func New(ctx context.Context, c Config) (*Host, error) {
 		hijacked: make(chan manet.Conn),
 	}
 	h.rates = newRateLimits(cfg.Limits, h.reconnect.contains)
+	h.private = newPrivateDials(h.reconnect.contains, isOnLink)
 	h.requests = newRequestSlots(h.reconnect.contains)
 
 	if h.process, err = newProcessIdentity(); err != nil {
@@ -161,7 +163,7 @@ func (h *Host) inboundGater() *inboundGater {
 			}
 			return h.host.Network().Conns()
 		},
-	}, h.refusals}
+	}, h.refusals, h.mayDial}
 }
 
 // listen opens the listen addresses. A port that is taken is an error, and so is a host without any address; a single address

@@ -178,6 +178,9 @@ func (h *Host) addressesOf(p PeerInfo) []string {
 		out = append(out, p.Addr)
 	}
 	for _, a := range h.host.Peerstore().Addrs(p.ID) {
+		if !h.mayDial(p.ID, a) {
+			continue
+		}
 		if text := a.String(); len(text) <= maxRememberedAddr && !slices.Contains(out, text) && len(out) < maxRememberedAddrs {
 			out = append(out, text)
 		}
@@ -217,6 +220,7 @@ func (h *Host) dialRemembered(wanted int) {
 func (h *Host) dialOnce(p peer.AddrInfo) error {
 	ctx, cancel := context.WithTimeout(h.ctx, lookupTimeout)
 	defer cancel()
+	h.private.vouchKnown(p)
 	if err := h.connectWithoutBackoff(ctx, p); err != nil {
 		return fmt.Errorf("dial: %w", err)
 	}

@@ -45,6 +45,10 @@ type peerEntry struct {
 	speaks  Versions
 	latency time.Duration
 
+	noHandshake bool      // noHandshake is set if its identification did not name the nodes' handshake.
+	used        time.Time // used is when it last sent a wallet's request or a message.
+	announced   []string  // announced has the addresses that it names as its own.
+
 	unknown bool // it has sent a message of a form that this release does not know
 
 	processes        map[string]remoteProcess // by connection ID: the process at the other end
@@ -83,7 +87,7 @@ func (b *peerTable) addConnection(c network.Conn) bool {
 	}
 	b.byID[c.RemotePeer()] = &peerEntry{
 		addr: c.RemoteMultiaddr().String(), ip: ipOf(c.RemoteMultiaddr()),
-		inbound: c.Stat().Direction == network.DirInbound, since: now(),
+		inbound: c.Stat().Direction == network.DirInbound, since: now(), used: now(),
 	}
 	return true
 }
@@ -128,6 +132,15 @@ func (b *peerTable) setNode(p peer.ID, agent string, speaks Versions, version ui
 	}
 	e.agent, e.speaks, e.version = agent, speaks, version
 	return true
+}
+
+// update calls fn with the entry of a peer, under the lock, if the peer is connected.
+func (b *peerTable) update(p peer.ID, fn func(*peerEntry)) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if e, ok := b.byID[p]; ok {
+		fn(e)
+	}
 }
 
 func (b *peerTable) setLatency(p peer.ID, d time.Duration) {
@@ -262,6 +275,9 @@ func (h *Host) notifiee() network.Notifiee {
 // connected records a connection. A handshake may finish before the swarm reports its connection, and calls this first.
 func (h *Host) connected(c network.Conn) {
 	h.rememberMember(c)
+	if c.Stat().Direction == network.DirOutbound {
+		h.private.reached(c.RemoteMultiaddr())
+	}
 	if h.peers.addConnection(c) {
 		h.events.emit(Event{Kind: PeerConnected, Peer: c.RemotePeer(), Detail: c.RemoteMultiaddr().String()})
 	}

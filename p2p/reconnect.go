@@ -231,6 +231,12 @@ func (h *Host) measureLatencies() {
 
 // Connect dials a peer at the given addresses, or at those already known.
 func (h *Host) Connect(ctx context.Context, p peer.AddrInfo) error {
+	h.private.vouchConfigured(p)
+	return h.ConnectFound(ctx, p)
+}
+
+// ConnectFound is Connect for addresses that strangers have named. A public host skips foreign private ones.
+func (h *Host) ConnectFound(ctx context.Context, p peer.AddrInfo) error {
 	if reason := h.gater.banned(p.ID); reason != "" {
 		return fmt.Errorf("connect to %s: refused: %s", p.ID, reason)
 	}

@@ -17,11 +17,13 @@ func (h *Host) Listen(name string) (net.Listener, error) {
 		return nil, fmt.Errorf("listen for %s: %w", name, err)
 	}
 
-	return &streamListener{Listener: l}, nil
+	return &streamListener{Listener: l, host: h}, nil
 }
 
 type streamListener struct {
 	net.Listener
+
+	host *Host
 }
 
 func (l *streamListener) Accept() (net.Conn, error) {
@@ -32,6 +34,8 @@ func (l *streamListener) Accept() (net.Conn, error) {
 		}
 
 		stream := c.(network.Stream)
+		l.host.noteUse(stream.Conn().RemotePeer())
+
 		if ip := ipOf(stream.Conn().RemoteMultiaddr()); ip.IsValid() {
 			return &clientConn{Conn: c, in: c, remote: netip.AddrPortFrom(ip, 0)}, nil
 		}

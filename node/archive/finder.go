@@ -319,7 +319,7 @@ func (d *Finder) findArchives(ctx context.Context) []peer.ID {
 		if p.ID == d.Host.ID() {
 			continue
 		}
-		if err := d.Host.Connect(ctx, p); err != nil {
+		if err := d.Host.ConnectFound(ctx, p); err != nil {
 			d.Logger.Debug("an archive cannot be reached", "peer", p.ID, "err", err)
 			continue
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/phantom-paradox/paradox/node/backend/internal/query"
 	"github.com/phantom-paradox/paradox/node/backend/internal/view"
 	"github.com/phantom-paradox/paradox/node/consensus"
+	"github.com/phantom-paradox/paradox/p2p"
 	"github.com/phantom-paradox/paradox/wire"
 )
 
@@ -17,6 +18,16 @@ const pumpEvery = time.Second
 
 // peerBuffer bounds the peer events that wait to be published.
 const peerBuffer = 64
+
+// peerEvent returns the API's event of a peer, without the address of one that may be a wallet.
+func (be *Backend) peerEvent(e p2p.Event) wire.PeerEvent {
+	nodes := be.Host.Nodes()
+	isNode := slices.ContainsFunc(nodes, func(p p2p.PeerInfo) bool { return p.ID == e.Peer })
+	if e.Kind == p2p.PeerConnected && !isNode {
+		e.Detail = ""
+	}
+	return wire.PeerEvent{ID: e.Peer.String(), State: e.Kind.String(), Detail: e.Detail, Peers: len(nodes)}
+}
 
 // PublishEvents turns changes in the node into the API's events.
 func (be *Backend) PublishEvents(ctx context.Context) error {
@@ -57,8 +68,7 @@ func (be *Backend) PublishEvents(ctx context.Context) error {
 				continue
 			}
 
-			be.Events.Publish(wire.Event{Kind: wire.EventPeer,
-				Data: wire.PeerEvent{ID: e.Peer.String(), State: e.Kind.String(), Detail: e.Detail, Peers: len(be.Host.Peers())}})
+			be.Events.Publish(wire.Event{Kind: wire.EventPeer, Data: be.peerEvent(e)})
 		case <-ticker.C:
 			voids.flush()
 			if now := view.Pool(be.Engine.Status().Pool); now != pool {

@@ -25,6 +25,11 @@ func (rp *Reporter) Network(context.Context) (*wire.Network, error) {
 		return nil, fmt.Errorf("proving epoch %d: %w", s.Epoch, err)
 	}
 
+	addresses := slices.Concat(file.Bootstrap, rp.Host.Addrs())
+	if rp.Settings.P2P.Wallets { // With these, a wallet outlives its bootstrap peers.
+		addresses = append(addresses, rp.Host.MemberAddrs()...)
+	}
+
 	return &wire.Network{Name: file.Name, Hash: rp.Net.Hash, Mints: append([]intent.Mint{}, file.Mints...),
 		FeeBps: file.FeeBps, FeeOwner: file.FeeOwner,
 		MaxAge: file.MaxAge, Members: view.Members(members), Threshold: network.Threshold(members), Epoch: s.Epoch,
@@ -38,7 +43,7 @@ func (rp *Reporter) Network(context.Context) (*wire.Network, error) {
 		Chain: wire.NetworkChain{Cluster: file.Cluster, ProgramID: file.ProgramID, CodeHash: file.CodeHash,
 			Vault:         intent.Key(chain.Addresses(file).Vault),
 			WithdrawDelay: file.WithdrawDelay, DropTime: file.DropTime, Gap: file.Gap},
-		Bootstrap: unique(append(slices.Clone(file.Bootstrap), rp.Host.Addrs()...))}, nil
+		Bootstrap: unique(addresses)}, nil
 }
 
 // unique returns the list without repetitions, in the same order: the network file can have a member's own address too.
@@ -52,13 +57,13 @@ func unique(list []string) []string {
 	return out
 }
 
-// Peers returns the connected peers, sorted by id, and the results of dialling the bootstrap addresses.
+// Peers returns the connected nodes, sorted by id, and the results of dialling the bootstrap addresses.
 func (rp *Reporter) Peers(_ context.Context, p wire.Page) (*wire.Peers, error) {
 	host := rp.Host
 	out := &wire.Peers{ID: host.ID().String(), Addresses: append([]string{}, host.Addrs()...), Peers: []wire.Peer{},
 		Bootstrap: []wire.Bootstrap{},
 		Versions:  *versionsView(host.Versions()), Incompatible: rp.incompatibleView()}
-	list := host.Peers()
+	list := host.Nodes()
 	slices.SortFunc(list, func(a, b p2p.PeerInfo) int { return strings.Compare(a.ID.String(), b.ID.String()) })
 	for _, q := range list {
 		id := q.ID.String()

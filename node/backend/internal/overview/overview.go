@@ -54,7 +54,7 @@ func (rp *Reporter) Status(context.Context) (*wire.Status, error) {
 	out := &wire.Status{Version: rp.Version, Network: rp.Net.Name, NetworkHash: rp.Net.Hash,
 		Voting: wire.Voting(s.Voting.String()),
 		Height: s.Height, Deciding: s.RoundHeight, Epoch: s.Epoch, Generation: s.Generation, View: s.View,
-		Pool: s.Pool.Intents, Peers: len(rp.Host.Peers()), Synced: s.Synced, Quorum: rp.ConnectedToQuorum(rp.Members()),
+		Pool: s.Pool.Intents, Peers: len(rp.Host.Nodes()), Synced: s.Synced, Quorum: rp.ConnectedToQuorum(rp.Members()),
 		Why:     s.Why,
 		Chain:   wire.StatusChain{Height: s.Height, Slot: s.Slot, Time: rp.Vault.Time(), Events: wire.Decimal(s.Events)},
 		History: rp.history(), StateDigest: wire.Digest(s.StateDigest), Started: rp.Started.Unix(), Time: rp.Clock().Unix()}
