@@ -17,10 +17,14 @@ var ErrDisagree = errors.New("the nodes disagree")
 
 // AgreedWallet returns a wallet as so many of the client's nodes tell it, of the same height. No proof comes with a balance: one node could lie, so
 // name several that belong to different operators. It waits until enough of them tell the same, or ctx ends: one may have
-// seen a deposit a moment before the others.
+// seen a deposit a moment before the others. A node that is named twice counts once.
 func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int) (*Wallet, error) {
-	if nodes < 1 || nodes > len(c.nodes) {
-		return nil, fmt.Errorf("%d nodes cannot agree: the client has %d", nodes, len(c.nodes))
+	witnesses, err := c.witnesses(ctx, nodes)
+	if err != nil {
+		return nil, err
+	}
+	if nodes < 1 || nodes > len(witnesses) {
+		return nil, fmt.Errorf("%d nodes cannot agree: the client has %d that count", nodes, len(witnesses))
 	}
 	again := time.NewTicker(awaitEvery)
 	defer again.Stop()
@@ -28,7 +32,7 @@ func (c *Client) AgreedWallet(ctx context.Context, wallet intent.Key, nodes int)
 	var disagree error // in the last round in which several answered
 	for {
 		told, errs := []*Wallet{}, []error{}
-		for n := range c.nodes {
+		for _, n := range witnesses {
 			w, err := c.only(n).Wallet(ctx, wallet)
 			if err != nil {
 				errs = append(errs, err)
