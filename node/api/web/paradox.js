@@ -4887,6 +4887,7 @@ function fits(meant, value, wish) {
   return /^\w{32,44}$/.test(key) && key !== membersOf(wish.signer).address && (meant !== "from" || key !== wish.to);
 }
 var guardsMoney = ["reference", "amount"];
+var lotTerms = ["step", "tries"];
 var isMisspelled = (name, meant) => isTypo(name, meant) && name.at(-1) === meant.at(-1) && name !== meant;
 function checkWish(settings, wish, optional2, options) {
   const given = membersOf(wish);
@@ -4912,10 +4913,10 @@ function checkWish(settings, wish, optional2, options) {
     const guards = guardsMoney.includes(meant);
     for (const name of names.filter((n) => resembles(n, meant) && fits(meant, given[n], given))) {
       const detail = `the call ignores it; use ${meant} if you meant that`;
-      report(wrongArgument(name, detail), guards && isMisspelled(name, meant));
+      report(wrongArgument(name, detail), guards && isMisspelled(name, meant) || lotTerms.includes(meant));
     }
     if (membersOf(options)[meant] !== void 0) {
-      report(wrongArgument(meant, "it belongs to the first argument"), guards);
+      report(wrongArgument(meant, "it belongs to the first argument"), guards || lotTerms.includes(meant));
     }
   }
 }

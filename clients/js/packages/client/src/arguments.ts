@@ -62,6 +62,9 @@ function fits(meant: string, value: unknown, wish: Members): boolean {
 // Without its reference a repeated call pays twice, and without its amount a refund returns everything.
 const guardsMoney: readonly string[] = ['reference', 'amount'];
 
+// The terms of a lot cannot be changed once its link is out, so any name that resembles one is an error.
+const lotTerms: readonly string[] = ['step', 'tries'];
+
 /** Reports whether a name has a typo inside. One that only ends differently, such as `amounts`, is another word. */
 const isMisspelled = (name: string, meant: string): boolean =>
   isTypo(name, meant) && name.at(-1) === meant.at(-1) && name !== meant;
@@ -99,10 +102,10 @@ export function checkWish(settings: Settings, wish: object, optional: readonly s
     const guards = guardsMoney.includes(meant);
     for (const name of names.filter((n) => resembles(n, meant) && fits(meant, given[n], given))) {
       const detail = `the call ignores it; use ${meant} if you meant that`;
-      report(wrongArgument(name, detail), guards && isMisspelled(name, meant));
+      report(wrongArgument(name, detail), (guards && isMisspelled(name, meant)) || lotTerms.includes(meant));
     }
     if (membersOf(options)[meant] !== undefined) {
-      report(wrongArgument(meant, 'it belongs to the first argument'), guards);
+      report(wrongArgument(meant, 'it belongs to the first argument'), guards || lotTerms.includes(meant));
     }
   }
 }
