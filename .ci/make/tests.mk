@@ -19,7 +19,7 @@ race-all: svm-deps ## make race with the tests of .ci/norace too, which takes tw
 flakes: ## all tests RUNS=50 times, every second time on one processor, and a list of those that fail (PKG and RUN as in make test; RACE=-race as in make race)
 	.ci/flakes $(or $(RUNS),50)
 
-fuzz: ## every fuzz target for FUZZTIME=20s each
+fuzz: ## every fuzz target for FUZZTIME=20s each, or for an equal share of FUZZMINUTES
 	.ci/fuzz $(or $(FUZZTIME),20s) $(or $(PKG),./...)
 
 fuzz-api: build ## the HTTP API of a running node under schemathesis, from PyPI (CASES=40 an operation)

@@ -1,4 +1,4 @@
-# Fuzzes every target for three minutes each night. Every change runs their seeds and past findings.
+# Divides four hours among the fuzz targets each night. Every change runs their seeds and past findings.
 name: fuzz
 on:
   schedule:
@@ -13,7 +13,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
       - uses: ./.github/actions/tools
-      - run: make fuzz FUZZTIME=3m
+      - run: make fuzz FUZZMINUTES=240 # the rest of the job's time is for compiling
       - uses: actions/upload-artifact@v6 # a finding is an input that the change which mends it adds to the tests
         if: failure()
         with:

@@ -32,6 +32,7 @@ jobs:
         with:
           cache: "false" # nothing that another run has stored goes into a release
       - run: echo "VERSION=${GITHUB_REF_NAME#v}" >> "$GITHUB_ENV"
+      - run: .ci/vulnerabilities # in this job, so that it scans the Go that builds the release
       - run: make image release
       - name: Publish the image
         env:

@@ -11,7 +11,8 @@ runs:
   steps:
     - uses: actions/setup-go@v6
       with:
-        go-version: "1.26.8"
+        go-version: "1.26.x"
+        check-latest: true # patches fix advisories, and the runner's own copy may be weeks old
         cache: ${{ inputs.cache }}
         cache-dependency-path: "**/go.sum"
     - uses: actions/setup-node@v6
