@@ -1,5 +1,5 @@
 ##@ Releases and deployment
-.PHONY: image release cross wine qemu install-test compat-x402 compat-add sdl alerts
+.PHONY: image push release cross wine qemu install-test compat-x402 compat-add sdl alerts
 
 # A release depends only on these values and the source: the version, the commit and its date. dist/ lists the results.
 VERSION           ?= 0.7.0-dev
@@ -17,6 +17,12 @@ dist/bin/%/paradox: FORCE
 
 image: $(IMAGE_ARCH:%=dist/bin/linux-%/paradox) ## dist/image, an OCI image for IMAGE_ARCH without a daemon; the same bytes wherever it is built
 	$(RELEASE) image --out dist --user $(IMAGE_USER) $(if $(NETWORK),--network $(NETWORK)) $(SAID) $(foreach a,$(IMAGE_ARCH),$(a)=dist/bin/linux-$(a)/paradox)
+
+# The name and the credentials are checked first, because the build takes minutes.
+push: ## build the image for amd64, or for IMAGE_ARCH, and push it as IMAGE=REGISTRY/NAME:TAG
+	@$(RELEASE) push --check '$(or $(IMAGE),$(error name the image: make push IMAGE=REGISTRY/NAME:TAG))'
+	@$(MAKE) --no-print-directory image $(if $(filter file,$(origin IMAGE_ARCH)),IMAGE_ARCH=amd64)
+	@$(RELEASE) push $(if $(PRIVATE),--private) '$(IMAGE)'
 
 release: $(PLATFORMS:%=dist/bin/%/paradox) ## dist/release: an archive for each of PLATFORMS, and SHA256SUMS
 	$(RELEASE) archives --out dist/release $(SAID) $(foreach p,$(PLATFORMS),$(p)=dist/bin/$(p)/paradox)

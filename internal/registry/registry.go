@@ -1,4 +1,4 @@
-// Package registry asks a container registry whether Kubernetes could pull an image from it.
+// Package registry asks a container registry whether Kubernetes could pull an image from it, and pulls files of images.
 package registry
 
 import (
@@ -55,22 +55,40 @@ func loopback(address string) bool {
 	return address == "localhost" || err == nil && ip.IsLoopback()
 }
 
+// Parse parses the name of an image. A registry on this machine may use plain HTTP.
+func Parse(image string, options ...name.Option) (name.Reference, error) {
+	if OnLoopback(image) {
+		options = append(options, name.Insecure)
+	}
+
+	ref, err := name.ParseReference(image, options...)
+	if err != nil {
+		return nil, errors.New("its name is not valid; write REGISTRY/REPOSITORY:TAG, with the repository in lower case")
+	}
+
+	return ref, nil
+}
+
+// option returns the account with which the kubelet would pull an image.
+func (l Login) option(ref name.Reference) remote.Option {
+	if !l.covers(ref.Context()) {
+		return remote.WithAuth(authn.Anonymous)
+	}
+
+	return remote.WithAuth(&authn.Basic{Username: strings.TrimSpace(l.Username), Password: strings.TrimSpace(l.Password)})
+}
+
 // Check returns nil if the image has a manifest for Linux on an architecture, such as amd64. It downloads
 // no layers. A registry on this machine may use plain HTTP, and cannot direct a request elsewhere. Errors
 // quote neither the login nor the registry's answers, which might repeat it.
 func Check(ctx context.Context, image, arch string, login Login) error {
-	var naming []name.Option
-	if OnLoopback(image) {
-		naming = append(naming, name.Insecure)
-	}
-	ref, err := name.ParseReference(image, naming...)
+	ref, err := Parse(image)
 	if err != nil {
-		return errors.New("its name is not valid; write REGISTRY/REPOSITORY:TAG, with the repository in lower case")
+		return err
 	}
 
-	auth, denied := authn.Anonymous, "is private, and no credentials name "+ref.Context().RegistryStr()+" as their host"
+	denied := "is private, and no credentials name " + ref.Context().RegistryStr() + " as their host"
 	if login.covers(ref.Context()) {
-		auth = &authn.Basic{Username: strings.TrimSpace(login.Username), Password: strings.TrimSpace(login.Password)}
 		denied = "its registry refuses the credentials"
 	}
 
@@ -78,7 +96,8 @@ func Check(ctx context.Context, image, arch string, login Login) error {
 	defer cancel()
 	network := &http.Transport{Proxy: http.ProxyFromEnvironment}
 	defer network.CloseIdleConnections()
-	puller, err := remote.NewPuller(remote.WithAuth(auth), remote.WithTransport(guard{network, OnLoopback(image)}))
+	puller, err := remote.NewPuller(
+		login.option(ref), remote.WithTransport(guard{network, OnLoopback(image), maxDocument}))
 	if err != nil {
 		return err
 	}
@@ -175,7 +194,8 @@ func (l Login) covers(repository name.Repository) bool {
 // A guard bounds the requests of one check, including those for tokens and after redirects.
 type guard struct {
 	next  http.RoundTripper
-	local bool // local permits this machine only, and otherwise HTTPS only.
+	local bool  // local permits this machine only, and otherwise HTTPS only.
+	limit int64 // limit bounds each answer, in bytes.
 }
 
 func (g guard) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -185,7 +205,7 @@ func (g guard) RoundTrip(r *http.Request) (*http.Response, error) {
 
 	resp, err := g.next.RoundTrip(r)
 	if err == nil {
-		resp.Body = http.MaxBytesReader(nil, resp.Body, maxDocument)
+		resp.Body = http.MaxBytesReader(nil, resp.Body, g.limit)
 	}
 
 	return resp, err

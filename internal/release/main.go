@@ -1,7 +1,7 @@
 // Command release packages built binaries: an OCI image, archives with checksums, a software bill of materials, and the licences of
-// linked modules. `make image` and `make release` call it. It runs no compiler and uses no network.
+// linked modules. `make image` and `make release` call it. It runs no compiler, and only push uses the network.
 //
-// The same binaries and date give the same bytes: the command reads neither the clock, nor environment variables, nor a user's name.
+// The same binaries and date give the same bytes: packaging reads neither the clock, nor environment variables, nor a user's name.
 // go-containerregistry assembles images without a daemon; only layer contents are written here.
 package main
 
@@ -14,6 +14,7 @@ import (
 // cli is the command line.
 type cli struct {
 	Image    imageCmd    `cmd:"" help:"An OCI image index of binaries for Linux, as a layout directory and one archive for docker load each."`
+	Push     pushCmd     `cmd:"" help:"Push the image to a registry, and check that anyone can pull it."`
 	Unpack   unpackCmd   `cmd:"" help:"The files of an image into a directory, and its configuration beside it."`
 	Layout   layoutCmd   `cmd:"" help:"A layout with the image's index as its one entry, for skopeo."`
 	Archives archivesCmd `cmd:"" help:"An archive of each binary, a bill of materials, and SHA256SUMS."`
