@@ -102,7 +102,7 @@ func (q nodeAddress) connectOwn(a *app) (*client.Client, error) {
 			return nil, err
 		}
 
-		address = c.API.Listen
+		address = ownAddress(c)
 	}
 
 	c, err := client.New(address)

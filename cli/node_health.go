@@ -55,6 +55,7 @@ Run it before the first start, and whenever something seems wrong. It exits with
 func (d doctorCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 	ctx, cancel := context.WithTimeout(ctx, d.Timeout)
 	defer cancel()
+	c.API.Listen = ownAddress(c)
 	list, err := doctor.Examine(ctx, &c.Config, a.version, a.passphrase(ctx, c.PassphraseFile), a.now)
 	if err != nil {
 		return err

@@ -89,7 +89,8 @@ func (r runCmd) Run(ctx context.Context, a *app, c *config.Loaded) error {
 		helpers.Go(func() { a.logQueue.ReportGaps(helping, parts.Logger) })
 	}
 
-	return stopInTime(ctx, func() error { return setup.Follow(ctx, parts, runNode) })
+	run := func(ctx context.Context, parts node.Config) error { return runNode(ctx, c, parts) }
+	return stopInTime(ctx, func() error { return setup.Follow(ctx, parts, run) })
 }
 
 // tighten closes the home to other users, and reports whether it was open. With a flag for an empty
@@ -102,7 +103,7 @@ func (r runCmd) tighten(c *config.Config) (wasOpen bool) {
 }
 
 // runNode starts a node, and runs it until ctx ends.
-func runNode(ctx context.Context, parts node.Config) error {
+func runNode(ctx context.Context, c *config.Loaded, parts node.Config) error {
 	n, err := node.New(ctx, parts)
 	switch {
 	case err != nil && ctx.Err() != nil:
@@ -114,6 +115,9 @@ func runNode(ctx context.Context, parts node.Config) error {
 		return err
 	}
 	defer n.Close()
+
+	withdraw := publishAddress(c, &parts)
+	defer withdraw()
 
 	return n.Run(ctx)
 }

@@ -304,6 +304,9 @@ func (hm *Monitor) peersCheck() wire.Check {
 	switch {
 	case others == 0:
 		return check(name, wire.Healthy, detail, "")
+	case len(peers) == 0 && network.IsQuorum(weight, committee):
+		return check(name, wire.Degraded, "no peers, but this member is a quorum by itself",
+			"If other nodes are running, check the firewall and the addresses in the network file.")
 	case len(peers) == 0 && relayed > 0:
 		return check(name, wire.Unhealthy, fmt.Sprintf("%s, through relays only: such connections carry no gossip, so "+
 			"this node sees no intents and no votes", plural.Count(relayed, "peer")), directRemedy)
