@@ -13,6 +13,7 @@ const AnnounceEnv = "PARADOX_P2P_ANNOUNCE"
 
 // Announce returns the multiaddrs at which others reach the peer port of a lease: a container only sees its pod's address, and the
 // provider maps the port to another one. If a provider does not name a port's protocol, the file's are returned.
+// A node that takes WebSockets at its API's port is also reached through the ingress.
 func Announce(s *SDL, at *LeaseStatus) []string {
 	if at == nil {
 		return nil
@@ -30,6 +31,10 @@ func Announce(s *SDL, at *LeaseStatus) []string {
 
 				peers[uint16(e.Port)] = proto
 			}
+		}
+
+		if s.Services[name].sharesIngress() {
+			out = append(out, webSockets(at.Services[name].URIs)...)
 		}
 
 		for _, p := range at.IPs[name] {

@@ -368,7 +368,25 @@ func (c *Console) Deployments(ctx context.Context) ([]DeploymentInfo, error) {
 
 // Deployment returns one deployment, with the provider's status of its lease.
 func (c *Console) Deployment(ctx context.Context, dseq string) (*DeploymentInfo, error) {
-	return c.deploymentInfo(ctx, dseq, request{method: http.MethodGet, path: "/v1/deployments/" + url.PathEscape(dseq), idempotent: true})
+	out, err := c.getDeployment(ctx, dseq)
+	if err != nil {
+		return nil, err
+	}
+	return parseDeploymentInfo(out, dseq)
+}
+
+// getDeployment returns the answer about a deployment. Its ErrGone is also an ErrNotVisible.
+func (c *Console) getDeployment(ctx context.Context, dseq string) ([]byte, error) {
+	out, err := c.get(ctx, "/v1/deployments/"+url.PathEscape(dseq))
+	if errors.Is(err, ErrGone) {
+		return nil, notVisible(fmt.Errorf("deployment %s: %w", dseq, err))
+	}
+	return out, err
+}
+
+// get returns the body of the answer to a GET request.
+func (c *Console) get(ctx context.Context, path string) ([]byte, error) {
+	return c.do(ctx, request{method: http.MethodGet, path: path, idempotent: true})
 }
 
 // Bids returns the providers' bids for a deployment.

@@ -208,6 +208,7 @@ func FuzzAnswers(f *testing.F) {
 		`{"data":{"deployment":{"id":{"dseq":"1"},"state":"active"},"leases":[{"id":{"dseq":"1","gseq":1,"oseq":1,"provider":"` + akashtest.Cheap + `"},"state":"active","price":{"denom":"uact","amount":"1"},"status":{"services":{"node":{"available":1,"total":1,"uris":["x"]}},"forwarded_ports":{"node":[{"host":"a.b","port":4001,"externalPort":1}]},"ips":{"node":[{"IP":"::1","Port":4001,"ExternalPort":1,"Protocol":"UDP"}]}}}]}}`,
 		`{"data":[{"bid":{"id":{"dseq":"1","gseq":1,"oseq":1,"provider":"` + akashtest.Cheap + `"},"state":"open","price":{"denom":"uact","amount":"1"},"resources_offer":[{"resources":{"cpu":{"units":{"val":"1"}}},"count":1}]}}]}`,
 		`{"status":"unhealthy","checks":[{"name":"a","detail":"b"}]}`, `{"exit_code":1}`,
+		`{"data":{"errors":[{"message":"\u001b"}]}}`, "a.example.com", "127.0.0.1:80",
 		`{"certificates":[{"certificate":{"state":"valid","cert":"YQ=="}}]}`,
 		`{"name":"node-0","message":"a\nb"}`, `{"version":1,"stage":"created","dseq":"1"}`, "\x1b[2J",
 	} {
@@ -242,6 +243,13 @@ func FuzzAnswers(f *testing.F) {
 		}
 		if s, err := parseToken(b); err == nil && strings.ContainsAny(s, "\r\n ") {
 			t.Errorf("got token %q, want one without blanks", s)
+		}
+
+		if err := parseValidation(b); err != nil && strings.Contains(err.Error(), "\x1b") {
+			t.Errorf("got %q, want no control character", err)
+		}
+		for _, m := range webSockets([]string{string(b)}) {
+			wellFormed(t, m)
 		}
 
 		code, message := parseError(b)

@@ -209,6 +209,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 	}
 
 	s.Stage, s.Asked, s.Before, s.Suffix = stageCreating, d.Now().Unix(), nil, ""
+	s.AskedWith = digest(d.Console.key)
 	for _, l := range others {
 		if l.Deployment.State == stateActive {
 			s.Before = append(s.Before, l.Deployment.ID.DSeq)
@@ -236,6 +237,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 			return err
 		}
 
+		err = fmt.Errorf("%w; the account shows no new deployment, and `paradox akash deploy` asks again", err)
 		return errors.Join(err, removeState(d.Home))
 	case errors.Is(err, ErrLost):
 		return err // the next run looks
@@ -245,6 +247,7 @@ func (d *Deployer) create(ctx context.Context, s *State) error {
 
 	d.Operator.Note("Deployment " + made.DSeq + " is made.")
 	s.Stage, s.DSeq, s.Manifest, s.Before, s.Asked = stageCreated, made.DSeq, made.Manifest, nil, 0
+	s.AskedWith = ""
 	return s.save(d.Home)
 }
 
@@ -266,6 +269,10 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 			}
 		}
 
+		if s.AskedWith != "" && s.AskedWith != digest(d.Console.key) && d.AdoptDSeq == "" {
+			return askedWithAnotherKey(found)
+		}
+
 		if len(found) > 1 {
 			return fmt.Errorf("an earlier run asked for a deployment and lost the answer, and the account has several that it could be: %s; name it with --dseq", strings.Join(found, ", "))
 		}
@@ -273,6 +280,7 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 		if len(found) == 1 {
 			d.Operator.Note("Deployment " + found[0] + " is the one that was asked for; going on with it.")
 			s.Stage, s.DSeq, s.Before, s.Asked = stageCreated, found[0], nil, 0
+			s.AskedWith = ""
 			return s.save(d.Home)
 		}
 
@@ -287,6 +295,17 @@ func (d *Deployer) findCreated(ctx context.Context, s *State) error {
 			return err
 		}
 	}
+}
+
+// askedWithAnotherKey returns the error for a lost creation that is looked for with a new key. That key may be of
+// another project, so neither what it finds nor what it misses proves anything.
+func askedWithAnotherKey(found []string) error {
+	const lost = "an earlier run asked for a deployment with another key, and lost the answer"
+	if len(found) == 0 {
+		return notVisible(errors.New(lost))
+	}
+
+	return notVisible(fmt.Errorf("%s; if it is %s, name it with --dseq", lost, strings.Join(found, " or ")))
 }
 
 // lease accepts a bid, unless there is a lease.
@@ -346,9 +365,13 @@ func (d *Deployer) resumeLease(ctx context.Context, s *State) (done bool, err er
 
 // acceptBid accepts the bid of the state's lease. It returns again if the bid is gone and another can be chosen.
 func (d *Deployer) acceptBid(ctx context.Context, s *State) (again bool, err error) {
-	_, err = d.Console.Lease(ctx, s.Manifest, *s.Lease)
+	leased, err := d.Console.Lease(ctx, s.Manifest, *s.Lease)
 	hideCredentials(err, d.SDL, d.Secrets)
 	if err == nil {
+		if active := leased.ActiveLease(); active != nil {
+			s.Lease = &active.ID // An earlier request, whose answer was lost, may have leased from another provider.
+		}
+
 		d.Operator.Note("Leased from " + s.Lease.Provider + ".")
 		s.Stage = stageLeased
 		return false, s.save(d.Home)
@@ -391,9 +414,6 @@ func (d *Deployer) acceptBid(ctx context.Context, s *State) (again bool, err err
 // deployment returns the deployment, and ErrClosed if it has ended.
 func (d *Deployer) deployment(ctx context.Context, s *State) (*DeploymentInfo, error) {
 	lot, err := d.Console.Deployment(ctx, s.DSeq)
-	if errors.Is(err, ErrGone) {
-		return nil, fmt.Errorf("%w: %s: %w; `paradox akash close` forgets it here", ErrClosed, s.DSeq, err)
-	}
 	if err != nil {
 		return nil, err
 	}
@@ -485,8 +505,10 @@ func (d *Deployer) chooseBid(ctx context.Context, s *State, silent []string) (*O
 				return nil, ended
 			}
 
+			sdl, _ := Parse([]byte(s.SDL)) // The offers were ranked by it.
 			err = fmt.Errorf("%w; `paradox akash deploy` waits again. A deployment's price and resources are fixed: "+
-				"to pay more or ask for less, run `paradox akash close`, change the file and deploy it", err)
+				"to pay more or ask for less, run `paradox akash close`, change the file and deploy it.\n%s",
+				err, sdl.narrowing())
 			return nil, errors.Join(err, d.Operator.Lease(ctx, offers, nil))
 		}
 
@@ -494,44 +516,4 @@ func (d *Deployer) chooseBid(ctx context.Context, s *State, silent []string) (*O
 			return nil, err
 		}
 	}
-}
-
-// Close closes the home's deployment and removes its state, also if it is already closed or was never created.
-func (d *Deployer) Close(ctx context.Context) (dseq string, err error) {
-	d.defaults()
-	release, err := lockState(d.Home)
-	if err != nil {
-		return "", err
-	}
-	defer release()
-	s, err := d.recorded() // Another API would not know the deployment, and it would be forgotten.
-	if err != nil {
-		return "", err
-	}
-	if s.Stage == "" {
-		return "", ErrNoDeployment
-	}
-
-	if s.Stage == stageCreating {
-		if err := d.findCreated(ctx, s); err != nil {
-			return "", err
-		}
-	}
-
-	if s.DSeq == "" {
-		return "", removeState(d.Home)
-	}
-
-	lot, err := d.Console.Deployment(ctx, s.DSeq)
-	switch {
-	case errors.Is(err, ErrGone):
-	case err != nil && !errors.Is(err, ErrResponse): // An answer that cannot be read must not keep a lease alive.
-		return s.DSeq, err
-	case err != nil, lot.Deployment.State == stateActive:
-		if err := d.Console.Remove(ctx, s.DSeq); err != nil && !errors.Is(err, ErrGone) {
-			return s.DSeq, err
-		}
-	}
-
-	return s.DSeq, removeState(d.Home)
 }

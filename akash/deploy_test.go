@@ -465,8 +465,8 @@ func TestShut(t *testing.T) {
 	}
 	w.must()
 	w.server.Change(func(all []*akashtest.Deployment) { all[2].DSeq = "1" })
-	if _, err := w.deployer(w.file()).Close(t.Context()); err != nil {
-		t.Error(err)
+	if _, err := w.deployer(w.file()).Close(t.Context()); !errors.Is(err, ErrNotVisible) {
+		t.Errorf("got %v, want %v", err, ErrNotVisible)
 	}
 }
 

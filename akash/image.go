@@ -87,7 +87,7 @@ func (c *Console) checkImages(ctx context.Context, sdl *SDL, secrets map[string]
 		case errors.Is(err, registry.ErrUnreachable):
 			return fmt.Errorf("checking the image %q: %w; the file was not sent: try again", svc.Image, err)
 		case err != nil:
-			return fmt.Errorf("%w %q: %w; the file was not sent: correct the name, or push the image (docs/install.md)",
+			return fmt.Errorf("%w %q: %w; the file was not sent: correct the name, or push the image with `make push`",
 				ErrImage, svc.Image, err)
 		}
 	}

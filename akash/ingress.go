@@ -85,6 +85,16 @@ func (c *Console) getFromNode(ctx context.Context, url string) (status string, b
 	return resp.Status, body, err
 }
 
+// NetworkFile returns what a deployed node serves as its network file.
+func (c *Console) NetworkFile(ctx context.Context, h *Health) ([]byte, error) {
+	if len(h.URLs) == 0 {
+		return nil, ErrNotReady
+	}
+
+	_, body, err := c.getFromNode(ctx, h.URLs[0]+"/network.json")
+	return body, err
+}
+
 // mayBeMember reports whether a node may have keys that a committee needs. One that does not answer may.
 func (c *Console) mayBeMember(ctx context.Context, h *Health) bool {
 	if h.Condition == AwaitingKeys {

@@ -10,10 +10,15 @@ type Plan struct {
 	Offers   []Offer // the bids that there are for a deployment without a lease, the best first
 	Chosen   *Offer  // the one that would be accepted now; nil: Run would wait for others
 	Update   bool    // the provider would get a new file
+
+	// Candidates is the number of providers with the capacity for a new deployment; nil if it is not known.
+	Candidates *int
+	// Warnings name the checks that did not run, and why no bid may come.
+	Warnings []string
 }
 
 // Plan finds out what Run would do first. It reads the account, so that a wrong key is noticed, checks
-// the image of a new or changed file, and changes nothing.
+// the image of a new or changed file, has the Console validate and screen a new one, and changes nothing.
 func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 	d.defaults()
 	if err := d.check(); err != nil {
@@ -29,7 +34,12 @@ func (d *Deployer) Plan(ctx context.Context) (*Plan, error) {
 			err = d.checkImages(ctx)
 		}
 
-		return &Plan{Lost: s.Stage == stageCreating}, err
+		p := &Plan{Lost: s.Stage == stageCreating}
+		if err != nil {
+			return p, err
+		}
+
+		return p, d.screen(ctx, p)
 	}
 
 	lot, err := d.deployment(ctx, s)

@@ -18,7 +18,7 @@ func TestAPlanKnowsOfALostAnswer(t *testing.T) {
 	if p, err = d.Plan(t.Context()); err != nil || !p.Lost {
 		t.Errorf("a creation without an answer: got %+v, %v; want it to be looked for", p, err)
 	}
-	if n := w.server.Calls("POST"); n != 0 {
-		t.Errorf("%d requests that change something, want 0", n)
+	if n := len(w.server.Deployments()); n != 0 {
+		t.Errorf("%d deployments, want 0", n)
 	}
 }

@@ -63,6 +63,10 @@ type DeploymentInfo struct {
 	Stored *Definition `json:"consoleSettings"`
 	// Version identifies the manifest that a patch has made. Only the answer to a patch has it.
 	Version string `json:"manifestVersion"`
+	// Settings are only in the list of deployments.
+	Settings DeploymentSettings `json:"settings,omitzero"`
+
+	settledAt int64 // settledAt is the height at which the funds were true; 0 if it is not known.
 }
 
 // A Definition is a deployment's file as the Console stores it, with references in place of secrets.
@@ -173,6 +177,7 @@ type offered struct {
 // States that the chain has words for.
 const (
 	stateActive, stateOpen, stateReclaiming = "active", "open", "reclaiming"
+	stateClosed                             = "closed"
 )
 
 // What an answer is held against before anything of it is used in a path, shown or kept.
@@ -229,6 +234,7 @@ func parseDeploymentInfo(b []byte, dseq string) (*DeploymentInfo, error) {
 	if l.Deployment.ID.DSeq != dseq {
 		return nil, fmt.Errorf("%w: another deployment than was asked for", ErrResponse)
 	}
+	l.settledAt = parseSettledAt(b)
 	return l, l.check()
 }
 

@@ -52,6 +52,9 @@ type State struct {
 	Lease    *LeaseID `json:"lease,omitempty"`
 	Announce []string `json:"announce,omitempty"`
 
+	// AskedWith is the digest of the API key that has requested the creation, until its result is known.
+	AskedWith string `json:"asked_with,omitempty"`
+
 	// Suffix ends the names of the endpoints in the file that Akash has, to tell them from those of the
 	// account's other deployments.
 	Suffix string `json:"suffix,omitempty"`

@@ -114,12 +114,8 @@ func announceEach(name string, svc Service, at *LeaseStatus) (out []string) {
 		}
 
 		// A port with a leased address may be forwarded as well. The leased address is the one that lasts.
-		where := &LeaseStatus{Ports: at.Ports}
-		if slices.ContainsFunc(e.To, func(to To) bool { return to.IP != "" }) {
-			where = &LeaseStatus{IPs: at.IPs}
-		}
-
-		found := Announce(&SDL{Services: map[string]Service{name: {Expose: []Expose{e}}}}, where)
+		port := &SDL{Services: map[string]Service{name: {Expose: []Expose{e}}}}
+		found := append(Announce(port, &LeaseStatus{IPs: at.IPs}), Announce(port, &LeaseStatus{Ports: at.Ports})...)
 		if len(found) == 0 {
 			return nil
 		}

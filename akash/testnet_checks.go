@@ -52,10 +52,7 @@ func (d *Deployer) checkTestnet(ctx context.Context, s *State, lot *DeploymentIn
 		return errors.New("in another home the testnet would be founded anew: undo that, or add --await-keys")
 	}
 
-	var served []byte
-	if len(h.URLs) > 0 {
-		_, served, _ = d.Console.getFromNode(ctx, h.URLs[0]+"/network.json") // The arguments stand in for it.
-	}
+	served, _ := d.Console.NetworkFile(ctx, h) // The arguments stand in for it.
 	if err := d.CheckTestnet(running.Args, next.Args, served); err != nil {
 		return err
 	}

@@ -37,7 +37,7 @@ type akashFlags struct {
 }
 
 // console returns a client of Akash's API. chain is an endpoint of Akash's chain; "" is the default.
-func (f akashFlags) console(c *config.Loaded, chain string) (_ *akash.Console, err error) {
+func (f akashFlags) console(a *app, c *config.Loaded, chain string) (_ *akash.Console, err error) {
 	key := c.Akash.Key
 	if key == "" && c.Akash.KeyFile != "" {
 		if key, err = firstLine(c.Akash.KeyFile); err != nil {
@@ -51,7 +51,9 @@ func (f akashFlags) console(c *config.Loaded, chain string) (_ *akash.Console, e
 			"`paradox akash practice` needs no account")
 	}
 
-	console, err := akash.NewConsole(akash.ConsoleConfig{API: c.Akash.API, Key: key, Timeout: f.Timeout, Chain: chain})
+	console, err := akash.NewConsole(akash.ConsoleConfig{
+		API: c.Akash.API, Key: key, Timeout: f.Timeout, Chain: chain, Pause: a.akashPause,
+	})
 	return console, errInput.Wrap(err)
 }
 

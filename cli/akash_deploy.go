@@ -41,7 +41,8 @@ func (akashDeployCmd) Help() string {
 the deployment, in akash.json: run it again after it was interrupted, after the provider has changed its ports, or with a new
 file, for instance with another image. Price, resources and min_window cannot change. No file is sent unless its
 image can be pulled for linux/amd64. Before a member's node restarts, the command offers a backup of its keys, or warns
-if it cannot ask. The exit code is 4 if the node does not become healthy; the lease then keeps costing money.`
+if it cannot ask. The exit code is 4 if the node does not become healthy; the lease then keeps costing money.
+It ends by dialling the node as a peer would, and warns if that fails.`
 }
 
 func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
@@ -55,7 +56,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return errInput.Wrap(err)
 	}
 
-	console, err := c.console(cfg, c.Chain)
+	console, err := c.console(a, cfg, c.Chain)
 	if err != nil {
 		return err
 	}
@@ -82,6 +83,7 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	d := &akash.Deployer{
 		Console: console, Home: cfg.Home, SDL: string(text), Deposit: c.Deposit, Provider: c.Provider, AdoptDSeq: c.DSeq, Secrets: a.secretValues(cfg), USD: usd, Window: c.Window, Wait: c.Wait,
 		Operator: prompter, SkipImageCheck: c.SkipImageCheck, KeepHome: true, CheckTestnet: checkTestnetUpdate,
+		Poll: a.akashPause, LostWindow: a.akashPause,
 	}
 	d.Backup = func(ctx context.Context, running bool) error { return prompter.offerBackup(ctx, d, running) }
 	if c.DryRun {
@@ -93,13 +95,20 @@ func (c akashDeployCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 
-	return a.printDeployed(ctx, r, usd, prompter.warnings...)
+	return a.printDeployed(ctx, d.Console, r, usd, prompter.warnings...)
 }
 
 // printDeployed prints a deployment whose node works or waits for keys.
-func (a *app) printDeployed(ctx context.Context, r *akash.Result, usd map[string]float64, warnings ...string) error {
-	view := statusOf(ctx, r, usd)
-	view.Warnings = warnings
+func (a *app) printDeployed(
+	ctx context.Context, console *akash.Console, r *akash.Result, usd map[string]float64, warnings ...string,
+) error {
+	view, threats := a.statusOf(ctx, console, r, usd)
+	for _, threat := range threats {
+		view.Warnings = append(view.Warnings, threat.Error())
+	}
+	if a.json { // People have read these as notes.
+		view.Warnings = append(warnings, view.Warnings...)
+	}
 	a.linkNodes(view.akashView)
 
 	return a.print(view, func(w io.Writer) {
@@ -166,7 +175,10 @@ func (c akashDeployCmd) plan(ctx context.Context, q *akashPrompter, d *akash.Dep
 		Provider string     `json:"provider,omitempty"`
 		Deposit  float64    `json:"usd_deposit,omitempty"`
 		Month    float64    `json:"usd_a_month"`
-	}{p.DSeq, deployNothing, p.Provider, 0, cost.Month}
+
+		Candidates *int     `json:"candidates,omitempty"`
+		Warnings   []string `json:"warnings,omitempty"`
+	}{p.DSeq, deployNothing, p.Provider, 0, cost.Month, p.Candidates, p.Warnings}
 
 	switch {
 	case p.DSeq == "":
@@ -195,6 +207,11 @@ func (c akashDeployCmd) plan(ctx context.Context, q *akashPrompter, d *akash.Dep
 			fmt.Fprintf(w, "Deployment %s has its lease and this file.\n", p.DSeq)
 		}
 
+		if p.Candidates != nil {
+			fmt.Fprintf(w, "The Console knows %s with the capacity for this file.\n", count(*p.Candidates, "provider"))
+		}
+
+		writeWarnings(w, p.Warnings)
 		fmt.Fprintln(w, "This was a dry run: nothing has changed.")
 	})
 }
@@ -299,7 +316,8 @@ type akashView struct {
 	Stale    []string `json:"stale,omitempty"` // what the lease has now, where that is something else
 }
 
-func viewOf(s *akash.State, lot *akash.DeploymentInfo, usd map[string]float64) *akashView {
+// viewOf returns the view of a deployment. owed is that of its akash.Outlook.
+func viewOf(s *akash.State, lot *akash.DeploymentInfo, owed float64, usd map[string]float64) *akashView {
 	v := &akashView{DSeq: s.DSeq, State: lot.Deployment.State, URIs: []string{}, Announce: s.Announce}
 	if v.Announce == nil {
 		v.Announce = []string{}
@@ -316,6 +334,7 @@ func viewOf(s *akash.State, lot *akash.DeploymentInfo, usd map[string]float64) *
 		return v
 	}
 
+	v.Left -= owed * usd[lease.Price.Denom]
 	v.Provider, v.Lease, v.Price = lease.ID.Provider, lease.State, coin(lease.Price)
 	if n, err := lease.Price.Value(); err == nil {
 		v.Month = n * usd[lease.Price.Denom] * akash.BlocksPerMonth

@@ -115,9 +115,12 @@ func TestAkashAsksBeforeItSpends(t *testing.T) {
 // TestAkashDryRun: each step is told before it is done, and nothing is asked of the account but to be read.
 func TestAkashDryRun(t *testing.T) {
 	s, server := tenant(t)
+	changes := func() int {
+		return server.Calls("POST") - server.Calls("POST /v1/deployments/validate") - server.Calls("POST /v1/bid-screening")
+	}
 	posts := func(want int) {
 		t.Helper()
-		if got := server.Calls("POST"); got != want {
+		if got := changes(); got != want {
 			t.Errorf("%d requests that change something, want %d", got, want)
 		}
 	}
@@ -136,7 +139,7 @@ func TestAkashDryRun(t *testing.T) {
 	posts(1)
 
 	s.expect(0, "runs", deployArgs("--yes")...)
-	made := server.Calls("POST")
+	made := changes()
 	s.expect(0, "has its lease and this file", deployArgs("--dry-run")...)
 	posts(made)
 
@@ -219,7 +222,7 @@ func TestAkashStatusFailsUnlessTheNodeWorks(t *testing.T) {
 	s, server := tenant(t)
 	s.expect(0, "Akash ignores --deposit", deployArgs("--yes", "--deposit", "50")...)
 	server.Change(func(all []*akashtest.Deployment) { all[0].Overdrawn = 0.25 })
-	s.expect(0, "overdrawn   by $0.25", "akash", "status")
+	s.expect(4, "overdrawn   by $0.25", "akash", "status")
 
 	const report = `{"status":"unhealthy","checks":[{"name":"peers","status":"unhealthy","detail":"no peers"}]}`
 	server.On(http.MethodGet, "/health", akashtest.Says(http.StatusServiceUnavailable, report))

@@ -31,7 +31,7 @@ func (f akashShellFlags) withContainer(a *app, do func(*akash.Deployer, *akash.C
 	if err != nil {
 		return err
 	}
-	console, err := f.console(cfg, f.Chain)
+	console, err := f.console(a, cfg, f.Chain)
 	if err != nil {
 		return err
 	}
@@ -136,7 +136,7 @@ func (f akashShellFlags) give(ctx context.Context, a *app, path, passphraseFile 
 			return err
 		}
 
-		return a.printDeployed(ctx, r, usdPerUnit(0))
+		return a.printDeployed(ctx, d.Console, r, usdPerUnit(0))
 	})
 }
 

@@ -17,6 +17,8 @@ import (
 
 type akashPracticeCmd struct {
 	Listen string `default:"127.0.0.1:8098" help:"Address of the API, on this machine." placeholder:"HOST:PORT"`
+	Seed   uint64 `help:"Draw providers that lack something, and failures; 0 draws none." placeholder:"N"`
+	Pull   bool   `help:"Run the program of the image, if its registry is on this machine."`
 }
 
 func (akashPracticeCmd) Help() string {
@@ -62,7 +64,7 @@ That terminal then practises; any other speaks to Akash itself. Go on with docs/
 
 	err = practice.ServeNodes(ctx, ln, practice.Config{
 		Note: func(format string, args ...any) { a.note(format+"\n", args...) }, Now: time.Now,
-		Executable: a.self, Dir: dir, Environ: withoutSettings(a.environ),
+		Executable: a.self, Dir: dir, Environ: withoutSettings(a.environ), Seed: p.Seed, Pull: p.Pull,
 	})
 
 	return errors.Join(err, os.RemoveAll(dir))

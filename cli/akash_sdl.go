@@ -15,7 +15,7 @@ import (
 )
 
 type akashSDLCmd struct {
-	Image  string  `help:"Image and tag in a registry that the provider reaches; none is published." placeholder:"IMAGE"`
+	Image  string  `help:"Image and tag in a registry that the provider reaches; make push uploads one." placeholder:"IMAGE"`
 	IP     bool    `name:"ip" default:"true" negatable:"" help:"Lease an address of its own for peers; without it the provider picks the ports, and deploy makes p2p.announce follow them."`
 	Await  bool    `name:"await-keys" help:"Do not create keys, but wait for paradox keys restore."`
 	CPU    float64 `default:"1" help:"Number of CPUs."`
@@ -102,7 +102,8 @@ func (c akashSDLCmd) warn(a *app, settings *config.Config, left []string) {
 
 func (c akashSDLCmd) warnOfFlags(a *app) {
 	if c.Image == "" {
-		a.note("warning: the default image is not published, so only practice can run it; pass --image\n")
+		a.note("warning: the default image is not published, so only practice can run it; " +
+			"push one with `make push IMAGE=REGISTRY/NAME:TAG`, and pass it as --image\n")
 	}
 	if c.Denom == "uakt" {
 		a.note("warning: Akash's Console reads an amount of uakt as uact; use this file with other tools only\n")

@@ -13,6 +13,7 @@ import (
 	"github.com/libp2p/go-libp2p/core/peer"
 
 	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/cli/internal/akashdial"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/internal/sanitize"
 	"github.com/phantom-paradox/paradox/node/config"
@@ -26,7 +27,8 @@ type akashStatusCmd struct {
 func (akashStatusCmd) Help() string {
 	return `Asks Akash for the deployment that the home remembers, and the node itself through the provider's ingress. The bootstrap lines
 are what others put into p2p.bootstrap. The exit code is 4 if it is closed, if the node is unhealthy or does not
-answer, or if its provider has announced the end of the lease.`
+answer, or if the lease is about to end: its provider has given notice, its funds or its runtime limit leave less than
+20 hours, or the account is on trial. It also dials the node, and shows whether peers and pages can reach it.`
 }
 
 // healthUnreachable is the state of a node that does not answer.
@@ -42,10 +44,14 @@ type akashNode struct {
 	Error     string             `json:"error,omitempty"`
 
 	Join *client.StatusJoin `json:"join,omitempty"` // Join is set for a testnet.
+
+	Reach *akashdial.Report `json:"reach,omitempty"` // Reach is nil if the node was not dialled.
+
+	id string // id is the peer ID, if the node has named a valid one.
 }
 
 func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
-	console, s, err := c.deployment(cfg)
+	console, s, err := c.deployment(a, cfg)
 	if err != nil {
 		return err
 	}
@@ -60,7 +66,7 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 	}
 
 	health := console.Health(ctx, s, lot)
-	view := statusOf(ctx, &akash.Result{State: s, Deployment: lot, Health: health}, usdPerUnit(c.AKT))
+	view, threats := a.statusOf(ctx, console, &akash.Result{State: s, Deployment: lot, Health: health}, usdPerUnit(c.AKT))
 	a.linkNodes(view.akashView)
 	if err := a.print(view, view.write); err != nil {
 		return err
@@ -70,10 +76,10 @@ func (c akashStatusCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) err
 		return err
 	}
 	if !health.Works() {
-		return errors.Join(lot.CheckReclaiming(), console.Explain(ctx, lot, health))
+		threats = append(threats, console.Explain(ctx, lot, health))
 	}
 
-	return lot.CheckReclaiming()
+	return errors.Join(threats...)
 }
 
 // akashStatus is a deployment with what its node says of itself.
@@ -84,13 +90,44 @@ type akashStatus struct {
 	Warnings []string `json:"warnings,omitempty"`
 }
 
-func statusOf(ctx context.Context, r *akash.Result, usd map[string]float64) *akashStatus {
-	s := &akashStatus{akashView: viewOf(r.State, r.Deployment, usd)}
+// statusOf inspects a deployment and its node. threats are what is about to end its lease.
+func (a *app) statusOf(
+	ctx context.Context, console *akash.Console, r *akash.Result, usd map[string]float64,
+) (s *akashStatus, threats []error) {
+	outlook := console.Outlook(ctx, r.Deployment, a.now())
+	s = &akashStatus{akashView: viewOf(r.State, r.Deployment, outlook.Owed, usd), Warnings: outlook.Unchecked}
 	s.URLs = append([]string{}, r.Health.URLs...)
 	if len(s.URLs) == 0 {
-		return s
+		return s, outlook.Threats
 	}
 
+	s.Warnings = append(s.Warnings, r.State.AddressWarnings(r.Deployment.ActiveLease().Status)...)
+	s.askNode(ctx, r)
+	if r.Health.Works() && s.Node.id != "" {
+		s.dialNode(ctx, console, r)
+	}
+
+	return s, outlook.Threats
+}
+
+// dialNode dials the node as a peer would. A node that answers nowhere is not called healthy.
+func (s *akashStatus) dialNode(ctx context.Context, console *akash.Console, r *akash.Result) {
+	reach, err := akashdial.Run(ctx, console, r, s.Node.id)
+	if err != nil {
+		s.Warnings = append(s.Warnings, "the node was not dialled: "+sanitize.Line(err.Error()))
+		return
+	}
+
+	s.Node.Reach = reach
+	if !reach.Peers {
+		s.Node.Status = client.Degraded
+		s.Warnings = append(s.Warnings, "the node cannot be joined from this machine. `paradox akash deploy` gives it "+
+			"the lease's addresses; if that does not help and your firewall is not the cause, choose another provider")
+	}
+}
+
+// askNode adds what the node says of itself.
+func (s *akashStatus) askNode(ctx context.Context, r *akash.Result) {
 	s.Node = &akashNode{Status: client.HealthState(r.Health.Condition), Bootstrap: []string{}}
 	switch r.Health.Condition {
 	case akash.NotStarted, akash.Unreachable:
@@ -103,17 +140,24 @@ func statusOf(ctx context.Context, r *akash.Result, usd map[string]float64) *aka
 			s.Node.Error = sanitize.Text(err.Error())
 		}
 	}
-
-	return s
 }
 
 func (s *akashStatus) write(w io.Writer) {
 	s.akashView.write(w)
-	n := s.Node
-	if n == nil {
-		return
+	if s.Node != nil {
+		s.Node.write(w)
 	}
 
+	writeWarnings(w, s.Warnings)
+}
+
+func writeWarnings(w io.Writer, warnings []string) {
+	for _, text := range warnings {
+		fmt.Fprintf(w, "warning: %s\n", text)
+	}
+}
+
+func (n *akashNode) write(w io.Writer) {
 	fmt.Fprintf(w, "%-11s %s, height %d, %s\n", "node", n.Status, n.Height, count(n.Peers, "peer"))
 	for _, text := range append(slices.Clone(n.Findings), n.Error) {
 		if text != "" {
@@ -124,9 +168,24 @@ func (s *akashStatus) write(w io.Writer) {
 	for _, m := range n.Bootstrap {
 		fmt.Fprintf(w, "%-11s %s\n", "bootstrap", m)
 	}
-	if j := n.Join; j != nil {
+	if n.Reach != nil {
+		writeReach(w, n.Reach)
+	}
+	if j := n.Join; j != nil && (n.Reach == nil || n.Reach.Peers) {
 		fmt.Fprintf(w, "Others join with one of these lines:\n  node    %s\n  Akash   %s\n  wallet  %s\n",
 			sanitize.Line(j.Node), sanitize.Line(j.Akash), sanitize.Line(j.Wallet))
+	}
+}
+
+func writeReach(w io.Writer, r *akashdial.Report) {
+	for _, d := range r.Dials {
+		fmt.Fprintf(w, "%-11s %s: %s\n", "dial", d.Address, cmp.Or(d.Error, "the node answers"))
+	}
+
+	if r.Pages {
+		fmt.Fprintf(w, "%-11s can connect through the ingress\n", "pages")
+	} else {
+		fmt.Fprintf(w, "%-11s cannot connect through the ingress: %s\n", "pages", r.NoPages)
 	}
 }
 
@@ -156,8 +215,9 @@ func (n *akashNode) query(ctx context.Context, v *akashView) error {
 		return errors.New("the node's peer id is not valid")
 	}
 
+	n.id = id.String()
 	for _, m := range v.Announce {
-		n.Bootstrap = append(n.Bootstrap, m+"/p2p/"+id.String())
+		n.Bootstrap = append(n.Bootstrap, m+"/p2p/"+n.id)
 	}
 
 	return nil
@@ -174,7 +234,7 @@ func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error
 		return badInput("--tail %d: give a number of lines, or 0 for none", c.Tail)
 	}
 
-	console, s, err := c.deployment(cfg)
+	console, s, err := c.deployment(a, cfg)
 	if err != nil {
 		return err
 	}
@@ -196,14 +256,21 @@ func (c akashLogsCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error
 type akashCloseCmd struct {
 	akashFlags `embed:""`
 	Yes        bool `short:"y" help:"Do not ask for confirmation."`
+
+	Forget bool   `help:"Remove the home's record even if the API key does not show the deployment."`
+	DSeq   string `name:"dseq" help:"This home's deployment, if Akash's answer was lost." placeholder:"NUMBER"`
 }
 
 func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) error {
-	console, s, err := c.deployment(cfg)
+	console, s, err := c.deployment(a, cfg)
 	if err != nil {
 		return err
 	}
 	defer console.Close()
+
+	if c.DSeq != "" && s.DSeq != "" && s.DSeq != c.DSeq {
+		return badInput("--dseq %s: this home's deployment is %s; leave --dseq out to close it", c.DSeq, s.DSeq)
+	}
 
 	if err := a.confirm(ctx, c.Yes, func(w io.Writer) {
 		if s.Lease == nil {
@@ -217,9 +284,20 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 		return err
 	}
 
-	dseq, err := (&akash.Deployer{Console: console, Home: cfg.Home, Operator: &akashPrompter{a: a}}).Close(ctx)
+	d := &akash.Deployer{
+		Console: console, Home: cfg.Home, AdoptDSeq: c.DSeq, Operator: &akashPrompter{a: a},
+		Poll: a.akashPause, LostWindow: a.akashPause,
+	}
+
+	dseq, forgotten, err := d.End(ctx, c.Forget)
 	if err != nil {
 		return err
+	}
+	if forgotten {
+		return a.print(map[string]any{"forgotten": dseq}, func(w io.Writer) {
+			fmt.Fprintf(w, "This home has forgotten deployment %s, and has not closed it. If it still runs, it costs "+
+				"money until you close it at https://console.akash.network.\n", cmp.Or(dseq, "that was asked for"))
+		})
 	}
 
 	return a.print(map[string]any{"closed": dseq}, func(w io.Writer) {
@@ -233,8 +311,8 @@ func (c akashCloseCmd) Run(ctx context.Context, a *app, cfg *config.Loaded) erro
 }
 
 // deployment returns a client of Akash's API, and what the home remembers of its deployment.
-func (f akashFlags) deployment(c *config.Loaded) (*akash.Console, *akash.State, error) {
-	console, err := f.console(c, "")
+func (f akashFlags) deployment(a *app, c *config.Loaded) (*akash.Console, *akash.State, error) {
+	console, err := f.console(a, c, "")
 	if err != nil {
 		return nil, nil, err
 	}

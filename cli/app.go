@@ -120,6 +120,8 @@ type app struct {
 	set             map[string]any // configuration flags on the command line, by config.Field.Key
 	sealWork        int            // scrypt work factor of the key files and backups that it seals; keys.SealWork outside tests
 
+	akashPause time.Duration // akashPause replaces the pauses between requests to Akash. It is 0 outside tests.
+
 	logQueue *logqueue.Writer // logQueue is err in the process of a node, and otherwise nil.
 }
 

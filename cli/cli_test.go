@@ -36,6 +36,8 @@ type shell struct {
 	ctx    context.Context              // of the commands; nil: the test's
 	now    int64                        // of the commands, in unix seconds; 0: 1,800,000,000
 
+	akashPause time.Duration // akashPause is that of the app.
+
 	terminal bool // terminal is set if both outputs are one.
 }
 
@@ -52,7 +54,7 @@ func (s *shell) run(args ...string) (code int, out, err string) {
 	a := &app{
 		in: strings.NewReader(s.in), out: &o, err: &e, readSecret: s.secret, links: s.links, environ: s.env,
 		userDir: s.home, self: "/nowhere/paradox", version: testVersion, sealWork: quickWork, now: s.clock,
-		tty: s.terminal, outTTY: s.terminal,
+		tty: s.terminal, outTTY: s.terminal, akashPause: s.akashPause,
 	}
 
 	ctx := s.ctx

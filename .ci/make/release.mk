@@ -45,8 +45,9 @@ compat-x402: js-build clients/python/.venv/made ## the releases' own x402 tests 
 compat-add: ## add COMMIT to the releases that make compat checks
 	git rev-parse --verify '$(or $(COMMIT),$(error name the release: make compat-add COMMIT=…))^{commit}' >> internal/compat/releases.txt
 
-sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment files under Akash's own chain-sdk, from npm
+sdl: build akash/sdl/node_modules/.package-lock.json ## the Akash deployment files, tokens and practice answers under Akash's own chain-sdk, from npm
 	node akash/sdl/check.mjs bin/paradox
+	PARADOX="$$PWD/bin/paradox" node --test --test-reporter=spec akash/sdl/console.test.mjs
 
 alerts: $(PROMTOOL) ## ops/alerts.yml, its tests and the dashboard's queries under Prometheus' own promtool
 	$(PROMTOOL) check rules --lint-fatal ops/alerts.yml

@@ -19,16 +19,18 @@ import (
 	"crypto/rsa"
 	"encoding/json"
 	"fmt"
+	mathrand "math/rand/v2"
 	"net/http"
 	"slices"
 	"strconv"
+	"strings"
 	"sync"
 	"time"
 
 	"go.yaml.in/yaml/v3"
 )
 
-// Key is the one API key that the server accepts.
+// Key is the API key of the account.
 const Key = "practice-key"
 
 // The account and the providers have addresses as the chain makes them.
@@ -55,6 +57,12 @@ type Deployment struct {
 	Ends                       int64             // unix seconds; when the provider may end a lease that it reclaims
 	Secrets                    map[string]string // by name
 	Overdrawn                  float64           // US dollars by which the funds are below zero; 0: they are not
+
+	Runway      time.Duration // Runway is how long the funds last; 0 while the account refills them.
+	Unsettled   time.Duration // Unsettled is the time since the provider has last withdrawn.
+	RuntimeEnds time.Time     // RuntimeEnds is when a runtime limit is reached; zero without one.
+	PortChanges int           // PortChanges counts how often the provider has forwarded other ports.
+	Foreign     bool          // Foreign is set if OtherKey has made the deployment.
 
 	pod    *pod // nil: no process runs for it
 	price  Bid
@@ -91,6 +99,10 @@ type Config struct {
 	Dir string
 	// Environ is the environment that the nodes get besides that of their files.
 	Environ []string
+	// Pull makes an image in a registry on this machine run its own program instead of Executable.
+	Pull bool
+	// Seed is passed to [Console.Seed].
+	Seed uint64
 }
 
 // Console is the API with one account. It keeps its deployments in memory.
@@ -111,6 +123,13 @@ type Console struct {
 	cert    []byte   // The providers' certificate as the chain has it, in DER.
 	closed  bool     // No further node starts.
 
+	traits      map[string]Traits // by provider
+	fixedPrices bool              // fixedPrices is set if the bids do not depend on the file.
+	trial       bool
+	expiredKeys int
+	dice        *mathrand.Rand // dice is nil without a seed.
+	fault       fault          // fault is the latest one that was drawn.
+
 	signing []byte // The key of the tokens.
 	pods    sync.WaitGroup
 
@@ -126,15 +145,18 @@ func New(cfg Config) *Console {
 		{Provider: Cheap, State: "open", Denom: "uact", Amount: "18.500000000000000000"},
 	}}
 
+	c.traits = map[string]Traits{}
+	c.Seed(cfg.Seed)
+
 	c.signing = []byte(rand.Text())
 	c.status = func(d *Deployment) any {
 		if d.pod != nil {
 			return d.pod.status()
 		}
-		if len(endpoints(d.SDL)) > 0 {
+		if len(endpoints(d.SDL)) > 0 && !c.traits[d.Lease].WithholdsAddress {
 			return Status("198.51.100.7", 4001, 4001, cfg.Node)
 		}
-		return Status("", 31234, 31235, cfg.Node)
+		return Status("", 31234+2*d.PortChanges, 31235+2*d.PortChanges, cfg.Node)
 	}
 
 	for pattern, answer := range map[string]http.HandlerFunc{
@@ -148,10 +170,15 @@ func New(cfg Config) *Console {
 		"GET /v1/bids":                  c.listBids,
 		"POST /v1/leases":               c.lease,
 		"POST /v1/create-jwt-token":     c.token,
+		"POST /v1/deployments/validate": c.validate,
+		"GET /v1/user/me":               user,
+		"GET /v1/wallets":               c.wallets,
 	} {
-		c.mux.HandleFunc(pattern, withKey(answer))
+		c.mux.HandleFunc(pattern, c.withKey(answer))
 	}
 
+	c.mux.HandleFunc("POST /v1/bid-screening", c.screen)
+	c.mux.HandleFunc("GET /v1/blocks", blocks)
 	c.mux.HandleFunc("GET /v1/providers/{address}", c.provider)
 	c.mux.HandleFunc("GET /akash/cert/v1/certificates/list", c.certificates)
 	if cfg.Executable == "" {
@@ -173,20 +200,16 @@ func (c *Console) Stop() {
 	c.pods.Wait()
 }
 
-// withKey refuses requests without the API key (console: auth/services/auth.interceptor.ts).
-func withKey(answer http.HandlerFunc) http.HandlerFunc {
-	return func(w http.ResponseWriter, r *http.Request) {
-		if r.Header.Get("x-api-key") != Key {
-			no(w, http.StatusUnauthorized, "Unauthorized", "Invalid API key")
-			return
-		}
-		answer(w, r)
-	}
-}
-
 // ServeHTTP answers a request to the API, or to the node that a lease would run.
 func (c *Console) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	r.Body = http.MaxBytesReader(w, r.Body, maxBody)
+	if strings.HasPrefix(r.URL.Path, "/v1/") {
+		if f, fails := c.draw(r); fails {
+			c.fail(w, r, f)
+			return
+		}
+	}
+
 	c.mux.ServeHTTP(w, r)
 }
 
@@ -230,6 +253,7 @@ func (c *Console) Bidding(b ...Bid) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.bids = b
+	c.fixedPrices = true
 }
 
 // Silence makes these providers, and no others, unreachable for the Console.
@@ -300,7 +324,7 @@ func (c *Console) reported(d *Deployment) any {
 	if b, err := json.Marshal(status); err != nil || json.Unmarshal(b, &copied) != nil || copied == nil {
 		return status
 	}
-	if c.addressWithheld(d) {
+	if c.addressWithheld(d) || c.traits[d.Lease].WithholdsAddress {
 		delete(copied, "ips")
 	}
 	if d.pod != nil {
@@ -363,7 +387,7 @@ func (c *Console) create(w http.ResponseWriter, r *http.Request) {
 	}
 	d := &Deployment{
 		DSeq: strconv.Itoa(c.next), State: "active", SDL: in.Data.SDL, Manifest: fmt.Sprintf("[manifest %d]", c.next),
-		Secrets: secrets,
+		Secrets: secrets, Foreign: ofOtherProject(r),
 	}
 	if login := loginOf(d); login.Password != "" { // A manifest has them (chain-sdk: ImageCredentials).
 		d.Manifest += fmt.Sprint(login)
@@ -371,7 +395,7 @@ func (c *Console) create(w http.ResponseWriter, r *http.Request) {
 
 	c.next++
 	c.all = append(c.all, d)
-	c.note("Deployment %s: made; $%.2f would be set aside for it, and two providers bid.", d.DSeq, float64(deposit))
+	c.note("Deployment %s: made; $%.2f would be set aside for it.", d.DSeq, float64(deposit))
 	yes(w, http.StatusCreated, map[string]any{"dseq": d.DSeq, "manifest": d.Manifest, "signTx": map[string]any{"code": 0, "transactionHash": "AB", "rawLog": "[]"}})
 }
 
@@ -409,6 +433,9 @@ func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 	}
 
 	funds, account := deposit-c.spent(d), "open"
+	if d.Runway > 0 {
+		funds = d.price.perBlock() / 1e6 * float64((d.Runway+d.Unsettled)/blockTime)
+	}
 	if d.Overdrawn > 0 {
 		funds, account = -d.Overdrawn, "overdrawn"
 	}
@@ -418,13 +445,19 @@ func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 		stored = map[string]any{"sdl": d.SDL, "manifestVersion": d.version()}
 	}
 
+	var settings any
+	if !detail && !d.RuntimeEnds.IsZero() {
+		settings = map[string]any{"runtimeEndsAt": d.RuntimeEnds.UTC()}
+	}
+
+	settled := strconv.Itoa(height - int(d.Unsettled/blockTime))
 	left := strconv.FormatFloat(funds*1e6, 'f', 18, 64)
 	return map[string]any{
-		"consoleSettings": stored,
+		"consoleSettings": stored, "settings": settings,
 
 		"deployment": map[string]any{"id": map[string]any{"owner": Owner, "dseq": d.DSeq}, "state": d.State, "hash": "aGFzaA==", "created_at": "92"}, "leases": leases,
 		"escrow_account": map[string]any{"id": map[string]any{"scope": "deployment", "xid": Owner + "/" + d.DSeq}, "state": map[string]any{
-			"owner": Owner, "state": account, "transferred": []any{}, "settled_at": "92", "deposits": []any{},
+			"owner": Owner, "state": account, "transferred": []any{}, "settled_at": settled, "deposits": []any{},
 			"funds": []any{map[string]any{"denom": "uact", "amount": left}},
 		}},
 	}
@@ -450,7 +483,9 @@ func (c *Console) list(w http.ResponseWriter, r *http.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	state := cmp.Or(r.URL.Query().Get("state"), "active")
-	all := slices.DeleteFunc(slices.Clone(c.all), func(d *Deployment) bool { return d.State != state })
+	all := slices.DeleteFunc(slices.Clone(c.all), func(d *Deployment) bool {
+		return d.State != state || d.Foreign != ofOtherProject(r)
+	})
 	skip = max(skip, 0)
 	end := max(min(skip+max(limit, 0), len(all)), 0)
 	page := []any{}
@@ -462,13 +497,13 @@ func (c *Console) list(w http.ResponseWriter, r *http.Request) {
 	}})
 }
 
-// with changes a deployment and answers with it, or with 404 if there is none (console:
+// with changes a deployment and answers with it, or with 404 if the key has none (console:
 // deployment/services/deployment-reader/deployment-reader.service.ts).
-func (c *Console) with(w http.ResponseWriter, dseq string, change func(*Deployment) bool) {
+func (c *Console) with(w http.ResponseWriter, r *http.Request, dseq string, change func(*Deployment) bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	d := c.find(dseq)
-	if d == nil {
+	if d == nil || d.Foreign != ofOtherProject(r) {
 		no(w, http.StatusNotFound, "NotFoundError", "Deployment not found")
 		return
 	}
@@ -478,13 +513,13 @@ func (c *Console) with(w http.ResponseWriter, dseq string, change func(*Deployme
 }
 
 func (c *Console) get(w http.ResponseWriter, r *http.Request) {
-	c.with(w, r.PathValue("dseq"), func(*Deployment) bool { return true })
+	c.with(w, r, r.PathValue("dseq"), func(*Deployment) bool { return true })
 }
 
 // remove closes a deployment, also twice (console: close in deployment/services/deployment-writer/
 // deployment-writer.service.ts). The lease's volume goes with it.
 func (c *Console) remove(w http.ResponseWriter, r *http.Request) {
-	c.with(w, r.PathValue("dseq"), func(d *Deployment) bool {
+	c.with(w, r, r.PathValue("dseq"), func(d *Deployment) bool {
 		if d.State != "closed" {
 			c.note("Deployment %s: closed; $%.4f of the $%.2f would go back to the account.",
 				d.DSeq, deposit-c.spent(d), float64(deposit))
@@ -508,7 +543,7 @@ func (c *Console) listBids(w http.ResponseWriter, r *http.Request) {
 	dseq := r.URL.Query().Get("dseq")
 	out := []any{}
 
-	for _, b := range c.bids {
+	for _, b := range c.bidsFor(c.find(dseq)) {
 		offer := []any{}
 		if b.CPU != "" {
 			offer = append(offer, map[string]any{"count": 1, "resources": map[string]any{
@@ -545,8 +580,9 @@ func (c *Console) lease(w http.ResponseWriter, r *http.Request) {
 	}
 
 	l := in.Leases[0]
-	c.with(w, l.DSeq, func(d *Deployment) bool {
-		bid := slices.IndexFunc(c.bids, func(b Bid) bool { return b.Provider == l.Provider && b.State == "open" })
+	c.with(w, r, l.DSeq, func(d *Deployment) bool {
+		bids := c.bidsFor(d)
+		bid := slices.IndexFunc(bids, func(b Bid) bool { return b.Provider == l.Provider && b.State == "open" })
 		switch {
 		case in.Manifest != d.Manifest && (in.Manifest != "" || c.older):
 			no(w, http.StatusUnprocessableEntity, "UnprocessableEntityError", "No manifest to send for lease")
@@ -564,7 +600,7 @@ func (c *Console) lease(w http.ResponseWriter, r *http.Request) {
 		}
 
 		if d.Lease == "" {
-			d.Lease, d.LeaseState, d.price, d.leased = l.Provider, "active", c.bids[bid], c.cfg.Now()
+			d.Lease, d.LeaseState, d.price, d.leased = l.Provider, "active", bids[bid], c.cfg.Now()
 			c.note("Deployment %s: would be leased from %s for %g %s a block, to run %s.", d.DSeq, l.Provider, d.price.perBlock(), d.price.Denom, image(d.SDL))
 		}
 		if c.refused {

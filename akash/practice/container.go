@@ -41,6 +41,12 @@ type expose struct {
 	}
 }
 
+func (e expose) socket() socket {
+	return socket{proto: strings.ToLower(cmp.Or(e.Proto, "tcp")), port: e.Port}
+}
+
+func (e expose) behindIngress() bool { return cmp.Or(e.As, e.Port) == 80 && e.socket().proto == "tcp" }
+
 // containerOf returns the first service of a deployment, with the variables that a provider adds
 // (provider: addEnvVarsForDeployment in cluster/kube/builder/workload.go).
 func containerOf(d *Deployment) container {
@@ -91,7 +97,7 @@ type socket struct {
 }
 
 // A sandbox stands for a container's file system and network: a directory, and ports of this
-// machine's loopback. Neither changes during a lease.
+// machine's loopback. Only a seed changes the ports during a lease.
 type sandbox struct {
 	root  string
 	ports map[socket]int
@@ -221,11 +227,11 @@ func (b *sandbox) arguments(args []string) []string {
 // addresses returns the ingress, the forwarded ports and the ports of the leased IP of a container.
 // Of the global ports with one external number, whatever their protocols, only the first is forwarded
 // (provider: ports in cluster/kube/builder/service.go). Those of a leased IP all are.
-func (b *sandbox) addresses(c container) (uris []string, forwarded, ips []any) {
+func (b *sandbox) addresses(c container, ingress string) (uris []string, forwarded, ips []any) {
 	taken := map[int]bool{}
 	for _, e := range c.Expose {
-		proto, as := strings.ToLower(cmp.Or(e.Proto, "tcp")), cmp.Or(e.As, e.Port)
-		here := b.port(socket{proto: proto, port: e.Port})
+		proto, as := e.socket().proto, cmp.Or(e.As, e.Port)
+		here := b.port(e.socket())
 		for _, to := range e.To {
 			if to.IP != "" {
 				ips = append(ips, map[string]any{
@@ -235,9 +241,9 @@ func (b *sandbox) addresses(c container) (uris []string, forwarded, ips []any) {
 
 			switch {
 			case !to.Global:
-			case as == 80 && proto == "tcp":
+			case e.behindIngress():
 				uris = append(uris, e.Accept...) // The provider lists them among its own, in no useful order.
-				uris = append(uris, "127.0.0.1:"+strconv.Itoa(here))
+				uris = append(uris, ingress)
 			case !taken[as]:
 				taken[as] = true
 				forwarded = append(forwarded, map[string]any{

@@ -44,7 +44,7 @@ func TestOneExternalPortIsForwardedOnce(t *testing.T) {
 	for as, want := range map[int]int{4001: 1, 4002: 2} {
 		c := containerOf(&Deployment{SDL: fmt.Sprintf(`services: {node: {expose: [
   {port: 4001, to: [{global: true}]}, {port: 4001, as: %d, proto: udp, to: [{global: true}]}]}}`, as)})
-		if _, got, _ := (&sandbox{ports: map[socket]int{}}).addresses(c); len(got) != want {
+		if _, got, _ := (&sandbox{ports: map[socket]int{}}).addresses(c, ""); len(got) != want {
 			t.Errorf("UDP as %d: got the forwarded ports %v, want %d", as, got, want)
 		}
 	}

@@ -8,11 +8,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"runtime"
 	"slices"
 	"sync"
 	"syscall"
 	"time"
 
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
 	"github.com/phantom-paradox/paradox/internal/backoff"
 	"github.com/phantom-paradox/paradox/internal/registry"
 )
@@ -39,6 +41,7 @@ type pod struct {
 	name    string
 	cfg     Config
 	note    func(format string, args ...any)
+	ingress *ingress
 	cancel  context.CancelFunc
 	changed chan struct{} // changed holds one signal that wanted is new.
 
@@ -47,6 +50,7 @@ type pod struct {
 	wanted     container // wanted is that of the newest manifest.
 	current    container
 	proven     container // proven is the first container, or the last one that has been ready.
+	executable string    // executable stands for the image's program.
 	login      registry.Login
 	generation int
 	alive      context.Context // alive ends with the process; nil while none is ready.
@@ -66,7 +70,7 @@ func (c *Console) deliver(d *Deployment) {
 	ctx, cancel := context.WithCancel(context.Background())
 	first, dseq := containerOf(d), d.DSeq
 	p := &pod{
-		name: first.Name, cfg: c.cfg, cancel: cancel, changed: make(chan struct{}, 1),
+		name: first.Name, cfg: c.cfg, executable: c.cfg.Executable, cancel: cancel, changed: make(chan struct{}, 1),
 		box:    sandbox{root: filepath.Join(c.cfg.Dir, dseq), ports: map[socket]int{}},
 		wanted: first, current: first, proven: first, login: loginOf(d), generation: 1, log: newLog(),
 		note: func(format string, args ...any) {
@@ -76,6 +80,15 @@ func (c *Console) deliver(d *Deployment) {
 		},
 	}
 
+	in, err := newIngress(p.apiPort, c.traits[d.Lease].SelfSigned)
+	if err != nil {
+		cancel()
+		d.LeaseState = "closed"
+		c.note("Deployment %s: the provider has no ingress for it, and closes the lease: %v.", dseq, err)
+		return
+	}
+
+	p.ingress = in
 	d.pod = p
 	c.pods.Go(func() { p.run(ctx) })
 }
@@ -94,14 +107,49 @@ func (p *pod) apply(c container, login registry.Login) {
 	p.login = login
 	if !reflect.DeepEqual(c, p.wanted) {
 		p.wanted, p.generation = c, p.generation+1
-		select {
-		case p.changed <- struct{}{}:
-		default:
-		}
+		p.restart()
 	}
 }
 
+// restart has the wanted container replace the present one, as soon as that is ready.
+func (p *pod) restart() {
+	select {
+	case p.changed <- struct{}{}:
+	default:
+	}
+}
+
+// changePorts restarts the pod, if there is one, behind other forwarded ports.
+func (p *pod) changePorts() {
+	if p == nil {
+		return
+	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, e := range p.wanted.Expose {
+		if !e.behindIngress() {
+			delete(p.box.ports, e.socket())
+		}
+	}
+
+	p.alive = nil
+	p.restart()
+}
+
+// apiPort returns the port of this machine to which the ingress leads; 0 if there is none.
+func (p *pod) apiPort() int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if i := slices.IndexFunc(p.wanted.Expose, expose.behindIngress); i >= 0 {
+		return p.box.port(p.wanted.Expose[i].socket())
+	}
+
+	return 0
+}
+
 func (p *pod) run(ctx context.Context) {
+	defer p.ingress.close()
 	for pause := (backoff.Pause{First: firstBackoff, Longest: lastBackoff}); ctx.Err() == nil; {
 		replaced, err := p.runOnce(ctx)
 		if replaced || ctx.Err() != nil {
@@ -179,6 +227,7 @@ func (p *pod) runOnce(ctx context.Context) (replaced bool, err error) {
 func (p *pod) pull(ctx context.Context) error {
 	p.mu.Lock()
 	image, login := p.current.Image, p.login
+	p.executable = p.cfg.Executable
 	p.mu.Unlock()
 	if !registry.OnLoopback(image) {
 		return nil
@@ -187,8 +236,23 @@ func (p *pod) pull(ctx context.Context) error {
 	if err := registry.Check(ctx, image, "amd64", login); err != nil {
 		return fmt.Errorf("%s cannot be pulled: %w", image, err)
 	}
+	if !p.cfg.Pull {
+		return nil
+	}
 
-	return nil
+	binary, err := registry.ReadFile(ctx, image, runtime.GOARCH, login, program)
+	if err != nil {
+		return fmt.Errorf("%s cannot be pulled: %w", image, err)
+	}
+	if err := os.MkdirAll(p.box.root, 0o700); err != nil {
+		return err
+	}
+
+	path := filepath.Join(p.box.root, program)
+	p.locked(func() { p.executable = path })
+	p.note("pulled %s from %s.", program, image)
+
+	return atomicfile.Write(path, binary, 0o700)
 }
 
 // available reports whether the pod is of the StatefulSet's current revision, which advances only when a
@@ -218,7 +282,7 @@ func (p *pod) command(ctx context.Context, words []string) (*exec.Cmd, error) {
 		return nil, err
 	}
 
-	cmd := exec.CommandContext(ctx, p.cfg.Executable, p.box.arguments(words[1:])...)
+	cmd := exec.CommandContext(ctx, p.executable, p.box.arguments(words[1:])...)
 	cmd.Dir, cmd.Env = p.box.root, slices.Concat(p.cfg.Environ, p.box.environ(p.current.Env))
 	cmd.WaitDelay = graceTime
 	cmd.Cancel = func() error {
@@ -244,7 +308,7 @@ func (p *pod) status() any {
 	available := one[p.available()]
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	uris, forwarded, ips := p.box.addresses(p.wanted)
+	uris, forwarded, ips := p.box.addresses(p.wanted, p.ingress.host)
 
 	return map[string]any{
 		"forwarded_ports": map[string]any{p.name: forwarded}, "ips": map[string]any{p.name: ips},

@@ -59,8 +59,8 @@ func TestServe(t *testing.T) {
 		t.Errorf("the server ended with %v, want no error", err)
 	}
 	want := []string{
-		"Deployment 1001: made; $5.00 would be set aside for it, and two providers bid.",
-		"Deployment 1001: would be leased from " + practice.Dear + " for 30.5 uact a block, to run example/paradox:1.",
+		"Deployment 1001: made; $5.00 would be set aside for it.",
+		"Deployment 1001: would be leased from " + practice.Dear + " for 11.3 uact a block, to run example/paradox:1.",
 	}
 	if fmt.Sprint(told) != fmt.Sprint(want) {
 		t.Errorf("it told %q, want %q", told, want)

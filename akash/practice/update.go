@@ -29,7 +29,7 @@ func (c *Console) update(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	c.with(w, r.PathValue("dseq"), func(d *Deployment) bool {
+	c.with(w, r, r.PathValue("dseq"), func(d *Deployment) bool {
 		secrets, err := c.unseal(in.Data.Sealed, in.Data.SDL, in.Data.SDL, nil)
 		switch {
 		case err != nil:
@@ -108,7 +108,7 @@ func (c *Console) patch(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	c.with(w, r.PathValue("dseq"), func(d *Deployment) bool {
+	c.with(w, r, r.PathValue("dseq"), func(d *Deployment) bool {
 		if c.older {
 			no(w, http.StatusNotFound, "NotFoundError", "This deployment has no SDL recorded by the console")
 			return false

@@ -1,0 +1,192 @@
+package cli
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/phantom-paradox/paradox/akash"
+	"github.com/phantom-paradox/paradox/akash/akashtest"
+	"github.com/phantom-paradox/paradox/akash/practice"
+	"github.com/phantom-paradox/paradox/internal/needs"
+)
+
+var akashSeeds = flag.Uint64("akash-seeds", 12, "the number of drawn courses on Akash")
+
+// maxRemedies bounds the remedies after which a command must have succeeded.
+const maxRemedies = 25
+
+// A drawnTenant types drawn commands at a seeded practice server, and follows the remedies that they print.
+type drawnTenant struct {
+	*shell
+
+	server *akashtest.Console
+	flags  []string // flags are those of akash sdl.
+	file   string
+	wait   string
+	// join, if set, joins a node that was called healthy. said is what the command has printed.
+	join func(said string)
+}
+
+func TestDrawnCoursesOnAkash(t *testing.T) {
+	needs.Time(t)
+	t.Parallel()
+
+	for seed := range *akashSeeds {
+		t.Run(fmt.Sprint("seed ", seed+1), func(t *testing.T) {
+			s, server := quickTenant(t)
+			(&drawnTenant{shell: s, server: server, wait: "1ns"}).live(seed+1, 12)
+		})
+	}
+}
+
+// live deploys a node, takes some drawn steps, and closes the deployment.
+func (d *drawnTenant) live(seed uint64, steps int) {
+	dice := rand.New(rand.NewPCG(seed, 1))
+
+	d.server.Seed(seed)
+	d.file = d.writeSDL(d.flags...)
+	d.insist("deploy")
+
+	for step := range steps {
+		command := []string{"deploy", "deploy", "status", "status", "close"}[dice.IntN(5)]
+
+		switch dice.IntN(5) {
+		case 0:
+			d.types(command) // Nobody reads the answer.
+		case 1:
+			if len(d.billed()) > 0 {
+				d.useKey(practice.OtherKey)
+			}
+
+			d.insist(command)
+		case 2:
+			d.change(fmt.Sprint("--image=registry.example.com/paradox:", step))
+			d.insist("deploy")
+		default:
+			d.insist(command)
+		}
+	}
+
+	d.insist("close")
+
+	if left := d.billed(); len(left) > 0 {
+		d.t.Fatalf("after close, deployment %s is active, want none", left[0].DSeq)
+	}
+}
+
+// change writes the file anew with one more flag.
+func (d *drawnTenant) change(flag string) {
+	d.flags = append(d.flags, flag)
+	d.writeSDL(d.flags...)
+}
+
+// insist repeats a command until it succeeds, and follows its remedy each time.
+func (d *drawnTenant) insist(command string, more ...string) {
+	for range maxRemedies {
+		code, said := d.types(command, more...)
+		says := func(text string) bool { return strings.Contains(said, text) }
+
+		switch {
+		case code == 0 && says("`paradox akash deploy` tells it"):
+			command = "deploy"
+		case code == 0, command == "close" && says("has no deployment on Akash"):
+			return
+		case says("may have expired"), says("Use a key of the project") && !d.hasCurrentKey():
+			d.useKey(d.server.CurrentKey())
+		case says("name it with --dseq"):
+			more = []string{"--dseq", d.billed()[0].DSeq}
+		case says("close --forget") && len(d.billed()) == 0: // The tenant has looked at the Console's website.
+			d.insist("close", "--forget")
+		case says("add credits"):
+			d.server.Change(func(all []*akashtest.Deployment) { all[len(all)-1].Runway = 0 })
+		case says("narrow the choice"):
+			more = nil
+
+			d.insist("close")
+			d.askForLess(said)
+		case code == exitUnreachable:
+		case says("`paradox akash deploy`"), says("a run of deploy was interrupted"):
+			command = "deploy"
+		default:
+			d.t.Fatalf("akash %s: got exit %d, want a remedy that can be followed", command, code)
+		}
+	}
+
+	d.t.Fatalf("akash %s: still fails after %d remedies", command, maxRemedies)
+}
+
+func (d *drawnTenant) hasCurrentKey() bool {
+	return slices.Contains(d.env, "PARADOX_AKASH_KEY="+d.server.CurrentKey())
+}
+
+// askForLess drops the first requirement that an error names.
+func (d *drawnTenant) askForLess(said string) {
+	switch {
+	case strings.Contains(said, "pass --no-ip"):
+		d.change("--no-ip")
+	case strings.Contains(said, "another --class"):
+		d.change("--class=beta2")
+	}
+}
+
+// billed returns the deployments that are not closed.
+func (d *drawnTenant) billed() []akashtest.Deployment {
+	return slices.DeleteFunc(d.server.Deployments(), func(one akashtest.Deployment) bool { return one.State == "closed" })
+}
+
+// types runs a command once, and compares what it has done and said with what the server has.
+func (d *drawnTenant) types(command string, more ...string) (code int, said string) {
+	args := map[string][]string{"deploy": {d.file, "--window=1ns", "--wait=" + d.wait, "--yes"}, "close": {"--yes"}}
+	before := d.billed()
+	code, out, notes := d.run(slices.Concat([]string{"akash", command}, args[command], more)...)
+	said = out + notes
+	d.t.Logf("akash %s %s: exit %d\n%s", command, more, code, said)
+
+	after := d.billed()
+	if len(after) == 0 {
+		return code, said
+	}
+	if len(after) > 1 {
+		d.t.Fatalf("got %d active deployments, want one at most", len(after))
+	}
+
+	state, err := akash.LoadState(filepath.Join(d.home, ".paradox"))
+	if err != nil || (state.DSeq != "" && state.DSeq != after[0].DSeq) {
+		d.t.Fatalf("got the record %+v, %v, want that of the active deployment %s", state, err, after[0].DSeq)
+	}
+
+	if code == 0 && len(before) > 0 {
+		d.checkSuccess(command, said, &before[0], &after[0])
+	}
+
+	return code, said
+}
+
+// checkSuccess checks a command that has succeeded, as far as the deployment did not change while it ran.
+func (d *drawnTenant) checkSuccess(command, said string, before, after *akashtest.Deployment) {
+	lowFunds := before.Runway > 0 && before.Runway == after.Runway
+	if lowFunds && command == "status" && !strings.Contains(said, "could not check what the provider") {
+		d.t.Fatalf("got exit 0 with funds for %s, want 4", after.Runway)
+	}
+	if before.PortChanges != after.PortChanges || !strings.Contains(said, " healthy, height") {
+		return
+	}
+
+	if d.join != nil {
+		d.join(said)
+		return
+	}
+
+	// An invented node cannot be dialled, but its file shows what it announces.
+	forwarded := fmt.Sprint("/tcp/", 31234+2*after.PortChanges)
+	current := strings.Contains(after.SDL, forwarded) || strings.Contains(after.SDL, "198.51.100.7")
+
+	if !current && (command == "deploy" || !strings.Contains(said, "other addresses")) {
+		d.t.Fatalf("the node has the file\n%s\nwant the lease's address in it", after.SDL)
+	}
+}
