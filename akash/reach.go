@@ -11,12 +11,20 @@ import (
 
 // This file has the ways by which peers reach a lease.
 
-// listenEnv is the environment variable with the addresses at which a node listens for peers.
-const listenEnv = "PARADOX_P2P_LISTEN"
+// Either of these variables can make a node take peers' WebSockets at its API's port.
+const (
+	listenEnv  = "PARADOX_P2P_LISTEN"
+	onePortEnv = "PARADOX_P2P_ONE_PORT"
+)
 
 // sharesIngress reports whether a service's node takes peers' WebSockets at the port behind the ingress.
 func (svc Service) sharesIngress() bool {
-	listen := svc.argument("--p2p-listen=") + "," + variables(svc.Env)[listenEnv]
+	env := variables(svc.Env)
+	if onePort, _ := strconv.ParseBool(env[onePortEnv]); onePort || slices.Contains(svc.Args, "--p2p-one-port") {
+		return true
+	}
+
+	listen := svc.argument("--p2p-listen=") + "," + env[listenEnv]
 
 	return slices.ContainsFunc(svc.Expose, func(e Expose) bool {
 		return e.As == 80 && strings.Contains(listen, fmt.Sprintf("/tcp/%d/ws", e.Port))

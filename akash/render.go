@@ -85,6 +85,11 @@ func (n Node) environment() []string {
 		"PARADOX_ADMIN_LISTEN=127.0.0.1:6060", // for `paradox move out` beside the running node
 		"PARADOX_LOG_FORMAT=json",
 		"PARADOX_STAY_UP=true",
+		"PARADOX_PROXY_TRUSTED=" + clusterRanges,
+		"PARADOX_P2P_WALLETS=true",
+	}
+	if !n.IP {
+		env = append(env, onePortEnv+"=true")
 	}
 
 	env = slices.DeleteFunc(env, func(usual string) bool {

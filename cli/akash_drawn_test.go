@@ -51,6 +51,7 @@ func (d *drawnTenant) live(seed uint64, steps int) {
 	d.server.Seed(seed)
 	d.file = d.writeSDL(d.flags...)
 	d.insist("deploy")
+	d.insist("status")
 
 	for step := range steps {
 		command := []string{"deploy", "deploy", "status", "status", "close"}[dice.IntN(5)]

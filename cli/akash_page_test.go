@@ -67,14 +67,14 @@ func TestTheAkashPage(t *testing.T) {
 
 	env := []string{"NET=" + home, "NODE=" + joining[1], "HASH=" + joining[2]}
 	api := page{"akash.md", "practice", env, 9, []string{
-		"holds what a node needs", "$7.96 a month", "nothing has changed", "Leased from " + practice.Cheap,
+		"holds what a node needs", "$2.96 a month", "nothing has changed", "Leased from " + practice.Cheap,
 		"Deployment 1001 runs.", "healthy, height", `"level":"INFO"`, "is settled",
 		"backup.txt has the keys of deployment 1001", "The keys of", "Gives deployment 1001 the file as it is now",
 		"Deployment 1002 waits for keys.", "Deployment 1001 is closed", "Deployment 1002 runs.", "the same key runs",
 		"Its last log lines:", "still costs money", "deploy exits with 4", "status exits with 4",
 		"start: ", "/no/cert", "rescued.txt has the keys",
 		"Deployment 1002 is closed", "does not open it", "the backup runs", "other keys are refused",
-		"Leased from " + practice.Dear, "keep a backup",
+		"Leased from " + practice.Dear, "keep a backup", "knows 2 providers", "/ws: the node answers", "can connect through",
 	}, differ}.run(t)
 
 	api.stop()

@@ -174,6 +174,7 @@ func (n *akashNode) write(w io.Writer) {
 	if j := n.Join; j != nil && (n.Reach == nil || n.Reach.Peers) {
 		fmt.Fprintf(w, "Others join with one of these lines:\n  node    %s\n  Akash   %s\n  wallet  %s\n",
 			sanitize.Line(j.Node), sanitize.Line(j.Akash), sanitize.Line(j.Wallet))
+		fmt.Fprintln(w, "For Akash they need an image: yours, or their own from `make push IMAGE=REGISTRY/NAME:TAG`.")
 	}
 }
 

@@ -251,7 +251,9 @@ func openHost(ctx context.Context, g resources) (*p2p.Host, error) {
 	if err != nil {
 		return nil, err
 	}
-	host, err := p2p.New(ctx, p2p.Config{TLS: certificate, AutoTLS: automatic, Key: g.cfg.Keys.Member, Prefix: g.cfg.File.Prefix(), Listen: s.Listen, Announce: s.Announce,
+	host, err := p2p.New(ctx, p2p.Config{TLS: certificate, AutoTLS: automatic,
+		Key: g.cfg.Keys.Member, Prefix: g.cfg.File.Prefix(),
+		Listen: peerListen(&s, apiAddress), Announce: s.Announce,
 		Bootstrap: append(slices.Clone(s.Bootstrap), g.cfg.File.Bootstrap...), Public: s.Public, MDNS: s.MDNS, Agent: "paradox/" + g.cfg.Version, Logger: g.log.With("part", "p2p"),
 		HTTP:   apiAddress,
 		Limits: p2p.Limits{ConnsPerAddress: s.ConnsPerAddress}, PeerStorage: peerStorage{bucket, g.store.Jobs()}})

@@ -146,7 +146,7 @@ func (r *running) joinLines() (node, akash, wallet string) {
 
 	flags := fmt.Sprintf("--network %s --hash %s", address, r.file.Hash())
 	return "paradox run --init " + flags,
-		"paradox akash sdl " + flags + " > node.yaml && paradox akash deploy node.yaml",
+		"paradox akash sdl --no-ip --image REGISTRY/NAME:TAG " + flags + " > node.yaml && paradox akash deploy node.yaml",
 		r.gateway.url + "/wallet"
 }
 
@@ -251,6 +251,7 @@ func (r *running) openToPublic() error {
 	r.screen.say("the testnet is public at %s; in the firewall, open the TCP ports %s for HTTP and %s for peers",
 		r.gateway.url, port, strings.Join(r.gateway.peerPorts, ", "))
 	r.screen.say("others join with one of these lines:\n  node    %s\n  Akash   %s\n  wallet  %s", node, akash, wallet)
+	r.screen.say("for Akash, they first upload an image of their own: make push IMAGE=REGISTRY/NAME:TAG")
 	if r.o.Home == "" {
 		r.screen.say("without --home, the network ends with this command, and their nodes cannot go on")
 	}

@@ -1,5 +1,5 @@
 ##@ Networks under strain
-.PHONY: netns hostile large upgrade testnet-life soak volume autotls
+.PHONY: netns hostile large upgrade testnet-life akash-life soak volume autotls
 
 netns: ## networks of hosts in Linux network namespaces; needs iproute2, nftables, and root or user namespaces
 	.ci/gotest -timeout 15m ./testnet/netns -args -hosts
@@ -15,6 +15,10 @@ upgrade: ## a network of an older release is upgraded while it runs, member by m
 
 testnet-life: ## a public testnet from its founding with 0.5.0 to its reset, on a host and on akash practice; needs the git history
 	.ci/gotest -tags upgrade -timeout 30m -run TestTheLifeOfAPublicTestnet ./cli
+
+akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node on akash practice, and SEEDS=200 drawn courses there
+	CHROMIUM=$(CHROMIUM) .ci/gotest -tags image -count 1 -timeout 45m -run '^Test(FromAClone|DrawnCourses).*OnAkash$$' ./cli \
+	  -args -akash-seeds $(or $(SEEDS),200)
 
 soak: ## payments flow while members restart, freeze and are killed, and observers come and go (DURATION=1h)
 	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -run TestSoak -v ./testnet/chaos

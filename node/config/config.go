@@ -95,6 +95,7 @@ type P2P struct {
 	TLSKey          string   `koanf:"tls_key" help:"File with the certificate's key, PEM." placeholder:"FILE"`
 	ConnsPerAddress int      `koanf:"conns_per_address" default:"64" help:"Inbound connections from one IPv4 address or IPv6 /64; members have places of their own beside these. Raise it where many nodes share an address, behind NAT or a provider's proxy." placeholder:"N"`
 
+	OnePort bool `koanf:"one_port" help:"Also take peers' WebSockets at api.listen, as if p2p.listen named it."`
 	Wallets bool `koanf:"wallets" negatable:"" help:"Serve the wallets' part of the API to peers."`
 
 	AutoTLS bool `koanf:"autotls" name:"autotls" default:"true" negatable:"" help:"Get a certificate for browsers."`
