@@ -246,7 +246,7 @@ class Machine extends EventEmitter {
       signature: t.signatures[0],
       logs: meta.logs(),
       units: Number(meta.computeUnitsConsumed()),
-      fee: t.airdrop ? 0 : fee(meta),
+      fee: t.airdrop ? 0 : fee(before, after),
       before,
       after,
       inner: inner(meta),
@@ -326,11 +326,10 @@ class Machine extends EventEmitter {
   }
 }
 
-// fee reads what the machine charged; the binding only prints it.
-function fee(meta) {
-  const text = /, fee: (\d+) \}\)$/.exec(meta.toString());
-  if (!text) throw new Error('the machine printed no fee');
-  return Number(text[1]);
+// fee returns what the machine charged, which the binding does not expose. A transaction
+// only moves lamports among its accounts, so the fee is what they have lost together.
+function fee(before, after) {
+  return Number(before.reduce((lost, lamports, i) => lost + lamports - after[i], 0n));
 }
 
 // inner lists the instructions that each instruction called.
