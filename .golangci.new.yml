@@ -4,7 +4,7 @@ version: "2"
 run:
   timeout: 15m
   modules-download-mode: readonly
-  build-tags: [compat, hostile, large, soak, upgrade, validator]
+  build-tags: [compat, hostile, image, large, soak, upgrade, validator]
 
 linters:
   default: none

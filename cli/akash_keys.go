@@ -212,8 +212,8 @@ type akashRestoreCmd struct {
 }
 
 func (akashRestoreCmd) Help() string {
-	return `The deployment's node must wait for keys (paradox akash sdl --await-keys). Make sure that no other node runs
-with these keys. The node gets its state from peers.`
+	return `The deployment's node must wait for keys (paradox akash sdl --no-ip --await-keys). Make sure that no other node
+runs with these keys. The node gets its state from peers.`
 }
 
 func (c akashRestoreCmd) Run(ctx context.Context, a *app) error {
@@ -265,8 +265,8 @@ type akashMoveInCmd struct {
 }
 
 func (akashMoveInCmd) Help() string {
-	return `The deployment's node must wait for keys (paradox akash sdl --await-keys); it then starts by itself. Give a
-file to one node only, and only once. A member is silent until a height has settled that began after its
+	return `The deployment's node must wait for keys (paradox akash sdl --no-ip --await-keys); it then starts by itself.
+Give a file to one node only, and only once. A member is silent until a height has settled that began after its
 start, or the other members need its vote.`
 }
 

@@ -16,9 +16,9 @@ upgrade: ## a network of an older release is upgraded while it runs, member by m
 testnet-life: ## a public testnet from its founding with 0.5.0 to its reset, on a host and on akash practice; needs the git history
 	.ci/gotest -tags upgrade -timeout 30m -run TestTheLifeOfAPublicTestnet ./cli
 
-akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node on akash practice, and SEEDS=200 drawn courses there
+akash-life: js-build $(CHROMIUM) ## the last commit through make push to a node on akash practice, and COURSES=200 drawn courses there
 	CHROMIUM=$(CHROMIUM) .ci/gotest -tags image -count 1 -timeout 45m -run '^Test(FromAClone|DrawnCourses).*OnAkash$$' ./cli \
-	  -args -akash-seeds $(or $(SEEDS),200)
+	  -args -akash-seeds $(or $(COURSES),200)
 
 soak: ## payments flow while members restart, freeze and are killed, and observers come and go (DURATION=1h)
 	SOAK_DURATION=$(DURATION) $(GO) test -tags soak -count 1 -timeout 0 -run TestSoak -v ./testnet/chaos

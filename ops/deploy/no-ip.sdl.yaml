@@ -15,7 +15,7 @@ services:
     env:
       - PARADOX_HOME=/data/paradox
       # Replace the path with the address of a node, and add the network's hash as PARADOX_HASH:
-      # `paradox akash sdl --network URL --hash HASH` does both. The project's image has no network file.
+      # `paradox akash sdl --no-ip --network URL --hash HASH` does both. The project's image has no network file.
       - PARADOX_NETWORK=/etc/paradox/network.json
       - PARADOX_API_LISTEN=0.0.0.0:8080
       - PARADOX_P2P_LISTEN=/ip4/0.0.0.0/tcp/4001,/ip4/0.0.0.0/udp/4001/quic-v1
