@@ -65,6 +65,10 @@ func TestTheVariantWithoutAnAddress(t *testing.T) {
 
 	whole.Services["node"].Expose[2].As = 4002 // UDP cannot share TCP's number
 
+	svc := whole.Services["node"]
+	svc.Env = append(svc.Env, onePortEnv+"=true")
+	whole.Services["node"] = svc
+
 	for where, limits := range whole.Profiles.Placement {
 		cheaper := bare.Profiles.Placement[where].Pricing["node"]
 		if cheaper.Amount >= limits.Pricing["node"].Amount {

@@ -15,7 +15,7 @@ import (
 )
 
 type akashSDLCmd struct {
-	Image  string  `help:"Image and tag in a registry that the provider reaches; make push uploads one." placeholder:"IMAGE"`
+	Image  string  `help:"Image and tag in a registry that the provider reaches; see make push." placeholder:"IMAGE"`
 	IP     bool    `name:"ip" default:"true" negatable:"" help:"Lease an address of its own for peers; without it the provider picks the ports, and deploy makes p2p.announce follow them."`
 	Await  bool    `name:"await-keys" help:"Do not create keys, but wait for paradox keys restore."`
 	CPU    float64 `default:"1" help:"Number of CPUs."`

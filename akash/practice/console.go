@@ -67,6 +67,7 @@ type Deployment struct {
 	pod    *pod // nil: no process runs for it
 	price  Bid
 	leased time.Time
+	reason string // reason is why the lease was closed (chain-sdk: LeaseClosedReason), unless Change has closed it.
 
 	failedChecks int // failedChecks counts the monitor's checks in a row without an available pod.
 }
@@ -417,7 +418,7 @@ func (c *Console) shape(d *Deployment, detail bool) map[string]any {
 		price := map[string]any{"denom": d.price.Denom, "amount": d.price.Amount}
 		l := map[string]any{"id": c.id(d.DSeq, d.Lease), "state": d.LeaseState, "price": price, "created_at": "92", "closed_on": ""}
 		if d.LeaseState == "closed" {
-			l["reason"] = "lease_closed_provider"
+			l["reason"] = cmp.Or(d.reason, "lease_closed_provider")
 		}
 
 		if d.Ends > 0 {
@@ -529,6 +530,7 @@ func (c *Console) remove(w http.ResponseWriter, r *http.Request) {
 		d.State = "closed"
 		if d.Lease != "" {
 			d.LeaseState = "closed"
+			d.reason = cmp.Or(d.reason, "lease_closed_owner")
 		}
 		yes(w, http.StatusOK, map[string]any{"success": true})
 		return false

@@ -33,6 +33,7 @@ func (c *Console) Monitor() {
 		if d.failedChecks++; d.failedChecks > monitorRetries {
 			c.note("Deployment %s: no container has become ready; the provider closes the lease.", d.DSeq)
 			d.LeaseState = "closed"
+			d.reason = "lease_closed_reason_unstable"
 			d.pod.stop()
 		}
 	}

@@ -11,7 +11,7 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { generateManifest, JwtTokenManager, yaml } from '@akashnetwork/chain-sdk';
-import { Account, Deployment, Lease } from '@akashnetwork/chain-sdk/private-types/akash.v1';
+import { AccountState, Deployment, Lease } from '@akashnetwork/chain-sdk/private-types/akash.v1';
 import { Bid } from '@akashnetwork/chain-sdk/private-types/akash.v1beta5';
 
 const key = 'practice-key';
@@ -59,7 +59,7 @@ function assertKept (kept, answer, path) {
 
 /** Returns what bid screening reads of an order. */
 function screened ({ requirements, resources: [{ resource, count }] }) {
-  const number = ({ val }) => Buffer.from(val).toString();
+  const number = ({ val }) => BigInt(val);
   const pairs = (list) => list.map((a) => `${a.key}=${a.value}`).sort();
   return {
     count,
@@ -67,7 +67,7 @@ function screened ({ requirements, resources: [{ resource, count }] }) {
     cpu: number(resource.cpu.units),
     memory: number(resource.memory.quantity),
     storage: resource.storage.map((s) => [s.name, number(s.quantity), pairs(s.attributes)]).sort(),
-    addresses: [...new Set(resource.endpoints.map((e) => e.sequenceNumber).filter(Boolean))],
+    addresses: new Set(resource.endpoints.map((e) => e.sequenceNumber).filter(Boolean)).size,
   };
 }
 
@@ -112,7 +112,7 @@ test('a deployment on the practice server', { timeout: 300_000 }, async (t) => {
     const answers = at('/v1/deployments/1001').map(({ got }) => got.data);
     for (const answer of [answers[0], answers.at(-1)]) {
       check(Deployment, answer.deployment);
-      check(Account, answer.escrow_account);
+      check(AccountState, answer.escrow_account.state);
       check(Lease, { ...answer.leases[0], status: '' }); // The Console adds the provider's status.
     }
     assert.throws(() => check(Deployment, { state: 'ended' }));

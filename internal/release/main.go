@@ -1,7 +1,7 @@
 // Command release packages built binaries: an OCI image, archives with checksums, a software bill of materials, and the licences of
 // linked modules. `make image` and `make release` call it. It runs no compiler, and only push uses the network.
 //
-// The same binaries and date give the same bytes: packaging reads neither the clock, nor environment variables, nor a user's name.
+// The same binaries and date give the same bytes: packaging reads no clock, environment variable or user's name.
 // go-containerregistry assembles images without a daemon; only layer contents are written here.
 package main
 
