@@ -16,6 +16,10 @@ const { accountKeys } = require('./transactions.cjs');
 // Slots for which a transaction may name a blockhash.
 const BLOCKHASH_AGE = 150;
 
+// Lamports that make a byte exempt from rent. LiteSVM's default differs between its
+// versions, and a journal replays only with the rent that it was written with.
+const RENT_PER_BYTE = 6960n;
+
 // Blocks whose priority fees are remembered.
 const PRICED_BLOCKS = 150;
 
@@ -60,6 +64,10 @@ class Machine extends EventEmitter {
   // reset makes a new chain, or goes on with that of the journal.
   reset() {
     this.svm = new LiteSvm();
+    const rent = this.svm.getRent();
+    rent.lamportsPerByteYear = RENT_PER_BYTE;
+    rent.exemptionThreshold = 1;
+    this.svm.setRent(rent);
     this.svm.setTransactionHistory(0n); // ours is below, and has no bound
     this.svm.setBlockhashCheck(false); // knows the newest blockhash only
     this.svm.setSigverify(true);
