@@ -58,7 +58,7 @@ func (o *Opening) borrowChecker() *checker {
 
 // returnChecker keeps a checker for the next intent, unless it has met an error.
 func (o *Opening) returnChecker(c *checker) {
-	if len(c.keys)+len(c.accounts)+len(c.windows)+len(c.sessions)+len(c.items) >= maxRemembered {
+	if len(c.keys)+len(c.accounts)+len(c.windows)+len(c.sessions)+len(c.items)+len(c.keySessions) >= maxRemembered {
 		c.forget()
 	}
 	if c.err == nil {

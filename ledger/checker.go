@@ -3,6 +3,7 @@ package ledger
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/netting"
@@ -41,6 +42,10 @@ type checker struct {
 	items        map[string]*itemState // nil: the item does not exist
 	inflated     map[intent.Key]bool   // by mint
 	prompt       promptSessions        // those that sign although the opening lacks them
+
+	// keySessions and quotas have the results of scans, which many intents of one wallet would repeat. They can be nil.
+	keySessions map[keyPair][]Session
+	quotas      map[walletAt]*sessionQuota
 }
 
 type accountKey struct {
@@ -116,6 +121,7 @@ func (c *checker) forget() {
 	clear(c.windowIndex)
 	clear(c.sessionIndex)
 	clear(c.items)
+	clear(c.keySessions)
 	c.keys, c.accounts, c.windows, c.sessions = c.keys[:0], c.accounts[:0], c.windows[:0], c.sessions[:0]
 }
 
@@ -202,6 +208,23 @@ func (c *checker) session(wallet, signer uint32, mint intent.Key) int32 {
 		c.sessions = append(c.sessions, slot)
 	}
 	return n
+}
+
+// sessionsOf returns the sessions that a wallet's key has in the opening. Callers must not change them.
+func (c *checker) sessionsOf(wallet, key intent.Key) []Session {
+	at := keyPair{wallet: wallet, other: key}
+	if list, ok := c.keySessions[at]; ok {
+		return list
+	}
+
+	list, err := c.o.sessionsOf(wallet, key)
+	c.fail(err)
+
+	if c.keySessions == nil {
+		c.keySessions = map[keyPair][]Session{}
+	}
+	c.keySessions[at] = list
+	return list
 }
 
 // item returns the state of an item, or nil if it does not exist.
@@ -314,9 +337,7 @@ func (c *checker) checkHasSession(i *intent.Intent, key intent.Key, field string
 			return nil
 		}
 	}
-	list, err := c.o.sessionsOf(i.From, key)
-	c.fail(err)
-	if err == nil && len(list) == 0 {
+	if len(c.sessionsOf(i.From, key)) == 0 {
 		return refuse(intent.UnknownSession, field, "%s has no session of wallet %s", key, i.From)
 	}
 	return nil
@@ -396,9 +417,7 @@ func (c *checker) checkVolume(i *intent.Intent, left uint64) *intent.Error {
 
 // checkCancel checks that any session of the key permits cancels. A cancel spends nothing, so the mint does not matter.
 func (c *checker) checkCancel(i *intent.Intent) *intent.Error {
-	list, err := c.o.sessionsOf(i.From, *i.Signer)
-	c.fail(err)
-	list = append(list, c.prompt[keyPair{i.From, *i.Signer}]...)
+	list := slices.Concat(c.sessionsOf(i.From, *i.Signer), c.prompt[keyPair{i.From, *i.Signer}])
 	expired := true
 	for k := range list {
 		if list[k].Expires > c.now {

@@ -32,6 +32,8 @@ type batchEvaluation struct {
 
 	// nextHeight has the candidates that the union under the opening keeps out of this height.
 	nextHeight map[int32]bool
+	// apart is true for the candidates of a selection that the union or a cutoff refuses, whatever moves are pooled.
+	apart []bool
 
 	engine      netting.Engine
 	numbered    netting.Numbered

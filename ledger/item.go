@@ -79,6 +79,7 @@ func (o *Opening) applyItemEvent(e *Event) error {
 		return err
 	}
 
+	o.run.lastEvents[e.Owner] = e.Number
 	if e.Tag == EventItemDeposited {
 		if old != nil {
 			return fmt.Errorf("%w: item %s is deposited twice", ErrConflict, e.Mint)
@@ -89,6 +90,7 @@ func (o *Opening) applyItemEvent(e *Event) error {
 		return fmt.Errorf("%w: item %s is not in the vault", ErrConflict, e.Mint)
 	}
 
+	o.run.lastEvents[old.owner] = e.Number
 	now := itemState{owner: old.owner}
 	switch e.Tag {
 	case EventItemRequested:

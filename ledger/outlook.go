@@ -2,6 +2,7 @@ package ledger
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -171,9 +172,7 @@ func (c *checker) keyObstacle(i *intent.Intent, key intent.Key) *intent.Error {
 
 // openingObstacle returns the refusal of a session for which the wallet has no room, even after its waiting revokes.
 func (c *checker) openingObstacle(i *intent.Intent, waiting []BatchIntent) *intent.Error {
-	asOfSigning := newChecker(c.o, max(c.now, i.Created), 0) // sessions that had expired by then take no room
-
-	quota, err := asOfSigning.sessionQuota(i.From)
+	quota, err := c.quotaAt(i.From, max(c.now, i.Created)) // sessions that had expired by then take no room
 	if c.fail(err); err != nil {
 		return nil //nolint:nilerr // The checker has the error, and a failed read is not a refusal.
 	}
@@ -200,6 +199,35 @@ func (c *checker) openingObstacle(i *intent.Intent, waiting []BatchIntent) *inte
 	}
 
 	return e
+}
+
+// A walletAt is a wallet at a time, in unix seconds.
+type walletAt struct {
+	wallet intent.Key
+	time   int64
+}
+
+// quotaAt returns a copy of a wallet's quota at a time.
+func (c *checker) quotaAt(wallet intent.Key, time int64) (*sessionQuota, error) {
+	at := walletAt{wallet: wallet, time: time}
+	if c.quotas[at] == nil {
+		quota, err := newChecker(c.o, time, 0).sessionQuota(wallet)
+		if err != nil {
+			return nil, err
+		}
+
+		if c.quotas == nil {
+			c.quotas = map[walletAt]*sessionQuota{}
+		}
+
+		c.quotas[at] = quota
+	}
+
+	quota := *c.quotas[at]
+	quota.sessions = maps.Clone(quota.sessions)
+	quota.keys = maps.Clone(quota.keys)
+
+	return &quota, nil
 }
 
 // isUsedUpPromptly reports whether the union both opens and uses up the session that an intent would replace.

@@ -82,6 +82,7 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 		}
 	}
 
+	ev.apart = make([]bool, len(pool))
 	set = ev.withoutConflicts(set)
 	set = ev.withoutSuperseded(set, sp.Cutoffs)
 	if err := ev.evaluate(set); err != nil {
@@ -97,7 +98,7 @@ func (o *Opening) Select(pool []Candidate, sp SelectParams) (*Selection, error) 
 		}
 	}
 
-	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed, buyers: ev.buyers()}
+	s := &selector{batchEvaluation: ev, pool: pool, params: sp, ownRefusals: fixed}
 	if s.hasRefusedBuy(set) {
 		if err := s.cover(set, s.standingFirst).enforce(set); err != nil {
 			return nil, err
@@ -139,7 +140,7 @@ func (ev *batchEvaluation) exceedsBalance(n int32) bool {
 func (s *selector) fit(set []int32) (*Selection, error) {
 	if standing := s.standing(set); !s.exceedsLimits(standing) {
 		s.firstRefusals = s.refused
-		return s.selection(standing), nil
+		return s.selection(standing)
 	}
 
 	covered := s.cover(set, func(candidates []int32) []int32 { return s.takeTurns(candidates, nil) })
@@ -152,7 +153,7 @@ func (s *selector) fit(set []int32) (*Selection, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s.selection(fitting), nil
+	return s.selection(fitting)
 }
 
 // clampLimits brings the parameters within the network file's limits.
@@ -187,7 +188,6 @@ type selector struct {
 	params        SelectParams
 	ownRefusals   []*intent.Error
 	firstRefusals []*intent.Error // refusals when the whole pool was evaluated
-	buyers        map[uint32]bool // the wallets with a buy among the candidates
 }
 
 // standing returns the candidates of an evaluated set that stand, asks with their buys, in the pool's order.
@@ -349,7 +349,7 @@ func (s *selector) touchedAccounts(n int32) []int32 {
 }
 
 // selection builds the batch root of the standing candidates and the reasons of the others.
-func (s *selector) selection(standing []int32) *Selection {
+func (s *selector) selection(standing []int32) (*Selection, error) {
 	out := &Selection{opening: s.o, evaluation: s.batchEvaluation, standing: standing, Root: &BatchRoot{Network: s.o.net.Hash, Height: s.o.head.height + 1, Previous: s.params.PreviousBatch, Bundles: []BundleRef{}}}
 	out.Taken, out.Intents = slices.Grow(out.Taken, len(standing)), slices.Grow(out.Intents, len(standing))
 	out.Pending = slices.Grow(out.Pending, len(s.pool)-len(standing))
@@ -377,10 +377,14 @@ func (s *selector) selection(standing []int32) *Selection {
 	}
 
 	out.Bytes += uint64(len(out.Root.Encode()))
+	waits := s.newWaits()
 	for n := range s.pool {
 		if !taken[n] {
-			out.Pending = append(out.Pending, s.pending(n))
+			out.Pending = append(out.Pending, s.pending(n, waits))
 		}
 	}
-	return out
+	if s.err != nil {
+		return nil, s.err
+	}
+	return out, nil
 }

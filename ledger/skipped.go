@@ -13,10 +13,20 @@ type Skipped struct {
 	RecheckAt int64 // when time alone can next change its verdict, in unix seconds; 0: never, or it is an ask
 	// NextHeight is true for a change of sessions or a sale that no slice of this height can take.
 	NextHeight bool
+
+	// RestsFrom is the time of the selection if no funds help the intent and it affects no other, and otherwise 0. The
+	// verdict then holds until RecheckAt, or until its wallet's sessions, entries, items or nonces change, or its ask.
+	RestsFrom int64
+	// Awaits is what can change the verdict beside the intent's own wallet, or the zero value. For an intent that does
+	// not rest, it is a seller's goods.
+	Awaits Subject
 }
 
+// AwaitsGoods reports whether the intent waits for nothing but its wallet's funds and the goods in Awaits.
+func (s *Skipped) AwaitsGoods() bool { return s.RestsFrom == 0 && s.Awaits != Subject{} }
+
 // pending returns the reason why one candidate was not taken.
-func (s *selector) pending(n int) Skipped {
+func (s *selector) pending(n int, w *waits) Skipped {
 	p := Skipped{Place: n, ID: s.ids[n], RecheckAt: s.recheckAt(n), NextHeight: s.nextHeight[int32(n)]}
 	e := s.ownRefusals[n]
 	// A session of the union keeps its key's old nonces from being forgotten, but the union can become void.
@@ -24,9 +34,10 @@ func (s *selector) pending(n int) Skipped {
 	if e == nil {
 		e = s.firstRefusals[n]
 	}
-	p.Unfunded = e != nil && !p.Permanent && s.unfunded(n, e.Code)
 
-	if e == nil {
+	if e != nil {
+		w.describe(&p, e.Code)
+	} else {
 		e = s.refused[n] // from the evaluation of those that fit
 	}
 	switch {
@@ -36,32 +47,6 @@ func (s *selector) pending(n int) Skipped {
 		p.Code, p.Detail = intent.Deferred, "the batch is full; it waits for the next"
 	}
 	return p
-}
-
-// unfunded reports whether a refused candidate can only stand once its own wallet changes or is paid.
-func (s *selector) unfunded(n int, refusal intent.Code) bool {
-	i, f := s.intents[n], &s.lookups[n]
-	switch {
-	case i.From == s.o.file.FeeOwner: // every move pays it
-		return false
-	case s.sellerShort[int32(n)]:
-		return false
-	case s.buyers[f.from] && (refusal == intent.Uncovered || refusal == intent.AskTaken):
-		// A buy can fail for its seller or a rival, and then holds up nothing. So only the wallet's balance counts, not its queue.
-		return s.exceedsBalance(int32(n))
-	}
-	return refusal == intent.Uncovered || refusal == intent.SessionVolume
-}
-
-// buyers returns the wallets that have a buy among the intents.
-func (ev *batchEvaluation) buyers() map[uint32]bool {
-	out := make(map[uint32]bool)
-	for n := range ev.lookups {
-		if f := &ev.lookups[n]; f.ask >= 0 {
-			out[f.from] = true
-		}
-	}
-	return out
 }
 
 // recheckAt returns the next time at which a candidate, its ask or its session begins or ends, or 0. An ask matters only to its buys.

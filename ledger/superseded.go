@@ -104,6 +104,8 @@ func (ev *batchEvaluation) withoutSuperseded(set []int32, settled Cutoffs) []int
 
 		return e
 	})
+	ev.setRefusedApart()
+
 	set = ev.withoutBuyBacks(set)
 
 	// Only the buys that are left count, since anyone who has kept a dead one can pool it.
@@ -114,11 +116,16 @@ func (ev *batchEvaluation) withoutSuperseded(set []int32, settled Cutoffs) []int
 	}
 
 	set = ev.without(set, func(n int32) *intent.Error {
-		if ask := ev.itemAskOf(n); ask != nil {
-			return v.supersededAsk(ask)
+		ask := ev.itemAskOf(n)
+		if ask == nil {
+			return nil
 		}
 
-		return nil
+		e := v.supersededAsk(ask)
+		_, buysBack := v.expected[GoodsOf(ask.From, ask)]
+		ev.apart[n] = e != nil && !buysBack && !ev.lacksGoods(n)
+
+		return e
 	})
 
 	return ev.withoutSecondSales(set, v.expected)
@@ -127,6 +134,13 @@ func (ev *batchEvaluation) withoutSuperseded(set []int32, settled Cutoffs) []int
 // expectBuy counts a buy that is still to be taken.
 func (v *cutoffView) expectBuy(buy, ask *intent.Intent) {
 	v.expected.add(Subject{Wallet: buy.From, Item: ask.Item}, Cutoff{Bought: v.buyStamp(buy)})
+}
+
+// setRefusedApart marks the candidates that are refused so far.
+func (ev *batchEvaluation) setRefusedApart() {
+	for n, e := range ev.refused {
+		ev.apart[n] = e != nil
+	}
 }
 
 // without removes from a set the candidates that have a refusal, and records it.

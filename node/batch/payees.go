@@ -18,6 +18,15 @@ func Payees(list []ledger.BatchIntent) []intent.Key {
 	return out
 }
 
+// Parties returns the payees of a batch and the wallets of its intents. Some occur more than once.
+func Parties(list []ledger.BatchIntent) []intent.Key {
+	out := Payees(list)
+	for _, b := range list {
+		out = append(out, b.Signed.From)
+	}
+	return out
+}
+
 // Asks returns the asks of a batch by id. A buy and the ask that it takes stand in one batch.
 func Asks(list []ledger.BatchIntent) map[intent.ID]*intent.Intent {
 	asks := map[intent.ID]*intent.Intent{}

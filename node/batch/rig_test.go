@@ -232,7 +232,8 @@ func (w *rig) settle(sel *ledger.Selection, res *ledger.Result) {
 			gone = append(gone, rival.ID)
 		}
 	}
-	w.pool.Unpark(res.ChangedWallets())
+	w.pool.Unpark(res.RevisedWallets())
+	w.pool.UnparkAfter(sel.Intents, res.ChangedWallets())
 	w.events = nil
 	w.emit(ledger.Event{Tag: ledger.EventSettled, Height: res.Height(), Digest: intent.Hash{1}})
 	w.pool.Forget(gone)

@@ -31,6 +31,7 @@ type request struct {
 // make no batch and a full selection is due.
 func (x *Executor) selectBatch(op *ledger.Opening, params request) (*ledger.Selection, error) {
 	defer x.took("select", time.Now())
+	x.Pool.WakeFor(params.Time)
 	if all, ok := x.Pool.ProposableUpTo(x.heldBefore(), x.backlogFrom()); ok {
 		return x.selectFrom(op, all, params)
 	}
@@ -73,6 +74,9 @@ func (x *Executor) selectFirstTurns(op *ledger.Opening, params request) (*ledger
 
 	for i := range sel.Pending {
 		sel.Pending[i].Unfunded = false // a later turn may pay its wallet, so that must not be parked
+		if sel.Pending[i].AwaitsGoods() {
+			sel.Pending[i].Awaits = ledger.Subject{}
+		}
 	}
 	return sel, nil
 }

@@ -38,7 +38,9 @@ func (e *Engine) taskFor(effect height.Effect) task {
 	case height.DryRun:
 		return func(context.Context) answer {
 			run, err := w.dryRun(x)
+			e.upkeep.unheard.Store(&dryRunVerdicts{pending: run.Pending, version: version})
 			return func() ([]height.Effect, error) {
+				e.upkeep.unheard.Store(nil)
 				e.timedLog().logRepeated(e.ctx, &e.netting, "the pool could not be netted; it is tried again", err)
 				failed := e.explain(run.Pending, run.Taken, version)
 				s := height.Selection{Selectable: run.Selectable, RestUntil: e.Executor.RestUntil(began), Err: err}

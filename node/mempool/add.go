@@ -203,7 +203,9 @@ func (p *Pool) link(e *Entry) {
 	p.entries[e.ID], p.wires[e.wireHash] = e, e
 	p.touch(e.wallet)
 	e.wallet.link(e)
+	e.wallet.watchVolume(e.Signed)
 	p.indexes.add(e)
+	p.wakeBeside(e)
 	p.bytes += int64(e.Size)
 
 	stuck := e.stuck || e.Signed.Kind == intent.Ask // it is not counted yet

@@ -17,12 +17,18 @@ func (p *Pool) Backlog() (waiting, unbundled int) {
 
 // FirstTurns returns the proposable entries that come first when wallets take turns, with their asks, in the order of Proposable. Each of the two
 // lines gives share entries if it has them, and fewer than twice as many. The cost depends on share and on the entries that are too new, not on the
-// size of the pool.
+// size of the pool. Resting entries come only if the lines do not fill one share together.
 func (p *Pool) FirstTurns(heldBefore int64, share int) []ledger.Candidate {
 	p.mu.RLock()
 	defer p.mu.RUnlock()
 	l := p.indexes.lines
 	entries := append(firstTurns(&l.ready, heldBefore, share), firstTurns(&l.blocked, heldBefore, share)...)
+	p.resting.byFrom.Ascend(func(e *Entry) bool {
+		if len(entries) < share {
+			entries = append(entries, e)
+		}
+		return len(entries) < share
+	})
 	return p.inTurns(p.withAskCancels(entries), heldBefore)
 }
 

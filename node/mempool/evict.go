@@ -95,6 +95,14 @@ func (w *wallet) newest(l lane, match func(*Entry) bool) *Entry {
 // evict removes an entry. The next Forget returns its record and its bundles. The caller holds p.mu.
 func (p *Pool) evict(e *Entry) {
 	p.replaced, p.emptied = append(p.replaced, e.location), p.remove(e, p.emptied)
+	p.evicted++
+}
+
+// Evictions returns how many intents the pool has evicted since it was opened.
+func (p *Pool) Evictions() uint64 {
+	p.mu.RLock()
+	defer p.mu.RUnlock()
+	return p.evicted
 }
 
 // HasLeftovers reports whether Forget has records to return even for an empty list.

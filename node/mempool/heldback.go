@@ -1,6 +1,8 @@
 package mempool
 
 import (
+	"slices"
+
 	"github.com/phantom-paradox/paradox/intent"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -12,7 +14,7 @@ import (
 func nearLimit(n, limit int) bool { return n*8 >= limit*7 }
 
 // HoldsBack reports whether a wallet with intents that a height holds is near a limit: that of a lane, of a key's nonce
-// window, or of a pool so full that it limits every wallet.
+// window, or of a pool so full that it limits every wallet. It does not examine a wallet again that has not changed.
 func (p *Pool) HoldsBack(height uint64) bool {
 	near, unlessFunded := p.walletsNearLimits(height)
 	if near {
@@ -20,37 +22,53 @@ func (p *Pool) HoldsBack(height uint64) bool {
 	}
 
 	gate := p.gate.Load()
-	for _, s := range unlessFunded {
-		if !gate.fundsOf(s).any {
-			return true
-		}
+	unlessFunded = slices.DeleteFunc(unlessFunded, func(e *Entry) bool { return gate.fundsOf(e.Signed).any })
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	for _, e := range unlessFunded {
+		p.indexes.reexamine(e.wallet) // the next call has the same answer
 	}
-	return false
+	return len(unlessFunded) > 0
+}
+
+// reexamine makes HoldsBack look at a wallet, if it has a held entry.
+func (x *indexes) reexamine(w *wallet) {
+	if w.held > 0 && !w.unexamined {
+		w.unexamined = true
+		x.unexamined[w] = true
+	}
+}
+
+func (x *indexes) examined(w *wallet) {
+	w.unexamined = false
+	delete(x.unexamined, w)
 }
 
 // walletsNearLimits is the part of HoldsBack that holds the lock. unlessFunded has an intent of each wallet that is
 // near the limit of a wallet without funds.
-func (p *Pool) walletsNearLimits(height uint64) (near bool, unlessFunded []*intent.Signed) {
-	p.mu.RLock()
-	defer p.mu.RUnlock()
-	held := p.indexes.held[height]
-	if len(held) > 0 && len(p.entries) >= p.most*coveredFrom/4 {
+func (p *Pool) walletsNearLimits(height uint64) (near bool, unlessFunded []*Entry) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if len(p.indexes.held[height]) > 0 && len(p.entries) >= p.most*coveredFrom/4 {
 		return true, nil
 	}
 
-	seen := map[*wallet]bool{}
-	for e := range held {
-		w := e.wallet
-		if seen[w] {
+	var cleared []*wallet
+	for w := range p.indexes.unexamined {
+		if w.heldBy != height {
 			continue
 		}
-		seen[w] = true
-
 		if w.nearLaneLimit(true) || w.nearNonceLimit() {
 			return true, nil
 		}
+		cleared = append(cleared, w)
+	}
+
+	for _, w := range cleared {
+		p.indexes.examined(w)
 		if w.nearLaneLimit(false) {
-			unlessFunded = append(unlessFunded, e.Signed)
+			unlessFunded = append(unlessFunded, w.first)
 		}
 	}
 	return false, unlessFunded

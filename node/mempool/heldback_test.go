@@ -49,3 +49,20 @@ func TestAHeightHoldsBackAWalletNearALimit(t *testing.T) {
 		}
 	}
 }
+
+func TestASliceHasOnlyItsOwnWalletsExamined(t *testing.T) {
+	p := open(t, newDisk(), openGate{})
+
+	for n := range 20 {
+		c := pay(t, n, 1, 1)
+		if err := add(t, p, c)[0]; err != nil {
+			t.Fatal(err)
+		}
+
+		p.Confirm([]intent.ID{c.ID}, 7, 0)
+
+		if got := len(p.indexes.unexamined); got != 1 || p.HoldsBack(7) {
+			t.Fatalf("slice %d: got %d wallets to examine, want 1 that is not held back", n+1, got)
+		}
+	}
+}

@@ -18,22 +18,24 @@ type entrySet map[*Entry]struct{}
 const degree = 32
 
 // indexes are the orders in which the pool is read, so that no reader walks all of it. An entry is in the indexes that match its
-// state: code that changes ReservedBy touches the wallet and removes the entry before the change, and adds it again after.
+// state: code that changes ReservedBy wakes and removes the entry before the change, and adds it again after.
 // Code that adds to Bundles calls bundled.
 type indexes struct {
-	waiting      *order              // free, but for asks and the entries of parked wallets, by arrival
-	lines        *lines              // free, but for asks, by wallet
+	waiting      *order              // free, but for asks and parked or resting entries, by arrival
+	lines        *lines              // free, but for asks and resting entries, by wallet
 	expiring     *order              // free, by expiry
 	rebundleable *order              // free, with room for another bundle, by repeatAt
 	unbundled    *order              // in no bundle, by arrival
 	asks         askIndexes          // free asks
 	held         map[uint64]entrySet // by the height whose outcome holds them
+	unexamined   map[*wallet]bool    // with a held entry, unless HoldsBack has cleared them since their last change
 }
 
 func newIndexes() indexes {
 	return indexes{
 		waiting: btree.NewG(degree, older), expiring: btree.NewG(degree, sooner), rebundleable: btree.NewG(degree, repeatsSooner),
 		unbundled: btree.NewG(degree, older), asks: newAskIndexes(), held: map[uint64]entrySet{}, lines: &lines{},
+		unexamined: map[*wallet]bool{},
 	}
 }
 
@@ -72,6 +74,9 @@ func (x *indexes) add(e *Entry) {
 			x.held[e.ReservedBy] = entrySet{}
 		}
 		x.held[e.ReservedBy][e] = struct{}{}
+		e.wallet.held++
+		e.wallet.heldBy = e.ReservedBy
+		x.reexamine(e.wallet)
 		return
 	}
 
@@ -107,6 +112,9 @@ func (x *indexes) remove(e *Entry) {
 	if e.ReservedBy != 0 {
 		if delete(x.held[e.ReservedBy], e); len(x.held[e.ReservedBy]) == 0 {
 			delete(x.held, e.ReservedBy)
+		}
+		if e.wallet.held--; e.wallet.held == 0 {
+			x.examined(e.wallet)
 		}
 		return
 	}

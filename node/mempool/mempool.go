@@ -77,6 +77,7 @@ type Entry struct {
 	wireHash   uint64
 	backoff    int64 // the age at which it is gossiped again, in milliseconds; 0 after a start
 	stuck      bool  // it counts in its wallet's stuck; see evict.go
+	rest       *rest // nil unless it rests
 	wallet     *wallet
 	prev, next *Entry // of the wallet, by arrival
 }
@@ -114,10 +115,14 @@ type Pool struct {
 	wallets  wallets
 	indexes  indexes
 	parked   parking
+	resting  resting
+	waiters  waiters
 	hoarders hoarders
 	stuck    int          // stuck counts the entries that are stuck.
 	emptied  []ledger.CID // bundles whose last intent was evicted; the next Forget returns them
+	evicted  uint64       // entries so far
 	version  Version
+	unparked Version            // of the last Unpark, which also concerns wallets without an entry here
 	bundles  map[ledger.CID]int // pooled intents that a bundle carries
 	bytes    int64
 	pending  map[intent.ID]writing // neither pooled nor unknown
@@ -131,7 +136,7 @@ func New(n *intent.Network, disk Disk, gate Gate) (*Pool, error) {
 	p := &Pool{
 		net: n, disk: disk, most: MaxIntents, seed: maphash.MakeSeed(),
 		entries: map[intent.ID]*Entry{}, wires: map[uint64]*Entry{}, wallets: wallets{},
-		indexes: newIndexes(), parked: newParking(), outlived: entrySet{},
+		indexes: newIndexes(), parked: newParking(), resting: newResting(), waiters: waiters{}, outlived: entrySet{},
 		bundles: map[ledger.CID]int{}, pending: map[intent.ID]writing{},
 	}
 	p.SetGate(gate)
@@ -222,6 +227,19 @@ func (p *Pool) SetReasons(reasons map[intent.ID]*intent.Error) {
 	}
 }
 
+// MarkExpired gives the reason `expired` to the intents that Expiring would return, unless they have it.
+func (p *Pool) MarkExpired(from, to int64, detail string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.indexes.expiring.AscendRange(expiringAt(from), expiringAt(to), func(e *Entry) bool {
+		if e.Code != intent.Expired {
+			e.Code, e.Detail = intent.Expired, detail
+			p.setStuck(e, true)
+		}
+		return true
+	})
+}
+
 // MarkSelected takes back the reasons of intents that a selection has taken, and unparks their wallets. An undone or expired intent keeps its reason
 // until it is decided.
 func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
@@ -232,7 +250,7 @@ func (p *Pool) MarkSelected(taken []ledger.BatchIntent) {
 		if !ok {
 			continue
 		}
-		p.touch(e.wallet)
+		p.wake(e)
 		p.setStuck(e, false)
 		if e.Code != intent.Undone && e.Code != intent.Expired {
 			e.Code, e.Detail = "", ""
@@ -267,7 +285,7 @@ func (p *Pool) hold(ids []intent.ID, height uint64, now int64, confirmed bool) {
 			p.waits.add(now - e.Received)
 		}
 
-		p.touch(e.wallet)
+		p.wake(e)
 		p.indexes.remove(e)
 		p.setStuck(e, false)
 		e.ReservedBy, e.Confirmed, e.Code, e.Detail = height, confirmed, "", ""
@@ -291,6 +309,7 @@ func (p *Pool) Release(height uint64) int {
 		}
 		p.indexes.add(e)
 		p.indexes.lines.serve(e.wallet, 0)
+		p.wakeBeside(e)
 	}
 	return n
 }

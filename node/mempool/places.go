@@ -104,6 +104,11 @@ func (g *cachingGate) fundsOf(s *intent.Signed) funds {
 // If victim is not nil, the place is that entry's.
 func (p *Pool) room(s *intent.Signed, t *reservation, f funds) (victim *Entry, err error) {
 	have, more, l := p.wallets.of(s.From), t.wallets.of(s.From), laneOf(s)
+	if s.Kind == intent.Session && have.openings+more.openings >= MaxSessionsPerWallet {
+		return nil, &intent.Error{Code: intent.PoolFull, Field: "from", Detail: fmt.Sprintf(
+			"this wallet has its most pending sessions, %d; cancel some, or wait until they settle", MaxSessionsPerWallet)}
+	}
+
 	limit, has := l.limit(f.any), have.places[l]+more.places[l]
 	if has >= limit && l == revocations {
 		limit += have.heldRevocations()
@@ -175,3 +180,7 @@ func spends(s *intent.Signed) bool { return s.Kind == intent.Pay || s.Kind == in
 
 // MaxRevocationsPerWallet bounds the pending revocations of a wallet: one for each session that it can have.
 const MaxRevocationsPerWallet = ledger.MaxSessions
+
+// MaxSessionsPerWallet bounds the pending sessions of a wallet, which are examined whenever one of its sessions opens
+// or ends. It is eight times as many as the wallet can have.
+const MaxSessionsPerWallet = 8 * ledger.MaxSessions

@@ -19,7 +19,7 @@ func (p *Pool) Rewind(now int64) (found bool) {
 
 	for _, e := range p.entries {
 		if e.Code == intent.Expired && e.Signed.Expires > now/1000 {
-			p.touch(e.wallet)
+			p.wake(e)
 			p.setStuck(e, e.Signed.Kind == intent.Ask)
 			e.Code = ""
 			e.Detail = ""
@@ -34,7 +34,7 @@ func (p *Pool) Rewind(now int64) (found bool) {
 	slices.SortFunc(ahead, byArrival)
 
 	for _, e := range ahead {
-		p.touch(e.wallet)
+		p.wake(e)
 		p.indexes.remove(e)
 
 		e.Received = min(e.Received, now)

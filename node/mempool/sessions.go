@@ -29,7 +29,7 @@ func (p *Pool) PendingSessions(wallet, key intent.Key) (list []*intent.Intent) {
 	defer p.mu.RUnlock()
 
 	w := p.wallets[wallet]
-	if w == nil || w.idle[own] == 0 {
+	if w == nil || w.openings == 0 {
 		return nil
 	}
 

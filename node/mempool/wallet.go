@@ -21,12 +21,29 @@ type wallet struct {
 	first, last *Entry // of the stored ones, which are linked in the order of arrival
 	served      int64  // when a height last took something, unix milliseconds; 0: not since the wallet has intents here
 
-	queue   []queued      // the free entries, parked or not, but for asks; sorted byNonce
+	queue   []queued      // the free entries, parked or not, but for asks and those that rest; sorted byNonce
 	inLine  *list.Element // its place in a line; nil while the queue is empty
 	blocked bool          // which of the lines that is
 
 	changed     Version // of its last change; no two wallets with a stored intent have the same
 	parkedUntil int64   // unix seconds; 0: it is not parked
+
+	// funded and revised are the versions of the last change of its balances, and of the rest of its state.
+	funded, revised Version
+	// awaited has the goods of others that unpark it.
+	awaited []awaitedGoods
+	// doubts counts the selections since its last change that found it unfunded and did not park it.
+	doubts int32
+
+	// openings counts its intents that open a session.
+	openings int32
+	// largest has, for the sessions that RunsShort has seen, at least the cost of each move that it has not found short.
+	largest map[sessionID]uint64
+	// held counts its reserved entries, and heldBy is the height that reserved the last.
+	held   int32
+	heldBy uint64
+	// unexamined is true while it is in the index of that name.
+	unexamined bool
 }
 
 // A mintTotal has what a wallet's intents take of a mint: those of its own key, and all.
@@ -118,6 +135,9 @@ func (all wallets) take(e *Entry) {
 
 	l := laneOf(s)
 	w.places[l]++
+	if s.Kind == intent.Session {
+		w.openings++
+	}
 	if spends(s) {
 		w.count(s, total.plus)
 	} else {
@@ -139,6 +159,9 @@ func (all wallets) release(e *Entry) {
 		w.count(s, total.minus)
 	} else {
 		w.idle[l]--
+	}
+	if s.Kind == intent.Session {
+		w.openings--
 	}
 	if w.places[l]--; w.places == [lanes]int{} {
 		delete(all, s.From)
