@@ -21,6 +21,7 @@ var (
 // CheckBundle checks a gossiped bundle. ErrRejected: the sender is at fault; ErrIgnored and ErrUnknown: it is not. nil means that the bundle is
 // worth keeping and passing on: at least half of it is new and can be pooled here. The few new intents of another bundle are
 // pooled as if they had come alone, so that padding makes no node carry it and keeps no honest intent away.
+// ErrIgnored is wrapped unless the node knows every intent.
 func (a *Admitter) CheckBundle(ctx context.Context, data []byte) ([]Checked, error) {
 	out, err := splitBundle(data)
 	if err != nil {

@@ -75,6 +75,7 @@ type Gossip struct {
 	intents *p2p.Topic
 	round   *p2p.Topic
 	out     chan []byte
+	unused  unusedBundles
 
 	mu       sync.Mutex // guards the fields below
 	seq      agreement.Sequence
@@ -84,7 +85,7 @@ type Gossip struct {
 
 // Join joins the topics and serves the request protocols.
 func Join(cfg Config) (*Gossip, error) {
-	g := &Gossip{Config: cfg, out: make(chan []byte, outboxSize)}
+	g := &Gossip{Config: cfg, out: make(chan []byte, outboxSize), unused: newUnusedBundles()}
 	var err error
 	bundles := p2p.TopicConfig{Validate: g.validateBundle, MaxBytes: intent.MaxListBytes, Foreign: hasMajorType(cborMap)}
 	if g.intents, err = g.Host.Join(TopicIntents, bundles); err != nil {

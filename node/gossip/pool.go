@@ -63,7 +63,7 @@ func (g *Gossip) FetchPool(ctx context.Context, who peer.ID) {
 		if ctx.Err() != nil || failed == maxPoolFailures {
 			return
 		}
-		if g.Pool.HasBundle(ledger.CID(b)) {
+		if g.Pool.HasBundle(ledger.CID(b)) || !g.unused.isDue(ledger.CID(b), g.Clock(), g.Pool.Evictions()) {
 			continue
 		}
 		if !g.getBundle(ctx, who, ledger.CID(b)) {
@@ -81,7 +81,13 @@ func (g *Gossip) getBundle(ctx context.Context, who peer.ID, c ledger.CID) bool 
 		g.Logger.Debug("a bundle that a peer named could not be had", "bundle", c, "err", err)
 		return false
 	}
+
+	evictions := g.Pool.Evictions()
 	list, err := g.Admitter.CheckBundle(ctx, data)
+	if errors.Is(err, admission.ErrIgnored) && !errors.Is(err, admission.ErrNotReady) {
+		allKnown := err == admission.ErrIgnored //nolint:errorlint // CheckBundle wraps it in every other case.
+		g.unused.add(c, lastFetch{at: g.Clock(), allKnown: allKnown, evictions: evictions})
+	}
 	if err != nil {
 		return !errors.Is(err, admission.ErrRejected)
 	}

@@ -1,0 +1,38 @@
+package gossip
+
+import (
+	"slices"
+	"testing"
+	"time"
+)
+
+func TestWhenAnUnusedBundleIsFetchedAgain(t *testing.T) {
+	never := func(int) uint64 { return 0 }
+	doubling := []int{0, 1, 2, 4, 8, 16, 32, 64, 124, 184}
+
+	for name, c := range map[string]struct {
+		allKnown  bool
+		evictions func(exchange int) uint64
+		want      []int
+	}{
+		"nothing new":        {true, never, []int{0}},
+		"one eviction":       {true, func(n int) uint64 { return uint64(n / 150) }, []int{0, 150}},
+		"constant evictions": {true, func(n int) uint64 { return uint64(n) }, doubling},
+		"a refused intent":   {false, never, doubling},
+	} {
+		unused := newUnusedBundles()
+
+		var got []int
+
+		for n := range 200 {
+			if now := time.Unix(0, 0).Add(time.Duration(n) * poolEvery); unused.isDue("a", now, c.evictions(n)) {
+				unused.add("a", lastFetch{at: now, allKnown: c.allKnown, evictions: c.evictions(n)})
+				got = append(got, n)
+			}
+		}
+
+		if !slices.Equal(got, c.want) {
+			t.Errorf("%s: got fetches in the exchanges %v, want %v", name, got, c.want)
+		}
+	}
+}
