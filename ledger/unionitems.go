@@ -17,3 +17,10 @@ func (u *Union) Buyer(item string) (intent.Key, bool) {
 func (u *Union) Bought(wallet intent.Key) []string {
 	return slices.Sorted(slices.Values(u.effects.bought[wallet]))
 }
+
+// Parted returns the time of the union's height if a wallet sells an item in it, and otherwise 0.
+func (u *Union) Parted(wallet intent.Key, item string) int64 {
+	c := u.effects.cutoffs[Subject{Wallet: wallet, Item: item}]
+
+	return max(c.Parted, c.Ended.Created)
+}

@@ -80,7 +80,8 @@ type Item struct {
 	Next    string      `json:"next,omitempty"`
 	Incomplete
 
-	ConfirmedOwner *intent.Key `json:"confirmed_owner,omitempty"`
+	ConfirmedOwner  *intent.Key `json:"confirmed_owner,omitempty"`
+	ConfirmedParted int64       `json:"confirmed_parted,omitempty"`
 }
 
 // ItemOwner is an owner of an item, with the height at which it became theirs and the intent by which it did.

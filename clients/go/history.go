@@ -108,6 +108,8 @@ type Item struct {
 	ConfirmedOwner *intent.Key `json:"confirmed_owner,omitempty"`
 	// Parted is when the owner last parted with the item, in Unix seconds, or 0.
 	Parted int64 `json:"parted,omitempty"`
+	// ConfirmedParted is the time of the open height if the owner after it has sold and regained the item in it, or 0.
+	ConfirmedParted int64 `json:"confirmed_parted,omitempty"`
 }
 
 // An ItemOwner is an owner of an item, with the intent by which the item became theirs, where the node still has it.

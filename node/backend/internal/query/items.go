@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -48,6 +49,9 @@ func (rd *Reader) Item(ctx context.Context, item string, p wire.Page) (*wire.Ite
 		out := &wire.Item{Item: item, Issuer: issuer, Owner: owner, OnChain: onChain, Leaving: leaving,
 			Parted: max(cutoff.Parted, cutoff.Ended.Created), History: []wire.ItemOwner{},
 			ConfirmedOwner: confirmedOwner(s.Union, item, owner)}
+		if s.Union != nil {
+			out.ConfirmedParted = s.Union.Parted(*cmp.Or(out.ConfirmedOwner, &owner), item)
+		}
 
 		err = rd.Records.ItemOwners(item, func(height uint64, owner intent.Key) bool {
 			if height >= below || height > s.Height { // the records have a height before the status
