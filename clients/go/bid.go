@@ -25,6 +25,8 @@ type Trader struct {
 	Wallet, Key intent.Key
 	// Sign signs a text with Key, as it is or as an off-chain message.
 	Sign func(text string) (intent.Signature, error)
+	// Quiet is for callers that show [Trader.StandingPrices] themselves. Otherwise they are logged before each signing.
+	Quiet bool
 }
 
 // Trader returns the trader of a wallet's own key. For a session key, set its Wallet.
@@ -61,9 +63,11 @@ func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*L
 		return nil, err
 	}
 
-	if err := t.checkSeller(ctx, &l, 0); err != nil {
+	if err := t.checkSeller(ctx, &l); err != nil {
 		return nil, err
 	}
+
+	t.warnOfStanding(ctx, Price{Kind: LotPrice, Item: l.Item, Mint: l.Mint, Amount: l.Least}, nil)
 
 	lock, err := t.lock(ctx)
 	if err != nil {
@@ -75,7 +79,7 @@ func (t *Trader) OpenLot(ctx context.Context, l Lot, duration time.Duration) (*L
 		return nil, err
 	}
 
-	l.Nonce, err = t.ownNonce(ctx, t.Key, l.Tries, nil)
+	l.Nonce, err = t.lotNonce(ctx, l.Tries)
 	if err == nil {
 		l.Sig, err = t.Sign(l.Text(n))
 	}
@@ -146,18 +150,17 @@ func (t *Trader) place(ctx context.Context, b *Bid, known []*Bid) (*Bid, error) 
 	}
 	defer lock.Close()
 
-	siblings, err := t.siblings(b, known...)
-	if err == nil {
-		b.Nonce, err = t.ownNonce(ctx, b.Bidder, 1, siblings)
+	b.Nonce, err = t.bidNonce(ctx, b, known)
+	if err != nil {
+		return nil, err
 	}
 
-	if err == nil {
-		err = t.checkBid(ctx, b)
-	}
-
+	err = t.checkBid(ctx, b)
 	if why, ok := errors.AsType[*ObstacleError](err); err != nil && (!ok || why.State != BidUncovered) {
 		return nil, err
 	}
+
+	t.warnOfStanding(ctx, Price{Kind: BidPrice, Item: b.Lot.Item, Mint: b.Lot.Mint, Amount: b.Amount}, known)
 
 	err = b.addBuys(n, t.Sign)
 	if err == nil && b.Signer == b.Bidder {

@@ -51,6 +51,12 @@ func obstacle(format string, args ...any) error {
 	return &ObstacleError{BidStatus: BidStatus{State: BidOver, Detail: fmt.Sprintf(format, args...)}}
 }
 
+// isOver reports whether an error is an obstacle that ends a lot or a bid.
+func isOver(err error) bool {
+	why, ok := errors.AsType[*ObstacleError](err)
+	return ok && why.State == BidOver
+}
+
 const noTryLeft = "the seller has no try left"
 
 // Status asks what has become of a bid. It needs only Node and File.
@@ -78,12 +84,23 @@ func (t *Trader) submission(ctx context.Context, b *Bid) (status BidStatus, err 
 			return status, err
 		case taken:
 			return BidStatus{State: BidWon, Detail: "it has bought the item", Sale: &s.ID}, nil
-		case s.State == Pending:
+		case s.State == Pending && !s.Stalled() && t.mayBuy(ctx, b, try):
 			status = BidStatus{State: BidClosing, Detail: "the seller has submitted it"}
 		}
 	}
 
 	return status, nil
+}
+
+// mayBuy reports whether the buy of a try can still follow its pooled ask. A seller can pool that of any dead bid.
+func (t *Trader) mayBuy(ctx context.Context, b *Bid, try uint64) bool {
+	if !isOver(t.checkBidder(ctx, b)) {
+		return true
+	}
+
+	s, _, err := t.lookUp(ctx, &b.Buys[try].Intent) // The buy itself may be what has taken the nonce.
+
+	return err != nil || (s.State != "" && s.State != Dropped && !s.Stalled())
 }
 
 // lookUp returns the status of an intent, whose state is empty if the node does not know it. taken reports whether it
@@ -177,7 +194,7 @@ func (t *Trader) itemOwner(ctx context.Context, name string) (owner intent.Key, 
 	owner = *cmp.Or(item.ConfirmedOwner, &item.Owner)
 	parted, err = t.owner().partedAt(ctx, owner, name)
 
-	return owner, parted, err
+	return owner, max(parted, item.ConfirmedParted), err
 }
 
 // openingTime returns the time for new terms. It waits if the owner's last sale of the item is dated slightly ahead,
@@ -193,7 +210,7 @@ func (t *Trader) openingTime(ctx context.Context, item string) int64 {
 
 func (t *Trader) checkBid(ctx context.Context, b *Bid) error {
 	l := &b.Lot
-	if err := t.checkSeller(ctx, l, 0); err != nil {
+	if err := t.checkSeller(ctx, l); err != nil {
 		return err
 	}
 
@@ -204,8 +221,8 @@ func (t *Trader) checkBid(ctx context.Context, b *Bid) error {
 	return t.checkBidder(ctx, b)
 }
 
-// checkSeller returns an [*ObstacleError] if the seller cannot sell on the terms in a try.
-func (t *Trader) checkSeller(ctx context.Context, l *Lot, try uint64) error {
+// checkSeller returns an [*ObstacleError] if the seller cannot sell on the terms.
+func (t *Trader) checkSeller(ctx context.Context, l *Lot) error {
 	switch owner, parted, err := t.itemOwner(ctx, l.Item); {
 	case err != nil:
 		return err
@@ -213,7 +230,10 @@ func (t *Trader) checkSeller(ctx context.Context, l *Lot, try uint64) error {
 		return obstacle("it has expired, or would before it could settle")
 	case owner != l.Seller:
 		return obstacle("the item belongs to %s", owner)
-	case parted > l.Opened+t.window() || (try > 0 && parted >= l.Ends):
+	case parted >= l.Opened && parted >= time.Now().Unix():
+		return obstacle("it dates from before the seller last parted with the item; new terms can begin in %d seconds",
+			parted+1-time.Now().Unix())
+	case parted >= l.Opened:
 		return obstacle("it dates from before the seller last parted with the item")
 	}
 

@@ -136,7 +136,7 @@ func (t *Trader) makeRoom(ctx context.Context, count uint64) error {
 		}
 	}
 
-	for open := range t.Node.outboxes.Range {
+	for _, open := range t.Node.outboxes.Range {
 		if box, ok := open.(*Outbox); ok && filepath.Clean(box.dir) == filepath.Clean(t.Dir) {
 			return t.skipNonces(ctx, box, count)
 		}
@@ -163,25 +163,48 @@ func (t *Trader) skipNonces(ctx context.Context, box *Outbox, count uint64) (err
 	return err
 }
 
-// ownNonce returns the nonce of a sibling if that is still free, or else the first of count new ones.
-func (t *Trader) ownNonce(ctx context.Context, wallet intent.Key, count uint64, siblings []*Bid) (uint64, error) {
-	w, err := t.Node.Nonce(ctx, wallet, t.Key)
+// lotNonce returns the first of a new lot's nonces.
+func (t *Trader) lotNonce(ctx context.Context, tries uint64) (uint64, error) {
+	w, err := t.Node.Nonce(ctx, t.Key, t.Key)
 	if err != nil {
 		return 0, err
 	}
 
-	for _, b := range siblings {
-		if freeForBids(w, b.Nonce, 1) == 1 {
-			return b.Nonce, nil
+	reserved, err := t.reserved(t.Key)
+	if err != nil {
+		return 0, err
+	}
+
+	return pickNonce(w, bidReach, tries, reserved)
+}
+
+// bidNonce returns the nonce of an earlier bid to the same seller if that is still free, or else a new one. Any seller
+// who holds a bid can occupy its nonce, so two sellers must not share one.
+func (t *Trader) bidNonce(ctx context.Context, b *Bid, known []*Bid) (uint64, error) {
+	w, err := t.Node.Nonce(ctx, b.Bidder, t.Key)
+	if err != nil {
+		return 0, err
+	}
+
+	siblings, err := t.siblings(b, known...)
+	if err != nil {
+		return 0, err
+	}
+
+	reserved, err := t.reserved(b.Bidder)
+	if err != nil {
+		return 0, err
+	}
+
+	for _, earlier := range siblings {
+		if earlier.Lot.Seller == b.Lot.Seller && freeForBids(w, earlier.Nonce, 1) == 1 {
+			return earlier.Nonce, nil
 		}
+
+		reserved[earlier.Nonce] = true
 	}
 
-	reserved, err := t.reserved(wallet)
-	if err != nil {
-		return 0, err
-	}
-
-	return pickNonce(w, bidReach, count, reserved)
+	return pickNonce(w, bidReach, 1, reserved)
 }
 
 // pickNonce returns the first of count consecutive free nonces. Payments take the lowest, so it searches downwards,

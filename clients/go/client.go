@@ -17,6 +17,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -28,6 +29,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/memnet"
 	"github.com/phantom-paradox/paradox/internal/usererr"
 	"github.com/phantom-paradox/paradox/ledger"
 )
@@ -66,7 +68,7 @@ type Client struct {
 	least ledger.Committee
 	// committees has a *committees by network hash. Copies with the same least share it.
 	committees *sync.Map
-	// outboxes has the open outboxes of the client and its copies as keys.
+	// outboxes has the open outboxes of the client and its copies, by their states.
 	outboxes *sync.Map
 }
 
@@ -103,7 +105,11 @@ func (c *Client) WithRetryWait(total time.Duration) *Client {
 
 // transport keeps as many idle connections to the node as a launcher uses in parallel.
 func transport() *http.Transport {
-	return &http.Transport{MaxIdleConns: 32, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute}
+	dial := func(ctx context.Context, kind, address string) (net.Conn, error) {
+		return memnet.From(ctx).Dialer(0)(ctx, kind, address)
+	}
+	return &http.Transport{DialContext: dial, ForceAttemptHTTP2: true,
+		MaxIdleConns: 32, MaxIdleConnsPerHost: 32, IdleConnTimeout: time.Minute}
 }
 
 // Close closes idle connections.

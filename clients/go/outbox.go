@@ -28,6 +28,7 @@ var (
 	// error is a [*ConflictError] if an earlier call used it.
 	ErrReferenceConflict = usererr.Input.Errorf("the reference belongs to another intent")
 	// ErrNonceWindowFull means that a key has no free nonce until some of its intents have ended.
+	// With [Upkeep], an unsold ask does not cause it.
 	ErrNonceWindowFull = errors.New("all nonces of the key are in use; wait until one of its intents is settled")
 )
 
@@ -43,11 +44,18 @@ type Outbox struct {
 	node *Client
 	dir  string
 	lock *os.File
+	// upkeep is nil unless this is a view from [Outbox.WithUpkeep].
+	upkeep *Upkeep
 	*outboxState
 }
 
 // outboxState is what an Outbox has in memory. It lies behind a pointer so that an Outbox is comparable.
 type outboxState struct {
+	// upkeepTurn has a value while a call performs upkeep, and guards inspected.
+	upkeepTurn chan struct{}
+	// inspected has, by key, the oldest unused nonce at the time of its last early upkeep.
+	inspected map[nonceKey]uint64
+
 	// mu guards the fields below, and is held while a wish is drafted or signed.
 	mu sync.Mutex
 	// busy has the names of the records that a call works on. The channel is closed when it returns.
@@ -56,6 +64,8 @@ type outboxState struct {
 	open map[string]*record
 	// held has the nonces of the intents that may still settle. It is nil until the files are read.
 	held map[nonceKey]hold
+	// offers has the offers by the names of their files. It is nil until they are read.
+	offers map[string]offer
 	// swept is the time at which ended holds were last removed.
 	swept time.Time
 }
@@ -106,8 +116,11 @@ func (c *Client) OpenOutbox(dir string) (*Outbox, error) {
 		return nil, fmt.Errorf("opening the outbox %s: %w", dir, errors.Join(err, lock.Close()))
 	}
 
-	o := &Outbox{node: c, dir: dir, lock: lock, outboxState: &outboxState{busy: map[string]chan struct{}{}}}
-	c.outboxes.Store(o, nil)
+	state := &outboxState{
+		busy: map[string]chan struct{}{}, upkeepTurn: make(chan struct{}, 1), inspected: map[nonceKey]uint64{},
+	}
+	o := &Outbox{node: c, dir: dir, lock: lock, outboxState: state}
+	c.outboxes.Store(state, o)
 	return o, nil
 }
 
@@ -131,7 +144,7 @@ func (c *Client) AwaitOutbox(ctx context.Context, dir string) (*Outbox, error) {
 
 // Close lets other processes open the outbox.
 func (o *Outbox) Close() error {
-	o.node.outboxes.Delete(o)
+	o.node.outboxes.Delete(o.outboxState)
 	return filelock.Release(o.lock)
 }
 
@@ -166,17 +179,21 @@ func (o *Outbox) Submit(
 // the network n, the outbox remembers the references that it has seen settled, and answers for them
 // without a node; n may be nil.
 func (o *Outbox) SubmitAll(ctx context.Context, n *intent.Network, wishes []Wish) []Sent {
-	c := &call{Outbox: o, net: n, done: make(chan struct{})}
+	var jobs []*job
 	for _, w := range wishes {
 		if strings.TrimSpace(w.Reference) == "" {
 			w.Reference = ""
 		}
-		c.jobs = append(c.jobs, &job{Wish: w})
+		jobs = append(jobs, &job{Wish: w})
 	}
-	c.run(ctx)
+	o.runJobs(ctx, n, jobs)
+
+	for key, own := range byKey(jobs) {
+		o.upkeepAfter(ctx, n, key, own)
+	}
 
 	out := make([]Sent, len(wishes))
-	for k, j := range c.jobs {
+	for k, j := range jobs {
 		out[k] = j.Sent
 		out[k].Resumed = j.Resumed && (!j.lapsed || !j.renewed)
 		out[k].Result.Resumed = out[k].Resumed

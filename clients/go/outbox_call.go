@@ -30,6 +30,8 @@ type job struct {
 	Wish
 	Sent
 	record *record
+	// window is the node's view of the key's nonces, if the job has needed a new one.
+	window *Nonce
 	// unwritten reports whether the record's last attempt is in memory only.
 	unwritten bool
 	// renew reports whether an answer has called for a new attempt. A call makes at most one.
@@ -44,7 +46,8 @@ type job struct {
 	leftOver bool
 }
 
-func (c *call) run(ctx context.Context) {
+func (o *Outbox) runJobs(ctx context.Context, n *intent.Network, jobs []*job) {
+	c := &call{Outbox: o, net: n, jobs: jobs, done: make(chan struct{})}
 	defer c.release()
 	if err := c.claim(ctx); err != nil {
 		for _, j := range c.jobs {
@@ -68,6 +71,16 @@ func (c *call) run(ctx context.Context) {
 // where returns the jobs without an error for which keep holds.
 func where(jobs []*job, keep func(*job) bool) []*job {
 	return slices.DeleteFunc(slices.Clone(jobs), func(j *job) bool { return j.Err != nil || !keep(j) })
+}
+
+// byKey groups jobs by their wallets and signing keys.
+func byKey(jobs []*job) map[nonceKey][]*job {
+	groups := map[nonceKey][]*job{}
+	for _, j := range jobs {
+		key := nonceKey{wallet: j.Wallet, signer: j.Signer}
+		groups[key] = append(groups[key], j)
+	}
+	return groups
 }
 
 // each runs a step, under the outbox's lock, for each job that has no error yet.
@@ -158,19 +171,14 @@ func (c *call) resume(j *job) error {
 
 // begin signs the wishes that have no record. It asks for the nonces of each key once.
 func (c *call) begin(ctx context.Context) {
-	byKey := map[nonceKey][]*job{}
-	for _, j := range where(c.jobs, func(j *job) bool { return j.record == nil }) {
-		key := nonceKey{wallet: j.Wallet, signer: j.Signer}
-		byKey[key] = append(byKey[key], j)
-	}
-
-	for key, jobs := range byKey {
+	for key, jobs := range byKey(where(c.jobs, func(j *job) bool { return j.record == nil })) {
 		w, err := c.node.Nonce(ctx, key.wallet, key.signer)
 		c.each(jobs, func(j *job) error {
 			if err != nil {
 				return c.withoutNonce(j, fmt.Errorf("asking for the next nonce: %w", err))
 			}
 			w.Wallet, w.Signer = key.wallet, key.signer
+			j.window = w
 			return c.signFirst(j, w)
 		})
 	}

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"os"
 	"time"
 
 	"github.com/phantom-paradox/paradox/intent"
@@ -26,8 +27,9 @@ type hold struct {
 	weak bool
 }
 
-func keyOf(r *record) nonceKey {
-	s := r.last()
+func keyOf(r *record) nonceKey { return nonceKeyOf(r.last()) }
+
+func nonceKeyOf(s *intent.Signed) nonceKey {
 	return nonceKey{s.From, s.SigningKey(), s.Nonce}
 }
 
@@ -73,6 +75,9 @@ func (o *Outbox) refresh() error {
 	for key, h := range o.held {
 		if now.After(h.until) {
 			delete(o.held, key)
+			if h.record.last().Kind == intent.Ask {
+				_ = os.Remove(o.withdrawalPath(key)) // most asks have none
+			}
 			if h.record.suffix == sentSuffix {
 				_ = o.remove(h.record.name) // a file that stays holds nothing, and is tried again by the next process
 			}

@@ -28,7 +28,7 @@ func (c *Client) noteWait(ctx context.Context, s *IntentStatus, failed bool) (er
 		return nil
 	}
 
-	for open := range c.outboxes.Range {
+	for _, open := range c.outboxes.Range {
 		if o, ok := open.(*Outbox); ok {
 			key := nonceKey{wallet: i.From, signer: *i.Signer, nonce: i.Nonce}
 			err = errors.Join(err, o.noteWait(ctx, key, i.Sig, s.State, failed))

@@ -11,7 +11,7 @@ import (
 )
 
 // An Owner acts with a wallet's own key, and keeps its older signatures from undoing its newer ones
-// (docs/decisions/0053-superseded-intents.md). All fields are required.
+// (docs/decisions/0053-superseded-intents.md). All fields but the last two are required.
 type Owner struct {
 	Node *Client
 	File *network.File
@@ -21,10 +21,19 @@ type Owner struct {
 	Submit func(ctx context.Context, reference string, draft intent.Intent) Sent
 	// Conclude is [Outbox.Conclude].
 	Conclude func(state func(*intent.Signed) State) error
+	// EndOffer is [Outbox.EndOffer]. It is needed if Submit performs [Upkeep].
+	EndOffer func(wallet intent.Key, nonce uint64) (*intent.Signed, error)
+	// Warn is called before an ask for a unique item is signed, with its seller and its price.
+	Warn func(context.Context, intent.Key, Price)
 }
 
-// Owner returns an owner that submits through the outbox.
+// Owner returns an owner that submits through the outbox, with [Upkeep]. It logs standing prices with [log/slog.Warn].
 func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signed, error)) *Owner {
+	o = o.signingWith(f, sign)
+	warn := func(ctx context.Context, seller intent.Key, p Price) {
+		(&Trader{Node: o.node, File: f, Dir: o.dir, Wallet: seller}).warnOfStanding(ctx, p, nil)
+	}
+
 	submit := func(ctx context.Context, reference string, i intent.Intent) Sent {
 		w := Wish{Reference: reference, Wallet: i.From, Signer: i.SigningKey(), Sign: sign}
 		w.Draft = func(nonce uint64) (*intent.Intent, error) {
@@ -35,7 +44,9 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 		return o.SubmitAll(ctx, f.Intents(), []Wish{w})[0]
 	}
 
-	return &Owner{Node: o.node, File: f, Sign: sign, Submit: submit, Conclude: o.Conclude}
+	return &Owner{
+		Node: o.node, File: f, Sign: sign, Submit: submit, Conclude: o.Conclude, EndOffer: o.EndOffer, Warn: warn,
+	}
 }
 
 // Send submits a draft as a wish without a reference. Only a cancel keeps its nonce.
@@ -44,13 +55,14 @@ func (o *Outbox) Owner(f *network.File, sign func(*intent.Intent) (*intent.Signe
 //     a key that has spent everything, and waits for that.
 //   - A revoke cancels the key's pending sessions. If the key has no others, Send can wait for their end, and return
 //     the last cancel in place of a revoke.
+//   - A cancel of an ask that [Upkeep] has offered again cancels its successor.
 //   - A buy cancels the wallet's asks from before it last parted with the item, and an ask is dated after that.
 func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 	switch {
 	case draft.Kind == intent.Cancel:
-		return o.sendAsItIs(ctx, &draft)
+		return o.sendCancel(ctx, draft)
 	case draft.Kind == intent.Ask:
-		draft = o.afterLastSale(ctx, draft)
+		return o.offer(ctx, "", draft)
 	case draft.Kind == intent.Session:
 		return o.open(ctx, draft)
 	case draft.Kind == intent.Revoke:
@@ -63,6 +75,28 @@ func (o *Owner) Send(ctx context.Context, draft intent.Intent) Sent {
 	}
 
 	return o.Submit(ctx, "", draft)
+}
+
+func (o *Owner) sendCancel(ctx context.Context, cancel intent.Intent) Sent {
+	successor, err := o.endOffer(&cancel)
+	if err != nil {
+		return Sent{Err: err}
+	}
+
+	if successor != nil {
+		cancel.Nonce = successor.Nonce
+	}
+
+	return o.sendAsItIs(ctx, &cancel)
+}
+
+// endOffer ends the offer that has the nonce of an intent. It returns the ask's latest successor, or nil.
+func (o *Owner) endOffer(i *intent.Intent) (*intent.Signed, error) {
+	if o.EndOffer == nil || i.Signer != nil {
+		return nil, nil
+	}
+
+	return o.EndOffer(i.From, i.Nonce)
 }
 
 func (o *Owner) sendAsItIs(ctx context.Context, i *intent.Intent) Sent {
@@ -106,7 +140,7 @@ func (o *Owner) cancel(ctx context.Context, draft *intent.Intent, list ...shown)
 		i := o.beside(draft, intent.Cancel)
 		i.Nonce = old.signed.Nonce
 
-		sent := o.sendAsItIs(ctx, &i)
+		sent := o.sendCancel(ctx, i)
 		if sent.Code == intent.NonceUsed || sent.Code == intent.Equivocation {
 			continue
 		}

@@ -10,13 +10,13 @@ import (
 	"github.com/phantom-paradox/paradox/internal/usererr"
 )
 
-// asksFor returns up to 200 of a wallet's open asks for the unique item of an ask. show is that parameter of the API.
-func (o *Owner) asksFor(ctx context.Context, wallet intent.Key, ask *intent.Intent, show string) ([]shown, error) {
+// asksFor returns up to 200 of a wallet's open asks for the unique item of an ask.
+func (o *Owner) asksFor(ctx context.Context, wallet intent.Key, ask *intent.Intent) ([]shown, error) {
 	if ask.Kind != intent.Ask || ask.Quantity != 0 {
 		return nil, nil
 	}
 
-	filter := url.Values{"from": {wallet.String()}, "item": {ask.Item}, "show": {show}, "limit": {"200"}}
+	filter := url.Values{"from": {wallet.String()}, "item": {ask.Item}, "show": {"all"}, "limit": {"200"}}
 
 	page, err := o.Node.Asks(ctx, filter, "")
 	if err != nil {
@@ -35,14 +35,25 @@ func (o *Owner) asksFor(ctx context.Context, wallet intent.Key, ask *intent.Inte
 
 // CheaperAsks returns the wallet's open asks for the item of a new one that have a lower price in the same mint.
 func (o *Owner) CheaperAsks(ctx context.Context, ask *intent.Intent) (ids []intent.ID, err error) {
-	list, err := o.asksFor(ctx, ask.From, ask, "buyable")
+	if ask.Kind != intent.Ask || ask.Quantity != 0 {
+		return nil, nil
+	}
+
+	list, err := (&Trader{Node: o.Node, File: o.File, Wallet: ask.From}).StandingPrices(ctx, priceOf(ask))
 	for _, s := range list {
-		if *s.signed.Mint == *ask.Mint && s.signed.Amount < ask.Amount {
-			ids = append(ids, s.ID)
-		}
+		ids = append(ids, s.ID)
 	}
 
 	return ids, err
+}
+
+// offer warns of standing prices, and submits an ask.
+func (o *Owner) offer(ctx context.Context, reference string, ask intent.Intent) Sent {
+	if o.Warn != nil && ask.Quantity == 0 && ask.Mint != nil {
+		o.Warn(ctx, ask.From, priceOf(&ask))
+	}
+
+	return o.Submit(ctx, reference, o.afterLastSale(ctx, ask))
 }
 
 // cancelOldAsks cancels the asks for the item of a buy that date from before the wallet last parted with it.
@@ -57,7 +68,7 @@ func (o *Owner) cancelOldAsks(ctx context.Context, buy *intent.Intent) error {
 
 // cancelOldAsksFor is cancelOldAsks for an ask that the node need not know.
 func (o *Owner) cancelOldAsksFor(ctx context.Context, buy, ask *intent.Intent) error {
-	own, err := o.asksFor(ctx, buy.From, ask, "all")
+	own, err := o.asksFor(ctx, buy.From, ask)
 	if err != nil || len(own) == 0 {
 		return err
 	}
@@ -77,7 +88,7 @@ func (o *Owner) cancelOldAsksFor(ctx context.Context, buy, ask *intent.Intent) e
 func (o *Owner) CancelAsks(ctx context.Context, wallet intent.Key, item string, now time.Time) error {
 	like := &intent.Intent{Kind: intent.Ask, From: wallet, Item: item, Created: now.Unix()}
 
-	own, err := o.asksFor(ctx, wallet, like, "all")
+	own, err := o.asksFor(ctx, wallet, like)
 	if err != nil {
 		return err
 	}
@@ -145,11 +156,21 @@ func (o *Owner) ChangePrice(ctx context.Context, ask intent.ID, draft intent.Int
 		return Sent{Err: &intent.Error{Code: intent.AskTaken, Field: "ask", Detail: "it was sold at the old price"}}
 	}
 
-	return o.Submit(ctx, "new price of "+ask.String(), o.afterLastSale(ctx, draft))
+	return o.offer(ctx, "new price of "+ask.String(), draft)
 }
 
 // withdrawAsk cancels an ask, and waits until it cannot sell beside a new one.
 func (o *Owner) withdrawAsk(ctx context.Context, old shown, draft *intent.Intent) (sold bool, err error) {
+	successor, err := o.endOffer(&old.signed.Intent)
+	if err != nil {
+		return false, err
+	}
+
+	if successor != nil {
+		id, _ := successor.ID(o.File.Intents()) // It was signed over its text.
+		old = shown{IntentStatus: &IntentStatus{ID: id}, signed: successor}
+	}
+
 	if old.State == Settled || old.State == Dropped {
 		return old.State == Settled, nil
 	}

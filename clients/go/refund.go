@@ -129,6 +129,8 @@ func (o *Outbox) submitRefund(ctx context.Context, r refund, key ed25519.Private
 		}
 		return intent.Sign(key, n, *i)
 	}
+
+	o = o.signingWith(r.file, func(i *intent.Intent) (*intent.Signed, error) { return intent.Sign(key, n, *i) })
 	sent := o.SubmitAll(ctx, n, []Wish{w})[0]
 	if sent.Resumed && sent.Err == nil && sent.Code == intent.NonceUsed { // no attempt can settle any more
 		if err := o.forgetNonce(w.Reference, sent.Signed); err != nil {

@@ -1,0 +1,289 @@
+package client
+
+import (
+	"cmp"
+	"crypto/rand"
+	"encoding/base64"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/internal/atomicfile"
+)
+
+// offerSuffix is the ending of a file that holds an offer as JSON.
+const offerSuffix = ".offer"
+
+// cancelledByUser is the reason why an offer has ended that its user has withdrawn.
+const cancelledByUser = "its user has cancelled it"
+
+// An offer is the history of a resting intent that upkeep has cancelled. It is kept until it expires.
+type offer struct {
+	// Intents are the first intent and its successors. All but the last are cancelled.
+	Intents []storedIntent `json:"intents"`
+	// Cancel is the upkeep's cancel, from before it is sent until its result is reported.
+	Cancel *storedIntent `json:"cancel,omitempty"`
+	// Ended is the reason why the offer gets no further successor, or empty.
+	Ended string `json:"ended,omitempty"`
+}
+
+func (f *offer) end(reason string) { f.Ended = cmp.Or(f.Ended, reason) }
+
+func (f *offer) current() *intent.Signed { return f.Intents[len(f.Intents)-1].Signed }
+
+// cancelled returns the intent that Cancel cancels, or nil.
+func (f *offer) cancelled() *intent.Signed { return f.withNonce(nonceKeyOf(f.Cancel.Signed)) }
+
+func (f *offer) withNonce(key nonceKey) *intent.Signed {
+	for _, i := range f.Intents {
+		if nonceKeyOf(i.Signed) == key {
+			return i.Signed
+		}
+	}
+
+	return nil
+}
+
+// A storedIntent is written as the base64 of its wire form.
+type storedIntent struct{ Signed *intent.Signed }
+
+// MarshalText implements [encoding.TextMarshaler].
+func (s storedIntent) MarshalText() ([]byte, error) {
+	return base64.StdEncoding.AppendEncode(nil, s.Signed.Encode()), nil
+}
+
+// UnmarshalText implements [encoding.TextUnmarshaler].
+func (s *storedIntent) UnmarshalText(text []byte) error {
+	wire, err := base64.StdEncoding.AppendDecode(nil, text)
+	if err != nil {
+		return err
+	}
+
+	s.Signed, err = intent.Decode(wire)
+
+	return err
+}
+
+func readOffer(path string) (f offer, err error) {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return f, err
+	}
+
+	if err := json.Unmarshal(text, &f); err != nil {
+		return f, fmt.Errorf("%s is damaged: %w", path, err)
+	}
+
+	if len(f.Intents) == 0 || slices.Contains(f.Intents, storedIntent{}) || (f.Cancel != nil && f.cancelled() == nil) {
+		return f, fmt.Errorf("%s is damaged: it lacks an intent", path)
+	}
+
+	return f, nil
+}
+
+// loadOffers reads the offers at the first call, and removes those that have expired. The caller holds o.mu.
+func (o *Outbox) loadOffers() error {
+	if o.offers == nil {
+		files, err := os.ReadDir(o.dir)
+		if err != nil {
+			return err
+		}
+
+		offers := map[string]offer{}
+
+		for _, file := range only(files, func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == offerSuffix }) {
+			offers[file.Name()], err = readOffer(filepath.Join(o.dir, file.Name()))
+			if err != nil {
+				return err
+			}
+		}
+
+		o.offers = offers
+	}
+
+	for name, f := range o.offers {
+		if f.Cancel == nil && !mayStillSettle(f.current().Expires) {
+			delete(o.offers, name)
+			_ = os.Remove(filepath.Join(o.dir, name)) // The next process tries again.
+		}
+	}
+
+	return o.refresh()
+}
+
+// updateOffer changes the offer of an intent under the lock, and stores it. It begins one if there is none.
+func (o *Outbox) updateOffer(of *intent.Signed, change func(*offer) error) error {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	if err := o.loadOffers(); err != nil {
+		return err
+	}
+
+	name, f := o.findOffer(nonceKeyOf(of))
+	if name == "" {
+		name = rand.Text() + offerSuffix
+		f = offer{Intents: []storedIntent{{Signed: of}}}
+	}
+
+	if err := change(&f); err != nil {
+		return err
+	}
+
+	text, err := json.Marshal(f)
+	if err != nil {
+		return err
+	}
+
+	if err := atomicfile.Write(filepath.Join(o.dir, name), text, 0o600); err != nil {
+		return fmt.Errorf("writing to the outbox: %w", err)
+	}
+
+	o.offers[name] = f
+
+	return nil
+}
+
+// findOffer returns the offer that has used a nonce, or an empty name. The caller holds o.mu.
+func (o *Outbox) findOffer(key nonceKey) (string, offer) {
+	for name, f := range o.offers {
+		if f.withNonce(key) != nil {
+			return name, f
+		}
+	}
+
+	return "", offer{}
+}
+
+func (o *Outbox) endOffer(of *intent.Signed, reason string) error {
+	return o.updateOffer(of, func(f *offer) error {
+		f.end(reason)
+		return nil
+	})
+}
+
+func (o *Outbox) dropCancel(of *intent.Signed) error {
+	return o.updateOffer(of, func(f *offer) error {
+		f.Cancel = nil
+		return nil
+	})
+}
+
+// unfinishedOffers returns a key's offers that have a cancel, in the order of its nonces.
+func (o *Outbox) unfinishedOffers(key nonceKey) (list []offer, err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	err = o.loadOffers()
+
+	for _, f := range o.offers {
+		if f.Cancel != nil && f.current().From == key.wallet && f.current().SigningKey() == key.signer {
+			list = append(list, f)
+		}
+	}
+
+	slices.SortFunc(list, func(a, b offer) int { return cmp.Compare(a.Cancel.Signed.Nonce, b.Cancel.Signed.Nonce) })
+
+	return list, err
+}
+
+// EndOffer keeps [Upkeep] from offering the wallet's ask with a nonce again. If it already has, EndOffer returns the
+// latest successor, which the caller must cancel in the ask's place. An [Owner] calls it for each cancel.
+func (o *Outbox) EndOffer(wallet intent.Key, nonce uint64) (successor *intent.Signed, err error) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	key := nonceKey{wallet: wallet, signer: wallet, nonce: nonce}
+	if err := o.loadOffers(); err != nil {
+		return nil, err
+	}
+
+	if name, _ := o.findOffer(key); name == "" && o.heldAsk(key) == nil {
+		return nil, nil
+	}
+
+	if err := atomicfile.Write(o.withdrawalPath(key), nil, 0o600); err != nil {
+		return nil, fmt.Errorf("writing to the outbox: %w", err)
+	}
+
+	// Upkeep stores a successor before it looks for that file, so of two processes at least one sees the other.
+	if o.lock == nil {
+		o.offers = nil
+		err = o.loadOffers()
+	}
+
+	if name, f := o.findOffer(key); name != "" && f.current().Nonce != nonce {
+		successor = f.current()
+	}
+
+	return successor, err
+}
+
+// EndOffer is [Outbox.EndOffer] for the outbox in a directory, which another process may have open.
+func EndOffer(dir string, wallet intent.Key, nonce uint64) (successor *intent.Signed, err error) {
+	unlocked := &Outbox{dir: dir, outboxState: &outboxState{swept: time.Now()}}
+	successor, err = unlocked.EndOffer(wallet, nonce)
+
+	return successor, unlessMissing(err)
+}
+
+// withdrawalPath returns the empty file which shows that the user has cancelled the ask with a nonce.
+func (o *Outbox) withdrawalPath(key nonceKey) string {
+	return filepath.Join(o.dir, fmt.Sprintf("%s-%d.withdrawn", key.wallet, key.nonce))
+}
+
+// whyEnded returns the reason why an offer must not be made again, or an empty text.
+func (o *Outbox) whyEnded(f *offer) string {
+	for _, i := range f.Intents {
+		if _, err := os.Stat(o.withdrawalPath(nonceKeyOf(i.Signed))); !errors.Is(err, fs.ErrNotExist) {
+			return cancelledByUser
+		}
+	}
+
+	return f.Ended
+}
+
+// heldAsk returns the outbox's unexpired ask with a nonce, or nil. The caller holds o.mu.
+func (o *Outbox) heldAsk(key nonceKey) *intent.Signed {
+	if _, f := o.findOffer(key); len(f.Intents) > 1 {
+		return f.withNonce(key)
+	}
+
+	if r := o.held[key].record; r != nil && r.last().Kind == intent.Ask {
+		return r.last()
+	}
+
+	return nil
+}
+
+// hasSigned reports whether an ask is the outbox's own. The caller holds o.mu.
+func (o *Outbox) hasSigned(ask *intent.Signed) bool {
+	own := o.heldAsk(nonceKeyOf(ask))
+	return own != nil && own.Sig == ask.Sig
+}
+
+// heldIntent returns the outbox's unexpired intent with a nonce, or nil.
+func (o *Outbox) heldIntent(key nonceKey) *intent.Signed {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+
+	if r := o.held[key].record; r != nil {
+		return r.last()
+	}
+
+	return nil
+}
+
+// holdNonceOf stores a record that only keeps other wishes from an intent's nonce. The caller holds o.mu.
+func (o *Outbox) holdNonceOf(s *intent.Signed) error {
+	r := &record{name: rand.Text(), suffix: sentSuffix, attempts: []*intent.Signed{s}, written: time.Now()}
+	o.hold(r, true)
+
+	return o.write(r)
+}

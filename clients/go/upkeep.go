@@ -1,0 +1,225 @@
+package client
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/phantom-paradox/paradox/intent"
+	"github.com/phantom-paradox/paradox/network"
+)
+
+const (
+	// upkeepTimeout bounds the wait for a group of cancels, in addition to the network's window.
+	upkeepTimeout = 2 * time.Minute
+	// cancelsAtOnce leaves the user some of the 64 cancels that a node pools for a wallet.
+	cancelsAtOnce = 48
+)
+
+// Upkeep lets an outbox cancel the resting intents that would leave a key without a free nonce, and offer its own
+// asks again (docs/spec/resting.md). The call that does so waits until the cancels have settled.
+type Upkeep struct {
+	File *network.File
+	// Sign signs cancels and asks with the key that signs the wishes.
+	Sign func(*intent.Intent) (*intent.Signed, error)
+	// Report receives each intent that was cancelled. By default it is logged with [slog.Warn].
+	Report func(Displaced)
+}
+
+// Displaced reports an intent that an outbox has cancelled to free its key's nonces.
+type Displaced struct {
+	ID     intent.ID
+	Intent *intent.Signed
+	// Successor is the ask that makes the same offer again. If it is nil, Reason explains why there is none.
+	Successor *intent.ID
+	Reason    string
+}
+
+// String describes the event in a sentence.
+func (d Displaced) String() string {
+	what := describeResting(d.ID, d.Intent) + " was cancelled to free the key's nonces"
+	if d.Successor != nil {
+		return fmt.Sprintf("%s, and is on offer again as %s", what, d.Successor)
+	}
+
+	return fmt.Sprintf("%s, and has ended: %s", what, d.Reason)
+}
+
+func describeResting(id intent.ID, i *intent.Signed) string {
+	if i.Kind == intent.Ask {
+		return fmt.Sprintf("the ask %s for %s", id, i.Item)
+	}
+
+	return fmt.Sprintf("the %s %s", i.Kind, id)
+}
+
+// WithUpkeep returns a view of the outbox whose calls perform upkeep. Closing either closes both.
+func (o *Outbox) WithUpkeep(u Upkeep) *Outbox {
+	if u.Report == nil {
+		u.Report = func(d Displaced) { slog.Warn("paradox: " + d.String()) }
+	}
+
+	view := *o
+	view.upkeep = &u
+
+	return &view
+}
+
+// signingWith returns a view whose upkeep uses a signing function, and reports as before.
+func (o *Outbox) signingWith(f *network.File, sign func(*intent.Intent) (*intent.Signed, error)) *Outbox {
+	u := Upkeep{File: f, Sign: sign}
+	if o.upkeep != nil {
+		u.Report = o.upkeep.Report
+	}
+
+	return o.WithUpkeep(u)
+}
+
+// upkeepAfter performs the upkeep that the jobs of a key call for, and repeats those that have found no nonce.
+func (o *Outbox) upkeepAfter(ctx context.Context, n *intent.Network, key nonceKey, jobs []*job) {
+	jobs = only(jobs, func(j *job) bool { return j.window != nil })
+	blocked := only(jobs, func(j *job) bool { return errors.Is(j.Err, ErrNonceWindowFull) })
+	sent := where(jobs, func(j *job) bool { return j.Code == "" && j.Signed.Kind != intent.Revoke })
+
+	switch {
+	case len(blocked) > 0:
+		cause := o.makeRoomFor(ctx, key, blocked[0])
+
+		for _, j := range blocked {
+			j.Err = nil
+		}
+
+		o.runJobs(ctx, n, blocked)
+
+		for _, j := range blocked {
+			if cause != nil && errors.Is(j.Err, ErrNonceWindowFull) {
+				j.Err = fmt.Errorf("%w: %w", j.Err, cause)
+			}
+		}
+	case len(sent) > 0 && o.upkeep != nil:
+		last := sent[len(sent)-1]
+		if err := o.keepRoom(ctx, key, last.window.Floor, last.Signed.Nonce); err != nil {
+			slog.Warn("paradox: freeing the key's nonces is left to a later call", "err", err)
+		}
+	}
+}
+
+// makeRoomFor frees a nonce for a job. Without upkeep, it only returns an error if an ask of the outbox is the cause.
+func (o *Outbox) makeRoomFor(ctx context.Context, key nonceKey, j *job) error {
+	oldest := nonceKey{wallet: key.wallet, signer: key.signer, nonce: j.window.Floor + 1}
+
+	if o.upkeep == nil {
+		if i := o.heldIntent(oldest); i != nil && i.Kind == intent.Ask {
+			return fmt.Errorf("the ask for %s holds the nonce %d; cancel it, or use Outbox.WithUpkeep", i.Item, i.Nonce)
+		}
+
+		return nil
+	}
+
+	o.mu.Lock()
+	draft, err := j.Draft(oldest.nonce)
+	o.mu.Unlock()
+
+	if err != nil {
+		return err
+	}
+
+	return o.makeRoom(ctx, key, draft.Kind)
+}
+
+// A keeper performs the upkeep of one key. Its caller holds the outbox's upkeepTurn.
+type keeper struct {
+	*Outbox
+	owner *Owner
+	// key has the nonce 0.
+	key nonceKey
+}
+
+func (o *Outbox) keeperOf(key nonceKey) *keeper {
+	return &keeper{Outbox: o, key: key, owner: &Owner{Node: o.node, File: o.upkeep.File, Sign: o.upkeep.Sign}}
+}
+
+// keepRoom runs after a key has used a nonce. It continues an interrupted upkeep, and begins one if the nonce is in
+// the last eighth of the window. It does not wait for another call's upkeep.
+func (o *Outbox) keepRoom(ctx context.Context, key nonceKey, floor, nonce uint64) error {
+	select {
+	case o.upkeepTurn <- struct{}{}:
+		defer func() { <-o.upkeepTurn }()
+	default:
+		return nil
+	}
+
+	k := o.keeperOf(key)
+	if err := k.finishAll(ctx, false); err != nil {
+		return err
+	}
+
+	if nonce <= floor+bidReach || o.inspected[key] == floor+1 {
+		return nil
+	}
+
+	o.inspected[key] = floor + 1
+
+	asks, err := k.restingAsks(ctx)
+	if err != nil || len(asks) > maxAsksMovedEarly {
+		return err
+	}
+
+	return k.displace(ctx, oldestAsks(asks, floor))
+}
+
+// makeRoom runs when a key has no nonce for an intent of a kind. Its error names what holds the oldest nonce.
+func (o *Outbox) makeRoom(ctx context.Context, key nonceKey, kind intent.Kind) error {
+	select {
+	case o.upkeepTurn <- struct{}{}:
+		defer func() { <-o.upkeepTurn }()
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+
+	k := o.keeperOf(key)
+	if err := k.finishAll(ctx, true); err != nil {
+		return err
+	}
+
+	// Asks that are offered again can take all nonces that their cancels have freed, so a second pass may be needed.
+	for range 2 {
+		w, err := k.window(ctx)
+		if err != nil || k.hasFreeNonce(w) {
+			return err
+		}
+
+		if err := k.unblock(ctx, w, kind); err != nil {
+			return err
+		}
+	}
+
+	return nil
+}
+
+func (k *keeper) window(ctx context.Context) (*Nonce, error) {
+	w, err := k.node.Nonce(ctx, k.key.wallet, k.key.signer)
+	if err != nil {
+		return nil, err
+	}
+
+	w.Wallet = k.key.wallet
+	w.Signer = k.key.signer
+
+	return w, nil
+}
+
+func (k *keeper) hasFreeNonce(w *Nonce) bool {
+	k.mu.Lock()
+	defer k.mu.Unlock()
+
+	_, err := k.freeNonce(w)
+
+	return err == nil
+}
+
+func (k *keeper) withTimeout(ctx context.Context) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(ctx, upkeepTimeout+time.Duration(k.owner.File.Params.MaxWait)*time.Millisecond)
+}
