@@ -8,7 +8,7 @@ const web = new URL('../../../node/api/web/', import.meta.url);
 const contents = `
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, entryRent, formatRequestLink, parseCheckoutLink, signInWith, voids, watchWallets,
+  describeStatus, entryRent, findLinks, formatRequestLink, parseCheckoutLink, signInWith, voids, watchWallets,
 } from '@phantom-paradox/client';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
@@ -22,7 +22,7 @@ export { maxProofBytes, proofSteps } from '@phantom-paradox/core/proof';
 export { encode } from 'uqr';
 `;
 const types = `export type {
-  AskFilter, AskPage, Bid, Lot,
+  AskFilter, AskPage, Bid, Lot, Notice, Price,
   Confirmed, ConfirmedPayment, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, Refund, SentIntent, StandardWallet, VaultEntry, VaultFunds,
   VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '@phantom-paradox/client';

@@ -1,7 +1,7 @@
 // Made by clients/js/scripts/page.mjs. Do not edit.
 export {
   canSignIn, canSignIntents, connectWallet, createParadoxClient, createWalletSigner, createWebStore, describeMissingEntry,
-  describeStatus, entryRent, formatRequestLink, parseCheckoutLink, signInWith, voids, watchWallets,
+  describeStatus, entryRent, findLinks, formatRequestLink, parseCheckoutLink, signInWith, voids, watchWallets,
 } from '../../../clients/js/packages/client/dist/index.js';
 export {
   PARADOX_ERROR__CLIENT__HISTORY_INCOMPLETE, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED,
@@ -14,7 +14,7 @@ export {
 export { maxProofBytes, proofSteps } from '../../../clients/js/packages/core/dist/proof/index.js';
 export { encode } from '../../../clients/js/node_modules/uqr/dist/index.mjs';
 export type {
-  AskFilter, AskPage, Bid, Lot,
+  AskFilter, AskPage, Bid, Lot, Notice, Price,
   Confirmed, ConfirmedPayment, Entry, IntentStatus, OpenAsk, ParadoxClient, Payment, PaymentRequest, Refund, SentIntent, StandardWallet, VaultEntry, VaultFunds,
   VaultCost, VaultItem, VaultWallet, WalletAccount, WalletState,
 } from '../../../clients/js/packages/client/dist/index.js';

@@ -5677,16 +5677,29 @@ var Nonces = class {
         window = await this.read(from, signer, signal);
         this.windows.set(name, window);
       }
-      while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
-        window.next++;
-      }
-      if (window.next === 0n || window.next > window.last) {
+      if (!this.advance(name, window)) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
       const kept = await keep(window.next);
       window.next++;
       return kept;
     });
+  }
+  /** Reports whether a key has a free nonce. */
+  async hasFree(from, signer, signal) {
+    return this.advance(`${from} ${signer}`, await this.read(from, signer, signal));
+  }
+  /** Returns the floor of a key's nonces when it last took one. */
+  floorOf(from, signer) {
+    const window = this.windows.get(`${from} ${signer}`);
+    return window && window.last - nonceWindow;
+  }
+  /** Moves a window to its lowest free nonce, and reports whether there is one. */
+  advance(name, window) {
+    while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
+      window.next++;
+    }
+    return window.next !== 0n && window.next <= window.last;
   }
   /** Notes that a node has an intent. */
   note(intent) {
@@ -5707,9 +5720,11 @@ var Nonces = class {
     for (const record of await store.list()) {
       const intent = parseIntentText(network, record.text);
       if (intent.expires + margin >= now) {
-        if (intent.from === from && signingKey(intent) === signer && record.link === void 0) {
+        if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === void 0) {
           taken.add(intent.nonce);
         }
+      } else if (record.wish === "upkeep" && record.offer?.move === void 0) {
+        await store.delete(record.reference);
       } else if (!record.named && (record.stalled ? record.known || record.retryUntil === void 0 : record.sig === void 0 && record.earlier === void 0)) {
         await store.delete(record.reference);
       }
@@ -5824,6 +5839,9 @@ var Inquiry = class {
         return void 0;
       }
       const owner = a.key(a.has("confirmed_owner") ? "confirmed_owner" : "owner");
+      if (a.has("confirmed_parted")) {
+        return { owner, parted: a.number("confirmed_parted") };
+      }
       if (owner === a.key("owner") && a.has("parted")) {
         return { owner, parted: a.number("parted") };
       }
@@ -5846,8 +5864,8 @@ var Inquiry = class {
       await this.pause();
     }
   }
-  /** Returns the reason why a seller cannot sell on the terms in a try, if there is one. */
-  async sellerObstacle(t, attempt = 0) {
+  /** Returns the reason why a seller cannot sell on the terms, if there is one. */
+  async sellerObstacle(t) {
     if (await this.now() + this.window + 2n >= t.expires) {
       return "it has expired, or would before it could settle";
     }
@@ -5855,8 +5873,9 @@ var Inquiry = class {
     if (owner !== t.seller) {
       return `the item belongs to ${owner}`;
     }
-    if (parted > t.opened + this.window || attempt > 0 && parted >= t.ends) {
-      return "it dates from before the seller last parted with the item";
+    if (parted >= t.opened) {
+      const wait = parted + 1 - Number(await this.now());
+      return `it dates from before the seller last parted with the item${wait > 0 ? `; new terms can begin in ${wait} seconds` : ""}`;
     }
     return (await this.account(t.seller, t.mint)).funds === void 0 ? "the seller has no entry for the mint; a deposit opens one" : void 0;
   }
@@ -5889,7 +5908,20 @@ var Inquiry = class {
     if (sold !== void 0) {
       return { state: "won", detail: "it has bought the item", id: sold.id };
     }
-    return asks.some((s) => s.state === "pending") ? { state: "closing", detail: "the seller has submitted it" } : void 0;
+    for (const [attempt, ask] of asks.entries()) {
+      if (ask.state === "pending" && !isStalled(ask) && await this.mayBuy(bid, attempt)) {
+        return { state: "closing", detail: "the seller has submitted it" };
+      }
+    }
+    return void 0;
+  }
+  /** Reports whether the buy of a try can still follow its pooled ask. A seller can pool that of any dead bid. */
+  async mayBuy(bid, attempt) {
+    if ((await this.bidderObstacle(bid.terms, bid))?.state !== "over") {
+      return true;
+    }
+    const buy = await this.status(bid.buys[attempt]);
+    return buy.state !== "unknown" && buy.state !== "dropped" && !isStalled(buy);
   }
   async hasTryLeft(t) {
     const { isFree } = await this.nonces(t.seller);
@@ -5945,7 +5977,7 @@ var Closing = class {
     const { inquiry, terms } = this;
     for (let attempt = 0; attempt < terms.tries; attempt++) {
       const isFree = async () => (await inquiry.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt));
-      let bid = await isFree() ? await this.best(ranked, attempt) : void 0;
+      let bid = await isFree() ? await this.best(ranked) : void 0;
       if (!await isFree()) {
         bid = await this.submitted(ranked, attempt);
       } else if (bid === void 0) {
@@ -5964,8 +5996,8 @@ var Closing = class {
     return askOf(this.inquiry.settings.network, this.terms, bid, attempt);
   }
   /** Returns the best bid that is covered. */
-  async best(ranked, attempt) {
-    const obstacle = await this.inquiry.sellerObstacle(this.terms, attempt);
+  async best(ranked) {
+    const obstacle = await this.inquiry.sellerObstacle(this.terms);
     demand(obstacle === void 0, obstacle ?? "");
     for (const bid of ranked) {
       const why = this.failed.has(bid.bidder) ? this.skipped.get(bid) ?? "a bid of the wallet has failed" : (await this.inquiry.bidderObstacle(this.terms, bid))?.detail;
@@ -6055,10 +6087,109 @@ var Closing = class {
   }
 };
 
+// packages/client/dist/findlinks.js
+var linkPattern = /(?:#(?:lot|bid):|(?:lot|bid):network=|&bid_nonce=)[\w=&./:-]*/g;
+var linkEnd = /^(?:lot:.*?&sig=[A-Za-z\d]+|bid:.*?&buys=[A-Za-z\d]+(?:\.[A-Za-z\d]{64,})*)/;
+function findLinks(text3) {
+  const plain = text3.replace(/&amp;|\\u0026/g, "&").replace(/\\([/_])/g, "$1").replace(/%(?:23|26|2F|3A|3D)/g, decodeURIComponent);
+  return (plain.match(linkPattern) ?? []).map((match) => {
+    const data = match.replace(/^#/, "");
+    return `#${linkEnd.exec(data)?.[0] ?? data}`;
+  });
+}
+function linksIn(text3) {
+  const found = findLinks(text3);
+  const isBare = found.length === 1 && text3.endsWith(found[0].slice(1)) && !/\s|#.*#/.test(text3);
+  return found.length === 0 || isBare ? [text3] : found;
+}
+function onlyLink(text3, kind) {
+  const [first, second] = new Set(linksIn(text3).filter((link) => link.includes(`#${kind}:`)));
+  return first === void 0 || second !== void 0 ? text3 : first;
+}
+
+// packages/client/dist/outbox.js
+async function storedLinks({ store }, prefix2) {
+  return (await store.list()).flatMap((r) => r.link !== void 0 && r.reference.startsWith(prefix2) ? [r.link] : []);
+}
+function createMemoryStore() {
+  const records = /* @__PURE__ */ new Map();
+  return {
+    get: async (reference) => records.get(reference),
+    set: async (record) => void records.set(record.reference, record),
+    delete: async (reference) => void records.delete(reference),
+    list: async () => [...records.values()]
+  };
+}
+function createWebStore(storage, prefix2 = "paradox:outbox:") {
+  const read = (name) => {
+    const text3 = storage.getItem(name);
+    return text3 === null ? void 0 : JSON.parse(text3);
+  };
+  return {
+    get: async (reference) => read(prefix2 + reference),
+    set: async (record) => storage.setItem(prefix2 + record.reference, JSON.stringify(record)),
+    delete: async (reference) => storage.removeItem(prefix2 + reference),
+    list: async () => Array.from({ length: storage.length }, (_, k) => storage.key(k)).filter((name) => name?.startsWith(prefix2) ?? false).map((name) => read(name)).filter((r) => r !== void 0)
+  };
+}
+
+// packages/client/dist/standing.js
+function conflict(next, old, shown) {
+  const sameMint = old.mint === next.mint;
+  switch (`${next.kind} beside ${old.kind}`) {
+    case "ask beside ask":
+      return sameMint && old.amount < next.amount && `a cheaper ask for the item stays open: ${old.id}; cancel it, or use changePrice`;
+    case "ask beside lot":
+      return `your lot ${old.id} auctions the item from ${shown}, and its bidders can buy the new ask instead`;
+    case "lot beside ask":
+      return `your ask ${old.id} for the item stays open, so a bidder can buy it for ${shown} instead`;
+    case "bid beside ask":
+      return sameMint && old.amount <= next.amount && `the ask ${old.id} offers the item for ${shown}, so you can buy it now`;
+    case "bid beside bid":
+      return (!sameMint || old.amount > next.amount) && `your bid ${old.id} on the item stays open, so the seller can still take ${shown}`;
+    default:
+      return false;
+  }
+}
+async function standingPrices(q, wallet2, next, known = []) {
+  const { network } = q.settings;
+  const { item } = next;
+  const found = /* @__PURE__ */ new Map();
+  const add2 = async (old, isOpen2) => {
+    const { decimals, symbol } = mintOf(network, old.mint);
+    const warning = conflict(next, old, `${formatDecimal(old.amount, decimals)} ${symbol}`);
+    if (warning !== false && await isOpen2?.() !== false) {
+      found.set(old.id, { ...old, warning });
+    }
+  };
+  const asks = await fetchAsks(q.settings, q.nodes, { item, show: "buyable", ...next.kind !== "bid" && { from: wallet2 } }, q.signal);
+  for (const { id, ask } of asks.filter((open) => next.kind !== "bid" || (open.ask.to ?? wallet2) === wallet2)) {
+    await add2({ kind: "ask", id, ask, item, mint: ask.mint, amount: ask.amount });
+  }
+  const links = (kind) => storedLinks(q.settings, `${kind} ${wallet2} ${item} `);
+  for (const lot of (await links("lot")).map((link) => readLot(network, link))) {
+    const { id, link, mint, least: amount } = lot;
+    await add2({ kind: "lot", id, link, item, mint, amount }, async () => await q.sellerObstacle(lot) === void 0);
+  }
+  for (const bid of [...(await links("bid")).map((link) => readBid(network, link)), ...known.filter((b) => b.bidder === wallet2 && b.item === item)]) {
+    const { id, link, mint, amount } = bid;
+    await add2({ kind: "bid", id, link, item, mint, amount }, async () => !["over", "won"].includes((await q.bidStatus(bid)).state));
+  }
+  return [...found.values()];
+}
+async function warnOfStanding(q, wallet2, next, known) {
+  const standing2 = await standingPrices(q, wallet2, next, known).catch(() => []);
+  if (standing2.length > 0) {
+    q.settings.onNotice({ node: "", error: new Error(standing2.map((s) => s.warning).join("; ")), standing: standing2 });
+  }
+  return standing2;
+}
+
 // packages/client/dist/bids.js
 var day = 86400n;
 var maxBids = 1e3;
 var band = 256n;
+var localAddress = /^https?:\/\/(localhost|\[::1\]|(127|10|192\.168|172\.(1[6-9]|2\d|3[01]))(\.\d+)+)([:/]|$)/;
 function pickNonce({ floor, isFree }, top, count, reserved = /* @__PURE__ */ new Set()) {
   const shuffle = BigInt(crypto.getRandomValues(new Uint8Array(1))[0]);
   for (let k = 0n; k < nonceWindow; k++) {
@@ -6101,13 +6232,27 @@ var Bids = class {
       bid: signing(["from", "lifetime", "bids"], (w, q) => this.keys.run(w.signer.address, () => this.bid(w, q))),
       readLot: (lot) => readLot(network, lot),
       readBid: (bid) => readBid(network, bid),
-      bidStatus: async (bid, options) => inquiry(options).bidStatus(readBid(network, bid)),
-      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, readBid(network, w.bid), q))),
-      acceptBid: signing([], (w, q) => this.accept(w.signer, readBid(network, w.bid), q)),
-      closeLot: signing([], (w, q) => this.close(w.signer, readLot(network, w.lot), w.bids, q)),
-      ownLots: async (wallet2) => (await this.stored(`lot ${wallet2} `)).map((link) => readLot(network, link)),
-      ownBids: async (wallet2) => (await this.stored(`bid ${wallet2} `)).map((link) => readBid(network, link))
+      bidStatus: async (bid, options) => inquiry(options).bidStatus(this.bidIn(bid)),
+      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, this.bidIn(w.bid), q))),
+      acceptBid: signing([], (w, q) => this.accept(w.signer, this.bidIn(w.bid), q)),
+      closeLot: signing([], (w, q) => this.close(w.signer, this.lotIn(w.lot), w.bids, q)),
+      standingPrices: (w, options) => this.standing(w, inquiry(options)),
+      ownLots: async (wallet2) => (await storedLinks(this.settings, `lot ${wallet2} `)).map((link) => readLot(network, link)),
+      ownBids: async (wallet2) => (await storedLinks(this.settings, `bid ${wallet2} `)).map((link) => readBid(network, link))
     };
+  }
+  lotIn(text3) {
+    return readLot(this.settings.network, onlyLink(linkOf(text3), "lot"));
+  }
+  bidIn(text3) {
+    return readBid(this.settings.network, onlyLink(linkOf(text3), "bid"));
+  }
+  async standing(w, q) {
+    demand(["ask", "lot", "bid"].includes(w.kind), "kind must be ask, lot or bid");
+    const wallet2 = parseKey(w.wallet);
+    const mint = mintOf(this.settings.network, w.mint);
+    const price = { kind: w.kind, item: itemOf(wallet2, w.item), mint: mint.mint, amount: parseAmount(w.amount, mint) };
+    return standingPrices(q, wallet2, price, this.readAll(w.bids ?? []).bids);
   }
   async open(w, q) {
     const { network } = this.settings;
@@ -6131,10 +6276,11 @@ var Bids = class {
     checkTerms(network, terms);
     const obstacle = await q.sellerObstacle(terms);
     demand(obstacle === void 0, obstacle ?? "");
+    await warnOfStanding(q, seller, { kind: "lot", item, mint: mint.mint, amount: terms.least });
     await this.makeRoom(w.signer, terms.tries, q);
     terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
-    const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
+    const lot = readLot(network, `${await this.page(w, q)}#lot:${lotData(network, terms, sig)}`);
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
     await this.keep("lot", lot, frame);
     return lot;
@@ -6155,17 +6301,20 @@ var Bids = class {
       throw wrongArgument("lot", "it sets the item, the mint and the lifetime");
     }
     const placed = await (w.lot === void 0 ? q.openingTime(String(w.item)) : q.now());
-    const terms = w.lot === void 0 ? await this.directTerms(w, placed, q) : readLot(network, w.lot);
+    const terms = w.lot === void 0 ? await this.directTerms(w, placed, q) : this.lotIn(w.lot);
     const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
     checkOffer(network, terms, draft);
     demand(terms.opened <= placed + tolerance, "the lot is dated in the future");
     demand(await q.hasTryLeft(terms), "the seller has no try left");
     const nonces = await q.nonces(draft.bidder, draft.signer);
-    const earlier = (await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q)).find((b) => nonces.isFree(b.nonce));
-    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, await this.reserved(draft.bidder, draft.signer, q)) };
+    const siblings = await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q);
+    const reserved = /* @__PURE__ */ new Set([...await this.reserved(draft.bidder, draft.signer, q), ...siblings.map((b) => b.nonce)]);
+    const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
+    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, reserved) };
     const standing2 = await q.bidderObstacle(terms, offer);
     const obstacle = standing2?.state === "over" ? standing2.detail : await q.sellerObstacle(terms);
     demand(obstacle === void 0, obstacle ?? "");
+    await warnOfStanding(q, offer.bidder, { kind: "bid", item: terms.item, mint: terms.mint, amount: offer.amount }, siblings);
     if (offer.signer === offer.bidder) {
       await this.intents.owner(w.signer, { signal: q.signal }).cancelOldAsks(askOf(network, terms, offer, 0));
     }
@@ -6173,8 +6322,8 @@ var Bids = class {
     while (sigs.length < terms.tries) {
       sigs.push((await signIntent(network, w.signer, buyOf(network, terms, offer, sigs.length), { signal: q.signal })).sig);
     }
-    const head = w.lot === void 0 ? lotData(network, terms, "") : new Link2(linkOf(w.lot), "lot").data;
-    const bid = readBid(network, `${this.page(w)}#bid:${head}${offerData(offer, sigs)}`);
+    const head = w.lot === void 0 ? lotData(network, terms, "") : new Link2(onlyLink(linkOf(w.lot), "lot"), "lot").data;
+    const bid = readBid(network, `${await this.page(w, q)}#bid:${head}${offerData(offer, sigs)}`);
     await this.keep("bid", bid, bid.buys[0]);
     return bid;
   }
@@ -6238,6 +6387,9 @@ var Bids = class {
   }
   async close(signer, lot, links, q) {
     const { bids, invalid: invalid6 } = this.readAll(links);
+    for (const { reason } of invalid6) {
+      this.settings.onNotice({ node: "", error: new Error(`the closing skips a damaged link: ${reason}`) });
+    }
     const foreign = bids.filter((b) => b.lot?.id !== lot.id).map(({ link }) => ({ link, reason: "it is not a bid on this lot" }));
     const { sale, skipped } = await this.closing(signer, lot, q).run(bids.filter((b) => b.lot?.id === lot.id));
     return { sale, skipped: [...invalid6, ...foreign, ...skipped] };
@@ -6249,7 +6401,16 @@ var Bids = class {
     demand(links instanceof Array && links.length <= maxBids, `bids must be a list of at most ${maxBids}`);
     const bids = [];
     const invalid6 = [];
-    for (const link of new Set(links.map(linkOf))) {
+    let spare = maxBids - links.length;
+    const found = links.map(linkOf).flatMap((text3) => {
+      const all = linksIn(text3);
+      if (all.length - 1 > spare) {
+        return [text3];
+      }
+      spare -= all.length - 1;
+      return all;
+    });
+    for (const link of new Set(found)) {
       try {
         bids.push(readBid(this.settings.network, link));
       } catch (error) {
@@ -6261,7 +6422,7 @@ var Bids = class {
   /** Returns a key's unexpired bids on an item, among some links and in the store. */
   async siblings(of, links, q) {
     const now = await q.now();
-    const stored = (await this.stored(`bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
+    const stored = (await storedLinks(this.settings, `bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
     return [...stored, ...this.readAll(links).bids].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
   }
   /** Returns the nonces of a key that the store's intents, lots and bids may still use. It deletes old lots and bids. */
@@ -6288,15 +6449,124 @@ var Bids = class {
     const reference = `${wish} ${frame.from} ${item} ${id}`;
     return store.set({ reference, wish, link, named: true, known: true, id: intentId(network, frame), text: intentText(network, frame) });
   }
-  async stored(prefix2) {
-    return (await this.settings.store.list()).flatMap((r) => r.link !== void 0 && r.reference.startsWith(prefix2) ? [r.link] : []);
-  }
   usualLifetime() {
     const { maxAge } = this.settings.network;
     return BigInt(Math.min(Number(maxAge.default), Math.ceil(Number(maxAge.ask) / 2), Number(day)));
   }
-  page({ page = `${this.settings.nodes[0]}/wallet` }) {
-    return page.split("#")[0];
+  async page({ page }, q) {
+    const own = `${this.settings.nodes[0]}/wallet`;
+    if (page !== void 0 || !localAddress.test(own)) {
+      return (page ?? own).split("#")[0];
+    }
+    const named = await this.nodes.ask({ path: "/api/status", signal: q.signal }, (a) => a.has("join") ? a.object("join").textOr("wallet", "") : "").catch(() => "");
+    return /^https?:[^#\s]{1,1000}$/.test(named) ? named : own;
+  }
+};
+
+// packages/client/dist/offers.js
+var cancelledByUser = "its user has cancelled it";
+var Offers = class {
+  settings;
+  lock = new Lock();
+  constructor(settings) {
+    this.settings = settings;
+  }
+  /** Notes that an ask is this client's own. A wallet's asks share one record, because every call lists the store. */
+  remember(ask, floor = 0n) {
+    const { network, store } = this.settings;
+    return this.lock.run("", async () => {
+      const reference = this.asksOf(ask.from);
+      const old = await store.get(reference);
+      const text3 = intentText(network, ask);
+      const open = Object.entries(old?.asks ?? {}).filter(([nonce]) => BigInt(nonce) > floor);
+      const longest = old !== void 0 && parseIntentText(network, old.text).expires > ask.expires ? old : this.frame(reference, ask);
+      await store.set({ ...longest, asks: { ...Object.fromEntries(open), [`${ask.nonce}`]: text3 } });
+    });
+  }
+  /** Returns this client's ask with a nonce, unless its user has cancelled it. */
+  async ownAsk(wallet2, nonce) {
+    const text3 = (await this.settings.store.get(this.asksOf(wallet2)))?.asks?.[`${nonce}`];
+    return text3 === void 0 ? void 0 : parseIntentText(this.settings.network, text3);
+  }
+  /** Keeps the wallet's ask with a nonce from being offered again. If it already has been, it returns the latest successor. */
+  end(wallet2, nonce) {
+    const { network, store } = this.settings;
+    return this.lock.run("", async () => {
+      const own = await store.get(this.asksOf(wallet2));
+      if (own?.asks?.[`${nonce}`] !== void 0) {
+        await store.set({ ...own, asks: Object.fromEntries(Object.entries(own.asks).filter(([other]) => other !== `${nonce}`)) });
+      }
+      const record = await this.find(wallet2, wallet2, nonce);
+      if (record === void 0) {
+        return void 0;
+      }
+      await store.set({ ...record, offer: { ...record.offer, ended: cancelledByUser } });
+      const latest = parseIntentText(network, record.text);
+      return latest.nonce === nonce ? void 0 : latest;
+    });
+  }
+  /** Stores the cancel of an intent. `ended` is the reason why it must not come back, if the caller knows one. */
+  begin(old, cancel, ended) {
+    const { network, store } = this.settings;
+    return this.lock.run("", async () => {
+      const text3 = intentText(network, old);
+      const record = await this.find(old.from, signingKey(old), old.nonce) ?? { ...this.frame(`paradox offer ${intentId(network, old)}`, old), offer: { nonces: [`${old.nonce}`] } };
+      const own = await this.ownAsk(old.from, old.nonce);
+      const isOwn = own !== void 0 && intentText(network, own) === text3;
+      const { offer } = record;
+      await store.set({
+        ...record,
+        offer: {
+          ...offer,
+          move: offer.move ?? { text: text3, cancel: this.attemptOf(cancel) },
+          ended: offer.ended ?? ended ?? (isOwn ? void 0 : "it is not an open ask of this outbox")
+        }
+      });
+    });
+  }
+  /** Stores the successor of a cancelled ask, unless the offer has ended or another tab has stored one. */
+  succeed(reference, old, ask) {
+    return this.update(reference, (record) => {
+      const { nonces, move, ended } = record.offer;
+      if (ended !== void 0 || move === void 0 || nonces.at(-1) !== `${old.nonce}`) {
+        return record;
+      }
+      return { ...this.frame(reference, ask), offer: { nonces: [...nonces, `${ask.nonce}`], move: { ...move, successor: this.attemptOf(ask) } } };
+    });
+  }
+  /** Changes members of an offer's history. */
+  change(reference, members) {
+    return this.update(reference, (record) => ({ ...record, offer: { ...record.offer, ...members } }));
+  }
+  /** Returns the offers of a key. */
+  async of(wallet2, signer) {
+    return (await this.settings.store.list()).filter((record) => {
+      const intent = record.offer && parseIntentText(this.settings.network, record.text);
+      return intent?.from === wallet2 && signingKey(intent) === signer;
+    });
+  }
+  async find(wallet2, signer, nonce) {
+    return (await this.of(wallet2, signer)).find(({ offer }) => offer.nonces.includes(`${nonce}`));
+  }
+  update(reference, change) {
+    return this.lock.run("", async () => {
+      const record = await this.settings.store.get(reference);
+      if (record?.offer !== void 0) {
+        await this.settings.store.set(change({ ...record, offer: record.offer }));
+      }
+    });
+  }
+  asksOf(wallet2) {
+    return `paradox asks ${this.settings.network.hash} ${wallet2}`;
+  }
+  /** Returns a record that no release sends or continues. */
+  frame(reference, intent) {
+    const { network } = this.settings;
+    return { reference, wish: "upkeep", named: true, known: true, id: intentId(network, intent), text: intentText(network, intent) };
+  }
+  attemptOf(signed) {
+    const { id, text: text3 } = this.frame("", signed);
+    return { id, text: text3, sig: signed.sig, ...signed.form && { form: signed.form } };
   }
 };
 
@@ -6368,12 +6638,8 @@ var Owner = class {
       this.parts.settings.onNotice({ node: "", error: new Error("old asks for the item may not be cancelled", { cause }) });
     }
   }
-  /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
-  async cheaperThan(ask) {
-    return (await this.asksFor(ask, "buyable")).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
-  }
-  async asksFor({ item, quantity }, show2 = "all") {
-    return quantity === void 0 ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: show2 }, this.signal) : [];
+  async asksFor({ item, quantity }) {
+    return quantity === void 0 ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: "all" }, this.signal) : [];
   }
   /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */
   partedAt(item) {
@@ -6435,6 +6701,737 @@ var Owner = class {
   }
 };
 
+// packages/client/dist/blockers.js
+var gain = 256n;
+var maxAsksMovedEarly = reach - gain;
+var passing2 = ["deferred", "undone", "not_yet_valid"];
+var describeResting = (id, i) => `the ${i.kind} ${id}${i.kind === "ask" ? ` for ${i.item}` : ""}`;
+var rests = (s) => s.state === "pending" && !isTaken(s) && s.why !== void 0 && !passing2.includes(s.why.code);
+async function restingAsks(q, from, signer) {
+  const open = from === signer ? await fetchAsks(q.settings, q.nodes, { from, show: "all" }, q.signal) : [];
+  return open.map(({ ask }) => ask).sort((a, b) => Number(a.nonce - b.nonce));
+}
+function oldestAsks(asks, floor) {
+  return asks[0]?.nonce === floor + 1n ? asks.filter((ask, k) => ask.nonce <= floor + BigInt(k) + gain) : [];
+}
+async function pendingWith(q, from, signer, nonce) {
+  const listed = await q.nodes.ask({ path: `/api/wallets/${from}?limit=1`, signal: q.signal }, (a) => a.texts("pending").map(parseIntentId));
+  const ids = new Set(listed.length < maxPendingShown ? listed : listed.slice(0, 1));
+  for (const id of ids) {
+    const status = await q.status(id);
+    if (status.intent?.from === from && signingKey(status.intent) === signer && status.intent.nonce === nonce) {
+      return status;
+    }
+    if (status.state === "pending" && status.why?.blockedBy !== void 0 && ids.size < maxPendingShown) {
+      ids.add(status.why.blockedBy);
+    }
+  }
+  return void 0;
+}
+
+// packages/client/dist/nodes.js
+var longestAnswer = 16 << 20;
+var restAfterFailure = 5e3;
+var longestRest = 6e4;
+var surveyEvery = 6e4;
+var surveyWait = 3e3;
+var Nodes = class {
+  settings;
+  nodes;
+  known;
+  /** The seconds that `correctClock` adds to this machine's clock. */
+  clockOffset = 0;
+  constructor(settings) {
+    this.settings = settings;
+    this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, checked: void 0 }));
+    this.known = new Committees(settings);
+  }
+  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
+  async committees(signal) {
+    const now = this.settings.clock.now();
+    const asked = this.usable().map((node) => {
+      if (node.surveyed === void 0 || Math.abs(now - node.surveyed.at) >= surveyEvery) {
+        node.surveyed = { at: now, done: this.askNetwork(node, AbortSignal.timeout(surveyWait)).catch(() => void 0) };
+      }
+      return node.surveyed.done;
+    });
+    await abortable(Promise.all(asked), signal);
+    this.known.checkAgreed();
+    return this.known;
+  }
+  /** Checks that a node is of the network, and takes in what it proves of the committee. */
+  async askNetwork(node, signal) {
+    const path2 = "/api/network";
+    const a = new Answer(node.address, path2, await this.fetchJson(node.address, { path: path2, signal }));
+    sameNetwork(this.settings, a);
+    this.known.hear(a);
+    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
+  }
+  states() {
+    return this.nodes.map((n) => ({ address: n.address, banned: n.banned !== void 0, restsUntil: n.restsUntil }));
+  }
+  /** The addresses in the order in which they are asked now. */
+  order() {
+    return this.usable().map((n) => n.address);
+  }
+  usable() {
+    const now = this.settings.clock.now();
+    const rests2 = (n) => n.restsUntil > now ? 1 : 0;
+    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests2(a) - rests2(b));
+  }
+  /**
+   * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
+   * next node is asked. An error that says nothing against the node (a refusal, a 404) is thrown at once.
+   */
+  async ask(question, read) {
+    const later = (n) => n.address === question.first ? 0 : 1;
+    return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
+      for (const node of nodes) {
+        question.signal?.throwIfAborted();
+        try {
+          return { value: await this.askNode(node, question, read) };
+        } catch (error) {
+          question.signal?.throwIfAborted();
+          if (!this.blame(node, error)) {
+            throw error;
+          }
+          failed.set(node, error);
+        }
+      }
+      return void 0;
+    });
+  }
+  /** Asks all usable nodes at once and gives what each answered. */
+  async askAll(question, read) {
+    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
+      const answers = await Promise.all(nodes.map(async (node) => {
+        try {
+          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
+        } catch (error) {
+          question.signal?.throwIfAborted();
+          this.blame(node, error);
+          failed.set(node, error);
+          return [];
+        }
+      }));
+      return answers.some((a) => a.length > 0) ? { value: answers.flat() } : void 0;
+    });
+  }
+  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
+  async withinLimits(nodes, question, round) {
+    const failed = /* @__PURE__ */ new Map();
+    for (let left = this.settings.retryWait; ; ) {
+      const result = await round(nodes, failed);
+      if (result !== void 0) {
+        return result.value;
+      }
+      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
+      if (nodes.length === 0) {
+        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
+        throw this.failure(attempts, [...failed.values()]);
+      }
+      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
+      left -= wait;
+      await this.settings.clock.sleep(wait, question.signal);
+    }
+  }
+  /** The error where no node answered: the one node's own, or one that names them all. */
+  failure(attempts, errors) {
+    const banned = this.nodes.filter((n) => n.banned !== void 0 && !attempts.some((a) => a.node === n.address));
+    attempts.push(...banned.map((n) => ({ node: n.address, reason: n.banned.message })));
+    errors.push(...banned.map((n) => n.banned));
+    const only = errors[0];
+    if (errors.length === 1 && isParadoxError(only)) {
+      return only;
+    }
+    return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts }, { cause: errors.length === 1 ? only : new AggregateError(errors) });
+  }
+  /** Notes that a node failed in the midst of a stream. */
+  failed(address2, error) {
+    const node = this.nodes.find((n) => n.address === address2);
+    if (node !== void 0) {
+      this.blame(node, error);
+    }
+  }
+  /** Notes what an error tells about a node; reports whether another node should be asked. */
+  blame(node, error) {
+    const now = this.settings.clock.now();
+    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+      const { status, retryAfter } = error.context;
+      if (status !== 429 && status !== 408 && status < 500) {
+        return false;
+      }
+      node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1e3 : restAfterFailure, longestRest);
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
+      node.banned = error;
+    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
+      return true;
+    } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
+      return false;
+    } else {
+      node.restsUntil = now + restAfterFailure;
+    }
+    this.settings.onNotice({ node: node.address, error: error instanceof Error ? error : new Error(String(error)) });
+    return true;
+  }
+  async askNode(node, question, read) {
+    await this.check(node, question.signal);
+    const answer = await this.fetchJson(node.address, question);
+    return read(new Answer(node.address, question.path, answer));
+  }
+  /** Opens an event stream of the first node that has room for one. A node without room answers everything else, so it gets no rest. */
+  async open(path2, signal) {
+    const attempts = [];
+    const errors = [];
+    for (const node of this.usable()) {
+      try {
+        return { node: node.address, response: await this.openNode(node, path2, signal) };
+      } catch (error) {
+        signal?.throwIfAborted();
+        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
+          this.blame(node, error);
+        } else if (error.context.status !== 404) {
+          this.settings.onNotice({ node: node.address, error });
+        }
+        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
+        errors.push(error);
+      }
+    }
+    throw this.failure(attempts, errors);
+  }
+  /** Opens a stream. The node has as long for its first bytes as for any answer. */
+  async openNode(node, path2, signal) {
+    await this.check(node, signal);
+    const late = new AbortController();
+    const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
+    try {
+      const ends = signal === void 0 ? late.signal : AbortSignal.any([signal, late.signal]);
+      const response = await this.settings.fetch(node.address + path2, { headers: { accept: "text/event-stream" }, redirect: "error", signal: ends });
+      if (response.status === 200 && response.body !== null) {
+        return response;
+      }
+      await response.body?.cancel();
+      throw problem(node.address, { status: response.status, retryAfter: response.headers.get("retry-after") }, void 0);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+  /** Checks once that a node is of the network. A check that could not be made is made again. */
+  async check(node, signal) {
+    if (node.checked === void 0) {
+      node.checked = this.askNetwork(node);
+      node.checked.catch(() => {
+        node.checked = void 0;
+      });
+    }
+    await abortable(node.checked, signal);
+  }
+  async exchange(address2, q) {
+    if (this.settings.exchange !== void 0) {
+      return this.settings.exchange(address2 + q.path, q, { milliseconds: this.settings.answerTimeout, bytes: longestAnswer });
+    }
+    const timeout2 = AbortSignal.timeout(this.settings.answerTimeout);
+    const init = { signal: q.signal === void 0 ? timeout2 : AbortSignal.any([q.signal, timeout2]), redirect: "error" };
+    if (q.body !== void 0) {
+      init.method = "POST";
+      init.body = q.body.slice();
+      init.headers = { "content-type": q.contentType ?? "application/cbor" };
+    }
+    const response = await this.settings.fetch(address2 + q.path, init);
+    return { status: response.status, retryAfter: response.headers.get("retry-after"), text: await readText2(address2, q.path, response) };
+  }
+  async fetchJson(address2, q) {
+    const response = await this.exchange(address2, q);
+    let value;
+    try {
+      value = JSON.parse(response.text);
+    } catch {
+      value = void 0;
+    }
+    const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
+    const limited = response.status === 429 && value?.results === void 0;
+    if (!good || limited) {
+      throw problem(address2, response, value);
+    }
+    if (value === void 0) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address2, path: q.path, detail: "it is not JSON" });
+    }
+    return value;
+  }
+};
+function retryAfterOf(error) {
+  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
+  return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
+}
+function abortable(promise, signal) {
+  if (signal === void 0) {
+    return promise;
+  }
+  signal.throwIfAborted();
+  return new Promise((resolve, reject) => {
+    const stop = () => reject(signal.reason);
+    signal.addEventListener("abort", stop, { once: true });
+    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", stop));
+  });
+}
+async function readText2(node, path2, response) {
+  if (response.body === null) {
+    return "";
+  }
+  const decoder = new TextDecoder();
+  const reader = response.body.getReader();
+  let text3 = "";
+  let size = 0;
+  for (; ; ) {
+    const { done, value } = await reader.read();
+    if (done) {
+      return text3 + decoder.decode();
+    }
+    size += value.length;
+    if (size > longestAnswer) {
+      await reader.cancel();
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `it is longer than ${longestAnswer} bytes` });
+    }
+    text3 += decoder.decode(value, { stream: true });
+  }
+}
+function problem(node, response, value) {
+  const p = typeof value === "object" && value !== null ? value : {};
+  const text3 = (name) => typeof p[name] === "string" ? p[name] : "";
+  const retryAfter = Number(response.retryAfter ?? 0);
+  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
+    node,
+    status: response.status,
+    code: text3("code"),
+    field: text3("field"),
+    detail: text3("detail") || text3("title"),
+    remedy: text3("remedy"),
+    retryAfter: Number.isFinite(retryAfter) ? retryAfter : 0
+  });
+}
+function sameNetwork(settings, a) {
+  const { network } = settings;
+  const mints = (list2) => list2.map((m) => `${m.mint} ${m.symbol} ${m.decimals}`).join(", ");
+  const age = a.object("max_age");
+  const pairs = [
+    ["name", network.name, a.text("name")],
+    ["hash", network.hash, a.text("hash")],
+    ["fee_bps", `${network.feeBps}`, `${a.number("fee_bps")}`],
+    ["mints", mints(network.mints), mints(a.objects("mints").map((m) => ({ mint: m.text("mint"), symbol: m.text("symbol"), decimals: m.number("decimals") })))],
+    ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
+  ];
+  for (const [field, expected, actual] of pairs) {
+    if (expected !== actual) {
+      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field, expected, actual });
+    }
+  }
+}
+
+// packages/client/dist/sender.js
+var lanes = 2;
+var Sender = class {
+  settings;
+  nodes;
+  queue = [];
+  busy = 0;
+  constructor(settings, nodes) {
+    this.settings = settings;
+    this.nodes = nodes;
+  }
+  /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
+  async send(signed, reference, signal) {
+    signal?.throwIfAborted();
+    const id = verifyIntent(this.settings.network, signed);
+    return sendPatiently(this.settings, () => this.sendOnce(id, signed, reference, signal), signal);
+  }
+  async sendOnce(id, signed, reference, signal) {
+    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
+    taken.catch(() => void 0);
+    if (this.busy < lanes) {
+      void this.runLane();
+    }
+    try {
+      return { id, ...await abortable(taken, signal) };
+    } catch (error) {
+      signal?.throwIfAborted();
+      throw sendingError(error, id, reference);
+    }
+  }
+  /** Sends intents as full lists. A refused one keeps no other back. */
+  async sendAll(list2, signal) {
+    const all = list2.map((signed) => ({ signed, id: verifyIntent(this.settings.network, signed) }));
+    const lacks = (result) => mayLackSession(result.refused);
+    const repeat = async (last) => {
+      const again = await this.postAll(all.filter((_, n) => lacks(last[n])), signal);
+      return last.map((result) => lacks(result) ? again.shift() : result);
+    };
+    return outlastLag(this.settings, await this.postAll(all, signal), (results) => results.some(lacks), repeat, signal);
+  }
+  async postAll(all, signal) {
+    const out = [];
+    for (let k = 0; k < all.length; k += maxListLength) {
+      out.push(...await this.post(all.slice(k, k + maxListLength), readListed2, signal));
+    }
+    return out;
+  }
+  async runLane() {
+    this.busy++;
+    while (this.queue.length > 0) {
+      const group = this.queue.splice(0, maxListLength).filter((w) => !w.signal?.aborted);
+      await this.sendGroup(group).catch((error) => group.forEach((w) => w.reject(error)));
+    }
+    this.busy--;
+  }
+  async sendGroup(group) {
+    if (group.length < 2) {
+      for (const w of group) {
+        w.resolve(await this.sendAlone(w));
+      }
+      return;
+    }
+    const stop = new AbortController();
+    const leave = () => void (group.every((w) => w.signal?.aborted) && stop.abort());
+    group.forEach((w) => w.signal?.addEventListener("abort", leave));
+    try {
+      const read = (a, id) => a.has("state") ? readOne(a, id) : void 0;
+      const taken = await this.post(group, read, stop.signal);
+      group.forEach((w, n) => w.resolve(taken[n] ?? this.sendAlone(w)));
+    } finally {
+      group.forEach((w) => w.signal?.removeEventListener("abort", leave));
+    }
+  }
+  /** Asks the other nodes about a refusal too: a node that is behind does not know a deposit or a session yet. */
+  async sendAlone(w) {
+    return (await this.post([w], readOne, w.signal))[0];
+  }
+  post(list2, read, signal) {
+    const body = encodeIntentList(list2.map((o) => o.signed));
+    const contentType = `application/cbor${list2.some((o) => o.wish) ? `; wishes=${list2.map((o) => o.wish).join(".")}` : ""}`;
+    return this.nodes.ask({ path: "/api/intents", body, contentType, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
+      const results = a.objects("results");
+      if (results.length !== list2.length) {
+        throw a.wrong("one result for each intent is wanted");
+      }
+      return results.map((result, n) => read(result, list2[n].id));
+    });
+  }
+};
+async function sendPatiently(settings, send, signal) {
+  let unanimous = true;
+  const attempt = async () => {
+    try {
+      return { value: await send() };
+    } catch (error) {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+        throw error;
+      }
+      unanimous &&= error.context.unanimous;
+      return { refusal: error };
+    }
+  };
+  const last = await outlastLag(settings, await attempt(), ({ refusal: refusal2 }) => mayLackSession(refusal2?.context), attempt, signal);
+  if (last.refusal === void 0) {
+    return last.value;
+  }
+  const { context, cause } = last.refusal;
+  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...context, unanimous }, { cause });
+}
+var wishName = (reference) => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
+var states = ["pending", "accepted", "settled", "dropped"];
+var decidedHere = ["bad_encoding", "too_large", "wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
+function readListed2(result, id) {
+  try {
+    return { id, state: readOne(result, id).state };
+  } catch (error) {
+    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
+      throw error;
+    }
+    const { code, field, detail } = error.context;
+    return { id, refused: { code, field, detail } };
+  }
+}
+function readOne(a, id) {
+  const lie2 = (detail2) => new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the intent ${id}`, detail: detail2 });
+  if (a.has("id") && a.text("id") !== id) {
+    throw lie2(`it calls it ${a.text("id").slice(0, 80)}`);
+  }
+  if (a.has("state")) {
+    const state = a.text("state");
+    if (!states.includes(state)) {
+      throw a.wrong(`state is "${state.slice(0, 40)}"`);
+    }
+    return { node: a.node, state, foreign: a.raw("foreign") === true };
+  }
+  const code = a.text("code");
+  const [field, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
+  if (decidedHere.includes(code)) {
+    throw lie2(`it refuses it as ${code}, and it is not: ${detail}`);
+  }
+  if (code === "rate_limited" || code === "pool_full") {
+    throw a.wrong(`${code}: ${detail}`);
+  }
+  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field, detail, closing: a.has("closing") && a.raw("closing") === true, unanimous: true });
+}
+function sendingError(error, id, reference) {
+  const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
+  const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+  const doubts = refusals.filter((e) => e.context.code === "pruned").map((e) => ({ node: e.context.node, reason: e.context.detail }));
+  if (doubts.length > 0) {
+    return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error });
+  }
+  const [refusal2] = refusals;
+  if (refusal2 !== void 0) {
+    const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
+    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2.context, unanimous }, { cause: error });
+  }
+  const attempts = isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED) ? error.context.attempts : [{ node: "", reason: error instanceof Error ? error.message : String(error) }];
+  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause: error });
+}
+
+// packages/client/dist/upkeep.js
+var timeout = 12e4;
+var cancelsAtOnce = 48;
+var isFull = (error) => isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL);
+var Keeper = class {
+  inquiry;
+  wishes;
+  offers;
+  state;
+  from;
+  signer;
+  constructor(inquiry, wishes, offers, state, from, signer) {
+    this.inquiry = inquiry;
+    this.wishes = wishes;
+    this.offers = offers;
+    this.state = state;
+    this.from = from;
+    this.signer = signer;
+  }
+  /** Submits a wish of a kind. It makes room first if the key has no nonce, and afterwards if few are left. */
+  async submit(kind, send) {
+    const sent = await send().catch((error) => {
+      if (!isFull(error)) {
+        throw error;
+      }
+      return this.submitAfterRoom(kind, send);
+    });
+    await this.keepRoom(sent.signed).catch((cause) => this.notePostponed(cause));
+    return sent;
+  }
+  async submitAfterRoom(kind, send) {
+    const { state, inquiry } = this;
+    do {
+      await abortable(state.running ?? Promise.resolve(""), inquiry.signal);
+    } while (kind === "revoke" && state.running !== void 0);
+    const cause = await abortable(state.running ?? this.run(() => this.makeRoom(kind)), inquiry.signal);
+    return send().catch((error) => {
+      if (isFull(error) && cause !== void 0) {
+        error.message += `: ${cause}`;
+      }
+      throw error;
+    });
+  }
+  /** Runs a task as the key's only upkeep, and returns the message of its failure. */
+  run(task) {
+    this.state.running = task().then(() => void 0, (error) => error instanceof Error ? error.message : String(error)).finally(() => {
+      this.state.running = void 0;
+    });
+    return this.state.running;
+  }
+  /** Continues an interrupted upkeep, and begins one if an intent's nonce is in the last eighth of the window. */
+  async keepRoom(sent) {
+    const { state, from, signer } = this;
+    const floor = this.wishes.nonces.floorOf(from, signer.address);
+    if (sent.kind === "ask") {
+      await this.offers.remember(sent, floor);
+    }
+    const isDue = floor !== void 0 && sent.nonce > floor + reach && state.inspected !== floor;
+    if (sent.kind === "revoke" || state.running !== void 0 || state.finished === true && !isDue) {
+      return;
+    }
+    const failure = await this.run(async () => {
+      await this.finishAll(false);
+      if (isDue) {
+        state.inspected = floor;
+        const asks = await restingAsks(this.inquiry, from, signer.address);
+        await this.displace(asks.length > maxAsksMovedEarly ? [] : oldestAsks(asks, floor));
+      }
+    });
+    if (failure !== void 0) {
+      this.notePostponed(failure);
+    }
+  }
+  notePostponed(cause) {
+    this.inquiry.settings.onNotice({ node: "", error: new Error(`freeing the key's nonces is left to a later call: ${String(cause)}`) });
+  }
+  async makeRoom(kind) {
+    await this.finishAll(true);
+    for (let pass = 0; pass < 2 && !await this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal); pass++) {
+      await this.unblock(kind);
+    }
+  }
+  /** Removes what holds the oldest nonce of a full window. */
+  async unblock(kind) {
+    const { inquiry, from, signer } = this;
+    const { floor, next, taken } = await askNonces(inquiry.nodes, from, signer.address, inquiry.signal);
+    const lost = from === signer.address && next === floor + 1n && taken.size >= reach ? await this.offers.ownAsk(from, next) : void 0;
+    const oldest = lost === void 0 ? oldestAsks(await restingAsks(inquiry, from, signer.address), floor) : [lost];
+    if (oldest.length === 0) {
+      return this.unblockOther(floor + 1n, kind);
+    }
+    if (oldest.length < nonceWindow) {
+      return this.displace(oldest);
+    }
+    if (kind === "ask") {
+      throw new Error("open asks hold all of them, so cancel the oldest");
+    }
+    return this.displace(oldest.slice(0, 1), "open asks held all nonces of the key");
+  }
+  /** Does the same for an intent that is not an ask. A payment that waits for funds yields only to a revoke. */
+  async unblockOther(nonce, kind) {
+    const status = await pendingWith(this.inquiry, this.from, this.signer.address, nonce);
+    if (status?.intent === void 0) {
+      throw new Error(`the oldest has the nonce ${nonce}`);
+    }
+    if (rests(status) && (isStalled(status) || status.intent.kind !== "pay" || kind === "revoke")) {
+      await this.displace([status.intent], "it could not settle");
+    } else if (kind === "revoke") {
+      await this.settles(status.id);
+    } else {
+      throw new Error(`the oldest is ${describeResting(status.id, status.intent)}${rests(status) ? "; cover or cancel it" : ""}`);
+    }
+  }
+  /** Cancels intents, and waits for that. Without a reason to end them, it offers the client's own asks again. */
+  async displace(list2, reason) {
+    for (let k = 0; k < list2.length; k += cancelsAtOnce) {
+      try {
+        for (const old of list2.slice(k, k + cancelsAtOnce)) {
+          await this.signCancel(old, reason);
+        }
+      } finally {
+        await this.finishAll(true);
+      }
+    }
+  }
+  async signCancel(old, reason) {
+    const { inquiry, from, signer } = this;
+    const { network } = inquiry.settings;
+    const status = await inquiry.status(old);
+    const isDead = status.state === "unknown" || isStalled(status);
+    const usual = createCancelIntent(network, { from, signer: signer.address, nonce: old.nonce, created: await inquiry.now() });
+    const cancel = await signIntent(network, signer, { ...usual, expires: usual.expires - 1n }, { signal: inquiry.signal });
+    await this.offers.begin(old, cancel, reason ?? (isDead ? "it could no longer be bought" : void 0));
+  }
+  /** Submits the key's stored cancels, and concludes those that have ended. With `wait`, it waits for them. */
+  async finishAll(wait) {
+    const { network } = this.inquiry.settings;
+    this.state.finished = false;
+    const records = await this.offers.of(this.from, this.signer.address);
+    const moves = records.flatMap(({ reference, offer: { move } }) => move ? [{ reference, ...move }] : []);
+    const answers = await this.send(moves.map(({ cancel }) => cancel));
+    let finished = true;
+    for (const [k, { reference, text: text3, cancel }] of moves.entries()) {
+      if (wait || answers[k] !== "pending" && answers[k] !== "accepted") {
+        await this.finish(reference, parseIntentText(network, text3), cancel, answers[k]);
+      } else {
+        finished = false;
+      }
+    }
+    this.state.finished = finished;
+  }
+  /** Returns the state of each submitted intent, or the code of its refusal. */
+  async send(attempts) {
+    const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
+    return results.map((result) => result.state ?? result.refused.code);
+  }
+  /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
+  async finish(reference, old, cancel, answer) {
+    const id = intentId(this.inquiry.settings.network, old);
+    const isKnown = states.includes(answer);
+    if (answer === "pruned") {
+      this.report({ id, intent: old, reason: "the node cannot prove that the cancel has settled" });
+    } else if (answer === "equivocation") {
+      await this.offers.change(reference, { ended: cancelledByUser, move: void 0 });
+      await this.settles(id);
+    } else if (isKnown && await this.settles(cancel.id)) {
+      await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
+      this.report({ id, intent: old, ...await this.offerAgain(reference, old) });
+    }
+    await this.offers.change(reference, { move: void 0 });
+    if (!isKnown && !["pruned", "equivocation", "nonce_used", "expired"].includes(answer)) {
+      throw new Error(`the cancel of ${describeResting(id, old)} is refused as ${answer}`);
+    }
+  }
+  /** Waits for the end of an intent, and reports whether it is proven to have settled. */
+  async settles(id) {
+    const { clock, file } = this.inquiry.settings;
+    const deadline = clock.now() + timeout + Number(file.params.max_wait_ms);
+    while (clock.now() < deadline) {
+      const status = await this.inquiry.status(id);
+      if (status.state === "settled" || status.state === "dropped" || isStalled(status)) {
+        return status.state === "settled";
+      }
+      await this.inquiry.pause();
+    }
+    throw new Error(`${id} has not settled in time`);
+  }
+  /** Submits the successor of an intent whose cancel has settled, unless its offer has ended. */
+  async offerAgain(reference, old) {
+    const read = async () => (await this.inquiry.settings.store.get(reference))?.offer ?? {};
+    const before = await read();
+    if (before.ended === void 0 && before.move !== void 0 && before.move.successor === void 0) {
+      await this.signSuccessor(reference, old);
+    }
+    const { ended, move } = await read();
+    if (ended !== void 0 || move?.successor === void 0) {
+      return { reason: ended ?? "another client with this store has concluded it" };
+    }
+    await this.offers.remember(this.wishes.signedOf(move.successor));
+    const [answer = ""] = await this.send([move.successor]);
+    return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
+  }
+  /** Ends an offer if the wallet has named another price for its goods since the time of the cancel, or has parted with them. */
+  async endIfOutdated(reference, old, cancelled) {
+    if (old.kind !== "ask") {
+      return;
+    }
+    const { settings, nodes, signal } = this.inquiry;
+    const asks = await fetchAsks(settings, nodes, { from: old.from, item: old.item, show: "all" }, signal);
+    const lots = await storedLinks(settings, `lot ${old.from} ${old.item} `);
+    if (asks.some(({ ask }) => ask.created > cancelled) || lots.some((link) => readLot(settings.network, link).opened > cancelled)) {
+      await this.offers.change(reference, { ended: "the wallet has named a new price since" });
+    } else if (old.quantity === void 0 && await this.hasParted(old)) {
+      await this.offers.change(reference, { ended: "the item has changed hands" });
+    }
+  }
+  /** Reports whether an ask is for a unique item that the wallet has not owned ever since. */
+  async hasParted(old) {
+    try {
+      const { owner, parted } = await this.inquiry.item(old.item);
+      return owner !== old.from || parted >= old.created;
+    } catch (error) {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__BID)) {
+        throw error;
+      }
+      return true;
+    }
+  }
+  /** Signs and stores an ask that differs only in its nonce. It keeps the time of creation, so any sale that supersedes the old ask supersedes both. */
+  signSuccessor(reference, old) {
+    const { settings: { network }, signal } = this.inquiry;
+    return this.wishes.nonces.take(this.from, this.signer.address, (nonce) => signIntent(network, this.signer, { ...old, nonce }, { signal }).then((ask) => this.offers.succeed(reference, old, ask), (error) => {
+      signal?.throwIfAborted();
+      return this.offers.change(reference, { ended: `the new ask was not signed: ${String(error)}` });
+    }), signal);
+  }
+  report(displaced) {
+    const { id, intent, successor, reason } = displaced;
+    const end = successor === void 0 ? `has ended: ${reason}` : `is on offer again as ${successor}`;
+    const error = new Error(`${describeResting(id, intent)} was cancelled to free the key's nonces, and ${end}`);
+    this.inquiry.settings.onNotice({ node: "", error, displaced });
+  }
+};
+
 // packages/client/dist/intents.js
 var optional = { pay: ["from", "memo"], ask: ["to", "memo", "quantity"], buy: ["from"], cancel: [], issue: ["to"], session: [], revoke: [] };
 var maxAskDelay = 30n;
@@ -6450,36 +7447,50 @@ function sessionKeyIn(value) {
 var Intents = class {
   settings;
   nodes;
+  time;
   wishes;
   follower;
   // Two openings for one key go one after the other, so that the second finds the first.
   keys = new Lock();
-  constructor(settings, nodes, wishes, follower) {
+  offers;
+  upkeep = /* @__PURE__ */ new Map();
+  constructor(settings, nodes, time, wishes, follower) {
     this.settings = settings;
     this.nodes = nodes;
+    this.time = time;
     this.wishes = wishes;
     this.follower = follower;
+    this.offers = new Offers(settings);
   }
+  resume = async (options) => {
+    const sent = await this.wishes.resumeAll(options?.signal);
+    for (const { signed } of sent.filter((s) => s.signed.kind === "ask")) {
+      await this.offers.remember(signed);
+    }
+    return sent;
+  };
   pay = (w, options) => this.submit("pay", createPayIntent, w, options);
   /** Returns a `pay` that runs a check once the nonce is chosen. */
   payAfter = (check) => (w, options) => this.submit("pay", createPayIntent, w, options, { check });
   issue = (w, options) => this.submit("issue", createIssueIntent, w, options);
   ask = async (w, options) => {
     const issued = intentIn(w.item);
+    let cheaper;
+    const findCheaper = async (ask) => {
+      const standing2 = ask.quantity === void 0 ? await warnOfStanding(this.inquiry(options), ask.from, ask) : [];
+      return standing2.flatMap((s) => s.ask ? [{ id: s.id, ask: s.ask }] : []);
+    };
     let least = 0n;
-    const prepare = async (owner, { item, quantity, created }) => {
+    const prepare = async (owner, draft) => {
+      const { item, quantity, created } = draft;
+      cheaper ??= await findCheaper(draft);
       const parted = BigInt(quantity === void 0 ? await owner.partedAt(item).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
     const sent = await this.submit("ask", create, { ...w, item: issued?.kind === "issue" ? issued.item : w.item }, options, { prepare });
-    const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed).catch(() => []);
-    if (cheaper.length === 0) {
-      return sent;
-    }
-    const error = new Error(`a cheaper ask for the item stays open: ${cheaper.map((o) => o.id).join(", ")}; cancel it, or use changePrice`);
-    this.settings.onNotice({ node: sent.node, error });
-    return { ...sent, cheaper };
+    cheaper ??= await findCheaper(sent.signed);
+    return cheaper.length === 0 ? sent : { ...sent, cheaper };
   };
   buy = async (w, options) => {
     const offer = intentIn(w.ask);
@@ -6492,7 +7503,8 @@ var Intents = class {
   };
   cancel = async ({ intent, ...w }, options) => {
     const { from, nonce } = await this.own("intent", intent, w.signer, options);
-    return this.submit("cancel", createCancelIntent, { ...w, from, nonce }, options);
+    const successor = from === w.signer?.address ? await this.offers.end(from, nonce) : void 0;
+    return this.submit("cancel", createCancelIntent, { ...w, from, nonce: successor?.nonce ?? nonce }, options);
   };
   /** Cancels the nonce that the key's next payment would get. */
   skipNonce = (signer, options) => this.submit("cancel", createCancelIntent, { signer }, options);
@@ -6511,10 +7523,12 @@ var Intents = class {
     }
     createAskIntent(network, { ...terms, from: old.from, nonce: old.nonce, created: old.created });
     const owner = this.owner(w.signer, options);
+    const successor = await this.offers.end(old.from, old.nonce);
+    const latest = successor === void 0 ? id : intentId(network, successor);
     const cancel = await owner.cancelAll([{ intent: old }]);
     if (cancel !== void 0) {
       await this.follower.waitFor(cancel.id, quantity === void 0 ? "confirmed" : "settled", options?.signal);
-    } else if ((await owner.status(id)).state === "unknown" || await owner.settles(id)) {
+    } else if ((await owner.status(latest)).state === "unknown" || await owner.settles(latest)) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: "", id, code: "ask_taken", field: "ask", detail: "it was sold", closing: false, unanimous: true });
     }
     return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
@@ -6562,7 +7576,7 @@ var Intents = class {
     const { signer, reference, renew = false, nonce, from: wallet2, ...rest } = w;
     const from = parseKey(wallet2 ?? signer.address);
     const { prepare, check } = steps;
-    return this.wishes.submit({
+    const send = () => this.wishes.submit({
       signer,
       from,
       renew,
@@ -6573,6 +7587,16 @@ var Intents = class {
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created }),
       prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft) : void 0
     }, options?.signal);
+    return nonce === void 0 ? this.keeper(from, signer, options).submit(kind, send) : send();
+  }
+  keeper(from, signer, options) {
+    const name = `${from} ${signer.address}`;
+    const state = this.upkeep.get(name) ?? {};
+    this.upkeep.set(name, state);
+    return new Keeper(this.inquiry(options), this.wishes, this.offers, state, from, signer);
+  }
+  inquiry(options) {
+    return new Inquiry(this.settings, this.nodes, this.time, options?.signal);
   }
 };
 
@@ -6856,29 +7880,6 @@ var systemClock = {
   })
 };
 
-// packages/client/dist/outbox.js
-function createMemoryStore() {
-  const records = /* @__PURE__ */ new Map();
-  return {
-    get: async (reference) => records.get(reference),
-    set: async (record) => void records.set(record.reference, record),
-    delete: async (reference) => void records.delete(reference),
-    list: async () => [...records.values()]
-  };
-}
-function createWebStore(storage, prefix2 = "paradox:outbox:") {
-  const read = (name) => {
-    const text3 = storage.getItem(name);
-    return text3 === null ? void 0 : JSON.parse(text3);
-  };
-  return {
-    get: async (reference) => read(prefix2 + reference),
-    set: async (record) => storage.setItem(prefix2 + record.reference, JSON.stringify(record)),
-    delete: async (reference) => storage.removeItem(prefix2 + reference),
-    list: async () => Array.from({ length: storage.length }, (_, k) => storage.key(k)).filter((name) => name?.startsWith(prefix2) ?? false).map((name) => read(name)).filter((r) => r !== void 0)
-  };
-}
-
 // packages/client/dist/config.js
 var mostNodes = 16;
 function wrong2(field, detail) {
@@ -6967,11 +7968,11 @@ async function* readEvents(settings, nodes, signal) {
     pause = Math.min(2 * pause, longestPause);
   }
 }
-async function readWithin(node, path2, reader, timeout) {
+async function readWithin(node, path2, reader, timeout2) {
   let timer;
   const silence = new Promise((_, reject) => {
-    const error = new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `nothing came for ${timeout} ms` });
-    timer = setTimeout(() => reject(error), timeout);
+    const error = new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `nothing came for ${timeout2} ms` });
+    timer = setTimeout(() => reject(error), timeout2);
   });
   try {
     return await Promise.race([reader.read(), silence]);
@@ -6979,7 +7980,7 @@ async function readWithin(node, path2, reader, timeout) {
     clearTimeout(timer);
   }
 }
-async function* readMessages(node, path2, body, timeout, signal) {
+async function* readMessages(node, path2, body, timeout2, signal) {
   const reader = body.getReader();
   signal?.addEventListener("abort", () => void reader.cancel().catch(() => void 0), { once: true });
   const decoder = new TextDecoder();
@@ -6988,7 +7989,7 @@ async function* readMessages(node, path2, body, timeout, signal) {
   let data = [];
   try {
     for (; ; ) {
-      const { done, value } = await readWithin(node, path2, reader, timeout);
+      const { done, value } = await readWithin(node, path2, reader, timeout2);
       if (done) {
         return;
       }
@@ -7208,304 +8209,6 @@ var Follower = class {
     }
   }
 };
-
-// packages/client/dist/nodes.js
-var longestAnswer = 16 << 20;
-var restAfterFailure = 5e3;
-var longestRest = 6e4;
-var surveyEvery = 6e4;
-var surveyWait = 3e3;
-var Nodes = class {
-  settings;
-  nodes;
-  known;
-  /** The seconds that `correctClock` adds to this machine's clock. */
-  clockOffset = 0;
-  constructor(settings) {
-    this.settings = settings;
-    this.nodes = settings.nodes.map((address2) => ({ address: address2, banned: void 0, restsUntil: 0, checked: void 0 }));
-    this.known = new Committees(settings);
-  }
-  /** Returns what is known of the committees, after asking each node that has not told of them for a minute. */
-  async committees(signal) {
-    const now = this.settings.clock.now();
-    const asked = this.usable().map((node) => {
-      if (node.surveyed === void 0 || Math.abs(now - node.surveyed.at) >= surveyEvery) {
-        node.surveyed = { at: now, done: this.askNetwork(node, AbortSignal.timeout(surveyWait)).catch(() => void 0) };
-      }
-      return node.surveyed.done;
-    });
-    await abortable(Promise.all(asked), signal);
-    this.known.checkAgreed();
-    return this.known;
-  }
-  /** Checks that a node is of the network, and takes in what it proves of the committee. */
-  async askNetwork(node, signal) {
-    const path2 = "/api/network";
-    const a = new Answer(node.address, path2, await this.fetchJson(node.address, { path: path2, signal }));
-    sameNetwork(this.settings, a);
-    this.known.hear(a);
-    node.surveyed = { at: this.settings.clock.now(), done: Promise.resolve() };
-  }
-  states() {
-    return this.nodes.map((n) => ({ address: n.address, banned: n.banned !== void 0, restsUntil: n.restsUntil }));
-  }
-  /** The addresses in the order in which they are asked now. */
-  order() {
-    return this.usable().map((n) => n.address);
-  }
-  usable() {
-    const now = this.settings.clock.now();
-    const rests = (n) => n.restsUntil > now ? 1 : 0;
-    return this.nodes.filter((n) => n.banned === void 0).sort((a, b) => rests(a) - rests(b));
-  }
-  /**
-   * Asks node after node until one gives an answer that `read` takes. What `read` throws is the node's fault, a lie included: the
-   * next node is asked. An error that says nothing against the node (a refusal, a 404) is thrown at once.
-   */
-  async ask(question, read) {
-    const later = (n) => n.address === question.first ? 0 : 1;
-    return this.withinLimits(this.usable().sort((a, b) => later(a) - later(b)), question, async (nodes, failed) => {
-      for (const node of nodes) {
-        question.signal?.throwIfAborted();
-        try {
-          return { value: await this.askNode(node, question, read) };
-        } catch (error) {
-          question.signal?.throwIfAborted();
-          if (!this.blame(node, error)) {
-            throw error;
-          }
-          failed.set(node, error);
-        }
-      }
-      return void 0;
-    });
-  }
-  /** Asks all usable nodes at once and gives what each answered. */
-  async askAll(question, read) {
-    return this.withinLimits(this.usable(), question, async (nodes, failed) => {
-      const answers = await Promise.all(nodes.map(async (node) => {
-        try {
-          return [{ node: node.address, answer: await this.askNode(node, question, read) }];
-        } catch (error) {
-          question.signal?.throwIfAborted();
-          this.blame(node, error);
-          failed.set(node, error);
-          return [];
-        }
-      }));
-      return answers.some((a) => a.length > 0) ? { value: answers.flat() } : void 0;
-    });
-  }
-  /** Runs a round of requests. While it brings no value, it waits for the nodes that sent Retry-After and asks those again. */
-  async withinLimits(nodes, question, round) {
-    const failed = /* @__PURE__ */ new Map();
-    for (let left = this.settings.retryWait; ; ) {
-      const result = await round(nodes, failed);
-      if (result !== void 0) {
-        return result.value;
-      }
-      nodes = nodes.filter((n) => retryAfterOf(failed.get(n)) <= left);
-      if (nodes.length === 0) {
-        const attempts = [...failed].map(([n, e]) => ({ node: n.address, reason: e instanceof Error ? e.message : String(e) }));
-        throw this.failure(attempts, [...failed.values()]);
-      }
-      const wait = Math.min(...nodes.map((n) => retryAfterOf(failed.get(n))));
-      left -= wait;
-      await this.settings.clock.sleep(wait, question.signal);
-    }
-  }
-  /** The error where no node answered: the one node's own, or one that names them all. */
-  failure(attempts, errors) {
-    const banned = this.nodes.filter((n) => n.banned !== void 0 && !attempts.some((a) => a.node === n.address));
-    attempts.push(...banned.map((n) => ({ node: n.address, reason: n.banned.message })));
-    errors.push(...banned.map((n) => n.banned));
-    const only = errors[0];
-    if (errors.length === 1 && isParadoxError(only)) {
-      return only;
-    }
-    return new ParadoxError(PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, { attempts }, { cause: errors.length === 1 ? only : new AggregateError(errors) });
-  }
-  /** Notes that a node failed in the midst of a stream. */
-  failed(address2, error) {
-    const node = this.nodes.find((n) => n.address === address2);
-    if (node !== void 0) {
-      this.blame(node, error);
-    }
-  }
-  /** Notes what an error tells about a node; reports whether another node should be asked. */
-  blame(node, error) {
-    const now = this.settings.clock.now();
-    if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
-      const { status, retryAfter } = error.context;
-      if (status !== 429 && status !== 408 && status < 500) {
-        return false;
-      }
-      node.restsUntil = now + Math.min(retryAfter > 0 ? retryAfter * 1e3 : restAfterFailure, longestRest);
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_LIED) || isParadoxError(error, PARADOX_ERROR__CLIENT__WRONG_NETWORK)) {
-      node.banned = error;
-    } else if (isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED) || isUnreadable(error)) {
-      return true;
-    } else if (isParadoxError(error) && !isParadoxError(error, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER)) {
-      return false;
-    } else {
-      node.restsUntil = now + restAfterFailure;
-    }
-    this.settings.onNotice({ node: node.address, error: error instanceof Error ? error : new Error(String(error)) });
-    return true;
-  }
-  async askNode(node, question, read) {
-    await this.check(node, question.signal);
-    const answer = await this.fetchJson(node.address, question);
-    return read(new Answer(node.address, question.path, answer));
-  }
-  /** Opens an event stream of the first node that has room for one. A node without room answers everything else, so it gets no rest. */
-  async open(path2, signal) {
-    const attempts = [];
-    const errors = [];
-    for (const node of this.usable()) {
-      try {
-        return { node: node.address, response: await this.openNode(node, path2, signal) };
-      } catch (error) {
-        signal?.throwIfAborted();
-        if (!isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM)) {
-          this.blame(node, error);
-        } else if (error.context.status !== 404) {
-          this.settings.onNotice({ node: node.address, error });
-        }
-        attempts.push({ node: node.address, reason: error instanceof Error ? error.message : String(error) });
-        errors.push(error);
-      }
-    }
-    throw this.failure(attempts, errors);
-  }
-  /** Opens a stream. The node has as long for its first bytes as for any answer. */
-  async openNode(node, path2, signal) {
-    await this.check(node, signal);
-    const late = new AbortController();
-    const timer = setTimeout(() => late.abort(new Error(`${node.address} did not answer within ${this.settings.answerTimeout} ms`)), this.settings.answerTimeout);
-    try {
-      const ends = signal === void 0 ? late.signal : AbortSignal.any([signal, late.signal]);
-      const response = await this.settings.fetch(node.address + path2, { headers: { accept: "text/event-stream" }, redirect: "error", signal: ends });
-      if (response.status === 200 && response.body !== null) {
-        return response;
-      }
-      await response.body?.cancel();
-      throw problem(node.address, { status: response.status, retryAfter: response.headers.get("retry-after") }, void 0);
-    } finally {
-      clearTimeout(timer);
-    }
-  }
-  /** Checks once that a node is of the network. A check that could not be made is made again. */
-  async check(node, signal) {
-    if (node.checked === void 0) {
-      node.checked = this.askNetwork(node);
-      node.checked.catch(() => {
-        node.checked = void 0;
-      });
-    }
-    await abortable(node.checked, signal);
-  }
-  async exchange(address2, q) {
-    if (this.settings.exchange !== void 0) {
-      return this.settings.exchange(address2 + q.path, q, { milliseconds: this.settings.answerTimeout, bytes: longestAnswer });
-    }
-    const timeout = AbortSignal.timeout(this.settings.answerTimeout);
-    const init = { signal: q.signal === void 0 ? timeout : AbortSignal.any([q.signal, timeout]), redirect: "error" };
-    if (q.body !== void 0) {
-      init.method = "POST";
-      init.body = q.body.slice();
-      init.headers = { "content-type": q.contentType ?? "application/cbor" };
-    }
-    const response = await this.settings.fetch(address2 + q.path, init);
-    return { status: response.status, retryAfter: response.headers.get("retry-after"), text: await readText2(address2, q.path, response) };
-  }
-  async fetchJson(address2, q) {
-    const response = await this.exchange(address2, q);
-    let value;
-    try {
-      value = JSON.parse(response.text);
-    } catch {
-      value = void 0;
-    }
-    const good = response.status === 200 || response.status === 202 || (q.accept?.includes(response.status) ?? false);
-    const limited = response.status === 429 && value?.results === void 0;
-    if (!good || limited) {
-      throw problem(address2, response, value);
-    }
-    if (value === void 0) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node: address2, path: q.path, detail: "it is not JSON" });
-    }
-    return value;
-  }
-};
-function retryAfterOf(error) {
-  const limited = isParadoxError(error, PARADOX_ERROR__CLIENT__NODE_PROBLEM) && error.context.status === 429 && error.context.retryAfter > 0;
-  return limited ? Math.max(error.context.retryAfter, 1) * 1e3 : Infinity;
-}
-function abortable(promise, signal) {
-  if (signal === void 0) {
-    return promise;
-  }
-  signal.throwIfAborted();
-  return new Promise((resolve, reject) => {
-    const stop = () => reject(signal.reason);
-    signal.addEventListener("abort", stop, { once: true });
-    promise.then(resolve, reject).finally(() => signal.removeEventListener("abort", stop));
-  });
-}
-async function readText2(node, path2, response) {
-  if (response.body === null) {
-    return "";
-  }
-  const decoder = new TextDecoder();
-  const reader = response.body.getReader();
-  let text3 = "";
-  let size = 0;
-  for (; ; ) {
-    const { done, value } = await reader.read();
-    if (done) {
-      return text3 + decoder.decode();
-    }
-    size += value.length;
-    if (size > longestAnswer) {
-      await reader.cancel();
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__MALFORMED_ANSWER, { node, path: path2, detail: `it is longer than ${longestAnswer} bytes` });
-    }
-    text3 += decoder.decode(value, { stream: true });
-  }
-}
-function problem(node, response, value) {
-  const p = typeof value === "object" && value !== null ? value : {};
-  const text3 = (name) => typeof p[name] === "string" ? p[name] : "";
-  const retryAfter = Number(response.retryAfter ?? 0);
-  return new ParadoxError(PARADOX_ERROR__CLIENT__NODE_PROBLEM, {
-    node,
-    status: response.status,
-    code: text3("code"),
-    field: text3("field"),
-    detail: text3("detail") || text3("title"),
-    remedy: text3("remedy"),
-    retryAfter: Number.isFinite(retryAfter) ? retryAfter : 0
-  });
-}
-function sameNetwork(settings, a) {
-  const { network } = settings;
-  const mints = (list2) => list2.map((m) => `${m.mint} ${m.symbol} ${m.decimals}`).join(", ");
-  const age = a.object("max_age");
-  const pairs = [
-    ["name", network.name, a.text("name")],
-    ["hash", network.hash, a.text("hash")],
-    ["fee_bps", `${network.feeBps}`, `${a.number("fee_bps")}`],
-    ["mints", mints(network.mints), mints(a.objects("mints").map((m) => ({ mint: m.text("mint"), symbol: m.text("symbol"), decimals: m.number("decimals") })))],
-    ["max_age", `${network.maxAge.default} ${network.maxAge.ask} ${network.maxAge.session}`, `${age.number("default")} ${age.number("ask")} ${age.number("session")}`]
-  ];
-  for (const [field, expected, actual] of pairs) {
-    if (expected !== actual) {
-      throw new ParadoxError(PARADOX_ERROR__CLIENT__WRONG_NETWORK, { node: a.node, field, expected, actual });
-    }
-  }
-}
 
 // packages/client/dist/payments.js
 var mostHistoryPages = 1e5;
@@ -8459,167 +9162,6 @@ async function readWebhook(network, call, now) {
   }
 }
 
-// packages/client/dist/sender.js
-var lanes = 2;
-var Sender = class {
-  settings;
-  nodes;
-  queue = [];
-  busy = 0;
-  constructor(settings, nodes) {
-    this.settings = settings;
-    this.nodes = nodes;
-  }
-  /** Sends an intent until a node has it. It throws REFUSED or UNCERTAIN otherwise. */
-  async send(signed, reference, signal) {
-    signal?.throwIfAborted();
-    const id = verifyIntent(this.settings.network, signed);
-    return sendPatiently(this.settings, () => this.sendOnce(id, signed, reference, signal), signal);
-  }
-  async sendOnce(id, signed, reference, signal) {
-    const taken = new Promise((resolve, reject) => this.queue.push({ id, signed, wish: wishName(reference), signal, resolve, reject }));
-    taken.catch(() => void 0);
-    if (this.busy < lanes) {
-      void this.runLane();
-    }
-    try {
-      return { id, ...await abortable(taken, signal) };
-    } catch (error) {
-      signal?.throwIfAborted();
-      throw sendingError(error, id, reference);
-    }
-  }
-  /** Sends intents as full lists. A refused one keeps no other back. */
-  async sendAll(list2, signal) {
-    const all = list2.map((signed) => ({ signed, id: verifyIntent(this.settings.network, signed) }));
-    const lacks = (result) => mayLackSession(result.refused);
-    const repeat = async (last) => {
-      const again = await this.postAll(all.filter((_, n) => lacks(last[n])), signal);
-      return last.map((result) => lacks(result) ? again.shift() : result);
-    };
-    return outlastLag(this.settings, await this.postAll(all, signal), (results) => results.some(lacks), repeat, signal);
-  }
-  async postAll(all, signal) {
-    const out = [];
-    for (let k = 0; k < all.length; k += maxListLength) {
-      out.push(...await this.post(all.slice(k, k + maxListLength), readListed2, signal));
-    }
-    return out;
-  }
-  async runLane() {
-    this.busy++;
-    while (this.queue.length > 0) {
-      const group = this.queue.splice(0, maxListLength).filter((w) => !w.signal?.aborted);
-      await this.sendGroup(group).catch((error) => group.forEach((w) => w.reject(error)));
-    }
-    this.busy--;
-  }
-  async sendGroup(group) {
-    if (group.length < 2) {
-      for (const w of group) {
-        w.resolve(await this.sendAlone(w));
-      }
-      return;
-    }
-    const stop = new AbortController();
-    const leave = () => void (group.every((w) => w.signal?.aborted) && stop.abort());
-    group.forEach((w) => w.signal?.addEventListener("abort", leave));
-    try {
-      const read = (a, id) => a.has("state") ? readOne(a, id) : void 0;
-      const taken = await this.post(group, read, stop.signal);
-      group.forEach((w, n) => w.resolve(taken[n] ?? this.sendAlone(w)));
-    } finally {
-      group.forEach((w) => w.signal?.removeEventListener("abort", leave));
-    }
-  }
-  /** Asks the other nodes about a refusal too: a node that is behind does not know a deposit or a session yet. */
-  async sendAlone(w) {
-    return (await this.post([w], readOne, w.signal))[0];
-  }
-  post(list2, read, signal) {
-    const body = encodeIntentList(list2.map((o) => o.signed));
-    const contentType = `application/cbor${list2.some((o) => o.wish) ? `; wishes=${list2.map((o) => o.wish).join(".")}` : ""}`;
-    return this.nodes.ask({ path: "/api/intents", body, contentType, signal, accept: [400, 409, 413, 422, 429] }, (a) => {
-      const results = a.objects("results");
-      if (results.length !== list2.length) {
-        throw a.wrong("one result for each intent is wanted");
-      }
-      return results.map((result, n) => read(result, list2[n].id));
-    });
-  }
-};
-async function sendPatiently(settings, send, signal) {
-  let unanimous = true;
-  const attempt = async () => {
-    try {
-      return { value: await send() };
-    } catch (error) {
-      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
-        throw error;
-      }
-      unanimous &&= error.context.unanimous;
-      return { refusal: error };
-    }
-  };
-  const last = await outlastLag(settings, await attempt(), ({ refusal: refusal2 }) => mayLackSession(refusal2?.context), attempt, signal);
-  if (last.refusal === void 0) {
-    return last.value;
-  }
-  const { context, cause } = last.refusal;
-  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...context, unanimous }, { cause });
-}
-var wishName = (reference) => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
-var states = ["pending", "accepted", "settled", "dropped"];
-var decidedHere = ["bad_encoding", "too_large", "wrong_network", "unknown_mint", "too_long_lived", "bad_amount", "bad_fee", "bad_signature"];
-function readListed2(result, id) {
-  try {
-    return { id, state: readOne(result, id).state };
-  } catch (error) {
-    if (!isParadoxError(error, PARADOX_ERROR__CLIENT__REFUSED)) {
-      throw error;
-    }
-    const { code, field, detail } = error.context;
-    return { id, refused: { code, field, detail } };
-  }
-}
-function readOne(a, id) {
-  const lie2 = (detail2) => new ParadoxError(PARADOX_ERROR__CLIENT__NODE_LIED, { node: a.node, claim: `the intent ${id}`, detail: detail2 });
-  if (a.has("id") && a.text("id") !== id) {
-    throw lie2(`it calls it ${a.text("id").slice(0, 80)}`);
-  }
-  if (a.has("state")) {
-    const state = a.text("state");
-    if (!states.includes(state)) {
-      throw a.wrong(`state is "${state.slice(0, 40)}"`);
-    }
-    return { node: a.node, state, foreign: a.raw("foreign") === true };
-  }
-  const code = a.text("code");
-  const [field, detail] = [a.textOr("field", ""), a.textOr("detail", "")];
-  if (decidedHere.includes(code)) {
-    throw lie2(`it refuses it as ${code}, and it is not: ${detail}`);
-  }
-  if (code === "rate_limited" || code === "pool_full") {
-    throw a.wrong(`${code}: ${detail}`);
-  }
-  throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: a.node, id, code, field, detail, closing: a.has("closing") && a.raw("closing") === true, unanimous: true });
-}
-function sendingError(error, id, reference) {
-  const all = error instanceof Error && error.cause instanceof AggregateError ? error.cause.errors : [error];
-  const refusals = all.filter((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
-  const doubts = refusals.filter((e) => e.context.code === "pruned").map((e) => ({ node: e.context.node, reason: e.context.detail }));
-  if (doubts.length > 0) {
-    return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts: doubts }, { cause: error });
-  }
-  const [refusal2] = refusals;
-  if (refusal2 !== void 0) {
-    const unanimous = all.every((e) => isParadoxError(e, PARADOX_ERROR__CLIENT__REFUSED));
-    return new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { ...refusal2.context, unanimous }, { cause: error });
-  }
-  const attempts = isParadoxError(error, PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED) ? error.context.attempts : [{ node: "", reason: error instanceof Error ? error.message : String(error) }];
-  return new ParadoxError(PARADOX_ERROR__CLIENT__UNCERTAIN, { id, reference, attempts }, { cause: error });
-}
-
 // packages/client/dist/wishes.js
 var lateShare = 10n;
 var silences = [PARADOX_ERROR__CLIENT__NO_NODE_ANSWERED, PARADOX_ERROR__CLIENT__NODE_PROBLEM, PARADOX_ERROR__CLIENT__MALFORMED_ANSWER];
@@ -8957,6 +9499,7 @@ var Wishes = class {
     }
     throw error;
   }
+  /** Returns a stored attempt as a signed intent. */
   signedOf({ text: text3, sig, form }) {
     return { ...parseIntentText(this.settings.network, text3), sig: parseSignature(sig), ...form && { form } };
   }
@@ -8987,7 +9530,7 @@ function createParadoxClient(config) {
   const { network, file, store } = settings;
   const show2 = (status) => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show2, (status, failed) => wishes.noteWait(status, failed));
-  const intents = new Intents(settings, nodes, wishes, follower);
+  const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
@@ -9011,8 +9554,8 @@ function createParadoxClient(config) {
     charge: (w, options) => charge(payer, w, options),
     send: (signed, options) => wishes.send(signedIn(signed), "", options?.signal),
     sendAll: (list2, options) => wishes.sender.sendAll(list2.map(signedIn), options?.signal),
-    resume: (options) => wishes.resumeAll(options?.signal),
-    outbox: async () => (await store.list()).filter((r) => r.link === void 0),
+    resume: intents.resume,
+    outbox: async () => (await store.list()).filter((r) => r.link === void 0 && r.wish !== "upkeep"),
     forget: (reference) => store.delete(typeof reference === "object" ? reference.reference : reference),
     deposit: (w, options) => vault.make("deposit", w, options?.signal),
     requestWithdrawal: (w, options) => vault.make("request", w, options?.signal),
@@ -10277,6 +10820,7 @@ export {
   encodeHex,
   entryRent,
   feeOf,
+  findLinks,
   findMint,
   formatDecimal,
   formatRequestLink,

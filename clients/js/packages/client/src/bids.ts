@@ -14,11 +14,15 @@ import type { Abortable } from './client.js';
 import { Closing } from './closing.js';
 import type { Closed, Sale } from './closing.js';
 import type { Settings } from './config.js';
+import { linksIn, onlyLink } from './findlinks.js';
 import type { Intents } from './intents.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
 import { margin, nonceWindow } from './nonces.js';
+import { storedLinks } from './outbox.js';
 import type { Sender } from './sender.js';
+import { standingPrices, warnOfStanding } from './standing.js';
+import type { Price, StandingPrice } from './standing.js';
 import { isStalled } from './status.js';
 import type { NetworkTime } from './time.js';
 
@@ -34,7 +38,7 @@ export interface LotWish {
   readonly duration: number;
   /** 1 to 8, and 3 by default. */
   readonly tries?: number;
-  /** The page of the link; by default the first node's wallet page. */
+  /** The page of the link; by default the first node's wallet page, at its public address if it is reached by a local one. */
   readonly page?: string;
 }
 
@@ -43,6 +47,14 @@ export type BidWish = { readonly signer: Signer; readonly from?: string; readonl
   | { readonly lot: Linked; readonly item?: undefined; readonly mint?: undefined; readonly lifetime?: undefined }
   | { readonly lot?: undefined; readonly item: string; readonly mint: string; readonly lifetime?: number }
 );
+
+/** A price that a wallet is about to sign. `bids` are its bids from other devices. */
+export interface PriceWish extends Pick<Price, 'kind' | 'item'> {
+  readonly wallet: string;
+  readonly mint: string;
+  readonly amount: Amount;
+  readonly bids?: readonly Linked[] | undefined;
+}
 
 /** The calls of a client for bids and auctions. Nodes carry neither lots nor bids, so the caller passes their links on. */
 export interface BidCalls {
@@ -61,6 +73,8 @@ export interface BidCalls {
   readonly acceptBid: (wish: { readonly signer: Signer; readonly bid: Linked }, options?: Abortable) => Promise<Sale>;
   /** Sells to the best covered bid, of equal ones to the first. A repeated call continues, or returns the same sale. */
   readonly closeLot: (wish: { readonly signer: Signer; readonly lot: Linked; readonly bids: readonly Linked[] }, options?: Abortable) => Promise<Closed>;
+  /** The open asks, and a wallet's open lots and bids, that conflict with a price which it is about to sign. */
+  readonly standingPrices: (price: PriceWish, options?: Abortable) => Promise<StandingPrice[]>;
   /** A wallet's lots in the store, which keeps them until a day after they expire. */
   readonly ownLots: (wallet: string) => Promise<Lot[]>;
   /** The same for bids. */
@@ -72,6 +86,8 @@ const day = 86_400n;
 const maxBids = 1000;
 // A key's own lots and bids begin their search for nonces in the top band, and direct bids of others in the one below.
 const band = 256n;
+// The addresses of a node that other people cannot open.
+const localAddress = /^https?:\/\/(localhost|\[::1\]|(127|10|192\.168|172\.(1[6-9]|2\d|3[01]))(\.\d+)+)([:/]|$)/;
 
 /** Returns the first of `count` consecutive free nonces. Payments take the lowest, so it searches downwards, each band in a random order. */
 function pickNonce({ floor, isFree }: NonceView, top: bigint, count: number, reserved = new Set<bigint>()): bigint {
@@ -119,13 +135,30 @@ export class Bids {
       bid: signing(['from', 'lifetime', 'bids'], (w: BidWish, q) => this.keys.run(w.signer.address, () => this.bid(w, q))),
       readLot: (lot) => readLot(network, lot),
       readBid: (bid) => readBid(network, bid),
-      bidStatus: async (bid, options) => inquiry(options).bidStatus(readBid(network, bid)),
-      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, readBid(network, w.bid), q))),
-      acceptBid: signing([], (w, q) => this.accept(w.signer, readBid(network, w.bid), q)),
-      closeLot: signing([], (w, q) => this.close(w.signer, readLot(network, w.lot), w.bids, q)),
-      ownLots: async (wallet) => (await this.stored(`lot ${wallet} `)).map((link) => readLot(network, link)),
-      ownBids: async (wallet) => (await this.stored(`bid ${wallet} `)).map((link) => readBid(network, link)),
+      bidStatus: async (bid, options) => inquiry(options).bidStatus(this.bidIn(bid)),
+      withdrawBid: signing([], (w, q) => this.keys.run(w.signer.address, () => this.withdraw(w.signer, this.bidIn(w.bid), q))),
+      acceptBid: signing([], (w, q) => this.accept(w.signer, this.bidIn(w.bid), q)),
+      closeLot: signing([], (w, q) => this.close(w.signer, this.lotIn(w.lot), w.bids, q)),
+      standingPrices: (w, options) => this.standing(w, inquiry(options)),
+      ownLots: async (wallet) => (await storedLinks(this.settings, `lot ${wallet} `)).map((link) => readLot(network, link)),
+      ownBids: async (wallet) => (await storedLinks(this.settings, `bid ${wallet} `)).map((link) => readBid(network, link)),
     };
+  }
+
+  private lotIn(text: Linked): Lot {
+    return readLot(this.settings.network, onlyLink(linkOf(text), 'lot'));
+  }
+
+  private bidIn(text: Linked): Bid {
+    return readBid(this.settings.network, onlyLink(linkOf(text), 'bid'));
+  }
+
+  private async standing(w: PriceWish, q: Inquiry): Promise<StandingPrice[]> {
+    demand(['ask', 'lot', 'bid'].includes(w.kind), 'kind must be ask, lot or bid');
+    const wallet = parseKey(w.wallet);
+    const mint = mintOf(this.settings.network, w.mint);
+    const price = { kind: w.kind, item: itemOf(wallet, w.item), mint: mint.mint, amount: parseAmount(w.amount, mint) };
+    return standingPrices(q, wallet, price, this.readAll(w.bids ?? []).bids);
   }
 
   private async open(w: LotWish, q: Inquiry): Promise<Lot> {
@@ -143,10 +176,11 @@ export class Bids {
     const obstacle = await q.sellerObstacle(terms);
     demand(obstacle === undefined, obstacle ?? '');
 
+    await warnOfStanding(q, seller, { kind: 'lot', item, mint: mint.mint, amount: terms.least });
     await this.makeRoom(w.signer, terms.tries, q);
     terms.nonce = pickNonce(await q.nonces(seller), reach, terms.tries, await this.reserved(seller, seller, q));
     const { sig } = await signText(w.signer, lotText(network, terms), { signal: q.signal });
-    const lot = readLot(network, `${this.page(w)}#lot:${lotData(network, terms, sig)}`);
+    const lot = readLot(network, `${await this.page(w, q)}#lot:${lotData(network, terms, sig)}`);
 
     const frame = createCancelIntent(network, { from: seller, nonce: lot.nonce, created: ends, lifetime: Number(lot.expires - ends) });
     await this.keep('lot', lot, frame);
@@ -170,19 +204,24 @@ export class Bids {
       throw wrongArgument('lot', 'it sets the item, the mint and the lifetime');
     }
     const placed = await (w.lot === undefined ? q.openingTime(String(w.item)) : q.now());
-    const terms = w.lot === undefined ? await this.directTerms(w, placed, q) : readLot(network, w.lot);
+    const terms = w.lot === undefined ? await this.directTerms(w, placed, q) : this.lotIn(w.lot);
     const draft = { bidder: parseKey(w.from ?? w.signer.address), signer: w.signer.address, amount: parseAmount(w.amount, mintOf(network, terms.mint)), placed };
     checkOffer(network, terms, draft);
     demand(terms.opened <= placed + tolerance, 'the lot is dated in the future');
     demand(await q.hasTryLeft(terms), 'the seller has no try left');
 
     const nonces = await q.nonces(draft.bidder, draft.signer);
-    const earlier = (await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q)).find((b) => nonces.isFree(b.nonce));
-    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, await this.reserved(draft.bidder, draft.signer, q)) };
+    const siblings = await this.siblings({ ...draft, item: terms.item }, w.bids ?? [], q);
+    const reserved = new Set([...(await this.reserved(draft.bidder, draft.signer, q)), ...siblings.map((b) => b.nonce)]);
+
+    // Any seller who holds a bid can occupy its nonce, so two sellers must not share one.
+    const earlier = siblings.find((b) => b.seller === terms.seller && nonces.isFree(b.nonce));
+    const offer = { ...draft, nonce: earlier?.nonce ?? pickNonce(nonces, reach, 1, reserved) };
     const standing = await q.bidderObstacle(terms, offer);
     const obstacle = standing?.state === 'over' ? standing.detail : await q.sellerObstacle(terms);
     demand(obstacle === undefined, obstacle ?? '');
 
+    await warnOfStanding(q, offer.bidder, { kind: 'bid', item: terms.item, mint: terms.mint, amount: offer.amount }, siblings);
     if (offer.signer === offer.bidder) {
       await this.intents.owner(w.signer, { signal: q.signal }).cancelOldAsks(askOf(network, terms, offer, 0));
     }
@@ -191,8 +230,8 @@ export class Bids {
       sigs.push((await signIntent(network, w.signer, buyOf(network, terms, offer, sigs.length), { signal: q.signal })).sig);
     }
 
-    const head = w.lot === undefined ? lotData(network, terms, '') : new Link(linkOf(w.lot), 'lot').data;
-    const bid = readBid(network, `${this.page(w)}#bid:${head}${offerData(offer, sigs)}`);
+    const head = w.lot === undefined ? lotData(network, terms, '') : new Link(onlyLink(linkOf(w.lot), 'lot'), 'lot').data;
+    const bid = readBid(network, `${await this.page(w, q)}#bid:${head}${offerData(offer, sigs)}`);
     await this.keep('bid', bid, bid.buys[0]!);
     return bid;
   }
@@ -258,6 +297,9 @@ export class Bids {
 
   private async close(signer: Signer, lot: Lot, links: readonly Linked[], q: Inquiry): Promise<Closed> {
     const { bids, invalid } = this.readAll(links);
+    for (const { reason } of invalid) {
+      this.settings.onNotice({ node: '', error: new Error(`the closing skips a damaged link: ${reason}`) });
+    }
     const foreign = bids.filter((b) => b.lot?.id !== lot.id).map(({ link }) => ({ link, reason: 'it is not a bid on this lot' }));
     const { sale, skipped } = await this.closing(signer, lot, q).run(bids.filter((b) => b.lot?.id === lot.id));
     return { sale, skipped: [...invalid, ...foreign, ...skipped] };
@@ -271,7 +313,16 @@ export class Bids {
     demand(links instanceof Array && links.length <= maxBids, `bids must be a list of at most ${maxBids}`);
     const bids: Bid[] = [];
     const invalid = [];
-    for (const link of new Set(links.map(linkOf))) {
+    let spare = maxBids - links.length; // a bidder must not be able to stop a closing with a long message
+    const found = links.map(linkOf).flatMap((text) => {
+      const all = linksIn(text);
+      if (all.length - 1 > spare) {
+        return [text];
+      }
+      spare -= all.length - 1;
+      return all;
+    });
+    for (const link of new Set(found)) {
       try {
         bids.push(readBid(this.settings.network, link));
       } catch (error) {
@@ -284,7 +335,7 @@ export class Bids {
   /** Returns a key's unexpired bids on an item, among some links and in the store. */
   private async siblings(of: Parameters<typeof areSiblings>[1], links: readonly Linked[], q: Inquiry): Promise<Bid[]> {
     const now = await q.now();
-    const stored = (await this.stored(`bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
+    const stored = (await storedLinks(this.settings, `bid ${of.bidder} ${of.item} `)).map((link) => readBid(this.settings.network, link));
     return [...stored, ...this.readAll(links).bids].filter((b) => areSiblings(b, of) && b.expires + margin >= now);
   }
 
@@ -314,16 +365,17 @@ export class Bids {
     return store.set({ reference, wish, link, named: true, known: true, id: intentId(network, frame), text: intentText(network, frame) });
   }
 
-  private async stored(prefix: string): Promise<string[]> {
-    return (await this.settings.store.list()).flatMap((r) => (r.link !== undefined && r.reference.startsWith(prefix) ? [r.link] : []));
-  }
-
   private usualLifetime(): bigint {
     const { maxAge } = this.settings.network;
     return BigInt(Math.min(Number(maxAge.default), Math.ceil(Number(maxAge.ask) / 2), Number(day)));
   }
 
-  private page({ page = `${this.settings.nodes[0]}/wallet` }: { readonly page?: string }): string {
-    return page.split('#')[0]!;
+  private async page({ page }: { readonly page?: string }, q: Inquiry): Promise<string> {
+    const own = `${this.settings.nodes[0]}/wallet`;
+    if (page !== undefined || !localAddress.test(own)) {
+      return (page ?? own).split('#')[0]!;
+    }
+    const named = await this.nodes.ask({ path: '/api/status', signal: q.signal }, (a) => (a.has('join') ? a.object('join').textOr('wallet', '') : '')).catch(() => '');
+    return /^https?:[^#\s]{1,1000}$/.test(named) ? named : own;
   }
 }

@@ -9,7 +9,7 @@ import type { Nodes } from './nodes.js';
 import { askNonces } from './nonces.js';
 import { readSession } from './sessions.js';
 import type { Session } from './sessions.js';
-import { fetchStatus } from './status.js';
+import { fetchStatus, isStalled } from './status.js';
 import type { IntentStatus } from './status.js';
 import type { NetworkTime } from './time.js';
 
@@ -33,8 +33,8 @@ export const reach = 896n;
 /** How far a clock may be ahead, in seconds, as at a node's admission. */
 export const tolerance = 30n;
 
-// A node lists this many of a wallet's pending intents.
-const maxPendingShown = 200;
+/** A node lists this many of a wallet's pending intents. */
+export const maxPendingShown = 200;
 
 /** Reports whether an intent is confirmed, accepted or settled. */
 export const isTaken = (s: IntentStatus): boolean => 'accepted' in s || s.confirmed !== undefined;
@@ -48,7 +48,7 @@ export class Inquiry {
 
   constructor(
     readonly settings: Settings,
-    private readonly nodes: Nodes,
+    readonly nodes: Nodes,
     private readonly time: NetworkTime,
     readonly signal: AbortSignal | undefined,
   ) {
@@ -93,6 +93,9 @@ export class Inquiry {
         return undefined;
       }
       const owner = a.key(a.has('confirmed_owner') ? 'confirmed_owner' : 'owner');
+      if (a.has('confirmed_parted')) {
+        return { owner, parted: a.number('confirmed_parted') };
+      }
       if (owner === a.key('owner') && a.has('parted')) {
         return { owner, parted: a.number('parted') };
       }
@@ -117,8 +120,8 @@ export class Inquiry {
     }
   }
 
-  /** Returns the reason why a seller cannot sell on the terms in a try, if there is one. */
-  async sellerObstacle(t: Terms, attempt = 0): Promise<string | undefined> {
+  /** Returns the reason why a seller cannot sell on the terms, if there is one. */
+  async sellerObstacle(t: Terms): Promise<string | undefined> {
     if ((await this.now()) + this.window + 2n >= t.expires) {
       return 'it has expired, or would before it could settle';
     }
@@ -127,8 +130,9 @@ export class Inquiry {
     if (owner !== t.seller) {
       return `the item belongs to ${owner}`;
     }
-    if (parted > t.opened + this.window || (attempt > 0 && parted >= t.ends)) {
-      return 'it dates from before the seller last parted with the item';
+    if (parted >= t.opened) {
+      const wait = parted + 1 - Number(await this.now());
+      return `it dates from before the seller last parted with the item${wait > 0 ? `; new terms can begin in ${wait} seconds` : ''}`;
     }
     return (await this.account(t.seller, t.mint)).funds === undefined ? 'the seller has no entry for the mint; a deposit opens one' : undefined;
   }
@@ -164,7 +168,21 @@ export class Inquiry {
     if (sold !== undefined) {
       return { state: 'won', detail: 'it has bought the item', id: sold.id };
     }
-    return asks.some((s) => s.state === 'pending') ? { state: 'closing', detail: 'the seller has submitted it' } : undefined;
+    for (const [attempt, ask] of asks.entries()) {
+      if (ask.state === 'pending' && !isStalled(ask) && (await this.mayBuy(bid, attempt))) {
+        return { state: 'closing', detail: 'the seller has submitted it' };
+      }
+    }
+    return undefined;
+  }
+
+  /** Reports whether the buy of a try can still follow its pooled ask. A seller can pool that of any dead bid. */
+  private async mayBuy(bid: Bid, attempt: number): Promise<boolean> {
+    if ((await this.bidderObstacle(bid.terms, bid))?.state !== 'over') {
+      return true;
+    }
+    const buy = await this.status(bid.buys[attempt]!); // it may itself be what has taken the nonce
+    return buy.state !== 'unknown' && buy.state !== 'dropped' && !isStalled(buy);
   }
 
   async hasTryLeft(t: Terms): Promise<boolean> {

@@ -112,7 +112,7 @@ export interface ParadoxClient extends BidCalls {
   readonly ensureCanPay: (wish: CanPayWish, options?: Abortable) => Promise<readonly CanPayStep[]>;
   /** Pays at most once per wallet and reference, and waits for the outcome. What the wallet cannot afford does not stay pending. After an error, call again. */
   readonly charge: (wish: ChargeWish, options?: Abortable) => Promise<Charge>;
-  /** Offers goods. If the wallet has cheaper asks for the item, they stay open: `cheaper` lists them, and `onNotice` is told. */
+  /** Offers goods. If the wallet has cheaper asks for the item, they stay open: `cheaper` lists them, and `onNotice` is told before the signing. */
   readonly ask: (wish: Omit<Wish<AskInput>, 'item'> & { readonly item: string | SentIntent }, options?: Abortable) => Promise<SentIntent & { readonly cheaper?: readonly OpenAsk[] }>;
   /** Cancels an ask, waits for that, and offers the same at another price. It throws if the ask was sold first. A repeated call makes no further ask. */
   readonly changePrice: (wish: { readonly signer: Signer; readonly ask: Identified; readonly amount: Amount; readonly lifetime?: number }, options?: Abortable) => ReturnType<ParadoxClient['ask']>;
@@ -226,7 +226,7 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
 
   const show = (status: IntentStatus): Promise<IntentStatus> => wishes.conclude(status.id, status.state).then(() => status);
   const follower = new Follower(settings, nodes, show, (status, failed) => wishes.noteWait(status, failed));
-  const intents = new Intents(settings, nodes, wishes, follower);
+  const intents = new Intents(settings, nodes, time, wishes, follower);
   const vault = new Vault(settings, nodes, (signer, item, signal) => intents.owner(signer, signal && { signal }).beforeDeposit(item));
   const { pay, payAfter, ask, changePrice, buy, cancel, issue, openSession, revokeSession } = intents;
   const refunder = { settings, nodes, time, lock: new Lock(), payAfter };
@@ -243,8 +243,8 @@ export function createParadoxClient(config: ParadoxClientConfig): ParadoxClient 
     charge: (w, options) => charge(payer, w, options),
     send: (signed, options) => wishes.send(signedIn(signed), '', options?.signal),
     sendAll: (list, options) => wishes.sender.sendAll(list.map(signedIn), options?.signal),
-    resume: (options) => wishes.resumeAll(options?.signal),
-    outbox: async () => (await store.list()).filter((r) => r.link === undefined),
+    resume: intents.resume,
+    outbox: async () => (await store.list()).filter((r) => r.link === undefined && r.wish !== 'upkeep'),
     forget: (reference) => store.delete(typeof reference === 'object' ? reference.reference : reference),
     deposit: (w, options) => vault.make('deposit', w, options?.signal),
     requestWithdrawal: (w, options) => vault.make('request', w, options?.signal),

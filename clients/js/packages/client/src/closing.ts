@@ -64,7 +64,7 @@ export class Closing {
     const { inquiry, terms } = this;
     for (let attempt = 0; attempt < terms.tries; attempt++) {
       const isFree = async (): Promise<boolean> => (await inquiry.nonces(terms.seller)).isFree(terms.nonce + BigInt(attempt));
-      let bid = (await isFree()) ? await this.best(ranked, attempt) : undefined;
+      let bid = (await isFree()) ? await this.best(ranked) : undefined;
 
       // If another device has submitted the best bid meanwhile, that one has looked withdrawn.
       if (!(await isFree())) {
@@ -88,8 +88,8 @@ export class Closing {
   }
 
   /** Returns the best bid that is covered. */
-  private async best(ranked: readonly Bid[], attempt: number): Promise<Bid | undefined> {
-    const obstacle = await this.inquiry.sellerObstacle(this.terms, attempt);
+  private async best(ranked: readonly Bid[]): Promise<Bid | undefined> {
+    const obstacle = await this.inquiry.sellerObstacle(this.terms);
     demand(obstacle === undefined, obstacle ?? '');
 
     for (const bid of ranked) {

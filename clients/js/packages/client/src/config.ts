@@ -6,6 +6,8 @@ import type { Clock } from './clock.js';
 import type { Exchange } from './nodes.js';
 import { createMemoryStore } from './outbox.js';
 import type { OutboxStore } from './outbox.js';
+import type { StandingPrice } from './standing.js';
+import type { Displaced } from './upkeep.js';
 
 /**
  * A Notice reports a problem that did not stop a call: a node that failed, lied, or has a wrong clock, or a member of a
@@ -14,6 +16,10 @@ import type { OutboxStore } from './outbox.js';
 export interface Notice {
   readonly node: string;
   readonly error: ParadoxError<ParadoxErrorCode> | Error;
+  /** Set if the client has cancelled a resting intent to free its key's nonces. */
+  readonly displaced?: Displaced;
+  /** Set if prices stay in force that conflict with one which is about to be signed. */
+  readonly standing?: readonly StandingPrice[];
 }
 
 /** The configuration of a client. */

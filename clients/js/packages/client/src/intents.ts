@@ -1,20 +1,27 @@
 // The calls of a client that sign intents.
 import {
   PARADOX_ERROR__CLIENT__REFUSED, ParadoxError, createAskIntent, createBuyIntent, createCancelIntent, createIssueIntent, createPayIntent,
-  createRevokeIntent, createSessionIntent, parseKey, signingKey,
+  createRevokeIntent, createSessionIntent, intentId, parseKey, signingKey,
 } from '@phantom-paradox/core';
-import type { AskIntent, CancelInput, Intent, IntentFrame, Key, Network, Signer } from '@phantom-paradox/core';
+import type { AskIntent, CancelInput, Intent, IntentFrame, IntentId, Key, Network, Signer } from '@phantom-paradox/core';
 
 import { checkWish, idOf, intentIn, wrongArgument } from './arguments.js';
 import type { Identified } from './arguments.js';
+import type { OpenAsk } from './asks.js';
+import { Inquiry } from './bidstatus.js';
 import type { Abortable, ParadoxClient, Wish } from './client.js';
 import type { Settings } from './config.js';
 import type { Follower } from './follow.js';
 import { Lock } from './lock.js';
 import type { Nodes } from './nodes.js';
+import { Offers } from './offers.js';
 import { Owner } from './owner.js';
 import { hasSession } from './sessions.js';
+import { warnOfStanding } from './standing.js';
 import { fetchStatus } from './status.js';
+import type { NetworkTime } from './time.js';
+import { Keeper } from './upkeep.js';
+import type { KeyState } from './upkeep.js';
 import type { SentIntent, Wishes } from './wishes.js';
 
 // The optional members of each kind, besides the reference and the lifetime.
@@ -49,13 +56,26 @@ export function sessionKeyIn(value: unknown): string {
 export class Intents {
   // Two openings for one key go one after the other, so that the second finds the first.
   private readonly keys = new Lock();
+  private readonly offers: Offers;
+  private readonly upkeep = new Map<string, KeyState>();
 
   constructor(
     private readonly settings: Settings,
     private readonly nodes: Nodes,
+    private readonly time: NetworkTime,
     private readonly wishes: Wishes,
     private readonly follower: Follower,
-  ) {}
+  ) {
+    this.offers = new Offers(settings);
+  }
+
+  readonly resume: ParadoxClient['resume'] = async (options) => {
+    const sent = await this.wishes.resumeAll(options?.signal);
+    for (const { signed } of sent.filter((s) => s.signed.kind === 'ask')) {
+      await this.offers.remember(signed);
+    }
+    return sent;
+  };
 
   readonly pay: ParadoxClient['pay'] = (w, options) => this.submit('pay', createPayIntent, w, options);
 
@@ -67,22 +87,25 @@ export class Intents {
   readonly ask: ParadoxClient['ask'] = async (w, options) => {
     const issued = intentIn(w.item);
 
+    let cheaper: OpenAsk[] | undefined;
+    const findCheaper = async (ask: AskIntent): Promise<OpenAsk[]> => {
+      const standing = ask.quantity === undefined ? await warnOfStanding(this.inquiry(options), ask.from, ask) : [];
+      return standing.flatMap((s) => (s.ask ? [{ id: s.id as IntentId, ask: s.ask }] : []));
+    };
+
     // A slow clock would date the ask before the wallet's last sale of the item.
     let least = 0n;
-    const prepare = async (owner: Owner, { item, quantity, created }: AskIntent): Promise<undefined> => {
+    const prepare = async (owner: Owner, draft: AskIntent): Promise<undefined> => {
+      const { item, quantity, created } = draft;
+      cheaper ??= await findCheaper(draft);
       const parted = BigInt(quantity === undefined ? await owner.partedAt(item).catch(() => 0) : 0);
       least = parted < created + maxAskDelay ? parted + 1n : 0n;
     };
     const create: typeof createAskIntent = (network, input) => createAskIntent(network, least > (input.created ?? least) ? { ...input, created: least } : input);
     const sent = await this.submit('ask', create, { ...w, item: issued?.kind === 'issue' ? issued.item : (w.item as string) }, options, { prepare });
 
-    const cheaper = await this.owner(w.signer, options).cheaperThan(sent.signed as AskIntent).catch(() => []); // the ask is made all the same
-    if (cheaper.length === 0) {
-      return sent;
-    }
-    const error = new Error(`a cheaper ask for the item stays open: ${cheaper.map((o) => o.id).join(', ')}; cancel it, or use changePrice`);
-    this.settings.onNotice({ node: sent.node, error });
-    return { ...sent, cheaper };
+    cheaper ??= await findCheaper(sent.signed as AskIntent); // a repeated call prepares nothing
+    return cheaper.length === 0 ? sent : { ...sent, cheaper };
   };
 
   readonly buy: ParadoxClient['buy'] = async (w, options) => {
@@ -97,7 +120,8 @@ export class Intents {
 
   readonly cancel: ParadoxClient['cancel'] = async ({ intent, ...w }, options) => {
     const { from, nonce } = await this.own('intent', intent, w.signer, options);
-    return this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce }, options);
+    const successor = from === w.signer?.address ? await this.offers.end(from, nonce) : undefined;
+    return this.submit<CancelInput, Intent>('cancel', createCancelIntent, { ...w, from, nonce: successor?.nonce ?? nonce }, options);
   };
 
   /** Cancels the nonce that the key's next payment would get. */
@@ -120,10 +144,12 @@ export class Intents {
 
     // Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.
     const owner = this.owner(w.signer, options);
+    const successor = await this.offers.end(old.from, old.nonce);
+    const latest = successor === undefined ? id : intentId(network, successor);
     const cancel = await owner.cancelAll([{ intent: old }]);
     if (cancel !== undefined) {
       await this.follower.waitFor(cancel.id, quantity === undefined ? 'confirmed' : 'settled', options?.signal);
-    } else if ((await owner.status(id)).state === 'unknown' || (await owner.settles(id))) {
+    } else if ((await owner.status(latest)).state === 'unknown' || (await owner.settles(latest))) {
       throw new ParadoxError(PARADOX_ERROR__CLIENT__REFUSED, { node: '', id, code: 'ask_taken', field: 'ask', detail: 'it was sold', closing: false, unanimous: true });
     }
     return this.ask({ ...terms, signer: w.signer, reference: `new price of ${id}` }, options);
@@ -182,12 +208,24 @@ export class Intents {
     const from = parseKey(wallet ?? signer.address);
     const { prepare, check } = steps;
 
-    return this.wishes.submit({
+    const send = (): Promise<SentIntent> => this.wishes.submit({
       signer, from, renew, nonce, check,
       reference: String(reference ?? '').trim() === '' ? undefined : reference,
       wish: describe(kind, from, signer.address, nonce, rest),
       build: (chosen, created, key = signer.address) => create(this.settings.network, { ...rest, from, signer: key, nonce: chosen, created } as unknown as Input),
       prepare: prepare && from === signer.address ? (draft) => prepare(this.owner(signer, options), draft as I) : undefined,
     }, options?.signal);
+    return nonce === undefined ? this.keeper(from, signer, options).submit(kind, send) : send();
+  }
+
+  private keeper(from: Key, signer: Signer, options: Abortable | undefined): Keeper {
+    const name = `${from} ${signer.address}`;
+    const state = this.upkeep.get(name) ?? {};
+    this.upkeep.set(name, state);
+    return new Keeper(this.inquiry(options), this.wishes, this.offers, state, from, signer);
+  }
+
+  private inquiry(options: Abortable | undefined): Inquiry {
+    return new Inquiry(this.settings, this.nodes, this.time, options?.signal);
   }
 }

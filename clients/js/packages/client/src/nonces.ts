@@ -60,16 +60,32 @@ export class Nonces {
         this.windows.set(name, window);
       }
 
-      while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
-        window.next++;
-      }
-      if (window.next === 0n || window.next > window.last) {
+      if (!this.advance(name, window)) {
         throw new ParadoxError(PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, { wallet: from, signer });
       }
       const kept = await keep(window.next);
       window.next++;
       return kept;
     });
+  }
+
+  /** Reports whether a key has a free nonce. */
+  async hasFree(from: Key, signer: Key, signal?: AbortSignal): Promise<boolean> {
+    return this.advance(`${from} ${signer}`, await this.read(from, signer, signal));
+  }
+
+  /** Returns the floor of a key's nonces when it last took one. */
+  floorOf(from: Key, signer: Key): bigint | undefined {
+    const window = this.windows.get(`${from} ${signer}`);
+    return window && window.last - nonceWindow;
+  }
+
+  /** Moves a window to its lowest free nonce, and reports whether there is one. */
+  private advance(name: string, window: Window): boolean {
+    while (window.taken.has(window.next) || this.sent.get(name)?.has(window.next)) {
+      window.next++;
+    }
+    return window.next !== 0n && window.next <= window.last;
   }
 
   /** Notes that a node has an intent. */
@@ -95,9 +111,11 @@ export class Nonces {
     for (const record of await store.list()) {
       const intent = parseIntentText(network, record.text);
       if (intent.expires + margin >= now) {
-        if (intent.from === from && signingKey(intent) === signer && record.link === undefined) {
+        if (intent.from === from && signingKey(intent) === signer && (record.link ?? record.asks ?? record.offer?.ended) === undefined) {
           taken.add(intent.nonce);
         }
+      } else if (record.wish === 'upkeep' && record.offer?.move === undefined) {
+        await store.delete(record.reference);
       } else if (!record.named && (record.stalled ? record.known || record.retryUntil === undefined : record.sig === undefined && record.earlier === undefined)) {
         await store.delete(record.reference);
       }

@@ -33,6 +33,20 @@ export interface OutboxRecord {
   readonly earlier?: readonly Attempt[];
   /** The lot or the bid that the record keeps in place of a wish. It holds no nonce against payments. */
   readonly link?: string;
+  /** The texts of a wallet's open asks by their nonces, which the record keeps in place of a wish. */
+  readonly asks?: Readonly<Record<string, string>>;
+  /** The history that the record keeps in place of a wish. */
+  readonly offer?: OfferHistory;
+}
+
+/** What has become of a resting intent that the client has cancelled to free its key's nonces. */
+export interface OfferHistory {
+  /** The nonces of the first intent and of its successors. */
+  readonly nonces: readonly string[];
+  /** The intent that is being cancelled, from before the cancel is sent until the result is reported. */
+  readonly move?: { readonly text: string; readonly cancel: Attempt; readonly successor?: Attempt } | undefined;
+  /** The reason why the offer gets no further successor. */
+  readonly ended?: string | undefined;
 }
 
 /** One intent that was signed for a wish. */
@@ -49,6 +63,11 @@ export interface OutboxStore {
   set(record: OutboxRecord): Promise<void>;
   delete(reference: string): Promise<void>;
   list(): Promise<readonly OutboxRecord[]>;
+}
+
+/** Returns the links of the stored lots or bids whose references begin with a prefix. */
+export async function storedLinks({ store }: { readonly store: OutboxStore }, prefix: string): Promise<string[]> {
+  return (await store.list()).flatMap((r) => (r.link !== undefined && r.reference.startsWith(prefix) ? [r.link] : []));
 }
 
 /** A store that forgets at the end of the process. */

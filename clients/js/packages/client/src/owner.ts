@@ -108,13 +108,8 @@ export class Owner {
     }
   }
 
-  /** Returns the wallet's open asks for the same item at a lower price in the same mint. */
-  async cheaperThan(ask: AskIntent): Promise<OpenAsk[]> {
-    return (await this.asksFor(ask, 'buyable')).filter((o) => o.ask.mint === ask.mint && o.ask.amount < ask.amount);
-  }
-
-  private async asksFor({ item, quantity }: Pick<AskIntent, 'item' | 'quantity'>, show: 'buyable' | 'all' = 'all'): Promise<OpenAsk[]> {
-    return quantity === undefined ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show }, this.signal) : [];
+  private async asksFor({ item, quantity }: Pick<AskIntent, 'item' | 'quantity'>): Promise<OpenAsk[]> {
+    return quantity === undefined ? fetchAsks(this.parts.settings, this.parts.nodes, { from: this.signer.address, item, show: 'all' }, this.signal) : [];
   }
 
   /** Returns the time of the height in which the wallet last sold an item, or 0. It covers the sales for which a node has no cutoff. */

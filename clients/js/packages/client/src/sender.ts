@@ -168,7 +168,8 @@ export async function sendPatiently<T>(settings: Settings, send: () => Promise<T
 
 const wishName = (reference: string): string => reference && encodeHex(idDigest(textId(new TextEncoder().encode(reference)))).slice(0, 12);
 
-const states: readonly string[] = ['pending', 'accepted', 'settled', 'dropped'];
+/** The states of an intent that a node has. */
+export const states: readonly string[] = ['pending', 'accepted', 'settled', 'dropped'];
 
 // What the bytes and the network file decide was checked here: a node that finds such a fault lies.
 const decidedHere: readonly string[] = ['bad_encoding', 'too_large', 'wrong_network', 'unknown_mint', 'too_long_lived', 'bad_amount', 'bad_fee', 'bad_signature'];

@@ -65,7 +65,7 @@ type Refusal = ParadoxError<typeof PARADOX_ERROR__CLIENT__REFUSED>;
  */
 export class Wishes {
   readonly sender: Sender;
-  private readonly nonces: Nonces;
+  readonly nonces: Nonces;
   private readonly lock = new Lock();
   // The references that a call is working on. An equal wish is not a retry of those.
   private readonly active = new Set<string>();
@@ -436,7 +436,8 @@ export class Wishes {
     throw error;
   }
 
-  private signedOf({ text, sig, form }: Attempt): SignedIntent {
+  /** Returns a stored attempt as a signed intent. */
+  signedOf({ text, sig, form }: Attempt): SignedIntent {
     return { ...parseIntentText(this.settings.network, text), sig: parseSignature(sig), ...(form && { form }) };
   }
 }

@@ -1,0 +1,52 @@
+// Finds the resting intents that hold a key's oldest nonces (docs/spec/resting.md).
+import { parseIntentId, signingKey } from '@phantom-paradox/core';
+import type { AskIntent, Intent, IntentId, Key } from '@phantom-paradox/core';
+
+import { fetchAsks } from './asks.js';
+import { isTaken, maxPendingShown, reach } from './bidstatus.js';
+import type { Inquiry } from './bidstatus.js';
+import type { IntentStatus } from './status.js';
+
+// How many nonces an upkeep frees at least, so that the next one is that far off.
+const gain = 256n;
+
+/** The most asks with which that gain is possible before the window is full. */
+export const maxAsksMovedEarly = reach - gain;
+
+// The codes of a pending intent that pass by themselves.
+const passing: readonly string[] = ['deferred', 'undone', 'not_yet_valid'];
+
+/** Names an intent in a message. */
+export const describeResting = (id: IntentId, i: Intent): string => `the ${i.kind} ${id}${i.kind === 'ask' ? ` for ${i.item}` : ''}`;
+
+/** Reports whether an intent is pending for a reason that does not pass by itself. */
+export const rests = (s: IntentStatus): boolean => s.state === 'pending' && !isTaken(s) && s.why !== undefined && !passing.includes(s.why.code);
+
+/** Returns a key's asks that the node has pooled, in the order of their nonces. */
+export async function restingAsks(q: Inquiry, from: Key, signer: Key): Promise<AskIntent[]> {
+  const open = from === signer ? await fetchAsks(q.settings, q.nodes, { from, show: 'all' }, q.signal) : [];
+  return open.map(({ ask }) => ask).sort((a, b) => Number(a.nonce - b.nonce));
+}
+
+/** Returns the sorted asks whose cancels free enough nonces, or none if no ask holds the floor. */
+export function oldestAsks(asks: readonly AskIntent[], floor: bigint): AskIntent[] {
+  return asks[0]?.nonce === floor + 1n ? asks.filter((ask, k) => ask.nonce <= floor + BigInt(k) + gain) : [];
+}
+
+/** Returns the status of a key's unsettled intent with a nonce, if it can be found. */
+export async function pendingWith(q: Inquiry, from: Key, signer: Key, nonce: bigint): Promise<IntentStatus | undefined> {
+  const listed = await q.nodes.ask({ path: `/api/wallets/${from}?limit=1`, signal: q.signal }, (a) => a.texts('pending').map(parseIntentId));
+
+  // A list that the node has cut is not worth a request per intent. One of them can name the head of its queue.
+  const ids = new Set(listed.length < maxPendingShown ? listed : listed.slice(0, 1));
+  for (const id of ids) {
+    const status = await q.status(id);
+    if (status.intent?.from === from && signingKey(status.intent) === signer && status.intent.nonce === nonce) {
+      return status;
+    }
+    if (status.state === 'pending' && status.why?.blockedBy !== undefined && ids.size < maxPendingShown) {
+      ids.add(status.why.blockedBy);
+    }
+  }
+  return undefined;
+}

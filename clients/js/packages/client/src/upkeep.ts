@@ -1,0 +1,320 @@
+// Cancels the resting intents that would leave a key without a free nonce, and offers the client's own asks again (docs/spec/resting.md).
+import {
+  PARADOX_ERROR__CLIENT__BID, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL, createCancelIntent, intentId,
+  isParadoxError, parseIntentText, signIntent,
+} from '@phantom-paradox/core';
+import type { AskIntent, Intent, IntentId, Key, Signer } from '@phantom-paradox/core';
+
+import { fetchAsks } from './asks.js';
+import { readLot } from './bidlinks.js';
+import { reach } from './bidstatus.js';
+import type { Inquiry } from './bidstatus.js';
+import { describeResting, maxAsksMovedEarly, oldestAsks, pendingWith, restingAsks, rests } from './blockers.js';
+import { abortable } from './nodes.js';
+import { askNonces, nonceWindow } from './nonces.js';
+import { cancelledByUser } from './offers.js';
+import type { Offers } from './offers.js';
+import { storedLinks } from './outbox.js';
+import type { Attempt, OfferHistory } from './outbox.js';
+import { states } from './sender.js';
+import { isStalled } from './status.js';
+import type { SentIntent, Wishes } from './wishes.js';
+
+/** An intent that the client has cancelled to free its key's nonces. */
+export interface Displaced {
+  readonly id: IntentId;
+  readonly intent: Intent;
+  /** The ask that makes the same offer again. Without one, `reason` explains why there is none. */
+  readonly successor?: IntentId;
+  readonly reason?: string;
+}
+
+// How long a cancel may take to settle, in addition to the network's window, in milliseconds.
+const timeout = 120_000;
+// It leaves the user some of the 64 cancels that a node pools for a wallet.
+const cancelsAtOnce = 48;
+
+const isFull = (error: unknown): error is Error => isParadoxError(error, PARADOX_ERROR__CLIENT__NONCE_WINDOW_FULL);
+
+/** What a client remembers of one key's upkeep. */
+export interface KeyState {
+  running?: Promise<string | undefined> | undefined;
+  /** Set while the store is known to have no unfinished cancel of the key. */
+  finished?: boolean;
+  /** The floor at the last early upkeep. */
+  inspected?: bigint;
+}
+
+/** A Keeper performs the upkeep of one key during one call. */
+export class Keeper {
+  constructor(
+    private readonly inquiry: Inquiry,
+    private readonly wishes: Wishes,
+    private readonly offers: Offers,
+    private readonly state: KeyState,
+    private readonly from: Key,
+    private readonly signer: Signer,
+  ) {}
+
+  /** Submits a wish of a kind. It makes room first if the key has no nonce, and afterwards if few are left. */
+  async submit(kind: Intent['kind'], send: () => Promise<SentIntent>): Promise<SentIntent> {
+    const sent = await send().catch((error: unknown) => {
+      if (!isFull(error)) {
+        throw error;
+      }
+      return this.submitAfterRoom(kind, send);
+    });
+
+    await this.keepRoom(sent.signed).catch((cause: unknown) => this.notePostponed(cause)); // the intent is sent all the same
+    return sent;
+  }
+
+  private async submitAfterRoom(kind: Intent['kind'], send: () => Promise<SentIntent>): Promise<SentIntent> {
+    // Concurrent calls share one upkeep. A revoke can cancel more than the others, so it has its own.
+    const { state, inquiry } = this;
+    do {
+      await abortable(state.running ?? Promise.resolve(''), inquiry.signal);
+    } while (kind === 'revoke' && state.running !== undefined);
+    const cause = await abortable(state.running ?? this.run(() => this.makeRoom(kind)), inquiry.signal);
+
+    return send().catch((error: unknown) => {
+      if (isFull(error) && cause !== undefined) {
+        error.message += `: ${cause}`;
+      }
+      throw error;
+    });
+  }
+
+  /** Runs a task as the key's only upkeep, and returns the message of its failure. */
+  private run(task: () => Promise<void>): Promise<string | undefined> {
+    this.state.running = task()
+      .then(() => undefined, (error: unknown) => (error instanceof Error ? error.message : String(error)))
+      .finally(() => { this.state.running = undefined; });
+    return this.state.running;
+  }
+
+  /** Continues an interrupted upkeep, and begins one if an intent's nonce is in the last eighth of the window. */
+  private async keepRoom(sent: Intent): Promise<void> {
+    const { state, from, signer } = this;
+    const floor = this.wishes.nonces.floorOf(from, signer.address);
+    if (sent.kind === 'ask') {
+      await this.offers.remember(sent, floor);
+    }
+
+    const isDue = floor !== undefined && sent.nonce > floor + reach && state.inspected !== floor;
+    if (sent.kind === 'revoke' || state.running !== undefined || (state.finished === true && !isDue)) {
+      return;
+    }
+
+    const failure = await this.run(async () => {
+      await this.finishAll(false);
+      if (isDue) {
+        state.inspected = floor;
+        const asks = await restingAsks(this.inquiry, from, signer.address);
+        await this.displace(asks.length > maxAsksMovedEarly ? [] : oldestAsks(asks, floor));
+      }
+    });
+    if (failure !== undefined) {
+      this.notePostponed(failure);
+    }
+  }
+
+  private notePostponed(cause: unknown): void {
+    this.inquiry.settings.onNotice({ node: '', error: new Error(`freeing the key's nonces is left to a later call: ${String(cause)}`) });
+  }
+
+  private async makeRoom(kind: Intent['kind']): Promise<void> {
+    await this.finishAll(true);
+
+    // Asks that are offered again can take all nonces that their cancels have freed, so a second pass may be needed.
+    for (let pass = 0; pass < 2 && !(await this.wishes.nonces.hasFree(this.from, this.signer.address, this.inquiry.signal)); pass++) {
+      await this.unblock(kind);
+    }
+  }
+
+  /** Removes what holds the oldest nonce of a full window. */
+  private async unblock(kind: Intent['kind']): Promise<void> {
+    const { inquiry, from, signer } = this;
+    const { floor, next, taken } = await askNonces(inquiry.nodes, from, signer.address, inquiry.signal);
+
+    // The node has the later intents, but lacks the ask for which the client holds the oldest nonce.
+    const lost = from === signer.address && next === floor + 1n && taken.size >= reach ? await this.offers.ownAsk(from, next) : undefined;
+    const oldest = lost === undefined ? oldestAsks(await restingAsks(inquiry, from, signer.address), floor) : [lost];
+    if (oldest.length === 0) {
+      return this.unblockOther(floor + 1n, kind);
+    }
+    if (oldest.length < nonceWindow) {
+      return this.displace(oldest);
+    }
+    if (kind === 'ask') {
+      throw new Error('open asks hold all of them, so cancel the oldest');
+    }
+    return this.displace(oldest.slice(0, 1), 'open asks held all nonces of the key');
+  }
+
+  /** Does the same for an intent that is not an ask. A payment that waits for funds yields only to a revoke. */
+  private async unblockOther(nonce: bigint, kind: Intent['kind']): Promise<void> {
+    const status = await pendingWith(this.inquiry, this.from, this.signer.address, nonce);
+    if (status?.intent === undefined) {
+      throw new Error(`the oldest has the nonce ${nonce}`);
+    }
+
+    if (rests(status) && (isStalled(status) || status.intent.kind !== 'pay' || kind === 'revoke')) {
+      await this.displace([status.intent], 'it could not settle');
+    } else if (kind === 'revoke') {
+      await this.settles(status.id);
+    } else {
+      throw new Error(`the oldest is ${describeResting(status.id, status.intent)}${rests(status) ? '; cover or cancel it' : ''}`);
+    }
+  }
+
+  /** Cancels intents, and waits for that. Without a reason to end them, it offers the client's own asks again. */
+  private async displace(list: readonly Intent[], reason?: string): Promise<void> {
+    for (let k = 0; k < list.length; k += cancelsAtOnce) {
+      try {
+        for (const old of list.slice(k, k + cancelsAtOnce)) {
+          await this.signCancel(old, reason);
+        }
+      } finally {
+        await this.finishAll(true);
+      }
+    }
+  }
+
+  private async signCancel(old: Intent, reason: string | undefined): Promise<void> {
+    const { inquiry, from, signer } = this;
+    const { network } = inquiry.settings;
+    const status = await inquiry.status(old);
+    const isDead = status.state === 'unknown' || isStalled(status);
+
+    // A cancel that the user signs in the same second must have another id.
+    const usual = createCancelIntent(network, { from, signer: signer.address, nonce: old.nonce, created: await inquiry.now() });
+    const cancel = await signIntent(network, signer, { ...usual, expires: usual.expires - 1n }, { signal: inquiry.signal });
+    await this.offers.begin(old, cancel, reason ?? (isDead ? 'it could no longer be bought' : undefined));
+  }
+
+  /** Submits the key's stored cancels, and concludes those that have ended. With `wait`, it waits for them. */
+  private async finishAll(wait: boolean): Promise<void> {
+    const { network } = this.inquiry.settings;
+    this.state.finished = false;
+    const records = await this.offers.of(this.from, this.signer.address);
+    const moves = records.flatMap(({ reference, offer: { move } }) => (move ? [{ reference, ...move }] : []));
+    const answers = await this.send(moves.map(({ cancel }) => cancel));
+
+    let finished = true;
+    for (const [k, { reference, text, cancel }] of moves.entries()) {
+      if (wait || (answers[k] !== 'pending' && answers[k] !== 'accepted')) {
+        await this.finish(reference, parseIntentText(network, text), cancel, answers[k]!);
+      } else {
+        finished = false;
+      }
+    }
+    this.state.finished = finished;
+  }
+
+  /** Returns the state of each submitted intent, or the code of its refusal. */
+  private async send(attempts: readonly Attempt[]): Promise<string[]> {
+    const results = await this.wishes.sender.sendAll(attempts.map((a) => this.wishes.signedOf(a)), this.inquiry.signal);
+    return results.map((result) => result.state ?? result.refused.code);
+  }
+
+  /** Waits for the end of an offer's cancel, given the node's answer to it, and concludes the offer. */
+  private async finish(reference: string, old: Intent, cancel: Attempt, answer: string): Promise<void> {
+    const id = intentId(this.inquiry.settings.network, old);
+    const isKnown = states.includes(answer);
+
+    if (answer === 'pruned') {
+      this.report({ id, intent: old, reason: 'the node cannot prove that the cancel has settled' });
+    } else if (answer === 'equivocation') { // another cancel is pending, and frees the nonce just as well
+      await this.offers.change(reference, { ended: cancelledByUser, move: undefined });
+      await this.settles(id);
+    } else if (isKnown && (await this.settles(cancel.id))) {
+      await this.endIfOutdated(reference, old, this.wishes.signedOf(cancel).created);
+      this.report({ id, intent: old, ...(await this.offerAgain(reference, old)) });
+    }
+
+    await this.offers.change(reference, { move: undefined });
+    if (!isKnown && !['pruned', 'equivocation', 'nonce_used', 'expired'].includes(answer)) {
+      throw new Error(`the cancel of ${describeResting(id, old)} is refused as ${answer}`);
+    }
+  }
+
+  /** Waits for the end of an intent, and reports whether it is proven to have settled. */
+  private async settles(id: IntentId): Promise<boolean> {
+    const { clock, file } = this.inquiry.settings;
+    const deadline = clock.now() + timeout + Number(file.params.max_wait_ms);
+    while (clock.now() < deadline) {
+      const status = await this.inquiry.status(id);
+      if (status.state === 'settled' || status.state === 'dropped' || isStalled(status)) {
+        return status.state === 'settled';
+      }
+      await this.inquiry.pause();
+    }
+    throw new Error(`${id} has not settled in time`);
+  }
+
+  /** Submits the successor of an intent whose cancel has settled, unless its offer has ended. */
+  private async offerAgain(reference: string, old: Intent): Promise<Pick<Displaced, 'successor' | 'reason'>> {
+    const read = async (): Promise<Partial<OfferHistory>> => (await this.inquiry.settings.store.get(reference))?.offer ?? {};
+    const before = await read();
+    if (before.ended === undefined && before.move !== undefined && before.move.successor === undefined) {
+      await this.signSuccessor(reference, old);
+    }
+
+    const { ended, move } = await read();
+    if (ended !== undefined || move?.successor === undefined) {
+      return { reason: ended ?? 'another client with this store has concluded it' };
+    }
+    await this.offers.remember(this.wishes.signedOf(move.successor));
+    const [answer = ''] = await this.send([move.successor]);
+    return states.includes(answer) ? { successor: move.successor.id } : { reason: `the node refuses it as ${answer}` };
+  }
+
+  /** Ends an offer if the wallet has named another price for its goods since the time of the cancel, or has parted with them. */
+  private async endIfOutdated(reference: string, old: Intent, cancelled: bigint): Promise<void> {
+    if (old.kind !== 'ask') {
+      return;
+    }
+    const { settings, nodes, signal } = this.inquiry;
+    const asks = await fetchAsks(settings, nodes, { from: old.from, item: old.item, show: 'all' }, signal);
+    const lots = await storedLinks(settings, `lot ${old.from} ${old.item} `);
+
+    if (asks.some(({ ask }) => ask.created > cancelled) || lots.some((link) => readLot(settings.network, link).opened > cancelled)) {
+      await this.offers.change(reference, { ended: 'the wallet has named a new price since' });
+    } else if (old.quantity === undefined && (await this.hasParted(old))) {
+      await this.offers.change(reference, { ended: 'the item has changed hands' });
+    }
+  }
+
+  /** Reports whether an ask is for a unique item that the wallet has not owned ever since. */
+  private async hasParted(old: AskIntent): Promise<boolean> {
+    try {
+      const { owner, parted } = await this.inquiry.item(old.item);
+      return owner !== old.from || parted >= old.created;
+    } catch (error) {
+      if (!isParadoxError(error, PARADOX_ERROR__CLIENT__BID)) {
+        throw error;
+      }
+      return true; // the item has left the vault
+    }
+  }
+
+  /** Signs and stores an ask that differs only in its nonce. It keeps the time of creation, so any sale that supersedes the old ask supersedes both. */
+  private signSuccessor(reference: string, old: Intent): Promise<void> {
+    const { settings: { network }, signal } = this.inquiry;
+    return this.wishes.nonces.take(this.from, this.signer.address, (nonce) => signIntent(network, this.signer, { ...old, nonce }, { signal }).then(
+      (ask) => this.offers.succeed(reference, old, ask),
+      (error: unknown) => {
+        signal?.throwIfAborted();
+        return this.offers.change(reference, { ended: `the new ask was not signed: ${String(error)}` });
+      },
+    ), signal);
+  }
+
+  private report(displaced: Displaced): void {
+    const { id, intent, successor, reason } = displaced;
+    const end = successor === undefined ? `has ended: ${reason}` : `is on offer again as ${successor}`;
+    const error = new Error(`${describeResting(id, intent)} was cancelled to free the key's nonces, and ${end}`);
+    this.inquiry.settings.onNotice({ node: '', error, displaced });
+  }
+}
