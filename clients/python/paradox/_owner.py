@@ -5,9 +5,10 @@ docs/decisions/0053-superseded-intents.md has the reasons."""
 import urllib.parse
 import warnings
 from collections.abc import Iterable
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
+from ._offers import Offers
 from .errors import IntentError, NodeError
 from .intent import Intent
 from .sessions import Session, has_prompt_sessions, read_session
@@ -76,13 +77,17 @@ class Owner:
         least = self._parted_at(ask["item"]) + 1
         return {**ask, "created": least} if 0 < least - ask["created"] <= _MAX_ASK_DELAY else ask
 
-    def cheaper(self, ask: Intent) -> list[str]:
-        """Returns the ids of the wallet's open asks for the same item at a lower price in the same mint."""
+    def warn_of_cheaper(self, ask: Intent, stacklevel: int) -> None:
+        """Warns of the wallet's open asks for the same item at a lower price in the same mint."""
         same_mint = (s for s in self._asks_for(ask, "buyable") if s.signed["mint"] == ask["mint"])
-        return [s.status.id for s in same_mint if s.signed["amount"] < ask["amount"]]
+        if cheaper := ", ".join(s.status.id for s in same_mint if s.signed["amount"] < ask["amount"]):
+            warnings.warn(f"a cheaper ask for the item stays open: {cheaper}; see change_price", stacklevel=stacklevel)
 
     def withdraw(self, old: Shown) -> None:
         """Cancels an ask, and waits until it cannot sell beside a new one. It raises if the ask is sold."""
+        address = self.key.address
+        if successor := Offers(self.client.outbox, self.client.network, address, address).end(old.signed["nonce"]):
+            old = Shown(replace(old.status, id=self.client._id(successor)), successor)
         cancel = self._cancel([old])
 
         # Of two asks for tokens both can sell, so there a confirmation, which can become void, is not enough.

@@ -15,11 +15,13 @@ from typing import Any, Literal, overload
 from . import intent
 from ._arguments import checked_wish, expiry, named
 from ._committees import Committees
+from ._offers import Offers
 from ._owner import Owner, Shown
+from ._upkeep import Keeper
 from .confirmation import Slice, verify_confirmation
 from .errors import EncodingError, IntentError, NodeError, ProofError, ReferenceConflictError, RefundError, UncertainError
 from .network import NetworkFile
-from .outbox import Nonces, Outbox, Record, shared
+from .outbox import Nonces, Outbox, Record, shared, window_full
 from .receipt import Committee, Header, verify_receipt
 from .request import REFUND_STEM, Request, make_request, refund_memo
 from .sessions import Session, has_prompt_sessions, lag_pauses, may_lack_session, read_session
@@ -32,6 +34,8 @@ _LONGEST = 16 << 20
 _NODE_WAIT = 5
 # What a request raises if its answer is missing or is not a node's.
 _NO_ANSWER = (OSError, http.client.HTTPException, EncodingError)
+# What an upkeep raises if a node fails, lies or refuses.
+_UPKEEP_ERRORS = (NodeError, IntentError, ProofError, KeyError, *_NO_ANSWER)
 # The results that stand for a wish before that of its last attempt, the best first.
 _RANKS = ("settled", "accepted", "pending", "pruned")
 # The seconds before a request's `since` in which a payment counts, because a shop's clock may be ahead.
@@ -145,6 +149,8 @@ class Client:
         self.node, self.file, self.network, self.timeout = node.rstrip("/"), file, file.network, timeout
         self.outbox, self.retry_wait = outbox or shared(f"{self.node} {file.hash}"), retry_wait
         self._owners: dict[str, Owner] = {}  # by signature, of the intents that `submit` has yet to make way for
+        self._keepers: dict[str, Keeper] = {}  # by signature, of the intents whose submission upkeep follows
+        self._inspected: dict[tuple[str, str], int] = {}
 
     def pay(
         self, key: Keypair, to: str, mint: str, amount: str, *, wallet: str | None = None, memo: str | None = None, lifetime: int | None = None, reference: str | None = None
@@ -166,6 +172,7 @@ class Client:
         id = intent.intent_id(self.network, record.attempts[0])
         try:
             result = self._deliver(record, key, draft)
+            self._keep_room(record.attempts)
         except BaseException as error:
             if reference is None and (record.resumed or not isinstance(error, IntentError)):
                 self.outbox.mark(id, "sent" if isinstance(error, IntentError) and error.code == "nonce_used" else "open")
@@ -243,6 +250,8 @@ class Client:
         """Signs an offer of an item for a price, and sends nothing. `items` and `deposited_item` return the names of items; `to` is the only one who may buy."""
         m = self.network.mint(mint)
         wish = {"kind": "ask", "from": key.address, "item": item, "mint": m.mint, "amount": intent.base_units(amount, m.decimals), "to": to, "memo": memo}
+        with contextlib.suppress(NodeError, ProofError, KeyError, *_NO_ANSWER):  # `submit` looks again
+            Owner(self, key).warn_of_cheaper(wish, stacklevel=3)
         return self.sign(key, wish, lifetime)
 
     def change_price(self, key: Keypair, ask: Identified, amount: str) -> intent.Intent:
@@ -461,6 +470,10 @@ class Client:
             raise RefundError(f"{status.id} cannot be refunded yet: {other} may still arrive; repeat that call first, or let it expire")
 
         draft = self._draft(key, self._payment(paid["to"], paid["from"], m.mint, amount, memo), None)
+        if not self.outbox.attempts(memo) and not Offers(self.outbox, self.network, paid["to"], key.address).has_room(nonces):
+            self._make_room(key, paid["to"], "pay", nonces)
+            if self._nonces(paid["to"], key.address).floor > nonces.floor:
+                return self._refund(key, payment, amount, reference)
         record = self._begin(key, draft, memo, nonces)
         first = intent.intent_id(self.network, record.attempts[0])
         try:
@@ -506,6 +519,10 @@ class Client:
         if draft["kind"] == "ask" and "quantity" not in draft:
             with contextlib.suppress(NodeError, KeyError, *_NO_ANSWER):  # the item may not be issued yet
                 draft = owner.after_last_sale(draft)
+        if draft["kind"] == "cancel" and "signer" not in draft:
+            intent.check(self.network, draft)
+            successor = Offers(self.outbox, self.network, key.address, key.address).end(draft["nonce"])
+            draft["nonce"] = (successor or draft)["nonce"]
 
         signed = self._begin(key, draft, named(reference)).attempts[-1]
         if signed["kind"] in ("ask", "buy", "session", "revoke") and "signer" not in signed:
@@ -519,8 +536,7 @@ class Client:
         if (owner := self._owners.get(signed.get("sig", ""))) is None:
             return None
         try:
-            if cheaper := owner.cheaper(signed):
-                warnings.warn(f"a cheaper ask for the item stays open: {', '.join(cheaper)}; see change_price", stacklevel=4)
+            owner.warn_of_cheaper(signed, stacklevel=5)
             cancel = owner.make_way(signed)
         except (NodeError, IntentError, *_NO_ANSWER) as error:
             if isinstance(error, NodeError) and error.status == 404:  # a proxy may pass only some routes
@@ -552,14 +568,48 @@ class Client:
         try:
             if reference is not None and (record := self.outbox.find(draft, reference)):
                 return record
-            nonces = nonces or self._nonces(draft["from"], key.address)
-            return self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
+            if nonces:
+                return self._sign_first(key, draft, reference, nonces)
+            return self._sign_with_room(key, draft, reference)
         except ReferenceConflictError as error:
             attempts = [a for a in self.outbox.attempts(error.reference) if a["network"] == self.network.hash]
             conflict = self._conflict(error.reference, attempts) if attempts else error
             if not self.outbox.pass_on(error.reference, draft, conflict.id, conflict.state):
                 raise conflict from None
         return self._begin(key, draft, reference, nonces)
+
+    def _sign_first(self, key: Keypair, draft: intent.Intent, reference: str | None, nonces: Nonces) -> Record:
+        record = self.outbox.begin(self.network, draft, reference, nonces, lambda i: intent.sign(self.network, key, i))
+        if draft["kind"] not in ("cancel", "revoke"):
+            self._keepers[record.attempts[-1]["sig"]] = Keeper(self, key, draft["from"], nonces.floor)
+            if len(self._keepers) > _MAX_UNSENT:
+                self._keepers.pop(next(iter(self._keepers)), None)
+        return record
+
+    def _sign_with_room(self, key: Keypair, draft: intent.Intent, reference: str | None) -> Record:
+        nonces = self._nonces(draft["from"], key.address)
+        try:
+            return self._sign_first(key, draft, reference, nonces)
+        except NodeError:  # The outbox raises it only for a full window.
+            self._make_room(key, draft["from"], draft["kind"], nonces)
+        return self._sign_first(key, draft, reference, self._nonces(draft["from"], key.address))
+
+    def _make_room(self, key: Keypair, wallet: str, kind: str, nonces: Nonces) -> None:
+        try:
+            Keeper(self, key, wallet, nonces.floor).make_room(kind)
+        except _UPKEEP_ERRORS as error:
+            if isinstance(error, NodeError) and error.code == "nonce_out_of_window":
+                raise
+            raise window_full(str(error)) from error
+
+    def _keep_room(self, submitted: Iterable[intent.Intent]) -> None:
+        """Performs the upkeep that follows a submission, once for each key. A failure only warns."""
+        due = {(s["from"], s.get("signer")): (keeper, s["nonce"]) for s in submitted if (keeper := self._keepers.pop(s["sig"], None))}
+        for keeper, nonce in due.values():
+            try:
+                keeper.keep_room(nonce, self._inspected)
+            except _UPKEEP_ERRORS as error:
+                warnings.warn(f"freeing the key's nonces is left to a later call: {error}", stacklevel=3)
 
     def _conflict(self, reference: str, attempts: list[intent.Intent]) -> ReferenceConflictError:
         """Returns the error that names the attempt which has come furthest."""
@@ -596,6 +646,7 @@ class Client:
                 raise UncertainError(result["id"], "it was sent before, and the node refuses it as expired by its clock", "expired")
             if result.get("code"):
                 raise IntentError(result["code"], result.get("field", ""), result.get("detail", ""))
+        self._keep_room(given)
         ids = (result["id"] for result in results)
         return [cancel or next(ids) for cancel in cancels]
 

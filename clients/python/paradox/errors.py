@@ -74,3 +74,14 @@ class TransactionError(ParadoxError):
 
 class TransactionUncertainError(ParadoxError):
     """It is not known whether a transaction with the vault has landed. A repeated deposit may be paid twice."""
+
+
+class DisplacedWarning(UserWarning):
+    """The client has cancelled the resting `intent` with the id `id` to free its key's nonces. `successor` is the ask
+    that makes the same offer again. Without one, `reason` explains why there is none."""
+
+    def __init__(self, id: str, intent: dict[str, Any], successor: str | None = None, reason: str = ""):
+        what = f"the {intent['kind']} {id}" + (f" for {intent['item']}" if intent["kind"] == "ask" else "")
+        end = f"is on offer again as {successor}" if successor else f"has ended: {reason}"
+        super().__init__(f"{what} was cancelled to free the key's nonces, and {end}")
+        self.id, self.intent, self.successor, self.reason = id, intent, successor, reason

@@ -27,6 +27,7 @@ _REFUND_WAIT = 600  # seconds for which a refund waits for those of other proces
 # or its wait has stalled),
 # claimed (it was open, and a call sends it again), foreign (another outbox signed the same bytes for another wish).
 # Retries of an open wish move `expires` beyond the intent's own expiry.
+# A row of `offers` is a resting intent that upkeep or its user has cancelled (_offers.py).
 _SCHEMA = """
 CREATE TABLE IF NOT EXISTS intents (
     id TEXT PRIMARY KEY, name TEXT NOT NULL, named INTEGER NOT NULL, wish TEXT NOT NULL, key TEXT NOT NULL,
@@ -34,7 +35,16 @@ CREATE TABLE IF NOT EXISTS intents (
 CREATE INDEX IF NOT EXISTS by_name ON intents (name);
 CREATE INDEX IF NOT EXISTS by_nonce ON intents (key, nonce);
 CREATE INDEX IF NOT EXISTS by_age ON intents (named, state, expires);
+CREATE TABLE IF NOT EXISTS offers (
+    key TEXT NOT NULL, nonce INTEGER NOT NULL, expires INTEGER NOT NULL, signed TEXT NOT NULL,
+    cancel TEXT, successor TEXT, ended TEXT, PRIMARY KEY (key, nonce));
 """
+
+
+def window_full(cause: str = "") -> NodeError:
+    """Returns the error of a key that has no free nonce."""
+    text = "all nonces of the key are in use; wait until one of its intents is settled"
+    return NodeError(200, "nonce_out_of_window", f"{text}: {cause}" if cause else text)
 
 
 @dataclass(frozen=True)
@@ -289,7 +299,12 @@ class Outbox:
         )
 
     def _free(self, key: str, nonces: Nonces, ended: int) -> int:
-        """Returns the lowest nonce that is neither in use nor held. An unused nonce stops the key's window, so a
+        if nonce := self._lowest_free(key, nonces, ended):
+            return nonce
+        raise window_full()
+
+    def _lowest_free(self, key: str, nonces: Nonces, ended: int) -> int:
+        """Returns the lowest nonce that is neither in use nor held, or 0. An unused nonce stops the key's window, so a
         refused intent holds its own only if it has a reference, and only while another is free."""
         query = (
             "SELECT nonce, state FROM intents WHERE key = ? AND nonce >= ? AND expires >= ?"
@@ -301,9 +316,7 @@ class Outbox:
         for taken in (used | {n for n, _ in held}, used | {n for n, state in held if state != "refused"}):
             if free := next((n for n in window if n not in taken), 0):
                 return free
-        raise NodeError(
-            200, "nonce_out_of_window", "all nonces of the key are in use; wait until one of its intents is settled"
-        )
+        return 0
 
 
 # SQLite's connections to a file must not cross a fork, and no lock may be held during one.

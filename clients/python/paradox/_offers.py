@@ -1,0 +1,89 @@
+"""What an outbox keeps for upkeep: the cancel of each displaced intent, and the ask that has succeeded it."""
+
+import json
+import time
+from collections.abc import Callable
+from dataclasses import dataclass
+
+from . import intent
+from .intent import Intent, Network
+from .outbox import _MARGIN, Nonces, Outbox, _key
+
+CANCELLED_BY_USER = "its user has cancelled it"
+
+
+@dataclass(frozen=True)
+class Offers:
+    """The offers of one signing key. Processes can share them."""
+
+    outbox: Outbox
+    network: Network
+    wallet: str
+    signer: str
+
+    @property
+    def _key(self) -> str:
+        return _key({"network": self.network.hash, "from": self.wallet, "signer": self.signer})
+
+    def own(self, nonce: int) -> Intent | None:
+        """Returns the outbox's latest intent with a nonce, apart from cancels."""
+        with self.outbox._transaction() as db:
+            query = "SELECT signed FROM intents WHERE key = ? AND nonce = ? ORDER BY rowid DESC"
+            signed: list[Intent] = [json.loads(text) for (text,) in db.execute(query, (self._key, nonce))]
+        return next((i for i in signed if i["kind"] != "cancel"), None)
+
+    def has_room(self, nonces: Nonces) -> bool:
+        """Reports whether the outbox finds a free nonce."""
+        with self.outbox._transaction():
+            return self.outbox._lowest_free(self._key, nonces, int(time.time()) - _MARGIN) != 0
+
+    def note(self, old: Intent, *, cancel: Intent | None = None, ended: str | None = None) -> None:
+        """Stores the cancel of an intent, or the reason why it must not come back. An earlier one of either stays."""
+        with self.outbox._transaction() as db:
+            db.execute("DELETE FROM offers WHERE cancel IS NULL AND expires < ?", (int(time.time()) - _MARGIN,))
+            db.execute(
+                "INSERT INTO offers VALUES (?, ?, ?, ?, ?, NULL, ?) ON CONFLICT (key, nonce) DO UPDATE"
+                " SET cancel = COALESCE(cancel, excluded.cancel), ended = COALESCE(ended, excluded.ended)",
+                (self._key, old["nonce"], old["expires"], json.dumps(old), cancel and json.dumps(cancel), ended),
+            )
+
+    def end(self, nonce: int) -> Intent | None:
+        """Keeps the ask with a nonce from being offered again. If it already has been, returns the latest successor."""
+        ask = self.own(nonce)
+        if ask is None or ask["kind"] != "ask":
+            return None
+
+        self.note(ask, ended=CANCELLED_BY_USER)
+        with self.outbox._transaction():
+            successor, _ = self._read(nonce)
+        return successor and (self.end(successor["nonce"]) or successor)
+
+    def unfinished(self) -> list[tuple[Intent, Intent]]:
+        """Returns the displaced intents whose ends are not reported yet, each with its cancel."""
+        with self.outbox._transaction() as db:
+            query = "SELECT signed, cancel FROM offers WHERE key = ? AND cancel IS NOT NULL ORDER BY nonce"
+            return [(json.loads(old), json.loads(cancel)) for old, cancel in db.execute(query, (self._key,))]
+
+    def successor(self, old: Intent, nonces: Nonces, sign: Callable[[Intent], Intent]) -> Intent | str:
+        """Returns the one successor of a cancelled ask, or the reason why it gets none. The successor differs only
+        in its nonce. It keeps the time of creation, so any sale that supersedes the old ask supersedes both."""
+        with self.outbox._transaction() as db:
+            ask, ended = self._read(old["nonce"])
+            if known := ended or ask:
+                return known
+
+            ask = sign({**old, "nonce": self.outbox._free(self._key, nonces, int(time.time()) - _MARGIN)})
+            self.outbox._insert(self.network, intent.intent_id(self.network, ask), False, ask)
+            query = "UPDATE offers SET successor = ? WHERE key = ? AND nonce = ?"
+            db.execute(query, (json.dumps(ask), self._key, old["nonce"]))
+            return ask
+
+    def drop_cancel(self, old: Intent) -> None:
+        """Notes that the cancel of an intent needs no further step."""
+        with self.outbox._transaction() as db:
+            db.execute("UPDATE offers SET cancel = NULL WHERE key = ? AND nonce = ?", (self._key, old["nonce"]))
+
+    def _read(self, nonce: int) -> tuple[Intent | None, str | None]:
+        query = "SELECT successor, ended FROM offers WHERE key = ? AND nonce = ?"
+        successor, ended = self.outbox._db.execute(query, (self._key, nonce)).fetchone() or (None, "it has expired")
+        return json.loads(successor) if successor else None, ended
