@@ -124,6 +124,12 @@ func explainValues(k *kong.Kong) error {
 				return decodeInteger(ctx.Scan.Pop().String(), target)
 			}
 
+			if d, err := parseDays(token.String()); problem == notADuration && token.IsValue() && err == nil {
+				ctx.Scan.Pop()
+				target.SetInt(int64(d))
+				return nil
+			}
+
 			err := defaults.ForType(t).Decode(ctx, target)
 			if err != nil && token.IsValue() {
 				return fmt.Errorf(problem, token.String())

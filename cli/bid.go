@@ -51,7 +51,7 @@ func (f tradeFlags) trade(ctx context.Context, a *app, needsKey bool, run func(*
 	}
 	defer k.close()
 
-	t := &trade{intentSubmitter: k, trader: &client.Trader{Node: k.node, File: k.file}, page: k.node.Address() + "/wallet"}
+	t := &trade{intentSubmitter: k, trader: &client.Trader{Node: k.node, File: k.file}, page: k.walletPage(ctx)}
 
 	if needsKey {
 		key, err := f.load(ctx, a, k.config)
@@ -60,6 +60,7 @@ func (f tradeFlags) trade(ctx context.Context, a *app, needsKey bool, run func(*
 		}
 
 		t.trader = k.node.Trader(k.file, outboxDir(k.config.Home, k.net, publicOf(key)), key)
+		t.trader.Quiet = true
 	}
 
 	return k.explainUnreachable(run(t))
@@ -128,6 +129,9 @@ func (c bidPlaceCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
+
+		price := client.Price{Kind: client.BidPrice, Item: lot.Item, Mint: lot.Mint, Amount: amount}
+		t.warnOfStanding(ctx, t.trader, price, known...)
 
 		show := func(w io.Writer) {
 			m, _ := t.net.MintOf(lot.Mint)

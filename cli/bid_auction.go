@@ -19,7 +19,7 @@ type auctionCmd struct {
 }
 
 type auctionOpenCmd struct {
-	Item  string `arg:"" help:"The item: ISSUER/NAME, or the name of one that you have issued."`
+	Item  string `arg:"" help:"The item: ISSUER/NAME, or the name of one that you own."`
 	Price string `arg:"" help:"The least price."`
 	Mint  string `arg:"" help:"The price's mint."`
 
@@ -35,8 +35,13 @@ expiry, usually an hour later. A lot that you do not close sells nothing.`
 }
 
 func (c auctionOpenCmd) Run(ctx context.Context, a *app) error {
-	return c.trade(ctx, a, true, func(t *trade) (err error) {
-		l := client.Lot{Item: draft.ItemName(t.trader.Key, c.Item), Tries: c.Tries}
+	return c.trade(ctx, a, true, func(t *trade) error {
+		item, err := t.itemNamed(ctx, t.trader.Key, c.Item)
+		if err != nil {
+			return err
+		}
+
+		l := client.Lot{Item: draft.ItemName(t.trader.Key, item), Tries: c.Tries}
 
 		l.Mint, l.Least, err = draft.Price(t.net, c.Price, c.Mint)
 		if err == nil && c.Step != "" {
@@ -46,6 +51,8 @@ func (c auctionOpenCmd) Run(ctx context.Context, a *app) error {
 		if err != nil {
 			return err
 		}
+
+		t.warnOfStanding(ctx, t.trader, client.Price{Kind: client.LotPrice, Item: l.Item, Mint: l.Mint, Amount: l.Least})
 
 		show := func(w io.Writer) {
 			m, _ := t.net.MintOf(l.Mint)
@@ -96,12 +103,13 @@ func (c auctionShowCmd) Run(ctx context.Context, a *app) error {
 
 type auctionCloseCmd struct {
 	Lot       string   `arg:"" help:"The lot, as a link or a file."`
-	Bids      []string `arg:"" help:"Links, or files of links. Of equal bids, the first wins."`
+	Bids      []string `arg:"" help:"Links, or files with links in any text. Of equal bids, the first wins."`
 	dealFlags `embed:""`
 }
 
 func (auctionCloseCmd) Help() string {
-	return `If a bid fails, it goes on to the next. After an interruption, repeat it with the same bids.`
+	return `It shows the best covered bid and any damaged link before it signs. If that bid fails, it goes on to the
+next. After an interruption, repeat it with the same bids.`
 }
 
 func (c auctionCloseCmd) Run(ctx context.Context, a *app) error {
@@ -116,9 +124,14 @@ func (c auctionCloseCmd) Run(ctx context.Context, a *app) error {
 			return err
 		}
 
+		preview, err := bidding.PreviewClosing(ctx, t.trader, lot, bids, invalid)
+		if err != nil {
+			return err
+		}
+
 		show := func(w io.Writer) {
 			bidding.OfLot(t.net, lot, "").Print(w, t.net)
-			fmt.Fprintf(w, "sell     to the best of %s\n", count(len(bids), "valid bid"))
+			fmt.Fprintf(w, "sell     to the best of %s\n%s", count(len(bids), "valid bid"), preview)
 		}
 
 		return c.deal(ctx, t, show, func(ctx context.Context) error {

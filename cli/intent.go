@@ -87,6 +87,8 @@ type intentSubmitter struct {
 
 	// askIsOver is set if the ask of a buy is sold or dropped, so that a refusal will not pass.
 	askIsOver bool
+	// askHasSold is set if its sale is confirmed or accepted. A node would keep a further buy pending.
+	askHasSold bool
 	// warning names an earlier payment that the one to be signed may repeat, or is empty.
 	warning string
 	// brief is set if the output leaves out what only programs and auditors need.

@@ -124,6 +124,7 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 	limit := time.AfterFunc(s.Timeout, cancel)
 	defer limit.Stop()
 	wish := s.wish(ctx, k, i, limit)
+	upkeep := k.a.upkeep(ctx, k.file, k.key, s.Yes)
 
 	for last := (client.Sent{}); ; {
 		box, err := k.a.openOutbox(limited, k.node, outboxDir(k.config.Home, k.net, i.From), s.Timeout)
@@ -136,7 +137,7 @@ func (s signFlags) sendRetrying(ctx context.Context, k *intentSubmitter, i inten
 			}
 		}
 
-		sent := box.SubmitAll(limited, k.net, []client.Wish{wish})[0]
+		sent := box.WithUpkeep(upkeep).SubmitAll(limited, k.net, []client.Wish{wish})[0]
 		_ = box.Close()                       // it only releases a lock
 		if last.Code != "" && !last.Resumed { // the earlier call was this command's
 			sent.Resumed = false
@@ -178,6 +179,9 @@ func (s signFlags) wish(ctx context.Context, k *intentSubmitter, i intent.Intent
 
 	shown := uint64(0)
 	w.Sign = func(i *intent.Intent) (*intent.Signed, error) {
+		if k.askHasSold { // The retry of a buy does not come here.
+			return nil, fmt.Errorf("%w: %s: the ask has just been sold, so no buy was signed", errRefused, intent.AskTaken)
+		}
 		if i.Nonce == shown {
 			return intent.Sign(k.key, k.net, *i)
 		}

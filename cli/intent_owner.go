@@ -76,7 +76,11 @@ func (s signFlags) sendAsOwner(ctx context.Context, k *intentSubmitter, i intent
 
 	defer limit.Stop()
 
-	owner := &client.Owner{Node: k.node, File: k.file}
+	owner := &client.Owner{Node: k.node, File: k.file, EndOffer: k.endOffer}
+	owner.Warn = func(ctx context.Context, seller intent.Key, p client.Price) {
+		dir := outboxDir(k.config.Home, k.net, seller)
+		k.warnOfStanding(ctx, &client.Trader{Node: k.node, File: k.file, Dir: dir, Wallet: seller}, p)
+	}
 	owner.Sign = func(side *intent.Intent) (*intent.Signed, error) {
 		limit.Stop()
 		defer limit.Reset(timeout)
@@ -105,11 +109,6 @@ func (s signFlags) sendAsOwner(ctx context.Context, k *intentSubmitter, i intent
 
 	if s.replaces != nil {
 		return owner.ChangePrice(limited, *s.replaces, i)
-	}
-
-	cheaper, _ := owner.CheaperAsks(limited, &i) // The submission reports a node that does not answer.
-	for _, id := range cheaper {
-		k.a.note("Warning: your cheaper ask %s for this item stays open. paradox intent reprice changes a price.\n\n", id)
 	}
 
 	return owner.Send(limited, i)

@@ -1,12 +1,12 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"strings"
 
-	"github.com/phantom-paradox/paradox/cli/internal/addressbook"
 	client "github.com/phantom-paradox/paradox/clients/go"
 	"github.com/phantom-paradox/paradox/clients/go/draft"
 	"github.com/phantom-paradox/paradox/intent"
@@ -57,7 +57,7 @@ func (p intentPayCmd) Run(ctx context.Context, a *app) error {
 }
 
 type intentAskCmd struct {
-	Item      string `arg:"" help:"What is offered: a name of your own, ISSUER/NAME of another's, or a mint's symbol with --quantity."`
+	Item      string `arg:"" help:"What is offered: your item's name, ISSUER/NAME, or a mint's symbol with --quantity."`
 	Price     string `arg:"" help:"The total price, in the mint's own unit."`
 	Mint      string `arg:"" help:"The symbol or key of the price's mint."`
 	Quantity  string `help:"How much of a mint is offered, in its own unit." placeholder:"AMOUNT"`
@@ -81,11 +81,11 @@ func (s intentAskCmd) Run(ctx context.Context, a *app) error {
 			return nil, err
 		}
 
-		book, err := addressbook.Read(k.config.Home)
+		item, err := k.itemNamed(ctx, k.frame.From, s.Item)
 		if err != nil {
 			return nil, err
 		}
-		return k.frame.Ask(k.net, book.Item(s.Item), s.Quantity, s.Price, s.Mint, to)
+		return k.frame.Ask(k.net, item, s.Quantity, s.Price, s.Mint, to)
 	})
 }
 
@@ -130,6 +130,7 @@ func (b intentBuyCmd) Run(ctx context.Context, a *app) error {
 		}
 
 		k.askIsOver = status.State == client.Settled || status.State == client.Dropped
+		k.askHasSold = status.State == client.Accepted || (status.State == client.Pending && len(status.Confirmed) > 0)
 		if err := checkBuyable(ask, id, k.frame.From); err != nil {
 			return nil, err
 		}
@@ -188,35 +189,46 @@ func (c intentCancelCmd) Run(ctx context.Context, a *app) error {
 	}
 
 	return c.signAndSubmit(ctx, a, "", func(ctx context.Context, k *intentSubmitter) (*intent.Intent, error) {
-		nonce := c.Nonce
-		if c.ID != "" {
-			id, err := intent.ParseID(c.ID)
-			if err != nil {
-				return nil, errInput.Wrap(err)
-			}
-
-			s, err := k.node.Intent(ctx, id)
-			if err != nil {
-				return nil, err
-			}
-
-			old, err := k.verifyIntent(s, id)
-			if err != nil {
-				return nil, err
-			}
-
-			if err := k.checkCancellable(s, id); err != nil {
-				return nil, err
-			}
-			if old.From != k.frame.From || old.SigningKey() != k.frame.Signer {
-				return nil, wrongCanceller(id, old)
-			}
-
-			nonce = old.Nonce
+		nonce, err := c.nonce(ctx, k)
+		if err != nil {
+			return nil, err
 		}
 
 		return k.frame.Cancel(k.net, nonce)
 	})
+}
+
+// nonce returns the nonce that the command cancels.
+func (c intentCancelCmd) nonce(ctx context.Context, k *intentSubmitter) (uint64, error) {
+	if c.ID == "" {
+		return k.nonceToCancel(c.Nonce)
+	}
+
+	id, err := intent.ParseID(c.ID)
+	if err != nil {
+		return 0, errInput.Wrap(err)
+	}
+
+	s, err := k.node.Intent(ctx, id)
+	if err != nil {
+		return 0, err
+	}
+
+	old, err := k.verifyIntent(s, id)
+	if err != nil {
+		return 0, err
+	}
+
+	if old.From != k.frame.From || old.SigningKey() != k.frame.Signer {
+		return 0, cmp.Or(k.checkCancellable(s, id), wrongCanceller(id, old))
+	}
+
+	nonce, err := k.nonceToCancel(old.Nonce)
+	if err != nil || nonce != old.Nonce {
+		return nonce, err
+	}
+
+	return nonce, k.checkCancellable(s, id)
 }
 
 // wrongCanceller returns the error for a cancel by another key than the one that signed the intent.

@@ -121,6 +121,8 @@ func (c payoutCmd) Run(ctx context.Context, a *app) error {
 		return err
 	}
 	defer p.Outbox.Close()
+
+	p.Outbox = p.Outbox.WithUpkeep(a.upkeep(ctx, t.file, []byte(p.Key), c.Yes))
 	return c.explainUnreachable(c.pay(ctx, a, p, book))
 }
 

@@ -16,10 +16,10 @@ import (
 	"github.com/phantom-paradox/paradox/internal/userfile"
 )
 
-// links returns an argument that is a link, or else the links in the file of that name.
+// links returns the links in an argument, or else those in the file of that name.
 func links(arg string) ([]string, error) {
-	if strings.Contains(arg, "lot:") || strings.Contains(arg, "bid:") {
-		return []string{arg}, nil
+	if strings.Contains(arg, "lot:") || strings.Contains(arg, "bid:") || len(client.FindLinks(arg)) > 0 {
+		return linksIn(arg), nil
 	}
 
 	f, err := os.Open(arg)
@@ -33,7 +33,30 @@ func links(arg string) ([]string, error) {
 		return nil, usererr.Input.Errorf("%s: %w", arg, err)
 	}
 
-	return strings.Fields(string(userfile.Decode(text))), nil
+	return linksIn(string(userfile.Decode(text))), nil
+}
+
+// linksIn returns the links in a text. In a plain list, which has one word per line, every line counts as a link. So
+// does a whole text without any, so that it is reported.
+func linksIn(text string) (links []string) {
+	parts := strings.Fields(text)
+
+	for line := range strings.Lines(text) {
+		if len(strings.Fields(line)) > 1 {
+			parts = []string{text}
+		}
+	}
+
+	for _, part := range parts {
+		found := client.FindLinks(part)
+		if len(found) == 0 {
+			found = []string{part}
+		}
+
+		links = append(links, found...)
+	}
+
+	return links
 }
 
 // One reads an argument that stands for one lot or bid.
@@ -43,8 +66,19 @@ func One[T any](n *intent.Network, arg string, parse func(*intent.Network, strin
 		return nil, err
 	}
 
+	// A message can repeat a link, or quote the lot beside a bid.
+	kind := "#bid:"
+	if _, isLot := any(new(T)).(*client.Lot); isLot {
+		kind = "#lot:"
+	}
+
+	isOther := func(link string) bool { return !strings.HasPrefix(link, kind) }
+	if len(list) > 1 {
+		list = slices.Compact(slices.DeleteFunc(list, isOther))
+	}
+
 	if len(list) != 1 {
-		return nil, usererr.Input.Errorf("%s must have one link and nothing else", arg)
+		return nil, usererr.Input.Errorf("%s must have one link with %s, and has %d", arg, kind, len(list))
 	}
 
 	return parse(n, list[0])

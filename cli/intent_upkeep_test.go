@@ -1,0 +1,59 @@
+package cli
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	client "github.com/phantom-paradox/paradox/clients/go"
+)
+
+func TestAnUnsoldAskStopsNoPayout(t *testing.T) {
+	t.Parallel()
+
+	var ask struct{ ID string }
+
+	n := newPayingNetwork(t, "--window=5s")
+	bob := n.sessionKey("bob")
+
+	n.must("intent", "issue", "axe", "--wait=settled", "-y")
+	n.good(json.Unmarshal([]byte(n.must("intent", "ask", "axe", "1", "TUSD", "-y", "--json")), &ask))
+
+	var rows strings.Builder
+	for row := range 1030 {
+		fmt.Fprintf(&rows, "%s,0.%06d,prize-%d\n", bob.address, 5000+row, row)
+	}
+
+	prizes := n.write("prizes.csv", "address,amount,reference\n%s", rows.String())
+	n.says(t, 0, []string{ask.ID, "is on offer again as"}, "payout", prizes, "--mint=TUSD", "-y")
+	n.says(t, 0, []string{"/axe"}, "asks")
+	n.says(t, 0, []string{"so that one is cancelled"}, "intent", "cancel", ask.ID, "--wait=settled", "-y")
+	n.says(t, 0, []string{"Nothing is offered"}, "asks")
+
+	n.good(json.Unmarshal([]byte(n.must("intent", "ask", "axe", "1", "TUSD", "-y", "--json")), &ask))
+	n.must("intent", "buy", ask.ID, "--key", bob.file, "--wait=confirmed", "-y")
+	n.says(t, 1, []string{"sold"}, "intent", "buy", ask.ID, "--key", bob.file, "-y")
+}
+
+func TestLinksNameTheHostsPublicPage(t *testing.T) {
+	const want = "https://testnet.example/wallet"
+
+	host := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		json.NewEncoder(w).Encode(client.Status{Join: &client.StatusJoin{Wallet: want}})
+	}))
+	defer host.Close()
+
+	node, err := client.New(host.URL)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer node.Close()
+
+	if got := (&intentSubmitter{node: node}).walletPage(t.Context()); got != want {
+		t.Errorf("got %s, want %s", got, want)
+	}
+}
